@@ -16,6 +16,7 @@ const module = "github.com/ramaworkshop/ramaworkshop/"
 var floors = map[string]int{
 	"internal/near":      1,
 	"internal/spelling":  1,
+	"internal/suite":     1,
 	"engine/value":       1,
 	"storage":            1,
 	"cluster/link":       1,
