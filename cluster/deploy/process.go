@@ -24,7 +24,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/otlp"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // Work is the main function of a worker's process, which its node has started: package supervisor says what comes on in
@@ -214,27 +213,6 @@ func (p *process) serve(ctx context.Context, w *worker.Worker, out io.Writer) er
 			return nil
 		}
 	}
-}
-
-// options are those that were set while the module ran.
-func (p *process) options(ctx context.Context) ([]engine.Option, error) {
-	seen, err := p.node.State(ctx, api.StateQuery{Fresh: true})
-	if err != nil {
-		return nil, err
-	}
-	m, err := seen.State.Module(p.spec.Module)
-	if err != nil {
-		return nil, err
-	}
-	out := []engine.Option{}
-	for _, o := range m.Options {
-		v, err := value.FromJSON(o.Value)
-		if err != nil {
-			return nil, fmt.Errorf("the option %s: %w", o.Name, err)
-		}
-		out = append(out, engine.Option{Target: o.Target, Name: o.Name, Value: v})
-	}
-	return out, nil
 }
 
 // logged is a writer for several goroutines.

@@ -31,6 +31,8 @@ type Spec struct {
 	Before *Before `json:"before,omitempty"`
 	// Listen is the address to listen on, with a free port.
 	Listen string `json:"listen"`
+	// Ports is the range, both ends included, from which the worker takes the port of Listen. Zero allows any port.
+	Ports [2]int `json:"ports,omitzero"`
 	// Node answers questions about the cluster (package api), with the certificates in TLSDir if there are any.
 	Node    string `json:"node"`
 	TLSDir  string `json:"tls_dir,omitempty"`
