@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"strings"
 	"sync"
 	"time"
@@ -182,7 +181,7 @@ func (p *process) order(ctx context.Context) (string, error) {
 
 // serve lets others reach the worker, until it is to leave.
 func (p *process) serve(ctx context.Context, w *worker.Worker, out io.Writer) error {
-	l, err := net.Listen("tcp", p.spec.Listen)
+	l, err := listen(p.spec.Listen, p.spec.Ports)
 	if err != nil {
 		return errors.Join(err, w.Close())
 	}

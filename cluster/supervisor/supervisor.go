@@ -73,7 +73,12 @@ type Status struct {
 	Reason      string // of Down, and of an end that was none of its own; of Serving, why it was down a moment ago
 	Refuses     bool   // Down, as it says that it cannot run
 	PID         int
+	// Restarts counts the restarts of this worker after a crash or a freeze since the node started.
+	Restarts int
 }
+
+// Unresponsive begins the Reason of a Serving worker whose process does not answer heartbeats.
+const Unresponsive = "it is not responding"
 
 // Process is one that a worker has had.
 type Process struct {
@@ -168,8 +173,11 @@ func (s *Supervisor) Set(wants []Want) {
 			}
 		}
 		if !old {
-			w = newWorker(s, want)
-			s.workers[k] = w
+			next := newWorker(s, want)
+			if w != nil {
+				next.status.Restarts = w.status.Restarts
+			}
+			w, s.workers[k] = next, next
 		}
 		if old && given(w.leave) && !want.Leave && !want.End { // the sooner it ends, the sooner another one is there
 			w.order(w.hurry)

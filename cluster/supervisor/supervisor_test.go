@@ -162,6 +162,9 @@ func TestKilledWorkerStartsAgain(t *testing.T) {
 		second.Reason != "it ended by itself, and runs again: signal: killed" {
 		t.Errorf("after %+v came %+v", first, second)
 	}
+	if first.Restarts != 0 || second.Restarts != 1 {
+		t.Errorf("restarts: %d before the crash and %d after it, want 0 and 1", first.Restarts, second.Restarts)
+	}
 	until(t, s, 1, "it has run for long", func(st Status) bool { return st.State == conductor.Serving && st.Reason == "" })
 	s.Set(nil)
 	until(t, s, 1, "it is gone", is("gone"))

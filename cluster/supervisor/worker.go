@@ -102,6 +102,7 @@ func (w *worker) run() {
 		case <-w.leave:
 		case <-w.kill:
 		case <-time.After(pause):
+			w.set(func(s *Status) { s.Restarts++ })
 		}
 	}
 }
@@ -136,7 +137,7 @@ func (w *worker) once(log *logFile) (reason string) {
 		return err.Error()
 	}
 	w.set(func(s *Status) {
-		*s = Status{State: conductor.Starting, Incarnation: spec.Incarnation, Reason: s.Reason}
+		*s = Status{State: conductor.Starting, Incarnation: spec.Incarnation, Reason: s.Reason, Restarts: s.Restarts}
 	})
 	log.note("incarnation %d starts", spec.Incarnation)
 
