@@ -1,0 +1,270 @@
+//go:build unix
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/internal/released"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// The nodes were stopped one after another, as for a backup, which left node3 as the only Raft voter.
+func TestReleasedClusterStopped(t *testing.T) {
+	t.Parallel()
+	checkReleasedCluster(t, "stopped")
+}
+
+// All nodes and workers were killed at the same moment.
+func TestReleasedClusterKilled(t *testing.T) {
+	suite.OnlyLong(t)
+	t.Parallel()
+	checkReleasedCluster(t, "killed")
+}
+
+// checkReleasedCluster starts today's nodes on directories that internal/released/testdata/second/write/cluster.sh
+// wrote. They contain payments 1 to 60, of which the paused microbatch topology has processed 40.
+func checkReleasedCluster(t *testing.T, variant string) {
+	c := startReleasedCluster(t, variant)
+	c.eventually("every worker serves", func() bool { return c.total() != "" })
+	c.checkSent(60)
+	c.checkReceived(40)
+
+	c.pay(61, 68)
+	c.checkReceived(40) // the topology is still paused
+	c.run("resume-topology", "Ledger", "totals")
+	c.pay(69, 76)
+	c.eventually("the microbatch topology catches up", func() bool {
+		total, _ := strconv.Atoi(c.total())
+		return total >= 76*77/2
+	})
+	c.checkSent(76)
+	c.checkReceived(76)
+	c.checkDepot(76)
+
+	for _, site := range c.sites {
+		for token, want := range map[string]int{"read": 200, "append": 200, "admin": 200, "revoked": 401} {
+			c.eventually(fmt.Sprintf("%s answers the token %s with %d", site, token, want), func() bool {
+				status, _ := c.post(site, token, "query/total/invoke", `[]`)
+				return status == want
+			})
+		}
+	}
+	if status, body := c.post(c.sites[0], "read", "depot/*payments/append", `{"data": {"from": "a0"}}`); status != 403 {
+		t.Errorf("an append with the read token returned %d %s", status, body)
+	}
+}
+
+// releasedCluster is three running nodes whose data directories a release wrote.
+type releasedCluster struct {
+	*testing.T
+	dir   string
+	nodes []*served
+	sites []string // the nodes' HTTP addresses
+	last  string   // the latest response, for failure messages
+}
+
+func startReleasedCluster(t *testing.T, variant string) *releasedCluster {
+	c := &releasedCluster{T: t, dir: t.TempDir()}
+	if err := released.Unpack("../../internal/released/testdata/second/"+variant+".tar.gz", c.dir); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := certs.Create(filepath.Join(c.dir, "tls")); err != nil {
+		t.Fatal(err)
+	}
+	for _, address := range strings.Fields(c.file("addresses")) {
+		occupy(t, address)
+	}
+	for _, name := range []string{"node1", "node2", "node3"} {
+		flags := []string{"--data", filepath.Join(c.dir, name), "--tls-dir", filepath.Join(c.dir, "tls"),
+			"--bootstrap-expect", "3"}
+		if len(c.nodes) > 0 {
+			flags = append(flags, "--join", c.nodes[0].joins)
+		}
+		n := startNode(t, name, flags...)
+		site := regexp.MustCompile(`http://\S+:\d+`).FindString(n.said())
+		if site == "" {
+			t.Fatalf("%s printed no HTTP address: %s", name, n.said())
+		}
+		c.nodes, c.sites = append(c.nodes, n), append(c.sites, site)
+	}
+	return c
+}
+
+// occupy forces a node that was started with port 0 to move: it would otherwise reuse its previous port. If the port is
+// already taken, the effect is the same.
+func occupy(t *testing.T, address string) {
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		return
+	}
+	t.Cleanup(func() { l.Close() })
+	go func() {
+		for {
+			conn, err := l.Accept()
+			if err != nil {
+				return
+			}
+			conn.Close()
+		}
+	}()
+}
+
+func (c *releasedCluster) file(name string) string {
+	c.Helper()
+	b, err := os.ReadFile(filepath.Join(c.dir, name))
+	if err != nil {
+		c.Fatal(err)
+	}
+	return strings.TrimSpace(string(b))
+}
+
+func (c *releasedCluster) eventually(what string, done func() bool) {
+	c.Helper()
+	for end := time.Now().Add(3 * time.Minute); !done(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(end) {
+			for _, n := range c.nodes {
+				c.Log(n.said())
+			}
+			c.Fatalf("timed out waiting until %s; the last response was %s", what, c.last)
+		}
+	}
+}
+
+// run runs a command against node1 and returns its standard output.
+func (c *releasedCluster) run(args ...string) []byte {
+	c.Helper()
+	cmd := exec.CommandContext(c.Context(), "ramaworkshop",
+		append(args, "--cluster", c.nodes[0].address, "--tls-dir", filepath.Join(c.dir, "tls"))...)
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		c.Fatalf("%s: %v\n%s%s", strings.Join(args, " "), err, out, &stderr)
+	}
+	return out
+}
+
+// post sends a REST request for the module Ledger with one of the stored tokens.
+func (c *releasedCluster) post(site, token, path, body string) (status int, response string) {
+	c.Helper()
+	r, err := http.NewRequestWithContext(c.Context(), http.MethodPost, site+"/rest/Ledger/"+path, strings.NewReader(body))
+	if err != nil {
+		c.Fatal(err)
+	}
+	r.Header.Set("Authorization", "Bearer "+c.file("tokens/"+token))
+	a, err := http.DefaultClient.Do(r)
+	if err != nil {
+		c.Fatal(err)
+	}
+	defer a.Body.Close()
+	b, err := io.ReadAll(a.Body)
+	if err != nil {
+		c.Fatal(err)
+	}
+	c.last = strings.TrimSpace(string(b))
+	return a.StatusCode, c.last
+}
+
+// total returns the sum of what the microbatch topology has processed on all tasks, or "" if the query fails.
+func (c *releasedCluster) total() string {
+	c.Helper()
+	if status, body := c.post(c.sites[0], "read", "query/total/invoke", `[]`); status == http.StatusOK {
+		return body
+	}
+	return ""
+}
+
+type payment struct {
+	From   string `json:"from"`
+	To     string `json:"to"`
+	Amount int    `json:"amount"`
+}
+
+// nthPayment returns the record that cluster.sh appends as number n.
+func nthPayment(n int) payment { return payment{fmt.Sprint("a", n%8), fmt.Sprint("b", n%7), n} }
+
+func (c *releasedCluster) pay(first, last int) {
+	c.Helper()
+	for n := first; n <= last; n++ {
+		request, err := json.Marshal(map[string]payment{"data": nthPayment(n)})
+		if err != nil {
+			c.Fatal(err)
+		}
+		if status, body := c.post(c.sites[0], "append", "depot/*payments/append", string(request)); status != http.StatusOK {
+			c.Fatalf("payment %d returned %d %s", n, status, body)
+		}
+	}
+}
+
+func (c *releasedCluster) checkValue(pstate, key string, want any) {
+	c.Helper()
+	b, err := json.Marshal(want)
+	if err != nil {
+		c.Fatal(err)
+	}
+	if _, got := c.post(c.sites[0], "read", "pstate/"+pstate+"/selectOne", `["`+key+`"]`); got != string(b) {
+		c.Errorf("%s[%s] is %s, want %s", pstate, key, got, b)
+	}
+}
+
+// checkSent checks that the stream topology has processed payments 1 to last, in order.
+func (c *releasedCluster) checkSent(last int) {
+	c.Helper()
+	sent := map[string][]int{}
+	for n := 1; n <= last; n++ {
+		sent[nthPayment(n).From] = append(sent[nthPayment(n).From], n)
+	}
+	for from, amounts := range sent {
+		c.checkValue("$$sent", from, amounts)
+	}
+}
+
+// checkReceived checks that the microbatch topology has processed each of payments 1 to last exactly once.
+func (c *releasedCluster) checkReceived(last int) {
+	c.Helper()
+	received := map[string]int{}
+	for n := 1; n <= last; n++ {
+		received[nthPayment(n).To] += n
+	}
+	for to, sum := range received {
+		c.checkValue("$$received", to, sum)
+	}
+}
+
+// checkDepot checks that the depot's partitions hold payments 1 to last and nothing else.
+func (c *releasedCluster) checkDepot(last int) {
+	c.Helper()
+	var got, want []payment
+	for partition := range 4 {
+		var read struct{ Records []struct{ Value payment } }
+		out := c.run("depot", "Ledger", "*payments", "--partition", strconv.Itoa(partition), "--from", "0", "--json")
+		if err := json.Unmarshal(out, &read); err != nil {
+			c.Fatalf("%v: %s", err, out)
+		}
+		for _, r := range read.Records {
+			got = append(got, r.Value)
+		}
+	}
+	for n := 1; n <= last; n++ {
+		want = append(want, nthPayment(n))
+	}
+	slices.SortFunc(got, func(a, b payment) int { return a.Amount - b.Amount })
+	if !slices.Equal(got, want) {
+		c.Errorf("the depot holds %v, want payments 1 to %d", got, last)
+	}
+}
