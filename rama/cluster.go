@@ -20,9 +20,9 @@ type Cluster struct {
 	sched task.Scheduler
 	err   error      // of NewCluster, told by the first call
 	plan  *task.Plan // nil without Faults
-	wrong []task.Fault
-	// closes tells who runs the program that the cluster is about to close; nil where nobody asks.
-	closes func()
+	// The slice and the function are held by pointer because Cluster must remain a comparable type.
+	wrong  *[]task.Fault
+	closes *func() // notifies the program's runner that the cluster is about to close; nil without a runner
 }
 
 // ClusterOption of NewCluster: OnDisk, Seed, Faults.
@@ -112,9 +112,11 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 	if err != nil {
 		return &Cluster{err: fmt.Errorf("new cluster: %w", err)}
 	}
-	out := &Cluster{c: c, sched: cfg.Scheduler, plan: plan, wrong: wrong}
+	out := &Cluster{c: c, sched: cfg.Scheduler, plan: plan, wrong: &wrong}
 	if env.Opened != nil {
-		out.closes = env.Opened(func(within time.Duration) []dataflow.Mistake { return hindered(c, within) })
+		if f := env.Opened(func(within time.Duration) []dataflow.Mistake { return hindered(c, within) }); f != nil {
+			out.closes = &f
+		}
 	}
 	return out
 }
@@ -175,14 +177,14 @@ func (c *Cluster) Close() error {
 		if sim != nil { // there it runs only now what a program has not waited for
 			sim.Finish()
 		}
-		c.closes()
+		(*c.closes)()
 	}
 	if sim != nil {
 		runenv.Leave(sim)
 	}
 	err := c.c.Close()
 	if c.plan != nil {
-		err = errors.Join(err, c.plan.Missed(c.wrong))
+		err = errors.Join(err, c.plan.Missed(*c.wrong))
 	}
 	return err
 }
