@@ -8,24 +8,18 @@ import (
 	"fmt"
 	"os/user"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
-	"google.golang.org/grpc/status"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
 )
-
-// ErrUnreachable: no node answers there.
-var ErrUnreachable = errors.New("no node answers")
 
 // Client asks one node. Its methods may be called from any goroutine.
 type Client struct {
@@ -34,6 +28,8 @@ type Client struct {
 	// By is who gives commands, for the log of operations: at first, who runs this process.
 	By      string
 	address string
+	secure  bool
+	probed  probe
 }
 
 const (
@@ -61,7 +57,7 @@ func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Clien
 	if err != nil {
 		return nil, fmt.Errorf("%q is no address of a node, such as localhost:1973: %w", address, err)
 	}
-	c := &Client{Conn: conn, address: address}
+	c := &Client{Conn: conn, address: address, secure: security != nil}
 	if u, err := user.Current(); err == nil {
 		c.By = u.Username
 	}
@@ -85,40 +81,6 @@ func call[A any](ctx context.Context, c *Client, name string, q any) (A, error) 
 		return a.Value, a.Refused
 	}
 	return a.Value, nil
-}
-
-// explain says what an error of gRPC means.
-func (c *Client) explain(ctx context.Context, err error) error {
-	s := status.Convert(err)
-	text := s.Message()
-	switch {
-	case ctx.Err() != nil:
-		return fmt.Errorf("the node at %s has not answered in time: %w", c.address, context.Cause(ctx))
-	case s.Code() == codes.Aborted:
-		return &later{text}
-	case s.Code() != codes.Unavailable:
-		return fmt.Errorf("the node at %s: %s", c.address, text)
-	case strings.Contains(text, "first record does not look like a TLS handshake"):
-		return fmt.Errorf("%w at %s with certificates: it has none, so leave out --tls-dir", ErrUnreachable, c.address)
-	case strings.Contains(text, "server preface"), strings.Contains(text, "certificate required"):
-		return fmt.Errorf("%w at %s without a certificate: name the folder of yours with --tls-dir", ErrUnreachable,
-			c.address)
-	case strings.Contains(text, "unknown certificate authority"), strings.Contains(text, "x509"):
-		return fmt.Errorf("%w at %s to this certificate: its folder is of another cluster, or a clock is wrong (%s)",
-			ErrUnreachable, c.address, inner(text))
-	case strings.Contains(text, "refused"):
-		return fmt.Errorf("%w at %s: \"ramaworkshop serve\" starts one, \"ramaworkshop cluster up\" three to learn with; "+
-			"--cluster names another address", ErrUnreachable, c.address)
-	}
-	return fmt.Errorf("%w at %s: %s", ErrUnreachable, c.address, inner(text))
-}
-
-// inner takes gRPC's words around an error away.
-func inner(text string) string {
-	if i := strings.LastIndex(text, "desc = "); i >= 0 {
-		text = text[i+len("desc = "):]
-	}
-	return strings.Trim(strings.TrimPrefix(strings.Trim(text, `"`), "transport: "), `"`)
 }
 
 // later is the answer of a node that cannot do it now; the same may be asked again.
@@ -185,12 +147,12 @@ func (c *Client) Nodes(ctx context.Context) ([]Node, error) {
 	return call[[]Node](ctx, c, "Nodes", &NodesQuery{})
 }
 
-// Supervisors are the names of the nodes that can run workers now.
+// Supervisors are the names of the nodes that can take new workers now.
 func (c *Client) Supervisors(ctx context.Context) ([]string, error) {
 	nodes, err := c.Nodes(ctx)
 	var out []string
 	for _, n := range nodes {
-		if n.State == "alive" && slices.Contains(n.Roles, "supervisor") {
+		if n.State == "alive" && !n.Drained && slices.Contains(n.Roles, "supervisor") {
 			out = append(out, n.Name)
 		}
 	}

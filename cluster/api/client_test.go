@@ -4,7 +4,11 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"io"
+	"log"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -121,6 +125,12 @@ func TestUnreachable(t *testing.T) {
 	}
 	l.Close() // nobody is there now
 	plain, secured := serve(t), serve(t, grpc.Creds(credentials.NewTLS(server)))
+	web, secureWeb := httptest.NewServer(http.NotFoundHandler()), httptest.NewUnstartedServer(http.NotFoundHandler())
+	defer web.Close()
+	secureWeb.EnableHTTP2, secureWeb.Config.ErrorLog = true, log.New(io.Discard, "", 0)
+	secureWeb.StartTLS()
+	defer secureWeb.Close()
+	const wrongPort = "not the RPC port"
 	for _, f := range []struct {
 		name, address string
 		security      *tls.Config
@@ -130,10 +140,33 @@ func TestUnreachable(t *testing.T) {
 		{"a certificate too many", plain, known, "leave out --tls-dir"},
 		{"no certificate", secured, nil, "with --tls-dir"},
 		{"of another cluster", secured, stranger, "its folder is of another cluster"},
+		{"the HTTP port", web.Listener.Addr().String(), nil, wrongPort},
+		{"the HTTP port, with a certificate", web.Listener.Addr().String(), known, wrongPort},
+		{"the HTTPS port", secureWeb.Listener.Addr().String(), nil, wrongPort},
+		{"the HTTPS port, with a certificate", secureWeb.Listener.Addr().String(), known, wrongPort},
+		{"no port", "localhost", nil, "HOST:PORT"},
+		{"no host name", "no..such:1973", nil, "cannot be resolved"},
 	} {
 		_, err := dial(t, f.address, f.security).Nodes(t.Context())
 		if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), f.want) {
 			t.Errorf("%s: %v", f.name, err)
 		}
+		if errors.Is(err, ErrNoTLS) != (f.address == plain) ||
+			errors.Is(err, ErrCertificateRequired) != (f.address == secured && f.security == nil) {
+			t.Errorf("%s matches the wrong sentinel: %v", f.name, err)
+		}
+	}
+}
+
+// A paused process accepts connections, because the kernel does that, and sends nothing.
+func TestStalled(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	_, err = dial(t, l.Addr().String(), nil).Nodes(t.Context())
+	if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), "does not respond") {
+		t.Error(err)
 	}
 }

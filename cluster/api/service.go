@@ -67,11 +67,15 @@ type NodesQuery struct{}
 type Node struct {
 	Name    string   `json:"name"`
 	Address string   `json:"address"`
-	State   string   `json:"state"` // alive, leaving, left or failed
+	State   string   `json:"state"` // alive, leaving, left, failed, or missing: a voter that gossip does not know
 	Roles   []string `json:"roles"`
 	Workers int      `json:"workers"` // that run on it
 	Leader  bool     `json:"leader,omitempty"`
 	Version string   `json:"version"`
+	// Voter is set for members of the Raft configuration. No node has it set while the configuration is unknown.
+	Voter bool `json:"voter,omitempty"`
+	// Drained is set for a node that takes no new workers.
+	Drained bool `json:"drained,omitempty"`
 }
 
 // Order is a command to apply.

@@ -285,6 +285,9 @@ type Progress struct {
 	Entries uint64 `json:"entries"`
 	Applied uint64 `json:"applied"`
 	Version uint64 `json:"version"`
+	// StateIndex is the log index of the last command in the state of that Version, 0 if it is unknown. Conductors with
+	// the same StateIndex must have the same Version.
+	StateIndex uint64 `json:"state_index,omitempty"`
 	// Silent is how long it has not heard of the leader.
 	Silent time.Duration `json:"silent"`
 }

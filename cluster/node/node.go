@@ -44,6 +44,7 @@ type Node struct {
 	secure    *tls.Config            // how it reaches others; nil without certificates
 	web       *tls.Config            // how browsers reach it; nil where that is without TLS
 	asks      asClient
+	stopHTTP  func()                          // refuses new HTTP requests and waits for the running ones; nil without an HTTP port
 	known     atomic.Pointer[conductor.State] // the last that its workers have followed
 
 	ctx    context.Context // of everything that runs in the background
@@ -225,6 +226,9 @@ func (n *Node) Close() error {
 	n.closing.Do(func() {
 		n.leaves.Store(true)
 		n.members.set(tagLeaving, "yes")
+		if n.stopHTTP != nil {
+			n.stopHTTP()
+		}
 		if n.workers != nil {
 			n.workers.Close()
 		}

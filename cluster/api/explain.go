@@ -1,0 +1,170 @@
+package api
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+// Errors of calls that reach no node, for errors.Is.
+var (
+	// ErrUnreachable matches all of them.
+	ErrUnreachable = errors.New("no node answers")
+	// ErrCertificateRequired means that the node requires a client certificate, and the client has none.
+	ErrCertificateRequired = errors.New("the node requires a client certificate")
+	// ErrNoTLS means that the client has a certificate, and the node does not use TLS.
+	ErrNoTLS = errors.New("the node does not use TLS")
+)
+
+// unreachable is an ErrUnreachable with its cause in words, and with another sentinel if there is one.
+type unreachable struct {
+	text string
+	also error
+}
+
+func (u *unreachable) Error() string        { return u.text }
+func (u *unreachable) Is(target error) bool { return target == ErrUnreachable || target == u.also }
+
+// explain says what an error of gRPC means.
+func (c *Client) explain(ctx context.Context, err error) error {
+	s := status.Convert(err)
+	text := s.Message()
+	has := func(phrase string) bool { return strings.Contains(text, phrase) }
+	because := func(also error, format string, args ...any) error {
+		return &unreachable{fmt.Sprintf("%v at %s", ErrUnreachable, c.address) + fmt.Sprintf(format, args...), also}
+	}
+	const wrongPort = ": that is not the RPC port of a node. Use the address of its --rpc flag (port 1973 by default)"
+	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("the node at %s has not answered in time: %w", c.address, context.Cause(ctx))
+	case s.Code() == codes.Aborted:
+		return &later{text}
+	case has("unexpected HTTP status"), has("unexpected content-type"):
+		return because(nil, wrongPort)
+	case s.Code() != codes.Unavailable:
+		return fmt.Errorf("the node at %s: %s", c.address, text)
+	case has("refused"):
+		return because(nil, ": \"ramaworkshop serve\" starts one, \"ramaworkshop cluster up\" three to learn with; "+
+			"--cluster names another address")
+	case has("missing port"):
+		return because(nil, ": an address is HOST:PORT, as in localhost:1973")
+	case has("no such host"), has("lookup "):
+		return because(nil, ": the name cannot be resolved (%s)", inner(text))
+	case !has("server preface") && !has("handshake") && !has("tls: "):
+		return because(nil, ": %s", inner(text))
+	}
+	// The connection was accepted and the handshake failed. gRPC's text does not tell the causes apart.
+	switch found := c.probed.at(ctx, c.address); {
+	case found == stalled:
+		return because(nil, ": the port accepts connections but does not respond. The process may be paused or overloaded")
+	case found == foreign:
+		return because(nil, wrongPort)
+	case found == plainNode && c.secure:
+		return because(ErrNoTLS, " with certificates: it has none, so leave out --tls-dir")
+	case found == secureNode && !c.secure:
+		return because(ErrCertificateRequired, " without a certificate: name the folder of yours with --tls-dir")
+	case has("unknown certificate authority"), has("x509"), has("bad certificate"), has("expired certificate"):
+		return because(nil, " to this certificate: its folder is of another cluster, or a clock is wrong (%s)", inner(text))
+	}
+	return because(nil, ": %s", inner(text))
+}
+
+// inner takes gRPC's words around an error away.
+func inner(text string) string {
+	if i := strings.LastIndex(text, "desc = "); i >= 0 {
+		text = text[i+len("desc = "):]
+	}
+	return strings.Trim(strings.TrimPrefix(strings.Trim(text, `"`), "transport: "), `"`)
+}
+
+// listener is the kind of server that a probe finds at an address.
+type listener int
+
+const (
+	unknown    listener = iota
+	stalled             // accepts connections and sends nothing
+	foreign             // does not speak the protocol of a node's RPC port
+	plainNode           // HTTP/2 without TLS
+	secureNode          // TLS that asks for a client certificate
+)
+
+// probe remembers for a moment what listens at an address, so that retries do not open more connections.
+type probe struct {
+	mu    sync.Mutex
+	found listener
+	until time.Time
+}
+
+const probeTimeout = 3 * time.Second
+
+func (p *probe) at(ctx context.Context, address string) listener {
+	p.mu.Lock()
+	found, valid := p.found, time.Now().Before(p.until)
+	p.mu.Unlock()
+	if valid {
+		return found
+	}
+	if found = examine(ctx, address, greetPlain); found == foreign {
+		found = examine(ctx, address, greetTLS)
+	}
+	if ctx.Err() != nil {
+		return unknown
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.found, p.until = found, time.Now().Add(probeTimeout)
+	return found
+}
+
+// examine opens a connection and lets greet find out what listens there.
+func examine(ctx context.Context, address string, greet func(net.Conn) (listener, error)) listener {
+	conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return unknown
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	conn.SetDeadline(time.Now().Add(probeTimeout))
+	found, err := greet(conn)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return stalled
+	}
+	return found
+}
+
+// greetPlain sends the HTTP/2 preface, which a node without TLS answers with a SETTINGS frame.
+func greetPlain(conn net.Conn) (listener, error) {
+	const settings = 4
+	var header [9]byte
+	_, err := io.WriteString(conn, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
+	if err == nil {
+		_, err = io.ReadFull(conn, header[:])
+	}
+	if err == nil && header[0] == 0 && header[3] == settings {
+		return plainNode, nil
+	}
+	return foreign, err
+}
+
+// greetTLS begins a handshake only to see whether the server asks for a client certificate. It sends none, and no data.
+func greetTLS(conn net.Conn) (listener, error) {
+	found := foreign
+	_ = tls.Client(conn, &tls.Config{
+		InsecureSkipVerify: true, NextProtos: []string{"h2"},
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			found = secureNode
+			return nil, errors.ErrUnsupported
+		},
+	}).Handshake() // which always fails for a node
+	return found, nil
+}
