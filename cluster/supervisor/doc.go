@@ -8,12 +8,15 @@
 //	copied             it has copied all data of the workers before it (Spec.Before)
 //	failed SENTENCE    it cannot run, and why; then it ends
 //	ready ADDRESS      it runs, and is reached there
+//	pong               it is responsive: once at the start if Spec.Heartbeat is set, then for each "ping"; not logged
+//	warn SENTENCE      a record or a microbatch has failed; the node's own log gets the line too, with a rate limit
 //
 // What it prints besides, and on standard error, goes to its log. Later it reads
 //
 //	run                the worker before it has ended, and the data is free: open it, then say "ready"
 //	leave              finish what has begun, then end with status 0: all workers of the module do
 //	leave alone        the same, while the module's other workers go on, until this one comes back
+//	ping               answer "pong"; only sent to a worker that has said "pong" before
 //
 // When standard input ends, the node is gone, and the worker has to end at once.
 package supervisor

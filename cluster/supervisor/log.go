@@ -6,9 +6,12 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
+	"unicode"
+	"unicode/utf8"
 )
 
 // logFile is the log of a worker. When it is full, it replaces the one before it, FILE.1.
@@ -23,6 +26,8 @@ type logFile struct {
 	// fault is the line with which Go tells why a process ends: a long trace follows it.
 	fault string
 	line  []byte // the beginning of the line that has not ended
+	// midLine: the file ends in a line that has its time already.
+	midLine bool
 }
 
 const tailLen = 2000
@@ -55,17 +60,64 @@ func (l *logFile) Write(p []byte) (int, error) {
 	l.look(p)
 	l.tail = append(l.tail, p...)
 	l.tail = l.tail[max(0, len(l.tail)-tailLen):]
-	if l.file != nil && l.size > 0 && l.size+int64(len(p)) > l.most {
+	l.store(p)
+	return len(p), nil
+}
+
+// timeLayout is that of the time, in UTC, with which each line begins.
+const timeLayout = "2006-01-02T15:04:05.000Z"
+
+// store appends to the file, with the time before each line and control characters escaped. l.mu is held.
+func (l *logFile) store(p []byte) {
+	if len(p) == 0 {
+		return
+	}
+	now := time.Now().UTC().Format(timeLayout) + " "
+	var b []byte
+	continues := l.midLine
+	for line := range bytes.Lines(p) {
+		if !l.midLine {
+			b = append(b, now...)
+		}
+		b, l.midLine = escape(b, line), line[len(line)-1] != '\n'
+	}
+	if l.file != nil && l.size > 0 && l.size+int64(len(b)) > l.most {
 		l.file.Close()
 		l.file = nil
 		os.Rename(l.path, l.path+".1")
 		l.open()
+		if continues {
+			b = append([]byte(now), b...)
+		}
 	}
 	if l.file != nil {
-		n, _ := l.file.Write(p)
+		n, _ := l.file.Write(b)
 		l.size += int64(n)
 	}
-	return len(p), nil
+}
+
+// escape appends text with its control characters, other than newline and tab, written as in a Go string.
+func escape(b, text []byte) []byte {
+	for len(text) > 0 {
+		r, n := utf8.DecodeRune(text)
+		if unicode.IsControl(r) && r != '\n' && r != '\t' || unicode.Is(unicode.Bidi_Control, r) {
+			b = append(b, strings.Trim(strconv.QuoteRuneToASCII(r), "'")...)
+		} else {
+			b = append(b, text[:n]...)
+		}
+		text = text[n:]
+	}
+	return b
+}
+
+// aside writes a whole line that does not count as the last words of the process.
+func (l *logFile) aside(line string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.midLine {
+		l.store([]byte("\n"))
+	}
+	l.store([]byte(line + "\n"))
 }
 
 // look finds the fault among what comes: Go writes its line in parts.
@@ -85,9 +137,9 @@ func (l *logFile) look(p []byte) {
 // note writes a line of the supervisor's own: from now on it is about another process.
 func (l *logFile) note(format string, args ...any) {
 	l.mu.Lock()
-	l.fault = ""
+	l.fault, l.tail, l.line = "", nil, nil
 	l.mu.Unlock()
-	fmt.Fprintf(l, "-- %s %s\n", time.Now().UTC().Format(time.RFC3339), fmt.Sprintf(format, args...))
+	l.aside("-- " + fmt.Sprintf(format, args...))
 }
 
 // last returns the line that says why the worker has ended, or else the last that it wrote.
@@ -100,7 +152,7 @@ func (l *logFile) last() string {
 	lines := strings.Split(strings.TrimSpace(string(l.tail)), "\n")
 	for i := len(lines) - 1; i >= 0; i-- {
 		if line := strings.TrimSpace(lines[i]); line != "" {
-			if strings.HasPrefix(line, "-- ") || strings.HasPrefix(line, "ready ") { // it has said nothing since
+			if strings.HasPrefix(line, "ready ") { // it has said nothing since
 				return ""
 			}
 			return line

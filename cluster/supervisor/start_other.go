@@ -4,12 +4,7 @@ package supervisor
 
 import "os/exec"
 
-// prepare does nothing here: the process ends when its standard input does.
-func prepare(*exec.Cmd) {}
-
-// stop ends the process.
-func stop(cmd *exec.Cmd) { cmd.Process.Kill() }
-
+// starter starts processes. Only Linux can end them with the node; elsewhere they exit when their standard input ends.
 type starter struct{}
 
 func newStarter() starter { return starter{} }

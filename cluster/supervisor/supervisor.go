@@ -37,6 +37,8 @@ type Spec struct {
 	Node    string `json:"node"`
 	TLSDir  string `json:"tls_dir,omitempty"`
 	Cluster string `json:"cluster"`
+	// Heartbeat asks the worker to announce with "pong" that it answers "ping". The Supervisor sets it.
+	Heartbeat bool `json:"heartbeat,omitempty"`
 }
 
 // Before is an instance that another one follows with other threads or workers.
@@ -108,6 +110,9 @@ type Config struct {
 	FirstPause, LongestPause time.Duration
 	// Patience is how long a worker may take to leave, 10 s.
 	Patience time.Duration
+	// Heartbeat is the interval between probes of a worker, 1 s. A worker that misses as many probes in a row as fit into
+	// FreezeLimit, 30 s, is killed and restarted. With a negative FreezeLimit it is only reported.
+	Heartbeat, FreezeLimit time.Duration
 	// LogLen is how long a log becomes before it replaces the one before it, 4 MB.
 	LogLen int64
 }
@@ -135,6 +140,8 @@ func New(cfg Config) *Supervisor {
 	def(&cfg.FirstPause, 100*time.Millisecond)
 	def(&cfg.LongestPause, 30*time.Second)
 	def(&cfg.Patience, 10*time.Second)
+	def(&cfg.Heartbeat, time.Second)
+	def(&cfg.FreezeLimit, 30*time.Second)
 	if cfg.LogLen == 0 {
 		cfg.LogLen = 4 << 20
 	}

@@ -73,6 +73,13 @@ func work() {
 			for n := range 300 {
 				fmt.Println(strings.Repeat("x", 100), n)
 			}
+		case "heartbeat":
+			answerPings(s, in)
+			return
+		case "warnings":
+			for n := range 3 * warningsPerMinute {
+				fmt.Printf("warn record %d \x1b[2J\n", n)
+			}
 		case "deaf":
 			fmt.Println("ready 127.0.0.1:1")
 			select {}
@@ -285,7 +292,7 @@ func TestLogsAreBounded(t *testing.T) {
 		}
 	}
 	text, err := ReadLog(filepath.Join(dir, "1.log"), 500)
-	if err != nil || len(text) > 500 || !strings.HasPrefix(text, "xxx") || !strings.Contains(text, " 299\n") {
+	if err != nil || len(text) > 500 || !strings.HasPrefix(untimed(t, text), "xxx") || !strings.Contains(text, " 299\n") {
 		t.Errorf("the end of the log is %q, %v", text, err)
 	}
 }

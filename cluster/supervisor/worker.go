@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"os/exec"
 	"strings"
@@ -30,6 +31,12 @@ type worker struct {
 	processes []Process
 	// refuses: the last process has said itself that it cannot run.
 	refuses bool
+	// unresponsive: the current process is missing heartbeats. It is guarded by the lock of the Supervisor.
+	unresponsive bool
+	// froze: the last process was killed because it did not respond.
+	froze bool
+	// warnings limits the lines of the worker that reach the node's log.
+	warnings RateLimit
 
 	// Orders: each is closed once, by order. alone comes before leave.
 	mayRun, alone, leave, hurry, kill chan struct{}
@@ -39,7 +46,7 @@ func newWorker(s *Supervisor, w Want) *worker {
 	return &worker{
 		s: s, want: w, status: Status{State: conductor.Starting},
 		mayRun: make(chan struct{}), alone: make(chan struct{}), leave: make(chan struct{}), hurry: make(chan struct{}),
-		kill: make(chan struct{}),
+		kill: make(chan struct{}), warnings: RateLimit{PerMinute: warningsPerMinute},
 	}
 }
 
@@ -92,8 +99,9 @@ func (w *worker) run() {
 			pause = w.s.cfg.FirstPause
 		}
 		pause = min(pause, w.s.cfg.LongestPause)
-		w.s.cfg.Log.Warn("a worker has ended by itself", "module", w.want.Spec.Module, "worker", w.want.Spec.Worker,
-			"reason", reason, "starts again in", pause)
+		if !w.froze { // which is logged already
+			w.logger().Warn("a worker has ended by itself", "reason", reason, "starts again in", pause)
+		}
 		w.set(func(s *Status) {
 			w.ends, w.fault = w.ends+1, reason
 			s.State, s.Reason, s.Refuses, s.Address, s.PID = conductor.Down, reason, w.refuses, "", 0
@@ -105,6 +113,11 @@ func (w *worker) run() {
 			w.set(func(s *Status) { s.Restarts++ })
 		}
 	}
+}
+
+// logger returns the node's log for lines about this worker.
+func (w *worker) logger() *slog.Logger {
+	return w.s.cfg.Log.With("module", w.want.Spec.Module, "worker", w.want.Spec.Worker)
 }
 
 // gone is told when the last process of the worker has ended.
@@ -124,6 +137,7 @@ const itself = "it ended by itself"
 // once runs one process, and returns why it has ended.
 func (w *worker) once(log *logFile) (reason string) {
 	spec := w.want.Spec
+	spec.Heartbeat, w.froze = true, false
 	var err error
 	if spec.Incarnation, err = w.s.cfg.Incarnation(spec.Instance); err != nil {
 		return err.Error()
@@ -131,12 +145,13 @@ func (w *worker) once(log *logFile) (reason string) {
 	spec.Successor = spec.Successor && !given(w.mayRun)
 	line, err := json.Marshal(spec)
 	if err == nil {
-		err = os.MkdirAll(spec.Dir, 0o755)
+		err = makeDir(spec.Dir, syncDir)
 	}
 	if err != nil {
 		return err.Error()
 	}
 	w.set(func(s *Status) {
+		w.unresponsive = false
 		*s = Status{State: conductor.Starting, Incarnation: spec.Incarnation, Reason: s.Reason, Restarts: s.Restarts}
 	})
 	log.note("incarnation %d starts", spec.Incarnation)
@@ -174,12 +189,18 @@ func (w *worker) once(log *logFile) (reason string) {
 
 	var failed string
 	ended := make(chan struct{})
+	beat := newHeartbeat()
 	var around sync.WaitGroup
-	around.Go(func() { failed = w.listen(out, log) })
+	around.Go(func() { failed = w.listen(out, log, beat) })
+	around.Go(func() {
+		if w.froze = w.watch(beat, log, ended); w.froze {
+			stop(cmd)
+		}
+	})
 	around.Go(func() {
 		defer in.Close()
 		if _, err := in.Write(append(line, '\n')); err == nil {
-			w.command(in, spec.Successor, ended)
+			w.command(in, spec.Successor, beat.pings, ended)
 		}
 		<-ended
 	})
@@ -195,6 +216,8 @@ func (w *worker) once(log *logFile) (reason string) {
 	switch {
 	case failed != "":
 		return failed
+	case w.froze:
+		return w.frozen()
 	case err == nil || errors.Is(err, exec.ErrWaitDelay):
 		return itself
 	}
@@ -216,24 +239,31 @@ func (w *worker) lasts(ended <-chan struct{}) {
 	}
 	w.set(func(s *Status) {
 		if w.ends = 0; s.State == conductor.Serving {
-			s.Reason = ""
+			s.Reason = w.remark()
 		}
 	})
 }
 
-// again says of a worker that runs why others before it have ended, as long as that may happen again. The lock is held.
-func (w *worker) again() string {
-	switch w.ends {
-	case 0:
+// remark is the Reason of a worker that serves: that it is not responding, or why the processes before it have ended,
+// as long as that may happen again. The lock is held.
+func (w *worker) remark() string {
+	switch {
+	case w.unresponsive && w.s.cfg.FreezeLimit < 0:
+		return Unresponsive
+	case w.unresponsive:
+		return fmt.Sprintf("%s; its node restarts it after %v", Unresponsive, w.s.cfg.FreezeLimit)
+	case w.ends == 0:
 		return ""
-	case 1:
+	case w.fault == w.frozen():
+		return "it has restarted: " + w.fault
+	case w.ends == 1:
 		return "it ended by itself, and runs again: " + w.fault
 	}
 	return fmt.Sprintf("it ended by itself %d times, and runs again: %s", w.ends, w.fault)
 }
 
 // command gives a process its orders as they come.
-func (w *worker) command(in io.Writer, successor bool, ended <-chan struct{}) {
+func (w *worker) command(in io.Writer, successor bool, pings, ended <-chan struct{}) {
 	mayRun := w.mayRun
 	if !successor {
 		mayRun = nil
@@ -243,6 +273,8 @@ func (w *worker) command(in io.Writer, successor bool, ended <-chan struct{}) {
 		case <-mayRun:
 			mayRun = nil
 			io.WriteString(in, "run\n")
+		case <-pings:
+			io.WriteString(in, "ping\n")
 		case <-w.leave:
 			if given(w.alone) {
 				io.WriteString(in, "leave alone\n")
@@ -280,20 +312,28 @@ func (w *worker) end(cmd *exec.Cmd, ended <-chan struct{}) {
 const longestLine = 8 << 10
 
 // listen reads what a process prints. It returns why the process says that it failed.
-func (w *worker) listen(out io.Reader, log *logFile) (failed string) {
+func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed string) {
 	lines := bufio.NewReaderSize(out, longestLine)
 	for ready, part := false, false; ; {
+		beat.deaf.Store(false)
 		line, err := lines.ReadSlice('\n')
+		beat.deaf.Store(true)
 		word, rest, _ := strings.Cut(strings.TrimSpace(string(line)), " ")
 		long := errors.Is(err, bufio.ErrBufferFull)
 		switch {
 		case long || part: // none of ours
+		case word == "pong" && rest == "":
+			beat.heard.Store(true)
+			line = nil
+		case word == "warn" && rest != "":
+			w.warn(log, rest)
+			line = nil
 		case word == "failed" && rest != "":
 			failed = rest
 		case ready:
 		case word == "ready" && rest != "":
 			ready = true
-			w.set(func(s *Status) { s.State, s.Address, s.Reason = conductor.Serving, rest, w.again() })
+			w.set(func(s *Status) { s.State, s.Address, s.Reason = conductor.Serving, rest, w.remark() })
 		case word == "prepared" && rest == "":
 			w.set(func(s *Status) { s.State, s.Reason = conductor.Prepared, "" })
 		case word == "copied" && rest == "":
@@ -304,4 +344,21 @@ func (w *worker) listen(out io.Reader, log *logFile) (failed string) {
 			return failed
 		}
 	}
+}
+
+// warningsPerMinute is how many failures of one worker reach the node's log in a minute.
+const warningsPerMinute = 10
+
+// warn logs a failure that the worker reports, in its log and in that of the node.
+func (w *worker) warn(log *logFile, text string) {
+	log.aside("WARN " + text)
+	ok, suppressed := w.warnings.Allow(time.Now())
+	if !ok {
+		return
+	}
+	attrs := []any{"failure", string(escape(nil, []byte(text))), "log", w.want.Log}
+	if suppressed > 0 {
+		attrs = append(attrs, "suppressed", suppressed)
+	}
+	w.logger().Warn("processing failed", attrs...)
 }

@@ -1,0 +1,44 @@
+package supervisor
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"syscall"
+)
+
+// dirLevels is how many levels of a worker's directory, DATA/modules/STORE/WORKER, the supervisor may have to create.
+const dirLevels = 3
+
+// makeDir creates the directory of a worker and makes its path durable. Pebble only syncs the parents that it creates
+// itself. Existing parents are synced too: another worker, or a node that crashed, may have created them a moment ago.
+func makeDir(dir string, sync func(dir string) error) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	for range dirLevels {
+		dir = filepath.Dir(dir)
+		if err := sync(dir); err != nil {
+			return fmt.Errorf("its data directory cannot be made durable: %w", err)
+		}
+	}
+	return nil
+}
+
+// syncDir makes the entries of a directory durable, where the system supports that.
+func syncDir(dir string) error {
+	if runtime.GOOS == "windows" {
+		return nil
+	}
+	f, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if err := f.Sync(); !errors.Is(err, errors.ErrUnsupported) && !errors.Is(err, syscall.EINVAL) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,14 @@
+//go:build unix && !linux
+
+package supervisor
+
+import (
+	"os/exec"
+	"syscall"
+)
+
+// prepare puts the process in its own group, so that Ctrl+C in the node's terminal does not reach it.
+func prepare(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
+
+// stop kills the process and those that it has started.
+func stop(cmd *exec.Cmd) { syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

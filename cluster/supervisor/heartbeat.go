@@ -1,0 +1,89 @@
+package supervisor
+
+import (
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+// suspectAfter is how many probes in a row a process misses before it is reported as unresponsive.
+const suspectAfter = 5
+
+// heartbeat connects the goroutines that probe one process.
+type heartbeat struct {
+	// pings asks the writer of the process's standard input for a probe.
+	pings chan struct{}
+	// heard is set by each "pong".
+	heard atomic.Bool
+	// deaf is set while the node is not reading the process's output, for example because a log blocks.
+	deaf atomic.Bool
+}
+
+func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)} }
+
+// watch probes a process until it ends or is to leave, and returns true if it has to be killed.
+//
+// It counts missed probes, not elapsed time: when the node is suspended together with its workers, or starved of CPU,
+// the whole interruption costs one probe. Probing starts with the first "pong", so a worker that does not know
+// heartbeats is never probed.
+func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (kill bool) {
+	cfg := &w.s.cfg
+	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))
+	suspect := min(suspectAfter, limit-1)
+	if cfg.FreezeLimit < 0 {
+		limit, suspect = -1, suspectAfter
+	}
+	next := time.NewTimer(cfg.Heartbeat)
+	defer next.Stop()
+	for missed, probing := 0, false; ; next.Reset(cfg.Heartbeat) {
+		select {
+		case <-ended:
+			return false
+		case <-w.leave: // Patience limits the rest
+			return false
+		case <-next.C:
+		}
+		switch {
+		case beat.heard.Swap(false):
+			if missed >= suspect {
+				w.setUnresponsive(false)
+				log.aside("-- the process is responding again")
+				w.logger().Info("a worker is responding again")
+			}
+			missed, probing = 0, true
+		case !probing || beat.deaf.Load():
+			continue
+		default:
+			missed++
+		}
+		switch missed {
+		case suspect:
+			w.setUnresponsive(true)
+			log.aside(fmt.Sprintf("-- the process is not responding: %d heartbeats missed", missed))
+			w.logger().Warn("a worker is not responding", "missed heartbeats", missed)
+		case limit:
+			log.aside("-- " + w.frozen())
+			w.logger().Error("killing an unresponsive worker to restart it", "after", cfg.FreezeLimit)
+			return true
+		}
+		select {
+		case beat.pings <- struct{}{}:
+		default: // the process's standard input is full
+		}
+	}
+}
+
+func (w *worker) setUnresponsive(is bool) {
+	w.set(func(s *Status) {
+		if w.unresponsive = is; s.State == conductor.Serving {
+			s.Reason = w.remark()
+		}
+	})
+}
+
+// frozen is why a process has ended that missed too many probes.
+func (w *worker) frozen() string {
+	return fmt.Sprintf("it did not respond for %v and was killed", w.s.cfg.FreezeLimit)
+}

@@ -1,0 +1,172 @@
+//go:build unix
+
+package supervisor
+
+import (
+	"bufio"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+// answerPings is the main function of a worker that takes part in heartbeats. It is ready after the first probe.
+func answerPings(s Spec, in *bufio.Reader) {
+	for n := 0; s.Heartbeat; n++ {
+		fmt.Println("pong")
+		if n == 1 {
+			fmt.Println("ready 127.0.0.1:1")
+		}
+		if line, _ := in.ReadString('\n'); line != "ping\n" {
+			return
+		}
+	}
+}
+
+// logToFile sends the node's log to a file, and returns a function that reads it.
+func logToFile(t *testing.T, s *Supervisor) func() string {
+	f, err := os.Create(filepath.Join(t.TempDir(), "node.log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { f.Close() })
+	s.cfg.Log = slog.New(slog.NewTextHandler(f, nil))
+	return func() string { return readFile(t, f.Name()) }
+}
+
+func readFile(t *testing.T, path string) string {
+	t.Helper()
+	b, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+func TestFrozenWorkerIsRestarted(t *testing.T) {
+	t.Parallel()
+	s, dir := supervised(t)
+	s.cfg.Heartbeat, s.cfg.FreezeLimit, s.cfg.LongestPause = 20*time.Millisecond, 2*time.Second, time.Hour
+	nodeLog := logToFile(t, s)
+	w := want(dir, 1, "heartbeat")
+	s.Set([]Want{w})
+	first := until(t, s, 1, "it runs", is(conductor.Serving))
+	if group, err := syscall.Getpgid(first.PID); err != nil || group != first.PID {
+		t.Errorf("process %d is in group %d, want its own: %v", first.PID, group, err)
+	}
+	syscall.Kill(first.PID, syscall.SIGSTOP)
+	second := until(t, s, 1, "it has restarted", func(st Status) bool {
+		return st.State == conductor.Serving && st.PID != first.PID && !strings.HasPrefix(st.Reason, Unresponsive)
+	})
+	if alive(first.PID) || second.Restarts <= first.Restarts ||
+		second.Reason != "it has restarted: it did not respond for 2s and was killed" {
+		t.Errorf("after %+v came %+v", first, second)
+	}
+	for _, line := range []string{`level=WARN msg="a worker is not responding" module=m worker=0`, "level=ERROR"} {
+		if !strings.Contains(nodeLog(), line) {
+			t.Errorf("the node's log lacks %q:\n%s", line, nodeLog())
+		}
+	}
+	if text := readFile(t, w.Log); strings.Contains(text, "pong") || !strings.Contains(text, "did not respond for 2s") {
+		t.Errorf("the worker's log is:\n%s", text)
+	}
+}
+
+// TestProbes runs the watch of one process in virtual time.
+func TestProbes(t *testing.T) {
+	type probed struct {
+		*heartbeat
+		// expect lets some probes pass, then checks the worker's Reason and whether it was killed.
+		expect func(probes int, reason string, killed bool)
+	}
+	const suspected = Unresponsive + "; its node restarts it after 30s"
+	for name, c := range map[string]struct {
+		limit time.Duration
+		run   func(p probed)
+	}{
+		"frozen": {0, func(p probed) {
+			p.heard.Store(true)
+			p.expect(5, "", false)
+			p.expect(1, suspected, false)
+			p.expect(24, suspected, false)
+			p.expect(1, suspected, true)
+		}},
+		"an answer resets the count": {0, func(p probed) {
+			for range 3 {
+				p.heard.Store(true)
+				p.expect(1, "", false)
+				p.expect(29, suspected, false)
+			}
+		}},
+		"no first pong": {0, func(p probed) { p.expect(100, "", false) }},
+		"the node does not read": {0, func(p probed) {
+			p.heard.Store(true)
+			p.deaf.Store(true)
+			p.expect(100, "", false)
+		}},
+		"no limit": {-1, func(p probed) {
+			p.heard.Store(true)
+			p.expect(100, Unresponsive, false)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := &Supervisor{cfg: Config{
+					Log: slog.New(slog.DiscardHandler), Heartbeat: time.Second, FreezeLimit: 30 * time.Second,
+				}}
+				if c.limit != 0 {
+					s.cfg.FreezeLimit = c.limit
+				}
+				w, beat := newWorker(s, Want{}), newHeartbeat()
+				w.status.State = conductor.Serving
+				s.workers = map[Key]*worker{{}: w}
+				ended, kill := make(chan struct{}), make(chan struct{})
+				defer close(ended)
+				go func() {
+					if w.watch(beat, &logFile{}, ended) {
+						close(kill)
+					}
+				}()
+				c.run(probed{beat, func(probes int, reason string, killed bool) {
+					t.Helper()
+					time.Sleep(time.Duration(probes) * time.Second)
+					synctest.Wait()
+					if got := s.Status()[Key{}].Reason; got != reason || given(kill) != killed {
+						t.Errorf("reason %q, killed %v; want %q, %v", got, given(kill), reason, killed)
+					}
+				}})
+			})
+		})
+	}
+}
+
+// A node that stalls for longer than the limit loses one probe, not all of them.
+func TestStalledNodeKillsNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		// The watch stalls for an hour in its first warning.
+		s := &Supervisor{cfg: Config{
+			Log:       slog.New(slog.NewTextHandler(stalling{}, &slog.HandlerOptions{Level: slog.LevelWarn})),
+			Heartbeat: time.Second, FreezeLimit: 30 * time.Second,
+		}}
+		beat, ended := newHeartbeat(), make(chan struct{})
+		beat.heard.Store(true)
+		time.AfterFunc(time.Hour+20*time.Second, func() { close(ended) })
+		if newWorker(s, Want{}).watch(beat, &logFile{}, ended) {
+			t.Error("the worker was killed after fewer than 30 probes")
+		}
+	})
+}
+
+type stalling struct{}
+
+func (stalling) Write(b []byte) (int, error) {
+	time.Sleep(time.Hour)
+	return len(b), nil
+}
