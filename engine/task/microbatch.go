@@ -108,9 +108,12 @@ func openMicrobatch(t *Task, index int) (*microbatch, error) {
 }
 
 // recover brings to its place what was decided before somebody reads. What was not is kept: it may be decided yet.
+//
+// Only the store of task 0 has the decision, done. In another worker, a missing first row proves it: rows are placed
+// only after the decision, and dropped only all at once.
 func (m *microbatch) recover(done attempt) error {
 	db := m.t.th.env.DB
-	if err := m.staged.load(db); err != nil || !m.staged.any() || m.staged.of != done {
+	if err := m.staged.load(db); err != nil || !m.staged.any() || m.staged.of != done && m.staged.first == 0 {
 		return err
 	}
 	b := db.NewBatch()

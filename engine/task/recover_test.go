@@ -1,0 +1,141 @@
+package task_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// twoWorkers is a scheduler of two threads with a store each, as two workers have. The test runs their turns.
+type twoWorkers struct {
+	task.Group
+	t       *testing.T
+	now     int64
+	starts  uint64
+	envs    [2]task.Env
+	threads [2]*task.Thread
+	in      [2][]task.Message
+	failed  []task.FailedAttempt
+}
+
+// onTwoWorkers launches a module with two tasks.
+func onTwoWorkers(t *testing.T, define func(*Setup, *Topologies)) (*twoWorkers, *Cluster) {
+	w := &twoWorkers{t: t, now: 1000}
+	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return w }, Seed: 1})
+	c := NewCluster()
+	runenv.Set(old)
+	t.Cleanup(func() { c.Close() })
+	if err := c.Launch(t.Context(), Module("M", define), Launch{Tasks: 2, Threads: 2}); err != nil {
+		t.Fatal(err)
+	}
+	return w, c
+}
+
+func (w *twoWorkers) NowMillis() int64    { return w.now }
+func (w *twoWorkers) Send(m task.Message) { w.in[m.Dest()] = append(w.in[m.Dest()], m) }
+func (w *twoWorkers) Stop(error) error    { return w.envs[1].DB.Close() }
+
+func (w *twoWorkers) Start(env *task.Env) (_ task.Group, err error) {
+	env.Failed = func(f task.FailedAttempt) { w.failed = append(w.failed, f) }
+	w.envs = [2]task.Env{*env, *env}
+	if w.envs[1].DB, err = storage.Open(storage.Options{}); err != nil {
+		return nil, err
+	}
+	w.restart(0)
+	w.restart(1)
+	return w, env.Opened()
+}
+
+// restart replaces a thread, which loses its memory and its inbox.
+func (w *twoWorkers) restart(i int) {
+	w.starts++
+	env := &w.envs[i]
+	env.First, env.Began, env.Seed = w.starts<<13, w.now, w.starts
+	th, err := task.NewThread(env, i)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.threads[i], w.in[i] = th, nil
+}
+
+func (w *twoWorkers) turn(i int) {
+	in := w.in[i]
+	w.in[i] = nil
+	err := w.envs[i].DB.Apply(w.threads[i].Run(w.now, in))
+	for _, m := range w.threads[i].Finish(err, task.Reply.Answer) {
+		w.Send(m)
+	}
+}
+
+// Wait runs only thread 1, so that a read cannot get help from the runner.
+func (w *twoWorkers) Wait(_ context.Context, f *task.Future) (any, error) {
+	w.turn(1)
+	<-f.Done()
+	return f.Result()
+}
+
+// until runs both threads until done returns true.
+func (w *twoWorkers) until(what string, done func() bool) {
+	w.t.Helper()
+	for n := 0; !done(); n++ {
+		if n == 10_000 {
+			w.t.Fatal("it never happens that", what)
+		}
+		w.now += 10
+		w.turn(0)
+		w.turn(1)
+	}
+}
+
+// A worker other than that of task 0 restarts while it moves a large microbatch into place. What a client has read
+// before, it reads afterwards.
+func TestReadsSurviveRestartDuringLargeMicrobatch(t *testing.T) {
+	const rows = 6000 // of 1 kB: a turn places 1 MB, and each read takes a turn
+	w, c := onTwoWorkers(t, func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", Random)
+		mb := topologies.Microbatch("mb")
+		mb.DeclarePState("$$p", MapSchema(Long, String))
+		mb.Source("*in", "%mb", Invoke("%mb").Out("*n"), DirectPartition(1), ops.Range(0, "*n").Out("*i"),
+			LocalTransform("$$p", Key("*i"), TermVal(strings.Repeat("x", 1000))))
+	})
+	// The rows are placed in the order of their keys: take the last one that a client looks for on task 1.
+	last := int64(rows)
+	for on := 0; on != 1; {
+		last--
+		on, _ = w.envs[1].Program.PStates[0].TaskOf(2, last)
+	}
+	visible := func() bool {
+		v, err := c.PState("M", "$$p").SelectOne(t.Context(), Key(last))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return v != nil
+	}
+	w.Send(&task.Append{Task: 0, Value: int64(rows)})
+	w.until("the microbatch is visible", visible)
+	w.restart(1)
+	if !visible() {
+		t.Error("a row that was visible is missing after the restart")
+	}
+
+	processed := task.NewFuture()
+	w.Send(&task.Append{Task: 0, Value: int64(1)})
+	w.Send(&task.Processed{N: 2, Reply: processed})
+	w.until("the next microbatch is processed", func() bool {
+		select {
+		case <-processed.Done():
+			return true
+		default:
+			return false
+		}
+	})
+	if _, err := processed.Result(); err != nil || !visible() {
+		t.Error("the row is missing after the next microbatch:", err)
+	}
+}
