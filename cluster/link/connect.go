@@ -83,7 +83,7 @@ func (l *Link) greet(c Conn) error {
 	case w.no != nil:
 		return w.no
 	case hi.want != "" && w.from.ID != hi.want:
-		return &ending{ErrRefused, fmt.Sprintf("at %s is %s, not %s", l.addr, w.from, hi.want)}
+		return &ending{ErrWrongPeer, fmt.Sprintf("at %s is %s, not %s", l.addr, w.from, hi.want)}
 	case hi.met && w.from != l.Peer():
 		return &ending{ErrRestarted, fmt.Sprintf("%s has started anew: it is %s, incarnation %d", l.name(), w.from,
 			w.from.Incarnation)}

@@ -1,6 +1,9 @@
 package link
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // Why a link is over. Errors of links tell it in a sentence of their own, and errors.Is finds these in them.
 var (
@@ -8,6 +11,8 @@ var (
 	ErrClosed = errors.New("the link is closed")
 	// ErrRefused: the process at the address does not take the link. Dialing again gives the same.
 	ErrRefused = errors.New("the link is refused")
+	// ErrWrongPeer is the ErrRefused of a process that is not the one that was dialed: the address is out of date.
+	ErrWrongPeer = fmt.Errorf("%w: another process has the address", ErrRefused)
 	// ErrRestarted: the other process has ended; a new one has its place.
 	ErrRestarted = errors.New("the other process has started anew")
 	// ErrLost: there was no connection for Options.Lost.
@@ -26,7 +31,8 @@ func (e *ending) Error() string { return e.text }
 func (e *ending) Unwrap() error { return e.kind }
 
 // kinds are the kinds as they travel: the place in this list. The first is none, which an answer has that accepts.
-var kinds = []error{nil, ErrClosed, ErrRefused, ErrRestarted, ErrLost, ErrProtocol}
+// A process that does not know a kind takes it for ErrRefused.
+var kinds = []error{nil, ErrClosed, ErrRefused, ErrRestarted, ErrLost, ErrProtocol, ErrWrongPeer}
 
 func codeOf(kind error) uint64 {
 	for i, k := range kinds {

@@ -231,7 +231,7 @@ func (h *Host) refuse(c Conn, no *ending) {
 func (h *Host) admit(c Conn, hi *hello) (*Link, *ending) {
 	self := h.o.Self
 	if hi.want != "" && hi.want != self.ID {
-		return nil, &ending{ErrRefused, fmt.Sprintf("%s looks for %s, but here is %s", hi.from, hi.want, self)}
+		return nil, &ending{ErrWrongPeer, fmt.Sprintf("%s looks for %s, but here is %s", hi.from, hi.want, self)}
 	}
 	if hi.met && hi.knew != self.Incarnation {
 		return nil, &ending{ErrRestarted, fmt.Sprintf("%s has started anew: it is incarnation %d, and was %d",

@@ -2,8 +2,10 @@ package worker
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
@@ -72,8 +74,18 @@ func (p *peer) lost(why error) {
 // Receive implements link.Handler: the other side answers over a link of its own.
 func (p *peer) Receive(*link.Link, [][]byte) {}
 
+// afterRefusal is the pause before a worker dials an address again that has refused it. With a range of ports, another
+// worker may have the address until the conductors report the new one.
+const afterRefusal = 500 * time.Millisecond
+
 // Gone implements link.Handler. The process may live, and the network have failed: then it is tried again.
 func (p *peer) Gone(l *link.Link, why error) {
+	if errors.Is(why, link.ErrRefused) { // an immediate retry would be refused too, in a busy loop
+		select {
+		case <-p.w.alive.Done():
+		case <-time.After(afterRefusal):
+		}
+	}
 	p.mu.Lock()
 	if p.link != l || p.w.alive.Err() != nil {
 		p.mu.Unlock()
