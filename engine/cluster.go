@@ -32,6 +32,8 @@ type Config struct {
 	Journal *journal.Recorder
 	// Print takes what dataflow prints; nil drops it.
 	Print func(text string)
+	// Failed, if set, is called for each failed attempt of a record or a microbatch: see task.Env.
+	Failed func(task.FailedAttempt)
 	// Fault may refuse writes to storage, and Tap sees them, in tests and benchmarks.
 	Fault func() error
 	Tap   func(b *storage.Batch)

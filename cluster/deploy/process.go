@@ -35,7 +35,12 @@ func Work(ctx context.Context, in io.Reader, out, log io.Writer) error {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	p := &process{log: &logged{w: log}, orders: make(chan string)}
+	out = &logged{w: out}
+	// The channel has room for all orders, "run" and "leave", so that a busy worker keeps answering heartbeats.
+	p := &process{log: &logged{w: log}, orders: make(chan string, 2)}
+	if err = json.Unmarshal(first, &p.spec); p.spec.Heartbeat {
+		fmt.Fprintln(out, "pong")
+	}
 	go func() {
 		for {
 			order, err := lines.ReadString('\n')
@@ -43,10 +48,14 @@ func Work(ctx context.Context, in io.Reader, out, log io.Writer) error {
 				cancel(errors.New("the node is gone"))
 				return
 			}
-			p.orders <- strings.TrimSpace(order)
+			if order = strings.TrimSpace(order); order == "ping" {
+				fmt.Fprintln(out, "pong")
+			} else {
+				p.orders <- order
+			}
 		}
 	}()
-	if err = json.Unmarshal(first, &p.spec); err == nil {
+	if err == nil {
 		err = p.run(ctx, out)
 	}
 	if err != nil {
@@ -102,6 +111,9 @@ func (p *process) run(ctx context.Context, out io.Writer) error {
 		Dir: p.spec.Dir, Where: client.Nodes{Client: p.node}, Dial: client.Dial(p.out),
 		Print: func(text string) { io.WriteString(p.log, text) }, Report: func(err error) { fmt.Fprintln(p.log, err) },
 	}
+	failures := newFailureLog(time.Now)
+	go failures.write(ctx, out)
+	cfg.Failed = failures.add
 	if p.spec.Worker == 0 {
 		cfg.Kept = p.leave
 	}

@@ -1,6 +1,8 @@
 package deploy_test
 
 import (
+	"bufio"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -20,5 +22,27 @@ func TestWorkerFails(t *testing.T) {
 		if said := out.String(); err != nil || !strings.HasPrefix(said, "failed ") || !strings.Contains(said, want) {
 			t.Errorf("%s: it says %q, %v, want failed ...%s...", line, said, err, want)
 		}
+	}
+}
+
+// A worker answers heartbeats even though it has not taken the orders that came before them.
+func TestHeartbeatWithPendingOrders(t *testing.T) {
+	in, orders := io.Pipe()
+	printed, out := io.Pipe()
+	done := make(chan error)
+	go func() { done <- deploy.Work(t.Context(), in, out, io.Discard) }()
+	lines := bufio.NewScanner(printed)
+	for _, order := range []string{`{"heartbeat": true}`, "ping", "run\nping", "leave\nping"} {
+		fmt.Fprintln(orders, order)
+		for lines.Scan() && strings.HasPrefix(lines.Text(), "failed ") { // it has no module
+		}
+		if lines.Text() != "pong" {
+			t.Errorf("the answer to %q is %q", order, lines.Text())
+		}
+	}
+	orders.Close()
+	printed.Close()
+	if err := <-done; err != nil {
+		t.Error(err)
 	}
 }

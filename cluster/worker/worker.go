@@ -39,6 +39,8 @@ type Config struct {
 	// Print takes what dataflow prints, and Report what was wrong with connections.
 	Print  func(text string)
 	Report func(error)
+	// Failed, if set, is called for each failed attempt of a record or a microbatch: see task.Env.
+	Failed func(task.FailedAttempt)
 	// Kept, if there is one, is told once what the worker keeps for an update: see Worker.Kept.
 	Kept func(ctx context.Context, kept []byte) error
 }
@@ -80,7 +82,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	var err error
 	w.engine, err = opened(ctx, engine.Config{
 		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: others{w.others, m.Name}, Far: w.threads,
-		First: cfg.Incarnation << 13,
+		First: cfg.Incarnation << 13, Failed: cfg.Failed,
 	})
 	if err == nil {
 		err = w.engine.Launch(ctx, m, l)

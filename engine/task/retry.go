@@ -99,6 +99,7 @@ func (src *source) once() bool { return src.Retry == NoRetry || src.depot == nil
 func (s *stream) fails(src *source, tree *topology.Tree, why *Failure) (waits bool) {
 	k := tree.Key
 	if src.once() {
+		s.reportFailed(src, k.Offset, 1, true, why)
 		return false
 	}
 	skips := s.skips(src, k.Offset) // then it waits for that: whoever runs the program may end it with the answer
@@ -212,6 +213,7 @@ func (s *stream) replay(m *Replay) {
 		f.next = s.t.th.now + lastRetryMillis
 		f.why = &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf(
 			"the record at offset %d can no longer be read: %v", f.offset, err)}
+		s.reportFailed(src, f.offset, f.attempts, false, f.why)
 		s.t.th.timers.add(f.next, m)
 		if w := src.disown(f.offset); w != nil {
 			w.done(s.prog.Name, nil, f.why)

@@ -333,6 +333,7 @@ func (r *runner) failed(why *Failure) {
 	}
 	wait := min(int64(lastRetryMillis), firstRetryMillis<<min(r.tries, 10))
 	r.why = why
+	r.reportFailed(why)
 	r.m.did.Failed++
 	r.step = resting
 	r.anyhow = true

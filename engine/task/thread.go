@@ -20,6 +20,9 @@ type Env struct {
 	Journal *journal.Recorder
 	// Print takes what dataflow prints.
 	Print func(text string)
+	// Failed, if set, is called for each failed attempt of a record or a microbatch. All threads call it, within their
+	// turns, so it must not block.
+	Failed func(FailedAttempt)
 	// Nanos is a clock for how long events take; Overtime, when set, decides instead of it. Their
 	// scheduler sets them.
 	Nanos    func() int64

@@ -1,0 +1,117 @@
+package deploy
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// failureKind sorts the failures of a topology. Each kind has its own rate limit, so that retries and side effects
+// cannot hide the record that is at fault.
+type failureKind int
+
+const (
+	firstFailure    failureKind = iota // of this record or microbatch with this error
+	repeatedFailure                    // a retry that failed in the same way
+	indirectFailure                    // caused by another record of the batch, or by the loss of a worker
+)
+
+// failuresPerMinute is how many failures of each kind are logged for a topology.
+var failuresPerMinute = [...]int{firstFailure: 100, repeatedFailure: 1, indirectFailure: 1}
+
+const (
+	// longestFailure is how many bytes of an error are logged.
+	longestFailure = 2000
+	// mostFailures is how many failures are remembered as logged, and how many lines may wait to be written.
+	mostFailures = 1000
+)
+
+// failureLog turns the failed attempts of a worker's topologies into "warn" lines for its node.
+type failureLog struct {
+	now   func() time.Time
+	lines chan string
+
+	mu     sync.Mutex
+	logged map[string]bool
+	limits map[failureClass]*supervisor.RateLimit
+}
+
+type failureClass struct {
+	topology string
+	kind     failureKind
+}
+
+func newFailureLog(now func() time.Time) *failureLog {
+	return &failureLog{
+		now: now, lines: make(chan string, mostFailures), logged: map[string]bool{},
+		limits: map[failureClass]*supervisor.RateLimit{},
+	}
+}
+
+// add logs a failure, unless its rate limit is reached. Task threads call it, so it never waits for the node.
+func (l *failureLog) add(f task.FailedAttempt) {
+	what := fmt.Sprintf("topology %s, depot %s, partition %d, offset %d", f.Topology, f.Depot, f.Partition, f.Offset)
+	if f.Microbatch > 0 {
+		what = fmt.Sprintf("topology %s, microbatch %d", f.Topology, f.Microbatch)
+	}
+	why := (&task.Failure{At: f.Why.At, Text: f.Why.Text}).Error()
+	if len(why) > longestFailure {
+		why = strings.ToValidUTF8(why[:longestFailure], "") + "…"
+	}
+	ok, suppressed := l.allow(f, what+why)
+	if !ok {
+		return
+	}
+	line := fmt.Sprintf("%s: attempt %d failed", what, f.Attempt)
+	if f.Final {
+		line += " and will not be retried"
+	}
+	line += ": " + why
+	if suppressed > 0 {
+		line += fmt.Sprintf(" (%d similar failures of this topology were not logged)", suppressed)
+	}
+	select {
+	case l.lines <- strings.ReplaceAll(line, "\n", `\n`): // the node escapes the other control characters
+	default: // the node is not reading
+	}
+}
+
+// allow applies the rate limit to a failure. id is the same for all failures of a record with the same error.
+func (l *failureLog) allow(f task.FailedAttempt, id string) (ok bool, suppressed int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	class := failureClass{f.Topology, firstFailure}
+	if f.Why.Cause == task.CauseBatch || f.Why.Cause == task.CauseDied {
+		class.kind = indirectFailure
+	} else if l.logged[id] {
+		class.kind = repeatedFailure
+	}
+	if l.limits[class] == nil {
+		l.limits[class] = &supervisor.RateLimit{PerMinute: failuresPerMinute[class.kind]}
+	}
+	if ok, suppressed = l.limits[class].Allow(l.now()); ok && class.kind == firstFailure {
+		if len(l.logged) == mostFailures {
+			clear(l.logged)
+		}
+		l.logged[id] = true
+	}
+	return ok, suppressed
+}
+
+// write sends the lines to the node until ctx ends.
+func (l *failureLog) write(ctx context.Context, out io.Writer) {
+	for {
+		select {
+		case line := <-l.lines:
+			fmt.Fprintln(out, "warn", line)
+		case <-ctx.Done():
+			return
+		}
+	}
+}
