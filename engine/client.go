@@ -143,7 +143,13 @@ func notFound(module, what, name string, names []string) error {
 
 // Append implements Client: the partitioner runs here.
 func (c *Cluster) Append(module, name string, v any, level task.AckLevel) (Pending, error) {
-	r, i, err := c.depot(module, name)
+	r, err := c.module(module)
+	if err != nil && r != nil { // its workers cannot be reached
+		return nil, fmt.Errorf("%w: %w", task.ErrNotStored, err)
+	} else if err != nil {
+		return nil, err
+	}
+	i, err := r.depotAt(module, name)
 	if err != nil {
 		return nil, err
 	}

@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"os"
+	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 )
@@ -18,6 +21,7 @@ import (
 //
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
+	addr = cmp.Or(addr, os.Getenv("RAMAWORKSHOP_CLUSTER"), "localhost:1973")
 	var security *tls.Config
 	if dir := os.Getenv("RAMAWORKSHOP_TLS_DIR"); dir != "" {
 		var err error
@@ -25,9 +29,29 @@ func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
 			return nil, fmt.Errorf("open the cluster at %s: %w", addr, err)
 		}
 	}
-	c, err := client.Open(ctx, cmp.Or(addr, os.Getenv("RAMAWORKSHOP_CLUSTER"), "localhost:1973"), security)
+	c, err := client.Open(ctx, addr, security)
 	if err != nil {
-		return nil, fmt.Errorf("open the cluster: %w", err)
+		return nil, fmt.Errorf("open the cluster: %w", forPrograms(err, addr))
 	}
 	return &Cluster{c: c, sched: c.Scheduler()}, nil
 }
+
+// forPrograms replaces advice about command-line flags, which a program does not have.
+func forPrograms(err error, addr string) error {
+	switch {
+	case errors.Is(err, api.ErrCertificateRequired):
+		return reworded{err, "the node at " + addr + " requires a client certificate: set RAMAWORKSHOP_TLS_DIR"}
+	case errors.Is(err, api.ErrNoTLS):
+		return reworded{err, "the node at " + addr + " does not use TLS: unset RAMAWORKSHOP_TLS_DIR"}
+	}
+	return reworded{err, strings.Replace(err.Error(), "--cluster", "the argument of OpenCluster", 1)}
+}
+
+// reworded is an error with another text.
+type reworded struct {
+	cause error
+	text  string
+}
+
+func (r reworded) Error() string { return r.text }
+func (r reworded) Unwrap() error { return r.cause }

@@ -4,67 +4,292 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 )
 
-// anyNode is the Map of a client that outlives nodes: when the one that it asks is gone, it asks another.
+// pace is how a client watches the nodes.
+type pace struct {
+	// refresh is the interval at which the current node is asked for the list of nodes.
+	refresh time.Duration
+	// stalled is how long a node may take to answer before the client looks for another one.
+	stalled time.Duration
+	// remember is how long a node stays known after it was last listed: a node that has just started knows few others.
+	remember time.Duration
+}
+
+var usualPace = pace{refresh: 2 * time.Second, stalled: 3 * time.Second, remember: 10 * time.Minute}
+
+// anyNode sends the calls of a client to a node that answers. It prefers the node that was opened, keeps its list of
+// the others current, and fails over when the current node is unreachable or stalls.
+//
+// It intercepts gRPC calls, so every method of its api.Clients fails over. Repeating a call is safe: a command keeps
+// its ID, and the conductors apply it once.
 type anyNode struct {
-	mu    sync.Mutex
-	nodes []Nodes // the first is asked
+	home     string // the address that was opened
+	security *tls.Config
+	pace     pace
+	cluster  string // its ID; set by start
+	// declined is set when a node has asked to retry later: it may be out of the cluster, and do so forever.
+	declined atomic.Bool
+
+	alive    context.Context
+	end      context.CancelFunc
+	watching sync.WaitGroup
+
+	mu      sync.Mutex
+	clients map[string]*api.Client // by address
+	known   map[string]listed      // by name
+	current *choice
+	tried   []string // the addresses of the last search, if no node has answered since it began
 }
 
-// around returns the Map of all nodes that one knows.
-func around(ctx context.Context, first *api.Client, security *tls.Config) *anyNode {
-	a := &anyNode{nodes: []Nodes{{first}}}
-	known, err := first.Nodes(ctx)
-	if err != nil { // then there is one
-		return a
+// listed is where and when a node was last listed.
+type listed struct {
+	address string
+	at      time.Time
+}
+
+// choice is a node for as long as it gets the calls.
+type choice struct {
+	*api.Client
+	address string
+	// lasts ends when another node is chosen.
+	lasts context.Context
+	end   context.CancelFunc
+}
+
+// newAnyNode returns an anyNode that knows one node until it is started. It has to be closed.
+func newAnyNode(address string, security *tls.Config, p pace) (*anyNode, error) {
+	a := &anyNode{
+		home: address, security: security, pace: p, clients: map[string]*api.Client{}, known: map[string]listed{},
 	}
-	for _, n := range known {
-		if c, err := api.Dial(n.Address, security); err == nil {
-			a.nodes = append(a.nodes, Nodes{c})
-		}
+	if err := a.dial(address); err != nil {
+		return nil, err
 	}
-	return a
+	a.alive, a.end = context.WithCancel(context.Background())
+	a.choose(nil, address)
+	return a, nil
 }
 
-// ask asks the nodes one after the other, until one is there.
-func ask[A any](a *anyNode, question func(n Nodes) (A, error)) (A, error) {
-	for tries := 1; ; tries++ {
-		a.mu.Lock()
-		n, known := a.nodes[0], len(a.nodes)
-		a.mu.Unlock()
-		answer, err := question(n)
-		if !errors.Is(err, api.ErrUnreachable) || tries == known {
-			return answer, err
-		}
-		a.mu.Lock()
-		if a.nodes[0] == n {
-			a.nodes = append(a.nodes[1:], n)
-		}
-		a.mu.Unlock()
+// dial adds a client for an address, which connects with its first call. a.mu is held.
+func (a *anyNode) dial(address string) error {
+	if a.clients[address] != nil {
+		return nil
 	}
+	c, err := api.Dial(address, a.security, grpc.WithUnaryInterceptor(a.route))
+	if err == nil {
+		a.clients[address] = c
+	}
+	return err
 }
 
-// Place implements Map.
-func (a *anyNode) Place(ctx context.Context, module string, after uint64) (*Place, error) {
-	return ask(a, func(n Nodes) (*Place, error) { return n.Place(ctx, module, after) })
+// start waits for the first node's state, learns of the other nodes, and watches them from then on.
+func (a *anyNode) start(ctx context.Context) error {
+	seen, err := a.now().Newer(ctx, api.StateQuery{})
+	if err != nil {
+		return err
+	}
+	a.cluster = seen.State.Cluster
+	_ = a.refresh(ctx, a.now()) // the watch retries it
+	a.watching.Go(a.watch)
+	return nil
 }
 
-// Modules implements Map.
-func (a *anyNode) Modules(ctx context.Context) ([]string, error) {
-	return ask(a, func(n Nodes) ([]string, error) { return n.Modules(ctx) })
-}
-
-// close closes what around has opened.
-func (a *anyNode) close() error {
+// now returns the node that gets the calls.
+func (a *anyNode) now() *choice {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	var err error
-	for _, n := range a.nodes {
-		err = errors.Join(err, n.Close())
+	return a.current
+}
+
+// choose replaces the current node, unless another goroutine has done so. Calls in flight move to the new node.
+func (a *anyNode) choose(was *choice, address string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.current != was || a.clients[address] == nil {
+		return
+	}
+	a.current = &choice{Client: a.clients[address], address: address}
+	a.current.lasts, a.current.end = context.WithCancel(context.Background())
+	if was != nil {
+		was.end()
+	}
+}
+
+// directKey marks the context of a call that is meant for one particular node.
+type directKey struct{}
+
+// directly returns the context for a probe of one node.
+func (a *anyNode) directly(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithValue(ctx, directKey{}, true), a.pace.stalled)
+}
+
+// route is the gRPC interceptor that sends a call to the current node, and to another one if that fails.
+func (a *anyNode) route(
+	ctx context.Context, method string, q, answer any, own *grpc.ClientConn, invoke grpc.UnaryInvoker,
+	opts ...grpc.CallOption,
+) error {
+	if ctx.Value(directKey{}) != nil {
+		return invoke(ctx, method, q, answer, own, opts...)
+	}
+	for failures := 0; ; {
+		n := a.now()
+		once, cancel := context.WithCancel(ctx)
+		stop := context.AfterFunc(n.lasts, cancel)
+		err := invoke(once, method, q, answer, n.Conn, opts...)
+		stop()
+		cancel()
+		switch {
+		case err == nil || ctx.Err() != nil || a.alive.Err() != nil:
+			return err
+		case n.lasts.Err() != nil:
+			continue
+		case status.Code(err) == codes.Aborted:
+			a.declined.Store(true)
+			return err
+		case status.Code(err) != codes.Unavailable:
+			return err
+		}
+		tried := a.failOver(ctx, n)
+		switch failures++; {
+		case n.lasts.Err() != nil && failures <= len(tried): // the limit is for nodes that answer probes only
+		case len(tried) > 1 && a.outage() != nil:
+			return status.Errorf(codes.Unavailable, "no other known node answers either (tried %s)",
+				strings.Join(tried, ", "))
+		default:
+			return err
+		}
+	}
+}
+
+// watch checks the current node and refreshes the list of nodes until the client is closed.
+func (a *anyNode) watch() {
+	for {
+		select {
+		case <-a.alive.Done():
+			return
+		case <-time.After(a.pace.refresh):
+		}
+		n := a.now()
+		switch {
+		case a.refresh(a.alive, n) != nil, a.declined.Swap(false) && a.probe(a.alive, n.address) != nil:
+			a.failOver(a.alive, n)
+		case n.address != a.home && a.probe(a.alive, a.home) == nil:
+			a.choose(n, a.home)
+		}
+	}
+}
+
+// refresh asks a node for the list of nodes.
+func (a *anyNode) refresh(ctx context.Context, n *choice) error {
+	ctx, cancel := a.directly(ctx)
+	defer cancel()
+	nodes, err := n.Nodes(ctx)
+	if err != nil {
+		return err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.tried = nil
+	for _, node := range nodes {
+		if node.Address != "" && a.dial(node.Address) == nil {
+			a.known[node.Name] = listed{node.Address, time.Now()}
+		}
+	}
+	maps.DeleteFunc(a.known, func(_ string, l listed) bool { return time.Since(l.at) > a.pace.remember })
+	needed := map[string]bool{a.home: true, a.current.address: true}
+	for _, l := range a.known {
+		needed[l.address] = true
+	}
+	for address, c := range a.clients {
+		if !needed[address] {
+			delete(a.clients, address)
+			c.Close()
+		}
+	}
+	return nil
+}
+
+// probe checks that the node at an address has the state of this cluster: another one may have taken the address.
+func (a *anyNode) probe(ctx context.Context, address string) error {
+	a.mu.Lock()
+	c := a.clients[address]
+	a.mu.Unlock()
+	if c == nil {
+		return api.ErrUnreachable
+	}
+	ctx, cancel := a.directly(ctx)
+	defer cancel()
+	seen, err := c.StateNow(ctx, api.StateQuery{})
+	if err == nil && seen.State.Cluster != a.cluster {
+		return fmt.Errorf("the node at %s belongs to another cluster", address)
+	}
+	return err
+}
+
+// failOver probes all nodes at once and chooses the first other one that answers. It returns the addresses.
+func (a *anyNode) failOver(ctx context.Context, from *choice) []string {
+	a.mu.Lock()
+	addresses := slices.Sorted(maps.Keys(a.clients))
+	a.mu.Unlock()
+	probes, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var answered atomic.Bool
+	var probing sync.WaitGroup
+	for _, address := range addresses {
+		probing.Go(func() {
+			err := a.probe(probes, address)
+			if err == nil || api.Later(err) {
+				answered.Store(true)
+			}
+			if err == nil && address != from.address {
+				a.choose(from, address)
+				cancel()
+			}
+		})
+	}
+	probing.Wait()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if answered.Load() {
+		a.tried = nil
+	} else if ctx.Err() == nil {
+		a.tried = addresses
+	}
+	return addresses
+}
+
+// outage returns an error with the addresses tried while no node answers, and nil otherwise.
+func (a *anyNode) outage() error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.tried == nil {
+		return nil
+	}
+	return fmt.Errorf("%w (tried %s): check that the nodes run and can be reached from here", api.ErrUnreachable,
+		strings.Join(a.tried, ", "))
+}
+
+// close ends the watch and all connections.
+func (a *anyNode) close() (err error) {
+	a.end()
+	a.watching.Wait()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, c := range a.clients {
+		err = errors.Join(err, c.Close())
 	}
 	return err
 }

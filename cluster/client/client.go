@@ -73,6 +73,8 @@ func WorkerID(instance uint64, worker int) string {
 type Cluster struct {
 	where Map
 	host  *link.Host
+	// outage returns an error while where reaches no node.
+	outage func() error
 	// alive ends with Close.
 	alive context.Context
 	end   context.CancelFunc
@@ -88,7 +90,7 @@ const patience = 30 * time.Second
 
 // New returns a Cluster that opens its links with host.
 func New(where Map, host *link.Host) *Cluster {
-	c := &Cluster{where: where, host: host, modules: map[string]*module{}}
+	c := &Cluster{where: where, host: host, outage: func() error { return nil }, modules: map[string]*module{}}
 	c.alive, c.end = context.WithCancel(context.Background())
 	return c
 }
@@ -153,5 +155,6 @@ func pause(ctx context.Context, n int) {
 
 // final reports whether it is no use to look for the module again.
 func final(err error) bool {
-	return errors.Is(err, engine.ErrModuleNotFound) || errors.Is(err, link.ErrRefused)
+	return errors.Is(err, engine.ErrModuleNotFound) ||
+		errors.Is(err, link.ErrRefused) && !errors.Is(err, link.ErrWrongPeer)
 }

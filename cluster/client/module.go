@@ -22,8 +22,9 @@ type module struct {
 	changed chan struct{}
 	sent    uint64
 	waiting []waiting
-	// parked waits for workers that are not there, until the next view.
+	// parked waits for workers that are missing in the latest view, until the next one.
 	parked []waiting
+	latest *view // the view that serves, is about to, or did last
 	// counts says that somebody looks how long they wait.
 	counts bool
 	gone   error
@@ -55,8 +56,7 @@ func (m *module) view() (*view, error) {
 		select {
 		case <-changed:
 		case <-late.C:
-			return nil, fmt.Errorf("module %s: none of its workers has answered for %v; \"ramaworkshop status %s\" says why",
-				m.name, patience, m.name)
+			return nil, m.unavailable("none of its workers has answered")
 		}
 	}
 }
@@ -71,45 +71,40 @@ func (m *module) change() {
 func (m *module) send(of *view, msg task.Message) {
 	m.mu.Lock()
 	m.sent++
-	w := waiting{of: of, m: msg, n: m.sent}
-	now, gone := m.now, m.gone
-	if now == nil && gone == nil {
-		m.keep(&m.waiting, w)
+	m.dispatch(&m.waiting, waiting{of: of, m: msg, n: m.sent}, m.now)
+}
+
+// again sends a message once more, which a view has not served. A later view may be serving already: a worker can
+// learn of another one's crash after this process has.
+func (m *module) again(v *view, w waiting) {
+	w.since = time.Time{}
+	m.mu.Lock()
+	m.lose(v)
+	m.dispatch(&m.waiting, w, m.now)
+}
+
+// park keeps a message for a worker that is missing in a view, unless a later view has replaced that.
+func (m *module) park(v *view, w waiting) {
+	m.mu.Lock()
+	if v == m.latest {
+		m.dispatch(&m.parked, w, nil)
+	} else {
+		m.dispatch(&m.waiting, w, m.now)
+	}
+}
+
+// dispatch passes a message to a view, or keeps it in a list if that is nil. It releases m.mu, which is held.
+func (m *module) dispatch(list *[]waiting, w waiting, to *view) {
+	gone := m.gone
+	if to == nil && gone == nil {
+		m.keep(list, w)
 	}
 	m.mu.Unlock()
 	switch {
 	case gone != nil:
-		refuse(msg, gone)
-	case now != nil:
-		now.pass(w)
-	}
-}
-
-// again sends a message once more, which a view has not served.
-func (m *module) again(v *view, w waiting) {
-	m.mu.Lock()
-	gone := m.gone
-	if gone == nil {
-		w.since = time.Time{}
-		m.keep(&m.waiting, w)
-		m.lose(v)
-	}
-	m.mu.Unlock()
-	if gone != nil {
 		refuse(w.m, gone)
-	}
-}
-
-// park keeps a message for a worker that is not there.
-func (m *module) park(w waiting) {
-	m.mu.Lock()
-	gone := m.gone
-	if gone == nil {
-		m.keep(&m.parked, w)
-	}
-	m.mu.Unlock()
-	if gone != nil {
-		refuse(w.m, gone)
+	case to != nil:
+		to.pass(w)
 	}
 }
 
@@ -160,7 +155,7 @@ func (m *module) find(before *view) {
 func (m *module) serve(v *view) bool {
 	m.mu.Lock()
 	m.waiting = append(m.waiting, m.parked...)
-	m.parked = nil
+	m.parked, m.latest = nil, v
 	m.mu.Unlock()
 	for {
 		m.mu.Lock()

@@ -36,7 +36,6 @@ type Opened struct {
 	*engine.Cluster
 	modules *Cluster
 	host    *link.Host
-	node    *api.Client
 	nodes   *anyNode
 }
 
@@ -47,20 +46,24 @@ const founding = 10 * time.Second
 
 // Open returns the cluster of the node at an address. Security is nil where the nodes have no certificates.
 func Open(ctx context.Context, address string, security *tls.Config) (*Opened, error) {
-	node, err := api.Dial(address, security)
+	return open(ctx, address, security, usualPace)
+}
+
+func open(ctx context.Context, address string, security *tls.Config, p pace) (*Opened, error) {
+	nodes, err := newAnyNode(address, security, p)
 	if err != nil {
 		return nil, err
 	}
 	founded, cancel := context.WithTimeout(ctx, founding)
 	defer cancel()
-	if _, err := node.Newer(founded, api.StateQuery{}); err != nil {
-		return nil, errors.Join(err, node.Close())
+	if err := nodes.start(founded); err != nil {
+		return nil, errors.Join(err, nodes.close())
 	}
-	o := &Opened{node: node}
+	o := &Opened{nodes: nodes}
 	self := link.Peer{ID: "client " + uuid.NewString(), Incarnation: 1}
 	o.host = link.New(link.Options{Self: self, Dial: Dial(security)})
-	o.nodes = around(founded, node, security)
-	o.modules = New(o.nodes, o.host)
+	o.modules = New(Nodes{Client: o.Node()}, o.host)
+	o.modules.outage = nodes.outage
 	o.Cluster, err = engine.New(engine.Config{Elsewhere: o.modules})
 	return o, err
 }
@@ -83,9 +86,9 @@ func (o *Opened) Update(_ context.Context, m *engine.Module, _ []string) error {
 
 // Destroy implements engine.Client.
 func (o *Opened) Destroy(ctx context.Context, module string) error {
-	done, err := o.node.Do(ctx, &conductor.Destroy{Module: module})
+	done, err := o.Node().Do(ctx, &conductor.Destroy{Module: module})
 	if err == nil {
-		_, err = o.node.Settled(ctx, module, done)
+		_, err = o.Node().Settled(ctx, module, done)
 	}
 	if errors.Is(err, conductor.ErrNotFound) {
 		return fmt.Errorf("%w (%w)", err, engine.ErrModuleNotFound)
@@ -102,7 +105,7 @@ func (o *Opened) SetOption(ctx context.Context, module, target, name string, v a
 	if err != nil {
 		return err
 	}
-	_, err = o.node.Do(ctx, &conductor.SetOption{Module: module, Target: target, Name: name, Value: b})
+	_, err = o.Node().Do(ctx, &conductor.SetOption{Module: module, Target: target, Name: name, Value: b})
 	return err
 }
 
@@ -132,11 +135,12 @@ func (o *Opened) Skip(
 
 // note tells the cluster's log of something that is done already, whether or not anybody leads the cluster now.
 func (o *Opened) note(ctx context.Context, module, what string) {
-	_, _ = o.node.Do(ctx, &conductor.Note{Module: module, What: what})
+	_, _ = o.Node().Do(ctx, &conductor.Note{Module: module, What: what})
 }
 
-// Node is the node that was opened.
-func (o *Opened) Node() *api.Client { return o.node }
+// Node returns a client for questions about the whole cluster. Its calls go to the node that was opened while that
+// answers, and to another node otherwise. To ask a particular node about itself, use api.Dial.
+func (o *Opened) Node() *api.Client { return o.nodes.now().Client }
 
 // Program describes a module: its depots, PStates and topologies.
 func (o *Opened) Program(module string) (*task.Program, error) {

@@ -288,7 +288,7 @@ func (w *way) Gone(_ *link.Link, why error) {
 
 // isOver reports whether the view cannot serve any more.
 func (v *view) isOver() bool {
-	if v.leaves.Load() {
+	if v.leaves.Load() || slices.ContainsFunc(v.silent, (*way).speaks) {
 		return true
 	}
 	for w := range v.there() {
@@ -302,6 +302,23 @@ func (v *view) isOver() bool {
 	return false
 }
 
+// outdated reports whether a new view could reach workers that this one does not: the module has moved, or the link to
+// a silent worker has come up or has ended.
+func (v *view) outdated() bool {
+	if v.isOver() || slices.ContainsFunc(v.silent, func(w *way) bool { return w != nil && !w.is(w.instance, w.Worker) }) {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(v.m.c.alive, retryParked)
+	defer cancel()
+	place, err := v.m.c.where.Place(ctx, v.m.name, 0)
+	return err == nil && v.movedTo(place)
+}
+
+// movedTo reports whether other processes serve a place than this view.
+func (v *view) movedTo(p *Place) bool {
+	return p.Instance != v.place.Instance || !slices.Equal(p.Workers, v.place.Workers)
+}
+
 // follow looks whether the module moves.
 func (v *view) follow() {
 	version := v.place.Version
@@ -313,7 +330,7 @@ func (v *view) follow() {
 			return
 		case err != nil:
 			pause(v.m.c.alive, n)
-		case place.Instance != v.place.Instance || !slices.Equal(place.Workers, v.place.Workers):
+		case v.movedTo(place):
 			v.m.lost(v)
 			return
 		default:
@@ -358,7 +375,7 @@ func (v *view) pass(w waiting) {
 	}
 	way := v.ways[v.prog.ThreadOf(w.m.Dest())%len(v.ways)]
 	if way == nil {
-		v.m.park(w)
+		v.m.park(v, w)
 		return
 	}
 	task.Redirect(w.m, func(was task.Reply) task.Reply { return &reply{v, w, was} })

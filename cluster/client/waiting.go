@@ -16,6 +16,9 @@ type waiting struct {
 	since time.Time
 }
 
+// retryParked is the interval at which waiting messages are looked at.
+const retryParked = time.Second
+
 // keep lets a message wait, for as long as a call has patience. m.mu is held.
 func (m *module) keep(list *[]waiting, w waiting) {
 	if w.since.IsZero() {
@@ -24,43 +27,49 @@ func (m *module) keep(list *[]waiting, w waiting) {
 	*list = append(*list, w)
 	if !m.counts {
 		m.counts = true
-		time.AfterFunc(patience, m.tire)
+		time.AfterFunc(retryParked, m.tire)
 	}
 }
 
-// tire answers what has waited too long. What nobody waits for stays.
+// tire answers what has waited too long. What nobody waits for stays. It runs again as long as messages wait, and
+// retries those that are parked if their workers may be back.
 func (m *module) tire() {
 	m.mu.Lock()
-	next := time.Duration(0)
 	var late []waiting
 	tired := func(w waiting) bool {
-		left := time.Until(w.since.Add(patience))
-		if task.ReplyOf(w.m) == nil {
+		if task.ReplyOf(w.m) == nil || time.Since(w.since) < patience {
 			return false
-		} else if left <= 0 {
-			late = append(late, w)
-			return true
 		}
-		if next == 0 || left < next {
-			next = left
-		}
-		return false
+		late = append(late, w)
+		return true
 	}
 	m.waiting = slices.DeleteFunc(m.waiting, tired)
 	m.parked = slices.DeleteFunc(m.parked, tired)
-	if m.counts = next > 0; m.counts {
-		time.AfterFunc(next, m.tire)
+	if m.counts = len(m.waiting)+len(m.parked) > 0 && m.c.alive.Err() == nil; m.counts {
+		time.AfterFunc(retryParked, m.tire)
 	}
+	v, parked := m.now, len(m.parked) > 0
 	m.mu.Unlock()
 	for _, w := range late {
 		refuse(w.m, m.unserved(w.m))
 	}
+	if v != nil && parked && v.outdated() {
+		m.lost(v)
+	}
+}
+
+// unavailable is the error of a call that has waited too long for workers. Without a node, the client cannot know
+// whether they run.
+func (m *module) unavailable(symptom string) error {
+	if err := m.c.outage(); err != nil {
+		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)
+	}
+	return fmt.Errorf("module %s: %s for %v; \"ramaworkshop status %[1]s\" says why", m.name, symptom, patience)
 }
 
 // unserved is the error of a message that no worker has had.
 func (m *module) unserved(msg task.Message) error {
-	err := fmt.Errorf("module %s: the worker of task %d has not been there for %v; \"ramaworkshop status %s\" says why",
-		m.name, msg.Dest(), patience, m.name)
+	err := m.unavailable(fmt.Sprintf("the worker of task %d has not been there", msg.Dest()))
 	if _, ok := msg.(*task.Await); ok {
 		return fmt.Errorf("%w, but it is not known to be processed: %w", task.ErrStored, err)
 	} else if task.Stores(msg) {

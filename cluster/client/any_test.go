@@ -1,0 +1,196 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+// fakeCluster is the list of nodes that its fake nodes report.
+type fakeCluster struct {
+	t     *testing.T
+	mu    sync.Mutex
+	nodes []api.Node
+}
+
+// fakeNode answers with its name as the leader's, so that a test sees who has answered.
+type fakeNode struct {
+	api.Service
+	*grpc.Server
+	of            *fakeCluster
+	name, address string
+	// It does not answer, answers "retry later", or is of another cluster.
+	stalled, declines, foreign atomic.Bool
+	// stallsOnCommand makes it stall when it gets a command.
+	stallsOnCommand atomic.Bool
+	commands        chan string
+}
+
+// start runs a node on a new port.
+func (c *fakeCluster) start(name string) *fakeNode {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	n := &fakeNode{Server: grpc.NewServer(), of: c, name: name, address: l.Addr().String(), commands: make(chan string, 99)}
+	api.Register(n.Server, n, func(context.Context, string) error { return nil })
+	go n.Serve(l)
+	c.t.Cleanup(n.Stop)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.nodes = slices.DeleteFunc(c.nodes, func(o api.Node) bool { return o.Name == name })
+	c.nodes = append(c.nodes, api.Node{Name: name, Address: n.address})
+	return n
+}
+
+func (n *fakeNode) stall(ctx context.Context) error {
+	if n.stalled.Load() {
+		<-ctx.Done()
+	}
+	return ctx.Err()
+}
+
+func (n *fakeNode) State(ctx context.Context, _ *api.StateQuery) (*api.Seen, error) {
+	s := &conductor.State{Cluster: "ours", Version: 1}
+	if n.foreign.Load() {
+		s.Cluster = "theirs"
+	}
+	if n.declines.Load() {
+		return nil, errors.New("no leader")
+	}
+	return &api.Seen{State: s, Leader: n.name}, n.stall(ctx)
+}
+
+func (n *fakeNode) Nodes(ctx context.Context, _ *api.NodesQuery) ([]api.Node, error) {
+	err := n.stall(ctx)
+	n.of.mu.Lock()
+	defer n.of.mu.Unlock()
+	return slices.Clone(n.of.nodes), err
+}
+
+func (n *fakeNode) Do(ctx context.Context, q *api.Order) (conductor.Answer, error) {
+	n.commands <- string(q.Command)
+	if n.stallsOnCommand.Load() {
+		n.stalled.Store(true)
+	}
+	return conductor.Answer{}, n.stall(ctx)
+}
+
+// opened returns a client that knows all nodes, and considers a node stalled after the given time.
+func (c *fakeCluster) opened(at *fakeNode, stalled time.Duration) *Opened {
+	o, err := open(c.t.Context(), at.address, nil, pace{10 * time.Millisecond, stalled, time.Hour})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	c.t.Cleanup(func() { o.Close() })
+	c.known(o)
+	return o
+}
+
+// known waits until a client knows the current addresses.
+func (c *fakeCluster) known(o *Opened) {
+	eventually(c.t, "the client knows all nodes", func() bool {
+		o.nodes.mu.Lock()
+		defer o.nodes.mu.Unlock()
+		return !slices.ContainsFunc(c.nodes, func(n api.Node) bool { return o.nodes.known[n.Name].address != n.Address })
+	})
+}
+
+func eventually(t *testing.T, what string, ok func() bool) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("timed out waiting until", what)
+		}
+	}
+}
+
+// answers waits until a node gets the calls of a client.
+func (n *fakeNode) answers(c *api.Client) {
+	n.of.t.Helper()
+	eventually(n.of.t, n.name+" answers", func() bool {
+		seen, err := c.StateNow(n.of.t.Context(), api.StateQuery{})
+		return err == nil && seen.Leader == n.name
+	})
+}
+
+func TestFollowsNodesThatMove(t *testing.T) {
+	t.Parallel()
+	c := &fakeCluster{t: t}
+	nodes := []*fakeNode{c.start("n1"), c.start("n2"), c.start("n3")}
+	o := c.opened(nodes[0], time.Minute)
+	early := o.Node()
+	for i := 2; i >= 0; i-- {
+		moved := c.start(nodes[i].name)
+		nodes[i].Stop()
+		nodes[i] = moved
+		c.known(o)
+	}
+	for _, node := range []*api.Client{early, o.Node()} {
+		if _, err := node.Do(t.Context(), &conductor.Note{Module: "Shop"}); err != nil {
+			t.Error("after all nodes have moved:", err)
+		}
+	}
+	if _, err := o.modules.where.Modules(t.Context()); err != nil {
+		t.Error("after all nodes have moved:", err)
+	}
+
+	for _, n := range nodes {
+		n.Stop()
+	}
+	for _, err := range []error{o.Destroy(t.Context(), "Shop"), o.modules.outage()} {
+		for _, n := range nodes {
+			if !errors.Is(err, api.ErrUnreachable) || !strings.Contains(err.Error(), n.address) {
+				t.Errorf("without nodes, the error does not name %s: %v", n.address, err)
+			}
+		}
+	}
+}
+
+func TestFailsOverFromAStalledNode(t *testing.T) {
+	t.Parallel()
+	c := &fakeCluster{t: t}
+	n1, n2 := c.start("n1"), c.start("n2")
+	o := c.opened(n1, 500*time.Millisecond)
+	n1.stallsOnCommand.Store(true)
+	for len(n1.commands) == 0 { // on a slow machine the client may be at n2 for a moment
+		for len(n2.commands) > 0 {
+			<-n2.commands
+		}
+		n1.answers(o.Node())
+		if _, err := o.Node().Do(t.Context(), &conductor.Note{Module: "Shop"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if first, second := <-n1.commands, <-n2.commands; first != second {
+		t.Errorf("the command %s was repeated as %s", first, second)
+	}
+	n1.stalled.Store(false)
+	n1.answers(o.Node())
+}
+
+func TestFailsOverWithinTheCluster(t *testing.T) {
+	t.Parallel()
+	c := &fakeCluster{t: t}
+	n1, n2, n3 := c.start("n1"), c.start("n2"), c.start("n3")
+	o := c.opened(n1, time.Minute)
+	n2.foreign.Store(true)
+	n1.declines.Store(true)
+	n3.answers(o.Node())
+	n1.Stop()
+	n3.Stop()
+	if seen, err := o.Node().StateNow(t.Context(), api.StateQuery{}); !errors.Is(err, api.ErrUnreachable) {
+		t.Errorf("with only a node of another cluster left: %+v, %v", seen, err)
+	}
+}

@@ -1,0 +1,52 @@
+package client_test
+
+import (
+	"errors"
+	"net"
+	"strings"
+	"testing"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// The errors of rama.OpenCluster name what a program can change, not a command-line flag.
+func TestAdviceForPrograms(t *testing.T) {
+	dir := t.TempDir()
+	if _, err := certs.Create(dir); err != nil {
+		t.Fatal(err)
+	}
+	server, _, err := certs.Node(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		server       *grpc.Server
+		tlsDir, want string
+	}{
+		{grpc.NewServer(grpc.Creds(credentials.NewTLS(server))), "", "requires a client certificate: set RAMAWORKSHOP_TLS_DIR"},
+		{grpc.NewServer(), dir, "does not use TLS: unset RAMAWORKSHOP_TLS_DIR"},
+		{nil, "", "the argument of OpenCluster"},
+	} {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if c.server == nil {
+			l.Close()
+		} else {
+			go c.server.Serve(l)
+			t.Cleanup(c.server.Stop)
+		}
+		t.Setenv("RAMAWORKSHOP_TLS_DIR", c.tlsDir)
+		_, err = rama.OpenCluster(t.Context(), l.Addr().String())
+		if !errors.Is(err, api.ErrUnreachable) || !strings.Contains(err.Error(), c.want) ||
+			!strings.Contains(err.Error(), l.Addr().String()) || strings.Contains(err.Error(), "--") {
+			t.Errorf("the error is %v, want %s", err, c.want)
+		}
+	}
+}
