@@ -5,6 +5,7 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,7 +14,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
@@ -22,13 +22,14 @@ import (
 // learner is somebody with a workshop folder of their own.
 type learner struct {
 	*testing.T
-	dir string
+	dir   string
+	ports net.Listener // holds the ports that up has reserved
 }
 
 // newLearner makes a folder whose cluster is gone after the test, also when the test process is killed: the guard sees
 // its standard input end, whatever the reason.
 func newLearner(t *testing.T) *learner {
-	l := &learner{t, filepath.Join(t.TempDir(), "workshop")}
+	l := &learner{T: t, dir: filepath.Join(t.TempDir(), "workshop")}
 	guard := exec.Command("sh", "-c", `read line; exec ramaworkshop --dir "$0" cluster down`, l.dir)
 	guard.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	in, err := guard.StdinPipe()
@@ -42,6 +43,9 @@ func newLearner(t *testing.T) *learner {
 		in.Close()
 		if err := guard.Wait(); err != nil {
 			t.Error("the cluster is not removed:", err)
+		}
+		if l.ports != nil {
+			l.ports.Close()
 		}
 	})
 	return l
@@ -136,6 +140,7 @@ func TestClusterUpDown(t *testing.T) {
 	if err := syscall.Kill(before[1], syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
+	exited(t, before[1])
 	l.sees("Started just now: node2, node3.", "cluster", "up", "--nodes", "3")
 	now := l.pids()
 	if len(now) != 3 || now[0] != before[0] || now[1] == before[1] || slices.Contains(now, 0) {
@@ -149,9 +154,10 @@ func TestClusterUpDown(t *testing.T) {
 
 // A cluster that has stopped comes back with its nodes, its modules and their data, also one with a node that was paused.
 func TestClusterStop(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
 	l.sees("!has no cluster", "cluster", "stop")
-	l.sees("and keeps their data", "cluster", "up", "--nodes", "3")
+	l.up(3)
 	file := filepath.Join(t.TempDir(), "visits.go")
 	if err := os.WriteFile(file, []byte(visits), 0o600); err != nil {
 		t.Fatal(err)
@@ -186,8 +192,7 @@ func TestClusterAfterCrash(t *testing.T) {
 	if err := syscall.Kill(pids[0], syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	for isThere(pids[0]) { // the kernel takes its time
-	}
+	exited(t, pids[0])
 	l.sees(`!"ramaworkshop cluster up" starts them`, "nodes")
 	l.sees("node1 ", "cluster", "up")
 	pids = append(pids, l.pids()...)
@@ -211,7 +216,7 @@ func TestClusterAfterCrash(t *testing.T) {
 // A folder that was moved or copied has what belongs to another cluster in it.
 func TestClusterMoved(t *testing.T) {
 	l := newLearner(t)
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.sees("and keeps their data", "cluster", "up", "--nodes", "1")
 	pids := l.pids()
 	was := l.dir
 	l.dir += " of mine"
@@ -253,9 +258,10 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 
 // A node with a worker is killed, comes back with its data, is paused, and goes on.
 func TestClusterFaults(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
 	l.sees("!has no cluster", "cluster", "kill", "node1")
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.up(1)
 	source := filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
@@ -298,7 +304,7 @@ func TestClusterFaults(t *testing.T) {
 	l.sees("is paused", "cluster", "pause", "node1")
 	pids := l.pids()
 
-	// A node whose folder is no folder says so.
+	// A node whose folder is no folder says so. It takes the usual ports, which no other parallel test does.
 	l.sees("Started just now: node2.", "cluster", "up", "--nodes", "2")
 	l.sees("is dead", "cluster", "kill", "node2")
 	data := filepath.Join(l.dir, ".cluster", "node2")
@@ -315,8 +321,9 @@ func TestClusterFaults(t *testing.T) {
 
 // When a node is gone, the workers of the others tell what they have.
 func TestClusterLostWorker(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
-	l.sees("node3 ", "cluster", "up", "--nodes", "3") // two, and nobody could say that one is gone
+	l.up(3) // two, and nobody could say that one is gone
 	source := filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
@@ -329,35 +336,34 @@ func TestClusterLostWorker(t *testing.T) {
 		"depot", "Words", "*words")
 	l.sees(`!"end": 0,`+"\n"+`    "silent": "its worker has not answered`, "depot", "Words", "*words", "--json")
 	l.sees("*words    Random", "status", "Words")
-	l.sees("worker 1 on node2 is lost", "status", "Words")
+	l.seesSoon("worker 1 on node2 is lost", "status", "Words")
 }
 
 // Both sides of a cut run on, and each finds the other gone; then they are one cluster again.
 func TestClusterPartition(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
-	l.sees("node3 ", "cluster", "up", "--nodes", "3")
+	l.up(3)
 	address := l.nodes()[2].Address
 	until := func(what, states string, flags ...string) {
 		t.Helper()
-		for end := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
+		var got, leads string
+		if !eventually(func() bool {
 			var nodes []api.Node
 			out, err := l.types(append([]string{"nodes", "--json", "--dir", l.dir}, flags...)...)
 			if err != nil || json.Unmarshal([]byte(out), &nodes) != nil {
 				t.Fatalf("nodes prints %q, %v", out, err)
 			}
-			got, leads := "", " without a leader"
+			got, leads = "", " without a leader"
 			for _, n := range nodes {
 				got += " " + n.State
 				if n.Leader {
 					leads = " with a leader"
 				}
 			}
-			if got+leads == " "+states {
-				return
-			}
-			if time.Now().After(end) {
-				t.Fatalf("not in 30 seconds: %s; the nodes are%s%s", what, got, leads)
-			}
+			return got+leads == " "+states
+		}) {
+			t.Fatalf("not in %v: %s; the nodes are%s%s", waitLimit, what, got, leads)
 		}
 	}
 	l.sees("!is not cut off", "cluster", "heal", "node3")

@@ -15,10 +15,13 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // Whoever waits for workers that are silent can leave.
 func TestInterruptedClient(t *testing.T) {
+	t.Parallel()
 	node := startNode(t, "node1")
 	file := filepath.Join(t.TempDir(), "silent.go")
 	if err := os.WriteFile(file, []byte(`package silent
@@ -29,8 +32,7 @@ var Silent = Module("Silent", func(setup *Setup, _ *Topologies) { setup.DeclareD
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("RAMAWORKSHOP_CLUSTER", node.address)
-	out, err := exec.Command("ramaworkshop", "deploy", "--action", "launch", "--source", file).CombinedOutput()
+	out, err := node.command(t, "deploy", "--action", "launch", "--source", file).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s %v", out, err)
 	}
@@ -46,35 +48,50 @@ var Silent = Module("Silent", func(setup *Setup, _ *Topologies) { setup.DeclareD
 		t.Fatal(err)
 	}
 	defer syscall.Kill(pid, syscall.SIGCONT)
-	if out := interrupt(t, "append", "Silent", "*d", "1", "--json"); !strings.Contains(out, `"stored": false`) {
+	if out := interrupt(t, node, "append", "Silent", "*d", "1", "--json"); !strings.Contains(out, `"stored": false`) {
 		t.Errorf("it prints %q: nothing was sent", out)
 	}
 }
 
-// interrupt runs a command that waits, ends it, and returns what it has printed.
-func interrupt(t *testing.T, args ...string) string {
-	t.Helper()
+// command prepares a command whose environment names the node's cluster.
+func (s *served) command(t *testing.T, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), "ramaworkshop", args...)
-	var out strings.Builder
-	cmd.Stdout = &out
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
+	cmd.Env = append(os.Environ(), "RAMAWORKSHOP_CLUSTER="+s.address)
+	return cmd
+}
+
+// interrupt runs a command that waits, ends it, and returns what it has printed. If the signal arrives before the
+// command handles signals, it tries again with a longer delay.
+func interrupt(t *testing.T, node *served, args ...string) string {
+	t.Helper()
+	for delay := 300 * time.Millisecond; ; delay *= 2 {
+		cmd := node.command(t, args...)
+		var out strings.Builder
+		cmd.Stdout = &out
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(delay)
+		begun := time.Now()
+		if err := cmd.Process.Signal(os.Interrupt); err != nil {
+			t.Fatal(err)
+		}
+		_ = cmd.Wait()
+		if !cmd.ProcessState.Exited() && delay < waitLimit/4 {
+			continue
+		}
+		// A command that ignores the signal exits with the same status, but only after longest.
+		if took := time.Since(begun); cmd.ProcessState.ExitCode() != 130 || took > longest/2 {
+			t.Errorf("it leaves with %v after %v", cmd.ProcessState, took)
+		}
+		return out.String()
 	}
-	time.Sleep(300 * time.Millisecond) // until it waits; earlier, and it has less to leave
-	begun := time.Now()
-	if err := cmd.Process.Signal(os.Interrupt); err != nil {
-		t.Fatal(err)
-	}
-	_ = cmd.Wait()
-	if took := time.Since(begun); cmd.ProcessState.ExitCode() != 130 || took > longest/2 {
-		t.Errorf("it leaves with %v after %v", cmd.ProcessState, took)
-	}
-	return out.String()
 }
 
 // Whoever deploys a source that does not come to its end can leave, too.
 func TestInterruptedDeploy(t *testing.T) {
-	t.Setenv("RAMAWORKSHOP_CLUSTER", startNode(t, "node1").address)
+	t.Parallel()
+	node := startNode(t, "node1")
 	file := filepath.Join(t.TempDir(), "endless.go")
 	if err := os.WriteFile(file, []byte(`package endless
 
@@ -89,11 +106,12 @@ var Endless = Module("Endless", func(setup *Setup, _ *Topologies) { setup.Declar
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	interrupt(t, "deploy", "--action", "launch", "--source", file)
+	interrupt(t, node, "deploy", "--action", "launch", "--source", file)
 }
 
 // The program in docs/operating.md runs as it stands there.
 func TestOperatingProgram(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("../../docs/operating.md")
 	if err != nil {
 		t.Fatal(err)
@@ -103,7 +121,6 @@ func TestOperatingProgram(t *testing.T) {
 		t.Fatalf("%d programs", len(blocks))
 	}
 	node := startNode(t, "node1")
-	t.Setenv("RAMAWORKSHOP_CLUSTER", node.address)
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"words.go": `package words
@@ -126,19 +143,22 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 			t.Fatal(err)
 		}
 	}
-	deploy := exec.Command("ramaworkshop", "deploy", "--action", "launch", "--source", filepath.Join(dir, "words.go"))
+	deploy := node.command(t, "deploy", "--action", "launch", "--source", filepath.Join(dir, "words.go"))
 	if out, err := deploy.CombinedOutput(); err != nil {
 		t.Fatalf("%s %v", out, err)
 	}
-	out, err := exec.Command("ramaworkshop", "run", filepath.Join(dir, "main.go")).CombinedOutput()
+	out, err := node.command(t, "run", filepath.Join(dir, "main.go")).CombinedOutput()
 	if err != nil || string(out) != "1 <nil>\n" {
 		t.Errorf("it prints %q, %v", out, err)
 	}
 }
 
 // The scripts in testdata/cluster are commands that talk to a cluster. They share a node, so each has modules of its
-// own.
+// own. Besides edit and the condition [long] of TestScripts, they have
+//
+//	eventually PATTERN ARGS...   repeat "ramaworkshop ARGS..." until its output matches; with ! until it does not
 func TestClusterScripts(t *testing.T) {
+	t.Parallel()
 	node := startNode(t, "node1")
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -152,13 +172,30 @@ func TestClusterScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/cluster",
 		Setup: func(e *testscript.Env) error {
+			if filepath.Base(e.WorkDir) == "script-held" && !suite.Long() {
+				e.T().Skip("part of the long suite: its workers spin until updates time out")
+			}
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("RAMAWORKSHOP_CLUSTER", node.address)
 			e.Setenv("EXAMPLES", examples)
 			e.Setenv("SILENT", silent.Addr().String()) // takes connections, and never answers
 			return nil
 		},
-		Cmds:          map[string]func(ts *testscript.TestScript, neg bool, args []string){"edit": edit},
+		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
+			"edit": edit, "eventually": eventuallyPrints,
+		},
+		Condition:     scriptCondition,
 		UpdateScripts: updates,
 	})
+}
+
+func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
+	want := regexp.MustCompile("(?m)" + args[0])
+	var err error
+	if !eventually(func() bool {
+		err = ts.Exec("ramaworkshop", args[1:]...)
+		return err == nil && want.MatchString(ts.ReadFile("stdout")) != neg
+	}) {
+		ts.Fatalf("after %v, stdout matches %#q: %v; error: %v", waitLimit, args[0], neg, err)
+	}
 }

@@ -85,6 +85,15 @@ func (l *load) run(t *testing.T, unsure func(err error) bool) {
 	}
 }
 
+// advance waits until more appends are acknowledged than can have been in flight.
+func (l *load) advance(t *testing.T) {
+	t.Helper()
+	if was := l.done.Load(); !eventually(func() bool { return l.done.Load() >= was+4*appenders }) {
+		l.stop(t)
+		t.Fatalf("only %d more appends were acknowledged in %v", l.done.Load()-was, waitLimit)
+	}
+}
+
 func (l *load) stop(t *testing.T) {
 	t.Helper()
 	close(l.end)
@@ -111,11 +120,10 @@ func counted(t *testing.T, c *rama.Cluster) int64 {
 // A module runs on three nodes while clients append: an update and scaling fail none of them, and a worker that is killed is
 // started again. Whatever was acknowledged is counted.
 func TestDeploy(t *testing.T) {
-	t.Setenv("RAMAWORKSHOP_BOOTSTRAP_EXPECT", "3")
-	first := startNode(t, "node1")
-	startNode(t, "node2", "--join", first.joins)
-	startNode(t, "node3", "--join", first.joins)
-	t.Setenv("RAMAWORKSHOP_CLUSTER", first.address)
+	t.Parallel()
+	first := startNode(t, "node1", "--bootstrap-expect", "3")
+	startNode(t, "node2", "--bootstrap-expect", "3", "--join", first.joins)
+	startNode(t, "node3", "--bootstrap-expect", "3", "--join", first.joins)
 	dir := t.TempDir()
 	deploy := func(answer string, args ...string) string {
 		t.Helper()
@@ -124,14 +132,14 @@ func TestDeploy(t *testing.T) {
 			t.Fatal(err)
 		}
 		args = append([]string{"deploy", "--source", file}, args...)
-		out, err := exec.CommandContext(t.Context(), "ramaworkshop", args...).CombinedOutput()
+		out, err := first.command(t, args...).CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v: %s %v", args, out, err)
 		}
 		return string(out)
 	}
-	for end := time.Now().Add(30 * time.Second); len(first.nodes(t)) < 3 && time.Now().Before(end); {
-		time.Sleep(20 * time.Millisecond)
+	if !eventually(func() bool { return len(first.nodes(t)) == 3 }) {
+		t.Fatalf("the nodes are %+v", first.nodes(t))
 	}
 	out := deploy("first", "--action", "launch", "--tasks", "8", "--threads", "3", "--workers", "3")
 	if out != "Module Visits runs: 8 tasks, 3 threads, 3 workers.\n" {
@@ -145,15 +153,14 @@ func TestDeploy(t *testing.T) {
 
 	l := &load{c: c, end: make(chan struct{})}
 	l.run(t, func(error) bool { return false })
-	time.Sleep(200 * time.Millisecond)
+	l.advance(t)
 	deploy("second", "--action", "update")
-	time.Sleep(200 * time.Millisecond)
-	scaled, err := exec.CommandContext(t.Context(), "ramaworkshop", "scale", "--module", "Visits", "--threads", "4",
-		"--workers", "2").CombinedOutput()
+	l.advance(t)
+	scaled, err := first.command(t, "scale", "--module", "Visits", "--threads", "4", "--workers", "2").CombinedOutput()
 	if want := "Module Visits runs: 8 tasks, 4 threads, 2 workers.\n"; err != nil || string(scaled) != want {
 		t.Errorf("scale prints %q, %v", scaled, err)
 	}
-	time.Sleep(200 * time.Millisecond)
+	l.advance(t)
 	l.stop(t)
 	if n := counted(t, c); n != l.done.Load() || l.answered.Load() == 0 {
 		t.Errorf("%d visits were acknowledged, %d of them by the new module, and %d are counted", l.done.Load(),
@@ -165,9 +172,9 @@ func TestDeploy(t *testing.T) {
 	l.run(t, func(err error) bool {
 		return strings.Contains(err.Error(), "died") || strings.Contains(err.Error(), "broke")
 	})
-	time.Sleep(200 * time.Millisecond)
+	l.advance(t)
 	killWorker(t, first)
-	time.Sleep(time.Second)
+	l.advance(t)
 	l.stop(t)
 	// What was under way when the worker died may be counted twice, also where the answer came after all: the report of
 	// its last event can be lost. A record whose answer was lost is counted when it was stored.
@@ -199,7 +206,7 @@ func killWorker(t *testing.T, node *served) {
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
 	for {
 		seen, err = c.Newer(ctx, api.StateQuery{After: seen.State.Version})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -64,6 +65,7 @@ func (d *deployer) does(e *exercises.Exercise, text []byte, commands string) str
 // The exercises that are done on a cluster are as their authors say, one after the other on a real one: what is there
 // before does not pass, wrong commands and wrong files get their findings, and the solution passes.
 func TestExercisesOnCluster(t *testing.T) {
+	suite.OnlyLong(t) // .ci/run runs it, too
 	d := &deployer{learner: newLearner(t), grader: program.NewGrader()}
 	defer d.grader.Close()
 	var err error
@@ -116,7 +118,7 @@ func (d *deployer) isTold() {
 			told.Add(1)
 		}
 	}()
-	for late := time.Now().Add(20 * time.Second); told.Load() == 0; time.Sleep(500 * time.Millisecond) {
+	for late := time.Now().Add(waitLimit); told.Load() == 0; time.Sleep(500 * time.Millisecond) {
 		if time.Now().After(late) {
 			d.Fatal("nobody is told that something was appended")
 		}

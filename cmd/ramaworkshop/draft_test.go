@@ -10,18 +10,21 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // Whatever is damaged in an exercise is told with its place, once, and all others are checked.
 func TestDamagedExercises(t *testing.T) {
+	t.Parallel()
 	g := program.NewGrader()
 	defer g.Close()
 	cut := func(at string) func(text string) string {
 		return func(text string) string { before, _, _ := strings.Cut(text, at); return before + at }
 	}
 	empty := func(string) string { return "" }
+	seen := map[string]bool{}
 	for _, c := range []struct {
 		file   string
 		damage func(text string) string // nil removes it
@@ -51,6 +54,10 @@ func TestDamagedExercises(t *testing.T) {
 			"no-hop.diff, in the answer that it makes: main.go:17:16", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
+			if seen[c.checked] { // the default suite has one case for each outcome
+				suite.OnlyLong(t)
+			}
+			seen[c.checked] = true
 			dir := t.TempDir()
 			for _, name := range []string{"01-first", "02-second", "03-third"} {
 				if _, err := exercises.New(filepath.Join(dir, "01-basics", name)); err != nil {
@@ -118,6 +125,7 @@ func checkedDraft(t *testing.T, g exercises.Grader, dir string) string {
 
 // An exercise that goes on with a solution which is half written has no start until then.
 func TestGoesOnWithDamaged(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	for _, name := range []string{"01-first", "02-second"} {
 		if _, err := exercises.New(filepath.Join(dir, "01-basics", name)); err != nil {

@@ -51,6 +51,7 @@ func onTerminal(t *testing.T, cmd *exec.Cmd) (tty *os.File, shown *said, end fun
 
 // ctrl+c in a terminal reaches every process of the command; whoever sees it first, it ends with one sentence.
 func TestCtrlC(t *testing.T) {
+	t.Parallel()
 	home := t.TempDir()
 	file := filepath.Join(home, "main.go")
 	if err := os.WriteFile(file, []byte(sleeps), 0o600); err != nil {
@@ -74,6 +75,7 @@ func TestCtrlC(t *testing.T) {
 
 // ctrl+c ends a program that is to be gone through, and shows what it did until then; without anything it ends the command.
 func TestCtrlCSteps(t *testing.T) {
+	t.Parallel()
 	home := t.TempDir()
 	file := filepath.Join(home, "main.go")
 	for text, want := range map[string]int{sleeps: 0, strings.Replace(sleeps, `fmt.Println("begun")`, `_ = fmt.Sprint()`, 1): 130} {
@@ -83,6 +85,9 @@ func TestCtrlCSteps(t *testing.T) {
 		cmd := exec.CommandContext(t.Context(), "ramaworkshop", "step", file)
 		cmd.Env = append(os.Environ(), "HOME="+home, "TERM=xterm-256color")
 		tty, shown, end := onTerminal(t, cmd)
+		if want == 0 && !eventually(func() bool { return shown.has("begun") }) {
+			t.Fatalf("the program does not start: %q", <-shown.text)
+		}
 		shown.expect("ctrl+c ends it and shows what it did")
 		if _, err := tty.Write([]byte{'c' & 31}); err != nil {
 			t.Fatal(err)
@@ -101,6 +106,7 @@ func TestCtrlCSteps(t *testing.T) {
 }
 
 func TestTerminated(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
 	if err := os.WriteFile(file, []byte(sleeps), 0o600); err != nil {
 		t.Fatal(err)

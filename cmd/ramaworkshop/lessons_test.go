@@ -30,6 +30,7 @@ var _, _, _, _ = fmt.Sprint, time.Now, ops.Inc, aggs.Count
 // Samples of lessons run as they stand there, with what the lesson says around them. In a program, the
 // line SAMPLE text is the sample of Go that has that text in it.
 func TestLessonSamples(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ lesson, program, want string }{
 		{"first-module", "SAMPLE package main", "alice has been here 1 times\n"},
 		{"emitting", head + `

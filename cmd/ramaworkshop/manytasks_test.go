@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -37,8 +38,10 @@ var Wide = Module("Wide", func(setup *Setup, topologies *Topologies) {
 // The pages of a module with thousands of tasks, all of which hold long texts, stay as small as others, and find what
 // only one task holds.
 func TestManyTasks(t *testing.T) {
+	suite.OnlyLong(t)
+	t.Parallel()
 	l := newLearner(t)
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.up(1)
 	source := filepath.Join(t.TempDir(), "wide.go")
 	if err := os.WriteFile(source, []byte(wide), 0o600); err != nil {
 		t.Fatal(err)

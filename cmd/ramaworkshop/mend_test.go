@@ -14,6 +14,7 @@ import (
 // A module that cannot run any more when its node comes back, as some things change that it depends on, is mended by an
 // update, and has its data. Until a certain time this one runs.
 func TestMendWhatCannotRun(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
 	file := filepath.Join(t.TempDir(), "pages.go")
 	write := func(until time.Time) {
@@ -44,7 +45,7 @@ var Pages = Module("Pages", func(setup *Setup, topologies *Topologies) {
 			t.Fatal(err)
 		}
 	}
-	l.sees("cluster down", "cluster", "up", "--nodes", "1")
+	l.up(1)
 	until := time.Time{}
 	for after := 3 * time.Second; ; after *= 2 { // as long as this machine needs
 		until = time.Now().Add(after)

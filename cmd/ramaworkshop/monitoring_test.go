@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
-	"time"
 )
 
 // get asks node1, and returns the status with the answer.
@@ -41,19 +40,17 @@ func (l *learner) comes(path, want string) {
 	l.Helper()
 	is := regexp.MustCompile("(?s)" + want)
 	got := ""
-	for end := time.Now().Add(40 * time.Second); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		if got = l.get(path); is.MatchString(got) {
-			return
-		}
+	if !eventually(func() bool { got = l.get(path); return is.MatchString(got) }) {
+		l.Fatalf("%s has no %s, but is %s", path, want, got)
 	}
-	l.Errorf("%s has no %s, but is %s", path, want, got)
 }
 
 // Who looks after a cluster sees in JSON, for Prometheus and in series what it does, also after the monitoring module was
 // updated and the node has died.
 func TestMonitoring(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.up(1)
 	source := filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)

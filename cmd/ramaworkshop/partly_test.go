@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
@@ -72,23 +72,33 @@ var Endless = Module("Endless", func(setup *Setup, topologies *Topologies) {
 
 // The first page names what holds a thread also to somebody who asks once, without the script that asks again.
 func TestEndlessIsNamed(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.up(1)
 	source := filepath.Join(t.TempDir(), "endless.go")
 	if err := os.WriteFile(source, []byte(holding), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	l.sees("runs", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2")
-	for n := range 2 { // nobody gets an answer
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	ctx, cancel := context.WithCancel(t.Context())
+	var posts sync.WaitGroup
+	defer posts.Wait()
+	defer cancel()
+	for n := range 2 {
 		r, err := http.NewRequestWithContext(ctx, http.MethodPost, l.http()+"/rest/Endless/depot/*in/append",
 			strings.NewReader(`{"data": "forever"}`))
-		if err == nil {
-			_, err = http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
 		}
-		if cancel(); err == nil {
-			t.Fatalf("record %d is processed", n)
-		}
+		posts.Go(func() {
+			answer, err := http.DefaultClient.Do(r)
+			if err != nil {
+				return
+			}
+			if answer.Body.Close(); answer.StatusCode == http.StatusOK {
+				t.Errorf("record %d is processed", n)
+			}
+		})
 	}
 	l.comes("/", `Endless</a>: .* everything else on its thread waits .task \d, topology turns, the record at offset 0 `)
 	l.comes("/modules/Endless", "a Go function that has not returned")

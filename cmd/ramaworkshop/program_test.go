@@ -7,10 +7,16 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // The README's example is a program of its own when it is set up as docs/program.md says.
 func TestOwnProgram(t *testing.T) {
+	suite.OnlyLong(t) // .ci/run runs it, too
+	t.Parallel()
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
@@ -49,7 +55,7 @@ func TestOwnProgram(t *testing.T) {
 	run := func(line string) string {
 		cmd := exec.CommandContext(t.Context(), "go", strings.Fields(line)[1:]...)
 		// What the package needs is on this machine: the test asks no network.
-		cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOFLAGS=-mod=mod", "GOPROXY=off", "GOWORK=off")
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOFLAGS=-mod=readonly", "GOPROXY=off", "GOWORK=off")
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", line, err, out)
@@ -58,7 +64,19 @@ func TestOwnProgram(t *testing.T) {
 	}
 	for _, line := range strings.Split(steps[0]+steps[1], "\n") {
 		switch {
-		case !strings.HasPrefix(line, "go "), line == "go mod tidy": // which asks for the tests of others, too
+		case !strings.HasPrefix(line, "go "):
+		case line == "go mod tidy":
+			// It would download the go.mod files of all indirect dependencies. With the requirements of the
+			// repository listed, the go command needs only the modules that the repository is built from.
+			mod, err := modfile.Parse("go.mod", []byte(read("go.mod")), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			edit := "go mod edit -require " + mod.Module.Mod.Path + "@v0.0.0"
+			for _, r := range mod.Require {
+				edit += " -require " + r.Mod.String()
+			}
+			run(edit)
 		case line == "go run .":
 			for _, want := range []string{"2", "4", "6"} {
 				if out := strings.Fields(run(line)); len(out) == 0 || out[len(out)-1] != want {

@@ -12,6 +12,7 @@ import (
 
 // The README's example runs as it stands there, and its links lead somewhere.
 func TestReadme(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("../../README.md")
 	if err != nil {
 		t.Fatal(err)

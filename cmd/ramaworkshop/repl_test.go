@@ -1,3 +1,5 @@
+//go:build unix
+
 package main
 
 import (
@@ -9,6 +11,7 @@ import (
 
 // At the prompt ctrl+c ends what runs, and nothing else; ctrl+d ends the prompt, and a signal does.
 func TestPromptKeys(t *testing.T) {
+	t.Parallel()
 	w := openWindow(t, "ramaworkshop", "repl").sees("ctrl+d the prompt")
 	w.press("x := 20 + 1\r").sees("> x := 20 + 1").press("x * 2\r").sees("42")
 	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").sees("running").press("\x03").sees("Stopped.")
@@ -34,6 +37,7 @@ func TestPromptKeys(t *testing.T) {
 
 // At the prompt a file is read again when it was saved, and the last call can be gone through.
 func TestPromptAndItsFile(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "own.go")
 	write := func(text string) {
 		if err := os.WriteFile(file, []byte("package main\n\n"+text+"\n"), 0o600); err != nil {

@@ -58,8 +58,9 @@ var Notes = Module("Notes", func(setup *Setup, topologies *Topologies) {
 
 // Programs in any language reach a module through HTTP.
 func TestREST(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.up(1)
 	source := filepath.Join(t.TempDir(), "notes.go")
 	if err := os.WriteFile(source, []byte(notes), 0o600); err != nil {
 		t.Fatal(err)

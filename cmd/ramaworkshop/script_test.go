@@ -1,31 +1,73 @@
 package main
 
 import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
+	"runtime"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
 func TestMain(m *testing.M) {
 	program.ServeIfChild()
 	if filepath.Base(os.Args[0]) != "ramaworkshop" { // this is no command of a test
-		// Tests have clusters of their own, and leave that alone which whoever runs them has in the environment.
-		for _, set := range os.Environ() {
-			if name, _, _ := strings.Cut(set, "="); strings.HasPrefix(name, "RAMAWORKSHOP_") && name != long {
-				os.Unsetenv(name)
-			}
-		}
+		prepareTests()
 	}
 	testscript.Main(m, map[string]func(){"ramaworkshop": main})
+}
+
+// prepareTests makes the tests independent of how their process was started.
+func prepareTests() {
+	// Tests have clusters of their own, and must not use one that the environment names.
+	for _, set := range os.Environ() {
+		name, _, _ := strings.Cut(set, "=")
+		if strings.HasPrefix(name, "RAMAWORKSHOP_") && name != suite.Variable && name != "RAMAWORKSHOP_BROWSER" {
+			os.Unsetenv(name)
+		}
+	}
+	// Under nohup, or in the background of a script, these signals are ignored. Child processes inherit that, unless the
+	// signal has a handler.
+	for _, sig := range []os.Signal{os.Interrupt, syscall.SIGHUP} {
+		if signal.Ignored(sig) {
+			signal.Notify(make(chan os.Signal, 1), sig)
+		}
+	}
+	// Most parallel tests wait for nodes, so more of them can run than there are cores. -parallel overrides this.
+	if err := flag.Set("test.parallel", strconv.Itoa(max(4, runtime.GOMAXPROCS(0)))); err != nil {
+		panic(err)
+	}
+}
+
+// waitLimit is how long a test waits for a condition before it fails. Only a failing test takes that long.
+const waitLimit = 2 * time.Minute
+
+// eventually polls a condition, less and less often, and reports whether it became true within waitLimit.
+func eventually(holds func() bool) bool {
+	pause := 10 * time.Millisecond
+	for end := time.Now().Add(waitLimit); !holds(); pause = min(pause*3/2, 500*time.Millisecond) {
+		if time.Now().After(end) {
+			return false
+		}
+		time.Sleep(pause)
+	}
+	return true
 }
 
 // The scripts in testdata are the command line as learners use it. A script's home is a folder of
@@ -34,29 +76,73 @@ func TestMain(m *testing.M) {
 //	solve EXERCISE [FILE]   write the solution, or that wrong answer, into the learner's file
 //	edit FILE OLD NEW       replace text in a file
 //	shows FILE              the last output is that file, but for times
+//	overrun FILE PATTERN    run a program that does not end, until it times out with that error
+//	unhurried ARGS...       run "ramaworkshop ARGS...", again if the grader's time limit cuts it short
 //
+// The condition [long] holds in the long suite. $WITHOUT_GO is a PATH without the go command.
 // With UPDATE_SCRIPTS=1 the outputs in the scripts are written anew.
 func TestScripts(t *testing.T) {
+	t.Parallel()
+	// The compiler of --native needs its caches, which it looks for in the home folder.
+	out, err := exec.Command("go", "env", "-json", "GOCACHE", "GOMODCACHE", "GOPATH", "GOFLAGS", "GOPROXY").Output()
+	var goEnv map[string]string
+	if err == nil {
+		err = json.Unmarshal(out, &goEnv)
+	}
+	self, notFound := exec.LookPath("ramaworkshop")
+	if err = errors.Join(err, notFound); err != nil {
+		t.Fatal(err)
+	}
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("NO_COLOR", "1")
-			// The compiler of --native needs its caches, which it looks for in the home folder.
-			for _, name := range []string{"GOCACHE", "GOMODCACHE", "GOPATH", "GOFLAGS", "GOPROXY"} {
-				value, err := exec.Command("go", "env", name).Output()
-				if err != nil {
-					return err
-				}
-				e.Setenv(name, strings.TrimSpace(string(value)))
+			e.Setenv("WITHOUT_GO", filepath.Dir(self))
+			for name, value := range goEnv {
+				e.Setenv(name, value)
 			}
 			return nil
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
-			"solve": solve, "edit": edit, "shows": shows,
+			"solve": solve, "edit": edit, "shows": shows, "overrun": overrun, "unhurried": unhurried,
 		},
+		Condition:     scriptCondition,
 		UpdateScripts: updates,
 	})
+}
+
+func scriptCondition(name string) (bool, error) {
+	if name != "long" {
+		return false, fmt.Errorf("unknown condition %q", name)
+	}
+	return suite.Long(), nil
+}
+
+// overrun doubles the timeout until the program has had the time to reach the place where it is stuck. TIMEOUT in the
+// pattern stands for the timeout.
+func overrun(ts *testscript.TestScript, _ bool, args []string) {
+	for timeout := 300 * time.Millisecond; timeout < waitLimit/2; timeout *= 2 {
+		if ts.Exec("ramaworkshop", "run", args[0], "--timeout", timeout.String()) == nil {
+			ts.Fatalf("%s ends without an error", args[0])
+		}
+		if regexp.MustCompile(strings.ReplaceAll(args[1], "TIMEOUT", timeout.String())).MatchString(ts.ReadFile("stderr")) {
+			return
+		}
+	}
+	ts.Fatalf("no match for %#q in stderr", args[1])
+}
+
+// unhurried is for programs that need a lot of CPU time to fail: on a busy machine the time limit may come first.
+func unhurried(ts *testscript.TestScript, neg bool, args []string) {
+	var err error
+	inTime := eventually(func() bool {
+		err = ts.Exec("ramaworkshop", args...)
+		return !strings.Contains(ts.ReadFile("stdout"), "did not end within")
+	})
+	if !inTime || (err != nil) != neg {
+		ts.Fatalf("finished in time: %v; error: %v", inTime, err)
+	}
 }
 
 func solve(ts *testscript.TestScript, _ bool, args []string) {

@@ -18,6 +18,8 @@ import (
 	"github.com/charmbracelet/x/term"
 	"github.com/creack/pty"
 	"github.com/hinshun/vt10x"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // window is a terminal of the kernel with the workshop in it.
@@ -192,6 +194,7 @@ const endless = "package main\n\nimport \"context\"\n\nfunc Main(ctx context.Con
 
 // Whatever the workshop does, a signal ends it, and the terminal is given back.
 func TestSignals(t *testing.T) {
+	t.Parallel()
 	states := map[string]func(t *testing.T) *window{
 		"chapters": func(t *testing.T) *window { return openWindow(t, "ramaworkshop").sees("quit") },
 		"help":     func(t *testing.T) *window { return openWindow(t, "ramaworkshop").sees("quit").press("?").sees("Keys") },
@@ -215,12 +218,20 @@ func TestSignals(t *testing.T) {
 			return openWindow(t, "ramaworkshop", "run", file).sees("it runs")
 		},
 	}
+	// The default suite has each state and each signal once; the long suite has all combinations.
+	quick := map[string]syscall.Signal{
+		"chapters": syscall.SIGINT, "help": syscall.SIGHUP, "editor": syscall.SIGTERM, "Main": syscall.SIGHUP,
+		"run": syscall.SIGTERM,
+	}
 	for name, open := range states {
 		for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP} {
 			if name == "editor" && sig == syscall.SIGINT {
 				continue // that is ctrl+c, and the editor's
 			}
 			t.Run(name+"/"+sig.String(), func(t *testing.T) {
+				if sig != quick[name] {
+					suite.OnlyLong(t)
+				}
 				w := open(t)
 				if err := w.cmd.Process.Signal(sig); err != nil {
 					t.Fatal(err)
@@ -233,6 +244,7 @@ func TestSignals(t *testing.T) {
 
 // ctrl+c while an editor runs is the editor's; on the screens it is a key, and in a watch the way out.
 func TestInterruptKey(t *testing.T) {
+	t.Parallel()
 	w := openWindow(t, "ramaworkshop").exercise()
 	for i := range 3 {
 		w.press("e").sees(fmt.Sprintf("Editor %d runs.", i+1)).press("\x03").sees("The editor was ended.")
@@ -243,6 +255,7 @@ func TestInterruptKey(t *testing.T) {
 
 // ctrl+z goes back to the shell, as often as one likes, and fg to the workshop. A stopped workshop can be ended.
 func TestStopped(t *testing.T) {
+	t.Parallel()
 	shell, err := exec.LookPath("bash")
 	if err != nil {
 		t.Skip(err)

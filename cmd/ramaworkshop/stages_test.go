@@ -14,11 +14,9 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
-
-// long is set where tests may take minutes.
-const long = "RAMAWORKSHOP_LONG"
 
 // exact counts the same visits as visits does, but exactly once.
 var exact = strings.Replace(visits, "})\n", `	m := topologies.Microbatch("exact")
@@ -41,14 +39,12 @@ type trial struct {
 }
 
 func newTrial(t *testing.T) *trial {
-	if os.Getenv(long) == "" {
-		t.Skip("takes minutes: " + long + "=1 runs it, as CI does")
-	}
+	suite.OnlyLong(t)
 	x := &trial{learner: newLearner(t), source: filepath.Join(t.TempDir(), "visits.go")}
 	if err := os.WriteFile(x.source, []byte(exact), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	x.sees("node3 ", "cluster", "up", "--nodes", "3")
+	x.up(3)
 	var err error
 	address := x.nodes()[2].Address
 	if x.node, err = api.Dial(address, nil); err != nil {
@@ -109,15 +105,11 @@ func (x *trial) during(what string, happens func()) {
 	x.Helper()
 	l := &load{c: x.client, end: make(chan struct{})}
 	l.run(x.T, func(error) bool { return true })
-	time.Sleep(100 * time.Millisecond)
+	l.advance(x.T)
 	happens()
 	x.until("the module runs again after "+what, served3, nil)
-	was := l.done.Load()
-	for end := time.Now().Add(time.Minute); l.done.Load() < was+100; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			x.Fatalf("%s: nothing is appended any more", what)
-		}
-	}
+	x.Logf("%s: the module runs again", what)
+	l.advance(x.T)
 	l.stop(x.T)
 	x.done += l.done.Load()
 	if n := counted(x.T, x.client); n < x.done {

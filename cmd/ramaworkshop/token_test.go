@@ -39,6 +39,7 @@ func guardedNode(t *testing.T, flags ...string) (site string, run func(args ...s
 
 // A token is printed once, lets a program in, and is revoked by its name.
 func TestToken(t *testing.T) {
+	t.Parallel()
 	site, run := guardedNode(t)
 	text, said := run("token", "create", "--role", "read", "--name", "shop", "--for", "30d")
 	if !regexp.MustCompile(`^rama_\w{26}\n$`).MatchString(text) || !strings.Contains(said, "The token shop has the role read") {
@@ -94,6 +95,7 @@ func TestToken(t *testing.T) {
 
 // A profile of a process is a file that "go tool pprof" reads.
 func TestProfile(t *testing.T) {
+	t.Parallel()
 	_, run := guardedNode(t)
 	file := filepath.Join(t.TempDir(), "p")
 	for _, f := range []struct{ args, want string }{

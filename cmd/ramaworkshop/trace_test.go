@@ -51,7 +51,7 @@ func TestTracePage(t *testing.T) {
 	l.sees("stored and processed", "append", "Visits <b>", "*visits", fmt.Sprintf("%q", textOfUsers))
 	link := regexp.MustCompile(`href="([^"]*depot=%2Avisits[^"]*)"`)
 	var way string
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(waitLimit); ; time.Sleep(50 * time.Millisecond) {
 		list := get(traces + "/traces")
 		m := link.FindStringSubmatch(list)
 		if m != nil && strings.Contains(list, "processed") { // by both topologies
@@ -66,7 +66,7 @@ func TestTracePage(t *testing.T) {
 		}
 	}
 	body := get(way)
-	for end := time.Now().Add(20 * time.Second); !strings.Contains(body, "total takes it") && time.Now().Before(end); {
+	for end := time.Now().Add(waitLimit); !strings.Contains(body, "total takes it") && time.Now().Before(end); {
 		time.Sleep(50 * time.Millisecond) // a microbatch waits for more
 		body = get(way)
 	}
@@ -81,6 +81,11 @@ func TestTracePage(t *testing.T) {
 	if body := get(traces + "/traces?depot=*visits&partition=x&offset=99"); !strings.Contains(body, "There is no trace") {
 		t.Errorf("a record without a trace:\n%s", body)
 	}
+	t.Run("browser", func(t *testing.T) { fitsBrowser(t, way) })
+}
+
+// fitsBrowser checks the page of a trace in a wide and a narrow window.
+func fitsBrowser(t *testing.T, way string) {
 	for _, width := range []int{1280, 390} {
 		ctx := newBrowser(t, width).ctx
 		if err := chromedp.Do(ctx, chromedp.Navigate(way)); err != nil {

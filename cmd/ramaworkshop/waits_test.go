@@ -3,12 +3,12 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 )
 
 // slowly is a module whose tasks take so long until they are there.
@@ -31,6 +31,7 @@ var Slow = Module("Slow", func(setup *Setup, _ *Topologies) {
 
 // An update that waits for a worker whose node is gone says so, and what brings it back. Then it goes on.
 func TestDeploySaysWhyItWaits(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
 	file := filepath.Join(t.TempDir(), "slow.go")
 	write := func(takes string) {
@@ -39,33 +40,47 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	l.sees("node3 ", "cluster", "up", "--nodes", "3")
+	l.up(3)
 	write("0")
 	l.sees("runs", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
 
-	write("3 * time.Second") // in which its node is killed
-	update := exec.CommandContext(t.Context(), "ramaworkshop", "deploy", "--dir", l.dir, "--action", "update", "--source", file)
-	shown := newSaid()
-	update.Stdout, update.Stderr = shown, shown
-	if err := update.Start(); err != nil {
-		t.Fatal(err)
-	}
-	for end := time.Now().Add(longest); ; time.Sleep(50 * time.Millisecond) {
-		if out, _ := l.types("status", "Slow", "--dir", l.dir); strings.Contains(out, "is updating") &&
-			!strings.Contains(out, "which ends") && strings.Count(out, "\nInstance") == 1 {
-			break
+	// The node has to be killed while the new workers start. If they were quicker, they get slower.
+	for seconds := 3; ; seconds *= 2 {
+		write(fmt.Sprint(seconds, " * time.Second"))
+		update := exec.CommandContext(t.Context(), "ramaworkshop", "deploy", "--dir", l.dir, "--action", "update",
+			"--source", file)
+		shown := newSaid()
+		update.Stdout, update.Stderr = shown, shown
+		if err := update.Start(); err != nil {
+			t.Fatal(err)
 		}
-		if time.Now().After(end) {
+		const done = "Module Slow runs"
+		if !eventually(func() bool {
+			out, _ := l.types("status", "Slow", "--dir", l.dir)
+			return shown.has(done) || strings.Contains(out, "is updating") && !strings.Contains(out, "which ends") &&
+				strings.Count(out, "\nInstance") == 1
+		}) {
 			t.Fatal("the workers before the update do not end")
 		}
-	}
-	l.sees("is dead", "cluster", "kill", "node3")
-	shown.expect("on node3 is lost: its node is gone. It comes back with its node: ramaworkshop cluster start node3 --dir ")
-	l.sees("node3 runs", "cluster", "start", "node3")
-	if err := update.Wait(); err != nil {
-		t.Fatal(err)
-	}
-	if text := <-shown.text; !strings.Contains(text, "Module Slow runs") || strings.Contains(text, "is lost") {
-		t.Errorf("it prints %q", text)
+		l.sees("is dead", "cluster", "kill", "node3")
+		const why = "on node3 is lost: its node is gone. It comes back with its node: ramaworkshop cluster start node3 --dir "
+		if !eventually(func() bool { return shown.has(why) || shown.has(done) }) {
+			t.Fatalf("it prints %q", <-shown.text)
+		}
+		waited := shown.has(why)
+		if waited {
+			shown.expect(why)
+		}
+		l.sees("node3 runs", "cluster", "start", "node3")
+		if err := update.Wait(); err != nil {
+			t.Fatal(err)
+		}
+		if !waited && seconds < 20 {
+			continue
+		}
+		if text := <-shown.text; !waited || !strings.Contains(text, done) || strings.Contains(text, "is lost") {
+			t.Errorf("it prints %q", text)
+		}
+		return
 	}
 }

@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -33,8 +35,16 @@ func (s *said) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
+// has reports whether a text was written.
+func (s *said) has(text string) bool {
+	got := <-s.text
+	s.text <- got
+	return strings.Contains(got, text)
+}
+
 // expect waits for a text and drops what was written up to its end.
 func (s *said) expect(text string) {
+	late := time.After(waitLimit)
 	for {
 		got := <-s.text
 		if _, rest, ok := strings.Cut(got, text); ok {
@@ -42,11 +52,16 @@ func (s *said) expect(text string) {
 			return
 		}
 		s.text <- got
-		<-s.changed
+		select {
+		case <-s.changed:
+		case <-late:
+			panic(fmt.Sprintf("%q was not written in %v, only %q", text, waitLimit, got))
+		}
 	}
 }
 
 func TestWatch(t *testing.T) {
+	t.Parallel()
 	folder, err := workshop.Open(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -103,6 +118,7 @@ func (s slow) Grade(
 }
 
 func TestNewestSaveWins(t *testing.T) {
+	t.Parallel()
 	folder, err := workshop.Open(t.TempDir())
 	if err != nil {
 		t.Fatal(err)

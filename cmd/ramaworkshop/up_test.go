@@ -1,0 +1,86 @@
+//go:build unix
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+// up starts a new cluster of at most five nodes on ports that are reserved for the test.
+//
+// A parallel test must use it instead of "cluster up" on an empty folder. That command takes the first free ports, so
+// clusters that start at the same time, or while a node of another one is down, would contact each other's nodes.
+func (l *learner) up(nodes int) {
+	l.Helper()
+	if _, err := workshop.Open(l.dir); err != nil {
+		l.Fatal(err)
+	}
+	c, err := local.At(l.dir)
+	if err != nil {
+		l.Fatal(err)
+	}
+	l.ports = reservePorts(l.T)
+	var planned []local.Node
+	for i := range nodes {
+		at := func(n int) string { return fmt.Sprint("127.0.0.1:", l.ports.Addr().(*net.TCPAddr).Port+3*i+n) }
+		planned = append(planned, local.Node{Name: fmt.Sprint("node", i+1), Bind: at(1), RPC: at(2), HTTP: at(3), Expect: nodes})
+	}
+	dir := filepath.Join(c.Folder(), ".cluster")
+	b, err := json.Marshal(map[string]any{"dir": dir, "nodes": planned})
+	if err == nil {
+		err = os.Mkdir(dir, 0o755)
+	}
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, "cluster.json"), b, 0o644)
+	}
+	if err != nil {
+		l.Fatal(err)
+	}
+	l.sees(fmt.Sprintf("node%d ", nodes), "cluster", "up", "--nodes", strconv.Itoa(nodes))
+}
+
+// reservePorts reserves a block of ports, also against other test processes, by listening on the first one. The blocks
+// are below the range from which the kernel assigns ports.
+func reservePorts(t *testing.T) net.Listener {
+	t.Helper()
+	const first, last, size = 22000, 22499, 16
+	var err error
+	for port := first; port+size-1 <= last; port += size {
+		var l net.Listener
+		if l, err = net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
+			return l
+		}
+	}
+	t.Fatalf("no block of ports from %d to %d is free: %v", first, last, err)
+	return nil
+}
+
+// seesSoon repeats a command until it prints some words.
+func (l *learner) seesSoon(words string, args ...string) {
+	l.Helper()
+	var out string
+	if !eventually(func() bool {
+		out, _ = l.types(append(args, "--dir", l.dir)...)
+		return strings.Contains(out, words)
+	}) {
+		l.Fatalf("%s prints %q; wanted are the words %q", strings.Join(args, " "), out, words)
+	}
+}
+
+// exited waits until a process that was killed is gone.
+func exited(t *testing.T, pid int) {
+	t.Helper()
+	if !eventually(func() bool { return !isThere(pid) }) {
+		t.Fatalf("the process %d does not exit", pid)
+	}
+}
