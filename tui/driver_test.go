@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"context"
 	"flag"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"runtime/pprof"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -23,7 +26,7 @@ var rewrite = flag.Bool("rewrite", false, "write the goldens anew")
 
 // driver runs the program as a learner sees it: keys go in, a screen comes out.
 type driver struct {
-	t      *testing.T
+	t      testing.TB
 	folder *workshop.Folder
 	grader *fakeGrader
 	w, h   int
@@ -32,13 +35,19 @@ type driver struct {
 	term  vt10x.Terminal
 	raw   strings.Builder
 	first time.Time // of the output
+	shown string    // the screen, or "" if there has been output since it was read
 
 	in     *io.PipeWriter
 	done   chan error
 	err    error
 	began  time.Time
 	cancel context.CancelFunc
+
+	watched bool // the program is known to watch the folder
 }
+
+// waitLimit is how long a test waits for a condition before it fails. Only a failing test takes that long.
+const waitLimit = time.Minute
 
 // Write takes the program's output.
 func (d *driver) Write(b []byte) (int, error) {
@@ -48,6 +57,7 @@ func (d *driver) Write(b []byte) (int, error) {
 		d.first = time.Now()
 	}
 	d.raw.Write(b)
+	d.shown = ""
 	// The output is not a terminal in raw mode, so the program counts on line feeds being mapped.
 	if _, err := d.term.Write(bytes.ReplaceAll(b, []byte("\n"), []byte("\r\n"))); err != nil {
 		return 0, err
@@ -58,7 +68,7 @@ func (d *driver) Write(b []byte) (int, error) {
 // newFolder makes a learner's folder in a home of its own.
 func newFolder(t testing.TB) (f *workshop.Folder, env []string) {
 	t.Helper()
-	home := t.TempDir()
+	home := quickTempDir(t)
 	f, err := workshop.Open(filepath.Join(home, "ramaworkshop"))
 	if err != nil {
 		t.Fatal(err)
@@ -66,8 +76,23 @@ func newFolder(t testing.TB) (f *workshop.Folder, env []string) {
 	return f, []string{"HOME=" + home, "TERM=xterm-256color"}
 }
 
+// quickTempDir is t.TempDir in memory, if the system has such a file system. A learner's folder has hundreds of files and
+// directories, and on a disk, creating them takes longer than most tests.
+func quickTempDir(t testing.TB) string {
+	dir, err := os.MkdirTemp("/dev/shm", "ramaworkshop-test-")
+	if err != nil {
+		return t.TempDir()
+	}
+	t.Cleanup(func() {
+		if err := os.RemoveAll(dir); err != nil {
+			t.Error(err)
+		}
+	})
+	return dir
+}
+
 // start opens the workshop on a window of w × h. change may change the options.
-func start(t *testing.T, w, h int, change func(o *Options)) *driver {
+func start(t testing.TB, w, h int, change func(o *Options)) *driver {
 	t.Helper()
 	f, env := newFolder(t)
 	d := newDriver(t, w, h)
@@ -87,7 +112,7 @@ func start(t *testing.T, w, h int, change func(o *Options)) *driver {
 	return d
 }
 
-func newDriver(t *testing.T, w, h int) *driver {
+func newDriver(t testing.TB, w, h int) *driver {
 	return &driver{
 		t: t, w: w, h: h, term: vt10x.New(vt10x.WithSize(w, h), vt10x.WithWriter(io.Discard)),
 		done: make(chan error, 1), began: time.Now(),
@@ -100,12 +125,31 @@ func (d *driver) run(program func(ctx context.Context, in io.Reader, out io.Writ
 	d.in = keys
 	ctx, cancel := context.WithCancel(context.Background())
 	d.cancel = cancel
-	go func() { d.done <- program(ctx, in, d) }()
+	go pprof.Do(ctx, pprof.Labels("driver", d.label()), func(ctx context.Context) { d.done <- program(ctx, in, d) })
 	d.t.Cleanup(func() {
 		cancel()
 		d.in.Close()
 		d.wait()
 	})
+}
+
+// label identifies the goroutines of the driver's program in a profile.
+func (d *driver) label() string { return fmt.Sprintf("<%p>", d) }
+
+// watching waits until the program watches the folder. It starts to after the first frame, which the screen does not
+// show, and it does not report earlier saves.
+func (d *driver) watching() {
+	d.t.Helper()
+	d.watched = d.watched || d.poll(func() bool {
+		var profile strings.Builder
+		_ = pprof.Lookup("goroutine").WriteTo(&profile, 1) // a Builder does not fail
+		return slices.ContainsFunc(strings.Split(profile.String(), "\n\n"), func(stack string) bool {
+			return strings.Contains(stack, d.label()) && strings.Contains(stack, "workshop.(*watcher).loop")
+		})
+	})
+	if !d.watched {
+		d.t.Fatal("the program does not watch the folder")
+	}
 }
 
 // wait waits for the program's end and returns its error.
@@ -116,14 +160,16 @@ func (d *driver) wait() error {
 	select {
 	case d.err = <-d.done:
 		d.done = nil
-	case <-time.After(10 * time.Second):
+	case <-time.After(waitLimit):
 		d.t.Error("the program does not end")
 	}
 	return d.err
 }
 
+// keyBytes are what a terminal sends for keys. esc is in the kitty encoding: a bare ESC also starts other keys, and only
+// a pause after it distinguishes them.
 var keyBytes = map[string]string{
-	"enter": "\r", "esc": "\x1b", "tab": "\t", "shift+tab": "\x1b[Z", "up": "\x1b[A", "down": "\x1b[B",
+	"enter": "\r", "esc": "\x1b[27u", "tab": "\t", "shift+tab": "\x1b[Z", "up": "\x1b[A", "down": "\x1b[B",
 	"right": "\x1b[C", "left": "\x1b[D", "space": " ", "ctrl+c": "\x03", "ctrl+p": "\x10", "ctrl+n": "\x0e",
 	"backspace": "\x7f", "pgdown": "\x1b[6~", "ctrl+d": "\x04",
 }
@@ -139,22 +185,20 @@ func (d *driver) press(keys ...string) *driver {
 		if _, err := io.WriteString(d.in, b); err != nil {
 			d.t.Fatalf("press %s: %v", k, err)
 		}
-		if k == "esc" {
-			// Alone it is the beginning of other keys, too: the reader waits for more.
-			d.settle()
-		}
 	}
 	return d
 }
 
-// settle waits until the screen has not changed for a moment.
+// settle waits until the screen has not changed for a number of polls, which take longer on a busy machine. It gives
+// unwanted changes a chance to appear; to wait for a wanted one, use sees.
 func (d *driver) settle() *driver {
-	last, since := d.screen(), time.Now()
+	last, same := d.screen(), 0
 	d.poll(func() bool {
 		if s := d.screen(); s != last {
-			last, since = s, time.Now()
+			last, same = s, 0
 		}
-		return time.Since(since) > 80*time.Millisecond
+		same++
+		return same > 16
 	})
 	return d
 }
@@ -168,7 +212,7 @@ func (d *driver) wrote() string {
 
 // poll waits until f holds, and reports whether it did in time.
 func (d *driver) poll(f func() bool) bool {
-	for deadline := time.Now().Add(20 * time.Second); time.Now().Before(deadline); time.Sleep(2 * time.Millisecond) {
+	for deadline := time.Now().Add(waitLimit); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
 		if f() {
 			return true
 		}
@@ -180,6 +224,9 @@ func (d *driver) poll(f func() bool) bool {
 func (d *driver) screen() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.shown != "" {
+		return d.shown
+	}
 	d.term.Lock()
 	defer d.term.Unlock()
 	lines := make([]string, d.h)
@@ -192,7 +239,8 @@ func (d *driver) screen() string {
 		}
 		lines[y] = strings.TrimRight(string(row), " ")
 	}
-	return strings.Join(lines, "\n") + "\n"
+	d.shown = strings.Join(lines, "\n") + "\n"
+	return d.shown
 }
 
 // sees waits for texts to be on the screen.
@@ -242,6 +290,7 @@ func (d *driver) open(id string) *driver {
 // save saves an exercise's file, as an editor does: beside it, and then in its place.
 func (d *driver) save(id, text string) *driver {
 	d.t.Helper()
+	d.watching()
 	path := d.folder.File(d.exercise(id))
 	if err := os.WriteFile(path+"~", []byte(text), 0o644); err != nil {
 		d.t.Fatal(err)
@@ -252,22 +301,21 @@ func (d *driver) save(id, text string) *driver {
 	return d
 }
 
-// becomes is how long a screen may take to become the one in testdata: what is under way changes it for a moment.
-const becomes = 5 * time.Second
-
-// golden compares the screen with the one in testdata.
+// golden waits for the screen to be the one in testdata.
 func (d *driver) golden(name string) *driver {
 	d.t.Helper()
 	d.settle()
 	want, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
-	for end := time.Now().Add(becomes); !*rewrite && err == nil && d.screen() != string(want) && time.Now().Before(end); {
-		time.Sleep(20 * time.Millisecond)
-	}
-	compareGolden(d.t, name, d.screen())
+	var got string
+	d.poll(func() bool {
+		got = d.screen()
+		return got == string(want) || *rewrite || err != nil
+	})
+	compareGolden(d.t, name, got)
 	return d
 }
 
-func compareGolden(t *testing.T, name, got string) {
+func compareGolden(t testing.TB, name, got string) {
 	t.Helper()
 	file := filepath.Join("testdata", name+".txt")
 	if *rewrite {

@@ -14,6 +14,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -185,13 +186,13 @@ func TestEverySizeFits(t *testing.T) {
 			t.Parallel()
 			h := newHarness(t, 80, 24)
 			scene(h)
-			n := 0
+			n, thinned := 0, suite.Size(17, 1)
 			for w := 20; w <= 200; w++ {
 				for rows := 8; rows <= 60; rows++ {
 					// A part of all sizes for each scene, and all of those that are near a border.
 					border := w == minWidth || w == columnsWidth || rows == minHeight || rows == columnsHeight ||
 						rows == stackedHeight
-					if n++; n%23 != 0 && !(border && n%5 == 0) {
+					if n++; n%(23*thinned) != 0 && !(border && n%(5*thinned) == 0) {
 						continue
 					}
 					h.send(tea.WindowSizeMsg{Width: w, Height: rows})
@@ -308,7 +309,7 @@ func TestAnyKeys(t *testing.T) {
 					t.Fatalf("after %v: %v", pressed[max(0, len(pressed)-30):], r)
 				}
 			}()
-			for i := range 1500 {
+			for i := range suite.Size(250, 1500) {
 				if i%250 == 0 {
 					h.open(countsID)
 				}

@@ -91,7 +91,7 @@ func TestPlainWatch(t *testing.T) {
 			Folder: f, Grader: &fakeGrader{hold: make(chan struct{})}, Env: env, In: in, Out: out, Plain: true,
 		})
 	}()
-	d := &driver{t: t, folder: f}
+	d := &driver{t: t, folder: f, watched: true} // the test waits for "Watching." itself
 	sees := func(s string) {
 		t.Helper()
 		if !d.poll(func() bool { return strings.Contains(out.String(), s) }) {

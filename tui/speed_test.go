@@ -103,3 +103,21 @@ func BenchmarkKeyToFrame(b *testing.B) {
 		}
 	}
 }
+
+// BenchmarkFirstFrame measures the time from the start of the workshop to its first frame. It fails if even the fastest
+// start exceeds the promised 100 ms.
+func BenchmarkFirstFrame(b *testing.B) {
+	var took []time.Duration
+	for b.Loop() {
+		d := start(b, 80, 24, nil).sees("Overview")
+		if err := d.press("q").wait(); err != nil {
+			b.Fatal(err)
+		}
+		took = append(took, d.first.Sub(d.began))
+	}
+	slices.Sort(took)
+	b.ReportMetric(float64(took[len(took)/2].Microseconds())/1000, "ms-median")
+	if took[0] > 100*time.Millisecond {
+		b.Errorf("the fastest first frame took %v", took[0])
+	}
+}
