@@ -3,22 +3,14 @@
 package certs
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"crypto/x509/pkix"
 	"encoding/base64"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
-	"math/big"
-	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 )
@@ -28,156 +20,75 @@ const (
 	authority = "ca"
 	node      = "node"
 	client    = "client"
+	web       = "web" // a second certificate for the node's key, which browsers see; optional
 	GossipKey = "gossip.key"
 )
 
 // nodeName is the name in the certificates of nodes, whatever their addresses are.
 const nodeName = "node.ramaworkshop"
 
-const valid = 10 * 365 * 24 * time.Hour
-
-// Create makes the folder. Where it has an authority already, that signs new certificates, which replace the old ones,
-// and everything else stays. Browsers reach the nodes at hosts, IP addresses or names; without any they are as before.
-func Create(dir string, hosts ...string) (renewed bool, err error) {
-	for _, h := range hosts {
-		if net.ParseIP(h) == nil && (h == "" || strings.ContainsAny(h, "/:@ ")) {
-			return false, fmt.Errorf("%q is no name and no IP address of a node, such as 10.0.0.1 or node1.example.org", h)
-		}
-	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return false, err
-	}
-	ca, caKey, err := readAuthority(dir)
-	switch renewed = err == nil; {
-	case errors.Is(err, fs.ErrNotExist):
-		if ca, caKey, err = sign(dir, authority, nil, nil); err != nil {
-			return false, err
-		}
-	case err != nil:
-		return false, err
-	}
-	if old, err := read(dir, node); err == nil && len(hosts) == 0 {
-		hosts = named(old.Leaf)
-	}
-	for _, name := range []string{node, client} {
-		if _, _, err := sign(dir, name, ca, caKey, hosts...); err != nil {
-			return false, err
-		}
-	}
-	if _, err := os.Stat(filepath.Join(dir, GossipKey)); !errors.Is(err, fs.ErrNotExist) {
-		return renewed, err
-	}
-	key := make([]byte, 32)
-	rand.Read(key)
-	return renewed, write(dir, GossipKey, []byte(base64.StdEncoding.EncodeToString(key)+"\n"), 0o600)
-}
-
-func readAuthority(dir string) (*x509.Certificate, *ecdsa.PrivateKey, error) {
-	if _, err := os.Stat(filepath.Join(dir, authority+".pem")); err != nil {
-		return nil, nil, err
-	}
-	pair, err := read(dir, authority)
-	if err != nil {
-		return nil, nil, fmt.Errorf("%w; it is needed to sign certificates: run this where the folder was made", err)
-	}
-	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
-	if !ok {
-		return nil, nil, fmt.Errorf("%s: the key of the authority was not made by ramaworkshop", dir)
-	}
-	return pair.Leaf, key, nil
-}
-
-// named are the hosts in the certificate of a node.
-func named(c *x509.Certificate) []string {
-	hosts := slices.Clone(c.DNSNames)
-	for _, ip := range c.IPAddresses {
-		hosts = append(hosts, ip.String())
-	}
-	return hosts
-}
-
-// sign makes a key and its certificate; the authority signs its own. Hosts are those of a node.
-func sign(dir, name string, ca *x509.Certificate, caKey *ecdsa.PrivateKey, hosts ...string) (*x509.Certificate,
-	*ecdsa.PrivateKey, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		return nil, nil, err
-	}
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 126))
-	if err != nil {
-		return nil, nil, err
-	}
-	now := time.Now()
-	c := &x509.Certificate{
-		SerialNumber: serial, Subject: pkix.Name{CommonName: "ramaworkshop " + name},
-		NotBefore: now.Add(-24 * time.Hour), NotAfter: now.Add(valid), // clocks differ
-		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
-	}
-	switch name {
-	case authority:
-		c.IsCA, c.BasicConstraintsValid, c.KeyUsage, c.ExtKeyUsage = true, true, x509.KeyUsageCertSign, nil
-		ca, caKey = c, key
-	case node:
-		hosts = append([]string{nodeName, "localhost", "127.0.0.1", "::1"}, hosts...)
-		slices.Sort(hosts)
-		for _, h := range slices.Compact(hosts) {
-			if ip := net.ParseIP(h); ip != nil {
-				c.IPAddresses = append(c.IPAddresses, ip)
-			} else {
-				c.DNSNames = append(c.DNSNames, h)
-			}
-		}
-		c.ExtKeyUsage = append(c.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
-	}
-	der, err := x509.CreateCertificate(rand.Reader, c, ca, &key.PublicKey, caKey)
-	if err != nil {
-		return nil, nil, err
-	}
-	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
-	if err != nil {
-		return nil, nil, err
-	}
-	if c, err = x509.ParseCertificate(der); err != nil {
-		return nil, nil, err
-	}
-	block := func(kind string, b []byte) []byte { return pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: b}) }
-	return c, key, errors.Join(
-		write(dir, name+"-key.pem", block("PRIVATE KEY", keyDER), 0o600),
-		write(dir, name+".pem", block("CERTIFICATE", der), 0o644))
-}
-
-// write replaces a file as a whole.
-func write(dir, name string, b []byte, mode os.FileMode) error {
-	tmp := filepath.Join(dir, "."+name+".new")
-	if err := os.WriteFile(tmp, b, mode); err != nil {
-		return err
-	}
-	return os.Rename(tmp, filepath.Join(dir, name))
-}
-
 func read(dir, name string) (tls.Certificate, error) {
-	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, name+".pem"), filepath.Join(dir, name+"-key.pem"))
+	key := name
+	if name == web {
+		key = node
+	}
+	pair, err := tls.LoadX509KeyPair(filepath.Join(dir, name+".pem"), filepath.Join(dir, key+"-key.pem"))
+	if errors.Is(err, fs.ErrPermission) {
+		return pair, denied(err)
+	}
 	if err != nil {
 		return pair, fmt.Errorf("read the certificate %q in %s: %w", name, dir, err)
 	}
 	return pair, nil
 }
 
-// Node returns how a node with that folder is reached, and how it reaches others.
+// denied adds advice to the error for a file that this process may not read.
+func denied(err error) error {
+	return fmt.Errorf("%w: the user that runs this process needs read access to the file and its directory. For the "+
+		"systemd service, give both to the group ramaworkshop-tls, with modes 0640 and 0750", err)
+}
+
+// Node returns how a node with that folder is reached, and how it reaches others. If the directory has a usable
+// certificate for browsers, server lists it second: a handshake selects the first, and only Web uses the second.
 func Node(dir string) (server, out *tls.Config, err error) {
-	pair, pool, err := load(dir, node)
+	pair, pool, err := load(dir, node, time.Now())
 	if err != nil {
 		return nil, nil, err
 	}
+	pairs := []tls.Certificate{pair}
+	if forBrowsers, _, err := load(dir, web, time.Now()); err == nil { // Watch reports the error
+		pairs = append(pairs, forBrowsers)
+	}
 	return &tls.Config{
-		Certificates: []tls.Certificate{pair}, ClientCAs: pool, ClientAuth: tls.RequireAndVerifyClientCert,
+		Certificates: pairs, ClientCAs: pool, ClientAuth: tls.RequireAndVerifyClientCert,
 		MinVersion: tls.VersionTLS13,
 	}, asks(pair, pool), nil
 }
 
-// Web returns how browsers, and programs that have no certificate, reach a node: server is that of Node.
+// Web returns how browsers, and programs that have no certificate, reach a node: server is that of Node. It presents
+// the certificate for browsers while that is valid, and otherwise the node's own, which only Apple's systems reject.
 func Web(server *tls.Config) *tls.Config {
-	return &tls.Config{Certificates: server.Certificates, MinVersion: tls.VersionTLS12}
+	presenting := func(pair tls.Certificate) *tls.Config {
+		return &tls.Config{
+			Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"},
+		}
+	}
+	c := presenting(server.Certificates[0])
+	if len(server.Certificates) == 1 {
+		return c
+	}
+	preferred, now := presenting(server.Certificates[1]), time.Now
+	if server.Time != nil {
+		now = server.Time
+	}
+	// GetCertificate would not do: it is skipped for clients that connect to an IP address.
+	c.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		if now().After(preferred.Certificates[0].Leaf.NotAfter) {
+			return nil, nil // selects c
+		}
+		return preferred, nil
+	}
+	return c
 }
 
 // Client returns how nodes are reached by someone who is none. A node's folder serves, too.
@@ -186,7 +97,7 @@ func Client(dir string) (*tls.Config, error) {
 	if _, err := os.Stat(filepath.Join(dir, client+".pem")); errors.Is(err, fs.ErrNotExist) {
 		name = node
 	}
-	pair, pool, err := load(dir, name)
+	pair, pool, err := load(dir, name, time.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -199,8 +110,11 @@ func asks(pair tls.Certificate, pool *x509.CertPool) *tls.Config {
 	}
 }
 
-func load(dir, name string) (pair tls.Certificate, pool *x509.CertPool, err error) {
+func load(dir, name string, now time.Time) (pair tls.Certificate, pool *x509.CertPool, err error) {
 	b, err := os.ReadFile(filepath.Join(dir, authority+".pem"))
+	if errors.Is(err, fs.ErrPermission) {
+		return pair, nil, denied(err)
+	}
 	if err != nil {
 		return pair, nil, fmt.Errorf("%w: --tls-dir names the folder with the certificates of the cluster; "+
 			"\"ramaworkshop tls init --tls-dir %s\" makes those of a new one, once for all nodes", err, dir)
@@ -211,8 +125,17 @@ func load(dir, name string) (pair tls.Certificate, pool *x509.CertPool, err erro
 	if pair, err = read(dir, name); err != nil {
 		return pair, nil, err
 	}
-	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: pool, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
+	usage := x509.ExtKeyUsageClientAuth
+	if name == web {
+		usage = x509.ExtKeyUsageServerAuth
+	}
+	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{usage}})
 	if err != nil {
+		for _, e := range expiries(dir, authority, name) {
+			if now.After(e.At) {
+				return pair, pool, errors.New(e.describe(dir, now))
+			}
+		}
 		err = fmt.Errorf("the certificate %q in %s does not count here: %w (its files belong together, and to the clock of "+
 			"this machine)", name, dir, err)
 	}
@@ -228,6 +151,9 @@ func Gossip(dir, given string) ([]byte, error) {
 	if given == "" && dir != "" {
 		from = filepath.Join(dir, GossipKey)
 		b, err := os.ReadFile(from)
+		if errors.Is(err, fs.ErrPermission) {
+			return nil, denied(err)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("%w: all nodes have the one that \"ramaworkshop tls init\" has made, or get it with "+
 				"--encrypt", err)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 // shake lets a client and a server greet each other, and returns who the server takes the client for.
@@ -122,7 +123,7 @@ func TestWrongFolders(t *testing.T) {
 	f("no key", "node-key.pem", func(dir string) { os.Remove(filepath.Join(dir, "node-key.pem")) })
 	f("text", "no certificate", func(dir string) { os.WriteFile(filepath.Join(dir, "ca.pem"), []byte("x"), 0o600) })
 	f("another authority", "belong together", func(dir string) {
-		if _, _, err := sign(dir, authority, nil, nil); err != nil {
+		if err := (&signer{dir: dir, now: time.Now()}).createAuthority(); err != nil {
 			t.Fatal(err)
 		}
 	})

@@ -1,0 +1,202 @@
+package certs
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/base64"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	day = 24 * time.Hour
+	// backdate allows for machines whose clocks are behind.
+	backdate = day
+	lifetime = 10 * 365 * day
+	// webLifetime, with backdate, stays below the 825 days that Apple's systems accept for a server certificate.
+	webLifetime = 820 * day
+)
+
+// Create writes a TLS directory. If dir already has an authority, Create renews all certificates, and keeps the
+// authority's key and the gossip key, so that old and new certificates work together. Hosts are the IP addresses and
+// names at which browsers reach the nodes; without any, the previous ones are kept.
+func Create(dir string, hosts ...string) (renewed bool, err error) {
+	return create(dir, time.Now(), hosts...)
+}
+
+func create(dir string, now time.Time, hosts ...string) (renewed bool, err error) {
+	for _, h := range hosts {
+		if net.ParseIP(h) == nil && (h == "" || strings.ContainsAny(h, "/:@ ")) {
+			return false, fmt.Errorf("%q is no name and no IP address of a node, such as 10.0.0.1 or node1.example.org", h)
+		}
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return false, err
+	}
+	s := &signer{dir: dir, now: now}
+	if _, err = os.Stat(filepath.Join(dir, authority+".pem")); errors.Is(err, fs.ErrNotExist) {
+		err = s.createAuthority()
+	} else {
+		renewed, err = true, s.renewAuthority()
+	}
+	if err != nil {
+		return false, err
+	}
+	if old, err := read(dir, node); err == nil && len(hosts) == 0 {
+		hosts = named(old.Leaf)
+	}
+	hosts = append([]string{nodeName, "localhost", "127.0.0.1", "::1"}, hosts...)
+	slices.Sort(hosts)
+	if err := s.issueAll(slices.Compact(hosts)); err != nil {
+		return false, err
+	}
+	if _, err := os.Stat(filepath.Join(dir, GossipKey)); !errors.Is(err, fs.ErrNotExist) {
+		return renewed, err
+	}
+	key := make([]byte, 32)
+	rand.Read(key)
+	return renewed, write(dir, GossipKey, []byte(base64.StdEncoding.EncodeToString(key)+"\n"), 0o600)
+}
+
+// named returns the hosts in the certificate of a node.
+func named(c *x509.Certificate) []string {
+	hosts := slices.Clone(c.DNSNames)
+	for _, ip := range c.IPAddresses {
+		hosts = append(hosts, ip.String())
+	}
+	return hosts
+}
+
+// signer writes keys and certificates to a directory.
+type signer struct {
+	dir   string
+	now   time.Time
+	ca    *x509.Certificate
+	caKey *ecdsa.PrivateKey
+}
+
+func subject(name string) pkix.Name { return pkix.Name{CommonName: "ramaworkshop " + name} }
+
+func (s *signer) createAuthority() (err error) {
+	if s.caKey, err = s.newKey(authority); err != nil {
+		return err
+	}
+	return s.signAuthority(s.now.Add(-backdate), nil)
+}
+
+// renewAuthority signs the authority's key again. A chain is valid only while its root is, so new certificates alone
+// would not extend the cluster's life.
+func (s *signer) renewAuthority() error {
+	pair, err := read(s.dir, authority)
+	if errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	if err != nil {
+		return fmt.Errorf("%w; it is needed to sign certificates: run this where the folder was made", err)
+	}
+	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
+	if !ok {
+		return fmt.Errorf("%s: the key of the authority was not made by ramaworkshop", s.dir)
+	}
+	s.ca, s.caKey = pair.Leaf, key
+	if own := subject(authority).String(); s.ca.Subject.String() == own && s.ca.Issuer.String() == own {
+		return s.signAuthority(s.ca.NotBefore, s.ca.SubjectKeyId)
+	}
+	// The operator has supplied this authority, and renews it.
+	if s.now.After(s.ca.NotAfter) {
+		return fmt.Errorf("%s expired on %s, and ramaworkshop renews only an authority that it created: replace the "+
+			"file with a renewed certificate for %q", filepath.Join(s.dir, authority+".pem"),
+			s.ca.NotAfter.Format(time.DateOnly), s.ca.Subject)
+	}
+	return nil
+}
+
+// signAuthority writes the self-signed certificate. Existing certificates refer to it by keyID; nil derives one.
+func (s *signer) signAuthority(notBefore time.Time, keyID []byte) (err error) {
+	s.ca = &x509.Certificate{
+		Subject: subject(authority), SubjectKeyId: keyID, NotBefore: notBefore, NotAfter: s.now.Add(lifetime),
+		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
+	}
+	s.ca, err = s.sign(authority, s.ca, s.caKey)
+	return err
+}
+
+func (s *signer) issueAll(hosts []string) error {
+	nodeKey, err := s.newKey(node)
+	if err != nil {
+		return err
+	}
+	if err := s.issue(node, nodeKey, lifetime, hosts, x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth); err != nil {
+		return err
+	}
+	if err := s.issue(web, nodeKey, webLifetime, hosts, x509.ExtKeyUsageServerAuth); err != nil {
+		return err
+	}
+	clientKey, err := s.newKey(client)
+	if err != nil {
+		return err
+	}
+	return s.issue(client, clientKey, lifetime, nil, x509.ExtKeyUsageClientAuth)
+}
+
+func (s *signer) issue(name string, key *ecdsa.PrivateKey, valid time.Duration, hosts []string,
+	usage ...x509.ExtKeyUsage) error {
+	c := &x509.Certificate{
+		Subject: subject(name), NotBefore: s.now.Add(-backdate), NotAfter: s.now.Add(valid),
+		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: usage,
+	}
+	for _, h := range hosts {
+		if ip := net.ParseIP(h); ip != nil {
+			c.IPAddresses = append(c.IPAddresses, ip)
+		} else {
+			c.DNSNames = append(c.DNSNames, h)
+		}
+	}
+	_, err := s.sign(name, c, key)
+	return err
+}
+
+// sign writes a certificate for key. The x509 package chooses a random serial number.
+func (s *signer) sign(name string, template *x509.Certificate, key *ecdsa.PrivateKey) (*x509.Certificate, error) {
+	der, err := x509.CreateCertificate(rand.Reader, template, s.ca, &key.PublicKey, s.caKey)
+	if err != nil {
+		return nil, err
+	}
+	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+	if err := write(s.dir, name+".pem", text, 0o644); err != nil {
+		return nil, err
+	}
+	return x509.ParseCertificate(der)
+}
+
+func (s *signer) newKey(name string) (*ecdsa.PrivateKey, error) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return nil, err
+	}
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		return nil, err
+	}
+	return key, write(s.dir, name+"-key.pem", pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600)
+}
+
+// write replaces a file atomically.
+func write(dir, name string, b []byte, mode os.FileMode) error {
+	tmp := filepath.Join(dir, "."+name+".new")
+	if err := os.WriteFile(tmp, b, mode); err != nil {
+		return err
+	}
+	return os.Rename(tmp, filepath.Join(dir, name))
+}

@@ -1,0 +1,64 @@
+package certs
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// unprivileged runs f so that file modes apply to it even when the test runs as root.
+func unprivileged(f func() error) error {
+	done := make(chan error)
+	go func() {
+		runtime.LockOSThread() // never unlocked, so the thread exits with the goroutine
+		if os.Geteuid() == 0 {
+			const nobody = 65534
+			if err := syscall.Setfsuid(nobody); err != nil {
+				done <- err
+				return
+			}
+		}
+		done <- f()
+	}()
+	return <-done
+}
+
+// A file that cannot be read gets advice about permissions. Running "tls init" would not help.
+func TestPermissionDenied(t *testing.T) {
+	for _, unreadable := range []string{"", ".", "ca.pem", "node-key.pem", "client-key.pem", GossipKey} {
+		dir := aged(t, 0)
+		t.Chdir(dir) // the parent directories may be private
+		files, _ := filepath.Glob("*")
+		for _, name := range append(files, ".") {
+			mode := os.FileMode(0o755)
+			if name == unreadable {
+				mode = 0
+			}
+			if err := os.Chmod(name, mode); err != nil {
+				t.Fatal(err)
+			}
+		}
+		err := unprivileged(func() error {
+			_, _, err := Node(".")
+			if err == nil {
+				_, err = Client(".")
+			}
+			if err == nil {
+				_, err = Gossip(".", "")
+			}
+			return err
+		})
+		os.Chmod(dir, 0o700)
+		if unreadable == "" {
+			if err != nil {
+				t.Fatal(err)
+			}
+		} else if err == nil || !strings.Contains(err.Error(), unreadable) ||
+			!strings.Contains(err.Error(), "needs read access") || strings.Contains(err.Error(), "tls init") {
+			t.Errorf("with %s unreadable, the error is %v", unreadable, err)
+		}
+	}
+}
