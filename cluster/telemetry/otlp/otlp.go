@@ -67,6 +67,7 @@ func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error
 	if err != nil {
 		report(err) // the rest of it holds
 	}
+	about = resource.NewWithAttributes(about.SchemaURL(), validAttributes(about.Attributes())...)
 	otel.SetErrorHandler(&once{report: report})
 	e := &Exporter{of: of, provider: sdk.NewTracerProvider(sdk.WithBatcher(out), sdk.WithResource(about),
 		sdk.WithSampler(sdk.AlwaysSample()), // the option of the depot has chosen already
@@ -168,7 +169,7 @@ func (e *Exporter) Send(r trace.Record, s trace.Span) {
 		about = append(about, attribute.Int("ramaworkshop.to", s.To))
 	}
 	options := []api.SpanStartOption{
-		api.WithTimestamp(time.Unix(0, s.Began)), api.WithSpanKind(kind), api.WithAttributes(about...),
+		api.WithTimestamp(time.Unix(0, s.Began)), api.WithSpanKind(kind), api.WithAttributes(validAttributes(about)...),
 	}
 	if o := s.Other; o != nil && o.Span != 0 { // one that was sent to another module has a link to this
 		module := e.of.ID
@@ -179,11 +180,25 @@ func (e *Exporter) Send(r trace.Record, s trace.Span) {
 			TraceID: e.of.idOf(module, o.Record), SpanID: spanID(o.Span), TraceFlags: api.FlagsSampled, Remote: true,
 		})}))
 	}
-	_, span := e.tracer.Start(ctx, name, options...)
+	_, span := e.tracer.Start(ctx, valid(name), options...)
 	if s.Failed != "" {
-		span.SetStatus(codes.Error, s.Failed)
+		span.SetStatus(codes.Error, valid(s.Failed))
 	}
 	span.End(api.WithTimestamp(time.Unix(0, s.Ended)))
+}
+
+// valid replaces invalid UTF-8. Protocol Buffers reject it in a string, and the exporter then drops the whole batch.
+func valid(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
+
+// validAttributes applies valid to the keys and string values of all, in place.
+func validAttributes(all []attribute.KeyValue) []attribute.KeyValue {
+	for i, a := range all {
+		all[i].Key = attribute.Key(valid(string(a.Key)))
+		if a.Value.Type() == attribute.STRING {
+			all[i].Value = attribute.StringValue(valid(a.Value.AsString()))
+		}
+	}
+	return all
 }
 
 // nameOf names what a span does, the same for all records.

@@ -246,3 +246,29 @@ func TestVariables(t *testing.T) {
 		})
 	}
 }
+
+// Invalid UTF-8 in any string is replaced, and the other spans of the batch arrive too.
+func TestInvalidUTF8(t *testing.T) {
+	var m mock
+	m.start(t)
+	t.Setenv("OTEL_RESOURCE_ATTRIBUTES", "team=caf%C3")
+	const cut, replaced = "caf\xc3", "caf\uFFFD"
+	e, err := otlp.Start(t.Context(), otlp.Source{Module: cut}, func(err error) { t.Error(err) })
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.Send(trace.Record{Depot: "*words"}, trace.Span{ID: 1, Kind: trace.Append})
+	e.Send(trace.Record{Depot: cut}, trace.Span{ID: 2, Kind: trace.Event, Topology: cut, At: cut, Failed: cut})
+	if err := e.Close(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.spans) != 2 {
+		t.Fatalf("the collector received %d spans, want 2", len(m.spans))
+	}
+	s := m.spans[1]
+	if s.Name != replaced+" "+replaced || s.Status.Message != replaced || s.Attributes[0].Value.GetStringValue() != replaced {
+		t.Errorf("the span is %v", s)
+	}
+}
