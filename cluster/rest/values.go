@@ -34,15 +34,31 @@ func special(v any) (any, error) {
 	case *value.Map:
 		var out []any
 		for k, e := range v.All() {
-			e, err := special(e)
-			if err != nil {
-				return nil, err
-			}
 			out = append(out, k, e)
 		}
-		return value.MapOf(out...), nil
+		out, err := specials(out)
+		if err != nil {
+			return nil, err
+		}
+		if m := value.MapOf(out...); m.Len() == v.Len() {
+			return m, nil
+		}
+		return nil, fmt.Errorf("two keys of an object stand for the same key, %s: remove one", value.Brief(repeatedKey(out)))
 	}
 	return v, nil
+}
+
+// repeatedKey returns the first key that occurs twice in a list of alternating keys and values.
+func repeatedKey(kvs []any) any {
+	seen := map[string]bool{}
+	for i := 0; i < len(kvs); i += 2 {
+		k := value.String(kvs[i])
+		if seen[k] {
+			return kvs[i]
+		}
+		seen[k] = true
+	}
+	return nil
 }
 
 func specials(vs []any) ([]any, error) {

@@ -89,6 +89,12 @@ func TestREST(t *testing.T) {
 		{"pstate/$$things/selectOne", `["#__K#__hello"]`, 200, `"#__hello"`},
 		{"pstate/$$things/selectOne", `[null]`, 200, `null`},
 
+		// Keys are decoded like values, and a map is an object whatever its keys are.
+		{"depot/*notes/append", `{"data": {"#__Kwho": "bo", "what": "at", "value": {"#__L10": "x", "#__L20": "y"}}}`, 200,
+			`{"keep":{"10":"x","20":"y"}}`},
+		{"pstate/$$notes/selectOne", `["bo", "at", 20]`, 200, `"y"`},
+		{"pstate/$$notes/selectOne", `["bo", "at", ["sortedMapRange", 0, 15]]`, 200, `{"10":"x"}`},
+
 		// What became of a record that failed.
 		{"depot/*notes/append", `{"data": {"who": 7, "what": "x"}}`, 500,
 			`{"error":"the record is stored, and sent again it would be there twice: topology keep: ..."stored":true}`},

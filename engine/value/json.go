@@ -14,9 +14,10 @@ import (
 	"unicode/utf8"
 )
 
-// JSON returns v as encoding/json can write it: lists and sets as arrays, maps whose keys are all
-// strings and records as objects. What JSON has no form for, other maps, bytes, UUIDs and doubles
-// that are no numbers, is the text that String returns.
+// JSON returns v as encoding/json can write it: lists and sets as arrays, maps and records as
+// objects. Bytes, UUIDs and doubles that are not finite have no JSON form, and become the string
+// that String returns. So do map keys that are not strings. If that gives two keys the same name, as
+// with 1 and "1", the map's string keys are quoted too.
 func JSON(v any) any {
 	switch v := v.(type) {
 	case nil, bool, int64, string:
@@ -40,15 +41,19 @@ func JSON(v any) any {
 	case *Record:
 		return JSON(v.Map())
 	case *Map:
-		out := map[string]any{}
-		for k, e := range v.All() {
-			name, ok := k.(string)
-			if !ok {
-				return String(v)
+		for _, name := range []func(any) string{Text, String} {
+			out := make(map[string]any, v.Len())
+			for k, e := range v.All() {
+				out[name(k)] = e
 			}
-			out[name] = JSON(e)
+			if len(out) < v.Len() {
+				continue
+			}
+			for k, e := range out {
+				out[k] = JSON(e)
+			}
+			return out
 		}
-		return out
 	}
 	return String(v)
 }
