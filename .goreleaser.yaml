@@ -29,7 +29,8 @@ archives:
     files: [README.md, LICENSE, docs/*, packaging/made/*]
 nfpms:
   - formats: [deb]
-    maintainer: The authors of ramaworkshop
+    # The project has no mailbox: reports go to the homepage. Debian requires an address, and .invalid is reserved.
+    maintainer: The authors of ramaworkshop <noreply@ramaworkshop.invalid>
     homepage: https://github.com/ramaworkshop/ramaworkshop
     license: Apache-2.0
     section: devel
@@ -37,7 +38,12 @@ nfpms:
       workshop in the terminal that teaches Rama by letting people run it
       Lessons in the terminal, exercises in your editor, graded when you save, on a real engine. The same program runs
       nodes of a cluster, as the service ramaworkshop, which does not start by itself.
+    dependencies: [passwd, init-system-helpers] # groupadd and deb-systemd-invoke, for the scripts
     suggests: [golang-go]
+    scripts:
+      postinstall: packaging/debian/postinst
+      preremove: packaging/debian/prerm
+      postremove: packaging/debian/postrm
     contents:
       - src: packaging/ramaworkshop.service
         dst: /usr/lib/systemd/system/ramaworkshop.service
