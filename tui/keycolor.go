@@ -179,7 +179,7 @@ func (k *keyColors) named(name string, v any) string {
 	v = value.Beginning(v, &left)
 	var b strings.Builder
 	k.print(&b, unsigned(name), v)
-	if left > 0 {
+	if left > 0 || b.Len() <= mostShown {
 		return b.String()
 	}
 	return ansi.Truncate(b.String(), mostShown, "") + "…"
@@ -221,6 +221,10 @@ func (k *keyColors) print(b *strings.Builder, name string, v any) {
 		}
 		b.WriteByte('}')
 	case *value.Record:
+		if _, _, ok := value.AsShortened(v); ok {
+			b.WriteString(spelled(v))
+			return
+		}
 		b.WriteString(clean(v.Type().Short()) + "{")
 		sep := ""
 		for i, f := range v.Type().Fields {

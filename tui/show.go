@@ -14,7 +14,7 @@ const mostShown = 8 << 10
 func show(v any) string {
 	left := mostShown
 	s := spelled(value.Beginning(v, &left))
-	if left > 0 {
+	if left > 0 || len(s) <= mostShown {
 		return s
 	}
 	n := min(mostShown, len(s))

@@ -190,7 +190,7 @@ func valueLines(v any, w int) []string {
 	}
 	left := valueBytes
 	t := tree{w: w, at: -1}
-	t.root(value.Beginning(v, &left))
+	t.root(value.Unmarked(value.Beginning(v, &left)))
 	rows := t.rows
 	if len(rows) > valueRows || left <= 0 {
 		rows = append(rows[:min(len(rows), valueRows)], look.quiet.Render("… there is more of it"))

@@ -109,6 +109,9 @@ const (
 func hollow(v any) bool { return !leaf(v) && length(v) == 0 }
 
 func leaf(v any) bool {
+	if _, _, ok := value.AsShortened(v); ok {
+		return true
+	}
 	switch v.(type) {
 	case *value.Map, *value.Set, *value.List, *value.Record:
 		return false

@@ -2,6 +2,12 @@ package path
 
 import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
+// A Tracker is a Struct that may know its size without a scan.
+type Tracker interface {
+	// TracksLen reports whether the cost of Len is independent of the number of elements.
+	TracksLen() bool
+}
+
 // Beginning is value.Beginning also for what is stored element by element.
 func Beginning(v any, left *int) (any, error) {
 	s, stored := v.(Struct)
@@ -12,30 +18,40 @@ func Beginning(v any, left *int) (any, error) {
 	if there, err := s.Present(); err != nil || !there {
 		return nil, err
 	}
-	set := s.Shape() == ShapeSet
-	var keys, vals []any
+	e, whole := value.Excerpt{Left: left}, true
 	err := s.Scan(Bounds{}, false, func(k, v any) (more bool, err error) {
-		if *left <= 0 {
-			return false, nil
+		val := func() (part any) {
+			part, err = Beginning(v, left)
+			return part
 		}
-		keys = append(keys, value.Beginning(k, left))
-		if !set {
-			v, err = Beginning(v, left)
+		switch s.Shape() {
+		case ShapeSet:
+			whole = e.Entry(k, nil)
+		case ShapeList:
+			whole = e.Element(val)
+		default:
+			whole = e.Entry(k, val)
 		}
-		vals = append(vals, v)
-		return true, err
+		return whole, err
 	})
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case set:
-		return value.NewSet(keys...), nil
-	case s.Shape() == ShapeList:
-		return value.NewList(vals...), nil
 	}
-	es := make([]value.Entry, len(keys))
-	for i := range es {
-		es[i] = value.Entry{K: keys[i], V: vals[i]}
+	var part any
+	switch s.Shape() {
+	case ShapeSet:
+		part = e.Set()
+	case ShapeList:
+		part = e.List()
+	default:
+		part = e.Map()
 	}
-	return value.NewMap(es...), nil
+	if whole {
+		return part, nil
+	}
+	if t, ok := s.(Tracker); !ok || !t.TracksLen() {
+		return value.Shortened(part, value.Uncounted), nil
+	}
+	n, err := s.Len()
+	return value.Shortened(part, n-e.Len()), err
 }

@@ -15,8 +15,14 @@ type Glimpse struct {
 // Glimpsed is an element of a partition. One of a PState that is a single value has no Key.
 type Glimpsed struct {
 	Key, Value any
-	// Cut says that this is only the beginning of the element.
+	// Cut says that this is only the beginning of the element; value.Shortened marks the incomplete parts.
 	Cut bool
+}
+
+// Unmarked reports whether the element may be incomplete without a mark that says so, as it is when a worker of an
+// earlier release has shortened it.
+func (e Glimpsed) Unmarked() bool {
+	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }
 
 // Glimpse returns the first elements of what is committed, so many at most, and of each what has room in so many bytes
@@ -48,4 +54,16 @@ func (p *Partition) Glimpse(most, room int) (g Glimpse, err error) {
 		return true, err
 	})
 	return g, err
+}
+
+// TracksLen implements path.Tracker.
+func (c *coll) TracksLen() bool { return c.tracked() }
+
+// TracksLen implements path.Tracker: the schema bounds the number of fields.
+func (*fields) TracksLen() bool { return true }
+
+// TracksLen implements path.Tracker.
+func (u *unmoved) TracksLen() bool {
+	t, ok := u.now.(path.Tracker)
+	return u.now == nil || ok && t.TracksLen()
 }

@@ -1,44 +1,127 @@
 package value
 
 import (
-	"iter"
+	"bytes"
+	"strconv"
+	"strings"
 	"unicode/utf8"
 )
 
-// Beginning returns what comes first in a value, up to about so many bytes in print, and takes them off left, which is
-// 0 or less when there is more.
-func Beginning(v any, left *int) any {
-	*left--
+// shortened is the type of the record that replaces a shortened string or collection. As a record it passes through
+// every encoding; no Go type has its name.
+var shortened = RecordTypeOf("(shortened)", "beginning", "omitted")
+
+// Uncounted is the number of omitted entries when counting them would be too expensive.
+const Uncounted = -1
+
+// Shortened marks part as the beginning of a string, byte string or collection, of which omitted bytes or entries are
+// left out. String prints the mark:
+//
+//	"abc"… (12 more bytes)  #{1 2 … 98 more}
+func Shortened(part any, omitted int) any {
+	if omitted == 0 {
+		return part
+	}
+	if inner, n, ok := AsShortened(part); ok {
+		if part, omitted = inner, omitted+n; n == Uncounted || omitted-n == Uncounted {
+			omitted = Uncounted
+		}
+	}
+	return NewRecord(shortened, part, int64(omitted))
+}
+
+// AsShortened returns the arguments of Shortened if v is its result.
+func AsShortened(v any) (part any, omitted int, ok bool) {
+	r, ok := v.(*Record)
+	if !ok || r.Type() != shortened {
+		return nil, 0, false
+	}
+	n, ok := r.At(1).(int64)
+	return r.At(0), int(n), ok
+}
+
+// Unmarked removes the marks from a result of Beginning, for callers that report the shortening in another way.
+func Unmarked(v any) any {
+	if part, _, ok := AsShortened(v); ok {
+		v = part
+	}
+	var vals []any
 	switch v := v.(type) {
-	case string:
-		if *left -= len(v); *left <= 0 {
-			n := max(0, len(v)+*left)
-			for n > 0 && n < len(v) && !utf8.RuneStart(v[n]) {
-				n--
-			}
-			return v[:n]
-		}
-	case []byte:
-		if *left -= 2 * len(v); *left <= 0 {
-			return v[:max(0, len(v)+*left/2)]
-		}
 	case *List:
-		if v.Len() > 0 {
-			return NewList(firsts(v.All(), left)...)
+		for e := range v.All() {
+			vals = append(vals, Unmarked(e))
 		}
+		return NewList(vals...)
 	case *Set:
-		if v.Len() > 0 {
-			return NewSet(firsts(v.All(), left)...)
+		for e := range v.All() {
+			vals = append(vals, Unmarked(e))
 		}
+		return NewSet(vals...)
 	case *Map:
 		var es []Entry
 		for k, e := range v.All() {
-			if *left <= 0 {
-				break
-			}
-			es = append(es, Entry{K: Beginning(k, left), V: Beginning(e, left)})
+			es = append(es, Entry{K: Unmarked(k), V: Unmarked(e)})
 		}
 		return NewMap(es...)
+	case *Record:
+		for i := range v.Type().Fields {
+			vals = append(vals, Unmarked(v.At(i)))
+		}
+		return NewRecord(v.Type(), vals...)
+	}
+	return v
+}
+
+const (
+	// neverCut is the length up to which a string is shorter than its mark would be.
+	neverCut = 16
+	// worthCutting is the least space in which the beginning of an entry is more useful than leaving the entry out.
+	worthCutting = 64
+)
+
+// Beginning returns what comes first in a value, up to about left bytes in print, and subtracts them from left, which
+// ends at 0 or less if anything was left out. Every part that is incomplete is marked with Shortened.
+func Beginning(v any, left *int) any {
+	if part, omitted, ok := AsShortened(v); ok {
+		return Shortened(Beginning(part, left), omitted)
+	}
+	*left--
+	e := Excerpt{Left: left}
+	switch v := v.(type) {
+	case string:
+		if *left -= len(v); *left < 0 && len(v) > neverCut {
+			n := max(0, len(v)+*left)
+			for n > 0 && !utf8.RuneStart(v[n]) {
+				n--
+			}
+			return Shortened(strings.Clone(v[:n]), len(v)-n) // the copy does not keep a large string alive
+		}
+	case []byte:
+		if *left -= 2 * len(v); *left < -1 && 2*len(v) > neverCut {
+			n := max(0, len(v)+*left/2)
+			return Shortened(bytes.Clone(v[:n]), len(v)-n)
+		}
+	case *List:
+		for x := range v.All() {
+			if !e.Element(func() any { return Beginning(x, left) }) {
+				break
+			}
+		}
+		return Shortened(e.List(), v.Len()-e.Len())
+	case *Set:
+		for k := range v.All() {
+			if !e.Entry(k, nil) {
+				break
+			}
+		}
+		return Shortened(e.Set(), v.Len()-e.Len())
+	case *Map:
+		for k, x := range v.All() {
+			if !e.Entry(k, func() any { return Beginning(x, left) }) {
+				break
+			}
+		}
+		return Shortened(e.Map(), v.Len()-e.Len())
 	case *Record:
 		vals := make([]any, len(v.Type().Fields))
 		for i := range vals {
@@ -49,13 +132,79 @@ func Beginning(v any, left *int) any {
 	return v
 }
 
-func firsts(es iter.Seq[any], left *int) []any {
-	var out []any
-	for e := range es {
-		if *left <= 0 {
-			break
-		}
-		out = append(out, Beginning(e, left))
+// An Excerpt collects the first entries of a collection for Beginning. An entry that does not fit is left out, with two
+// exceptions, which are marked: the first entry, and a value of which a useful part fits.
+type Excerpt struct {
+	Left       *int // as in Beginning
+	keys, vals []any
+}
+
+// Entry adds an entry of a map, or of a set if val is nil, and reports whether it was added. Val returns the beginning
+// of the entry's value.
+func (e *Excerpt) Entry(key any, val func() any) bool {
+	if *e.Left <= 0 {
+		return false
 	}
-	return out
+	if key = Beginning(key, e.Left); *e.Left <= 0 && e.Len() > 0 {
+		return false
+	}
+	if val != nil && !e.add(val) {
+		return false
+	}
+	e.keys = append(e.keys, key)
+	return true
+}
+
+// Element is Entry for a list.
+func (e *Excerpt) Element(val func() any) bool { return *e.Left > 0 && e.add(val) }
+
+func (e *Excerpt) add(val func() any) bool {
+	space := *e.Left
+	v := val()
+	if *e.Left <= 0 && e.Len() > 0 && space < worthCutting {
+		return false
+	}
+	e.vals = append(e.vals, v)
+	return true
+}
+
+// Len returns the number of entries that were added.
+func (e *Excerpt) Len() int { return max(len(e.keys), len(e.vals)) }
+
+// List returns the elements as a list.
+func (e *Excerpt) List() *List { return NewList(e.vals...) }
+
+// Set returns the keys as a set.
+func (e *Excerpt) Set() *Set { return NewSet(e.keys...) }
+
+// Map returns the entries as a map.
+func (e *Excerpt) Map() *Map {
+	es := make([]Entry, len(e.keys))
+	for i := range es {
+		es[i] = Entry{K: e.keys[i], V: e.vals[i]}
+	}
+	return NewMap(es...)
+}
+
+// appendShortened is appendUpTo for a result of Shortened.
+func appendShortened(b []byte, part any, omitted, most int) []byte {
+	more := "more"
+	if omitted != Uncounted {
+		more = strconv.Itoa(omitted) + " more"
+	}
+	b = appendUpTo(b, part, most)
+	c, isCollection := part.(interface{ Len() int })
+	switch {
+	case len(b) > most:
+		return b
+	case !isCollection && omitted == 1:
+		return append(b, "… (1 more byte)"...)
+	case !isCollection:
+		return append(b, "… ("+more+" bytes)"...)
+	}
+	bracket := b[len(b)-1]
+	if b = b[:len(b)-1]; c.Len() > 0 {
+		b = append(b, ' ')
+	}
+	return append(append(b, "… "+more...), bracket)
 }

@@ -106,6 +106,9 @@ func appendUpTo(b []byte, v any, most int) []byte {
 		}
 		return append(b, '}')
 	case *Record:
+		if part, omitted, ok := AsShortened(v); ok {
+			return appendShortened(b, part, omitted, most)
+		}
 		b = append(append(b, v.t.Short()...), '{')
 		for i, f := range v.t.Fields {
 			if i > 0 {
