@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // askHealth is the least time between two questions to the workers, which are asked less often where that takes long.
@@ -64,12 +65,19 @@ func askWorkers(ctx context.Context, address string, tell func(map[string]status
 	}
 }
 
+// escaped makes text from a cluster safe for the screen. Unlike clean, it leaves a trace of each control character.
+func escaped(s string) string { return clean(value.EscapeLines(s)) }
+
 // ails are what is wrong with the topologies and the data of a module, a sentence each.
 func ails(m *conductor.Module, h status.Health) []string {
 	var out []string
-	add := func(format string, args ...any) { out = append(out, clean(fmt.Sprintf(format, args...))) }
-	if n := len(h.Failing); n > 0 {
-		f := h.Failing[0]
+	add := func(format string, args ...any) { out = append(out, escaped(fmt.Sprintf(format, args...))) }
+	waiting, failing := status.Waiting(h.Failing)
+	if n := len(waiting); n > 0 {
+		add("%s waiting for %s", plural(n, "record"), h.Awaited())
+	}
+	if n := len(failing); n > 0 {
+		f := failing[0]
 		fail := "1 record fails"
 		if n > 1 {
 			fail = plural(n, "record") + " fail, the first"
@@ -81,7 +89,9 @@ func ails(m *conductor.Module, h status.Health) []string {
 		add("%s in %s, %s partition %d offset %d, %s: %s", fail, f.Topology, f.Depot, f.Partition, f.Offset, came, f.Why)
 	}
 	for _, b := range h.Microbatches {
-		if b.Failed > 0 {
+		if b.Blame == status.BlameWorker {
+			add("%s waits for %s", b.Topology, h.Awaited())
+		} else if b.Failed > 0 {
 			add("%s cannot go on, tried %s: %s", b.Topology, plural(b.Failed, "time"), b.Why)
 		}
 		if b.Paused {
@@ -97,10 +107,10 @@ func ails(m *conductor.Module, h status.Health) []string {
 		add("everything on its thread waits for a Go function: %v", b)
 	}
 	if h.Silent != "" && m.State == conductor.Running && allRun(m) {
-		add("the workers do not tell how the topologies are: %s", h.Silent)
+		add("the state of the topologies is unknown: %s", h.Silent)
 	}
 	for _, w := range h.Missing {
-		if w.State == conductor.Serving { // why others do not run is said beside them
+		if w.State == conductor.Serving && !w.Unavailable { // why others do not run is said beside them
 			add("%v", w)
 		}
 	}
@@ -112,7 +122,7 @@ func moving(h status.Health) []string {
 	var out []string
 	for _, g := range h.Migrations {
 		if g.Error == "" && g.Done < g.Tasks {
-			out = append(out, clean(fmt.Sprintf("%s is migrated: %d of %s done", g.Object, g.Done, plural(g.Tasks, "task"))))
+			out = append(out, escaped(fmt.Sprintf("%s is migrated: %d of %s done", g.Object, g.Done, plural(g.Tasks, "task"))))
 		}
 	}
 	return out
@@ -129,7 +139,7 @@ func healthRows(m *conductor.Module, h status.Health, w, most int) []string {
 		rows = append(rows, indent(atMost(wrap(s, w-2), most, w-2), look.trouble.Render("✗ "))...)
 	}
 	if len(wrong) > 0 {
-		rows = append(rows, typed("ramaworkshop status "+shell.Quote(clean(m.Name)), w)...)
+		rows = append(rows, typed("ramaworkshop status "+shell.Quote(value.Escape(m.Name)), w)...)
 	}
 	return rows
 }

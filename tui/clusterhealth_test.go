@@ -2,11 +2,15 @@ package tui
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
 // What workers tell of their topologies is seen beside those that run.
@@ -44,11 +48,19 @@ func TestAils(t *testing.T) {
 		"sum cannot go on, tried 1 time: no number": {
 			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Why: "no number"}},
 		},
+		"1 record waiting for worker 1 on node2; sum waits for worker 1 on node2": {
+			Failing:      []status.Failing{{Topology: "count", Blame: status.BlameWorker}},
+			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Blame: status.BlameWorker}},
+			Missing:      []status.Missing{{Worker: 1, Node: "node2", State: conductor.Lost}},
+		},
+		`sum cannot go on, tried 1 time: \x1b[2J\x9b`: {
+			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Why: "\x1b[2J\x9b"}},
+		},
 		"sum is paused": {Microbatches: []status.Microbatch{{Topology: "sum", Paused: true}}},
 		"worker 1 on node2 has given no answer in 2s": {Missing: []status.Missing{
 			{Worker: 1, Node: "node2", State: conductor.Serving, Why: "has given no answer in 2s"}, {State: conductor.Lost},
 		}},
-		"the workers do not tell how the topologies are: no answer in 2s": {Silent: "no answer in 2s"},
+		"the state of the topologies is unknown: no answer in 2s": {Silent: "no answer in 2s"},
 	} {
 		if got := strings.Join(ails(words, h), "; "); got != want {
 			t.Errorf("%q, want %q", got, want)
@@ -87,4 +99,30 @@ func TestWorkersAreNotCut(t *testing.T) {
 			t.Errorf("a pane of 120x36 has no worker 2:\n%s", text)
 		}
 	}
+}
+
+// The pane does not call a module or a worker running unless it is known to be.
+func TestClusterConditions(t *testing.T) {
+	shows := func(change func(s *ClusterSight, m *conductor.Module), wants ...string) {
+		t.Helper()
+		s := newFakeCluster().now
+		change(&s, s.State.Modules["Words"])
+		text := ansi.Strip(strings.Join(clusterRows(&s, 120, everyWorker), "\n"))
+		for _, want := range wants {
+			if !regexp.MustCompile(want).MatchString(text) {
+				t.Errorf("no %s in:\n%s", want, text)
+			}
+		}
+	}
+	shows(func(_ *ClusterSight, m *conductor.Module) { m.Now().Workers[1].Reason = supervisor.Unresponsive },
+		"Words is degraded", "✗ worker 1  node2  not responding")
+	shows(func(s *ClusterSight, _ *conductor.Module) {
+		s.Health = map[string]status.Health{"Words": {Missing: []status.Missing{{Worker: 1, State: conductor.Serving}}}}
+	}, "Words is in an unknown state", "worker 0  node1  running", "worker 1  node2  unknown")
+	shows(func(s *ClusterSight, m *conductor.Module) {
+		m.Name = "Wo\nrds\x1b"
+		for i := range s.Nodes {
+			s.Nodes[i].Leader = false
+		}
+	}, "^✗ The cluster has no leader", `Wo\\nrds\\x1b is in an unknown state`, "worker 0  node1  unknown")
 }

@@ -31,7 +31,7 @@ type workerKey struct {
 func changes(was, now ClusterSight, fell map[workerKey]bool) []clusterNews {
 	var out []clusterNews
 	add := func(bad bool, format string, args ...any) {
-		out = append(out, clusterNews{now.At, clean(fmt.Sprintf(format, args...)), bad})
+		out = append(out, clusterNews{now.At, escaped(fmt.Sprintf(format, args...)), bad})
 	}
 	for _, n := range now.Nodes {
 		i := slices.IndexFunc(was.Nodes, func(o api.Node) bool { return o.Name == n.Name })
@@ -82,7 +82,9 @@ func changes(was, now ClusterSight, fell map[workerKey]bool) []clusterNews {
 }
 
 func nodeBecame(state string) string {
-	return map[string]string{"failed": "does not answer any more", "left": "has left", "leaving": "is leaving"}[state]
+	return map[string]string{
+		"failed": "does not answer any more", "left": "has left", "leaving": "is leaving", "missing": "is missing",
+	}[state]
 }
 
 // workerOf is a worker as it was, nil when it was not there.
@@ -113,7 +115,7 @@ func operations(s *conductor.State) []clusterNews {
 		if n.bad {
 			came = "failed: " + o.Failed
 		}
-		n.text = clean(fmt.Sprintf("%s %s, by %s: %s", o.What, o.Module, o.By, came))
+		n.text = escaped(fmt.Sprintf("%s %s, by %s: %s", o.What, o.Module, o.By, came))
 		out = append(out, n)
 	}
 	return out

@@ -62,9 +62,9 @@ const ways = "o shows another, 7 the nodes"
 
 // render draws the object.
 func (o *ClusterObject) render(s *scroll, w, h int) []string {
-	title := fmt.Sprintf("%s of %s · %d of %d", clean(o.Name), clean(o.Module), o.Nth+1, o.Of)
+	title := fmt.Sprintf("%s of %s · %d of %d", value.Escape(o.Name), value.Escape(o.Module), o.Nth+1, o.Of)
 	if o.Name == "" {
-		title = fmt.Sprintf("%s · %d of %d", clean(o.Module), o.Nth+1, o.Of)
+		title = fmt.Sprintf("%s · %d of %d", value.Escape(o.Module), o.Nth+1, o.Of)
 	}
 	var out []string
 	if both := title + " · " + ways; width(both) <= w {
@@ -73,10 +73,10 @@ func (o *ClusterObject) render(s *scroll, w, h int) []string {
 		out = []string{look.quiet.Render(cut(title, w)), look.quiet.Render(cut(ways, w))}
 	}
 	if o.Err != nil {
-		return append(out, s.view(wrap(capital(clean(o.Err.Error()))+".", w), w, h-1)...)
+		return append(out, s.view(wrap(capital(escaped(o.Err.Error()))+".", w), w, h-1)...)
 	}
 	if o.Schema != "" {
-		out = append(out, look.quiet.Render(cut(clean(o.Schema), w)))
+		out = append(out, look.quiet.Render(cut(value.Escape(o.Schema), w)))
 	}
 	h -= len(out)
 	return append(out, s.view(o.lines(w, h), w, h)...)
@@ -212,7 +212,7 @@ func (p *ClusterPartition) rows(single bool, most int) (rows []string, more bool
 		if single {
 			row = show(e.Value)
 		}
-		if e.Cut {
+		if e.Unmarked() {
 			row += "…"
 		}
 		rows = append(rows, row)
@@ -234,10 +234,12 @@ func (p *ClusterPartition) fails(w int) []string {
 		if r.GivenUp {
 			text = fmt.Sprintf("#%d failed in %s, and is not tried again", r.Offset, r.Topology)
 		}
-		if r.Why != nil {
+		if r.Why != nil && r.Why.Cause == task.CauseDied && !r.GivenUp {
+			text = fmt.Sprintf("#%d waits in %s for a worker that was lost", r.Offset, r.Topology)
+		} else if r.Why != nil {
 			text += ": " + r.Why.Text
 		}
-		lines = append(lines, indent(wrap(clean(text), w-4), "  "+look.trouble.Render("✗ "))...)
+		lines = append(lines, indent(wrap(escaped(text), w-4), "  "+look.trouble.Render("✗ "))...)
 	}
 	return lines
 }
@@ -269,7 +271,7 @@ func (o *ClusterObject) whole() parts {
 				name = ""
 			}
 			lines = append(lines, wholeValue(name, e.Value, w)...)
-			if e.Cut {
+			if e.Unmarked() {
 				lines = append(lines, look.quiet.Render("  …"))
 			}
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // clusterView shows the cluster of the workshop folder: its nodes, its modules with their workers, which tasks they
@@ -110,7 +112,7 @@ func (v *clusterView) some(rows []string, w, h int) []string {
 // goneLines say that there is no cluster to see, and what to do.
 func (v *clusterView) goneLines(why error, where string, w int) []string {
 	if !errors.Is(why, errNoCluster) {
-		return wrap(capital(clean(why.Error()))+".", w)
+		return wrap(capital(escaped(why.Error()))+".", w)
 	}
 	say := "The cluster is gone."
 	if v.id == "" {
@@ -130,14 +132,18 @@ func newsLines(n clusterNews, w int) []string {
 	return indent(wrap(n.text, w-width(lead+at)), look.quiet.Render(at)+style.Render(lead))
 }
 
-var workerSigns = map[conductor.WorkerState]sign{
-	conductor.Serving:  {"●", "", look.good},
-	conductor.Starting: {workGlyph, "", look.wanting},
-	conductor.Prepared: {workGlyph, "", look.wanting},
-	conductor.Copied:   {workGlyph, "", look.wanting},
-	conductor.Down:     {"✗", "", look.trouble},
-	conductor.Lost:     {"✗", "", look.trouble},
-	conductor.Ended:    {"○", "", look.quiet},
+const workerRuns = status.Condition(conductor.Serving)
+
+var workerSigns = map[status.Condition]sign{
+	status.Unknown:                       {"?", "", look.wanting},
+	status.NotResponding:                 {"✗", "", look.trouble},
+	workerRuns:                           {"●", "", look.good},
+	status.Condition(conductor.Starting): {workGlyph, "", look.wanting},
+	status.Condition(conductor.Prepared): {workGlyph, "", look.wanting},
+	status.Condition(conductor.Copied):   {workGlyph, "", look.wanting},
+	status.Condition(conductor.Down):     {"✗", "", look.trouble},
+	status.Condition(conductor.Lost):     {"✗", "", look.trouble},
+	status.Condition(conductor.Ended):    {"○", "", look.quiet},
 }
 
 // Which workers are listed; the others are counted.
@@ -154,14 +160,15 @@ const (
 func clusterRows(s *ClusterSight, w int, which listed) []string {
 	names := 0
 	for _, n := range s.Nodes {
-		names = max(names, min(width(clean(n.Name)), w/3))
+		names = max(names, min(width(value.Escape(n.Name)), w/3))
 	}
 	var rows []string
-	for _, n := range s.Nodes {
-		rows = append(rows, cut(nodeRow(n, names), w))
+	nodes := status.Nodes(s.Nodes)
+	if nodes.NoLeader() {
+		rows = indent(wrap(status.NoLeader, w-2), look.trouble.Render("✗ "))
 	}
-	if !slices.ContainsFunc(s.Nodes, func(n api.Node) bool { return n.Leader }) {
-		rows = append(rows, wrap("No node leads: nothing is changed until more than half of the conductors are there.", w)...)
+	for _, n := range nodes {
+		rows = append(rows, cut(nodeRow(n, nodes.Notes(n), names), w))
 	}
 	if s.Page != "" {
 		rows = append(rows, wrap("A browser shows it at "+look.code.Render(s.Page), w)...)
@@ -174,13 +181,20 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 	most := map[listed]int{everyWorker: 4, troubled: 4, briefly: 2, nothingCut: far}[which]
 	for _, m := range modules {
 		rows = append(rows, "")
-		head := look.title.Render(clean(m.Name)) + " is " + string(m.State)
+		var health *status.Health
+		if h, ok := s.Health[m.Name]; ok {
+			health = &h
+		}
+		known := health.Evidence(m, nodes.NoLeader())
+		row := known.Row(m)
+		row.Detail = "" // the workers have rows of their own
+		head := look.title.Render(value.Escape(m.Name)) + " " + row.Summary()
 		if i := m.Now(); i != nil {
 			head += look.quiet.Render(" · " + plural(i.Tasks, "task") + ", " + plural(i.Threads, "thread"))
 		}
 		rows = append(rows, wrap(head, w)...)
 		if m.Reason != "" {
-			rows = append(rows, indent(wrap(clean(m.Reason), w-2), look.trouble.Render("✗ "))...)
+			rows = append(rows, indent(wrap(escaped(m.Reason), w-2), look.trouble.Render("✗ "))...)
 		}
 		rows = append(rows, healthRows(m, s.Health[m.Name], w, most)...)
 		for _, i := range m.Instances {
@@ -189,14 +203,15 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 			}
 			run := 0
 			for n := range i.Workers {
-				if (which == troubled || which == briefly) && i.Workers[n].State == conductor.Serving {
+				c := known.WorkerOf(m, i, n)
+				if (which == troubled || which == briefly) && c == workerRuns {
 					run++
 					continue
 				}
-				rows = append(rows, workerRows(i, n, names, w)...)
+				rows = append(rows, workerRows(i, n, c, names, w)...)
 			}
 			if run > 0 {
-				rows = append(rows, workerSigns[conductor.Serving].style.Render("●")+" "+plural(run, "worker")+" running")
+				rows = append(rows, workerSigns[workerRuns].style.Render("●")+" "+plural(run, "worker")+" running")
 			}
 		}
 	}
@@ -204,17 +219,14 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 }
 
 // nodeRow draws a node, whose name has as many cells as the longest.
-func nodeRow(n api.Node, names int) string {
+func nodeRow(n api.Node, notes string, names int) string {
 	mark := look.good.Render("●")
 	if n.State != "alive" {
 		mark = look.trouble.Render("✗")
 	}
-	row := mark + " " + fit(clean(n.Name), names) + "  " + n.State
-	if n.Leader {
-		row += ", leads"
-	}
+	row := mark + " " + fit(value.Escape(n.Name), names) + "  " + n.State + notes
 	if n.Workers > 0 {
-		row = pad(row, names+20) + look.quiet.Render(plural(n.Workers, "worker"))
+		row = pad(row+" ", names+20) + look.quiet.Render(plural(n.Workers, "worker"))
 	}
 	return row
 }
@@ -232,11 +244,11 @@ func whichOf(m *conductor.Module, i *conductor.Instance) string {
 }
 
 // workerRows draw a worker with the threads that it leads: behind it where there is room, else below.
-func workerRows(i *conductor.Instance, n, names, w int) []string {
+func workerRows(i *conductor.Instance, n int, c status.Condition, names, w int) []string {
 	worker := i.Workers[n]
-	s := workerSigns[worker.State]
-	row := s.style.Render(s.glyph) + " worker " + itoa(n) + "  " + fit(clean(worker.Node), names) + "  " +
-		s.style.Render(pad(string(worker.State), len("starting")))
+	s := workerSigns[c]
+	row := s.style.Render(s.glyph) + " worker " + itoa(n) + "  " + fit(value.Escape(worker.Node), names) + "  " +
+		s.style.Render(pad(string(c), len("starting")))
 	var has []string
 	for t, g := range i.Groups {
 		if g.Leader == n {
@@ -257,7 +269,7 @@ func workerRows(i *conductor.Instance, n, names, w int) []string {
 		}
 	}
 	if worker.Reason != "" {
-		rows = append(rows, indent(wrap(clean(worker.Reason), w-4), "    ")...)
+		rows = append(rows, indent(wrap(escaped(worker.Reason), w-4), "    ")...)
 	}
 	return rows
 }
@@ -320,7 +332,7 @@ func ailingFirst(s *ClusterSight) []*conductor.Module {
 func allRun(m *conductor.Module) bool {
 	return every(m.Instances, func(i *conductor.Instance) bool {
 		return every(i.Workers, func(w conductor.Worker) bool {
-			return w.State == conductor.Serving || w.State == conductor.Ended
+			return status.Available(w) || w.State == conductor.Ended
 		})
 	})
 }

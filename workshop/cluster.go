@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
 // clusterPoll is how often the cluster is looked at. Its state would be told, but not what is appended.
@@ -130,7 +131,7 @@ func (p *pulse) ask(ctx context.Context, address string, b *strings.Builder) (er
 
 // records writes how many records the depots of a module have.
 func records(ctx context.Context, c *client.Opened, m *conductor.Module, b *strings.Builder) error {
-	down := func(w conductor.Worker) bool { return w.State != conductor.Serving }
+	down := func(w conductor.Worker) bool { return !status.Available(w) }
 	if i := m.Now(); m.State != conductor.Running || i == nil || slices.ContainsFunc(i.Workers, down) {
 		return errNotAll
 	}

@@ -34,28 +34,37 @@ func (n *Node) serveHTTP(l net.Listener) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { tell(w, n.Err()) })
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) {
+		if n.leaves.Load() {
+			tell(w, errShuttingDown)
+			return
+		}
 		ctx, cancel := context.WithTimeout(r.Context(), time.Second)
 		defer cancel()
 		seen, err := n.State(ctx, &api.StateQuery{})
-		if err == nil && seen.Leader == "" {
+		if err == nil && (seen.Leader == "" || seen.State.Cluster == "") { // a new cluster has a leader before it has a state
 			err = noLeader(nil)
 		} else if err == nil {
 			err = status.Ready(seen.State, r.FormValue("module"))
 		}
 		tell(w, errors.Join(n.Err(), err))
 	})
-	mux.Handle("GET /metrics", d.Needs(conductor.Read, telemetry.Metrics(n.measure)))
+	mux.Handle("GET /metrics", d.Needs(conductor.Read, telemetry.Metrics(n.describe, n.measure)))
 	modules := rest.New(n.cluster)
 	mux.Handle("/rest/", d.Needs(conductor.Read, modules))
 	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Needs(conductor.Append, modules))
 	mux.Handle("/api/", d.Needs(conductor.Read, rest.Cluster(n.cluster, n.peer)))
-	mux.Handle("/", page.New(page.Cluster{
+	pages := page.New(page.Cluster{
 		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Door: d,
-	}))
-	s := &http.Server{
-		Handler: n.onlyHere(mux), TLSConfig: n.web, ReadHeaderTimeout: 5 * time.Second, IdleTimeout: 2 * time.Minute,
-		ErrorLog: log.New(complaints{n.log}, "", 0),
+	})
+	s := newWebServer(l)
+	mux.Handle("/", pages)
+	for _, pattern := range page.Profiles {
+		mux.Handle(pattern, s.interruptible(pages))
 	}
+	s.Handler, s.TLSConfig = n.onlyHere(s.admit(mux)), n.web
+	s.ReadHeaderTimeout, s.IdleTimeout = 5*time.Second, 2*time.Minute
+	s.ErrorLog = log.New(complaints{n.log}, "", 0)
+	n.stopHTTP = func() { n.drainHTTP(s) }
 	host, port, _ := net.SplitHostPort(l.Addr().String())
 	if net.ParseIP(host).IsUnspecified() {
 		host, _, _ = net.SplitHostPort(n.address)
@@ -69,8 +78,15 @@ func (n *Node) serveHTTP(l net.Listener) {
 	n.tasks.Go(func() { serve(l) })
 	n.run(func(ctx context.Context) {
 		<-ctx.Done()
-		s.Close()
+		s.close()
 	})
+}
+
+// drainHTTP refuses new requests and returns when the running ones have finished, so that the workers can stop.
+func (n *Node) drainHTTP(s *webServer) {
+	if !s.drain() {
+		n.log.Warn("canceled HTTP requests that did not finish before shutdown", "waited", s.limit)
+	}
 }
 
 // complaints are what the HTTP server has to say.

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -203,5 +204,20 @@ func TestNames(t *testing.T) {
 				t.Errorf("%q, with TLS: %v, is answered: %v", host, i == 1, got)
 			}
 		}
+	}
+}
+
+// /metrics reports whether there is a leader, also when there is none.
+func TestClusterMetrics(t *testing.T) {
+	t.Parallel()
+	for expect, leaders := range map[int]string{1: "1", 3: "0"} {
+		cfg := config(t, "node1")
+		cfg.HTTP, cfg.Expect = "127.0.0.1:0", expect
+		n, c := open(t, cfg), ownClient(t)
+		want := []string{"cluster_has_leader " + leaders, "node_is_leader " + leaders, "cluster_live_nodes 1"}
+		eventually(t, strings.Join(want, ", "), func() bool {
+			got := fetch(c, "GET", n.HTTP()+"/metrics")
+			return !slices.ContainsFunc(want, func(w string) bool { return !strings.Contains(got, "\nramaworkshop_"+w) })
+		})
 	}
 }

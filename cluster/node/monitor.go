@@ -5,9 +5,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
@@ -60,6 +62,37 @@ func (n *Node) measure(ctx context.Context) []telemetry.Worker {
 		return nil
 	}
 	return c.Telemetry(ctx, s, func(_ *conductor.Module, w conductor.Worker) bool { return w.Node == n.cfg.Name })
+}
+
+// describe returns the node's own metrics. It needs no leader.
+func (n *Node) describe(ctx context.Context) telemetry.Node {
+	out := telemetry.Node{IsLeader: n.conductor != nil && n.conductor.Leads()}
+	ctx, cancel := context.WithTimeout(ctx, measured)
+	defer cancel()
+	seen, err := n.State(ctx, &api.StateQuery{})
+	out.HasLeader = out.IsLeader || err == nil && seen.Leader != ""
+	for _, m := range n.members.all() {
+		if m.State == "alive" {
+			out.LiveNodes++
+		}
+	}
+	s := n.known.Load()
+	if s == nil || n.workers == nil {
+		return out
+	}
+	running := n.workers.Status()
+	for _, m := range s.Modules {
+		if m.Now() == nil {
+			continue
+		}
+		for i, w := range m.Now().Workers {
+			if w.Node == n.cfg.Name {
+				count := running[supervisor.Key{Instance: m.Now().Number, Worker: i}].Restarts
+				out.Restarts = append(out.Restarts, telemetry.Restarts{Module: m.Name, Worker: i, Count: count})
+			}
+		}
+	}
+	return out
 }
 
 // ofThose makes each worker one of those that run: a module has done in a time what these have, and not also what

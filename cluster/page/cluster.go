@@ -59,42 +59,64 @@ type operation struct {
 }
 
 func (a *asked) modules() (string, any, error) {
-	var rows []status.Row
 	b := modulesBody{Latest: a.latest(a.seen.State.Log, 5)}
+	conductors := make(chan []status.Conductor, 1)
+	go func() { conductors <- status.Conductors(a.ctx, a.nodes, a.Dial) }()
+	// Of a large cluster only some workers are asked; the monitoring module has all.
+	ws := a.workersOf(func(w worker) bool { return status.Available(w.Worker) })
+	ws = ws[:min(len(ws), most)]
+	found, _ := a.troubles(ws) // without answers the page shows the recorded state
+	if s := status.Divergence(<-conductors); s != "" {
+		b.Troubles = append(b.Troubles, trouble{What: s})
+	}
+	for _, s := range a.nodes.MissingConductors() {
+		b.Troubles = append(b.Troubles, trouble{What: s})
+	}
 	for _, n := range a.nodes {
 		if n.State == "failed" {
 			b.Troubles = append(b.Troubles,
 				trouble{Node: n.Name, What: "does not answer: its workers are lost until it is back"})
 		}
 	}
+	var rows []status.Row
 	for _, name := range slices.Sorted(maps.Keys(a.seen.State.Modules)) {
-		r := status.RowOf(a.seen.State.Modules[name])
+		m := a.seen.State.Modules[name]
+		r := a.evidence(m, ws).Row(m)
 		rows = append(rows, r)
-		switch {
-		case len(b.Troubles) >= mostTroubles:
-		case r.Reason != "":
+		if r.Reason != "" {
 			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Reason})
-		case r.Stopped() != "":
-			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Stopped()})
+		}
+		if r.Detail != "" {
+			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Summary()})
 		}
 	}
-	b.Troubles = append(b.Troubles, a.slowed(mostTroubles-len(b.Troubles))...)
-	b.listed = list(a.r.FormValue("find"), rows, func(r status.Row) string { return r.Name + " " + string(r.State) })
+	for _, t := range found {
+		b.Troubles = append(b.Troubles, trouble{Module: t.Module, Topology: t.Topology, What: t.What})
+	}
+	b.Troubles = b.Troubles[:min(len(b.Troubles), mostTroubles)]
+	b.listed = list(a.r.FormValue("find"), rows, func(r status.Row) string { return r.Name + " " + string(r.Condition) })
 	return "Modules", b, nil
 }
 
-// slowed are so many troubles that workers tell. Of a large cluster only some are asked; the monitoring module has all.
-func (a *asked) slowed(n int) []trouble {
-	ws := a.workersOf(func(w worker) bool { return w.State == conductor.Serving })
-	found, err := a.troubles(ws[:min(len(ws), most)])
-	if err != nil {
-		return nil // the page says what it knows
+// evidence is what the workers that were asked show about a module. The first rendering of a page waits too briefly
+// for silence to mean anything, and then counts as not having asked.
+func (a *asked) evidence(m *conductor.Module, asked []worker) status.Evidence {
+	e := status.Evidence{NoLeader: a.seen.Leader == ""}
+	if m.Now() == nil {
+		return e
 	}
-	var out []trouble
-	for _, t := range found[:min(len(found), max(0, n))] {
-		out = append(out, trouble{Module: t.Module, Topology: t.Topology, What: t.What})
+	for _, w := range asked {
+		if w.Instance == m.Now().Number {
+			if e.Asked = true; w.Told.Threads == nil {
+				e.Silent = append(e.Silent, w.Nth)
+			}
+			e.Blocked = e.Blocked || slices.ContainsFunc(w.Told.Threads, telemetry.Blocked)
+		}
 	}
-	return out
+	if len(e.Silent) > 0 && !again(a.r) {
+		e.Asked, e.Silent = false, nil
+	}
+	return e
 }
 
 // latest are the last operations, the last one first.
@@ -107,11 +129,18 @@ func (a *asked) latest(log []conductor.Operation, n int) []operation {
 }
 
 func (a *asked) allNodes() (string, any, error) {
-	return "Nodes", list(a.r.FormValue("find"), a.nodes, func(n api.Node) string { return n.Name + " " + n.State }), nil
+	rows := list(a.r.FormValue("find"), a.nodes, func(n api.Node) string { return n.Name + " " + n.State })
+	return "Nodes", nodesBody{rows, a.nodes}, nil
+}
+
+type nodesBody struct {
+	listed[api.Node]
+	Nodes status.Nodes
 }
 
 type nodeBody struct {
 	api.Node
+	Notes    string
 	Running  []worker
 	Charts   charts
 	Profiles []string
@@ -123,7 +152,7 @@ func (a *asked) node() (string, any, error) {
 	if i < 0 {
 		return "", nil, fmt.Errorf("%w: the cluster has no node %q", errNoPage, name)
 	}
-	b := nodeBody{Node: a.nodes[i], Profiles: telemetry.Profiles}
+	b := nodeBody{Node: a.nodes[i], Notes: a.nodes.Notes(a.nodes[i]), Profiles: telemetry.Profiles}
 	b.Running = a.workersOf(func(w worker) bool { return w.Node == name })
 	b.Running = b.Running[:min(len(b.Running), most)]
 	if err := a.tell(b.Running); err != nil {

@@ -6,6 +6,8 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/op"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -36,30 +38,52 @@ func keyOf(s *pstate.Schema, text string) (any, error) {
 	return nil, fmt.Errorf("a key is a %v, and not %s", class, text)
 }
 
-// pathTo leads to what a page shows of the value at a key: of a structure with many elements the first. A list may have
-// fewer than that path wants, which is an error, and then there is a second path to each of them.
+// pathTo leads to what a page shows of the value at a key: of a structure with many elements the first, and one
+// more to find out whether any are left out. A list may have fewer than that path wants, which is an error, and then
+// there is a second path to each of them.
 func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)
 	switch {
 	case at == nil:
-		return nil, nil, fmt.Errorf("there is no key %s: the schema names those that there are", show(key))
+		return nil, nil, fmt.Errorf("there is no key %s: the schema names those that there are", show(longestShown, key))
 	case at.Nested():
 		return nil, nil, errors.New("what is at a key has structures within structures, of any size: \"ramaworkshop " +
 			"select\" looks into them")
 	case !at.Subindexed:
 	case at.Kind == pstate.MapSchema:
-		nav = append(nav, path.Nav{Name: "SortedMapRangeFromStart", Range: path.RangeOptions{Max: int64(mostElements)}})
+		nav = append(nav, path.Nav{Name: "SortedMapRangeFromStart", Range: path.RangeOptions{Max: int64(mostElements + 1)}})
 	case at.Kind == pstate.SetSchema:
-		nav = append(nav, path.Nav{Name: "SortedSetRangeFromStart", Range: path.RangeOptions{Max: int64(mostElements)}})
+		nav = append(nav, path.Nav{Name: "SortedSetRangeFromStart", Range: path.RangeOptions{Max: int64(mostElements + 1)}})
 	case at.Kind == pstate.ListSchema:
 		if short, err = path.Compile(append(nav[:1:1], path.Nav{Name: "All"})); err != nil {
 			return nil, nil, err
 		}
-		nav = append(nav, path.Nav{Name: "SRange", Args: []any{int64(0), int64(mostElements)}})
+		nav = append(nav, path.Nav{Name: "SRange", Args: []any{int64(0), int64(mostElements + 1)}})
 	}
 	first, err = path.Compile(nav)
 	return first, short, err
+}
+
+// omitted returns how many elements the subindexed structure at a key has besides those that were read.
+func (a *asked) omitted(c *client.Opened, module string, s *task.PState, partition int, key any, read int) int {
+	if s.Schema.At(key).NoSize {
+		return value.Uncounted
+	}
+	count, err := dataflow.PathFunc(dataflow.Builtin{Op: op.Get("Count")})
+	if err != nil {
+		return value.Uncounted
+	}
+	size, err := path.Compile([]path.Nav{{Name: "Must", Args: []any{key}}, {Name: "View", Fn: count}})
+	if err != nil {
+		return value.Uncounted
+	}
+	if vs, err := c.SelectOn(a.ctx, module, s.Name, partition, size); err == nil && len(vs) == 1 {
+		if n, ok := vs[0].(int64); ok {
+			return max(0, int(n)-read)
+		}
+	}
+	return value.Uncounted
 }
 
 // find looks for a key on the task where clients look for it, and then on all: a topology may have written it there.
@@ -81,6 +105,9 @@ func (a *asked) find(c *client.Opened, p *task.Program, s *task.PState, b *objec
 				}
 			}
 			for _, v := range vs {
+				if n, ok := v.(interface{ Len() int }); ok && n.Len() > mostElements && s.Schema.At(key).Subindexed {
+					v = value.Shortened(v, a.omitted(c, p.Name, s, from+i, key, n.Len()))
+				}
 				q.Elems = append(q.Elems, pstate.Glimpsed{Key: key, Value: v})
 			}
 			return q, err

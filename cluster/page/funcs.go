@@ -22,27 +22,28 @@ import (
 
 // funcs are what templates call.
 var funcs = template.FuncMap{
-	"version": func() string { return version },
-	"asset":   asset,
-	"link":    moduleLink,
-	"frees":   status.Frees,
-	"object":  objectLink,
-	"node":    func(name string) string { return "/nodes/" + url.PathEscape(name) },
-	"worker":  func(module string, n int) string { return objectLink(module, "workers", strconv.Itoa(n)) },
-	"blamed":  blamed,
-	"far":     far,
-	"size":    func(bytes int64) string { return size(float64(bytes)) },
-	"lasted":  func(d time.Duration) string { return d.Round(time.Second).String() },
-	"less":    func(n int) int { return n - 1 },
-	"tasks":   tasks,
-	"many":    func(n any, of string) string { return many(whole(n), of) },
-	"count":   func(n any) string { return grouped(whole(n)) },
-	"ago":     ago,
-	"show":    show,
-	"element": element,
-	"begin":   begin,
-	"top":     func(height float64) float64 { return barHeight - height },
-	"took":    func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() }, // by two clocks
+	"version":  func() string { return version },
+	"asset":    asset,
+	"link":     moduleLink,
+	"noLeader": func() string { return status.NoLeader },
+	"frees":    status.Frees,
+	"object":   objectLink,
+	"node":     func(name string) string { return "/nodes/" + url.PathEscape(name) },
+	"worker":   func(module string, n int) string { return objectLink(module, "workers", strconv.Itoa(n)) },
+	"blamed":   blamed,
+	"far":      far,
+	"size":     func(bytes int64) string { return size(float64(bytes)) },
+	"lasted":   func(d time.Duration) string { return d.Round(time.Second).String() },
+	"less":     func(n int) int { return n - 1 },
+	"tasks":    tasks,
+	"many":     func(n any, of string) string { return many(whole(n), of) },
+	"count":    func(n any) string { return grouped(whole(n)) },
+	"ago":      ago,
+	"show":     show,
+	"element":  element,
+	"begin":    begin,
+	"top":      func(height float64) float64 { return barHeight - height },
+	"took":     func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() }, // by two clocks
 }
 
 // version changes with the script and the styles of the pages.
@@ -139,23 +140,27 @@ func ago(t time.Time) string {
 // longestShown is how many bytes of a value have room on a page.
 const longestShown = 2 << 10
 
-// show prints a value, as far as it has room.
-func show(v any) string {
-	left := longestShown
-	s := value.String(value.Beginning(v, &left))
-	if left <= 0 {
-		s += "…"
+// show prints a value in about room bytes of a page. It shortens the value rather than its text, so that entries stay
+// whole and the marks of value.Shortened stay visible.
+func show(room int, v any) string {
+	for budget := room; ; budget = budget * 3 / 4 {
+		left := budget
+		s := strings.ToValidUTF8(value.String(value.Beginning(v, &left)), "\uFFFD")
+		if begin(room, s) == s {
+			return s
+		}
+		if budget <= 1 { // a record with more fields than fit
+			return begin(room, s)
+		}
 	}
-	return strings.ToValidUTF8(s, "\uFFFD")
 }
 
-// element prints that of a PState.
-func element(e pstate.Glimpsed) string {
-	s := show(e.Value)
-	if e.Cut && !strings.HasSuffix(s, "…") {
-		s += "…"
+// element prints the value of an element of a PState.
+func element(room int, e pstate.Glimpsed) string {
+	if e.Unmarked() {
+		return show(room, e.Value) + "…"
 	}
-	return s
+	return show(room, e.Value)
 }
 
 // begin is as much of a text as takes so many bytes of a page.

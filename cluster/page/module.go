@@ -11,7 +11,6 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
@@ -28,7 +27,7 @@ type topology struct {
 	Paused     bool
 	Trouble    string
 	Failing    []status.Failing
-	Waits      string // for workers that do not run, "" for none
+	Waits      string // for workers that are unavailable, "" for none
 	Unknown    bool   // how it is
 }
 
@@ -94,8 +93,8 @@ func (a *asked) program() (*client.Opened, *task.Program, error) {
 	if m.Now() == nil {
 		return nil, nil, fmt.Errorf("module %s does not run: %s", m.Name, m.Reason)
 	}
-	if r := status.RowOf(m); r.State == status.Down { // nobody waits for its workers
-		return nil, nil, fmt.Errorf("module %s %s", m.Name, r.Stopped())
+	if r := status.RowOf(m); r.Condition == status.Condition(status.Down) { // nobody waits for its workers
+		return nil, nil, fmt.Errorf("module %s %s", m.Name, r.Summary())
 	}
 	c, err := a.Open(a.ctx)
 	if err != nil {
@@ -115,15 +114,15 @@ func (a *asked) module() (string, any, error) {
 		return "", nil, err
 	}
 	b := moduleBody{}
-	b.Module = status.Known(a.seen.State, name)
+	b.Module = status.Known(a.seen, name)
 	var asking sync.WaitGroup // what waits for a worker keeps nothing else from the page
 	switch {
-	case b.State == status.Down:
-		b.Health = status.HealthOf(a.ctx, c, a.seen.State.Modules[name])
+	case b.Condition == status.Condition(status.Down):
+		b.Ask(a.ctx, c, a.seen.State.Modules[name])
 	case len(b.Instances) > 0:
 		asking.Go(func() {
 			p, err := within(a.ctx, func() (*task.Program, error) { return c.Program(name) })
-			b.Health = status.HealthOf(a.ctx, c, a.seen.State.Modules[name])
+			b.Ask(a.ctx, c, a.seen.State.Modules[name])
 			if err == nil {
 				b.Topologies, b.Of, b.Objects = topologies(p, &b.Health), targets(p), status.Objects(p)
 			}
@@ -149,7 +148,7 @@ func (a *asked) module() (string, any, error) {
 	asking.Wait()
 	if len(b.Busy) > 0 { // which says why a worker that runs is silent
 		b.Troubles = slices.DeleteFunc(b.Troubles, func(t telemetry.Trouble) bool { return t.Held })
-		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return m.State == conductor.Serving })
+		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return !m.Unavailable })
 	}
 	return name, b, nil
 }
@@ -160,16 +159,18 @@ const matters = 0.05
 // topologies are those of a module, by kind.
 func topologies(p *task.Program, h *status.Health) []topology {
 	var out []topology
-	away := slices.ContainsFunc(h.Missing, func(m status.Missing) bool { return m.State != conductor.Serving })
+	away := slices.ContainsFunc(h.Missing, func(m status.Missing) bool { return m.Unavailable })
+	unknown := h.Silent != "" || len(h.Missing) > 0
+	waiting, failing := status.Waiting(h.Failing)
 	for _, s := range p.Streams {
-		t := topology{Name: s.Name, Kind: "stream", Reads: status.Reads(p, s.Sources), Unknown: h.Silent != ""}
+		t := topology{Name: s.Name, Kind: "stream", Reads: status.Reads(p, s.Sources), Unknown: unknown}
 		if away {
 			t.Waits = "runs where workers do"
 		}
-		for _, f := range h.Failing {
-			if f.Topology == s.Name {
-				t.Failing = append(t.Failing, f)
-			}
+		other := func(f status.Failing) bool { return f.Topology != s.Name }
+		t.Failing = slices.DeleteFunc(slices.Clone(failing), other)
+		if n := len(slices.DeleteFunc(slices.Clone(waiting), other)); n > 0 {
+			t.Waits = "has " + many(int64(n), "record") + " waiting for " + h.Awaited()
 		}
 		if n := len(t.Failing); n > 0 {
 			t.Trouble = many(int64(n), "record") + " failing: " + t.Failing[0].Why
@@ -183,8 +184,10 @@ func topologies(p *task.Program, h *status.Health) []topology {
 		}
 		for _, b := range h.Microbatches {
 			if b.Topology == m.Name {
-				t.Paused, t.Unknown = b.Paused, false
-				if b.Failed > 0 {
+				t.Paused, t.Unknown = b.Paused, unknown
+				if b.Blame == status.BlameWorker {
+					t.Waits = "waits for " + h.Awaited()
+				} else if b.Failed > 0 {
 					t.Trouble = "cannot go on, after " + many(int64(b.Failed), "attempt") + ": " + b.Why
 				}
 			}
@@ -192,7 +195,7 @@ func topologies(p *task.Program, h *status.Health) []topology {
 		out = append(out, t)
 	}
 	for _, q := range p.Queries {
-		out = append(out, topology{Name: q.Name, Kind: "query", Unknown: h.Silent != ""})
+		out = append(out, topology{Name: q.Name, Kind: "query", Unknown: unknown})
 	}
 	return out
 }

@@ -43,7 +43,8 @@ func (p partition) Len() int64 { return p.Offsets.End - p.Offsets.Start }
 
 type record struct {
 	Offset int64
-	Text   string
+	Value  any    // its beginning
+	Text   string // why it has no value
 }
 
 type objectBody struct {
@@ -58,6 +59,7 @@ type objectBody struct {
 	Task       int
 	Partitions []partition
 	Total      int64 // records
+	Partial    bool  // Total lacks the partitions that have not answered
 	All        int   // partitions
 	// Holding is how many partitions of a depot hold something, and Looked how many of a PState were looked at.
 	Holding, Looked int
@@ -139,6 +141,7 @@ func (a *asked) depot() (string, any, error) {
 	if err != nil {
 		return "", nil, err
 	}
+	b.Partial = !whole
 	var parts []float64
 	for _, q := range all {
 		parts = append(parts, float64(q.Len()))

@@ -19,6 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/door"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
@@ -87,8 +88,11 @@ type asked struct {
 	r     *http.Request
 	token conductor.Token
 	seen  *api.Seen
-	nodes []api.Node
+	nodes status.Nodes
 }
+
+// Profiles are the patterns of the only requests that run for more than a few seconds.
+var Profiles = []string{"GET /modules/{module}/workers/{worker}/profile/{kind}", "GET /nodes/{node}/profile/{kind}"}
 
 // New returns the handler of the pages.
 func New(c Cluster) http.Handler {
@@ -111,8 +115,9 @@ func New(c Cluster) http.Handler {
 	show("/nodes/{node}", "node", (*asked).node)
 	show("/operations", "operations", (*asked).operations)
 	show("/", "error", func(a *asked) (string, any, error) { return "", nil, errNoPage })
-	mux.HandleFunc("GET /modules/{module}/workers/{worker}/profile/{kind}", c.profile)
-	mux.HandleFunc("GET /nodes/{node}/profile/{kind}", c.profile)
+	for _, pattern := range Profiles {
+		mux.HandleFunc(pattern, c.profile)
+	}
 	do := func(pattern string, act func(a *asked) error) {
 		mux.HandleFunc("POST "+pattern, func(w http.ResponseWriter, r *http.Request) { c.act(w, r, act) })
 	}
@@ -171,11 +176,14 @@ func (a *asked) problem(err error) problem {
 	return p
 }
 
+// again reports whether a request is a refresh by the page's script.
+func again(r *http.Request) bool { return r.Header.Get("X-Again") != "" }
+
 func (c Cluster) show(
 	w http.ResponseWriter, r *http.Request, name string, body func(a *asked) (string, any, error),
 ) {
 	patience := atOnce
-	if r.Header.Get("X-Again") != "" {
+	if again(r) {
 		patience = patient
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), patience)
@@ -236,7 +244,7 @@ func (a *asked) look(v *view) (err error) {
 		return err
 	}
 	for _, n := range a.nodes {
-		if n.State == "left" {
+		if n.State == "left" && !n.Voter {
 			continue
 		}
 		v.Nodes++

@@ -9,9 +9,10 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// watched remembers what somebody who looks at depots has seen: the text of records, which may be large and never
+// watched remembers what somebody who looks at depots has seen: the beginning of records, which may be large and never
 // change, and how many there were.
 type watched struct {
 	mu     sync.Mutex
@@ -97,14 +98,11 @@ func (a *asked) records(c *client.Opened, module, depot string, q partition, fro
 		}
 		now.records = now.records[:len(now.records):len(now.records)] // another page may add to the same
 		for _, r := range rs {
-			text := r.Why
-			switch {
-			case r.Dropped:
+			left, text := longestShown, r.Why
+			if r.Dropped {
 				text = "dropped by a migration"
-			case text == "":
-				text = show(r.Value)
 			}
-			now.records = append(now.records, record{r.Offset, text})
+			now.records = append(now.records, record{r.Offset, value.Beginning(r.Value, &left), text})
 		}
 	}
 	w.mu.Lock()

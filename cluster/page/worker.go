@@ -21,6 +21,7 @@ type worker struct {
 	Instance uint64
 	Nth      int
 	conductor.Worker
+	Condition status.Condition
 	// Told has no threads while the worker is silent.
 	Told telemetry.Worker
 	// Before is what it told a while ago, nil when nobody had asked.
@@ -34,14 +35,20 @@ func (a *asked) workersOf(which func(w worker) bool) []worker {
 	var out []worker
 	for _, m := range slices.Sorted(maps.Keys(a.seen.State.Modules)) {
 		for _, in := range a.seen.State.Modules[m].Instances {
-			for n, w := range in.Workers {
-				if one := (worker{Module: m, Instance: in.Number, Nth: n, Worker: w}); which(one) {
+			for n := range in.Workers {
+				if one := a.workerOf(m, in, n); which(one) {
 					out = append(out, one)
 				}
 			}
 		}
 	}
 	return out
+}
+
+// workerOf is a worker that has not been asked yet.
+func (a *asked) workerOf(module string, in *conductor.Instance, n int) worker {
+	c := status.Evidence{NoLeader: a.seen.Leader == ""}.Worker(n, in.Workers[n])
+	return worker{Module: module, Instance: in.Number, Nth: n, Worker: in.Workers[n], Condition: c}
 }
 
 // tell asks workers how they are.
@@ -59,7 +66,7 @@ func (a *asked) tell(ws []worker) error {
 		shown[key{w.Node, w.Incarnation}] = true
 	}
 	told := c.Telemetry(a.ctx, a.seen.State, func(_ *conductor.Module, w conductor.Worker) bool {
-		return shown[key{w.Node, w.Incarnation}]
+		return shown[key{w.Node, w.Incarnation}] && status.Available(w)
 	})
 	for i := range ws {
 		w := &ws[i]
@@ -70,6 +77,9 @@ func (a *asked) tell(ws []worker) error {
 			w.Told = told[at]
 			w.Before = a.paces.before(&told[at])
 			w.Busy = busy(&w.Told, w.Before)
+			w.Condition = status.Evidence{Asked: true}.Worker(w.Nth, w.Worker)
+		} else if at >= 0 {
+			w.Condition = status.Evidence{Asked: true, Silent: []int{w.Nth}}.Worker(w.Nth, w.Worker)
 		}
 	}
 	return nil
@@ -84,7 +94,14 @@ func (a *asked) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	for i := range ws {
 		of = append(of, telemetry.Change{Now: &ws[i].Told, Before: ws[i].Before})
 	}
-	return telemetry.Troubles(of), nil
+	found := telemetry.Troubles(of)
+	for i, t := range found {
+		// The counters show that a topology fails or lags, but not that a missing worker is the reason.
+		if awaited := status.Awaited(a.seen.State.Modules[t.Module]); awaited != "" && t.Topology != "" {
+			found[i].What = "records wait for " + awaited
+		}
+	}
+	return found, nil
 }
 
 // troublesOf are those of a module; without an answer the page says what it knows.
@@ -100,7 +117,7 @@ func (a *asked) troublesOf(module string) []telemetry.Trouble {
 func (a *asked) allWorkers() (string, any, error) {
 	all := a.workersOf(func(worker) bool { return true })
 	b := list(a.r.FormValue("find"), all, func(w worker) string {
-		return fmt.Sprint(w.Module, " ", w.Node, " ", w.State)
+		return fmt.Sprint(w.Module, " ", w.Node, " ", w.Condition)
 	})
 	return "Workers", b, a.tell(b.Rows)
 }
@@ -140,7 +157,7 @@ func (a *asked) oneWorker() (w worker, of int, err error) {
 	if err != nil || n < 0 || n >= len(in.Workers) {
 		return w, 0, fmt.Errorf("%w: %s has no worker %s", errNoPage, m.Name, a.r.PathValue("worker"))
 	}
-	return worker{Module: m.Name, Instance: in.Number, Nth: n, Worker: in.Workers[n]}, len(in.Workers), nil
+	return a.workerOf(m.Name, in, n), len(in.Workers), nil
 }
 
 func (a *asked) worker() (string, any, error) {
@@ -205,7 +222,7 @@ func (a *asked) onNode(w worker, find string) (*api.Worker, error) {
 
 // nodeNamed returns a client of a node.
 func (a *asked) nodeNamed(name string) (*api.Client, error) {
-	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name })
+	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name && n.State != "missing" })
 	if i < 0 {
 		return nil, fmt.Errorf("%w: the cluster has no node %q", errNoPage, name)
 	}
@@ -218,6 +235,7 @@ func (a *asked) nodeNamed(name string) (*api.Client, error) {
 type conductorsBody struct {
 	Cluster string
 	Rows    []status.Conductor
+	Faults  []string
 	Voters  int
 	Needed  int // so many of them have to be there
 }
@@ -241,13 +259,17 @@ func far(c status.Conductor) string {
 }
 
 func (a *asked) conductors() (string, any, error) {
-	there := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool { return n.State == "left" })
+	there := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool { return n.State == "left" && !n.Voter })
 	b := conductorsBody{Cluster: a.seen.State.Cluster, Rows: status.Conductors(a.ctx, there, a.Dial)}
 	for _, r := range b.Rows {
 		if r.Progress != nil {
 			b.Voters = max(b.Voters, r.Progress.Members)
 		}
 	}
+	if s := status.Divergence(b.Rows); s != "" {
+		b.Faults = append(b.Faults, s)
+	}
+	b.Faults = append(b.Faults, a.nodes.MissingConductors()...)
 	b.Needed = b.Voters/2 + 1
 	return "Conductors", b, nil
 }

@@ -2,7 +2,8 @@ package status
 
 import (
 	"context"
-	"slices"
+	"fmt"
+	"strings"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -17,6 +18,8 @@ type Conductor struct {
 	Silent   string              `json:"silent,omitempty"`
 	// Behind is how many entries of the common log it does not have yet that another one has.
 	Behind uint64 `json:"behind"`
+	// DivergesFrom names the conductors that have applied the same log entry and have another state, which is a fault.
+	DivergesFrom []string `json:"diverges_from,omitempty"`
 }
 
 // Waits is how many entries it has, but not yet in its state.
@@ -32,7 +35,7 @@ func (c Conductor) Waits() uint64 {
 func Conductors(ctx context.Context, nodes []api.Node, dial func(address string) (*api.Client, error)) []Conductor {
 	out := []Conductor{}
 	for _, n := range nodes {
-		if slices.Contains(n.Roles, "conductor") {
+		if conducts(n) || n.Voter {
 			out = append(out, Conductor{Node: n})
 		}
 	}
@@ -51,12 +54,36 @@ func Conductors(ctx context.Context, nodes []api.Node, dial func(address string)
 		if p := out[i].Progress; p != nil && p.Member {
 			out[i].Behind = most - p.Entries
 		}
+		for _, other := range out {
+			if diverge(out[i].Progress, other.Progress) {
+				out[i].DivergesFrom = append(out[i].DivergesFrom, other.Name)
+			}
+		}
 	}
 	return out
 }
 
+func diverge(p, q *conductor.Progress) bool {
+	return p != nil && q != nil && p.StateIndex != 0 && p.StateIndex == q.StateIndex && p.Version != q.Version
+}
+
+// Divergence describes the fault if conductors disagree about the cluster's state, and returns "" otherwise.
+func Divergence(all []Conductor) string {
+	var versions []string
+	for _, c := range all {
+		if p := c.Progress; len(c.DivergesFrom) > 0 {
+			versions = append(versions, fmt.Sprintf("%s has version %d at entry %d", c.Name, p.Version, p.StateIndex))
+		}
+	}
+	if versions == nil {
+		return ""
+	}
+	return "The conductors disagree about the cluster's state: " + strings.Join(versions, ", ") + ". Do not change " +
+		"modules until the conductor with the wrong state has been replaced."
+}
+
 func (c *Conductor) ask(ctx context.Context, dial func(address string) (*api.Client, error)) {
-	if c.State == "failed" || c.State == "left" {
+	if c.State == "failed" || c.State == "left" || c.State == "missing" {
 		c.Silent = "it does not answer"
 		return
 	}

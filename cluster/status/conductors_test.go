@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"strings"
 	"testing"
 
 	"google.golang.org/grpc"
@@ -47,19 +48,20 @@ func TestConductors(t *testing.T) {
 			Name: fmt.Sprint("node", len(nodes)+1), Address: (&keeper{Progress: p}).serve(t), State: state, Roles: []string{"conductor"},
 		})
 	}
-	add("alive", conductor.Progress{Member: true, Leads: true, Members: 3, Entries: 90, Applied: 90})
-	add("alive", conductor.Progress{Member: true, Entries: 70, Applied: 65})
-	add("alive", conductor.Progress{Member: true, Entries: 90}) // an earlier release
-	add("alive", conductor.Progress{})                          // it waits to be needed
+	add("alive", conductor.Progress{Member: true, Leads: true, Members: 3, Entries: 90, Applied: 90, StateIndex: 88, Version: 51})
+	add("alive", conductor.Progress{Member: true, Entries: 70, Applied: 65, StateIndex: 60, Version: 34})
+	add("alive", conductor.Progress{Member: true, Entries: 90, Version: 7}) // an earlier release
+	add("alive", conductor.Progress{})                                      // it waits to be needed
 	add("failed", conductor.Progress{Member: true, Entries: 99, Applied: 99})
 	nodes = append(nodes, api.Node{Name: "worker", Address: "nowhere", State: "alive", Roles: []string{"supervisor"}})
-	got := Conductors(t.Context(), nodes, func(address string) (*api.Client, error) {
+	dial := func(address string) (*api.Client, error) {
 		c, err := api.Dial(address, nil)
 		if err == nil {
 			t.Cleanup(func() { c.Close() })
 		}
 		return c, err
-	})
+	}
+	got := Conductors(t.Context(), nodes, dial)
 	if len(got) != 5 {
 		t.Fatalf("got %+v", got)
 	}
@@ -67,5 +69,14 @@ func TestConductors(t *testing.T) {
 		if c := got[i]; c.Behind != want.behind || c.Waits() != want.waits || (c.Progress == nil) != (i == 4) || (c.Silent != "") != (i == 4) {
 			t.Errorf("%s is %+v, %d behind with %d to apply: %s", c.Name, c.Progress, c.Behind, c.Waits(), c.Silent)
 		}
+	}
+	if s := Divergence(got); s != "" {
+		t.Errorf("conductors that only lag are reported: %s", s)
+	}
+	add("alive", conductor.Progress{Member: true, Entries: 90, Applied: 90, StateIndex: 88, Version: 34})
+	got = Conductors(t.Context(), nodes, dial)
+	if s := Divergence(got); !strings.Contains(s, ": node1 has version 51 at entry 88, node7 has version 34 at entry 88.") ||
+		fmt.Sprint(got[0].DivergesFrom, got[1].DivergesFrom) != "[node7] []" {
+		t.Errorf("the divergence is %q: %+v", s, got)
 	}
 }

@@ -28,6 +28,8 @@ type Health struct {
 	Silent string `json:"silent,omitempty"`
 	// Missing are the workers that have not told all, when others have.
 	Missing []Missing `json:"missing"`
+
+	blocked map[int]bool // the workers that reported Busy
 }
 
 // Missing is a worker that has not told how its tasks are.
@@ -36,6 +38,10 @@ type Missing struct {
 	Node   string                `json:"node"`
 	State  conductor.WorkerState `json:"state"`
 	Why    string                `json:"why"`
+	// Unavailable means that the cluster knows it to be stopped or frozen, so it was not asked.
+	Unavailable bool `json:"unavailable,omitempty"`
+	// Partial means that it has answered for some of its tasks.
+	Partial bool `json:"partial,omitempty"`
 }
 
 func (m Missing) String() string { return fmt.Sprintf("worker %d on %s %s", m.Worker, m.Node, m.Why) }
@@ -51,6 +57,9 @@ type Failing struct {
 	Next      *time.Time `json:"next,omitempty"` // the next attempt
 	GivenUp   bool       `json:"given_up"`
 	Why       string     `json:"why"`
+	Blame     Blame      `json:"blame"`
+
+	failure *task.Failure
 }
 
 // Microbatch is how a microbatch topology is.
@@ -60,6 +69,9 @@ type Microbatch struct {
 	Records  int64  `json:"records"` // that it has processed
 	Failed   int    `json:"failed"`  // attempts of the microbatch that is under way
 	Why      string `json:"why,omitempty"`
+	Blame    Blame  `json:"blame,omitempty"`
+
+	failure *task.Failure
 }
 
 // Migration is how far the data of an object has been rewritten.
@@ -76,8 +88,8 @@ const Answers = 2 * time.Second
 
 // HealthOf asks the workers of a module that run, as long as the context lasts, and no longer than Answers.
 func HealthOf(ctx context.Context, c *client.Opened, m *conductor.Module) Health {
-	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, serves) {
-		return silent("none of its workers runs")
+	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, Available) {
+		return silent("none of its workers is available")
 	}
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, Answers)
@@ -89,10 +101,25 @@ func HealthOf(ctx context.Context, c *client.Opened, m *conductor.Module) Health
 	}()
 	h := healthIn(ctx, c, m, began)
 	h.Busy = <-held
+	h.attribute(m.Now())
 	return h
 }
 
-func serves(w conductor.Worker) bool { return w.State == conductor.Serving }
+// attribute finds the workers that are blocked, and what each failure is to be blamed on.
+func (h *Health) attribute(in *conductor.Instance) {
+	h.blocked = map[int]bool{}
+	for _, b := range h.Busy {
+		h.blocked[b.Task%in.Threads%len(in.Workers)] = true
+	}
+	for i := range h.Failing {
+		h.Failing[i].Blame = h.blame(h.Failing[i].failure)
+	}
+	for i := range h.Microbatches {
+		if b := &h.Microbatches[i]; b.Failed > 0 {
+			b.Blame = h.blame(b.failure)
+		}
+	}
+}
 
 // collects is how long it takes at most to put together what has come when the time is over.
 const collects = 50 * time.Millisecond
@@ -142,7 +169,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *conductor.Module,
 	of := func(t int) int { return p.ThreadOf(t) % len(workers) }
 	var there []int // the tasks whose workers run: others would answer when they are back
 	for t := range p.Tasks {
-		if serves(workers[of(t)]) {
+		if Available(workers[of(t)]) {
 			there = append(there, t)
 		}
 	}
@@ -167,7 +194,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *conductor.Module,
 		if i < len(failing) {
 			failing[i], errs, err = c.FailingOn(ctx, m.Name, p.Streams[i].Name, there)
 		} else if i -= len(failing); i < len(leads) {
-			if !serves(workers[of(0)]) { // which leads it
+			if !Available(workers[of(0)]) { // which leads it
 				return nil
 			}
 			now, err := c.Leads(ctx, m.Name, p.Microbatches[i].Name)
@@ -192,7 +219,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *conductor.Module,
 	for _, records := range failing {
 		for _, r := range records {
 			f := Failing{Topology: r.Topology, Depot: r.Depot, Source: r.Source, Partition: r.Partition, Offset: r.Offset,
-				Attempts: r.Attempts, GivenUp: r.GivenUp}
+				Attempts: r.Attempts, GivenUp: r.GivenUp, failure: r.Why}
 			if r.NextMillis > 0 && !r.GivenUp {
 				next := time.UnixMilli(r.NextMillis)
 				f.Next = &next
@@ -210,7 +237,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *conductor.Module,
 		}
 		b := Microbatch{Topology: m.Name, Paused: now.Paused, Records: now.Records, Failed: now.Tries}
 		if b.Failed > 0 && now.Why != nil {
-			b.Why = now.Why.Error()
+			b.Why, b.failure = now.Why.Error(), now.Why
 		}
 		h.Microbatches = append(h.Microbatches, b)
 	}
@@ -231,10 +258,12 @@ func missing(p *task.Program, workers []conductor.Worker, late map[int]bool, beg
 	}
 	var out []Missing
 	for i, w := range workers {
-		m := Missing{Worker: i, Node: w.Node, State: w.State}
+		m := Missing{Worker: i, Node: w.Node, State: w.State, Unavailable: !Available(w)}
 		switch {
+		case frozen(w):
+			m.Why = predicate(NotResponding)
 		case !serves(w):
-			if m.Why = "is " + string(w.State); w.Reason != "" {
+			if m.Why = predicate(Condition(w.State)); w.Reason != "" {
 				m.Why += " (" + w.Reason + ")"
 			}
 		case len(silent[i]) == all[i] && all[i] > 0:
@@ -244,7 +273,7 @@ func missing(p *task.Program, workers []conductor.Worker, late map[int]bool, beg
 			if n := len(silent[i]); n > 1 {
 				of = fmt.Sprintf("%d of its tasks, the first of which is %s", n, silent[i][0])
 			}
-			m.Why = fmt.Sprintf("has given %s for %s", noAnswer(began), of)
+			m.Why, m.Partial = fmt.Sprintf("has given %s for %s", noAnswer(began), of), true
 		default:
 			continue
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -12,81 +13,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 )
 
-// Row is a module in a list.
-type Row struct {
-	Name        string                `json:"name"`
-	State       conductor.ModuleState `json:"state"`
-	Reason      string                `json:"reason,omitempty"`
-	Tasks       int                   `json:"tasks"`
-	Threads     int                   `json:"threads"`
-	Workers     int                   `json:"workers"`
-	Replication int                   `json:"replication_factor"`
-	Instance    uint64                `json:"instance"`
-	// Down is how many of the workers do not run, or have ended by themselves a moment ago, and Back how many of those run
-	// again.
-	Down int `json:"down"`
-	Back int `json:"back"`
-}
-
-// Down is the state of a module that would run if any of its workers did.
-const Down conductor.ModuleState = "down"
-
-// Away is how many workers do not run.
-func (r Row) Away() int { return r.Down - r.Back }
-
-// Stopped says in words that workers of a module that is to run do not, or did not a moment ago; "" where all is well.
-func (r Row) Stopped() string {
-	some := func(n int, one, more string) string {
-		switch {
-		case r.Workers == 1:
-			return "its worker " + one
-		case n == 1:
-			return fmt.Sprintf("1 of its %d workers %s", r.Workers, one)
-		}
-		return fmt.Sprintf("%d of its %d workers %s", n, r.Workers, more)
+// Rows returns the rows of all modules, by name.
+func Rows(seen *api.Seen) []Row {
+	rows := []Row{}
+	for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
+		rows = append(rows, Evidence{NoLeader: seen.Leader == ""}.Row(seen.State.Modules[name]))
 	}
-	back := some(r.Back, "ended by itself, and runs again", "ended by themselves, and run again")
-	switch {
-	case r.State == Down && r.Workers > 1:
-		return fmt.Sprintf("is down: none of its %d workers runs", r.Workers)
-	case r.State == Down:
-		return "is down: its worker does not run"
-	case r.State != conductor.Running || r.Down == 0:
-		return ""
-	case r.Away() == 0:
-		return "is running; " + back
-	case r.Back == 0:
-		return "is running, but " + some(r.Away(), "does not run", "do not run")
-	}
-	return "is running, but " + some(r.Away(), "does not run", "do not run") + "; " + back
-}
-
-// RowOf makes the row of a module.
-func RowOf(m *conductor.Module) Row {
-	r := Row{Name: m.Name, State: m.State, Reason: m.Reason}
-	if i := m.Now(); i != nil {
-		r.Tasks, r.Threads, r.Workers = i.Tasks, i.Threads, len(i.Workers)
-		r.Replication, r.Instance = i.Replication, i.Number
-		for _, w := range i.Workers {
-			if !serves(w) || w.Reason != "" {
-				r.Down++
-			}
-			if serves(w) && w.Reason != "" {
-				r.Back++
-			}
-		}
-		if r.State == conductor.Running && r.Away() == r.Workers {
-			r.State = Down
-		}
-	}
-	return r
+	return rows
 }
 
 // Ready says that nobody can use a module, because none of its workers runs; with "" that it is so with all modules.
 // Where none is to run yet, nothing is missing. Whoever may ask learns no name, nor whether there is such a module.
 func Ready(s *conductor.State, module string) error {
 	idle := func(m *conductor.Module) bool {
-		return m == nil || m.Now() == nil || !slices.ContainsFunc(m.Now().Workers, serves)
+		return m == nil || m.Now() == nil || !slices.ContainsFunc(m.Now().Workers, Available)
 	}
 	if module != "" {
 		if idle(s.Modules[module]) {
@@ -121,15 +61,32 @@ type Module struct {
 }
 
 // Known is what the cluster itself knows of a module that it has.
-func Known(s *conductor.State, name string) Module {
-	m := s.Modules[name]
-	out := Module{Row: RowOf(m), Instances: m.Instances, Options: m.Options, Topologies: []Topology{}, Health: silent("")}
-	for _, o := range s.Log {
+func Known(seen *api.Seen, name string) Module {
+	m := seen.State.Modules[name]
+	out := Module{
+		Row: Evidence{NoLeader: seen.Leader == ""}.Row(m), Instances: m.Instances, Options: m.Options,
+		Topologies: []Topology{}, Health: silent(""),
+	}
+	for _, o := range seen.State.Log {
 		if o.Module == name {
 			out.Operations = append(out.Operations, o)
 		}
 	}
 	return out
+}
+
+// Ask completes what is known of a module with the answers of its workers.
+func (m *Module) Ask(ctx context.Context, c *client.Opened, recorded *conductor.Module) {
+	m.Health = HealthOf(ctx, c, recorded)
+	m.Row = m.Evidence(recorded, m.NoLeader).Row(recorded)
+}
+
+// WorkerCondition returns the condition of worker n of one of the module's instances.
+func (m Module) WorkerCondition(i *conductor.Instance, n int) Condition {
+	if i.Number == m.Instance {
+		return m.WorkerConditions[n]
+	}
+	return Evidence{NoLeader: m.NoLeader}.Worker(n, i.Workers[n])
 }
 
 // Of asks the cluster, and the workers of a module, how the module is.
@@ -141,11 +98,11 @@ func Of(ctx context.Context, c *client.Opened, name string) (Module, error) {
 	if _, err := seen.State.Module(name); err != nil {
 		return Module{}, err
 	}
-	m := Known(seen.State, name)
+	m := Known(seen, name)
 	if len(m.Instances) > 0 {
 		counted := make(chan []Topology, 1)
 		go func() { counted <- topologiesOf(ctx, c, seen.State, name) }()
-		m.Health = HealthOf(ctx, c, seen.State.Modules[name])
+		m.Ask(ctx, c, seen.State.Modules[name])
 		m.Topologies = <-counted
 	}
 	return m, nil

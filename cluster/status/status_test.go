@@ -2,11 +2,14 @@ package status
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -15,28 +18,105 @@ func worker(state conductor.WorkerState, why string) conductor.Worker {
 	return conductor.Worker{Node: "node1", State: state, Reason: why}
 }
 
-// A module none of whose workers runs is down, and a sentence tells those that are away from those that are back.
-func TestStopped(t *testing.T) {
+// The condition of a module follows from its workers. The JSON field "state" keeps its values.
+func TestCondition(t *testing.T) {
 	runs, lost, back := worker(conductor.Serving, ""), worker(conductor.Lost, "gone"), worker(conductor.Serving, "crashed")
+	frozen, starts := worker(conductor.Serving, supervisor.Unresponsive+" for 5s"), worker(conductor.Starting, "")
+	type workers = []conductor.Worker
+	const running = conductor.Running
 	for _, c := range []struct {
 		state   conductor.ModuleState
-		workers []conductor.Worker
+		workers workers
+		known   Evidence
 		want    string
 	}{
-		{conductor.Running, []conductor.Worker{runs, runs}, "running, 0 of 0: "},
-		{conductor.Running, []conductor.Worker{runs, lost}, "running, 1 of 1: is running, but 1 of its 2 workers does not run"},
-		{conductor.Running, []conductor.Worker{lost, runs, lost}, "running, 2 of 2: is running, but 2 of its 3 workers do not run"},
-		{conductor.Running, []conductor.Worker{lost, lost}, "down, 2 of 2: is down: none of its 2 workers runs"},
-		{conductor.Running, []conductor.Worker{lost}, "down, 1 of 1: is down: its worker does not run"},
-		{conductor.Running, []conductor.Worker{back}, "running, 0 of 1: is running; its worker ended by itself, and runs again"},
-		{conductor.Running, []conductor.Worker{back, lost, runs}, "running, 1 of 2: is running, but 1 of its 3 workers does not " +
-			"run; 1 of its 3 workers ended by itself, and runs again"},
-		{conductor.Updating, []conductor.Worker{lost}, "updating, 1 of 1: "},
+		{running, workers{runs, runs}, Evidence{}, "running, 0 of 0 [running running]: is running"},
+		{running, workers{runs, lost}, Evidence{}, "running, 1 of 1 [running lost]: is degraded: worker 1 on node1 is lost"},
+		{running, workers{lost, runs, lost}, Evidence{}, "running, 2 of 2 [lost running lost]: is degraded: worker 0 on " +
+			"node1 is lost, worker 2 on node1 is lost"},
+		{running, workers{lost, lost, lost, lost}, Evidence{}, "down, 4 of 4 [lost lost lost lost]: is down: worker 0 on " +
+			"node1 is lost, worker 1 on node1 is lost, worker 2 on node1 is lost, and 1 more"},
+		{running, workers{lost}, Evidence{}, "down, 1 of 1 [lost]: is down: worker 0 on node1 is lost"},
+		{running, workers{back}, Evidence{}, "running, 0 of 1 [running]: is running; worker 0 on node1 has restarted"},
+		{running, workers{back, lost, runs}, Evidence{}, "running, 1 of 2 [running lost running]: is degraded: worker 1 " +
+			"on node1 is lost, worker 0 on node1 has restarted"},
+		{conductor.Updating, workers{lost}, Evidence{}, "updating, 1 of 1 [lost]: is updating; worker 0 on node1 is lost"},
+		{conductor.Launching, workers{starts}, Evidence{}, "launching, 1 of 1 [starting]: is launching"},
+		{running, workers{runs, frozen}, Evidence{}, "running, 0 of 0 [running not responding]: is degraded: worker 1 on " +
+			"node1 is not responding"},
+		{running, workers{frozen}, Evidence{}, "running, 0 of 0 [not responding]: is down: worker 0 on node1 is not responding"},
+		{running, workers{runs}, Evidence{NoLeader: true}, "running, 0 of 0 [unknown]: is in an unknown state"},
+		{running, workers{runs}, Evidence{NoLeader: true, Asked: true}, "running, 0 of 0 [running]: is running"},
+		{running, workers{runs, lost}, Evidence{NoLeader: true}, "running, 1 of 1 [unknown lost]: is degraded: worker 1 on " +
+			"node1 is lost"},
+		{running, workers{runs, runs}, Evidence{Asked: true, Silent: []int{1}}, "running, 0 of 0 [running unknown]: is in " +
+			"an unknown state: worker 1 on node1 has not answered"},
+		{running, workers{runs}, Evidence{Asked: true, Blocked: true}, "running, 0 of 0 [running]: is degraded: a task " +
+			"thread is blocked"},
 	} {
-		r := RowOf(&conductor.Module{State: c.state, Instances: []*conductor.Instance{{Workers: c.workers}}})
-		if got := fmt.Sprintf("%s, %d of %d: %s", r.State, r.Away(), r.Down, r.Stopped()); got != c.want {
+		r := c.known.Row(&conductor.Module{State: c.state, Instances: []*conductor.Instance{{Workers: c.workers}}})
+		got := fmt.Sprintf("%s, %d of %d %v: %s", r.State, r.Away(), r.Down, r.WorkerConditions, r.Summary())
+		if got != c.want || r.NoLeader != c.known.NoLeader {
 			t.Errorf("%v: %s, want %s", c.workers, got, c.want)
 		}
+	}
+}
+
+// A failure is blamed on a record only if its kind shows that; a silent worker explains timeouts.
+func TestBlame(t *testing.T) {
+	runs := worker(conductor.Serving, "")
+	in := &conductor.Instance{Threads: 4, Workers: []conductor.Worker{runs, runs}}
+	silent, blocked := []Missing{{Worker: 1, Node: "node1"}}, []task.Busy{{Task: 7}}
+	for _, c := range []struct {
+		failure task.Failure
+		want    [3]Blame // when all answer, when worker 1 is silent, and when the module's code blocks it
+	}{
+		{task.Failure{Cause: task.CauseDied, At: "m.go:1"}, [3]Blame{BlameWorker, BlameWorker, BlameWorker}},
+		{task.Failure{Cause: task.CauseTimeout, At: "m.go:1"}, [3]Blame{BlameUnknown, BlameWorker, BlameUnknown}},
+		{task.Failure{}, [3]Blame{BlameUnknown, BlameWorker, BlameUnknown}},
+		{task.Failure{Cause: task.CauseThrown, Text: "a worker has died"}, [3]Blame{BlameRecord, BlameRecord, BlameRecord}},
+		{task.Failure{At: "m.go:1"}, [3]Blame{BlameRecord, BlameRecord, BlameRecord}},
+		{task.Failure{Cause: task.CauseBatch}, [3]Blame{BlameBatch, BlameBatch, BlameBatch}},
+	} {
+		for i, h := range []Health{{}, {Missing: silent}, {Missing: silent, Busy: blocked}} {
+			h.Failing, h.Microbatches = []Failing{{failure: &c.failure}}, []Microbatch{{Failed: 1, failure: &c.failure}}
+			h.attribute(in)
+			f := h.Failing[0]
+			if f.Blame != c.want[i] || h.Microbatches[0].Blame != c.want[i] ||
+				f.Skippable() != (f.Blame == BlameRecord || f.Blame == BlameUnknown) {
+				t.Errorf("%+v in situation %d: %+v, want %s", c.failure, i, f, c.want[i])
+			}
+			e := h.Evidence(&conductor.Module{Instances: []*conductor.Instance{in}}, false)
+			if (len(e.Silent) == 1) != (i == 1) || e.Blocked != (i == 2) || (h.Awaited() == "worker 1 on node1") != (i == 1) {
+				t.Errorf("situation %d: %+v, waiting for %s", i, e, h.Awaited())
+			}
+		}
+	}
+}
+
+func TestMissingConductors(t *testing.T) {
+	node := func(name, state string, voter bool) api.Node {
+		return api.Node{Name: name, State: state, Voter: voter, Roles: []string{"conductor"}}
+	}
+	a, b := node("a", "alive", true), node("b", "alive", true)
+	for want, nodes := range map[string]Nodes{
+		"^$": {a, b, node("c", "failed", false), node("d", "left", false)},
+		"^Conductor c is missing: it is a voter.*2 of 3; a quorum is 2.*node remove": {
+			a, b, node("c", "alive", false), {Name: "c", State: "missing", Voter: true},
+		},
+		"^Conductor b is missing.*Conductor c is missing.*1 of 3.*node recover": {a, node("b", "left", true), node("c", "failed", true)},
+		"^Conductor b is missing: its node does not answer.$": { // the voters are unknown
+			node("a", "alive", false), node("b", "failed", false), node("c", "left", false), {Name: "d", State: "failed"},
+		},
+	} {
+		if got := strings.Join(nodes.MissingConductors(), " "); !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("got %q, want %s", got, want)
+		}
+	}
+	c := node("c", "alive", false)
+	c.Drained = true
+	if known, unknown := (Nodes{a, c}).Notes(c), (Nodes{c}).Notes(c); known != ", not a voter, drained" || unknown != ", drained" {
+		t.Errorf("the notes are %q, and %q if the voters are unknown", known, unknown)
 	}
 }
 
@@ -77,5 +157,7 @@ func TestReady(t *testing.T) {
 	want("", "<nil>")
 	want("Shop", "<nil>")
 	want("Words", `no worker of a module "Words" runs`)
+	add("Frozen", conductor.Running, worker(conductor.Serving, supervisor.Unresponsive))
+	want("Frozen", `no worker of a module "Frozen" runs`)
 	want("Wrods", `no worker of a module "Wrods" runs`)
 }

@@ -15,6 +15,8 @@ type Topology struct {
 	// queries.
 	Behind  int64 `json:"behind"`
 	Running int   `json:"running"`
+	// Partial means that some workers have not answered, so Behind and Running are only lower bounds.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // topologiesOf asks the workers of a module that run; without any of them there is no topology.
@@ -22,10 +24,13 @@ func topologiesOf(ctx context.Context, c *client.Opened, s *conductor.State, mod
 	ctx, cancel := context.WithTimeout(ctx, Answers)
 	defer cancel()
 	out := []Topology{}
-	for _, w := range c.Telemetry(ctx, s, func(m *conductor.Module, _ conductor.Worker) bool { return m.Name == module }) {
+	answered := 0
+	asked := func(m *conductor.Module, w conductor.Worker) bool { return m.Name == module && Available(w) }
+	for _, w := range c.Telemetry(ctx, s, asked) {
 		if w.Threads == nil {
 			continue
 		}
+		answered++
 		sum := w.Sum()
 		for i, t := range w.Topologies {
 			if i == len(out) {
@@ -34,6 +39,9 @@ func topologiesOf(ctx context.Context, c *client.Opened, s *conductor.State, mod
 			out[i].Behind += sum.Topologies[i].Behind
 			out[i].Running += sum.Topologies[i].Running
 		}
+	}
+	for i := range out {
+		out[i].Partial = answered < len(s.Modules[module].Now().Workers)
 	}
 	return out
 }

@@ -16,15 +16,51 @@ import (
 // mostTasks is up to how many tasks of a module each has metrics of its own: a series of Prometheus costs it memory.
 const mostTasks = 256
 
-// Metrics answers Prometheus with what workers tell when it asks, and with how the process of the node is.
-func Metrics(workers func(ctx context.Context) []Worker) http.Handler {
+// Metrics answers Prometheus with the current metrics of a node, its process and its workers.
+func Metrics(node func(ctx context.Context) Node, workers func(ctx context.Context) []Worker) http.Handler {
 	own := prometheus.NewRegistry()
 	own.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		asked := prometheus.NewRegistry()
-		asked.MustRegister(told(workers(r.Context())))
+		described := make(chan Node, 1)
+		go func() { described <- node(r.Context()) }() // each may have to wait for its timeout
+		asked.MustRegister(told(workers(r.Context())), <-described)
 		promhttp.HandlerFor(prometheus.Gatherers{own, asked}, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	})
+}
+
+// Node is what a node knows without asking its workers.
+type Node struct {
+	HasLeader, IsLeader bool
+	LiveNodes           int // including itself
+	Restarts            []Restarts
+}
+
+// Restarts is the number of times that a node has restarted a worker after a crash or a freeze.
+type Restarts struct {
+	Module        string
+	Worker, Count int
+}
+
+var (
+	hasLeader      = desc("cluster_has_leader", "Whether this node knows a leader of the cluster.")
+	isLeader       = desc("node_is_leader", "Whether this node is the leader of the cluster.")
+	liveNodes      = desc("cluster_live_nodes", "Nodes that this node sees as alive, including itself.")
+	workerRestarts = desc("worker_restarts_total", "Restarts of the worker after a crash or a freeze.", ofWorker...)
+)
+
+// Describe implements prometheus.Collector. It describes nothing, which makes the collector an unchecked one.
+func (Node) Describe(chan<- *prometheus.Desc) {}
+
+// Collect implements prometheus.Collector.
+func (n Node) Collect(out chan<- prometheus.Metric) {
+	out <- prometheus.MustNewConstMetric(hasLeader, prometheus.GaugeValue, is(n.HasLeader))
+	out <- prometheus.MustNewConstMetric(isLeader, prometheus.GaugeValue, is(n.IsLeader))
+	out <- prometheus.MustNewConstMetric(liveNodes, prometheus.GaugeValue, float64(n.LiveNodes))
+	for _, r := range n.Restarts {
+		out <- prometheus.MustNewConstMetric(workerRestarts, prometheus.CounterValue, float64(r.Count),
+			strings.ToValidUTF8(r.Module, "?"), strconv.Itoa(r.Worker))
+	}
 }
 
 // told are the metrics of some workers.
@@ -45,7 +81,7 @@ var (
 
 	workerUp      = desc("worker_up", "Whether the worker answers.", ofWorker...)
 	workerRuns    = desc("worker_uptime_seconds", "How long the worker has run.", ofWorker...)
-	workerMemory  = desc("worker_memory_bytes", "What the worker has of the machine's memory.", ofWorker...)
+	workerMemory  = desc("worker_memory_bytes", "Resident memory of the worker process.", ofWorker...)
 	workerDisk    = desc("worker_disk_bytes", "What the data of the worker takes on the disk.", ofWorker...)
 	workerTurns   = desc("worker_turn_seconds", "How long turns of threads ran dataflow.", ofWorker...)
 	workerStores  = desc("worker_store_seconds", "How long it took to store what a turn had written.", ofWorker...)

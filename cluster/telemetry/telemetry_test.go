@@ -99,7 +99,10 @@ func TestMetrics(t *testing.T) {
 	w.Worker = 1
 	large.Module, large.NumTasks = "a\"\n\xff", 512
 	r := httptest.NewRecorder()
-	Metrics(func(context.Context) []Worker { return []Worker{w, silent, large} }).ServeHTTP(r, httptest.NewRequest("GET", "/", nil))
+	node := func(context.Context) Node {
+		return Node{HasLeader: true, LiveNodes: 2, Restarts: []Restarts{{"Gone", 0, 3}, {large.Module, 0, 0}}}
+	}
+	Metrics(node, func(context.Context) []Worker { return []Worker{w, silent, large} }).ServeHTTP(r, httptest.NewRequest("GET", "/", nil))
 	b, err := io.ReadAll(r.Body)
 	if err != nil || r.Code != 200 {
 		t.Fatal(r.Code, err)
@@ -114,6 +117,8 @@ func TestMetrics(t *testing.T) {
 		`ramaworkshop_task_run_seconds_total{module="Words",task="2"} 0.01`,
 		`ramaworkshop_topology_duration_seconds_bucket{module="Words",topology="count",worker="1",le="0.000128"} 20`,
 		`ramaworkshop_depot_records{depot="*words",module="Words",worker="1"} 20`,
+		"ramaworkshop_cluster_has_leader 1", "ramaworkshop_node_is_leader 0", "ramaworkshop_cluster_live_nodes 2",
+		`ramaworkshop_worker_restarts_total{module="Gone",worker="0"} 3`,
 		"go_goroutines ", "process_cpu_seconds_total ",
 	} {
 		if !strings.Contains(string(b), want+"\n") && !strings.Contains(string(b), "\n"+want) {

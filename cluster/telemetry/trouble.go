@@ -137,6 +137,9 @@ func troubles(module string, of []Change) (out []Trouble) {
 // endless is how long an event takes that only a Go function can hold.
 const endless = 10 * time.Second
 
+// Blocked reports whether a thread has been in one event for so long that a Go function must be blocking it.
+func Blocked(t task.Tally) bool { return t.Late && !t.Storing && t.For >= endless }
+
 // held says what holds a thread that does not answer.
 func held(t task.Tally) string {
 	what := fmt.Sprintf("an event takes more than %v", answers)

@@ -3,7 +3,6 @@
 package telemetry
 
 import (
-	"runtime/metrics"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -21,7 +20,7 @@ type Worker struct {
 	// Incarnation tells it from the process before. Up is how long it has run.
 	Incarnation uint64        `json:"incarnation"`
 	Up          time.Duration `json:"up"`
-	// Memory is what the process has of the machine, and Disk what its data takes, in bytes.
+	// Memory is the resident size of the process, and Disk the size of its data, in bytes.
 	Memory int64 `json:"memory"`
 	Disk   int64 `json:"disk"`
 	// Depots and Topologies name what stands at the same place in a Tally.
@@ -70,9 +69,7 @@ func (w Worker) Of(p engine.Part) Worker {
 	}
 	w.Threads = p.Tally(answers)
 	w.Disk = p.Bytes()
-	memory := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
-	metrics.Read(memory)
-	w.Memory = int64(memory[0].Value.Uint64() - memory[1].Value.Uint64())
+	w.Memory = residentMemory()
 	return w
 }
 

@@ -118,7 +118,7 @@ func newAppend() *cobra.Command {
 		}
 		fmt.Fprintln(w, "The record is stored and processed. The topologies return:")
 		for _, name := range slices.Sorted(maps.Keys(returned)) {
-			fmt.Fprintf(w, "  %s  %v\n", name, returned[name])
+			printLine(w, "  %s  %v", name, returned[name])
 		}
 		return nil
 	}, depots)
@@ -141,15 +141,16 @@ func newAppend() *cobra.Command {
 // it by the exit status: as with exercises, 1 is that it is not done yet, and 3 that it cannot be known.
 func failedAppend(err error, sent bool, module ...string) error {
 	f := client.FailedAppend(err, sent)
+	text := strings.Replace(f.Error, err.Error(), errorText(err), 1)
 	switch {
 	case !sent: // what was typed is wrong, or nobody answers: the error says what to do
 		f.Error = err.Error()
 		return &failure{err, exitUsage, f}
 	case f.Stored == nil:
-		return &failure{errors.New(f.Error), exitBroken, f}
+		return &failure{errors.New(text), exitBroken, f}
 	case *f.Stored:
-		return &failure{fmt.Errorf("%s\n\"ramaworkshop status %s\" says whether it is tried again", f.Error,
+		return &failure{fmt.Errorf("%s\n\"ramaworkshop status %s\" says whether it is tried again", text,
 			shell.Quote(module[0])), exitNotYet, f}
 	}
-	return &failure{errors.New(f.Error), exitUsage, f}
+	return &failure{errors.New(text), exitUsage, f}
 }

@@ -242,10 +242,10 @@ func newQuery() *cobra.Command {
 	}, queries)
 }
 
-// printed is a value that prints as ops.Println does, and in JSON as value.JSON says.
+// printed is a value that prints as value.Printable says, and in JSON as value.JSON says.
 type printed struct{ v any }
 
-func (p printed) String() string { return value.Text(p.v) }
+func (p printed) String() string { return value.Printable(p.v) }
 
 // MarshalJSON implements json.Marshaler.
 func (p printed) MarshalJSON() ([]byte, error) { return json.Marshal(value.JSON(p.v)) }

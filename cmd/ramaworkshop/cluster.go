@@ -108,7 +108,7 @@ func newClusterLogs(f *flags) *cobra.Command {
 	follow := false
 	cmd := &cobra.Command{
 		Use: "logs NODE", Short: "What a node and its workers have said", Args: cobra.ExactArgs(1),
-		Example: "  ramaworkshop cluster logs node1 --follow", ValidArgsFunction: f.nodeNames,
+		Example: "  ramaworkshop cluster logs node1 --follow", ValidArgsFunction: f.nodeNames, PreRun: escapeOutput,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := f.local()
 			if err != nil {

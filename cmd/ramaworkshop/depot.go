@@ -183,7 +183,7 @@ func newDepot() *cobra.Command {
 		err := p.Records(func(r record) error {
 			n++
 			if r.Error != "" {
-				_, err := fmt.Fprintf(w, "%d  -  %s\n", r.Offset, r.Error)
+				_, err := fmt.Fprintf(w, "%d  -  %s\n", r.Offset, hanging(r.Error))
 				return err
 			}
 			_, err := fmt.Fprintf(w, "%d  %s\n", r.Offset, r.Value)

@@ -3,10 +3,12 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // shownRecords is how many records that fail are printed: often all have one reason.
@@ -14,51 +16,37 @@ const shownRecords = 5
 
 func printHealth(w io.Writer, h *status.Health, module string) {
 	if h.Silent != "" {
-		fmt.Fprintf(w, "\nThe workers do not tell how the topologies are: %s\n", h.Silent)
+		fmt.Fprintf(w, "\nThe state of the topologies is unknown: %s\n", hanging(h.Silent))
 	}
 	if len(h.Missing) > 0 {
-		fmt.Fprintln(w, "\nWhat these workers know of the topologies is missing here:")
+		fmt.Fprintln(w, "\nThe backlog and failures on these workers are unknown:")
 	}
 	for _, m := range h.Missing {
-		fmt.Fprintf(w, "  %v\n", m)
+		fmt.Fprintf(w, "  %s\n", hanging(m.String()))
 	}
 	if len(h.Busy) > 0 {
 		fmt.Fprintf(w, "\n%s\n", heldBy(h.Busy))
 	}
-	if n := len(h.Failing); n > 0 {
-		fmt.Fprintf(w, "\nRecords that fail: %d", n)
-		if n > shownRecords {
-			fmt.Fprintf(w, ", of which the first are (all: ramaworkshop status %s --json)", shell.Quote(module))
-		}
-		fmt.Fprintln(w)
-		for _, f := range h.Failing[:min(n, shownRecords)] {
-			next := "the next one runs"
-			switch {
-			case f.GivenUp:
-				next = "it is given up"
-			case f.Next != nil:
-				next = "the next one is at " + f.Next.Local().Format(time.TimeOnly)
-			}
-			fmt.Fprintf(w, "  %s  %s partition %d offset %d  attempts: %d, %s\n    %s\n", f.Topology, f.Depot, f.Partition,
-				f.Offset, f.Attempts, next, f.Why)
-		}
-		f := h.Failing[0]
-		source := ""
-		if f.Source != "" {
-			source = " --source " + shell.Quote(f.Source)
-		}
-		fmt.Fprintf(w, "This skips the first of them, and the topology goes on: ramaworkshop skip-record %s %s %s %d %d%s\n",
-			shell.Quote(module), shell.Quote(f.Topology), shell.Quote(f.Depot), f.Partition, f.Offset, source)
-	}
+	waiting, failing := status.Waiting(h.Failing)
+	printWaiting(w, waiting, h.Awaited())
+	printFailing(w, failing, module)
 	for _, b := range h.Microbatches {
 		if b.Paused {
-			fmt.Fprintf(w, "\n%s is paused; it goes on with: ramaworkshop resume-topology %s %s\n", b.Topology,
-				shell.Quote(module), shell.Quote(b.Topology))
+			fmt.Fprintln(w)
+			printLine(w, "%s is paused; it goes on with: ramaworkshop resume-topology %s %s", b.Topology, shell.Quote(module),
+				shell.Quote(b.Topology))
 		}
-		if b.Failed > 0 {
-			fmt.Fprintf(w, "\n%s cannot go on; attempts: %d\n  %s\n", b.Topology, b.Failed, b.Why)
-			fmt.Fprintf(w, "It goes on when an update handles the record, or leaves it out with Filter: ramaworkshop deploy "+
-				"--action update --source ...\n")
+		switch {
+		case b.Failed == 0:
+		case b.Blame == status.BlameWorker:
+			fmt.Fprintln(w)
+			printLine(w, "%s waits for %s, and then resumes automatically.", b.Topology, h.Awaited())
+		default:
+			fmt.Fprintf(w, "\n%s cannot go on; attempts: %d\n  %s\n", value.Escape(b.Topology), b.Failed, hanging(b.Why))
+			if b.Blame == status.BlameRecord {
+				fmt.Fprintln(w, "It resumes when an update handles the record, or leaves it out with Filter: ramaworkshop "+
+					"deploy --action update --source ...")
+			}
 		}
 	}
 	if len(h.Migrations) > 0 {
@@ -71,12 +59,75 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 			state = fmt.Sprintf("finished on %d of %d tasks", m.Done, m.Tasks)
 		}
 		if m.Error != "" {
-			state, stopped = state+", stopped: "+m.Error, true
+			state, stopped = state+", stopped: "+hanging(m.Error), true
 		}
-		fmt.Fprintf(w, "  %s  %s, rows: %d\n", m.Object, state, m.Rows)
+		fmt.Fprintf(w, "  %s  %s, rows: %d\n", value.Escape(m.Object), state, m.Rows)
 	}
 	if stopped {
 		fmt.Fprintln(w, "What has stopped goes on when its function is mended, with the id that it has: "+
 			"ramaworkshop deploy --action update --source ...")
 	}
+}
+
+// printWaiting reports records whose attempts failed only because of a worker.
+func printWaiting(w io.Writer, records []status.Failing, awaited string) {
+	if len(records) == 0 {
+		return
+	}
+	fmt.Fprintln(w)
+	printLine(w, "Records that wait for %s: %d", awaited, len(records))
+	if slices.ContainsFunc(records, func(f status.Failing) bool { return f.GivenUp }) {
+		fmt.Fprintln(w, "They are stored. Some have exceeded topology.max.retries; an update of the module retries those.")
+		return
+	}
+	fmt.Fprintln(w, "They are stored, and are retried automatically.")
+}
+
+func printFailing(w io.Writer, records []status.Failing, module string) {
+	n := len(records)
+	if n == 0 {
+		return
+	}
+	more := ""
+	if n > shownRecords {
+		more = fmt.Sprintf(", of which the first are (all: ramaworkshop status %s --json)", shell.Quote(module))
+	}
+	fmt.Fprintln(w)
+	printLine(w, "Records that fail: %d%s", n, more)
+	// The record that the advice is about comes first.
+	rank := func(f status.Failing) int {
+		switch {
+		case f.Blame == status.BlameRecord:
+			return 0
+		case f.Skippable():
+			return 1
+		}
+		return 2
+	}
+	slices.SortStableFunc(records, func(a, b status.Failing) int { return rank(a) - rank(b) })
+	for _, f := range records[:min(n, shownRecords)] {
+		next := "the next one runs"
+		switch {
+		case f.GivenUp:
+			next = "it is given up"
+		case f.Next != nil:
+			next = "the next one is at " + f.Next.Local().Format(time.TimeOnly)
+		}
+		printLine(w, "  %s  %s partition %d offset %d  attempts: %d, %s", f.Topology, f.Depot, f.Partition, f.Offset,
+			f.Attempts, next)
+		fmt.Fprintf(w, "    %s\n", hanging(f.Why))
+	}
+	f := records[0]
+	if !f.Skippable() {
+		return
+	}
+	advice, source := "This skips the first of them, and the topology goes on", ""
+	if f.Blame != status.BlameRecord {
+		advice = "The first record may not be at fault. If it keeps failing and you can do without it, skip it with"
+	}
+	if f.Source != "" {
+		source = " --source " + shell.Quote(f.Source)
+	}
+	printLine(w, "%s: ramaworkshop skip-record %s %s %s %d %d%s", advice, shell.Quote(module), shell.Quote(f.Topology),
+		shell.Quote(f.Depot), f.Partition, f.Offset, source)
 }

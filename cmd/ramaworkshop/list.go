@@ -66,9 +66,11 @@ func newList(f *flags) *cobra.Command {
 }
 
 func printJSON(w io.Writer, v any) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	return e.Encode(v)
+	b, err := json.MarshalIndent(v, "", "  ")
+	if err == nil {
+		_, err = fmt.Fprintln(w, escapeJSON(string(b)))
+	}
+	return err
 }
 
 func list(folder *workshop.Folder) (listing, error) {

@@ -55,6 +55,6 @@ func run(ctx context.Context, args []string) int {
 	if stopped {
 		return signal.say(why)
 	}
-	fmt.Fprintln(os.Stderr, "ramaworkshop:", why)
+	fmt.Fprintln(os.Stderr, "ramaworkshop:", errorText(why))
 	return code
 }

@@ -1,12 +1,10 @@
 package main
 
 import (
-	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -17,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // looks is how long a command waits for a cluster that is just coming into being.
@@ -55,53 +54,74 @@ func newNodes() *cobra.Command {
 	}, func(ctx context.Context, c *api.Client, _ []string) ([]api.Node, error) {
 		return c.Nodes(ctx)
 	}, func(w io.Writer, nodes []api.Node) error {
-		t := newTable(w, "NAME", "ADDRESS", "STATE", "ROLES", "WORKERS")
-		for _, n := range nodes {
-			state := n.State
-			if n.Leader {
-				state += ", leads"
-			}
-			t.row(n.Name, n.Address, state, strings.Join(n.Roles, ", "), n.Workers)
-		}
-		return t.Flush()
+		return printNodes(w, nodes)
 	})
 }
+
+func printNodes(w io.Writer, nodes status.Nodes) error {
+	printNoLeader(w, nodes.NoLeader())
+	t := newTable(w, "NAME", "ADDRESS", "STATE", "ROLES", "WORKERS")
+	for _, n := range nodes {
+		t.row(n.Name, n.Address, n.State+nodes.Notes(n), strings.Join(n.Roles, ", "), n.Workers)
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	for _, s := range nodes.MissingConductors() {
+		fmt.Fprintln(w, value.Escape(s))
+	}
+	return nil
+}
+
+func printNoLeader(w io.Writer, noLeader bool) {
+	if noLeader {
+		fmt.Fprintln(w, status.NoLeader)
+	}
+}
+
+// moduleList is the answer of "modules". In JSON it is the list of rows.
+type moduleList struct {
+	rows     []status.Row
+	noLeader bool
+}
+
+// MarshalJSON implements json.Marshaler.
+func (l moduleList) MarshalJSON() ([]byte, error) { return json.Marshal(l.rows) }
 
 func newModules() *cobra.Command {
 	return asking(&cobra.Command{
 		Use: "modules", Short: "The modules of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop modules",
-	}, func(ctx context.Context, c *api.Client, _ []string) ([]status.Row, error) {
-		rows := []status.Row{}
+	}, func(ctx context.Context, c *api.Client, _ []string) (moduleList, error) {
 		seen, err := c.Newer(ctx, api.StateQuery{})
 		if err != nil {
-			return nil, err
+			return moduleList{}, err
 		}
-		for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
-			rows = append(rows, status.RowOf(seen.State.Modules[name]))
+		return moduleList{status.Rows(seen), seen.Leader == ""}, nil
+	}, printModules)
+}
+
+func printModules(w io.Writer, l moduleList) error {
+	printNoLeader(w, l.noLeader)
+	if len(l.rows) == 0 {
+		_, err := fmt.Fprintln(w, "No module is there.")
+		return err
+	}
+	t := newTable(w, "NAME", "STATE", "TASKS", "THREADS", "WORKERS", "INSTANCE")
+	for _, r := range l.rows {
+		t.row(r.Name, r.Condition, r.Tasks, r.Threads, r.Workers, r.Instance)
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	for _, r := range l.rows {
+		if r.Reason != "" {
+			fmt.Fprintf(w, "%s: %s\n", value.Escape(r.Name), hanging(r.Reason))
 		}
-		return rows, nil
-	}, func(w io.Writer, rows []status.Row) error {
-		if len(rows) == 0 {
-			_, err := fmt.Fprintln(w, "No module is there.")
-			return err
+		if r.Detail != "" {
+			printLine(w, `%s %s. See "ramaworkshop status %s".`, r.Name, r.Summary(), shell.Quote(r.Name))
 		}
-		t := newTable(w, "NAME", "STATE", "TASKS", "THREADS", "WORKERS", "INSTANCE")
-		for _, r := range rows {
-			t.row(r.Name, r.State, r.Tasks, r.Threads, r.Workers, r.Instance)
-		}
-		if err := t.Flush(); err != nil {
-			return err
-		}
-		for _, r := range rows {
-			if r.Reason != "" {
-				fmt.Fprintf(w, "%s: %s\n", r.Name, r.Reason)
-			}
-			if stopped := r.Stopped(); stopped != "" {
-				fmt.Fprintf(w, "%s %s: \"ramaworkshop status %s\" says why\n", r.Name, stopped, shell.Quote(r.Name))
-			}
-		}
-		return nil
-	})
+	}
+	return nil
 }
 
 func newStatus() *cobra.Command {
@@ -114,9 +134,10 @@ func newStatus() *cobra.Command {
 }
 
 func printStatus(w io.Writer, s status.Module) error {
-	fmt.Fprintf(w, "%s %s", s.Name, cmp.Or(s.Stopped(), "is "+string(s.State)))
+	printNoLeader(w, s.NoLeader)
+	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
 	if s.Reason != "" {
-		fmt.Fprintf(w, ": %s", s.Reason)
+		fmt.Fprintf(w, ": %s", hanging(s.Reason))
 	}
 	fmt.Fprintln(w)
 	for _, i := range s.Instances {
@@ -127,14 +148,14 @@ func printStatus(w io.Writer, s status.Module) error {
 		fmt.Fprintln(w)
 		t := newTable(w, "WORKER", "NODE", "STATE", "ADDRESS")
 		for n, worker := range i.Workers {
-			t.row(n, worker.Node, worker.State, worker.Address)
+			t.row(n, worker.Node, s.WorkerCondition(i, n), worker.Address)
 		}
 		if err := t.Flush(); err != nil {
 			return err
 		}
 		for n, worker := range i.Workers {
 			if worker.Reason != "" {
-				fmt.Fprintf(w, "  worker %d on %s: %s\n", n, worker.Node, worker.Reason)
+				fmt.Fprintf(w, "  worker %d on %s: %s\n", n, value.Escape(worker.Node), hanging(worker.Reason))
 			}
 		}
 	}
@@ -145,7 +166,7 @@ func printStatus(w io.Writer, s status.Module) error {
 		fmt.Fprintln(w, "\nOptions that were set:")
 	}
 	for _, o := range s.Options {
-		fmt.Fprintf(w, "  %s\n", strings.TrimSpace(fmt.Sprintf("%s %s = %s", o.Target, o.Name, o.Value)))
+		printLine(w, "  %s", strings.TrimSpace(fmt.Sprintf("%s %s = %s", o.Target, o.Name, o.Value)))
 	}
 	fmt.Fprintln(w, "\nWhat was done:")
 	for _, o := range s.Operations[max(0, len(s.Operations)-10):] {
@@ -154,9 +175,10 @@ func printStatus(w io.Writer, s status.Module) error {
 			came = fmt.Sprint(max(0, o.Ended.Sub(o.At).Round(time.Millisecond))) // by the clocks of two nodes
 		}
 		if o.Failed != "" {
-			came = "failed: " + o.Failed
+			came = "failed: " + hanging(o.Failed)
 		}
-		fmt.Fprintf(w, "  %s  %s by %s  %s\n", o.At.Local().Format(time.DateTime), o.What, o.By, came)
+		fmt.Fprintf(w, "  %s  %s by %s  %s\n", o.At.Local().Format(time.DateTime), value.Escape(o.What),
+			value.Escape(o.By), came)
 	}
 	return nil
 }
@@ -175,7 +197,7 @@ func (t table) row(cells ...any) {
 		if i > 0 {
 			fmt.Fprint(t, "\t")
 		}
-		fmt.Fprint(t, c)
+		fmt.Fprint(t, value.Escape(fmt.Sprint(c)))
 	}
 	fmt.Fprintln(t)
 }

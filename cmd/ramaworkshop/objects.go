@@ -35,8 +35,13 @@ func printTopologies(w io.Writer, ts []status.Topology) {
 	t := newTable(w, "TOPOLOGY", "KIND", "RECORDS THAT WAIT")
 	for _, of := range ts {
 		waits := fmt.Sprint(of.Behind)
-		if of.Kind == telemetry.Query {
+		switch {
+		case of.Kind == telemetry.Query:
 			waits = "-"
+		case of.Partial && of.Behind > 0:
+			waits = "unknown, at least " + waits
+		case of.Partial:
+			waits = "unknown"
 		}
 		t.row(of.Name, of.Kind, waits)
 	}

@@ -24,7 +24,7 @@ type reach struct {
 }
 
 func (r *reach) add(cmd *cobra.Command) {
-	r.cmd = cmd
+	r.cmd, cmd.PreRun = cmd, escapeOutput
 	cmd.Flags().StringVar(&r.cluster, "cluster", "",
 		"the address of one of its nodes (default: RAMAWORKSHOP_CLUSTER, the cluster of the workshop folder, localhost:1973)")
 	cmd.Flags().StringVar(&r.tlsDir, "tls-dir", "",

@@ -37,8 +37,8 @@ func newRepl(f *flags) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r := &repl{out: &lineWriter{w: cmd.OutOrStdout()}, err: cmd.ErrOrStderr(), plain: f.plain}
-			o := program.SessionOptions{Stdout: r.out, Stderr: r.err, Show: r.show, Cluster: cluster}
+			r := &repl{out: &lineWriter{w: cmd.OutOrStdout()}, err: &escaper{w: cmd.ErrOrStderr()}, plain: f.plain}
+			o := program.SessionOptions{Stdout: &escaper{w: r.out}, Stderr: r.err, Show: r.show, Cluster: cluster}
 			if o.Cluster == "" {
 				o.Cluster = os.Getenv("RAMAWORKSHOP_CLUSTER")
 			}
@@ -217,7 +217,7 @@ func (r *repl) until(ctx context.Context, keys <-chan os.Signal, text string) (o
 		defer close(watched)
 		select {
 		case <-keys:
-			fmt.Fprint(r.err, "\r") // over the ^C that the terminal has written
+			fmt.Fprint(os.Stderr, "\r") // over the ^C that the terminal has written
 			stop()
 		case <-running.Done():
 		}
@@ -360,10 +360,10 @@ func (r *repl) show(v program.Shown) {
 		}
 	}
 	for _, m := range v.Errors {
-		fmt.Fprintln(r.out, r.placed(m))
+		fmt.Fprintln(r.out, value.EscapeLines(r.placed(m)))
 	}
 	if len(v.Errors) == 0 {
-		fmt.Fprintln(r.out, v.Text)
+		fmt.Fprintln(r.out, value.EscapeLines(v.Text))
 	}
 }
 

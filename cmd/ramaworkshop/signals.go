@@ -31,7 +31,7 @@ func (i interrupted) say(what error) int {
 	if term.IsTerminal(os.Stderr.Fd()) {
 		fmt.Fprint(os.Stderr, "\r")
 	}
-	fmt.Fprintln(os.Stderr, "ramaworkshop:", what)
+	fmt.Fprintln(os.Stderr, "ramaworkshop:", errorText(what))
 	return i.status()
 }
 

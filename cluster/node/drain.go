@@ -1,0 +1,145 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+)
+
+const (
+	// drainTime is how long running HTTP requests may take once the node is shutting down.
+	drainTime = 5 * time.Second
+	// replyTime is how long a canceled request may take to send its response.
+	replyTime = time.Second
+	// lingerTime is how long idle connections stay open after the port has closed. A client may be about to reuse one,
+	// and could not tell what became of its request if the connection were closed under it.
+	lingerTime = 250 * time.Millisecond
+)
+
+var errShuttingDown = errors.New("this node is shutting down")
+
+// webServer is an HTTP server that answers every request while it shuts down. http.Server.Shutdown alone does not: it
+// drops requests that arrive on open connections.
+type webServer struct {
+	http.Server
+	listener net.Listener
+	limit    time.Duration // drainTime
+
+	cancelRequests context.CancelCauseFunc
+	draining       context.Context // done when new requests are refused
+	refuse         context.CancelFunc
+	mu             sync.Mutex // orders running.Add before refuse
+	running        sync.WaitGroup
+	conns          atomic.Int64
+	portClosed     atomic.Pointer[time.Time]
+}
+
+func newWebServer(l net.Listener) *webServer {
+	s := &webServer{listener: l, limit: drainTime}
+	s.draining, s.refuse = context.WithCancel(context.Background())
+	base, cancel := context.WithCancelCause(context.Background())
+	s.BaseContext, s.cancelRequests = func(net.Listener) context.Context { return base }, cancel
+	s.ConnState = func(_ net.Conn, state http.ConnState) {
+		switch state {
+		case http.StateNew:
+			s.conns.Add(1)
+		case http.StateClosed, http.StateHijacked:
+			s.conns.Add(-1)
+		}
+	}
+	return s
+}
+
+// admit passes requests to next until drain is called, and then refuses all but the liveness probe.
+func (s *webServer) admit(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if s.enter() {
+			defer s.running.Done()
+			next.ServeHTTP(w, r)
+			return
+		}
+		if s.portClosed.Load() != nil { // any earlier, the client would reconnect just as the port closes
+			w.Header().Set("Connection", "close")
+		}
+		switch path := r.URL.Path; {
+		case path == "/healthz":
+			next.ServeHTTP(w, r)
+		case strings.HasPrefix(path, "/rest/") && strings.HasSuffix(path, "/append"):
+			w.Header().Set("Content-Type", "application/json")
+			w.WriteHeader(http.StatusServiceUnavailable)
+			_ = json.NewEncoder(w).Encode(client.FailedAppend(errShuttingDown, false)) // fails if the client is gone
+		default:
+			tell(w, errShuttingDown)
+		}
+	})
+}
+
+func (s *webServer) enter() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.draining.Err() != nil {
+		return false
+	}
+	s.running.Add(1)
+	return true
+}
+
+// interruptible cancels the requests of a long-running handler as soon as drain is called.
+func (s *webServer) interruptible(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithCancelCause(r.Context())
+		defer cancel(nil)
+		defer context.AfterFunc(s.draining, func() { cancel(errShuttingDown) })()
+		next.ServeHTTP(w, r.WithContext(ctx))
+	})
+}
+
+// drain refuses new requests, waits for the running ones and closes the port. It cancels requests that exceed the
+// limit, and reports whether there were none.
+func (s *webServer) drain() (finished bool) {
+	s.mu.Lock()
+	s.refuse()
+	s.mu.Unlock()
+	done := make(chan struct{})
+	go func() {
+		s.running.Wait()
+		close(done)
+	}()
+	wait := func(d time.Duration) bool {
+		select {
+		case <-done:
+			return true
+		case <-time.After(d):
+			return false
+		}
+	}
+	if finished = wait(s.limit); !finished {
+		s.cancelRequests(errShuttingDown)
+		wait(replyTime)
+	}
+	s.listener.Close()
+	now := time.Now()
+	s.portClosed.Store(&now)
+	return finished
+}
+
+// close closes all connections: at once, unless the server was drained.
+func (s *webServer) close() {
+	if since := s.portClosed.Load(); since != nil {
+		for s.conns.Load() > 0 && time.Since(*since) < lingerTime {
+			time.Sleep(5 * time.Millisecond)
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), replyTime)
+		defer cancel()
+		_ = s.Shutdown(ctx) // flushes responses; Close handles what remains
+	}
+	s.Close()
+}

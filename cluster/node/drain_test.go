@@ -1,0 +1,167 @@
+//go:build unix
+
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+)
+
+func serving(t *testing.T, handler func(s *webServer) http.Handler) (*webServer, string) {
+	l := must[net.Listener](t)(net.Listen("tcp", "127.0.0.1:0"))
+	s := newWebServer(l)
+	s.Handler, s.limit = s.admit(handler(s)), time.Minute
+	go s.Serve(l)
+	t.Cleanup(s.close)
+	return s, "http://" + l.Addr().String()
+}
+
+// fetch returns the status and body of a response, or "refused". The client must be one of ownClient.
+func fetch(c *http.Client, method, url string) string {
+	r, err := http.NewRequest(method, url, nil)
+	if err != nil {
+		return err.Error()
+	}
+	a, err := c.Do(r)
+	if errors.Is(err, syscall.ECONNREFUSED) {
+		return "refused"
+	} else if err != nil {
+		return err.Error()
+	}
+	defer a.Body.Close()
+	b, err := io.ReadAll(a.Body)
+	if err != nil {
+		return err.Error()
+	}
+	return fmt.Sprint(a.StatusCode, " ", strings.TrimSpace(string(b)))
+}
+
+func ownClient(t *testing.T) *http.Client {
+	c := &http.Client{Transport: &http.Transport{}}
+	t.Cleanup(c.CloseIdleConnections)
+	return c
+}
+
+// While the server drains, running appends finish, and each later one gets a response or a refused connection.
+func TestDrainAnswersEveryAppend(t *testing.T) {
+	t.Parallel()
+	const clients = 8
+	var running, rejected atomic.Int64
+	release := make(chan struct{})
+	s, url := serving(t, func(*webServer) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodPost {
+				running.Add(1)
+				<-release
+			}
+			tell(w, r.Context().Err())
+		})
+	})
+	var appenders sync.WaitGroup
+	appendUntilRefused := func(first string) {
+		const notStored = `503 {"error":`
+		c := ownClient(t)
+		got := fetch(c, "POST", url+"/rest/M/depot/*d/append")
+		if !strings.HasPrefix(got, first) {
+			t.Errorf("got %s, want %s", got, first)
+		}
+		for rejected.Add(1); got != "refused"; {
+			got = fetch(c, "POST", url+"/rest/M/depot/*d/append")
+			if got != "refused" && (!strings.HasPrefix(got, notStored) || !strings.HasSuffix(got, `"stored":false}`)) {
+				t.Errorf("a later append got %s", got)
+				return
+			}
+		}
+	}
+	for range clients {
+		appenders.Go(func() { appendUntilRefused("200 ok") })
+	}
+	eventually(t, "the appends run", func() bool { return running.Load() == clients })
+	drained := make(chan bool, 1)
+	go func() { drained <- s.drain() }()
+	<-s.draining.Done()
+	for range clients {
+		appenders.Go(func() { appendUntilRefused("503") })
+	}
+	eventually(t, "new appends are rejected", func() bool { return rejected.Load() == clients })
+	c := ownClient(t)
+	if ready, live := fetch(c, "GET", url+"/readyz"), fetch(c, "GET", url+"/healthz"); live != "200 ok" ||
+		ready != "503 this node is shutting down" {
+		t.Errorf("/readyz is %s, /healthz is %s", ready, live)
+	}
+	if len(drained) > 0 {
+		t.Error("drain has not waited for the running appends")
+	}
+	close(release)
+	if !<-drained {
+		t.Error("drain has canceled requests")
+	}
+	appenders.Wait()
+}
+
+// A profile does not delay the shutdown, and no other request delays it beyond the limit.
+func TestDrainIsBounded(t *testing.T) {
+	t.Parallel()
+	for _, interruptible := range []bool{true, false} {
+		started := make(chan struct{})
+		s, url := serving(t, func(s *webServer) http.Handler {
+			endless := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				close(started)
+				<-r.Context().Done()
+				tell(w, context.Cause(r.Context()))
+			})
+			if interruptible {
+				return s.interruptible(endless)
+			}
+			return endless
+		})
+		if !interruptible {
+			s.limit = time.Millisecond
+		}
+		got := make(chan string)
+		go func() { got <- fetch(ownClient(t), "GET", url) }()
+		<-started
+		if finished := s.drain(); finished != interruptible {
+			t.Errorf("interruptible: %v, finished in time: %v", interruptible, finished)
+		}
+		if got := <-got; got != "503 this node is shutting down" {
+			t.Errorf("the request got %s", got)
+		}
+	}
+}
+
+// Close waits for a running request, and fails /readyz meanwhile.
+func TestCloseDrainsHTTP(t *testing.T) {
+	t.Parallel()
+	cfg := config(t, "node1")
+	cfg.HTTP = "127.0.0.1:0"
+	n, c := open(t, cfg), ownClient(t)
+	eventually(t, "it is ready", func() bool { return fetch(c, "GET", n.HTTP()+"/readyz") == "200 ok" })
+	conn := must[net.Conn](t)(net.Dial("tcp", strings.TrimPrefix(n.HTTP(), "http://")))
+	defer conn.Close()
+	fmt.Fprint(conn, "POST /rest/M/depot/*d/append HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"+
+		"Expect: 100-continue\r\nContent-Length: 1\r\n\r\n")
+	must[int](t)(io.ReadFull(conn, make([]byte, len("HTTP/1.1 100 Continue\r\n\r\n")))) // the handler runs
+	closed := make(chan error)
+	go func() { closed <- n.Close() }()
+	eventually(t, "it is not ready", func() bool {
+		return fetch(c, "GET", n.HTTP()+"/readyz") == "503 this node is shutting down"
+	})
+	fmt.Fprint(conn, "?")
+	if got := string(must[[]byte](t)(io.ReadAll(conn))); !strings.HasPrefix(got, "HTTP/1.1 400") {
+		t.Errorf("the running request, whose body is not JSON, got %q", got)
+	}
+	if err := <-closed; err != nil {
+		t.Error(err)
+	}
+}

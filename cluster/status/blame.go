@@ -1,0 +1,75 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// Blame is what a failed attempt of a record or microbatch is attributed to. It decides which advice is safe: to skip
+// or filter out a record that is not at fault loses data and fixes nothing.
+type Blame string
+
+// The kinds of Blame.
+const (
+	// BlameRecord: the topology's code fails on the record.
+	BlameRecord Blame = "record"
+	// BlameWorker: a worker was lost or does not answer. The record is processed when the worker is back.
+	BlameWorker Blame = "worker"
+	// BlameBatch: another record of the same streaming batch failed.
+	BlameBatch Blame = "batch"
+	// BlameUnknown: the failure, such as a timeout, does not show whether the record is at fault.
+	BlameUnknown Blame = "unknown"
+)
+
+// blame classifies a failure, once Missing and Busy are known.
+func (h *Health) blame(f *task.Failure) Blame {
+	switch {
+	case f == nil:
+		return BlameUnknown
+	case f.Cause == task.CauseDied:
+		return BlameWorker
+	case f.Cause == task.CauseBatch:
+		return BlameBatch
+	case f.Cause != task.CauseTimeout && (f.Cause != "" || f.At != ""):
+		return BlameRecord
+	case len(h.absent()) > 0:
+		return BlameWorker
+	}
+	return BlameUnknown
+}
+
+// absent are the missing workers, except those that are silent because the module's own code blocks them.
+func (h *Health) absent() []Missing {
+	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
+}
+
+// Awaited names what failures with BlameWorker wait for, such as "worker 1 on node2".
+func (h *Health) Awaited() string {
+	var all []string
+	for _, m := range h.absent() {
+		all = append(all, fmt.Sprintf("worker %d on %s", m.Worker, m.Node))
+	}
+	if len(all) == 0 {
+		return "a retry after a worker was lost"
+	}
+	return firstOf(all)
+}
+
+// Skippable reports whether skipping the record may be offered.
+func (f Failing) Skippable() bool {
+	return f.Blame != BlameWorker && (f.Blame != BlameBatch || f.GivenUp)
+}
+
+// Waiting separates the records that only wait for a worker from those that fail for another reason.
+func Waiting(all []Failing) (waiting, failing []Failing) {
+	for _, f := range all {
+		if f.Blame == BlameWorker {
+			waiting = append(waiting, f)
+		} else {
+			failing = append(failing, f)
+		}
+	}
+	return waiting, failing
+}

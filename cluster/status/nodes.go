@@ -1,0 +1,66 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+)
+
+// Nodes are the nodes of a cluster as one of them lists them.
+type Nodes []api.Node
+
+// NoLeader reports whether none of the nodes leads.
+func (all Nodes) NoLeader() bool {
+	return !slices.ContainsFunc(all, func(n api.Node) bool { return n.Leader })
+}
+
+// votersKnown is false for a list from a node that does not know the Raft configuration, or is of an earlier release.
+func (all Nodes) votersKnown() bool {
+	return slices.ContainsFunc(all, func(n api.Node) bool { return n.Voter })
+}
+
+func conducts(n api.Node) bool { return slices.Contains(n.Roles, "conductor") }
+
+// Notes returns what follows the state of a node, such as ", leads".
+func (all Nodes) Notes(n api.Node) string {
+	s := ""
+	if n.Leader {
+		s += ", leads"
+	}
+	if conducts(n) && !n.Voter && n.State == "alive" && all.votersKnown() {
+		s += ", not a voter"
+	}
+	if n.Drained {
+		s += ", drained"
+	}
+	return s
+}
+
+// MissingConductors returns a sentence for each voter that is not alive, and one about the quorum if there are any.
+func (all Nodes) MissingConductors() []string {
+	var out []string
+	known, voters := all.votersKnown(), 0
+	for _, n := range all {
+		if !n.Voter && (known || !conducts(n) || n.State == "left") {
+			continue
+		}
+		voters++
+		why := map[string]string{
+			"failed": "its node does not answer", "left": "its node has stopped", "leaving": "its node is stopping",
+			"missing": "it is a voter, but no node with its ID is known",
+		}[n.State]
+		if why != "" {
+			out = append(out, fmt.Sprintf("Conductor %s is missing: %s.", n.Name, why))
+		}
+	}
+	if len(out) == 0 || !known {
+		return out
+	}
+	alive, quorum := voters-len(out), voters/2+1
+	s := fmt.Sprintf("Voters alive: %d of %d; a quorum is %d. Start what is missing", alive, voters, quorum)
+	if alive < quorum {
+		return append(out, s+`. If a majority is lost permanently, see "ramaworkshop node recover --help".`)
+	}
+	return append(out, s+`, or remove a node that is lost permanently with "ramaworkshop node remove NAME".`)
+}

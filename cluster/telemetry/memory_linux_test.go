@@ -1,0 +1,23 @@
+package telemetry
+
+import (
+	"syscall"
+	"testing"
+)
+
+// The storage engine allocates outside the Go heap, and that memory counts.
+func TestResidentMemory(t *testing.T) {
+	const size = 32 << 20
+	before := residentMemory()
+	b, err := syscall.Mmap(-1, 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer syscall.Munmap(b)
+	for i := 0; i < size; i += syscall.Getpagesize() {
+		b[i] = 1
+	}
+	if grown := residentMemory() - before; grown < size/2 || grown > 2*size {
+		t.Errorf("after touching %d bytes, the resident memory has grown by %d", size, grown)
+	}
+}

@@ -1,0 +1,126 @@
+//go:build unix
+
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// printsSoon repeats a command until its output contains want, and returns the output.
+func (l *learner) printsSoon(want string, args ...string) string {
+	l.Helper()
+	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		out, err := l.types(append(args, "--dir", l.dir)...)
+		if err == nil && strings.Contains(out, want) {
+			return out
+		}
+		if time.Now().After(end) {
+			l.Fatalf("%s prints %q, %v; want %q", args, out, err, want)
+		}
+	}
+}
+
+// After two of three nodes are killed, the commands, the web UI and /metrics report that there is no leader.
+func TestStatusWithoutLeader(t *testing.T) {
+	suite.OnlyLong(t)
+	l, _ := withPagesOn(t, "3")
+	l.sees("is dead", "cluster", "kill", "node2")
+	l.sees("is dead", "cluster", "kill", "node3")
+	const first = `^The cluster has no leader`
+	l.printsSoon(status.NoLeader, "nodes")
+	matchesAll(t, l.printsSoon("Conductor node2 is missing", "nodes"), first)
+	l.printsSoon("on node2 is lost", "modules")
+	matchesAll(t, l.printsSoon("on node3 is lost", "modules"), first, `degraded`, `!running`)
+	matchesAll(t, l.printsSoon("count ", "status", "Visits <b>"), first, `is degraded`, `node2 +lost`, `node3 +lost`,
+		`count +stream +unknown`, `!skip-record|Filter`)
+	l.comes("/", "The cluster has no leader.*Conductor node3 is missing.*is degraded")
+	l.comes("/metrics", `cluster_has_leader 0.*cluster_live_nodes 1.*node_is_leader 0.*worker_restarts_total.*worker_up\S+ <b>\S+ 1`)
+}
+
+// When a node gets SIGTERM, every REST append learns its outcome or finds the port closed.
+func TestSIGTERMDrainsAppends(t *testing.T) {
+	suite.OnlyLong(t)
+	l, site := withPages(t)
+	var acked atomic.Int64
+	var appenders sync.WaitGroup
+	for range 8 {
+		appenders.Go(func() {
+			c := &http.Client{Transport: &http.Transport{}}
+			defer c.CloseIdleConnections()
+			for {
+				a, err := c.Post(site+"/rest/Visits%20%3Cb%3E/depot/*visits/append", "application/json", strings.NewReader(`{"data": "x"}`))
+				if err != nil {
+					if !errors.Is(err, syscall.ECONNREFUSED) {
+						t.Errorf("an append got no response: %v", err)
+					}
+					return
+				}
+				body, err := io.ReadAll(a.Body)
+				a.Body.Close()
+				var f client.Failed
+				if err == nil && a.StatusCode == http.StatusOK {
+					acked.Add(1)
+				} else if json.Unmarshal(body, &f) != nil || f.Stored == nil || *f.Stored {
+					t.Errorf("an append got %s %s, %v", a.Status, body, err)
+					return
+				}
+			}
+		})
+	}
+	for end := time.Now().Add(time.Minute); acked.Load() < 50 && time.Now().Before(end); {
+		time.Sleep(10 * time.Millisecond)
+	}
+	l.sees("data is kept", "cluster", "stop")
+	appenders.Wait()
+	l.sees("node1 ", "cluster", "up")
+	if got := l.printsSoon("", "select", "Visits <b>", "$$counts", `Key("x")`); !strings.HasSuffix("\n"+got, fmt.Sprintln("\n"+fmt.Sprint(acked.Load()))) {
+		t.Errorf("%d appends were acknowledged, and the count is %s", acked.Load(), got)
+	}
+}
+
+// The PState page counts the entries that it leaves out, also of a key that was searched for.
+func TestPStatePageCountsOmitted(t *testing.T) {
+	suite.OnlyLong(t)
+	l := newLearner(t)
+	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	source := filepath.Join(t.TempDir(), "ids.go")
+	if err := os.WriteFile(source, []byte(`package ids
+
+import . "github.com/ramaworkshop/ramaworkshop/rama"
+import "github.com/ramaworkshop/ramaworkshop/rama/ops"
+
+var Ids = Module("Ids", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*ids", Random)
+	s := topologies.Stream("keep")
+	s.DeclarePState("$$ids", MapSchema(String, SetSchema(String).Subindexed()))
+	s.Source("*ids", "*all", ops.Explode("*all").Out("*id"), LocalTransform("$$ids", Key("k"), NoneElem, TermVal("*id")))
+})
+`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	l.sees("runs", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
+	var ids []string
+	for i := range 200 {
+		ids = append(ids, fmt.Sprintf(`"r1a2ae70696d-10-%d"`, 100+i))
+	}
+	l.sees("stored and processed", "append", "Ids", "*ids", "["+strings.Join(ids, ",")+"]")
+	const id = `&#34;r1a2ae70696d-10-\d{3}&#34; `
+	l.comes("/modules/Ids/pstates/$$ids", `#\{(`+id+`){24}… 176 more\}<`)
+	l.comes("/modules/Ids/pstates/$$ids?key=k", `#\{(`+id+`){51}… 149 more\}<`)
+}

@@ -1,0 +1,80 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// escaper is a writer that escapes control characters other than newline and tab, so that users' data cannot command
+// the terminal. Text that must also stay on one line needs value.Escape.
+type escaper struct {
+	w       io.Writer
+	mu      sync.Mutex
+	partial []byte // the first bytes of a character that the next Write completes
+}
+
+// Write implements io.Writer.
+func (e *escaper) Write(b []byte) (int, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	text := append(e.partial, b...)
+	end := len(text)
+	for i := end - 1; i >= max(0, len(text)-utf8.UTFMax+1); i-- {
+		if !utf8.FullRune(text[i:]) {
+			end = i
+		}
+	}
+	e.partial = append([]byte(nil), text[end:]...)
+	if _, err := io.WriteString(e.w, value.EscapeLines(string(text[:end]))); err != nil {
+		return 0, err
+	}
+	return len(b), nil
+}
+
+// escapeOutput is the PreRun of commands that print data from a cluster.
+func escapeOutput(cmd *cobra.Command, _ []string) {
+	cmd.SetOut(&escaper{w: cmd.OutOrStdout()})
+	cmd.SetErr(&escaper{w: cmd.ErrOrStderr()})
+}
+
+// escapeJSON escapes the control characters that encoding/json leaves in strings. The JSON value is unchanged.
+func escapeJSON(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if r > '~' && value.IsControl(r) {
+			fmt.Fprintf(&b, `\u%04x`, r)
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
+
+// hanging escapes a message that may have several lines, and indents all but the first, so that none can pass for a
+// line of the command's own.
+func hanging(message string) string {
+	return strings.ReplaceAll(value.EscapeLines(message), "\n", "\n      ")
+}
+
+// errorText is the text of an error for a terminal. The message of a topology's failure may quote a record.
+func errorText(err error) string {
+	text := err.Error()
+	if f := (*task.Failure)(nil); errors.As(err, &f) && f.Text != "" {
+		text = strings.Replace(text, f.Text, hanging(f.Text), 1)
+	}
+	return value.EscapeLines(text)
+}
+
+// printLine prints one line, whatever its arguments contain.
+func printLine(w io.Writer, format string, args ...any) {
+	fmt.Fprintln(w, value.Escape(fmt.Sprintf(format, args...)))
+}

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// matchesAll checks a text against patterns; one that begins with "!" must not match.
+func matchesAll(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, p := range patterns {
+		pattern, not := strings.CutPrefix(p, "!")
+		if regexp.MustCompile(pattern).MatchString(text) == not {
+			t.Errorf("want %s in:\n%s", p, text)
+		}
+	}
+}
+
+// bankWith is a cluster with a module whose second worker is given.
+func bankWith(leader string, w conductor.Worker) *api.Seen {
+	return &api.Seen{Leader: leader, State: &conductor.State{Modules: map[string]*conductor.Module{"Bank": {
+		Name: "Bank", State: conductor.Running,
+		Instances: []*conductor.Instance{{Workers: []conductor.Worker{{Node: "n1", State: conductor.Serving}, w}}},
+	}}}}
+}
+
+func TestPrintWithoutLeader(t *testing.T) {
+	seen := bankWith("", conductor.Worker{Node: "n2", State: conductor.Lost})
+	const first = `^The cluster has no leader, so the state shown may be out of date`
+	var modules, module, nodes strings.Builder
+	for _, err := range []error{
+		printModules(&modules, moduleList{status.Rows(seen), true}), printStatus(&module, status.Known(seen, "Bank")),
+		printNodes(&nodes, status.Nodes{{Name: "n1", State: "alive", Voter: true, Drained: true}, {Name: "n2", State: "missing", Voter: true}}),
+	} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	matchesAll(t, modules.String(), first, `Bank +degraded`, `worker 1 on n2 is lost`, `!running`)
+	matchesAll(t, module.String(), first, `Bank is degraded`, `0 +n1 +unknown`, `1 +n2 +lost`, `!running`)
+	matchesAll(t, nodes.String(), first, `n1 +alive, drained`, `Conductor n2 is missing`, `node recover`)
+}
+
+// Records that wait for a frozen worker are not to be skipped or filtered out; a bad record among them still is.
+func TestPrintFrozenWorker(t *testing.T) {
+	m := status.Known(bankWith("n1", conductor.Worker{Node: "n2", State: conductor.Serving, Reason: supervisor.Unresponsive}), "Bank")
+	m.Missing = []status.Missing{{Worker: 1, Node: "n2", Why: "is not responding"}}
+	m.Failing = []status.Failing{{Topology: "ids", Blame: status.BlameWorker}}
+	m.Microbatches = []status.Microbatch{{Topology: "money", Failed: 1, Blame: status.BlameWorker}}
+	m.Topologies = []status.Topology{{Topology: telemetry.Topology{Name: "ids", Kind: "stream"}, Partial: true}}
+	text := func() string {
+		var b strings.Builder
+		if err := printStatus(&b, m); err != nil {
+			t.Fatal(err)
+		}
+		return b.String()
+	}
+	matchesAll(t, text(), `^Bank is degraded: worker 1 on n2 is not responding`, `1 +n2 +not responding`, `ids +stream +unknown`,
+		`Records that wait for worker 1 on n2: 1`, `money waits for worker 1 on n2`, `!skip|Filter|no leader`)
+	m.Failing = append(m.Failing, status.Failing{Topology: "ids", Depot: "d", Offset: 4, Blame: status.BlameBatch},
+		status.Failing{Topology: "ids", Depot: "d", Offset: 5, Blame: status.BlameRecord, Why: "bad\x1b\nBank is running"})
+	matchesAll(t, text(), `Records that fail: 2`, `skip-record Bank ids d 0 5`, `bad\\x1b\n +Bank is running`)
+}
+
+func TestEscaper(t *testing.T) {
+	var b strings.Builder
+	w := &escaper{w: &b}
+	for _, c := range []byte("ä😀\t\x1b[2J\u202e\xc3(\n") { // characters are split between writes
+		if n, err := w.Write([]byte{c}); n != 1 || err != nil {
+			t.Fatal(n, err)
+		}
+	}
+	if want := "ä😀\t" + `\x1b[2J\u202e\xc3(` + "\n"; b.String() != want {
+		t.Errorf("got %q, want %q", b.String(), want)
+	}
+	err := fmt.Errorf("query: %w\nsee the schema", &task.Failure{Text: "\a\nramaworkshop: forged"})
+	if got, want := errorText(err), "query: \\a\n      ramaworkshop: forged\nsee the schema"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
