@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +22,8 @@ import (
 
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const visited = `package visits
@@ -58,7 +61,11 @@ func withPages(t *testing.T) (l *learner, site string) {
 // withPagesOn has so many nodes, with a worker each.
 func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
 	l = newLearner(t)
-	l.sees("node1 ", "cluster", "up", "--nodes", nodes)
+	count, err := strconv.Atoi(nodes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.up(count)
 	source := filepath.Join(t.TempDir(), "visits.go")
 	if err := os.WriteFile(source, []byte(visited), 0o600); err != nil {
 		t.Fatal(err)
@@ -71,6 +78,7 @@ func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
 
 // Every page that another one links to is there, and shows what people have written as text.
 func TestPages(t *testing.T) {
+	t.Parallel()
 	l, site := withPages(t)
 	l.sees("Monitoring runs", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
 	get := func(path string) (int, string) {
@@ -153,7 +161,7 @@ func TestPages(t *testing.T) {
 	// A number is no page: the first page leads to the record that fails.
 	l.sees("!it is tried again", "append", "Visits <b>", "*visits", "5")
 	leads := `topologies/count">count of Visits &lt;b&gt;</a>: 1 record fails`
-	for late := time.Now().Add(30 * time.Second); ; time.Sleep(200 * time.Millisecond) {
+	for late := time.Now().Add(waitLimit); ; time.Sleep(200 * time.Millisecond) {
 		_, body := get("/")
 		if strings.Contains(body, leads) {
 			break
@@ -187,8 +195,9 @@ var Early = Module("Early", func(setup *Setup, topologies *Topologies) {
 // Nothing is left of a module whose launch has failed but the log of the worker that is to blame, to which the operation
 // leads, also when somebody has destroyed the module.
 func TestLogOfFailedLaunch(t *testing.T) {
+	t.Parallel()
 	l := newLearner(t)
-	l.sees("node2 ", "cluster", "up", "--nodes", "2")
+	l.up(2)
 	source := filepath.Join(t.TempDir(), "early.go")
 	if err := os.WriteFile(source, []byte(early), 0o600); err != nil {
 		t.Fatal(err)
@@ -223,6 +232,7 @@ func TestLogOfFailedLaunch(t *testing.T) {
 
 // newBrowser starts a headless Chromium with a window of that width. What its console says is an error of the test.
 func newBrowser(t *testing.T, width int) *tab {
+	suite.OnlyLong(t) // .ci/run runs the browser tests, too
 	path, err := exec.LookPath("chromium")
 	if err != nil && os.Getenv("RAMAWORKSHOP_BROWSER") == "" {
 		t.Skip("there is no chromium")
@@ -234,7 +244,7 @@ func newBrowser(t *testing.T, width int) *tab {
 	t.Cleanup(cancel)
 	ctx, cancel = chromedp.NewContext(ctx)
 	t.Cleanup(cancel)
-	ctx, cancel = context.WithTimeout(ctx, 2*time.Minute)
+	ctx, cancel = context.WithTimeout(ctx, 5*waitLimit)
 	t.Cleanup(cancel)
 	if err := chromedp.Listen(ctx, func(event any) {
 		if e, ok := event.(*runtime.EventExceptionThrown); ok {
@@ -275,7 +285,7 @@ const tooWide = `document.documentElement.scrollWidth > innerWidth ||
 func (b *tab) sees(text string) {
 	b.Helper()
 	there, err := false, error(nil)
-	for end := time.Now().Add(20 * time.Second); !there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(waitLimit); !there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		// It fails while the browser goes to the next page.
 		there, err = chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
 	}
@@ -293,7 +303,7 @@ func (b *tab) sees(text string) {
 func (b *tab) misses(text string) {
 	b.Helper()
 	there, err := true, error(nil)
-	for end := time.Now().Add(20 * time.Second); there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(waitLimit); there && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		there, err = chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.body.innerText.includes(%q)", text)))
 		there = there || err != nil
 	}
@@ -391,7 +401,7 @@ func TestTabForAWeek(t *testing.T) {
 	l.sees("node1 is dead", "cluster", "kill", "node1")
 	b.sees("The node node1 does not answer since")
 	l.sees("node1 runs", "cluster", "start", "node1")
-	for end := time.Now().Add(20 * time.Second); b.number(`+document.getElementById("lost").hidden`) == 0; {
+	for end := time.Now().Add(waitLimit); b.number(`+document.getElementById("lost").hidden`) == 0; {
 		if time.Now().After(end) {
 			t.Fatal("the page does not go on")
 		}
