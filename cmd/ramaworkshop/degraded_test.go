@@ -15,7 +15,6 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
@@ -25,20 +24,21 @@ import (
 // printsSoon repeats a command until its output contains want, and returns the output.
 func (l *learner) printsSoon(want string, args ...string) string {
 	l.Helper()
-	for end := time.Now().Add(2 * time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		out, err := l.types(append(args, "--dir", l.dir)...)
-		if err == nil && strings.Contains(out, want) {
-			return out
-		}
-		if time.Now().After(end) {
-			l.Fatalf("%s prints %q, %v; want %q", args, out, err, want)
-		}
+	var out string
+	var err error
+	if !eventually(func() bool {
+		out, err = l.types(append(args, "--dir", l.dir)...)
+		return err == nil && strings.Contains(out, want)
+	}) {
+		l.Fatalf("%s prints %q, %v; want %q", args, out, err, want)
 	}
+	return out
 }
 
 // After two of three nodes are killed, the commands, the web UI and /metrics report that there is no leader.
 func TestStatusWithoutLeader(t *testing.T) {
 	suite.OnlyLong(t)
+	t.Parallel()
 	l, _ := withPagesOn(t, "3")
 	l.sees("is dead", "cluster", "kill", "node2")
 	l.sees("is dead", "cluster", "kill", "node3")
@@ -83,22 +83,21 @@ func TestSIGTERMDrainsAppends(t *testing.T) {
 			}
 		})
 	}
-	for end := time.Now().Add(time.Minute); acked.Load() < 50 && time.Now().Before(end); {
-		time.Sleep(10 * time.Millisecond)
+	if !eventually(func() bool { return acked.Load() >= 50 }) {
+		t.Error("the appends make no progress")
 	}
 	l.sees("data is kept", "cluster", "stop")
 	appenders.Wait()
 	l.sees("node1 ", "cluster", "up")
-	if got := l.printsSoon("", "select", "Visits <b>", "$$counts", `Key("x")`); !strings.HasSuffix("\n"+got, fmt.Sprintln("\n"+fmt.Sprint(acked.Load()))) {
-		t.Errorf("%d appends were acknowledged, and the count is %s", acked.Load(), got)
-	}
+	matchesAll(t, l.printsSoon("", "select", "Visits <b>", "$$counts", `Key("x")`), fmt.Sprintf(`(?m)^%d$`, acked.Load()))
 }
 
 // The PState page counts the entries that it leaves out, also of a key that was searched for.
 func TestPStatePageCountsOmitted(t *testing.T) {
 	suite.OnlyLong(t)
+	t.Parallel()
 	l := newLearner(t)
-	l.sees("node1 ", "cluster", "up", "--nodes", "1")
+	l.up(1)
 	source := filepath.Join(t.TempDir(), "ids.go")
 	if err := os.WriteFile(source, []byte(`package ids
 
