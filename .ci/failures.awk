@@ -22,7 +22,7 @@ function begin(first, last,    i) {
 /^(ok|\?) +\t/ && !/no tests to run/ || /^go: downloading / || /^(PASS|FAIL|=+)$/ { next }
 /^ *--- FAIL/ { begin(12, 20) }
 /^(# |FAIL\t)/ { begin(20, 5) }
-/^WARNING: DATA RACE/ { begin(40, 0) }
+/^WARNING: DATA RACE/ { begin(70, 0) }
 /^(panic: |fatal error: |SIGQUIT)/ { begin(40, 0); stacks = /^panic: test timed out/ ? 1 : 0 }
 stacks >= 0 && /^goroutine / { stacks++ }
 stacks < 2 && NF { lines[++n] = $0 }
