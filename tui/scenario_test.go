@@ -144,9 +144,14 @@ func TestResetAndUndo(t *testing.T) {
 	if d.file(countsID) != "package mine\n" {
 		t.Errorf("the file is %q", d.file(countsID))
 	}
-	d.press("6").sees("package mine").press("1", "R").sees("The start file is back.", "▸1 Task").settle().sees("▸1 Task")
-	d.press("R").sees("This is the start file already").save(countsID, "package new\n").press("u").sees("before the reset. U takes")
-	if d.file(countsID) != "package mine\n" {
+	// The watcher reports the undo as a save, which would turn from the task to the verdict. It has caught up once the
+	// screen shows a later save.
+	const later = "package mine // later\n"
+	d.press("6").sees("package mine").save(countsID, later).sees("// later")
+	d.press("1", "R").sees("The start file is back.", "▸1 Task").settle().sees("▸1 Task")
+	d.press("R").sees("This is the start file already").save(countsID, "package new\n").sees("▸2 Verdict")
+	d.press("u").sees("before the reset. U takes")
+	if d.file(countsID) != later {
 		t.Errorf("the file is %q", d.file(countsID))
 	}
 	d.press("U").sees("Your file is back as it was before the undo.")
