@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -42,7 +43,7 @@ func TestWorkerIsLost(t *testing.T) {
 	l.sees("is dead", "cluster", "kill", workers[lost].Node)
 	l.comes("/modules/Visits%20%3Cb%3E", "is lost .its node is gone")
 	page := l.get("/modules/Visits%20%3Cb%3E", "X-Again", "1")
-	for _, want := range []string{"runs where workers do", "waits until all workers run", "$$counts", "class=\"state partly\""} {
+	for _, want := range []string{"runs where workers do", "waits until all workers run", "$$counts", "class=\"state degraded\""} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page has no %q: %s", want, page)
 		}
@@ -52,7 +53,7 @@ func TestWorkerIsLost(t *testing.T) {
 		len(m.Microbatches) != 1 || m.State != conductor.Running || m.Away() != 1 {
 		t.Errorf("with worker %d lost, status is %+v", lost, m)
 	}
-	l.sees("is running, but 1 of its 3 workers does not run", "status", visits)
+	l.sees("is degraded: worker "+strconv.Itoa(lost)+" on "+workers[lost].Node+" is lost", "status", visits)
 }
 
 const holding = `package endless
