@@ -131,7 +131,7 @@ func (c *Client) Newer(ctx context.Context, q StateQuery) (*Seen, error) {
 		seen, err := c.State(once, q)
 		cancel()
 		switch {
-		case err == nil && seen.State.Version > q.After, err != nil && !Later(err):
+		case err == nil && q.AnsweredBy(seen.State.Version, seen.Observed), err != nil && !Later(err):
 			return seen, err
 		case ctx.Err() != nil:
 			return nil, cmp.Or(err, context.Cause(ctx))
@@ -189,9 +189,28 @@ func (c *Client) Vouch(ctx context.Context, q Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &q)
 }
 
-// Leave tells that a conductor ends.
-func (c *Client) Leave(ctx context.Context, q Leaver) error {
-	_, err := call[Left](ctx, c, "Leave", &q)
+// Survey returns what the node that is asked knows by itself.
+func (c *Client) Survey(ctx context.Context, q SurveyQuery) (*Surveyed, error) {
+	return call[*Surveyed](ctx, c, "Survey", &q)
+}
+
+// Drain sets or clears the drain mark of the node that is asked.
+func (c *Client) Drain(ctx context.Context, q Drainage) error {
+	_, err := call[Left](ctx, c, "Drain", &q)
+	return err
+}
+
+// Remove removes a node that is not running. While there is no leader, it waits.
+func (c *Client) Remove(ctx context.Context, name string) error {
+	_, err := patiently(ctx, func(ctx context.Context) (Left, error) {
+		return Left{}, c.RemoveNow(ctx, Removal{Name: name})
+	})
+	return err
+}
+
+// RemoveNow is Remove for a node that asks another one: it does not wait.
+func (c *Client) RemoveNow(ctx context.Context, q Removal) error {
+	_, err := call[Left](ctx, c, "Remove", &q)
 	return err
 }
 

@@ -26,6 +26,9 @@ var (
 	ErrNoTLS = errors.New("the node does not use TLS")
 )
 
+// ErrUnsupported means that the node runs an earlier release, which does not have the call.
+var ErrUnsupported = errors.New("its release of ramaworkshop does not support this: upgrade the node")
+
 // unreachable is an ErrUnreachable with its cause in words, and with another sentinel if there is one.
 type unreachable struct {
 	text string
@@ -51,6 +54,10 @@ func (c *Client) explain(ctx context.Context, err error) error {
 		return &later{text}
 	case has("unexpected HTTP status"), has("unexpected content-type"):
 		return because(nil, wrongPort)
+	case s.Code() == codes.Unimplemented && has("unknown service"): // such as a worker
+		return because(nil, wrongPort)
+	case s.Code() == codes.Unimplemented:
+		return fmt.Errorf("the node at %s: %w", c.address, ErrUnsupported)
 	case s.Code() != codes.Unavailable:
 		return fmt.Errorf("the node at %s: %s", c.address, text)
 	case has("refused"):

@@ -36,7 +36,13 @@ type Service interface {
 	Profile(ctx context.Context, q *ProfileQuery) ([]byte, error)
 	// Vouch is asked by a node that wants to found a cluster with this one.
 	Vouch(ctx context.Context, q *Founder) (Vouched, error)
-	// Leave is asked by a conductor that ends, and is not to be waited for.
+	// Survey returns what this node knows by itself, for a node that finds no leader or was restored.
+	Survey(ctx context.Context, q *SurveyQuery) (*Surveyed, error)
+	// Drain sets or clears the mark that keeps new workers off this node.
+	Drain(ctx context.Context, q *Drainage) (Left, error)
+	// Remove lets the leader remove a node that is not running.
+	Remove(ctx context.Context, q *Removal) (Left, error)
+	// Leave is called by a stopping conductor of an earlier release.
 	Leave(ctx context.Context, q *Leaver) (Left, error)
 }
 
@@ -50,14 +56,28 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens asks for the tokens.
 	Tokens bool `json:"tokens,omitempty"`
-	Hops   int  `json:"hops,omitempty"` // how often it was passed on
+	// Observed is set by callers that look for workers, to the Seen.Observed that they have. The answer then also ends
+	// the wait if that differs, and workers of unreachable nodes keep their addresses while there is no leader.
+	Observed *uint32 `json:"observed,omitempty"`
+	Hops     int     `json:"hops,omitempty"` // how often it was passed on
 }
+
+// AnsweredBy reports whether a state is news to the caller.
+func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
+	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
+}
+
+// ObservedBits is the number of bits of Seen.Observed.
+const ObservedBits = 24
 
 // Seen is the State as a node sees it, without sources.
 type Seen struct {
 	State *conductor.State `json:"state"`
 	// Leader is the name of the node that leads the conductors, "" when there is none: then nothing changes.
 	Leader string `json:"leader,omitempty"`
+	// Observed is not 0 if the workers in State differ from the committed version, because they have restarted or
+	// stopped while there was no leader. It is a digest of that difference.
+	Observed uint32 `json:"observed,omitempty"`
 }
 
 // NodesQuery asks for the nodes.
@@ -153,8 +173,38 @@ type Leaver struct {
 	Hops int    `json:"hops,omitempty"`
 }
 
-// Left is the answer to a Leaver.
+// Left is the empty answer to a Leaver, a Removal or a Drainage.
 type Left struct{}
+
+// Removal names a node to remove.
+type Removal struct {
+	Name string `json:"name"`
+	Hops int    `json:"hops,omitempty"`
+}
+
+// Drainage sets the drain mark of the node that is asked, which must have that name.
+type Drainage struct {
+	Name    string `json:"name"`
+	Drained bool   `json:"drained"`
+}
+
+// SurveyQuery asks for the node's state if it is newer than version After, or instead for the Position of its log.
+type SurveyQuery struct {
+	After    uint64 `json:"after,omitempty"`
+	Position bool   `json:"position,omitempty"`
+}
+
+// Surveyed is what a node knows by itself.
+type Surveyed struct {
+	ID string `json:"id"`
+	// Version is that of the newest state that the node has seen.
+	Version uint64             `json:"version"`
+	State   *conductor.State   `json:"state,omitempty"`
+	Workers []conductor.Report `json:"workers,omitempty"`
+	// Position and Leads are set on request. Leads means that a quorum has just confirmed the node as leader.
+	Position conductor.Position `json:"position,omitzero"`
+	Leads    bool               `json:"leads,omitempty"`
+}
 
 const service = "ramaworkshop.Node"
 
@@ -165,7 +215,8 @@ func Register(s *grpc.Server, node Service, mayCall func(ctx context.Context, me
 		method("State", Service.State), method("Nodes", Service.Nodes), method("Do", Service.Do),
 		method("Source", Service.Source), method("Log", Service.Log), method("Vouch", Service.Vouch),
 		method("Worker", Service.Worker), method("Conducts", Service.Conducts), method("Profile", Service.Profile),
-		method("Leave", Service.Leave),
+		method("Leave", Service.Leave), method("Survey", Service.Survey), method("Drain", Service.Drain),
+		method("Remove", Service.Remove),
 	}}, g)
 }
 

@@ -16,15 +16,16 @@ type Nodes struct{ *api.Client }
 
 var _ Map = Nodes{}
 
-// Place implements Map.
+// Place implements Map. The version of a Place is that of the state, followed by the bits of api.Seen.Observed.
 func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, error) {
-	q := api.StateQuery{After: after}
+	observed := uint32(after & (1<<api.ObservedBits - 1))
+	q := api.StateQuery{After: after >> api.ObservedBits, Observed: &observed}
 	for {
 		seen, err := n.Newer(ctx, q)
 		if err != nil {
 			return nil, err
 		}
-		q.After = seen.State.Version
+		q.After, observed = seen.State.Version, seen.Observed
 		m, err := seen.State.Module(module)
 		if err != nil {
 			return nil, fmt.Errorf("%w (%w)", err, engine.ErrModuleNotFound)
@@ -32,7 +33,7 @@ func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, 
 		if m.State == conductor.Failed || m.State == conductor.Destroying {
 			return nil, fmt.Errorf("module %s is %s: %w %s", module, m.State, engine.ErrModuleNotFound, m.Reason)
 		}
-		if p := placeOf(m, seen.State.Version); p != nil {
+		if p := placeOf(m, q.After<<api.ObservedBits|uint64(observed)); p != nil {
 			return p, nil
 		}
 	}

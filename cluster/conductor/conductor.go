@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -19,7 +20,9 @@ import (
 // Streams carry what conductors say to each other.
 type Streams interface {
 	net.Listener
-	Dial(address string, timeout time.Duration) (net.Conn, error)
+	// Dial connects to a member. It must fail, or return a connection that does, if a node with another ID has the
+	// address: Raft's requests do not name their recipient, so that node would vote in the member's place.
+	Dial(to Member, timeout time.Duration) (net.Conn, error)
 }
 
 // Config of a Conductor.
@@ -37,12 +40,6 @@ type Config struct {
 	AddressOf func(id string) string
 }
 
-// Member is a node that keeps the State.
-type Member struct {
-	ID      string `json:"id"`
-	Address string `json:"address"`
-}
-
 // Conductor is a node's part in keeping the State.
 type Conductor struct {
 	cfg    Config
@@ -55,8 +52,11 @@ type Conductor struct {
 	done    chan struct{} // closed when Close has begun
 	ended   raft.Future   // answered when raft has ended
 
+	barrier atomic.Uint64 // the last term in which this conductor, as leader, has applied all earlier entries
+
 	mu      sync.Mutex
 	state   *State
+	index   uint64        // of the last command in state; 0 after a snapshot
 	changed chan struct{} // closed with the next change
 	err     error         // why it cannot go on
 }
@@ -72,20 +72,16 @@ var (
 // Open goes on with what is in the DB. Without anything there it waits to be found: by Bootstrap, or by a leader that
 // adds it.
 func Open(cfg Config) (*Conductor, error) {
+	cfg.Election = cmp.Or(cfg.Election, 500*time.Millisecond)
 	c := &Conductor{
 		cfg: cfg, state: &State{}, changed: make(chan struct{}), done: make(chan struct{}), opened: make(chan struct{}),
 		silent: make(chan struct{}),
 	}
 	defer close(c.opened)
-	if cfg.Election == 0 {
-		cfg.Election = 500 * time.Millisecond
-	}
 	logger := libraryLog(cfg.Log)
 	tc := &raft.NetworkTransportConfig{
 		Stream: layer{cfg.Streams}, MaxPool: 3, Timeout: 10 * time.Second, Logger: logger, MsgpackUseNewTimeFormat: true,
-	}
-	if cfg.AddressOf != nil {
-		tc.ServerAddressProvider = addresses(cfg.AddressOf)
+		ServerAddressProvider: resolver{c},
 	}
 	c.trans = raft.NewNetworkTransportWithConfig(tc)
 	rc := raft.DefaultConfig()
@@ -96,7 +92,8 @@ func Open(cfg Config) (*Conductor, error) {
 	rc.SnapshotInterval, rc.SnapshotThreshold, rc.TrailingLogs = time.Minute, 200, 200
 	rc.NoLegacyTelemetry = true
 	var err error
-	c.raft, err = raft.NewRaft(rc, (*machine)(c), logStore{cfg.DB}, votes{cfg.DB, c.silent}, snapshots{cfg.DB}, c.trans)
+	c.raft, err = raft.NewRaft(rc, (*machine)(c), logStore{cfg.DB}, votes{cfg.DB, c.silent}, newSnapshots(cfg.DB),
+		c.trans)
 	if err != nil {
 		c.hush()
 		return nil, fmt.Errorf("open the conductor: %w", cmp.Or(c.Err(), err))
@@ -196,11 +193,23 @@ func (c *Conductor) Newer(ctx context.Context, version uint64) (*State, error) {
 	}
 }
 
-// Fresh returns a state with all in it that was done before. Only the leader can tell.
+// Fresh returns a state that includes every acknowledged command. Only the leader can. The first call of a term writes
+// a barrier to the log; later ones only confirm the leadership with a round of heartbeats.
 func (c *Conductor) Fresh(ctx context.Context) (*State, error) {
-	if err := c.wait(ctx, c.raft.Barrier(patience(ctx))); err != nil {
+	term := c.raft.CurrentTerm()
+	var confirm raft.Future
+	if c.barrier.Load() == term {
+		confirm = c.raft.VerifyLeader()
+	} else {
+		confirm = c.raft.Barrier(patience(ctx))
+	}
+	if err := c.wait(ctx, confirm); err != nil {
 		return nil, err
 	}
+	if c.raft.CurrentTerm() != term {
+		return nil, ErrNotLeader
+	}
+	c.barrier.Store(term)
 	return c.State(), nil
 }
 
@@ -251,30 +260,11 @@ func (c *Conductor) wait(ctx context.Context, f raft.Future) error {
 	}
 }
 
-// Leader returns who leads, as far as this conductor knows; zero when nobody does.
-func (c *Conductor) Leader() Member {
-	address, id := c.raft.LeaderWithID()
-	return Member{string(id), string(address)}
-}
-
-// Leads reports whether this conductor leads.
-func (c *Conductor) Leads() bool { return c.raft.State() == raft.Leader }
-
-// Members returns who keeps the state; none where the conductor waits to be found.
-func (c *Conductor) Members() []Member {
-	f := c.raft.GetConfiguration()
-	if f.Error() != nil {
-		return nil
-	}
-	var out []Member
-	for _, s := range f.Configuration().Servers {
-		out = append(out, Member{string(s.ID), string(s.Address)})
-	}
-	return out
-}
-
 // Progress is how far a conductor is.
 type Progress struct {
+	// ID is that of its node, and Voters is the configuration that it has. Earlier releases report neither.
+	ID     string   `json:"id,omitempty"`
+	Voters []Member `json:"voters,omitempty"`
 	// Member: it is one of those that keep the state.
 	Member bool `json:"member"`
 	Leads  bool `json:"leads"`
@@ -294,52 +284,15 @@ type Progress struct {
 
 // Progress returns how far this conductor is.
 func (c *Conductor) Progress() Progress {
-	p := Progress{Leads: c.Leads(), Applied: c.raft.AppliedIndex(), Version: c.State().Version}
+	p := Progress{ID: c.cfg.ID, Leads: c.Leads(), Applied: c.raft.AppliedIndex(), Voters: c.Members()}
+	c.mu.Lock()
+	p.Version, p.StateIndex = c.state.Version, c.index
+	c.mu.Unlock()
 	p.Entries = c.raft.LastIndex() // after what is applied, lest it seem less
-	all := c.Members()
-	p.Members = len(all)
-	p.Member = slices.ContainsFunc(all, func(m Member) bool { return m.ID == c.cfg.ID })
+	p.Members = len(p.Voters)
+	p.Member = slices.ContainsFunc(p.Voters, func(m Member) bool { return m.ID == c.cfg.ID })
 	if heard := c.raft.LastContact(); !p.Leads && !heard.IsZero() {
 		p.Silent = time.Since(heard)
 	}
 	return p
-}
-
-// Bootstrap makes a cluster of these members, of which only one may do so.
-func (c *Conductor) Bootstrap(members []Member) error {
-	var conf raft.Configuration
-	for _, m := range members {
-		conf.Servers = append(conf.Servers, raft.Server{ID: raft.ServerID(m.ID), Address: raft.ServerAddress(m.Address)})
-	}
-	return c.raft.BootstrapCluster(conf).Error()
-}
-
-// Add adds a member, or changes its address. Only the leader can.
-func (c *Conductor) Add(ctx context.Context, m Member) error {
-	return c.wait(ctx, c.raft.AddVoter(raft.ServerID(m.ID), raft.ServerAddress(m.Address), 0, patience(ctx)))
-}
-
-// Remove removes a member, which may be the leader itself. Only the leader can.
-func (c *Conductor) Remove(ctx context.Context, id string) error {
-	return c.wait(ctx, c.raft.RemoveServer(raft.ServerID(id), 0, patience(ctx)))
-}
-
-// HandOver lets another member lead.
-func (c *Conductor) HandOver(ctx context.Context) error {
-	return c.wait(ctx, c.raft.LeadershipTransfer())
-}
-
-type addresses func(id string) string
-
-func (a addresses) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
-	if address := a(string(id)); address != "" {
-		return raft.ServerAddress(address), nil
-	}
-	return "", errors.New("nobody knows where it is now")
-}
-
-type layer struct{ Streams }
-
-func (l layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	return l.Streams.Dial(string(address), timeout)
 }

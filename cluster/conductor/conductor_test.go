@@ -27,8 +27,8 @@ func TestMain(m *testing.M) {
 // tcp are Streams over plain TCP.
 type tcp struct{ net.Listener }
 
-func (tcp) Dial(address string, timeout time.Duration) (net.Conn, error) {
-	return net.DialTimeout("tcp", address, timeout)
+func (tcp) Dial(to Member, timeout time.Duration) (net.Conn, error) {
+	return net.DialTimeout("tcp", to.Address, timeout)
 }
 
 // testNode is a conductor with its disk, on a port of 127.0.0.1 that it keeps.
@@ -246,7 +246,7 @@ func TestSnapshots(t *testing.T) {
 	if got := b.State().Source(Hash(big.Source)); !bytes.Equal(got, big.Source) {
 		t.Errorf("the source came as %d bytes", len(got))
 	}
-	if err := a.HandOver(t.Context()); err != nil {
+	if err := a.HandOver(t.Context(), b.Member); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "b leads", b.Leads)
@@ -303,5 +303,48 @@ func TestNewerCommand(t *testing.T) {
 	eventually(t, "it says why it has stopped", func() bool { return errors.Is(a.Err(), ErrFormat) })
 	if s := a.State(); s.Version != 1 {
 		t.Errorf("it went on to version %d", s.Version)
+	}
+}
+
+// Reads do not grow the log.
+func TestFreshWritesNothing(t *testing.T) {
+	nodes := threeNodes(t)
+	want, err := do(t, nodes, launched(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "a leader answers 50 reads in a row without an entry", func() bool {
+		for _, n := range nodes {
+			if _, err := n.Fresh(t.Context()); err != nil {
+				continue
+			}
+			before := n.Progress().Entries
+			for range 50 {
+				if s, err := n.Fresh(t.Context()); err != nil {
+					return false
+				} else if s.Version != want.Version {
+					t.Fatalf("a fresh read has version %d, want %d", s.Version, want.Version)
+				}
+			}
+			return n.Progress().Entries == before
+		}
+		return false
+	})
+}
+
+func TestOlderSnapshotDoesNotReplaceNewer(t *testing.T) {
+	db, err := storage.Open(storage.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	store := newSnapshots(db)
+	older, _ := store.Create(1, 10, 1, configurationOf(), 1, nil)
+	newer, _ := store.Create(1, 20, 1, configurationOf(), 1, nil)
+	if err := errors.Join(newer.Close(), older.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if all, err := store.List(); err != nil || len(all) != 1 || all[0].Index != 20 {
+		t.Errorf("the snapshots are %+v, %v", all, err)
 	}
 }

@@ -17,9 +17,10 @@ type Launch struct {
 	Threads     int             `json:"threads,omitempty"`
 	Workers     int             `json:"workers,omitempty"`
 	Replication int             `json:"replication_factor,omitempty"`
-	Args        json.RawMessage `json:"args,omitempty"`  // given to the workers as it is
-	Needs       []string        `json:"needs,omitempty"` // modules whose objects it uses
-	Nodes       []string        `json:"nodes"`           // that are there and run workers
+	Args        json.RawMessage `json:"args,omitempty"`     // given to the workers as it is
+	Needs       []string        `json:"needs,omitempty"`    // modules whose objects it uses
+	Nodes       []string        `json:"nodes"`              // that are there and run workers
+	StoreID     string          `json:"store_id,omitempty"` // set by the leader
 }
 
 const (
@@ -49,7 +50,7 @@ func (l *Launch) apply(d *draft) (uint64, error) {
 		return 0, err
 	}
 	i.Source = d.keepSource(l.Source)
-	i.Store = i.Number
+	i.Store, i.StoreID = i.Number, l.StoreID
 	d.Modules[l.Module] = &Module{Name: l.Module, State: Launching, Instances: []*Instance{i}}
 	d.begin(l.Module, "launch")
 	return i.Number, nil
@@ -68,7 +69,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 		return refuse(ErrParallelism, "%d workers are too many for %s: each worker holds at least one thread", workers,
 			many(i.Threads, "thread"))
 	case len(nodes) == 0:
-		return refuse(ErrNodes, "no node runs workers: start one with \"ramaworkshop serve\", whose --roles has supervisor")
+		return refuse(ErrNodes, "no node runs workers: start one with \"ramaworkshop serve\", whose --roles has "+
+			"supervisor, or undo a drain with \"ramaworkshop node drain --undo NAME\"")
 	case i.Replication > 1: // however many nodes there are
 		return refuse(ErrNodes, "data is not replicated yet: leave --replication-factor at 1")
 	}
@@ -217,6 +219,7 @@ type Scale struct {
 	Replication int             `json:"replication_factor,omitempty"`
 	Args        json.RawMessage `json:"args,omitempty"`
 	Nodes       []string        `json:"nodes"`
+	StoreID     string          `json:"store_id,omitempty"` // set by the leader
 }
 
 func (s *Scale) apply(d *draft) (uint64, error) {
@@ -242,7 +245,7 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	if err := d.place(s.Module, next, workers, s.Nodes); err != nil {
 		return 0, err
 	}
-	next.Store, next.Args = next.Number, s.Args
+	next.Store, next.StoreID, next.Args = next.Number, s.StoreID, s.Args
 	m.State, m.Reason, m.Instances = Scaling, "", append(m.Instances, next)
 	d.begin(s.Module, fmt.Sprintf("scale to %s in %s", many(next.Threads, "thread"), many(workers, "worker")))
 	return next.Number, nil

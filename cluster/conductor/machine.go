@@ -30,9 +30,7 @@ func (m *machine) Apply(entry *raft.Log) any {
 		return nil
 	}
 	next, answer, err := state.Apply(cmd)
-	if next != state {
-		m.show(next)
-	}
+	m.show(next, entry.Index)
 	return result{answer, err}
 }
 
@@ -45,9 +43,12 @@ func (m *machine) stop(why error) {
 }
 
 // show makes a state the present one.
-func (m *machine) show(s *State) {
+func (m *machine) show(s *State, index uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.index = index; s == m.state {
+		return
+	}
 	m.state = s
 	close(m.changed)
 	m.changed = make(chan struct{})
@@ -72,7 +73,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 		m.stop(err)
 		return err
 	}
-	m.show(s)
+	m.show(s, 0)
 	return nil
 }
 

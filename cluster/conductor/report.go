@@ -132,6 +132,8 @@ func (d *draft) settle(m *Module) {
 	d.end(m.Name, m.Reason)
 }
 
+const nodeGone = "its node is gone"
+
 // Gone says that a node is gone, and its workers with it. When it comes back, they report again.
 type Gone struct {
 	Node string `json:"node"`
@@ -152,7 +154,7 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 			}
 			for n := range i.Workers {
 				if w := &i.Workers[n]; w.Node == g.Node {
-					w.State, w.Reason = Lost, "its node is gone"
+					w.State, w.Reason = Lost, nodeGone
 				}
 			}
 			if m.copying() {

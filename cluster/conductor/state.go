@@ -18,6 +18,8 @@ type State struct {
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
+	// Skipped are the ranges of instance numbers, both ends included, that recoveries have skipped.
+	Skipped [][2]uint64 `json:"skipped,omitempty"`
 	// Tokens are those that count, by the SHA-256 of their text.
 	Tokens map[string]Token `json:"tokens,omitempty"`
 	// Done are the last commands that changed something, so that one that is sent again changes nothing.
@@ -56,7 +58,9 @@ const (
 type Instance struct {
 	Number uint64 `json:"number"`
 	// Store is the number of the instance whose data it goes on with: its own, but after an update.
-	Store       uint64          `json:"store"`
+	Store uint64 `json:"store"`
+	// StoreID identifies the launch or scaling that created that data. It is empty if an earlier release did.
+	StoreID     string          `json:"store_id,omitempty"`
 	Source      string          `json:"source"` // its SHA-256
 	Tasks       int             `json:"tasks"`
 	Threads     int             `json:"threads"`
@@ -267,4 +271,29 @@ func (d *draft) dropSources() {
 		d.sources = maps.Clone(d.sources)
 		maps.DeleteFunc(d.sources, func(hash string, _ []byte) bool { return !used[hash] })
 	}
+}
+
+// Hosts returns the nodes that have workers, and for each whether any of them is not yet marked Lost.
+func (s *State) Hosts() map[string]bool {
+	hosts := map[string]bool{}
+	for _, m := range s.Modules {
+		for _, i := range m.Instances {
+			for _, w := range i.Workers {
+				hosts[w.Node] = hosts[w.Node] || w.State != Lost
+			}
+		}
+	}
+	return hosts
+}
+
+// ModulesOn returns the sorted names of the modules that have a worker on a node.
+func (s *State) ModulesOn(node string) (names []string) {
+	for _, name := range slices.Sorted(maps.Keys(s.Modules)) {
+		if slices.ContainsFunc(s.Modules[name].Instances, func(i *Instance) bool {
+			return slices.ContainsFunc(i.Workers, func(w Worker) bool { return w.Node == node })
+		}) {
+			names = append(names, name)
+		}
+	}
+	return names
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -21,6 +22,7 @@ import (
 //	raft snapshot         the only one: what raft says of it
 //	raft snapshot n:4     its parts
 var (
+	raftPrefix  = storage.MetaKey("raft ")
 	logPrefix   = storage.MetaKey("raft log ")
 	votePrefix  = storage.MetaKey("raft vote ")
 	snapshotKey = storage.MetaKey("raft snapshot")
@@ -59,6 +61,10 @@ func (l logStore) GetLog(index uint64, out *raft.Log) error {
 	if !ok {
 		return raft.ErrLogNotFound
 	}
+	return decodeLog(index, b, out)
+}
+
+func decodeLog(index uint64, b []byte, out *raft.Log) error {
 	const head = 1 + 8 + 8 + 4
 	if len(b) < head || len(b)-head < int(binary.BigEndian.Uint32(b[17:])) {
 		return fmt.Errorf("entry %d of the conductor's log is damaged", index)
@@ -137,15 +143,20 @@ func (v votes) GetUint64(key []byte) (uint64, error) {
 	return binary.BigEndian.Uint64(b), nil
 }
 
-// snapshots keeps the last snapshot. A new one replaces it in one batch.
-type snapshots struct{ db *storage.DB }
+// snapshots keeps the last snapshot. A newer one replaces it in one batch.
+type snapshots struct {
+	db      *storage.DB
+	writing *sync.Mutex // Raft takes snapshots and installs the leader's on different goroutines
+}
+
+func newSnapshots(db *storage.DB) snapshots { return snapshots{db, &sync.Mutex{}} }
 
 const partLen = 1 << 20
 
 // Create implements raft.SnapshotStore.
 func (s snapshots) Create(version raft.SnapshotVersion, index, term uint64, conf raft.Configuration, confIndex uint64,
 	_ raft.Transport) (raft.SnapshotSink, error) {
-	return &sink{db: s.db, meta: raft.SnapshotMeta{
+	return &sink{snapshots: s, meta: raft.SnapshotMeta{
 		Version: version, ID: fmt.Sprintf("%d-%d", term, index), Index: index, Term: term, Configuration: conf,
 		ConfigurationIndex: confIndex,
 	}}, nil
@@ -202,7 +213,7 @@ func (s snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 
 // sink is a snapshot that is being written.
 type sink struct {
-	db   *storage.DB
+	snapshots
 	meta raft.SnapshotMeta
 	all  []byte
 	done bool
@@ -223,12 +234,17 @@ func (s *sink) Cancel() error {
 	return nil
 }
 
-// Close makes it the last snapshot.
+// Close stores the snapshot, unless one with a higher index is stored already.
 func (s *sink) Close() error {
 	if s.done {
 		return nil
 	}
 	s.done = true
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	if stored, err := readMeta(s.db); err != nil || stored != nil && stored.Index > s.meta.Index {
+		return err
+	}
 	s.meta.Size = int64(len(s.all))
 	m, err := json.Marshal(s.meta)
 	if err != nil {

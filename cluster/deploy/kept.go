@@ -35,7 +35,9 @@ func (p *process) leave(ctx context.Context, kept []byte) error {
 		if err == nil {
 			return nil
 		}
-		if !errors.Is(err, conductor.ErrVersion) { // else somebody has left something meanwhile
+		// Retry after a concurrent change, and for as long as there is no leader.
+		timedOut := api.Later(err) || errors.Is(err, context.DeadlineExceeded)
+		if ctx.Err() != nil || !timedOut && !errors.Is(err, conductor.ErrVersion) {
 			return fmt.Errorf("what the worker keeps is not left with the conductors: %w", err)
 		}
 	}

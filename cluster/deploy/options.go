@@ -3,17 +3,28 @@ package deploy
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// options are those that were set while the module ran.
+// confirmation is how long a starting worker waits for the leader to confirm that the options are current.
+const confirmation = 3 * time.Second
+
+// options are those that were set while the module ran. Without a leader they are the last ones that the node knows.
 func (p *process) options(ctx context.Context) ([]engine.Option, error) {
-	seen, err := p.node.State(ctx, api.StateQuery{Fresh: true})
+	seen, err := p.node.State(ctx, api.StateQuery{})
 	if err != nil {
 		return nil, err
+	}
+	if seen.Leader != "" {
+		soon, cancel := context.WithTimeout(ctx, confirmation)
+		defer cancel()
+		if fresh, err := p.node.State(soon, api.StateQuery{Fresh: true}); err == nil {
+			seen = fresh
+		}
 	}
 	m, err := seen.State.Module(p.spec.Module)
 	if err != nil {

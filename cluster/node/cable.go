@@ -7,26 +7,24 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
-
-	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
 )
 
 // cable carries the gossip of a node that may be cut off from the others: then nothing comes or goes.
 type cable struct {
 	*memberlist.NetTransport
-	side    *cut.Side
+	off     func() bool
 	packets chan *memberlist.Packet
 	streams chan net.Conn
 	over    chan struct{}
 }
 
-func newCable(side *cut.Side, host string, port int, logger *log.Logger) (*cable, error) {
+func newCable(off func() bool, host string, port int, logger *log.Logger) (*cable, error) {
 	t, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{BindAddrs: []string{host}, BindPort: port,
 		Logger: logger})
 	if err != nil {
 		return nil, err
 	}
-	c := &cable{t, side, make(chan *memberlist.Packet), make(chan net.Conn), make(chan struct{})}
+	c := &cable{t, off, make(chan *memberlist.Packet), make(chan net.Conn), make(chan struct{})}
 	go c.carry()
 	return c, nil
 }
@@ -36,7 +34,7 @@ func (c *cable) carry() {
 	for {
 		select {
 		case p := <-c.NetTransport.PacketCh():
-			if c.side.Off() {
+			if c.off() {
 				continue
 			}
 			select {
@@ -45,7 +43,7 @@ func (c *cable) carry() {
 				return
 			}
 		case s := <-c.NetTransport.StreamCh():
-			if c.side.Off() {
+			if c.off() {
 				s.Close()
 				continue
 			}
@@ -74,7 +72,7 @@ func (c *cable) WriteTo(b []byte, addr string) (time.Time, error) {
 
 // WriteToAddress implements memberlist.NodeAwareTransport.
 func (c *cable) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
-	if c.side.Off() {
+	if c.off() {
 		return time.Now(), nil
 	}
 	return c.NetTransport.WriteToAddress(b, a)
@@ -87,7 +85,7 @@ func (c *cable) DialTimeout(addr string, timeout time.Duration) (net.Conn, error
 
 // DialAddressTimeout implements memberlist.NodeAwareTransport.
 func (c *cable) DialAddressTimeout(a memberlist.Address, timeout time.Duration) (net.Conn, error) {
-	if c.side.Off() {
+	if c.off() {
 		return nil, errors.New("this node is cut off")
 	}
 	return c.NetTransport.DialAddressTimeout(a, timeout)

@@ -1,15 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
-	"github.com/hashicorp/serf/serf"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
@@ -26,30 +25,6 @@ const (
 	returns = 15 * time.Second
 )
 
-// watchMembers tells of nodes that come and go.
-func (n *Node) watchMembers(ctx context.Context) {
-	words := map[serf.EventType]string{
-		serf.EventMemberJoin: "is there", serf.EventMemberLeave: "has left",
-		serf.EventMemberFailed: "does not answer any more",
-	}
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case e := <-n.members.events:
-			if m, ok := e.(serf.MemberEvent); ok && words[e.EventType()] != "" {
-				for _, one := range m.Members {
-					if one.Name != n.cfg.Name {
-						n.log.Info("node " + one.Name + " " + words[e.EventType()])
-					}
-				}
-				n.remember()
-			}
-			n.wake()
-		}
-	}
-}
-
 func (n *Node) wake() {
 	select {
 	case n.poke <- struct{}{}:
@@ -57,45 +32,34 @@ func (n *Node) wake() {
 	}
 }
 
-// remember keeps where the others are, to find them after a restart.
-func (n *Node) remember() {
-	var others []string
-	for _, m := range n.members.all() {
-		if m.Name != n.cfg.Name && m.alive() {
-			others = append(others, m.Gossip)
-		}
+// conductor returns the node's conductor. It is nil without that role, and while a restored node catches up.
+func (n *Node) conductor() *conductor.Conductor { return n.conducting.Load() }
+
+// openConductor opens the conductor, if the node has that role and its Raft state is safe to use.
+func (n *Node) openConductor() error {
+	n.switching.Lock()
+	defer n.switching.Unlock()
+	who := n.folder.who()
+	if !n.cfg.has(RoleConductor) || who.Restored || n.ctx.Err() != nil {
+		return nil
 	}
-	if len(others) == 0 || slices.Equal(others, n.folder.who().Others) {
-		return
+	s := newStreams(n, n.address)
+	c, err := conductor.Open(conductor.Config{
+		ID: who.ID, DB: n.folder.db, Streams: s, Log: n.log, Election: n.cfg.Election, AddressOf: n.members.addressOf,
+	})
+	if err != nil {
+		return err
 	}
-	if err := n.folder.change(func(i *identity) { i.Others = others }); err != nil {
-		n.fail(err)
-	}
+	n.streams.Store(s)
+	n.conducting.Store(c)
+	return nil
 }
 
-// join finds the other nodes: those that it was told, or that it knew before.
-func (n *Node) join(ctx context.Context) {
-	addresses := slices.Concat(n.cfg.Join, n.folder.who().Others)
-	last := ""
-	for len(addresses) > 0 {
-		err := n.members.join(addresses)
-		var never *refusal
-		switch {
-		case err == nil:
-			n.wake()
-			return
-		case errors.As(err, &never):
-			n.fail(err)
-			return
-		case err.Error() != last && len(n.cfg.Join) > 0:
-			last = err.Error()
-			n.log.Warn("this node has not joined others yet, and tries on", "reason", last)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(500 * time.Millisecond):
-		}
+func (n *Node) closeConductor() {
+	n.switching.Lock()
+	defer n.switching.Unlock()
+	if c := n.conducting.Swap(nil); c != nil {
+		c.Close() // with its streams
 	}
 }
 
@@ -108,8 +72,10 @@ func (n *Node) tend(ctx context.Context) {
 		t.look(once)
 		cancel()
 		wait := lookAgain
-		if n.folder.who().Cluster == "" {
+		if who := n.folder.who(); who.Cluster == "" {
 			wait = lookAgain / 20
+		} else if who.Restored {
+			wait = lookAgain / 4
 		}
 		select {
 		case <-ctx.Done():
@@ -131,33 +97,40 @@ type tending struct {
 	gone   map[string]time.Time // since when a conductor has been seen to be gone, by id
 	waits  time.Time            // for a cluster
 	waited bool                 // it was told that this node waits
-	leader string
+	held   string               // why a restored node waits, as last logged
+	failed string               // why the voters could not be changed, as last logged
 }
 
 func (t *tending) look(ctx context.Context) {
-	if err := t.belong(); err != nil {
+	if err := cmp.Or(t.belong(), t.followRecovery()); err != nil {
 		t.fail(err)
 		return
 	}
-	if t.conductor == nil || t.conductor.Err() != nil || t.leaves.Load() {
+	c := t.conductor()
+	switch {
+	case t.leaves.Load() || !t.cfg.has(RoleConductor):
+		return
+	case c == nil:
+		t.catchUp(ctx)
+		return
+	case c.Err() != nil:
+		return
+	case len(c.Members()) == 0:
+		t.found(ctx, c)
 		return
 	}
-	if len(t.conductor.Members()) == 0 {
-		t.found(ctx)
-		return
-	}
-	if leads := t.conductor.Leads(); leads != t.leads {
+	if leads := c.Leads(); leads != t.leads {
 		t.leads, t.ready, t.since, t.gone = leads, false, time.Now(), map[string]time.Time{}
-		if leads && t.leader != "" {
-			t.log.Info("this node leads the conductors now")
-		}
-		t.leader = t.cfg.Name
 	}
 	if !t.leads {
 		return
 	}
-	if err := t.lead(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, conductor.ErrNotLeader) {
-		t.log.Warn("the conductors could not be changed; this is tried again", "reason", err)
+	switch err := t.lead(ctx, c); {
+	case err == nil:
+		t.failed = ""
+	case ctx.Err() == nil && !errors.Is(err, conductor.ErrNotLeader) && err.Error() != t.failed:
+		t.failed = err.Error()
+		t.log.Warn("the leader could not update the cluster's membership, and will retry", "reason", err)
 	}
 }
 
@@ -169,8 +142,8 @@ func (t *tending) belong() error {
 			now = m.Cluster
 		}
 	}
-	if t.conductor != nil {
-		switch id := t.conductor.State().Cluster; {
+	if c := t.conductor(); c != nil {
+		switch id := c.State().Cluster; {
 		case now == "":
 			now = id
 		case id != "" && id != now:
@@ -191,7 +164,10 @@ func (t *tending) belong() error {
 
 // found makes a cluster when enough conductors are there and none of them has one. The first by name does it, when the
 // others have vouched for it.
-func (t *tending) found(ctx context.Context) {
+func (t *tending) found(ctx context.Context, c *conductor.Conductor) {
+	if t.folder.who().Cluster != "" {
+		return
+	}
 	var all []member
 	for _, m := range t.members.all() {
 		if m.Cluster != "" && m.alive() {
@@ -226,12 +202,12 @@ func (t *tending) found(ctx context.Context) {
 			t.log.Debug("no cluster is founded yet", "because of", f.Name, "reason", v.Why, "error", err)
 			return
 		}
-		members = append(members, conductor.Member{ID: f.ID, Address: f.RPC})
+		members = append(members, f.voter())
 	}
 	if time.Since(began) > vouchLasts/3 {
 		return
 	}
-	if err := t.conductor.Bootstrap(members); err != nil {
+	if err := c.Bootstrap(members); err != nil {
 		t.log.Warn("a cluster could not be founded", "reason", err)
 	}
 }
@@ -249,10 +225,10 @@ func (t *tending) ask(ctx context.Context, m member, me *api.Founder) (api.Vouch
 
 // Vouch implements api.Service.
 func (n *Node) Vouch(_ context.Context, q *api.Founder) (api.Vouched, error) {
-	switch {
-	case n.conductor == nil:
+	switch c := n.conductor(); {
+	case c == nil:
 		return api.Vouched{Why: "it does not conduct"}, nil
-	case len(n.conductor.Members()) > 0 || n.folder.who().Cluster != "":
+	case len(c.Members()) > 0 || n.folder.who().Cluster != "":
 		return api.Vouched{Why: "it belongs to a cluster"}, nil
 	}
 	ok, err := n.folder.vouch(q.ID, vouchLasts)
@@ -267,14 +243,14 @@ func (n *Node) isAlive(id string) bool {
 }
 
 // lead does the next thing that is to be done by the leader.
-func (t *tending) lead(ctx context.Context) error {
+func (t *tending) lead(ctx context.Context, c *conductor.Conductor) error {
 	if !t.ready { // it may not have read all yet that it has to know
-		if _, err := t.conductor.Fresh(ctx); err != nil {
+		if _, err := c.Fresh(ctx); err != nil {
 			return err
 		}
 		t.ready = true
 	}
-	state := t.conductor.State()
+	state := c.State()
 	if state.Cluster == "" {
 		return t.apply(ctx, &conductor.Found{Cluster: uuid.NewString()})
 	}
@@ -285,30 +261,26 @@ func (t *tending) lead(ctx context.Context) error {
 	if err := t.expire(ctx, state); err != nil {
 		return err
 	}
-	return t.change(ctx, nodes)
+	return t.changeVoters(ctx, c, nodes)
 }
 
 func (t *tending) apply(ctx context.Context, a conductor.Action) error {
-	_, err := t.conductor.Apply(ctx, conductor.Command{By: t.cfg.Name, At: time.Now(), Do: a})
+	c := t.conductor()
+	if c == nil {
+		return errEnded
+	}
+	_, err := c.Apply(ctx, conductor.Command{By: t.cfg.Name, At: time.Now(), Do: a})
 	return err
 }
 
 // lose says which nodes are gone, and their workers with them.
 func (t *tending) lose(ctx context.Context, state *conductor.State, nodes []member) error {
-	has := map[string]bool{}
-	for _, m := range state.Modules {
-		for _, i := range m.Instances {
-			for _, w := range i.Workers {
-				has[w.Node] = has[w.Node] || w.State != conductor.Lost
-			}
-		}
-	}
-	for name, works := range has {
+	for name, works := range state.Hosts() {
 		if !works {
 			continue
 		}
 		i := slices.IndexFunc(nodes, func(m member) bool { return m.Name == name })
-		if i < 0 && time.Since(t.since) < returns || i >= 0 && (nodes[i].alive() || nodes[i].State == "leaving") {
+		if i < 0 && time.Since(t.since) < returns || i >= 0 && nodes[i].running() {
 			continue
 		}
 		t.log.Warn("the workers of node " + name + " are lost until it is back")
@@ -317,101 +289,4 @@ func (t *tending) lose(ctx context.Context, state *conductor.State, nodes []memb
 		}
 	}
 	return nil
-}
-
-// change lets one conductor in or out, if one is to be.
-func (t *tending) change(ctx context.Context, nodes []member) error {
-	voters := t.conductor.Members()
-	living := 0
-	for _, m := range nodes {
-		if m.conducts() && m.alive() {
-			living++
-		}
-	}
-	for _, v := range voters {
-		if v.ID == t.folder.who().ID {
-			continue
-		}
-		i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID })
-		if i >= 0 && nodes[i].alive() {
-			delete(t.gone, v.ID)
-			if nodes[i].RPC != v.Address {
-				return t.conductor.Add(ctx, conductor.Member{ID: v.ID, Address: nodes[i].RPC})
-			}
-			continue
-		}
-		if t.gone[v.ID].IsZero() {
-			t.gone[v.ID] = time.Now()
-		}
-		why := ""
-		switch enough := min(mostConductors, max(t.cfg.Expect, 3)); {
-		case i >= 0 && nodes[i].State == "left":
-			why = "it has left"
-		case time.Since(t.gone[v.ID]) > t.cfg.ReplaceAfter && living >= enough:
-			why = "it has been gone for long, and there are others"
-		default:
-			continue
-		}
-		t.log.Info("a conductor is not waited for any more", "address", v.Address, "reason", why)
-		return t.conductor.Remove(ctx, v.ID)
-	}
-	for _, m := range nodes {
-		is := slices.ContainsFunc(voters, func(v conductor.Member) bool { return v.ID == m.ID })
-		if is || !m.conducts() || !m.alive() || len(voters) >= mostConductors {
-			continue
-		}
-		p, err := t.peer(m.RPC)
-		if err != nil {
-			return err
-		}
-		if _, err := p.Nodes(ctx); err != nil { // one that nobody reaches would only be waited for
-			return fmt.Errorf("node %s cannot conduct: %w", m.Name, err)
-		}
-		t.log.Debug("another conductor", "node", m.Name)
-		return t.conductor.Add(ctx, conductor.Member{ID: m.ID, Address: m.RPC})
-	}
-	return nil
-}
-
-// isMember reports whether this node is one of those that keep the state.
-func (n *Node) isMember() bool {
-	return n.conductor != nil && n.conductor.Err() == nil && slices.ContainsFunc(n.conductor.Members(),
-		func(m conductor.Member) bool { return m.ID == n.folder.who().ID })
-}
-
-// nameOf is the name of a conductor, "" when it is not known.
-func (n *Node) nameOf(id string) string {
-	for _, m := range n.members.all() {
-		if m.ID == id && id != "" {
-			return m.Name
-		}
-	}
-	return ""
-}
-
-// conductors are the addresses of other nodes that may know the state, the leader first.
-func (n *Node) conductors() []string {
-	leader := ""
-	if n.isMember() {
-		leader = n.conductor.Leader().Address
-	}
-	var out []string
-	for _, m := range n.members.all() {
-		if m.conducts() && m.alive() && m.RPC != n.address && m.RPC != leader {
-			out = append(out, m.RPC)
-		}
-	}
-	if leader != "" && leader != n.address {
-		out = slices.Insert(out, 0, leader)
-	}
-	return out
-}
-
-// noLeader is the answer of a node that has found nobody who can tell.
-func noLeader(err error) error {
-	const text = "no conductor leads at the moment"
-	if err == nil || strings.Contains(err.Error(), text) {
-		return errors.New(text)
-	}
-	return fmt.Errorf("%s: %w", text, err)
 }

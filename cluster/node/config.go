@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -23,6 +24,12 @@ type Config struct {
 	Data string // the folder of its data
 	// Bind is the address of gossip, RPC that of everything else.
 	Bind, RPC string
+	// Advertise is the host at which other machines reach Bind, RPC and the workers, if that is not the host that they
+	// listen on. A name is resolved once.
+	Advertise string
+	// WorkerPorts is the range FROM-TO of the ports that workers listen on, "" for any port.
+	WorkerPorts string
+	ports       [2]int
 	// HTTP is the address of /healthz and what else stands beside it, "" for none. What other machines reach is served
 	// over TLS, and everything else, too, with "https://" in front.
 	HTTP  string
@@ -44,7 +51,12 @@ type Config struct {
 	Election, ReplaceAfter time.Duration
 	// Report is how often the monitoring module hears of the workers of this node, 0 means every 10 seconds.
 	Report time.Duration
+
+	// isolated, in tests, reports whether the node is partitioned from all others.
+	isolated func() bool
 }
+
+func (c *Config) isIsolated() bool { return c.isolated != nil && c.isolated() }
 
 // check completes the Config, and says what is wrong with it.
 func (c *Config) check() error {
@@ -114,7 +126,69 @@ func (c *Config) check() error {
 			"it. Make certificates and a key of gossip once, with \"ramaworkshop tls init --tls-dir tls\", copy that folder "+
 			"to each node, and start them with --tls-dir tls", open))
 	}
+	if len(errs) == 0 {
+		errs = append(errs, c.checkAdvertised(), c.checkPorts())
+	}
 	return errors.Join(errs...)
+}
+
+// checkAdvertised refuses addresses that other machines could not use, and resolves Advertise.
+func (c *Config) checkAdvertised() error {
+	localGossip, _ := isLocal(c.Bind)
+	localRPC, _ := isLocal(c.RPC)
+	host, _, _ := net.SplitHostPort(c.Bind)
+	_, port, _ := net.SplitHostPort(c.RPC)
+	switch ip := net.ParseIP(host); {
+	case localRPC && !localGossip:
+		return fmt.Errorf("--bind %s can be reached from other machines, but --rpc %s cannot, and they need both: add "+
+			"--rpc %s", c.Bind, c.RPC, net.JoinHostPort(host, port))
+	case c.Advertise == "" && ip.IsUnspecified() && ip.To4() == nil: // for 0.0.0.0, Serf finds a private address
+		return fmt.Errorf("--bind %s does not say at which address other nodes reach this one: add --advertise HOST", c.Bind)
+	case c.Advertise == "":
+		return nil
+	}
+	if _, _, err := net.SplitHostPort(c.Advertise); err == nil {
+		return fmt.Errorf("--advertise %s: name the host without a port; the ports are those of --bind and --rpc", c.Advertise)
+	}
+	to, err := net.ResolveIPAddr("ip", strings.Trim(c.Advertise, "[]"))
+	switch {
+	case err != nil:
+		return fmt.Errorf("--advertise %s: the name cannot be resolved: %w", c.Advertise, err)
+	case to.IP == nil || to.IP.IsUnspecified():
+		return fmt.Errorf("--advertise %s: other nodes cannot connect to that; name an address of this machine", c.Advertise)
+	case localGossip && !to.IP.IsLoopback():
+		return fmt.Errorf("--advertise %s: the node listens only on this machine (--bind %s). Listen on all addresses with "+
+			"--bind 0.0.0.0:7946 --rpc 0.0.0.0:1973", c.Advertise, c.Bind)
+	}
+	c.Advertise = to.IP.String()
+	return nil
+}
+
+func (c *Config) checkPorts() error {
+	if c.WorkerPorts == "" {
+		return nil
+	}
+	from, to, isRange := strings.Cut(c.WorkerPorts, "-")
+	if !isRange {
+		to = from
+	}
+	first, errFirst := strconv.ParseUint(strings.TrimSpace(from), 10, 16)
+	last, errLast := strconv.ParseUint(strings.TrimSpace(to), 10, 16)
+	if errFirst != nil || errLast != nil || first == 0 || first > last {
+		return fmt.Errorf("--worker-ports %s: a range is FROM-TO, from 1 to 65535 with the lower port first, as in "+
+			"20000-20099", c.WorkerPorts)
+	}
+	c.ports = [2]int{int(first), int(last)}
+	return nil
+}
+
+// advertised returns an address that this node listens on as others reach it.
+func (c *Config) advertised(address string) string {
+	_, port, err := net.SplitHostPort(address)
+	if err != nil || c.Advertise == "" {
+		return address
+	}
+	return net.JoinHostPort(c.Advertise, port)
 }
 
 // isLocal reports whether only this machine reaches an address.

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -21,6 +20,9 @@ import (
 //
 //	node/                   its own store, which also locks the folder: who it is, and the conductor's log
 //	modules/STORE/WORKER/   the data of a worker, by the number of the instance that began it
+//	modules/STORE/owner.json  the launch that the data belongs to
+//	orphaned/               data of launches that the cluster does not know
+//	started-ID              the marker by which a copy of the folder is detected
 //	logs/MODULE-WORKER.log  what the worker prints
 type folder struct {
 	dir string
@@ -30,6 +32,8 @@ type folder struct {
 	is identity
 	// vouched is when the node has vouched for a founder, or was started after that.
 	vouched time.Time
+	// reported is the highest counter among the incarnations that the cluster knows of this node.
+	reported uint64
 }
 
 // identity is what a node is for good, and what it knows of others.
@@ -38,9 +42,21 @@ type identity struct {
 	ID      string   `json:"id"`
 	Cluster string   `json:"cluster,omitempty"`
 	Vouched string   `json:"vouched,omitempty"` // the id of the founder that it belongs to
-	Others  []string `json:"others,omitempty"`  // addresses of gossip, to find them after a restart
+	Others  []string `json:"others,omitempty"`  // what earlier releases kept instead of Peers
 	Bind    string   `json:"bind,omitempty"`    // where this node was: a free port is the same again, if it can be
 	RPC     string   `json:"rpc,omitempty"`
+
+	// Peers are the gossip addresses of the other nodes by name. The map is replaced, never changed.
+	Peers map[string]string `json:"peers,omitempty"`
+	// Epoch identifies the last recovery of the cluster, and grows with each. It is 0 before the first.
+	Epoch int64 `json:"epoch,omitempty"`
+	// Drained is set while the node takes no new workers.
+	Drained bool `json:"drained,omitempty"`
+	// Marker is the name of the marker file, and MarkerTime its changeTime.
+	Marker     string `json:"marker,omitempty"`
+	MarkerTime int64  `json:"marker_time,omitempty"`
+	// Restored is set from when the folder was found to be a copy until its Raft state is safe to use.
+	Restored bool `json:"restored,omitempty"`
 }
 
 var (
@@ -48,6 +64,7 @@ var (
 	incarnationKey = storage.MetaKey("incarnation")
 )
 
+// openFolder opens or creates the folder of the node with that name. Without a name it opens that of any node.
 func openFolder(dir, name string) (*folder, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -55,8 +72,7 @@ func openFolder(dir, name string) (*folder, error) {
 	}
 	db, err := storage.Open(storage.Options{Dir: filepath.Join(dir, "node"), MemTable: 4 << 20})
 	if errors.Is(err, storage.ErrInUse) {
-		return nil, fmt.Errorf("the data folder %s is in use by another node: end that, or name another folder with --data",
-			dir)
+		return nil, &inUse{dir}
 	}
 	if err != nil {
 		return nil, err
@@ -65,11 +81,13 @@ func openFolder(dir, name string) (*folder, error) {
 	b, ok, err := db.Get(nil, identityKey)
 	switch {
 	case err != nil:
+	case !ok && name == "":
+		err = fmt.Errorf("no node has used %s yet", dir)
 	case !ok:
 		f.is = identity{Name: name, ID: uuid.NewString()}
 		err = f.change(func(*identity) {})
 	default:
-		if err = json.Unmarshal(b, &f.is); err == nil && f.is.Name != name {
+		if err = json.Unmarshal(b, &f.is); err == nil && name != "" && f.is.Name != name {
 			err = fmt.Errorf("the data folder %s belongs to the node %s: start it with --name %s, or name another folder "+
 				"for %s with --data", dir, f.is.Name, f.is.Name, name)
 		}
@@ -79,6 +97,13 @@ func openFolder(dir, name string) (*folder, error) {
 		return nil, err
 	}
 	return f, nil
+}
+
+// inUse is the error for a folder that a running node has locked.
+type inUse struct{ dir string }
+
+func (e *inUse) Error() string {
+	return "the data folder " + e.dir + " is in use by another node: end that, or name another folder with --data"
 }
 
 func (f *folder) who() identity {
@@ -97,10 +122,7 @@ func (f *folder) change(do func(*identity)) error {
 	if err != nil {
 		return err
 	}
-	b := f.db.NewBatch()
-	defer b.Close()
-	b.Set(identityKey, v)
-	if err := f.db.Apply(b); err != nil {
+	if err := f.put(identityKey, v); err != nil {
 		return err
 	}
 	f.is = next
@@ -125,20 +147,18 @@ func (f *folder) incarnation(instance uint64) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	n := uint64(1)
+	n := f.reported + 1
 	if len(v) == 8 {
-		n = binary.BigEndian.Uint64(v) + 1
+		n = max(n, binary.BigEndian.Uint64(v)+1)
 	}
-	b := f.db.NewBatch()
-	defer b.Close()
-	b.Set(incarnationKey, binary.BigEndian.AppendUint64(nil, n))
-	return instance<<32 | n&(1<<32-1), f.db.Apply(b)
+	return instance<<32 | n&(1<<32-1), f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, n))
 }
 
-func (f *folder) modules() string { return filepath.Join(f.dir, "modules") }
-
-func (f *folder) worker(store uint64, worker int) string {
-	return filepath.Join(f.modules(), strconv.FormatUint(store, 10), strconv.Itoa(worker))
+// exceed makes later incarnations larger than one that the cluster knows, which a restored folder may have forgotten.
+func (f *folder) exceed(incarnation uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.reported = max(f.reported, incarnation&(1<<32-1))
 }
 
 // mostLogs are kept, the latest ones: a module that failed, or is gone, may still be asked about.
@@ -158,20 +178,6 @@ func (f *folder) keepLogs(most int) error {
 	slices.SortFunc(files, func(a, b string) int { return changed[b].Compare(changed[a]) })
 	for _, name := range files[most:] {
 		err = errors.Join(err, os.Remove(name))
-	}
-	return err
-}
-
-// keepStores removes the data that keep does not want.
-func (f *folder) keepStores(keep func(store uint64) bool) error {
-	entries, err := os.ReadDir(f.modules())
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	for _, e := range entries {
-		if store, bad := strconv.ParseUint(e.Name(), 10, 64); bad == nil && !keep(store) {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(f.modules(), e.Name())))
-		}
 	}
 	return err
 }

@@ -172,7 +172,7 @@ func TestTokensEnd(t *testing.T) {
 	wrong := time.Unix(0, 0) // the clock of who asks for it does not count
 	order := must[[]byte](t)(conductor.Command{ID: "x", By: "ann", At: wrong, Do: create}.Encode())
 	must[conductor.Answer](t)(dialed(t, n).Order(t.Context(), api.Order{Command: order}))
-	tokens := func() int { return len(n.conductor.State().Tokens) }
+	tokens := func() int { return len(n.conductor().State().Tokens) }
 	time.Sleep(2 * lookAgain)
 	if tokens() != 1 {
 		t.Error("it has ended before its time")

@@ -24,6 +24,7 @@ var (
 // Workers and nodes are killed at any moment of updates. Each update ends, well or not; then all workers run, of one
 // instance, and no two of them have ever had the same data.
 func TestKilledUpdates(t *testing.T) {
+	t.Parallel()
 	random := rand.New(rand.NewPCG(*seed, 0))
 	nodes := three(t, nil)
 	leader(t, nodes)
@@ -34,7 +35,7 @@ func TestKilledUpdates(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range *kills {
-		ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		a, err := c.Do(ctx, &conductor.Update{Module: "todo", Source: []byte("two")})
 		if err != nil {
 			t.Fatal(err)

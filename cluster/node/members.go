@@ -7,6 +7,7 @@ import (
 	"log"
 	"log/slog"
 	"maps"
+	"math"
 	"net"
 	"net/netip"
 	"slices"
@@ -31,10 +32,13 @@ type member struct {
 	Cluster  string
 	Version  string
 	Roles    []string
+	Epoch    int64
+	Drained  bool
 	State    string // alive, leaving, left or failed
 }
 
 func (m member) alive() bool    { return m.State == "alive" }
+func (m member) running() bool  { return m.alive() || m.State == "leaving" }
 func (m member) conducts() bool { return slices.Contains(m.Roles, RoleConductor) }
 
 // members are the nodes, found with Serf.
@@ -61,18 +65,38 @@ const (
 	tagVersion = "version"
 	tagFormat  = "format"
 	tagLeaving = "leaving" // it finishes what it has begun
+	tagEpoch   = "epoch"
+	tagDrained = "drained"
 )
+
+// epochTag is an epoch as tags and headers have it. It is empty for 0, which is what earlier releases send.
+func epochTag(epoch int64) string {
+	if epoch == 0 {
+		return ""
+	}
+	return strconv.FormatInt(epoch, 10)
+}
+
+func flagTag(set bool) string {
+	if set {
+		return "yes"
+	}
+	return ""
+}
 
 func openMembers(c *Config, who identity, rpc string, key []byte) (*members, error) {
 	m := &members{id: who.ID, name: who.Name, events: make(chan serf.Event, 256), log: c.Log, tags: map[string]string{
 		tagID: who.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","), tagCluster: who.Cluster, tagVersion: c.Version,
-		tagFormat: strconv.Itoa(conductor.Format),
+		tagFormat: strconv.Itoa(conductor.Format), tagEpoch: epochTag(who.Epoch), tagDrained: flagTag(who.Drained),
 	}}
 	host, port, err := net.SplitHostPort(c.Bind)
 	if err != nil {
 		return nil, err
 	}
 	conf := serf.DefaultConfig()
+	// Serf would forget failed nodes after a day, and never reconnect. They stay until an operator removes them.
+	conf.ReconnectTimeout, conf.TombstoneTimeout = math.MaxInt64, math.MaxInt64
+	conf.ReconnectInterval = 5 * time.Second
 	ml := memberlist.DefaultLANConfig()
 	if local, _ := isLocal(c.Bind); local {
 		ml = memberlist.DefaultLocalConfig()
@@ -90,14 +114,15 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	if ml.BindPort, err = strconv.Atoi(port); err != nil {
 		return nil, fmt.Errorf("--bind %s: the port is a number", c.Bind)
 	}
-	ml.AdvertisePort = ml.BindPort
+	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
 	ml.DeadNodeReclaimTime = time.Millisecond // a node that comes back may have another address
 	ml.Merge, ml.Alive = m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
-	if side := cut.Self(); side != nil {
-		if ml.Transport, err = newCable(side, host, ml.BindPort, logger); err != nil {
+	if cut.Self() != nil || c.isolated != nil {
+		off := func() bool { return cut.Self().Off() || c.isIsolated() }
+		if ml.Transport, err = newCable(off, host, ml.BindPort, logger); err != nil {
 			return nil, explainBind("--bind", c.Bind, err)
 		}
 	}
@@ -128,6 +153,10 @@ func explainBind(flag, address string, err error) error {
 		return fmt.Errorf("%s %s is in use, perhaps by another node. A second one on this machine is started with\n"+
 			"  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join 127.0.0.1:7946\n"+
 			"where the last address is that of --bind of the first one", flag, address)
+	}
+	if strings.Contains(err.Error(), "no private IP address") {
+		return fmt.Errorf("%s %s: this machine has no private IP address to advertise: name the address at which other "+
+			"nodes reach it with --advertise", flag, address)
 	}
 	return fmt.Errorf("%s %s: %w", flag, address, err)
 }
@@ -190,31 +219,16 @@ func decodeTags(meta []byte) map[string]string {
 	return tags
 }
 
-// join asks nodes at these addresses to know this one. It returns a *refusal when that will never be.
-func (m *members) join(addresses []string) error {
-	n, err := m.serf.Join(addresses, true)
-	if n > 0 {
-		return nil
+// remove makes all nodes forget one that is not running.
+func (m *members) remove(name string) error {
+	if err := m.serf.UserEvent(forgetEvent, []byte(name), false); err != nil {
+		return err
 	}
-	if err == nil {
-		return errors.New("no address was given")
+	// The error only says that the broadcast has not finished yet.
+	if err := m.serf.RemoveFailedNodePrune(name); err != nil {
+		m.log.Debug("other nodes learn of the removal later", "reason", err)
 	}
-	var never *refusal
-	text := err.Error()
-	switch {
-	case errors.As(err, &never):
-		return never
-	case strings.Contains(text, errSoon.Error()):
-		return errSoon
-	case strings.Contains(text, "belongs to another cluster"), strings.Contains(text, "there is another node"),
-		strings.Contains(text, "do not go together"):
-		_, text, _ = strings.Cut(text, ": ")
-		return &refusal{text}
-	case strings.Contains(text, "refused"), strings.Contains(text, "timeout"):
-		return fmt.Errorf("no node answers at %s", strings.Join(addresses, " or "))
-	}
-	return fmt.Errorf("the node at %s does not understand this one: is the key of --encrypt, or of --tls-dir, the same? "+
-		"(%s)", strings.Join(addresses, " or "), strings.Join(strings.Fields(text), " "))
+	return nil
 }
 
 // all returns the nodes by name, this one too.
@@ -225,10 +239,11 @@ func (m *members) all() []member {
 		if s.Status == serf.StatusAlive && s.Tags[tagLeaving] != "" {
 			state = "leaving"
 		}
+		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 without the tag
 		out = append(out, member{
 			Name: s.Name, ID: s.Tags[tagID], RPC: s.Tags[tagRPC], Gossip: netAddress(s.Addr, s.Port),
 			Cluster: s.Tags[tagCluster], Version: s.Tags[tagVersion], Roles: strings.Split(s.Tags[tagRoles], ","),
-			State: state,
+			Epoch: epoch, Drained: s.Tags[tagDrained] != "", State: state,
 		})
 	}
 	slices.SortFunc(out, func(a, b member) int { return strings.Compare(a.Name, b.Name) })

@@ -30,7 +30,7 @@ func (n *Node) cluster(ctx context.Context) (*client.Opened, error) {
 	if n.asks.c != nil {
 		return n.asks.c, nil
 	}
-	c, err := client.Open(ctx, n.address, n.secure)
+	c, err := client.Open(ctx, n.local, n.secure)
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +66,8 @@ func (n *Node) measure(ctx context.Context) []telemetry.Worker {
 
 // describe returns the node's own metrics. It needs no leader.
 func (n *Node) describe(ctx context.Context) telemetry.Node {
-	out := telemetry.Node{IsLeader: n.conductor != nil && n.conductor.Leads()}
+	c := n.conductor()
+	out := telemetry.Node{IsLeader: c != nil && c.Leads()}
 	ctx, cancel := context.WithTimeout(ctx, measured)
 	defer cancel()
 	seen, err := n.State(ctx, &api.StateQuery{})
@@ -77,7 +78,7 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 		}
 	}
 	s := n.known.Load()
-	if s == nil || n.workers == nil {
+	if s == nil {
 		return out
 	}
 	running := n.workers.Status()

@@ -5,10 +5,8 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -16,7 +14,6 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/peer"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
@@ -32,20 +29,26 @@ type Node struct {
 	folder  *folder
 	members *members
 	address string // of its gRPC port, as others reach it
+	local   string // the same, as its workers reach it
+	listens string // the host that its workers listen on
 	page    string // the URL of its HTTP port
 	clock   *clock
 
-	server    *grpc.Server
-	streams   *streams
-	conductor *conductor.Conductor   // nil without that role
-	current   atomic.Bool            // the conductor has caught up since it was started
-	leaves    atomic.Bool            // the node is ending: others change the conductors
-	workers   *supervisor.Supervisor // nil without that role
-	secure    *tls.Config            // how it reaches others; nil without certificates
-	web       *tls.Config            // how browsers reach it; nil where that is without TLS
-	asks      asClient
-	stopHTTP  func()                          // refuses new HTTP requests and waits for the running ones; nil without an HTTP port
-	known     atomic.Pointer[conductor.State] // the last that its workers have followed
+	server *grpc.Server
+	// conducting is the conductor, and streams are its connections. switching is held while it is opened or closed.
+	conducting atomic.Pointer[conductor.Conductor]
+	streams    atomic.Pointer[streams]
+	switching  sync.Mutex
+
+	views    views
+	observed atomic.Pointer[[]conductor.Report] // how its workers are
+	leaves   atomic.Bool                        // the node is ending: others change the conductors
+	workers  *supervisor.Supervisor
+	secure   *tls.Config // how it reaches others; nil without certificates
+	web      *tls.Config // how browsers reach it; nil where that is without TLS
+	asks     asClient
+	stopHTTP func()                          // refuses new HTTP requests and waits for the running ones; nil without an HTTP port
+	known    atomic.Pointer[conductor.State] // the last that its workers have followed
 
 	ctx    context.Context // of everything that runs in the background
 	cancel context.CancelCauseFunc
@@ -125,6 +128,15 @@ func (n *Node) open() (err error) {
 	if n.folder, err = openFolder(cfg.Data, cfg.Name); err != nil {
 		return err
 	}
+	if err := n.folder.detectCopy(); err != nil {
+		return err
+	}
+	saved, err := n.folder.savedState()
+	if err != nil {
+		return err
+	}
+	n.views.update(func(v *view) { v.state, v.resumed = saved, saved != nil })
+	n.observed.Store(new([]conductor.Report))
 	was := n.folder.who()
 	cfg.Bind = again(cfg.Bind, was.Bind)
 	if listener == nil {
@@ -132,7 +144,7 @@ func (n *Node) open() (err error) {
 			return err
 		}
 	}
-	n.address = listener.Addr().String()
+	n.address = cfg.advertised(listener.Addr().String())
 	if n.members, err = openMembers(cfg, n.folder.who(), n.address, key); err != nil {
 		return err
 	}
@@ -141,36 +153,41 @@ func (n *Node) open() (err error) {
 		n.address = net.JoinHostPort(own, port)
 		n.members.set(tagRPC, n.address)
 	}
+	n.local = n.address
+	if cfg.Advertise != "" { // which need not be an address of this machine
+		n.local = listener.Addr().String()
+	}
+	var port string
+	if n.listens, port, _ = net.SplitHostPort(n.local); net.ParseIP(n.listens).IsUnspecified() {
+		n.local = net.JoinHostPort("127.0.0.1", port)
+	}
 	err = n.folder.change(func(i *identity) { i.Bind, i.RPC = n.members.gossip(), listener.Addr().String() })
 	if err != nil {
 		return err
 	}
-	n.streams = newStreams(n, n.address)
-	if cfg.has(RoleConductor) {
-		n.conductor, err = conductor.Open(conductor.Config{
-			ID: n.folder.who().ID, DB: n.folder.db, Streams: n.streams, Log: n.log, Election: cfg.Election,
-			AddressOf: n.members.addressOf,
-		})
-		if err != nil {
-			return err
-		}
+	if err := n.openConductor(); err != nil {
+		return err
 	}
+	n.workers = supervisor.New(supervisor.Config{
+		Command: cfg.Worker, Log: n.log, Incarnation: n.folder.incarnation,
+	})
+	n.run(n.follow)
 	if cfg.has(RoleSupervisor) {
-		n.workers = supervisor.New(supervisor.Config{
-			Command: cfg.Worker, Log: n.log, Incarnation: n.folder.incarnation,
-		})
-		n.run(n.follow)
 		n.run(n.monitor)
 	}
 	api.Register(n.server, n, n.mayCall)
-	n.streams.register(n.server)
+	n.registerStreams()
 	n.tasks.Go(func() { n.server.Serve(listener) })
 	if page != nil {
 		n.serveHTTP(page)
 	}
+	if cfg.TLSDir != "" {
+		n.run(func(ctx context.Context) { certs.Watch(ctx, cfg.TLSDir, cfg.https, n.log) })
+	}
 	n.run(n.watchMembers)
 	n.run(n.join)
 	n.run(n.tend)
+	n.run(n.track)
 	return nil
 }
 
@@ -229,45 +246,16 @@ func (n *Node) Close() error {
 		if n.stopHTTP != nil {
 			n.stopHTTP()
 		}
-		if n.workers != nil {
-			n.workers.Close()
-		}
-		if n.conductor != nil && n.Err() == nil {
-			if err := n.resign(); err != nil {
-				n.log.Warn("the other conductors may wait for this one", "reason", err)
+		n.workers.Close()
+		if n.Err() == nil {
+			if err := n.handOver(); err != nil {
+				n.log.Warn("leadership could not be transferred, so the others hold an election", "reason", err)
 			}
 		}
 		n.closeErr = n.members.leave()
 		n.stop()
 	})
 	return n.closeErr
-}
-
-// resign has this conductor removed, so that the others need not wait for it. When all end, nobody is removed: they
-// come back as they were.
-func (n *Node) resign() error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	for n.isMember() && n.othersStay() {
-		var err error
-		if n.conductor.Leads() {
-			err = n.conductor.HandOver(ctx)
-		} else if _, err = n.Leave(ctx, &api.Leaver{ID: n.folder.who().ID}); err == nil {
-			return nil
-		}
-		if ctx.Err() != nil {
-			return err
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
-	return nil
-}
-
-// othersStay reports whether there are other conductors that do not end, too.
-func (n *Node) othersStay() bool {
-	return slices.ContainsFunc(n.conductor.Members(), func(m conductor.Member) bool {
-		return m.ID != n.folder.who().ID && n.isAlive(m.ID)
-	})
 }
 
 // stop ends everything that runs, whatever there is.
@@ -277,12 +265,7 @@ func (n *Node) stop() {
 	if n.workers != nil {
 		n.workers.Close()
 	}
-	if n.conductor != nil {
-		n.conductor.Close()
-	}
-	if n.streams != nil {
-		n.streams.Close()
-	}
+	n.closeConductor()
 	if n.server != nil {
 		n.server.Stop()
 	}
@@ -299,43 +282,4 @@ func (n *Node) stop() {
 	if n.folder != nil {
 		n.closeErr = cmp.Or(n.closeErr, n.folder.db.Close())
 	}
-}
-
-var errEnded = errors.New("this node has ended")
-
-// peer returns a client of another node.
-func (n *Node) peer(address string) (*api.Client, error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.peers == nil {
-		return nil, errEnded
-	}
-	if c := n.peers[address]; c != nil {
-		return c, nil
-	}
-	c, err := api.Dial(address, n.secure, n.sign()...)
-	if err == nil {
-		n.peers[address] = c
-	}
-	return c, err
-}
-
-// onlyNodes are the calls that clients may not make.
-const onlyNodes = "Vouch Leave " + raftService
-
-// mayCall refuses nodes of other clusters, and clients what only nodes may do. Without certificates everybody on this
-// machine is let in.
-func (n *Node) mayCall(ctx context.Context, method string) error {
-	if err := n.isOurs(ctx); err != nil {
-		return err
-	}
-	if n.secure == nil || !strings.Contains(onlyNodes, method) {
-		return nil
-	}
-	if p, ok := peer.FromContext(ctx); ok {
-		if t, ok := p.AuthInfo.(credentials.TLSInfo); ok && certs.IsNode(t.State.PeerCertificates[0]) {
-			return nil
-		}
-	}
-	return fmt.Errorf("only nodes may call %s", method)
 }

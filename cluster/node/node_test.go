@@ -98,9 +98,9 @@ func dialed(t *testing.T, n *Node) *api.Client {
 
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); !ok(); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatal("not in 30 seconds:", what)
+			t.Fatal("not in 2 minutes:", what)
 		}
 	}
 }
@@ -117,13 +117,14 @@ func must[A any](t *testing.T) func(A, error) A {
 
 func settled(t *testing.T, c *api.Client, module string, a conductor.Action) (*conductor.Module, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	return c.Settled(ctx, module, must[conductor.Answer](t)(c.Do(ctx, a)))
 }
 
 // One node alone is a cluster: a module is launched, updated and destroyed, and is there again after a restart.
 func TestAlone(t *testing.T) {
+	t.Parallel()
 	cfg := config(t, "node1")
 	n := open(t, cfg)
 	c := dialed(t, n)
@@ -200,15 +201,16 @@ func three(t *testing.T, change func(*Config)) []*Node {
 func leader(t *testing.T, nodes []*Node) int {
 	at := -1
 	eventually(t, "somebody leads all of them", func() bool {
-		at = slices.IndexFunc(nodes, func(n *Node) bool { return n.conductor.Leads() })
-		return at >= 0 && nodes[at].conductor.State().Cluster != ""
+		at = slices.IndexFunc(nodes, func(n *Node) bool { return n.conductor() != nil && n.conductor().Leads() })
+		return at >= 0 && nodes[at].conductor().State().Cluster != ""
 	})
 	return at
 }
 
 // Three nodes find each other. One that is killed is told to be gone with its workers, the others go on, and it comes
-// back with them; one that leaves is not waited for, down to the last.
+// back with them; when one is stopped, the other two keep working.
 func TestThree(t *testing.T) {
+	t.Parallel()
 	nodes := three(t, nil)
 	at := leader(t, nodes)
 	c := dialed(t, nodes[(at+1)%3])
@@ -233,20 +235,16 @@ func TestThree(t *testing.T) {
 	nodes[at] = open(t, cfg)
 	eventually(t, "its worker is back", func() bool { return state() == conductor.Serving })
 
-	last := nodes[(at+1)%3]
-	for _, n := range nodes {
-		if n != last {
-			if err := n.Close(); err != nil {
-				t.Fatal(err)
-			}
-		}
+	if err := nodes[(at+2)%3].Close(); err != nil {
+		t.Fatal(err)
 	}
 	if _, err := c.Do(t.Context(), &conductor.SetOption{Module: "todo", Name: "o", Value: []byte("2")}); err != nil {
-		t.Error("the last one does not go on:", err)
+		t.Error("two of three have no quorum:", err)
 	}
 }
 
 func TestCertificates(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "tls")
 	if _, err := certs.Create(dir); err != nil {
 		t.Fatal(err)
@@ -282,6 +280,7 @@ func launched(module string) *conductor.Launch {
 // All nodes end at once, as when the power fails, and come back without being told where the others are. Then all of
 // them are told to end at once, and come back.
 func TestAllAtOnce(t *testing.T) {
+	t.Parallel()
 	nodes := three(t, nil)
 	leader(t, nodes)
 	c := dialed(t, nodes[0])
@@ -305,21 +304,22 @@ func TestAllAtOnce(t *testing.T) {
 		}
 		eventually(t, "the module runs again, and all conduct", func() bool {
 			at := leader(t, nodes)
-			m := nodes[at].conductor.State().Modules["todo"]
-			return m != nil && m.Now().Workers[0].State == conductor.Serving && len(nodes[at].conductor.Members()) == 3
+			m := nodes[at].conductor().State().Modules["todo"]
+			return m != nil && m.Now().Workers[0].State == conductor.Serving && len(nodes[at].conductor().Members()) == 3
 		})
 	}
 }
 
 // A conductor that is gone for long is replaced when there are enough without it.
 func TestReplaced(t *testing.T) {
+	t.Parallel()
 	short := func(c *Config) { c.ReplaceAfter = 500 * time.Millisecond }
 	nodes := three(t, short)
 	at := leader(t, nodes)
 	gone := nodes[(at+1)%3]
 	gone.stop()
 	is := func(n *Node) bool {
-		return slices.ContainsFunc(nodes[leader(t, nodes)].conductor.Members(), func(m conductor.Member) bool {
+		return slices.ContainsFunc(nodes[leader(t, nodes)].conductor().Members(), func(m conductor.Member) bool {
 			return m.ID == n.folder.who().ID
 		})
 	}
@@ -337,6 +337,7 @@ func TestReplaced(t *testing.T) {
 
 // Five nodes start at once, and three of them found the cluster, whoever meets first: it is one, and all conduct.
 func TestFounding(t *testing.T) {
+	t.Parallel()
 	first := config(t, "node5")
 	first.Expect = 3
 	nodes := []*Node{open(t, first)}
@@ -362,7 +363,7 @@ func TestFounding(t *testing.T) {
 			n.stop()
 		}
 	})
-	eventually(t, "all conduct", func() bool { return len(nodes[leader(t, nodes)].conductor.Members()) == 5 })
+	eventually(t, "all conduct", func() bool { return len(nodes[leader(t, nodes)].conductor().Members()) == 5 })
 	eventually(t, "all belong to one cluster", func() bool {
 		ids := map[string]bool{}
 		for _, n := range nodes {
@@ -374,6 +375,7 @@ func TestFounding(t *testing.T) {
 
 // A node that finds one of another cluster where one of its own was neither gets its state nor gives it any.
 func TestForeignNode(t *testing.T) {
+	t.Parallel()
 	one, other := open(t, config(t, "node1")), open(t, config(t, "node2"))
 	for _, n := range []*Node{one, other} {
 		eventually(t, "it belongs to its cluster", func() bool { return n.folder.who().Cluster != "" })
@@ -383,7 +385,7 @@ func TestForeignNode(t *testing.T) {
 	if _, err := p.StateNow(t.Context(), api.StateQuery{}); err == nil || !strings.Contains(err.Error(), words) {
 		t.Error("it answers a node of another cluster:", err)
 	}
-	conn := must[net.Conn](t)(one.streams.Dial(other.Address(), time.Minute))
+	conn := must[net.Conn](t)(one.streams.Load().Dial(other.self(), time.Minute))
 	defer conn.Close()
 	if n, err := conn.Read(make([]byte, 1)); err == nil {
 		t.Error("its conductor hears one of another cluster:", n)

@@ -16,6 +16,7 @@ import (
 // What does not go together is told where it is started, and harms nobody else.
 
 func TestRefusedAtOnce(t *testing.T) {
+	t.Parallel()
 	cfg := config(t, "node1")
 	n := open(t, cfg)
 	f := func(want string, change func(*Config)) {
@@ -58,7 +59,7 @@ func ends(t *testing.T, n *Node, want string) {
 	t.Helper()
 	select {
 	case <-n.Failed():
-	case <-time.After(20 * time.Second):
+	case <-time.After(2 * time.Minute):
 	}
 	if err := n.Err(); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("want %q, got %v", want, err)
@@ -66,6 +67,7 @@ func ends(t *testing.T, n *Node, want string) {
 }
 
 func TestRefusedByOthers(t *testing.T) {
+	t.Parallel()
 	first := open(t, config(t, "node1"))
 	eventually(t, "it has a cluster", func() bool { return first.folder.who().Cluster != "" })
 
@@ -86,6 +88,7 @@ func TestRefusedByOthers(t *testing.T) {
 }
 
 func TestWrongKey(t *testing.T) {
+	t.Parallel()
 	var dirs []string
 	for _, name := range []string{"a", "b"} {
 		dirs = append(dirs, filepath.Join(t.TempDir(), name))
@@ -101,18 +104,19 @@ func TestWrongKey(t *testing.T) {
 	first := with("node1", dirs[0])
 	second := with("node2", dirs[1])
 	var never *refusal
-	if err := second.members.join([]string{first.Gossip()}); err == nil || errors.As(err, &never) ||
+	if err := second.members.join(first.Gossip()); err == nil || errors.As(err, &never) ||
 		!strings.Contains(err.Error(), "is the key") {
 		t.Error("with another key:", err)
 	}
 	key, _ := os.ReadFile(filepath.Join(dirs[1], certs.GossipKey))
-	if err := second.members.join([]string{first.Gossip()}); strings.Contains(err.Error(), strings.TrimSpace(string(key))) {
+	if err := second.members.join(first.Gossip()); strings.Contains(err.Error(), strings.TrimSpace(string(key))) {
 		t.Error("the key is told:", err)
 	}
 }
 
 // A node whose data was taken away does not begin with nothing in silence.
 func TestMissingData(t *testing.T) {
+	t.Parallel()
 	cfg := config(t, "node1")
 	n := open(t, cfg)
 	c := dialed(t, n)
@@ -125,7 +129,7 @@ func TestMissingData(t *testing.T) {
 	}
 	n = open(t, cfg)
 	eventually(t, "it is told", func() bool {
-		m := n.conductor.State().Modules["todo"]
+		m := n.conductor().State().Modules["todo"]
 		return m != nil && strings.Contains(m.Now().Workers[0].Reason, "bring the folder back")
 	})
 }

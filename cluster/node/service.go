@@ -2,8 +2,9 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -12,96 +13,49 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// mostHops is how often a question is passed on: to a conductor, and by it to the leader.
-const mostHops = 3
-
-// elsewhere asks other nodes that may know, until one does. One that does not answer for long is not waited for: it may
-// be the leader of before.
-func elsewhere[A any](ctx context.Context, n *Node, hops int, long time.Duration,
-	ask func(context.Context, *api.Client) (A, error)) (answer A, err error) {
-	if hops >= mostHops {
-		return answer, noLeader(nil)
-	}
-	for _, address := range n.conductors() {
-		p, bad := n.peer(address)
-		if bad != nil {
-			return answer, bad
-		}
-		once, cancel := context.WithTimeout(ctx, long)
-		answer, err = ask(once, p)
-		cancel()
-		if err == nil {
-			return answer, nil
-		}
-		var refused *conductor.Refusal
-		if errors.As(err, &refused) {
-			return answer, err
-		}
-	}
-	return answer, noLeader(err)
-}
-
-// State implements api.Service. A node that was started again may know less than it did before. So it asks the leader
-// until it has caught up, and from then on what it answers never goes back.
+// State implements api.Service. The versions that a node answers with never decrease.
 func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) {
-	onward := *q
-	onward.Hops++
-	if n.isMember() && !n.current.Load() {
-		onward.Fresh = true
-	}
-	long := patience
-	if q.After > 0 {
-		long += api.Polled
-	}
-	ask := func(ctx context.Context, p *api.Client) (*api.Seen, error) { return p.StateNow(ctx, onward) }
-	if !n.isMember() {
-		return elsewhere(ctx, n, q.Hops, long, ask)
-	}
-	leader := n.conductor.Leader()
-	var s *conductor.State
-	var err error
-	switch {
-	case onward.Fresh && n.conductor.Leads():
-		if s, err = n.conductor.Fresh(ctx); err != nil {
+	if v, _ := n.view(); q.Fresh || v.state == nil {
+		if err := n.refresh(ctx, q.Hops); err != nil {
 			return nil, err
 		}
-		n.current.Store(true)
-	case onward.Fresh, leader.ID == "" && q.Hops == 0: // others may know more
-		seen, err := elsewhere(ctx, n, q.Hops, long, ask)
-		s = n.conductor.State()
-		if err == nil && onward.Fresh && s.Version >= seen.State.Version {
-			n.current.Store(true)
-		}
-		if onward.Fresh || err == nil && s.Version < seen.State.Version {
-			return seen, err
-		}
-	case q.After > 0:
-		wait, cancel := context.WithTimeout(ctx, api.Polled)
-		defer cancel()
-		if s, err = n.conductor.Newer(wait, q.After); err != nil {
-			s = n.conductor.State()
-		}
-	default:
-		s = n.conductor.State()
 	}
-	short := *s
+	wait := patience
+	if q.After > 0 {
+		wait = api.Polled
+	}
+	v, err := n.await(ctx, wait, func(v *view) bool { return q.After == 0 || q.AnsweredBy(v.version(), v.digest) })
+	if err != nil {
+		return nil, err
+	}
+	seen := &api.Seen{Leader: v.leader.Name}
+	var short conductor.State
+	switch {
+	case q.Fresh || q.Hops > 0: // other nodes keep what they get, so it has to be committed
+		short = *v.state
+	case q.Observed != nil:
+		short, seen.Observed = *v.placed, v.digest
+	default:
+		short, seen.Observed = *v.shown, v.digest
+	}
 	if short.Done = nil; !q.Log {
 		short.Log = nil
 	}
 	if !q.Tokens {
 		short.Tokens = nil
 	}
-	return &api.Seen{State: &short, Leader: n.nameOf(leader.ID)}, nil
+	seen.State = &short
+	return seen, nil
 }
 
 // Do implements api.Service.
 func (n *Node) Do(ctx context.Context, q *api.Order) (conductor.Answer, error) {
-	if n.conductor != nil && n.conductor.Leads() {
+	if c := n.conductor(); c != nil && c.Leads() {
 		cmd, err := conductor.DecodeCommand(q.Command)
 		if err != nil {
 			return conductor.Answer{}, err
 		}
-		return n.conductor.Apply(ctx, n.dated(cmd))
+		return c.Apply(ctx, n.stamped(cmd))
 	}
 	return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (conductor.Answer, error) {
 		return p.Order(ctx, api.Order{Command: q.Command, Hops: q.Hops + 1})
@@ -119,33 +73,25 @@ func (n *Node) do(ctx context.Context, a conductor.Action) (conductor.Answer, er
 
 // Source implements api.Service.
 func (n *Node) Source(ctx context.Context, q *api.SourceQuery) ([]byte, error) {
-	if n.isMember() {
-		if b := n.conductor.State().Source(q.Hash); b != nil {
+	if c := n.conductor(); c != nil {
+		if b := c.State().Source(q.Hash); b != nil {
 			return b, nil
 		}
+	}
+	if b, ok, err := n.folder.db.Get(nil, sourceKey(q.Hash)); ok || err != nil {
+		return b, err
 	}
 	return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) ([]byte, error) {
 		return p.Source(ctx, api.SourceQuery{Hash: q.Hash, Hops: q.Hops + 1})
 	})
 }
 
-// Leave implements api.Service.
-func (n *Node) Leave(ctx context.Context, q *api.Leaver) (api.Left, error) {
-	if n.conductor != nil && n.conductor.Leads() && q.ID != n.folder.who().ID {
-		return api.Left{}, n.conductor.Remove(ctx, q.ID)
-	}
-	return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (api.Left, error) {
-		return api.Left{}, p.Leave(ctx, api.Leaver{ID: q.ID, Hops: q.Hops + 1})
-	})
-}
-
 // Nodes implements api.Service.
-func (n *Node) Nodes(ctx context.Context, _ *api.NodesQuery) ([]api.Node, error) {
+func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
+	v, _ := n.view()
 	workers := map[string]int{}
-	leader := ""
-	if seen, err := n.State(ctx, &api.StateQuery{}); err == nil { // without it the nodes are known all the same
-		leader = seen.Leader
-		for _, m := range seen.State.Modules {
+	if v.shown != nil { // without it the nodes are known all the same
+		for _, m := range v.shown.Modules {
 			for _, i := range m.Instances {
 				for _, w := range i.Workers {
 					if w.State == conductor.Serving {
@@ -155,13 +101,27 @@ func (n *Node) Nodes(ctx context.Context, _ *api.NodesQuery) ([]api.Node, error)
 			}
 		}
 	}
+	voters := v.voters
+	if c := n.conductor(); c != nil && (c.Leader().ID != "" || len(voters) == 0) {
+		voters = c.Members()
+	}
 	out := []api.Node{}
-	for _, m := range n.members.all() {
+	nodes := n.members.all()
+	for _, m := range nodes {
 		out = append(out, api.Node{
 			Name: m.Name, Address: m.RPC, State: m.State, Roles: m.Roles, Workers: workers[m.Name],
-			Leader: m.Name == leader, Version: m.Version,
+			Leader: m.ID == v.leader.ID && v.ready(), Version: m.Version, Drained: m.Drained,
+			Voter: slices.ContainsFunc(voters, func(v conductor.Member) bool { return v.ID == m.ID }),
 		})
 	}
+	for _, v := range voters {
+		if !slices.ContainsFunc(nodes, func(m member) bool { return m.ID == v.ID }) {
+			out = append(out, api.Node{
+				Name: nameOf(v, nil), Address: v.Address, State: "missing", Roles: []string{RoleConductor}, Voter: true,
+			})
+		}
+	}
+	slices.SortStableFunc(out, func(a, b api.Node) int { return strings.Compare(a.Name, b.Name) })
 	return out, nil
 }
 
@@ -187,10 +147,10 @@ func (n *Node) Worker(_ context.Context, q *api.WorkerQuery) (*api.Worker, error
 
 // Conducts implements api.Service.
 func (n *Node) Conducts(context.Context, *api.ConductsQuery) (conductor.Progress, error) {
-	if n.conductor == nil {
-		return conductor.Progress{}, nil
+	if c := n.conductor(); c != nil {
+		return c.Progress(), nil
 	}
-	return n.conductor.Progress(), nil
+	return conductor.Progress{ID: n.folder.who().ID}, nil
 }
 
 // Profile implements api.Service.

@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 )
 
 // streams carry what conductors say to each other over the gRPC port of their nodes: a stream for each connection, with
@@ -23,22 +26,62 @@ type streams struct {
 
 const raftService = "ramaworkshop.Raft"
 
-var raftStream = grpc.StreamDesc{StreamName: "Connect", ServerStreams: true, ClientStreams: true,
-	Handler: func(srv any, s grpc.ServerStream) error { return srv.(*streams).serve(s) }}
+var (
+	raftStream = grpc.StreamDesc{StreamName: "Connect", ServerStreams: true, ClientStreams: true,
+		Handler: func(srv any, s grpc.ServerStream) error { return srv.(*Node).serveRaft(s) }}
+	// logStream carries a copy of a node's Raft state to a restored node.
+	logStream = grpc.StreamDesc{StreamName: "Log", ServerStreams: true, ClientStreams: true,
+		Handler: func(srv any, s grpc.ServerStream) error { return srv.(*Node).serveLog(s) }}
+)
 
 func newStreams(n *Node, address string) *streams {
 	return &streams{node: n, address: address, come: make(chan net.Conn), closed: make(chan struct{})}
 }
 
-func (s *streams) register(server *grpc.Server) {
-	server.RegisterService(&grpc.ServiceDesc{ServiceName: raftService, HandlerType: (*any)(nil),
-		Streams: []grpc.StreamDesc{raftStream}}, s)
+func (n *Node) registerStreams() {
+	n.server.RegisterService(&grpc.ServiceDesc{ServiceName: raftService, HandlerType: (*any)(nil),
+		Streams: []grpc.StreamDesc{raftStream, logStream}}, n)
 }
 
-// serve is a connection that another conductor has made. It ends when this returns.
-func (s *streams) serve(stream grpc.ServerStream) error {
-	if err := s.node.mayCall(stream.Context(), raftService); err != nil {
+// openStream opens a stream that only the node with the member's ID accepts.
+func (n *Node) openStream(ctx context.Context, to conductor.Member, d *grpc.StreamDesc) (grpc.ClientStream, error) {
+	peer, err := n.peer(to.Address)
+	if err != nil {
+		return nil, err
+	}
+	ctx = metadata.AppendToOutgoingContext(ctx, calleeHeader, to.ID)
+	return peer.Conn.NewStream(ctx, d, "/"+raftService+"/"+d.StreamName)
+}
+
+func (n *Node) serveLog(stream grpc.ServerStream) error {
+	if err := n.mayCall(stream.Context(), raftService); err != nil {
 		return err
+	}
+	return conductor.Export(n.folder.db, func(b []byte) error { return stream.SendMsg(b) })
+}
+
+// copyLog replaces the Raft state of this node with that of another.
+func (n *Node) copyLog(from member) error {
+	ctx, cancel := context.WithTimeout(n.ctx, time.Minute)
+	defer cancel()
+	stream, err := n.openStream(ctx, from.voter(), &logStream)
+	if err != nil {
+		return err
+	}
+	return conductor.Import(n.folder.db, func() (b []byte, err error) {
+		err = stream.RecvMsg(&b)
+		return b, err
+	})
+}
+
+// serveRaft is a connection that another conductor has made. It ends when this returns.
+func (n *Node) serveRaft(stream grpc.ServerStream) error {
+	s := n.streams.Load() // before the check: a new epoch closes these streams
+	if err := n.mayCall(stream.Context(), raftService); err != nil {
+		return err
+	}
+	if s == nil {
+		return errors.New("this node does not conduct")
 	}
 	ours, theirs := net.Pipe()
 	select {
@@ -53,14 +96,10 @@ func (s *streams) serve(stream grpc.ServerStream) error {
 }
 
 // Dial implements conductor.Streams.
-func (s *streams) Dial(address string, timeout time.Duration) (net.Conn, error) {
-	peer, err := s.node.peer(address)
-	if err != nil {
-		return nil, err
-	}
+func (s *streams) Dial(to conductor.Member, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	late := time.AfterFunc(timeout, cancel)
-	stream, err := peer.Conn.NewStream(ctx, &raftStream, "/"+raftService+"/Connect")
+	stream, err := s.node.openStream(ctx, to, &raftStream)
 	if err != nil || !late.Stop() {
 		cancel()
 		return nil, errors.Join(err, ctx.Err())
@@ -89,7 +128,7 @@ func (s *streams) carry(stream byteStream, conn net.Conn) {
 			n, err := conn.Read(buf)
 			if n > 0 {
 				// gRPC may read what it was given after SendMsg returned.
-				if stream.SendMsg(append([]byte{}, buf[:n]...)) != nil {
+				if s.node.cfg.isIsolated() || stream.SendMsg(append([]byte{}, buf[:n]...)) != nil {
 					return
 				}
 			}
@@ -102,7 +141,7 @@ func (s *streams) carry(stream byteStream, conn net.Conn) {
 		defer func() { over <- struct{}{} }()
 		for {
 			var b []byte
-			if stream.RecvMsg(&b) != nil {
+			if stream.RecvMsg(&b) != nil || s.node.cfg.isIsolated() {
 				return
 			}
 			if _, err := conn.Write(b); err != nil {

@@ -3,29 +3,35 @@ package node
 import (
 	"context"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/google/uuid"
+
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 )
 
-// tokens are those that count, also while nobody leads the cluster.
+// tokens returns the valid tokens, also while there is no leader. A node that has not heard from a leader since it
+// started accepts none, because it may have missed a revocation.
 func (n *Node) tokens(ctx context.Context) (map[string]conductor.Token, error) {
-	if n.isMember() && n.current.Load() {
-		return n.conductor.State().Tokens, nil
+	if v, _ := n.view(); !v.confirmed {
+		if err := n.refresh(ctx, 0); err != nil {
+			return nil, err
+		}
 	}
-	if s := n.known.Load(); s != nil {
-		return s.Tokens, nil
-	}
-	seen, err := n.State(ctx, &api.StateQuery{Tokens: true, Fresh: true})
+	v, err := n.await(ctx, patience, func(*view) bool { return true })
 	if err != nil {
 		return nil, err
 	}
-	return seen.State.Tokens, nil
+	return v.state.Tokens, nil
 }
 
-// dated gives a command that makes a token the time of the leader, which also ends the token.
-func (n *Node) dated(c conductor.Command) conductor.Command {
-	if _, ok := c.Do.(*conductor.CreateToken); ok {
+// stamped adds to a command what the leader decides: the time of a token, and the ID of a new store.
+func (n *Node) stamped(c conductor.Command) conductor.Command {
+	switch do := c.Do.(type) {
+	case *conductor.CreateToken:
 		c.At = n.clock.now()
+	case *conductor.Launch:
+		do.StoreID = uuid.NewString()
+	case *conductor.Scale:
+		do.StoreID = uuid.NewString()
 	}
 	return c
 }

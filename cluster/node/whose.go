@@ -7,13 +7,27 @@ import (
 	"strings"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 )
 
 // callerHeader says in each call of a node which cluster it belongs to, and its id. An address that a node had may be
 // that of another cluster's node a moment later, before anybody has noticed: neither may take the other's state for its
 // own.
 const callerHeader = "ramaworkshop-caller"
+
+// epochHeader is the caller's identity.Epoch. Nodes from before a recovery must not mix their log with the new one.
+const epochHeader = "ramaworkshop-epoch"
+
+// calleeHeader is the ID of the node that a Raft stream is meant for.
+const calleeHeader = "ramaworkshop-callee"
+
+var errIsolated = status.Error(codes.Unavailable, "the node is partitioned")
 
 // sign lets calls to other nodes say whose they are.
 func (n *Node) sign() []grpc.DialOption {
@@ -22,29 +36,67 @@ func (n *Node) sign() []grpc.DialOption {
 		if who.Cluster == "" {
 			return ctx
 		}
-		return metadata.AppendToOutgoingContext(ctx, callerHeader, who.Cluster+" "+who.ID)
+		return metadata.AppendToOutgoingContext(ctx, callerHeader, who.Cluster+" "+who.ID, epochHeader,
+			epochTag(who.Epoch))
 	}
 	return []grpc.DialOption{
 		grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, q, a any, c *grpc.ClientConn,
 			call grpc.UnaryInvoker, o ...grpc.CallOption) error {
+			if n.cfg.isIsolated() {
+				return errIsolated
+			}
 			return call(with(ctx), method, q, a, c, o...)
 		}),
 		grpc.WithChainStreamInterceptor(func(ctx context.Context, d *grpc.StreamDesc, c *grpc.ClientConn, method string,
 			open grpc.Streamer, o ...grpc.CallOption) (grpc.ClientStream, error) {
+			if n.cfg.isIsolated() {
+				return nil, errIsolated
+			}
 			return open(with(ctx), d, c, method, o...)
 		}),
 	}
 }
 
-// isOurs refuses calls of nodes of other clusters. One that belongs to none yet listens to those whom it has met.
+// isOurs refuses calls that are meant for another node, and calls from nodes of another cluster or epoch. A node that
+// belongs to no cluster yet accepts calls from nodes that it has met.
 func (n *Node) isOurs(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
-	theirs, id, _ := strings.Cut(strings.Join(md.Get(callerHeader), ""), " ")
-	mine := n.folder.who().Cluster
-	if theirs == "" || theirs == mine || mine == "" && slices.ContainsFunc(n.members.all(), func(m member) bool {
-		return m.ID == id
-	}) {
+	header := func(name string) string { return strings.Join(md.Get(name), "") }
+	cluster, caller, _ := strings.Cut(header(callerHeader), " ")
+	who := n.folder.who()
+	met := func(m member) bool { return m.ID == caller }
+	switch callee := header(calleeHeader); {
+	case callee != "" && callee != who.ID:
+		return fmt.Errorf("the call is meant for node %s, and %s has the ID %s", callee, n.cfg.Name, who.ID)
+	case cluster == "":
+		return nil
+	case n.cfg.isIsolated():
+		return errIsolated
+	case cluster != who.Cluster && (who.Cluster != "" || !slices.ContainsFunc(n.members.all(), met)):
+		return fmt.Errorf("%s belongs to another cluster than the node that calls it", n.cfg.Name)
+	case header(epochHeader) != epochTag(who.Epoch):
+		return fmt.Errorf("the cluster was recovered, and either %s or the node that calls it has not rejoined yet",
+			n.cfg.Name)
+	}
+	return nil
+}
+
+// onlyNodes are the calls that clients may not make.
+const onlyNodes = "Vouch Leave Survey " + raftService
+
+// mayCall refuses nodes of other clusters, and clients what only nodes may do. Without certificates everybody on this
+// machine is let in.
+func (n *Node) mayCall(ctx context.Context, method string) error {
+	if err := n.isOurs(ctx); err != nil {
+		return err
+	}
+	if n.secure == nil || !strings.Contains(onlyNodes, method) {
 		return nil
 	}
-	return fmt.Errorf("%s belongs to another cluster than the node that calls it", n.cfg.Name)
+	if p, ok := peer.FromContext(ctx); ok {
+		if t, ok := p.AuthInfo.(credentials.TLSInfo); ok && certs.IsNode(t.State.PeerCertificates[0]) {
+			return nil
+		}
+	}
+	return fmt.Errorf("only nodes may call %s", method)
 }

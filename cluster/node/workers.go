@@ -15,67 +15,47 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// follow lets the workers run that the state gives this node, and says how they are wherever the state has it
-// otherwise.
+// follow runs the workers that the state assigns to this node, and reports how they are wherever the state differs.
 func (n *Node) follow(ctx context.Context) {
-	states := make(chan *conductor.State)
-	n.run(func(ctx context.Context) { n.states(ctx, states) })
-	f := &following{Node: n, told: map[supervisor.Key]report{}}
+	f := &following{Node: n, told: map[supervisor.Key]report{}, dirs: map[supervisor.Key]string{}}
 	var again <-chan time.Time
-	for {
+	for due := false; ; {
+		v, changed := n.view()
+		// A state that is neither confirmed nor the last one followed may be older than the workers' data.
+		if v.ready() && (v.confirmed || v.resumed) && v.state.Cluster != "" {
+			n.known.Store(v.placed)
+			if f.state == nil || v.state.Version != f.state.Version {
+				// Stored before acting on it, so that a restart never goes back to an older one.
+				if err := n.folder.saveState(v.state); err != nil {
+					n.fail(err)
+					return
+				}
+				f.state, due = v.state, true
+				select {
+				case n.moved <- struct{}{}:
+				default:
+				}
+			}
+		}
+		if led := v.leader.ID != ""; f.state != nil && (due || led != f.led) {
+			f.led, again = led, nil
+			f.set()
+			f.clean()
+			if !f.report(ctx) {
+				again = time.After(200 * time.Millisecond)
+			} else if len(f.bare) > 0 { // what is missing may come back
+				again = time.After(time.Second)
+			}
+		}
 		select {
 		case <-ctx.Done():
 			return
-		case s := <-states:
-			f.state = s
-			f.set()
-			n.known.Store(s)
-			select {
-			case n.moved <- struct{}{}:
-			default:
-			}
+		case <-changed:
+			due = false
 		case <-n.workers.Changed():
-			if f.state != nil {
-				f.set() // one that has ended may be needed again
-			}
+			due = true
 		case <-again:
-			if len(f.bare) > 0 {
-				f.set() // what was missing may be there again
-			}
-		}
-		again = nil
-		f.clean()
-		if f.state != nil && !f.report(ctx) {
-			again = time.After(200 * time.Millisecond)
-		} else if len(f.bare) > 0 {
-			again = time.After(time.Second)
-		}
-	}
-}
-
-// states gives the states as they come. The first one has everything in it that was done before: an older one could
-// bring back what is gone.
-func (n *Node) states(ctx context.Context, out chan<- *conductor.State) {
-	q := api.StateQuery{Fresh: true, Tokens: true}
-	for ctx.Err() == nil {
-		once, cancel := context.WithTimeout(ctx, api.Polled+patience)
-		seen, err := n.State(once, &q)
-		cancel()
-		if err != nil {
-			select {
-			case <-ctx.Done():
-			case <-time.After(100 * time.Millisecond):
-			}
-			continue
-		}
-		if s := seen.State; s.Version > q.After && s.Cluster != "" {
-			select {
-			case out <- s:
-			case <-ctx.Done():
-			}
-			q = api.StateQuery{After: s.Version, Tokens: true}
-		} else if q.Fresh { // founded a moment ago
-			time.Sleep(20 * time.Millisecond)
+			due = true
 		}
 	}
 }
@@ -83,11 +63,15 @@ func (n *Node) states(ctx context.Context, out chan<- *conductor.State) {
 type following struct {
 	*Node
 	state *conductor.State
+	led   bool                      // there is a leader
 	told  map[supervisor.Key]report // what was reported last
 	bare  map[supervisor.Key]string // why a worker cannot start here
-	// Which workers the state gives this node, and whose data is kept; stores is nil when nothing is to be removed.
-	here   map[supervisor.Key]bool
-	stores map[uint64]bool
+	dirs  map[supervisor.Key]string // the directories of the workers that the supervisor has
+	// Which workers the state gives this node, and whose data and sources are kept.
+	here    map[supervisor.Key]bool
+	stores  map[uint64]bool
+	sources map[string]bool
+	cleaned uint64 // the version of the state for which all else was removed
 }
 
 type report struct {
@@ -111,30 +95,37 @@ func (f *following) each(do func(m *conductor.Module, i *conductor.Instance, num
 // set tells the supervisor which workers are to run.
 func (f *following) set() {
 	var wants []supervisor.Want
-	f.bare = map[supervisor.Key]string{}
-	stores := map[uint64]bool{}
-	here := map[supervisor.Key]bool{}
+	f.bare, f.here = map[supervisor.Key]string{}, map[supervisor.Key]bool{}
+	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
+	f.each(func(_ *conductor.Module, i *conductor.Instance, number int, w conductor.Worker) {
+		f.here[supervisor.Key{Instance: i.Number, Worker: number}] = true
+		f.stores[i.Store], f.sources[i.Source] = true, true
+		f.folder.exceed(w.Incarnation)
+	})
 	running := f.workers.Status()
-	host, _, _ := net.SplitHostPort(f.address)
+	busy := map[string]bool{} // directories of workers that are about to be killed
+	for k, dir := range f.dirs {
+		if st, has := running[k]; !has {
+			delete(f.dirs, k)
+		} else if !f.here[k] && st.State != conductor.Ended {
+			busy[dir] = true
+		}
+	}
 	f.each(func(m *conductor.Module, i *conductor.Instance, number int, w conductor.Worker) {
 		k := supervisor.Key{Instance: i.Number, Worker: number}
-		here[k], stores[i.Store] = true, true
 		dir := f.folder.worker(i.Store, number)
 		moves := m.State == conductor.Scaling && i == m.Next()
 		st, runs := running[k]
 		runs = runs && (st.State != conductor.Ended || i.Leaving) // else it is needed again
-		if !runs && !moves && (w.Incarnation > 0 || i.Store != i.Number) {
-			if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
-				f.bare[k] = fmt.Sprintf("its data, which was in %s, is not there: bring the folder back, or destroy the module",
-					dir)
-				return
-			}
+		if !runs && busy[dir] {
+			return
 		}
 		want := supervisor.Want{
 			Spec: supervisor.Spec{
 				Module: m.Name, Instance: i.Number, Worker: number, Hash: i.Source, Args: i.Args, Tasks: i.Tasks,
 				Threads: i.Threads, Workers: len(i.Workers), Dir: dir, Successor: i == m.Next(),
-				Listen: net.JoinHostPort(host, "0"), Node: f.address, TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster,
+				Listen: net.JoinHostPort(f.listens, "0"), Ports: f.cfg.ports, Node: f.local,
+				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster,
 			},
 			Log: f.logOf(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,
 			End: m.State == conductor.Destroying,
@@ -144,22 +135,67 @@ func (f *following) set() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !runs {
-			b, err := f.Source(f.ctx, &api.SourceQuery{Hash: i.Source})
+			err := f.prepareStore(m, i, number, moves || w.Incarnation == 0 && i.Store == i.Number)
+			if err == nil {
+				want.Spec.Source, err = f.source(i.Source)
+			}
 			if err != nil {
-				f.bare[k] = "its source cannot be had: " + err.Error()
+				f.bare[k] = err.Error()
 				return
 			}
-			want.Spec.Source = b
 		}
-		wants = append(wants, want)
+		wants, f.dirs[k] = append(wants, want), dir
 	})
 	f.workers.Set(wants)
-	f.here, f.stores = here, stores
+}
+
+// prepareStore returns why a worker cannot use its directory. isNew says that it has no data yet.
+func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, worker int, isNew bool) error {
+	if !f.cfg.has(RoleSupervisor) {
+		return fmt.Errorf("%s runs without the role supervisor: restart it with that role, and move its workers with "+
+			"\"ramaworkshop node drain %[1]s\" before you take the role away", f.cfg.Name)
+	}
+	dir := f.folder.worker(i.Store, worker)
+	if _, err := os.Stat(dir); !isNew && errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("its data, which was in %s, is not there: bring the folder back, or destroy the module", dir)
+	}
+	o := owner{Cluster: f.state.Cluster, Module: m.Name, StoreID: i.StoreID}
+	err := f.folder.claim(i.Store, o, isNew && i.StoreID != "")
+	switch {
+	case !errors.Is(err, errForeignStore):
+		return err
+	case !isNew:
+		return fmt.Errorf("%w: put the directory of this module in its place, or destroy the module", err)
+	}
+	if err := f.orphan(i.Store); err != nil {
+		return err
+	}
+	return f.folder.claim(i.Store, o, true)
+}
+
+func (f *following) orphan(store uint64) error {
+	to, err := f.folder.orphan(store)
+	if err == nil {
+		f.log.Warn("found data of a launch that the cluster does not know; it was moved, and can be deleted", "to", to)
+	}
+	return err
+}
+
+// source returns the source of a module, and keeps it for a start without a leader.
+func (f *following) source(hash string) ([]byte, error) {
+	if b, ok, err := f.folder.db.Get(nil, sourceKey(hash)); ok || err != nil {
+		return b, err
+	}
+	b, err := f.Source(f.ctx, &api.SourceQuery{Hash: hash})
+	if err != nil {
+		return nil, fmt.Errorf("its source cannot be fetched: %w", err)
+	}
+	return b, f.folder.put(sourceKey(hash), b)
 }
 
 // clean removes the data that no module has any more, once nobody writes to it.
 func (f *following) clean() {
-	if f.stores == nil {
+	if !f.led || f.cleaned == f.state.Version {
 		return
 	}
 	for k := range f.workers.Status() {
@@ -167,37 +203,58 @@ func (f *following) clean() {
 			return
 		}
 	}
-	err := f.folder.keepStores(func(store uint64) bool { return f.stores[store] || store > f.state.Last })
-	if err = errors.Join(err, f.folder.keepLogs(mostLogs)); err != nil {
+	stores, err := f.folder.stores()
+	for _, store := range stores {
+		switch {
+		case f.stores[store] || store > f.state.Last:
+		case f.state.Forgot(store):
+			err = errors.Join(err, f.orphan(store))
+		default:
+			err = errors.Join(err, os.RemoveAll(f.folder.store(store)))
+		}
+	}
+	if err = errors.Join(err, f.folder.keepSources(f.sources), f.folder.keepLogs(mostLogs)); err != nil {
 		f.log.Warn("what is left of modules that were destroyed could not be removed", "reason", err)
 	}
-	f.stores = nil
+	f.cleaned = f.state.Version
 }
 
-// report says how the workers are where the state has it otherwise. It returns false when that is to be tried again.
+// report says how the workers are where the state differs. It returns false when that has to be retried.
 func (f *following) report(ctx context.Context) (done bool) {
-	done = true
+	var all, due []conductor.Report
 	status := f.workers.Status()
 	f.each(func(m *conductor.Module, i *conductor.Instance, number int, w conductor.Worker) {
 		k := supervisor.Key{Instance: i.Number, Worker: number}
 		st, runs := status[k]
 		if why := f.bare[k]; why != "" {
 			st = supervisor.Status{State: conductor.Down, Reason: why, Incarnation: w.Incarnation}
+			if i.Leaving { // a worker that cannot start has nothing to finish
+				st.State = conductor.Ended
+			}
 		} else if !runs {
-			return
-		}
-		starts := st.State == conductor.Starting
-		same := st.State == w.State && st.Address == w.Address && (starts || st.Incarnation == w.Incarnation) &&
-			(st.State != conductor.Serving || st.Reason == w.Reason)
-		if same || starts && w.State == conductor.Down { // which says why it starts again
 			return
 		}
 		r := conductor.Report{
 			Module: m.Name, Instance: i.Number, Worker: number, Incarnation: max(st.Incarnation, w.Incarnation),
-			State: st.State, Address: st.Address, Reason: st.Reason, Refuses: st.Refuses,
+			State: st.State, Address: f.cfg.advertised(st.Address), Reason: st.Reason, Refuses: st.Refuses,
 		}
+		all = append(all, r)
+		starts := st.State == conductor.Starting
+		same := st.State == w.State && r.Address == w.Address && (starts || st.Incarnation == w.Incarnation) &&
+			(st.State != conductor.Serving && f.bare[k] == "" || st.Reason == w.Reason)
+		if !same && (!starts || w.State != conductor.Down) { // which says why it starts again
+			due = append(due, r)
+		}
+	})
+	f.observed.Store(&all)
+	if !f.led { // it is called again when there is a leader
+		return true
+	}
+	done = true
+	for _, r := range due {
+		k := supervisor.Key{Instance: r.Instance, Worker: r.Worker}
 		if last := f.told[k]; last.Report == r && last.version > f.state.Version {
-			return
+			continue
 		}
 		a, err := f.do(ctx, &r)
 		var refused *conductor.Refusal
@@ -209,7 +266,7 @@ func (f *following) report(ctx context.Context) (done bool) {
 		default:
 			done = false
 		}
-	})
+	}
 	return done
 }
 

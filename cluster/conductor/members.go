@@ -1,0 +1,112 @@
+package conductor
+
+import (
+	"context"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// Member is a voter of the Raft configuration.
+type Member struct {
+	ID      string `json:"id"`
+	Address string `json:"address"`
+	// Name is the node's name. It is empty in configurations that earlier releases wrote.
+	Name string `json:"name,omitempty"`
+}
+
+// raftAddress is what Raft takes for the member's address: NAME/ID@HOST:PORT. Raft refuses a configuration with
+// duplicate addresses, and identifies votes and connections by address. With the ID in it, none of that depends on
+// which node has which HOST:PORT at the moment.
+func (m Member) raftAddress() raft.ServerAddress {
+	return raft.ServerAddress(m.Name + "/" + m.ID + "@" + m.Address)
+}
+
+// memberAt parses a raftAddress, or the plain HOST:PORT of earlier releases.
+func memberAt(id raft.ServerID, address raft.ServerAddress) Member {
+	who, hostPort, ok := strings.Cut(string(address), "@")
+	if !ok {
+		return Member{ID: string(id), Address: who}
+	}
+	name, named, _ := strings.Cut(who, "/")
+	return Member{ID: named, Address: hostPort, Name: name}
+}
+
+func configurationOf(members ...Member) (conf raft.Configuration) {
+	for _, m := range members {
+		conf.Servers = append(conf.Servers, raft.Server{ID: raft.ServerID(m.ID), Address: m.raftAddress()})
+	}
+	return conf
+}
+
+func membersOf(conf raft.Configuration) (out []Member) {
+	for _, s := range conf.Servers {
+		out = append(out, memberAt(s.ID, s.Address))
+	}
+	return out
+}
+
+// Members returns the voters of the latest configuration that this conductor has, which may be out of date. There are
+// none until it is bootstrapped or added.
+func (c *Conductor) Members() []Member { return membersOf(c.raft.GetConfiguration().Configuration()) }
+
+// Leader returns the leader, or the zero Member if this conductor has not heard from one within an election timeout.
+func (c *Conductor) Leader() Member {
+	address, id := c.raft.LeaderWithID()
+	// After the process was paused, Raft names the old leader until its timer fires.
+	if string(id) != c.cfg.ID && time.Since(c.raft.LastContact()) > 2*c.cfg.Election {
+		return Member{}
+	}
+	return memberAt(id, address)
+}
+
+// Leads reports whether this conductor leads.
+func (c *Conductor) Leads() bool { return c.raft.State() == raft.Leader }
+
+// Bootstrap makes a cluster of these members, of which only one may do so.
+func (c *Conductor) Bootstrap(members []Member) error {
+	return c.raft.BootstrapCluster(configurationOf(members...)).Error()
+}
+
+// Add adds a member, or changes its address. Only the leader can.
+func (c *Conductor) Add(ctx context.Context, m Member) error {
+	return c.wait(ctx, c.raft.AddVoter(raft.ServerID(m.ID), m.raftAddress(), 0, patience(ctx)))
+}
+
+// Remove removes a member, which may be the leader itself. Only the leader can.
+func (c *Conductor) Remove(ctx context.Context, id string) error {
+	return c.wait(ctx, c.raft.RemoveServer(raft.ServerID(id), 0, patience(ctx)))
+}
+
+// HandOver transfers leadership to another member.
+func (c *Conductor) HandOver(ctx context.Context, to Member) error {
+	return c.wait(ctx, c.raft.LeadershipTransferToServer(raft.ServerID(to.ID), to.raftAddress()))
+}
+
+// resolver gives Raft the current address of a member.
+type resolver struct{ c *Conductor }
+
+// ServerAddr implements raft.ServerAddressProvider. It never fails, because Raft would then dial the stored address,
+// which has no ID if an earlier release wrote it.
+func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
+	m := Member{ID: string(id)}
+	if r.c.cfg.AddressOf != nil {
+		m.Address = r.c.cfg.AddressOf(m.ID)
+	}
+	if <-r.c.opened; m.Address == "" && r.c.raft != nil {
+		all := r.c.Members()
+		if i := slices.IndexFunc(all, func(v Member) bool { return v.ID == m.ID }); i >= 0 {
+			m.Address = all[i].Address
+		}
+	}
+	return m.raftAddress(), nil
+}
+
+type layer struct{ Streams }
+
+func (l layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	return l.Streams.Dial(memberAt("", address), timeout)
+}

@@ -1,0 +1,40 @@
+package conductor
+
+import (
+	"maps"
+	"slices"
+)
+
+// Observed returns the state with reports that could not be committed, because there is no leader, and with the
+// workers of the lost nodes marked Lost. Only workers change: the version stays, and no operation advances. It also
+// returns the reports that made a difference.
+func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
+	next := *s
+	next.Modules = maps.Clone(s.Modules)
+	d := &draft{State: &next}
+	var used []Report
+	for _, name := range slices.Sorted(maps.Keys(s.Modules)) {
+		m, _ := d.edit(name) // it exists
+		for _, i := range m.Instances {
+			for n := range i.Workers {
+				if w := &i.Workers[n]; slices.Contains(lost, w.Node) {
+					w.State, w.Reason = Lost, nodeGone
+				}
+			}
+		}
+		if m.State != Running { // who serves during an operation is for the leader to decide
+			continue
+		}
+		for _, r := range reports {
+			if r.Instance != m.Now().Number || r.Worker < 0 || r.Worker >= len(m.Now().Workers) {
+				continue
+			}
+			w := &m.Now().Workers[r.Worker]
+			seen := Worker{Node: w.Node, State: r.State, Address: r.Address, Incarnation: r.Incarnation, Reason: r.Reason}
+			if r.Incarnation >= w.Incarnation && seen != *w {
+				*w, used = seen, append(used, r)
+			}
+		}
+	}
+	return &next, used
+}

@@ -1,0 +1,204 @@
+package conductor
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// The functions of this file work on the Raft state in a store. Those that write require that no Conductor uses it.
+
+// Position describes the Raft state in a store.
+type Position struct {
+	// Term is the current term. LastTerm and LastIndex are those of the last log entry.
+	Term      uint64 `json:"term"`
+	LastTerm  uint64 `json:"last_term"`
+	LastIndex uint64 `json:"last_index"`
+	// Voters is the latest configuration in the log.
+	Voters []Member `json:"voters"`
+}
+
+// Behind reports whether the other log is more up to date, by Raft's rule.
+func (p Position) Behind(o Position) bool {
+	return p.LastTerm < o.LastTerm || p.LastTerm == o.LastTerm && p.LastIndex < o.LastIndex
+}
+
+// The keys of Raft's stable store.
+var currentTerm, voteTerm, voteCandidate = []byte("CurrentTerm"), []byte("LastVoteTerm"), []byte("LastVoteCand")
+
+// PositionOf reads the Position of a store.
+func PositionOf(db *storage.DB) (p Position, err error) {
+	now := db.Snapshot()
+	defer now.Close()
+	term, _, err := now.Get(nil, voteKey(currentTerm))
+	if err != nil {
+		return p, err
+	}
+	if len(term) == 8 {
+		p.Term = binary.BigEndian.Uint64(term)
+	}
+	meta, err := readMeta(now)
+	if err != nil {
+		return p, err
+	}
+	if meta != nil {
+		p.LastTerm, p.LastIndex, p.Voters = meta.Term, meta.Index, membersOf(meta.Configuration)
+	}
+	it, err := now.Iter(logKey(p.LastIndex+1), storage.After(logPrefix))
+	if err != nil {
+		return p, err
+	}
+	for ok := it.First(); ok && err == nil; ok = it.Next() {
+		var entry raft.Log
+		p.LastIndex = binary.BigEndian.Uint64(it.Key()[len(logPrefix):])
+		err = decodeLog(p.LastIndex, it.Value(), &entry)
+		if p.LastTerm = entry.Term; entry.Type == raft.LogConfiguration {
+			p.Voters = membersOf(raft.DecodeConfiguration(entry.Data))
+		}
+	}
+	return p, errors.Join(err, it.Close())
+}
+
+// Export passes a consistent copy of the Raft state to send: a key, its value, the next key, and so on.
+func Export(db *storage.DB, send func([]byte) error) error {
+	it, err := db.Iter(raftPrefix, storage.After(raftPrefix))
+	if err != nil {
+		return err
+	}
+	for ok := it.First(); ok && err == nil; ok = it.Next() {
+		if err = send(bytes.Clone(it.Key())); err == nil {
+			err = send(bytes.Clone(it.Value()))
+		}
+	}
+	return errors.Join(err, it.Close())
+}
+
+// Import atomically replaces the Raft state with what Export sent on another node. receive returns io.EOF at its end.
+// A nil receive leaves an empty state. Abstain must be called before a Conductor uses an imported state.
+func Import(db *storage.DB, receive func() ([]byte, error)) error {
+	b := db.NewBatch()
+	defer b.Close()
+	b.DeleteRange(raftPrefix, storage.After(raftPrefix))
+	for receive != nil {
+		key, err := receive()
+		if err == io.EOF {
+			break
+		}
+		if err != nil {
+			return err
+		}
+		value, err := receive()
+		if err != nil {
+			return err
+		}
+		if !bytes.HasPrefix(key, raftPrefix) {
+			return fmt.Errorf("the key %q is not part of the Raft state", key)
+		}
+		b.Set(key, value)
+	}
+	return db.Apply(b)
+}
+
+// Abstain raises the current term to at least term, and uses up the vote of that term. It is for a conductor that may
+// have forgotten a vote.
+func Abstain(db *storage.DB, term uint64) error {
+	p, err := PositionOf(db)
+	if err != nil {
+		return err
+	}
+	n := binary.BigEndian.AppendUint64(nil, max(term, p.Term))
+	b := db.NewBatch()
+	defer b.Close()
+	b.Set(voteKey(currentTerm), n)
+	b.Set(voteKey(voteTerm), n)
+	b.Set(voteKey(voteCandidate), []byte("nobody"))
+	return db.Apply(b)
+}
+
+// Replay returns the state that Recover would start from: the result of all entries in the store, committed or not.
+func Replay(db *storage.DB) (*State, error) {
+	p, err := PositionOf(db)
+	if err != nil {
+		return nil, err
+	}
+	meta, err := readMeta(db)
+	if err != nil {
+		return nil, err
+	}
+	m, from := offline(), uint64(1)
+	if meta != nil {
+		_, r, err := snapshots{db: db}.Open(meta.ID)
+		if err == nil {
+			err = m.Restore(r)
+		}
+		if err != nil {
+			return nil, err
+		}
+		from = meta.Index + 1
+	}
+	for i := from; i <= p.LastIndex; i++ {
+		var entry raft.Log
+		if err := (logStore{db}).GetLog(i, &entry); err != nil {
+			return nil, err
+		}
+		if entry.Type == raft.LogCommand {
+			m.Apply(&entry)
+		}
+	}
+	return m.state, m.err
+}
+
+// offline returns a state machine without Raft.
+func offline() *machine {
+	m := &machine{state: &State{}, changed: make(chan struct{}), opened: make(chan struct{})}
+	close(m.opened)
+	return m
+}
+
+// A recovery skips this many versions and instance numbers, which the lost conductors may have handed out.
+const skippedVersions, skippedInstances = 1_000_000, 1000
+
+// Recover makes a member the only voter, with the state that Replay returns.
+func Recover(db *storage.DB, self Member, by string, at time.Time) error {
+	rc := raft.DefaultConfig()
+	rc.LocalID, rc.Logger = raft.ServerID(self.ID), libraryLog(slog.New(slog.DiscardHandler))
+	fsm := recovering{offline(), Command{By: by, At: at, Do: recovery{self.Name}}}
+	return raft.RecoverCluster(rc, fsm, logStore{db}, votes{db: db}, newSnapshots(db), nil, configurationOf(self))
+}
+
+// recovering is a state machine that applies one more command before its snapshot.
+type recovering struct {
+	*machine
+	last Command
+}
+
+func (r recovering) Snapshot() (raft.FSMSnapshot, error) {
+	s, _, err := r.state.Apply(r.last)
+	return snapshot{s}, errors.Join(r.err, err)
+}
+
+// recovery is the Action of Recover. It is never in the log.
+type recovery struct{ node string }
+
+func (r recovery) apply(d *draft) (uint64, error) {
+	d.Skipped = append(slices.Clone(d.Skipped), [2]uint64{d.Last + 1, d.Last + skippedInstances})
+	d.Last += skippedInstances
+	d.Version += skippedVersions
+	d.did("", "recover the cluster from node "+r.node)
+	return 0, nil
+}
+
+// Forgot reports whether an instance number was skipped by a recovery. Data with that number belongs to a launch or
+// scaling that the cluster has lost.
+func (s *State) Forgot(instance uint64) bool {
+	return slices.ContainsFunc(s.Skipped, func(r [2]uint64) bool { return r[0] <= instance && instance <= r[1] })
+}

@@ -1,0 +1,197 @@
+//go:build unix
+
+package node
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+var (
+	faultSeed  = flag.Uint64("fault-seed", 1, "the first seed of TestRandomFaults")
+	faultSeeds = flag.Uint64("fault-seeds", suite.Size[uint64](2, 12), "how many seeds TestRandomFaults runs")
+)
+
+// Conductors crash, stop, lose their disks, are restored from backups, change addresses and are partitioned, in a seeded
+// random order, while commands are written. No acknowledged command is lost, and no two nodes ever have different states
+// at the same log index. The seed fixes the faults; timing is left to the machine.
+func TestRandomFaults(t *testing.T) {
+	t.Parallel()
+	for seed := *faultSeed; seed < *faultSeed+*faultSeeds; seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			h := &history{T: t, rack: newRack(t, 3), random: rand.New(rand.NewPCG(seed, 0)), states: map[uint64]string{},
+				versions: map[uint64]uint64{}}
+			for _, m := range h.rack {
+				m.crash()
+				h.backups = append(h.backups, m.backup())
+			}
+			h.start(h.rack...)
+			for range suite.Size(2, 5) {
+				h.round()
+			}
+		})
+	}
+}
+
+type history struct {
+	*testing.T
+	rack
+	random  *rand.Rand
+	backups []func()
+
+	written      int
+	acknowledged []string          // hashes of tokens
+	states       map[uint64]string // by version
+	versions     map[uint64]uint64 // by log index
+}
+
+// round injects faults and then repairs everything. One disk is lost or restored per round, which three conductors
+// must survive; all other faults hit any number of them.
+func (h *history) round() {
+	disk := h.random.IntN(len(h.rack))
+	for range 6 {
+		i := h.random.IntN(len(h.rack))
+		m := h.rack[i]
+		fault := []string{"crash", "stop", "start", "partition", "wipe", "restore", "back up", "move", "swap"}[h.random.IntN(9)]
+		if fault == "wipe" || fault == "restore" {
+			i, m = disk, h.rack[disk]
+		}
+		h.Log(fault, m.cfg.Name)
+		switch fault {
+		case "crash":
+			m.crash()
+		case "stop":
+			if m.Node != nil {
+				m.shutDown()
+			}
+		case "start":
+			h.startAll()
+		case "partition":
+			m.off.Store(!m.off.Load())
+		case "wipe":
+			m.wipe()
+			h.start(m)
+		case "restore":
+			h.backups[i]()
+			h.start(m)
+		case "back up":
+			m.crash()
+			h.backups[i] = m.backup()
+			h.start(m)
+		case "move":
+			m.crash()
+			m.cfg.Bind, m.cfg.RPC = freeAddress(), freeAddress()
+			h.start(m)
+		case "swap":
+			o := h.rack[(i+1)%len(h.rack)]
+			m.crash()
+			o.crash()
+			m.cfg.Bind, m.cfg.RPC, o.cfg.Bind, o.cfg.RPC = o.cfg.Bind, o.cfg.RPC, m.cfg.Bind, m.cfg.RPC
+			h.start(m, o)
+		}
+		h.write(time.Second)
+	}
+	h.Log("repair")
+	for _, m := range h.rack {
+		m.off.Store(false)
+	}
+	eventually(h.T, "a command is acknowledged, and all nodes know each other", func() bool {
+		h.startAll()
+		ok := h.write(time.Second)
+		for _, m := range h.rack {
+			for _, o := range h.rack {
+				ok = ok && m.isAlive(o.self().ID)
+			}
+		}
+		return ok
+	})
+	h.whole()
+	for _, m := range h.rack {
+		seen := must[*api.Seen](h.T)(dialed(h.T, m.Node).State(h.Context(), api.StateQuery{Fresh: true, Tokens: true}))
+		h.complete(m, seen.State, len(h.acknowledged))
+		eventually(h.T, "the conductor catches up", func() bool { return m.conductor().State().Version >= seen.State.Version })
+	}
+	h.compare()
+}
+
+// startAll starts the machines that are down, and like a service manager those that have exited with an error.
+func (h *history) startAll() {
+	for _, m := range h.rack {
+		if m.Node != nil && m.Err() != nil {
+			h.Log(m.cfg.Name, "has exited:", m.Err())
+			m.crash()
+		}
+		if m.Node == nil {
+			h.start(m)
+		}
+	}
+}
+
+// write sends a command to each running node, until one is acknowledged or the time is over.
+func (h *history) write(limit time.Duration) (acknowledged bool) {
+	ctx, cancel := context.WithTimeout(h.Context(), limit)
+	defer cancel()
+	var mu sync.Mutex
+	var writers sync.WaitGroup
+	earlier := len(h.acknowledged)
+	for _, m := range h.rack {
+		if m.Node == nil {
+			continue
+		}
+		h.written++
+		hash := conductor.Hash(fmt.Append(nil, h.written))
+		c := dialed(h.T, m.Node)
+		writers.Go(func() {
+			if _, err := c.Do(ctx, &conductor.CreateToken{Hash: hash, Role: conductor.Read}); err != nil {
+				return
+			}
+			seen, err := c.State(ctx, api.StateQuery{Fresh: true, Tokens: true})
+			mu.Lock()
+			defer mu.Unlock()
+			if h.acknowledged, acknowledged = append(h.acknowledged, hash), true; err == nil {
+				h.complete(m, seen.State, earlier)
+				cancel()
+			}
+		})
+	}
+	writers.Wait()
+	h.compare()
+	return acknowledged
+}
+
+// complete checks that a fresh state has the first acknowledged commands.
+func (h *history) complete(m *machine, s *conductor.State, first int) {
+	for i, hash := range h.acknowledged[:first] {
+		if _, ok := s.Tokens[hash]; !ok {
+			h.Errorf("%s has lost acknowledged command %d in version %d", m.cfg.Name, i, s.Version)
+		}
+	}
+}
+
+// compare checks the conductors' states against all that were seen before.
+func (h *history) compare() {
+	for _, m := range h.rack {
+		if m.Node == nil || m.conductor() == nil {
+			continue
+		}
+		c := m.conductor()
+		s, p := c.State(), c.Progress()
+		state := conductor.Hash(must[[]byte](h.T)(s.Encode()))
+		if was, ok := h.states[s.Version]; ok && was != state {
+			h.Errorf("%s has another state with version %d", m.cfg.Name, s.Version)
+		}
+		if was, ok := h.versions[p.StateIndex]; ok && was != p.Version && p.StateIndex > 0 {
+			h.Errorf("at index %d %s has version %d, and another had %d", p.StateIndex, m.cfg.Name, p.Version, was)
+		}
+		h.states[s.Version], h.versions[p.StateIndex] = state, p.Version
+	}
+}

@@ -1,0 +1,188 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/serf/serf"
+)
+
+// forgetEvent is the Serf user event by which all nodes forget the address of a removed node. Its payload is the name.
+const forgetEvent = "forget"
+
+// watchMembers logs nodes that join and leave, and remembers their addresses.
+func (n *Node) watchMembers(ctx context.Context) {
+	words := map[serf.EventType]string{
+		serf.EventMemberJoin: "has joined", serf.EventMemberLeave: "has left",
+		serf.EventMemberFailed: "has failed: it does not respond", serf.EventMemberReap: "was removed",
+	}
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case e := <-n.members.events:
+			forget := ""
+			switch e := e.(type) {
+			case serf.MemberEvent:
+				level := slog.LevelInfo
+				if e.Type == serf.EventMemberFailed {
+					level = slog.LevelWarn
+				}
+				for _, one := range e.Members {
+					if one.Name != n.cfg.Name && words[e.Type] != "" {
+						n.log.Log(ctx, level, "node "+one.Name+" "+words[e.Type])
+					}
+				}
+			case serf.UserEvent:
+				if e.Name == forgetEvent {
+					forget = string(e.Payload)
+				}
+			}
+			n.remember(forget)
+			n.wake()
+		}
+	}
+}
+
+// remember stores the gossip addresses of the other nodes, to find them after a restart or a long partition.
+func (n *Node) remember(forget string) {
+	was := n.folder.who().Peers
+	peers := map[string]string{}
+	maps.Copy(peers, was)
+	delete(peers, forget)
+	for _, m := range n.members.all() {
+		if m.Name != n.cfg.Name && m.alive() {
+			peers[m.Name] = m.Gossip
+		}
+	}
+	if maps.Equal(peers, was) {
+		return
+	}
+	if err := n.folder.change(func(i *identity) { i.Peers, i.Others = peers, nil }); err != nil {
+		n.fail(err)
+	}
+}
+
+// others are the gossip addresses at which this node expects other nodes: from --join, and remembered ones.
+func (n *Node) others() []string {
+	who := n.folder.who()
+	var out []string
+	for _, a := range slices.Concat(n.cfg.Join, slices.Sorted(maps.Values(who.Peers)), who.Others) {
+		if a != n.members.gossip() && !slices.Contains(out, a) {
+			out = append(out, a)
+		}
+	}
+	return out
+}
+
+// How often a node retries the addresses of others: while it knows no live node, and otherwise.
+const joinAlone, joinLater = 500 * time.Millisecond, 30 * time.Second
+
+// join contacts the other nodes for as long as this one runs. Serf only reconnects to members that it has met since the
+// start, and counts a node's own address as a successful join.
+func (n *Node) join(ctx context.Context) {
+	accompanied := func() bool {
+		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
+	}
+	logged := map[string]string{}
+	for joined := false; ; {
+		failures := map[string]error{}
+		for _, address := range n.others() {
+			// Serf takes care of the members that it knows.
+			known := slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Gossip == address })
+			if !known && ctx.Err() == nil {
+				failures[address] = n.members.join(address)
+			}
+		}
+		n.wake()
+		joined = joined || accompanied()
+		for address, err := range failures {
+			var never *refusal
+			switch {
+			case err == nil || joined:
+			case errors.As(err, &never) && slices.Contains(n.cfg.Join, address):
+				n.fail(err)
+				return
+			case err.Error() != logged[address]:
+				logged[address] = err.Error()
+				n.log.Warn("this node has not joined the others yet, and keeps trying", "reason", err)
+			}
+		}
+		wait := joinAlone
+		if joined || len(failures) == 0 {
+			wait = joinLater
+		}
+		if !sleep(ctx, wait) {
+			return
+		}
+	}
+}
+
+// sleep waits, and reports whether the context is still live.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}
+
+// join introduces this node to the one at an address. It returns a *refusal if retrying cannot help.
+func (m *members) join(address string) error {
+	joined, err := m.serf.Join([]string{address}, true)
+	if joined > 0 || err == nil {
+		return nil
+	}
+	// memberlist returns its errors as text: "1 error occurred: * failed to join ADDRESS: CAUSE".
+	_, cause, _ := strings.Cut(err.Error(), "failed to ")
+	_, cause, _ = strings.Cut(strings.Join(strings.Fields(cause), " "), ": ")
+	if cause == "" {
+		cause = err.Error()
+	}
+	has := func(phrases ...string) bool {
+		return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(cause, p) })
+	}
+	switch {
+	case has(errSoon.Error()):
+		return errSoon
+	case has("belongs to another cluster", "there is another node", "do not go together"):
+		return &refusal{cause}
+	case strings.Contains(err.Error(), "failed to resolve"):
+		return fmt.Errorf("the host name in %s cannot be resolved (%s)", address, cause)
+	case has("refused"):
+		return fmt.Errorf("no node answers at %s: the connection was refused", address)
+	case has("dial "):
+		return fmt.Errorf("no node answers at %s (%s)", address, cause)
+	case has("timeout"):
+		return fmt.Errorf("%s accepts connections but does not respond: the process may be paused or overloaded", address)
+	case has("decrypt"), has("encrypt") && !speaksOtherProtocol(address):
+		return fmt.Errorf("the node at %s does not understand this one: is the key of --encrypt, or of --tls-dir, the "+
+			"same? (%s)", address, cause)
+	}
+	return fmt.Errorf("%s did not answer as a gossip port does: --join takes the --bind address of another node, port 7946 "+
+		"by default (%s)", address, cause)
+}
+
+// speaksOtherProtocol reports whether the server at an address answers an HTTP request, which a gossip port never does.
+// memberlist takes any such answer for unencrypted gossip.
+func speaksOtherProtocol(address string) bool {
+	conn, err := net.DialTimeout("tcp", address, time.Second)
+	if err != nil {
+		return false
+	}
+	defer conn.Close()
+	conn.SetDeadline(time.Now().Add(patience))
+	io.WriteString(conn, "HEAD /healthz HTTP/1.0\r\n\r\n")
+	var first [1]byte
+	n, _ := conn.Read(first[:])
+	return n > 0 && (first[0] == 'H' || first[0] == 0) // HTTP/1, or a frame of HTTP/2
+}

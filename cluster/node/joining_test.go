@@ -1,0 +1,104 @@
+//go:build unix
+
+package node
+
+import (
+	"net"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+const gossipKey = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="
+
+func TestJoinErrors(t *testing.T) {
+	t.Parallel()
+	c := config(t, "node1")
+	c.HTTP = "127.0.0.1:0"
+	other := open(t, c)
+	for _, key := range []string{"", gossipKey} {
+		c := config(t, "node2")
+		c.Encrypt = key
+		n := open(t, c)
+		for address, want := range map[string]string{
+			other.Address(): "--join takes the --bind address",
+			strings.TrimPrefix(other.HTTP(), "http://"): "--join takes the --bind address",
+			freeAddress(): "the connection was refused",
+		} {
+			if err := n.members.join(address); err == nil || !strings.Contains(err.Error(), want) ||
+				strings.Contains(err.Error(), "key") {
+				t.Errorf("with the key %q, joining %s: want %q, got %v", key, address, want, err)
+			}
+		}
+		if key == "" {
+			continue
+		}
+		if err := n.members.join(other.Gossip()); err == nil || !strings.Contains(err.Error(), "is the key") {
+			t.Error("joining a node without a key:", err)
+		}
+	}
+}
+
+// The first node has itself in --join, and starts before the second, which has no --join.
+func TestJoinDoesNotCountItself(t *testing.T) {
+	t.Parallel()
+	var r rack
+	first, second := r.add(t, 2), r.add(t, 2)
+	r.start(first)
+	eventually(t, "its first attempt has failed", func() bool { return first.logged("has not joined") })
+	rack{second}.start(second)
+	r.whole()
+}
+
+func TestRememberedAddressOfAnotherCluster(t *testing.T) {
+	r := newRack(t, 2)
+	r[0].crash()
+	r[1].wipe()
+	r[1].cfg.Expect = 1
+	rack{r[1]}.start(r[1])
+	rack{r[1]}.whole()
+	rack{r[0]}.start(r[0])
+	eventually(t, "it is refused", func() bool { return r[0].logged("belongs to another cluster") })
+	if err := r[0].Err(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAdvertise(t *testing.T) {
+	t.Parallel()
+	tls := filepath.Join(t.TempDir(), "tls")
+	if _, err := certs.Create(tls); err != nil {
+		t.Fatal(err)
+	}
+	for want, c := range map[string]Config{
+		"add --advertise":          {Bind: "[::]:0", RPC: "[::]:0"},
+		"add --rpc 192.0.2.1:1973": {Bind: "192.0.2.1:7946", RPC: "127.0.0.1:1973"},
+		"cannot connect to that":   {Advertise: "0.0.0.0"},
+		"without a port":           {Advertise: "127.0.0.1:7946"},
+		"listens only on this":     {Advertise: "192.0.2.1"},
+		"lower port first":         {WorkerPorts: "9-1"},
+		"FROM-TO":                  {WorkerPorts: "1-70000"},
+	} {
+		c.Name, c.TLSDir = "node1", tls
+		if err := c.check(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %q, got %v", want, err)
+		}
+	}
+
+	// Workers are reached at the advertised host, although they report another.
+	c := config(t, "node1")
+	c.Advertise = "127.0.0.2"
+	n := open(t, c)
+	local := must[*api.Client](t)(api.Dial(n.local, nil))
+	defer local.Close()
+	m := must[*conductor.Module](t)(settled(t, local, "todo", launched("todo")))
+	for _, address := range []string{n.Address(), n.Gossip(), m.Now().Workers[0].Address} {
+		if host, _, _ := net.SplitHostPort(address); host != c.Advertise {
+			t.Errorf("it advertises %s", address)
+		}
+	}
+}

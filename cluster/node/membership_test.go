@@ -1,0 +1,428 @@
+//go:build unix
+
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+// machine is a node through all its starts, with its data directory, its addresses and its log.
+type machine struct {
+	*Node // nil while it is down
+	t     *testing.T
+	cfg   Config
+	off   atomic.Bool // it is partitioned
+
+	mu  sync.Mutex
+	log strings.Builder
+}
+
+func (m *machine) Write(b []byte) (int, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.log.Write(b)
+	return m.t.Output().Write(b)
+}
+
+func (m *machine) logged(text string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return strings.Contains(m.log.String(), text)
+}
+
+// ports hands out the ports of machines. They are below the range from which the kernel picks free ones, so that no
+// other test takes the port of a machine that is down.
+var ports atomic.Int32
+
+func freeAddress() string {
+	for {
+		address := fmt.Sprint("127.0.0.1:", 10000+(os.Getpid()*500+int(ports.Add(1)))%10000)
+		if l, err := net.Listen("tcp", address); err == nil {
+			l.Close()
+			return address
+		}
+	}
+}
+
+// rack is a cluster of machines that all have the same --join.
+type rack []*machine
+
+func newRack(t *testing.T, count int) rack {
+	t.Parallel()
+	var r rack
+	for range count {
+		r.add(t, count)
+	}
+	for _, m := range r {
+		r.start(m)
+	}
+	r.whole()
+	return r
+}
+
+func (r *rack) add(t *testing.T, expect int) *machine {
+	m := &machine{t: t, cfg: config(t, fmt.Sprint("n", len(*r)+1))}
+	m.cfg.Expect, m.cfg.isolated, m.cfg.Election = expect, m.off.Load, 250*time.Millisecond
+	m.cfg.Bind, m.cfg.RPC = freeAddress(), freeAddress()
+	m.cfg.Log = slog.New(slog.NewTextHandler(m, nil)).With("node", m.cfg.Name)
+	*r = append(*r, m)
+	t.Cleanup(m.crash)
+	return m
+}
+
+func (r rack) start(machines ...*machine) {
+	for _, m := range machines {
+		m.t.Helper()
+		m.cfg.Join = nil
+		for _, o := range r {
+			if len(r) > 1 {
+				m.cfg.Join = append(m.cfg.Join, o.cfg.Bind)
+			}
+		}
+		m.Node = must[*Node](m.t)(Open(m.cfg))
+	}
+}
+
+func (m *machine) crash() {
+	if m.Node != nil {
+		m.stop()
+		m.Node = nil
+	}
+}
+
+func (m *machine) shutDown() {
+	if err := m.Close(); err != nil {
+		m.t.Error(err)
+	}
+	m.Node = nil
+}
+
+func (m *machine) wipe() {
+	m.crash()
+	if err := os.RemoveAll(m.cfg.Data); err != nil {
+		m.t.Fatal(err)
+	}
+}
+
+// backup copies the data directory of a machine that is down, and returns the function that restores it.
+func (m *machine) backup() (restore func()) {
+	dir := m.t.TempDir()
+	copyDir(m.t, m.cfg.Data, dir)
+	return func() {
+		m.wipe()
+		copyDir(m.t, dir, m.cfg.Data)
+	}
+}
+
+func copyDir(t *testing.T, from, to string) {
+	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (m *machine) leads() bool { return m.Node != nil && m.conductor() != nil && m.conductor().Leads() }
+
+// whole waits until the running machines, and no others, are the voters, and all of them know the leader. It returns
+// the leader.
+func (r rack) whole() (leader *machine) {
+	r[0].t.Helper()
+	eventually(r[0].t, "the running nodes are the voters", func() bool {
+		i := slices.IndexFunc(r, (*machine).leads)
+		if i < 0 {
+			return false
+		}
+		leader = r[i]
+		voters, running := leader.conductor().Members(), 0
+		for _, m := range r {
+			if m.Node == nil {
+				continue
+			}
+			running++
+			v, _ := m.view()
+			c := m.conductor()
+			if !slices.Contains(voters, m.self()) || c == nil || !slices.Equal(c.Members(), voters) ||
+				v.leader.ID != leader.self().ID || v.state == nil || v.state.Cluster == "" || m.folder.who().Cluster == "" {
+				return false
+			}
+		}
+		return len(voters) == running
+	})
+	return leader
+}
+
+// launch runs a module with a worker on each of the machines.
+func (m *machine) launch(module string, on ...*machine) *conductor.Module {
+	m.t.Helper()
+	l := &conductor.Launch{Module: module, Source: []byte(module), Tasks: 4, Threads: len(on), Workers: len(on)}
+	for _, o := range on {
+		l.Nodes = append(l.Nodes, o.cfg.Name)
+	}
+	return must[*conductor.Module](m.t)(settled(m.t, dialed(m.t, m.Node), module, l))
+}
+
+// sees waits until the state that the node answers with satisfies a condition.
+func (m *machine) sees(what string, ok func(*api.Seen) bool) {
+	m.t.Helper()
+	eventually(m.t, m.cfg.Name+" sees that "+what, func() bool {
+		seen, err := m.State(m.t.Context(), &api.StateQuery{Tokens: true})
+		return err == nil && ok(seen)
+	})
+}
+
+func (m *machine) serves(module string) {
+	m.t.Helper()
+	m.sees(module+" runs", func(s *api.Seen) bool {
+		mod := s.State.Modules[module]
+		return mod != nil && s.Leader != "" && mod.Now().Serves()
+	})
+}
+
+// neverLeads waits until each of the machines has found no leader for several election timeouts.
+func neverLeads(t *testing.T, logs string, machines ...*machine) {
+	t.Helper()
+	eventually(t, "the nodes log: "+logs, func() bool {
+		all := true
+		for _, m := range machines {
+			if m.leads() {
+				t.Fatal(m.cfg.Name, "leads")
+			}
+			all = all && m.logged(logs)
+		}
+		return all
+	})
+}
+
+func TestEmptyNodeDoesNotVote(t *testing.T) {
+	r := newRack(t, 3)
+	r[2].crash()
+	r[0].launch("words", r[0])
+	r[0].crash()
+	r[1].wipe()
+	r.start(r[1], r[2])
+	neverLeads(t, "there is no leader", r[1], r[2])
+	nodes := must[[]api.Node](t)(r[2].Nodes(t.Context(), nil))
+	if !slices.ContainsFunc(nodes, func(n api.Node) bool { return n.Name == "n2" && n.State == "missing" && n.Voter }) {
+		t.Errorf("the lost voter is not listed: %+v", nodes)
+	}
+	r.start(r[0])
+	r.whole() // the empty node has replaced its predecessor
+	for _, m := range r {
+		m.serves("words")
+	}
+}
+
+func TestSwappedAddresses(t *testing.T) {
+	r := newRack(t, 3)
+	for _, m := range r {
+		m.crash()
+	}
+	for i := range 2 {
+		a, b := &r[i].cfg, &r[i+1].cfg
+		a.Bind, a.RPC, b.Bind, b.RPC = b.Bind, b.RPC, a.Bind, a.RPC
+	}
+	r.start(r...)
+	r.whole().launch("words", r...)
+}
+
+// One node is stopped for a restart, and another crashes meanwhile.
+func TestPlannedStopKeepsVoter(t *testing.T) {
+	r := newRack(t, 3)
+	r[0].shutDown()
+	r[1].launch("words", r[2])
+	r[1].wipe()
+	r.start(r[0])
+	r[0].launch("more", r[0])
+}
+
+func TestRestoredNodeWaits(t *testing.T) {
+	r := newRack(t, 3)
+	r[0].shutDown()
+	restore := r[0].backup()
+	r.start(r[0])
+	r.whole()
+	r[2].crash()
+	r[0].launch("words", r[1]) // only n1 and n2 have it
+	r[1].crash()
+	restore()
+	r.start(r[0], r[2])
+	neverLeads(t, "voters have not answered: n2", r[0])
+	neverLeads(t, "there is no leader", r[2])
+	r.start(r[1])
+	r.whole()
+	for _, m := range r {
+		m.serves("words")
+	}
+}
+
+// A conductor that was removed while it was partitioned still finds itself in its own configuration.
+func TestRemovedConductorFollows(t *testing.T) {
+	r := newRack(t, 3)
+	c := dialed(t, r[0].Node)
+	must[conductor.Answer](t)(c.Do(t.Context(), &conductor.CreateToken{Hash: conductor.Hash(nil), Name: "old", Role: "read"}))
+	r[2].sees("there is a token", func(s *api.Seen) bool { return len(s.State.Tokens) == 1 })
+	if err := c.Remove(t.Context(), "n3"); !errors.Is(err, conductor.ErrNodes) {
+		t.Error("a running node was removed:", err)
+	}
+	r[2].off.Store(true)
+	eventually(t, "it is removed", func() bool { return c.Remove(t.Context(), "n3") == nil })
+	for _, m := range r[:2] {
+		eventually(t, "it is no longer listed", func() bool {
+			return len(must[[]api.Node](t)(m.Nodes(t.Context(), nil))) == 2 && m.folder.who().Peers["n3"] == ""
+		})
+	}
+	for range 3 { // so that there is no room for it
+		r.start(r.add(t, 1))
+	}
+	eventually(t, "there are five voters", func() bool { return len(r[0].conductor().Members()) == 5 })
+	must[conductor.Answer](t)(c.Do(t.Context(), &conductor.RevokeToken{Token: "old"}))
+	r[2].off.Store(false)
+	eventually(t, "it refuses the token", func() bool {
+		tokens, err := r[2].tokens(t.Context())
+		return err == nil && len(tokens) == 0
+	})
+	r[2].crash()
+	r.start(r[2])
+	if tokens, _ := r[2].tokens(t.Context()); len(tokens) > 0 {
+		t.Error("after a restart it accepts", tokens)
+	}
+	eventually(t, "it has rejoined", func() bool { return r[0].isAlive(r[2].self().ID) && r[1].isAlive(r[2].self().ID) })
+	r[2].launch("words", r[2])
+}
+
+func TestDestroyAfterLostDisk(t *testing.T) {
+	r := newRack(t, 3)
+	r[0].launch("words", r...)
+	r[2].wipe()
+	r.start(r[2])
+	r[0].sees("the data is missing", func(s *api.Seen) bool {
+		return strings.Contains(s.State.Modules["words"].Now().Workers[2].Reason, "bring the folder back")
+	})
+	if m, err := settled(t, dialed(t, r[0].Node), "words", &conductor.Destroy{Module: "words"}); m != nil || err != nil {
+		t.Fatal(m, err)
+	}
+	r[0].launch("words", r...)
+}
+
+// Two of three conductors are lost. The third restarts its worker without them, and is then recovered. When the others
+// return after all, they follow it.
+func TestLostQuorum(t *testing.T) {
+	r := newRack(t, 3)
+	before := r[0].launch("words", r[0], r[1]).Now().Workers[0]
+	r[0].crash()
+	lost := r[1].launch("lost", r[1]).Now().Store // which n1 never learns of
+	r[1].crash()
+	r[2].crash()
+	r.start(r[0])
+	restarted := func(s *api.Seen) bool {
+		now := s.State.Modules["words"].Now().Workers
+		ok := s.Leader == "" && now[0].State == conductor.Serving && now[0].Incarnation > before.Incarnation &&
+			now[1].State == conductor.Lost
+		if ok {
+			before = now[0]
+		}
+		return ok
+	}
+	r[0].sees("its worker runs without a leader", restarted)
+	observed := must[*api.Seen](t)(r[0].State(t.Context(), &api.StateQuery{}))
+	for _, st := range r[0].workers.Status() {
+		kill(st.PID)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	must[*api.Seen](t)(dialed(t, r[0].Node).Newer(ctx, api.StateQuery{After: observed.State.Version, Observed: &observed.Observed}))
+	r[0].sees("its worker was restarted", restarted)
+
+	if _, err := PlanRecovery(r[0].cfg.Data); err == nil || !strings.Contains(err.Error(), "is running: stop it") {
+		t.Fatal("the recovery of a running node:", err)
+	}
+	r[0].shutDown()
+	plan := must[*Recovery](t)(PlanRecovery(r[0].cfg.Data))
+	if !slices.Equal(plan.Dropped, []string{"n2", "n3"}) || len(plan.State.Modules) != 1 {
+		t.Errorf("the plan is %+v", plan)
+	}
+	if err := errors.Join(plan.Apply("ann"), plan.Close()); err != nil {
+		t.Fatal(err)
+	}
+	r.start(r[0])
+	if m := r[0].launch("next", r[0]); m.Now().Store == lost {
+		t.Error("an instance number was reused")
+	}
+	r.start(r[1], r[2])
+	r.whole()
+	for _, m := range r {
+		m.serves("words")
+		m.sees("it has the recovered state", func(s *api.Seen) bool {
+			return s.State.Modules["lost"] == nil && s.State.Modules["next"] != nil
+		})
+	}
+	eventually(t, "the data of the lost launch is kept", func() bool {
+		kept, _ := filepath.Glob(filepath.Join(r[1].cfg.Data, "orphaned", "*", "0", "lines"))
+		return len(kept) == 1
+	})
+}
+
+func TestForeignStore(t *testing.T) {
+	r := newRack(t, 1)
+	m := r[0]
+	m.launch("words", m)
+	copyDir(t, m.folder.store(1), m.folder.store(2))
+	m.launch("other", m)
+	if lines := must[[]byte](t)(os.ReadFile(filepath.Join(m.folder.worker(2, 0), "lines"))); string(lines) != "other by worker 0\n" {
+		t.Errorf("a launch has the data %q", lines)
+	}
+	if !m.logged("a launch that the cluster does not know") {
+		t.Error("the foreign data was not reported")
+	}
+	eventually(t, "the launch is logged", func() bool { return m.logged(`"operation finished" node=n1 operation=launch by=ann module=other`) })
+
+	from, to := m.folder.store(1), m.folder.store(2)
+	m.shutDown()
+	if err := errors.Join(os.RemoveAll(to), os.Rename(from, to)); err != nil {
+		t.Fatal(err)
+	}
+	r.start(m)
+	m.sees("the worker refuses the directory", func(s *api.Seen) bool {
+		return strings.Contains(s.State.Modules["other"].Now().Workers[0].Reason, "written by another launch (of module words)")
+	})
+}
+
+func TestDrainMark(t *testing.T) {
+	r := newRack(t, 1)
+	for _, drained := range []bool{true, false} {
+		if err := dialed(t, r[0].Node).Drain(t.Context(), api.Drainage{Name: "n1", Drained: drained}); err != nil {
+			t.Fatal(err)
+		}
+		r[0].crash()
+		r.start(r[0])
+		if names := must[[]string](t)(dialed(t, r[0].Node).Supervisors(t.Context())); (len(names) == 0) != drained {
+			t.Errorf("drained is %v, and workers go to %v", drained, names)
+		}
+	}
+}
+
+// A node that has lost the role supervisor says so, instead of leaving its workers lost.
+func TestRoleTakenAway(t *testing.T) {
+	r := newRack(t, 1)
+	r[0].launch("words", r[0])
+	r[0].shutDown()
+	r[0].cfg.Roles = []string{RoleConductor}
+	r.start(r[0])
+	r[0].sees("the role is missing", func(s *api.Seen) bool {
+		return strings.Contains(s.State.Modules["words"].Now().Workers[0].Reason, "without the role supervisor")
+	})
+}

@@ -1,0 +1,143 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+var errEnded = errors.New("this node has ended")
+
+// peer returns a client of another node.
+func (n *Node) peer(address string) (*api.Client, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.peers == nil {
+		return nil, errEnded
+	}
+	if c := n.peers[address]; c != nil {
+		return c, nil
+	}
+	c, err := api.Dial(address, n.secure, n.sign()...)
+	if err == nil {
+		n.peers[address] = c
+	}
+	return c, err
+}
+
+// mostHops is how often a question is passed on: to a conductor, and by it to the leader.
+const mostHops = 3
+
+// elsewhere asks other nodes that may know, until one does. One that does not answer for long is not waited for: it may
+// be the leader of before.
+func elsewhere[A any](ctx context.Context, n *Node, hops int, long time.Duration,
+	ask func(context.Context, *api.Client) (A, error)) (answer A, err error) {
+	if hops >= mostHops {
+		return answer, noLeader(nil)
+	}
+	for _, address := range n.conductors() {
+		p, bad := n.peer(address)
+		if bad != nil {
+			return answer, bad
+		}
+		once, cancel := context.WithTimeout(ctx, long)
+		answer, err = ask(once, p)
+		cancel()
+		if err == nil {
+			return answer, nil
+		}
+		var refused *conductor.Refusal
+		if errors.As(err, &refused) {
+			return answer, err
+		}
+	}
+	return answer, noLeader(err)
+}
+
+// conductors are the addresses of other nodes that may know the state, the leader first.
+func (n *Node) conductors() []string {
+	v, _ := n.views.get()
+	leader := v.leader
+	if c := n.conductor(); c != nil && c.Leader().ID != "" {
+		leader = c.Leader()
+	}
+	var out []string
+	if leader.Address != "" && leader.ID != n.folder.who().ID {
+		out = append(out, leader.Address)
+	}
+	for _, m := range n.members.all() {
+		if m.conducts() && m.alive() && m.Name != n.cfg.Name && !slices.Contains(out, m.RPC) {
+			out = append(out, m.RPC)
+		}
+	}
+	return out
+}
+
+// peersToAsk are the other nodes that may answer. They include failed ones, which gossip is slow to revive, and voters
+// that gossip has not met yet.
+func (n *Node) peersToAsk() []member {
+	all := n.members.all()
+	if c := n.conductor(); c != nil {
+		for _, v := range c.Members() {
+			if !slices.ContainsFunc(all, func(m member) bool { return m.ID == v.ID }) {
+				all = append(all, member{
+					Name: nameOf(v, nil), ID: v.ID, RPC: v.Address, Roles: []string{RoleConductor}, State: "missing",
+				})
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(m member) bool { return m.ID == n.folder.who().ID || m.State == "left" })
+}
+
+// call asks one node a question that it answers by itself.
+func call[A any](ctx context.Context, n *Node, m member, ask func(*api.Client, context.Context) (A, error)) (A, error) {
+	p, err := n.peer(m.RPC)
+	if err != nil {
+		var none A
+		return none, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, answers)
+	defer cancel()
+	return ask(p, ctx)
+}
+
+// callAll asks nodes concurrently, and yields the answers as they arrive. Nodes that fail to answer are left out.
+func callAll[A any](
+	ctx context.Context, n *Node, nodes []member, ask func(*api.Client, context.Context, member) (A, error),
+) iter.Seq2[member, A] {
+	type answer struct {
+		from member
+		a    A
+		err  error
+	}
+	return func(yield func(member, A) bool) {
+		arrive := make(chan answer, len(nodes))
+		for _, m := range nodes {
+			n.tasks.Go(func() {
+				a, err := call(ctx, n, m, func(c *api.Client, ctx context.Context) (A, error) { return ask(c, ctx, m) })
+				arrive <- answer{m, a, err}
+			})
+		}
+		for range nodes {
+			if a := <-arrive; a.err == nil && !yield(a.from, a.a) {
+				return
+			}
+		}
+	}
+}
+
+// noLeader is the answer of a node that has found nobody who can tell.
+func noLeader(err error) error {
+	const text = "no conductor leads at the moment"
+	if err == nil || strings.Contains(err.Error(), text) {
+		return errors.New(text)
+	}
+	return fmt.Errorf("%s: %w", text, err)
+}

@@ -1,0 +1,86 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+// Recovery makes a stopped node the only conductor of its cluster, after a quorum was lost permanently.
+type Recovery struct {
+	// Name is the node's name, and Dropped are the names of the other voters.
+	Name    string
+	Dropped []string
+	// State is what the cluster will continue with.
+	State *conductor.State
+	// Seen is the newest version of the state that the node knows of. It is higher than that of State if the node's log
+	// was behind.
+	Seen uint64
+
+	folder *folder
+}
+
+// PlanRecovery locks a data directory and reads what a recovery would do. It changes nothing. Close must be called.
+func PlanRecovery(dir string) (*Recovery, error) {
+	if _, err := os.Stat(filepath.Join(dir, "node")); errors.Is(err, os.ErrNotExist) {
+		return nil, fmt.Errorf("%s is not the data directory of a node: it has no subdirectory \"node\". Use the directory "+
+			"that --data of \"ramaworkshop serve\" names", dir)
+	}
+	f, err := openFolder(dir, "")
+	if errors.As(err, new(*inUse)) {
+		return nil, fmt.Errorf("the node with the data directory %s is running: stop it first", dir)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := &Recovery{Name: f.who().Name, folder: f}
+	if err := r.read(); err != nil {
+		return nil, errors.Join(err, r.Close())
+	}
+	return r, nil
+}
+
+func (r *Recovery) read() error {
+	p, err := conductor.PositionOf(r.folder.db)
+	if err != nil {
+		return err
+	}
+	if r.State, err = conductor.Replay(r.folder.db); err != nil {
+		return err
+	}
+	if r.State.Cluster == "" {
+		return fmt.Errorf("node %s has no copy of the cluster state, because it has never been a voter: run this command on "+
+			"a surviving conductor, or on a backup of one", r.Name)
+	}
+	for _, v := range p.Voters {
+		if v.ID != r.folder.who().ID {
+			r.Dropped = append(r.Dropped, nameOf(v, nil))
+		}
+	}
+	last, err := r.folder.savedState()
+	if last != nil {
+		r.Seen = last.Version
+	}
+	return err
+}
+
+// Apply carries the recovery out. by is the user's name, for the log of operations.
+func (r *Recovery) Apply(by string) error {
+	f, now := r.folder, time.Now()
+	who := f.who()
+	if err := conductor.Recover(f.db, conductor.Member{ID: who.ID, Address: who.RPC, Name: who.Name}, by, now); err != nil {
+		return fmt.Errorf("recover %s: %w", f.dir, err)
+	}
+	if err := errors.Join(f.detectCopy(), f.saveState(nil)); err != nil {
+		return err
+	}
+	// The epoch comes last: other nodes discard their logs when they see it.
+	return f.change(func(i *identity) { i.Restored, i.Epoch = false, max(i.Epoch+1, now.UnixMilli()) })
+}
+
+// Close unlocks the data directory.
+func (r *Recovery) Close() error { return r.folder.db.Close() }

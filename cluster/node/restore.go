@@ -1,0 +1,186 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+// Raft is safe only if a member never loses its term, vote and log. A data directory that was restored from a backup
+// has lost some. So a node that finds its directory to be a copy keeps its conductor closed until it has replaced the
+// Raft state with one that includes every committed entry: that of the leader, or the newest among all voters.
+
+// markerPrefix begins the name of a file that each start creates anew. No tool can copy the time at which a file was
+// created or last changed status, so a directory whose marker has another time than the recorded one is a copy.
+const markerPrefix = "started-"
+
+// detectCopy sets identity.Restored if the directory is a copy, and replaces the marker.
+func (f *folder) detectCopy() error {
+	who := f.who()
+	copied := false
+	if who.Marker != "" {
+		st, err := os.Stat(filepath.Join(f.dir, who.Marker))
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			return err
+		}
+		copied = err != nil || changeTime(st) != who.MarkerTime
+	} else if len(who.Others) > 0 {
+		// Earlier releases left no marker, and removed stopping nodes from the voters. The last one would lead alone.
+		p, err := conductor.PositionOf(f.db)
+		if err != nil {
+			return err
+		}
+		copied = len(p.Voters) == 1 && p.Voters[0].ID == who.ID
+	}
+	marker := markerPrefix + uuid.NewString()[:8]
+	text := "The node uses this file to detect that its data directory was copied or restored.\n"
+	if err := writeSynced(filepath.Join(f.dir, marker), []byte(text)); err != nil {
+		return err
+	}
+	st, err := os.Stat(filepath.Join(f.dir, marker))
+	if err != nil {
+		return err
+	}
+	if copied {
+		if err := f.saveState(nil); err != nil {
+			return err
+		}
+	}
+	err = f.change(func(i *identity) {
+		i.Marker, i.MarkerTime, i.Restored = marker, changeTime(st), i.Restored || copied && i.Cluster != ""
+	})
+	if err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(f.dir)
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), markerPrefix) && e.Name() != marker {
+			err = errors.Join(err, os.Remove(filepath.Join(f.dir, e.Name())))
+		}
+	}
+	return err
+}
+
+// catchUp opens the conductor of a restored node as soon as that is safe, and logs what it waits for.
+func (t *tending) catchUp(ctx context.Context) {
+	if t.waits.IsZero() {
+		t.waits = time.Now()
+	}
+	err := t.replaceLog(ctx)
+	if err == nil {
+		if err = t.folder.change(func(i *identity) { i.Restored = false }); err == nil {
+			err = t.openConductor()
+		}
+		if err != nil {
+			t.fail(err)
+		}
+		return
+	}
+	if time.Since(t.waits) > grace && err.Error() != t.held && t.ctx.Err() == nil {
+		t.held = err.Error()
+		t.log.Warn("this data directory may be an old copy, so the node does not vote until it has checked with the others",
+			"waiting because", err, "hint", "start the other nodes; if they are lost permanently, stop this one and run "+
+				"\"ramaworkshop node recover --data "+t.folder.dir+"\"")
+	}
+}
+
+// replaceLog makes the Raft state safe to use, or returns why it cannot yet.
+func (t *tending) replaceLog(ctx context.Context) error {
+	own, err := conductor.PositionOf(t.folder.db)
+	if err != nil {
+		return err
+	}
+	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
+		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
+		if errors.Is(err, api.ErrUnsupported) { // its log cannot be copied, which is fine if it is no longer
+			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
+				return &api.Surveyed{ID: m.ID}, nil
+			}
+		}
+		return a, err
+	}
+	best, source, leads := own, member{}, false
+	term, version := own.Term, uint64(0)
+	heard := []string{t.folder.who().ID}
+	for m, a := range callAll(ctx, t.Node, t.peersToAsk(), ask) {
+		if a.ID != m.ID {
+			continue
+		}
+		heard, term, version = append(heard, a.ID), max(term, a.Position.Term), max(version, a.Version)
+		if a.Leads || best.Behind(a.Position) {
+			best, source = a.Position, m
+		}
+		if leads = a.Leads; leads {
+			break
+		}
+	}
+	if !leads {
+		var silent []string
+		for _, v := range best.Voters {
+			if !slices.Contains(heard, v.ID) {
+				silent = append(silent, nameOf(v, t.members.all()))
+			}
+		}
+		if len(silent) > 0 {
+			return fmt.Errorf("there is no leader, and these voters have not answered: %s", strings.Join(silent, ", "))
+		}
+		// A configuration of one may be from before the others were added, or after they had stopped.
+		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.others()) > 0 && len(heard) < need {
+			return fmt.Errorf("%d of at least %d other nodes have answered", len(heard)-1, need-1)
+		}
+	}
+	if source.ID != "" {
+		if err := t.copyLog(source); err != nil {
+			return fmt.Errorf("the log of node %s could not be copied: %w", source.Name, err)
+		}
+		t.log.Info("this data directory was a copy; its Raft log was replaced with that of node " + source.Name)
+	}
+	if err := conductor.Abstain(t.folder.db, term); err != nil || leads {
+		return err
+	}
+	s, err := conductor.Replay(t.folder.db)
+	if err == nil && s.Version < version {
+		err = fmt.Errorf("another node has seen version %d of the cluster state, and the conductors' logs end with version %d",
+			version, s.Version)
+	}
+	return err
+}
+
+// followRecovery discards this node's Raft state if the cluster was recovered on another node. The leader then adds it
+// like a new conductor.
+func (t *tending) followRecovery() error {
+	who := t.folder.who()
+	epoch := who.Epoch
+	for _, m := range t.members.all() {
+		if m.Cluster == who.Cluster {
+			epoch = max(epoch, m.Epoch)
+		}
+	}
+	if epoch == who.Epoch || who.Cluster == "" {
+		return nil
+	}
+	if c := t.conductor(); c != nil && len(c.Members()) > 0 {
+		t.log.Warn("the cluster was recovered on another node: this node discards its Raft log and rejoins")
+	}
+	t.closeConductor()
+	err := errors.Join(conductor.Import(t.folder.db, nil), t.folder.saveState(nil))
+	if err == nil {
+		err = t.folder.change(func(i *identity) { i.Epoch = epoch })
+	}
+	if err != nil {
+		return err
+	}
+	t.views.update(func(v *view) { *v = view{} })
+	t.members.set(tagEpoch, epochTag(epoch))
+	return t.openConductor()
+}

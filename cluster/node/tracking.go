@@ -1,0 +1,260 @@
+package node
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+const (
+	// round is the longest pause between two checks of the view.
+	round = 250 * time.Millisecond
+	// answers is how long another node may take to answer a question about itself.
+	answers = 2 * time.Second
+	// grace is how long a node looks for a leader before it acts without one: after its start, and before it logs the
+	// loss. Observations of workers outlast the election of a leader by as much, until their reports are committed.
+	grace = 3 * time.Second
+)
+
+// tracking keeps the view of a node current.
+type tracking struct {
+	*Node
+	// synced is the leader whose log the local conductor is known to follow closely, "" if there is none.
+	synced string
+	// led and unled are when there last was a leader, and none. The start counts as both.
+	began, led, unled time.Time
+	warned            bool // of the missing leader
+	// logged says for each operation in the cluster's log whether its end was logged; nil before the first state.
+	logged map[uint64]bool
+}
+
+func (n *Node) track(ctx context.Context) {
+	now := time.Now()
+	t := &tracking{Node: n, began: now, led: now, unled: now}
+	for ctx.Err() == nil {
+		if v, _ := t.view(); !v.confirmed || time.Since(v.checked) > answers { // the process may have been paused
+			t.synced = ""
+		}
+		if !t.followLocal(ctx) && !t.followRemote(ctx) {
+			t.survey(ctx)
+		}
+		t.logOperations()
+	}
+}
+
+// followLocal takes the state from the local conductor, if that leads or keeps up with the leader.
+func (t *tracking) followLocal(ctx context.Context) bool {
+	began := time.Now()
+	c := t.conductor()
+	if c == nil {
+		return false
+	}
+	leader := c.Leader()
+	if c.Leads() && t.synced != t.self().ID {
+		once, cancel := context.WithTimeout(ctx, answers)
+		defer cancel()
+		if t.refresh(once, mostHops) == nil {
+			t.synced = t.self().ID
+		}
+	}
+	if leader.ID == "" || leader.ID != t.synced {
+		t.synced = ""
+		return false
+	}
+	v := t.heard(began, leader, c.Members())
+	wait, cancel := context.WithTimeout(ctx, round)
+	defer cancel()
+	if _, err := c.Newer(wait, v.version()); err != nil {
+		<-wait.Done() // also if the conductor has stopped
+	}
+	return true
+}
+
+// followRemote takes the state from the leader, if there is one. That is how nodes follow which are no voters, or whose
+// conductor is behind or was removed.
+func (t *tracking) followRemote(ctx context.Context) bool {
+	began := time.Now()
+	was, _ := t.view()
+	leader, p := t.findLeader(ctx, was.leader.ID)
+	if leader.ID == "" {
+		return false
+	}
+	if !was.confirmed || was.leader.ID != leader.ID || was.version() < p.Version {
+		seen, err := call(ctx, t.Node, leader, func(c *api.Client, ctx context.Context) (*api.Seen, error) {
+			return c.StateNow(ctx, api.StateQuery{Fresh: true, Log: true, Tokens: true, Hops: mostHops})
+		})
+		if err != nil {
+			return false
+		}
+		t.views.update(func(v *view) { v.learn(seen.State); v.confirmed = true })
+	}
+	v := t.heard(began, leader.voter(), p.Voters)
+	wait := 4 * round
+	if c := t.conductor(); c != nil && c.Leader().ID == leader.ID {
+		if wait = round; c.Progress().Applied >= p.Applied {
+			t.synced = leader.ID
+			return true
+		}
+	}
+	poll, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	seen, err := call(poll, t.Node, leader, func(c *api.Client, ctx context.Context) (*api.Seen, error) {
+		return c.StateNow(ctx, api.StateQuery{After: v.version(), Log: true, Tokens: true, Hops: mostHops})
+	})
+	if err != nil || seen.Leader != leader.Name || seen.State.Version <= v.version() {
+		sleep(poll, round/10)
+	} else {
+		t.views.update(func(v *view) { v.learn(seen.State) })
+	}
+	return true
+}
+
+// findLeader returns the node that says it leads, or the zero member. The last leader is asked first.
+func (t *tracking) findLeader(ctx context.Context, last string) (member, conductor.Progress) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	all := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return !m.conducts() })
+	ask := func(c *api.Client, ctx context.Context, m member) (conductor.Progress, error) {
+		if last != "" && m.ID != last && !sleep(ctx, round) {
+			return conductor.Progress{}, ctx.Err()
+		}
+		return c.Conducts(ctx)
+	}
+	for m, p := range callAll(ctx, t.Node, all, ask) {
+		if p.Leads && (p.ID == m.ID || p.ID == "") {
+			return m, p
+		}
+	}
+	return member{}, conductor.Progress{}
+}
+
+// heard records that there was a leader at some time.
+func (t *tracking) heard(at time.Time, leader conductor.Member, voters []conductor.Member) *view {
+	if i := slices.IndexFunc(voters, func(v conductor.Member) bool { return v.ID == leader.ID }); i >= 0 {
+		leader.Name = voters[i].Name
+	}
+	leader.Name = nameOf(leader, t.members.all())
+	if was, _ := t.views.get(); t.warned || was.leader.ID != leader.ID && was.leader.ID != "" {
+		t.log.Info("node " + leader.Name + " is the leader")
+	}
+	t.led, t.warned = at, false
+	t.views.update(func(v *view) {
+		v.checked, v.leader, v.voters, v.lost = at, leader, voters, nil
+		if at.Sub(t.unled) > grace {
+			v.reports = nil
+		}
+	})
+	v, _ := t.view()
+	return v
+}
+
+// survey is what a node does without a leader: it takes the newest state that any node has, and asks all of them how
+// their workers are.
+func (t *tracking) survey(ctx context.Context) {
+	began := time.Now()
+	t.unled = began
+	t.views.update(func(v *view) { v.leader = conductor.Member{} })
+	was, _ := t.view()
+	reports := slices.Clone(*t.observed.Load())
+	var states []*conductor.State
+	answered := map[string]bool{t.cfg.Name: true}
+	ask := func(c *api.Client, ctx context.Context, _ member) (*api.Surveyed, error) {
+		return c.Survey(ctx, api.SurveyQuery{After: was.version()})
+	}
+	alive := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return m.State == "failed" })
+	for m, a := range callAll(ctx, t.Node, alive, ask) {
+		answered[m.Name] = answered[m.Name] || a.ID == m.ID
+		reports = append(reports, a.Workers...)
+		if a.State != nil {
+			states = append(states, a.State)
+		}
+	}
+	t.views.update(func(v *view) {
+		for _, s := range states {
+			v.learn(s)
+		}
+		if v.leader.ID != "" || !v.confirmed && began.Sub(t.began) < grace {
+			return
+		}
+		v.checked, v.reports, v.lost = began, reports, t.down(v.state, answered)
+		if c := t.conductor(); c != nil {
+			v.voters = c.Members()
+		}
+	})
+	if !t.warned && began.Sub(t.led) > grace && t.folder.who().Cluster != "" && !t.leaves.Load() && ctx.Err() == nil {
+		t.warned = true
+		t.log.Warn("there is no leader: the cluster cannot be changed, and workers run from the last known state",
+			"hint", "start a majority of the conductors; if they are lost permanently, see \"ramaworkshop node recover --help\"")
+	}
+	if began.Sub(t.led) < grace {
+		sleep(ctx, round/5)
+	} else {
+		sleep(ctx, round)
+	}
+}
+
+// down returns the nodes with workers that have not answered and are not alive according to gossip.
+func (t *tracking) down(s *conductor.State, answered map[string]bool) (names []string) {
+	if s == nil {
+		return nil
+	}
+	nodes := t.members.all()
+	for name := range s.Hosts() {
+		alive := slices.ContainsFunc(nodes, func(m member) bool { return m.Name == name && m.running() })
+		if !answered[name] && !alive {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// logOperations logs launches, updates and the other operations when they begin and end.
+func (t *tracking) logOperations() {
+	v, _ := t.view()
+	if !v.confirmed || v.state == nil {
+		return
+	}
+	all, before := v.state.Log, t.logged
+	const recent = 200 // older ones have ended
+	all = all[max(0, len(all)-recent):]
+	t.logged = make(map[uint64]bool, len(all))
+	for _, o := range all {
+		t.logged[o.Number] = o.Ended != nil
+		if ended, seen := before[o.Number]; before == nil || ended || seen && o.Ended == nil {
+			continue
+		}
+		level, text, attrs := slog.LevelInfo, "operation finished", []any{"operation", o.What, "by", o.By}
+		if o.Module != "" {
+			attrs = append(attrs, "module", o.Module)
+		}
+		if o.Ended == nil {
+			text = "operation started"
+		} else if o.Failed != "" {
+			level, text, attrs = slog.LevelWarn, "operation failed", append(attrs, "reason", o.Failed)
+		}
+		t.log.Log(t.ctx, level, text, attrs...)
+	}
+}
+
+// Survey implements api.Service.
+func (n *Node) Survey(ctx context.Context, q *api.SurveyQuery) (*api.Surveyed, error) {
+	v, _ := n.view()
+	a := &api.Surveyed{ID: n.folder.who().ID, Version: v.version(), Workers: *n.observed.Load()}
+	if !q.Position {
+		if v.version() > q.After {
+			a.State = v.state
+		}
+		return a, nil
+	}
+	if c := n.conductor(); c != nil && c.Leads() {
+		_, err := c.Fresh(ctx)
+		a.Leads = err == nil
+	}
+	var err error
+	a.Position, err = conductor.PositionOf(n.folder.db)
+	return a, err
+}

@@ -1,0 +1,157 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+// voter is the node as a member of the Raft configuration.
+func (m member) voter() conductor.Member {
+	return conductor.Member{ID: m.ID, Address: m.RPC, Name: m.Name}
+}
+
+// nameOf is the name of a voter. Earlier releases stored none, so the last resort is the beginning of its ID.
+func nameOf(v conductor.Member, nodes []member) string {
+	if i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID }); i >= 0 {
+		return nodes[i].Name
+	}
+	if v.Name != "" {
+		return v.Name
+	}
+	return v.ID[:min(8, len(v.ID))]
+}
+
+// changeVoters brings the Raft configuration in line with the nodes. A change that fails does not block the others.
+func (t *tending) changeVoters(ctx context.Context, c *conductor.Conductor, nodes []member) error {
+	var errs []error
+	for _, v := range c.Members() {
+		i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID })
+		if why := t.obsolete(v, nodes); why != "" {
+			t.log.Info("removing conductor "+nameOf(v, nodes)+" from the voters", "reason", why)
+			errs = append(errs, c.Remove(ctx, v.ID))
+		} else if i >= 0 && nodes[i].alive() && nodes[i].voter() != v {
+			errs = append(errs, c.Add(ctx, nodes[i].voter()))
+		}
+	}
+	for _, m := range nodes {
+		voters := c.Members()
+		is := slices.ContainsFunc(voters, func(v conductor.Member) bool { return v.ID == m.ID })
+		if is || !m.conducts() || !m.alive() || m.Epoch != t.folder.who().Epoch || len(voters) >= mostConductors {
+			continue
+		}
+		// An unreachable voter would only raise the quorum.
+		p, err := call(ctx, t.Node, m, (*api.Client).Conducts)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("node %s cannot be added: %w", m.Name, err))
+		} else if p.ID == m.ID || p.ID == "" {
+			t.log.Info("adding conductor " + m.Name + " to the voters")
+			errs = append(errs, c.Add(ctx, m.voter()))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// obsolete returns why a voter is to be removed, or "". A node that was stopped or has crashed stays a voter, because
+// it usually returns.
+func (t *tending) obsolete(v conductor.Member, nodes []member) string {
+	if v.ID == t.folder.who().ID {
+		return ""
+	}
+	living, known, succeeded := 0, false, false
+	for _, m := range nodes {
+		known = known || m.ID == v.ID
+		switch {
+		case !m.alive():
+			continue
+		case m.ID == v.ID && !m.conducts():
+			return "it no longer has the role conductor"
+		case m.ID == v.ID:
+			delete(t.gone, v.ID)
+			return ""
+		case m.Name == v.Name, v.Name == "" && m.RPC == v.Address:
+			succeeded = true
+		}
+		if m.conducts() {
+			living++
+		}
+	}
+	if t.gone[v.ID].IsZero() {
+		t.gone[v.ID] = time.Now()
+	}
+	switch enough := min(mostConductors, max(t.cfg.Expect, 3)); {
+	case succeeded && !known:
+		return "a node with a new data directory has taken its place"
+	case time.Since(t.gone[v.ID]) > t.cfg.ReplaceAfter && living >= enough:
+		return fmt.Sprintf("it has been away for %v, and there are enough conductors without it", t.cfg.ReplaceAfter)
+	}
+	return ""
+}
+
+// handOver transfers leadership before the node stops, which saves the others an election timeout. The node stays a
+// voter.
+func (n *Node) handOver() error {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	c := n.conductor()
+	if c == nil || !c.Leads() {
+		return nil
+	}
+	var err error
+	for _, v := range c.Members() {
+		if v.ID != n.folder.who().ID && n.isAlive(v.ID) {
+			if err = c.HandOver(ctx, v); err == nil || !c.Leads() {
+				return nil
+			}
+		}
+	}
+	return err
+}
+
+// Leave implements api.Service. Nodes of earlier releases call it when they stop; they stay voters like all others.
+func (n *Node) Leave(context.Context, *api.Leaver) (api.Left, error) { return api.Left{}, nil }
+
+// Remove implements api.Service.
+func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Left, error) {
+	c := n.conductor()
+	if c == nil || !c.Leads() {
+		return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (api.Left, error) {
+			return api.Left{}, p.RemoveNow(ctx, api.Removal{Name: q.Name, Hops: q.Hops + 1})
+		})
+	}
+	nodes := n.members.all()
+	named := slices.IndexFunc(nodes, func(m member) bool { return m.Name == q.Name })
+	if named >= 0 && nodes[named].running() {
+		return api.Left{}, &conductor.Refusal{Kind: conductor.ErrNodes.Kind, Text: fmt.Sprintf("node %s is running, and "+
+			"would rejoin at once. Move its workers with \"ramaworkshop node drain %[1]s\", stop it, and then remove it",
+			q.Name)}
+	}
+	for _, v := range c.Members() {
+		if nameOf(v, nodes) == q.Name {
+			if err := c.Remove(ctx, v.ID); err != nil {
+				return api.Left{}, err
+			}
+		}
+	}
+	n.log.Info("removing node " + q.Name + " from the cluster")
+	return api.Left{}, n.members.remove(q.Name)
+}
+
+// Drain implements api.Service. The mark is kept by the node itself and spread by gossip, since conductors of earlier
+// releases would stop at a new kind of log entry.
+func (n *Node) Drain(_ context.Context, q *api.Drainage) (api.Left, error) {
+	if q.Name != n.cfg.Name {
+		return api.Left{}, fmt.Errorf("node %s is at this address now, not %s", n.cfg.Name, q.Name)
+	}
+	if err := n.folder.change(func(i *identity) { i.Drained = q.Drained }); err != nil {
+		return api.Left{}, err
+	}
+	n.members.set(tagDrained, flagTag(q.Drained))
+	n.log.Info("the drain mark of this node was changed", "drained", q.Drained)
+	return api.Left{}, nil
+}
