@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -113,6 +114,11 @@ func (c *Cluster) Update(
 
 // Scale lets a module run with other threads and workers, and waits until it does. What is 0 stays as it is.
 func (c *Cluster) Scale(ctx context.Context, module string, l Launched) (*conductor.Module, error) {
+	return c.scale(ctx, module, l, "")
+}
+
+// scale is Scale without the node named avoid.
+func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid string) (*conductor.Module, error) {
 	m, err := c.whole(ctx, module)
 	if err != nil {
 		return nil, err
@@ -139,6 +145,7 @@ func (c *Cluster) Scale(ctx context.Context, module string, l Launched) (*conduc
 	if scale.Nodes, err = c.Node().Supervisors(ctx); err != nil {
 		return nil, err
 	}
+	scale.Nodes = slices.DeleteFunc(scale.Nodes, func(n string) bool { return n == avoid })
 	return c.do(ctx, module, scale)
 }
 

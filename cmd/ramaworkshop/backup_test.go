@@ -13,6 +13,7 @@ import (
 
 // The copy of a node's folder, made while it does not run, is the node with all its data, also at other addresses.
 func TestBackup(t *testing.T) {
+	t.Parallel()
 	dir, source := t.TempDir(), filepath.Join(t.TempDir(), "words.go")
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)

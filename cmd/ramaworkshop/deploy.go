@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -175,7 +176,9 @@ func newDestroy() *cobra.Command {
 				return err
 			}
 			defer c.Close()
-			if err := c.Destroy(cmd.Context(), args[0]); err != nil {
+			answered := whenSlow(cmd, func(ctx context.Context) string { return whyNotDestroyed(ctx, c, args[0]) })
+			err = c.Destroy(cmd.Context(), args[0])
+			if answered(); err != nil {
 				return err
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Module %s and its data are gone.\n", args[0])

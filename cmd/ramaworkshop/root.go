@@ -67,7 +67,7 @@ func newRoot() *cobra.Command {
 		newList(f), newLesson(f), newNames(f), newCheck(f), newWatch(f), newHint(f), newSolution(f), newReset(f),
 		newUndo(f), newRedo(f), newSkip(f), newRun(f), newStep(f), newExplain(f), newProgress(f), newDoctor(f),
 		newBench(), newVersion(), newServe(), newNodes(), newModules(), newStatus(), newTLS(),
-		newToken(), newProfile(), newWorker(),
+		newNode(), newToken(), newProfile(), newWorker(),
 		newDeploy(f), newScale(), newDestroy(), newAppend(), newSelect(), newQuery(),
 		newDepot(), newPause(), newResume(), newSetOption(), newSkipRecord(),
 		newCluster(f), newCourse(f), newAuthor(), newRepl(f),

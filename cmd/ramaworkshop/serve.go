@@ -6,9 +6,11 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -53,6 +55,9 @@ func newServe() *cobra.Command {
 	f.StringVar(&c.Bind, "bind", "127.0.0.1:7946", "where other nodes find it (gossip, over TCP and UDP)")
 	f.StringVar(&c.RPC, "rpc", "127.0.0.1:1973", "where it is asked, by commands and nodes")
 	f.StringVar(&c.HTTP, "http", "127.0.0.1:8888", "where a browser, and programs without a client, reach the cluster")
+	f.StringVar(&c.Advertise, "advertise", "",
+		"the host at which other machines reach this node, as behind NAT (default: the one it listens on)")
+	f.StringVar(&c.WorkerPorts, "worker-ports", "", "the ports for workers, as in 20000-20099 (default: any free port)")
 	f.StringSliceVar(&c.Join, "join", nil, "where other nodes are found, with commas between")
 	f.IntVar(&c.Expect, "bootstrap-expect", 1,
 		"how many conductors found the cluster together; each names the same number")
@@ -67,6 +72,9 @@ func newServe() *cobra.Command {
 }
 
 func serve(cmd *cobra.Command, c node.Config) error {
+	// Without a handler, Go exits when the reader of standard output or error is gone, such as a log collector that
+	// restarts. Ignoring the signal instead would be inherited by the workers.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	n, err := node.Open(c)
 	if err != nil {
 		return err

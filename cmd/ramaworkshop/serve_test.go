@@ -48,7 +48,7 @@ func startNode(t *testing.T, name string, flags ...string) *served {
 		_ = s.cmd.Process.Kill()
 		_ = s.cmd.Wait()
 	})
-	for end := time.Now().Add(30 * time.Second); !strings.Contains(s.said(), "Type in another terminal"); {
+	for end := time.Now().Add(waitLimit); !strings.Contains(s.said(), "Type in another terminal"); {
 		if time.Now().After(end) {
 			t.Fatalf("%s says %q", name, s.said())
 		}
@@ -88,9 +88,9 @@ func TestServe(t *testing.T) {
 
 	until := func(what string, ok func(nodes []api.Node) bool) {
 		t.Helper()
-		for end := time.Now().Add(30 * time.Second); !ok(first.nodes(t)); time.Sleep(50 * time.Millisecond) {
+		for end := time.Now().Add(waitLimit); !ok(first.nodes(t)); time.Sleep(50 * time.Millisecond) {
 			if time.Now().After(end) {
-				t.Fatalf("not in 30 seconds: %s; there are %+v\n%s", what, first.nodes(t), first.said())
+				t.Fatalf("timed out: %s; there are %+v\n%s", what, first.nodes(t), first.said())
 			}
 		}
 	}

@@ -21,6 +21,11 @@ const quiet = 3 * time.Second
 // sayWhy says on standard error why a command has no answer from a module yet, if that takes long. Call what it returns
 // with the answer.
 func (r *reach) sayWhy(cmd *cobra.Command, c *client.Opened, module string) (answered func()) {
+	return whenSlow(cmd, func(ctx context.Context) string { return r.whyWait(ctx, c, module) })
+}
+
+// whenSlow prints what explain returns on standard error, unless the function that it returns is called in time.
+func whenSlow(cmd *cobra.Command, explain func(context.Context) string) (answered func()) {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	over := make(chan struct{})
 	go func() {
@@ -30,7 +35,7 @@ func (r *reach) sayWhy(cmd *cobra.Command, c *client.Opened, module string) (ans
 			return
 		case <-time.After(quiet):
 		}
-		if why := r.whyWait(ctx, c, module); why != "" && ctx.Err() == nil {
+		if why := explain(ctx); why != "" && ctx.Err() == nil {
 			fmt.Fprintf(cmd.ErrOrStderr(), "No answer yet. %s\n", why)
 		}
 	}()
@@ -56,6 +61,28 @@ func (r *reach) whyWait(ctx context.Context, c *client.Opened, module string) st
 	}
 	if busy, err := c.Busy(ctx, module); err == nil && len(busy) > 0 {
 		out = append(out, heldBy(busy))
+	}
+	return strings.Join(out, "\n")
+}
+
+// whyNotDestroyed says what "destroy" is waiting for, "" when that is not known.
+func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) string {
+	seen, err := c.Node().State(ctx, api.StateQuery{})
+	if err != nil {
+		return ""
+	}
+	if seen.Leader == "" {
+		return "Waiting for a leader: a majority of the conductors must be running."
+	}
+	var out []string
+	if m := seen.State.Modules[module]; m != nil {
+		for _, i := range m.Instances {
+			for n, w := range i.Workers {
+				if w.State != conductor.Ended && w.State != conductor.Lost {
+					out = append(out, fmt.Sprintf("Waiting until worker %d on %s has stopped, or its node has failed.", n, w.Node))
+				}
+			}
+		}
 	}
 	return strings.Join(out, "\n")
 }

@@ -1,0 +1,71 @@
+package deploy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+)
+
+// Drain marks a node so that it gets no new workers, and moves its workers to other nodes by scaling their modules,
+// one after the other. moved is called for each. A drain that has failed can be repeated.
+func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, moved func(*conductor.Module)) error {
+	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+	if err != nil {
+		return err
+	}
+	others, err := c.Node().Supervisors(ctx)
+	if err != nil {
+		return err
+	}
+	if len(seen.State.ModulesOn(n.Name)) > 0 && !slices.ContainsFunc(others, func(o string) bool { return o != n.Name }) {
+		return fmt.Errorf("no other node can take the workers of %s: add one with \"ramaworkshop serve --join\", or undo "+
+			"the drain of another with \"ramaworkshop node drain --undo NAME\"", n.Name)
+	}
+	if err := c.Mark(ctx, n.Name, direct, true); err != nil {
+		return err
+	}
+	if seen, err = c.Node().State(ctx, api.StateQuery{Fresh: true}); err != nil { // with what was launched meanwhile
+		return err
+	}
+	var errs []error
+	for _, name := range seen.State.ModulesOn(n.Name) {
+		m, err := c.scale(ctx, name, Launched{}, n.Name)
+		if ctx.Err() != nil {
+			return err
+		}
+		if err != nil {
+			errs = append(errs, fmt.Errorf("%s is still on %s: %w", name, n.Name, err))
+			continue
+		}
+		moved(m)
+	}
+	if len(errs) > 0 {
+		return fmt.Errorf("%w\n%s takes no new workers. Repeat the command to move the remaining ones", errors.Join(errs...),
+			n.Name)
+	}
+	return nil
+}
+
+// spreads is how long Mark waits for gossip.
+const spreads = 10 * time.Second
+
+// Mark sets or clears the drain mark of a node through a client of that node, and waits until the next command would
+// see it.
+func (c *Cluster) Mark(ctx context.Context, name string, direct *api.Client, drained bool) error {
+	if err := direct.Drain(ctx, api.Drainage{Name: name, Drained: drained}); err != nil {
+		return err
+	}
+	for late := time.Now().Add(spreads); time.Now().Before(late); time.Sleep(20 * time.Millisecond) {
+		nodes, err := c.Node().Nodes(ctx)
+		if err != nil || slices.ContainsFunc(nodes, func(n api.Node) bool { return n.Name == name && n.Drained == drained }) {
+			return err
+		}
+	}
+	return fmt.Errorf("the drain mark of %s was changed, but other nodes have not seen that in %v: check "+
+		"\"ramaworkshop nodes\", and repeat the command", name, spreads)
+}

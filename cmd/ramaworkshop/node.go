@@ -1,0 +1,244 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os/user"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
+)
+
+func newNode() *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "node", Short: "Drain, remove or recover a node", Args: cobra.NoArgs,
+		Example: "  ramaworkshop node drain node3",
+		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newNodeDrain(), newNodeRemove(), newNodeRecover())
+	return cmd
+}
+
+// findNode returns the node with a name. Of a lost voter and its successor it returns the one that is running.
+func findNode(ctx context.Context, c *api.Client, name string) (api.Node, error) {
+	nodes, err := c.Nodes(ctx)
+	if err != nil {
+		return api.Node{}, err
+	}
+	var names []string
+	for _, n := range nodes { // missing voters are listed after their namesakes
+		if n.Name == name {
+			return n, nil
+		}
+		names = append(names, n.Name)
+	}
+	return api.Node{}, fmt.Errorf("there is no node %q; the nodes are %s", name, strings.Join(names, ", "))
+}
+
+func newNodeDrain() *cobra.Command {
+	r := &reach{}
+	undo := false
+	cmd := &cobra.Command{
+		Use: "drain NAME", Short: "Move all workers off a node while they keep serving", Args: cobra.ExactArgs(1),
+		Long: "Move all workers off a node while they keep serving.\n\n" +
+			"Each module with a worker on the node is copied to new workers on the other nodes, as \"scale\" does, so those\n" +
+			"need disk space for a second copy. The node gets no new workers, also after a restart, until --undo.",
+		Example: "  ramaworkshop node drain node3\n  ramaworkshop node drain --undo node3",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ctx, w := cmd.Context(), cmd.OutOrStdout()
+			opened, err := r.open(ctx)
+			if err != nil {
+				return err
+			}
+			defer opened.Close()
+			n, err := findNode(ctx, opened.Node(), args[0])
+			if err != nil {
+				return err
+			}
+			if n.State != "alive" {
+				return fmt.Errorf("node %s is not running (its state is %s): start it first. If it is lost permanently, use "+
+					"\"ramaworkshop node remove %[1]s\"", n.Name, n.State)
+			}
+			_, security, err := r.target()
+			if err != nil {
+				return err
+			}
+			direct, err := api.Dial(n.Address, security)
+			if err != nil {
+				return err
+			}
+			defer direct.Close()
+			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
+			if undo {
+				if err := c.Mark(ctx, n.Name, direct, false); err != nil {
+					return err
+				}
+				_, err := fmt.Fprintf(w, "Node %s takes new workers. \"ramaworkshop scale --module NAME\" redistributes those of "+
+					"a module.\n", n.Name)
+				return err
+			}
+			err = c.Drain(ctx, n, direct, func(m *conductor.Module) {
+				var on []string
+				for _, worker := range m.Now().Workers {
+					on = append(on, worker.Node)
+				}
+				slices.Sort(on)
+				fmt.Fprintf(w, "Module %s now runs on %s.\n", shell.Quote(m.Name), strings.Join(slices.Compact(on), ", "))
+			})
+			if err != nil {
+				return err
+			}
+			_, err = fmt.Fprintf(w, "Node %s is drained: it has no workers and takes no new ones. You can stop it now.\n", n.Name)
+			return err
+		},
+	}
+	r.add(cmd)
+	cmd.Flags().BoolVar(&undo, "undo", false, "let the node take new workers again")
+	return cmd
+}
+
+func newNodeRemove() *cobra.Command {
+	r := &reach{}
+	cmd := &cobra.Command{
+		Use: "remove NAME", Short: "Remove a node that has left or is lost", Args: cobra.ExactArgs(1),
+		Long: "Remove a node that has left or is lost.\n\n" +
+			"It is no longer listed and no longer counts toward the quorum. No data is deleted: if the node is started again,\n" +
+			"it rejoins. To keep its modules available, run \"ramaworkshop node drain\" before you stop it.",
+		Example: "  ramaworkshop node remove node3",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := r.dial()
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			ctx, cancel := context.WithTimeout(cmd.Context(), 2*looks)
+			defer cancel()
+			n, err := findNode(ctx, c, args[0])
+			if err != nil {
+				return err
+			}
+			if err := c.Remove(ctx, n.Name); err != nil {
+				return err
+			}
+			seen, err := c.State(ctx, api.StateQuery{Fresh: true})
+			if err != nil {
+				return err
+			}
+			w := cmd.OutOrStdout()
+			fmt.Fprintf(w, "Node %s was removed.\n", n.Name)
+			for _, m := range seen.State.ModulesOn(n.Name) {
+				fmt.Fprintf(w, "Module %s still has data on it. Start the node again, or run: ramaworkshop destroy %[1]s\n",
+					shell.Quote(m))
+			}
+			return nil
+		},
+	}
+	r.add(cmd)
+	return cmd
+}
+
+func newNodeRecover() *cobra.Command {
+	dir, yes := "", false
+	cmd := &cobra.Command{
+		Use: "recover", Short: "Make a stopped node the only conductor, after a quorum was lost", Args: cobra.NoArgs,
+		Long: "Make a stopped node the only conductor, after a majority of the conductors was lost permanently.\n\n" +
+			"Run it on one surviving conductor only. It shows what may be lost and asks before it changes anything. Changes\n" +
+			"to the cluster that this node had not received are lost, so if you can restart a majority, do that instead.",
+		Example: "  ramaworkshop node recover --data /var/lib/ramaworkshop",
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if dir == "" {
+				return errors.New("--data is missing: name the data directory of the stopped node")
+			}
+			plan, err := node.PlanRecovery(dir)
+			if err != nil {
+				return err
+			}
+			defer func() { err = errors.Join(err, plan.Close()) }()
+			w := cmd.OutOrStdout()
+			printRecovery(w, plan)
+			if !yes && !confirmed(cmd, "Type yes to recover: ") {
+				return errors.New("nothing was changed. To recover without the question, add --yes")
+			}
+			by := ""
+			if u, err := user.Current(); err == nil {
+				by = u.Username
+			}
+			if err := plan.Apply(by); err != nil {
+				return err
+			}
+			_, err = fmt.Fprintf(w, "Node %s is now the only conductor. Start it as usual, then add nodes with --join.\n",
+				plan.Name)
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&dir, "data", "", "the data directory of the stopped node")
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
+	return cmd
+}
+
+// confirmed asks a question, and reports whether the answer is yes.
+func confirmed(cmd *cobra.Command, question string) bool {
+	fmt.Fprint(cmd.OutOrStdout(), question)
+	line := make(chan string, 1)
+	go func() {
+		s, err := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
+		if err != nil {
+			fmt.Fprintln(cmd.OutOrStdout())
+		}
+		line <- strings.ToLower(strings.TrimSpace(s))
+	}()
+	select {
+	case answer := <-line:
+		return answer == "yes" || answer == "y"
+	case <-cmd.Context().Done():
+		return false
+	}
+}
+
+func printRecovery(w io.Writer, r *node.Recovery) {
+	fmt.Fprintf(w, "This makes %s the only conductor", r.Name)
+	if len(r.Dropped) > 0 {
+		fmt.Fprintf(w, ", without %s", strings.Join(r.Dropped, ", "))
+	}
+	fmt.Fprintf(w, ".\nThe cluster continues from version %d of its state.\n", r.State.Version)
+	if r.Seen > r.State.Version {
+		fmt.Fprintf(w, "Version %d is known to have existed: prefer another conductor, if one has survived.\n", r.Seen)
+	}
+	if len(r.State.Log) > 0 {
+		o := r.State.Log[len(r.State.Log)-1]
+		fmt.Fprintf(w, "The last operation in it is %q, at %s.\n", strings.TrimSpace(o.What+" "+o.Module),
+			o.At.Local().Format(time.DateTime))
+	}
+	fmt.Fprint(w, `
+What may be lost:
+  - Launches, updates, scalings, options and tokens that this node had not
+    received. Destroyed modules and revoked tokens can reappear.
+  - The data of workers on nodes that do not return.
+`)
+	for _, name := range slices.Sorted(maps.Keys(r.State.Modules)) {
+		var needs []string
+		for _, host := range slices.Sorted(maps.Keys(r.State.Hosts())) {
+			if host != r.Name && slices.Contains(r.State.ModulesOn(host), name) {
+				needs = append(needs, host)
+			}
+		}
+		if len(needs) > 0 {
+			fmt.Fprintf(w, "    Module %s has workers on %s.\n", shell.Quote(name), strings.Join(needs, ", "))
+		} else {
+			fmt.Fprintf(w, "    Module %s has no workers on other nodes.\n", shell.Quote(name))
+		}
+	}
+	fmt.Fprint(w, "\nIf the other conductors are only partitioned from this one, stop them first.\n")
+}

@@ -1,0 +1,143 @@
+//go:build unix
+
+package main
+
+import (
+	"bufio"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// These tests follow the procedures in docs/maintenance.md.
+
+// withWords starts three nodes and the module Words with so many workers, and appends one word.
+func withWords(t *testing.T, workers string) (l *learner, source string) {
+	t.Parallel()
+	l = newLearner(t)
+	l.up(3)
+	source = filepath.Join(t.TempDir(), "words.go")
+	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	l.sees("Words runs", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", workers)
+	l.sees("processed", "append", "Words", "*words", `"a"`)
+	return l, source
+}
+
+func (l *learner) dataOf(node string) string { return filepath.Join(l.dir, ".cluster", node) }
+
+func (l *learner) loseDisk(node string) {
+	l.Helper()
+	l.sees("is dead", "cluster", "kill", node)
+	if err := os.RemoveAll(l.dataOf(node)); err != nil {
+		l.Fatal(err)
+	}
+}
+
+// hasVoters waits until exactly these nodes are listed, and all are live voters.
+func (l *learner) hasVoters(names ...string) {
+	l.Helper()
+	if !eventually(func() bool {
+		return slices.EqualFunc(l.nodes(), names, func(n api.Node, name string) bool {
+			return n.Name == name && n.State == "alive" && n.Voter
+		})
+	}) {
+		l.Fatalf("the nodes are %+v, want the voters %v", l.nodes(), names)
+	}
+}
+
+func TestReplaceDisk(t *testing.T) {
+	suite.OnlyLong(t)
+	l, source := withWords(t, "3")
+	l.loseDisk("node3")
+	l.sees("node3 runs", "cluster", "start", "node3")
+	l.seesSoon("destroy the module", "status", "Words")
+	l.hasVoters("node1", "node2", "node3")
+	l.sees("are gone", "destroy", "Words")
+	l.sees("Words runs", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", "3")
+	l.sees("processed", "append", "Words", "*words", `"a"`)
+	l.sees("1\n", "select", "Words", "$$counts", `Key("a")`)
+}
+
+func TestRemoveNode(t *testing.T) {
+	l, _ := withWords(t, "3")
+	l.sees("!the nodes are node1, node2, node3", "node", "drain", "node9")
+	l.sees("!node3 is running", "node", "remove", "node3")
+	l.sees("Words now runs on node1, node2.\nNode node3 is drained", "node", "drain", "node3")
+	l.sees("processed", "append", "Words", "*words", `"a"`)
+	if err := syscall.Kill(l.pids()[2], syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	l.seesSoon("Node node3 was removed.\n", "node", "remove", "node3")
+	l.hasVoters("node1", "node2")
+	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
+	if !suite.Long() {
+		return
+	}
+	l.sees("Words now runs on node1.", "node", "drain", "node2")
+	l.sees("!no other node can take", "node", "drain", "node1")
+	l.sees("takes new workers", "node", "drain", "--undo", "node2")
+	l.sees("Words now runs on node2.", "node", "drain", "node1")
+	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
+}
+
+func TestRecoverQuorum(t *testing.T) {
+	suite.OnlyLong(t)
+	l, _ := withWords(t, "1")
+	l.loseDisk("node2")
+	l.loseDisk("node3")
+	recovery := []string{"node", "recover", "--data", l.dataOf("node1")}
+	l.sees("!is running: stop it first", recovery...)
+	l.sees("!is not the data directory", "node", "recover", "--data", l.dir)
+
+	// Without a quorum the worker restarts, and clients find it.
+	l.sees("is dead", "cluster", "kill", "node1")
+	l.sees("node1 runs", "cluster", "start", "node1")
+	l.sees("processed", "append", "Words", "*words", `"a"`)
+	l.seesSoon("there is no leader", "cluster", "logs", "node1")
+
+	l.sees("its data is kept", "cluster", "stop")
+	l.sees("!What may be lost", recovery...)
+	l.sees("!nothing was changed", recovery...)
+	l.sees("node1 is now the only conductor", append(recovery, "--yes")...)
+	l.sees("node1 runs", "cluster", "start", "node1")
+	l.hasVoters("node1")
+	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
+	l.sees("Started just now: node2, node3.", "cluster", "up")
+	l.hasVoters("node1", "node2", "node3")
+	l.sees("3 workers", "scale", "--module", "Words", "--workers", "3")
+	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
+}
+
+// A node keeps running when the reader of its log has exited.
+func TestServeSurvivesClosedOutput(t *testing.T) {
+	t.Parallel()
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), "ramaworkshop", "serve", "--data", t.TempDir(), "--bind", "127.0.0.1:0",
+		"--rpc", "127.0.0.1:0", "--http", "127.0.0.1:0")
+	cmd.Stdout, cmd.Stderr = w, w
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	w.Close()
+	for lines := bufio.NewScanner(r); lines.Scan() && !strings.Contains(lines.Text(), "ramaworkshop nodes"); {
+	}
+	r.Close()
+	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil { // which it logs
+		t.Fatal(err)
+	}
+	if err := cmd.Wait(); err != nil {
+		t.Error("the node has not shut down gracefully:", err)
+	}
+}
