@@ -50,7 +50,7 @@ func askWorkers(ctx context.Context, address string, tell func(map[string]status
 			}
 			h := status.HealthOf(ctx, c, m)
 			h.Objects = nil // which have a view of their own
-			all[name], silent = h, silent || h.Silent != ""
+			all[name], silent = h, silent || h.Silent != "" || len(h.Missing) > 0
 		}
 		tell(all)
 		pause := askHealth

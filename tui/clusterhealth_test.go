@@ -115,7 +115,7 @@ func TestClusterConditions(t *testing.T) {
 		}
 	}
 	shows(func(_ *ClusterSight, m *conductor.Module) { m.Now().Workers[1].Reason = supervisor.Unresponsive },
-		"Words is degraded", "✗ worker 1  node2  not responding")
+		"Words is degraded", "✗ worker 1  node2  not responding  has thread")
 	shows(func(s *ClusterSight, _ *conductor.Module) {
 		s.Health = map[string]status.Health{"Words": {Missing: []status.Missing{{Worker: 1, State: conductor.Serving}}}}
 	}, "Words is in an unknown state", "worker 0  node1  running", "worker 1  node2  unknown")

@@ -260,6 +260,8 @@ func workerRows(i *conductor.Instance, n int, c status.Condition, names, w int) 
 		leads := "leads "
 		if worker.State != conductor.Serving {
 			leads = "nobody leads "
+		} else if c != workerRuns {
+			leads = "has "
 		}
 		has[0] = leads + has[0]
 		if text := strings.Join(has, " · "); width(row)+2+width(text) <= w {

@@ -41,6 +41,7 @@ func list[R any](find string, all []R, text func(r R) string) listed[R] {
 type trouble struct {
 	Module, Topology, Node string // what it is about
 	What                   string
+	Predicate              bool // What continues a sentence that begins with the module
 }
 
 // mostTroubles are on a page: who has more than that begins with these.
@@ -87,7 +88,7 @@ func (a *asked) modules() (string, any, error) {
 			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Reason})
 		}
 		if r.Detail != "" {
-			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Summary()})
+			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Summary(), Predicate: true})
 		}
 	}
 	for _, t := range found {

@@ -56,7 +56,7 @@ func TestFirstPageReportsFaults(t *testing.T) {
 		pages.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
 		return w.Body.String()
 	}
-	contains(t, get("/"), status.NoLeader, "Conductor c is missing", "is degraded: worker 1 on b is not responding", ">unknown<")
+	contains(t, get("/"), status.NoLeader, "Conductor c is missing", "Bank</a> is degraded: worker 1 on b is not responding", ">unknown<")
 	contains(t, get("/nodes"), status.NoLeader, "Conductor c is missing", ", drained")
 	contains(t, get("/conductors"), "Conductor c is missing")
 	seen.Leader = "a"

@@ -155,7 +155,9 @@ func (e Evidence) Row(m *conductor.Module) Row {
 		case w.Reason != "":
 			r.Down++
 			r.Back++
-			restarts = append(restarts, named(n, w)+" has restarted")
+			if c != Unknown {
+				restarts = append(restarts, named(n, w)+" has restarted")
+			}
 		}
 		// Workers start and stop by design while a module is launched, updated, scaled or destroyed.
 		failed := c == NotResponding || w.State == conductor.Lost || w.State == conductor.Down

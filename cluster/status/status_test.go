@@ -46,6 +46,7 @@ func TestCondition(t *testing.T) {
 			"node1 is not responding"},
 		{running, workers{frozen}, Evidence{}, "running, 0 of 0 [not responding]: is down: worker 0 on node1 is not responding"},
 		{running, workers{runs}, Evidence{NoLeader: true}, "running, 0 of 0 [unknown]: is in an unknown state"},
+		{running, workers{back}, Evidence{NoLeader: true}, "running, 0 of 1 [unknown]: is in an unknown state"},
 		{running, workers{runs}, Evidence{NoLeader: true, Asked: true}, "running, 0 of 0 [running]: is running"},
 		{running, workers{runs, lost}, Evidence{NoLeader: true}, "running, 1 of 1 [unknown lost]: is degraded: worker 1 on " +
 			"node1 is lost"},
