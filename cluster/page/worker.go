@@ -97,7 +97,8 @@ func (a *asked) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	found := telemetry.Troubles(of)
 	for i, t := range found {
 		// The counters show that a topology fails or lags, but not that a missing worker is the reason.
-		if awaited := status.Awaited(a.seen.State.Modules[t.Module]); awaited != "" && t.Topology != "" {
+		m := a.seen.State.Modules[t.Module]
+		if awaited := a.evidence(m, ws).Awaited(m); awaited != "" && t.Topology != "" {
 			found[i].What = "records wait for " + awaited
 		}
 	}

@@ -208,14 +208,14 @@ func firstOf(all []string) string {
 	return strings.Join(all, ", ")
 }
 
-// Awaited names the workers of a running module that its records wait for, or returns "" if all are available.
-func Awaited(m *conductor.Module) string {
+// Awaited names the workers of a running module that its records wait for, or returns "" if there are none.
+func (e Evidence) Awaited(m *conductor.Module) string {
 	if m.State != conductor.Running || m.Now() == nil {
 		return ""
 	}
 	var all []string
 	for n, w := range m.Now().Workers {
-		if !Available(w) {
+		if !Available(w) || slices.Contains(e.Silent, n) {
 			all = append(all, named(n, w))
 		}
 	}

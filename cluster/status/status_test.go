@@ -63,6 +63,18 @@ func TestCondition(t *testing.T) {
 	}
 }
 
+// Records wait for workers that are lost, frozen or silent, and not for those that have restarted.
+func TestAwaited(t *testing.T) {
+	m := &conductor.Module{State: conductor.Running, Instances: []*conductor.Instance{{Workers: []conductor.Worker{
+		worker(conductor.Serving, "crashed"), worker(conductor.Lost, ""), worker(conductor.Serving, supervisor.Unresponsive),
+		worker(conductor.Serving, ""),
+	}}}}
+	const want = "worker 1 on node1, worker 2 on node1, worker 3 on node1"
+	if got := (Evidence{Asked: true, Silent: []int{3}}).Awaited(m); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 // A failure is blamed on a record only if its kind shows that; a silent worker explains timeouts.
 func TestBlame(t *testing.T) {
 	runs := worker(conductor.Serving, "")
