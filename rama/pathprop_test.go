@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
 // drawer draws values and paths. Few different keys make paths that arrive somewhere.
@@ -246,6 +247,8 @@ func (d drawer) terminal() Nav {
 // A path gives the same on a value and on a PState that holds it, whatever of it is stored element by element.
 // Only a structure that is stored so is no value where the path ends, and cannot be moved to another key.
 func TestRandomPathsAgree(t *testing.T) {
+	states := sharedStates{}
+	defer states.close()
 	seeded(t, 500, func(t *rapid.T) {
 		d := drawer{t}
 		s := d.top()
@@ -254,13 +257,17 @@ func TestRandomPathsAgree(t *testing.T) {
 			t.Fatal(err)
 		}
 		v = s.atTop(v)
-		p := NewTestPState(s.schema())
-		defer p.Close()
-		if err := p.Transform(TermVal(v)); err != nil {
-			t.Fatal(err)
-		}
+		states.renew(t)
 		nav, at := d.way(s, 5, 2)
 		where := func() string { return fmt.Sprintf("%v\nof %s\nin %s", nav, show(v), s.schema().Name()) }
+		holding := func() *TestPState {
+			p := states.empty(s)
+			if err := p.Transform(TermVal(v)); err != nil {
+				t.Fatal(err)
+			}
+			return p
+		}
+		p := holding()
 		if d.n(2) == 0 {
 			stored := false
 			want, got := printed(SelectIn(v, nav...)), printed(p.Select(append(nav[:len(nav):len(nav)], Whole(&stored))...))
@@ -274,46 +281,77 @@ func TestRandomPathsAgree(t *testing.T) {
 			return
 		}
 		nav = append(nav, d.end(at)...)
-		out, err := TransformIn(v, nav...)
 		storedErr := p.Transform(nav...)
-		if err != nil {
-			if storedErr == nil {
-				t.Fatalf("transform %s\nworks, but not on the value: %v", where(), err)
+		// difference says how the outcome on the PState differs from that of a path on the value, "" if it does not.
+		difference := func(onValue []Nav) string {
+			out, err := TransformIn(v, onValue...)
+			if err != nil {
+				if storedErr == nil {
+					return fmt.Sprintf("works, but not on the value: %v", err)
+				}
+				return ""
 			}
-			return
-		}
-		after, _ := value.From(out)
-		fits := NewTestPState(s.schema())
-		defer fits.Close()
-		if bad := fits.Transform(TermVal(after)); bad != nil {
-			if storedErr == nil && !keyInNil.MatchString(bad.Error()) {
-				t.Fatalf("transform %s\nis not refused, but makes %s: %v", where(), show(after), bad)
+			after, _ := value.From(out)
+			if bad := states.empty(s).Transform(TermVal(after)); bad != nil {
+				if storedErr == nil {
+					return fmt.Sprintf("is not refused, but makes %s: %v", show(after), bad)
+				}
+				return ""
 			}
-			return
+			if storedErr != nil && mayRefuse(storedErr.Error(), nav, !Equal(after, v)) {
+				return ""
+			}
+			want := printed([]any{s.atTop(after)}, nil)
+			if got := printed(p.Select(Whole(nil))); storedErr != nil || got != want {
+				return fmt.Sprintf("makes %s, %v\nof the value %s", got, storedErr, want)
+			}
+			return ""
 		}
-		if storedErr != nil && mayRefuse(storedErr.Error(), nav, !Equal(after, v)) {
-			return
-		}
-		want := printed([]any{s.atTop(after)}, nil)
-		got := printed(p.Select(Whole(nil)))
-		if storedErr != nil || got != want {
-			t.Fatalf("transform %s\nmakes %s, %v\nof the value %s", where(), got, storedErr, want)
+		if diff := difference(nav); diff != "" && difference(KnowingLists(holding(), nav)) != "" {
+			t.Fatalf("transform %s\n%s", where(), diff)
 		}
 	})
+}
+
+// sharedStates makes the PStates of many checks in one database.
+type sharedStates struct {
+	db   *storage.DB
+	made uint32
+}
+
+// renew begins a check. It replaces the database now and then, which keeps it small.
+func (ss *sharedStates) renew(t *rapid.T) {
+	if ss.db != nil && ss.made < 200 {
+		return
+	}
+	ss.close()
+	db, err := storage.Open(storage.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	*ss = sharedStates{db: db}
+}
+
+func (ss *sharedStates) empty(s *shape) *TestPState {
+	ss.made++
+	return NewTestPStateIn(ss.db, ss.made, s.schema())
+}
+
+func (ss *sharedStates) close() {
+	if ss.db != nil {
+		ss.db.Close()
+	}
 }
 
 // mayRefuse reports whether an error is one that only a PState has: for a structure that came to another key,
 // and for what a path with several ways writes on one and does away with on the next.
 func mayRefuse(err string, nav []Nav, changed bool) bool {
-	ways := regexp.MustCompile("MultiPath|StayThenContinue|ContinueThenStay|Subselect|Filtered")
 	moved := strings.Contains(err, "cannot be moved")
-	return changed && moved || ways.MatchString(fmt.Sprint(nav)) &&
+	return changed && moved || branches.MatchString(fmt.Sprint(nav)) &&
 		(moved || strings.Contains(err, "the schema wants") || strings.Contains(err, "but here is a stored"))
 }
 
-// keyInNil finds the error of a path that made a Map where the schema has a List: a PState knows what it is that
-// is nil, and takes the key for an index.
-var keyInNil = regexp.MustCompile(`wants ListSchema.* but got a Map`)
+var branches = regexp.MustCompile("MultiPath|StayThenContinue|ContinueThenStay|Subselect|Filtered")
 
 // agree reports whether two results are the same; what fails may fail elsewhere.
 func agree(got, want string) bool {

@@ -75,3 +75,52 @@ func TestNoIndexTakesNothing(t *testing.T) {
 		t.Errorf("the list has %v elements, %v", got, err)
 	}
 }
+
+// Where several branches of a Subselect lead to the same place, or one into another, each element of the list changes
+// independently, and the element that is dealt back last wins. That holds for values and PStates alike.
+func TestSubselectVisitsAPlaceTwice(t *testing.T) {
+	twice := Subselect(MultiPath(Path(Key("a")), Path(Key("a"))))
+	inner := MapSchema(String, Long).Subindexed()
+	was := M{"a": M{"m": M{"x": 1}}}
+	for _, c := range []struct {
+		name string
+		want M
+		path []Nav
+	}{
+		{"both change", M{"a": M{"m": M{"x": 2}}}, Path(twice, All, Key("m", "x"), Term(ops.Inc))},
+		{"the first changes", was, Path(twice, First, Key("m", "y"), TermVal(5))},
+		{"the last changes", M{"a": M{"m": M{"x": 1, "y": 5}}}, Path(twice, Last, Key("m", "y"), TermVal(5))},
+		{"the first is replaced", was, Path(twice, First, TermVal(M{}))},
+		{"the first loses a key", was, Path(twice, First, Key("m"), None)},
+		{"the inner place comes last", M{"a": M{"m": M{"x": 1}, "n": M{"y": 5}}}, Path(
+			Subselect(Key("a"), StayThenContinue(Key("m"))), First, MultiPath(Path(Key("m")), Path(Key("n"))), Key("y"),
+			TermVal(5))},
+		{"the outer place comes last", was, Path(
+			Subselect(Key("a"), ContinueThenStay(Key("m"))), First, Key("y"), TermVal(5))},
+		{"an unchanged list is dealt back", M{"a": M{"m": M{"x": 1}}, "b": nil}, Path(
+			Subselect(MultiPath(Path(Key("a")), Path(Key("b")))), Last, TermVal(nil))},
+		{"nested", M{"a": M{"m": M{"x": 2}}}, Path(
+			twice, Subselect(MultiPath(Path(All), Path(All))), All, Key("m", "x"), Term(ops.Inc))},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if got, err := TransformIn(was, c.path...); err != nil || !Equal(got, c.want) {
+				t.Errorf("on the value: got %v, %v, want %v", got, err, c.want)
+			}
+			s := newStates(t, MapSchema(String, MapSchema(String, inner).Subindexed()))
+			s.set(TermVal(was))
+			s.set(c.path...)
+			s.get(L{c.want}, Whole(nil))
+		})
+	}
+}
+
+// A stored structure that a Subselect deals to the place of a plain value or of a part is copied there.
+func TestSubselectDealsAStructureToAValue(t *testing.T) {
+	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
+	s.set(TermVal(M{"a": M{"x": 1}}))
+	s.get(L{1}, Transformed(Subselect(MultiPath(Path(), Path())), First, TermVal(nil)), Key("a", "x"))
+	s.get(L{M{"x": 1}}, Transformed(Subselect(MultiPath(Path(Submap("b")), Path(Key("a")))), First, None),
+		Whole(nil))
+	s.set(Subselect(MultiPath(Path(Key("b")), Path(Key("a")))), First, None)
+	s.get(L{M{"b": M{"x": 1}}}, Whole(nil))
+}

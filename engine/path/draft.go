@@ -21,8 +21,12 @@ var _ Struct = (*draft)(nil)
 // gone stands for an element that a draft no longer has.
 var gone any = &struct{ name string }{"gone"}
 
-// draftOf returns a stored structure to change without a trace, nil for one that does not exist.
+// draftOf returns a stored structure to change without a trace, nil for one that does not exist. The draft of a draft
+// is a copy, so the base of a draft is never another draft.
 func draftOf(v any) (any, error) {
+	if d, ok := v.(*draft); ok {
+		return d.clone()
+	}
 	s, ok := v.(Struct)
 	if !ok {
 		return v, nil
@@ -31,6 +35,22 @@ func draftOf(v any) (any, error) {
 		return nil, err
 	}
 	return &draft{shape: s.Shape(), base: s, elems: value.EmptyMap}, nil
+}
+
+// clone returns a copy of d that shares no changeable structure with it.
+func (d *draft) clone() (any, error) {
+	c := *d
+	for k, v := range d.elems.All() {
+		if !isStored(v) {
+			continue
+		}
+		v, err := draftOf(v)
+		if err != nil {
+			return nil, err
+		}
+		c.elems = c.elems.Set(k, v)
+	}
+	return &c, nil
 }
 
 // mapOf makes a map of entries, of which some may be stored structures.
@@ -316,6 +336,39 @@ func (d *draft) settle(v any) (any, error) {
 		}
 	}
 	return d, nil
+}
+
+// dealtTo returns what d leaves where a Subselect deals it to the place of v. Only the place of a structure can hold
+// one: around any other value there may be a plain collection, so that place gets the contents of d.
+func (d *draft) dealtTo(v any) (any, error) {
+	if place, ok := v.(*draft); ok && (place.base != nil || d.base == nil) {
+		return d.settle(v)
+	}
+	return contents(d)
+}
+
+// contents returns v as a plain value, with all structures inside it.
+func contents(v any) (any, error) {
+	s, ok := v.(Struct)
+	if !ok {
+		return v, nil
+	}
+	var keys, elems []any
+	var entries []value.Entry
+	err := s.Scan(Bounds{}, false, func(k, v any) (bool, error) {
+		v, err := contents(v)
+		keys, elems, entries = append(keys, k), append(elems, v), append(entries, value.Entry{K: k, V: v})
+		return true, err
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case s.Shape() == ShapeSet:
+		return value.NewSet(keys...), nil
+	case s.Shape() == ShapeList:
+		return value.NewList(elems...), nil
+	}
+	return value.NewMap(entries...), nil
 }
 
 // Is implements Struct.

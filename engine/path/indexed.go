@@ -42,9 +42,9 @@ func putList(a at, v any, old, vs []any) (any, error) {
 		if i < len(old) && same(old[i], x) {
 			continue
 		}
-		x, err := plainOf(x)
+		x, err := nilIfAbsent(x)
 		if err == nil {
-			err = s.Put(int64(i), x)
+			err = keepAt(s, int64(i), x)
 		}
 		if err != nil {
 			return nil, a.err(err)
@@ -104,6 +104,9 @@ func buildIndexNav(a at, n *Nav, next *chain) (*chain, error) {
 func describe(v any) string {
 	if v == none {
 		return "None"
+	}
+	if s, ok := v.(Struct); ok {
+		return "a stored " + shapeNames[s.Shape()]
 	}
 	return value.Describe(v)
 }

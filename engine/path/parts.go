@@ -12,7 +12,7 @@ func partElems(a at, what string, part any) ([]any, error) {
 	if part == nil || part == none {
 		return nil, nil
 	}
-	return nil, a.errf("what replaces %s is a List, not %s", what, value.Describe(part))
+	return nil, a.errf("what replaces %s is a List, not %s", what, describe(part))
 }
 
 // buildSRange visits the elements from one index up to another as one list.

@@ -1,10 +1,6 @@
 package path
 
-import (
-	"errors"
-
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
-)
+import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
 // substructure makes a navigator that visits one part of v, taken out by take; what the rest
 // of the path makes of it is put back by put.
@@ -61,8 +57,6 @@ func asTaken(part any) any {
 	return part
 }
 
-var errMoved = errors.New("a stored structure cannot be moved to another place: write a value there")
-
 // buildSubselect visits one list of everything that a path selects. What takes their place is dealt back to
 // the places in order; where it runs out, the rest is removed.
 func buildSubselect(a at, n *Nav, next *chain) (*chain, error) {
@@ -80,10 +74,7 @@ func buildSubselect(a at, n *Nav, next *chain) (*chain, error) {
 			x := e.deal[0]
 			e.deal = e.deal[1:]
 			if d, ok := x.(*draft); ok {
-				var err error
-				if x, err = d.settle(v); err == nil && isStored(x) && !isStored(v) {
-					err = errMoved // what is around v may be a plain value
-				}
+				x, err := d.dealtTo(v)
 				return x, true, a.wrap(err)
 			}
 			return x, true, nil
@@ -92,34 +83,51 @@ func buildSubselect(a at, n *Nav, next *chain) (*chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	take := func(e *Env, v any) (any, error) {
+	ch := substructure(next, func(e *Env, v any) (any, error) {
 		vs, err := inner.all(e, v)
 		return listFrom(vs...), err
-	}
-	put := func(e *Env, v, _, part any) (any, error) {
-		vs, err := partElems(a, "the selected values", part)
-		if err != nil {
-			return nil, err
-		}
-		saved := e.deal
-		e.deal = vs
-		nv, hit, err := inner.xf(e, v)
-		e.deal = saved
-		if err != nil || !hit {
-			return v, err
-		}
-		return nv, nil
-	}
-	ch := substructure(next, take, put)
-	ch.xf = substructure(next, func(e *Env, v any) (any, error) {
-		// The places are looked for again when the new values are dealt: nothing may have changed by then.
-		v, err := draftOf(v)
-		if err != nil {
-			return nil, err
-		}
-		return take(e, v)
-	}, put).xf
+	}, nil)
+	ch.xf = func(e *Env, v any) (any, bool, error) { return transformSelected(a, e, v, inner, next) }
 	return ch, nil
+}
+
+// transformSelected runs next on the list of everything that inner selects in v, and deals the result back.
+//
+// Several branches of inner may lead to the same stored structure, or one into another. To behave as values do, each
+// element of the list is an independent draft, and the elements are dealt into a draft of v, where a later one
+// replaces an earlier one. Nothing stored changes until all are dealt.
+func transformSelected(a at, e *Env, v any, inner, next *chain) (any, bool, error) {
+	whole, err := draftOf(v)
+	if err != nil {
+		return nil, false, a.err(err)
+	}
+	vs, err := inner.all(e, whole)
+	if err != nil {
+		return nil, false, err
+	}
+	for i := range vs {
+		if vs[i], err = draftOf(vs[i]); err != nil {
+			return nil, false, a.err(err)
+		}
+	}
+	part, hit, err := next.xf(e, listFrom(vs...))
+	if err != nil || !hit {
+		return v, false, err
+	}
+	if vs, err = partElems(a, "the selected values", part); err != nil {
+		return nil, false, err
+	}
+	saved := e.deal
+	e.deal = vs
+	nv, hit, err := inner.xf(e, whole)
+	e.deal = saved
+	if err != nil || !hit {
+		return v, whole != nil, err
+	}
+	if d, ok := nv.(*draft); ok {
+		nv, err = d.settle(v)
+	}
+	return nv, true, a.wrap(err)
 }
 
 func buildSubmap(a at, n *Nav, next *chain) (*chain, error) {
@@ -196,7 +204,7 @@ func replacePart(a at, v, was, part any) (any, error) {
 	old, _ := entriesIn(was)
 	m, ok := entriesIn(part)
 	if !ok && part != nil && part != none {
-		return nil, a.errf("what replaces a part of a Map is a Map, not %s", value.Describe(part))
+		return nil, a.errf("what replaces a part of a Map is a Map, not %s", describe(part))
 	}
 	var err error
 	for k := range old.All() {
@@ -258,7 +266,7 @@ func replaceElems(a at, v, was, part any) (any, error) {
 	old := was.(*value.Set)
 	set, ok := part.(*value.Set)
 	if !ok && part != nil && part != none {
-		return nil, a.errf("what replaces a part of a Set is a Set, not %s", value.Describe(part))
+		return nil, a.errf("what replaces a part of a Set is a Set, not %s", describe(part))
 	}
 	var err error
 	for x := range old.All() {
