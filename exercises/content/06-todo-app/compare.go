@@ -4,6 +4,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"sort"
 	"strings"
 
@@ -123,7 +125,8 @@ func (r *run) toCompare() []partition {
 				before, _ = fine[task].(map[any]any)
 			}
 			has, _ := content.(map[any]any)
-			for k, v := range has {
+			for _, k := range slices.SortedFunc(maps.Keys(has), Compare) {
+				v := has[k]
 				name := r.nameOf(k)
 				if !in.keys[name] && Equal(before[k], v) {
 					continue
@@ -133,7 +136,7 @@ func (r *run) toCompare() []partition {
 					in.stray = k
 				}
 			}
-			for k := range before {
+			for _, k := range slices.SortedFunc(maps.Keys(before), Compare) {
 				if _, ok := has[k]; !ok {
 					in.keys[r.nameOf(k)] = true
 				}
@@ -301,8 +304,8 @@ func (r *run) nameOf(key any) string {
 func (r *run) readable(v any) M {
 	out := M{}
 	m, _ := v.(map[any]any)
-	for k, v := range m {
-		field := fmt.Sprint(k)
+	for _, k := range slices.SortedFunc(maps.Keys(m), Compare) {
+		v, field := m[k], fmt.Sprint(k)
 		switch field {
 		case "createdAtMillis":
 		case "items":

@@ -4,6 +4,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -104,7 +106,8 @@ func (m *market) spread() bool {
 // numbered looks at the number that an order got.
 func (m *market) numbered(what string, o order, acks Acks) bool {
 	var got any
-	for _, v := range acks {
+	for _, topology := range slices.Sorted(maps.Keys(acks)) {
+		v := acks[topology]
 		if v != nil {
 			got = v
 		}
@@ -196,7 +199,8 @@ func (m *market) rushes() bool {
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())
 		m.t.NoError("orders are taken", err)
-		for _, got := range acks {
+		for _, topology := range slices.Sorted(maps.Keys(acks)) {
+			got := acks[topology]
 			if got != nil && contains(m.given[orders[i].shop], got) {
 				m.t.Diagnose("same-number-at-once", "24 orders came at the same time, and two of the shop %s got the number %v. Between "+
 					"counting and reading the number, another order was counted: both belong in one event, with no hop between.",

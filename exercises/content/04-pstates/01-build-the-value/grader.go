@@ -4,6 +4,8 @@ package main
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"strconv"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -153,10 +155,10 @@ func strayList(got any) (p place, outer, inner string) {
 		if grade.Field(grade.Field(got, p.outer), p.inner) != nil {
 			continue
 		}
-		for o, v := range m {
-			in, _ := v.(map[any]any)
-			for i, list := range in {
-				if Equal(list, p.list) {
+		for _, o := range slices.SortedFunc(maps.Keys(m), Compare) {
+			in, _ := m[o].(map[any]any)
+			for _, i := range slices.SortedFunc(maps.Keys(in), Compare) {
+				if Equal(in[i], p.list) {
 					return p, o.(string), i.(string)
 				}
 			}

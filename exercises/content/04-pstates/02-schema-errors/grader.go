@@ -5,6 +5,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -109,7 +111,8 @@ func explainField(f field, got any, err error) (code, why string) {
 		return "another-user", "The profile of the user is as it was. Who the user is stands in user, a parameter of Go: no text in " +
 			"quotes."
 	}
-	for k, v := range f.before {
+	for _, k := range slices.SortedFunc(maps.Keys(f.before), Compare) {
+		v := f.before[k]
 		if now := grade.Field(got, k.(string)); now != nil && !Equal(now, v) {
 			return "another-field", fmt.Sprintf("What is given to the function is stored at %q, in the place of what was there.", k)
 		}

@@ -4,6 +4,8 @@ package main
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -123,7 +125,7 @@ func (r *radio) play(stop int, ps ...Play) {
 			r.all++
 			_, e := r.c.Depot("Plays", "*plays").Append(ctx, p)
 			err = errors.Join(err, e)
-			for pstate := range r.want {
+			for _, pstate := range slices.Sorted(maps.Keys(r.want)) {
 				r.late[pstate] = r.late[pstate] || len(r.t.Writes(pstate)) < r.all
 			}
 		}
@@ -287,7 +289,8 @@ func (r *radio) onceForEachPair() bool {
 		}
 		pairs[p] = true
 	}
-	for song, n := range want {
+	for _, song := range slices.Sorted(maps.Keys(want)) {
+		n := want[song]
 		got, err := r.c.PState("Plays", "$$songs").SelectOne(r.t.Context(), Key(song))
 		if err != nil || !Equal(got, n) {
 			return false

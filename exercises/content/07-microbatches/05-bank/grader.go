@@ -4,6 +4,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -102,7 +104,8 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 
 // done reports whether as much was moved as there has to be.
 func (b *bank) done() bool {
-	for who, want := range b.balances {
+	for _, who := range slices.Sorted(maps.Keys(b.balances)) {
+		want := b.balances[who]
 		if !Equal(b.reads("$$balances", Key(who)), want) {
 			return false
 		}

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -77,7 +78,8 @@ func (r *radio) play(song string, times int) {
 // ranking is all songs with their plays, which differ, the one with the most first.
 func (r *radio) ranking() L {
 	var out L
-	for song, n := range r.plays {
+	for _, song := range slices.Sorted(maps.Keys(r.plays)) {
+		n := r.plays[song]
 		out = append(out, L{song, n})
 	}
 	slices.SortFunc(out, func(a, b any) int { return b.(L)[1].(int) - a.(L)[1].(int) })

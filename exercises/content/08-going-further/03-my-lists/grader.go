@@ -4,6 +4,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -168,7 +170,8 @@ func (a *app) incomplete(got any, want M) {
 			"$$lists has what is known of them.")
 		return
 	}
-	for id, v := range page {
+	for _, id := range slices.SortedFunc(maps.Keys(page), Compare) {
+		v := page[id]
 		switch {
 		case grade.Field(v, "name") == nil && Equal(id, a.id("gone")):
 			a.t.Diagnose("list-that-is-gone", "There is a list without a name: it was removed, and the profile names "+
@@ -185,7 +188,8 @@ func (a *app) incomplete(got any, want M) {
 			return
 		}
 	}
-	for _, v := range page {
+	for _, id := range slices.SortedFunc(maps.Keys(page), Compare) {
+		v := page[id]
 		entry, _ := v.(map[any]any)
 		if _, ok := entry["name"]; ok {
 			if _, ok := entry["open"]; ok {

@@ -3,6 +3,8 @@
 package main
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -184,9 +186,10 @@ func incomplete(t *grade.T, got any) {
 
 // ofOneTask says why a report is wrong on many tasks that is right on one.
 func ofOneTask(t *grade.T, got any) {
-	for product, w := range want {
+	for _, product := range slices.SortedFunc(maps.Keys(want), Compare) {
+		w := want[product]
 		ordered := grade.Field(grade.Field(got, product.(string)), "ordered")
-		if ordered == nil || Equal(ordered, grade.Field(w, "ordered")) && !Equal(ordered, 0) {
+		if ordered == nil || Equal(ordered, grade.Field(w, "ordered")) {
 			continue
 		}
 		if n, _ := ordered.(int64); n > int64(grade.Field(w, "ordered").(int64)) {

@@ -3,6 +3,8 @@
 package main
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,7 +27,8 @@ func Grade(t *grade.T) {
 		refused(t, err.Error())
 	}
 	t.NoError("Shop launches", err)
-	for name, country := range homes {
+	for _, name := range slices.Sorted(maps.Keys(homes)) {
+		country := homes[name]
 		_, err := c.Depot("Users", "*users").Append(t.Context(), User{name, country})
 		t.NoError("users are known", err)
 	}

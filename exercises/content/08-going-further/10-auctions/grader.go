@@ -4,6 +4,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -138,7 +140,8 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 			k.Fail("no-map", "sold answers %v, and a Map from items to names is wanted. CompoundOf makes one of many rows.", Value(got))
 			return
 		}
-		for item, by := range answer {
+		for _, item := range slices.SortedFunc(maps.Keys(answer), Compare) {
+			by := answer[item]
 			name, _ := item.(string)
 			winner, over := want[name]
 			switch bids := h.bids[name]; {
@@ -201,7 +204,7 @@ func (h *hall) comesLater(want M) bool {
 	h.t.Pass(10 * time.Minute)
 	for range 5 { // a query begins on any task
 		got, _ := h.c.Query("Auctions", "sold").Invoke(h.t.Context())
-		for item := range want {
+		for _, item := range slices.SortedFunc(maps.Keys(want), Compare) {
 			if grade.Field(got, fmt.Sprint(item)) == nil {
 				return false
 			}

@@ -129,7 +129,8 @@ func (l *links) follow(faults string, codes ...string) (ok bool) {
 		l.clicks[code]++
 	}
 	counted := func() bool {
-		for code, n := range l.clicks {
+		for _, code := range slices.Sorted(maps.Keys(l.clicks)) {
+			n := l.clicks[code]
 			if got, _ := l.read("$$clicks", code).(int64); int(got) < n {
 				return false
 			}

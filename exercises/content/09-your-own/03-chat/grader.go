@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -150,7 +151,8 @@ func (c *chat) overview(who, what string) (ok bool) {
 		if ok = Equal(got, want) || len(want) == 0 && (got == nil || Equal(got, M{})); ok {
 			return
 		}
-		for room, text := range seen {
+		for _, room := range slices.SortedFunc(maps.Keys(seen), Compare) {
+			text := seen[room]
 			name, _ := room.(string)
 			switch {
 			case !slices.Contains(c.rooms[who], name):

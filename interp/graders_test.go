@@ -1,0 +1,81 @@
+package interp_test
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
+)
+
+// A verdict depends only on the answer and the seed. Go iterates over a map in random order, so a grader that appends
+// records in such a loop, or names the first mistake that it finds there, would judge differently from run to run.
+func TestGradersDoNotDependOnMapOrder(t *testing.T) {
+	reported := map[string]bool{} // exercises share helper files
+	for _, e := range exercises.All().Exercises {
+		fset := token.NewFileSet()
+		var files []*ast.File
+		for _, f := range append([]exercises.File{{Name: "main.go", Text: e.Solution}}, e.GraderFor(e.Solution)...) {
+			parsed, err := parser.ParseFile(fset, f.Name, f.Text, parser.SkipObjectResolution)
+			if err != nil && f.Text != nil {
+				t.Fatal(e.ID, err)
+			}
+			if err == nil {
+				files = append(files, parsed)
+			}
+		}
+		info := &types.Info{
+			Types: map[ast.Expr]types.TypeAndValue{}, Selections: map[*ast.SelectorExpr]*types.Selection{},
+		}
+		if _, err := (&types.Config{Importer: symbols.Types}).Check("main", fset, files, info); err != nil {
+			t.Error(e.ID, err)
+			continue
+		}
+		for _, f := range files {
+			if fset.Position(f.Pos()).Filename == "main.go" {
+				continue
+			}
+			for _, at := range orderedByMaps(f, info) {
+				if where := fset.Position(at.Pos()).String(); !reported[where+types.ExprString(at)] {
+					reported[where+types.ExprString(at)] = true
+					t.Errorf("%s, %s: %s is iterated in random order: sort its keys", e.ID, where, types.ExprString(at))
+				}
+			}
+		}
+	}
+}
+
+// orderedByMaps returns the maps that a file ranges over in a loop whose order can matter.
+func orderedByMaps(f *ast.File, info *types.Info) (found []ast.Expr) {
+	for n := range ast.Preorder(f) {
+		if loop, ok := n.(*ast.RangeStmt); ok {
+			if _, ok := info.TypeOf(loop.X).Underlying().(*types.Map); ok && orderMatters(loop.Body, info) {
+				found = append(found, loop.X)
+			}
+		}
+	}
+	return found
+}
+
+// orderMatters reports whether a loop can end early or calls a method, which is how graders use the cluster and
+// report findings. Other loops copy or count.
+func orderMatters(body *ast.BlockStmt, info *types.Info) bool {
+	for n := range ast.Preorder(body) {
+		switch n := n.(type) {
+		case *ast.ReturnStmt:
+			return true
+		case *ast.BranchStmt:
+			if n.Tok == token.BREAK {
+				return true
+			}
+		case *ast.SelectorExpr:
+			if s := info.Selections[n]; s != nil && s.Kind() == types.MethodVal {
+				return true
+			}
+		}
+	}
+	return false
+}
