@@ -67,7 +67,8 @@ func Compile(ctx context.Context, dir string, files map[string][]byte) (program 
 		return "", err
 	}
 	program = filepath.Join(dir, "program")
-	cmd := sandbox.Apart(exec.CommandContext(ctx, "go", "build", "-overlay", list, "-o", program, pkg))
+	// The program runs once, without a debugger. Leaving out its debug information makes linking much faster.
+	cmd := sandbox.Apart(exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-overlay", list, "-o", program, pkg))
 	cmd.Dir = root
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
