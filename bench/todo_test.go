@@ -2,10 +2,12 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -90,11 +92,17 @@ func TestTodoSystems(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				l, err := f.run(t.Context(), 0, 200*time.Millisecond)
+				suite.WithLimit(t, 200*time.Millisecond, func(limit time.Duration) error {
+					l, err := f.run(t.Context(), 0, limit)
+					if err == nil && l.rate == 0 {
+						return errors.New("no command was answered")
+					}
+					if err != nil || l.rate <= 0 || l.p50 <= 0 || l.p99 < l.p50 {
+						t.Errorf("%d in flight: %v %v", flight, l, err)
+					}
+					return nil
+				})
 				f.close()
-				if err != nil || l.rate <= 0 || l.p50 <= 0 || l.p99 < l.p50 {
-					t.Errorf("%d in flight: %v %v", flight, l, err)
-				}
 			}
 		})
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
@@ -37,6 +38,9 @@ func (c *scripted) prelude(t *testing.T) []byte {
 func TestLanguage(t *testing.T) {
 	for _, dir := range scriptDirs {
 		cases := scripts(t, dir)
+		if filepath.Base(dir) == "random" && !*write {
+			cases = cases[:suite.Size(8, len(cases))]
+		}
 		for _, c := range cases {
 			got := runCase(c, c.prelude(t))
 			if *write {

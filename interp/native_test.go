@@ -8,7 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 var (
@@ -27,7 +28,7 @@ func TestNative(t *testing.T) {
 	bins := build(t, names)
 	ran, refused := 0, 0
 	for i, name := range names {
-		r := runWithin(20*time.Second, filepath.Base(name), readFile(t, name))
+		r := runWithin(suite.Patience, filepath.Base(name), readFile(t, name))
 		if len(r.Problems) > 0 {
 			refused++
 			t.Logf("refused: %v", r.Problems[0])

@@ -3,6 +3,7 @@ package program_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"slices"
@@ -16,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -42,24 +44,57 @@ func exercise(t *testing.T, id string) *exercises.Exercise {
 	return e
 }
 
-// The exercises are as their authors say: solutions pass with many seeds, start files do not, and
-// every wrong answer gets its own finding.
+// The exercises are as their authors say: solutions pass, start files do not, and every wrong answer gets its own
+// finding. The default suite grades every start file, and the other answers of a sample; TestNoSlipsInSolutions grades
+// every right answer. The long suite grades everything here, right answers with many seeds.
 func TestCatalog(t *testing.T) {
 	if testing.Short() {
-		t.Skip("it grades 31 exercises with 20 seeds, and each of their wrong answers")
+		t.Skip("it grades every exercise")
 	}
-	p := exercises.Proof{Solutions: true, Starts: true, Wrong: true, Report: func(r exercises.ProofResult) {
-		if r.Problem != "" {
-			t.Errorf("%s, %s: %s", r.Exercise, r.File, r.Problem)
-		}
-	}}
-	p.Options.Timeout = patient.Timeout
-	for seed := range uint64(20) {
-		p.Options.Seeds = append(p.Options.Seeds, seed+1)
+	for _, e := range interpreted() {
+		t.Run(e.ID, func(t *testing.T) {
+			t.Parallel()
+			all := suite.Long() || slices.Contains(sample, e.ID)
+			p := exercises.Proof{
+				IDs: []string{e.ID}, Solutions: all, Starts: true, Wrong: all,
+				Report: func(r exercises.ProofResult) {
+					if r.Problem != "" {
+						t.Errorf("%s, %s: %s", r.Exercise, r.File, r.Problem)
+					}
+				},
+			}
+			p.Options.Timeout = patient.Timeout
+			for seed := range suite.Size[uint64](2, 20) {
+				p.Options.Seeds = append(p.Options.Seeds, seed+1)
+			}
+			if _, err := p.Check(t.Context(), grader(t), exercises.All()); err != nil {
+				t.Fatal(err)
+			}
+		})
 	}
-	if _, err := p.Check(t.Context(), grader(t), exercises.All()); err != nil {
-		t.Fatal(err)
+}
+
+// sample are the exercises that stand for all in the default suite.
+var sample = []string{"first-module", "hash-and-global", "edit-todo"}
+
+// interpreted returns the exercises that need no cluster.
+func interpreted() []*exercises.Exercise {
+	return slices.DeleteFunc(slices.Clone(exercises.All().Exercises), func(e *exercises.Exercise) bool {
+		return e.Commands != ""
+	})
+}
+
+// sampled returns the sample in the default suite, and all exercises that need no cluster in the long one.
+func sampled(t *testing.T) []*exercises.Exercise {
+	t.Helper()
+	if suite.Long() {
+		return interpreted()
 	}
+	var out []*exercises.Exercise
+	for _, id := range sample {
+		out = append(out, exercise(t, id))
+	}
+	return out
 }
 
 // A verdict comes with what happened: every entry is there, and no id is left out.
@@ -146,18 +181,16 @@ func TestDeadline(t *testing.T) {
 	e := exercise(t, "mend-the-counts")
 	endless := strings.Replace(string(e.Start), `setup.DeclareDepot("*depot", Random)`, "for {\n}", 1)
 	g := grader(t)
-	v, c := (*exercises.Verdict)(nil), grade.Check{}
-	// On a busy machine a short time is over before the loop begins.
-	for limit := 300 * time.Millisecond; c.At == "" && limit < patient.Timeout; limit *= 10 {
-		var err error
-		if v, err = g.Grade(t.Context(), e, []byte(endless), exercises.Options{Timeout: limit}); err != nil {
+	suite.WithLimit(t, 500*time.Millisecond, func(limit time.Duration) error {
+		v, err := g.Grade(t.Context(), e, []byte(endless), exercises.Options{Timeout: limit})
+		if err != nil {
 			t.Fatal(err)
 		}
-		c = v.Checks[0]
-	}
-	if v.Status != grade.NotYet || c.Code != "deadline" || !strings.HasPrefix(c.At, "main.go:14:") {
-		t.Errorf("%+v", v.Result)
-	}
+		if c := v.Checks[0]; v.Status != grade.NotYet || c.Code != "deadline" || !strings.HasPrefix(c.At, "main.go:14:") {
+			return fmt.Errorf("%+v", v.Result)
+		}
+		return nil
+	})
 }
 
 // So does an endless loop of dataflow, which the interpreter does not see: only the grader's line that
@@ -167,17 +200,17 @@ func TestDeadlineInDataflow(t *testing.T) {
 	endless := strings.Replace(string(e.Solution), ").Out(\"*key\", \"*value\"),\n	Emit(\"*key\", \"*value\"),", ").Out(\"*k\", \"*v\"),", 1)
 	endless = strings.Replace(endless, "ops.Next(", "ops.Identity(", 1)
 	g := grader(t)
-	var c grade.Check
-	for try := 0; try < 5 && c.At == ""; try++ { // a busy machine may leave the child no time to tell
-		v, err := g.Grade(t.Context(), e, []byte(endless), exercises.Options{Timeout: 1000 * 1e6})
+	suite.WithLimit(t, 500*time.Millisecond, func(limit time.Duration) error {
+		v, err := g.Grade(t.Context(), e, []byte(endless), exercises.Options{Timeout: limit})
 		if err != nil {
 			t.Fatal(err)
 		}
-		c = v.Checks[0]
-	}
-	if c.Code != "deadline" || !strings.HasPrefix(c.At, "main.go:2") || strings.Contains(c.Finding, "grader.go") {
-		t.Errorf("%+v", c)
-	}
+		c := v.Checks[0]
+		if c.Code != "deadline" || !strings.HasPrefix(c.At, "main.go:2") || strings.Contains(c.Finding, "grader.go") {
+			return fmt.Errorf("%+v", c)
+		}
+		return nil
+	})
 }
 
 // What fails in the grader is our fault.
@@ -203,10 +236,7 @@ func TestManyAtOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	var wg sync.WaitGroup
-	for _, e := range exercises.All().Exercises {
-		if e.Commands != "" { // they need a cluster
-			continue
-		}
+	for _, e := range sampled(t) {
 		wg.Go(func() {
 			v, err := g.Grade(t.Context(), e, e.Solution, patient) // they share the cores
 			if err != nil || v.Status != grade.Passed {
@@ -224,11 +254,8 @@ const share = 16
 // answers, which the seed chooses.
 func TestNative(t *testing.T) {
 	g := grader(t)
-	seed := os.Getenv("RAMAWORKSHOP_LONG")
-	for _, e := range exercises.All().Exercises {
-		if e.Commands != "" {
-			continue
-		}
+	seed := os.Getenv(suite.Variable)
+	for _, e := range interpreted() {
 		texts := map[string][]byte{"start": e.Start, "solution": e.Solution}
 		if seed != "" {
 			for _, w := range e.Wrong() {
@@ -241,7 +268,10 @@ func TestNative(t *testing.T) {
 			continue
 		}
 		for name, text := range texts {
-			sameVerdict(t, g, e, name, text)
+			t.Run(e.ID+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				sameVerdict(t, g, e, name, text)
+			})
 		}
 	}
 	e := exercise(t, "mend-the-counts")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -117,18 +118,21 @@ func TestJournalOfLargeRecords(t *testing.T) {
 
 // A program that has to be ended leaves what it did until then.
 func TestJournalOfWhatDoesNotEnd(t *testing.T) {
-	out, printed := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
-		"appends(3, func(i int) any { return i })\n\tfor {\n\t}", 3*time.Second)
-	writes := 0
-	for _, e := range out.Journal {
-		if e.Kind == journal.Write {
-			writes++
+	suite.WithLimit(t, 500*time.Millisecond, func(limit time.Duration) error {
+		out, printed := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
+			"appends(3, func(i int) any { return i })\n\tfor {\n\t}", limit)
+		writes := 0
+		for _, e := range out.Journal {
+			if e.Kind == journal.Write {
+				writes++
+			}
 		}
-	}
-	if writes != 3 || len(out.Mistakes) != 1 || !strings.Contains(out.Mistakes[0].Text, "did not end within 3s") ||
-		printed != "begun\n" {
-		t.Errorf("%d writes, %v, %q", writes, out.Mistakes, printed)
-	}
+		if writes != 3 || len(out.Mistakes) != 1 || printed != "begun\n" ||
+			!strings.Contains(out.Mistakes[0].Text, fmt.Sprint("did not end within ", limit)) {
+			return fmt.Errorf("%d writes, %v, %q", writes, out.Mistakes, printed)
+		}
+		return nil
+	})
 }
 
 // A panic with a long text is told by its beginning.

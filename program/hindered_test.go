@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // pages counts visits in a PState for keys of a type; what it gets are texts.
@@ -102,40 +104,41 @@ func TestHindered(t *testing.T) {
 				if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 					t.Fatal(err)
 				}
-				o := withOutput(way.options)
-				if c.late {
-					o.Timeout = 3 * time.Second
-				}
-				out, err := way.run(t.Context(), file, o)
-				if errors.Is(err, exercises.ErrNoToolchain) {
-					t.Skip(err)
-				}
-				if err != nil {
-					t.Fatal(err)
-				}
 				at := strings.Replace(c.at, "main.go", "its.go", 1)
 				if way.name == "compiled" {
 					at = strings.TrimSuffix(at, ":3")
 				}
-				switch {
-				case c.want == "" && len(out.Hindered) > 0:
-					t.Errorf("nothing fails: %v", out.Hindered)
-				case c.want != "" && (len(out.Hindered) != 1 || out.Hindered[0].At != at ||
-					!strings.HasPrefix(out.Hindered[0].Text, c.want)):
-					t.Errorf("got %v, want at %s: %s…", out.Hindered, at, c.want)
-				}
-				if again := strings.HasSuffix(out.Note, "but a topology fails at the end. Run it again with --seed 1"); again !=
-					(way.name == "seeds" && c.want != "" && !c.late) {
-					t.Errorf("it notes %q", out.Note)
-				}
-				if !c.late {
-					if len(out.Mistakes) > 0 {
-						t.Errorf("it ends well: %v", out.Mistakes)
+				try := func(limit time.Duration) error {
+					o := withOutput(way.options)
+					o.Timeout = limit
+					out, err := way.run(t.Context(), file, o)
+					if errors.Is(err, exercises.ErrNoToolchain) {
+						t.Skip(err)
 					}
-					return
+					if err != nil {
+						t.Fatal(err)
+					}
+					again := strings.HasSuffix(out.Note, "but a topology fails at the end. Run it again with --seed 1")
+					switch {
+					case c.want == "" && len(out.Hindered) > 0:
+						return fmt.Errorf("nothing fails: %v", out.Hindered)
+					case c.want != "" && (len(out.Hindered) != 1 || out.Hindered[0].At != at ||
+						!strings.HasPrefix(out.Hindered[0].Text, c.want)):
+						return fmt.Errorf("got %v, want at %s: %s…", out.Hindered, at, c.want)
+					case again != (way.name == "seeds" && c.want != "" && !c.late):
+						return fmt.Errorf("it notes %q", out.Note)
+					case !c.late && len(out.Mistakes) > 0:
+						return fmt.Errorf("it ends well: %v", out.Mistakes)
+					case c.late && (len(out.Mistakes) != 1 || strings.Contains(out.Mistakes[0].Text, "too large") ||
+						strings.HasSuffix(out.Mistakes[0].Text, topologyFails) != (c.want != "")):
+						return fmt.Errorf("at the limit: %v", out.Mistakes)
+					}
+					return nil
 				}
-				if len(out.Mistakes) != 1 || strings.HasSuffix(out.Mistakes[0].Text, topologyFails) != (c.want != "") {
-					t.Errorf("at the limit: %v", out.Mistakes)
+				if c.late {
+					suite.WithLimit(t, time.Second, try)
+				} else if err := try(suite.Patience); err != nil {
+					t.Error(err)
 				}
 			})
 		}
@@ -150,7 +153,7 @@ func TestNotHinderedByFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, faults := range []string{"lose hop 1; lose hop 2", "stop; lose"} {
-		for _, histories := range []int{0, 300} {
+		for _, histories := range []int{0, suite.Size(30, 300)} {
 			out, err := Run(t.Context(), file, RunOptions{
 				Stdout: io.Discard, Stderr: io.Discard, Faults: faults, Histories: histories, Ordered: histories == 0,
 			})
@@ -172,6 +175,9 @@ func TestHinderedAndReturned(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, way := range ways {
+		if way.name == "compiled" && !suite.Long() {
+			continue // TestHindered compiles a program
+		}
 		out, err := way.run(t.Context(), file, withOutput(way.options))
 		if errors.Is(err, exercises.ErrNoToolchain) {
 			continue
@@ -194,6 +200,9 @@ func main() { log.Fatal(run(context.Background())) }
 		t.Fatal(err)
 	}
 	for _, way := range ways {
+		if way.name == "compiled" && !suite.Long() {
+			continue // TestHindered compiles a program
+		}
 		out, err := way.run(t.Context(), file, withOutput(way.options))
 		if errors.Is(err, exercises.ErrNoToolchain) {
 			continue

@@ -8,28 +8,33 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // The limit of time is that of one history, not of all together.
 func TestLimitOfHistories(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
 	for _, c := range []struct{ body, want string }{
-		{"time.Sleep(400 * time.Millisecond)", "All 12 histories went well"},
+		{"time.Sleep(limit * 2 / 15)", "All 12 histories went well"},
 		{"select {}", "History 1 of 12 does not come to its end. Run it again with --seed 1"},
 	} {
-		text := "package main\n\nimport \"time\"\n\nvar _ = time.Second\n\nfunc main() {\n\t" + c.body + "\n}\n"
-		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		out, err := Run(t.Context(), file, RunOptions{
-			Stdout: io.Discard, Stderr: io.Discard, Histories: 12, Timeout: 3 * time.Second,
+		suite.WithLimit(t, time.Second, func(limit time.Duration) error {
+			text := fmt.Sprintf("package main\n\nimport \"time\"\n\nconst limit = time.Duration(%d)\n\nfunc main() {\n\t%s\n}\n",
+				limit, c.body)
+			if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			out, err := Run(t.Context(), file, RunOptions{Stdout: io.Discard, Stderr: io.Discard, Histories: 12, Timeout: limit})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !strings.HasPrefix(out.Note, c.want) {
+				return fmt.Errorf("%s: %s, %v", c.body, out.Note, out.Mistakes)
+			}
+			return nil
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !strings.HasPrefix(out.Note, c.want) {
-			t.Errorf("%s: %s, %v", c.body, out.Note, out.Mistakes)
-		}
 	}
 }
 
@@ -50,7 +55,7 @@ import (
 func Main(context.Context) error {
 	c := NewCluster()
 	defer c.Close()
-	for range 2000 {
+	for range 20_000 { // real pauses would exceed the time limit
 		time.Sleep(10 * time.Millisecond)
 	}
 	var done atomic.Bool
@@ -71,7 +76,7 @@ func Main(context.Context) error {
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	out, err := Run(t.Context(), file, RunOptions{Stdout: io.Discard, Stderr: io.Discard, Histories: 2, Timeout: 15 * time.Second})
+	out, err := Run(t.Context(), file, RunOptions{Stdout: io.Discard, Stderr: io.Discard, Histories: 2, Timeout: suite.Patience})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,8 +87,9 @@ func Main(context.Context) error {
 
 // A history that fails only once is told with what it said then. This one fails until a certain time has come.
 func TestHistoryThatDoesNotRepeat(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
-	text := fmt.Sprintf(`package main
+	const text = `package main
 
 import (
 	"context"
@@ -99,16 +105,19 @@ func Main(context.Context) error {
 	time.Sleep(wait)
 	return errors.New("the first time")
 }
-`, time.Now().Add(5*time.Second).UnixMilli())
-	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	out, err := Run(t.Context(), file, RunOptions{Stdout: io.Discard, Stderr: io.Discard, Histories: 2, Timeout: 15 * time.Second})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !strings.HasPrefix(out.Note, "History 1 of 2 failed, and did not when it was run again") || len(out.Mistakes) != 1 ||
-		!strings.Contains(out.Mistakes[0].Text, "the first time") {
-		t.Errorf("%s, %v", out.Note, out.Mistakes)
-	}
+`
+	suite.WithLimit(t, time.Second, func(limit time.Duration) error {
+		if err := os.WriteFile(file, fmt.Appendf(nil, text, time.Now().Add(limit).UnixMilli()), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		out, err := Run(t.Context(), file, RunOptions{Stdout: io.Discard, Stderr: io.Discard, Histories: 2, Timeout: suite.Patience})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.HasPrefix(out.Note, "History 1 of 2 failed, and did not when it was run again") || len(out.Mistakes) != 1 ||
+			!strings.Contains(out.Mistakes[0].Text, "the first time") {
+			return fmt.Errorf("%s, %v", out.Note, out.Mistakes)
+		}
+		return nil
+	})
 }

@@ -17,10 +17,7 @@ import (
 // A learner may give a name to something of their own that the grader has, too: here, all of them.
 func TestNamesOfTheGrader(t *testing.T) {
 	g := grader(t)
-	for _, e := range exercises.All().Exercises {
-		if e.Commands != "" { // they need a cluster
-			continue
-		}
+	for _, e := range sampled(t) {
 		own, err := parser.ParseFile(token.NewFileSet(), "main.go", e.Solution, 0)
 		if err != nil {
 			t.Fatal(err)

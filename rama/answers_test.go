@@ -15,11 +15,13 @@ import (
 // An event that has left the task of its record asks for something, and gets it or fails with it: what comes
 // back goes to the task that asked, and what is reported to that of the record, whichever threads run them.
 func TestAnswersFindTheirTask(t *testing.T) {
+	// A retry of a failed record could share a batch with a later record, which would fail with it.
+	once := func(depot string) SourceOptions { return SourceOptions{Depot: depot, Retry: NoRetry} }
 	other := Module("Other", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy("to"))
 		s := topologies.Stream("s")
 		s.DeclarePState("$$n", MapSchema(String, Long))
-		s.Source("*in", Keys("*to", "*fails"),
+		s.SourceWith(once("*in"), Keys("*to", "*fails"),
 			LocalTransform("$$n", Key("*to"), TermVal(1)),
 			If("*fails", Throw("refused there")))
 	})
@@ -61,9 +63,9 @@ func TestAnswersFindTheirTask(t *testing.T) {
 				setup.DeclareDepot("*log", Random)
 				setup.MirrorDepot("*other", "Other", "*in")
 				setup.MirrorPState("$$n", "Other", "$$n")
-				topologies.Stream("log").Source("*log", "*fails", If("*fails", Throw("refused there")))
+				topologies.Stream("log").SourceWith(once("*log"), "*fails", If("*fails", Throw("refused there")))
 				body := slices.Concat([]Stmt{HashPartition("*to")}, way, []Stmt{AckReturn("*got")})
-				topologies.Stream("s").Source("*in", Keys("*to", "*fails"), body...)
+				topologies.Stream("s").SourceWith(once("*in"), Keys("*to", "*fails"), body...)
 			})
 			if err := c.Launch(t.Context(), m, Launch{Tasks: 8, Threads: 4}); err != nil {
 				t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -207,29 +208,36 @@ func TestDestroy(t *testing.T) {
 
 // Whoever waits when a module is destroyed or the cluster is closed is told which.
 func TestStopAnswersEveryone(t *testing.T) {
-	stuck := func() (*Cluster, *Future) {
-		c := NewCluster()
-		started, release := make(chan bool), make(chan bool)
-		launch(t, c, 1, Random, nil, "*r", Call(func(any) any { started <- true; <-release; return nil }, "*r"))
-		f := c.Depot("M", "*in").AppendAsync(t.Context(), 1)
-		<-started
-		g := c.Depot("M", "*in").AppendAsync(t.Context(), 2) // waits in the inbox
-		time.AfterFunc(20*time.Millisecond, func() { close(release) })
-		t.Cleanup(func() { f.Wait(context.Background()); c.Close() })
-		return c, g
+	for _, end := range []struct {
+		stop func(c *Cluster) error
+		want error
+		text string
+	}{
+		{func(c *Cluster) error { return c.Destroy(t.Context(), "M") }, ErrModuleNotFound, `module "M" was destroyed`},
+		{(*Cluster).Close, ErrClosed, ""},
+	} {
+		// Stopping waits for the thread, so a timer releases it.
+		suite.WithLimit(t, 20*time.Millisecond, func(limit time.Duration) error {
+			c := NewCluster()
+			defer c.Close()
+			started, release := make(chan bool, 2), make(chan bool)
+			launch(t, c, 1, Random, nil, "*r", Call(func(any) any { started <- true; <-release; return nil }, "*r"))
+			running := c.Depot("M", "*in").AppendAsync(t.Context(), 1)
+			defer running.Wait(t.Context())
+			<-started
+			queued := c.Depot("M", "*in").AppendAsync(t.Context(), 2) // waits in the inbox
+			time.AfterFunc(limit, func() { close(release) })
+			if err := end.stop(c); err != nil {
+				t.Fatal(err)
+			}
+			_, err := queued.Wait(t.Context())
+			if err == nil {
+				return errors.New("the second record was processed")
+			}
+			is(t, err, end.want, end.text)
+			return nil
+		})
 	}
-	c, f := stuck()
-	if err := c.Destroy(t.Context(), "M"); err != nil {
-		t.Fatal(err)
-	}
-	_, err := f.Wait(t.Context())
-	is(t, err, ErrModuleNotFound, `module "M" was destroyed`)
-	c, f = stuck()
-	if err := c.Close(); err != nil {
-		t.Fatal(err)
-	}
-	_, err = f.Wait(t.Context())
-	is(t, err, ErrClosed, "")
 }
 
 // Clients that come, give up and go while the cluster closes: each gets an answer that is true.
@@ -289,7 +297,7 @@ func TestNothingIsLeftRunning(t *testing.T) {
 		p.Transform(TermVal(1))
 		p.Close()
 	}
-	for end := time.Now().Add(5 * time.Second); runtime.NumGoroutine() > before; time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(suite.Patience); runtime.NumGoroutine() > before; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			stacks := make([]byte, 1<<16)
 			t.Fatalf("%d goroutines, before %d:\n%s", runtime.NumGoroutine(), before, stacks[:runtime.Stack(stacks, true)])

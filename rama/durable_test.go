@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -82,7 +83,7 @@ func TestProgressIsNotRepeated(t *testing.T) {
 			for i, want := range []int64{11, 11, 10, 10} {
 				k := fmt.Sprint("k", i)
 				// The mended record is processed again soon after the launch.
-				for end := time.Now().Add(10 * time.Second); total(t, c, 2, k) < want && time.Now().Before(end); {
+				for end := time.Now().Add(suite.Patience); total(t, c, 2, k) < want && time.Now().Before(end); {
 					time.Sleep(time.Millisecond)
 				}
 				if got := total(t, c, 2, k); got != want+int64(round) {

@@ -13,13 +13,14 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
 // soon is for what may not take for ever.
 func soon(t testing.TB) context.Context {
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), suite.Patience)
 	t.Cleanup(cancel)
 	return ctx
 }
@@ -62,7 +63,7 @@ func TestStorageStops(t *testing.T) {
 	}
 	select {
 	case <-ended:
-	case <-time.After(20 * time.Second):
+	case <-time.After(suite.Patience):
 		t.Error("who follows a value is not told")
 	}
 	if err := c.Close(); err == nil || !strings.Contains(err.Error(), "storage stopped: ") {
@@ -164,7 +165,7 @@ func TestUnreadableRecords(t *testing.T) {
 		count := func(want int64) {
 			t.Helper()
 			var got any
-			for end := time.Now().Add(20 * time.Second); got != want && time.Now().Before(end); time.Sleep(time.Millisecond) {
+			for end := time.Now().Add(suite.Patience); got != want && time.Now().Before(end); time.Sleep(time.Millisecond) {
 				got, _ = c.PState(module, "$$count").SelectOne(t.Context(), Stay)
 			}
 			if got != want {
@@ -197,7 +198,7 @@ func TestUnreadableRecords(t *testing.T) {
 // waitsAt returns the record at or behind an offset that a topology cannot read, nil when it has come to the end.
 func waitsAt(t *testing.T, c *Cluster, module string, from int64) *task.FailingRecord {
 	t.Helper()
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
 		fs, err := Engine(c).Failing(t.Context(), module, "late")
 		if err != nil {
 			t.Fatal(err)

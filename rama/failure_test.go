@@ -26,6 +26,7 @@ func TestFailure(t *testing.T) {
 			!strings.HasPrefix(te.At, "failure_test.go:") {
 			t.Fatalf("got %v", err)
 		}
+		awaitRetries(t, c)
 		for range 3 {
 			if _, err := d.Append(t.Context(), M{"k": "b", "n": 1}); err != nil {
 				t.Fatal(err)
@@ -103,5 +104,14 @@ func TestABadRecordFailsAlone(t *testing.T) {
 		if got := total(t, c, 2, "n"); got != 19 {
 			t.Errorf("%s: %d of 19 good records are processed", name, got)
 		}
+	}
+}
+
+// awaitRetries makes appends to *in of M wait for retries instead of failing. A good record fails, and is retried, when
+// it happens to share a batch with the retry of a bad one.
+func awaitRetries(t *testing.T, c *Cluster) {
+	t.Helper()
+	if err := Engine(c).SetOption(t.Context(), "M", "*in", "depot.ack.failure.on.any.streaming.failure", false); err != nil {
+		t.Fatal(err)
 	}
 }

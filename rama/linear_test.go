@@ -9,6 +9,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -82,7 +83,7 @@ func TestLinearizable(t *testing.T) {
 			}()
 		}
 		wg.Wait()
-		if result := porcupine.CheckOperationsTimeout(counter, history, 20*time.Second); result != porcupine.Ok {
+		if result := porcupine.CheckOperationsTimeout(counter, history, suite.Patience); result != porcupine.Ok {
 			t.Errorf("the history of %d calls is %s: no order of them explains it", len(history), result)
 		}
 	})

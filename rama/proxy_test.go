@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -58,7 +59,7 @@ func (s *seen) change(now, old any, d Diff) {
 // wait waits until the callback was called n times, and returns what it was told.
 func (s *seen) wait(t *testing.T, n int) []string {
 	t.Helper()
-	for end := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
 		s.mu.Lock()
 		lines, bad := s.lines, s.bad
 		s.mu.Unlock()
@@ -160,6 +161,7 @@ func TestProxy(t *testing.T) {
 		if _, err := c.Depot("M", "*in").Append(t.Context(), M{"k": "a", "do": "fail"}); err == nil {
 			t.Error("it did not fail")
 		}
+		awaitRetries(t, c)
 		append1(t, c, M{"k": "a", "v": L{1}})
 		append1(t, c, M{"k": "a", "do": "clear"})
 		want := []string{"resync = nil", "value = 1", "value = [1]", "value = nil"}

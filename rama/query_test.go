@@ -218,10 +218,10 @@ func TestSimQueries(t *testing.T) {
 func TestSlowQuery(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
-	goOn := make(chan bool)
+	goOn := map[int]chan bool{1: make(chan bool), 2: make(chan bool), 3: make(chan bool)} // by the query's argument
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.SetOption("", "topology.query.timeout.millis", 20)
-		topologies.Query("slow", In("*n"), "*v", Call(func(n int) int { <-goOn; return n }, "*n").Out("*v"), OriginPartition())
+		topologies.Query("slow", In("*n"), "*v", Call(func(n int) int { <-goOn[n]; return n }, "*n").Out("*v"), OriginPartition())
 	})
 	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
 		t.Fatal(err)
@@ -231,11 +231,11 @@ func TestSlowQuery(t *testing.T) {
 	if !errors.Is(err, ErrTimeout) || !errors.As(err, &te) || te.Topology != "slow" || te.At == "" {
 		t.Errorf("a slow query ends with %v", err)
 	}
-	goOn <- true
+	close(goOn[1])
 	if err := Engine(c).SetOption(t.Context(), "M", "slow", "topology.query.timeout.millis", int64(60_000)); err != nil {
 		t.Fatal(err)
 	}
-	go func() { goOn <- true }()
+	close(goOn[2])
 	if v, err := c.Query("M", "slow").Invoke(t.Context(), 2); err != nil || !Equal(v, 2) {
 		t.Errorf("with more time it answers %v, %v", v, err)
 	}
@@ -245,5 +245,5 @@ func TestSlowQuery(t *testing.T) {
 	if _, err := c.Query("M", "slow").Invoke(t.Context(), 3); err == nil || !strings.Contains(err.Error(), "longer than 10ms") {
 		t.Errorf("with less time it ends with %v", err)
 	}
-	close(goOn)
+	close(goOn[3])
 }

@@ -1,11 +1,13 @@
 package rama_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -16,13 +18,17 @@ func TestTally(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
 	inside, goOn := make(chan bool), make(chan bool)
+	bad := int64(101) // its retries must not share a batch with the slow record
+	for value.TaskOf(bad, 4) == value.TaskOf(int64(100), 4) {
+		bad++
+	}
 	err := c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy(ops.Identity))
 		s := topologies.Stream("stream")
 		s.DeclarePState("$$p", MapSchema(Long, Long))
 		s.Source("*in", "*n",
 			If(ops.Eq("*n", 100), Call(func() { inside <- true; <-goOn })),
-			If(ops.Eq("*n", 101), Throw("no")),
+			If(ops.Eq("*n", bad), Throw("no")),
 			DirectPartition(0),
 			LocalTransform("$$p", Key("*n"), TermVal(1)),
 			LocalTransform("$$p", Key("*n"), TermVal(2)))
@@ -67,7 +73,7 @@ func TestTally(t *testing.T) {
 	if _, err := c.Query("M", "query").Invoke(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := in.Append(t.Context(), 101); err == nil {
+	if _, err := in.Append(t.Context(), bad); err == nil {
 		t.Fatal("what fails is appended")
 	}
 	all, events, appended, late := sum(time.Minute)
@@ -89,11 +95,14 @@ func TestTally(t *testing.T) {
 	if all, _, appended, late := sum(time.Millisecond); late == 0 || appended != 21 || all[0].Records != 20 {
 		t.Errorf("%d threads late, %d records, %+v", late, appended, all[0])
 	}
-	for _, th := range part.Tally(time.Millisecond) {
-		if d := th.Doing; th.Late && (d == nil || d.Topology != "stream" || d.Depot != "*in" || th.For <= 0 || th.Ran.Sum < th.For) {
-			t.Errorf("thread %d is late for %v, has run %v, and runs %v", th.Thread, th.For, th.Ran.Sum, d)
+	eventually(t, func() error { // on a loaded machine an idle thread can be late, too
+		for _, th := range part.Tally(time.Millisecond) {
+			if d := th.Doing; th.Late && (d == nil || d.Topology != "stream" || d.Depot != "*in" || th.For <= 0 || th.Ran.Sum < th.For) {
+				return fmt.Errorf("thread %d is late for %v, has run %v, and runs %v", th.Thread, th.For, th.Ran.Sum, d)
+			}
 		}
-	}
+		return nil
+	})
 	goOn <- true
 	if _, err := slow.Wait(t.Context()); err != nil {
 		t.Fatal(err)

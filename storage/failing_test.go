@@ -14,6 +14,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // script is a run whose file system may fail at any point: a folder is made, filled until tables are
@@ -147,11 +149,11 @@ func inTime(t *testing.T, what string, f func() error) {
 		if err != nil {
 			t.Errorf("%s: %v", what, err)
 		}
-	case <-time.After(20 * time.Second):
+	case <-time.After(suite.Patience):
 		buf := make([]byte, 1<<20)
 		t.Fatalf("%s: hangs\n%s", what, buf[:runtime.Stack(buf, true)])
 	}
-	for end := time.Now().Add(5 * time.Second); runtime.NumGoroutine() > before; time.Sleep(100 * time.Microsecond) {
+	for end := time.Now().Add(suite.Patience); runtime.NumGoroutine() > before; time.Sleep(100 * time.Microsecond) {
 		if time.Now().After(end) {
 			buf := make([]byte, 1<<20)
 			t.Fatalf("%s: goroutines are left\n%s", what, buf[:runtime.Stack(buf, true)])
@@ -193,7 +195,7 @@ func TestEveryFailure(t *testing.T) {
 }
 
 func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, stays bool) {
-	for n := int64(1); ; n++ {
+	for n := int64(1); ; n += suite.Size(1+n/3, 1) { // the default suite takes growing steps
 		mem := vfs.NewCrashableMem()
 		var count atomic.Int64
 		s := &script{fs: errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {

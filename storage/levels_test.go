@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // A damaged table is an error of who reads it. Writes go on, also when the tables behind it can no longer be
@@ -38,7 +40,7 @@ func TestDamagedTable(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-		case <-time.After(20 * time.Second):
+		case <-time.After(suite.Patience):
 			t.Fatalf("write %d hangs", i)
 		}
 	}

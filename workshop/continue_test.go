@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -95,7 +96,7 @@ func TestContinuesQuietly(t *testing.T) {
 		if s.Exercise != after || string(s.Text) != "mine" || !s.Start {
 			t.Errorf("got %s, %.40q, %v", s.Exercise.ID, s.Text, s.Start)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(suite.Patience):
 		t.Error("nothing was told")
 	}
 }

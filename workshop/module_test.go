@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/stubgen"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -174,12 +175,13 @@ func TestModuleOfEarlierVersions(t *testing.T) {
 		open(t, dir)
 		mod := filepath.Join(dir, "go.mod")
 		writeFile(t, mod, c.was)
-		begin(t, open(t, dir))
+		f := open(t, dir)
+		begin(t, f)
 		if got := readFile(t, mod); got != c.want {
 			t.Errorf("%s:\n%s\nwant\n%s", name, got, c.want)
 		}
 		if name == "as it was" {
-			if out, err := vet(dir, "./..."); err != nil {
+			if out, err := vet(dir, suite.Size(filepath.Dir(f.File(f.Catalog.Exercises[1])), "./...")); err != nil {
 				t.Errorf("%v\n%s", err, out)
 			}
 		}

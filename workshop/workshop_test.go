@@ -4,12 +4,14 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/stubgen"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -260,12 +262,16 @@ func TestWatch(t *testing.T) {
 	}
 	next := func() workshop.Saved {
 		t.Helper()
-		select {
-		case s := <-ch:
-			return s
-		case <-time.After(10 * time.Second):
-			t.Fatal("a save was not seen")
-			return workshop.Saved{}
+		for {
+			select {
+			case s := <-ch:
+				// On a loaded machine the watcher can see a file between its truncation and the write.
+				if len(s.Text) > 0 && !slices.ContainsFunc(s.Beside, func(b exercises.File) bool { return len(b.Text) == 0 }) {
+					return s
+				}
+			case <-time.After(suite.Patience):
+				t.Fatal("a save was not seen")
+			}
 		}
 	}
 	e := f.Catalog.Exercises[1]
@@ -286,7 +292,8 @@ func TestWatch(t *testing.T) {
 	if s := next(); s.Exercise != e || len(s.Beside) != 1 || s.Beside[0].Name != "helper.go" {
 		t.Errorf("got %+v", s)
 	}
-	if err := os.RemoveAll(filepath.Dir(f.File(e))); err != nil {
+	// Without main.go, what is left during the removal is not a save.
+	if err := errors.Join(os.Remove(f.File(e)), os.RemoveAll(filepath.Dir(f.File(e)))); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Mkdir(filepath.Dir(f.File(e)), 0o755); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/defined"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -147,7 +148,7 @@ func TestWay(t *testing.T) {
 func TestSimFaults(t *testing.T) {
 	var all task.Had
 	said := map[string]int{}
-	for seed := uint64(1); seed <= 60; seed++ {
+	for seed := uint64(1); seed <= suite.Size[uint64](15, 60); seed++ {
 		faults := task.Faults{Drop: 0.15, Duplicate: 0.15, Restart: 0.02, Crash: 0.01, Tell: seed%2 == 0}
 		got, had, turns := run(t, seed, 1, faults)
 		all = all.Plus(had)

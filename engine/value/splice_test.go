@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // TestSplice compares lists of all sizes with slices, also where little changes near an end.
 func TestSplice(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
-	for range 2000 {
+	for range suite.Size(400, 2000) {
 		want := make([]any, rng.IntN(400))
 		for i := range want {
 			want[i] = int64(i)

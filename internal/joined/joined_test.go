@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/defined"
 	"github.com/ramaworkshop/ramaworkshop/internal/joined"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -288,14 +289,7 @@ func TestLeaveEndless(t *testing.T) {
 		}
 		waits = append(waits, p)
 	}
-	want := task.Busy{Topology: "s", Depot: "*d"}
-	var busy []task.Busy
-	for end := time.Now().Add(20 * time.Second); len(busy) == 0 && time.Now().Before(end); { // the thread has to come to it
-		busy = part.Busy(20 * time.Millisecond)
-	}
-	if len(busy) != 1 || busy[0] != want {
-		t.Errorf("it is held by %v, want %v", busy, want)
-	}
+	heldBy(t, part, task.Busy{Topology: "s", Depot: "*d"})
 	if err := c.Leave(t.Context(), "Endless", false); !errors.Is(err, task.ErrEndless) {
 		t.Errorf("it leaves with %v", err)
 	}
@@ -337,13 +331,23 @@ func TestBusyMigrating(t *testing.T) {
 	if _, err := c.Append("Moves", "*d", int64(7), task.AppendAck); err != nil {
 		t.Fatal(err)
 	}
-	var busy []task.Busy
-	for end := time.Now().Add(20 * time.Second); len(busy) == 0 && time.Now().Before(end); {
-		busy = part.Busy(20 * time.Millisecond)
-	}
-	want := task.Busy{Task: value.TaskOf(int64(7), 2), Migrating: "*d", Migration: "m1"}
-	if len(busy) != 1 || busy[0] != want {
-		t.Errorf("it is held by %v, want %v", busy, want)
+	heldBy(t, part, task.Busy{Task: value.TaskOf(int64(7), 2), Migrating: "*d", Migration: "m1"})
+}
+
+// heldBy waits until want is all that blocks the threads of a module. On a loaded machine, other threads can appear
+// blocked for a moment.
+func heldBy(t *testing.T, part interface {
+	Busy(time.Duration) []task.Busy
+}, want task.Busy) {
+	t.Helper()
+	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
+		busy := part.Busy(20 * time.Millisecond)
+		if len(busy) == 1 && busy[0] == want {
+			return
+		}
+		if time.Now().After(end) {
+			t.Fatalf("it is held by %v, want %v", busy, want)
+		}
 	}
 }
 
@@ -373,22 +377,20 @@ func TestPartitionsOfSome(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var busy []task.Busy
-	for end := time.Now().Add(20 * time.Second); len(busy) == 0 && time.Now().Before(end); {
-		busy = part.Busy(20 * time.Millisecond)
-	}
-	if len(busy) != 1 {
-		t.Fatalf("it is held by %v", busy)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-	defer cancel()
-	ps, err := c.Partitions(ctx, "Half", "*d")
-	if err != nil || len(ps) != 4 {
-		t.Fatal(ps, err)
-	}
-	for i, p := range ps {
-		if silent := i%2 == busy[0].Task%2; silent != errors.Is(p.Err, context.DeadlineExceeded) || !silent && p.Err != nil {
-			t.Errorf("while task %d is busy, partition %d is %+v", busy[0].Task, i, p)
+	held := value.TaskOf(int64(1), 4)
+	heldBy(t, part, task.Busy{Task: held, Topology: "s", Depot: "*d"})
+	suite.WithLimit(t, 100*time.Millisecond, func(limit time.Duration) error {
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		defer cancel()
+		ps, err := c.Partitions(ctx, "Half", "*d")
+		if err != nil || len(ps) != 4 {
+			return fmt.Errorf("got %v, %v", ps, err)
 		}
-	}
+		for i, p := range ps {
+			if silent := i%2 == held%2; silent != errors.Is(p.Err, context.DeadlineExceeded) || !silent && p.Err != nil {
+				return fmt.Errorf("while task %d is busy, partition %d is %+v", held, i, p)
+			}
+		}
+		return nil
+	})
 }

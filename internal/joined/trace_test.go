@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/internal/defined"
 	"github.com/ramaworkshop/ramaworkshop/internal/joined"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -45,7 +46,7 @@ func around(t *testing.T) *joined.Cluster {
 // the appender was told.
 func way(t *testing.T, c *joined.Cluster, of trace.Record, whole func(w telemetry.Way) bool) telemetry.Way {
 	t.Helper()
-	for end := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
 		told, err := c.Traces(t.Context(), "Around", of)
 		if err != nil {
 			t.Fatal(err)

@@ -12,11 +12,12 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 var (
 	oneSeed   = flag.Int64("seed", 0, "run the simulations with this seed only")
-	allSeeds  = flag.Int64("seeds", 80, "how many seeds the simulations run with")
+	allSeeds  = flag.Int64("seeds", suite.Size[int64](24, 80), "how many seeds the simulations run with")
 	firstSeed = flag.Int64("first-seed", 1, "the first of these seeds")
 )
 

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -56,21 +57,21 @@ func TestOutcomes(t *testing.T) {
 		{job: "nothing", kind: sandbox.Broken, message: `no job "nothing"`},
 		{job: "exit", kind: sandbox.Broken, message: "the child process ended without a result: exit status 3"},
 		{job: "loop", deadline: brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within 300ms: it still ran at main.go:4:2; look for a loop whose " +
+			message: "the program did not end within LIMIT: it still ran at main.go:4:2; look for a loop whose " +
 				"condition never becomes false"},
 		{job: "wait", deadline: brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within 300ms: it waits at main.go:4:2 for something that does not " +
+			message: "the program did not end within LIMIT: it waits at main.go:4:2 for something that does not " +
 				"come; look for a channel, a lock or a WaitGroup that nobody serves"},
 		{job: "calls", deadline: brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within 300ms: it waits at main.go:4:2 for comesLater, which does not return"},
+			message: "the program did not end within LIMIT: it waits at main.go:4:2 for comesLater, which does not return"},
 		{job: "steps", deadline: 5 * brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within 1.5s: it went on until then, last at main.go:4:2; look for a loop " +
+			message: "the program did not end within LIMIT: it went on until then, last at main.go:4:2; look for a loop " +
 				"whose condition never becomes false, or for more work than that time is enough for"},
 		{job: "sleep", deadline: brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within 300ms: it sleeps at main.go:4:2; look for a loop whose condition " +
+			message: "the program did not end within LIMIT: it sleeps at main.go:4:2; look for a loop whose condition " +
 				"never becomes false, or for a sleep that is too long"},
 		{job: "late", deadline: brief, kind: sandbox.Deadline,
-			message: "the program did not end within 300ms: it waits for something that does not come; look for " +
+			message: "the program did not end within LIMIT: it waits for something that does not come; look for " +
 				"a channel, a lock or a WaitGroup that nobody serves"},
 		{job: "recurse", kind: sandbox.StackOverflow, pos: "main.go:4:2",
 			message: "functions called one another without end at main.go:4:2; look for a recursion that never " +
@@ -99,14 +100,23 @@ func TestOutcomes(t *testing.T) {
 			if sandbox.RaceDetector && (c.job == "huge" || c.job == "maps") {
 				t.Skip("the race detector comes first, in its own words")
 			}
-			box := &sandbox.Sandbox{MemoryMB: 256, Grace: time.Second}
-			o, _ := do(t, box, sandbox.Work{Job: c.job, Deadline: c.deadline})
-			if len(o.Stderr) > 2000 {
-				t.Errorf("its last words are %d bytes", len(o.Stderr))
+			try := func(limit time.Duration) error {
+				box := &sandbox.Sandbox{MemoryMB: 256, Grace: max(time.Second, limit)}
+				o, _ := do(t, box, sandbox.Work{Job: c.job, Deadline: limit})
+				if len(o.Stderr) > 2000 {
+					t.Errorf("its last words are %d bytes", len(o.Stderr))
+				}
+				message := strings.Replace(c.message, "LIMIT", limit.String(), 1)
+				if o.Kind != c.kind || o.Message != message || o.Pos != c.pos {
+					return fmt.Errorf("got  %s %q at %q\nwant %s %q at %q\n%s", o.Kind, o.Message, o.Pos, c.kind, message,
+						c.pos, o.Stderr)
+				}
+				return nil
 			}
-			if o.Kind != c.kind || o.Message != c.message || o.Pos != c.pos {
-				t.Errorf("got  %s %q at %q\nwant %s %q at %q\n%s", o.Kind, o.Message, o.Pos, c.kind, c.message,
-					c.pos, o.Stderr)
+			if c.deadline > 0 {
+				suite.WithLimit(t, c.deadline, try)
+			} else if err := try(plenty); err != nil {
+				t.Error(err)
 			}
 		})
 	}

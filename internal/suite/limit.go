@@ -1,0 +1,28 @@
+package suite
+
+import (
+	"testing"
+	"time"
+)
+
+// Patience is how long a test waits for something that must happen, before it reports a hang.
+const Patience = 2 * time.Minute
+
+// WithLimit tests behavior that needs a real time limit to expire, such as the message for an endless loop. A short
+// limit keeps the test fast, but on a loaded machine it can expire before the program reaches the state in question.
+// So WithLimit calls try with the first limit, and triples the limit while try returns an error. The test fails when
+// the limit would exceed a minute.
+func WithLimit(t testing.TB, first time.Duration, try func(limit time.Duration) error) {
+	t.Helper()
+	for limit := first; ; limit *= 3 {
+		err := try(limit)
+		if err == nil {
+			return
+		}
+		if 3*limit > time.Minute {
+			t.Errorf("with a limit of %v: %v", limit, err)
+			return
+		}
+		t.Logf("retrying, because with a limit of %v: %v", limit, err)
+	}
+}
