@@ -57,7 +57,7 @@ func TestGlimpse(t *testing.T) {
 	one := open(t, str)
 	one.must(n("TermVal", strings.Repeat("ä", 100)))
 	one.commit()
-	if got, want := glimpse(t, one.p, 5, 10), `nil: "`+strings.Repeat("ä", 4)+`" ~`; got != want {
+	if got, want := glimpse(t, one.p, 5, 10), `nil: "`+strings.Repeat("ä", 4)+`"… (192 more bytes) ~`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -19,7 +19,7 @@ func TestJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := `[null,true,1,2.5,"` + value.String(math.Inf(1)) + `","x","0x01ff",[1,2],{"a":null,"b":1},` +
-		`"{1: \"one\"}",{"k1":"a","k2":"b"}]`
+		`{"1":"one"},{"k1":"a","k2":"b"}]`
 	if string(b) != want {
 		t.Errorf("got  %s\nwant %s", b, want)
 	}
