@@ -336,9 +336,7 @@ func TestBusyMigrating(t *testing.T) {
 
 // heldBy waits until want is all that blocks the threads of a module. On a loaded machine, other threads can appear
 // blocked for a moment.
-func heldBy(t *testing.T, part interface {
-	Busy(time.Duration) []task.Busy
-}, want task.Busy) {
+func heldBy(t *testing.T, part engine.Part, want task.Busy) {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
 		busy := part.Busy(20 * time.Millisecond)
@@ -378,7 +376,7 @@ func TestPartitionsOfSome(t *testing.T) {
 		t.Fatal(err)
 	}
 	held := value.TaskOf(int64(1), 4)
-	heldBy(t, part, task.Busy{Task: held, Topology: "s", Depot: "*d"})
+	heldBy(t, part, task.Busy{Task: held, Topology: "s", Depot: "*d", Partition: held})
 	suite.WithLimit(t, 100*time.Millisecond, func(limit time.Duration) error {
 		ctx, cancel := context.WithTimeout(t.Context(), limit)
 		defer cancel()
