@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // learner is somebody with a workshop folder of their own.
@@ -154,6 +156,7 @@ func TestClusterUpDown(t *testing.T) {
 
 // A cluster that has stopped comes back with its nodes, its modules and their data, also one with a node that was paused.
 func TestClusterStop(t *testing.T) {
+	suite.OnlyLong(t) // .ci/run runs it, too
 	t.Parallel()
 	l := newLearner(t)
 	l.sees("!has no cluster", "cluster", "stop")
@@ -300,7 +303,10 @@ func TestClusterFaults(t *testing.T) {
 	l.sees("processed", "append", "Words", "*words", `"hello"`)
 
 	l.sees("The node node1 runs", "cluster", "logs", "node1")
-	l.sees("Words-0.log\n-- ", "cluster", "logs", "node1")
+	logs, err := l.types("cluster", "logs", "node1", "--dir", l.dir)
+	if err != nil || !regexp.MustCompile(`Words-0\.log\n\d{4}-\S+Z -- `).MatchString(logs) {
+		t.Errorf("the worker's log is missing: %q, %v", logs, err)
+	}
 	l.sees("is paused", "cluster", "pause", "node1")
 	pids := l.pids()
 
@@ -321,6 +327,7 @@ func TestClusterFaults(t *testing.T) {
 
 // When a node is gone, the workers of the others tell what they have.
 func TestClusterLostWorker(t *testing.T) {
+	suite.OnlyLong(t) // .ci/run runs it, too
 	t.Parallel()
 	l := newLearner(t)
 	l.up(3) // two, and nobody could say that one is gone

@@ -157,6 +157,7 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 // own. Besides edit and the condition [long] of TestScripts, they have
 //
 //	eventually PATTERN ARGS...   repeat "ramaworkshop ARGS..." until its output matches; with ! until it does not
+//	outrun FILE ARGS...          repeat "ramaworkshop ARGS..." until it succeeds, doubling the time.Sleep in FILE
 func TestClusterScripts(t *testing.T) {
 	t.Parallel()
 	node := startNode(t, "node1")
@@ -182,7 +183,7 @@ func TestClusterScripts(t *testing.T) {
 			return nil
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
-			"edit": edit, "eventually": eventuallyPrints,
+			"edit": edit, "eventually": eventuallyPrints, "outrun": outrun,
 		},
 		Condition:     scriptCondition,
 		UpdateScripts: updates,
@@ -198,4 +199,15 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 	}) {
 		ts.Fatalf("after %v, stdout matches %#q: %v; error: %v", waitLimit, args[0], neg, err)
 	}
+}
+
+// outrun is for a command that has to finish before a module's sleep does.
+func outrun(ts *testscript.TestScript, _ bool, args []string) {
+	for range 6 {
+		if ts.Exec("ramaworkshop", args[1:]...) == nil {
+			return
+		}
+		edit(ts, false, []string{args[0], "time.Sleep(", "time.Sleep(2 * "})
+	}
+	ts.Fatalf("the command fails however long %s sleeps", args[0])
 }

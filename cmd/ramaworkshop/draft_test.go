@@ -24,7 +24,7 @@ func TestDamagedExercises(t *testing.T) {
 		return func(text string) string { before, _, _ := strings.Cut(text, at); return before + at }
 	}
 	empty := func(string) string { return "" }
-	seen := map[string]bool{}
+	seen := map[bool]bool{}
 	for _, c := range []struct {
 		file   string
 		damage func(text string) string // nil removes it
@@ -54,10 +54,11 @@ func TestDamagedExercises(t *testing.T) {
 			"no-hop.diff, in the answer that it makes: main.go:17:16", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
-			if seen[c.checked] { // the default suite has one case for each outcome
+			if graded := c.checked != ""; seen[graded] { // the default suite has one case of each kind
 				suite.OnlyLong(t)
+			} else {
+				seen[graded] = true
 			}
-			seen[c.checked] = true
 			dir := t.TempDir()
 			for _, name := range []string{"01-first", "02-second", "03-third"} {
 				if _, err := exercises.New(filepath.Join(dir, "01-basics", name)); err != nil {

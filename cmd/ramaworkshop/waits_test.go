@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // slowly is a module whose tasks take so long until they are there.
@@ -31,6 +33,7 @@ var Slow = Module("Slow", func(setup *Setup, _ *Topologies) {
 
 // An update that waits for a worker whose node is gone says so, and what brings it back. Then it goes on.
 func TestDeploySaysWhyItWaits(t *testing.T) {
+	suite.OnlyLong(t) // .ci/run runs it, too
 	t.Parallel()
 	l := newLearner(t)
 	file := filepath.Join(t.TempDir(), "slow.go")
