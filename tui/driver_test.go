@@ -19,6 +19,7 @@ import (
 	"github.com/hinshun/vt10x"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -45,9 +46,6 @@ type driver struct {
 
 	watched bool // the program is known to watch the folder
 }
-
-// waitLimit is how long a test waits for a condition before it fails. Only a failing test takes that long.
-const waitLimit = time.Minute
 
 // Write takes the program's output.
 func (d *driver) Write(b []byte) (int, error) {
@@ -160,7 +158,7 @@ func (d *driver) wait() error {
 	select {
 	case d.err = <-d.done:
 		d.done = nil
-	case <-time.After(waitLimit):
+	case <-time.After(suite.Patience):
 		d.t.Error("the program does not end")
 	}
 	return d.err
@@ -212,7 +210,7 @@ func (d *driver) wrote() string {
 
 // poll waits until f holds, and reports whether it did in time.
 func (d *driver) poll(f func() bool) bool {
-	for deadline := time.Now().Add(waitLimit); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(suite.Patience); time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
 		if f() {
 			return true
 		}

@@ -56,7 +56,7 @@ func prepareTests() {
 }
 
 // waitLimit is how long a test waits for a condition before it fails. Only a failing test takes that long.
-const waitLimit = 2 * time.Minute
+const waitLimit = suite.Patience
 
 // eventually polls a condition, less and less often, and reports whether it became true within waitLimit.
 func eventually(holds func() bool) bool {
