@@ -1,0 +1,271 @@
+//go:build unix
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+const tallySource = `package main
+
+import (
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+var Tally = Module("Tally", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*words", Random)
+	s := topologies.Stream("seen")
+	s.DeclarePState("$$seen", MapSchema(String, Long))
+	s.Source("*words", "*word",
+		If(ops.Eq("*word", "bad"), Throw("bad \x1b[2J word")),
+		HashPartition("*word"),
+		LocalTransform("$$seen", Key("*word"), TermVal(1)))
+	topologies.Query("total", In(), "*total",
+		AllPartition(),
+		LocalSelect("$$seen", MapVals).Out("*n"),
+		OriginPartition(),
+		aggs.Sum("*n").Out("*total"))
+})
+`
+
+// tallyCluster is three node processes with a worker of the module Tally each, and a Go client opened at the first.
+type tallyCluster struct {
+	*testing.T
+	data   string
+	nodes  [3]*served
+	client *rama.Cluster
+	words  int64 // how many different ones were appended
+}
+
+func newTallyCluster(t *testing.T) *tallyCluster {
+	suite.OnlyLong(t)
+	c := &tallyCluster{T: t, data: t.TempDir()}
+	c.start(0)
+	c.start(1, "--join", c.nodes[0].joins)
+	c.start(2, "--join", c.nodes[0].joins)
+	c.await("three nodes can run workers", func() bool {
+		names, _ := c.node(0).Supervisors(t.Context())
+		return len(names) == 3
+	})
+	source := filepath.Join(t.TempDir(), "tally.go")
+	if err := os.WriteFile(source, []byte(tallySource), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command("ramaworkshop", "deploy", "--action", "launch", "--source", source, "--tasks", "8",
+		"--threads", "4", "--workers", "3", "--cluster", c.nodes[0].address).CombinedOutput(); err != nil {
+		t.Fatalf("deploy: %v: %s", err, out)
+	}
+	var err error
+	if c.client, err = rama.OpenCluster(t.Context(), c.nodes[0].address); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.client.Close() })
+	c.works()
+	return c
+}
+
+// start starts a node on new ports, with the data that it had before.
+func (c *tallyCluster) start(i int, flags ...string) {
+	name := fmt.Sprint("n", i)
+	c.nodes[i] = startNode(c.T, name, append(flags, "--data", filepath.Join(c.data, name), "--bootstrap-expect", "3")...)
+}
+
+func (c *tallyCluster) node(i int) *api.Client {
+	n, err := api.Dial(c.nodes[i].address, nil)
+	if err != nil {
+		c.Fatal(err)
+	}
+	c.Cleanup(func() { n.Close() })
+	return n
+}
+
+func (c *tallyCluster) await(what string, ok func() bool) {
+	c.Helper()
+	for end := time.Now().Add(3 * time.Minute); !ok(); time.Sleep(100 * time.Millisecond) {
+		if time.Now().After(end) {
+			c.Fatal("timed out waiting until", what)
+		}
+	}
+}
+
+// worker waits until the worker on a node serves and satisfies ok, and returns it with its process ID.
+func (c *tallyCluster) worker(i int, what string, ok func(conductor.Worker) bool) (w conductor.Worker, pid int) {
+	c.Helper()
+	node := c.node(i)
+	c.await(what, func() bool {
+		seen, err := node.State(c.Context(), api.StateQuery{})
+		if err != nil || seen.State.Modules["Tally"] == nil {
+			return false
+		}
+		now := seen.State.Modules["Tally"].Now()
+		number := slices.IndexFunc(now.Workers, func(w conductor.Worker) bool { return w.Node == fmt.Sprint("n", i) })
+		if w = now.Workers[number]; w.State != conductor.Serving || !ok(w) {
+			return false
+		}
+		has, err := node.Worker(c.Context(), api.WorkerQuery{Module: "Tally", Instance: now.Number, Worker: number})
+		if err != nil || len(has.Processes) == 0 {
+			return false
+		}
+		last := has.Processes[len(has.Processes)-1]
+		pid = last.PID
+		return last.Incarnation == w.Incarnation
+	})
+	return w, pid
+}
+
+// successor waits until a later process than was serves on a node.
+func (c *tallyCluster) successor(i int, was conductor.Worker) (conductor.Worker, int) {
+	c.Helper()
+	return c.worker(i, "the worker serves", func(w conductor.Worker) bool { return w.Incarnation > was.Incarnation })
+}
+
+// works checks that the client can append and query.
+func (c *tallyCluster) works() {
+	c.Helper()
+	for range 16 {
+		c.words++
+		for n := 1; ; n++ { // an append to a worker that has just died has an unknown outcome, and these are idempotent
+			_, err := c.client.Depot("Tally", "*words").Append(c.Context(), fmt.Sprint("word ", c.words))
+			if err == nil {
+				break
+			} else if n == 3 || !errors.Is(err, rama.ErrUnanswered) {
+				c.Fatal(err)
+			}
+		}
+	}
+	if total, err := c.client.Query("Tally", "total").Invoke(c.Context()); err != nil || total != c.words {
+		c.Fatalf("the total is %v, want %d: %v", total, c.words, err)
+	}
+}
+
+func TestClientFollowsMovedNodes(t *testing.T) {
+	c := newTallyCluster(t)
+	admin, err := client.Open(t.Context(), c.nodes[0].address, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer admin.Close()
+	for i := 2; i >= 0; i-- {
+		was, _ := c.successor(i, conductor.Worker{})
+		c.nodes[i].cmd.Process.Signal(syscall.SIGTERM)
+		c.nodes[i].cmd.Wait()
+		c.start(i, "--join", c.nodes[(i+1)%3].joins)
+		c.successor(i, was)
+		c.works()
+	}
+	if err := admin.SetOption(c.Context(), "Tally", "seen", "topology.max.retries", int64(5)); err != nil {
+		t.Error("set an option:", err)
+	}
+	if err := c.client.Destroy(c.Context(), "Tally"); err != nil {
+		t.Error("destroy:", err)
+	}
+
+	for _, n := range c.nodes {
+		n.cmd.Process.Kill()
+		n.cmd.Wait()
+	}
+	_, err = c.client.Depot("Tally", "*words").Append(c.Context(), "late")
+	for _, n := range c.nodes {
+		if !errors.Is(err, api.ErrUnreachable) || !strings.HasPrefix(err.Error(), "nothing was stored") ||
+			!strings.Contains(err.Error(), n.address) {
+			t.Fatalf("without nodes, an append returns %v; want %s among the addresses", err, n.address)
+		}
+	}
+}
+
+// One worker learns late of another one's restart, because its node is paused. No query may be left waiting.
+func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
+	c := newTallyCluster(t)
+	for round := range 4 {
+		var followers []int
+		c.await("there is a leader", func() bool {
+			nodes, _ := c.node(0).Nodes(c.Context())
+			followers = nil
+			for i, n := range nodes {
+				if !n.Leader {
+					followers = append(followers, i)
+				}
+			}
+			return len(nodes) == 3 && len(followers) == 2
+		})
+		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0] // never n0, which the client asks
+		was, pid := c.successor(killed, conductor.Worker{})
+
+		var queries sync.WaitGroup
+		sending, stop := context.WithCancel(c.Context())
+		queries.Go(func() {
+			for ; sending.Err() == nil; time.Sleep(25 * time.Millisecond) {
+				queries.Go(func() {
+					// On a slow machine the query's own timeout may pass while the node is paused.
+					_, err := c.client.Query("Tally", "total").Invoke(c.Context())
+					if err != nil && !errors.Is(err, rama.ErrTimeout) {
+						t.Errorf("round %d: %v", round, err)
+					}
+				})
+			}
+		})
+		func() {
+			defer queries.Wait()
+			defer stop()
+			defer paused.Signal(syscall.SIGCONT)
+			paused.Signal(syscall.SIGSTOP)
+			syscall.Kill(pid, syscall.SIGKILL)
+			c.successor(killed, was)
+			// A select on each task returns once the client is connected to the new worker.
+			for n := range c.words {
+				if _, err := c.client.PState("Tally", "$$seen").SelectOne(c.Context(), rama.Key(fmt.Sprint(n))); err != nil {
+					t.Errorf("round %d: %v", round, err)
+				}
+			}
+		}()
+		c.works()
+	}
+}
+
+func TestFrozenWorkerAndFailingRecordAreLogged(t *testing.T) {
+	c := newTallyCluster(t)
+	was, pid := c.successor(1, conductor.Worker{})
+	syscall.Kill(pid, syscall.SIGSTOP)
+	c.worker(1, "the worker is shown as unresponsive", func(w conductor.Worker) bool {
+		return strings.HasPrefix(w.Reason, supervisor.Unresponsive)
+	})
+	if now, _ := c.successor(1, was); !strings.Contains(now.Reason, "did not respond for 30s") {
+		t.Errorf("the new worker is %+v", now)
+	}
+	if said := c.nodes[1].said(); !strings.Contains(said, "a worker is not responding") {
+		t.Errorf("the node's log is:\n%s", said)
+	}
+	c.works()
+
+	if _, err := c.client.Depot("Tally", "*words").Append(c.Context(), "bad"); err == nil {
+		t.Error("the bad record is processed")
+	}
+	var said string
+	c.await("a node logs the record", func() bool {
+		said = c.nodes[0].said() + c.nodes[1].said() + c.nodes[2].said()
+		return strings.Contains(said, "[2J word")
+	})
+	if strings.Contains(said, "\x1b[2J") || !strings.Contains(said, "topology seen, depot *words, partition ") {
+		t.Errorf("the logs of the nodes are:\n%q", said)
+	}
+}
