@@ -16,7 +16,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/internal/released"
@@ -135,13 +134,11 @@ func (c *releasedCluster) file(name string) string {
 
 func (c *releasedCluster) eventually(what string, done func() bool) {
 	c.Helper()
-	for end := time.Now().Add(3 * time.Minute); !done(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			for _, n := range c.nodes {
-				c.Log(n.said())
-			}
-			c.Fatalf("timed out waiting until %s; the last response was %s", what, c.last)
+	if !eventually(done) {
+		for _, n := range c.nodes {
+			c.Log(n.said())
 		}
+		c.Fatalf("timed out waiting until %s; the last response was %s", what, c.last)
 	}
 }
 
