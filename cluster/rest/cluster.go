@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -91,11 +90,7 @@ func (a *looking) modules() (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	rows := []status.Row{}
-	for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
-		rows = append(rows, status.RowOf(seen.State.Modules[name]))
-	}
-	return rows, nil
+	return status.Rows(seen), nil
 }
 
 func (a *looking) module() (any, error) { return status.Of(a.ctx, a.c, a.r.PathValue("module")) }

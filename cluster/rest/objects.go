@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // Depot is a depot with what its partitions hold.
@@ -109,7 +110,8 @@ func (a *looking) pstate() (any, error) {
 		return nil, err
 	}
 	for _, e := range g.Elems {
-		out.Elements = append(out.Elements, Element{inJSON(e.Key), inJSON(e.Value), e.Cut})
+		k, v := value.Unmarked(e.Key), value.Unmarked(e.Value) // Cut says it
+		out.Elements = append(out.Elements, Element{inJSON(k), inJSON(v), e.Cut})
 	}
 	out.More = g.More
 	return out, nil
