@@ -167,6 +167,9 @@ func Take(dir, source string) (*Folder, error) {
 	} else if !exists(f.state(courseFolder)) && !exists(f.state(courseArchive)) {
 		return nil, fmt.Errorf("%s has the workshop's own chapters: name another folder for this course", dir)
 	}
+	if !isNew && !exists(f.state(handedOutFile)) {
+		_, _ = Open(dir) // records the start files of the course as it was, if that can still be read
+	}
 	keep, drop, b := courseFolder, courseArchive, []byte(source)
 	if st, err := os.Stat(source); err == nil && !st.IsDir() {
 		keep, drop = courseArchive, courseFolder

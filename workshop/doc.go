@@ -8,6 +8,6 @@
 //	  .ramaworkshop/history/       every version of a file that was graded or reset
 //	  .ramaworkshop/stubs/         the DSL's declarations
 //
-// Nothing that a learner wrote is ever lost: files that exist are not written over, a reset
+// Nothing that a learner wrote is ever lost: files that they have edited are not overwritten, a reset
 // keeps what it replaces, and a progress file that cannot be read is put aside.
 package workshop

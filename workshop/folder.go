@@ -69,6 +69,9 @@ func Open(dir string) (*Folder, error) {
 	if _, err := f.Progress(); err != nil {
 		return nil, explain(dir, err)
 	}
+	if err := f.refresh(); err != nil {
+		return nil, explain(dir, err)
+	}
 	return f, nil
 }
 

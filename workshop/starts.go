@@ -1,0 +1,90 @@
+package workshop
+
+import (
+	"crypto/sha256"
+	_ "embed"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+)
+
+// handedOut lists, by exercise, the digests of the start files that the course has had while this folder was in use.
+// The current one is last. A learner's file with one of these digests has not been edited.
+type handedOut map[string][]string
+
+const handedOutFile = "handed-out.json"
+
+//go:embed released.txt
+var releasedStarts string
+
+func digest(text []byte) string {
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:8])
+}
+
+// handedOut reads the record. If it is missing or damaged, files that are not recognized count as edited.
+func (f *Folder) handedOut() handedOut {
+	h := handedOut{}
+	if b, err := f.Kept(handedOutFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {
+		return handedOut{}
+	}
+	return h
+}
+
+func (h handedOut) current(e *exercises.Exercise) bool {
+	all := h[e.ID]
+	return len(all) > 0 && all[len(all)-1] == digest(e.Start)
+}
+
+func (h handedOut) has(e *exercises.Exercise, p program) bool {
+	d := digest(p.main)
+	return len(p.beside) == 0 && (slices.Contains(h[e.ID], d) || strings.Contains(releasedStarts, "\n"+e.ID+" "+d))
+}
+
+// refresh replaces the files that the learner has not edited with the course's current start files.
+func (f *Folder) refresh() error {
+	known := f.handedOut()
+	if !slices.ContainsFunc(f.Catalog.Exercises, func(e *exercises.Exercise) bool { return !known.current(e) }) {
+		return nil
+	}
+	err := f.locked(f.refreshLocked)
+	if notWritable(err) { // a read-only folder can still be looked at
+		return nil
+	}
+	return err
+}
+
+func (f *Folder) refreshLocked() error {
+	progress, err := f.progress()
+	if err != nil {
+		return err
+	}
+	known := f.handedOut()
+	var edited []string
+	for _, e := range f.Catalog.Exercises {
+		if known.current(e) {
+			continue
+		}
+		switch own, err := f.program(e); {
+		case err != nil || own.equal(f.start(e)): // an unreadable file is reported when it is graded
+		case known.has(e, own):
+			if err := f.put(e, f.start(e)); err != nil {
+				return err
+			}
+		case len(known[e.ID]) > 0 && progress.Record(e.ID).PassedAt == nil && f.start(e).equal(program{main: e.Start}):
+			edited = append(edited, e.ID)
+		}
+		now := digest(e.Start)
+		known[e.ID] = append(slices.DeleteFunc(known[e.ID], func(d string) bool { return d == now }), now)
+	}
+	if len(edited) > 0 {
+		f.note(fmt.Sprintf("The course has a new start file for %s. Your edits were kept. \"ramaworkshop reset %s\" "+
+			"gives you the new file, and \"undo\" restores yours.", strings.Join(edited, ", "), edited[0]))
+	}
+	b, _ := json.Marshal(known) // of plain fields
+	return f.Keep(handedOutFile, b)
+}
