@@ -96,8 +96,11 @@ func (n *Node) join(ctx context.Context) {
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.others() {
-			// Serf takes care of the members that it knows.
-			known := slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Gossip == address })
+			// At first all are contacted: a node that believes this one has left ignores gossip to the contrary. Later,
+			// Serf takes care of the live and failed members.
+			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
+				return m.Gossip == address && m.State != "left"
+			})
 			if !known && ctx.Err() == nil {
 				failures[address] = n.members.join(address)
 			}
@@ -160,7 +163,7 @@ func (m *members) join(address string) error {
 		return fmt.Errorf("the host name in %s cannot be resolved (%s)", address, cause)
 	case has("refused"):
 		return fmt.Errorf("no node answers at %s: the connection was refused", address)
-	case has("dial "):
+	case has("dial ", "cut off"):
 		return fmt.Errorf("no node answers at %s (%s)", address, cause)
 	case has("timeout"):
 		return fmt.Errorf("%s accepts connections but does not respond: the process may be paused or overloaded", address)

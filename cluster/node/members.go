@@ -236,8 +236,11 @@ func (m *members) all() []member {
 	var out []member
 	for _, s := range m.serf.Members() {
 		state := s.Status.String()
-		if s.Status == serf.StatusAlive && s.Tags[tagLeaving] != "" {
-			state = "leaving"
+		// Serf's own "leaving" can stick to a restarted node, when a peer still gossips that it has left.
+		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
+			if state = "alive"; s.Tags[tagLeaving] != "" {
+				state = "leaving"
+			}
 		}
 		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 without the tag
 		out = append(out, member{
