@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"os"
 	"os/exec"
 	"runtime"
 	"syscall"
@@ -10,7 +11,20 @@ import (
 // node is not meant for it.
 func prepare(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true}
+	if cmd.Path != executable {
+		return
+	}
+	// After an upgrade the file is another release. Workers must stay at the release of their node.
+	const running = "/proc/self/exe"
+	if mine, err := os.Stat(running); err == nil {
+		if file, err := os.Stat(executable); err != nil || !os.SameFile(mine, file) {
+			cmd.Path = running
+		}
+	}
 }
+
+// executable is the file that this process was started from.
+var executable, _ = os.Executable()
 
 // stop ends the process and those that it has started.
 func stop(cmd *exec.Cmd) {

@@ -4,9 +4,11 @@ package main
 
 import (
 	"bufio"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -139,5 +141,34 @@ func TestServeSurvivesClosedOutput(t *testing.T) {
 	}
 	if err := cmd.Wait(); err != nil {
 		t.Error("the node has not shut down gracefully:", err)
+	}
+}
+
+// A node whose program file was replaced starts its workers from the program that it runs.
+func TestWorkersOutliveUpgrade(t *testing.T) {
+	suite.OnlyLong(t)
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux can start a deleted program")
+	}
+	dir := t.TempDir()
+	program, source := filepath.Join(dir, "ramaworkshop"), filepath.Join(dir, "words.go")
+	installed, err := exec.LookPath("ramaworkshop")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command("cp", installed, program).CombinedOutput(); err != nil {
+		t.Fatalf("%s%v", out, err)
+	}
+	path := os.Getenv("PATH")
+	t.Setenv("PATH", dir+":"+path)
+	node := startNode(t, "node1")
+	t.Setenv("PATH", path)
+	err = errors.Join(os.Remove(program), os.WriteFile(program, []byte("#!/bin/sh\nexit 1\n"), 0o700),
+		os.WriteFile(source, []byte(words), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out, err := node.command(t, "deploy", "--action", "launch", "--source", source).CombinedOutput(); err != nil {
+		t.Errorf("%s%v", out, err)
 	}
 }
