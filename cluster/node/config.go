@@ -51,6 +51,8 @@ type Config struct {
 	Election, ReplaceAfter time.Duration
 	// Report is how often the monitoring module hears of the workers of this node, 0 means every 10 seconds.
 	Report time.Duration
+	// WorkerTimeout is how long a worker may be unresponsive before it is restarted: 0 means 30 s, negative never.
+	WorkerTimeout time.Duration
 
 	// isolated, in tests, reports whether the node is partitioned from all others.
 	isolated func() bool

@@ -169,7 +169,7 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.workers = supervisor.New(supervisor.Config{
-		Command: cfg.Worker, Log: n.log, Incarnation: n.folder.incarnation,
+		Command: cfg.Worker, Log: n.log, Incarnation: n.folder.incarnation, FreezeLimit: cfg.WorkerTimeout,
 	})
 	n.run(n.follow)
 	if cfg.has(RoleSupervisor) {

@@ -58,6 +58,8 @@ func newServe() *cobra.Command {
 	f.StringVar(&c.Advertise, "advertise", "",
 		"the host at which other machines reach this node, as behind NAT (default: the one it listens on)")
 	f.StringVar(&c.WorkerPorts, "worker-ports", "", "the ports for workers, as in 20000-20099 (default: any free port)")
+	f.DurationVar(&c.WorkerTimeout, "worker-timeout", 30*time.Second,
+		"restart a worker that has not responded for this long; a negative time means never")
 	f.StringSliceVar(&c.Join, "join", nil, "where other nodes are found, with commas between")
 	f.IntVar(&c.Expect, "bootstrap-expect", 1,
 		"how many conductors found the cluster together; each names the same number")
