@@ -78,7 +78,7 @@ func TestMonitoring(t *testing.T) {
 		"/api/workers?module=Words":               `^200 \[\{"node":"node1","state":"running","module":"Words"[^[]*"depots":\["\*words"\]`,
 		"/api/workers?node=node2":                 `^200 \[\]`,
 		"/api/nodes":                              `^200 \[\{"name":"node1"`,
-		"/api/conductors":                         `^200 \{"leader":"node1".*"progress":\{"member":true,"leads":true,.*"entries":\d+,"applied":\d+,.*"behind":0`,
+		"/api/conductors":                         `^200 \{"leader":"node1".*"progress":\{"id":"[^"]+","voters":\[\{[^}]*"name":"node1"\}\],"member":true,"leads":true,.*"entries":\d+,"applied":\d+,.*"behind":0`,
 		"/api/operations?module=Words":            `^200 \[\{"number":1,[^}]*"what":"launch","module":"Words"[^}]*\}\]`,
 		"/api/series":                             `^400 .*module=Words`,
 		"/api/series?module=Words&window=century": `^400 .*year`,
