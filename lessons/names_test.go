@@ -147,7 +147,7 @@ func TestFindNames(t *testing.T) {
 		t.Errorf("%s", text)
 	}
 	both := lessons.NamesText(lessons.FindNames("foreign-select"))
-	if strings.Count(both, "no lambda") != 1 || !strings.Contains(both, `{:pkey k}`) {
+	if strings.Count(both, "cannot be a lambda") != 1 || !strings.Contains(both, `{:pkey k}`) {
 		t.Errorf("%s", both)
 	}
 	if bars := lessons.NamesText(lessons.FindNames("|hash")); !strings.Contains(bars, "`(\\|hash *k)`") {
