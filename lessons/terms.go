@@ -1,6 +1,8 @@
 package lessons
 
 import (
+	_ "embed"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -8,40 +10,62 @@ import (
 	"unicode"
 )
 
-// Term is a word of the course, with the part of a lesson that says what it means.
+//go:embed glossary.md
+var glossary string
+
+// Term is an entry of the glossary.
 type Term struct {
-	Word   string // as the lesson has it: "depot", "navigators"
-	Text   string // Markdown
-	Lesson *Lesson
+	Word    string   // "depot", "hot partition"
+	Aliases []string // other words that find the term
+	Text    string   // the definition in Markdown, with Word in bold
+	Lesson  *Lesson  // introduces the term
 }
+
+// Terms returns the glossary, in the order of the course.
+var Terms = sync.OnceValue(func() []Term {
+	var out []Term
+	for _, entry := range strings.Split(strings.ReplaceAll(glossary, "\r\n", "\n"), "\n## ")[1:] {
+		m := glossaryEntry.FindStringSubmatch(entry)
+		if m == nil || Find(All(), m[2]) == nil {
+			panic(fmt.Sprintf("lessons: the glossary entry %q does not name an existing lesson", entry))
+		}
+		t := Term{Word: m[1], Text: strings.TrimSpace(m[4]), Lesson: Find(All(), m[2])}
+		if m[3] != "" {
+			t.Aliases = strings.Split(m[3], ", ")
+		}
+		out = append(out, t)
+	}
+	return out
+})
+
+// glossaryEntry matches the term, its lesson, its aliases and its definition.
+var glossaryEntry = regexp.MustCompile(`^(.+)\n+<!-- lesson: ([\w-]+)(?:; also: (.+))? -->\n((?s).+)`)
+
+// termIndex maps the normalized form of every term and alias to its entry.
+var termIndex = sync.OnceValue(func() map[string]Term {
+	index := map[string]Term{}
+	for _, t := range Terms() {
+		for _, word := range append([]string{t.Word}, t.Aliases...) {
+			index[oneOf(word)] = t
+		}
+	}
+	return index
+})
 
 var bold = regexp.MustCompile(`\*\*([^*]+)\*\*`)
 
-// emphasis is what stands in bold and is no term.
+// emphasis lists words that are not terms even when they are in bold.
 var emphasis = []string{
 	"as a whole", "class", "every", "exactly once", "fails", "from its beginning", "go on", "later", "leads", "nothing",
 	"row", "stops", "the last", "waits in the client", "what", "where",
 }
 
-// Terms returns the words that lessons define, in order of the course.
-var Terms = sync.OnceValue(func() []Term {
-	var out []Term
-	seen := map[string]bool{}
-	for _, c := range All() {
-		for _, l := range c.Lessons {
-			for _, t := range TermsOf(l) {
-				if word := oneOf(t.Word); !seen[word] {
-					seen[word] = true
-					out = append(out, t)
-				}
-			}
-		}
-	}
-	return out
-})
-
-// TermsOf returns the words that a lesson defines: they stand in bold there.
+// TermsOf returns the terms that a lesson introduces. A built-in lesson has its terms in the glossary. In a lesson
+// of another course they are the words in bold, each defined by the paragraph or list item that contains it.
 func TermsOf(l *Lesson) []Term {
+	if Find(All(), l.ID) == l {
+		return slices.DeleteFunc(slices.Clone(Terms()), func(t Term) bool { return t.Lesson != l })
+	}
 	var out []Term
 	parts := strings.Split(l.Text, "\n\n")
 	for i, p := range parts {
@@ -50,41 +74,37 @@ func TermsOf(l *Lesson) []Term {
 		}
 		for _, m := range bold.FindAllStringSubmatch(p, -1) {
 			if !strings.ContainsAny(m[1], ".?`\"") && !slices.Contains(emphasis, strings.ToLower(m[1])) {
-				out = append(out, Term{m[1], point(p, m[0]), l})
+				out = append(out, Term{Word: m[1], Text: point(p, m[0]), Lesson: l})
 			}
 		}
 	}
 	return out
 }
 
-// FindTerm finds a word that a lesson defines, also in its other number.
+// FindTerm looks up a term or an alias in the glossary, in singular or plural and ignoring case.
 func FindTerm(word string) (Term, bool) {
-	word = oneOf(strings.Join(strings.Fields(word), " "))
-	for _, t := range Terms() {
-		if oneOf(t.Word) == word {
-			return t, true
-		}
-	}
-	return Term{}, false
+	t, ok := termIndex()[oneOf(strings.Join(strings.Fields(word), " "))]
+	return t, ok
 }
 
-// TermsIn returns the terms that a text uses, in the order in which they come up. Of several words that are a term
-// together none is meant by itself.
+// TermsIn returns the terms that a text uses, in order of first use. The longest match wins: "stream topology" is
+// not also a use of "topology".
 func TermsIn(text string) []Term {
-	known, longest := map[string]Term{}, 1
-	for _, t := range Terms() {
-		known[oneOf(t.Word)] = t
-		longest = max(longest, len(strings.Fields(t.Word)))
+	longest := 1
+	for word := range termIndex() {
+		longest = max(longest, len(strings.Fields(word)))
 	}
 	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && r != '-' })
 	var out []Term
+	seen := map[string]bool{}
 	for i := 0; i < len(words); {
 		n := min(longest, len(words)-i)
 		for ; n > 0; n-- {
-			word := oneOf(strings.Join(words[i:i+n], " "))
-			if t, ok := known[word]; ok {
-				out = append(out, t)
-				delete(known, word)
+			if t, ok := FindTerm(strings.Join(words[i:i+n], " ")); ok {
+				if !seen[t.Word] {
+					out = append(out, t)
+				}
+				seen[t.Word] = true
 				break
 			}
 		}
@@ -98,6 +118,9 @@ func oneOf(word string) string {
 	word = strings.ToLower(word)
 	if w, ok := strings.CutSuffix(word, "ies"); ok {
 		return w + "y"
+	}
+	if strings.HasSuffix(word, "ches") || strings.HasSuffix(word, "shes") {
+		return strings.TrimSuffix(word, "es")
 	}
 	if strings.HasSuffix(word, "ss") {
 		return word

@@ -1,35 +1,93 @@
 package lessons_test
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// These are all words that the lessons define. A new one is added here; what only stands in bold for its weight goes
-// into emphasis.
-const terms = `depot, topology, PState, module, tasks, task threads, workers, nodes, global, replicated, owns, variable,
-	offset, depot partitioner, stream topology, path, partitioner, schema, navigators, terminal, dataflow, emits, function,
-	closure, macro, idempotent, microbatch topology, aggregator, template, query topology, combiners, batch, output streams,
-	anchor, tick depots, mirror, proxy, migration, replicas,
-	histories, lags`
-
+// Every entry starts with its definition, is found by all of its words, and follows the order of the course.
 func TestTerms(t *testing.T) {
-	var got []string
+	var ordered []string
+	for _, c := range lessons.All() {
+		for _, l := range c.Lessons {
+			ordered = append(ordered, words(lessons.TermsOf(l))...)
+		}
+	}
+	if all := words(lessons.Terms()); len(all) < 60 || !slices.Equal(all, ordered) {
+		t.Errorf("the glossary has\n%q\nand the lessons introduce\n%q", all, ordered)
+	}
 	for _, term := range lessons.Terms() {
-		got = append(got, term.Word)
-		if !strings.Contains(term.Text, "**"+term.Word+"**") || strings.HasPrefix(term.Text, "- ") {
-			t.Errorf("%s is said to be %q", term.Word, term.Text)
+		if first, _, _ := strings.Cut(term.Text, "."); !strings.Contains(first, "**"+term.Word+"**") {
+			t.Errorf("%s is not in bold in the first sentence of %q", term.Word, term.Text)
+		}
+		for _, word := range append([]string{term.Word}, term.Aliases...) {
+			if found, _ := lessons.FindTerm(word); found.Text != term.Text {
+				t.Errorf("%q finds %q, want %q", word, found.Word, term.Word)
+			}
 		}
 	}
-	if all := strings.Join(got, ", "); all != strings.Join(strings.Fields(terms), " ") {
-		t.Errorf("the terms are\n%s", all)
-	}
-	for word, want := range map[string]string{"Depots": "depot", "query  topologies": "query topology", "schema": "schema"} {
-		if term, ok := lessons.FindTerm(word); !ok || term.Word != want {
-			t.Errorf("%s is found as %q", word, term.Word)
+}
+
+// A word in bold is a glossary term, and every term is in bold in the lesson that introduces it.
+func TestTermsInBold(t *testing.T) {
+	code := regexp.MustCompile("(?s)```.*?```|`[^`\n]+`")
+	bold := regexp.MustCompile(`\*\*([^*]+)\*\*`)
+	for _, c := range lessons.All() {
+		for _, l := range c.Lessons {
+			var marked []string
+			for _, m := range bold.FindAllStringSubmatch(code.ReplaceAllString(l.Text, "`"), -1) {
+				if strings.ContainsAny(m[1], ".?`") {
+					continue // a run-in heading
+				}
+				term, ok := lessons.FindTerm(m[1])
+				if !ok {
+					t.Errorf("lesson %s has %q in bold, which is not in lessons/glossary.md", l.ID, m[1])
+				}
+				marked = append(marked, term.Word)
+			}
+			for _, word := range words(lessons.TermsOf(l)) {
+				if !slices.Contains(marked, word) {
+					t.Errorf("lesson %s introduces %q, but does not have it in bold", l.ID, word)
+				}
+			}
 		}
+	}
+}
+
+// released lists the words that released versions explain. They must keep working.
+const released = `depot, topology, PState, module, tasks, task threads, workers, nodes, global, replicated, owns,
+	variable, offset, depot partitioner, stream topology, path, partitioner, schema, navigators, terminal, dataflow,
+	emits, function, closure, macro, idempotent, microbatch topology, aggregator, template, query topology, combiners,
+	batch, output streams, anchor, tick depots, mirror, proxy, migration, replicas, histories, lags`
+
+func TestFindTerm(t *testing.T) {
+	for word := range strings.SplitSeq(released, ",") {
+		if _, ok := lessons.FindTerm(word); !ok {
+			t.Errorf("%q is not found", word)
+		}
+	}
+	for word, want := range map[string]string{
+		"Depots": "depot", "query  topologies": "query topology", "schema": "schema", "crashes": "crash",
+		"microbatches": "microbatch topology", "at least once": "at-least-once delivery", "histories": "simulated run",
+		"depto": "", "": "",
+	} {
+		if term, ok := lessons.FindTerm(word); ok != (want != "") || term.Word != want {
+			t.Errorf("%q finds %q, want %q", word, term.Word, want)
+		}
+	}
+}
+
+// A lesson of another course defines its terms in bold, even if it has the id of a built-in lesson.
+func TestTermsOfAnotherCourse(t *testing.T) {
+	text := "# Queues\n\n**Note.** It loses **nothing**.\n\n- A **queue** is a list.\n- No."
+	l := &lessons.Lesson{ID: "tasks", Text: text}
+	got := lessons.TermsOf(l)
+	if len(got) != 1 || got[0].Word != "queue" || got[0].Text != "A **queue** is a list." || got[0].Lesson != l {
+		t.Errorf("got %+v", got)
 	}
 }
 
@@ -41,4 +99,17 @@ func TestTermsIn(t *testing.T) {
 	if want := "PState, stream topology, depot, topology"; strings.Join(got, ", ") != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
+	// An alias counts as its term, and a repeated phrase is not split into shorter terms.
+	got = words(lessons.TermsIn("Replicas, replication, a hot partition and another hot partition"))
+	if want := []string{"replication", "hot partition"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func words(terms []lessons.Term) []string {
+	var out []string
+	for _, t := range terms {
+		out = append(out, t.Word)
+	}
+	return out
 }
