@@ -150,7 +150,8 @@ func (c *Config) checkAdvertised() error {
 		return nil
 	}
 	if _, _, err := net.SplitHostPort(c.Advertise); err == nil {
-		return fmt.Errorf("--advertise %s: name the host without a port; the ports are those of --bind and --rpc", c.Advertise)
+		return fmt.Errorf("--advertise %s: name the host without a port; the ports are those of --bind and --rpc",
+			c.Advertise)
 	}
 	to, err := net.ResolveIPAddr("ip", strings.Trim(c.Advertise, "[]"))
 	switch {

@@ -171,8 +171,8 @@ func (m *members) join(address string) error {
 		return fmt.Errorf("the node at %s does not understand this one: is the key of --encrypt, or of --tls-dir, the "+
 			"same? (%s)", address, cause)
 	}
-	return fmt.Errorf("%s did not answer as a gossip port does: --join takes the --bind address of another node, port 7946 "+
-		"by default (%s)", address, cause)
+	return fmt.Errorf("%s did not answer as a gossip port does: --join takes the --bind address of another node, "+
+		"port 7946 by default (%s)", address, cause)
 }
 
 // speaksOtherProtocol reports whether the server at an address answers an HTTP request, which a gossip port never does.

@@ -47,7 +47,7 @@ type Node struct {
 	secure   *tls.Config // how it reaches others; nil without certificates
 	web      *tls.Config // how browsers reach it; nil where that is without TLS
 	asks     asClient
-	stopHTTP func()                          // refuses new HTTP requests and waits for the running ones; nil without an HTTP port
+	stopHTTP func()                          // drains the HTTP server; nil without one
 	known    atomic.Pointer[conductor.State] // the last that its workers have followed
 
 	ctx    context.Context // of everything that runs in the background

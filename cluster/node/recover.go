@@ -72,7 +72,8 @@ func (r *Recovery) read() error {
 func (r *Recovery) Apply(by string) error {
 	f, now := r.folder, time.Now()
 	who := f.who()
-	if err := conductor.Recover(f.db, conductor.Member{ID: who.ID, Address: who.RPC, Name: who.Name}, by, now); err != nil {
+	self := conductor.Member{ID: who.ID, Address: who.RPC, Name: who.Name}
+	if err := conductor.Recover(f.db, self, by, now); err != nil {
 		return fmt.Errorf("recover %s: %w", f.dir, err)
 	}
 	if err := errors.Join(f.detectCopy(), f.saveState(nil)); err != nil {

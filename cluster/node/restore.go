@@ -150,7 +150,7 @@ func (t *tending) replaceLog(ctx context.Context) error {
 	}
 	s, err := conductor.Replay(t.folder.db)
 	if err == nil && s.Version < version {
-		err = fmt.Errorf("another node has seen version %d of the cluster state, and the conductors' logs end with version %d",
+		err = fmt.Errorf("another node has seen version %d of the cluster state, and the conductors' logs end with %d",
 			version, s.Version)
 	}
 	return err

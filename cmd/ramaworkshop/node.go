@@ -100,7 +100,8 @@ func newNodeDrain() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(w, "Node %s is drained: it has no workers and takes no new ones. You can stop it now.\n", n.Name)
+			_, err = fmt.Fprintf(w, "Node %s is drained: it has no workers and takes no new ones. You can stop it now.\n",
+				n.Name)
 			return err
 		},
 	}
@@ -114,8 +115,8 @@ func newNodeRemove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "remove NAME", Short: "Remove a node that has left or is lost", Args: cobra.ExactArgs(1),
 		Long: "Remove a node that has left or is lost.\n\n" +
-			"It is no longer listed and no longer counts toward the quorum. No data is deleted: if the node is started again,\n" +
-			"it rejoins. To keep its modules available, run \"ramaworkshop node drain\" before you stop it.",
+			"It is no longer listed and no longer counts toward the quorum. No data is deleted: if the node is started\n" +
+			"again, it rejoins. To keep its modules available, run \"ramaworkshop node drain\" before you stop it.",
 		Example: "  ramaworkshop node remove node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := r.dial()
