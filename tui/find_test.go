@@ -14,7 +14,7 @@ func (h *harness) typed(s string) *harness { return h.press(strings.Split(s, "")
 
 // What is looked for is found in the texts, too, with its place, and the lesson opens there.
 func TestFind(t *testing.T) {
-	h := newHarness(t, 80, 24).press("/").typed("NoneElem").has("find: NoneElem", "Paths that write", "beside the elements")
+	h := newHarness(t, 80, 24).press("/").typed("NoneElem").has("find: NoneElem", "Paths that write", "a new element of")
 	h.press("enter").has("Only what has “NoneElem” in it. esc shows everything.")
 	h.press("enter").has("PStates · Paths that write", "NoneElem")
 	// A title comes before a text that has its words.
@@ -165,7 +165,7 @@ func TestFindInLesson(t *testing.T) {
 // t explains the words of the screen, and leads to their lessons.
 func TestGlossary(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("t").has("What words mean", "module · ", "not on this screen", "anchor · ")
-	h.press("/").typed("tick dep").has("2 found").press("enter", "enter", "enter").has("- tick depots", "from the lesson")
+	h.press("/").typed("tick dep").has("2 found").press("enter", "enter", "enter").has("- tick depot", "from the lesson")
 	h.press("esc", "t", "enter").has("from the lesson ").press("/").typed("from the lesson").press("enter", "enter", "enter")
 	if h.screen != lessonScreen {
 		t.Errorf("enter does not lead to the lesson:\n%s", h.text())

@@ -70,7 +70,7 @@ func TestGoingOn(t *testing.T) {
 	d := start(t, 80, 24, nil).open(countsID)
 	d.press("n").sees("It is not passed yet. S skips it for now").press("S").sees("Skipped. It stays open for later.")
 	d.press("S").sees("It is skipped already. n goes on.").press("n").sees("Ask the right task")
-	d.press("p").sees("Mend the counts").press("l").sees("Change the task").press("esc").sees("↷ skipped")
+	d.press("p").sees("Mend the counts").press("l").sees("Hopping to another task").press("esc").sees("↷ skipped")
 }
 
 // The newest save wins: what is still being graded is called off.

@@ -377,8 +377,8 @@ func sample(t *testing.T, lesson, has string) string {
 		case !strings.Contains(m[1], has):
 		case strings.HasPrefix(has, "var "):
 			return declaration.FindString(m[1])
-		case strings.Contains(m[1], "// here stands the Guestbook"):
-			return strings.Replace(m[1], "// here stands the Guestbook", sample(t, lesson, "var Guestbook"), 1)
+		case strings.Contains(m[1], "// the Guestbook module goes here"):
+			return strings.Replace(m[1], "// the Guestbook module goes here", sample(t, lesson, "var Guestbook"), 1)
 		default:
 			return m[1]
 		}
