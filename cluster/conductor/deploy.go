@@ -238,7 +238,7 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	}
 	for n, w := range next.Workers {
 		if w.State != Serving {
-			return 0, refuse(ErrBusy, "worker %d of %s on %s has a part of the data, and does not run%s: wait until it does, "+
+			return 0, refuse(ErrBusy, "worker %d of %s on %s has a part of the data, and does not run%s: retry when it runs, "+
 				"which \"ramaworkshop status %s\" shows", n, s.Module, w.Node, because(w.Reason), s.Module)
 		}
 	}

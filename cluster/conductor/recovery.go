@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -190,15 +189,8 @@ func (r recovering) Snapshot() (raft.FSMSnapshot, error) {
 type recovery struct{ node string }
 
 func (r recovery) apply(d *draft) (uint64, error) {
-	d.Skipped = append(slices.Clone(d.Skipped), [2]uint64{d.Last + 1, d.Last + skippedInstances})
 	d.Last += skippedInstances
 	d.Version += skippedVersions
 	d.did("", "recover the cluster from node "+r.node)
 	return 0, nil
-}
-
-// Forgot reports whether an instance number was skipped by a recovery. Data with that number belongs to a launch or
-// scaling that the cluster has lost.
-func (s *State) Forgot(instance uint64) bool {
-	return slices.ContainsFunc(s.Skipped, func(r [2]uint64) bool { return r[0] <= instance && instance <= r[1] })
 }

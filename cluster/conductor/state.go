@@ -18,8 +18,6 @@ type State struct {
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
-	// Skipped are the ranges of instance numbers, both ends included, that recoveries have skipped.
-	Skipped [][2]uint64 `json:"skipped,omitempty"`
 	// Tokens are those that count, by the SHA-256 of their text.
 	Tokens map[string]Token `json:"tokens,omitempty"`
 	// Done are the last commands that changed something, so that one that is sent again changes nothing.

@@ -32,8 +32,8 @@ type folder struct {
 	is identity
 	// vouched is when the node has vouched for a founder, or was started after that.
 	vouched time.Time
-	// reported is the highest counter among the incarnations that the cluster knows of this node.
-	reported uint64
+	// counter is that of the last incarnation, and opened is what it was when the folder was opened.
+	counter, opened uint64
 }
 
 // identity is what a node is for good, and what it knows of others.
@@ -50,6 +50,9 @@ type identity struct {
 	Peers map[string]string `json:"peers,omitempty"`
 	// Epoch identifies the last recovery of the cluster, and grows with each. It is 0 before the first.
 	Epoch int64 `json:"epoch,omitempty"`
+	// Unconfirmed are the stores that existed at the last recovery, until a leader's state has them. The others belong
+	// to launches that the recovery has lost, and are moved instead of deleted.
+	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
 	// Marker is the name of the marker file, and MarkerTime its changeTime.
@@ -90,6 +93,12 @@ func openFolder(dir, name string) (*folder, error) {
 		if err = json.Unmarshal(b, &f.is); err == nil && name != "" && f.is.Name != name {
 			err = fmt.Errorf("the data folder %s belongs to the node %s: start it with --name %s, or name another folder "+
 				"for %s with --data", dir, f.is.Name, f.is.Name, name)
+		}
+	}
+	if err == nil {
+		if b, _, err = db.Get(nil, incarnationKey); len(b) == 8 {
+			f.opened = binary.BigEndian.Uint64(b)
+			f.counter = f.opened
 		}
 	}
 	if err != nil {
@@ -143,22 +152,18 @@ func (f *folder) vouch(id string, lasts time.Duration) (ok bool, err error) {
 func (f *folder) incarnation(instance uint64) (uint64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	v, _, err := f.db.Get(nil, incarnationKey)
-	if err != nil {
-		return 0, err
-	}
-	n := f.reported + 1
-	if len(v) == 8 {
-		n = max(n, binary.BigEndian.Uint64(v)+1)
-	}
-	return instance<<32 | n&(1<<32-1), f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, n))
+	f.counter++
+	return instance<<32 | f.counter&counterMask, f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.counter))
 }
+
+// counterMask selects the part of an incarnation that counts the starts of workers on a node.
+const counterMask = 1<<32 - 1
 
 // exceed makes later incarnations larger than one that the cluster knows, which a restored folder may have forgotten.
 func (f *folder) exceed(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.reported = max(f.reported, incarnation&(1<<32-1))
+	f.counter = max(f.counter, incarnation&counterMask)
 }
 
 // mostLogs are kept, the latest ones: a module that failed, or is gone, may still be asked about.

@@ -251,10 +251,18 @@ func TestPlannedStopKeepsVoter(t *testing.T) {
 
 func TestRestoredNodeWaits(t *testing.T) {
 	r := newRack(t, 3)
+	before := r[0].launch("old", r[0]).Now().Workers[0].Incarnation
 	r[0].shutDown()
 	restore := r[0].backup()
 	r.start(r[0])
 	r.whole()
+	r[0].sees("its worker has run since the backup", func(s *api.Seen) bool {
+		return s.Observed == 0 && s.State.Modules["old"].Now().Workers[0].Incarnation > before
+	})
+	const stale = "data from an old copy"
+	if r[0].logged(stale) {
+		t.Error("a restart was taken for a restore")
+	}
 	r[2].crash()
 	r[0].launch("words", r[1]) // only n1 and n2 have it
 	r[1].crash()
@@ -267,6 +275,7 @@ func TestRestoredNodeWaits(t *testing.T) {
 	for _, m := range r {
 		m.serves("words")
 	}
+	eventually(t, "the old data is reported", func() bool { return r[0].logged(stale) })
 }
 
 // A conductor that was removed while it was partitioned still finds itself in its own configuration.
@@ -424,5 +433,31 @@ func TestRoleTakenAway(t *testing.T) {
 	r.start(r[0])
 	r[0].sees("the role is missing", func(s *api.Seen) bool {
 		return strings.Contains(s.State.Modules["words"].Now().Workers[0].Reason, "without the role supervisor")
+	})
+}
+
+// Two nodes are recovered, and each launches a module before they meet. The later recovery wins, and no data is deleted.
+func TestRecoveredTwice(t *testing.T) {
+	r := newRack(t, 2)
+	for _, m := range r {
+		m.crash()
+	}
+	for i, m := range r {
+		plan := must[*Recovery](t)(PlanRecovery(m.cfg.Data))
+		if err := errors.Join(plan.Apply("ann"), plan.Close()); err != nil {
+			t.Fatal(err)
+		}
+		m.off.Store(true)
+		r.start(m)
+		m.launch(fmt.Sprint("on", i+1), m)
+	}
+	for _, m := range r {
+		m.off.Store(false)
+	}
+	r.whole()
+	r[0].serves("on2")
+	eventually(t, "the data of the lost launch is kept", func() bool {
+		kept, _ := filepath.Glob(filepath.Join(r[0].cfg.Data, "orphaned", "*", "0", "lines"))
+		return len(kept) == 1
 	})
 }

@@ -133,11 +133,12 @@ func callAll[A any](
 	}
 }
 
-// noLeader is the answer of a node that has found nobody who can tell.
+// noLeader is the answer of a node that has found no leader. err is what the last node that it asked has answered.
 func noLeader(err error) error {
 	const text = "no conductor leads at the moment"
+	const advice = `; "ramaworkshop nodes" shows which conductors are missing and what to do`
 	if err == nil || strings.Contains(err.Error(), text) {
-		return errors.New(text)
+		return errors.New(text + advice)
 	}
-	return fmt.Errorf("%s: %w", text, err)
+	return fmt.Errorf("%s (%w)%s", text, err, advice)
 }

@@ -76,11 +76,11 @@ func (r *Recovery) Apply(by string) error {
 	if err := conductor.Recover(f.db, self, by, now); err != nil {
 		return fmt.Errorf("recover %s: %w", f.dir, err)
 	}
-	if err := errors.Join(f.detectCopy(), f.saveState(nil)); err != nil {
+	if err := errors.Join(f.detectCopy(), f.change(func(i *identity) { i.Restored = false })); err != nil {
 		return err
 	}
 	// The epoch comes last: other nodes discard their logs when they see it.
-	return f.change(func(i *identity) { i.Restored, i.Epoch = false, max(i.Epoch+1, now.UnixMilli()) })
+	return f.enterEpoch(max(who.Epoch+1, now.UnixMilli()))
 }
 
 // Close unlocks the data directory.

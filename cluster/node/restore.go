@@ -125,6 +125,7 @@ func (t *tending) replaceLog(ctx context.Context) error {
 		}
 	}
 	if !leads {
+		t.views.update(func(v *view) { v.voters = best.Voters }) // so that "nodes" lists those that are missing
 		var silent []string
 		for _, v := range best.Voters {
 			if !slices.Contains(heard, v.ID) {
@@ -173,14 +174,22 @@ func (t *tending) followRecovery() error {
 		t.log.Warn("the cluster was recovered on another node: this node discards its Raft log and rejoins")
 	}
 	t.closeConductor()
-	err := errors.Join(conductor.Import(t.folder.db, nil), t.folder.saveState(nil))
-	if err == nil {
-		err = t.folder.change(func(i *identity) { i.Epoch = epoch })
+	if err := conductor.Import(t.folder.db, nil); err != nil {
+		return err
 	}
-	if err != nil {
+	if err := t.folder.enterEpoch(epoch); err != nil {
 		return err
 	}
 	t.views.update(func(v *view) { *v = view{} })
 	t.members.set(tagEpoch, epochTag(epoch))
 	return t.openConductor()
+}
+
+// enterEpoch records that the cluster was recovered, and forgets the last state.
+func (f *folder) enterEpoch(epoch int64) error {
+	stores, err := f.stores()
+	if err = errors.Join(err, f.saveState(nil)); err != nil {
+		return err
+	}
+	return f.change(func(i *identity) { i.Epoch, i.Unconfirmed = epoch, stores })
 }

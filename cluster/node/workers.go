@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -17,14 +18,14 @@ import (
 
 // follow runs the workers that the state assigns to this node, and reports how they are wherever the state differs.
 func (n *Node) follow(ctx context.Context) {
-	f := &following{Node: n, told: map[supervisor.Key]report{}, dirs: map[supervisor.Key]string{}}
+	f := &following{Node: n, told: map[supervisor.Key]report{}, started: map[supervisor.Key]started{}}
 	var again <-chan time.Time
 	for due := false; ; {
 		v, changed := n.view()
 		// A state that is neither confirmed nor the last one followed may be older than the workers' data.
 		if v.ready() && (v.confirmed || v.resumed) && v.state.Cluster != "" {
 			n.known.Store(v.placed)
-			if f.state == nil || v.state.Version != f.state.Version {
+			if v.state != f.state {
 				// Stored before acting on it, so that a restart never goes back to an older one.
 				if err := n.folder.saveState(v.state); err != nil {
 					n.fail(err)
@@ -62,17 +63,20 @@ func (n *Node) follow(ctx context.Context) {
 
 type following struct {
 	*Node
-	state *conductor.State
-	led   bool                      // there is a leader
-	told  map[supervisor.Key]report // what was reported last
-	bare  map[supervisor.Key]string // why a worker cannot start here
-	dirs  map[supervisor.Key]string // the directories of the workers that the supervisor has
+	state   *conductor.State
+	led     bool                       // there is a leader
+	told    map[supervisor.Key]report  // what was reported last
+	bare    map[supervisor.Key]string  // why a worker cannot start here
+	started map[supervisor.Key]started // the workers that the supervisor has
 	// Which workers the state gives this node, and whose data and sources are kept.
 	here    map[supervisor.Key]bool
 	stores  map[uint64]bool
 	sources map[string]bool
-	cleaned uint64 // the version of the state for which all else was removed
+	cleaned *conductor.State // for which all else was removed
 }
+
+// started is the data that a worker was started with.
+type started struct{ dir, storeID string }
 
 type report struct {
 	conductor.Report
@@ -98,17 +102,19 @@ func (f *following) set() {
 	f.bare, f.here = map[supervisor.Key]string{}, map[supervisor.Key]bool{}
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.each(func(_ *conductor.Module, i *conductor.Instance, number int, w conductor.Worker) {
-		f.here[supervisor.Key{Instance: i.Number, Worker: number}] = true
+		k := supervisor.Key{Instance: i.Number, Worker: number}
+		was := f.started[k].storeID // two recoveries can give one number to different launches
+		f.here[k] = was == "" || i.StoreID == "" || was == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
 		f.folder.exceed(w.Incarnation)
 	})
 	running := f.workers.Status()
 	busy := map[string]bool{} // directories of workers that are about to be killed
-	for k, dir := range f.dirs {
-		if st, has := running[k]; !has {
-			delete(f.dirs, k)
-		} else if !f.here[k] && st.State != conductor.Ended {
-			busy[dir] = true
+	for k, was := range f.started {
+		if _, has := running[k]; !has {
+			delete(f.started, k)
+		} else if !f.here[k] {
+			busy[was.dir] = true
 		}
 	}
 	f.each(func(m *conductor.Module, i *conductor.Instance, number int, w conductor.Worker) {
@@ -117,7 +123,7 @@ func (f *following) set() {
 		moves := m.State == conductor.Scaling && i == m.Next()
 		st, runs := running[k]
 		runs = runs && (st.State != conductor.Ended || i.Leaving) // else it is needed again
-		if !runs && busy[dir] {
+		if _, replaced := f.started[k]; replaced && !f.here[k] || !runs && busy[dir] {
 			return
 		}
 		want := supervisor.Want{
@@ -143,8 +149,13 @@ func (f *following) set() {
 				f.bare[k] = err.Error()
 				return
 			}
+			if _, again := f.started[k]; !again && w.Incarnation&counterMask > f.folder.opened {
+				f.log.Warn("a worker starts with data from an old copy: its later records are missing, and the microbatch "+
+					"topologies of a module with several workers can skip new ones", "module", m.Name, "worker", number,
+					"hint", "restore all nodes from one backup, or destroy the module and launch it again")
+			}
 		}
-		wants, f.dirs[k] = append(wants, want), dir
+		wants, f.started[k] = append(wants, want), started{dir, i.StoreID}
 	})
 	f.workers.Set(wants)
 }
@@ -195,7 +206,7 @@ func (f *following) source(hash string) ([]byte, error) {
 
 // clean removes the data that no module has any more, once nobody writes to it.
 func (f *following) clean() {
-	if !f.led || f.cleaned == f.state.Version {
+	if !f.led || f.cleaned == f.state {
 		return
 	}
 	for k := range f.workers.Status() {
@@ -204,19 +215,23 @@ func (f *following) clean() {
 		}
 	}
 	stores, err := f.folder.stores()
+	unconfirmed := f.folder.who().Unconfirmed
 	for _, store := range stores {
 		switch {
-		case f.stores[store] || store > f.state.Last:
-		case f.state.Forgot(store):
+		case f.stores[store]:
+		case slices.Contains(unconfirmed, store):
 			err = errors.Join(err, f.orphan(store))
-		default:
+		case store <= f.state.Last:
 			err = errors.Join(err, os.RemoveAll(f.folder.store(store)))
 		}
+	}
+	if err == nil && len(unconfirmed) > 0 {
+		err = f.folder.change(func(i *identity) { i.Unconfirmed = nil })
 	}
 	if err = errors.Join(err, f.folder.keepSources(f.sources), f.folder.keepLogs(mostLogs)); err != nil {
 		f.log.Warn("what is left of modules that were destroyed could not be removed", "reason", err)
 	}
-	f.cleaned = f.state.Version
+	f.cleaned = f.state
 }
 
 // report says how the workers are where the state differs. It returns false when that has to be retried.

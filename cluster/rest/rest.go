@@ -32,6 +32,7 @@
 package rest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -162,6 +163,9 @@ func appendTo(r *request) (any, error) {
 	a, err := p.Wait(r.ctx)
 	if err != nil {
 		p.GiveUp()
+		if errors.Is(err, context.Canceled) { // the cause says whether the node is shutting down
+			err = cmp.Or(context.Cause(r.ctx), err)
+		}
 		return nil, &unfinished{err}
 	}
 	returned := map[string]any{}

@@ -48,8 +48,13 @@ func (all Nodes) MissingConductors() []string {
 		voters++
 		why := map[string]string{
 			"failed": "its node does not answer", "left": "its node has stopped", "leaving": "its node is stopping",
-			"missing": "it is a voter, but no node with its ID is known",
+			"missing": "its node has not been seen since this one started",
 		}[n.State]
+		if n.State == "missing" && slices.ContainsFunc(all, func(o api.Node) bool {
+			return o.Name == n.Name && o.State == "alive"
+		}) {
+			why = "its node runs with a new data directory, and has no vote until a leader adds it"
+		}
 		if why != "" {
 			out = append(out, fmt.Sprintf("Conductor %s is missing: %s.", n.Name, why))
 		}

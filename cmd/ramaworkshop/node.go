@@ -89,6 +89,7 @@ func newNodeDrain() *cobra.Command {
 					"a module.\n", n.Name)
 				return err
 			}
+			defer sayIfNoLeader(cmd, opened.Node())()
 			err = c.Drain(ctx, n, direct, func(m *conductor.Module) {
 				var on []string
 				for _, worker := range m.Now().Workers {
@@ -130,6 +131,7 @@ func newNodeRemove() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer sayIfNoLeader(cmd, c)()
 			if err := c.Remove(ctx, n.Name); err != nil {
 				return err
 			}

@@ -65,6 +65,18 @@ func (r *reach) whyWait(ctx context.Context, c *client.Opened, module string) st
 	return strings.Join(out, "\n")
 }
 
+const needsLeader = "Waiting for a leader: a majority of the conductors must be running."
+
+// sayIfNoLeader says on standard error when a command is slow because there is no leader.
+func sayIfNoLeader(cmd *cobra.Command, c *api.Client) (answered func()) {
+	return whenSlow(cmd, func(ctx context.Context) string {
+		if seen, err := c.StateNow(ctx, api.StateQuery{}); api.Later(err) || err == nil && seen.Leader == "" {
+			return needsLeader
+		}
+		return ""
+	})
+}
+
 // whyNotDestroyed says what "destroy" is waiting for, "" when that is not known.
 func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) string {
 	seen, err := c.Node().State(ctx, api.StateQuery{})
@@ -72,7 +84,7 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 		return ""
 	}
 	if seen.Leader == "" {
-		return "Waiting for a leader: a majority of the conductors must be running."
+		return needsLeader
 	}
 	var out []string
 	if m := seen.State.Modules[module]; m != nil {
@@ -96,7 +108,7 @@ func (r *reach) away(n int, w conductor.Worker) string {
 	s += "."
 	switch w.State {
 	case conductor.Down:
-		s += " It is started again by itself."
+		s += " Its node keeps trying to start it."
 	case conductor.Lost:
 		s += " It comes back with its node: " + r.bringBack(w.Node)
 	}
