@@ -91,8 +91,8 @@ func (c *cable) DialAddressTimeout(a memberlist.Address, timeout time.Duration) 
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport.
+// Shutdown implements memberlist.Transport. The listeners stop only if carry takes what they have received.
 func (c *cable) Shutdown() error {
-	close(c.over)
+	defer close(c.over)
 	return c.NetTransport.Shutdown()
 }

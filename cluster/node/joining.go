@@ -84,7 +84,7 @@ func (n *Node) others() []string {
 }
 
 // How often a node retries the addresses of others: while it knows no live node, and otherwise.
-const joinAlone, joinLater = 500 * time.Millisecond, 30 * time.Second
+const joinAlone, joinLater = 500 * time.Millisecond, 5 * time.Second
 
 // join contacts the other nodes for as long as this one runs. Serf only reconnects to members that it has met since the
 // start, and counts a node's own address as a successful join.
