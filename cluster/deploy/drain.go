@@ -36,6 +36,9 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 	for _, name := range seen.State.ModulesOn(n.Name) {
 		m, err := c.scale(ctx, name, Launched{}, n.Name)
 		if ctx.Err() != nil {
+			if c.Stdout != nil {
+				fmt.Fprintf(c.Stdout, "The drain of %s is incomplete: repeat the command to move the remaining modules.\n", n.Name)
+			}
 			return err
 		}
 		if err != nil {

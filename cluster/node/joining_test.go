@@ -68,6 +68,37 @@ func TestRememberedAddressOfAnotherCluster(t *testing.T) {
 	}
 }
 
+// A node is started on a new disk without --join, and bootstraps a cluster of its own.
+func TestReplacementInAnotherCluster(t *testing.T) {
+	r := newRack(t, 3)
+	id := r[2].self().ID
+	r[2].wipe()
+	r[2].cfg.Expect = 1
+	r[0].off.Store(true) // or their gossip could reach it before it bootstraps
+	r[1].off.Store(true)
+	rack{r[2]}.start(r[2])
+	rack{r[2]}.whole()
+	r[0].off.Store(false)
+	r[1].off.Store(false)
+	eventually(t, "its predecessor counts as failed", func() bool { return !r[0].isAlive(id) && !r[1].isAlive(id) })
+	r[2].wipe()
+	r.start(r[2])
+	r.whole()
+}
+
+// Probes alone cannot tell a node from one of another cluster with the same name and address.
+func TestProbeAnsweredByAnotherCluster(t *testing.T) {
+	m := newRack(t, 1)[0]
+	self := m.members.serf.Memberlist().LocalNode()
+	for _, cluster := range []string{"another", m.folder.who().Cluster, "another", ""} {
+		eventually(t, "it has a cluster", func() bool { return len(m.members.AckPayload()) > 0 })
+		m.members.NotifyPingComplete(self, 0, []byte(cluster))
+		if alive := m.isAlive(m.self().ID); alive == (cluster == "another") {
+			t.Errorf("after an answer from the cluster %q, alive is %v", cluster, alive)
+		}
+	}
+}
+
 func TestAdvertise(t *testing.T) {
 	t.Parallel()
 	tls := filepath.Join(t.TempDir(), "tls")

@@ -54,6 +54,8 @@ type members struct {
 
 	mu   sync.Mutex
 	tags map[string]string // never changed, but replaced
+	// foreign are the names of members whose probes a node of another cluster answers. Gossip takes them for alive.
+	foreign map[string]bool
 }
 
 // The tags of a node. They travel with gossip, and have 512 bytes together.
@@ -89,6 +91,7 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 		tagID: who.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","), tagCluster: who.Cluster, tagVersion: c.Version,
 		tagFormat: strconv.Itoa(conductor.Format), tagEpoch: epochTag(who.Epoch), tagDrained: flagTag(who.Drained),
 	}}
+	m.foreign = map[string]bool{}
 	host, port, err := net.SplitHostPort(c.Bind)
 	if err != nil {
 		return nil, err
@@ -117,7 +120,7 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
 	ml.DeadNodeReclaimTime = time.Millisecond // a node that comes back may have another address
-	ml.Merge, ml.Alive = m, m
+	ml.Merge, ml.Alive, ml.Ping = m, m, m     // Serf uses Ping only for coordinates
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
 	if cut.Self() != nil || c.isolated != nil {
@@ -195,6 +198,33 @@ func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 // NotifyAlive implements memberlist.AliveDelegate: it is asked about each node that others tell of.
 func (m *members) NotifyAlive(n *memberlist.Node) error { return m.refuse(n.Name, decodeTags(n.Meta)) }
 
+// AckPayload implements memberlist.PingDelegate: the answer to a probe names the cluster.
+func (m *members) AckPayload() []byte {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return []byte(m.tags[tagCluster])
+}
+
+// NotifyPingComplete implements memberlist.PingDelegate. A node that lost its disk and bootstrapped a new cluster has
+// the name and address of its predecessor, and answers its probes.
+func (m *members) NotifyPingComplete(n *memberlist.Node, _ time.Duration, cluster []byte) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	mine := m.tags[tagCluster]
+	foreign := mine != "" && len(cluster) > 0 && string(cluster) != mine
+	if foreign && !m.foreign[n.Name] {
+		m.log.Warn("node "+n.Name+" has failed: a node with its name and address belongs to another cluster",
+			"hint", "if its disk was replaced, restart it with an empty data directory and --join")
+	}
+	m.foreign[n.Name] = foreign
+}
+
+func (m *members) isForeign(name string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.foreign[name]
+}
+
 // refuse says why a node does not belong here.
 func (m *members) refuse(name string, tags map[string]string) error {
 	m.mu.Lock()
@@ -240,6 +270,8 @@ func (m *members) all() []member {
 		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
 			if state = "alive"; s.Tags[tagLeaving] != "" {
 				state = "leaving"
+			} else if m.isForeign(s.Name) {
+				state = "failed"
 			}
 		}
 		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 without the tag
