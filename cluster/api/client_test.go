@@ -145,6 +145,7 @@ func TestUnreachable(t *testing.T) {
 		{"the HTTPS port", secureWeb.Listener.Addr().String(), nil, wrongPort},
 		{"the HTTPS port, with a certificate", secureWeb.Listener.Addr().String(), known, wrongPort},
 		{"no port", "localhost", nil, "HOST:PORT"},
+		{"a URL", "http://" + plain, nil, "HOST:PORT"},
 		{"no host name", "no..such:1973", nil, "cannot be resolved"},
 	} {
 		_, err := dial(t, f.address, f.security).Nodes(t.Context())

@@ -63,7 +63,7 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	case has("refused"):
 		return because(nil, ": \"ramaworkshop serve\" starts one, \"ramaworkshop cluster up\" three to learn with; "+
 			"--cluster names another address")
-	case has("missing port"):
+	case has("missing port"), has("too many colons"):
 		return because(nil, ": an address is HOST:PORT, as in localhost:1973")
 	case has("no such host"), has("lookup "):
 		return because(nil, ": the name cannot be resolved (%s)", inner(text))

@@ -26,7 +26,7 @@ type Recovery struct {
 
 // PlanRecovery locks a data directory and reads what a recovery would do. It changes nothing. Close must be called.
 func PlanRecovery(dir string) (*Recovery, error) {
-	if _, err := os.Stat(filepath.Join(dir, "node")); errors.Is(err, os.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(dir, "node")); err != nil && !errors.Is(err, os.ErrPermission) {
 		return nil, fmt.Errorf("%s is not the data directory of a node: it has no subdirectory \"node\". Use the directory "+
 			"that --data of \"ramaworkshop serve\" names", dir)
 	}

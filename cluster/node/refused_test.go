@@ -114,22 +114,28 @@ func TestWrongKey(t *testing.T) {
 	}
 }
 
-// A node whose data was taken away does not begin with nothing in silence.
+// A worker whose directory is missing or empty does not silently start without its data.
 func TestMissingData(t *testing.T) {
 	t.Parallel()
-	cfg := config(t, "node1")
-	n := open(t, cfg)
-	c := dialed(t, n)
-	if _, err := settled(t, c, "todo", launched("todo")); err != nil {
-		t.Fatal(err)
+	for _, empty := range []bool{false, true} {
+		cfg := config(t, "node1")
+		n := open(t, cfg)
+		c := dialed(t, n)
+		if _, err := settled(t, c, "todo", launched("todo")); err != nil {
+			t.Fatal(err)
+		}
+		n.Close()
+		err := os.RemoveAll(n.folder.modules())
+		if empty {
+			err = errors.Join(err, os.MkdirAll(n.folder.worker(1, 0), 0o755))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		n = open(t, cfg)
+		eventually(t, "it is told", func() bool {
+			m := n.conductor().State().Modules["todo"]
+			return m != nil && strings.Contains(m.Now().Workers[0].Reason, "bring the folder back")
+		})
 	}
-	n.Close()
-	if err := os.RemoveAll(n.folder.modules()); err != nil {
-		t.Fatal(err)
-	}
-	n = open(t, cfg)
-	eventually(t, "it is told", func() bool {
-		m := n.conductor().State().Modules["todo"]
-		return m != nil && strings.Contains(m.Now().Workers[0].Reason, "bring the folder back")
-	})
 }

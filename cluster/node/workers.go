@@ -151,8 +151,8 @@ func (f *following) set() {
 			}
 			if _, again := f.started[k]; !again && w.Incarnation&counterMask > f.folder.opened {
 				f.log.Warn("a worker starts with data from an old copy: its later records are missing, and the microbatch "+
-					"topologies of a module with several workers can skip new ones", "module", m.Name, "worker", number,
-					"hint", "restore all nodes from one backup, or destroy the module and launch it again")
+					"topologies of a module with several workers can stall or count records twice", "module", m.Name,
+					"worker", number, "hint", "restore all nodes from one backup, or destroy the module and launch it again")
 			}
 		}
 		wants, f.started[k] = append(wants, want), started{dir, i.StoreID}
@@ -167,11 +167,13 @@ func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, wor
 			"\"ramaworkshop node drain %[1]s\" before you take the role away", f.cfg.Name)
 	}
 	dir := f.folder.worker(i.Store, worker)
-	if _, err := os.Stat(dir); !isNew && errors.Is(err, os.ErrNotExist) {
+	entries, err := os.ReadDir(dir)
+	empty := err == nil && len(entries) == 0 && m.State != conductor.Launching // as at the beginning of a copy
+	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("its data, which was in %s, is not there: bring the folder back, or destroy the module", dir)
 	}
 	o := owner{Cluster: f.state.Cluster, Module: m.Name, StoreID: i.StoreID}
-	err := f.folder.claim(i.Store, o, isNew && i.StoreID != "")
+	err = f.folder.claim(i.Store, o, isNew && i.StoreID != "")
 	switch {
 	case !errors.Is(err, errForeignStore):
 		return err
