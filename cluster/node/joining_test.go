@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/memberlist"
+
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
@@ -89,7 +91,7 @@ func TestReplacementInAnotherCluster(t *testing.T) {
 // Probes alone cannot tell a node from one of another cluster with the same name and address.
 func TestProbeAnsweredByAnotherCluster(t *testing.T) {
 	m := newRack(t, 1)[0]
-	self := m.members.serf.Memberlist().LocalNode()
+	self := &memberlist.Node{Name: m.cfg.Name}
 	for _, cluster := range []string{"another", m.folder.who().Cluster, "another", ""} {
 		eventually(t, "it has a cluster", func() bool { return len(m.members.AckPayload()) > 0 })
 		m.members.NotifyPingComplete(self, 0, []byte(cluster))

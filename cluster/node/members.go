@@ -54,6 +54,8 @@ type members struct {
 
 	mu   sync.Mutex
 	tags map[string]string // never changed, but replaced
+	// address is kept here because memberlist writes to its LocalNode whenever a tag changes.
+	address string
 	// foreign are the names of members whose probes a node of another cluster answers. Gossip takes them for alive.
 	foreign map[string]bool
 }
@@ -148,6 +150,10 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	if err != nil {
 		return nil, explainBind("--bind", c.Bind, err)
 	}
+	me := m.serf.LocalMember()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.address = netAddress(me.Addr, me.Port)
 	return m, nil
 }
 
@@ -182,9 +188,10 @@ func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 		if n.Name != m.name || n.State != memberlist.StateAlive && n.State != memberlist.StateSuspect {
 			continue
 		}
-		me := m.serf.Memberlist().LocalNode()
-		switch same := n.Addr.Equal(me.Addr) && n.Port == me.Port; {
-		case same: // it was started again so quickly that nobody has noticed
+		switch me := m.gossip(); {
+		case me == "":
+			return errors.New("this node is starting")
+		case me == netAddress(n.Addr, n.Port): // it was started again so quickly that nobody has noticed
 		case tags[tagID] == m.id:
 			return errSoon
 		default:
@@ -297,8 +304,9 @@ func (m *members) addressOf(id string) string {
 
 // gossip is the address where others find this node.
 func (m *members) gossip() string {
-	n := m.serf.Memberlist().LocalNode()
-	return netAddress(n.Addr, n.Port)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.address
 }
 
 func netAddress(ip net.IP, port uint16) string {

@@ -77,7 +77,7 @@ func newRack(t *testing.T, count int) rack {
 
 func (r *rack) add(t *testing.T, expect int) *machine {
 	m := &machine{t: t, cfg: config(t, fmt.Sprint("n", len(*r)+1))}
-	m.cfg.Expect, m.cfg.isolated, m.cfg.Election = expect, m.off.Load, 250*time.Millisecond
+	m.cfg.Expect, m.cfg.isolated = expect, m.off.Load
 	m.cfg.Bind, m.cfg.RPC = freeAddress(), freeAddress()
 	m.cfg.Log = slog.New(slog.NewTextHandler(m, nil)).With("node", m.cfg.Name)
 	*r = append(*r, m)

@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	// The tests mostly wait for gossip and elections. -parallel overrides this.
-	if err := flag.Set("test.parallel", "8"); err != nil {
+	if err := flag.Set("test.parallel", "6"); err != nil {
 		panic(err)
 	}
 	// Raft never answers some of what it was asked when it is shut down, so what waits for that stays.
@@ -75,7 +75,7 @@ func work() {
 
 func config(t *testing.T, name string) Config {
 	return Config{
-		Name: name, Data: filepath.Join(t.TempDir(), name), Version: "test", Election: 100 * time.Millisecond,
+		Name: name, Data: filepath.Join(t.TempDir(), name), Version: "test",
 		Worker: []string{os.Args[0], asWorker}, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	}
 }

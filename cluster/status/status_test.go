@@ -114,7 +114,8 @@ func TestMissingConductors(t *testing.T) {
 	a, b := node("a", "alive", true), node("b", "alive", true)
 	for want, nodes := range map[string]Nodes{
 		"^$": {a, b, node("c", "failed", false), node("d", "left", false)},
-		"^Conductor c is missing: it is a voter.*2 of 3; a quorum is 2.*node remove": {
+		"^Conductor c is missing: its node has not been seen": {a, b, {Name: "c", State: "missing", Voter: true}},
+		"^Conductor c is missing: its node runs with a new data directory.*2 of 3; a quorum is 2.*node remove": {
 			a, b, node("c", "alive", false), {Name: "c", State: "missing", Voter: true},
 		},
 		"^Conductor b is missing.*Conductor c is missing.*1 of 3.*node recover": {a, node("b", "left", true), node("c", "failed", true)},
