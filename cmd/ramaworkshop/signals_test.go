@@ -3,12 +3,14 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -94,16 +96,23 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 	return w
 }
 
+// The emulator takes the sequences of the Kitty keyboard protocol for "restore cursor", so each new prompt would erase
+// the screen, and output would be visible only for a moment. Real terminals implement or ignore them.
+var kittyKeyboard, unfinishedSequence = regexp.MustCompile(`\x1b\[[?<=>][0-9;]*u`), regexp.MustCompile(`\x1b(\[[?<=>]?[0-9;]*)?$`)
+
 func (w *window) read() {
 	defer close(w.closed)
 	buf := make([]byte, 1<<16)
+	var held []byte
 	for {
 		n, err := w.master.Read(buf)
 		if err != nil {
 			return
 		}
+		text := kittyKeyboard.ReplaceAll(append(held, buf[:n]...), nil)
+		held = bytes.Clone(unfinishedSequence.Find(text))
 		w.mu.Lock()
-		_, _ = w.shows.Write(buf[:n])
+		_, _ = w.shows.Write(text[:len(text)-len(held)])
 		w.mu.Unlock()
 		select {
 		case w.changed <- struct{}{}:
