@@ -61,7 +61,7 @@ func (b *bench) root() *bench {
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
-	switch say := b.source.name + " was " + m.staleSays() + "."; {
+	switch say := b.source.name + " has " + m.staleSays() + "."; {
 	case b != m.bench || m.prompts: // the title says it, when that is seen again
 	case b.versions.stale():
 		m.notice = say
@@ -73,17 +73,17 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 
 // staleSays says, behind the name of the file, that it is another one than what ran, and how that is run.
 func (m *model) staleSays() string {
-	how := "x runs it as it is now"
+	how := "press x to rerun"
 	if m.predicting() {
-		how = "esc ends this, then " + how
+		how = "press esc, then x to rerun"
 	}
-	return "saved since · " + how
+	return "changed since this run · " + how
 }
 
 // anewReason says why the file cannot be run once more.
 func (m *model) anewReason() string {
 	if m.bench.again == nil {
-		return "This run cannot be repeated from here."
+		return "This program cannot be rerun from here."
 	}
 	return ""
 }
@@ -101,9 +101,9 @@ func (m *model) showAnew(ran Ran) {
 	b := m.bench
 	wrong := firstLine(ran.Wrong)
 	if len(ran.Journal) == 0 {
-		m.notice = "There is nothing new to go through: the program launched no module and printed nothing."
+		m.notice = "The new run has nothing to step through: the program launched no module and printed nothing."
 		if wrong != "" {
-			m.notice = "This is still the run before. " + wrong
+			m.notice = "The rerun failed, so the previous run is still shown. " + wrong
 		}
 		return
 	}
@@ -112,8 +112,8 @@ func (m *model) showAnew(ran Ran) {
 	b.repeats(ran.Repeat)
 	b.goTo(0)
 	b.text.top = b.source.body()
-	m.notice = b.source.name + " ran as it is now. → goes through it."
+	m.notice = b.source.name + " was rerun. Press → to step through it."
 	if wrong != "" {
-		m.notice = b.source.name + " ran as it is now, with an error at its end: " + wrong
+		m.notice = b.source.name + " was rerun and ended with an error: " + wrong
 	}
 }

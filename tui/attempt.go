@@ -166,9 +166,9 @@ func (a *attempt) summary() string {
 	s := statusSign(a.status()).String()
 	switch {
 	case a.unread != nil:
-		return s + look.quiet.Render(" · there is no file")
+		return s + look.quiet.Render(" · file missing")
 	case a.broken():
-		return s + look.quiet.Render(" · it does not compile")
+		return s + look.quiet.Render(" · does not compile")
 	case a.status() == grade.NotYet:
 		return s + look.quiet.Render(" · "+a.holding())
 	}
@@ -187,14 +187,14 @@ func (a *attempt) working() string {
 func nothingRan(a *attempt) string {
 	switch {
 	case a == nil || a.status() == "":
-		return "Nothing was recorded yet. A save is graded, and its run can be stepped through."
+		return "No run recorded yet. Save the file to grade it, then step through the run here."
 	case a.unread != nil:
-		return "Nothing was recorded: there is no file to run."
+		return "No run recorded: the file is missing."
 	case a.broken() && a.untouched:
-		return "Nothing was recorded yet: the start file does not run as it is. A save is graded, and its run can be " +
-			"stepped through."
+		return "No run recorded yet: the start file does not compile until you edit it. Save the file to grade it, then " +
+			"step through the run here."
 	case a.broken():
-		return "Nothing was recorded: the file does not compile, so it did not run."
+		return "No run recorded: the file does not compile."
 	}
 	return "The run launched no module, so there is nothing to step through."
 }
@@ -203,9 +203,9 @@ func nothingRan(a *attempt) string {
 func (a *attempt) holding() string {
 	held, all := a.held()
 	if all == 1 {
-		return itoa(held) + " of 1 check holds"
+		return itoa(held) + " of 1 check passed"
 	}
-	return itoa(held) + " of " + itoa(all) + " checks hold"
+	return itoa(held) + " of " + itoa(all) + " checks passed"
 }
 
 // held is how many checks hold, of how many.

@@ -138,7 +138,7 @@ func (b *bench) repeats(r *Repeat) { b.repeat, b.travel.cut = r, r.cut() }
 // ended says what comes behind the last entry.
 func (b *bench) ended() string {
 	if b.repeat == nil && b.travel.cut != "" {
-		return "The journal ends here. " + b.travel.cut
+		return "End of the journal. " + b.travel.cut
 	}
 	return b.repeat.ended()
 }
@@ -159,18 +159,18 @@ func (b *bench) moved() {
 // printed is what the journal pane shows as output.
 func (m *model) printed() printed {
 	b := m.bench
-	p := printed{who: "the program", text: b.output, none: "Nothing.", end: b.failed}
+	p := printed{who: "the program", text: b.output, none: "No output.", end: b.failed}
 	if p.text == "" {
 		p.text, p.end = b.travel.printed(), true
 	}
 	if b.repeat.cut() != "" {
-		p.none = "Nothing up to here. " + b.repeat.cut()
+		p.none = "No output so far. " + b.repeat.cut()
 	}
 	switch {
 	case b.ofMain:
 		p.who = "Main"
 	case m.hasMain():
-		p.who, p.none = "the graded run", "Nothing. Main is not part of it: x runs that."
+		p.who, p.none = "the graded run", "No output. Grading does not run Main; press x to run it."
 	}
 	return p
 }

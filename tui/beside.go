@@ -50,7 +50,7 @@ func (e editor) openBeside(ctx context.Context, file string, line int, where sid
 		return noticeMsg(e.beside + " could not open the editor: " + err.Error())
 	}
 	if where == elsewhere {
-		return noticeMsg("Here is no room for both: the editor has a window of its own in " + e.beside + ".")
+		return noticeMsg("This window is too small to split, so the editor opened in a new " + e.beside + " window.")
 	}
 	return noticeMsg("")
 }

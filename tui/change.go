@@ -24,7 +24,7 @@ func (t *tree) changed(head string, under stem) {
 	old, now := t.write.Old, t.write.New
 	switch {
 	case value.Equal(old, now):
-		t.headed(true, head, look.quiet.Render("  written, the same as before"))
+		t.headed(true, head, look.quiet.Render("  written, unchanged"))
 	case ofAKind(old, now):
 		t.headed(true, head, look.changed.Render("  changed"))
 		t.pairs(pairs(old, now), under)
@@ -67,7 +67,7 @@ func (t *tree) pairs(ps []pair, s stem) {
 	for i, f := range fs {
 		at, under := s.row(i == len(fs)-1)
 		if f.n > 0 {
-			t.row(false, at+look.quiet.Render("… "+itoa(f.n)+" more the same"))
+			t.row(false, at+look.quiet.Render("… "+itoa(f.n)+" unchanged"))
 			continue
 		}
 		t.pair(f.pair, at, under, labels)

@@ -17,16 +17,16 @@ func (m *model) whole() (title string, of func() *outline) {
 	mod, here := b.travel.module(""), b.travel.here()
 	switch {
 	case b.focus == clusterPane && b.cluster.shown != nil && b.cluster.shown.Err == nil:
-		return b.cluster.shown.Name + " as it was seen last", func() *outline { return pieces(b.cluster.shown.whole()) }
+		return b.cluster.shown.Name + " (snapshot)", func() *outline { return pieces(b.cluster.shown.whole()) }
 	case b.focus == clusterPane && b.cluster.answers():
 		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
-		return "The cluster, " + at, func() *outline { return &outline{tops: []branch{{v: lines(b.cluster.whole)}}} }
+		return "Cluster at " + at, func() *outline { return &outline{tops: []branch{{v: lines(b.cluster.whole)}}} }
 	case b.focus == journalPane && here != nil && !b.journal.output:
 		return b.travel.position(), func() *outline { return entryOutline(b.travel.telling(), here, b.source) }
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil
 	case b.focus == partitionsPane:
-		return "The partitions of " + mod.Name, func() *outline {
+		return "Partitions of " + mod.Name, func() *outline {
 			return partitionsOutline(b.travel.telling(), mod, b.partitions.selected())
 		}
 	}
@@ -35,7 +35,7 @@ func (m *model) whole() (title string, of func() *outline) {
 		return "", nil
 	}
 	p := mod.PStates[names[b.pstates.object%len(names)]]
-	return "All of " + p.Name, func() *outline { return pstateOutline(p, b.pstates.selected()) }
+	return "Contents of " + p.Name, func() *outline { return pstateOutline(p, b.pstates.selected()) }
 }
 
 // pieces are texts that are made piece by piece, until there are no more.
@@ -126,7 +126,7 @@ func partitionBranches(s telling, m *journal.Module, task int) []branch {
 	}
 	for _, e := range m.Waiting[task] {
 		out = append(out, branch{v: lines(func(w int) []string {
-			say := waitGlyph + " " + "waits since entry " + itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
+			say := waitGlyph + " queued since entry " + itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
 			return wrap(say, w)
 		})})
 	}
@@ -151,7 +151,7 @@ func recordBranches(d *journal.Depot, task int) []branch {
 }
 
 // olderRecords says that there are more records than can be shown.
-func olderRecords(n int) string { return plural(n, "older record") + " not shown here" }
+func olderRecords(n int) string { return plural(n, "older record") + " not shown" }
 
 // fate is the sign of what became of a record.
 func fate(r journal.Record) string {
@@ -184,7 +184,7 @@ func pstateOutline(p *journal.PState, selected way) *outline {
 		o.reach(at, selected.path)
 	}
 	if len(o.tops) == 0 {
-		o.tops = []branch{{key: caption("No task holds anything.")}}
+		o.tops = []branch{{key: caption("Empty on all tasks.")}}
 	}
 	return o
 }
@@ -200,7 +200,7 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 		o.tops = append(o.tops, b)
 	}
 	if steps := s.stepsOf(e); len(steps) > 0 {
-		o.tops = append(o.tops, branch{key: caption(look.title.Render("its path")), open: true, v: group(func() []branch {
+		o.tops = append(o.tops, branch{key: caption(look.title.Render("path")), open: true, v: group(func() []branch {
 			return stepBranches(steps)
 		})}, branch{key: caption("")})
 	}
@@ -211,14 +211,14 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 	}
 	switch e.Kind {
 	case journal.Append, journal.Rewritten:
-		add("the record: ", e.New)
+		add("record: ", e.New)
 	case journal.Write:
-		add("was: ", e.Old)
+		add("old: ", e.Old)
 		if !e.Removed {
-			add("is:  ", e.New)
+			add("new: ", e.New)
 		}
 	case journal.AckReturn, journal.Answer:
-		add("the answer: ", e.New)
+		add("result: ", e.New)
 	case journal.Select, journal.Ask:
 		for _, v := range e.Vals {
 			add("", v)

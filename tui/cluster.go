@@ -40,7 +40,7 @@ type ClusterSight struct {
 }
 
 // errNoCluster: what to do about it stands beside it in the pane.
-var errNoCluster = errors.New("the folder has no cluster any more")
+var errNoCluster = errors.New("the workshop folder no longer has a cluster")
 
 // folderCluster is the cluster that "ramaworkshop cluster up" starts for a folder.
 type folderCluster struct{ dir string }

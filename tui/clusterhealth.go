@@ -78,21 +78,21 @@ func ails(m *conductor.Module, h status.Health) []string {
 	}
 	if n := len(failing); n > 0 {
 		f := failing[0]
-		fail := "1 record fails"
+		fail := "1 record is failing"
 		if n > 1 {
-			fail = plural(n, "record") + " fail, the first"
+			fail = plural(n, "record") + " are failing, the first"
 		}
-		came := "tried " + plural(f.Attempts, "time")
+		came := plural(f.Attempts, "attempt")
 		if f.GivenUp {
-			came = "given up"
+			came = "abandoned"
 		}
-		add("%s in %s, %s partition %d offset %d, %s: %s", fail, f.Topology, f.Depot, f.Partition, f.Offset, came, f.Why)
+		add("%s in %s at %s partition %d offset %d (%s): %s", fail, f.Topology, f.Depot, f.Partition, f.Offset, came, f.Why)
 	}
 	for _, b := range h.Microbatches {
 		if b.Blame == status.BlameWorker {
-			add("%s waits for %s", b.Topology, h.Awaited())
+			add("%s is waiting for %s", b.Topology, h.Awaited())
 		} else if b.Failed > 0 {
-			add("%s cannot go on, tried %s: %s", b.Topology, plural(b.Failed, "time"), b.Why)
+			add("%s is blocked after %s: %s", b.Topology, plural(b.Failed, "failed attempt"), b.Why)
 		}
 		if b.Paused {
 			add("%s is paused", b.Topology)
@@ -100,14 +100,14 @@ func ails(m *conductor.Module, h status.Health) []string {
 	}
 	for _, g := range h.Migrations {
 		if g.Error != "" {
-			add("the migration of %s has stopped: %s", g.Object, g.Error)
+			add("migration of %s stopped: %s", g.Object, g.Error)
 		}
 	}
 	for _, b := range h.Busy {
-		add("everything on its thread waits for a Go function: %v", b)
+		add("a Go function is blocking its task thread: %v", b)
 	}
 	if h.Silent != "" && m.State == conductor.Running && allRun(m) {
-		add("the state of the topologies is unknown: %s", h.Silent)
+		add("topology status is unknown: %s", h.Silent)
 	}
 	for _, w := range h.Missing {
 		if w.State == conductor.Serving && !w.Unavailable { // why others do not run is said beside them
@@ -122,7 +122,7 @@ func moving(h status.Health) []string {
 	var out []string
 	for _, g := range h.Migrations {
 		if g.Error == "" && g.Done < g.Tasks {
-			out = append(out, escaped(fmt.Sprintf("%s is migrated: %d of %s done", g.Object, g.Done, plural(g.Tasks, "task"))))
+			out = append(out, escaped(fmt.Sprintf("migrating %s: %d of %s done", g.Object, g.Done, plural(g.Tasks, "task"))))
 		}
 	}
 	return out

@@ -30,8 +30,8 @@ const (
 )
 
 var (
-	errNoObject = errors.New("no module runs that has a depot or a PState")
-	errSilent   = errors.New("none of its workers answers")
+	errNoObject = errors.New("no running module has a depot or a PState")
+	errSilent   = errors.New("none of the module's workers is responding")
 )
 
 // modules are what a look at their objects needs of a cluster.
@@ -273,12 +273,12 @@ func objectsOf(p *task.Program) []ClusterObject {
 		if s.Mirror != nil {
 			continue
 		}
-		o := ClusterObject{Module: p.Name, Name: s.Name, All: p.Partitions(s.Global), Schema: "a schema that is not known"}
+		o := ClusterObject{Module: p.Name, Name: s.Name, All: p.Partitions(s.Global), Schema: "unknown schema"}
 		if s.Schema != nil {
 			o.Schema, o.Single = s.Schema.String(), s.Schema.Kind == pstate.ClassSchema
 		}
 		if s.Private {
-			o.Err = fmt.Errorf("%s is private: only topologies of %s read it", s.Name, p.Name)
+			o.Err = fmt.Errorf("%s is private: only topologies of %s can read it", s.Name, p.Name)
 		}
 		all = append(all, o)
 	}

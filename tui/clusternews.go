@@ -37,15 +37,15 @@ func changes(was, now ClusterSight, fell map[workerKey]bool) []clusterNews {
 		i := slices.IndexFunc(was.Nodes, func(o api.Node) bool { return o.Name == n.Name })
 		switch {
 		case i < 0:
-			add(false, "%s has come", n.Name)
+			add(false, "%s joined", n.Name)
 		case was.Nodes[i].State == n.State:
 		case n.State == "alive":
-			add(false, "%s is back", n.Name)
+			add(false, "%s rejoined", n.Name)
 		default:
 			add(n.State == "failed", "%s %s", n.Name, nodeBecame(n.State))
 		}
 		if n.Leader && i >= 0 && !was.Nodes[i].Leader {
-			add(false, "%s leads the conductors now", n.Name)
+			add(false, "%s is now the leader", n.Name)
 		}
 	}
 	for _, n := range was.Nodes {
@@ -65,15 +65,15 @@ func changes(was, now ClusterSight, fell map[workerKey]bool) []clusterNews {
 				again := w.Incarnation != before.Incarnation && before.State == conductor.Serving
 				if ended := again || w.State == conductor.Down && before.State != w.State; ended {
 					fell[key] = true
-					add(true, "%s on %s ended: %s", who, w.Node, cmp.Or(w.Reason, before.Reason, "it starts again"))
+					add(true, "%s on %s exited: %s", who, w.Node, cmp.Or(w.Reason, before.Reason, "restarting"))
 				}
 				switch {
 				case w.State == conductor.Lost && before.State != w.State:
 					fell[key] = true
-					add(true, "%s is lost with %s, and its tasks wait", who, w.Node)
+					add(true, "%s was lost with %s; its tasks are unavailable", who, w.Node)
 				case w.State == conductor.Serving && fell[key]:
 					delete(fell, key)
-					add(false, "%s runs again", who)
+					add(false, "%s restarted", who)
 				}
 			}
 		}
@@ -83,7 +83,7 @@ func changes(was, now ClusterSight, fell map[workerKey]bool) []clusterNews {
 
 func nodeBecame(state string) string {
 	return map[string]string{
-		"failed": "does not answer any more", "left": "has left", "leaving": "is leaving", "missing": "is missing",
+		"failed": "stopped responding", "left": "left the cluster", "leaving": "is leaving", "missing": "is missing",
 	}[state]
 }
 
@@ -105,7 +105,7 @@ func operations(s *conductor.State) []clusterNews {
 	var out []clusterNews
 	for _, o := range s.Log {
 		n := clusterNews{at: o.At, bad: o.Failed != ""}
-		came := "is under way"
+		came := "in progress"
 		if o.Ended != nil {
 			came = "done" // by the clocks of two nodes, so that its length may be below 0
 			if took := o.Ended.Sub(o.At).Round(time.Millisecond); took > 0 {
@@ -115,7 +115,7 @@ func operations(s *conductor.State) []clusterNews {
 		if n.bad {
 			came = "failed: " + o.Failed
 		}
-		n.text = escaped(fmt.Sprintf("%s %s, by %s: %s", o.What, o.Module, o.By, came))
+		n.text = escaped(fmt.Sprintf("%s %s by %s: %s", o.What, o.Module, o.By, came))
 		out = append(out, n)
 	}
 	return out

@@ -58,7 +58,7 @@ func (v *clusterView) back() {
 }
 
 // ways are the keys that lead on from an object.
-const ways = "o shows another, 7 the nodes"
+const ways = "o next, 7 back to nodes"
 
 // render draws the object.
 func (o *ClusterObject) render(s *scroll, w, h int) []string {
@@ -105,10 +105,10 @@ func (o *ClusterObject) lines(w, h int) []string {
 		lines = append(lines, p.fails(w)...)
 	}
 	if len(lines) == 0 {
-		lines = []string{"No partition holds " + o.what() + "."}
+		lines = []string{"No partition contains " + o.what() + "."}
 	}
 	if left := o.All - len(o.Partitions); left > 0 {
-		lines = append(lines, "", look.quiet.Render("There are "+plural(left, "more partition")+"."))
+		lines = append(lines, "", look.quiet.Render(plural(left, "more partition")+" not shown."))
 	}
 	return lines
 }
@@ -153,9 +153,9 @@ func (o *ClusterObject) trees(w, h int) []string {
 
 func (o *ClusterObject) what() string {
 	if o.Schema != "" {
-		return "anything"
+		return "any data"
 	}
-	return "a record"
+	return "any records"
 }
 
 // leastElements of a partition are shown, also where that needs more rows than there are.
@@ -189,9 +189,9 @@ func (p *ClusterPartition) head(task int) string {
 		head += look.quiet.Render(" · " + plural(int(n), "record"))
 	}
 	if p.Silent {
-		says := " · its worker does not answer"
+		says := " · worker not responding"
 		if !p.empty() {
-			says += ": this is from before"
+			says += "; showing stale data"
 		}
 		head += look.trouble.Render(says)
 	}
@@ -228,14 +228,14 @@ func (p *ClusterPartition) fails(w int) []string {
 	var lines []string
 	for i, r := range p.Failing {
 		if i == mostFailing {
-			return append(lines, look.quiet.Render("  … "+itoa(len(p.Failing)-i)+" more that fail"))
+			return append(lines, look.quiet.Render("  … "+itoa(len(p.Failing)-i)+" more failing"))
 		}
-		text := fmt.Sprintf("#%d fails in %s, %s so far", r.Offset, r.Topology, plural(r.Attempts, "attempt"))
+		text := fmt.Sprintf("#%d is failing in %s after %s", r.Offset, r.Topology, plural(r.Attempts, "attempt"))
 		if r.GivenUp {
-			text = fmt.Sprintf("#%d failed in %s, and is not tried again", r.Offset, r.Topology)
+			text = fmt.Sprintf("#%d failed in %s and will not be retried", r.Offset, r.Topology)
 		}
 		if r.Why != nil && r.Why.Cause == task.CauseDied && !r.GivenUp {
-			text = fmt.Sprintf("#%d waits in %s for a worker that was lost", r.Offset, r.Topology)
+			text = fmt.Sprintf("#%d is waiting in %s for a lost worker", r.Offset, r.Topology)
 		} else if r.Why != nil {
 			text += ": " + r.Why.Text
 		}

@@ -62,9 +62,9 @@ func (v *clusterView) Render(w, h int, where string) []string {
 	case v.shown != nil:
 		return v.shown.render(&v.scroll, w, h)
 	case v.object > 0:
-		return wrap(workGlyph+" asking the workers. One that does not answer is waited for; 7 goes back to the nodes.", w)
+		return wrap(workGlyph+" Waiting for the workers to respond. Press 7 to return to the nodes.", w)
 	case v.seen == nil:
-		return []string{look.quiet.Render(workGlyph + " asking the cluster")}
+		return []string{look.quiet.Render(workGlyph + " connecting to the cluster")}
 	case v.seen.State == nil:
 		return v.view(v.goneLines(v.seen.Gone, where, w), w, h)
 	}
@@ -102,9 +102,9 @@ func (v *clusterView) some(rows []string, w, h int) []string {
 		return v.view(rows, w, h)
 	}
 	lines := v.view(rows, w, h-1)
-	more := "the last of " + plural(len(rows), "line")
+	more := "end of " + plural(len(rows), "line")
 	if n := len(rows) - v.top - (h - 1); n > 0 {
-		more = plural(n, "more line") + " · enter shows all"
+		more = plural(n, "more line") + " · enter to show all"
 	}
 	return append(lines, look.quiet.Render(cut("… "+more, w)))
 }
@@ -114,11 +114,11 @@ func (v *clusterView) goneLines(why error, where string, w int) []string {
 	if !errors.Is(why, errNoCluster) {
 		return wrap(capital(escaped(why.Error()))+".", w)
 	}
-	say := "The cluster is gone."
+	say := "The cluster no longer exists."
 	if v.id == "" {
 		say = "There is no cluster yet."
 	}
-	say += " In a shell, " + where + ", this starts one:"
+	say += " To start one, run this command " + where + ":"
 	return append(append(wrap(say, w), ""), typed("ramaworkshop cluster up", w)...)
 }
 
@@ -171,11 +171,11 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 		rows = append(rows, cut(nodeRow(n, nodes.Notes(n), names), w))
 	}
 	if s.Page != "" {
-		rows = append(rows, wrap("A browser shows it at "+look.code.Render(s.Page), w)...)
+		rows = append(rows, wrap("Web UI: "+look.code.Render(s.Page), w)...)
 	}
 	modules := ailingFirst(s)
 	if len(modules) == 0 {
-		return append(append(rows, "", "No module runs. In a shell:", ""),
+		return append(append(rows, "", "No modules are running. To launch one, run:", ""),
 			typed("ramaworkshop deploy --action launch --source FILE.go", w)...)
 	}
 	most := map[listed]int{everyWorker: 4, troubled: 4, briefly: 2, nothingCut: far}[which]
@@ -233,14 +233,14 @@ func nodeRow(n api.Node, notes string, names int) string {
 
 // whichOf says which one of two instances this is.
 func whichOf(m *conductor.Module, i *conductor.Instance) string {
-	does := "serves"
+	does := "serving"
 	switch {
 	case i.Leaving:
-		does = "ends"
+		does = "shutting down"
 	case i != m.Now():
-		does = "is to take over"
+		does = "preparing to take over"
 	}
-	return fmt.Sprintf("instance %d, which %s", i.Number, does)
+	return fmt.Sprintf("instance %d (%s)", i.Number, does)
 }
 
 // workerRows draw a worker with the threads that it leads: behind it where there is room, else below.
@@ -259,9 +259,9 @@ func workerRows(i *conductor.Instance, n int, c status.Condition, names, w int) 
 	if len(has) > 0 {
 		leads := "leads "
 		if worker.State != conductor.Serving {
-			leads = "nobody leads "
+			leads = "no leader for "
 		} else if c != workerRuns {
-			leads = "has "
+			leads = "hosts "
 		}
 		has[0] = leads + has[0]
 		if text := strings.Join(has, " · "); width(row)+2+width(text) <= w {
@@ -345,7 +345,7 @@ func every[E any](all []E, holds func(E) bool) bool {
 
 // whole is the cluster with nothing cut.
 func (v *clusterView) whole(w int) []string {
-	lines := append(clusterRows(v.seen, w, nothingCut), "", look.title.Render("What happened, the latest first"))
+	lines := append(clusterRows(v.seen, w, nothingCut), "", look.title.Render("History, newest first"))
 	for _, n := range v.happened() {
 		lines = append(lines, newsLines(n, w)...)
 	}

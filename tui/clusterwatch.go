@@ -57,7 +57,7 @@ func (m *model) foundCluster(msg clusterHereMsg) {
 	case b.has(clusterPane):
 		b.turnTo(clusterPane)
 	default:
-		m.notice = "There is no cluster " + m.inFolder() + ". \"ramaworkshop cluster up\" there starts one: 7 shows it then."
+		m.notice = "There is no cluster " + m.inFolder() + `. Run "ramaworkshop cluster up" in that folder, then press 7.`
 	}
 }
 

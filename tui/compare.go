@@ -69,7 +69,7 @@ func startOf(cell, w int) int {
 
 // differLabel says that the texts differ from here on, in w cells.
 func differLabel(w int) string {
-	if long := "^ they differ from here on"; len(long) <= w {
+	if long := "^ first difference"; len(long) <= w {
 		return long
 	}
 	return "^"

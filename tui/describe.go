@@ -52,17 +52,17 @@ func (t *travel) telling() telling { return telling{t.story, t.keys} }
 func (t telling) describe(e *journal.Entry) string {
 	switch e.Kind {
 	case journal.Launch:
-		return fmt.Sprintf("%s runs with %s on %s: %s", e.Module, plural(e.To, "task"),
+		return fmt.Sprintf("%s launched with %s on %s: %s", e.Module, plural(e.To, "task"),
 			plural(e.Partition, "thread"), texts(e.Vals, ", "))
 	case journal.Updated:
-		return fmt.Sprintf("%s is updated: %s", e.Module, texts(e.Vals, ", "))
+		return fmt.Sprintf("%s updated: %s", e.Module, texts(e.Vals, ", "))
 	case journal.Rewritten:
 		if e.Removed {
-			return fmt.Sprintf("%s #%d is dropped by a migration", e.Object, e.Offset)
+			return fmt.Sprintf("%s #%d removed by a migration", e.Object, e.Offset)
 		}
-		return fmt.Sprintf("%s #%d becomes %s by a migration", e.Object, e.Offset, t.keys.show(e.New))
+		return fmt.Sprintf("%s #%d migrated to %s", e.Object, e.Offset, t.keys.show(e.New))
 	case journal.Append:
-		return fmt.Sprintf("%s #%d takes %s  (%s)", e.Object, e.Offset, t.keys.show(e.New), t.why(e))
+		return fmt.Sprintf("%s #%d appended: %s  (%s)", e.Object, e.Offset, t.keys.show(e.New), t.why(e))
 	case journal.Event:
 		return t.event(e)
 	case journal.Bind:
@@ -74,13 +74,13 @@ func (t telling) describe(e *journal.Entry) string {
 	case journal.Hop:
 		return t.hop(e)
 	case journal.Unchanged:
-		return "the path reaches nothing to change in " + e.Object
+		return "the path matches nothing to change in " + e.Object
 	case journal.AckReturn:
-		return "returns " + t.keys.show(e.New) + " to the appender"
+		return "returns " + t.keys.show(e.New) + " to the client"
 	case journal.Commit:
-		return fmt.Sprintf("what topology %s wrote to %s can be seen now", e.Topology, strings.Join(e.Names, ", "))
+		return fmt.Sprintf("topology %s commits: its writes to %s are now visible", e.Topology, strings.Join(e.Names, ", "))
 	case journal.Discard:
-		return fmt.Sprintf("what topology %s wrote in this batch is dropped", e.Topology)
+		return fmt.Sprintf("topology %s rolls back its writes in this batch", e.Topology)
 	case journal.Error:
 		return oneLine(e.Text)
 	case journal.Ack:
@@ -90,20 +90,23 @@ func (t telling) describe(e *journal.Entry) string {
 	case journal.Fault:
 		return t.fault(e)
 	case journal.Skip:
-		return fmt.Sprintf("%s #%d is skipped: topology %s counts it as processed", e.Object, e.Offset, e.Topology)
+		return fmt.Sprintf("%s #%d skipped: topology %s marks it as processed", e.Object, e.Offset, e.Topology)
 	case journal.Phase:
 		return phase(e)
 	case journal.Ask:
-		return fmt.Sprintf("query %s is asked: %s", e.Topology, t.results(e.Vals))
+		if len(e.Vals) == 0 {
+			return fmt.Sprintf("query %s invoked with no arguments", e.Topology)
+		}
+		return fmt.Sprintf("query %s invoked with %s", e.Topology, t.results(e.Vals))
 	case journal.Answer:
 		if e.Text != "" {
 			return fmt.Sprintf("query %s fails: %s", e.Topology, oneLine(e.Text))
 		}
-		return fmt.Sprintf("query %s answers %s", e.Topology, t.keys.show(e.New))
+		return fmt.Sprintf("query %s returns %s", e.Topology, t.keys.show(e.New))
 	case journal.Rows:
 		return t.waiting(e)
 	case journal.Run:
-		return "statements run, outside of any module"
+		return "dataflow runs outside a module"
 	case journal.Select:
 		return fmt.Sprintf("a client reads %s at %s: %s", e.Object, t.keys.path(e.Text), t.results(e.Vals))
 	}
@@ -124,32 +127,32 @@ func (t telling) waiting(e *journal.Entry) string {
 	for i, v := range e.Vals {
 		vals[i] = t.keys.show(v)
 	}
-	s := e.Object + " has "
+	s := e.Object + " holds "
 	if len(vals) == 0 {
-		return s + "rows here"
+		return s + "rows on this task"
 	}
 	s += strings.Join(vals, ", ")
 	if e.To > len(vals) {
-		s += fmt.Sprintf(" … %d in all", e.To)
+		s += fmt.Sprintf(" … %d total", e.To)
 	}
 	return s
 }
 
 // fault says what has gone wrong, because somebody wanted to see what comes of it.
 func (s story) fault(e *journal.Entry) string {
-	of := e.Text + ": the event of entry " + itoa(int(e.Cause))
+	of := e.Text + ": the message sent at entry " + itoa(int(e.Cause))
 	switch task.FaultKind(e.Why) {
 	case task.Lose:
-		return of + " never comes here"
+		return of + " is lost"
 	case task.Double:
 		if s.knowsAgain(e) {
-			return of + " comes here twice; the second is dropped, as a microbatch takes each once"
+			return of + " is delivered twice; the microbatch drops the duplicate"
 		}
-		return of + " comes here twice"
+		return of + " is delivered twice"
 	case task.Delay:
-		return of + " comes late"
+		return of + " is delayed"
 	}
-	return e.Text + ": the machine is gone with its memory, and begins again"
+	return e.Text + ": the machine crashes, loses its memory and restarts"
 }
 
 // knowsAgain reports whether a fault doubles a message of a microbatch, which takes each once.
@@ -165,16 +168,16 @@ func phase(e *journal.Entry) string {
 	s := fmt.Sprintf("microbatch %d of topology %s", e.Offset, e.Topology)
 	switch e.Why {
 	case journal.PhaseWorks:
-		s += " begins with " + plural(e.Partition, "record")
+		s += " starts with " + plural(e.Partition, "record")
 		if e.To > 1 {
 			s += fmt.Sprintf(", attempt %d", e.To)
 		}
 	case journal.PhaseCommits:
-		s += " commits: every task shows what it wrote"
+		s += " commits: its writes become visible on all tasks"
 	case journal.PhaseDone:
-		s += " is done"
+		s += " is complete"
 	case journal.PhaseFailed:
-		s += " fails, and begins again with the state before it"
+		s += " fails, rolls back and is retried"
 		if next, ok := e.Key.(int64); ok {
 			s += " " + in(next-e.Millis)
 		}
@@ -208,19 +211,19 @@ func (t telling) event(e *journal.Entry) string {
 	}
 	switch c := t.entry(e.Cause); {
 	case c == nil && e.Offset < 0:
-		return name + " goes on here"
+		return name + " continues here"
 	case c == nil:
-		return fmt.Sprintf("topology %s takes up record #%d of task %d again", e.Topology, e.Offset, e.Partition)
+		return fmt.Sprintf("topology %s retries record #%d of task %d", e.Topology, e.Offset, e.Partition)
 	case c.Kind == journal.Ask:
-		return fmt.Sprintf("query %s begins here", e.Topology)
+		return fmt.Sprintf("query %s starts here", e.Topology)
 	case c.Kind == journal.Phase:
-		return fmt.Sprintf("topology %s begins microbatch %d", e.Topology, c.Offset)
+		return fmt.Sprintf("topology %s starts microbatch %d", e.Topology, c.Offset)
 	case c.Kind == journal.Hop && c.Task == e.Task:
-		return "on the same task: " + name + " goes on"
+		return name + " continues on the same task"
 	case c.Kind == journal.Hop:
-		return fmt.Sprintf("from task %d: %s goes on here", c.Task, name)
+		return fmt.Sprintf("%s continues here from task %d", name, c.Task)
 	default:
-		return fmt.Sprintf("topology %s begins with %s #%d", e.Topology, c.Object, c.Offset)
+		return fmt.Sprintf("topology %s starts processing %s #%d", e.Topology, c.Object, c.Offset)
 	}
 }
 
@@ -263,7 +266,7 @@ func (t telling) hop(e *journal.Entry) string {
 	}
 	s += fmt.Sprintf(" → task %d", e.To)
 	if e.To == e.Task {
-		s += ", the same"
+		s += " (same task)"
 	}
 	return s
 }
@@ -285,20 +288,20 @@ func keyVar(e *journal.Entry) string {
 // carries says which variables travel with a hop.
 func (t telling) carries(e *journal.Entry) string {
 	if len(e.Names) == 0 {
-		return "nothing travels with it"
+		return "carrying no variables"
 	}
-	return "with " + t.bindings(e)
+	return "carrying " + t.bindings(e)
 }
 
 func (t telling) wrote(e *journal.Entry) string {
 	at := e.Object + t.place(e)
 	switch {
 	case e.Container == journal.InSet && e.Removed:
-		return at + " leaves the set"
+		return at + " removed from the set"
 	case e.Container == journal.InSet && e.Old != nil:
-		return at + " is in the set already"
+		return at + " is already in the set"
 	case e.Container == journal.InSet:
-		return at + " joins the set"
+		return at + " added to the set"
 	case e.Removed:
 		return fmt.Sprintf("%s: removed, was %s", at, t.keys.show(e.Old))
 	}
@@ -371,11 +374,11 @@ func (t telling) acked(e *journal.Entry) string {
 		return fmt.Sprintf("%s #%d failed: %s", e.Object, e.Offset, oneLine(e.Text))
 	}
 	if e.Why == journal.Stored {
-		return fmt.Sprintf("%s #%d is stored; a microbatch takes it up later", e.Object, e.Offset)
+		return fmt.Sprintf("%s #%d stored; a microbatch will process it later", e.Object, e.Offset)
 	}
-	s := fmt.Sprintf("%s #%d is processed", e.Object, e.Offset)
+	s := fmt.Sprintf("%s #%d processed", e.Object, e.Offset)
 	if len(e.Names) > 0 {
-		s += "; its appender gets " + t.bindings(e)
+		s += "; the client receives " + t.bindings(e)
 	}
 	return s
 }

@@ -40,9 +40,9 @@ func differences(want, got any, path []string) []string {
 		case g == nil:
 			out = append(out, inside(named(path, w, want))+"missing, want "+cut(show(w.v), spokenValue)+".")
 		case w == nil && g.bare:
-			out = append(out, inside(path)+g.label+" is not wanted.")
+			out = append(out, inside(path)+g.label+" is unexpected.")
 		case w == nil:
-			out = append(out, inside(named(path, g, got))+"not wanted, got "+cut(show(g.v), spokenValue)+".")
+			out = append(out, inside(named(path, g, got))+"unexpected, got "+cut(show(g.v), spokenValue)+".")
 		case ofAKind(w.v, g.v) && (keyed(w.v) || nested(w.v) && nested(g.v)):
 			out = append(out, differences(w.v, g.v, named(path, g, got))...)
 		default:

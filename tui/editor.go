@@ -63,9 +63,9 @@ func (e editor) at(file string, line int) []string {
 
 // command is what opens a file in the editor; wrong says why there is none.
 func (e editor) command(file string, line int) (cmd *exec.Cmd, wrong string) {
-	const help = "Set $EDITOR to the command of one, or open the file in any editor: 1, then y, copies its path."
+	const help = "Set $EDITOR, or open the file yourself: press 1 and then y to copy its path."
 	if len(e.args) == 0 {
-		return nil, "No editor was found. " + help
+		return nil, "No editor found. " + help
 	}
 	args := e.at(file, line)
 	if !installed(args[0]) {

@@ -24,11 +24,11 @@ func attempts(f journal.Failing, now int64) string {
 	}
 	switch {
 	case f.GivenUp:
-		return s + ", given up"
+		return s + ", abandoned"
 	case f.NextMillis == 0:
-		return s + ", runs now"
+		return s + ", retrying now"
 	}
-	return s + ", again " + in(f.NextMillis-now)
+	return s + ", retry " + in(f.NextMillis-now)
 }
 
 // in says how long something is off.
@@ -57,7 +57,7 @@ func failures(t *travel, m *journal.Module, w, most int, canSkip bool) []string 
 		}
 		text := fmt.Sprintf("%s #%d of task %d %s", f.Depot, f.Offset, f.Task, attempts(f, now))
 		if canSkip && f.Work == next.Work {
-			text += " · K skips it"
+			text += " · K to skip"
 		}
 		for _, l := range indent(wrap(text, w-2), "✗ ") {
 			out = append(out, look.trouble.Render(l))
@@ -124,15 +124,15 @@ func (m *model) skipReason() string {
 	case b.travel.empty():
 		return noJournal(m)
 	case b.main != 0:
-		return "Main is running: a moment."
+		return "Wait for Main to finish."
 	case !fails:
-		return "No record fails here. Where one does, the partitions say so."
+		return "No record is failing at this entry. Failing records are listed in the Partitions pane."
 	case b.again != nil:
 		return ""
 	case b.exercise != nil && !b.ofMain:
-		return "This is the graded run, of which nothing is left out. " + m.inMain("a record can be skipped")
+		return "Records cannot be skipped in the graded run. " + m.inMain("skip the record")
 	}
-	return "This run cannot be repeated, and a record is skipped while it runs."
+	return "Skipping a record requires a rerun, and this program cannot be rerun."
 }
 
 // skipRecord runs the program again, and skips the record that fails here as soon as it does.
@@ -152,9 +152,9 @@ func (m *model) tellSkip() {
 	if n := b.travel.skipped(w); n > 0 {
 		b.goTo(n)
 		b.turnTo(partitionsPane)
-		m.notice = "It ran again, and " + name + " was skipped. → goes on from there."
+		m.notice = "Reran the program: " + name + " was skipped. Press → to continue."
 		return
 	}
 	b.skipped = b.skipped[:len(b.skipped)-1]
-	m.notice = "It ran again, and " + name + " did not fail: nothing was skipped."
+	m.notice = "Reran the program: " + name + " did not fail, so nothing was skipped."
 }

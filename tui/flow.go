@@ -89,13 +89,13 @@ func (m *model) goHome() {
 		m.home.begun = nil
 	}
 	if m.course.over(m.progress) {
-		m.notice = "You are through: every exercise is passed or skipped. " + whatNext
+		m.notice = "Course complete: you have passed or skipped every exercise. " + whatNext
 	}
 }
 
 // whatNext is for who has done the whole course.
-const whatNext = "Next, a module of your own: \"ramaworkshop run FILE.go --faults 'stop; lose'\" runs it while " +
-	"things go wrong, and the project's docs/program.md makes a program of it."
+const whatNext = `Next, write your own module. Test it with "ramaworkshop run FILE.go --faults 'stop; lose'", and ` +
+	"see the project's docs/program.md to turn it into a program."
 
 // findAgain shows what was found in the chapters, as it was when one of it was opened.
 func (m *model) findAgain(word string, at int) {
@@ -113,7 +113,7 @@ func (m *model) leave() {
 	case b.enough != nil:
 		b.enough()
 		b.enough = nil
-		m.notice = "Main ends. What it did until now comes in a moment."
+		m.notice = "Stopping Main. The run so far will appear shortly."
 	case b.stopMain():
 		m.notice = "Main was stopped."
 	case b.journal.filter != "":
@@ -271,10 +271,10 @@ func (m *model) graded(msg gradedMsg) {
 	}
 	m.take(msg.exercise, a)
 	if byItself && m.notice == "" && m.bench.focus == taskPane {
-		m.notice = statusSign(a.status()).glyph + " " + statusSign(a.status()).word + ". 2 shows the verdict."
+		m.notice = statusSign(a.status()).glyph + " " + statusSign(a.status()).word + ". Press 2 for the verdict."
 	}
 	if m.notice == "" && a.sameAs(before) {
-		m.notice = "Graded again: the verdict is the same as before."
+		m.notice = "Graded again: the verdict has not changed."
 	}
 }
 
@@ -297,10 +297,10 @@ func (m *model) take(e *exercises.Exercise, a *attempt) {
 		}
 		m.notice = "✓ passed. " + m.goOn()
 		if m.scope()&onBench == 0 { // where keys go elsewhere
-			m.notice = "✓ passed. esc closes this. " + m.goOn()
+			m.notice = "✓ passed. Press esc to close this view. " + m.goOn()
 		}
 	case b.focus != verdictPane && b.focus != taskPane:
-		m.notice = statusSign(a.status()).glyph + " " + statusSign(a.status()).word + ". 2 shows the verdict."
+		m.notice = statusSign(a.status()).glyph + " " + statusSign(a.status()).word + ". Press 2 for the verdict."
 	}
 }
 
@@ -329,17 +329,17 @@ func (m *model) changed(msg changedMsg) tea.Cmd {
 // goOn says how to go on from the exercise that is shown.
 func (m *model) goOn() string {
 	if m.bench.exercise == nil {
-		return "n goes on."
+		return "Press n to continue."
 	}
 	switch n := m.course.after(m.bench.item, m.progress); {
 	case n < 0 && m.course.allLessons(m.bench.item+1, len(m.course.items)):
-		return "This was the last exercise: esc goes back to the chapters."
+		return "This was the last exercise. Press esc to return to the chapters."
 	case n < 0:
-		return "No other exercise is open: esc goes back to the chapters."
+		return "No exercises remain. Press esc to return to the chapters."
 	case n < m.bench.item:
-		return "n goes on to what is still open: " + m.course.items[n].title() + "."
+		return "Press n to return to an unfinished part of the course: " + m.course.items[n].title() + "."
 	}
-	return "n goes on."
+	return "Press n to continue."
 }
 
 // told says something when a change is made.
@@ -380,11 +380,7 @@ func (m *model) solution() tea.Cmd {
 	left := len(b.exercise.Hints) - m.progress.hints[b.exercise.ID]
 	if left > 0 && !b.askedSolution && m.progress.status[b.exercise.ID] != workshop.Passed {
 		b.askedSolution = true
-		is := "is"
-		if left > 1 {
-			is = "are"
-		}
-		m.notice = "There " + is + " " + plural(left, "hint") + " left: h. Press s again to see the solution."
+		m.notice = "You have " + plural(left, "hint") + " left. Press h for a hint, or s again to see the solution."
 		return nil
 	}
 	return m.readSolution(b.exercise)

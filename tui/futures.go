@@ -36,12 +36,12 @@ func (r *Repeat) cut() string {
 
 // ended says how the run ended, at the last entry of its journal.
 func (r *Repeat) ended() string {
-	s := "That was the last entry."
+	s := "This is the last entry."
 	if r == nil {
 		return s
 	}
 	if r.Cut != "" {
-		s = "The journal ends here. " + r.Cut
+		s = "End of the journal. " + r.Cut
 	}
 	if r.Wrong != "" {
 		s += " The program ended with an error: " + cut(firstLine(r.Wrong), mostWrong) + ended(firstLine(r.Wrong))
@@ -246,7 +246,7 @@ func (f *futures) unlike(p spot, was, is any, path []string) {
 }
 
 // inSet stands for an element of a set, which has no value beside itself.
-const inSet = "in the set"
+const inSet = "present"
 
 // there is a value in words, "" for none.
 func there(v any) string {

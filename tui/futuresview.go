@@ -137,16 +137,16 @@ func (v *futuresView) Render(w, h int) ([]string, rect) {
 	for i := v.top; i < min(v.top+body, v.count()); i++ {
 		out = append(out, v.row(i, inner, both))
 	}
-	title := "Two futures"
+	title := "Compare runs"
 	if !both {
-		title += " · tab shows the other"
+		title += " · tab to switch"
 	}
 	return framed(title, out, r), r
 }
 
 // heads names the columns.
 func (v *futuresView) heads(w int, both bool) string {
-	names := [2]string{"as it was", v.head()}
+	names := [2]string{"original run", v.head()}
 	style := func(side int) string {
 		if side == v.side {
 			return look.focus.Render(" " + names[side] + " ")
@@ -167,17 +167,17 @@ func (v *futuresView) row(i, w int, both bool) string {
 	here := i == v.cursor
 	switch n := v.ends(); {
 	case i == 0:
-		return v.title("In the end", here)
+		return v.title("Final state", here)
 	case i < n-1:
 		return v.placeRow(v.places[i-1], w, both, here)
 	case i == n-1:
 		return v.mark(here) + look.quiet.Render(cut(v.alike(), w-2))
 	case i == n:
-		return v.title("What happened", here)
+		return v.title("Journal", here)
 	default:
 		at := v.folds[i-n-1]
 		if at.more > 1 {
-			return v.mark(here) + look.quiet.Render("… "+entriesCount(at.more)+", the same in both")
+			return v.mark(here) + look.quiet.Render("… "+entriesCount(at.more)+", identical in both runs")
 		}
 		return v.happened(v.rows[at.row], w, both, here)
 	}
@@ -196,18 +196,18 @@ func (v *futuresView) title(s string, here bool) string { return v.mark(here) + 
 func (v *futuresView) alike() string {
 	more := ""
 	if n := len(v.places) - mostUnlike; n > 0 {
-		more = "… " + plural(n, "more place") + ". "
+		more = "… " + plural(n, "more difference") + ". "
 	}
 	switch len(v.same) {
 	case 0:
 		if v.cut {
-			return "Not known: the journal ends before the run does."
+			return "Unknown: the journal is truncated."
 		}
 		return more
 	case 1:
-		return more + "The same in both: " + v.same[0]
+		return more + "Identical in both runs: " + v.same[0]
 	}
-	return more + "The same in both: " + strings.Join(v.same, ", ")
+	return more + "Identical in both runs: " + strings.Join(v.same, ", ")
 }
 
 // placeRow is what both runs have at a place in the end.
@@ -219,7 +219,7 @@ func (v *futuresView) placeRow(p spot, w int, both, here bool) string {
 	name += ": "
 	value := func(side int) string {
 		if p.of[side] == "" {
-			return look.quiet.Render("nothing")
+			return look.quiet.Render("missing")
 		}
 		return sideStyle(side).Render(p.of[side])
 	}

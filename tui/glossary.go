@@ -15,10 +15,10 @@ import (
 func glossaryAction() *action {
 	return &action{
 		id: "terms", keys: []string{"t"}, in: onScreen, short: "terms", rank: 6,
-		long: "terms: what the words here mean, and all others that lessons define",
+		long: "open the glossary, with the terms on this screen first",
 		do: func(m *model) tea.Cmd {
 			o := m.glossary(lessons.TermsIn(oneLine(ansi.Strip(m.content))))
-			m.lay(&overlay{kind: onWhole, title: "What words mean", wide: m.w < proseWidth+20, outline: o, find: o.find})
+			m.lay(&overlay{kind: onWhole, title: "Glossary", wide: m.w < proseWidth+20, outline: o, find: o.find})
 			return nil
 		},
 	}
@@ -44,8 +44,8 @@ func (b termBranch) sentence() string {
 type lessonBranch struct{ *lessons.Lesson }
 
 func (b lessonBranch) label() string {
-	return look.quiet.Render("from the lesson ") + b.Title + look.quiet.Render(", which ") + look.key.Render("enter") +
-		look.quiet.Render(" opens")
+	return look.quiet.Render("Lesson: ") + b.Title + look.quiet.Render(" · ") + look.key.Render("enter") +
+		look.quiet.Render(" to open")
 }
 
 // glossary has the terms of the screen, and below them all others by the alphabet.
@@ -72,7 +72,7 @@ func (m *model) glossary(here []lessons.Term) *outline {
 	})
 	if len(here) > 0 && len(rest) > 0 {
 		o.tops[0].open = len(here) == 1
-		o.tops = append(o.tops, branch{key: caption("")}, branch{key: caption(look.quiet.Render("not on this screen"))})
+		o.tops = append(o.tops, branch{key: caption("")}, branch{key: caption(look.quiet.Render("Other terms"))})
 	}
 	for _, t := range rest {
 		o.tops = append(o.tops, branchOf(t))

@@ -76,9 +76,9 @@ func (v *homeView) setFilter(c *course, s string) {
 // leaves says where esc leads from a search.
 func (v *homeView) leaves() string {
 	if v.begun != nil {
-		return "esc goes back to the lesson."
+		return "Press esc to return to the lesson."
 	}
-	return "esc shows everything."
+	return "Press esc to clear the filter."
 }
 
 // bound keeps the cursor on a row.
@@ -147,9 +147,10 @@ func (v *homeView) Render(w, h int, c *course, p *progress) []string {
 	if len(rows) == 0 {
 		v.scroll.bound(0, h)
 		if len(namesWith(v.filter)) > 0 {
-			return wrap("No lesson and no exercise has “"+v.filter+"” in it, but it is a name in Rama: enter shows which.", w)
+			return wrap("No lesson or exercise matches “"+v.filter+"”, but a name in Rama's API does. "+
+				"Press enter to look it up.", w)
 		}
-		return wrap("Nothing has “"+v.filter+"” in its title or its text. "+v.leaves(), w)
+		return wrap("No matches for “"+v.filter+"”. "+v.leaves(), w)
 	}
 	if now := [2]int{v.cursor + 1, h}; now != v.followed {
 		v.followed = now

@@ -11,7 +11,7 @@ import (
 
 // notesOverlay tells what the learner should know about the folder.
 func notesOverlay(notes []string) *overlay {
-	return &overlay{kind: onNotes, title: "Before you go on", text: func(w int) []string {
+	return &overlay{kind: onNotes, title: "Before you continue", text: func(w int) []string {
 		var out []string
 		for i, n := range notes {
 			if i > 0 {
@@ -35,32 +35,32 @@ func hintsOverlay(e *exercises.Exercise, n int, md *markdown) *overlay {
 			out = append(append(out, md.Render(h, w)...), "")
 		}
 		if n < len(e.Hints) {
-			return append(out, look.quiet.Render("h gives one more."))
+			return append(out, look.quiet.Render("Press h for the next hint."))
 		}
-		return append(out, look.quiet.Render("That was the last hint. s shows the solution."))
+		return append(out, look.quiet.Render("No more hints. Press s to see the solution."))
 	}
 	return o
 }
 
 // solutionOverlay shows how the learner's file becomes the solution.
 func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
-	o := &overlay{kind: onSolution, title: "Solution of " + e.Title, wide: true}
+	o := &overlay{kind: onSolution, title: "Solution: " + e.Title, wide: true}
 	typed := func(w int) []string { return nil }
 	if e.Commands != "" {
 		typed = func(w int) []string {
-			head := wrap("Type this in a second terminal, in your workshop folder:", min(w, proseWidth))
+			head := wrap("Run these commands in a second terminal, in your workshop folder:", min(w, proseWidth))
 			return append(append(append(head, ""), splitLines(Commands(e))...), "")
 		}
 	}
 	if string(text) == string(e.Solution) {
-		o.text = func(w int) []string { return append(typed(w), wrap("Your file is the solution, to the letter.", w)...) }
+		o.text = func(w int) []string { return append(typed(w), wrap("Your file is identical to the solution.", w)...) }
 		return o
 	}
 	o.lead = diffSigns
 	lines := diffLines(workshop.Diff(splitLines(string(text)), splitLines(string(e.Solution))))
 	o.text = func(w int) []string {
-		head := append(typed(w), wrap("What the solution changes in your file: - goes, + comes. There may be other "+
-			"right answers.", min(w, proseWidth))...)
+		head := append(typed(w), wrap("Diff from your file (-) to the solution (+). Other solutions may also be "+
+			"correct.", min(w, proseWidth))...)
 		o.prose = len(head) + 1
 		return append(append(head, ""), lines...)
 	}
@@ -88,7 +88,7 @@ func helpLines(k keymap, s scope, w int) []string {
 		out = append(out, helpLine(a, w)...)
 	}
 	out = append(out, "")
-	out = append(out, look.title.Render("Signs"))
+	out = append(out, look.title.Render("Symbols"))
 	for _, st := range statusOrder {
 		sg := statusSign(st)
 		out = append(out, cut("  "+sg.style.Render(fit(sg.glyph, 12))+sg.word, w))
@@ -96,7 +96,7 @@ func helpLines(k keymap, s scope, w int) []string {
 	for _, sg := range legend {
 		out = append(out, cut("  "+sg.style.Render(fit(sg.glyph, 12))+sg.word, w))
 	}
-	return append(out, "", look.quiet.Render("With the mouse: click, wheel. Shift and drag selects text."))
+	return append(out, "", look.quiet.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
 }
 
 const helpKeys = 16 // cells for the keys in the help

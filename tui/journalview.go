@@ -62,12 +62,12 @@ func (v *journalView) Render(w, h int, t *travel, p printed) []string {
 	if v.output {
 		return v.renderOutput(w, h, p)
 	}
-	head := "entries · o shows what was printed"
+	head := "entries · o for output"
 	switch {
 	case t.covered:
 		head = "entries so far"
 	case v.filter != "":
-		head = "entries with “" + v.filter + "” · esc shows all"
+		head = "entries matching “" + v.filter + "” · esc to clear"
 	}
 	list := v.list(t.story)
 	body := max(1, h-1)
@@ -76,11 +76,11 @@ func (v *journalView) Render(w, h int, t *travel, p printed) []string {
 	lines := []string{look.quiet.Render(cut(head, w))}
 	switch {
 	case t.empty():
-		return append(lines, "", "Nothing was recorded.")
+		return append(lines, "", "No run recorded.")
 	case t.covered && v.filter == "" && len(list) == 0:
-		return append(lines, "", "Nothing has happened yet.")
+		return append(lines, "", "No entries yet.")
 	case len(list) == 0:
-		return append(lines, "", "There is no such entry.")
+		return append(lines, "", "No matching entries.")
 	}
 	digits := len(itoa(len(t.whole)))
 	v.past = 0
@@ -130,7 +130,7 @@ type printed struct {
 }
 
 func (v *journalView) renderOutput(w, h int, p printed) []string {
-	lines := []string{look.quiet.Render(cut("what "+p.who+" printed · o shows the entries", w))}
+	lines := []string{look.quiet.Render(cut("output of "+p.who+" · o for entries", w))}
 	if strings.TrimSpace(p.text) == "" {
 		return append(append(lines, ""), wrap(p.none, w)...)
 	}

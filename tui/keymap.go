@@ -78,11 +78,11 @@ func newKeymap() keymap {
 		actions []*action
 	}{
 		{"Chapters", homeKeys()}, {"Lesson", lessonKeys()}, {"Exercise", benchKeys()}, {"Panes", paneKeys()},
-		{stepperSection, slices.Concat(stepperKeys(), paceKeys())}, {"Predicting", predictKeys()},
+		{stepperSection, slices.Concat(stepperKeys(), paceKeys())}, {"Predicting output", predictKeys()},
 		{"Prompt", replKeys()},
-		{"Letting things go wrong", faultKeys()}, {"Two futures", futuresKeys()},
-		{"Moving", moveKeys()}, {"What lies over a screen", overlayKeys()}, {"What was opened", outlineKeys()},
-		{"Typing", inputKeys()}, {"Everywhere", screenKeys()},
+		{"Fault injection", faultKeys()}, {"Comparing runs", futuresKeys()},
+		{"Navigation", moveKeys()}, {"Popups", overlayKeys()}, {"Detail view", outlineKeys()},
+		{"Command palette and filters", inputKeys()}, {"Global", screenKeys()},
 	} {
 		for _, a := range part.actions {
 			a.section = part.section

@@ -154,12 +154,12 @@ func TestKeysDocumentation(t *testing.T) {
 // keysDocumentation is the table of keys as Markdown.
 func keysDocumentation() string {
 	b := new(strings.Builder)
-	b.WriteString("# Keys\n\nAt any time `?` shows the keys that count just then, and `:` everything that can be done.\n")
+	b.WriteString("# Keys\n\nPress `?` to see the keys for the current screen, or `:` to open the command palette.\n")
 	section := ""
 	for _, a := range newKeymap() {
 		if a.section != section {
 			section = a.section
-			fmt.Fprintf(b, "\n## %s\n\n| keys | what they do |\n|---|---|\n", section)
+			fmt.Fprintf(b, "\n## %s\n\n| Keys | Action |\n|---|---|\n", section)
 		}
 		keys := make([]string, len(a.keys))
 		for i, k := range a.keys {

@@ -15,24 +15,24 @@ func benchKeys() []*action {
 	return append(fileKeys(), []*action{
 		{
 			id: "next", keys: []string{"n"}, in: onBench, short: "next", rank: 3,
-			long: "next: go on to what comes next",
+			long: "go to the next lesson or exercise",
 			why: func(m *model) string {
 				e := m.bench.exercise
 				if !settled(m.progress.status[e.ID]) && m.attempt(e).status() != grade.Passed {
-					return "It is not passed yet. S skips it for now: it can be taken up at any time."
+					return "You have not passed this exercise yet. Press S to skip it; you can return to it at any time."
 				}
 				return m.lastReason(m.bench.item)
 			},
 			do: func(m *model) tea.Cmd { return m.openItem(m.course.after(m.bench.item, m.progress)) },
 		},
 		{
-			id: "previous", keys: []string{"p"}, in: onBench, long: "go to what comes before",
+			id: "previous", keys: []string{"p"}, in: onBench, long: "go to the previous lesson or exercise",
 			why: func(m *model) string { return firstReason(m.bench.item) },
 			do:  func(m *model) tea.Cmd { return m.openItem(m.bench.item - 1) },
 		},
 		{
 			id: "lesson", keys: []string{"l"}, in: onBench, short: "lesson", rank: 9,
-			long: "lesson: read it again",
+			long: "open this exercise's lesson",
 			why: func(m *model) string {
 				if m.course.lessonOf(m.bench.item) == nil {
 					return "This exercise has no lesson."
@@ -48,10 +48,10 @@ func benchKeys() []*action {
 		},
 		{
 			id: "hint", keys: []string{"h"}, in: onBench, short: "hint", rank: 6,
-			long: "hint: show the hints, and one more",
+			long: "show the next hint",
 			why: func(m *model) string {
 				if len(m.bench.exercise.Hints) == 0 {
-					return "There are no hints here. s shows the solution."
+					return "This exercise has no hints. Press s to see the solution."
 				}
 				return ""
 			},
@@ -59,7 +59,7 @@ func benchKeys() []*action {
 		},
 		{
 			id: "solution", keys: []string{"s"}, in: onBench, short: "solution", rank: 11,
-			long: "solution: show what it changes in your file",
+			long: "show the solution as a diff against your file",
 			do:   func(m *model) tea.Cmd { return m.solution() },
 		},
 	}...)
@@ -82,10 +82,10 @@ func fileKeys() []*action {
 		},
 		{
 			id: "edit.beside", keys: []string{"E"}, in: onBench,
-			long: "edit the file beside this, in tmux or Zellij",
+			long: "edit the file in a tmux or Zellij split",
 			why: func(m *model) string {
 				if m.set.editor.beside == "" {
-					return "This is not running in tmux or Zellij. e opens the file here."
+					return "Split editing requires tmux or Zellij. Press e to edit the file here."
 				}
 				return m.editorReason()
 			},
@@ -97,7 +97,7 @@ func fileKeys() []*action {
 		},
 		{
 			id: "check", keys: []string{"c"}, in: onBench, short: "check", rank: 7,
-			long: "check: grade the file now",
+			long: "check the file now",
 			do: func(m *model) tea.Cmd {
 				a := m.attempt(m.bench.exercise)
 				a.done, a.asked, a.byItself = nil, true, false // grade it again, also when it has not changed
@@ -109,67 +109,67 @@ func fileKeys() []*action {
 		},
 		{
 			id: "main", keys: []string{"x"}, in: onBench, short: "run", rank: 7,
-			long: "run the file's Main and see what it prints",
+			long: "run the file's Main and show its output",
 			why:  func(m *model) string { return m.mainReason() },
 			do:   func(m *model) tea.Cmd { return m.startMain(m.set.runMain) },
 		},
 		{
 			id: "reset", keys: []string{"R"}, in: onBench,
-			long: "reset: put the start file back; u takes that back",
+			long: "reset to the start file (u to undo)",
 			do: func(m *model) tea.Cmd {
 				e, say := m.bench.exercise, ""
 				return m.change(func(f *workshop.Folder) error {
-					say = resetSays(f, e, "u")
+					say = resetSays(f, e, "Press u")
 					return f.Reset(e)
 				}, func(m *model) tea.Cmd { return m.readFile(e, say) })
 			},
 		},
 		{
 			id: "undo", keys: []string{"u"}, in: onBench,
-			long: "undo: bring back what a reset replaced",
+			long: "undo the last reset",
 			why: func(m *model) string {
 				if !m.progress.undo[m.bench.exercise.ID] {
-					return "There is nothing to undo: no reset has replaced a file of yours."
+					return "Nothing to undo: you have not reset this file."
 				}
 				return ""
 			},
 			do: func(m *model) tea.Cmd {
 				e := m.bench.exercise
 				return m.change(func(f *workshop.Folder) error { return f.Undo(e) },
-					reloaded(e, "Your file is back as it was before the reset. U takes that back."))
+					reloaded(e, "Reset undone: your file is restored. Press U to redo."))
 			},
 		},
 		{
 			id: "redo", keys: []string{"U"}, in: onBench,
-			long: "redo: take the last undo back",
+			long: "redo: reverse the last undo",
 			why: func(m *model) string {
 				if !m.progress.redo[m.bench.exercise.ID] {
-					return "There is nothing to redo: no undo has replaced a file of yours."
+					return "Nothing to redo: you have not undone a reset."
 				}
 				return ""
 			},
 			do: func(m *model) tea.Cmd {
 				e := m.bench.exercise
 				return m.change(func(f *workshop.Folder) error { return f.Redo(e) },
-					reloaded(e, "Your file is back as it was before the undo. u takes that back."))
+					reloaded(e, "Restored the version from before the undo. Press u to undo again."))
 			},
 		},
 		{
 			id: "skip", keys: []string{"S"}, in: onBench,
-			long: "skip: leave the exercise out for now; that is not a pass",
+			long: "skip this exercise without passing it",
 			why: func(m *model) string {
 				switch m.progress.status[m.bench.exercise.ID] {
 				case workshop.Passed:
-					return "It is passed: there is nothing to skip. " + m.goOn()
+					return "You have already passed this exercise. " + m.goOn()
 				case workshop.Skipped:
-					return "It is skipped already. " + m.goOn()
+					return "You have already skipped this exercise. " + m.goOn()
 				}
 				return ""
 			},
 			do: func(m *model) tea.Cmd {
 				e := m.bench.exercise
 				return m.change(func(f *workshop.Folder) error { return f.Skip(e) },
-					told("Skipped. It stays open for later. "+m.goOn()))
+					told("Skipped. You can return to it later. "+m.goOn()))
 			},
 		},
 	}
@@ -178,11 +178,11 @@ func fileKeys() []*action {
 // resetSays is what to say about a reset that is to be done; undo is how it is taken back.
 func resetSays(f *workshop.Folder, e *exercises.Exercise, undo string) string {
 	if _, err := f.Read(e); err == nil && !f.Changed(e) {
-		return "This is the start file already: nothing was replaced."
+		return "Nothing to reset: the file is already the start file."
 	}
-	say := "The start file is back. " + undo + " brings yours back."
+	say := "Restored the start file. " + undo + " to get your version back."
 	if e.Commands != "" {
-		say += " The cluster stays as it is."
+		say += " The cluster is unchanged."
 	}
 	return say
 }

@@ -11,10 +11,10 @@ func wholeAction() *action {
 	return &action{
 		id: "whole", keys: []string{"enter"}, in: onPartitions | onPStates | onJournal | onCluster,
 		short: "open", rank: 4,
-		long: "open what is selected, to its last element: a partition, a value, an entry",
+		long: "open the selected partition, value or entry in full",
 		why: func(m *model) string {
 			if _, of := m.whole(); of == nil {
-				return "There is nothing more to show."
+				return "Nothing to open here."
 			}
 			return ""
 		},
@@ -37,7 +37,7 @@ func outlineKeys() []*action {
 			do: func(m *model) tea.Cmd { do(m.over.outline); return nil },
 		}
 	}
-	enter := act("enter", "open", "unfold and fold; go to what was found", 1, (*outline).enter, "enter")
+	enter := act("enter", "open", "expand or collapse, or go to the selected match", 1, (*outline).enter, "enter")
 	enter.do = func(m *model) tea.Cmd {
 		o := m.over.outline
 		if l := o.lesson(); l != nil {
@@ -49,16 +49,16 @@ func outlineKeys() []*action {
 	}
 	enter.why = func(m *model) string {
 		if o := m.over.outline; !o.folds() && o.lesson() == nil && (o.search == nil || o.selected() == nil) {
-			return "All of it is here."
+			return "Nothing to expand here."
 		}
 		return ""
 	}
 	return []*action{
 		enter,
-		act("right", "", "unfold", 0, func(o *outline) { o.fold(true) }, "right", "l"),
-		act("left", "", "fold, or go to what it is in", 0, (*outline).up, "left", "h"),
+		act("right", "", "expand", 0, func(o *outline) { o.fold(true) }, "right", "l"),
+		act("left", "", "collapse, or go to the parent", 0, (*outline).up, "left", "h"),
 		{
-			id: "outline.copy", keys: []string{"y"}, in: onWhole, long: "copy what is selected",
+			id: "outline.copy", keys: []string{"y"}, in: onWhole, long: "copy the selection",
 			do: func(m *model) tea.Cmd {
 				b := m.over.outline.selected()
 				if b == nil {

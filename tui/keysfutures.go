@@ -14,20 +14,20 @@ var faultChoices = []struct {
 	key, does  string
 	impossible string // why it cannot be at an entry
 }{
-	{task.Stop, "s", "stop the machine here: its memory is gone, and it begins again",
-		"A machine stops when it has stored something. Nothing is stored here."},
-	{task.Lose, "l", "lose this message: the event never goes on there", notAHop},
-	{task.Double, "t", "deliver it twice", notAHop},
-	{task.Delay, "d", "deliver it late, after what is sent next", notAHop},
+	{task.Stop, "s", "crash the machine here: it loses its memory and restarts",
+		"A crash can only be injected where data is stored, and this entry stores nothing."},
+	{task.Lose, "l", "lose this message: it never reaches its task", notAHop},
+	{task.Double, "t", "deliver this message twice", notAHop},
+	{task.Delay, "d", "delay this message so that later messages overtake it", notAHop},
 }
 
-const notAHop = "Here is no message between tasks: those are the hops of a topology's events."
+const notAHop = "Only a hop between tasks can be lost, duplicated or delayed, and this entry is not one."
 
 // faultKeys let something go wrong at an entry.
 func faultKeys() []*action {
 	out := []*action{{
 		id: "fault", keys: []string{"F"}, in: onStepper, short: "fault", rank: 10,
-		long: "let something go wrong here, and see both futures",
+		long: "inject a fault here and compare the two runs",
 		why:  func(m *model) string { return m.faultReason() },
 		do:   func(m *model) tea.Cmd { return m.openFaults() },
 	}}
@@ -49,21 +49,21 @@ func faultKeys() []*action {
 		})
 	}
 	return append(out, &action{
-		id: "fault.next", keys: []string{"n"}, in: onFaults, short: "next message", rank: 2,
-		long: "go to the next message between tasks, and from the last to the first",
+		id: "fault.next", keys: []string{"n"}, in: onFaults, short: "next hop", rank: 2,
+		long: "go to the next hop between tasks, wrapping around",
 		why: func(m *model) string {
 			if m.bench.repeat.turn(m.bench.travel.n, task.Lose) == 0 {
-				return "There is no message between tasks in this run."
+				return "This run has no hops between tasks."
 			}
 			return ""
 		},
 		do: func(m *model) tea.Cmd { m.bench.goTo(m.bench.repeat.turn(m.bench.travel.n, task.Lose)); return nil },
 	}, &action{
-		id: "fault.again", keys: []string{"f"}, in: onFaults, short: "both futures", rank: 3,
-		long: "show the two futures again that were there last",
+		id: "fault.again", keys: []string{"f"}, in: onFaults, short: "compare", rank: 3,
+		long: "reopen the last comparison",
 		why: func(m *model) string {
 			if m.bench.futures == nil {
-				return "There are none yet: let something go wrong first."
+				return "Nothing to compare yet. Inject a fault first."
 			}
 			return ""
 		},
@@ -84,25 +84,25 @@ func futuresKeys() []*action {
 	return []*action{
 		{
 			id: "futures.next", keys: []string{"n", "]"}, in: onFutures, short: "next difference", rank: 1,
-			long: "to where they differ next", do: seek(1, "From here on nothing else differs."),
+			long: "go to the next difference", do: seek(1, "No more differences."),
 		},
 		{
-			id: "futures.previous", keys: []string{"p", "["}, in: onFutures, long: "to where they differed before",
-			do: seek(-1, "Before this nothing differs."),
+			id: "futures.previous", keys: []string{"p", "["}, in: onFutures, long: "go to the previous difference",
+			do: seek(-1, "No earlier differences."),
 		},
 		{
-			id: "futures.other", keys: []string{"tab"}, in: onFutures, short: "other future", rank: 2,
-			long: "choose the other future",
+			id: "futures.other", keys: []string{"tab"}, in: onFutures, short: "switch run", rank: 2,
+			long: "switch to the other run",
 			do:   func(m *model) tea.Cmd { m.over.both.choose(1-m.over.both.side, m.over.both.alone); return nil },
 		},
 		{
-			id: "futures.step", keys: []string{"s"}, in: onFutures, short: "step through it", rank: 3,
-			long: "step through the chosen future, from the selected entry on",
+			id: "futures.step", keys: []string{"s"}, in: onFutures, short: "step through", rank: 3,
+			long: "step through the selected run from this entry",
 			do:   func(m *model) tea.Cmd { m.stepFuture(); return nil },
 		},
 		{
-			id: "futures.copy", keys: []string{"y"}, in: onFutures, short: "copy the command", rank: 4,
-			long: "copy what runs it again in a shell",
+			id: "futures.copy", keys: []string{"y"}, in: onFutures, short: "copy command", rank: 4,
+			long: "copy the command that reproduces the run with the fault",
 			do: func(m *model) tea.Cmd {
 				m.notice = "Copied: " + m.over.both.command
 				return tea.SetClipboard(m.over.both.command)
@@ -118,13 +118,13 @@ func (m *model) faultReason() string {
 	case b.travel.empty():
 		return noJournal(m)
 	case b.main != 0:
-		return "It is running: a moment."
+		return "Wait for the program to finish."
 	case b.repeat != nil:
 		return ""
 	case b.exercise != nil && !b.ofMain:
-		return "This is the graded run. " + m.inMain("things can go wrong")
+		return "Faults cannot be injected into the graded run. " + m.inMain("inject the fault")
 	}
-	return "This run cannot be repeated, and so nothing can go wrong in it."
+	return "Injecting a fault requires a rerun, and this program cannot be rerun."
 }
 
 // openFaults asks what goes wrong. A run on real threads is made again first, event by event: only that is always the
@@ -133,7 +133,7 @@ func (m *model) openFaults() tea.Cmd {
 	if m.bench.repeat.Chances == nil {
 		return m.startFuture(task.Fault{})
 	}
-	m.lay(&overlay{kind: onFaults, title: "What goes wrong here?", text: m.faultLines})
+	m.lay(&overlay{kind: onFaults, title: "Inject a fault", text: m.faultLines})
 	return nil
 }
 
@@ -167,7 +167,7 @@ func (m *model) faultLines(w int) []string {
 		}
 	}
 	if b.repeat.Faults != "" {
-		lines = append(lines, "", look.quiet.Render(cut("Besides what goes wrong already: "+b.repeat.Faults, w)))
+		lines = append(lines, "", look.quiet.Render(cut("Already injected: "+b.repeat.Faults, w)))
 	}
 	return lines
 }
@@ -191,9 +191,9 @@ func (m *model) startFuture(f task.Fault) tea.Cmd {
 	m.runs++
 	b.main, b.cancelMain, b.predicts, b.playing = m.runs, cancel, false, 0
 	m.over = nil
-	m.notice = workGlyph + " It runs again, event by event. esc stops it."
+	m.notice = workGlyph + " Rerunning as a simulation. Press esc to stop."
 	if f.N > 0 {
-		m.notice = workGlyph + " It runs again, with " + f.String() + ". esc stops it."
+		m.notice = workGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
 	}
 	seq, was, at := m.runs, b.run(), b.travel.n
 	return m.jobs.do(func(context.Context) tea.Msg {
@@ -250,16 +250,16 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b.main, m.notice = 0, ""
 	switch {
 	case msg.err != nil:
-		m.notice = "It could not be run again: " + oneLine(msg.err.Error())
+		m.notice = "The rerun failed: " + oneLine(msg.err.Error())
 	case msg.both != nil:
 		b.futures = msg.both
 		if m.over == nil && m.scope()&onStepper != 0 {
 			m.layFutures()
 		} else {
-			m.notice = "Both futures are there: F, and then f."
+			m.notice = "The comparison is ready. Press F and then f to open it."
 		}
 	case len(msg.ran.Repeat.Chances) == 0:
-		m.notice = "Run event by event, nothing is stored and nothing goes to other tasks: nothing can go wrong."
+		m.notice = "No fault can be injected: the simulated run stores nothing and has no hops between tasks."
 	default:
 		m.goOnIn(msg.ran, msg.at)
 		return m.openFaults()
@@ -280,7 +280,7 @@ func (m *model) goOnIn(ran Ran, at int) {
 }
 
 func (m *model) layFutures() {
-	m.lay(&overlay{kind: onFutures, title: "Two futures", wide: true, both: newFuturesView(m.bench.futures)})
+	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: newFuturesView(m.bench.futures)})
 }
 
 // stepFuture goes on in the stepper with the chosen future.
@@ -292,8 +292,8 @@ func (m *model) stepFuture() {
 		at = min(v.at, len(v.of[v.side]))
 	}
 	m.goOnIn(v.ran[v.side], at)
-	m.notice = "This is the run as it was."
+	m.notice = "This is the original run."
 	if v.side == isSide {
-		m.notice = "This is the run " + v.head() + ". F lets more go wrong in it; F and then f shows both futures."
+		m.notice = "This is the run " + v.head() + ". Press F to inject another fault, or F and then f to compare the runs."
 	}
 }

@@ -15,51 +15,51 @@ func paneKeys() []*action {
 			do:   func(m *model) tea.Cmd { m.bench.cycle(1); return nil },
 		},
 		{
-			id: "pane.previous", keys: []string{"shift+tab"}, in: onStepper, long: "focus the pane before",
+			id: "pane.previous", keys: []string{"shift+tab"}, in: onStepper, long: "focus the previous pane",
 			do: func(m *model) tea.Cmd { m.bench.cycle(-1); return nil },
 		},
 		{
 			id: "zoom", keys: []string{"z"}, in: onStepper, short: "zoom", rank: 13,
-			long: "give the pane the whole window, or take it back",
+			long: "toggle zoom for the focused pane",
 			do:   func(m *model) tea.Cmd { m.bench.zoom = !m.bench.zoom; return nil },
 		},
 		{
 			id: "leave", keys: []string{"esc", "b"}, in: onStepper, short: "back", rank: 12,
-			long: "leave the filter, the zoom, or the exercise",
+			long: "clear the filter, unzoom, or leave the exercise",
 			why: func(m *model) string {
 				if b := m.bench; b.exercise == nil && b.from == nil && !b.zoom && b.main == 0 && b.journal.filter == "" {
-					return "There is nothing to leave. q quits."
+					return "Nothing to go back to. Press q to quit."
 				}
 				return ""
 			},
 			do: func(m *model) tea.Cmd { m.leave(); return nil },
 		},
 		{
-			id: "verdict.go", keys: []string{"enter"}, in: onVerdict, short: "go there", rank: 4,
-			long: "go to the entry or the line that the check is about",
+			id: "verdict.go", keys: []string{"enter"}, in: onVerdict, short: "jump", rank: 4,
+			long: "jump to the selected check's entry or line",
 			why:  func(m *model) string { return m.checkReason() },
 			do:   func(m *model) tea.Cmd { m.showCheck(); return nil },
 		},
 		{
-			id: "object", keys: []string{"o"}, in: onPartitions | onPStates | onJournal | onCluster, short: "other", rank: 14,
-			long: "show the other depot or PState, or what was printed",
+			id: "object", keys: []string{"o"}, in: onPartitions | onPStates | onJournal | onCluster, short: "switch", rank: 14,
+			long: "switch depot or PState, or between entries and output",
 			why:  func(m *model) string { return m.otherReason() },
 			do:   func(m *model) tea.Cmd { m.bench.otherObject(); return nil },
 		},
 		wholeAction(),
 		{
-			id: "record.skip", keys: []string{"K"}, in: onStepper, short: "skip it", rank: 3,
-			long: "run it again, and skip the record that fails here as soon as it does",
+			id: "record.skip", keys: []string{"K"}, in: onStepper, short: "skip record", rank: 3,
+			long: "rerun the program and skip the failing record",
 			why:  func(m *model) string { return m.skipReason() },
 			do:   func(m *model) tea.Cmd { return m.skipRecord() },
 		},
 		{
-			id: "unfold", keys: []string{"f"}, in: onPStates, long: "show long collections as a whole, or shortened",
+			id: "unfold", keys: []string{"f"}, in: onPStates, long: "expand or collapse long collections",
 			do: func(m *model) tea.Cmd { m.bench.pstates.all = !m.bench.pstates.all; return nil },
 		},
 		{
 			id: "journal.filter", keys: []string{"/"}, in: onJournal, short: "find", rank: 9,
-			long: "list only entries with some words in them",
+			long: "filter the entries",
 			do: func(m *model) tea.Cmd {
 				m.bench.journal.output = false
 				m.filter = newInput(m.bench.journal.filter)
@@ -67,11 +67,11 @@ func paneKeys() []*action {
 			},
 		},
 		{
-			id: "pane.right", keys: []string{"L"}, in: onSource | onJournal | onTask, short: "long lines", rank: 7,
-			long: "see more of long lines",
+			id: "pane.right", keys: []string{"L"}, in: onSource | onJournal | onTask, short: "scroll right", rank: 7,
+			long: "scroll right",
 			why: func(m *model) string {
 				if m.bench.scrollOf(m.bench.focus).past <= 0 {
-					return "No line here goes on."
+					return "Cannot scroll further right."
 				}
 				return ""
 			},
@@ -79,13 +79,13 @@ func paneKeys() []*action {
 		},
 		{
 			id: "pane.left", keys: []string{"H"}, in: onSource | onJournal | onTask,
-			long: "back to the beginning of long lines",
+			long: "scroll left",
 			do:   func(m *model) tea.Cmd { m.bench.sideways(-8); return nil },
 		},
 	}
 	out = append(out, &action{
-		id: "anew", keys: []string{"x"}, in: onFile, short: "run it anew", rank: 13,
-		long: "run the file as it is saved now, and go through that",
+		id: "anew", keys: []string{"x"}, in: onFile, short: "rerun", rank: 13,
+		long: "rerun the saved file and step through the new run",
 		why:  func(m *model) string { return m.anewReason() },
 		do:   func(m *model) tea.Cmd { return m.runAnew() },
 	})
@@ -96,7 +96,7 @@ func paneKeys() []*action {
 		}
 		long := "focus pane " + itoa(i+1)
 		if exercisePanes[i] == clusterPane {
-			long += ", the cluster; there, go back to its nodes"
+			long += " (Cluster); press again to return to the nodes"
 		}
 		out = append(out, &action{
 			id: "pane." + itoa(i+1), keys: []string{itoa(i + 1)}, in: in, long: long,
@@ -134,53 +134,53 @@ func stepperKeys() []*action {
 		}
 	}
 	return []*action{
-		step("back", "back", "one entry back", 1, func(b *bench) string {
+		step("back", "back", "step back one entry", 1, func(b *bench) string {
 			if b.travel.n == 0 {
-				return "This is before the first entry."
+				return "Already at the start of the run."
 			}
 			b.travel.by(-1)
 			return ""
 		}, "left", ","),
-		step("on", "step", "one entry on", 2, func(b *bench) string {
+		step("on", "step", "step forward one entry", 2, func(b *bench) string {
 			if b.travel.atEnd() {
-				return b.ended() + " 0 goes back to the beginning."
+				return b.ended() + " Press 0 to return to the start."
 			}
 			b.travel.by(1)
 			return ""
 		}, "right", "."),
-		step("event.back", "", "to the beginning of the event before", 0,
-			seek(-1, journal.Event, "There is no event before this."), "<"),
-		step("event.on", "event", "to the beginning of the next event", 10,
-			seek(1, journal.Event, "There is no event after this."), ">"),
-		step("record.back", "", "to the record appended before", 0,
-			seek(-1, journal.Append, "There is no record before this."), "["),
-		step("record.on", "", "to the next record that is appended", 0,
-			seek(1, journal.Append, "There is no record after this."), "]"),
-		step("write.back", "", "to the write before", 0,
-			seek(-1, journal.Write, "There is no write before this."), "{"),
-		step("write.on", "write", "to the next write", 11,
-			seek(1, journal.Write, "There is no write after this."), "}"),
-		step("first", "", "to before the first entry", 0,
+		step("event.back", "", "go to the previous event", 0,
+			seek(-1, journal.Event, "No earlier events."), "<"),
+		step("event.on", "event", "go to the next event", 10,
+			seek(1, journal.Event, "No more events."), ">"),
+		step("record.back", "", "go to the previous append", 0,
+			seek(-1, journal.Append, "No earlier appends."), "["),
+		step("record.on", "", "go to the next append", 0,
+			seek(1, journal.Append, "No more appends."), "]"),
+		step("write.back", "", "go to the previous write", 0,
+			seek(-1, journal.Write, "No earlier writes."), "{"),
+		step("write.on", "write", "go to the next write", 11,
+			seek(1, journal.Write, "No more writes."), "}"),
+		step("first", "", "go to the start of the run", 0,
 			func(b *bench) string { b.travel.goTo(0); return "" }, "0"),
-		step("last", "", "to the last entry", 0,
+		step("last", "", "go to the last entry", 0,
 			func(b *bench) string { b.travel.end(); return "" }, "$"),
 		{
 			id: "play", keys: []string{"r", "space"}, in: onStepper, short: "play", rank: 12,
-			long: "play: go through the entries by itself, or stop", why: noJournal,
+			long: "play or pause the run", why: noJournal,
 			do: func(m *model) tea.Cmd { return m.play() },
 		},
 		{
 			id: "predict", keys: []string{"w"}, in: onStepper, short: "predict", rank: 9,
-			long: "predict: say what prints next, before it is shown",
+			long: "predict the output, one line at a time",
 			why:  func(m *model) string { return m.predictReason() },
 			do:   func(m *model) tea.Cmd { return m.startPredict() },
 		},
 		{
 			id: "module", keys: []string{"m"}, in: onStepper, short: "next launch", rank: 9,
-			long: "go to where the next module is launched",
+			long: "go to the next module launch",
 			why: func(m *model) string {
 				if m.bench.travel.launches < 2 {
-					return "The journal is of one module."
+					return "This run launches only one module."
 				}
 				return noJournal(m)
 			},

@@ -23,11 +23,11 @@ func predictKeys() []*action {
 	}
 	return []*action{
 		{
-			id: "predict.answer", keys: []string{"enter"}, in: onPredict, short: "answer", rank: 1,
-			long: "answer: this prints next",
+			id: "predict.answer", keys: []string{"enter"}, in: onPredict, short: "submit", rank: 1,
+			long: "submit your prediction",
 			do: func(m *model) tea.Cmd {
 				if m.bench.answer.blank() {
-					m.notice = "Type what prints next, or press ctrl+n: nothing more."
+					m.notice = "Type the next line of output, or press ctrl+n if there is none."
 					return nil
 				}
 				m.predicted(m.bench.answer.String())
@@ -35,19 +35,19 @@ func predictKeys() []*action {
 			},
 		},
 		{
-			id: "predict.nothing", keys: []string{"ctrl+n"}, in: onPredict, short: "nothing more", rank: 2,
-			long: "answer: nothing more prints",
+			id: "predict.nothing", keys: []string{"ctrl+n"}, in: onPredict, short: "no more output", rank: 2,
+			long: "predict that there is no more output",
 			do:   func(m *model) tea.Cmd { m.predicted(nothingMore); return nil },
 		},
-		step("on", "step", "one entry on, but not past a print", 4, 1, func(b *bench) string {
+		step("on", "step", "step forward, stopping before the next print", 4, 1, func(b *bench) string {
 			if b.travel.atEnd() {
-				return "From here it prints, or ends. Say which."
+				return "The program now either prints or exits. Enter your prediction."
 			}
 			return ""
 		}, "right"),
-		step("back", "back", "one entry back", 5, -1, func(b *bench) string {
+		step("back", "back", "step back one entry", 5, -1, func(b *bench) string {
 			if b.travel.n == 0 {
-				return "This is before the first entry."
+				return "Already at the start of the run."
 			}
 			return ""
 		}, "left"),
@@ -56,24 +56,24 @@ func predictKeys() []*action {
 			do: func(m *model) tea.Cmd { m.bench.cycle(1); return nil },
 		},
 		{
-			id: "predict.pane.previous", keys: []string{"shift+tab"}, in: onPredict, long: "focus the pane before",
+			id: "predict.pane.previous", keys: []string{"shift+tab"}, in: onPredict, long: "focus the previous pane",
 			do: func(m *model) tea.Cmd { m.bench.cycle(-1); return nil },
 		},
-		move("up", "one up in the pane", func(*model) int { return -1 }, "up"),
-		move("down", "one down in the pane", func(*model) int { return 1 }, "down"),
-		move("page.up", "a page up in the pane", func(m *model) int { return -m.page() }, "pgup"),
-		move("page.down", "a page down in the pane", func(m *model) int { return m.page() }, "pgdown"),
+		move("up", "move up in the pane", func(*model) int { return -1 }, "up"),
+		move("down", "move down in the pane", func(*model) int { return 1 }, "down"),
+		move("page.up", "page up in the pane", func(m *model) int { return -m.page() }, "pgup"),
+		move("page.down", "page down in the pane", func(m *model) int { return m.page() }, "pgdown"),
 		{
-			id: "predict.right", keys: []string{"shift+right"}, in: onPredict, long: "see more of long lines",
+			id: "predict.right", keys: []string{"shift+right"}, in: onPredict, long: "scroll right",
 			do: func(m *model) tea.Cmd { m.bench.sideways(8); return nil },
 		},
 		{
-			id: "predict.left", keys: []string{"shift+left"}, in: onPredict, long: "back to the beginning of long lines",
+			id: "predict.left", keys: []string{"shift+left"}, in: onPredict, long: "scroll left",
 			do: func(m *model) tea.Cmd { m.bench.sideways(-8); return nil },
 		},
 		{
-			id: "predict.end", keys: []string{"esc"}, in: onPredict, short: "end", rank: 6,
-			long: "end predicting, and see the run as a whole",
+			id: "predict.end", keys: []string{"esc"}, in: onPredict, short: "stop", rank: 6,
+			long: "stop predicting and show the whole run",
 			do:   func(m *model) tea.Cmd { m.endPredict(); return nil },
 		},
 	}

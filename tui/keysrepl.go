@@ -9,21 +9,21 @@ func replKeys() []*action {
 			return m.repl.press(tea.KeyPressMsg{Code: code, Mod: mod})
 		}}
 	}
-	complete := typed("complete", "complete a name, and say what it is for; again, the next one", "tab", tea.KeyTab, 0)
+	complete := typed("complete", "complete and describe a name; again for the next candidate", "tab", tea.KeyTab, 0)
 	complete.short, complete.rank = "complete", 3
 	complete.why = func(m *model) string {
 		if m.repl.said.isRunning() {
-			return "Names are completed when nothing runs. ctrl+c ends what does."
+			return "Completion is unavailable while code is running. Press ctrl+c to interrupt it."
 		}
 		return ""
 	}
 	return []*action{
 		{
 			id: "repl", keys: []string{"8"}, in: onStepper, short: "prompt", rank: 8,
-			long: "prompt: type Go and the DSL, with what the file declares",
+			long: "open a Go prompt with the file's declarations in scope",
 			why: func(m *model) string {
 				if m.set.console.Open == nil {
-					return "There is no prompt here. In a shell: ramaworkshop repl"
+					return `The prompt is not available here. Run "ramaworkshop repl" in a shell.`
 				}
 				return ""
 			},
@@ -31,21 +31,21 @@ func replKeys() []*action {
 		},
 		{
 			id: "repl.run", keys: []string{"enter"}, in: onRepl, short: "run", rank: 1,
-			long: "run what is typed, or begin another line while a bracket is open",
+			long: "run the input, or start a new line if a bracket is open",
 			do:   func(m *model) tea.Cmd { return m.enterRepl() },
 		},
-		typed("line", "begin another line", "alt+enter", tea.KeyEnter, tea.ModAlt),
+		typed("line", "start a new line", "alt+enter", tea.KeyEnter, tea.ModAlt),
 		complete,
-		typed("complete.back", "go back through the names", "shift+tab", tea.KeyTab, tea.ModShift),
-		typed("older", "what was typed before, or a line up; letters pick what begins with them", "up", tea.KeyUp, 0),
-		typed("newer", "what was typed after that, or a line down", "down", tea.KeyDown, 0),
+		typed("complete.back", "select the previous completion", "shift+tab", tea.KeyTab, tea.ModShift),
+		typed("older", "move up, or recall earlier input with the typed prefix", "up", tea.KeyUp, 0),
+		typed("newer", "move down, or recall later input", "down", tea.KeyDown, 0),
 		{
-			id: "repl.step", keys: []string{"ctrl+s"}, in: onRepl, short: "step through it", rank: 2,
-			long: "go through what the last call did on the tasks, forward and back",
+			id: "repl.step", keys: []string{"ctrl+s"}, in: onRepl, short: "step through", rank: 2,
+			long: "step through the last call",
 			do:   func(m *model) tea.Cmd { return m.stepRepl() },
 		},
 		{
-			id: "repl.stop", keys: []string{"ctrl+c"}, in: onRepl, long: "end what runs, or empty the line",
+			id: "repl.stop", keys: []string{"ctrl+c"}, in: onRepl, long: "interrupt the running code, or clear the line",
 			do: func(m *model) tea.Cmd {
 				switch r := m.repl; {
 				case r.said.isRunning() && r.stop != nil:
@@ -53,7 +53,7 @@ func replKeys() []*action {
 				case r.below != "":
 					r.below = ""
 				case r.write.area.Value() == "":
-					m.notice = "esc closes the prompt; q quits then."
+					m.notice = "To quit, press esc to close the prompt and then q."
 				default:
 					return r.press(tea.KeyPressMsg{Code: 'c', Mod: tea.ModCtrl})
 				}
@@ -61,20 +61,20 @@ func replKeys() []*action {
 			},
 		},
 		{
-			id: "repl.up", keys: []string{"pgup"}, in: onRepl, long: "see what came before",
+			id: "repl.up", keys: []string{"pgup"}, in: onRepl, long: "scroll up",
 			do: func(m *model) tea.Cmd { m.repl.up += max(1, m.replRect().h/2); return nil },
 		},
 		{
-			id: "repl.down", keys: []string{"pgdown"}, in: onRepl, long: "back to what came last",
+			id: "repl.down", keys: []string{"pgdown"}, in: onRepl, long: "scroll down",
 			do: func(m *model) tea.Cmd { m.repl.up = max(0, m.repl.up-m.replRect().h/2); return nil },
 		},
 		{
-			id: "repl.clear", keys: []string{"ctrl+l"}, in: onRepl, long: "clear what came until now",
+			id: "repl.clear", keys: []string{"ctrl+l"}, in: onRepl, long: "clear the screen",
 			do: func(m *model) tea.Cmd { m.repl.said.clear(); return nil },
 		},
 		{
 			id: "repl.close", keys: []string{"esc", "ctrl+d"}, in: onRepl, short: "close", rank: 4,
-			long: "close the prompt; what it has, and what runs there, stays",
+			long: "close the prompt; its state and running code are kept",
 			do: func(m *model) tea.Cmd {
 				if m.repl.write.offer != nil {
 					m.repl.write.offer = nil

@@ -7,7 +7,7 @@ func screenKeys() []*action {
 	return []*action{
 		{
 			id: "help", keys: []string{"?"}, in: onScreen, short: "keys", rank: 90,
-			long: "show all keys of this screen, and what the signs mean",
+			long: "show the keys and symbols for this screen",
 			do: func(m *model) tea.Cmd {
 				m.lay(helpOverlay(m, m.scope()))
 				return nil
@@ -15,7 +15,7 @@ func screenKeys() []*action {
 		},
 		{
 			id: "palette", keys: []string{":", "ctrl+p"}, in: onScreen,
-			long: "list everything that can be done here, and do it",
+			long: "open the command palette",
 			do: func(m *model) tea.Cmd {
 				m.palette = palette{open: true, from: m.scope()}
 				return nil
@@ -25,22 +25,22 @@ func screenKeys() []*action {
 		glossaryAction(),
 		{
 			id: "mouse", keys: []string{"M"}, in: onScreen,
-			long: "leave the mouse to the terminal, or take it back",
+			long: "toggle mouse support",
 			do: func(m *model) tea.Cmd {
 				m.mouse = !m.mouse
-				m.notice = "The mouse is the terminal's now. M takes it back."
+				m.notice = "Mouse support is off. Press M to turn it on."
 				if m.mouse {
-					m.notice = "The mouse works here. M leaves it to the terminal."
+					m.notice = "Mouse support is on. Press M to turn it off."
 				}
 				return nil
 			},
 		},
 		{
 			id: "copy", keys: []string{"y"}, in: onScreen,
-			long: "copy what is selected: a path, a finding, a row",
+			long: "copy the selected path, finding or row",
 			why: func(m *model) string {
 				if _, text := m.copied(); text == "" {
-					return "There is nothing to copy here."
+					return "Nothing to copy here."
 				}
 				return ""
 			},
@@ -53,12 +53,12 @@ func screenKeys() []*action {
 		{
 			id: "suspend", keys: []string{"ctrl+z"},
 			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onRepl | onSmall,
-			long: "go back to the shell for a while; fg returns",
+			long: "suspend to the shell (fg to resume)",
 			do:   func(m *model) tea.Cmd { return m.pause() },
 		},
 		{
 			id: "quit", keys: []string{"q"}, in: onScreen | onSmall, short: "quit", rank: 95,
-			long: "quit; everything is kept",
+			long: "quit (your progress is saved)",
 			do:   func(*model) tea.Cmd { return tea.Quit },
 		},
 		{
@@ -80,17 +80,17 @@ func moveKeys() []*action {
 		}}
 	}
 	return []*action{
-		move("up", "one up", func(*model) int { return -1 }, "up", "k"),
-		move("down", "one down", func(*model) int { return 1 }, "down", "j"),
+		move("up", "move up", func(*model) int { return -1 }, "up", "k"),
+		move("down", "move down", func(*model) int { return 1 }, "down", "j"),
 		move("half.up", "half a page up", func(m *model) int { return -m.page() / 2 }, "ctrl+u"),
 		move("half.down", "half a page down", func(m *model) int { return m.page() / 2 }, "ctrl+d"),
-		move("page.up", "a page up", func(m *model) int { return -m.page() }, "pgup"),
+		move("page.up", "page up", func(m *model) int { return -m.page() }, "pgup"),
 		{
-			id: "move.page.down", keys: []string{"pgdown"}, in: in, long: "a page down",
+			id: "move.page.down", keys: []string{"pgdown"}, in: in, long: "page down",
 			do: func(m *model) tea.Cmd { m.pageDown(); return nil },
 		},
-		move("top", "to the top", func(*model) int { return -far }, "g", "home"),
-		move("bottom", "to the bottom", func(*model) int { return far }, "G", "end"),
+		move("top", "go to the top", func(*model) int { return -far }, "g", "home"),
+		move("bottom", "go to the bottom", func(*model) int { return far }, "G", "end"),
 	}
 }
 
@@ -102,7 +102,7 @@ func overlayKeys() []*action {
 	return []*action{
 		{
 			id: "close", keys: []string{"esc", "q"}, in: onOverlay, short: "close", rank: 10,
-			long: "close it; where something was looked for, show everything again",
+			long: "clear the search, or close the popup",
 			do: func(m *model) tea.Cmd {
 				if o := m.over.outline; o != nil && o.search != nil {
 					m.over.find("")
@@ -113,14 +113,14 @@ func overlayKeys() []*action {
 			},
 		},
 		{
-			id: "close.read", keys: []string{"enter"}, in: onText, long: "close it",
+			id: "close.read", keys: []string{"enter"}, in: onText, long: "close the popup",
 			do: func(m *model) tea.Cmd { m.over = nil; return nil },
 		},
 		{
-			id: "over.page", keys: []string{"space"}, in: onOverlay, short: "a page on", rank: 9, long: "a page down",
+			id: "over.page", keys: []string{"space"}, in: onOverlay, short: "page down", rank: 9, long: "page down",
 			why: func(m *model) string {
 				if !m.over.below {
-					return "That is all."
+					return "Already at the bottom."
 				}
 				return ""
 			},
@@ -128,30 +128,30 @@ func overlayKeys() []*action {
 		},
 		{
 			id: "over.find", keys: []string{"/"}, in: onNames | onWhole, short: "find", rank: 2,
-			long: "show only what has a word in it",
+			long: "search",
 			do:   func(m *model) tea.Cmd { m.filter = newInput(m.over.found); return nil },
 		},
 		{
-			id: "over.right", keys: []string{"right"}, in: onText, short: "more of long lines", rank: 9,
-			long: "see more of long lines",
+			id: "over.right", keys: []string{"right"}, in: onText, short: "scroll right", rank: 9,
+			long: "scroll right",
 			why: func(m *model) string {
 				if !m.over.cut {
-					return "No line goes on."
+					return "Cannot scroll further right."
 				}
 				return ""
 			},
 			do: func(m *model) tea.Cmd { m.over.left += 8; return nil },
 		},
 		{
-			id: "over.left", keys: []string{"left"}, in: onText, long: "back to the beginning of long lines",
+			id: "over.left", keys: []string{"left"}, in: onText, long: "scroll left",
 			do: func(m *model) tea.Cmd { m.over.left = max(0, m.over.left-8); return nil },
 		},
 		{
-			id: "hint.more", keys: []string{"h"}, in: onHints, short: "one more", rank: 1, long: "one more hint",
+			id: "hint.more", keys: []string{"h"}, in: onHints, short: "next hint", rank: 1, long: "show the next hint",
 			why: func(m *model) string {
 				e := m.bench.exercise
 				if m.progress.hints[e.ID] >= len(e.Hints) {
-					return "That was the last hint. s shows the solution."
+					return "No more hints. Press s to see the solution."
 				}
 				return ""
 			},
@@ -169,7 +169,7 @@ func overlayKeys() []*action {
 func inputKeys() []*action {
 	return []*action{
 		{
-			id: "palette.do", keys: []string{"enter"}, in: onPalette, short: "do it", rank: 1, long: "do what is selected",
+			id: "palette.do", keys: []string{"enter"}, in: onPalette, short: "run", rank: 1, long: "run the selected command",
 			do: func(m *model) tea.Cmd {
 				as := m.palette.actions(m)
 				m.palette.open = false
@@ -180,33 +180,34 @@ func inputKeys() []*action {
 			},
 		},
 		{
-			id: "palette.up", keys: []string{"up", "ctrl+p"}, in: onPalette, long: "select the one above",
+			id: "palette.up", keys: []string{"up", "ctrl+p"}, in: onPalette, long: "select the previous item",
 			do: func(m *model) tea.Cmd { m.palette.cursor--; return nil },
 		},
 		{
-			id: "palette.down", keys: []string{"down", "ctrl+n"}, in: onPalette, long: "select the one below",
+			id: "palette.down", keys: []string{"down", "ctrl+n"}, in: onPalette, long: "select the next item",
 			do: func(m *model) tea.Cmd { m.palette.cursor++; return nil },
 		},
 		{
-			id: "palette.close", keys: []string{"esc"}, in: onPalette, short: "close", rank: 2, long: "do nothing",
-			do: func(m *model) tea.Cmd { m.palette.open = false; return nil },
+			id: "palette.close", keys: []string{"esc"}, in: onPalette, short: "close", rank: 2,
+			long: "close the command palette",
+			do:   func(m *model) tea.Cmd { m.palette.open = false; return nil },
 		},
 		{
-			id: "filter.keep", keys: []string{"enter"}, in: onFilter, short: "keep the filter", rank: 1,
-			long: "keep the filter and go on",
+			id: "filter.keep", keys: []string{"enter"}, in: onFilter, short: "apply", rank: 1,
+			long: "apply the filter",
 			do:   func(m *model) tea.Cmd { m.keepFilter(); return nil },
 		},
 		{
-			id: "filter.up", keys: []string{"up"}, in: onFilter, long: "select the one above",
+			id: "filter.up", keys: []string{"up"}, in: onFilter, long: "select the previous item",
 			do: func(m *model) tea.Cmd { m.move(-1); return nil },
 		},
 		{
-			id: "filter.down", keys: []string{"down"}, in: onFilter, long: "select the one below",
+			id: "filter.down", keys: []string{"down"}, in: onFilter, long: "select the next item",
 			do: func(m *model) tea.Cmd { m.move(1); return nil },
 		},
 		{
-			id: "filter.drop", keys: []string{"esc"}, in: onFilter, short: "show everything", rank: 2,
-			long: "show everything again",
+			id: "filter.drop", keys: []string{"esc"}, in: onFilter, short: "clear", rank: 2,
+			long: "clear the filter",
 			do: func(m *model) tea.Cmd {
 				m.filter = nil
 				m.dropFilter()

@@ -56,9 +56,9 @@ func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea
 		var stopped *exec.ExitError
 		switch {
 		case errors.As(err, &stopped) && (stopped.ExitCode() < 0 || stopped.ExitCode() == interruptedShell):
-			return done("The editor was ended. What it had saved is there.")
+			return done("The editor was interrupted. Any changes that you saved are kept.")
 		case err != nil:
-			return done("The editor ended with an error: " + err.Error())
+			return done("The editor exited with an error: " + err.Error())
 		}
 		return done("")
 	})
@@ -127,7 +127,7 @@ func (e *editing) SetStderr(w io.Writer) { e.Stderr = w }
 // pause lends the terminal to the shell.
 func (m *model) pause() tea.Cmd {
 	if !hasShell() {
-		m.notice = "There is no shell to go back to: this window was opened for the workshop alone. q quits."
+		m.notice = "Cannot suspend: this window has no shell to return to. Press q to quit."
 		return nil
 	}
 	return toShell(m.jobs.ctx, m.set.tty)

@@ -65,9 +65,9 @@ const mainSignature = "func Main(ctx context.Context) error"
 // inMain says that something can be done in a run of Main, which a graded run is not.
 func (m *model) inMain(can string) string {
 	if m.hasMain() {
-		return "x runs Main: there " + can + "."
+		return "Press x to run Main, then " + can + " in that run."
 	}
-	return "x runs a " + mainSignature + " of your own: there " + can + "."
+	return "Add a " + mainSignature + " and press x to run it, then " + can + " in that run."
 }
 
 // ranMsg: Main has ended.
@@ -91,9 +91,9 @@ func (r *ranMsg) of(text []byte, beside []exercises.File) bool {
 func (m *model) mainReason() string {
 	switch {
 	case !m.hasMain():
-		return "This file has no Main to run: a save grades it. With a " + mainSignature + " of your own, x runs that."
+		return "This file has no Main to run; saving it grades it. To run it with x, add a " + mainSignature + "."
 	case m.set.runMain == nil:
-		return "It cannot be run from here. In a shell: ramaworkshop run " + m.set.env.tilde(m.bench.file)
+		return "Main cannot be run from here. In a shell, run: ramaworkshop run " + m.set.env.tilde(m.bench.file)
 	}
 	return ""
 }
@@ -113,7 +113,7 @@ func (m *model) startRun(run mainRunner, skip []journal.Work) tea.Cmd {
 	if enough != nil {
 		b.enough = func() { end(enough) }
 	}
-	m.notice = workGlyph + " Main is running. esc stops it."
+	m.notice = workGlyph + " Main is running. Press esc to stop it."
 	seq, e, file := m.runs, b.exercise, b.file
 	return m.jobs.do(func(context.Context) tea.Msg {
 		defer cancel()
@@ -155,11 +155,11 @@ func (m *model) ranMain(msg ranMsg) {
 	}
 	b.main, b.enough = 0, nil
 	if msg.stopped && (msg.err != nil || msg.ran.Output == "" && len(msg.ran.Journal) == 0) {
-		m.notice = "Main was stopped. It had done nothing yet."
+		m.notice = "Main was stopped before it did anything."
 		return
 	}
 	if msg.err != nil {
-		m.notice = "Main could not be run: " + oneLine(msg.err.Error())
+		m.notice = "Could not run Main: " + oneLine(msg.err.Error())
 		return
 	}
 	if b.anew {
@@ -179,9 +179,9 @@ func (m *model) ranMain(msg ranMsg) {
 		m.tellSkip()
 		return
 	}
-	m.notice = "Main has run. x runs it again, o shows its entries, 1 the task."
+	m.notice = "Main finished. Press x to rerun, o for the entries, or 1 for the task."
 	if msg.stopped {
-		m.notice = "Main was stopped, and this is what it did. x runs it again, o shows its entries."
+		m.notice = "Main was stopped; this is the run so far. Press x to rerun, or o for the entries."
 	}
 	if b.predicts {
 		err := b.startPredict()

@@ -123,11 +123,11 @@ func restyled(l string, from, to int, s lipgloss.Style) string {
 // say tells which place this is.
 func (m *markedWords) say() string {
 	if len(m.all) == 0 {
-		return "This lesson has no “" + m.word + "”. " + look.key.Render("tab") + " looks in all lessons."
+		return "No matches for “" + m.word + "”. Press " + look.key.Render("tab") + " to search all lessons."
 	}
-	say := "“" + m.word + "”: " + itoa(m.at+1) + " of " + itoa(len(m.all)) + ". "
+	say := "“" + m.word + "”: " + itoa(m.at+1) + " of " + itoa(len(m.all)) + ". Press "
 	if len(m.all) > 1 {
-		say += look.key.Render("n") + " and " + look.key.Render("N") + " go on and back, "
+		say += look.key.Render("n") + " for next, " + look.key.Render("N") + " for previous, "
 	}
-	return say + look.key.Render("esc") + " ends it."
+	return say + look.key.Render("esc") + " to clear."
 }

@@ -170,7 +170,7 @@ func (m *model) handleFolder(msg tea.Msg) tea.Cmd {
 		return tea.Batch(m.warm(), m.watch(), m.openAtStart())
 	case watchMsg:
 		if msg.err != nil {
-			m.notice = "Saves are not noticed (" + msg.err.Error() + "): press c after each."
+			m.notice = "Cannot watch for file changes (" + msg.err.Error() + "). Press c after each save."
 			return nil
 		}
 		m.set.saved = msg.saved

@@ -27,7 +27,7 @@ var paces = []pace{
 
 // String says how many entries a second that is.
 func (p pace) String() string {
-	return itoa(p.entries*int(time.Second/p.every)) + " a second"
+	return entriesCount(p.entries*int(time.Second/p.every)) + "/s"
 }
 
 func (m *model) pace() pace { return paces[usualPace+m.faster] }
@@ -39,7 +39,7 @@ func paceKeys() []*action {
 			id: "play." + id, keys: keys, in: onStepper, long: "play " + id,
 			why: func(m *model) string {
 				if m.set.noMotion {
-					return "Without motion nothing plays by itself."
+					return "Playback is unavailable because animation is turned off."
 				}
 				if i := usualPace + m.faster + d; i < 0 || i >= len(paces) {
 					return most + m.pace().String() + "."
@@ -48,17 +48,17 @@ func paceKeys() []*action {
 			},
 			do: func(m *model) tea.Cmd {
 				m.faster += d
-				m.notice = "Playing goes through " + m.pace().String() + "."
+				m.notice = "Playback speed: " + m.pace().String() + "."
 				if m.bench.playing == 0 {
-					m.notice += " r begins."
+					m.notice += " Press r to play."
 				}
 				return nil
 			},
 		}
 	}
 	return []*action{
-		change("faster", 1, "That is as fast as it goes: ", "+", "="),
-		change("slower", -1, "That is as slow as it goes: ", "-"),
+		change("faster", 1, "Already at the maximum speed: ", "+", "="),
+		change("slower", -1, "Already at the minimum speed: ", "-"),
 	}
 }
 

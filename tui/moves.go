@@ -91,9 +91,9 @@ func (m *model) otherReason() string {
 	switch {
 	case b.focus == journalPane, b.focus == clusterPane:
 	case mod == nil:
-		return "No module runs here."
+		return "No module is running at this entry."
 	case b.focus == partitionsPane && len(b.partitions.depots(mod, m.focused().w-2)) == len(mod.Depots):
-		return "All depots are shown already."
+		return "All depots are already shown."
 	case b.focus == pstatesPane && len(pstateNames(mod)) < 2:
 		return "There is no other PState."
 	}
@@ -127,7 +127,7 @@ func (m *model) play() tea.Cmd {
 	}
 	if m.set.noMotion {
 		b.goTo(b.travel.limit)
-		m.notice = "This is the last entry: without motion, playing is a jump to the end."
+		m.notice = "Jumped to the last entry because animation is turned off."
 		return nil
 	}
 	if b.travel.atEnd() {
@@ -158,9 +158,9 @@ func (m *model) checkReason() string {
 	c := m.bench.verdict.selected(a)
 	switch {
 	case c == nil:
-		return "There is no check to go to."
+		return "No check is selected."
 	case a.story().entry(a.event(*c)) == nil && a.source.lineAt(c.At) == 0:
-		return "This check is about the run as a whole. 3 to 5 show what happened in it."
+		return "This check applies to the whole run. Panes 3 to 5 show what happened."
 	}
 	return ""
 }
@@ -175,7 +175,7 @@ func (m *model) showCheck() {
 	if e == nil {
 		b.text.mark = a.source.lineAt(c.At)
 		b.turnTo(sourcePane)
-		m.notice = "This is the line. e edits it; 2 goes back to the verdict."
+		m.notice = "The check refers to this line. Press e to edit it, or 2 for the verdict."
 		return
 	}
 	if b.ofMain {
@@ -183,7 +183,7 @@ func (m *model) showCheck() {
 	}
 	b.goTo(int(e.ID))
 	b.turnTo(paneOf(e))
-	m.notice = "This is where it comes from. ← and → step; 2 goes back to the verdict."
+	m.notice = "The check refers to this entry. Press ← or → to step, or 2 for the verdict."
 }
 
 // paneOf is the pane that shows what an entry did.
@@ -199,21 +199,21 @@ func paneOf(e *journal.Entry) paneID {
 
 func (m *model) lastReason(i int) string {
 	if m.course.after(i, m.progress) < 0 {
-		return "Every exercise is passed or skipped. b goes back to the chapters."
+		return "You have passed or skipped every exercise. Press b to return to the chapters."
 	}
 	return ""
 }
 
 func firstReason(i int) string {
 	if i == 0 {
-		return "This is the first."
+		return "Already at the start of the course."
 	}
 	return ""
 }
 
 func (m *model) editorReason() string {
 	if len(m.set.editor.args) == 0 {
-		return "No editor is known: set $EDITOR, or open the file in any. On the task y copies its path."
+		return "No editor found. Set $EDITOR, or open the file yourself: press y in the Task pane to copy its path."
 	}
 	return ""
 }
@@ -264,12 +264,12 @@ func (b *bench) copied(a *attempt) (what, text string) {
 		if m := b.travel.module(""); m != nil && e != nil {
 			if names := pstateNames(m); len(names) > 0 {
 				p := m.PStates[names[b.pstates.object%len(names)]]
-				return "what task " + itoa(e.Task) + " holds", show(p.Tasks[e.Task])
+				return "the contents of task " + itoa(e.Task), show(p.Tasks[e.Task])
 			}
 		}
 	case clusterPane:
 		if happened := b.cluster.happened(); len(happened) > 0 {
-			return "what happened last", happened[0].text
+			return "the latest event", happened[0].text
 		}
 	default:
 		if e != nil {

@@ -10,13 +10,13 @@ import (
 
 // The page that says what everything here is called in Rama itself.
 
-const namesTitle = "In Rama's own words"
+const namesTitle = "Names in Rama"
 
 // namesAction opens it, from wherever the learner is.
 func namesAction() *action {
 	return &action{
-		id: "names", keys: []string{"W"}, in: onScreen, short: "Rama's words", rank: 7,
-		long: "in Rama's own words: what everything is called in Clojure and in Java",
+		id: "names", keys: []string{"W"}, in: onScreen, short: "Rama names", rank: 7,
+		long: "show the equivalent names in Rama's Clojure and Java APIs",
 		do: func(m *model) tea.Cmd {
 			word := ""
 			if m.screen == homeScreen && len(namesWith(m.home.filter)) > 0 {
@@ -33,14 +33,14 @@ func (m *model) openNames(word string) {
 	m.lay(&overlay{kind: onNames, wide: true})
 	md := &markdown{marks: m.set.plainCode, wide: true}
 	m.over.find = func(word string) {
-		m.over.title, m.over.found = namesTitle+" · / finds a word", word
+		m.over.title, m.over.found = namesTitle+" · / to search", word
 		text := untitled(lessons.Names())
 		if word != "" {
-			m.over.title = namesTitle + " · with “" + word + "”"
+			m.over.title = namesTitle + " · matching “" + word + "”"
 			text = lessons.NamesText(namesWith(word))
 		}
 		if text == "" {
-			text = "Nothing is called that, here or there."
+			text = "No matching names."
 		}
 		m.over.text = func(w int) []string { return md.Render(text, w) }
 		m.over.scroll = scroll{}

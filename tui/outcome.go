@@ -14,19 +14,27 @@ func when(f task.Fault) string {
 	hop := "hop " + itoa(f.N)
 	switch f.Kind {
 	case task.Lose:
-		return "Without " + hop
+		return "If " + hop + " is lost,"
 	case task.Double:
-		return "With " + hop + " twice"
+		return "If " + hop + " is duplicated,"
 	case task.Delay:
-		return "With " + hop + " late"
+		return "If " + hop + " is delayed,"
 	}
-	return "When task " + itoa(f.Task) + " stops after its write " + itoa(f.N) + ","
+	return "If task " + itoa(f.Task) + " crashes after write " + itoa(f.N) + ","
 }
 
 // head is what a column with the second run is called.
 func (f *futures) head() string {
-	w := strings.TrimSuffix(when(f.fault), ",")
-	return strings.ToLower(w[:1]) + w[1:]
+	hop := "with hop " + itoa(f.fault.N)
+	switch f.fault.Kind {
+	case task.Lose:
+		return hop + " lost"
+	case task.Double:
+		return hop + " duplicated"
+	case task.Delay:
+		return hop + " delayed"
+	}
+	return "with task " + itoa(f.fault.Task) + " crashing after write " + itoa(f.fault.N)
 }
 
 // tell says what came of the fault.
@@ -40,20 +48,20 @@ func (f *futures) tell() []string {
 		}
 	}
 	if is != "" && was == "" { // what it had not done by then is no work of the fault's
-		said := " the program gives up: " + cut(firstLine(is), mostWrong) + ended(firstLine(is))
+		said := " the program fails: " + cut(firstLine(is), mostWrong) + ended(firstLine(is))
 		if why != "" && strings.Contains(oneLine(is), why) {
-			said = " the program gives up, with the error of an append."
+			said = " the program fails because an append returned an error."
 		}
 		also(when(f.fault) + said)
 		also(record)
-		also(f.tellEnds("So", "Still,"))
+		also(f.tellEnds("As a result,", "Even so,"))
 		return out
 	}
 	also(f.tellEnds(when(f.fault), when(f.fault)))
 	also(f.tellDropped())
 	also(record)
 	if is == "" && was != "" {
-		also("The program ended without the error that it had.")
+		also("The program no longer ends with an error.")
 	}
 	return out
 }
@@ -63,7 +71,7 @@ func (f *futures) tellDropped() string {
 	s := f.of[isSide]
 	for _, e := range s {
 		if e.Kind == journal.Fault && e.Text == f.fault.String() && s.knowsAgain(e) {
-			return "The second message was dropped: a microbatch takes each one once."
+			return "The duplicate was dropped: a microbatch processes each message exactly once."
 		}
 	}
 	return ""
@@ -86,35 +94,30 @@ func ended(text string) string {
 // begins with differ, or with same where they do not.
 func (f *futures) tellEnds(differ, same string) string {
 	if f.cut {
-		return when(f.fault) + " the run goes on beyond the end of its journal, so that nobody can tell what the PStates " +
-			"hold in the end. A run with fewer records has room in it."
+		return when(f.fault) + " the final state of the PStates is unknown, because the journal is truncated. Use fewer " +
+			"records so that the whole run fits in the journal."
 	}
 	if len(f.places) == 0 && len(f.same) == 0 {
-		return same + " no PState is another one: nothing was written in either run."
+		return same + " nothing changes: neither run writes to a PState."
 	}
 	if len(f.places) == 0 {
-		return same + " every PState holds in the end what it held."
+		return same + " every PState ends up the same as in the original run."
 	}
 	p := f.places[0]
 	at := p.pstate
 	if p.path != "" {
-		at = p.path + " in " + p.pstate
+		at += " › " + p.path
 	}
-	s := differ + " " + at + " is "
-	switch was, is := cut(p.of[wasSide], spokenValue), cut(p.of[isSide], spokenValue); {
-	case was == "":
-		s += is + " in the end, and was not there."
-	case is == "":
-		s += "missing in the end, and was " + was + "."
-	default:
-		s += is + " in the end instead of " + was + "."
+	is := orNothing(p.of[isSide])
+	if p.of[isSide] != "" && is != inSet {
+		is = "as " + is
 	}
-	if more := len(f.places) - 1; more > 0 {
-		s += " " + plural(more, "other place") + " differ"
-		if more == 1 {
-			s += "s"
-		}
-		s += ", too."
+	s := differ + " " + at + " ends up " + is + " (" + orNothing(p.of[wasSide]) + " without the fault)."
+	switch more := len(f.places) - 1; {
+	case more == 1:
+		s += " 1 other value also differs."
+	case more > 1:
+		s += " " + itoa(more) + " other values also differ."
 	}
 	return s
 }
@@ -149,7 +152,7 @@ func (f *futures) tellRecord() (said, why string) {
 	case failed:
 		said = "The append of " + name + " failed"
 	case again:
-		said = name + " was not processed at once"
+		said = name + " was not processed on the first attempt"
 	case done:
 		return "", ""
 	case f.cut:
@@ -159,11 +162,11 @@ func (f *futures) tellRecord() (said, why string) {
 	}
 	switch {
 	case again && done:
-		return said + "; the record was tried again, and then processed.", why
+		return said + ". The record was retried and then processed.", why
 	case again && f.cut:
-		return said + "; the record was tried again.", why
+		return said + ". The record was retried.", why
 	case again:
-		return said + "; the record was tried again, and was not processed by the end.", why
+		return said + ". The record was retried but was still unprocessed when the run ended.", why
 	}
 	return said + ended(said), why
 }

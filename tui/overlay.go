@@ -180,12 +180,12 @@ func (p *palette) Render(m *model, w, h int) ([]string, rect) {
 	p.scroll.bound(len(as), body)
 	lines := []string{p.input.Render("> ", inner), look.line.Render(rule(inner))}
 	if len(as) == 0 {
-		lines = append(lines, "Nothing is called that.")
+		lines = append(lines, "No matching commands.")
 	}
 	for i := p.scroll.top; i < min(p.scroll.top+body, len(as)); i++ {
 		lines = append(lines, paletteRow(m, as[i], inner, i == p.cursor))
 	}
-	return framed("What can be done here", lines, r), r
+	return framed("Commands", lines, r), r
 }
 
 func paletteRow(m *model, a *action, w int, here bool) string {

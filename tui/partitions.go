@@ -56,7 +56,7 @@ func (v *partitionsView) Render(w, h int, t *travel) []string {
 	}
 	if isTestPState(m.Name) {
 		v.lanes = nil
-		return wrap(m.Name+" is a PState by itself, without tasks and depots. 4 shows what it holds.", w)
+		return wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
 	}
 	c := v.columns(m, w)
 	load := t.load(m)
@@ -136,12 +136,12 @@ func (v *partitionsView) charts(t *travel, w int) []string {
 // nothingYet is what panes show before the first launch.
 func nothingYet(t *travel) string {
 	if t.empty() {
-		return "Nothing was recorded: the program launched no module."
+		return "No run recorded: the program launched no module."
 	}
 	if len(t.modules) == 0 {
-		return "The program launches no module: there is nothing here but its statements."
+		return "The program launches no module, so this pane is empty."
 	}
-	return "No module runs yet. → goes to the next entry."
+	return "No module is running yet. Press → to step forward."
 }
 
 // ahead is what there is to see before the first launch: how much is going to happen, and how one gets there.
@@ -163,15 +163,15 @@ func ahead(t *travel, w int) []string {
 		}
 	}
 	if n := count[journal.Ask]; n > 0 {
-		much = append(much, plural(n, "question")+" to queries")
+		much = append(much, plural(n, "query call"))
 	}
-	say := "Nothing has happened yet."
+	say := "This is the start of the run."
 	if n := len(much); n > 1 {
-		say += " Ahead are " + strings.Join(much[:n-1], ", ") + " and " + much[n-1] + "."
+		say += " It contains " + strings.Join(much[:n-1], ", ") + " and " + much[n-1] + "."
 	}
 	out := append(wrap(strings.TrimSpace(say+" "+t.cut), w), "")
 	for _, k := range [][2]string{
-		{"→", "the next entry"}, {"]", "the next record"}, {"}", "the next write"}, {"r", "play all of it"},
+		{"→", "next entry"}, {"]", "next append"}, {"}", "next write"}, {"r", "play the run"},
 	} {
 		out = append(out, look.key.Render(k[0])+"  "+k[1])
 	}
@@ -228,20 +228,20 @@ func (v *partitionsView) depots(m *journal.Module, w int) []*journal.Depot {
 }
 
 func (c columns) header(m *journal.Module, object, w int) string {
-	line := fit("task", markWidth+c.number+1+gutterWidth+1) + fit("waits", c.waits+1) +
+	line := fit("task", markWidth+c.number+1+gutterWidth+1) + fit("queue", c.waits+1) +
 		fit("load", c.before()-markWidth-c.number-1-gutterWidth-1-c.waits-1)
 	total := len(m.Depots)
 	for _, d := range c.depots {
 		name := d.Name
 		if total > len(c.depots) {
-			name += fmt.Sprintf(" · %d of %d, o shows another", object%total+1, total)
+			name += fmt.Sprintf(" · %d of %d, o for next", object%total+1, total)
 		} else if c.depot+1 > len(name)+16 {
-			name += ", latest first"
+			name += ", newest first"
 		}
 		line += fit(name, c.depot) + " "
 	}
 	if total == 0 {
-		line += m.Name + " has no depot"
+		line += m.Name + " has no depots"
 	}
 	return look.quiet.Render(cut(line, w))
 }
@@ -268,7 +268,7 @@ func (v *partitionsView) draw(
 		arrow := look.arrow.Render(fit(arrows[i], gutterWidth))
 		if task < 0 {
 			out[i] = "  " + right("…", c.number) + " " + arrow + " " +
-				look.quiet.Render("nothing happens on "+plural(-task, "task"))
+				look.quiet.Render("no activity on "+plural(-task, "task"))
 			continue
 		}
 		mark, number := "  ", right(itoa(task), c.number)
@@ -424,6 +424,6 @@ func spread(d *journal.Depot, tasks int) string {
 		return d.Name + " is empty"
 	}
 	slices.Sort(counts)
-	return fmt.Sprintf("%s: %s on %d of %s; most %d, median %d", d.Name, plural(total, "record"), on,
+	return fmt.Sprintf("%s: %s on %d of %s; max %d, median %d", d.Name, plural(total, "record"), on,
 		plural(tasks, "task"), counts[tasks-1], counts[tasks/2])
 }

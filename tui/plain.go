@@ -60,7 +60,7 @@ func runPlain(ctx context.Context, t terminal, p *plain) error {
 		for _, n := range p.progress.notes {
 			p.say("%s", n)
 		}
-		p.say("Type next to go on with: %s. Other words: list, help, quit.",
+		p.say("Type next to open %s. Other commands: list, help, quit.",
 			p.named(p.course.next(p.progress)))
 	})
 }
@@ -76,12 +76,12 @@ func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) err
 		}
 		p.predictOnly = true
 		return p.loop(ctx, t, func() {
-			p.say("%s has run; what it printed is held back.", o.Title)
+			p.say("%s has finished. Its output is hidden so that you can predict it.", o.Title)
 			_ = p.startPredict(nil)
 		})
 	}
 	return p.loop(ctx, t, func() {
-		p.say("%s: a run of %s. Type step to go through it. Other words: journal, help, quit.", o.Title,
+		p.say("%s: recorded %s. Type step to step through the run. Other commands: journal, help, quit.", o.Title,
 			entriesCount(len(o.Entries)))
 		if o.Note != "" {
 			p.say("%s", o.Note)
@@ -198,7 +198,7 @@ func (p *plain) block(b part) {
 	case b.lang == "go":
 		kind = "Code"
 	case strings.ContainsAny(b.text, "┌│▶"):
-		kind = "Picture"
+		kind = "Diagram"
 	}
 	lines := splitLines(clean(b.text))
 	p.say("%s, %s:", kind, plural(len(lines), "line"))

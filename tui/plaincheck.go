@@ -76,19 +76,19 @@ func (p *plain) take(pr *progress) {
 // verdict says what grading came to: first the outcome, then what does not hold.
 func (p *plain) verdict(a *attempt) {
 	if a.err != nil {
-		p.say("It could not be judged. That is our fault and is not counted against you. %v", a.err)
+		p.say("Your file could not be graded. This is not your fault and does not count against you. %v", a.err)
 		return
 	}
 	switch a.verdict.Status {
 	case grade.Passed:
-		p.say("Passed: all %s hold. Type next to go on.", plural(len(a.verdict.Checks), "check"))
+		p.say("Exercise complete: %s. Type next to continue.", a.holding())
 		return
 	case grade.CouldNotJudge:
-		p.say("It could not be judged. That is our fault and is not counted against you. %s", a.verdict.Reason)
+		p.say("Your file could not be graded. This is not your fault and does not count against you. %s", a.verdict.Reason)
 	default:
 		outcome := a.holding()
 		if a.broken() {
-			outcome = "it does not compile"
+			outcome = "the file does not compile"
 		}
 		p.say("Not yet: %s.", outcome)
 	}
@@ -99,10 +99,10 @@ func (p *plain) verdict(a *attempt) {
 
 func (p *plain) checkWords(c checks, a *attempt) {
 	if c.Status == grade.Passed {
-		p.say("Holds: %s.", c.Name)
+		p.say("Check passed: %s.", c.Name)
 		return
 	}
-	p.say("Does not hold: %s.", c.Name)
+	p.say("Check failed: %s.", c.Name)
 	if c.Want != "" || c.Got != "" {
 		for _, l := range inWords(c.Want, c.Got) {
 			p.say("  %s", l)
@@ -110,7 +110,7 @@ func (p *plain) checkWords(c checks, a *attempt) {
 	}
 	switch {
 	case c.again:
-		p.say("  For the same reason as above.")
+		p.say("  Same cause as above.")
 		return
 	case c.Finding != "":
 		p.say("  %s", oneLine(strings.ReplaceAll(c.Finding, "\\\n", ""))) // a command that goes on
@@ -122,7 +122,7 @@ func (p *plain) checkWords(c checks, a *attempt) {
 		p.say("  At %s.", c.At)
 	}
 	if e := a.story().entry(a.event(c)); e != nil && a == p.attempt {
-		p.say("  %s. Type at %d to go there.", capital(wroteBy(e)), e.ID)
+		p.say(`  %s. Type "at %d" to jump to it.`, capital(wroteBy(e)), e.ID)
 	}
 }
 
@@ -144,16 +144,16 @@ func (p *plain) watch([]string) error {
 		}
 	}()
 	if err != nil {
-		p.say("Saves are not noticed: %v", err)
+		p.say("Cannot watch for file changes: %v", err)
 		return nil
 	}
-	p.say("Watching. Every save is graded. Press enter to end that.")
+	p.say("Watching for changes. Every save is graded. Press enter to stop.")
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-p.lines:
-			p.say("No longer watching.")
+			p.say("Stopped watching.")
 			return nil
 		case <-changed:
 			e, before := p.exercise(), p.attempt
@@ -227,7 +227,7 @@ func (p *plain) hint([]string) error {
 		p.say("Hint %d of %d.", n, len(e.Hints))
 		p.text(text)
 		if n == len(e.Hints) {
-			p.say("That was the last hint. solution shows an answer.")
+			p.say("No more hints. Type solution to see the solution.")
 		}
 	}
 	return nil
@@ -241,7 +241,7 @@ func (p *plain) solution([]string) error {
 	left := len(e.Hints) - p.progress.hints[e.ID]
 	if left > 0 && !p.hinted && p.progress.status[e.ID] != workshop.Passed {
 		p.hinted = true
-		p.say("%s left: type hint. Type solution again to see the solution.", plural(left, "hint"))
+		p.say("You have %s left. Type hint for the next one, or solution again to see the solution.", plural(left, "hint"))
 		return nil
 	}
 	text, err := p.shop.f.Read(e)
@@ -250,14 +250,14 @@ func (p *plain) solution([]string) error {
 		return nil
 	}
 	if e.Commands != "" {
-		p.say("Type this in the workshop folder:")
+		p.say("Run these commands in the workshop folder:")
 		fmt.Fprintln(p.out, Commands(e))
 	}
 	if string(text) == string(e.Solution) {
-		p.say("Your file is the solution, to the letter.")
+		p.say("Your file is identical to the solution.")
 		return nil
 	}
-	p.say("What the solution changes in your file. Lines with minus go, lines with plus come.")
+	p.say("Diff from your file to the solution. Lines with a minus are removed, and lines with a plus are added.")
 	for _, l := range diffLines(workshop.Diff(splitLines(string(text)), splitLines(string(e.Solution)))) {
 		fmt.Fprintln(p.out, spoken(l))
 	}
@@ -266,7 +266,7 @@ func (p *plain) solution([]string) error {
 
 func (p *plain) reset([]string) error {
 	if e := p.exercise(); e != nil {
-		p.change(func(f *workshop.Folder) error { return f.Reset(e) }, resetSays(p.shop.f, e, "undo"))
+		p.change(func(f *workshop.Folder) error { return f.Reset(e) }, resetSays(p.shop.f, e, "Type undo"))
 	}
 	return nil
 }
@@ -274,7 +274,7 @@ func (p *plain) reset([]string) error {
 func (p *plain) undo([]string) error {
 	if e := p.exercise(); e != nil {
 		p.change(func(f *workshop.Folder) error { return f.Undo(e) },
-			"Your file is back as it was before the reset. redo takes that back.")
+			"Reset undone: your file is restored. Type redo to reverse this.")
 	}
 	return nil
 }
@@ -282,7 +282,7 @@ func (p *plain) undo([]string) error {
 func (p *plain) redo([]string) error {
 	if e := p.exercise(); e != nil {
 		p.change(func(f *workshop.Folder) error { return f.Redo(e) },
-			"Your file is back as it was before the undo. undo takes that back.")
+			"Restored the version from before the undo. Type undo to reverse this.")
 	}
 	return nil
 }
@@ -292,9 +292,10 @@ func (p *plain) skip([]string) error {
 	switch {
 	case e == nil:
 	case p.progress.status[e.ID] == workshop.Passed:
-		p.say("It is passed: there is nothing to skip. Type next to go on.")
+		p.say("You have already passed this exercise. Type next to continue.")
 	default:
-		p.change(func(f *workshop.Folder) error { return f.Skip(e) }, "Skipped. It stays open for later. Type next to go on.")
+		p.change(func(f *workshop.Folder) error { return f.Skip(e) },
+			"Skipped. You can return to it later. Type next to continue.")
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import "slices"
 func (p *plain) failing([]string) error {
 	m := p.travel.module("")
 	if m == nil || len(m.Failing) == 0 {
-		p.say("No record fails here.")
+		p.say("No record is failing at this entry.")
 		return nil
 	}
 	for i, f := range m.Failing {
@@ -24,18 +24,18 @@ func (p *plain) skipRecord(args []string) error {
 	case m == nil || len(m.Failing) == 0:
 		return p.failing(nil)
 	case n < 1 || n > len(m.Failing):
-		p.say("There is no number %d. Type failing for those that there are.", n)
+		p.say("There is no failing record number %d. Type failing to list them.", n)
 		return nil
 	case p.again == nil:
-		p.say("This run is not repeated. Type run to run Main: there a record can be skipped.")
+		p.say("Records cannot be skipped in this run. Type run to run Main, then skip the record in that run.")
 		return nil
 	}
 	w := m.Failing[n-1].Work
 	skip := append(slices.Clone(p.skipped), w)
-	p.say("It is running again.")
+	p.say("Rerunning the program.")
 	ran, err := p.again(p.ctx, skip)
 	if err != nil {
-		p.say("It could not be run: %v", err)
+		p.say("The rerun failed: %v", err)
 		return nil
 	}
 	src := p.source
@@ -50,6 +50,6 @@ func (p *plain) skipRecord(args []string) error {
 		p.here()
 		return nil
 	}
-	p.say("%s #%d did not fail this time: nothing was skipped.", w.Depot, w.Offset)
+	p.say("%s #%d did not fail this time, so nothing was skipped.", w.Depot, w.Offset)
 	return nil
 }

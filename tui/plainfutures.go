@@ -13,7 +13,7 @@ const mostSpoken = 8
 func (p *plain) fault(args []string) error {
 	switch {
 	case p.repeat == nil:
-		p.say("This run cannot be repeated, and so nothing can go wrong in it. Type run to run Main: there it can.")
+		p.say("Faults cannot be injected into this run. Type run to run Main, then inject the fault in that run.")
 		return nil
 	case p.repeat.Chances == nil && !p.inOrder():
 		return nil
@@ -30,33 +30,33 @@ func (p *plain) fault(args []string) error {
 			p.say("%s%s", c.impossible, nextChance(p.repeat, p.travel, c.kind))
 			return nil
 		}
-		p.say("It is running again, with %s.", f)
+		p.say(`Rerunning with the fault "%s".`, f)
 		was := Ran{Output: p.printed, Journal: p.travel.whole, Again: p.again, Repeat: p.repeat}
 		both, err := was.future(p.ctx, f, p.travel.n)
 		if err != nil {
-			p.say("It could not be run: %v", err)
+			p.say("The rerun failed: %v", err)
 			return nil
 		}
 		p.futures, p.side = both, wasSide
 		p.tellFutures(both)
 		return nil
 	}
-	p.say("%s is nothing that can go wrong here: there are stop, lose, double and delay.", args[0])
+	p.say("Unknown fault %q. Use stop, lose, double or delay.", args[0])
 	return nil
 }
 
 // inOrder makes a run on real threads again event by event, and reports whether that could be done.
 func (p *plain) inOrder() bool {
-	p.say("It is running again, event by event: only that is the same each time.")
+	p.say("Rerunning as a simulation, so that the run is reproducible.")
 	ran, err := p.repeat.Under(p.ctx, "")
 	if err != nil {
-		p.say("It could not be run: %v", err)
+		p.say("The rerun failed: %v", err)
 		return false
 	}
 	at := story(ran.Journal).like(p.travel.whole, p.travel.n)
 	p.goOnIn(ran, at)
 	if len(p.repeat.Chances) == 0 {
-		p.say("Nothing is stored in it and nothing goes to other tasks: nothing can go wrong.")
+		p.say("No fault can be injected: the simulated run stores nothing and has no hops between tasks.")
 		return false
 	}
 	return true
@@ -76,7 +76,7 @@ func (p *plain) faults() {
 	said := map[string]bool{}
 	for _, c := range faultChoices {
 		if f, ok := p.repeat.chance(p.travel.whole, p.travel.here(), c.kind); ok {
-			p.say("fault %s: %s. In a shell: %s", c.kind, c.does, p.repeat.command(p.repeat.with(f)))
+			p.say("fault %s: %s. To reproduce: %s", c.kind, c.does, p.repeat.command(p.repeat.with(f)))
 		} else if !said[c.impossible] {
 			said[c.impossible] = true
 			p.say("%s%s", c.impossible, nextChance(p.repeat, p.travel, c.kind))
@@ -91,17 +91,17 @@ func (p *plain) tellFutures(f *futures) {
 	}
 	for i, at := range f.places {
 		if i == mostSpoken {
-			p.say("And %s in PStates.", plural(len(f.places)-i, "more difference"))
+			p.say("And %s in the PStates.", plural(len(f.places)-i, "more difference"))
 			break
 		}
 		where := at.pstate
 		if at.path != "" {
 			where += " at " + at.path
 		}
-		p.say("In the end %s, on task %d: %s as it was, %s %s.", where, at.task, orNothing(at.of[wasSide]),
+		p.say("Final state of %s on task %d: %s in the original run, %s %s.", where, at.task, orNothing(at.of[wasSide]),
 			orNothing(at.of[isSide]), f.head())
 	}
-	p.say("What happened in one of them only:")
+	p.say("Entries that occur in only one run:")
 	told := 0
 	for _, r := range f.rows {
 		for side, n := range r.of {
@@ -110,22 +110,22 @@ func (p *plain) tellFutures(f *futures) {
 			}
 			if told++; told <= mostSpoken {
 				e := f.of[side][n-1]
-				p.say("  %s, entry %d, %s: %s", [2]string{"as it was", f.head()}[side], n, e.Kind, f.of[side].describe(e))
+				p.say("  %s, entry %d, %s: %s", [2]string{"without the fault", f.head()}[side], n, e.Kind, f.of[side].describe(e))
 			}
 		}
 	}
 	switch {
 	case told == 0:
-		p.say("  nothing.")
+		p.say("  none.")
 	case told > mostSpoken:
 		p.say("  and %d more.", told-mostSpoken)
 	}
-	p.say("Type future to go through the run %s. In a shell: %s", f.head(), f.command)
+	p.say("Type future to step through the run %s. To reproduce: %s", f.head(), f.command)
 }
 
 func orNothing(s string) string {
 	if s == "" {
-		return "nothing"
+		return "missing"
 	}
 	return cut(s, spokenValue)
 }
@@ -133,23 +133,23 @@ func orNothing(s string) string {
 // future goes through the other of two futures, from where they part.
 func (p *plain) future([]string) error {
 	if p.futures == nil {
-		p.say("There is only this run. Type fault to let something go wrong in it.")
+		p.say("There is no other run to switch to. Type fault to inject a fault first.")
 		return nil
 	}
 	p.side = 1 - p.side
-	p.say("This is the run %s.", [2]string{"as it was", p.futures.head()}[p.side])
+	p.say("This is the run %s.", [2]string{"without the fault", p.futures.head()}[p.side])
 	p.goOnIn(p.futures.ran[p.side], min(p.futures.at, len(p.futures.of[p.side])))
 	return nil
 }
 
 // nextChance says where the next place is for a fault.
 func nextChance(r *Repeat, t *travel, kind task.FaultKind) string {
-	say, n := " The next place is entry ", r.next(t.n, kind)
+	say, n := " Try entry ", r.next(t.n, kind)
 	if n == 0 {
-		say, n = " None comes after it; the first place is entry ", r.next(0, kind)
+		say, n = " Go back to entry ", r.next(0, kind)
 	}
 	if n == 0 {
-		return " There is no such place in this run."
+		return " This run has no such entry."
 	}
-	return say + itoa(n) + ", " + t.whole[n-1].Kind.String() + "."
+	return say + itoa(n) + " (" + t.whole[n-1].Kind.String() + ")."
 }

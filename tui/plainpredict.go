@@ -21,10 +21,10 @@ func (p *plain) startPredict([]string) error {
 		return p.output(nil)
 	}
 	p.predict = pr
-	p.say("Type what prints next, one print a line; at the end of the run: nothing more.")
-	p.say("Spaces, commas and quotes do not count. The words of the stepper need a slash here: /step, /back,")
-	p.say("/pstates, /help. /quit ends predicting.")
-	p.say("What prints next?")
+	p.say(`Predict the output one line at a time. If there is no more output, type "nothing more".`)
+	p.say("Spaces, commas and quotes are ignored. Prefix stepper commands with a slash: /step, /back,")
+	p.say("/pstates, /help. Type /quit to stop predicting.")
+	p.say("What is printed next?")
 	return nil
 }
 
@@ -34,7 +34,7 @@ func (p *plain) predicted(line string) error {
 	word, isWord := strings.CutPrefix(said, "/")
 	switch {
 	case said == "":
-		p.say("Type what prints next, or: nothing more.")
+		p.say(`Type the next line of output, or "nothing more".`)
 		return nil
 	case isWord && p.predict.expects(said): // a print that looks like a word
 	case isWord && word == "quit":
@@ -42,7 +42,7 @@ func (p *plain) predicted(line string) error {
 	case isWord:
 		err := p.command(strings.Fields(word))
 		if p.predict != nil && p.travel.atEnd() {
-			p.say("From here it prints, or ends. Say which.")
+			p.say("The program now either prints or exits. Enter your prediction.")
 		}
 		return err
 	}
@@ -51,8 +51,8 @@ func (p *plain) predicted(line string) error {
 	if p.predict.over {
 		return p.endPredict()
 	}
-	p.say("%s right so far.", p.predict.score())
-	p.say("What prints next?")
+	p.say("%s correct so far.", p.predict.score())
+	p.say("What is printed next?")
 	return nil
 }
 
@@ -61,16 +61,16 @@ func (p *plain) told() {
 	g := p.predict.last
 	switch {
 	case g.entry == nil && g.right:
-		p.say("Right: nothing more prints.")
+		p.say("Correct: there is no more output.")
 	case g.entry == nil:
-		p.say("Not so: nothing more prints.")
+		p.say("Incorrect: there is no more output.")
 	case g.right:
-		p.say("Right: %s", oneLine(g.entry.Text))
+		p.say("Correct: %s", oneLine(g.entry.Text))
 	default:
-		p.say("Not so. It printed: %s", oneLine(g.entry.Text))
-		p.say("  You said: %s", g.said)
+		p.say("Incorrect. The program printed: %s", oneLine(g.entry.Text))
+		p.say("  You predicted: %s", g.said)
 		if s := p.source.whole(g.entry.At); s != "" {
-			p.say("  The statement, at %s: %s", g.entry.At, s)
+			p.say("  Statement at %s: %s", g.entry.At, s)
 		}
 		word, causes := p.travel.whole.causes(g.entry, p.source)
 		if word == because {

@@ -17,7 +17,7 @@ func stepWords() []word {
 				d = -1
 			}
 			if !p.travel.seek(d, kind) {
-				p.say("There is none in that direction.")
+				p.say("Nothing further in that direction.")
 				return nil
 			}
 			p.here()
@@ -28,7 +28,7 @@ func stepWords() []word {
 		return func(p *plain, args []string) error {
 			n := p.travel.n
 			if p.travel.by(d * number(args, 1)); p.travel.n == n {
-				p.say("There is none in that direction.")
+				p.say("Nothing further in that direction.")
 				return nil
 			}
 			p.here()
@@ -43,34 +43,34 @@ func stepWords() []word {
 		}
 	}
 	return []word{
-		{name: "step", args: "[N]", run: true, does: "one entry of the run on, or N", do: by(1)},
-		{name: "back", args: "[N]", run: true, does: "one entry back, or N", do: by(-1)},
-		{name: "event", args: "[back]", run: true, does: "to the beginning of the next event, or of the one before",
+		{name: "step", args: "[N]", run: true, does: "step forward N entries (default 1)", do: by(1)},
+		{name: "back", args: "[N]", run: true, does: "step back N entries (default 1)", do: by(-1)},
+		{name: "event", args: "[back]", run: true, does: "go to the next or previous event",
 			do: seek(journal.Event)},
-		{name: "record", args: "[back]", run: true, does: "to the next record that is appended, or the one before",
+		{name: "record", args: "[back]", run: true, does: "go to the next or previous append",
 			do: seek(journal.Append)},
-		{name: "write", args: "[back]", run: true, does: "to the next write, or the one before",
+		{name: "write", args: "[back]", run: true, does: "go to the next or previous write",
 			do: seek(journal.Write)},
-		{name: "first", run: true, does: "to before the first entry", do: goTo(func(*plain, []string) int { return 0 })},
-		{name: "last", run: true, does: "to the last entry", do: goTo(func(p *plain, _ []string) int {
+		{name: "first", run: true, does: "go to the start of the run", do: goTo(func(*plain, []string) int { return 0 })},
+		{name: "last", run: true, does: "go to the last entry", do: goTo(func(p *plain, _ []string) int {
 			return p.travel.limit
 		})},
-		{name: "at", args: "N", run: true, does: "to entry N", do: goTo(func(p *plain, args []string) int {
+		{name: "at", args: "N", run: true, does: "go to entry N", do: goTo(func(p *plain, args []string) int {
 			return number(args, p.travel.n)
 		})},
-		{name: "predict", does: "say what prints next, before it is shown", do: (*plain).startPredict},
-		{name: "partitions", run: true, does: "what the depot partitions hold here", do: (*plain).partitions},
-		{name: "failing", run: true, does: "the records that fail here, and why", do: (*plain).failing},
+		{name: "predict", does: "predict the output, one line at a time", do: (*plain).startPredict},
+		{name: "partitions", run: true, does: "show the depot partitions at this entry", do: (*plain).partitions},
+		{name: "failing", run: true, does: "list the failing records and their errors", do: (*plain).failing},
 		{name: "skip-record", args: "[N]", run: true,
-			does: "run it again, and skip the N-th of the failing records as soon as it fails", do: (*plain).skipRecord},
+			does: "rerun the program and skip failing record number N (default 1)", do: (*plain).skipRecord},
 		{name: "fault", args: "[stop, lose, double or delay]", run: true,
-			does: "let something go wrong here, and say what becomes of it", do: (*plain).fault},
-		{name: "future", run: true, does: "go on in the run with the fault, or back in the one without",
+			does: "inject a fault at this entry and compare the two runs", do: (*plain).fault},
+		{name: "future", run: true, does: "switch between the original run and the run with the fault",
 			do: (*plain).future},
-		{name: "pstates", run: true, does: "what the PStates hold here", do: (*plain).pstates},
-		{name: "journal", args: "[N]", run: true, does: "the N entries up to here, 10 if you name no number",
+		{name: "pstates", run: true, does: "show the PStates at this entry", do: (*plain).pstates},
+		{name: "journal", args: "[N]", run: true, does: "list the last N entries up to this one (default 10)",
 			do: (*plain).journal},
-		{name: "output", run: true, does: "what the program printed", do: (*plain).output},
+		{name: "output", run: true, does: "show the program's output", do: (*plain).output},
 	}
 }
 
@@ -87,21 +87,21 @@ func (p *plain) here() {
 	said := p.travel.story.describe(e)
 	switch e.Kind {
 	case journal.Print:
-		p.say("It printed: %s", said)
+		p.say("Printed: %s", said)
 	case journal.Hop:
 		p.say("%s, %s.", capital(said), telling{}.carries(e))
 	default:
 		p.say("%s.", capital(said))
 	}
 	if s := p.source.statement(e); s != "" {
-		p.say("The statement, at %s: %s", e.At, s)
+		p.say("Statement at %s: %s", e.At, s)
 	}
 }
 
 // nothing says why there is no run to go through.
 func (p *plain) nothing() string {
 	if p.attempt == nil || p.attempt.status() == "" {
-		return "Nothing was recorded yet: open an exercise and type check."
+		return "No run recorded yet. Open an exercise and type check."
 	}
 	return nothingRan(p.attempt)
 }
@@ -122,7 +122,7 @@ func (p *plain) journal(args []string) error {
 func (p *plain) partitions([]string) error {
 	m := p.travel.module("")
 	if m == nil {
-		p.say("No module runs yet.")
+		p.say("No module is running yet.")
 		return nil
 	}
 	for _, name := range m.Objects() {
@@ -149,7 +149,7 @@ func (p *plain) partitions([]string) error {
 		}
 	}
 	for _, task := range slices.Sorted(maps.Keys(m.Waiting)) {
-		p.say("  %s for task %d", plural(len(m.Waiting[task]), "event")+" on the way", task)
+		p.say("  %s for task %d", plural(len(m.Waiting[task]), "event")+" queued", task)
 	}
 	if s := p.travel.load(m).told(p.source.keyName); s != "" {
 		p.say("%s.", capital(s))
@@ -161,7 +161,7 @@ func (p *plain) partitions([]string) error {
 func (p *plain) pstates([]string) error {
 	m := p.travel.module("")
 	if m == nil {
-		p.say("No module runs yet.")
+		p.say("No module is running yet.")
 		return nil
 	}
 	for _, name := range pstateNames(m) {
@@ -175,7 +175,7 @@ func (p *plain) pstates([]string) error {
 			}
 		}
 		if !held {
-			p.say("  No task holds anything.")
+			p.say("  Empty on all tasks.")
 		}
 	}
 	return nil
@@ -187,7 +187,7 @@ func (p *plain) output([]string) error {
 		s = p.travel.printed()
 	}
 	if s == "" {
-		p.say("Nothing was printed.")
+		p.say("No output.")
 		return nil
 	}
 	for _, l := range splitLines(s) {
@@ -209,10 +209,10 @@ func (p *plain) runMain([]string) error {
 	case e == nil:
 		return nil
 	case !p.hasMain(e):
-		p.say("This file has no Main to run. Type check to grade it, or write a %s.", mainSignature)
+		p.say("This file has no Main to run. Type check to grade it, or add a %s.", mainSignature)
 		return nil
 	case p.set.runMain == nil:
-		p.say("It cannot be run from here. In a shell: ramaworkshop run %s", p.shop.f.File(e))
+		p.say("Main cannot be run from here. In a shell, run: ramaworkshop run %s", p.shop.f.File(e))
 		return nil
 	}
 	if p.ran(e, p.set.runMain) {
@@ -242,7 +242,7 @@ func (p *plain) ran(e *exercises.Exercise, run mainRunner) bool {
 	p.say("Main is running.")
 	ran, err := run(p.ctx, p.shop.f.File(e))
 	if err != nil {
-		p.say("Main could not be run: %v", err)
+		p.say("Could not run Main: %v", err)
 		return false
 	}
 	p.record(ran.Journal, newSource(fileName, string(text)), ran.printed())

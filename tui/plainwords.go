@@ -19,27 +19,27 @@ type word struct {
 
 func plainWords() []word {
 	return append(courseWords(), append(stepWords(), []word{
-		{name: "help", does: "list these words", do: func(p *plain, _ []string) error { p.help(); return nil }},
-		{name: "quit", does: "quit; everything is kept", do: func(*plain, []string) error { return errQuit }},
+		{name: "help", does: "list the commands", do: func(p *plain, _ []string) error { p.help(); return nil }},
+		{name: "quit", does: "quit (your progress is saved)", do: func(*plain, []string) error { return errQuit }},
 	}...)...)
 }
 
 func courseWords() []word {
 	return []word{
-		{name: "list", course: true, does: "chapters, lessons, exercises, and the status of each", do: (*plain).list},
-		{name: "next", course: true, does: "go on to what comes next", do: (*plain).next},
+		{name: "list", course: true, does: "list the chapters, lessons and exercises with their status", do: (*plain).list},
+		{name: "next", course: true, does: "go to the next lesson or exercise", do: (*plain).next},
 		{name: "open", args: "ID", course: true, does: "open a lesson or an exercise", do: (*plain).open},
 		{name: "lesson", args: "[ID]", course: true, does: "read a lesson", do: (*plain).lesson},
-		{name: "task", course: true, does: "read the task again, and where the file is", do: (*plain).task},
+		{name: "task", course: true, does: "show the task and the path of its file", do: (*plain).task},
 		{name: "check", course: true, does: "grade the file", do: (*plain).check},
-		{name: "run", course: true, does: "run the file's Main and say what it prints", do: (*plain).runMain},
-		{name: "watch", course: true, does: "grade the file on every save, until enter is pressed", do: (*plain).watch},
-		{name: "hint", course: true, does: "one more hint", do: (*plain).hint},
-		{name: "solution", course: true, does: "what the solution changes in your file", do: (*plain).solution},
-		{name: "reset", course: true, does: "put the start file back", do: (*plain).reset},
-		{name: "undo", course: true, does: "bring back what a reset replaced", do: (*plain).undo},
-		{name: "redo", course: true, does: "take the last undo back", do: (*plain).redo},
-		{name: "skip", course: true, does: "leave the exercise out for now; that is not a pass", do: (*plain).skip},
+		{name: "run", course: true, does: "run the file's Main and show its output", do: (*plain).runMain},
+		{name: "watch", course: true, does: "grade the file on every save, until you press enter", do: (*plain).watch},
+		{name: "hint", course: true, does: "show the next hint", do: (*plain).hint},
+		{name: "solution", course: true, does: "show the solution as a diff against your file", do: (*plain).solution},
+		{name: "reset", course: true, does: "restore the start file", do: (*plain).reset},
+		{name: "undo", course: true, does: "undo the last reset", do: (*plain).undo},
+		{name: "redo", course: true, does: "reverse the last undo", do: (*plain).redo},
+		{name: "skip", course: true, does: "skip this exercise without passing it", do: (*plain).skip},
 	}
 }
 
@@ -59,7 +59,7 @@ func (p *plain) command(fields []string) error {
 		}
 		return w.do(p, fields[1:])
 	}
-	p.say("There is no word %s. Type help for those that there are.", fields[0])
+	p.say("Unknown command %q. Type help to list the commands.", fields[0])
 	return nil
 }
 
@@ -98,11 +98,11 @@ func (p *plain) next([]string) error {
 	if p.item >= 0 {
 		e := p.course.items[p.item].exercise
 		if e != nil && !settled(p.progress.status[e.ID]) {
-			p.say("%s is not passed yet. Type check to grade it, or skip to leave it out for now.", e.Title)
+			p.say(`You have not passed "%s" yet. Type check to grade it, or skip to return to it later.`, e.Title)
 			return nil
 		}
 		if i = p.course.after(p.item, p.progress); i < 0 {
-			p.say("This was the last: every exercise is passed or skipped.")
+			p.say("Course complete: you have passed or skipped every exercise.")
 			return nil
 		}
 	}
@@ -118,10 +118,10 @@ func (p *plain) open(args []string) error {
 				return nil
 			}
 		}
-		p.say("Nothing is called %s. Type list for what there is.", id)
+		p.say("No lesson or exercise has the ID %q. Type list to see the IDs.", id)
 		return nil
 	}
-	p.say("Which one? Type open and its name, as list tells it.")
+	p.say("Type open followed by an ID. Type list to see the IDs.")
 	return nil
 }
 
@@ -129,7 +129,7 @@ func (p *plain) lesson(args []string) error {
 	if len(args) > 0 {
 		i := p.course.find("lesson:" + args[0])
 		if i < 0 {
-			p.say("There is no lesson %s. Type list for those that there are.", args[0])
+			p.say("No lesson has the ID %q. Type list to see the IDs.", args[0])
 			return nil
 		}
 		p.show(i)
@@ -137,7 +137,7 @@ func (p *plain) lesson(args []string) error {
 	}
 	l := p.course.lessonOf(p.item)
 	if l == nil {
-		p.say("Which lesson? Type lesson and its name, as list tells it.")
+		p.say("Type lesson followed by an ID. Type list to see the IDs.")
 		return nil
 	}
 	p.text(l.Text)
@@ -158,7 +158,7 @@ func (p *plain) show(i int) {
 	}
 	p.text(it.lesson.Text)
 	if n := p.course.after(i, p.progress); n >= 0 {
-		p.say("End of the lesson. Type next for: %s%s", p.named(n), ended(p.named(n)))
+		p.say("End of the lesson. Type next to open %s%s", p.named(n), ended(p.named(n)))
 	} else {
 		p.say("End of the last lesson.")
 	}
@@ -180,7 +180,7 @@ func (p *plain) exercise() *exercises.Exercise {
 			return e
 		}
 	}
-	p.say("No exercise is open. Type next, or open and the name of one.")
+	p.say("No exercise is open. Type next, or type open followed by an ID.")
 	return nil
 }
 
@@ -190,7 +190,7 @@ func (p *plain) task([]string) error {
 		return nil
 	}
 	p.text(inFolder(e.Task, p.shop.f.Dir, p.set.env))
-	p.say("The file: %s", p.shop.f.File(e))
+	p.say("File: %s", p.shop.f.File(e))
 	p.say("Edit and save it, then type check. %s", hintWords(len(e.Hints), p.progress.hints[e.ID]))
 	return nil
 }
@@ -198,11 +198,11 @@ func (p *plain) task([]string) error {
 func hintWords(all, seen int) string {
 	switch {
 	case all == 0:
-		return "There are no hints; solution shows an answer."
+		return "This exercise has no hints. Type solution to see the solution."
 	case seen == 0:
-		return "hint gives the first of " + plural(all, "hint") + "."
+		return "Type hint for the first of " + plural(all, "hint") + "."
 	}
-	return itoa(seen) + " of " + plural(all, "hint") + " seen."
+	return itoa(seen) + " of " + plural(all, "hint") + " shown."
 }
 
 // number is the number that follows a word, n without one.

@@ -31,8 +31,8 @@ type guess struct {
 var ErrNoPrints = errors.New("this run prints nothing, so there is nothing to predict")
 
 // ErrPrintsLater is the reason where the journal ends before the run does.
-var ErrPrintsLater = errors.New("this run prints nothing up to where its journal ends, so there is nothing to " +
-	"predict: a run with fewer records has room in it")
+var ErrPrintsLater = errors.New("this run prints nothing before its journal is truncated, so there is nothing to " +
+	"predict; use fewer records so that the whole run fits in the journal")
 
 // newPrediction begins where the run is, or before its first entry when no print comes after that.
 func newPrediction(t *travel, r *Repeat) (*prediction, error) {
@@ -103,16 +103,16 @@ func (p *prediction) score() string { return itoa(p.right) + " of " + itoa(p.ask
 // summary is the score at the end, in a sentence, behind the reason when the journal ends before the run does.
 func (p *prediction) summary() string {
 	if p.over && p.cut != "" {
-		return "What prints after this cannot be told. " + p.cut + " " + p.scored()
+		return "Later output cannot be predicted. " + p.cut + " " + p.scored()
 	}
 	return p.scored()
 }
 
 func (p *prediction) scored() string {
 	if p.asked == 0 {
-		return "You predicted no print."
+		return "You made no predictions."
 	}
-	return "You predicted " + itoa(p.right) + " of " + plural(p.asked, "print") + "."
+	return "You predicted " + itoa(p.right) + " of " + plural(p.asked, "line") + " correctly."
 }
 
 // nothingMore is what is said when the run ends without another print.

@@ -11,9 +11,9 @@ func (m *model) predictReason() string {
 	b := m.bench
 	switch a := m.try(); {
 	case b.main != 0:
-		return "Main is running. esc stops it."
+		return "Main is running. Press esc to stop it."
 	case a != nil && a.grading:
-		return "The file is being graded: a moment."
+		return "Wait for grading to finish."
 	case m.predictsMain():
 		return ""
 	}
@@ -42,7 +42,7 @@ func (m *model) startPredict() tea.Cmd {
 	return nil
 }
 
-const predictHello = "Type what prints. → goes on in the run, but not past a print."
+const predictHello = "Type the next line of output. Press → to step up to the next print."
 
 // startPredict begins where the stepper is.
 func (b *bench) startPredict() error {
@@ -70,12 +70,12 @@ func (m *model) predicted(said string) {
 	if !b.predict.over {
 		return
 	}
-	sign, say := "✓ ", "Nothing more prints. "
+	sign, say := "✓ ", "There is no more output. "
 	if !b.predict.last.right {
 		sign = "✗ "
 	}
 	if e := b.predict.last.entry; e != nil { // the journal ends here
-		say = "It printed " + cut(oneLine(e.Text), spokenValue) + ". "
+		say = "The program printed " + cut(oneLine(e.Text), spokenValue) + ". "
 	}
 	say = sign + say
 	m.notice = say + m.closePredict()
@@ -86,9 +86,9 @@ func (m *model) endPredict() { m.notice = m.closePredict() }
 
 func (m *model) closePredict() (say string) {
 	b := m.bench
-	say = b.predict.summary() + " w predicts again."
+	say = b.predict.summary() + " Press w to try again."
 	if b.failed {
-		say += " Main failed: 5 and o show how."
+		say += " Main failed: press 5 and then o to see the error."
 	}
 	b.predict.end()
 	b.predict, b.below, b.asking = nil, 0, false
@@ -112,10 +112,10 @@ func (m *model) predictStrip(w int) []string {
 	}
 	score := ""
 	if b.predict.asked > 0 {
-		score = "  " + b.predict.score() + " right "
+		score = "  " + b.predict.score() + " correct "
 	}
 	return append(lines, ends(" "+at, look.title.Render(score), w),
-		fit(" "+b.answer.Render("What prints next? ", w-2), w))
+		fit(" "+b.answer.Render("What is printed next? ", w-2), w))
 }
 
 // mostTold is how many lines told may have.
@@ -134,7 +134,7 @@ func (b *bench) told(w int) []string {
 	}
 	lines := []string{
 		ends(look.trouble.Render("✗ printed   ")+look.chosen.Render(text), at, w-2),
-		cut("  you said  "+g.said, w-2),
+		cut("  predicted "+g.said, w-2),
 	}
 	if s := b.source.whole(g.entry.At); s != "" {
 		lines = append(lines, cut("  line      "+look.code.Render(s), w-2))

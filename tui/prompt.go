@@ -210,7 +210,7 @@ func (m *writing) press(name string) (cmd tea.Cmd, known bool) {
 		return tea.Quit, true
 	case "ctrl+c":
 		if m.offer = nil; text == "" {
-			m.hint = "ctrl+d ends the prompt"
+			m.hint = "press ctrl+d to exit"
 		}
 		m.area.Reset()
 		m.back = 0
@@ -225,7 +225,7 @@ func (m *writing) press(name string) (cmd tea.Cmd, known bool) {
 		return m.tab(name == "tab")
 	case "ctrl+z":
 		if !hasShell() {
-			m.hint = "there is no shell to go back to"
+			m.hint = "cannot suspend: no shell to return to"
 			return nil, true
 		}
 		return toShell(m.ctx, m.o.In), true
@@ -333,7 +333,7 @@ func (m *writing) tab(next bool) (tea.Cmd, bool) {
 // take shows what was found, and writes as much as all of it has in common.
 func (m *writing) take(o *offer) {
 	if len(o.list) == 0 {
-		m.hint = "nothing begins like that"
+		m.hint = "no completions"
 		return
 	}
 	m.offer = o
@@ -389,7 +389,7 @@ func (o *offer) rows(w, most int) (out []string) {
 		out = append(out, cut(mark+pad(name, names)+"  "+look.quiet.Render(c.About), w))
 	}
 	if left := len(o.list) - len(shown); left > 0 {
-		out = append(out, look.quiet.Render("  "+itoa(left)+" more: tab goes through them"))
+		out = append(out, look.quiet.Render("  "+itoa(left)+" more (tab to cycle)"))
 	}
 	return out
 }

@@ -64,7 +64,7 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 	}
 	names := pstateNames(m)
 	if len(names) == 0 {
-		return wrap(m.Name+" has no PState.", w)
+		return wrap(m.Name+" has no PStates.", w)
 	}
 	p := m.PStates[names[v.object%len(names)]]
 	header := p.Name
@@ -72,7 +72,7 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 		header = m.Name
 	}
 	if len(names) > 1 {
-		header += fmt.Sprintf(" · %d of %d, o shows another", v.object%len(names)+1, len(names))
+		header += fmt.Sprintf(" · %d of %d, o for next", v.object%len(names)+1, len(names))
 	}
 	steps := stepLines(t, w, h/3)
 	body := max(1, h-1-len(steps))
@@ -87,7 +87,7 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 		}
 	}
 	if len(rows) == 0 {
-		return append([]string{look.quiet.Render(cut(header, w)), "", "No task holds anything.", ""}, steps...)
+		return append([]string{look.quiet.Render(cut(header, w)), "", "Empty on all tasks.", ""}, steps...)
 	}
 	v.followTo(t.n, at, to, len(rows), body)
 	v.pick.follow(&v.scroll, t.n, at, len(rows), body)
@@ -124,9 +124,9 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 	}
 	for _, task := range slices.Sorted(maps.Keys(tasks)) {
 		here := e != nil && e.Task == task && (hasTask(e) || isTestPState(e.Module))
-		tr := tree{w: w, gutter: "  ", all: v.all, most: mostInTree, howAll: ", f shows them", keys: t.keys, at: -1}
+		tr := tree{w: w, gutter: "  ", all: v.all, most: mostInTree, howAll: " (f to expand)", keys: t.keys, at: -1}
 		if v.all {
-			tr.howAll = ", enter opens the whole task"
+			tr.howAll = " (enter to show all)"
 		}
 		if here && e.Kind == journal.Write && e.Object == p.Name {
 			tr.write = e
@@ -151,7 +151,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 		}
 		rows, v.ways = append(rows, head), append(v.ways, way{task: task})
 		if tr.root(tasks[task]); len(tr.rows) == 0 || empty && tr.write == nil {
-			tr.rows, tr.paths = []string{look.quiet.Render("  nothing")}, [][]any{nil}
+			tr.rows, tr.paths = []string{look.quiet.Render("  empty")}, [][]any{nil}
 		}
 		if tr.at >= 0 {
 			at, to = len(rows)+tr.at, len(rows)+max(tr.at, tr.to)
@@ -177,9 +177,9 @@ func taskLine(p *journal.PState, task int, keys *keyColors) string {
 // aloneHead stands above what a TestPState holds.
 func aloneHead(read bool) string {
 	if read {
-		return "all of it" + look.arrow.Render(" · it is read here")
+		return "whole value" + look.arrow.Render(" · read here")
 	}
-	return "all of it"
+	return "whole value"
 }
 
 func taskHead(p *journal.PState, task int, here, read bool) string {
@@ -188,10 +188,10 @@ func taskHead(p *journal.PState, task int, here, read bool) string {
 		head = look.current.Render(head)
 	}
 	if p.Uncommitted(task) {
-		head += look.quiet.Render(" · not committed yet")
+		head += look.quiet.Render(" · uncommitted")
 	}
 	if read {
-		head += look.arrow.Render(" · a client reads here")
+		head += look.arrow.Render(" · read by a client")
 	}
 	return head
 }

@@ -68,8 +68,8 @@ func (m *model) renderNotice(lines []string) {
 
 // renderSmall says how large the window has to be.
 func (m *model) renderSmall() []string {
-	text := "This window is " + itoa(m.w) + " × " + itoa(m.h) + ". ramaworkshop needs " + itoa(minWidth) + " × " +
-		itoa(minHeight) + ". Make it larger, or press q to quit."
+	text := "Terminal too small: " + itoa(m.w) + " × " + itoa(m.h) + ". ramaworkshop requires at least " +
+		itoa(minWidth) + " × " + itoa(minHeight) + ". Resize it, or press q to quit."
 	return box(wrap(text, m.w), m.w, m.h)
 }
 
@@ -126,13 +126,13 @@ func bar(n, of int) string {
 func (m *model) homeStrip() string {
 	r, ok := m.home.selected(m.course)
 	if m.home.filter != "" {
-		return "Only what has “" + m.home.filter + "” in it. " + m.home.leaves()
+		return "Showing matches for “" + m.home.filter + "”. " + m.home.leaves()
 	}
 	if !ok {
 		return ""
 	}
 	if r.item < 0 {
-		return "enter folds or unfolds the chapter."
+		return "Press enter to expand or collapse the chapter."
 	}
 	it := m.course.items[r.item]
 	if it.exercise != nil {
@@ -140,7 +140,7 @@ func (m *model) homeStrip() string {
 	}
 	switch n := len(it.lesson.Exercises); n {
 	case 0:
-		return "A lesson to read."
+		return "A lesson without exercises."
 	default:
 		return "A lesson with " + plural(n, "exercise") + "."
 	}
@@ -169,9 +169,9 @@ func (m *model) lessonStrip() string {
 	if m.lesson.words.word != "" {
 		return m.lesson.words.say()
 	}
-	enter := look.key.Render("enter")
+	enter := "Press " + look.key.Render("enter")
 	if m.lesson.more() {
-		return enter + " goes on in the text."
+		return enter + " to continue reading."
 	}
 	n := m.course.after(m.lesson.item, m.progress)
 	if n < 0 {
@@ -182,7 +182,7 @@ func (m *model) lessonStrip() string {
 	if next.exercise != nil {
 		kind = "the exercise"
 	}
-	return enter + " goes on to " + kind + ": " + look.chosen.Render(next.title())
+	return enter + " for " + kind + ": " + look.chosen.Render(next.title())
 }
 
 // fileLink is a link to a file.
@@ -209,13 +209,13 @@ func (m *model) taskInfo() taskInfo {
 	switch {
 	case !m.hasMain():
 	case m.set.runMain != nil:
-		in.run = "x runs its Main and shows what that prints."
+		in.run = "Press x to run Main and see its output."
 		if m.set.stepMain != nil {
-			in.run += " w has you predict it first."
+			in.run += " Press w to predict it first."
 		}
 	default:
 		in.run = "ramaworkshop run " + in.path
-		in.runThere = "ramaworkshop run " + filepath.Base(m.bench.file) + ", in its folder"
+		in.runThere = "ramaworkshop run " + filepath.Base(m.bench.file) + " (in its folder)"
 	}
 	if m.set.links {
 		in.link = fileLink(m.bench.file)
@@ -223,7 +223,7 @@ func (m *model) taskInfo() taskInfo {
 	return in
 }
 
-func mainRuns() string { return look.quiet.Render(workGlyph + " Main is running · esc stops it") }
+func mainRuns() string { return look.quiet.Render(workGlyph + " Main is running · esc to stop") }
 
 // benchStatus is the status of the exercise at the head of its screen: the verdict on the file as
 // it is, and whether it was passed before.
@@ -240,13 +240,13 @@ func (m *model) benchStatus() string {
 		return look.quiet.Render(a.working())
 	}
 	if a.untouched && a.asked && a.status() == workshop.NotYet {
-		return s + look.quiet.Render(" · the start file")
+		return s + look.quiet.Render(" · start file")
 	}
 	if s == "" || a.untouched && a.status() == workshop.NotYet {
 		return statusSign(m.progress.status[m.bench.exercise.ID]).String()
 	}
 	if st := m.progress.status[m.bench.exercise.ID]; st == workshop.Passed && a.status() != workshop.Passed {
-		s += look.quiet.Render(" · passed before")
+		s += look.quiet.Render(" · passed earlier")
 	}
 	return s
 }

@@ -171,16 +171,16 @@ func (m *model) strip(w int) []string {
 		return []string{"", fit(" "+m.filter.Render("find: ", w-2), w)}
 	}
 	if (m.reading() || b.travel.empty()) && b.focus == clusterPane && b.cluster.object == 0 && b.cluster.answers() {
-		say := "o shows what the depots and PStates of its modules hold."
+		say := "Press o to browse the modules' depots and PStates."
 		return []string{"", fit(" "+look.quiet.Render(say), w)}
 	}
 	if b.travel.empty() {
 		return []string{"", ""} // the panes say why
 	}
 	if m.reading() {
-		how := "3 to 6 show it; → and ← step through it."
+		how := "View it in panes 3 to 6. Step with → and ←."
 		if n := b.travel.launches; n > 1 {
-			how = "3 to 6 show it; → and ← step through it, m goes to the next of its " + itoa(n) + " launches."
+			how = "View it in panes 3 to 6. Step with → and ←, or cycle its " + itoa(n) + " launches with m."
 		}
 		return []string{fit(" "+look.quiet.Render(m.recorded()), w), fit(" "+look.quiet.Render(how), w)}
 	}
@@ -193,13 +193,13 @@ func (m *model) strip(w int) []string {
 		first += look.quiet.Render(" · playing, " + m.pace().String())
 	}
 	if e == nil {
-		return []string{fit(" "+first, w), fit(" → goes to the first entry.", w)}
+		return []string{fit(" "+first, w), fit(" Press → to step to the first entry.", w)}
 	}
 	at := look.quiet.Render(e.At)
 	if s := b.source.statement(e); s != "" {
 		at = look.quiet.Render(e.At+"  ") + look.code.Render(s)
 	} else if b.source.lacks(e.At) {
-		at = look.quiet.Render("outside of " + b.source.name) // what the grader does itself
+		at = look.quiet.Render("outside " + b.source.name) // what the grader does itself
 	}
 	said := b.travel.telling().describe(e)
 	if e.Kind == journal.Hop {
@@ -236,7 +236,7 @@ func (m *model) recorded() string {
 	case m.try().untouched:
 		of = "the start file"
 	}
-	return "A run of " + of + " is recorded: " + entriesCount(len(m.bench.travel.story)) + "."
+	return "Recorded a run of " + of + ": " + entriesCount(len(m.bench.travel.story)) + "."
 }
 
 // nothingRecorded says why an exercise has no run to step through, "" when it has one.
@@ -251,7 +251,7 @@ func (m *model) nothingRecorded() string {
 		return m.try().working()
 	}
 	if isOnCluster(b.exercise) {
-		say += " This exercise is done on the cluster: 7 shows it."
+		say += " This exercise uses the cluster: press 7 to see it."
 	}
 	return say
 }

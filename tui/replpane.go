@@ -92,7 +92,7 @@ func (r *replPane) serve(open ConsoleOpener) {
 	if err != nil {
 		if r.ctx.Err() == nil {
 			r.said.say(Said{Kind: SaidWrong, Text: err.Error()})
-			r.said.say(Said{Kind: SaidNote, Text: "The prompt has not begun. esc closes it."})
+			r.said.say(Said{Kind: SaidNote, Text: "The prompt could not start. Press esc to close it."})
 		}
 		return
 	}
@@ -230,10 +230,10 @@ func (m *model) enterRepl() tea.Cmd {
 	case text == "":
 		return nil
 	case r.ctx.Err() != nil:
-		m.notice = "The prompt has ended. esc closes it; 8 begins a new one."
+		m.notice = "The prompt has exited. Press esc to close it, then 8 to start a new one."
 		return nil
 	case r.said.isRunning():
-		m.notice = "Something runs. ctrl+c ends it."
+		m.notice = "Code is still running. Press ctrl+c to interrupt it."
 		return nil
 	case r.below == "" && !m.set.console.Whole(text):
 		r.write.offer = nil
@@ -264,7 +264,7 @@ func (m *model) enterRepl() tea.Cmd {
 func (m *model) stepRepl() tea.Cmd {
 	r := m.repl
 	if r.said.isRunning() {
-		m.notice = "It still runs. When it has ended, this shows what it did; ctrl+c ends it."
+		m.notice = "The call is still running. The stepper opens when it finishes. Press ctrl+c to interrupt it."
 	}
 	return m.ask(r, func(_ context.Context, c Console) tea.Msg {
 		o, why, err := c.Steps()
@@ -293,7 +293,7 @@ func (m *model) showSteps(msg stepsMsg) {
 	if len(b.travel.modules) == 0 {
 		b.showSource()
 	}
-	m.notice = strings.TrimSpace(msg.o.Note + " → goes through what it did, esc back to the prompt.")
+	m.notice = strings.TrimSpace(msg.o.Note + " Press → to step through the call, or esc to return to the prompt.")
 }
 
 // backToPrompt leaves a call that was gone through.
@@ -334,11 +334,11 @@ func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 	v := r.write.View()
 	typing := splitLines(v.Content)
 	if r.below != "" {
-		typing = append(typing, look.quiet.Render(fmt.Sprintf("and %s, pasted: enter runs it, ctrl+c drops it",
+		typing = append(typing, look.quiet.Render(fmt.Sprintf("+ %s pasted · enter to run, ctrl+c to discard",
 			plural(strings.Count(strings.TrimSuffix(r.below, "\n"), "\n")+1, "line"))))
 	}
 	if r.said.isRunning() {
-		typing = append([]string{look.quiet.Render(workGlyph + " running · ctrl+c ends it")}, typing...)
+		typing = append([]string{look.quiet.Render(workGlyph + " running · ctrl+c to interrupt")}, typing...)
 	}
 	typing = typing[:min(len(typing), at.h-1)]
 	var rows []string

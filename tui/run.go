@@ -107,7 +107,7 @@ type Source struct{ Name, Text string }
 // Run is the workshop. It returns when the learner quits or the context ends.
 func Run(ctx context.Context, o Options) error {
 	if o.Folder == nil || o.Grader == nil {
-		return errors.New("the workshop needs a folder and a grader")
+		return errors.New("the workshop requires a folder and a grader")
 	}
 	set := newSettings(o.Env, o.Editor, o.NoMotion, o.NoMouse)
 	set.runMain, set.stepMain, set.lend, set.tty = o.RunMain, o.StepMain, o.Lend, o.In
@@ -226,7 +226,7 @@ func (t terminal) run(ctx context.Context, m *model, cancel context.CancelFunc) 
 		}
 	}
 	if errors.Is(err, tea.ErrProgramPanic) {
-		return fmt.Errorf("the interface failed, which is our fault: %w", err)
+		return fmt.Errorf("internal error in the terminal UI: %w", err)
 	}
 	return err
 }
@@ -330,6 +330,6 @@ func (m *model) setProfile(p colorprofile.Profile) {
 func (m *model) start() {
 	m.home.turnTo(m.course, m.course.next(m.progress))
 	if m.shop.f.Created {
-		m.notice = "Welcome. Your files are in " + m.set.env.tilde(m.shop.f.Dir) + ". enter opens the first lesson."
+		m.notice = "Welcome! Your files are in " + m.set.env.tilde(m.shop.f.Dir) + ". Press enter to start."
 	}
 }

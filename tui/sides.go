@@ -74,7 +74,7 @@ func (s *sides) lines() []string {
 				n++
 			}
 		}
-		say := "… " + plural(more, "more row") + ", and " + plural(n, "difference") + " in them"
+		say := "… " + plural(more, "more row") + " with " + plural(n, "difference")
 		if n == 0 {
 			say = "… " + plural(more, "more row")
 		}
@@ -166,7 +166,7 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 		}
 		switch {
 		case f.n > 0:
-			say := look.quiet.Render("… " + itoa(f.n) + " more the same")
+			say := look.quiet.Render("… " + itoa(f.n) + " identical")
 			s.add(false, at[wantSide]+say, at[gotSide]+say)
 		case !f.both():
 			s.oneSided(f.pair, at, under, labels)
@@ -180,7 +180,7 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 func (s *sides) oneSided(p pair, at [2]string, under [2]stem, labels int) {
 	side, other, say := wantSide, gotSide, look.trouble.Render("missing")
 	if p.of[wantSide] == nil {
-		side, other, say = gotSide, wantSide, look.quiet.Render("not wanted")
+		side, other, say = gotSide, wantSide, look.quiet.Render("unexpected")
 	}
 	var of [2][]string
 	of[side] = s.alone(*p.of[side], at[side], under[side], labels, sideStyle(side))

@@ -87,7 +87,7 @@ type sourceView struct {
 // Render draws the program, and beside its lines what their variables hold.
 func (v *sourceView) Render(w, h int, s *source, t *travel) []string {
 	if s == nil {
-		return wrap("The file was not graded yet, so there is no program to show.", w)
+		return wrap("No source to show: the file has not been graded yet.", w)
 	}
 	at := s.line(t.here())
 	if v.mark > 0 {

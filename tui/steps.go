@@ -60,11 +60,11 @@ func (b stepBranch) say() string {
 	case b.Visited == 0:
 		return "nothing"
 	case b.Nav == "None":
-		return plural(b.Visited, "place") + " removed"
+		return plural(b.Visited, "value") + " removed"
 	case b.is("Term"):
-		return "leaves " + b.several()
+		return "writes " + b.several()
 	case b.is("Pred", "Selected", "NotSelected", "Must") && b.before > 1:
-		return itoa(b.Visited) + " of " + itoa(b.before) + " are left"
+		return itoa(b.Visited) + " of " + itoa(b.before) + " match"
 	}
 	return b.several()
 }
@@ -73,7 +73,7 @@ func (b stepBranch) several() string {
 	if b.Visited == 1 {
 		return ""
 	}
-	return plural(b.Visited, "place")
+	return plural(b.Visited, "value")
 }
 
 // places prints the first places, behind how many there are.
@@ -89,7 +89,7 @@ func (b stepBranch) places(keys *keyColors) string {
 		out = append(out, "…")
 	}
 	text := strings.Join(out, look.quiet.Render(", "))
-	if b.say() != "" && b.say() != "leaves " && text != "" {
+	if b.say() != "" && b.say() != "writes " && text != "" {
 		return ": " + text
 	}
 	return text
@@ -130,7 +130,7 @@ func stepLines(t *travel, w, most int) []string {
 	if len(steps) == 0 || most < 3 {
 		return nil
 	}
-	out := []string{look.quiet.Render("what its path visits")}
+	out := []string{look.quiet.Render("values visited by the path")}
 	before := 1
 	for i, s := range steps {
 		b := stepBranch{s, before}

@@ -133,7 +133,7 @@ var statusSigns = map[grade.Status]sign{
 	workshop.NotYet:     {"•", "not yet", look.wanting},
 	workshop.NotStarted: {"○", "not started", look.quiet},
 	workshop.Skipped:    {"↷", "skipped", look.quiet},
-	grade.CouldNotJudge: {"?", "could not judge", look.unsure},
+	grade.CouldNotJudge: {"?", "could not be graded", look.unsure},
 }
 
 func statusSign(s grade.Status) sign {
@@ -163,23 +163,23 @@ const (
 
 // legend is the glyphs that stand without their word, for the help.
 var legend = []sign{
-	{hereGlyph, "what is selected, or where the entry happened", look.current},
-	{wasGlyph, "where the entry happened, while another row is selected", look.current},
-	{"└▶", "an event goes on on that task", look.arrow},
-	{stayGlyph, "it goes on on the same task", look.arrow},
-	{comesGlyph, "a record comes in from outside", look.arrow},
-	{waitGlyph, "events that wait for the task", look.arrow},
-	{"━", "load: how many events a task has had, beside the others", look.quiet},
-	{rowGlyph, "rows that wait in a join or a group", look.arrow},
-	{"▰", "how far a microbatch is: it runs, commits, is done", look.arrow},
-	{changeGlyph, "what was there, and what is there now", look.changed},
-	{"✓", "a record that is processed", look.good},
-	{"✗", "a record that failed; ✗3 three times", look.trouble},
-	{skipGlyph, "a record that failed, and is skipped", look.quiet},
-	{differGlyph, "what is wanted and what came differ here", look.changed},
-	{moreGlyph, "the line goes on to the right", look.quiet},
-	{belowGlyph, "there is more below: j, or page down", look.key},
-	{aboveGlyph, "there is more above: k, or page up", look.key},
+	{hereGlyph, "the selection, or the current entry's location", look.current},
+	{wasGlyph, "the current entry's location, if another row is selected", look.current},
+	{"└▶", "a hop to this task", look.arrow},
+	{stayGlyph, "a hop to the same task", look.arrow},
+	{comesGlyph, "a record appended by a client", look.arrow},
+	{waitGlyph, "events queued for the task", look.arrow},
+	{"━", "load: the task's event count relative to the other tasks", look.quiet},
+	{rowGlyph, "rows buffered in a join or a group", look.arrow},
+	{"▰", "microbatch progress: running, committing, complete", look.arrow},
+	{changeGlyph, "old value → new value", look.changed},
+	{"✓", "a processed record", look.good},
+	{"✗", "a failed record (✗3: failed three times)", look.trouble},
+	{skipGlyph, "a failed record that was skipped", look.quiet},
+	{differGlyph, "the expected and actual values differ", look.changed},
+	{moreGlyph, "the line continues to the right", look.quiet},
+	{belowGlyph, "more below (j or page down)", look.key},
+	{aboveGlyph, "more above (k or page up)", look.key},
 }
 
 // statusOrder is the statuses in the order of the help.

@@ -150,7 +150,7 @@ func shortened(line string, size, w int) []string {
 	text := line[:min(len(line), mostShown)]
 	rows := wrap(clean(strings.ToValidUTF8(text, "")), w)
 	if len(rows) > lineRows {
-		rows = append(rows[:lineRows-1:lineRows-1], look.quiet.Render("… "+itoa(size)+" bytes in all"))
+		rows = append(rows[:lineRows-1:lineRows-1], look.quiet.Render("… "+itoa(size)+" bytes total"))
 	}
 	return rows
 }
@@ -193,7 +193,7 @@ func valueLines(v any, w int) []string {
 	t.root(value.Unmarked(value.Beginning(v, &left)))
 	rows := t.rows
 	if len(rows) > valueRows || left <= 0 {
-		rows = append(rows[:min(len(rows), valueRows)], look.quiet.Render("… there is more of it"))
+		rows = append(rows[:min(len(rows), valueRows)], look.quiet.Render("… truncated"))
 	}
 	return rows
 }

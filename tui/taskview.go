@@ -66,9 +66,9 @@ func fileLines(in taskInfo, w int) []string {
 		}
 		lines = append(lines, lead+path.Render(l))
 	}
-	how := "Open it in your editor and save: every save is graded."
+	how := "Open it in any editor. Every save is graded."
 	if in.editor.name() != "" {
-		how = "e opens it in " + in.editor.name() + ". Any editor will do: every save is graded."
+		how = "Press e to open it in " + in.editor.name() + ", or use any editor. Every save is graded."
 	}
 	return append(lines, indent(wrap(how, w-7), spaces(7))...)
 }
@@ -76,11 +76,11 @@ func fileLines(in taskInfo, w int) []string {
 func hintLine(in taskInfo) string {
 	switch {
 	case in.hints == 0:
-		return "There are none. s shows the solution."
+		return "None. Press s to see the solution."
 	case in.seen == 0:
-		return "h shows the first of " + itoa(in.hints) + "."
+		return "Press h for the first of " + itoa(in.hints) + "."
 	case in.seen < in.hints:
-		return itoa(in.seen) + " of " + itoa(in.hints) + " seen. h shows them, and one more."
+		return itoa(in.seen) + " of " + itoa(in.hints) + " shown. Press h for the next one."
 	}
-	return "All " + itoa(in.hints) + " seen. h shows them again, s the solution."
+	return "All " + itoa(in.hints) + " shown. Press h to reread them, or s for the solution."
 }

@@ -128,11 +128,11 @@ func (t *travel) position() string {
 	e := t.here()
 	switch {
 	case t.empty():
-		return "nothing was recorded"
+		return "no run recorded"
 	case e == nil && t.covered:
-		return "before the first entry"
+		return "start of the run"
 	case e == nil:
-		return fmt.Sprintf("before the first of %s", entriesCount(len(t.story)))
+		return fmt.Sprintf("start of the run · %s", entriesCount(len(t.story)))
 	}
 	s := "entry " + itoa(t.n)
 	if !t.covered {

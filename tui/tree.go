@@ -230,7 +230,7 @@ func (t *tree) root(v any) {
 	}
 	switch {
 	case t.write != nil && len(path) == 0 && t.long(""):
-		t.changed("all of it", stem{inner: true})
+		t.changed("whole value", stem{inner: true})
 	case t.write != nil && len(path) == 0:
 		t.written("", t.write)
 	case leaf(v):
@@ -339,7 +339,7 @@ func (t *tree) written(name string, e *journal.Entry) {
 	case e.Removed:
 		name += "removed, was " + over(look.removed, t.keys.show(e.Old))
 	case e.Container == journal.InSet && e.Old != nil:
-		name += look.quiet.Render("  was there")
+		name += look.quiet.Render("  already present")
 	case e.Container == journal.InSet:
 		name += look.added.Render("  + new")
 	case e.Old == nil:

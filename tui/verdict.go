@@ -78,7 +78,7 @@ func (v *verdictView) Render(w, h int, a *attempt, goOn string) []string {
 func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, from, to int) {
 	switch {
 	case a == nil || a.status() == "" && !a.grading:
-		return wrap("Nothing is graded yet. Save the file, or press c.", w), 0, 0
+		return wrap("Not graded yet. Save the file, or press c.", w), 0, 0
 	case a.status() == "":
 		return []string{look.quiet.Render(a.working())}, 0, 0
 	}
@@ -114,9 +114,9 @@ func headline(a *attempt, w int, goOn string) []string {
 
 // patience says that what is shown is an older verdict.
 func patience(a *attempt) string {
-	s := workGlyph + " Grading the latest save; below is the verdict before it."
+	s := workGlyph + " Grading your latest save. The previous verdict is shown below."
 	if a.seconds > 1 {
-		s += " A program that does not end is stopped after " + exercises.DefaultTimeout.String() + "."
+		s += " The time limit is " + exercises.DefaultTimeout.String() + "."
 	}
 	return s
 }
@@ -125,23 +125,23 @@ func patience(a *attempt) string {
 func outcome(a *attempt, goOn string) string {
 	switch {
 	case errors.Is(a.unread, fs.ErrNotExist):
-		return "The file is gone. R puts the start file back; or save yours in its place again."
+		return "The file is missing. Save it again, or press R to restore the start file."
 	case a.unread != nil:
-		return "The file could not be read: " + clean(a.unread.Error())
+		return "Could not read the file: " + clean(a.unread.Error())
 	case a.untouched:
-		return "This is what the start file does, before you change it."
+		return "This is the verdict for the unmodified start file."
 	case a.status() == grade.Passed:
-		return goOn + " Or stay and try things: nothing that you save takes the pass away."
+		return goOn + " You can also keep experimenting: the exercise stays passed."
 	case a.status() == grade.CouldNotJudge:
-		say := "Your file could not be judged. That is our fault and is not counted against you.\n"
+		say := "Your file could not be graded. This is not your fault and does not count against you.\n"
 		if a.err != nil {
 			return say + clean(a.err.Error())
 		}
 		return say + clean(a.verdict.Reason)
 	case len(bytes.TrimSpace(a.done)) == 0:
-		return "The file is empty. R puts the start file back."
+		return "The file is empty. Press R to restore the start file."
 	case a.broken():
-		return "The file does not compile, so nothing else was checked. Begin with the first place."
+		return "The file does not compile, so no checks were run. Start with the first error."
 	}
 	return ""
 }
@@ -166,12 +166,12 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 	}
 	if shown.cramped && !*hinted {
 		*hinted = true
-		say := look.key.Render("z") + look.quiet.Render(" shows the two as trees.")
+		say := look.quiet.Render("Press ") + look.key.Render("z") + look.quiet.Render(" to compare them as trees.")
 		lines = append(lines, indent(wrap(say, w-len(lead)), lead)...)
 	}
 	switch {
 	case c.again:
-		lines = append(lines, lead+look.quiet.Render("For the same reason as above."))
+		lines = append(lines, lead+look.quiet.Render("Same cause as above."))
 	case c.Finding != "":
 		lines = append(lines, indent(wrap(clean(c.Finding), w-len(lead)), lead)...)
 	}
@@ -194,7 +194,7 @@ func whereFrom(c checks, a *attempt, w int) []string {
 		out = append(out, cut(at, w))
 	}
 	if e := a.story().entry(a.event(c)); e != nil {
-		at := look.quiet.Render(wroteBy(e)) + "  " + look.key.Render("enter") + look.quiet.Render(" goes there")
+		at := look.quiet.Render(wroteBy(e)) + "  " + look.key.Render("enter") + look.quiet.Render(" to jump")
 		out = append(out, wrap(at, w)...)
 	}
 	return out
