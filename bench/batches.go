@@ -54,9 +54,9 @@ var wordCount = Module("Words", func(setup *Setup, topologies *Topologies) {
 // microbatchWords measures a word count whose lines are there already, against a program that does only that.
 func microbatchWords(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "batch-words", What: "words/s that a microbatch topology counts exactly once, on disk, 10 million words",
+		Name: "batch-words", What: "words/s counted exactly once by a microbatch topology, on disk, 10 million words",
 		Unit: "/s", AtLeast: 0.4,
-		Peer: "a program that counts words in a map, and writes those of a batch to Pebble with one sync",
+		Peer: "a Go program that counts words in a map and writes each batch to Pebble with one sync",
 	}
 	lines := text(textLines)
 	var err error
@@ -156,8 +156,9 @@ func sums(body ...Stmt) *ModuleDef {
 // twoPhase counts the messages of a sum over all tasks, against those of one that each number travels to.
 func twoPhase(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "two-phase", What: "messages between tasks for the sum of 10,000 numbers on 64 tasks, as a Batch makes it",
-		Unit: "messages", Peer: "the same sum, to which each number travels",
+		Name: "two-phase", What: "messages between tasks to sum 10,000 numbers on 64 tasks with a Batch (two-phase " +
+			"aggregation)",
+		Unit: "messages", Peer: "the same sum with every number sent to one task",
 	}
 	var err error
 	f.Value, err = messages(ctx, sums(Batch(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum"))))
@@ -166,7 +167,7 @@ func twoPhase(ctx context.Context) (Figure, error) {
 	}
 	f.PeerValue, err = messages(ctx, sums(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum")))
 	if err == nil && f.Value > f.PeerValue/10 {
-		f.Failed = "it is more than a tenth"
+		f.Failed = "sent more than a tenth as many messages as the baseline"
 	}
 	return f, err
 }
@@ -199,7 +200,7 @@ func messages(ctx context.Context, m *ModuleDef) (float64, error) {
 	}
 	sum, err := c.PState("Sums", "$$sum").SelectOne(ctx, Stay)
 	if err != nil || !Equal(sum, n*(n-1)/2) {
-		return 0, fmt.Errorf("the sum is %v: %w", sum, err)
+		return 0, fmt.Errorf("got sum %v: %w", sum, err)
 	}
 	hops := 0
 	for _, e := range rec.Journal.Entries() {
@@ -212,7 +213,8 @@ func messages(ctx context.Context, m *ModuleDef) (float64, error) {
 
 // growthOfGroups is a Batch with many groups: ten times as many cost ten times the time.
 var growthOfGroups = benchmarks(growth{
-	name: "groups", what: "groups/s that a Batch makes of as many rows", small: 20_000, large: 200_000, keeps: 0.6,
+	name: "groups", what: "groups/s created by a Batch from N rows, one group per " +
+		"row", small: 20_000, large: 200_000, keeps: 0.6,
 	open: func(ctx context.Context, size int) (func() error, int, func(), error) {
 		c := NewCluster()
 		m := sums(Batch(SubBatch(Vars("*i", "*n"),

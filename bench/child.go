@@ -62,9 +62,9 @@ func (c *child) ready(ctx context.Context, ask func() error) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-c.done:
-			return fmt.Errorf("%s ended: %v", c.cmd.Path, c.err)
+			return fmt.Errorf("%s exited: %v", c.cmd.Path, c.err)
 		case <-limit:
-			return fmt.Errorf("%s did not come up: %w", c.cmd.Path, err)
+			return fmt.Errorf("%s did not become ready: %w", c.cmd.Path, err)
 		}
 	}
 }

@@ -85,9 +85,10 @@ func fromOutside(workers int, atLeast float64) func(ctx context.Context) (Figure
 	return func(ctx context.Context) (f Figure, err error) {
 		f = Figure{
 			Name: fmt.Sprintf("cluster-%d", workers), Unit: "/s", AtLeast: atLeast,
-			What: fmt.Sprintf("appends/s with full ack, two hops, on disk, 1,024 in flight, from outside to %d of its workers",
+			What: fmt.Sprintf("appends/s with full ack, two hops, on disk, 1,024 in flight, from an external client to a "+
+				"%d-worker module",
 				workers),
-			Peer: "the same module in one process with its clients",
+			Peer: "the same module in the same process as its clients",
 		}
 		out, end, err := deployed(ctx, workers)
 		defer func() { err = errors.Join(err, end()) }()
@@ -154,7 +155,7 @@ func flood(ctx context.Context, c *Cluster, n int) (float64, error) {
 
 // selectOutside measures a select of one value from another process.
 func selectOutside(ctx context.Context) (f Figure, err error) {
-	f = Figure{Name: "select-outside", What: "a select of one value from a worker in another process, at the median",
+	f = Figure{Name: "select-outside", What: "median latency of selecting one value from a worker in another process",
 		Unit: "µs", AtMost: 100}
 	c, end, err := deployed(ctx, 1)
 	defer func() { err = errors.Join(err, end()) }()

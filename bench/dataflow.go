@@ -36,8 +36,8 @@ func invoked(f *Fn, vs ...any) func() error {
 // over boxed values.
 func loopArithmetic(context.Context) (Figure, error) {
 	f := Figure{
-		Name: "loop", What: "a turn of a Loop: compare, multiply, add, go on", Unit: "ns", AtLeast: 1.0 / 15,
-		Peer: "the same loop in Go over boxed values (the ratio is Go's time by ours)",
+		Name: "loop", What: "one Loop iteration: compare, multiply, add, continue", Unit: "ns", AtLeast: 1.0 / 15,
+		Peer: "the same loop in Go over boxed values (ratio = baseline time / measured time)",
 	}
 	const n = 200_000
 	fn := RamaFn("loop", In("*n"),
@@ -86,8 +86,8 @@ func main() {}
 // builtinStep measures a built-in step against the same step as a function that is interpreted.
 func builtinStep(context.Context) (Figure, error) {
 	f := Figure{
-		Name: "builtin", What: "a built-in step: add one, bind, go on", Unit: "ns", AtLeast: 20,
-		Peer: "the same step as an interpreted Go function (the ratio is its time by ours)",
+		Name: "builtin", What: "one built-in step: increment, bind, continue", Unit: "ns", AtLeast: 20,
+		Peer: "the same step as an interpreted Go function (ratio = baseline time / measured time)",
 	}
 	const n = 200
 	var body []Stmt
@@ -105,7 +105,7 @@ func builtinStep(context.Context) (Figure, error) {
 	}
 	v, ok := p.Lookup("Steps")
 	if !ok {
-		return f, errors.New("the interpreted program has no Steps")
+		return f, errors.New("the interpreted program does not define Steps")
 	}
 	slow, _ := v.Interface().(*Fn)
 	many := func(fn *Fn, times int) func() error {
@@ -129,7 +129,7 @@ func builtinStep(context.Context) (Figure, error) {
 // goFunction measures the call of a compiled Go function of a common signature.
 func goFunction(context.Context) (Figure, error) {
 	f := Figure{
-		Name: "go-function", What: "a call of a compiled Go function, func(int64) int64, that binds its result",
+		Name: "go-function", What: "calling a compiled Go function, func(int64) int64, and binding its result",
 		Unit: "ns", AtMost: 30,
 	}
 	const n = 1000
@@ -154,7 +154,7 @@ func goFunction(context.Context) (Figure, error) {
 // emits measures an emit of an operation, and what it allocates.
 func emits(context.Context) (Figure, error) {
 	f := Figure{
-		Name: "emit", What: "an emit of an operation from a loop, through two binds, and an addition", Unit: "ns",
+		Name: "emit", What: "one emit from a loop inside an operation, followed by two bindings and an addition", Unit: "ns",
 	}
 	const n = 1_000_000
 	again := RamaOp("again", In("*n"), Loop(In("*i", 0), Emit("*i"),
@@ -170,9 +170,9 @@ func emits(context.Context) (Figure, error) {
 	runtime.ReadMemStats(&after)
 	// The counter and the sum are boxed; nothing else is made.
 	boxes := float64(after.Mallocs-before.Mallocs) / n
-	f.Note = fmt.Sprintf("%.2f allocations, 2 of them the numbers", boxes)
+	f.Note = fmt.Sprintf("%.2f allocations (2 are for boxed numbers)", boxes)
 	if boxes > 2.01 {
-		f.Failed = "an emit allocates"
+		f.Failed = "the emit itself allocates memory"
 	}
 	var err error
 	f.Value, err = rounds(n, run)

@@ -26,7 +26,7 @@ func appendOnDisk(ctx context.Context) (Figure, error) {
 	return appendFigure(ctx, Figure{
 		Name: "append-disk", What: "appends/s with full ack, one hop, one increment, on disk, a sync before " +
 			"every ack, 64 clients",
-		Peer: "one writer that commits the same batches to Pebble with a sync each", AtLeast: 0.60,
+		Peer: "a single writer that commits the same batches to Pebble, syncing each one", AtLeast: 0.60,
 	}, words, 20_000, true)
 }
 
@@ -101,7 +101,7 @@ func appendFigure(ctx context.Context, f Figure, m *ModuleDef, n int, disk bool)
 // launch measures the launch of a module of 16 tasks: the time, and the memory that it keeps.
 func launch(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "launch", What: "launching a module of 16 tasks in process", Unit: "ms", AtMost: 30,
+		Name: "launch", What: "launching a module with 16 tasks on an in-process cluster", Unit: "ms", AtMost: 30,
 	}
 	var times, sizes []float64
 	for range 7 {
@@ -122,7 +122,7 @@ func launch(ctx context.Context) (Figure, error) {
 	f.Value = median(times)
 	f.Note = fmt.Sprintf("%.1f MB (at most 30)", median(sizes))
 	if median(sizes) > 30 {
-		f.Failed = "it takes too much memory"
+		f.Failed = "memory use is above the limit"
 	}
 	return f, nil
 }
@@ -140,7 +140,7 @@ var bounce = Module("Bounce", func(setup *Setup, topologies *Topologies) {
 // hop measures a hop between two task threads under load, against a built-in step.
 func hop(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "hop", What: "a hop between two task threads, 64 records under way", Unit: "ns", AtMost: 1000,
+		Name: "hop", What: "one hop between two task threads, 64 records in flight", Unit: "ns", AtMost: 1000,
 	}
 	c := NewCluster()
 	defer c.Close()
@@ -175,7 +175,7 @@ func hop(ctx context.Context) (Figure, error) {
 // step measures a built-in statement: an addition that binds a variable.
 func step(context.Context) (Figure, error) {
 	f := Figure{
-		Name: "step", What: "a dataflow step of built-in operations: add, bind, go on", Unit: "ns", AtMost: 60,
+		Name: "step", What: "one dataflow step with built-in operations: add, bind, continue", Unit: "ns", AtMost: 60,
 		Peer: "the same addition of boxed values in a Go loop",
 	}
 	const n = 1000

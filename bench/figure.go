@@ -101,7 +101,7 @@ func (b Benchmark) Measure(ctx context.Context) (Figure, error) {
 	case f.AtLeast > 0 && f.Ratio < f.AtLeast:
 		f.Failed = fmt.Sprintf("the ratio is below %.2f", f.AtLeast)
 	case f.AtMost > 0 && f.Value > f.AtMost:
-		f.Failed = fmt.Sprintf("it is above %g %s", f.AtMost, f.Unit)
+		f.Failed = fmt.Sprintf("the result is above %g %s", f.AtMost, f.Unit)
 	}
 	return f, nil
 }
@@ -109,7 +109,7 @@ func (b Benchmark) Measure(ctx context.Context) (Figure, error) {
 // String prints the figure for people.
 func (f Figure) String() string {
 	if f.Skipped != "" {
-		return fmt.Sprintf("– %-14s was not measured: %s\n    %s", f.Name, f.Skipped, f.What)
+		return fmt.Sprintf("– %-14s skipped: %s\n    %s", f.Name, f.Skipped, f.What)
 	}
 	var b strings.Builder
 	mark := "✓"
@@ -131,10 +131,10 @@ func (f Figure) String() string {
 	}
 	fmt.Fprintf(&b, "\n    %s", f.What)
 	if f.Peer != "" {
-		fmt.Fprintf(&b, "\n    beside %s: %s", f.Peer, number(f.PeerValue, f.Unit))
+		fmt.Fprintf(&b, "\n    baseline: %s: %s", f.Peer, number(f.PeerValue, f.Unit))
 	}
 	if f.Failed != "" {
-		fmt.Fprintf(&b, "\n    falls short: %s", f.Failed)
+		fmt.Fprintf(&b, "\n    target missed: %s", f.Failed)
 	}
 	return b.String()
 }

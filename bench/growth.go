@@ -25,8 +25,8 @@ type growth struct {
 func (g growth) benchmark() Benchmark {
 	return Benchmark{g.name, func(ctx context.Context) (Figure, error) {
 		f := Figure{
-			Name: g.name, What: fmt.Sprintf("%s, at size %d", g.what, g.large),
-			Peer: fmt.Sprintf("the same at size %d", g.small), AtLeast: g.keeps,
+			Name: g.name, What: fmt.Sprintf("%s, N = %d", g.what, g.large),
+			Peer: fmt.Sprintf("the same with N = %d", g.small), AtLeast: g.keeps,
 		}
 		small, ns, end, err := g.open(ctx, g.small)
 		if err != nil {

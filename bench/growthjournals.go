@@ -10,7 +10,8 @@ import (
 
 // growthOfJournals are the benchmarks of growth of journals.
 var growthOfJournals = benchmarks(growth{
-	name: "journal-list", what: "entries/s of a journal of a list that grows by one with each, sent and received",
+	name: "journal-list", what: "journal entries/s encoded and decoded, where each of N entries adds one element to a " +
+		"list",
 	small: 400, large: 4000,
 	// What is written whole each time keeps a tenth. To find what changed in a list takes a look at its
 	// elements, as storing it does.

@@ -13,15 +13,15 @@ import (
 // growthOfRows are the benchmarks of growth of rows.
 var growthOfRows = benchmarks(
 	growth{
-		name: "queue", what: "elements/s through a queue of 100, after as many have gone through it",
+		name: "queue", what: "elements/s through a 100-element queue, after N elements have passed through it",
 		small: 1000, large: 100_000, keeps: 0.5, open: queue,
 	},
 	growth{
-		name: "clear", what: "structures/s of 10 rows that are made and deleted, with other rows waiting",
+		name: "clear", what: "10-row structures created and deleted per second, with N other rows uncommitted",
 		small: 1000, large: 50_000, keeps: 0.5, open: clearing,
 	},
 	growth{
-		name: "watched", what: "writes/s, with watches on other keys",
+		name: "watched", what: "writes/s with N watches on other keys",
 		small: 1, large: 1000, keeps: 0.5, open: watched,
 	},
 )

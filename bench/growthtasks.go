@@ -12,15 +12,15 @@ import (
 // growthOfTasks are the benchmarks of growth of tasks: an append that is processed to its end, and what there
 // is beside it.
 var growthOfTasks = benchmarks(
-	appends("grow-declared", "appends/s to one of so many depots, each with a PState, in one topology", 5, 1000, wide(1)),
-	appends("grow-topologies", "appends/s to one of so many depots, each with a topology of its own", 5, 500, wide(0)),
-	appends("grow-tasks", "appends/s to one task of a thread with so many", 4, 4096, manyTasks),
-	appends("grow-modules", "appends/s to one of so many modules that run", 2, 200, manyModules),
-	appends("grow-in-flight", "appends/s while every second of so many records before is still processed",
+	appends("grow-declared", "appends/s to one of N depots, each with its own PState, in one topology", 5, 1000, wide(1)),
+	appends("grow-topologies", "appends/s to one of N depots, each with its own topology", 5, 500, wide(0)),
+	appends("grow-tasks", "appends/s to one of N tasks on a single thread", 4, 4096, manyTasks),
+	appends("grow-modules", "appends/s to one of N running modules", 2, 200, manyModules),
+	appends("grow-in-flight", "appends/s while half of N earlier records are still in flight",
 		10, 5000, manyOpen),
-	appends("grow-failing", "appends/s while every second of so many records before fails", 10, 5000, manyFailing),
+	appends("grow-failing", "appends/s after half of N earlier records have failed", 10, 5000, manyFailing),
 	growth{
-		name: "grow-backlog", what: "records/s that waited in a depot behind so many", small: 100, large: 20_000,
+		name: "grow-backlog", what: "records/s processed from a backlog of N records", small: 100, large: 20_000,
 		keeps: 0.5, open: backlog,
 	},
 )
@@ -110,7 +110,7 @@ func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	})
 	return nil, errors.Join(c.Launch(ctx, m, Launch{Tasks: 1}), between(ctx, c, n, func(d *Depot) error {
 		if _, err := d.Append(ctx, record("fail")); err == nil {
-			return errors.New("a record does not fail")
+			return errors.New("expected the record to fail, but it succeeded")
 		}
 		return nil
 	}))

@@ -12,7 +12,8 @@ import (
 // growthOfValues are the benchmarks of growth of values.
 var growthOfValues = benchmarks(
 	growth{
-		name: "growth-concat", what: "one more element with ops.Concat", small: 1000, large: 100_000, keeps: 0.15,
+		name: "growth-concat", what: "ops.Concat calls/s that add one element to a list of N " +
+			"elements", small: 1000, large: 100_000, keeps: 0.15,
 		open: func(_ context.Context, size int) (func() error, int, func(), error) {
 			var l any = longList(size)
 			more := value.NewList("x")
@@ -25,10 +26,12 @@ var growthOfValues = benchmarks(
 			}, 1, func() {}, nil
 		},
 	},
-	ofPath("growth-index-nav", "an index of a list", 1, 0.5, nav("IndexNav", int64(500))),
-	ofPath("growth-srange", "ten elements out of a list", 1, 0.5, nav("SRange", int64(500), int64(510))),
+	ofPath("growth-index-nav", "IndexNav selects/s on a list of N elements", 1, 0.5, nav("IndexNav", int64(500))),
+	ofPath("growth-srange", "selects/s of a 10-element range from a list of N "+
+		"elements", 1, 0.5, nav("SRange", int64(500), int64(510))),
 	growth{
-		name: "growth-indexed-vals", what: "one of n elements that each move by one", small: 1000, large: 50_000, keeps: 0.3,
+		name: "growth-indexed-vals", what: "elements/s moved by one position with IndexedVals in a list of N " +
+			"elements", small: 1000, large: 50_000, keeps: 0.3,
 		open: func(_ context.Context, size int) (func() error, int, func(), error) {
 			swap := &path.Func{Name: "swap", Call1: func(_ *path.Env, v any) (any, error) {
 				p := v.(*value.List)
@@ -43,7 +46,8 @@ var growthOfValues = benchmarks(
 		},
 	},
 	growth{
-		name: "growth-collected", what: "one of n results, each with the collected list, as Go values",
+		name: "growth-collected", what: "results/s converted to Go values, where each of N results includes the collected " +
+			"list",
 		small: 1000, large: 50_000, keeps: 0.3,
 		open: func(_ context.Context, size int) (func() error, int, func(), error) {
 			c, err := path.Compile([]path.Nav{nav("Val"), nav("All")})

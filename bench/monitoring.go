@@ -19,7 +19,7 @@ import (
 func restAppend(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "rest-append", Unit: "/s", AtLeast: 0.5,
-		What: "appends/s with full ack over HTTP and JSON, one after the other",
+		What: "sequential appends/s with full ack over HTTP and JSON",
 		Peer: "a Go client",
 	}
 	c, n, end, err := deployedOn(ctx, node.Config{HTTP: "127.0.0.1:0"}, 1)
@@ -41,7 +41,7 @@ func restAppend(ctx context.Context) (f Figure, err error) {
 		defer answer.Body.Close()
 		said, err := io.ReadAll(answer.Body)
 		if err == nil && answer.StatusCode != http.StatusOK {
-			err = fmt.Errorf("an append over HTTP gets %s: %s", answer.Status, said)
+			err = fmt.Errorf("append over HTTP returned %s: %s", answer.Status, said)
 		}
 		return err
 	}
@@ -82,8 +82,9 @@ func inTurn(n int, do func() error) (float64, error) {
 func monitored(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "monitoring", Unit: "/s", AtLeast: 0.98,
-		What: "appends/s from outside with full ack, 1,024 in flight, while the monitoring module keeps what workers count",
-		Peer: "the same cluster without it",
+		What: "appends/s from an external client with full ack, 1,024 in flight, while the monitoring module stores worker " +
+			"metrics",
+		Peer: "the same cluster without the monitoring module",
 	}
 	c, n, end, err := deployedOn(ctx, node.Config{}, 1)
 	defer func() { err = errors.Join(err, end()) }()

@@ -31,12 +31,12 @@ const heaviest = 150_000
 func firstPaint(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "first-paint", Unit: "ms", AtMost: 300,
-		What: "First Contentful Paint of the slowest page of port 8888, in a headless Chromium without a cache",
-		Peer: "the same bytes from a server that only has them in memory",
+		What: "First Contentful Paint of the slowest web UI page (port 8888), in headless Chromium with the cache disabled",
+		Peer: "the same bytes from a static in-memory server",
 	}
 	path := findBrowser()
 	if path == "" {
-		f.Skipped = "there is no chromium in the PATH"
+		f.Skipped = "chromium not found in PATH"
 		return f, nil
 	}
 	c, n, end, err := deployedOn(ctx, node.Config{HTTP: "127.0.0.1:0"}, 2)
@@ -84,7 +84,7 @@ func firstPaint(ctx context.Context) (f Figure, err error) {
 		f.note("%s %.0f ms, %.0f kB", page.name, median(ours), weighs/1000)
 	}
 	if len(heavy) > 0 {
-		f.Failed = fmt.Sprintf("more than %d kB come for %s", heaviest/1000, strings.Join(heavy, ", "))
+		f.Failed = fmt.Sprintf("pages larger than %d kB: %s", heaviest/1000, strings.Join(heavy, ", "))
 	}
 	return f, nil
 }
@@ -118,7 +118,7 @@ func lived(ctx context.Context, c *Cluster, n *node.Node) ([]namedPage, error) {
 	}
 	traces := telemetry.Latest(told)
 	if len(traces) == 0 {
-		return nil, errors.New("the record has left no trace")
+		return nil, errors.New("the record produced no trace")
 	}
 	of := traces[0].Record
 	for end := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
@@ -127,7 +127,7 @@ func lived(ctx context.Context, c *Cluster, n *node.Node) ([]namedPage, error) {
 			break
 		}
 		if time.Now().After(end) {
-			return nil, fmt.Errorf("the monitoring module has got nothing: %w", cmp.Or(err, context.DeadlineExceeded))
+			return nil, fmt.Errorf("the monitoring module received no data: %w", cmp.Or(err, context.DeadlineExceeded))
 		}
 	}
 	m := "/modules/Words"

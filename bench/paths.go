@@ -87,8 +87,8 @@ func pathSelect(context.Context) (Figure, error) {
 		return Figure{}, err
 	}
 	return beside(Figure{
-		Name: "path-select", What: "selects/s of all values of a map of maps of maps, 1,000 in all",
-		Peer: "three Go loops over the same maps", AtLeast: 0.33,
+		Name: "path-select", What: "selects/s of all 1,000 values in a three-level nested map",
+		Peer: "three nested Go loops over the same maps", AtLeast: 0.33,
 	}, func() error {
 		sum := int64(0)
 		err := c.Select(e, v, func(v any) error {
@@ -119,8 +119,8 @@ func pathTransform(context.Context) (Figure, error) {
 		return Figure{}, err
 	}
 	return beside(Figure{
-		Name: "path-transform", What: "transforms/s of one number in a map of maps of maps",
-		Peer: "gets and sets by hand on the same maps", AtLeast: 0.33,
+		Name: "path-transform", What: "transforms/s of one number in a three-level nested map",
+		Peer: "direct Get and Set calls on the same maps", AtLeast: 0.33,
 	}, func() (err error) {
 		kept, err = c.Transform(e, v)
 		return err
@@ -165,7 +165,7 @@ func commit(p *pstate.Partition, db *storage.DB) error {
 func counter(context.Context) (Figure, error) {
 	f := Figure{
 		Name: "counter", What: "increments/s of 10,000 counters in a PState, in batches of 100, in memory",
-		Peer: "a Get from Pebble and a Set in a batch for each", AtLeast: 0.67,
+		Peer: "one Pebble Get and one batched Set per increment", AtLeast: 0.67,
 	}
 	long := &pstate.Schema{Class: value.KindLong}
 	p, db, err := partition(&pstate.Schema{Kind: pstate.MapSchema, Key: long, Elem: long})
@@ -221,9 +221,9 @@ func counter(context.Context) (Figure, error) {
 // one of a thousand: the worst ratio counts.
 func subindexed(context.Context) (Figure, error) {
 	f := Figure{
-		Name: "subindexed", What: "operations/s on a subindexed set of 1,000,000 elements, the worst of add and " +
-			"remove, size, first 10, last 10, range of 100",
-		Peer: "the same on 1,000 elements", AtLeast: 0.8, Unit: "/s",
+		Name: "subindexed", What: "operations/s on a subindexed set of 1,000,000 elements (worst ratio among: add and " +
+			"remove, size, first 10, last 10, range of 100)",
+		Peer: "the same operation on 1,000 elements", AtLeast: 0.8, Unit: "/s",
 	}
 	long := &pstate.Schema{Class: value.KindLong}
 	p, db, err := partition(&pstate.Schema{Kind: pstate.MapSchema, Key: long,

@@ -11,8 +11,8 @@ import (
 // pointQuery measures a query topology that reads one key.
 func pointQuery(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "point-query", What: "a query topology that reads one key, asked in process: the median",
-		Unit: "µs", AtMost: 60, Peer: "a client that selects the key",
+		Name: "point-query", What: "median latency of an in-process query topology that reads one key",
+		Unit: "µs", AtMost: 60, Peer: "a client that selects the key directly",
 	}
 	c := NewCluster()
 	defer c.Close()
@@ -39,7 +39,7 @@ func pointQuery(ctx context.Context) (Figure, error) {
 			start := time.Now()
 			v, err := ask(fmt.Sprint("u", i%users))
 			if err != nil || !Equal(v, i%users) {
-				return 0, fmt.Errorf("u%d is %v: %w", i%users, v, err)
+				return 0, fmt.Errorf("query for u%d returned %v: %w", i%users, v, err)
 			}
 			out = append(out, float64(time.Since(start).Nanoseconds())/1000)
 		}

@@ -156,7 +156,7 @@ func (c *engineConn) wait(ctx context.Context) error {
 	c.pending = c.pending[1:]
 	acks, err := f.Wait(ctx)
 	if _, ok := acks["todo"].(int64); err == nil && !ok {
-		err = fmt.Errorf("the command was answered with %v instead of a version", acks)
+		err = fmt.Errorf("the command returned %v; expected a version", acks)
 	}
 	return err
 }

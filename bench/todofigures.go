@@ -75,7 +75,7 @@ func rotate(ctx context.Context, systems []*todoSetup) error {
 func withPostgres(f *Figure, clients, flight int) *todoSetup {
 	p := findPostgres()
 	if p == nil {
-		f.note("without PostgreSQL: it is not installed")
+		f.note("PostgreSQL skipped (not installed)")
 		f.Peer, f.AtLeast = "", 0
 		return nil
 	}
@@ -91,7 +91,7 @@ func todoDurable(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "todo-durable", What: "TodoApp commands/s on disk, a sync before every ack, 64 clients in a closed " +
 			"loop", Unit: "/s", AtLeast: 3,
-		Peer: "PostgreSQL with one stored function a command and synchronous commit, 64 connections",
+		Peer: "PostgreSQL with one stored function call per command and synchronous commit, 64 connections",
 	}
 	ours := &todoSetup{name: "ours", system: &todoEngine{}, clients: 64, flight: 1}
 	pg := withPostgres(&f, 64, 1)
@@ -99,7 +99,7 @@ func todoDurable(ctx context.Context) (f Figure, err error) {
 	if r := findRedis(); r != nil {
 		lua = &todoSetup{name: "Redis with a Lua script and appendfsync always", system: r, clients: 64, flight: 1}
 	} else {
-		f.note("without Redis: redis-server is not in the PATH")
+		f.note("Redis skipped (redis-server not found in PATH)")
 	}
 	systems := []*todoSetup{ours}
 	for _, s := range []*todoSetup{pg, lua} {
@@ -128,7 +128,7 @@ func todoDurable(ctx context.Context) (f Figure, err error) {
 			worse = append(worse, "Redis is faster")
 		}
 		if ours.loads.p99() >= s.loads.p99() {
-			worse = append(worse, "p99 is not below that of "+s.name)
+			worse = append(worse, "p99 latency is not lower than that of "+s.name)
 		}
 	}
 	f.Failed = strings.Join(worse, ", ")
@@ -145,7 +145,7 @@ func todoPipelined(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "todo-pipelined", What: "TodoApp commands/s on disk, a sync before every ack, 1,024 in flight: 16 " +
 			"clients with 64 each", Unit: "/s", AtLeast: 10,
-		Peer: "PostgreSQL with one stored function a command and synchronous commit at its best",
+		Peer: "PostgreSQL with one stored function call per command and synchronous commit, using the fastest client setup",
 	}
 	ours := &todoSetup{name: "ours", system: &todoEngine{}, clients: 16, flight: 64}
 	systems := []*todoSetup{ours}
@@ -171,7 +171,7 @@ func todoPipelined(ctx context.Context) (f Figure, err error) {
 	f.note("%s", ours.loads.latencies())
 	if pg != nil {
 		f.PeerValue, f.Ratio = pg.loads.rate(), ours.loads.ratio(pg.loads)
-		f.note("PostgreSQL with %d connections, %d in the pipeline of each: %s", pg.clients, pg.flight,
+		f.note("PostgreSQL with %d connections and a pipeline depth of %d: %s", pg.clients, pg.flight,
 			pg.loads.latencies())
 	}
 	return f, nil
@@ -221,7 +221,7 @@ func todoInMemory(ctx context.Context) (f Figure, err error) {
 	f.Value = deep.loads.rate()
 	f.note("%s; %s: %.0f/s, %s", deep.loads.latencies(), flat.name, flat.loads.rate(), flat.loads.latencies())
 	if f.Value < todoLeast {
-		f.Failed = fmt.Sprintf("it is below %d/s", todoLeast)
+		f.Failed = fmt.Sprintf("throughput is below %d/s", todoLeast)
 	}
 	return f, nil
 }

@@ -150,7 +150,7 @@ func (c *postgresConn) wait(context.Context) error {
 		switch got := got.(type) {
 		case *pgconn.ResultReader:
 			if res := got.Read(); res.Err != nil || len(res.Rows) != 1 {
-				return fmt.Errorf("a command gave %d rows: %w", len(res.Rows), res.Err)
+				return fmt.Errorf("a command returned %d rows: %w", len(res.Rows), res.Err)
 			}
 		case *pgconn.PipelineSync:
 			return nil

@@ -23,7 +23,7 @@ const measuredExercise = "mend-the-counts"
 // beside what the Go compiler needs for the same file.
 func saveVerdict(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "save-verdict", What: "from the save of a stream exercise to its verdict, in a running watch, median",
+		Name: "save-verdict", What: "median time from saving a stream exercise to its verdict, in watch mode",
 		Unit: "ms", AtMost: 150,
 	}
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
@@ -80,11 +80,11 @@ func saveVerdict(ctx context.Context) (Figure, error) {
 	_, err = g.Grade(context.WithoutCancel(ctx), e, e.Solution, exercises.Options{Native: true})
 	switch {
 	case errors.Is(err, exercises.ErrNoToolchain):
-		f.Note = "without a peer: " + err.Error()
+		f.Note = "no baseline: " + err.Error()
 	case err != nil:
 		return f, err
 	default:
-		f.Peer, f.PeerValue = "the same file with the Go compiler, once", millis(start)
+		f.Peer, f.PeerValue = "the same file with the Go compiler, measured once", millis(start)
 	}
 	return f, nil
 }
@@ -95,7 +95,7 @@ func millis(start time.Time) float64 { return float64(time.Since(start).Microsec
 // version", which does nothing.
 func coldCheck(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "cold-check", What: "\"ramaworkshop check\" of one exercise, as a whole process, median",
+		Name: "cold-check", What: `median time of "ramaworkshop check" for one exercise, including process startup`,
 		Unit: "ms", AtMost: 400, Peer: "\"ramaworkshop version\"",
 	}
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")

@@ -21,9 +21,10 @@ func (c *checker) aggregatorInPath(a argument, text, to string) string {
 	if !called {
 		text = callOf(text, o.Type())
 	}
-	said := fmt.Sprintf("%s is an aggregator, and no part of a path", text)
+	said := fmt.Sprintf("%s is an aggregator and cannot be used in a path", text)
 	if to != "LocalTransform" || a.i != len(a.call.Args)-1 {
-		return fmt.Sprintf("%s; %s.Into(\"$$p\") writes a PState, and Compound(\"$$p\", M{\"*key\": %[2]s}) a place in one",
+		return fmt.Sprintf(`%s; use %s.Into("$$p") to update a whole PState, or Compound("$$p", M{"*key": %[2]s}) to `+
+			"update a value inside it",
 			said, text)
 	}
 	pstate, template := c.text(a.call.Args[0]), text
@@ -33,7 +34,7 @@ func (c *checker) aggregatorInPath(a argument, text, to string) string {
 			if strings.HasPrefix(c.text(a.call.Args[i]), "NilToVal(") {
 				continue // an aggregator knows what it begins with
 			}
-			return fmt.Sprintf("%s; Compound(%s, M{\"*key\": %s}) takes it to a place in a PState", said, pstate, text)
+			return fmt.Sprintf(`%s; use Compound(%s, M{"*key": %s}) to update a value inside the PState`, said, pstate, text)
 		}
 		for _, k := range slices.Backward(key.Args) {
 			template = fmt.Sprintf("M{%s: %s}", c.text(k), template)

@@ -14,9 +14,9 @@ import (
 
 // statements is what dataflow has for a statement of Go.
 var statements = map[string]string{
-	"if": "If(condition, ...).Else(...)", "for": "Loop(In(\"*i\", 0), ...), and ops.Explode for each element",
+	"if": "If(condition, ...).Else(...)", "for": `Loop(In("*i", 0), ...), or ops.Explode to iterate over a collection`,
 	"switch": "Cond(Case(condition, ...), Default(...))", "return": "Emit(value)", "continue": "Continue(...)",
-	"break": "Emit(...), which ends a Loop", "go": "HashPartition(...), which goes on at another task",
+	"break": "Emit(...) to leave a Loop", "go": "HashPartition(...) to continue on another task",
 	"var": `Let(value).Out("*name")`, "const": `Let(value).Out("*name")`,
 }
 
@@ -36,20 +36,20 @@ func inArguments(text []byte, e *scanner.Error) string {
 	if m := operandFound.FindStringSubmatch(e.Msg); m != nil {
 		switch {
 		case m[1] == "..." && strings.TrimSpace(line) != "":
-			return "the dots stand for what you write: put that in their place"
+			return "... is a placeholder; replace it with your own code"
 		case statements[m[1]] != "":
-			return fmt.Sprintf("%s is a statement of Go, and here stands a value; in dataflow it is %s", m[1], statements[m[1]])
+			return fmt.Sprintf("a Go %s statement cannot be used as an argument; in dataflow, use %s", m[1], statements[m[1]])
 		}
 	}
 	if list := brackets.FindStringSubmatch(before + line); strings.HasSuffix(e.Msg, "expecting ]") && list != nil {
-		return fmt.Sprintf("a list is written with L and braces: L{%s}", list[1])
+		return fmt.Sprintf("invalid list syntax; write L{%s}", list[1])
 	}
 	if !strings.HasPrefix(e.Msg, "missing ',' ") && !strings.HasPrefix(e.Msg, "expected '=='") {
 		return ""
 	}
 	switch {
 	case strings.HasPrefix(e.Msg, "missing ',' in composite literal") && strings.HasPrefix(rest, "="):
-		return "in a literal a colon stands between a name and its value, not ="
+		return "unexpected = in composite literal; use a colon between a key and its value"
 	case strings.HasPrefix(rest, "=") || strings.HasPrefix(rest, ":="):
 		m := assigned.FindStringSubmatch(before)
 		if m == nil {
@@ -57,20 +57,20 @@ func inArguments(text []byte, e *scanner.Error) string {
 		}
 		value := strings.TrimSuffix(strings.TrimSpace(strings.TrimLeft(line, ":=")), ",")
 		if strings.Count(value, "(") != strings.Count(value, ")") || !strings.Contains(value, "(") {
-			return fmt.Sprintf("among arguments nothing is assigned; in dataflow .Out(\"*%s\") behind a statement names its "+
-				"value", m[1])
+			return fmt.Sprintf(`an assignment cannot be used as an argument; in dataflow, add .Out("*%s") to a statement to `+
+				"bind its result", m[1])
 		}
-		return fmt.Sprintf("among arguments nothing is assigned; in dataflow write %s.Out(\"*%s\")", value, m[1])
+		return fmt.Sprintf(`an assignment cannot be used as an argument; in dataflow, write %s.Out("*%s")`, value, m[1])
 	case strings.HasPrefix(rest, "\"") && before != "" && strings.TrimRight(before, " ") == before:
 		word, _, _ := strings.Cut(rest[1:], "\"")
-		return fmt.Sprintf("a ( is missing before \"%s\"", word)
+		return fmt.Sprintf(`missing ( before "%s"`, word)
 	case !strings.HasPrefix(e.Msg, "missing ',' before newline"):
 		return ""
 	case strings.HasPrefix(strings.TrimSpace(rest), "."):
 		next, _, _ := strings.Cut(strings.TrimSpace(rest), "(")
-		return fmt.Sprintf("a line cannot begin with a dot: write %s at the end of this one, or end it with the dot", next)
+		return fmt.Sprintf("a line cannot start with a dot; move %s, or just the dot, to the end of this line", next)
 	case !lineEndsList(text, e.Pos.Offset):
-		return "a comma is missing at the end of this line: the list goes on in the next one"
+		return "missing comma at the end of this line; the list continues on the next line"
 	}
 	return ""
 }
@@ -78,12 +78,13 @@ func inArguments(text []byte, e *scanner.Error) string {
 // wordSentence tells of a word or a sign that is none of Go's.
 func wordSentence(msg string, rest []byte) string {
 	if name := sigils.Find(rest); name != nil {
-		return fmt.Sprintf("the names of dataflow stand in quotes: write %q", name)
+		return fmt.Sprintf("dataflow names must be quoted; write %q", name)
 	}
 	line, _, _ := bytes.Cut(rest, []byte("\n"))
 	if i := bytes.IndexAny(line, "“”„"); i > 0 && msg == "string literal not terminated" {
 		r, _ := utf8.DecodeRune(line[i:])
-		return fmt.Sprintf("the string begins with \" and ends with %c, which is no quote in Go: write \" there, too", r)
+		return fmt.Sprintf(`the string starts with " but ends with %c, which is not a valid quote in Go; replace it with `+
+			`"`, r)
 	}
 	return syntaxSentence(msg)
 }

@@ -49,9 +49,9 @@ func unbalanced(name string, text []byte) (at token.Position, sentence string) {
 	case found == nil:
 		return at, ""
 	case closes(found.tok):
-		return found.at, fmt.Sprintf("there is one %v too many here; take it away", found.tok)
+		return found.at, fmt.Sprintf("unmatched %v; remove it", found.tok)
 	}
-	return found.at, fmt.Sprintf("this %v is never closed: write a %v behind the last thing that belongs into it",
+	return found.at, fmt.Sprintf("this %v is never closed; add the matching %v",
 		found.tok, closers[found.tok])
 }
 

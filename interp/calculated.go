@@ -18,7 +18,8 @@ var operations = map[token.Token]string{
 	token.GEQ: "ops.Ge", token.LAND: "And", token.LOR: "Or", token.NOT: "ops.Not",
 }
 
-const workedOut = "Go works it out once, while the dataflow is defined, and knows no values of variables; write "
+const workedOut = "Go evaluates this only once, when the dataflow is defined and its variables have no values yet; " +
+	"write "
 
 // inDataflow reports whether an expression is a variable of dataflow or one of its expressions.
 func (c *checker) inDataflow(x ast.Expr) bool {
@@ -47,7 +48,7 @@ func (c *checker) calculatedBy(n *ast.BinaryExpr) string {
 	}
 	rest := ""
 	if n.Op == token.QUO && !c.isFraction(n.X) && !c.isFraction(n.Y) { // as in Go, where 7/2 is 3
-		op, rest = "ops.Quot", ", which is a whole number; ops.Div keeps the fraction"
+		op, rest = "ops.Quot", " for integer division, or use ops.Div to keep the fraction"
 	}
 	return fmt.Sprintf("%s: %s%s(%s, %s)%s", c.text(n), workedOut, op, c.text(n.X), c.text(n.Y), rest)
 }
@@ -69,7 +70,7 @@ func (c *checker) calculated(e types.Error) string {
 			}
 		case *ast.IfStmt:
 			if n.Cond.Pos() == e.Pos && c.inDataflow(n.Cond) {
-				return fmt.Sprintf("if %s: %sIf(%s, ...) among the statements", c.text(n.Cond), workedOut, c.text(n.Cond))
+				return fmt.Sprintf("if %s: %sIf(%s, ...) as a dataflow statement", c.text(n.Cond), workedOut, c.text(n.Cond))
 			}
 		}
 	}

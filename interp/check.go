@@ -139,7 +139,7 @@ func (c *checker) parse() []*ast.File {
 		c.parsed = append(c.parsed, a)
 	}
 	if len(c.files) == 0 {
-		c.addAt(token.Position{}, Missing, "there is no file to run")
+		c.addAt(token.Position{}, Missing, "no Go files to run")
 	}
 	return c.parsed
 }
@@ -168,8 +168,7 @@ func (c *checker) failed(why string) {
 }
 
 func failedSentence(why string) string {
-	return "the interpreter has failed at this program, which is not the program's fault; " +
-		"please report it together with the file: " + why
+	return "internal interpreter error (not a problem in your program); please report it and include the file: " + why
 }
 
 // types checks the files as one package. Errors are kept, to be told together.
@@ -234,8 +233,8 @@ func (c *checker) typeError(e types.Error) {
 		return
 	}
 	if e.Msg == fmt.Sprintf("%q imported and not used", DSL) && slices.ContainsFunc(c.raw, c.lacksDSL) {
-		c.add(e.Pos, Type, fmt.Sprintf("the names of the DSL stand alone, without a package before them: write a dot "+
-			"before its path, as in import . %q", DSL))
+		c.add(e.Pos, Type, fmt.Sprintf("DSL names are used without a package prefix, which requires a dot import; write "+
+			"import . %q", DSL))
 		return
 	}
 	if name, ok := strings.CutPrefix(e.Msg, "undefined: "); ok {

@@ -243,7 +243,7 @@ func (c *checker) packagesAlone(errs []types.Error) []types.Error {
 	return slices.DeleteFunc(errs, func(e types.Error) bool {
 		name, ok := strings.CutPrefix(e.Msg, "undefined: ")
 		if ok = ok && len(packagesNamed(name)) > 0; ok {
-			c.add(e.Pos, Type, name+" is a package: what it has stands behind a dot, as in "+name+"."+exampleOf(name))
+			c.add(e.Pos, Type, name+" is a package; select one of its members, as in "+name+"."+exampleOf(name))
 		}
 		return ok
 	})

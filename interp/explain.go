@@ -86,34 +86,36 @@ func (p *Program) crash(f func(*Panic)) func(*host.Thrown) {
 }
 
 var failures = []rewrite{
-	rw(`runtime error: index out of range \[(\d+)\] with length 0`, "index $1 is out of range: there are no elements"),
+	rw(`runtime error: index out of range \[(\d+)\] with length 0`, "index $1 is out of range: the length is 0"),
 	rw(`runtime error: index out of range \[(-\d+)\]`, "index $1 is out of range: an index cannot be negative"),
-	rw(`runtime error: index out of range`, "the index is out of range"),
+	rw(`runtime error: index out of range`, "index out of range"),
 	rw(`runtime error: slice bounds out of range \[:(\d+)\] with (?:capacity|length) (\d+)`,
-		"the end $1 of the slice is out of range: there is room for $2"),
-	rw(`runtime error: slice bounds out of range \[(\d+):(\d+)\]`, "the slice would begin at $1 and end before, at $2"),
-	rw(`runtime error: slice bounds out of range.*`, "the bounds of the slice are out of range"),
+		"slice bounds out of range: the end index is $1, but the maximum is $2"),
+	rw(`runtime error: slice bounds out of range \[(\d+):(\d+)\]`, "slice bounds out of range: the start index $1 is "+
+		"greater than the end index $2"),
+	rw(`runtime error: slice bounds out of range.*`, "slice bounds out of range"),
 	rw(`runtime error: invalid memory address or nil pointer dereference`,
-		"something nil is used: a pointer, interface or function that nothing has been assigned to"),
-	rw(`runtime error: integer divide by zero`, "an integer is divided by zero"),
+		"nil pointer dereference: a pointer, interface or function is nil"),
+	rw(`runtime error: integer divide by zero`, "integer division by zero"),
 	rw(`assignment to entry in nil map`,
-		"the map is nil, so nothing can be put into it; make it with make or a literal first"),
+		"assignment to entry in nil map; create the map first, with make or a map literal"),
 	rw(`interface conversion: .+ is nil, not (.+)|interface conversion: interface is nil, not (.+)`,
-		"the interface holds nothing, and so no $1$2; ask with v, ok := x.($1$2)"),
+		"type assertion failed: the value is nil, not $1$2; to check the type first, use v, ok := x.($1$2)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is (?:main\.)?(.+), not .+ \(types from different scopes\)`,
-		"the interface holds another $1 than this one, which was declared elsewhere, or has got its methods since; make "+
-			"the value anew"),
+		"type assertion failed: the value has a different type that is also named $1, which was declared in another scope "+
+			"or before methods were added; create the value again"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is int64, not int$`,
-		"the interface holds int64, not int: a Long is an int64 in Go, so it is x.(int64)"),
+		"type assertion failed: the value is int64, not int; a Long is an int64 in Go, so use x.(int64)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is (.+), not (.+)`,
-		"the interface holds $1, not $2; ask with v, ok := x.($2)"),
-	rw(`interface conversion: (.+) is not (\S+): missing method (\w+)`, "$1 is not a $2, as it has no method $3"),
-	rw(`send on closed channel`, "a value is sent on a channel that is closed"),
-	rw(`close of closed channel`, "a channel is closed that is closed already"),
-	rw(`close of nil channel`, "a channel is closed that is nil"),
-	rw(`runtime error: makeslice: len out of range`, "the length for make is negative or far too large"),
-	rw(`runtime error: hash of unhashable type (.+)`, "a $1 cannot be the key of a map"),
-	rw(`runtime error: comparing uncomparable type (.+)`, "two values of type $1 cannot be compared"),
+		"type assertion failed: the value is $1, not $2; to check the type first, use v, ok := x.($2)"),
+	rw(`interface conversion: (.+) is not (\S+): missing method (\w+)`, "type assertion failed: $1 does not implement "+
+		"$2 (missing method $3)"),
+	rw(`send on closed channel`, "send on closed channel"),
+	rw(`close of closed channel`, "close of closed channel"),
+	rw(`close of nil channel`, "close of nil channel"),
+	rw(`runtime error: makeslice: len out of range`, "the length passed to make is negative or too large"),
+	rw(`runtime error: hash of unhashable type (.+)`, "a value of type $1 cannot be used as a map key"),
+	rw(`runtime error: comparing uncomparable type (.+)`, "values of type $1 cannot be compared"),
 }
 
 var indexed = regexp.MustCompile(`^runtime error: index out of range \[(\d+)\] with length (\d+)$`)
@@ -128,11 +130,7 @@ func (p *Program) sentence(t *host.Thrown) string {
 	}
 	text := t.Error()
 	if m := indexed.FindStringSubmatch(text); m != nil && m[2] != "0" {
-		there := "there are " + m[2] + " elements"
-		if m[2] == "1" {
-			there = "there is one element"
-		}
-		return fmt.Sprintf("index %s is out of range: %s, and the first has index 0", m[1], there)
+		return fmt.Sprintf("index %s is out of range: the length is %s, and indexes start at 0", m[1], m[2])
 	}
 	for _, r := range failures {
 		if r.match.MatchString(text) {

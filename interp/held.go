@@ -108,7 +108,10 @@ func (c *checker) advices(e types.Error, n ast.Node, xs []ast.Expr) (out []advic
 		names = append(names, c.text(x))
 	}
 	x := names[0]
-	can := strings.Join(names, " and ") + " can hold any value; "
+	can := x + " has type any; use a type assertion"
+	if len(names) > 1 {
+		can = strings.Join(names, " and ") + " have type any; use type assertions"
+	}
 	if m := wantedConvert.FindStringSubmatch(e.Msg); m != nil {
 		return c.converted(xs[0], can, x, m[1])
 	}
@@ -116,9 +119,9 @@ func (c *checker) advices(e types.Error, n ast.Node, xs []ast.Expr) (out []advic
 		if want := c.wanted(e, n, xs[0]); want != "" {
 			if in := c.basis(want, e.Pos); in != "" {
 				with := fmt.Sprintf("%s(%s.(%s))", want, x, in)
-				return []advice{{at: xs[0], with: with, said: fmt.Sprintf("%s%s converts the %s in it", can, with, in)}}
+				return []advice{{at: xs[0], with: with, said: can + " and a conversion: " + with}}
 			}
-			return []advice{{at: xs[0], with: x + ".(" + want + ")", said: fmt.Sprintf("%s%s.(%s) is the %s in it%s", can, x,
+			return []advice{{at: xs[0], with: x + ".(" + want + ")", said: fmt.Sprintf("%s: %s.(%s)%s%s", can, x,
 				want, told(want), c.recordOf(want, e.Pos))}}
 		}
 	}
@@ -146,15 +149,15 @@ func (c *checker) advices(e types.Error, n ast.Node, xs []ast.Expr) (out []advic
 		}
 		switch b, ok := n.(*ast.BinaryExpr); {
 		case a.with != "":
-			a.said = can + "write " + a.with
+			a.said = can + ": " + a.with
 		case len(xs) > 1 && ok:
 			a.with = fmt.Sprintf("%s.(%s) %s %s.(%[2]s)", x, t, b.Op, names[1])
-			a.said = can + "write " + a.with
-			a.more = ", or with " + t
+			a.said = can + ": " + a.with
+			a.more = ", or the same with " + t
 		case len(xs) == 1:
 			a.at, a.with = xs[0], x+".("+t+")"
-			a.said = fmt.Sprintf("%s%s is the %s in it", can, a.with, told(t))
-			a.more = fmt.Sprintf(", %s the %s", a.with, told(t))
+			a.said = can + ": " + a.with + told(t)
+			a.more = ", or " + a.with + told(t)
 		default:
 			continue
 		}
@@ -163,15 +166,15 @@ func (c *checker) advices(e types.Error, n ast.Node, xs []ast.Expr) (out []advic
 	return out
 }
 
-// told is a type in words.
+// told says what an assertion to a type is for, where the type does not make that obvious.
 func told(t string) string {
 	switch t {
 	case "[]any":
-		return "list"
+		return " for a list"
 	case "map[any]any":
-		return "map"
+		return " for a map"
 	}
-	return t
+	return ""
 }
 
 // converted is what to write for a conversion of x, which Go refuses.
@@ -183,20 +186,20 @@ func (c *checker) converted(x ast.Expr, can, name, to string) []advice {
 		}
 	}
 	as := func(t string) advice {
-		return advice{at: call, with: name + ".(" + t + ")", said: fmt.Sprintf("%s%s.(%s) is the %s in it", can, name, t, t)}
+		return advice{at: call, with: name + ".(" + t + ")", said: fmt.Sprintf("%s: %s.(%s)", can, name, t)}
 	}
 	of := func(in, more string) advice {
 		with := fmt.Sprintf("%s(%s.(%s))", to, name, in)
-		return advice{at: call, with: with, said: fmt.Sprintf("%s%s converts the %s in it", can, with, in), more: more}
+		return advice{at: call, with: with, said: can + " and a conversion: " + with, more: more}
 	}
 	switch to {
 	case "int64":
-		return []advice{as(to), of("float64", fmt.Sprintf(", int64(%s.(float64)) converts a float64", name))}
+		return []advice{as(to), of("float64", fmt.Sprintf(", or int64(%s.(float64)) if it holds a float64", name))}
 	case "float64":
-		return []advice{as(to), of("int64", fmt.Sprintf(", float64(%s.(int64)) converts an int64", name))}
+		return []advice{as(to), of("int64", fmt.Sprintf(", or float64(%s.(int64)) if it holds an int64", name))}
 	case "string":
 		a := as(to)
-		a.said += fmt.Sprintf(", fmt.Sprint(%s) makes a text of whatever it is", name)
+		a.said += fmt.Sprintf(", or fmt.Sprint(%s) to format any value as a string", name)
 		return []advice{a}
 	}
 	if in := c.basis(to, x.Pos()); in != "" {
@@ -286,7 +289,7 @@ func (c *checker) recordOf(name string, pos token.Pos) string {
 	if t := c.typeOf(name, pos); t == nil || !isStruct(t) || !c.importedAt(pos, DSL) {
 		return ""
 	}
-	return "; Rama gives a record as a *Record, whose method As fills a struct"
+	return "; Rama passes a record to Go as a *Record, whose As method copies it into a struct"
 }
 
 // inConversion reports whether a place is in a conversion to a whole number.

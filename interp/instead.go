@@ -10,65 +10,67 @@ import (
 // instead says of packages that are not offered why, and what a program does in their place. An entry holds
 // for the packages below it, too, unless they have their own.
 var instead = map[string]string{
-	"C": "programs of the workshop are plain Go: there is no cgo",
+	"C": "cgo is not supported; workshop programs are pure Go",
 
-	"os": "a program has no files, arguments or environment, and the workshop ends it: return an error from Main " +
-		"instead of calling os.Exit, print with fmt, where os.Stdout stood write log.Writer(), and keep what a file " +
-		"would hold in a string, which strings.NewReader reads",
-	"os/exec":       "a program starts no others; call a function of your own",
-	"os/signal":     "a program gets no signals; the context of Main is done when it is to end",
+	"os": "programs have no access to files, arguments or the environment, and cannot exit the process; return an error " +
+		"from Main instead of calling os.Exit, print with fmt, use log.Writer() instead of os.Stdout, and keep file " +
+		"contents in a string that you read with strings.NewReader",
+	"os/exec": "programs cannot start other processes; call a function instead",
+	"os/signal": "programs do not receive signals; the context passed to Main is canceled when the program should " +
+		"stop",
 	"io/fs":         noFiles,
-	"io/ioutil":     noFiles + "; io has ReadAll and Discard",
+	"io/ioutil":     noFiles + "; ReadAll and Discard are in package io",
 	"embed":         noFiles,
-	"archive":       noFiles + "; compress/gzip packs and unpacks it",
-	"path/filepath": noFiles + "; path joins and takes apart paths",
-	"flag":          "a program gets no arguments; write their values as constants",
-	"net": "a program has no network; let a function return what would come from there. net/url and net/netip " +
-		"take addresses apart",
-	"database/sql": "a program has no database; keep data in a PState, or in a map",
-	"log/slog":     "log prints lines with the time, and fmt any others",
-	"log/syslog":   "log prints lines with the time, and fmt any others",
-	"encoding/gob": "encoding/json writes values and reads them back",
+	"archive":       noFiles + "; use compress/gzip for compression",
+	"path/filepath": noFiles + "; use package path to join and split paths",
+	"flag":          "programs have no command-line arguments; use constants instead",
+	"net": "programs have no network access; write a function that returns the data instead; to parse addresses, use " +
+		"net/url or net/netip",
+	"database/sql": "programs have no access to databases; store data in a PState or a map",
+	"log/slog":     "use package log for timestamped lines, or fmt for other output",
+	"log/syslog":   "use package log for timestamped lines, or fmt for other output",
+	"encoding/gob": "use encoding/json to encode and decode values",
 
-	"reflect": "ask for a type with a type switch, write code for many types with type parameters, print a type with " +
-		"%T, and compare with slices.Equal or maps.Equal",
-	"runtime": "a program has no access to the runtime that it shares with the workshop; wait for goroutines with " +
-		"sync.WaitGroup or a channel, and measure with time.Since",
-	"testing": "a program is run, not tested by go test; call the function in Main and compare what it returns, or let " +
-		"ramaworkshop check grade an exercise",
-	"unsafe":  "a program has no access to memory; math has Float64bits, and encoding/binary puts numbers into bytes",
-	"syscall": "a program has no access to the operating system",
-	"plugin":  "a program loads no others; write the code in the same file",
-	"go":      "text/scanner takes text apart into words, numbers and signs",
+	"reflect": "use a type switch to inspect a type, type parameters for generic code, %T to print a type, and " +
+		"slices.Equal or maps.Equal to compare values",
+	"runtime": "programs have no access to the Go runtime, which they share with the workshop; use sync.WaitGroup or a " +
+		"channel to wait for goroutines, and time.Since to measure time",
+	"testing": "programs are not run by go test; call the function from Main and check its result, or grade an exercise " +
+		`with "ramaworkshop check"`,
+	"unsafe": "programs have no direct access to memory; use math.Float64bits or encoding/binary to convert numbers to " +
+		"bits or bytes",
+	"syscall": "programs have no access to the operating system",
+	"plugin":  "programs cannot load plugins; put the code in the same file",
+	"go":      "use text/scanner to split text into tokens",
 
-	"golang.org/x/exp/slices":    "the package is now part of Go: import \"slices\"",
-	"golang.org/x/exp/maps":      "the package is now part of Go: import \"maps\"",
-	"golang.org/x/exp/rand":      "the package is now part of Go: import \"math/rand/v2\"",
-	"golang.org/x/sync/errgroup": "it belongs to another module; sync.WaitGroup waits for goroutines",
-	"github.com/google/uuid": "it belongs to another module; rama.NewUUID makes a UUID, ops.NewUUID one in dataflow, " +
-		"and their type is rama.UUIDValue",
-	"github.com/ramaworkshop/ramaworkshop": "programs are written with rama, rama/ops and rama/aggs",
+	"golang.org/x/exp/slices":    `this package is now in the standard library; import "slices"`,
+	"golang.org/x/exp/maps":      `this package is now in the standard library; import "maps"`,
+	"golang.org/x/exp/rand":      `this package is now in the standard library; import "math/rand/v2"`,
+	"golang.org/x/sync/errgroup": "external Go modules are not available; use sync.WaitGroup to wait for goroutines",
+	"github.com/google/uuid": "external Go modules are not available; generate a rama.UUIDValue with rama.NewUUID, or " +
+		"with ops.NewUUID in dataflow",
+	"github.com/ramaworkshop/ramaworkshop": "use the packages rama, rama/ops and rama/aggs",
 }
 
-const noFiles = "a program has no files; keep what one would hold in a string, which strings.NewReader reads"
+const noFiles = "programs have no file access; keep the contents in a string and read it with strings.NewReader"
 
 // insteadDeployed has what instead says otherwise of a module for a cluster.
 var insteadDeployed = map[string]string{
-	"os": "a module reaches nothing of the machines that it runs on. What it needs of files, arguments or the " +
-		"environment comes in records, from a client that is an ordinary Go program; what it prints with fmt is in the " +
-		"log of its worker; and " + leavesOut,
-	"os/signal": "a module gets no signals: \"ramaworkshop destroy\" ends it",
-	"flag":      "a module gets no arguments: write their values as constants, or append them to a depot",
-	"net": "a module has no network. What would come from there comes in records, from a client that is an ordinary Go " +
-		"program; net/url and net/netip take addresses apart",
-	"database/sql": "a module has no other database: its data is in PStates",
-	"runtime": "a module has no access to the runtime that it shares with its worker; wait for goroutines with " +
-		"sync.WaitGroup or a channel, and measure with time.Since",
-	"testing": "tests stay where they are: --source leaves out files whose names end with _test.go",
+	"os": "a module has no access to the machines it runs on. If it needs data from files, arguments or the " +
+		"environment, append that data as records from a client (an ordinary Go program). Output from fmt goes to the " +
+		"worker's log. Instead of calling os.Exit, " + leavesOut,
+	"os/signal": `a module does not receive signals; stop it with "ramaworkshop destroy"`,
+	"flag":      "a module has no command-line arguments; use constants, or append the values to a depot",
+	"net": "a module has no network access; fetch the data in a client (an ordinary Go program) and append it as " +
+		"records; to parse addresses, use net/url or net/netip",
+	"database/sql": "a module has no access to external databases; store its data in PStates",
+	"runtime": "a module has no access to the Go runtime, which it shares with its worker; use sync.WaitGroup or a " +
+		"channel to wait for goroutines, and time.Since to measure time",
+	"testing": "tests are not deployed; put them in files whose names end in _test.go, which --source skips",
 }
 
 // leavesOut is what a module does in the place of os.Exit.
-const leavesOut = "a record that it cannot use it leaves out with Filter, instead of calling os.Exit"
+const leavesOut = "use Filter to skip a record that the module cannot process"
 
 // insteadOf finds the entry for a package, or for the nearest one above it.
 func insteadOf(p string, deployed bool) string {
@@ -93,20 +95,20 @@ func importSentence(p string, deployed bool) string {
 	if like := likePackage(p); like != "" {
 		return said + "; did you mean " + like + "?"
 	}
-	own := "a program is one package; write the code in the same file"
+	own := "a program is a single package; put the code in the same file"
 	if deployed {
-		own = "a module is one package; put files of your own into its folder, with its package clause, and name the " +
-			"folder: --source FOLDER"
+		own = "a module is a single package; put your other files in its folder, give them the same package clause, and " +
+			"pass --source FOLDER"
 	}
 	switch {
 	case strings.HasPrefix(p, ".") || strings.HasPrefix(p, "/"):
 		return said + ": " + own
 	case strings.Contains(first, "."):
-		return said + ": there are the DSL and packages that come with Go, and " + own
+		return said + ": only the DSL and standard library packages are available, and " + own
 	case first != p && !comesWithGo(first):
 		return said + ": " + own
 	}
-	return said + "; these can: " + strings.Join(shortPackages(), ", ")
+	return said + "; the available packages are: " + strings.Join(shortPackages(), ", ")
 }
 
 // comesWithGo reports whether offered packages begin with a word, as those of Go do.

@@ -144,7 +144,7 @@ func (p *Program) evaluate() (err error) {
 func (p *Program) start() (err error) {
 	start, ok := p.function("Start")
 	if !ok {
-		return p.checked.failed(errors.New("the text has no start"))
+		return p.checked.failed(errors.New("the translated program has no Start function"))
 	}
 	defer func() {
 		if r := recover(); r != nil {
@@ -188,5 +188,5 @@ func (p *Program) Main() (func(ctx context.Context) error, error) {
 		}
 	}
 	return nil, Problem{File: p.checked.own, Line: 1, Col: 1, Kind: Missing,
-		Message: "there is nothing to run: write func Main(ctx context.Context) error"}
+		Message: "nothing to run: add func Main(ctx context.Context) error"}
 }

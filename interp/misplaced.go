@@ -108,32 +108,34 @@ func (c *checker) misplaced(e types.Error) string {
 		return c.noNavigator(a, text, to)
 	case isDSL(a.want, "Schema"):
 		if s := c.schemaFor(a.expr); s != "" {
-			return fmt.Sprintf("%s is no schema; write %s", text, s)
+			return fmt.Sprintf("%s is not a schema; write %s", text, s)
 		}
 		if t := c.info.TypeOf(a.expr); t != nil && isFunction(t) {
-			return fmt.Sprintf("%s makes a schema of others; write %s(...)", text, text)
+			return fmt.Sprintf("%s is a function that builds a schema; call it: %s(...)", text, text)
 		}
 	case isDSL(a.want, "Option") && c.quoted(a.expr) != "":
-		return fmt.Sprintf("%s is a text; write %s, without quotes", text, c.quoted(a.expr))
+		return fmt.Sprintf("%s is a string; write %s without quotes", text, c.quoted(a.expr))
 	case isDSL(a.want, "DepotPartitioner") && c.info.Types[a.expr].Value != nil:
 		if name := c.quoted(a.expr); name != "" {
-			return fmt.Sprintf("%s is a text; write %s, without quotes", text, name)
+			return fmt.Sprintf("%s is a string; write %s without quotes", text, name)
 		}
-		return fmt.Sprintf("%s is a value, and %s takes a partitioner here; HashBy(%s) goes by the value at that key", text,
+		return fmt.Sprintf("%s is a value, but %s expects a depot partitioner here; use HashBy(%s) to partition by that "+
+			"key", text,
 			to, text)
 	case isDSL(a.want, "Clause") && c.info.TypeOf(a.expr) != nil && isDSL(c.info.TypeOf(a.expr), "Expr"):
-		return fmt.Sprintf("%s is a statement, and %s takes branches; a statement stands inside of one, as its last "+
-			"arguments", text, to)
+		return fmt.Sprintf("%s is a statement, but %s expects branches; move the statement into a branch, as its last "+
+			"argument", text, to)
 	case isDSL(a.want, "Binding") && c.isVariable(a.expr):
-		return fmt.Sprintf("%s is one variable, and %s takes a record apart here; write Keys(%s)", text, to, text)
+		return fmt.Sprintf("%s is a single variable, but %s expects a destructuring pattern here; write "+
+			"Keys(%s)", text, to, text)
 	case isDSL(a.want, "Launch"):
 		if t := c.info.TypeOf(a.expr); t != nil && isNumber(types.Default(t).String()) {
-			return fmt.Sprintf("%s is a number, and %s takes a Launch here; write Launch{Tasks: %s}", text, to, text)
+			return fmt.Sprintf("%s is a number, but %s expects a Launch here; write Launch{Tasks: %s}", text, to, text)
 		}
 	case isList(a.want, "Nav") && c.info.TypeOf(a.expr) != nil && isDSL(c.info.TypeOf(a.expr), "Nav"):
-		return fmt.Sprintf("%s takes whole paths; write Path(%s)", to, text)
+		return fmt.Sprintf("%s expects whole paths; write Path(%s)", to, text)
 	case isList(a.want, "") && c.isVariable(a.expr):
-		return fmt.Sprintf("%s takes a list of variables here; write In(%s)", to, text)
+		return fmt.Sprintf("%s expects a list of variables here; write In(%s)", to, text)
 	}
 	return ""
 }
@@ -160,15 +162,15 @@ func (c *checker) noMicrobatch(a argument, text string) string {
 		}
 		return true
 	})
-	said := "the source of a microbatch topology runs once for all records that have come, and here stands the name " +
-		"for them"
+	said := "a microbatch source runs once for the whole microbatch, so this argument must be a variable for all of its " +
+		"records"
 	if t := c.info.TypeOf(a.expr); t != nil && isDSL(t, "Binding") {
 		record = text
 	} else if t != nil && (isDSL(t, "Expr") || isDSL(t, "Stmt")) {
-		return fmt.Sprintf("%s: write %q, before the first statement", said, name)
+		return fmt.Sprintf("%s; add %q before the first statement", said, name)
 	}
-	return fmt.Sprintf("%s: write %q instead, and as the first statement Invoke(%[2]q).Out(%s), which goes on once for "+
-		"each record", said, name, record)
+	return fmt.Sprintf("%s; write %q instead, and start with Invoke(%[2]q).Out(%s), which emits each "+
+		"record", said, name, record)
 }
 
 // turned tells of the first two arguments of a call of the DSL that fit in the other order, at the first.
@@ -197,7 +199,7 @@ func (c *checker) turned(e types.Error) (msg string, at token.Pos) {
 	if len(a.call.Args) > 2 {
 		rest = ", ..."
 	}
-	return fmt.Sprintf("the arguments stand in another order: write %s(%s, %s%s)", c.text(a.call.Fun), c.text(second),
+	return fmt.Sprintf("the arguments are in the wrong order; write %s(%s, %s%s)", c.text(a.call.Fun), c.text(second),
 		c.text(first), rest), first.Pos()
 }
 
@@ -268,31 +270,32 @@ func (c *checker) noStatement(e ast.Expr, text, to string) string {
 		return ""
 	}
 	if instead, ok := c.called(e); ok && !isDSL(t, "") {
-		return fmt.Sprintf("Go calls %s once, while the dataflow is defined; %s calls it in dataflow",
+		return fmt.Sprintf("Go calls %s only once, when the dataflow is defined; to call it in dataflow, write %s",
 			text[:max(strings.IndexByte(text, '('), 0)], instead)
 	}
 	isFunc := isFunction(t)
 	switch {
 	case isDSL(t, "Nav"):
-		return fmt.Sprintf("%s is part of a path, and %s takes a statement here; is a bracket closed too early?", text,
+		return fmt.Sprintf("%s is a navigator, but %s expects a statement here; check for a parenthesis that closes too "+
+			"early", text,
 			to)
 	case isDSL(t, "Binding"):
-		return fmt.Sprintf("%s binds variables, and %s takes a statement here; bindings stand in In, in Out, and behind a "+
-			"depot or a record", text, to)
+		return fmt.Sprintf("%s is a binding, but %s expects a statement here; a binding belongs in In or Out, or after a "+
+			"depot or record argument", text, to)
 	case isDSL(t, "DepotPartitioner"):
-		return fmt.Sprintf("%s belongs to DeclareDepot, and %s takes a statement here; HashPartition(\"*v\") goes on on the "+
-			"task of a value", text, to)
+		return fmt.Sprintf("%s is a depot partitioner for DeclareDepot, but %s expects a statement here; to move to the "+
+			`task for a value, use HashPartition("*v")`, text, to)
 	case isDSL(t, "Clause"):
-		return fmt.Sprintf("%s is a branch, and %s takes a statement here; branches stand in Cond, Switch or SubSource",
+		return fmt.Sprintf("%s is a branch, but %s expects a statement here; a branch belongs in Cond, Switch or SubSource",
 			text, to)
 	case isDSL(t, "Fn"), isDSL(t, "OpDef"):
-		return fmt.Sprintf("%s is a function, and %s takes a statement here; %s.Call(...) calls it", text, to, text)
+		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it with %s.Call(...)", text, to, text)
 	case isFunc && c.ofDSL(e):
-		return fmt.Sprintf("%s is a function, and %s takes a statement here; %s calls it", text, to, callOf(text, t))
+		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it: %s", text, to, callOf(text, t))
 	case isFunc:
-		return fmt.Sprintf("%s is a function, and %s takes a statement here; Call(%s, ...) calls it", text, to, text)
+		return fmt.Sprintf("%s is a function, but %s expects a statement here; call it with Call(%s, ...)", text, to, text)
 	}
-	return fmt.Sprintf("%s is a value, and %s takes a statement here", text, to)
+	return fmt.Sprintf("%s is a value, but %s expects a statement here", text, to)
 }
 
 // callOf is how a function is called that has a type: with dots for arguments, if it takes some.
@@ -325,13 +328,14 @@ func (c *checker) noNavigator(a argument, text, to string) string {
 	switch {
 	case isDSL(t, "Expr") && writes && !ended:
 		fn, _, _ := strings.Cut(text, "(")
-		return fmt.Sprintf("%s is no part of a path; TermVal(%s) writes its value, and Term(%s) calls it with the value "+
-			"that is there", text, text, fn)
+		return fmt.Sprintf("%s is not a navigator; use TermVal(%s) to write its result, or Term(%s) to apply the function "+
+			"to the current value", text, text, fn)
 	case isDSL(t, "Expr"), isDSL(t, "Stmt"), isDSL(t, "IfStmt"), isDSL(t, "LoopStmt"):
-		return fmt.Sprintf("%s is a statement, and %s takes part of a path here; is a bracket missing before it? "+
-			"A function in a path stands in Term, View or Pred", text, to)
+		return fmt.Sprintf("%s is a statement, but %s expects a navigator here; check for a missing closing parenthesis "+
+			"before it, or wrap the function in Term, View or Pred", text, to)
 	case isList(t, "Nav"):
-		return fmt.Sprintf("%s is a whole path, and %s takes its parts; write them one by one, or only %s...", text, to, text)
+		return fmt.Sprintf("%s is a whole path, but %s expects individual navigators; list them, or pass %s... as the "+
+			"entire path", text, to, text)
 	case isFunc || isDSL(t, "Fn"):
 		nav := "View"
 		if writes {
@@ -339,12 +343,14 @@ func (c *checker) noNavigator(a argument, text, to string) string {
 		} else if asks.MatchString(text) || answersYesOrNo(t) {
 			nav = "Pred"
 		}
-		return fmt.Sprintf("%s is a function, and %s takes part of a path here; write %s(%s)", text, to, nav, text)
+		return fmt.Sprintf("%s is a function, but %s expects a navigator here; write %s(%s)", text, to, nav, text)
 	case writes && !ended:
-		return fmt.Sprintf("%s is a value, and %s takes part of a path here; TermVal(%s) writes it, Key(%s) goes to a key",
+		return fmt.Sprintf("%s is a value, but %s expects a navigator here; use TermVal(%s) to write it, or Key(%s) to "+
+			"navigate to that key",
 			text, to, text, text)
 	}
-	return fmt.Sprintf("%s is a value, and %s takes part of a path here; Key(%s) goes to a key", text, to, text)
+	return fmt.Sprintf("%s is a value, but %s expects a navigator here; use Key(%s) to navigate to that "+
+		"key", text, to, text)
 }
 
 // answersYesOrNo reports whether a function's one result is a bool.
@@ -453,14 +459,14 @@ func (c *checker) calledTooEarly(e types.Error) string {
 		}
 		fn := c.text(call.Fun)
 		if o := c.calledObject(call.Fun); o != nil && isDSL(o.Type(), "Nav") {
-			return fmt.Sprintf("%s stands without brackets", fn)
+			return fmt.Sprintf("%s is not a function; remove the parentheses", fn)
 		}
 		if i+1 == len(nodes) || !c.ofDSL(call.Fun) {
 			return ""
 		}
 		if outer, ok := nodes[i+1].(*ast.CallExpr); ok && strings.HasPrefix(e.Msg, "not enough arguments") &&
 			slices.Contains([]string{"Term", "View", "Pred", "Transformed", "Filtered"}, c.text(outer.Fun)) {
-			return fmt.Sprintf("%s calls the function with what is there: write %[1]s(%s), without its brackets",
+			return fmt.Sprintf("%s calls the function with the current value, so pass it without parentheses: %[1]s(%s)",
 				c.text(outer.Fun), fn)
 		}
 	}

@@ -25,11 +25,11 @@ func (c *checker) undefined(name string, pos token.Pos) string {
 	}
 	if nodes := c.around(pos); len(nodes) > 1 {
 		if call, ok := nodes[len(nodes)-2].(*ast.CallExpr); ok && c.text(call.Fun) == "HashBy" {
-			return fmt.Sprintf("the name of a key stands in quotes: write HashBy(%q)", name)
+			return fmt.Sprintf("a key name must be quoted; write HashBy(%q)", name)
 		}
 	}
 	if v := c.unquoted(name, pos); v != "" {
-		return fmt.Sprintf("the names of dataflow stand in quotes: write %q", v)
+		return fmt.Sprintf("dataflow names must be quoted; write %q", v)
 	}
 	if msg, told := c.notImported(name, pos); msg != "" || told {
 		return msg
@@ -39,14 +39,14 @@ func (c *checker) undefined(name string, pos token.Pos) string {
 		like = usualIn(DSL, name)
 	}
 	if like == "" && exports(opsPath, name) {
-		return fmt.Sprintf("%s is not declared; did you mean ops.%s? It needs import %q", name, name, opsPath)
+		return fmt.Sprintf("%s is not declared; did you mean ops.%s? If so, add import %q", name, name, opsPath)
 	}
 	if like == "" {
 		like = nearest(name, c.visibleNames(pos))
 	}
-	said, beside := " is not declared; declare it, or check how it is spelled", ""
+	said, beside := " is not declared; declare it or check the spelling", ""
 	if c.opts.Deployed && len(c.files) == 1 {
-		beside = " If another file of its folder declares it, name the folder: --source FOLDER"
+		beside = " If it is declared in another file in the same folder, pass --source FOLDER"
 	}
 	if like != "" {
 		return name + " is not declared; did you mean " + like + "?" + beside
@@ -87,7 +87,7 @@ func (c *checker) noExport(pkg, member string) string {
 		return said + "; did you mean " + like + "?"
 	}
 	if path == opsPath && exports(DSL, member) {
-		return said + "; " + member + " stands without " + pkg + " before it"
+		return said + "; write " + member + " without the " + pkg + " prefix"
 	}
 	if like := nearest(member, c.exportedNames(pkg)); like != "" {
 		return said + "; did you mean " + like + "?"
@@ -108,7 +108,7 @@ func (c *checker) member(e types.Error) string {
 	if m[2] == "Out" || m[2] == "OutStream" {
 		if x := c.before(e.Pos); x != nil {
 			if instead, ok := c.called(x); ok {
-				return fmt.Sprintf("Go calls %s once, while the dataflow is defined; %s.%s(...) calls it in dataflow",
+				return fmt.Sprintf("Go calls %s only once, when the dataflow is defined; to call it in dataflow, write %s.%s(...)",
 					c.text(x.(*ast.CallExpr).Fun), instead, m[2])
 			}
 		}
@@ -121,12 +121,12 @@ func (c *checker) member(e types.Error) string {
 	}
 	if x := c.before(e.Pos); x != nil && m[1] == "any" {
 		if t := c.typeWith(m[2]); t != "" {
-			return fmt.Sprintf("%s can hold any value; %[1]s.(%s).%s is that of the %[2]s in it%[4]s", c.text(x), t, m[2],
+			return fmt.Sprintf("%s has type any; use a type assertion: %[1]s.(%s).%s%s", c.text(x), t, m[2],
 				c.recordOf(t, e.Pos))
 		}
 	}
 	if like := c.owners(m[2], e.Pos); len(like) > 0 && strings.Contains(m[1], "rama.") {
-		return said + "; there is " + strings.Join(like, " or ")
+		return said + "; did you mean " + strings.Join(like, " or ") + "?"
 	}
 	return said
 }

@@ -32,8 +32,8 @@ func (c *checker) once(files []*ast.File) {
 				for _, a := range n.Args {
 					if call, ok := ast.Unparen(a).(*ast.CallExpr); ok && c.calledEarly(call) {
 						instead, _ := c.called(call)
-						c.add(call.Pos(), Type, fmt.Sprintf("Go calls %s once, while the dataflow is defined, with the name of the "+
-							"variable; %s calls it in dataflow", c.text(call.Fun), instead))
+						c.add(call.Pos(), Type, fmt.Sprintf("Go calls %s only once, when the dataflow is defined, and passes the "+
+							"variable's name instead of its value; to call it in dataflow, write %s", c.text(call.Fun), instead))
 					}
 				}
 			}
@@ -86,8 +86,8 @@ func (c *checker) idle(files []*ast.File) (out []Problem) {
 			if ok && made && c.ofDSL(call.Fun) {
 				at := c.fset.Position(stmt.Pos())
 				out = append(out, Problem{File: at.Filename, Line: at.Line, Col: at.Column, Kind: Type, Message: fmt.Sprintf(
-					"%s does nothing here: Go makes the statement and throws it away; statements of a topology stand among the "+
-						"arguments of its Source", c.text(call.Fun))})
+					"%s has no effect here: it builds a dataflow statement that is never used; to run it in a topology, pass it as "+
+						"an argument to Source", c.text(call.Fun))})
 			}
 			return true
 		})

@@ -27,21 +27,21 @@ var quotes = []struct{ signs, called string }{
 
 // lookalike says what a sign is that Go does not know, "" where it is none of these.
 func lookalike(r rune) string {
-	const from = ", as text from web pages and chats has it"
+	const from = ", probably pasted from a web page or chat"
 	for _, q := range quotes {
 		if strings.ContainsRune(q.signs, r) {
-			return q.called + " no quotes in Go: write \" before the text and behind it"
+			return q.called + ` not valid in Go; enclose strings in straight double quotes (")`
 		}
 	}
 	switch {
 	case unicode.IsSpace(r) || r == '\u2800' || r == '\u3164':
-		return fmt.Sprintf("this looks like a space and is another sign, %U%s: type a space in its place", r, from)
+		return fmt.Sprintf("invalid character %U, which looks like a space%s; replace it with a regular space", r, from)
 	case unicode.In(r, unicode.Cf, unicode.Mn):
-		return fmt.Sprintf("here is a sign that nobody sees, %U%s: delete it", r, from)
+		return fmt.Sprintf("invisible character %U%s; delete it", r, from)
 	case meant[r] != "":
-		return fmt.Sprintf("%c is no sign of Go: write %s", r, meant[r])
+		return fmt.Sprintf("invalid character %c; write %s instead", r, meant[r])
 	case r > 0xff00 && r < 0xff5f: // as wide as two
-		return fmt.Sprintf("%c is no sign of Go: write %c", r, r-0xfee0)
+		return fmt.Sprintf("invalid character %c; write %c instead", r, r-0xfee0)
 	}
 	return ""
 }
@@ -79,9 +79,9 @@ func (c *checker) pasted(f File) (lines map[int]bool) {
 		switch more := k.lines[1:]; len(more) {
 		case 0:
 		case 1:
-			k.what += fmt.Sprintf("; line %d has that, too", more[0])
+			k.what += fmt.Sprintf(" (also on line %d)", more[0])
 		default:
-			k.what += fmt.Sprintf("; %d more lines have that, up to line %d", len(more), more[len(more)-1])
+			k.what += fmt.Sprintf(" (also on %d more lines, through line %d)", len(more), more[len(more)-1])
 		}
 		c.addAt(k.at, Syntax, k.what)
 	}
@@ -119,11 +119,11 @@ func unsaved(text []byte) (at int, sentence string) {
 	case n == 0 || bytes.IndexByte(left, 0) >= 0:
 		return 0, ""
 	case len(left) == 0:
-		return 0, "the file has nothing but NUL characters, as after a crash while it was saved: what was in it is lost " +
-			"here; your editor may have a copy"
+		return 0, "the file contains only NUL characters, which can happen after a crash during a save; its contents are " +
+			"lost, but your editor may have a backup"
 	}
-	return len(left), fmt.Sprintf("the file ends with %s, as after a crash while it was saved: delete them, and look "+
-		"whether the end of your text is there", many(n, "NUL character"))
+	return len(left), fmt.Sprintf("the file ends with %s, which can happen after a crash during a save; delete every "+
+		"NUL and check that the end of your code is intact", many(n, "NUL character"))
 }
 
 func many(n int, what string) string {

@@ -22,14 +22,14 @@ func (c *checker) required(e types.Error) {
 	}
 	if name, ok := strings.CutSuffix(e.Msg, " redeclared in this block"); ok {
 		if o := c.pkg.Scope().Lookup(name); o != nil && c.isOwn(o.Pos()) {
-			c.add(o.Pos(), Type, "the exercise's grader has a "+name+" as well; give yours another name")
+			c.add(o.Pos(), Type, "the exercise's grader also declares "+name+"; rename yours")
 			return
 		}
 	}
 	if m := otherPackage.FindStringSubmatch(e.Msg); m != nil {
 		for _, f := range c.parsed {
 			if c.isOwn(f.Package) && f.Name.Name == m[2] {
-				c.add(f.Name.Pos(), Type, "write package "+m[1]+" here, as in the exercise's other files, not package "+m[2])
+				c.add(f.Name.Pos(), Type, "expected package "+m[1]+", as in the exercise's other files, but found package "+m[2])
 			}
 		}
 		return
@@ -39,10 +39,10 @@ func (c *checker) required(e types.Error) {
 		return
 	}
 	if o := c.ownObject(e.Pos); o != nil {
-		c.add(o.Pos(), Type, o.Name()+" is not what the exercise expects: "+e.Msg)
+		c.add(o.Pos(), Type, o.Name()+" does not match what the exercise expects: "+e.Msg)
 		return
 	}
-	c.missing("your file does not fit the exercise: " + e.Msg)
+	c.missing("your file does not match what the exercise expects: " + e.Msg)
 }
 
 func (c *checker) missing(msg string) {

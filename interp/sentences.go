@@ -20,43 +20,44 @@ func rw(match, text string) rewrite { return rewrite{regexp.MustCompile("^" + ma
 
 var typeRewrites = []rewrite{
 	rw(`missing return`,
-		"the function can end without returning a value; end every way through it with a return"),
+		"missing return; every path through the function must end with a return statement"),
 	rw(`no new variables on left side of :=`,
-		"all variables on the left exist already; use = to give them new values"),
+		"no new variables on left side of :=; use = to assign to existing variables"),
 	rw(`(invalid operation: .*) \(mismatched types (.+) and (.+)\)`,
-		"$1: the sides have different types, $2 and $3; convert one of them"),
-	rw(`(non-boolean condition in .*)`, "$1: write a comparison, such as x != 0"),
+		"$1: mismatched types $2 and $3; convert one of the operands"),
+	rw(`(non-boolean condition in .*)`, "$1; use a comparison, such as x != 0"),
 	rw(`cannot assign to struct field (.+) in map`,
-		"a struct in a map cannot be changed in place, so $1 cannot be assigned to; copy the struct to a "+
-			"variable, change that, and store it back"),
+		"cannot assign to struct field $1 in map; copy the struct to a variable, change the copy, and store it back in the "+
+			"map"),
 	rw(`(assignment mismatch: .*)`,
-		"$1; write one variable for each value, or _ for one that is not wanted"),
+		"$1; use one variable for each value, or _ to discard a value"),
 	rw(`not enough arguments in call to (.+\.DeclareDepot)\n\thave \(.*\)\n\twant \(.*\)`,
-		"$1 lacks the depot's partitioner: Random, or HashBy(\"key\") for the records of a key together"),
+		`$1 requires a depot partitioner: Random, or HashBy("key") to keep records with the same key in one partition`),
 	rw(`((?:not enough|too many) arguments in call to [^\n]+)\n\thave (.*)\n\twant (.*)`,
-		"$1: it gets $2 and wants $3"),
+		"$1: have $2, want $3"),
 	rw(`((?:not enough|too many) return values)\n\thave (.*)\n\twant (.*)`,
-		"$1: there are $2, and the function promises $3"),
-	rw(`(cannot use nil as .+)`, "$1: this type has no nil"),
+		"$1: have $2, want $3"),
+	rw(`(cannot use nil as .+)`, "$1: this type cannot be nil"),
 	rw(`(invalid recursive type .*)`, "$1: a value would contain itself; use a pointer"),
 	rw(`(.*) \((?:value|variable|constant .*|no value) of type .*\) is not used`,
 		"the value of $1 is not used; assign it, or remove it"),
 	rw(`(in call to .*, )?(cannot infer \w+).*`,
-		"$1$2: Go cannot tell it from the arguments; write the type in brackets after the function's name"),
-	rw(`(.*) is not a type`, "$1 is not a type, and a type must stand here"),
-	rw(`missing init expr for const declaration`, "a constant needs a value"),
+		"$1$2 from the arguments; specify the type in square brackets after the function name"),
+	rw(`(.*) is not a type`, "$1 is not a type, but a type is required here"),
+	rw(`missing init expr for const declaration`, "missing value in constant declaration"),
 	rw(`(.*) \(type\) is not an expression`,
-		"$1 is a type, and a value must stand here; T{} or T(x) makes one"),
+		"$1 is a type, but a value is required here; create one with T{} or T(x)"),
 	rw(`declared and not used: (.*)`,
 		"$1 is declared and not used; use it, or remove it"),
 	rw(`(".*"(?: imported as \w+)?) (?:and not used|imported and not used)`,
 		"$1 is imported and not used; remove the import"),
 	rw(`package (\w+); expected package (\w+)`,
-		"this file belongs to package $1, and the one before to package $2; files of one program need one name"),
+		"this file is in package $1, but the previous file is in package $2; all files of a program must be in the same "+
+			"package"),
 	rw(`(initialization cycle: (\w+) refers to itself)`,
-		"$1: a function of dataflow calls itself with Self(...), not by its name"),
+		"$1; for recursion, a dataflow function must call Self(...) instead of its own name"),
 	rw(`too many arguments in conversion to rama\.Set`,
-		"Set is a type, and Set{...} a set; a variable gets a value with Out, as in Let(1).Out(\"*x\")"),
+		`Set is a type: write Set{...} to create a set; to bind a variable, use Out, as in Let(1).Out("*x")`),
 	rw(`label (.+) declared and not used`, "label $1 is declared and not used; remove it"),
 }
 
@@ -85,9 +86,9 @@ func advised(msg string) string {
 	case isNumber(from) && isNumber(to):
 		return fmt.Sprintf("%s; convert it with %s(%s)", msg, to, m[1])
 	case isNumber(from) && to == "string":
-		return msg + "; fmt.Sprint or strconv make a string of a number"
+		return msg + "; use fmt.Sprint or package strconv to convert a number to a string"
 	case from == "string" && isNumber(to):
-		return msg + "; strconv.Atoi or strconv.ParseFloat make a number of a string"
+		return msg + "; use strconv.Atoi or strconv.ParseFloat to convert a string to a number"
 	}
 	return msg
 }
@@ -113,17 +114,17 @@ func continued(msg, more, file string, at token.Position) string {
 	line := at.Line
 	switch {
 	case strings.HasPrefix(more, "other declaration of"):
-		if strings.Contains(msg, "is a name of the DSL") {
+		if strings.Contains(msg, "is already declared by the DSL") {
 			return msg
 		}
 		msg = strings.Replace(msg, " redeclared in this block", " is declared twice", 1)
 		if at.Filename != file {
-			return fmt.Sprintf("%s; the other one is in %s, on line %d: is one of the files a copy? All Go files of a "+
-				"folder are one program", msg, at.Filename, line)
+			return fmt.Sprintf("%s; the other declaration is in %s on line %d. All Go files in a folder form one program, so "+
+				"check whether one file is a copy of the other", msg, at.Filename, line)
 		}
-		return fmt.Sprintf("%s; the other one is on line %d", msg, line)
+		return fmt.Sprintf("%s; the other declaration is on line %d", msg, line)
 	case strings.HasPrefix(more, "previous case"):
-		return fmt.Sprintf("%s; it is already on line %d", msg, line)
+		return fmt.Sprintf("%s; the previous case is on line %d", msg, line)
 	}
 	return msg + "; " + more
 }
@@ -141,7 +142,7 @@ func dotImported(msg, dsl string) (string, bool) {
 	if m[3] == dsl || strings.HasPrefix(m[3], dsl+"/") {
 		whose = "the DSL"
 	}
-	return fmt.Sprintf("%s is a name of %s; call yours %s", m[1], whose, ownName(m[1])), true
+	return fmt.Sprintf("%s is already declared by %s; rename yours, for example to %s", m[1], whose, ownName(m[1])), true
 }
 
 // ownName proposes a name for what clashes with one of the DSL.

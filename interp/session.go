@@ -135,7 +135,7 @@ func (s *Session) statement(d *def) (Typed, []Problem, error) {
 	d.kind = running
 	if d.first == token.RETURN {
 		return Typed{}, []Problem{{File: d.shown, Line: d.line, Col: d.col, Kind: Type,
-			Message: "there is no function here to return from; a value alone is shown"}}, nil
+			Message: "return outside a function; to display a value, enter the expression by itself"}}, nil
 	}
 	switch stmt := f.Decls[0].(*ast.FuncDecl).Body.List[0].(type) {
 	case *ast.ExprStmt:
@@ -173,7 +173,7 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 		at := int(l.Pos()) - 1 - len(bodyHead)
 		msg := ""
 		if !ok {
-			msg = "a new variable is a name alone; = gives a value to what is there already"
+			msg = "the left side of := must be a name; use = to assign to an existing variable, field or element"
 		} else if m, taken := dotImported(fmt.Sprintf("%s already declared through dot-import of package rama (%q)", id.Name,
 			DSL), DSL); taken && exports(DSL, id.Name) {
 			msg = m
@@ -376,7 +376,7 @@ func (s *Session) broken(c *checker, olds []*def) map[*def]string {
 	for _, e := range c.raw {
 		if d := s.defAt(e.Pos); d != nil && out[d] == "" {
 			if out[d] = typeSentence(e.Msg); strings.HasPrefix(e.Msg, "undefined: ") {
-				out[d] = strings.TrimPrefix(e.Msg, "undefined: ") + " is not declared any more"
+				out[d] = strings.TrimPrefix(e.Msg, "undefined: ") + " is no longer declared"
 			}
 		}
 	}
@@ -384,7 +384,7 @@ func (s *Session) broken(c *checker, olds []*def) map[*def]string {
 		for _, n := range d.names {
 			if v, ok := c.pkg.Scope().Lookup(n.name).(*types.Var); ok && out[d] == "" && s.id(v) == d.id+"."+n.name &&
 				!s.kept.Fits(v) {
-				out[d] = "its type was declared anew"
+				out[d] = "its type was redeclared"
 			}
 		}
 	}

@@ -12,31 +12,31 @@ import (
 
 var syntaxRewrites = []rewrite{
 	rw(`expected declaration, found .*|non-declaration statement outside function body`,
-		"a statement stands outside a function; put it between the braces of one"),
-	rw(`expected '}', found 'EOF'`, "the file ends before every { has its }"),
+		"statement outside a function; move it into a function body"),
+	rw(`expected '}', found 'EOF'`, "unexpected end of file; a closing } is missing"),
 	rw(`expected ';', found (.*)`,
-		"$1 is not expected here; begin a new line before it, or close what comes before"),
+		"unexpected $1; start a new line before it, or check for an unclosed bracket"),
 	rw(`missing ',' before newline in (.*)`,
-		"the last line of the $1 needs a comma at its end when the closing bracket stands on a line of its own"),
+		"missing comma at the end of the $1; Go requires a trailing comma when the closing bracket is on the next line"),
 	rw(`missing ',' in (.*)`, "a comma is missing in this $1"),
 	rw(`expected operand, found (.*)`, "a value is missing before $1"),
 	rw(`expected 'package', found .*`,
 		"the file must begin with a package clause, such as package main"),
-	rw(`illegal character U\+0023 .*`, "a comment begins with // in Go, not with #"),
+	rw(`illegal character U\+0023 .*`, "Go comments start with //, not #"),
 	rw(`string literal not terminated`, "the string has no closing quote"),
 	rw(`raw string literal not terminated`, "the raw string has no closing backquote"),
 	rw(`rune literal not terminated`,
-		"a single quote begins one character; use double quotes for a string"),
+		"single quotes are for a single character; use double quotes for a string"),
 	rw(`more than one character in rune literal|illegal rune literal`,
-		"single quotes hold one character; use double quotes for a string"),
+		"single quotes are for a single character; use double quotes for a string"),
 	rw(`imports must appear before other declarations`,
-		"imports must stand before all other declarations"),
+		"imports must appear before other declarations"),
 	rw(`unexpected semicolon or newline before .*|unexpected newline, expected (.*)`,
-		"the line ends too early; { must stand on the line of its if, for or func"),
+		"unexpected newline; { must be on the same line as its if, for or func"),
 	rw(`expected boolean expression, found assignment .*`,
-		"a condition is needed here, and = assigns; == compares"),
+		"expected a condition but found an assignment; use == to compare"),
 	rw(`expected statement, found 'else'`,
-		"else must stand on the line of the } before it"),
+		"else must be on the same line as the preceding }"),
 }
 
 // lexical are errors in a single word or sign. What the parser finds after them comes of them.
@@ -84,15 +84,15 @@ func (c *checker) syntax(f File, list scanner.ErrorList) {
 			return
 		}
 		if zeros := bytes.Count(f.Text, []byte{0}); f.Text[i] == 0 && zeros < len(f.Text)/4 { // more are UTF-16
-			c.addAt(at, Syntax, "here is a NUL character, which no text has: delete it; your editor may not show it")
+			c.addAt(at, Syntax, "invalid NUL character, which your editor may not display; delete it")
 			return
 		}
-		c.addAt(at, Syntax, "the file is not in UTF-8, which Go reads: save it in your editor with the encoding UTF-8")
+		c.addAt(at, Syntax, "the file is not valid UTF-8, which Go requires; save it with UTF-8 encoding")
 		return
 	}
 	if at, ok := merged(f, list); ok {
-		c.addAt(at, Syntax, "here are two versions of the text, which git could not merge: keep what is right of both, and "+
-			"delete the lines that begin with <<<<<<<, ======= and >>>>>>>")
+		c.addAt(at, Syntax, "unresolved git merge conflict; keep the code you want and delete the lines that start with "+
+			"<<<<<<<, ======= and >>>>>>>")
 		return
 	}
 	told := c.pasted(f)

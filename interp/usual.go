@@ -72,7 +72,7 @@ func (c *checker) notImported(name string, pos token.Pos) (msg string, told bool
 	line, why := "", ""
 	if member := c.memberOf(name, pos); member != "" {
 		if ends.MatchString(name + "." + member) {
-			return name + "." + member + " ends the whole process, and is not offered here; " +
+			return name + "." + member + " is not available because it would terminate the whole process; " +
 				map[bool]string{false: "return an error from Main", true: leavesOut}[c.opts.Deployed], false
 		}
 		path := packageNamed(name, member)
@@ -81,7 +81,7 @@ func (c *checker) notImported(name string, pos token.Pos) (msg string, told bool
 		}
 		line, why = fmt.Sprintf("import %q", path), "package "+name+" is not imported"
 	} else if exports(DSL, name) && !c.importedAt(pos, DSL) {
-		line, why = fmt.Sprintf("import . %q", DSL), name+" is a name of the DSL, which is not imported"
+		line, why = fmt.Sprintf("import . %q", DSL), name+" is declared by the DSL, which is not imported"
 	} else if exports(DSL, name) && c.undotted(pos) {
 		return "", true // told at the import
 	} else {
@@ -136,7 +136,7 @@ func (c *checker) declaredBelow(name string, pos token.Pos) string {
 	}
 	for s := c.pkg.Scope().Innermost(pos); s != nil && s != c.pkg.Scope(); s = s.Parent() {
 		if o := s.Lookup(name); o != nil && o.Pos() > pos {
-			return fmt.Sprintf("%s is used before it is declared, on line %d; move that line up, above this one",
+			return fmt.Sprintf("%s is used before its declaration on line %d; move the declaration above this line",
 				name, c.fset.Position(o.Pos()).Line)
 		}
 	}

@@ -30,13 +30,13 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 	}
 	switch at := r.Grader[0].Name; {
 	case !syntax && !declares(r.Own, func(ast.Decl) bool { return true }):
-		return []dataflow.Mistake{{At: ownFile + ":1:1", Text: "nothing is defined here, and the grader judges what is: " +
-			"perhaps the file is not saved as a whole"}}, nil
+		return []dataflow.Mistake{{At: ownFile + ":1:1", Text: "the solution declares nothing for the grader to check; " +
+			"make sure the file was saved completely"}}, nil
 	case len(solution) > 0 && !syntax: // the grader misses what is wrong there
 		return solution, nil
 	case !syntax && !declares(r.Grader, isGrade):
-		return nil, []dataflow.Mistake{{At: at + ":1:1", Text: "func Grade(t *grade.T) is missing, which judges an answer: " +
-			"perhaps the file is not saved as a whole"}}
+		return nil, []dataflow.Mistake{{At: at + ":1:1", Text: "missing func Grade(t *grade.T), which checks an answer; " +
+			"make sure the file was saved completely"}}
 	}
 	return solution, grader
 }

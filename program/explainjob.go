@@ -30,7 +30,7 @@ func explainJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		result.Mistakes = mistakesOf(err)
 	}
 	if len(result.Mistakes)+len(explain) == 0 {
-		result.Note = "There is nothing to explain: no module, RamaFn or RamaOp is defined outside of functions."
+		result.Note = "Nothing to explain: the file defines no module, RamaFn or RamaOp at package level."
 	}
 	for i, f := range explain {
 		plan, err := f()

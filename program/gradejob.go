@@ -55,7 +55,7 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	checked, problems := interp.Check(files, options)
 	for _, p := range problems {
 		if p.File != "" && !own.has(p.File) {
-			return sendResult(l, grade.Result{Status: grade.CouldNotJudge, Reason: "the grader: " + p.Error()})
+			return sendResult(l, grade.Result{Status: grade.CouldNotJudge, Reason: "error in the grader: " + p.Error()})
 		}
 	}
 	if len(problems) > 0 {
@@ -65,15 +65,15 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	p, err := load(l, checked, own, l.Stdout())
 	if err != nil {
 		ms := shortMistakes(mistakesOf(err))
-		return sendResult(l, exercises.NotRun("it is defined without mistakes", "definition", ms...))
+		return sendResult(l, exercises.NotRun("its definitions are valid", "definition", ms...))
 	}
 	v, ok := p.Lookup("Grade")
 	if !ok {
-		return fmt.Errorf("the grader has no function Grade")
+		return fmt.Errorf("the grader has no Grade function")
 	}
 	grader, ok := v.Interface().(func(*grade.T))
 	if !ok {
-		return fmt.Errorf("the grader's Grade is a %s", v.Type())
+		return fmt.Errorf("the grader's Grade has type %s; expected func(*grade.T)", v.Type())
 	}
 	result := grade.Run(ctx, grader, grade.Options{
 		Seeds: r.Seeds, Folder: r.Folder,

@@ -114,6 +114,7 @@ func (g *Grader) interpreted(
 		out.Message = strings.Replace(out.Message, " at "+out.Pos, "", 1)
 		out.Pos = ""
 	}
-	v.Result = exercises.NotRun("it runs to its end", string(out.Kind), dataflow.Mistake{At: out.Pos, Text: out.Message})
+	v.Result = exercises.NotRun("it runs to "+
+		"completion", string(out.Kind), dataflow.Mistake{At: out.Pos, Text: out.Message})
 	return v, nil
 }

@@ -47,12 +47,12 @@ func (h *histories) run(ctx context.Context) (note string, err error) {
 		}
 		if err != nil {
 			happened = h.shorten(ctx, seed, happened)
-			nth := fmt.Sprintf("History %d of %d", h.Past.Done+1, h.Histories)
+			nth := fmt.Sprintf("Simulated run %d of %d", h.Past.Done+1, h.Histories)
 			if _, _, same := h.one(ctx, seed, happened, h.stdout); same != nil {
-				return nth + " fails. Run it again with " + again(seed, words(happened), len(happened) > 0), same
+				return nth + " failed. Reproduce it with " + again(seed, words(happened), len(happened) > 0), same
 			}
-			return nth + " failed, and did not when it was run again: the program does not do the same each time. Where " +
-				"one goroutine alone uses the cluster, a seed brings the same history.", err
+			return nth + " failed, but passed when it was repeated, so the program is not deterministic. A seed reproduces a " +
+				"run only if a single goroutine uses the cluster.", err
 		}
 		h.Past.add(faults, happened, plan)
 		if found := h.fails.All(runenv.HinderedWait); len(found) > 0 && h.Past.Again == "" {
@@ -86,21 +86,29 @@ func (p *past) add(faults, happened []task.Fault, plan *task.Plan) {
 
 // sentence tells of histories that all went well, and which faults none of them had; plan is that of the last.
 func (p *past) sentence(faults []task.Fault, plan *task.Plan) string {
-	s := fmt.Sprintf("All %d histories went well, with %d faults.", p.Done, p.Faults)
+	s := fmt.Sprintf("All %d simulated runs passed, with %s injected.", p.Done, faultCount(p.Faults))
 	if p.Again != "" {
-		s = fmt.Sprintf("The program returned no error in %d histories, with %d faults, but a topology fails at the end. "+
-			"Run it again with %s", p.Done, p.Faults, p.Again)
+		s = fmt.Sprintf("The program returned no error in %d simulated runs, with %s injected, but a topology was still "+
+			"failing at the end. Reproduce it with %s", p.Done, faultCount(p.Faults), p.Again)
 	}
 	never := slices.DeleteFunc(slices.Clone(faults), func(f task.Fault) bool { return slices.Contains(p.Happened, f) })
 	if plan != nil {
 		if missed := plan.Missed(never); missed != nil {
-			return s + "\nIn none of them was there what a fault names. In the last, " + missed.Error() + "."
+			return s + "\nSome of the requested faults did not occur in any run. In the last run, " + missed.Error() + "."
 		}
 	}
 	if len(faults) > 0 && p.Faults == 0 {
-		return s + "\nNothing went wrong in any of them, so they say nothing of faults."
+		return s + "\nNo fault occurred in any run, so fault handling was not tested."
 	}
 	return s
+}
+
+// faultCount is a number of faults in words.
+func faultCount(n int) string {
+	if n == 1 {
+		return "1 fault"
+	}
+	return fmt.Sprintf("%d faults", n)
 }
 
 // faults are those that are asked for.
@@ -114,9 +122,10 @@ func (r runRequest) faults() ([]task.Fault, error) {
 // wentWrong tells which of the faults there were, and which had no effect.
 func wentWrong(plan *task.Plan, faults []task.Fault) string {
 	happened := plan.Happened()
-	s := "What went wrong: " + words(happened) + "."
+	s := "Faults injected: " + words(happened) + "."
 	if once := plan.TakenOnce(); len(once) > 0 {
-		s += fmt.Sprintf("\nOf %q the second message was dropped: microbatches and queries take each one once.", words(once))
+		s += fmt.Sprintf("\nThe duplicate message from %q was discarded: microbatch and query topologies deduplicate "+
+			"messages.", words(once))
 	}
 	switch missed := plan.Missed(faults); {
 	case len(faults) == 0:
@@ -124,7 +133,7 @@ func wentWrong(plan *task.Plan, faults []task.Fault) string {
 	case missed != nil:
 		return s + "\n" + missed.Error() + "."
 	case len(happened) == 0:
-		return "Nothing went wrong in this history. --seeds 100 tries others."
+		return "No fault occurred in this run. Use --seeds 100 to try other seeds."
 	}
 	return s
 }
@@ -164,7 +173,7 @@ func (h *histories) shorten(ctx context.Context, seed uint64, faults []task.Faul
 
 func words(faults []task.Fault) string {
 	if len(faults) == 0 {
-		return "nothing"
+		return "none"
 	}
 	return task.FaultWords(faults)
 }

@@ -146,7 +146,7 @@ func mistakesOf(err error) []dataflow.Mistake {
 	case errors.As(err, &problem):
 		return mistakes([]interp.Problem{problem})
 	case errors.As(err, &te):
-		return []dataflow.Mistake{{At: te.At, Text: "the topology " + te.Topology + " failed: " + te.Text}}
+		return []dataflow.Mistake{{At: te.At, Text: "topology " + te.Topology + " failed: " + te.Text}}
 	case errors.As(err, &p) && !isDefinition(err):
 		return []dataflow.Mistake{{At: p.At(), Text: p.Message}}
 	}

@@ -79,13 +79,13 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 	var status *exec.ExitError
 	switch {
 	case limited.Err() != nil:
-		text := fmt.Sprintf("the program did not end within %v", o.Timeout)
+		text := fmt.Sprintf("the program did not finish within %v", o.Timeout)
 		if len(out.Hindered) > 0 {
 			text += topologyFails
 		}
 		out.Mistakes = []dataflow.Mistake{{Text: text}}
 	case errors.As(err, &status):
-		out.Mistakes = []dataflow.Mistake{{Text: fmt.Sprintf("the program ended with %v", status)}}
+		out.Mistakes = []dataflow.Mistake{{Text: fmt.Sprintf("the program failed: %v", status)}}
 	case err != nil:
 		return nil, err
 	}
@@ -125,7 +125,7 @@ type mainPackage struct {
 
 // nothingToRun is what is wrong with a file that has no Main, or one that is something else.
 func nothingToRun(name string) dataflow.Mistake {
-	return dataflow.Mistake{Text: "there is nothing to run: write func Main(ctx context.Context) error", At: name + ":1:1"}
+	return dataflow.Mistake{Text: "nothing to run: add func Main(ctx context.Context) error", At: name + ":1:1"}
 }
 
 // asMain makes a main package of a file and those beside it.

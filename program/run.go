@@ -63,7 +63,7 @@ type Outcome struct {
 }
 
 // ErrEnough is the cause of a context that ends a program, but not the interest in it: the outcome has what it did.
-var ErrEnough = errors.New("what the program did is enough")
+var ErrEnough = errors.New("the program was stopped early")
 
 // Run runs the Main of a Go file.
 func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
@@ -96,7 +96,7 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 	out, end := r.out, r.end
 	switch {
 	case end.Kind == sandbox.Cancelled && errors.Is(context.Cause(ctx), ErrEnough):
-		out.Cut = "The program was ended before it came to its own end."
+		out.Cut = "The program was stopped before it finished."
 		return out, nil
 	case end.Kind == sandbox.Cancelled:
 		return nil, context.Cause(ctx)
@@ -106,7 +106,7 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 		return nil, fmt.Errorf("the program could not be run: %s %s", end.Message, end.Stderr)
 	}
 	if len(out.Journal) >= journal.DefaultLimit {
-		out.Cut = fmt.Sprintf("The journal holds the first %d entries; there were more.", len(out.Journal))
+		out.Cut = fmt.Sprintf("The journal was truncated after the first %d entries.", len(out.Journal))
 		out.Note = out.Cut
 	}
 	if !r.loaded {
@@ -119,15 +119,14 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 		end.Message = whatItWaitsFor(end)
 	}
 	if end.Kind == sandbox.Deadline && strings.Contains(string(text), "OpenCluster(") {
-		end.Message += ". A call to a cluster waits, too, while a worker that it needs is gone: \"ramaworkshop modules\" " +
-			"says so"
+		end.Message += `. A call to a cluster also blocks while a worker it needs is down; check with "ramaworkshop modules"`
 	}
 	if o.Histories > 1 {
-		done, does := max(r.past.Done, req.Past.Done), "fails"
+		done, does := max(r.past.Done, req.Past.Done), "failed"
 		if end.Kind == sandbox.Deadline {
-			does = "does not come to its end"
+			does = "timed out"
 		}
-		out.Note = fmt.Sprintf("History %d of %d %s. Run it again with %s", done+1, o.Histories, does,
+		out.Note = fmt.Sprintf("Simulated run %d of %d %s. Reproduce it with %s", done+1, o.Histories, does,
 			again(max(o.Seed, 1)+uint64(done), o.Faults, o.Faults != ""))
 	}
 	out.Mistakes = []dataflow.Mistake{{At: end.Pos, Text: end.Message}}

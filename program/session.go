@@ -95,7 +95,7 @@ func (s *Session) start() (*Answer, error) {
 // Run runs a text. When ctx ends, so does what runs, and the session goes on.
 func (s *Session) Run(ctx context.Context, text string) (*Answer, error) {
 	if !utf8.ValidString(text) {
-		return &Answer{Mistakes: []dataflow.Mistake{{Text: "what was typed is not in UTF-8, which Go reads"}}}, nil
+		return &Answer{Mistakes: []dataflow.Mistake{{Text: "the input is not valid UTF-8, which Go requires"}}}, nil
 	}
 	s.n++
 	name := fmt.Sprintf("typed-%d", s.n)
@@ -242,11 +242,11 @@ func (s *Session) again(end sandbox.Outcome) (*Answer, error) {
 		return nil, context.Cause(s.ctx)
 	}
 	if end.Kind == sandbox.Broken || end.Kind == sandbox.Done || s.run == nil {
-		return nil, fmt.Errorf("the prompt has ended: %s %s", end.Message, end.Stderr)
+		return nil, fmt.Errorf("the prompt exited: %s %s", end.Message, end.Stderr)
 	}
 	out := &Answer{}
 	if end.Kind == sandbox.Cancelled {
-		out.Notes = append(out.Notes, "It did not stop by itself, and was ended.")
+		out.Notes = append(out.Notes, "The code did not respond to the interrupt and was killed.")
 	} else {
 		out.Mistakes = []dataflow.Mistake{{At: end.Pos, Text: short(end.Message)}}
 	}
@@ -256,20 +256,20 @@ func (s *Session) again(end sandbox.Outcome) (*Answer, error) {
 		return nil, err
 	}
 	if len(a.Mistakes) > 0 {
-		return nil, errors.New("the prompt cannot begin again: " + a.Mistakes[0].String())
+		return nil, errors.New("cannot restart the prompt: " + a.Mistakes[0].String())
 	}
-	note := "What you declared is there again."
+	note := "Your declarations were restored."
 	if len(ds) == 0 {
 		note = ""
 	}
 	if len(variables) > 0 {
-		note += " Gone: " + strings.Join(variables, ", ") + "."
+		note += " Variables lost: " + strings.Join(variables, ", ") + "."
 	}
 	if changeable {
-		note += " The variables of " + filepath.Base(s.o.Files[0].Name) + " are as at the beginning."
+		note += " The variables in " + filepath.Base(s.o.Files[0].Name) + " were reset to their initial values."
 	}
 	if s.o.Cluster == "" {
-		note += " c is a new cluster, without modules."
+		note += " c is now a new cluster with no modules."
 	}
 	out.Notes = append(append(out.Notes, strings.TrimSpace(note)), a.Notes...)
 	return out, nil

@@ -158,7 +158,7 @@ func (s *sessionOf) begin(ctx context.Context, r sessionRequest) error {
 		}
 	}
 	if p, err := s.Run("", own, func(interp.Typed) {}); len(p) > 0 || err != nil {
-		return fmt.Errorf("begin: %v %w", p, err)
+		return fmt.Errorf("start the prompt: %v %w", p, err)
 	}
 	s.renew(ctx)
 	var c *rama.Cluster
@@ -167,7 +167,7 @@ func (s *sessionOf) begin(ctx context.Context, r sessionRequest) error {
 			return err
 		}
 		if c, err = rama.OpenCluster(ctx, r.Cluster); err != nil {
-			out.Notes = append(out.Notes, "c is a cluster in this process: "+err.Error())
+			out.Notes = append(out.Notes, "Using an in-process cluster for c: "+err.Error())
 		}
 	}
 	if c == nil {
@@ -176,10 +176,10 @@ func (s *sessionOf) begin(ctx context.Context, r sessionRequest) error {
 	s.set("c", c)
 	gone, err := s.Restore(r.Definitions)
 	for _, g := range gone {
-		out.Notes = append(out.Notes, "Gone: "+g)
+		out.Notes = append(out.Notes, "Removed "+g)
 	}
 	if err != nil {
-		out.Notes = append(out.Notes, "What you declared is gone: "+err.Error())
+		out.Notes = append(out.Notes, "Your declarations could not be restored: "+err.Error())
 	}
 	out.Changes = s.changes()
 	return sendResult(s.l, out)
@@ -238,7 +238,7 @@ func (s *sessionOf) run(ctx context.Context, t typedText) error {
 	var lost error
 	problems, err := s.Run(t.Name, t.Text, func(r interp.Typed) {
 		for _, g := range r.Gone {
-			out.Notes = append(out.Notes, "Gone: "+g)
+			out.Notes = append(out.Notes, "Removed "+g)
 		}
 		for _, v := range r.Defined {
 			if at, ok := s.Variable(v); ok && at.Type() == reflect.TypeFor[error]() && !at.IsNil() {
@@ -263,7 +263,7 @@ func (s *sessionOf) reopen(ctx context.Context, files []exercises.File) error {
 	r, problems, err := s.Reopen(checkable(files))
 	out.Changed, out.Removed = r.Changed, r.Removed
 	for _, g := range r.Gone {
-		out.Notes = append(out.Notes, "Gone: "+g)
+		out.Notes = append(out.Notes, "Removed "+g)
 	}
 	out.Notes = append(out.Notes, s.asBefore(r.Changed)...)
 	return s.ended(ctx, out, problems, err)
@@ -286,7 +286,8 @@ func (s *sessionOf) asBefore(changed []string) (out []string) {
 			continue
 		}
 		if m, ok := at.Interface().(*rama.ModuleDef); ok && m != nil && slices.Contains(running, m.Name) {
-			out = append(out, fmt.Sprintf("%s runs as it was: c.Update(ctx, %s) takes the new one.", m.Name, name))
+			out = append(out, fmt.Sprintf("%s is still running the old definition. To deploy the new one, call c.Update(ctx, "+
+				"%s).", m.Name, name))
 		}
 	}
 	return out

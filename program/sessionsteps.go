@@ -55,7 +55,7 @@ func (s *Session) Steps() (*Steps, error) {
 	out.Entries, out.Before = got.entries[:head.Entries], got.entries[head.Entries:]
 	out.Source = s.sourceOf(out.Entries)
 	if head.More > 0 {
-		out.Note = fmt.Sprintf("These are the first %d entries; %d more are left out.", head.Entries, head.More)
+		out.Note = fmt.Sprintf("Showing the first %d entries (%d more omitted).", head.Entries, head.More)
 	}
 	return out, nil
 }

@@ -22,7 +22,7 @@ func (s *sessionOf) shown(v reflect.Value) Shown {
 	case time.Duration, time.Time:
 		return Shown{Text: fmt.Sprint(x)}
 	case *rama.Expr, *rama.IfStmt, *rama.LoopStmt:
-		return Shown{Text: "a part of dataflow, which runs among the arguments of Run"}
+		return Shown{Text: "a dataflow statement; pass it to Run to execute it"}
 	case *rama.TestPState:
 		if held, err := x.SelectOne(rama.Stay); err == nil {
 			return s.shown(reflect.ValueOf(&held).Elem())
@@ -42,16 +42,16 @@ func (s *sessionOf) shown(v reflect.Value) Shown {
 // modules tells what runs on a cluster.
 func (s *sessionOf) modules(c *rama.Cluster) string {
 	if c == nil {
-		return "no cluster"
+		return "a nil cluster"
 	}
 	names, err := c.Modules(s.ctx)
 	switch {
 	case err != nil:
 		return err.Error()
 	case len(names) == 0:
-		return "a cluster without modules"
+		return "a cluster with no modules"
 	}
-	return "a cluster with " + strings.Join(names, ", ")
+	return "a cluster running " + strings.Join(names, ", ")
 }
 
 // inGo tells of a value that Rama has not: as it prints itself, with its fields, or by its type.

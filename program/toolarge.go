@@ -27,8 +27,8 @@ func whileLoading(o sandbox.Outcome, name string, size int, limit time.Duration)
 		return o
 	}
 	o.Pos = ""
-	o.Message = fmt.Sprintf("%s is too large to be interpreted: its %s take %s; \"run\" and \"check\" compile it with "+
-		"--native, and a loop can make large data when the program runs", name, bytesText(size), what)
+	o.Message = fmt.Sprintf(`%s is too large to interpret: loading its %s takes %s; pass --native to "run" or "check" `+
+		"to compile it, or generate large data in a loop at run time", name, bytesText(size), what)
 	return o
 }
 

@@ -8,10 +8,10 @@ import (
 
 // until says when a call of the DSL returns that a program still waited for at its end.
 var until = map[string]string{
-	"rama.(*Cluster).WaitForMicrobatch": "it returns when the topology has processed so many records since it was " +
-		"launched first: are there fewer?",
-	"rama.(*Depot).Append": "it returns when every stream topology has processed the record; \"ramaworkshop step\" " +
-		"shows where it is",
+	"rama.(*Cluster).WaitForMicrobatch": "it returns once the topology has processed that many records since its first " +
+		"launch, so check that enough records were appended",
+	"rama.(*Depot).Append": `it returns once every stream topology has processed the record; use "ramaworkshop step" to ` +
+		"see how far the record got",
 }
 
 // whatItWaitsFor goes on the sentence about a program that did not end.
@@ -23,7 +23,7 @@ func whatItWaitsFor(end sandbox.Outcome) string {
 }
 
 // topologyFails goes on the sentence about a program that did not end while a topology failed.
-const topologyFails = "; a topology fails, so what the program waits for may never come"
+const topologyFails = "; a topology is failing, so the program may be waiting for a result that will never arrive"
 
 // whereTopologiesFail is whatItWaitsFor where topologies failed at that moment: who polls a PState waits for them, and
 // need not look elsewhere first.

@@ -17,4 +17,4 @@ var Module func(def any) (*engine.Module, error)
 var Path func(navs any) (*path.Compiled, error)
 
 // ErrNone is that of a value which is something else.
-var ErrNone = errors.New("it is nothing that package rama defines")
+var ErrNone = errors.New("the value was not created by package rama")

@@ -57,7 +57,7 @@ func lacks(at string, t *value.RecordType, key string) {
 		return
 	}
 	warned.lacks = append(warned.lacks, l)
-	text := fmt.Sprintf("the record is %s, which has no key %q, so this is nil", t.One(), key)
+	text := fmt.Sprintf("the record is %s, which has no key %q, so the result is nil", t.One(), key)
 	if like := near.Name(key, t.Fields); like != "" {
 		text += fmt.Sprintf("; did you mean %q?", like)
 	} else {

@@ -17,8 +17,8 @@ import (
 
 var (
 	oneSeed   = flag.Int64("seed", 0, "run the simulations with this seed only")
-	allSeeds  = flag.Int64("seeds", suite.Size[int64](24, 80), "how many seeds the simulations run with")
-	firstSeed = flag.Int64("first-seed", 1, "the first of these seeds")
+	allSeeds  = flag.Int64("seeds", suite.Size[int64](24, 80), "number of seeds to run the simulations with")
+	firstSeed = flag.Int64("first-seed", 1, "first seed to run")
 )
 
 // Faults are those of a seed: a little of everything, and of one kind more.
@@ -55,10 +55,10 @@ func Each(t *testing.T, f func(t *testing.T, seed int64, sim *task.Sim)) {
 	for seed := from; seed <= to && !t.Failed(); seed++ {
 		all = all.Plus(One(t, seed, f))
 	}
-	t.Logf("what went wrong: %+v", all)
+	t.Logf("faults injected: %+v", all)
 	if to-from >= 20 && (all.Crashes == 0 || all.Restarts == 0 || all.Drops == 0 || all.Delays == 0 ||
 		all.Clocks == 0) {
-		t.Errorf("too little went wrong for what the test says: %+v", all)
+		t.Errorf("too few faults were injected for the test to be meaningful: %+v", all)
 	}
 }
 
@@ -74,7 +74,7 @@ func One(t *testing.T, seed int64, f func(t *testing.T, seed int64, sim *task.Si
 	defer runenv.Set(old)
 	defer func() {
 		if t.Failed() {
-			t.Errorf("that was seed %d; -seed %d runs it alone", seed, seed)
+			t.Errorf("failed with seed %d; reproduce it with -seed %d", seed, seed)
 		}
 	}()
 	f(t, seed, sim)

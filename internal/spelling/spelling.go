@@ -27,7 +27,7 @@ var packed []byte
 var english = sync.OnceValue(func() map[string]bool {
 	text, err := io.ReadAll(flate.NewReader(bytes.NewReader(packed)))
 	if err != nil {
-		panic("spelling: the embedded words are broken: " + err.Error())
+		panic("spelling: the embedded word list is corrupt: " + err.Error())
 	}
 	out := make(map[string]bool, 70_000)
 	last := ""

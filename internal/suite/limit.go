@@ -23,6 +23,6 @@ func WithLimit(t testing.TB, first time.Duration, try func(limit time.Duration) 
 			t.Errorf("with a limit of %v: %v", limit, err)
 			return
 		}
-		t.Logf("retrying, because with a limit of %v: %v", limit, err)
+		t.Logf("retrying after a failure with a limit of %v: %v", limit, err)
 	}
 }

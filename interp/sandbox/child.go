@@ -68,7 +68,7 @@ func child(c config, jobs map[string]Job, ahead func()) int {
 	}
 	job := jobs[req.Job]
 	if job == nil {
-		return report(l, fmt.Errorf("no job %q", req.Job))
+		return report(l, fmt.Errorf("unknown job %q", req.Job))
 	}
 	go l.receive()
 	go watchMemory(uint64(c.MemoryMB)<<20, 10*time.Millisecond) // not while it waits: that would cost

@@ -54,7 +54,7 @@ func newFrames(r io.Reader, w io.Writer) *frames {
 
 func (f *frames) write(kind byte, data []byte) error {
 	if len(data) > maxFrame {
-		return fmt.Errorf("write frame: %d bytes are too many", len(data))
+		return fmt.Errorf("write frame: frame too large (%d bytes)", len(data))
 	}
 	f.begun.Add(1)
 	defer f.ended.Add(1)
@@ -74,7 +74,7 @@ func (f *frames) read() (Frame, error) {
 	}
 	n := binary.LittleEndian.Uint32(head[1:])
 	if n > maxFrame {
-		return Frame{}, fmt.Errorf("read frame: %d bytes are too many", n)
+		return Frame{}, fmt.Errorf("read frame: frame too large (%d bytes)", n)
 	}
 	// Room is made as the bytes come: a broken head may name any size.
 	data := make([]byte, min(n, firstRoom))

@@ -51,7 +51,7 @@ func (r *Run) judge() Outcome {
 			o.Pos = r.crash.At
 		}
 	case r.why == Cancelled:
-		o.Kind, o.Message = Cancelled, "the run was cancelled"
+		o.Kind, o.Message = Cancelled, "the run was canceled"
 	case r.why == Deadline || r.status() == exitDeadline:
 		if r.stuck != nil && r.stuck.At != "" {
 			o.Pos = r.stuck.At
@@ -97,24 +97,25 @@ func (r *Run) deadlineSentence(o Outcome) string {
 	}
 	switch {
 	case waits && r.stuck != nil && r.stuck.GoesOn: // such as a loop of calls that others answer
-		return fmt.Sprintf("the program did not end within %v: it went on until then, last%s; look for a loop whose "+
-			"condition never becomes false, or for more work than that time is enough for", r.limit, at(o.Pos))
+		return fmt.Sprintf("the program did not finish within %v: it was still making progress%s; look for an infinite "+
+			"loop, or for work that needs more time", r.limit, at(o.Pos))
 	case o.Waits != "" && !strings.HasPrefix(o.Waits, "sync.") && !r.stuck.Sleeps:
-		return fmt.Sprintf("the program did not end within %v: it waits%s for %s, which does not return", r.limit, at(o.Pos),
+		return fmt.Sprintf("the program did not finish within %v: it was blocked%s, waiting for %s to "+
+			"return", r.limit, at(o.Pos),
 			o.Waits[strings.LastIndexByte(o.Waits, '.')+1:])
 	case waits && r.stuck != nil && r.stuck.Sleeps:
-		return fmt.Sprintf("the program did not end within %v: it sleeps%s; look for a loop whose condition never "+
-			"becomes false, or for a sleep that is too long", r.limit, at(o.Pos))
+		return fmt.Sprintf("the program did not finish within %v: it was sleeping%s; look for an infinite loop or a sleep "+
+			"that is too long", r.limit, at(o.Pos))
 	case waits && r.stuck == nil && o.CPU > o.Elapsed/5+startCPU:
-		return fmt.Sprintf("the program did not end within %v: it worked for long, and waited%s at that moment; look for a "+
-			"loop whose condition never becomes false, or for a channel, a lock or a WaitGroup that nobody serves",
+		return fmt.Sprintf("the program did not finish within %v: it computed for a long time and was then blocked%s; look "+
+			"for an infinite loop, or for a channel, lock or WaitGroup that blocks forever",
 			r.limit, at(o.Pos))
 	case waits:
-		return fmt.Sprintf("the program did not end within %v: it waits%s for something that does not come; look for "+
-			"a channel, a lock or a WaitGroup that nobody serves", r.limit, at(o.Pos))
+		return fmt.Sprintf("the program did not finish within %v: it was blocked%s; look for a channel, lock or WaitGroup "+
+			"that blocks forever", r.limit, at(o.Pos))
 	}
-	return fmt.Sprintf("the program did not end within %v: it still ran%s; look for a loop whose condition never "+
-		"becomes false", r.limit, at(o.Pos))
+	return fmt.Sprintf("the program did not finish within %v: it was still running%s; look for an infinite "+
+		"loop", r.limit, at(o.Pos))
 }
 
 func at(pos string) string {
@@ -135,24 +136,25 @@ func (r *Run) lastWords(o Outcome) (Kind, string) {
 	}
 	switch {
 	case strings.Contains(text, "goroutine stack exceeds") || said == "stack overflow":
-		return StackOverflow, "functions called one another without end" + at(o.Pos) +
-			"; look for a recursion that never reaches its last case"
+		return StackOverflow, "stack overflow" + at(o.Pos) +
+			"; look for a recursive call that never reaches its base case"
 	case r.wantedMemory(said, text):
-		return Memory, fmt.Sprintf("the program wanted more than %d MB of memory%s; look for something that grows "+
-			"in a loop", or(r.box.MemoryMB, 512), at(o.Pos))
+		return Memory, fmt.Sprintf("the program exceeded the memory limit of %d MB%s; look for data that keeps growing in "+
+			"a loop", or(r.box.MemoryMB, 512), at(o.Pos))
 	case strings.HasPrefix(said, "concurrent map"):
-		return Crash, "several goroutines used one map at the same time" + at(o.Pos) +
-			", and one of them wrote to it; protect the map with a sync.Mutex"
+		return Crash, "concurrent map access" + at(o.Pos) +
+			": one goroutine wrote to a map while another was using it; protect the map with a sync.Mutex"
 	case strings.HasPrefix(said, "all goroutines are asleep"):
-		return Crash, "every goroutine waits for another" + at(o.Pos) + ": nobody can go on"
+		return Crash, "deadlock" + at(o.Pos) + ": all goroutines are blocked"
 	case strings.HasPrefix(said, "sync: "):
 		return Crash, said + at(o.Pos)
 	case said != "":
-		return Crash, "the program ended with a panic that nothing recovered" + at(o.Pos) + ": " + said
+		return Crash, "unrecovered panic" + at(o.Pos) + ": " + said
 	case r.killedByOthers():
-		return Memory, fmt.Sprintf("the operating system killed the program%s, most likely for its use of memory", at(o.Pos))
+		return Memory, fmt.Sprintf("the operating system killed the program%s, probably because it used too much "+
+			"memory", at(o.Pos))
 	}
-	return Broken, fmt.Sprintf("the child process ended without a result: %v", r.p.cmd.ProcessState)
+	return Broken, fmt.Sprintf("the child process exited without a result: %v", r.p.cmd.ProcessState)
 }
 
 func (r *Run) killedByOthers() bool {

@@ -24,7 +24,7 @@ func NewOutput(to io.Writer, limit int) *Output {
 
 const defaultOutputKB = 1024
 
-const tooMuch = "\n(the rest of the output is left out: the program has printed too much)\n"
+const tooMuch = "\n(output truncated: the program printed too much)\n"
 
 // Write implements io.Writer. What is too much does not fail for the program.
 func (o *Output) Write(b []byte) (int, error) {

@@ -8,7 +8,7 @@ import (
 )
 
 // ErrReplaced is why no child can be started: where this program was, there is another one by now, or none.
-var ErrReplaced = errors.New("it was installed anew, or removed, while it ran: end it and start it again")
+var ErrReplaced = errors.New("the executable was replaced or removed while it was running; quit and start it again")
 
 // program is the file of a program that runs.
 type program struct {
@@ -35,7 +35,7 @@ var self = func() program {
 // its parent.
 func (p program) find() (string, error) {
 	if p.file == nil {
-		return "", errors.New("the program's own file cannot be found")
+		return "", errors.New("cannot find the running executable")
 	}
 	now, err := os.Stat(p.path)
 	if err != nil || !os.SameFile(now, p.file) || now.Size() != p.file.Size() || !now.ModTime().Equal(p.file.ModTime()) {

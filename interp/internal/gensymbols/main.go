@@ -22,7 +22,7 @@ import (
 func main() {
 	log.SetFlags(0)
 	log.SetPrefix("gensymbols: ")
-	dir := flag.String("dir", "internal/symbols", "the folder of package symbols")
+	dir := flag.String("dir", "internal/symbols", "directory of the symbols package")
 	flag.Parse()
 	if err := generate(*dir, Offered); err != nil {
 		log.Fatal(err)

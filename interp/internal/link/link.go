@@ -161,7 +161,7 @@ func (l *linker) syms() error {
 	for i, s := range l.unit.Syms {
 		v := l.symbol(s)
 		if !v.IsValid() {
-			return fmt.Errorf("%s.%s is not offered by the interpreter", s.Path, s.Name)
+			return fmt.Errorf("%s.%s is not available in the interpreter", s.Path, s.Name)
 		}
 		l.vals[fmt.Sprintf("F%d", i)] = v
 	}
@@ -207,7 +207,7 @@ func (l *linker) conversions() {
 			func(in []reflect.Value) []reflect.Value {
 				v, ok := l.host.Adapt(in[0].Interface(), it)
 				if !ok && !in[0].IsNil() {
-					panic(fmt.Errorf("interp: %v does not become %v", in[0].Elem().Type(), it))
+					panic(fmt.Errorf("interp: cannot convert %v to %v", in[0].Elem().Type(), it))
 				}
 				return []reflect.Value{asInterface(v, it)}
 			})

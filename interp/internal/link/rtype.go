@@ -345,6 +345,6 @@ func (b *builder) compiled(n *types.Named) reflect.Type {
 	if r := symbols.FindType(path, name); r != nil && n.TypeArgs().Len() == 0 {
 		return r
 	}
-	b.fail("type %s is not offered by the interpreter", lower.TypeString(n))
+	b.fail("type %s is not available in the interpreter", lower.TypeString(n))
 	return anyRtype
 }

@@ -175,8 +175,8 @@ func (f *fun) lvalue(e ast.Expr, fix bool) lvalue {
 }
 
 func (f *fun) refuseCompiled(e ast.Expr) {
-	f.refuse(e.Pos(), "variable %s belongs to a package that is already compiled and cannot be assigned to; "+
-		"keep the value in a variable of your own", types.ExprString(e))
+	f.refuse(e.Pos(), "cannot assign to variable %s, which belongs to a precompiled package; use a variable of your "+
+		"own", types.ExprString(e))
 }
 
 // kept is a value inside a place: as it is now with fix, or to be read later.

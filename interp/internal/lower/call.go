@@ -130,7 +130,7 @@ func (f *fun) static(fn ast.Expr) (callee, bool) {
 		return callee{name: f.l.function(src, args), obj: src, targs: args}, true
 	}
 	if o.Signature().TypeParams().Len() > 0 || !f.l.cfg.Compiled(pkgPath(o), o.Name()) {
-		f.refuse(fn.Pos(), "%s.%s is not offered by the interpreter", o.Pkg().Name(), o.Name())
+		f.refuse(fn.Pos(), "%s.%s is not available in the interpreter", o.Pkg().Name(), o.Name())
 		return callee{name: "Missing", variadic: true}, true
 	}
 	return callee{name: f.l.sym(pkgPath(o), o.Name()), variadic: true, compiled: true, path: pkgPath(o), obj: o}, true

@@ -239,7 +239,7 @@ func (lo *local) set(val string) string {
 
 // unknown refuses what lowering has no case for. No program is known that gets here.
 func (f *fun) unknown(n ast.Node) {
-	f.refuse(n.Pos(), "the interpreter has no way to run this %s; please report it together with the file",
+	f.refuse(n.Pos(), "the interpreter does not support this %s; please report it and include the file",
 		strings.TrimPrefix(fmt.Sprintf("%T", n), "*ast."))
 }
 

@@ -80,7 +80,7 @@ func (x *interfaces) adapt(from, to types.Type, f *fun, at ast.Node) {
 	x.l.iface(to)
 	for m := range to.Underlying().(*types.Interface).Methods() {
 		if !m.Exported() {
-			f.refuse(at.Pos(), "a type of your own cannot stand in for %s here", TypeString(to))
+			f.refuse(at.Pos(), "a user-defined type cannot be used as %s here", TypeString(to))
 			return
 		}
 	}

@@ -26,10 +26,11 @@ var stubbed struct {
 }
 
 // errFull says that there are no stubs left.
-var errFull = errors.New("the program's types have more methods than the interpreter has room for")
+var errFull = errors.New("the program's types have more methods than the interpreter supports")
 
 // errProcessor says that there are none.
-var errProcessor = fmt.Errorf("on %s the interpreter has no methods; --native runs the program with Go's compiler",
+var errProcessor = fmt.Errorf("the interpreter does not support methods on %s; use --native to run the program with "+
+	"the Go compiler",
 	runtime.GOARCH)
 
 // stub is the address of code that goes on as fn.
