@@ -55,7 +55,7 @@ func processed(c *client.Opened, module, depot string) (string, error) {
 		return slices.ContainsFunc(sources, func(s task.Source) bool { return p.Depots[s.Depot].Name == depot })
 	}
 	if slices.ContainsFunc(p.Streams, func(s task.Stream) bool { return reads(s.Sources) }) {
-		return "The record is stored and processed.", nil
+		return "The record was stored and processed.", nil
 	}
 	var later []string
 	for _, m := range p.Microbatches {
@@ -64,9 +64,9 @@ func processed(c *client.Opened, module, depot string) (string, error) {
 		}
 	}
 	if len(later) == 0 {
-		return "The record is stored. No topology of the module reads the depot.", nil
+		return "The record was stored. No topology in the module reads this depot.", nil
 	}
-	return fmt.Sprintf("The record is stored. It is processed in one of the next microbatches of %s.",
+	return fmt.Sprintf("The record was stored. It will be processed in an upcoming microbatch of %s.",
 		strings.Join(later, " and ")), nil
 }
 
@@ -74,15 +74,23 @@ func newAppend() *cobra.Command {
 	came := ""
 	var sent atomic.Bool
 	cmd := calling(&cobra.Command{
-		Use: "append MODULE '*DEPOT' JSON", Short: "Append a record to a depot of a cluster",
-		Long: "Append a record to a depot of a cluster, and wait until the stream topologies have processed it. What they\n" +
-			"return is printed.\n\n" +
-			"The exit status is 1 when the record is stored, but could not be processed yet: sent again, it would be there\n" +
-			"twice. It is 2 when nothing was stored, and 3 when that is not known.\n\n" +
-			"A record of one of the module's own types is written as in its program.",
+		Use: "append MODULE '*DEPOT' JSON", Short: "Append a record to a depot",
+		Long: `Append a record to a depot, wait until the stream topologies have processed it,
+and print their return values.
+
+Write the record as JSON. To append one of the module's own types, write it as
+you would in the module's Go source.
+
+Exit status:
+
+  0  The record was stored, and the stream topologies have processed it.
+  1  The record was stored, but has not been processed. Do not resend it: that
+     would create a duplicate.
+  2  The record was not stored.
+  3  The outcome is unknown. Resending the record may create a duplicate.`,
 		Example: "  ramaworkshop append Words '*words' '\"hello\"'\n" +
 			"  ramaworkshop append Users '*users' '{\"name\": \"Alice\", \"age\": 30}'\n" +
-			"  ramaworkshop append TodoApp '*userDepot' 'CreateUser{NewUUID(), \"alice\", \"Alice\"}'",
+			"  ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), \"alice\", \"Alice\"}'",
 	}, 3, 3, func(ctx context.Context, c *client.Opened, args []string) (map[string]any, error) {
 		if err := depotOf(c, args[0], args[1]); err != nil {
 			return nil, err
@@ -116,7 +124,7 @@ func newAppend() *cobra.Command {
 			_, err := fmt.Fprintln(w, came)
 			return err
 		}
-		fmt.Fprintln(w, "The record is stored and processed. The topologies return:")
+		fmt.Fprintln(w, "The record was stored and processed. The topologies returned:")
 		for _, name := range slices.Sorted(maps.Keys(returned)) {
 			printLine(w, "  %s  %v", name, returned[name])
 		}
@@ -149,7 +157,7 @@ func failedAppend(err error, sent bool, module ...string) error {
 	case f.Stored == nil:
 		return &failure{errors.New(text), exitBroken, f}
 	case *f.Stored:
-		return &failure{fmt.Errorf("%s\n\"ramaworkshop status %s\" says whether it is tried again", text,
+		return &failure{fmt.Errorf("%s\nRun \"ramaworkshop status %s\" to see whether the record is being retried.", text,
 			shell.Quote(module[0])), exitNotYet, f}
 	}
 	return &failure{errors.New(text), exitUsage, f}

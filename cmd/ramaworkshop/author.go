@@ -20,9 +20,12 @@ import (
 
 func newCourse(f *flags) *cobra.Command {
 	return &cobra.Command{
-		Use: "course SOURCE [FOLDER]", Short: "Take a course that somebody has written",
-		Long: "Take a course that somebody has written. SOURCE is its folder, or a zip archive of it; FOLDER becomes its\n" +
-			"workshop folder, with a progress of its own (default: ramaworkshop-NAME beside the usual one).",
+		Use: "course SOURCE [FOLDER]", Short: "Create a workshop folder for a custom course",
+		Long: `Create a workshop folder for a custom course. SOURCE is the course's directory,
+or a zip archive of it.
+
+FOLDER is the new workshop folder, which tracks its own progress. It defaults to
+~/ramaworkshop-NAME, where NAME is the base name of SOURCE.`,
 		Args:    cobra.RangeArgs(1, 2),
 		Example: "  ramaworkshop course my-course\n  ramaworkshop course ~/Downloads/queues.zip ~/queues",
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -45,7 +48,8 @@ func newCourse(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "The course is in %s: %s, %s.\nType: ramaworkshop %s\n", folder.Dir,
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Installed the course in %s (%s, %s).\n"+
+				"To start it, run: ramaworkshop %s\n", folder.Dir,
 				many(len(folder.Chapters), "chapter"), many(len(folder.Catalog.Exercises), "exercise"), folder.Dir)
 			return err
 		},
@@ -53,14 +57,22 @@ func newCourse(f *flags) *cobra.Command {
 }
 
 func newAuthor() *cobra.Command {
-	cmd := &cobra.Command{Use: "author", Short: "Write exercises of your own", Args: cobra.NoArgs}
+	cmd := &cobra.Command{
+		Use: "author", Short: "Create and validate your own exercises", Args: cobra.NoArgs,
+		Long: `Create and validate the exercises of your own course. A course is a directory of
+chapters, which learners install with "ramaworkshop course".`,
+		Example: "  ramaworkshop author new my-course/01-basics/01-count-words\n  ramaworkshop author check my-course",
+	}
 	cmd.AddCommand(newAuthorNew(), newAuthorCheck())
 	return cmd
 }
 
 func newAuthorNew() *cobra.Command {
 	return &cobra.Command{
-		Use: "new COURSE/CHAPTER/EXERCISE", Short: "Begin an exercise, with files that work", Args: cobra.ExactArgs(1),
+		Use: "new COURSE/CHAPTER/EXERCISE", Short: "Create an exercise from a template", Args: cobra.ExactArgs(1),
+		Long: `Generate a working exercise for you to edit: its task, start file, solution,
+grader and lesson. The course and chapter directories are created if they do not
+exist.`,
 		Example: "  ramaworkshop author new my-course/01-basics/01-count-words",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			wrote, err := exercises.New(args[0])
@@ -68,7 +80,7 @@ func newAuthorNew() *cobra.Command {
 				return err
 			}
 			course := filepath.Dir(filepath.Dir(filepath.Clean(args[0])))
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "  %s\nChange them, then type: ramaworkshop author check %s\n",
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "  %s\nEdit these files, then run: ramaworkshop author check %s\n",
 				strings.Join(wrote, "\n  "), course)
 			return err
 		},
@@ -78,10 +90,16 @@ func newAuthorNew() *cobra.Command {
 func newAuthorCheck() *cobra.Command {
 	seeds := 200
 	cmd := &cobra.Command{
-		Use: "check COURSE [EXERCISE...]", Short: "Check that the exercises of a course do what they should",
-		Long: "Check the exercises of a course: a start file is not yet right, and something says why; the solution and\n" +
-			"what is right beside it pass in many histories, and compiled; each wrong answer gets its own finding.\n" +
-			"The texts are read for wrong words, links and names that lead nowhere, and lines wider than the screen.",
+		Use: "check COURSE [EXERCISE...]", Short: "Validate the exercises of a course",
+		Long: `Validate the named exercises of a course, or all of them:
+
+  - Each start file must fail, with a finding that explains why.
+  - The solution and the other correct answers must pass with every seed, and
+    also when they are compiled with Go.
+  - Each wrong answer must produce its expected finding.
+
+The course's text is checked for misspelled words, broken links, unknown names,
+and lines that are too wide for the screen.`,
 		Args: cobra.MinimumNArgs(1), Example: "  ramaworkshop author check my-course",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			course, err := workshop.ReadDraft(args[0])
@@ -108,14 +126,14 @@ func newAuthorCheck() *cobra.Command {
 				what string
 				*checkFlags
 			}{
-				{"Starts and wrong answers:", &checkFlags{starts: true, wrong: true}},
+				{"Start files and wrong answers:", &checkFlags{starts: true, wrong: true}},
 				{fmt.Sprintf("Solutions, with %s:", many(seeds, "seed")), &checkFlags{solutions: true, seeds: seeds}},
 				{"Solutions, compiled:", &checkFlags{solutions: true, native: true, seeds: min(seeds, 20)}},
 			}
 			bad := d.bad
 			for _, r := range rounds {
 				if _, err := exec.LookPath("go"); r.native && err != nil {
-					fmt.Fprintln(w, "The solutions are not compiled: there is no go command.")
+					fmt.Fprintln(w, "Skipped compiling the solutions: the go command was not found.")
 					break
 				}
 				fmt.Fprintln(w, r.what)
@@ -131,16 +149,16 @@ func newAuthorCheck() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().IntVar(&seeds, "seeds", seeds, "with how many seeds solutions have to pass, each another history")
+	cmd.Flags().IntVar(&seeds, "seeds", seeds, "number of seeds that each solution must pass with")
 	return cmd
 }
 
 // notIn is the error of an exercise that a course does not have.
 func notIn(c *exercises.Catalog, id string) error {
 	if like := near.Name(id, c.IDs()); like != "" {
-		return fmt.Errorf("there is no exercise %q in the course; did you mean %q?", id, like)
+		return fmt.Errorf("the course has no exercise %q; did you mean %q?", id, like)
 	}
-	return fmt.Errorf("there is no exercise %q in the course; it has %s", id, strings.Join(c.IDs(), ", "))
+	return fmt.Errorf("the course has no exercise %q; its exercises are: %s", id, strings.Join(c.IDs(), ", "))
 }
 
 // noCourse is the error of something that cannot be read as a course. An exercise, or a chapter, is in one.
@@ -157,14 +175,15 @@ func noCourse(source string, err error) error {
 			continue
 		}
 		if course.Catalog.Find(id) != nil {
-			return fmt.Errorf("%s is an exercise, and its course stands before it: ramaworkshop author check %s %s", source,
+			return fmt.Errorf("%s is an exercise, not a course; "+
+				"specify the course first: ramaworkshop author check %s %s", source,
 				shellPath(abs), id)
 		}
 		if _, serr := os.Stat(source); serr != nil {
-			return fmt.Errorf("%w; the course is named before it: ramaworkshop author check %s EXERCISE",
+			return fmt.Errorf("%w\nSpecify the course first: ramaworkshop author check %s EXERCISE",
 				notIn(course.Catalog, id), shellPath(abs))
 		}
-		return fmt.Errorf("%s is a part of the course %s: ramaworkshop author check %s", source, abs, shellPath(abs))
+		return fmt.Errorf("%s is only part of the course %s; run: ramaworkshop author check %s", source, abs, shellPath(abs))
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -177,8 +196,8 @@ func noCourse(source string, err error) error {
 		}
 	}
 	if like := near.Name(filepath.Clean(source), folders); like != "" {
-		return fmt.Errorf("there is no %s; did you mean %s?", source, like)
+		return fmt.Errorf("%s not found; did you mean %s?", source, like)
 	}
-	return fmt.Errorf("there is no %s: a course is a folder with chapters, or a zip archive of it; \"ramaworkshop author "+
-		"new my-course/01-basics/01-count-words\" begins one", source)
+	return fmt.Errorf("%s not found: expected a course directory or a zip archive of one. "+
+		"To create a course, run \"ramaworkshop author new my-course/01-basics/01-count-words\"", source)
 }

@@ -51,7 +51,7 @@ func checkCatalog(
 				}
 				fmt.Fprintf(w, "    %s\n", r.Problem)
 				if v.Reason != "" { // which an author can mend, and a learner cannot
-					fmt.Fprintf(w, "    Its grader could not judge it:\n      %s\n", wrapped(v.Reason))
+					fmt.Fprintf(w, "    The grader could not grade this file:\n      %s\n", wrapped(v.Reason))
 					v.Reason = ""
 				}
 				fmt.Fprint(w, verdictText(file, &v, comparer(w, false)))
@@ -69,9 +69,9 @@ func checkCatalog(
 		return exit(exitNotYet)
 	}
 	if bad > 0 {
-		fmt.Fprintf(w, "%d files are not as they should be.\n", bad)
+		fmt.Fprintf(w, "%s did not give the expected result.\n", many(bad, "file"))
 		return exit(exitNotYet)
 	}
-	fmt.Fprintln(w, "All as it should be.")
+	fmt.Fprintln(w, "All files gave the expected result.")
 	return nil
 }

@@ -26,10 +26,16 @@ type checkFlags struct {
 func newCheck(f *flags) *cobra.Command {
 	c := &checkFlags{}
 	cmd := &cobra.Command{
-		Use: "check [ID...]", Short: "Grade your files",
-		Long: "Grade files of the workshop folder: those that are named, by exercise or path; else the one whose\n" +
-			"folder is the current one, or the next that is not passed.\n\n" +
-			"--solutions, --starts and --wrong are for authors: they check the exercises themselves.",
+		Use: "check [ID...]", Short: "Grade your exercises",
+		Long: `Grade exercises in the workshop folder. Name them by ID or by path. Without
+arguments, grade the exercise in the current directory, or else the next
+exercise that you have not passed.
+
+The exit status is 0 if all of them passed, 1 if one has not passed yet, 2 for a
+usage or environment error, and 3 if one could not be graded.
+
+The flags --solutions, --starts and --wrong are for authors. They test the
+built-in exercises instead of your files.`,
 		Example:           "  ramaworkshop check\n  ramaworkshop check mend-the-counts\n  ramaworkshop check --all --json",
 		ValidArgsFunction: f.completeExercises,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -44,13 +50,13 @@ func newCheck(f *flags) *cobra.Command {
 			return checkFolder(cmd, f, g, c, args)
 		},
 	}
-	cmd.Flags().BoolVar(&c.all, "all", false, "all exercises")
-	cmd.Flags().BoolVar(&c.json, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&c.all, "all", false, "grade all exercises")
+	cmd.Flags().BoolVar(&c.json, "json", false, "print the output as JSON")
 	cmd.Flags().BoolVar(&c.native, "native", false, "grade with the Go compiler instead of the interpreter")
-	cmd.Flags().BoolVar(&c.solutions, "solutions", false, "every solution passes")
-	cmd.Flags().BoolVar(&c.starts, "starts", false, "every start file is not yet right")
-	cmd.Flags().BoolVar(&c.wrong, "wrong", false, "every wrong answer gets its own finding")
-	cmd.Flags().IntVar(&c.seeds, "seeds", 1, "with how many seeds each file is run")
+	cmd.Flags().BoolVar(&c.solutions, "solutions", false, "verify that every reference solution passes")
+	cmd.Flags().BoolVar(&c.starts, "starts", false, "verify that no start file passes")
+	cmd.Flags().BoolVar(&c.wrong, "wrong", false, "verify that every wrong answer produces its expected finding")
+	cmd.Flags().IntVar(&c.seeds, "seeds", 1, "number of seeds to run each file with")
 	return cmd
 }
 
@@ -61,9 +67,10 @@ func (c *checkFlags) ofCatalog() bool { return c.solutions || c.starts || c.wron
 func (c *checkFlags) fit(args []string) error {
 	switch {
 	case c.all && len(args) > 0:
-		return fmt.Errorf("--all checks all exercises, and %q names some: leave one of them out", args)
+		return fmt.Errorf("--all cannot be combined with exercise arguments, but got %q", args)
 	case c.all && c.ofCatalog():
-		return errors.New("--all is for your files; --solutions, --starts and --wrong check all exercises by themselves")
+		return errors.New("--all cannot be combined with --solutions, --starts or --wrong, " +
+			"which check all exercises by default")
 	}
 	return nil
 }
@@ -91,7 +98,7 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 		f.sayWhere(cmd, folder)
 	}
 	if len(es) == 0 && !c.json {
-		fmt.Fprintln(w, "Every exercise is passed or left out; --all checks them again.")
+		fmt.Fprintln(w, "You have passed or skipped every exercise. Use --all to grade them again.")
 		return nil
 	}
 	vs := []*exercises.Verdict{}
@@ -115,7 +122,7 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 		err = printJSON(w, checkReport{1, vs})
 	}
 	if err == nil && unrecorded != nil {
-		err = fmt.Errorf("the verdict could not be recorded: %w", unrecorded)
+		err = fmt.Errorf("could not save the result: %w", unrecorded)
 		if c.json { // which is printed
 			fmt.Fprintln(cmd.ErrOrStderr(), "ramaworkshop:", err)
 			err = exit(exitUsage)

@@ -33,7 +33,7 @@ func calling[A any](cmd *cobra.Command, least, most int,
 	cmd.ValidArgsFunction = completed(r, of...)
 	asJSON := false
 	r.add(cmd)
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		var none *pflag.NotExistError
 		if errors.As(err, &none) && none.GetSpecifiedShortnames() != "" &&
@@ -42,7 +42,7 @@ func calling[A any](cmd *cobra.Command, least, most int,
 			for _, a := range append(cmd.Flags().Args(), "-"+none.GetSpecifiedShortnames()) {
 				typed += " " + shell.Quote(a)
 			}
-			return fmt.Errorf("a number below 0 stands behind two dashes, as in: %s", typed)
+			return fmt.Errorf("put -- before the arguments to pass a negative number: %s", typed)
 		}
 		return cmd.Parent().FlagErrorFunc()(cmd, err)
 	})
@@ -97,13 +97,13 @@ func miscounted(cmd *cobra.Command, args []string, most int) error {
 	_, want, _ := strings.Cut(cmd.Use, " ")
 	example, _, _ := strings.Cut(strings.TrimSpace(cmd.Example), "\n")
 	if len(args) == 0 {
-		return fmt.Errorf("%q needs %s, as in: %s", cmd.CommandPath(), want, example)
+		return fmt.Errorf("%q requires %s\nExample: %s", cmd.CommandPath(), want, example)
 	}
 	s := fmt.Sprintf("%q takes %s, but got %q", cmd.CommandPath(), want, args)
 	if len(args) > most || strings.Contains(want, "'") {
-		s += "; the shell changes names with * and $, and parts values at spaces, unless they stand between single quotes"
+		s += "\nUse single quotes so that the shell does not expand * and $ or split values at spaces."
 	}
-	return fmt.Errorf("%s, as in: %s", s, example)
+	return fmt.Errorf("%s\nExample: %s", s, example)
 }
 
 // depotOf checks the name of a depot of a module.
@@ -127,7 +127,7 @@ func runs(ctx context.Context, c *client.Opened, module string) (*conductor.Inst
 	}
 	i := m.Now()
 	if i == nil {
-		return nil, fmt.Errorf("module %s does not run: %s", module, m.Reason)
+		return nil, fmt.Errorf("module %s is not running: %s", module, m.Reason)
 	}
 	return i, nil
 }
@@ -165,10 +165,12 @@ func newSelect() *cobra.Command {
 	pkey := ""
 	var cmd *cobra.Command
 	cmd = calling(&cobra.Command{
-		Use: "select MODULE '$$PSTATE' PATH", Short: "Look into a PState of a cluster",
-		Long: "Look into a PState of a cluster: each value that the path visits is printed on a line.\n\n" +
-			"PATH is written as in programs, with commas between its navigators. A UUID stands without quotes. The path\n" +
-			"begins with Key, which says in which partition to look, unless --pkey does.",
+		Use: "select MODULE '$$PSTATE' PATH", Short: "Read values from a PState",
+		Long: `Read from a PState, and print each value that PATH visits on its own line.
+
+Write PATH as you would in Go, with commas between the navigators. Write UUIDs
+without quotes. The path must start with Key, which determines the partition to
+read, unless you choose the partition with --pkey.`,
 		Example: "  ramaworkshop select Words '$$counts' 'Key(\"hello\")'\n" +
 			"  ramaworkshop select Users '$$users' 'Key(\"alice\"), MapVals'\n" +
 			"  ramaworkshop select Words '$$counts' 'Subselect(All)' --pkey '\"hello\"'",
@@ -191,13 +193,13 @@ func newSelect() *cobra.Command {
 		}
 		vs, err := c.Select(ctx, args[0], args[1], p, key)
 		if errors.Is(err, engine.ErrUnroutable) {
-			return nil, fmt.Errorf("%w, which is --pkey KEY here", err)
+			return nil, fmt.Errorf("%w (on the command line, use --pkey KEY)", err)
 		}
 		if errors.As(err, new(*task.Failure)) && schema != nil {
-			return nil, fmt.Errorf("%w\n%s is %s", err, args[1], schema)
+			return nil, fmt.Errorf("%w\nThe schema of %s is %s", err, args[1], schema)
 		}
 		if why := shell.Astray(schema, p.Nav()); why != "" && err == nil {
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s is %s: %s\n", args[1], schema, why)
+			fmt.Fprintf(cmd.ErrOrStderr(), "The schema of %s is %s: %s\n", args[1], schema, why)
 		}
 		out := make([]printed, len(vs))
 		for i, v := range vs {
@@ -206,7 +208,7 @@ func newSelect() *cobra.Command {
 		return out, err
 	}, func(cmd *cobra.Command, vs []printed) error {
 		if len(vs) == 0 {
-			fmt.Fprintln(cmd.ErrOrStderr(), "The path visits nothing.")
+			fmt.Fprintln(cmd.ErrOrStderr(), "The path matched no values.")
 		}
 		for _, v := range vs {
 			if _, err := fmt.Fprintln(cmd.OutOrStdout(), v); err != nil {
@@ -215,14 +217,15 @@ func newSelect() *cobra.Command {
 		}
 		return nil
 	}, pstates, schemas)
-	cmd.Flags().StringVar(&pkey, "pkey", "", "look in the partition of this key, which is JSON")
+	cmd.Flags().StringVar(&pkey, "pkey", "", "read from the partition of this partitioning key (JSON)")
 	return cmd
 }
 
 func newQuery() *cobra.Command {
 	return calling(&cobra.Command{
-		Use: "query MODULE QUERY ARGUMENT...", Short: "Ask a query topology of a cluster",
-		Long:    "Ask a query topology of a cluster. The arguments are JSON, as many as the query takes.",
+		Use: "query MODULE QUERY ARGUMENT...", Short: "Invoke a query topology",
+		Long: `Invoke a query topology and print its result. Pass one JSON value for each
+parameter of the query.`,
 		Example: "  ramaworkshop query Words total '[\"hello\", \"world\"]'",
 	}, 2, math.MaxInt, func(ctx context.Context, c *client.Opened, args []string) (printed, error) {
 		source := sync.OnceValues(sourceOf(ctx, c, args[0]))

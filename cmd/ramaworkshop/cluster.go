@@ -17,10 +17,15 @@ import (
 
 func newCluster(f *flags) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "cluster", Short: "A cluster on this machine, to try things with", Args: cobra.ArbitraryArgs,
-		Long: "A cluster on this machine, to try things with: a process for each node, with its data in the workshop\n" +
-			"folder. Commands such as nodes and deploy find it when they are given with or inside that folder.\n\n" +
-			"stop ends the nodes and keeps their data, with which up starts them again. down removes the data, too.",
+		Use: "cluster", Short: "Manage a local cluster for learning and experiments", Args: cobra.ArbitraryArgs,
+		Long: `Manage a local cluster for learning and experiments. Each node is a process on
+this machine and keeps its data in the workshop folder.
+
+Commands such as "nodes" and "deploy" use this cluster when you run them inside
+the workshop folder, or pass the folder with --dir.
+
+"cluster stop" stops the nodes and keeps their data for the next "cluster up".
+"cluster down" also deletes the data.`,
 		Example: "  ramaworkshop cluster up\n  ramaworkshop nodes\n  ramaworkshop cluster stop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -30,23 +35,41 @@ func newCluster(f *flags) *cobra.Command {
 			for _, sub := range cmd.Commands() {
 				names = append(names, sub.Name())
 			}
-			return fmt.Errorf("there is no command \"cluster %s\"%s: there are %s", args[0], meant(args[0], names),
+			return fmt.Errorf("unknown command \"cluster %s\"%s\nAvailable commands: %s", args[0], meant(args[0], names),
 				strings.Join(names, ", "))
 		},
 	}
 	cmd.AddCommand(
 		newClusterUp(f), newClusterStop(f), newClusterDown(f),
-		f.toNode("kill", "End a node and its workers at once, as if its machine had lost power", (*local.Cluster).Kill,
-			"%[1]s is dead. The others notice in a few seconds; \"ramaworkshop cluster start %[1]s\" starts it with its data."),
-		f.toNode("start", "Start a node that has ended, with its data", (*local.Cluster).Start, "%[1]s runs."),
-		f.toNode("pause", "Stop a node and its workers where they are", (*local.Cluster).Pause,
-			"%[1]s is paused: its connections stay, and nobody answers. \"ramaworkshop cluster resume %[1]s\" lets it go on."),
-		f.toNode("resume", "Let a node go on that was paused", (*local.Cluster).Resume, "%[1]s goes on."),
-		f.toNode("partition", "Cut a node and its workers off from the other nodes", (*local.Cluster).Partition,
-			"%[1]s is cut off: it runs on, and neither it nor the others reach each other. Commands reach both sides.\n"+
-				"\"ramaworkshop cluster heal %[1]s\" connects it again."),
-		f.toNode("heal", "Connect a node again that was cut off", (*local.Cluster).Heal,
-			"%[1]s is connected again. The others find it in a few seconds."),
+		f.toNode("kill", "Kill a node and its workers to simulate a crash",
+			`Kill a node and its workers immediately, as if the machine had lost power. The
+node keeps its data. To restart it, use "ramaworkshop cluster start".`,
+			(*local.Cluster).Kill,
+			"Killed %[1]s. The other nodes will detect the failure in a few seconds.\n"+
+				"To restart it with its data, run \"ramaworkshop cluster start %[1]s\"."),
+		f.toNode("start", "Restart a stopped or killed node",
+			`Restart a stopped or killed node of the local cluster with its existing data.`,
+			(*local.Cluster).Start, "Started %[1]s."),
+		f.toNode("pause", "Freeze a node and its workers",
+			`Freeze the processes of a node and its workers. Their connections stay open but
+get no response. To unfreeze them, use "ramaworkshop cluster resume".`,
+			(*local.Cluster).Pause,
+			"Paused %[1]s. Its connections stay open, but it does not respond.\n"+
+				"To resume it, run \"ramaworkshop cluster resume %[1]s\"."),
+		f.toNode("resume", "Resume a paused node",
+			`Resume a node and its workers after "ramaworkshop cluster pause".`,
+			(*local.Cluster).Resume, "Resumed %[1]s."),
+		f.toNode("partition", "Isolate a node to simulate a network partition",
+			`Isolate a node and its workers from the other nodes. The node keeps running, and
+commands and clients can still reach both sides of the partition. To reconnect
+it, use "ramaworkshop cluster heal".`,
+			(*local.Cluster).Partition,
+			"Partitioned %[1]s from the other nodes. It keeps running, and commands can still reach both sides.\n"+
+				"To reconnect it, run \"ramaworkshop cluster heal %[1]s\"."),
+		f.toNode("heal", "Reconnect a partitioned node",
+			`Reconnect a node that was isolated with "ramaworkshop cluster partition".`,
+			(*local.Cluster).Heal,
+			"Reconnected %[1]s. The other nodes will detect it in a few seconds."),
 		newClusterLogs(f),
 	)
 	return cmd
@@ -71,10 +94,11 @@ func (f *flags) local() (*local.Cluster, error) {
 }
 
 // toNode makes a command that does something to a node.
-func (f *flags) toNode(name, short string, do func(*local.Cluster, context.Context, string) error,
+func (f *flags) toNode(name, short, long string, do func(*local.Cluster, context.Context, string) error,
 	said string) *cobra.Command {
 	return &cobra.Command{
-		Use: name + " NODE", Short: short, Args: cobra.ExactArgs(1), Example: "  ramaworkshop cluster " + name + " node2",
+		Use: name + " NODE", Short: short, Long: long, Args: cobra.ExactArgs(1),
+		Example:           "  ramaworkshop cluster " + name + " node2",
 		ValidArgsFunction: f.nodeNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := f.local()
@@ -107,7 +131,8 @@ func (f *flags) nodeNames(_ *cobra.Command, args []string, _ string) ([]string, 
 func newClusterLogs(f *flags) *cobra.Command {
 	follow := false
 	cmd := &cobra.Command{
-		Use: "logs NODE", Short: "What a node and its workers have said", Args: cobra.ExactArgs(1),
+		Use: "logs NODE", Short: "Print the logs of a node and its workers", Args: cobra.ExactArgs(1),
+		Long:    `Print the logs of a node of the local cluster, and those of its workers.`,
 		Example: "  ramaworkshop cluster logs node1 --follow", ValidArgsFunction: f.nodeNames, PreRun: escapeOutput,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := f.local()
@@ -120,20 +145,23 @@ func newClusterLogs(f *flags) *cobra.Command {
 			return left(cmd.Context())
 		},
 	}
-	cmd.Flags().BoolVar(&follow, "follow", false, "go on with what comes, until ctrl+c")
+	cmd.Flags().BoolVar(&follow, "follow", false, "keep printing new lines until you press Ctrl+C")
 	return cmd
 }
 
 func newClusterUp(f *flags) *cobra.Command {
 	count := 0
 	cmd := &cobra.Command{
-		Use: "up", Short: "Start the nodes, or those that are missing", Args: cobra.NoArgs,
-		Long: "Start the nodes, or those that are missing, with their data. They run on when the terminal is closed,\n" +
-			"until \"ramaworkshop cluster stop\", which keeps their data, or \"ramaworkshop cluster down\", which removes it.",
+		Use: "up", Short: "Start the local cluster", Args: cobra.NoArgs,
+		Long: `Start the local cluster, or any of its nodes that are not running. Existing
+nodes keep their data. To add nodes, pass a larger --nodes.
+
+The nodes keep running after you close the terminal. Stop them with
+"cluster stop", which keeps their data, or "cluster down", which deletes it.`,
 		Example: "  ramaworkshop cluster up --nodes 3",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("nodes") && count < 1 {
-				return fmt.Errorf("--nodes %d: a cluster has 1 to %d nodes", count, local.Most)
+				return fmt.Errorf("invalid value %d for --nodes: expected 1 to %d", count, local.Most)
 			}
 			if _, err := f.open(cmd); err != nil { // it is made on first use
 				return err
@@ -149,20 +177,20 @@ func newClusterUp(f *flags) *cobra.Command {
 			w := cmd.OutOrStdout()
 			switch {
 			case len(began) == 0:
-				fmt.Fprintf(w, "The cluster in %s runs already.\n", c.Folder())
+				fmt.Fprintf(w, "The cluster in %s is already running.\n", c.Folder())
 			case len(began) < len(nodes):
-				fmt.Fprintf(w, "The cluster in %s runs. Started just now: %s.\n", c.Folder(), strings.Join(began, ", "))
+				fmt.Fprintf(w, "The cluster in %s is running. Started %s.\n", c.Folder(), strings.Join(began, ", "))
 			default:
-				fmt.Fprintf(w, "The cluster in %s runs.\n", c.Folder())
+				fmt.Fprintf(w, "The cluster in %s is running.\n", c.Folder())
 			}
 			t := newTable(w, "NAME", "ADDRESS", "STATE")
 			for _, n := range nodes {
-				state := "runs"
+				state := "running"
 				if n.Paused {
 					state = "paused"
 				}
 				if n.Cut {
-					state += ", cut off"
+					state += ", partitioned"
 				}
 				t.row(n.Name, n.RPC, state)
 			}
@@ -171,15 +199,17 @@ func newClusterUp(f *flags) *cobra.Command {
 			}
 			dir := f.again()
 			if i := slices.IndexFunc(nodes, func(n *local.Node) bool { return !n.Paused }); i >= 0 {
-				fmt.Fprintf(w, "A browser shows it at http://%s\n", nodes[i].HTTP)
+				fmt.Fprintf(w, "Web UI: http://%s\n", nodes[i].HTTP)
 			}
-			_, err = fmt.Fprintf(w, "Type:\n  ramaworkshop nodes%s\n  ramaworkshop deploy%s --action launch --source FILE.go\n"+
-				"  ramaworkshop cluster stop%s    # ends the nodes, and keeps their data\n"+
-				"  ramaworkshop cluster down%s    # ends the nodes, and removes their data\n", dir, dir, dir, dir)
+			_, err = fmt.Fprintf(w, "Next steps:\n"+
+				"  ramaworkshop nodes%s\n"+
+				"  ramaworkshop deploy%s --action launch --source FILE.go\n"+
+				"  ramaworkshop cluster stop%s    # stop the nodes and keep their data\n"+
+				"  ramaworkshop cluster down%s    # stop the nodes and delete their data\n", dir, dir, dir, dir)
 			return err
 		},
 	}
-	cmd.Flags().IntVar(&count, "nodes", 0, "how many nodes there are to be (default: those that there are, else 3)")
+	cmd.Flags().IntVar(&count, "nodes", 0, "number of nodes (default: the existing number, or 3)")
 	return cmd
 }
 
@@ -193,9 +223,9 @@ func (f *flags) again() string {
 
 func newClusterStop(f *flags) *cobra.Command {
 	return &cobra.Command{
-		Use: "stop", Short: "End all nodes, and keep their data", Args: cobra.NoArgs,
-		Long: "End all nodes, and keep their data. Workers finish what they have begun.\n" +
-			"\"ramaworkshop cluster up\" starts all of them again.",
+		Use: "stop", Short: "Stop all nodes and keep their data", Args: cobra.NoArgs,
+		Long: `Stop all nodes of the local cluster and keep their data. Workers finish their
+in-flight events first. To start the nodes again, run "ramaworkshop cluster up".`,
 		Example: "  ramaworkshop cluster stop",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := f.local()
@@ -206,11 +236,12 @@ func newClusterStop(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text := "The cluster in %s has ended, and its data is kept."
+			text := "Stopped the cluster in %s. Its data was kept."
 			if len(ran) == 0 {
-				text = "No node of the cluster in %s runs. Its data is there."
+				text = "The cluster in %s is already stopped. Its data was kept."
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), text+" It goes on with: ramaworkshop cluster up%s\n", c.Folder(), f.again())
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), text+" To start it again, run: "+
+				"ramaworkshop cluster up%s\n", c.Folder(), f.again())
 			return err
 		},
 	}
@@ -218,8 +249,9 @@ func newClusterStop(f *flags) *cobra.Command {
 
 func newClusterDown(f *flags) *cobra.Command {
 	return &cobra.Command{
-		Use: "down", Short: "End all nodes and remove their data", Args: cobra.NoArgs,
-		Long:    "End all nodes and remove their data, without a question. \"ramaworkshop cluster stop\" keeps it.",
+		Use: "down", Short: "Stop all nodes and delete their data", Args: cobra.NoArgs,
+		Long: `Stop all nodes of the local cluster and delete their data, without asking for
+confirmation. To keep the data, use "ramaworkshop cluster stop" instead.`,
 		Example: "  ramaworkshop cluster down",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := f.local()
@@ -230,7 +262,7 @@ func newClusterDown(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text := "The cluster in %s and its data are gone.\n"
+			text := "Deleted the cluster in %s and its data.\n"
 			if !was {
 				text = "%s has no cluster.\n"
 			}

@@ -37,7 +37,7 @@ func pstates(p *task.Program, _ []string) (out []string) {
 func schemas(p *task.Program, args []string) (out []string) {
 	for _, s := range p.PStates {
 		if s.Name == args[1] && s.Schema != nil {
-			out = cobra.AppendActiveHelp(out, s.Name+" is "+s.Schema.String())
+			out = cobra.AppendActiveHelp(out, "Schema of "+s.Name+": "+s.Schema.String())
 		}
 	}
 	return out

@@ -46,7 +46,7 @@ func openConsole(ctx context.Context, file string, say func(tui.Said)) (tui.Cons
 	name := filepath.Base(file)
 	if c.session == nil {
 		c.tell(a)
-		c.note(name + " has a mistake: what it declares comes when it is saved without one.")
+		c.note(name + " has an error. Its declarations will be loaded when you fix it and save.")
 		o.Files = nil
 		if c.session, a, err = program.NewSession(ctx, o); err != nil {
 			return nil, nil, err
@@ -57,7 +57,7 @@ func openConsole(ctx context.Context, file string, say func(tui.Said)) (tui.Cons
 	c.tell(a)
 	typed, err := c.typed.Texts()
 	if err != nil {
-		c.note("What was typed before cannot be read: " + err.Error())
+		c.note("Could not read the input history: " + err.Error())
 	}
 	return c, typed, nil
 }
@@ -76,16 +76,18 @@ func (c *console) hello(file string, cluster bool) {
 		}
 	}
 	if len(names) > 0 {
-		c.note("Of " + file + " there " + isOrAre(names) + " " + strings.Join(names, ", ") + ".")
+		c.note("Loaded from " + file + ": " + strings.Join(names, ", ") + ".")
 	}
+	if cluster {
+		c.note("c is connected to the running cluster and its deployed modules. " +
+			"For an in-process cluster, enter c := NewCluster().")
+	}
+	launch := "c.Launch(ctx, " + module + ", Launch{Tasks: 4})."
 	switch {
 	case cluster && module != "":
-		c.note("c is the cluster that runs, with what was deployed there. c := NewCluster() is one of your own instead: " +
-			"c.Launch(ctx, " + module + ", Launch{Tasks: 4}) runs the module there.")
-	case cluster:
-		c.note("c is the cluster that runs, with what was deployed there. c := NewCluster() is one of your own instead.")
+		c.note("Then launch the module with " + launch)
 	case module != "":
-		c.note("c is a cluster: c.Launch(ctx, " + module + ", Launch{Tasks: 4}) runs the module there.")
+		c.note("c is an in-process cluster. Launch the module with " + launch)
 	}
 }
 
@@ -125,7 +127,7 @@ func (c *console) tell(a *program.Answer) {
 func (c *console) Run(ctx context.Context, text string) error {
 	if text != c.last {
 		if err := c.typed.Add(text); err != nil {
-			c.note("What is typed cannot be kept: " + err.Error())
+			c.note("Could not save the input history: " + err.Error())
 			c.typed = workshop.Typed{}
 		}
 	}
@@ -142,10 +144,10 @@ func (c *console) Run(ctx context.Context, text string) error {
 		}
 		return nil
 	case stepWord:
-		c.note("ctrl+s goes through what the last call did.")
+		c.note("Press ctrl+s to step through the last call.")
 		return nil
 	case exitWord:
-		c.note("esc closes the prompt.")
+		c.note("Press esc to close the prompt.")
 		return nil
 	}
 	if err := c.Reread(ctx); err != nil {

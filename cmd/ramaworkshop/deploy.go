@@ -24,18 +24,22 @@ func newDeploy(f *flags) *cobra.Command {
 	var del []string
 	asJSON := false
 	cmd := &cobra.Command{
-		Use: "deploy", Short: "Launch or update a module on a cluster", Args: cobra.NoArgs,
-		Long: "Launch or update a module on a cluster. Its source goes to the nodes, which check it and run it.\n\n" +
-			"An update keeps the data. What the module no longer declares has to be named with --objects-to-delete.",
-		Example: "  ramaworkshop deploy --action launch --source todo.go --module TodoApp --tasks 4\n" +
-			"  ramaworkshop deploy --action update --source todo.go --module TodoApp",
+		Use: "deploy", Short: "Launch or update a module", Args: cobra.NoArgs,
+		Long: `Launch or update a module. The source code is sent to the nodes, which check it
+and run it.
+
+An update keeps the module's data. If the new version no longer declares a depot
+or PState, you must list it in --objects-to-delete.`,
+		Example: "  ramaworkshop deploy --action launch --source words.go --tasks 4 --threads 2\n" +
+			"  ramaworkshop deploy --action update --source words.go\n" +
+			"  ramaworkshop deploy --action launch --system-module monitoring --tasks 1",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if action != "launch" && action != "update" {
-				return fmt.Errorf("--action is launch or update, not %q", action)
+				return fmt.Errorf("--action must be launch or update, but got %q", action)
 			}
 			for _, name := range []string{"tasks", "threads", "workers", "replication-factor"} {
 				if action == "update" && cmd.Flags().Changed(name) {
-					return fmt.Errorf("--%s is for a launch: an update keeps how the module runs", name)
+					return fmt.Errorf("--%s is only valid with --action launch; an update keeps the module's current value", name)
 				}
 			}
 			src, err := deployable(f, source, system, module)
@@ -75,16 +79,16 @@ func newDeploy(f *flags) *cobra.Command {
 	}
 	r.add(cmd)
 	fs := cmd.Flags()
-	fs.StringVar(&action, "action", "", "launch or update")
-	fs.StringVar(&source, "source", "", "the Go file that defines the module, or its folder")
-	fs.StringVar(&module, "module", "", "the variable that holds the module (default: the only one)")
-	fs.StringVar(&system, "system-module", "", "a module that comes with this program, instead of a source: monitoring")
-	fs.IntVar(&l.Tasks, "tasks", 4, "how many partitions everything has: a power of two, for good")
-	fs.IntVar(&l.Threads, "threads", 1, "how many threads run the tasks")
-	fs.IntVar(&l.Workers, "workers", 1, "how many processes run the threads")
-	fs.IntVar(&l.Replication, "replication-factor", 1, "how many copies there are of everything")
-	fs.StringSliceVar(&del, "objects-to-delete", nil, "depots and PStates whose data an update deletes, such as '$$p,*d'")
-	fs.BoolVar(&asJSON, "json", false, "print JSON")
+	fs.StringVar(&action, "action", "", "launch or update (required)")
+	fs.StringVar(&source, "source", "", "Go file or package directory that defines the module")
+	fs.StringVar(&module, "module", "", "Go variable that holds the module (default: the only module in the source)")
+	fs.StringVar(&system, "system-module", "", "built-in module to deploy instead of --source: monitoring")
+	fs.IntVar(&l.Tasks, "tasks", 4, "number of tasks; must be a power of two, and cannot be changed later")
+	fs.IntVar(&l.Threads, "threads", 1, "total number of task threads")
+	fs.IntVar(&l.Workers, "workers", 1, "number of worker processes")
+	fs.IntVar(&l.Replication, "replication-factor", 1, "number of replicas of each task; only 1 is supported")
+	fs.StringSliceVar(&del, "objects-to-delete", nil, "depots and PStates that the update deletes, such as '$$p,*d'")
+	fs.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }
 
@@ -94,11 +98,11 @@ func deployable(f *flags, source, system, module string) (*deploy.Source, error)
 	case system == "monitoring" && source == "" && module == "":
 		return monitoring.Source(), nil
 	case system == "monitoring":
-		return nil, fmt.Errorf("--system-module comes with its source: leave out --source and --module")
+		return nil, fmt.Errorf("--system-module cannot be combined with --source or --module")
 	case system != "":
-		return nil, fmt.Errorf("there is no system module %q, only monitoring", system)
+		return nil, fmt.Errorf("unknown system module %q; the only system module is monitoring", system)
 	case source == "":
-		return nil, fmt.Errorf("--source is missing: name the Go file that defines the module, or its folder")
+		return nil, fmt.Errorf("--source is required: specify the Go file or directory that defines the module")
 	}
 	src, err := deploy.Read(source)
 	if err != nil {
@@ -128,8 +132,8 @@ func many(n int, what string) string {
 }
 
 func deployed(w io.Writer, m status.Row) error {
-	_, err := fmt.Fprintf(w, "Module %s runs: %s, %s, %s.\n", m.Name, many(m.Tasks, "task"), many(m.Threads, "thread"),
-		many(m.Workers, "worker"))
+	_, err := fmt.Fprintf(w, "Module %s is running: %s, %s, %s.\n", m.Name, many(m.Tasks, "task"),
+		many(m.Threads, "thread"), many(m.Workers, "worker"))
 	return err
 }
 
@@ -137,20 +141,21 @@ func deployed(w io.Writer, m status.Row) error {
 func printReadings(w io.Writer, all []deploy.Reading) error {
 	begun := false
 	for _, r := range all {
-		text := fmt.Sprintf("Topology %s begins with the records that come into %s from now on.", r.Topology, r.Depot)
+		text := fmt.Sprintf("Topology %s will process only the records that are appended to %s from now on.",
+			r.Topology, r.Depot)
 		switch {
 		case !r.Gone:
 			begun = true
 		case r.Depot != "":
-			text = fmt.Sprintf("Topology %s has lost a source of %s, with the records that it had not processed.", r.Topology,
-				r.Depot)
+			text = fmt.Sprintf("A source of topology %s on %s was removed. "+
+				"Any records that it had not processed are skipped.", r.Topology, r.Depot)
 		case r.Left == nil:
-			text = fmt.Sprintf("Topology %s is gone. Its workers did not tell how many records it had not processed.",
+			text = fmt.Sprintf("Topology %s was removed. Its workers did not report how many records were still unprocessed.",
 				r.Topology)
 		case *r.Left == 0:
-			text = fmt.Sprintf("Topology %s is gone. It had processed all records.", r.Topology)
+			text = fmt.Sprintf("Topology %s was removed. It had processed all records.", r.Topology)
 		default:
-			text = fmt.Sprintf("Topology %s is gone. It had not processed %s, and does not any more.", r.Topology,
+			text = fmt.Sprintf("Topology %s was removed with %s still unprocessed.", r.Topology,
 				many(int(*r.Left), "record"))
 		}
 		if _, err := fmt.Fprintln(w, text); err != nil {
@@ -160,16 +165,19 @@ func printReadings(w io.Writer, all []deploy.Reading) error {
 	if !begun {
 		return nil
 	}
-	_, err := fmt.Fprintln(w, "A topology goes on where the one of its name was. A new one processes earlier records "+
-		"only if its source has StartFrom when it is first deployed.")
+	_, err := fmt.Fprintln(w, "Progress is tracked by topology name. "+
+		"To make a new topology process earlier records, set StartFrom on its source when you first deploy it.")
 	return err
 }
 
 func newDestroy() *cobra.Command {
 	r := &reach{}
 	cmd := &cobra.Command{
-		Use: "destroy MODULE", Short: "End a module and delete its data", Args: cobra.ExactArgs(1),
-		ValidArgsFunction: completed(r), Example: "  ramaworkshop destroy TodoApp",
+		Use: "destroy MODULE", Short: "Stop a module and delete its data", Args: cobra.ExactArgs(1),
+		Long: `Stop a module and permanently delete its data, without asking for confirmation.
+The command fails if another module uses one of this module's depots, PStates or
+query topologies.`,
+		ValidArgsFunction: completed(r), Example: "  ramaworkshop destroy Words",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := r.open(cmd.Context())
 			if err != nil {
@@ -181,7 +189,7 @@ func newDestroy() *cobra.Command {
 			if answered(); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Module %s and its data are gone.\n", args[0])
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Destroyed module %s and deleted its data.\n", args[0])
 			return err
 		},
 	}

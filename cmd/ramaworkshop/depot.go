@@ -40,7 +40,7 @@ func (all spans) Lacks() string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d of %s have not told their offsets", n, many(len(all), "partition"))
+	return fmt.Sprintf("could not get the offsets of %d of %s", n, many(len(all), "partition"))
 }
 
 // record is one in a depot.
@@ -63,7 +63,8 @@ func (p *part) Lacks() string {
 	if p.fails == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the migration fails on %s here: mend its function, and update the module", many(p.fails, "record"))
+	return fmt.Sprintf("the migration failed for %s in this range; "+
+		"fix the migration function and update the module", many(p.fails, "record"))
 }
 
 // reading calls a function for each record.
@@ -94,7 +95,7 @@ func partitions(ctx context.Context, c *client.Opened, module, depot string) (sp
 		out[i] = offsets{Partition: i, Start: p.Start, End: p.End}
 		switch {
 		case errors.Is(p.Err, context.DeadlineExceeded):
-			out[i].Silent = fmt.Sprintf("its worker has not answered in %v", answersIn)
+			out[i].Silent = fmt.Sprintf("the worker did not respond within %v", answersIn)
 		case p.Err != nil:
 			out[i].Silent = p.Err.Error()
 		}
@@ -145,9 +146,11 @@ func newDepot() *cobra.Command {
 	var from, to int64
 	var cmd *cobra.Command
 	cmd = calling(&cobra.Command{
-		Use: "depot MODULE '*DEPOT'", Short: "Read a depot of a cluster",
-		Long: "Read a depot of a cluster: the offsets that its partitions have, or with --partition the records of one,\n" +
-			"from the offset --from up to --to, which is left out.",
+		Use: "depot MODULE '*DEPOT'", Short: "Show the offsets or records of a depot",
+		Long: `Print the start and end offsets of each partition of a depot.
+
+With --partition, print the records of that partition instead, from the offset
+--from up to but not including --to. The default is the last 10 records.`,
 		Example: "  ramaworkshop depot Words '*words'\n" +
 			"  ramaworkshop depot Words '*words' --partition 0 --from 0 --to 10",
 	}, 2, 2, func(ctx context.Context, c *client.Opened, args []string) (any, error) {
@@ -157,7 +160,7 @@ func newDepot() *cobra.Command {
 		set := cmd.Flags().Changed
 		if !set("partition") {
 			if set("from") || set("to") {
-				return nil, fmt.Errorf("each partition has offsets of its own: say which with --partition")
+				return nil, fmt.Errorf("--from and --to require --partition, because each partition has its own offsets")
 			}
 			return partitions(ctx, c, args[0], args[1])
 		}
@@ -190,14 +193,15 @@ func newDepot() *cobra.Command {
 			return err
 		})
 		if n == 0 && err == nil {
-			fmt.Fprintf(cmd.ErrOrStderr(), "No record is there: the offsets of partition %d begin at %d and end before %d.\n",
+			fmt.Fprintf(cmd.ErrOrStderr(), "No records in this range. "+
+				"Partition %d has start offset %d and end offset %d (exclusive).\n",
 				p.Partition, p.Start, p.End)
 		}
 		return err
 	}, depots)
 	f := cmd.Flags()
 	f.IntVar(&partition, "partition", 0, "print the records of this partition")
-	f.Int64Var(&from, "from", -10, "the first offset; below 0 it counts from the end")
-	f.Int64Var(&to, "to", 0, "the offset behind the last (default: the end)")
+	f.Int64Var(&from, "from", -10, "first offset to print; a negative value counts from the end")
+	f.Int64Var(&to, "to", 0, "offset to stop before (default: the end of the partition)")
 	return cmd
 }

@@ -30,7 +30,11 @@ type finding struct {
 
 func newDoctor(f *flags) *cobra.Command {
 	return &cobra.Command{
-		Use: "doctor", Short: "What is wrong with this machine", Args: cobra.NoArgs,
+		Use: "doctor", Short: "Check the environment for problems", Args: cobra.NoArgs,
+		Long: `Check the workshop folder, the grader, your editor, the terminal and the Go
+toolchain, and suggest fixes for any problems.
+
+The exit status is 2 if a problem prevents the workshop from working.`,
 		Example: "  ramaworkshop doctor",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			w := cmd.OutOrStdout()
@@ -90,9 +94,9 @@ func doctorSandbox(ctx context.Context) finding {
 		d.err = err
 	case v.Status != grade.Passed:
 		said := verdictText(e.ID, v, comparer(io.Discard, true))
-		d.err = fmt.Errorf("the solution of %s does not pass: %s", e.ID, said)
+		d.err = fmt.Errorf("the reference solution of %s did not pass: %s", e.ID, said)
 	default:
-		d.said = fmt.Sprintf("a solution is graded in %d ms", v.DurationMS)
+		d.said = fmt.Sprintf("graded a reference solution in %d ms", v.DurationMS)
 	}
 	return d
 }
@@ -102,11 +106,11 @@ func doctorEditor(context.Context) finding {
 	d := finding{name: "editor", said: command}
 	switch {
 	case command == "":
-		d.said = "none was found"
-		d.advice = "set EDITOR, or open the files in any editor yourself: what you save is graded"
+		d.said = "no editor found"
+		d.advice = "set EDITOR, or open the files in any editor; they are graded when you save"
 	case !found:
 		d.said += " is not installed"
-		d.advice = "set EDITOR to the command of one that is, or open the files in any editor yourself"
+		d.advice = "set EDITOR to an installed editor, or open the files in any editor"
 	}
 	return d
 }
@@ -115,13 +119,13 @@ func doctorTerminal(context.Context) finding {
 	d := finding{name: "terminal", said: os.Getenv("TERM")}
 	switch d.said {
 	case "":
-		d.said, d.advice = "TERM is not set", "the workshop will show its screen without colours; TERM=xterm-256color helps"
+		d.said, d.advice = "TERM is not set", "the workshop will run without colors; try TERM=xterm-256color"
 	case "dumb":
-		d.advice = "it shows lines only; so will the workshop"
+		d.advice = "this terminal cannot show the full-screen UI, so the workshop will use plain text"
 	}
 	if l := locale(); d.advice == "" && runtime.GOOS != "windows" && l != "" &&
 		!strings.Contains(strings.ToUpper(strings.ReplaceAll(l, "-", "")), "UTF8") {
-		d.advice = fmt.Sprintf("its locale %s is not UTF-8: pictures may look broken; LC_ALL=C.UTF-8 helps", l)
+		d.advice = fmt.Sprintf("the locale %s is not UTF-8, so diagrams may look broken; try LC_ALL=C.UTF-8", l)
 	}
 	return d
 }
@@ -137,7 +141,7 @@ func doctorGo(ctx context.Context) finding {
 	out, err := exec.CommandContext(ctx, "go", "version").Output()
 	if errors.Is(err, exec.ErrNotFound) {
 		d.said = "not installed"
-		d.advice = "nothing but --native, and completion in editors, needs it"
+		d.advice = "Go is only required for --native and for code completion in editors"
 		return d
 	}
 	if d.err = err; err == nil {

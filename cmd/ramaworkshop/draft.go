@@ -58,11 +58,11 @@ func (d *draft) whole(ids []string) (whole []string) {
 		}
 		solution, grader := program.CodeMistakes(e)
 		for _, m := range solution {
-			d.loose(fmt.Sprintf("%s: %s; %s is not checked until then", d.place(e, "solution.go", m.At), m.Text, e.ID))
+			d.loose(fmt.Sprintf("%s: %s; %s is skipped until this is fixed", d.place(e, "solution.go", m.At), m.Text, e.ID))
 		}
 		for _, m := range grader {
 			name, _, _ := strings.Cut(m.At, ":")
-			d.loose(fmt.Sprintf("%s: %s; %s is not graded until then", d.place(e, name, m.At), m.Text, e.ID))
+			d.loose(fmt.Sprintf("%s: %s; %s cannot be graded until this is fixed", d.place(e, name, m.At), m.Text, e.ID))
 		}
 		if len(solution) > 0 {
 			d.breaks(e)
@@ -109,7 +109,7 @@ func (d *draft) placeOf(r exercises.ProofResult, at string) string {
 		return at
 	}
 	if changes := path.Join(e.Dir, r.File+".diff"); exists(d.Files, changes) {
-		return fmt.Sprintf("%s, in the answer that it makes: %s", changes, at)
+		return fmt.Sprintf("%s (in the patched file, %s)", changes, at)
 	}
 	file := r.File + ".go"
 	if r.File == "start" && !exists(d.Files, path.Join(e.Dir, file)) {

@@ -8,9 +8,10 @@ import (
 
 func newExplain(f *flags) *cobra.Command {
 	return &cobra.Command{
-		Use: "explain FILE.go", Short: "What the dataflow of a Go file is compiled to, as a tree",
-		Long: "Show what the modules, RamaFns and RamaOps of a Go file are compiled to: the slots of their\n" +
-			"variables, which steps run in a row, where an event ends, and what travels from there.",
+		Use: "explain FILE.go", Short: "Show how the dataflow code in a Go file is compiled",
+		Long: `Print the compiled form of the modules, RamaFns and RamaOps in a Go file, as a
+tree. The tree shows the slot of each variable, which steps run in sequence,
+where each event ends, and which variables are sent to the next event.`,
 		Example: "  ramaworkshop explain main.go", Args: cobra.ExactArgs(1), ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file, err := f.goFile(args[0])

@@ -33,19 +33,20 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 	for _, b := range h.Microbatches {
 		if b.Paused {
 			fmt.Fprintln(w)
-			printLine(w, "%s is paused; it goes on with: ramaworkshop resume-topology %s %s", b.Topology, shell.Quote(module),
+			printLine(w, "%s is paused. To resume it, run: ramaworkshop resume-topology %s %s", b.Topology, shell.Quote(module),
 				shell.Quote(b.Topology))
 		}
 		switch {
 		case b.Failed == 0:
 		case b.Blame == status.BlameWorker:
 			fmt.Fprintln(w)
-			printLine(w, "%s waits for %s, and then resumes automatically.", b.Topology, h.Awaited())
+			printLine(w, "%s is waiting for %s, and will then resume automatically.", b.Topology, h.Awaited())
 		default:
-			fmt.Fprintf(w, "\n%s cannot go on; attempts: %d\n  %s\n", value.Escape(b.Topology), b.Failed, hanging(b.Why))
+			fmt.Fprintf(w, "\n%s is blocked after %s:\n  %s\n", value.Escape(b.Topology),
+				many(b.Failed, "failed attempt"), hanging(b.Why))
 			if b.Blame == status.BlameRecord {
-				fmt.Fprintln(w, "It resumes when an update handles the record, or leaves it out with Filter: ramaworkshop "+
-					"deploy --action update --source ...")
+				fmt.Fprintln(w, "To unblock it, deploy an update that handles the record or drops it with Filter: "+
+					"ramaworkshop deploy --action update --source ...")
 			}
 		}
 	}
@@ -64,7 +65,7 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 		fmt.Fprintf(w, "  %s  %s, rows: %d\n", value.Escape(m.Object), state, m.Rows)
 	}
 	if stopped {
-		fmt.Fprintln(w, "What has stopped goes on when its function is mended, with the id that it has: "+
+		fmt.Fprintln(w, "To resume a stopped migration, fix its function, keep its ID, and deploy an update: "+
 			"ramaworkshop deploy --action update --source ...")
 	}
 }
@@ -75,12 +76,12 @@ func printWaiting(w io.Writer, records []status.Failing, awaited string) {
 		return
 	}
 	fmt.Fprintln(w)
-	printLine(w, "Records that wait for %s: %d", awaited, len(records))
+	printLine(w, "Records waiting for %s: %d", awaited, len(records))
 	if slices.ContainsFunc(records, func(f status.Failing) bool { return f.GivenUp }) {
-		fmt.Fprintln(w, "They are stored. Some have exceeded topology.max.retries; an update of the module retries those.")
+		fmt.Fprintln(w, "These records are stored. Some have exceeded topology.max.retries; update the module to retry them.")
 		return
 	}
-	fmt.Fprintln(w, "They are stored, and are retried automatically.")
+	fmt.Fprintln(w, "These records are stored and will be retried automatically.")
 }
 
 func printFailing(w io.Writer, records []status.Failing, module string) {
@@ -90,10 +91,11 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	}
 	more := ""
 	if n > shownRecords {
-		more = fmt.Sprintf(", of which the first are (all: ramaworkshop status %s --json)", shell.Quote(module))
+		more = fmt.Sprintf(" (showing %d; to see all, run: ramaworkshop status %s --json)", shownRecords,
+			shell.Quote(module))
 	}
 	fmt.Fprintln(w)
-	printLine(w, "Records that fail: %d%s", n, more)
+	printLine(w, "Failing records: %d%s", n, more)
 	// The record that the advice is about comes first.
 	rank := func(f status.Failing) int {
 		switch {
@@ -106,12 +108,12 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	}
 	slices.SortStableFunc(records, func(a, b status.Failing) int { return rank(a) - rank(b) })
 	for _, f := range records[:min(n, shownRecords)] {
-		next := "the next one runs"
+		next := "retrying now"
 		switch {
 		case f.GivenUp:
-			next = "it is given up"
+			next = "no more retries"
 		case f.Next != nil:
-			next = "the next one is at " + f.Next.Local().Format(time.TimeOnly)
+			next = "next retry at " + f.Next.Local().Format(time.TimeOnly)
 		}
 		printLine(w, "  %s  %s partition %d offset %d  attempts: %d, %s", f.Topology, f.Depot, f.Partition, f.Offset,
 			f.Attempts, next)
@@ -121,9 +123,9 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	if !f.Skippable() {
 		return
 	}
-	advice, source := "This skips the first of them, and the topology goes on", ""
+	advice, source := "To skip the first record, run", ""
 	if f.Blame != status.BlameRecord {
-		advice = "The first record may not be at fault. If it keeps failing and you can do without it, skip it with"
+		advice = "The first record may not be the cause. If it keeps failing and you do not need it, skip it with"
 	}
 	if f.Source != "" {
 		source = " --source " + shell.Quote(f.Source)

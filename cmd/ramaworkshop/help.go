@@ -14,7 +14,9 @@ import (
 // newHelp tells of commands, as cobra's own does, and of the words of the course.
 func newHelp(f *flags) *cobra.Command {
 	return &cobra.Command{
-		Use: "help [COMMAND or TERM]", Short: "Say what a command does, or what a word of the course means",
+		Use: "help [COMMAND or TERM]", Short: "Show help for a command, or define a term",
+		Long: `Show help for a command, the glossary definition of a term, or the Clojure and
+Java equivalents of a name in the DSL. Without an argument, list all commands.`,
 		Example: "  ramaworkshop help deploy\n  ramaworkshop help depot\n  ramaworkshop help HashPartition",
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
@@ -31,7 +33,7 @@ func newHelp(f *flags) *cobra.Command {
 				if err := about.Help(); err != nil || !ok {
 					return err
 				}
-				fmt.Fprintf(cmd.OutOrStdout(), "\nIn the lessons:\n\n")
+				fmt.Fprintf(cmd.OutOrStdout(), "\nGlossary:\n\n")
 			}
 			text := aboutWord(word)
 			if text == "" {
@@ -45,7 +47,7 @@ func newHelp(f *flags) *cobra.Command {
 // aboutWord is Markdown about a word of the course, or a name, "" for one that the course does not have.
 func aboutWord(word string) string {
 	if term, ok := lessons.FindTerm(word); ok {
-		return fmt.Sprintf("%s\n\nMore of it is in the lesson *%s*: `ramaworkshop lesson %s`", term.Text, term.Lesson.Title,
+		return fmt.Sprintf("%s\n\nFor more, see the lesson *%s*: `ramaworkshop lesson %s`", term.Text, term.Lesson.Title,
 			term.Lesson.ID)
 	}
 	text, _ := namesOf(word)
@@ -67,8 +69,8 @@ func commandsAndTerms(root *cobra.Command) []string {
 
 func unknownTerm(root *cobra.Command, word string) error {
 	if like := near.Name(word, append(commandsAndTerms(root), lessons.AllNames()...)); like != "" {
-		return fmt.Errorf("there is no command and no word %q; did you mean %q?", word, like)
+		return fmt.Errorf("unknown command or term %q; did you mean %q?", word, like)
 	}
-	return fmt.Errorf("there is no command and no word %q: \"ramaworkshop help\" lists the commands, "+
-		"\"ramaworkshop names\" the words", word)
+	return fmt.Errorf("unknown command or term %q; "+
+		"run \"ramaworkshop help\" to list commands, or \"ramaworkshop names\" to list terms", word)
 }

@@ -11,7 +11,9 @@ import (
 )
 
 func newHint(f *flags) *cobra.Command {
-	return onExercise(f, "hint", "The next hint; the last one again after it",
+	return onExercise(f, "hint", "Show the next hint for an exercise",
+		`Show the next hint for an exercise. After you have seen all hints, the last one
+is repeated.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			hint, n, err := folder.NextHint(e)
 			if err != nil {
@@ -23,14 +25,16 @@ func newHint(f *flags) *cobra.Command {
 				return err
 			}
 			if n == len(e.Hints) {
-				fmt.Fprintf(out, "\nThat was the last hint; \"ramaworkshop solution %s\" shows an answer.\n", e.ID)
+				fmt.Fprintf(out, "\nThat was the last hint. To see the solution, run \"ramaworkshop solution %s\".\n", e.ID)
 			}
 			return nil
 		})
 }
 
 func newSolution(f *flags) *cobra.Command {
-	return onExercise(f, "solution", "An answer, as the difference to your file",
+	return onExercise(f, "solution", "Show the solution as a diff against your file",
+		`Show the reference solution as a diff against your file, which is not changed.
+For an exercise on a cluster, also show the commands to run.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			mine, err := folder.Read(e)
 			if err != nil {
@@ -38,61 +42,70 @@ func newSolution(f *flags) *cobra.Command {
 			}
 			out := cmd.OutOrStdout()
 			if e.Commands != "" {
-				fmt.Fprintf(out, "Type this in %s:\n\n%s\n\n", folder.Dir, tui.Commands(e))
+				fmt.Fprintf(out, "Run these commands in %s:\n\n%s\n\n", folder.Dir, tui.Commands(e))
 			}
 			if string(mine) == string(e.Solution) {
-				fmt.Fprintln(out, "Your file is the solution, to the letter.")
+				fmt.Fprintln(out, "Your file is identical to the solution.")
 				return nil
 			}
-			fmt.Fprintf(out, "What the solution changes in %s: - goes, + comes.\n\n", folder.Shown(e))
+			fmt.Fprintf(out, "Differences between %s (-) and the solution (+):\n\n", folder.Shown(e))
 			return tui.PrintDiff(out, string(mine), string(e.Solution))
 		})
 }
 
 func newReset(f *flags) *cobra.Command {
-	return onExercise(f, "reset", "Put the start file back; undo takes that back",
+	return onExercise(f, "reset", "Restore the start file of an exercise",
+		`Replace your file with the start file of the exercise. Your version is saved,
+and "ramaworkshop undo" restores it.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			if _, err := folder.Read(e); err == nil && !folder.Changed(e) {
-				fmt.Fprintf(cmd.OutOrStdout(), "%s is the start file already: nothing was replaced.\n", folder.Shown(e))
+				fmt.Fprintf(cmd.OutOrStdout(), "%s already matches the start file. Nothing was changed.\n", folder.Shown(e))
 				return nil
 			}
 			if err := folder.Reset(e); err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%s is the start file again; \"ramaworkshop undo %s\" brings yours back.\n",
+			fmt.Fprintf(cmd.OutOrStdout(), "Reset %s to the start file. "+
+				"To restore your version, run \"ramaworkshop undo %s\".\n",
 				folder.Shown(e), e.ID)
 			if e.Commands != "" {
-				fmt.Fprintln(cmd.OutOrStdout(), "The cluster stays as it is; \"ramaworkshop cluster down\" removes it.")
+				fmt.Fprintln(cmd.OutOrStdout(), `The cluster was not changed. To delete it, run "ramaworkshop cluster down".`)
 			}
 			return nil
 		})
 }
 
 func newUndo(f *flags) *cobra.Command {
-	return onExercise(f, "undo", "Bring back the file that the last reset replaced; redo takes that back",
+	return onExercise(f, "undo", "Undo the last reset of an exercise",
+		`Restore the version of your file that the last reset replaced. Repeat the
+command to undo earlier resets. To reverse an undo, use "ramaworkshop redo".`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			if err := folder.Undo(e); err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%s is as it was before the reset; \"ramaworkshop redo %s\" takes that back.\n",
+			fmt.Fprintf(cmd.OutOrStdout(), "Restored %s to its version before the reset. "+
+				"To reverse this, run \"ramaworkshop redo %s\".\n",
 				folder.Shown(e), e.ID)
 			return nil
 		})
 }
 
 func newRedo(f *flags) *cobra.Command {
-	return onExercise(f, "redo", "Bring back the file that the last undo replaced",
+	return onExercise(f, "redo", "Reverse the last undo of an exercise",
+		`Restore the version of your file that the last undo replaced.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			if err := folder.Redo(e); err != nil {
 				return err
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "%s is as it was before the undo.\n", folder.Shown(e))
+			fmt.Fprintf(cmd.OutOrStdout(), "Restored %s to its version before the undo.\n", folder.Shown(e))
 			return nil
 		})
 }
 
 func newSkip(f *flags) *cobra.Command {
-	return onExercise(f, "skip", "Leave an exercise out for now; it is not a pass",
+	return onExercise(f, "skip", "Skip an exercise for now",
+		`Skip an exercise and continue with the next one. A skipped exercise does not
+count as passed, and you can return to it at any time.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			if err := folder.Skip(e); err != nil {
 				return err
@@ -103,13 +116,13 @@ func newSkip(f *flags) *cobra.Command {
 			}
 			out := cmd.OutOrStdout()
 			if folder.Status(p, e) == workshop.Passed {
-				fmt.Fprintf(out, "%s is passed already.\n", e.ID)
+				fmt.Fprintf(out, "You have already passed %s.\n", e.ID)
 				return nil
 			}
-			fmt.Fprintf(out, "%s is left out for now.\n", e.ID)
+			fmt.Fprintf(out, "Skipped %s. You can return to it at any time.\n", e.ID)
 			for _, later := range folder.Catalog.Exercises {
 				if folder.Given(later) == e {
-					fmt.Fprintf(out, "An answer to it is in the file of %s, which goes on from there.\n", later.ID)
+					fmt.Fprintf(out, "The exercise %s builds on it, so its file starts with the reference solution.\n", later.ID)
 				}
 			}
 			if next := folder.NextAfter(p, e); next != nil {

@@ -43,7 +43,9 @@ type listingExercise struct {
 func newList(f *flags) *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
-		Use: "list", Short: "Chapters, lessons, exercises, and how far you are", Args: cobra.NoArgs,
+		Use: "list", Short: "List the chapters, lessons and exercises", Args: cobra.NoArgs,
+		Long: `List the chapters, lessons and exercises of the course, with their IDs and the
+status of each exercise.`,
 		Example: "  ramaworkshop list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			folder, err := f.open(cmd)
@@ -61,7 +63,7 @@ func newList(f *flags) *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }
 
@@ -111,7 +113,8 @@ func printList(w io.Writer, folder *workshop.Folder, l listing) {
 
 func newLesson(f *flags) *cobra.Command {
 	return &cobra.Command{
-		Use: "lesson ID", Short: "The text of a lesson", Args: cobra.ExactArgs(1),
+		Use: "lesson ID", Short: "Print a lesson", Args: cobra.ExactArgs(1),
+		Long:    `Print the text of a lesson. To find a lesson's ID, run "ramaworkshop list".`,
 		Example: "  ramaworkshop lesson tasks",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := f.course()
@@ -123,7 +126,7 @@ func newLesson(f *flags) *cobra.Command {
 				ids := lessonIDs(c.Chapters)
 				for _, other := range ids {
 					if slices.Contains(lessons.Find(c.Chapters, other).Exercises, args[0]) {
-						return fmt.Errorf("%s is an exercise, of the lesson %s", args[0], other)
+						return fmt.Errorf("%s is an exercise, not a lesson; it belongs to the lesson %s", args[0], other)
 					}
 				}
 				return unknownID("lesson", args[0], ids)

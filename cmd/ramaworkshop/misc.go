@@ -13,7 +13,9 @@ import (
 
 func newVersion() *cobra.Command {
 	return &cobra.Command{
-		Use: "version", Short: "The version of this program", Args: cobra.NoArgs,
+		Use: "version", Short: "Print the version", Args: cobra.NoArgs,
+		Long: `Print the version of ramaworkshop, the Go version that it was built with, and
+the platform.`,
 		Example: "  ramaworkshop version",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			version := "unknown"
@@ -39,8 +41,11 @@ func newBench() *cobra.Command {
 		names = append(names, b.Name)
 	}
 	cmd := &cobra.Command{
-		Use: "bench [NAME...]", Short: "Measure what is claimed, each figure beside a peer",
-		Long:      "Measure what is claimed, each figure beside a peer that is measured in the same run.",
+		Use: "bench [NAME...]", Short: "Run the benchmarks",
+		Long: `Run the named benchmarks, or all of them. Each result is printed next to a
+baseline that is measured in the same run.
+
+The exit status is 1 if a benchmark misses its target.`,
 		Example:   "  ramaworkshop bench\n  ramaworkshop bench append-memory --json",
 		ValidArgs: names,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -75,6 +80,6 @@ func newBench() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }

@@ -37,9 +37,10 @@ type namedThing struct {
 func newNames(f *flags) *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
-		Use: "names [WORD]", Short: "What the course's words and names are called in Rama's own APIs",
-		Long: "What the course's words and names are called in Rama's documentation, in Clojure and in Java: all, or\n" +
-			"those in which WORD occurs, in any of the three languages.",
+		Use: "names [WORD]", Short: "Look up the Clojure and Java names of the Go API",
+		Long: `Show what the course's terms and Go names are called in Rama's documentation and
+in its Clojure and Java APIs. With WORD, show only the entries that contain it
+in any of the three languages.`,
 		Example:           "  ramaworkshop names\n  ramaworkshop names NoneElem\n  ramaworkshop names keypath --json",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeNames,
@@ -56,7 +57,7 @@ func newNames(f *flags) *cobra.Command {
 			return tui.PrintMarkdown(cmd.OutOrStdout(), text, f.plain)
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }
 
@@ -84,7 +85,7 @@ func readMore(word string, tables []lessons.NameTable) string {
 	var says []string
 	for _, n := range slices.Compact(names) {
 		if in := lessonsWith(n); len(in) > 0 {
-			says = append(says, fmt.Sprintf("- `%s` in the lessons: %s", n, strings.Join(in[:min(3, len(in))], ", ")))
+			says = append(says, fmt.Sprintf("- Lessons that use `%s`: %s", n, strings.Join(in[:min(3, len(in))], ", ")))
 		}
 	}
 	return strings.Join(says, "\n")
@@ -140,9 +141,9 @@ func unknownName(word string) error {
 		lower[i] = strings.ToLower(n)
 	}
 	if like := near.Name(strings.ToLower(word), lower); like != "" {
-		return fmt.Errorf("there is no name %q; did you mean %q?", word, names[slices.Index(lower, like)])
+		return fmt.Errorf("unknown name %q; did you mean %q?", word, names[slices.Index(lower, like)])
 	}
-	return fmt.Errorf("there is no name %q; \"ramaworkshop names\" shows them all", word)
+	return fmt.Errorf(`unknown name %q; run "ramaworkshop names" to list all names`, word)
 }
 
 func completeNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {

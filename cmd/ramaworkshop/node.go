@@ -24,6 +24,8 @@ import (
 func newNode() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "node", Short: "Drain, remove or recover a node", Args: cobra.NoArgs,
+		Long: `Perform maintenance on a node: move its workers to other nodes, remove it from
+the cluster, or make it the only conductor after the quorum is lost.`,
 		Example: "  ramaworkshop node drain node3",
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -44,17 +46,21 @@ func findNode(ctx context.Context, c *api.Client, name string) (api.Node, error)
 		}
 		names = append(names, n.Name)
 	}
-	return api.Node{}, fmt.Errorf("there is no node %q; the nodes are %s", name, strings.Join(names, ", "))
+	return api.Node{}, fmt.Errorf("unknown node %q; the nodes are %s", name, strings.Join(names, ", "))
 }
 
 func newNodeDrain() *cobra.Command {
 	r := &reach{}
 	undo := false
 	cmd := &cobra.Command{
-		Use: "drain NAME", Short: "Move all workers off a node while they keep serving", Args: cobra.ExactArgs(1),
-		Long: "Move all workers off a node while they keep serving.\n\n" +
-			"Each module with a worker on the node is copied to new workers on the other nodes, as \"scale\" does, so those\n" +
-			"need disk space for a second copy. The node gets no new workers, also after a restart, until --undo.",
+		Use: "drain NAME", Short: "Move all workers off a node without downtime", Args: cobra.ExactArgs(1),
+		Long: `Move all workers off a node while their modules keep serving.
+
+Each module that has a worker on the node is copied to new workers on the other
+nodes, as with "scale". Those nodes need disk space for a second copy.
+
+A drained node gets no new workers, even after a restart, until you run this
+command with --undo.`,
 		Example: "  ramaworkshop node drain node3\n  ramaworkshop node drain --undo node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, w := cmd.Context(), cmd.OutOrStdout()
@@ -68,8 +74,8 @@ func newNodeDrain() *cobra.Command {
 				return err
 			}
 			if n.State != "alive" {
-				return fmt.Errorf("node %s is not running (its state is %s): start it first. If it is lost permanently, use "+
-					"\"ramaworkshop node remove %[1]s\"", n.Name, n.State)
+				return fmt.Errorf("node %s is not running (its state is %s): start it first. "+
+					"If it is lost permanently, use \"ramaworkshop node remove %[1]s\"", n.Name, n.State)
 			}
 			_, security, err := r.target()
 			if err != nil {
@@ -85,8 +91,8 @@ func newNodeDrain() *cobra.Command {
 				if err := c.Mark(ctx, n.Name, direct, false); err != nil {
 					return err
 				}
-				_, err := fmt.Fprintf(w, "Node %s takes new workers. \"ramaworkshop scale --module NAME\" redistributes those of "+
-					"a module.\n", n.Name)
+				_, err := fmt.Fprintf(w, "Node %s accepts new workers again. "+
+					"To redistribute a module's workers, run \"ramaworkshop scale --module NAME\".\n", n.Name)
 				return err
 			}
 			defer sayIfNoLeader(cmd, opened.Node())()
@@ -101,23 +107,25 @@ func newNodeDrain() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(w, "Node %s is drained: it has no workers and takes no new ones. You can stop it now.\n",
+			_, err = fmt.Fprintf(w, "Node %s is drained: it has no workers and accepts no new ones. You can stop it now.\n",
 				n.Name)
 			return err
 		},
 	}
 	r.add(cmd)
-	cmd.Flags().BoolVar(&undo, "undo", false, "let the node take new workers again")
+	cmd.Flags().BoolVar(&undo, "undo", false, "allow the node to accept new workers again")
 	return cmd
 }
 
 func newNodeRemove() *cobra.Command {
 	r := &reach{}
 	cmd := &cobra.Command{
-		Use: "remove NAME", Short: "Remove a node that has left or is lost", Args: cobra.ExactArgs(1),
-		Long: "Remove a node that has left or is lost.\n\n" +
-			"It is no longer listed and no longer counts toward the quorum. No data is deleted: if the node is started\n" +
-			"again, it rejoins. To keep its modules available, run \"ramaworkshop node drain\" before you stop it.",
+		Use: "remove NAME", Short: "Remove a stopped or failed node from the cluster", Args: cobra.ExactArgs(1),
+		Long: `Remove a stopped or failed node from the cluster. The node is no longer listed
+and no longer counts toward the quorum. No data is deleted, and the node rejoins
+if you start it again.
+
+To keep its modules available, run "ramaworkshop node drain" before you stop it.`,
 		Example: "  ramaworkshop node remove node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := r.dial()
@@ -155,14 +163,17 @@ func newNodeRemove() *cobra.Command {
 func newNodeRecover() *cobra.Command {
 	dir, yes := "", false
 	cmd := &cobra.Command{
-		Use: "recover", Short: "Make a stopped node the only conductor, after a quorum was lost", Args: cobra.NoArgs,
-		Long: "Make a stopped node the only conductor, after a majority of the conductors was lost permanently.\n\n" +
-			"Run it on one surviving conductor only. It shows what may be lost and asks before it changes anything. Changes\n" +
-			"to the cluster that this node had not received are lost, so if you can restart a majority, do that instead.",
+		Use: "recover", Short: "Make a stopped node the only conductor after quorum loss", Args: cobra.NoArgs,
+		Long: `Make a stopped node the only conductor, after a majority of the conductors has
+been lost permanently.
+
+Run this command on only one surviving conductor. It shows what may be lost and
+asks for confirmation. Cluster changes that this node had not received are lost,
+so if you can restart a majority of the conductors, do that instead.`,
 		Example: "  ramaworkshop node recover --data /var/lib/ramaworkshop",
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if dir == "" {
-				return errors.New("--data is missing: name the data directory of the stopped node")
+				return errors.New("--data is required: specify the data directory of the stopped node")
 			}
 			plan, err := node.PlanRecovery(dir)
 			if err != nil {
@@ -172,7 +183,7 @@ func newNodeRecover() *cobra.Command {
 			w := cmd.OutOrStdout()
 			printRecovery(w, plan)
 			if !yes && !confirmed(cmd, "Type yes to recover: ") {
-				return errors.New("nothing was changed. To recover without the question, add --yes")
+				return errors.New("recovery canceled; nothing was changed. To skip the confirmation, add --yes")
 			}
 			by := ""
 			if u, err := user.Current(); err == nil {
@@ -186,7 +197,7 @@ func newNodeRecover() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&dir, "data", "", "the data directory of the stopped node")
+	cmd.Flags().StringVar(&dir, "data", "", "data directory of the stopped node (required)")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return cmd
 }
@@ -211,17 +222,18 @@ func confirmed(cmd *cobra.Command, question string) bool {
 }
 
 func printRecovery(w io.Writer, r *node.Recovery) {
-	fmt.Fprintf(w, "This makes %s the only conductor", r.Name)
+	fmt.Fprintf(w, "This will make %s the only conductor", r.Name)
 	if len(r.Dropped) > 0 {
-		fmt.Fprintf(w, ", without %s", strings.Join(r.Dropped, ", "))
+		fmt.Fprintf(w, " and remove %s from the voters", strings.Join(r.Dropped, ", "))
 	}
-	fmt.Fprintf(w, ".\nThe cluster continues from version %d of its state.\n", r.State.Version)
+	fmt.Fprintf(w, ".\nThe cluster will continue from state version %d.\n", r.State.Version)
 	if r.Seen > r.State.Version {
-		fmt.Fprintf(w, "Version %d is known to have existed: prefer another conductor, if one has survived.\n", r.Seen)
+		fmt.Fprintf(w, "A newer version (%d) is known to have existed. "+
+			"If another conductor survived, prefer that one.\n", r.Seen)
 	}
 	if len(r.State.Log) > 0 {
 		o := r.State.Log[len(r.State.Log)-1]
-		fmt.Fprintf(w, "The last operation in it is %q, at %s.\n", strings.TrimSpace(o.What+" "+o.Module),
+		fmt.Fprintf(w, "The last operation in this node's state is %q, at %s.\n", strings.TrimSpace(o.What+" "+o.Module),
 			o.At.Local().Format(time.DateTime))
 	}
 	fmt.Fprint(w, `

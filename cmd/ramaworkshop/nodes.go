@@ -27,7 +27,7 @@ func asking[A any](cmd *cobra.Command, ask func(ctx context.Context, c *api.Clie
 	r := &reach{}
 	asJSON := false
 	r.add(cmd)
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c, err := r.dial()
 		if err != nil {
@@ -50,7 +50,10 @@ func asking[A any](cmd *cobra.Command, ask func(ctx context.Context, c *api.Clie
 
 func newNodes() *cobra.Command {
 	return asking(&cobra.Command{
-		Use: "nodes", Short: "The nodes of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop nodes",
+		Use: "nodes", Short: "List the nodes of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop nodes",
+		Long: `List the nodes of a cluster, with the address, state, roles and number of
+workers of each. The output also identifies the leader and any missing
+conductors.`,
 	}, func(ctx context.Context, c *api.Client, _ []string) ([]api.Node, error) {
 		return c.Nodes(ctx)
 	}, func(w io.Writer, nodes []api.Node) error {
@@ -90,7 +93,10 @@ func (l moduleList) MarshalJSON() ([]byte, error) { return json.Marshal(l.rows) 
 
 func newModules() *cobra.Command {
 	return asking(&cobra.Command{
-		Use: "modules", Short: "The modules of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop modules",
+		Use: "modules", Short: "List the modules of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop modules",
+		Long: `List the modules of a cluster, with the state of each and its numbers of tasks,
+threads and workers. This command reads only the recorded state. To query a
+module's workers, use "ramaworkshop status".`,
 	}, func(ctx context.Context, c *api.Client, _ []string) (moduleList, error) {
 		seen, err := c.Newer(ctx, api.StateQuery{})
 		if err != nil {
@@ -103,7 +109,7 @@ func newModules() *cobra.Command {
 func printModules(w io.Writer, l moduleList) error {
 	printNoLeader(w, l.noLeader)
 	if len(l.rows) == 0 {
-		_, err := fmt.Fprintln(w, "No module is there.")
+		_, err := fmt.Fprintln(w, "No modules are deployed.")
 		return err
 	}
 	t := newTable(w, "NAME", "STATE", "TASKS", "THREADS", "WORKERS", "INSTANCE")
@@ -126,7 +132,9 @@ func printModules(w io.Writer, l moduleList) error {
 
 func newStatus() *cobra.Command {
 	return calling(&cobra.Command{
-		Use: "status MODULE", Short: "How a module of a cluster is: workers, topologies, options, and what was done to it",
+		Use: "status MODULE", Short: "Show the status of a module",
+		Long: `Show the status of a module: its workers, depots and PStates, the backlog of
+each topology, failing records, migrations, options and recent operations.`,
 		Example: "  ramaworkshop status Words",
 	}, 1, 1, func(ctx context.Context, c *client.Opened, args []string) (status.Module, error) {
 		return status.Of(ctx, c, args[0])
@@ -143,7 +151,7 @@ func printStatus(w io.Writer, s status.Module) error {
 	for _, i := range s.Instances {
 		fmt.Fprintf(w, "\nInstance %d: %s on %s", i.Number, many(i.Tasks, "task"), many(i.Threads, "thread"))
 		if i.Leaving {
-			fmt.Fprint(w, ", which ends")
+			fmt.Fprint(w, " (shutting down)")
 		}
 		fmt.Fprintln(w)
 		t := newTable(w, "WORKER", "NODE", "STATE", "ADDRESS")
@@ -163,14 +171,14 @@ func printStatus(w io.Writer, s status.Module) error {
 	printTopologies(w, s.Topologies)
 	printHealth(w, &s.Health, s.Name)
 	if len(s.Options) > 0 {
-		fmt.Fprintln(w, "\nOptions that were set:")
+		fmt.Fprintln(w, "\nOptions:")
 	}
 	for _, o := range s.Options {
 		printLine(w, "  %s", strings.TrimSpace(fmt.Sprintf("%s %s = %s", o.Target, o.Name, o.Value)))
 	}
-	fmt.Fprintln(w, "\nWhat was done:")
+	fmt.Fprintln(w, "\nRecent operations:")
 	for _, o := range s.Operations[max(0, len(s.Operations)-10):] {
-		came := "is under way"
+		came := "in progress"
 		if o.Ended != nil {
 			came = fmt.Sprint(max(0, o.Ended.Sub(o.At).Round(time.Millisecond))) // by the clocks of two nodes
 		}

@@ -32,7 +32,7 @@ func printTopologies(w io.Writer, ts []status.Topology) {
 		return
 	}
 	fmt.Fprintln(w)
-	t := newTable(w, "TOPOLOGY", "KIND", "RECORDS THAT WAIT")
+	t := newTable(w, "TOPOLOGY", "KIND", "BACKLOG")
 	for _, of := range ts {
 		waits := fmt.Sprint(of.Behind)
 		switch {

@@ -38,7 +38,7 @@ func (f *flags) open(cmd *cobra.Command, args ...string) (*workshop.Folder, erro
 	}
 	w := cmd.ErrOrStderr()
 	if folder.Created {
-		fmt.Fprintf(w, "The workshop folder %s was made just now.\n", folder.Dir)
+		fmt.Fprintf(w, "Created the workshop folder %s.\n", folder.Dir)
 	}
 	folder.Tell(func(note string) { fmt.Fprintln(w, note) })
 	return folder, nil

@@ -20,11 +20,14 @@ import (
 
 // unknownID is the error of an id that names nothing.
 func unknownID(what, id string, ids []string) error {
-	s := fmt.Sprintf("there is no %s %q", what, id)
+	s := fmt.Sprintf("unknown %s %q", what, id)
 	if like := near.Name(id, ids); like != "" {
 		return fmt.Errorf("%s; did you mean %q?", s, like)
 	}
-	return fmt.Errorf("%s; \"ramaworkshop list\" shows them", s)
+	if what == "benchmark" {
+		return fmt.Errorf("%s; the benchmarks are: %s", s, strings.Join(ids, ", "))
+	}
+	return fmt.Errorf(`%s; run "ramaworkshop list" to see all IDs`, s)
 }
 
 // found finds the exercises that an argument names: by an id, a file, or a folder with exercises in it.
@@ -36,10 +39,10 @@ func found(folder *workshop.Folder, arg string) ([]*exercises.Exercise, error) {
 		return es, nil
 	}
 	if l := lessons.Find(folder.Chapters, arg); l != nil && len(l.Exercises) > 0 {
-		return nil, fmt.Errorf("%s is a lesson; its exercises: %s", arg, strings.Join(l.Exercises, ", "))
+		return nil, fmt.Errorf("%s is a lesson, not an exercise; its exercises are: %s", arg, strings.Join(l.Exercises, ", "))
 	}
 	if _, err := os.Stat(arg); err == nil {
-		return nil, fmt.Errorf("%s belongs to no exercise of %s", arg, folder.Dir)
+		return nil, fmt.Errorf("%s is not part of any exercise in %s", arg, folder.Dir)
 	}
 	return nil, unknownID("exercise", arg, folder.Catalog.IDs())
 }
@@ -55,7 +58,7 @@ func exercise(folder *workshop.Folder, arg string) (*exercises.Exercise, error) 
 		for _, e := range es {
 			ids = append(ids, e.ID)
 		}
-		return nil, fmt.Errorf("%s has several exercises, and one is needed: %s", arg, strings.Join(ids, ", "))
+		return nil, fmt.Errorf("%s contains several exercises; specify one of: %s", arg, strings.Join(ids, ", "))
 	}
 	return es[0], nil
 }
@@ -80,7 +83,7 @@ func (f *flags) goFile(arg string) (string, error) {
 	if err == nil {
 		main := filepath.Join(arg, "main.go")
 		if _, err := os.Stat(main); err != nil {
-			return "", fmt.Errorf("%s is a folder without a main.go: name a Go file", arg)
+			return "", fmt.Errorf("directory %s has no main.go; specify a Go file", arg)
 		}
 		return main, nil
 	}
@@ -106,7 +109,7 @@ func (f *flags) notThere(path string, err error) error {
 		return err
 	}
 	if filepath.IsAbs(path) {
-		return fmt.Errorf("there is no %s", path)
+		return fmt.Errorf("%s does not exist", path)
 	}
 	current, werr := os.Getwd()
 	if werr != nil {
@@ -115,21 +118,23 @@ func (f *flags) notThere(path string, err error) error {
 	if dir, werr := f.where(); werr == nil {
 		dir = cmp.Or(workshop.Around(dir), dir)
 		if _, serr := os.Stat(filepath.Join(dir, path)); serr == nil {
-			return fmt.Errorf("there is no %s in %s, and there is one in your workshop folder. Go there, and type it again: "+
-				"cd %s", path, current, shell.Quote(dir))
+			return fmt.Errorf("%s not found in %s, but it exists in your workshop folder; "+
+				"change to that folder and try again: cd %s", path, current, shell.Quote(dir))
 		}
 	}
-	return fmt.Errorf("there is no %s in %s, the current folder", path, current)
+	return fmt.Errorf("%s not found in the current directory, %s", path, current)
 }
 
 // onExercise makes a command that does something with one exercise.
 func onExercise(
-	f *flags, use, short string,
+	f *flags, use, short, long string,
 	do func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error,
 ) *cobra.Command {
 	return &cobra.Command{
 		Use: use + " ID", Short: short,
-		Long: short + ".\n\nID is the exercise, or the path of its file; in the exercise's folder it can be left out.",
+		Long: long + `
+
+ID is the ID or path of an exercise. You can omit it in an exercise's directory.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && workshop.Around(".") != "" {
 				return nil // it may be the exercise of the current folder
@@ -150,7 +155,7 @@ func onExercise(
 				}
 			}
 			if e == nil {
-				return fmt.Errorf("%q needs ID, as in: %s; in the folder of an exercise it can be left out",
+				return fmt.Errorf("%q requires ID unless you run it in an exercise's directory\nExample: %s",
 					cmd.CommandPath(), strings.TrimSpace(cmd.Example))
 			}
 			f.sayWhere(cmd, folder)

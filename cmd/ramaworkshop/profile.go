@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -22,7 +21,10 @@ func newProfile() *cobra.Command {
 	var node, kind, file string
 	lasts := 10 * time.Second
 	cmd := &cobra.Command{
-		Use: "profile MODULE [WORKER]", Short: "Fetch a profile of a worker or a node, for \"go tool pprof\"",
+		Use: "profile MODULE [WORKER]", Short: "Fetch a pprof profile from a worker or a node",
+		Long: `Fetch a profile from a worker of a module, and save it for "go tool pprof".
+WORKER is the worker's number, and defaults to 0. To profile a node instead, use
+--node without arguments.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if node != "" {
 				return cobra.NoArgs(cmd, args)
@@ -30,7 +32,8 @@ func newProfile() *cobra.Command {
 			return cobra.RangeArgs(1, 2)(cmd, args)
 		},
 		ValidArgsFunction: completed(r),
-		Example: "  ramaworkshop profile Words\n  ramaworkshop profile Words 1 --kind heap\n" +
+		Example: "  ramaworkshop profile Words\n" +
+			"  ramaworkshop profile Words 1 --kind heap\n" +
 			"  ramaworkshop profile --node node2",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if kind != "cpu" {
@@ -43,7 +46,7 @@ func newProfile() *cobra.Command {
 			if len(args) == 2 {
 				var err error
 				if worker, err = strconv.Atoi(args[1]); err != nil {
-					return fmt.Errorf("a worker is named by its number, such as 0, and not by %q", args[1])
+					return fmt.Errorf("invalid worker %q: expected a worker number, such as 0", args[1])
 				}
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), lasts+looks)
@@ -64,16 +67,17 @@ func newProfile() *cobra.Command {
 			if err := os.WriteFile(file, b, 0o600); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "The profile is in %[1]s. Look at it with: go tool pprof -top %[1]s\n", file)
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Saved the profile to %[1]s. "+
+				"To view it, run: go tool pprof -top %[1]s\n", file)
 			return err
 		},
 	}
 	r.add(cmd)
 	f := cmd.Flags()
-	f.StringVar(&node, "node", "", "a node, instead of a worker")
-	f.StringVar(&kind, "kind", "cpu", "cpu, heap, allocs or goroutine")
-	f.DurationVar(&lasts, "lasts", lasts, "how long that of the processor lasts, up to a minute")
-	f.StringVarP(&file, "output", "o", "", "the file to write (default: such as Words-0-cpu.pprof)")
+	f.StringVar(&node, "node", "", "profile this node instead of a worker")
+	f.StringVar(&kind, "kind", "cpu", "kind of profile: cpu, heap, allocs or goroutine")
+	f.DurationVar(&lasts, "lasts", lasts, "duration of a CPU profile, at most 1m")
+	f.StringVarP(&file, "output", "o", "", "output file (default: a name such as Words-0-cpu.pprof)")
 	_ = cmd.RegisterFlagCompletionFunc("kind", cobra.FixedCompletions(telemetry.Profiles,
 		cobra.ShellCompDirectiveNoFileComp))
 	return cmd
@@ -102,7 +106,7 @@ func (r *reach) profileNode(ctx context.Context, name string, q api.ProfileQuery
 	}
 	i := slices.IndexFunc(nodes, func(n api.Node) bool { return n.Name == name })
 	if i < 0 {
-		return nil, errors.New("there is no node " + name + ": \"ramaworkshop nodes\" lists them")
+		return nil, fmt.Errorf("unknown node %q; run \"ramaworkshop nodes\" to list the nodes", name)
 	}
 	_, security, err := r.target()
 	if err != nil {

@@ -19,7 +19,10 @@ import (
 func newProgress(f *flags) *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
-		Use: "progress", Short: "What you have learned, and what to read next", Args: cobra.NoArgs,
+		Use: "progress", Short: "Show your progress and what to read next", Args: cobra.NoArgs,
+		Long: `Show the status of the exercises in each chapter, the terms that you have
+learned, and the next lesson to read. Lessons whose exercises took you many
+attempts or hints are suggested for review.`,
 		Example: "  ramaworkshop progress\n  ramaworkshop progress export progress.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			folder, err := f.open(cmd)
@@ -37,9 +40,11 @@ func newProgress(f *flags) *cobra.Command {
 			return l.print(cmd.OutOrStdout())
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
 	cmd.AddCommand(&cobra.Command{
-		Use: "export FILE", Short: "Write your progress to a file", Args: cobra.ExactArgs(1),
+		Use: "export FILE", Short: "Export your progress to a file", Args: cobra.ExactArgs(1),
+		Long: `Write your progress to FILE. To load it into another workshop folder, use
+"ramaworkshop progress import".`,
 		Example: "  ramaworkshop progress export progress.json",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			folder, err := f.open(cmd)
@@ -53,7 +58,9 @@ func newProgress(f *flags) *cobra.Command {
 			return os.WriteFile(args[0], b, 0o644)
 		},
 	}, &cobra.Command{
-		Use: "import FILE", Short: "Add exported progress to yours", Args: cobra.ExactArgs(1),
+		Use: "import FILE", Short: "Import progress from a file", Args: cobra.ExactArgs(1),
+		Long: `Merge the progress in FILE into this workshop folder. FILE must have been
+written by "ramaworkshop progress export".`,
 		Example: "  ramaworkshop progress import progress.json",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			folder, err := f.open(cmd)
@@ -157,7 +164,7 @@ func (l *learned) print(w io.Writer) error {
 		fmt.Fprintf(w, "Read next: ramaworkshop lesson %s\n", l.Next)
 	}
 	if len(l.Again) > 0 {
-		fmt.Fprintf(w, "Worth reading again, since it took you long: %s\n", strings.Join(l.Again, ", "))
+		fmt.Fprintf(w, "Suggested for review (you needed several attempts or hints): %s\n", strings.Join(l.Again, ", "))
 	}
 	return nil
 }

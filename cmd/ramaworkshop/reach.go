@@ -26,9 +26,9 @@ type reach struct {
 func (r *reach) add(cmd *cobra.Command) {
 	r.cmd, cmd.PreRun = cmd, escapeOutput
 	cmd.Flags().StringVar(&r.cluster, "cluster", "",
-		"the address of one of its nodes (default: RAMAWORKSHOP_CLUSTER, the cluster of the workshop folder, localhost:1973)")
+		"RPC address of any node (default: RAMAWORKSHOP_CLUSTER, the workshop folder's cluster, or localhost:1973)")
 	cmd.Flags().StringVar(&r.tlsDir, "tls-dir", "",
-		"the folder with your certificate, if the nodes have some (default: RAMAWORKSHOP_TLS_DIR)")
+		"directory with the client certificate, if the nodes use TLS (default: RAMAWORKSHOP_TLS_DIR)")
 }
 
 // target is where the cluster is that a command means, and how one shows who one is; without certificates that is nil.
@@ -51,7 +51,8 @@ func (r *reach) target() (address string, security *tls.Config, err error) {
 			return address, nil, nil
 		}
 		if address = os.Getenv("RAMAWORKSHOP_CLUSTER"); address == "" && f.dir != "" { // and not some other cluster
-			return "", nil, fmt.Errorf("%s has no cluster: \"ramaworkshop cluster up\" starts one, --cluster names another",
+			return "", nil, fmt.Errorf("%s has no cluster; "+
+				"start one with \"ramaworkshop cluster up\", or specify another cluster with --cluster",
 				c.Folder())
 		}
 	}

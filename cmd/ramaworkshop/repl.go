@@ -26,14 +26,20 @@ import (
 func newRepl(f *flags) *cobra.Command {
 	cluster, source := "", ""
 	cmd := &cobra.Command{
-		Use: "repl [FILE.go]", Short: "Type Go and the DSL, and see what comes of it",
-		Long: "Type Go and the DSL, line by line, and see what comes of it: expressions, paths on values, dataflow,\n" +
-			"modules. With FILE.go everything that it declares is there, and with --source what a package does.\n\n" +
-			"ctx is a context. c is a cluster: that of the workshop folder, if it runs, else one in this process.\n" +
-			"Packages need no import. The word step goes through what the last call did on the tasks.\n" +
-			"Ctrl+c ends what runs, ctrl+d the prompt.",
-		Example: "  ramaworkshop repl\n  ramaworkshop repl main.go\n  ramaworkshop repl --source ~/shop\n" +
-			"  echo 'SelectIn(L{1, 2, 3}, All, Pred(ops.Odd))' | ramaworkshop repl",
+		Use: "repl [FILE.go]", Short: "Start an interactive prompt for Go and the DSL",
+		Long: `Start an interactive prompt (a REPL) that evaluates Go and the DSL: expressions,
+paths, dataflow code and modules. With FILE.go or --source, the declarations of
+that file or package are in scope. Packages do not need to be imported.
+
+The variable ctx is a context, and c is a cluster. By default, c is the workshop
+folder's cluster if it is running, and otherwise an in-process cluster.
+
+Enter "step" to step through what the last call did on the tasks. Press Ctrl+C
+to interrupt running code, and Ctrl+D to exit.`,
+		Example: "  ramaworkshop repl\n" +
+			"  ramaworkshop repl main.go\n" +
+			"  ramaworkshop repl --source ~/shop\n" +
+			"  echo 'SelectIn(L{1, 2, 3}, All, Pred(ops.IsOdd))' | ramaworkshop repl",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -45,7 +51,7 @@ func newRepl(f *flags) *cobra.Command {
 			near := "."
 			switch {
 			case len(args) == 1 && source != "":
-				return errors.New("name a file or --source, not both: --source reads all files of its folder")
+				return errors.New("specify either a file or --source, not both; --source loads all files in its directory")
 			case len(args) == 1:
 				file, err := f.goFile(args[0])
 				if err != nil {
@@ -76,9 +82,9 @@ func newRepl(f *flags) *cobra.Command {
 			return r.run(cmd, o)
 		},
 	}
-	cmd.Flags().StringVar(&source, "source", "", "the folder of a package whose declarations are there, or a Go file")
+	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load")
 	cmd.Flags().StringVar(&cluster, "cluster", "",
-		"the address of a node of the cluster that c is (default: RAMAWORKSHOP_CLUSTER, the cluster of the workshop folder)")
+		"address of a node that c connects to (default: RAMAWORKSHOP_CLUSTER, or the workshop folder's cluster)")
 	return cmd
 }
 
@@ -163,7 +169,7 @@ func (r *repl) run(cmd *cobra.Command, o program.SessionOptions) error {
 func (r *repl) before() []string {
 	texts, err := r.typed.Texts()
 	if err != nil {
-		fmt.Fprintln(r.err, "What was typed before cannot be read:", err)
+		fmt.Fprintln(r.err, "Could not read the input history:", err)
 	}
 	return texts
 }
@@ -175,7 +181,7 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		return err
 	}
 	defer back()
-	fmt.Fprintln(r.out, "Tab completes, ctrl+c ends what runs, ctrl+d the prompt. step shows what the last call did.")
+	fmt.Fprintln(r.out, `Tab completes, Ctrl+C interrupts, Ctrl+D exits. Enter "step" to step through the last call.`)
 	last := ""
 	for {
 		text, err := p.Read(ctx)
@@ -198,7 +204,7 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		}
 		if text != last {
 			if err := r.typed.Add(text); err != nil {
-				fmt.Fprintln(r.err, "What is typed cannot be kept:", err)
+				fmt.Fprintln(r.err, "Could not save the input history:", err)
 				r.typed = workshop.Typed{}
 			}
 		}
@@ -381,8 +387,7 @@ func (r *repl) follow(ctx context.Context, word, text string, lines <-chan line)
 	}
 	_, of, _ := strings.Cut(strings.TrimSpace(text), " ")
 	if of = strings.TrimSpace(of); of == "" {
-		_, err := fmt.Fprintln(r.out, promptHelp+"\n"+stepWord+" goes through what the last call did on tasks, "+exitWord+
-			" ends the prompt.")
+		_, err := fmt.Fprintln(r.out, promptHelp+"\nEnter \"step\" to step through the last call, or \"exit\" to quit.")
 		return err
 	}
 	if about := aboutWord(of); about != "" {

@@ -29,9 +29,12 @@ func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "ramaworkshop [DIR]",
 		Short: "Learn Rama by running it",
-		Long: "Learn Rama by running it: lessons in the terminal, exercises in your editor, graded on save.\n\n" +
-			"DIR is the workshop folder; it is made on first use. When it is left out, it is the one around the current\n" +
-			"folder, else ~/ramaworkshop.",
+		Long: `Learn Rama by running it. Read the lessons in the terminal and solve the
+exercises in your editor. Each exercise is graded when you save it.
+
+Without a command, ramaworkshop opens the interactive workshop. DIR is the
+workshop folder, which is created on first use. It defaults to the workshop
+folder that contains the current directory, or else to ~/ramaworkshop.`,
 		Example:       "  ramaworkshop\n  ramaworkshop ~/learning/rama",
 		Args:          cobra.MaximumNArgs(1),
 		SilenceUsage:  true,
@@ -60,35 +63,50 @@ func newRoot() *cobra.Command {
 		},
 	}
 	root.PersistentFlags().StringVar(&f.dir, "dir", "",
-		"the workshop folder (default: around the current one, else ~/ramaworkshop)")
-	root.PersistentFlags().BoolVar(&f.plain, "plain", false, "lines of text only: no screen, no colours")
-	root.Flags().BoolVar(&noMotion, "no-motion", false, "no animations")
-	root.AddCommand(
+		"workshop folder (default: the one that contains the current directory, or ~/ramaworkshop)")
+	root.PersistentFlags().BoolVar(&f.plain, "plain", false, "use plain text, without the full-screen UI or colors")
+	root.Flags().BoolVar(&noMotion, "no-motion", false, "disable animations")
+	addGroup(root, "learning", "Learning:",
 		newList(f), newLesson(f), newNames(f), newCheck(f), newWatch(f), newHint(f), newSolution(f), newReset(f),
-		newUndo(f), newRedo(f), newSkip(f), newRun(f), newStep(f), newExplain(f), newProgress(f), newDoctor(f),
-		newBench(), newVersion(), newServe(), newNodes(), newModules(), newStatus(), newTLS(),
-		newNode(), newToken(), newProfile(), newWorker(),
+		newUndo(f), newRedo(f), newSkip(f), newRun(f), newStep(f), newExplain(f), newProgress(f), newRepl(f),
+	)
+	addGroup(root, "cluster", "Cluster:",
+		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),
 		newDeploy(f), newScale(), newDestroy(), newAppend(), newSelect(), newQuery(),
 		newDepot(), newPause(), newResume(), newSetOption(), newSkipRecord(),
-		newCluster(f), newCourse(f), newAuthor(), newRepl(f),
 	)
+	addGroup(root, "authoring", "Authoring:", newAuthor(), newCourse(f))
+	addGroup(root, "other", "Other:", newDoctor(f), newBench(), newVersion())
+	root.AddCommand(newWorker())
 	root.SetHelpCommand(newHelp(f))
+	root.SetHelpCommandGroupID("other")
+	root.SetCompletionCommandGroupID("other")
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 80 "))
 	plainArgs(root)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		var bad *pflag.InvalidValueError
 		if errors.As(err, &bad) {
 			err = misfit(bad)
 		}
-		return fmt.Errorf("%w; \"%s --help\" shows what there is", err, cmd.CommandPath())
+		return fmt.Errorf(`%w; run "%s --help" for usage`, err, cmd.CommandPath())
 	})
 	return root
 }
 
+// addGroup adds commands that "help" lists under one heading.
+func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: id, Title: title})
+	for _, c := range commands {
+		c.GroupID = id
+	}
+	root.AddCommand(commands...)
+}
+
 // ofType says what flags take, by the types of their values.
 var ofType = map[string]string{
-	"int": "a whole number, such as 3", "int64": "a whole number, such as 3",
-	"uint64": "a whole number from 0 on, such as 3",
-	"bool":   "true or false", "duration": "a time, such as 30s or 5m",
+	"int": "an integer, such as 3", "int64": "an integer, such as 3",
+	"uint64": "a non-negative integer, such as 3",
+	"bool":   "true or false", "duration": "a duration, such as 30s or 5m",
 }
 
 // misfit says what a flag takes, where it got something else.
@@ -98,7 +116,7 @@ func misfit(e *pflag.InvalidValueError) error {
 	if !ok {
 		return e
 	}
-	return fmt.Errorf("--%s is %s, and not %q", flag.Name, want, e.GetValue())
+	return fmt.Errorf("invalid value %q for --%s: expected %s", e.GetValue(), flag.Name, want)
 }
 
 // plainArgs lets the errors of a command's arguments, and of all commands below it, say what it takes.
@@ -123,7 +141,7 @@ func plainArgs(c *cobra.Command) {
 		}
 		if len(args) == 0 {
 			example, _, _ := strings.Cut(cmd.Example, "\n")
-			return fmt.Errorf("%q needs %s, as in: %s", cmd.CommandPath(), want, strings.TrimSpace(example))
+			return fmt.Errorf("%q requires %s\nExample: %s", cmd.CommandPath(), want, strings.TrimSpace(example))
 		}
 		if !cmd.HasParent() {
 			if err := mistyped(cmd, args[0]); err != nil {
@@ -131,7 +149,7 @@ func plainArgs(c *cobra.Command) {
 			}
 		}
 		if want == "" {
-			return fmt.Errorf("%q takes nothing behind it, but got %q", cmd.CommandPath(), args)
+			return fmt.Errorf("%q takes no arguments, but got %q", cmd.CommandPath(), args)
 		}
 		return fmt.Errorf("%q takes %s%s, but got %q", cmd.CommandPath(), one, want, args)
 	}
@@ -141,13 +159,14 @@ func plainArgs(c *cobra.Command) {
 func mistyped(root *cobra.Command, word string) error {
 	st, err := os.Stat(word)
 	if strings.HasSuffix(word, ".go") && (err != nil || !st.IsDir()) {
-		return fmt.Errorf("%s is no folder; \"ramaworkshop run %s\" runs a Go file", word, word)
+		return fmt.Errorf(`%s is not a directory; to run a Go file, use "ramaworkshop run %s"`, word, word)
 	}
 	if err == nil || strings.ContainsAny(word, `/\`) {
 		return nil
 	}
 	if exercises.All().Find(word) != nil {
-		return fmt.Errorf("%s is an exercise; \"ramaworkshop check %s\" grades it. For a folder of that name write ./%s",
+		return fmt.Errorf("%s is an exercise; to grade it, run \"ramaworkshop check %s\". "+
+			"To create a workshop folder with that name, use ./%s",
 			word, word, word)
 	}
 	var names []string
@@ -155,17 +174,18 @@ func mistyped(root *cobra.Command, word string) error {
 		names = append(names, c.Name())
 		for _, sub := range c.Commands() {
 			if sub.Name() == word {
-				return fmt.Errorf("there is no command %q; did you mean %q? For a folder of that name write ./%s", word,
+				return fmt.Errorf("unknown command %q; did you mean %q? To create a workshop folder with that name, use ./%s", word,
 					sub.CommandPath(), word)
 			}
 		}
 	}
 	if word == "launch" || word == "update" {
-		return fmt.Errorf("there is no command %q; did you mean \"ramaworkshop deploy --action %s\"? For a folder of that "+
-			"name write ./%s", word, word, word)
+		return fmt.Errorf("unknown command %q; did you mean \"ramaworkshop deploy --action %s\"? "+
+			"To create a workshop folder with that name, use ./%s", word, word, word)
 	}
 	if like := near.Name(word, names); like != "" {
-		return fmt.Errorf("there is no command %q; did you mean %q? For a folder of that name write ./%s", word, like, word)
+		return fmt.Errorf("unknown command %q; did you mean %q? "+
+			"To create a workshop folder with that name, use ./%s", word, like, word)
 	}
 	return nil
 }

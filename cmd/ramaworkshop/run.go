@@ -27,14 +27,21 @@ func newRun(f *flags) *cobra.Command {
 	o := program.RunOptions{}
 	journalFile, native := "", false
 	cmd := &cobra.Command{
-		Use: "run FILE.go", Short: "Run a Go file against the engine", Args: cobra.ExactArgs(1),
-		Long: "Run func Main(ctx context.Context) error of a Go file, or func main() of a package main, against\n" +
-			"an engine in this process. --journal writes what happened as lines of JSON.\n\n" +
-			"--faults lets things go wrong in a simulation: event by event, as \"ramaworkshop step\" shows it, where\n" +
-			"F does the same. --seed simulates another history: the same number brings the same one, where one\n" +
-			"goroutine alone uses the cluster. --seeds tries many until func Main returns an error or panics, and\n" +
-			"says which faults that needs.",
-		Example: "  ramaworkshop run main.go\n  ramaworkshop run main.go --journal run.jsonl\n" +
+		Use: "run FILE.go", Short: "Run a Go program on an in-process engine", Args: cobra.ExactArgs(1),
+		Long: `Run a Go file on an in-process engine. The file must declare
+func Main(ctx context.Context) error, or func main() in package main.
+
+By default the program uses the real clock and real threads. The following flags
+run it in a simulation instead:
+
+  --faults  Injects faults. Without --seed or --seeds, events run in the same
+            order as in "ramaworkshop step", where the F key injects faults.
+  --seed    Selects one simulated run. The same seed reproduces the same run,
+            provided that only one goroutine uses the cluster.
+  --seeds   Tries many seeds until Main returns an error or panics, and then
+            reports the faults that are needed to reproduce the failure.`,
+		Example: "  ramaworkshop run main.go\n" +
+			"  ramaworkshop run main.go --journal run.jsonl\n" +
 			"  ramaworkshop run main.go --faults 'stop task 3 after write 2; lose hop 5'\n" +
 			"  ramaworkshop run main.go --faults 'stop; lose; double; delay' --seeds 1000",
 		ValidArgsFunction: completeGo,
@@ -50,7 +57,7 @@ func newRun(f *flags) *cobra.Command {
 			case o.Timeout <= 0:
 				return noTime(o.Timeout)
 			case set("seeds") && o.Histories < 1:
-				return errors.New("--seeds is how many histories are tried, at least 1")
+				return errors.New("--seeds must be at least 1")
 			case set("faults") && strings.Trim(o.Faults, "; ") == "":
 				_, err := task.ParseFaults("")
 				return err
@@ -73,12 +80,12 @@ func newRun(f *flags) *cobra.Command {
 			return tellOutcome(cmd.ErrOrStderr(), file, out)
 		},
 	}
-	cmd.Flags().StringVar(&journalFile, "journal", "", "write what happened to a file, as lines of JSON")
-	cmd.Flags().DurationVar(&o.Timeout, "timeout", time.Minute, "end the program after that time")
-	cmd.Flags().BoolVar(&native, "native", false, "run it with the Go compiler instead of the interpreter")
-	cmd.Flags().StringVar(&o.Faults, "faults", "", "what goes wrong, such as 'stop; lose; double; delay'")
-	cmd.Flags().Uint64Var(&o.Seed, "seed", 0, "simulate the history of that number, from 1")
-	cmd.Flags().IntVar(&o.Histories, "seeds", 0, "simulate so many histories, up to the first that fails")
+	cmd.Flags().StringVar(&journalFile, "journal", "", "write the journal of the run to this file, as JSON Lines")
+	cmd.Flags().DurationVar(&o.Timeout, "timeout", time.Minute, "stop the program after this duration")
+	cmd.Flags().BoolVar(&native, "native", false, "run with the Go compiler instead of the interpreter")
+	cmd.Flags().StringVar(&o.Faults, "faults", "", "faults to inject, such as 'stop; lose; double; delay'")
+	cmd.Flags().Uint64Var(&o.Seed, "seed", 0, "simulate one run with this seed (1 or greater)")
+	cmd.Flags().IntVar(&o.Histories, "seeds", 0, "simulate up to this many runs, and stop at the first failure")
 	for _, flag := range []string{"journal", "faults", "seed", "seeds"} {
 		cmd.MarkFlagsMutuallyExclusive(flag, "native")
 	}
@@ -88,7 +95,7 @@ func newRun(f *flags) *cobra.Command {
 
 // noTime refuses a time limit.
 func noTime(limit time.Duration) error {
-	return fmt.Errorf("--timeout is how long the program may run, such as 30s or 5m, and not %v", limit)
+	return fmt.Errorf("invalid value %v for --timeout: expected a positive duration, such as 30s or 5m", limit)
 }
 
 // runFile runs a Go file. In a workshop folder an exercise's main.go runs with its package; elsewhere, as with the go
@@ -153,7 +160,7 @@ func tellOutcome(w io.Writer, file string, out *program.Outcome) error {
 		fmt.Fprintln(w, out.Note)
 	}
 	for _, m := range out.Warnings {
-		m.At, m.Text = at(file, m.At), "look again: "+m.Text
+		m.At, m.Text = at(file, m.At), "warning: "+m.Text
 		fmt.Fprintln(w, m)
 	}
 	for _, m := range out.Hindered {

@@ -16,18 +16,21 @@ func newScale() *cobra.Command {
 	var l deploy.Launched
 	asJSON := false
 	cmd := &cobra.Command{
-		Use: "scale", Short: "Run a module with more or fewer threads and workers", Args: cobra.NoArgs,
-		Long: "Run a module with more or fewer threads and workers. Its data is copied to the new workers while the old " +
-			"ones run.\n\nWhat is not named stays as it is. Without any flag, the workers are dealt out anew, as to nodes " +
-			"that have come. The number of tasks is for good.",
-		Example: "  ramaworkshop scale --module TodoApp --threads 4 --workers 3",
+		Use: "scale", Short: "Change a module's number of threads and workers", Args: cobra.NoArgs,
+		Long: `Change a module's number of threads and workers. Its data is copied to the new
+workers while the old workers keep running.
+
+Settings that you omit stay the same. Without --threads and --workers, the
+command only redistributes the workers, for example onto nodes that you have
+added. The number of tasks cannot be changed.`,
+		Example: "  ramaworkshop scale --module Words --threads 4 --workers 3",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if module == "" {
-				return errors.New("--module is missing: name one that \"ramaworkshop modules\" lists")
+				return errors.New(`--module is required; run "ramaworkshop modules" to list the modules`)
 			}
 			for _, n := range []string{"threads", "workers", "replication-factor"} {
 				if f := cmd.Flags().Lookup(n); f.Changed && f.Value.String() == "0" {
-					return fmt.Errorf("--%s is at least 1; without it, that stays as it is", n)
+					return fmt.Errorf("--%s must be at least 1; omit it to keep the current value", n)
 				}
 			}
 			opened, err := r.open(cmd.Context())
@@ -48,11 +51,11 @@ func newScale() *cobra.Command {
 	}
 	r.add(cmd)
 	f := cmd.Flags()
-	f.StringVar(&module, "module", "", "the name of the module")
-	f.IntVar(&l.Threads, "threads", 0, "how many threads run the tasks")
-	f.IntVar(&l.Workers, "workers", 0, "how many processes run the threads")
-	f.IntVar(&l.Replication, "replication-factor", 0, "how many copies there are of everything")
-	f.BoolVar(&asJSON, "json", false, "print JSON")
+	f.StringVar(&module, "module", "", "name of the module (required)")
+	f.IntVar(&l.Threads, "threads", 0, "total number of task threads (default: unchanged)")
+	f.IntVar(&l.Workers, "workers", 0, "number of worker processes (default: unchanged)")
+	f.IntVar(&l.Replication, "replication-factor", 0, "number of replicas of each task; only 1 is supported")
+	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	_ = cmd.RegisterFlagCompletionFunc("module", completed(r)) // the flag is there
 	return cmd
 }

@@ -22,10 +22,13 @@ func newServe() *cobra.Command {
 	c := node.Config{}
 	var config, logFormat, logLevel string
 	cmd := &cobra.Command{
-		Use: "serve", Short: "Run a node of a cluster", Args: cobra.NoArgs,
-		Long: "Run a node of a cluster, until ctrl+c. Alone it is a whole cluster; others find it with --join.\n\n" +
-			"Each flag may also stand in a file, a line each, as in \"name = node1\", and in the environment, as in\n" +
-			"RAMAWORKSHOP_NAME=node1. The command line counts before the environment, and that before the file.",
+		Use: "serve", Short: "Run a cluster node", Args: cobra.NoArgs,
+		Long: `Run a cluster node until it receives Ctrl+C or SIGTERM. A single node is a
+complete cluster. To add more nodes, start them with --join.
+
+You can also set each flag in an environment variable (RAMAWORKSHOP_NAME=node1)
+or as a line in the --config file (name = node1). The command line overrides the
+environment, and the environment overrides the file.`,
 		Example: "  ramaworkshop serve\n" +
 			"  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join 127.0.0.1:7946",
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -50,26 +53,26 @@ func newServe() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&c.Name, "name", "", "the node's name, unique in the cluster (default: that of this machine)")
-	f.StringVar(&c.Data, "data", "", "the folder of its data (default: ramaworkshop-data/NAME)")
-	f.StringVar(&c.Bind, "bind", "127.0.0.1:7946", "where other nodes find it (gossip, over TCP and UDP)")
-	f.StringVar(&c.RPC, "rpc", "127.0.0.1:1973", "where it is asked, by commands and nodes")
-	f.StringVar(&c.HTTP, "http", "127.0.0.1:8888", "where a browser, and programs without a client, reach the cluster")
+	f.StringVar(&c.Name, "name", "", "node name, unique in the cluster (default: the host name)")
+	f.StringVar(&c.Data, "data", "", "data directory (default: ramaworkshop-data/NAME)")
+	f.StringVar(&c.Bind, "bind", "127.0.0.1:7946", "listen address for gossip, over TCP and UDP")
+	f.StringVar(&c.RPC, "rpc", "127.0.0.1:1973", "listen address for RPC from nodes, the CLI and Go clients")
+	f.StringVar(&c.HTTP, "http", "127.0.0.1:8888", "listen address for the web UI, the REST API and metrics")
 	f.StringVar(&c.Advertise, "advertise", "",
-		"the host at which other machines reach this node, as behind NAT (default: the one it listens on)")
-	f.StringVar(&c.WorkerPorts, "worker-ports", "", "the ports for workers, as in 20000-20099 (default: any free port)")
+		"host that other machines connect to, for example behind NAT (default: the listen host)")
+	f.StringVar(&c.WorkerPorts, "worker-ports", "", "port range for workers, such as 20000-20099 (default: any free port)")
 	f.DurationVar(&c.WorkerTimeout, "worker-timeout", 30*time.Second,
-		"restart a worker that has not responded for this long; a negative time means never")
-	f.StringSliceVar(&c.Join, "join", nil, "where other nodes are found, with commas between")
+		"restart a worker that has not responded for this long; a negative value disables the restart")
+	f.StringSliceVar(&c.Join, "join", nil, "comma-separated gossip (--bind) addresses of other nodes")
 	f.IntVar(&c.Expect, "bootstrap-expect", 1,
-		"how many conductors found the cluster together; each names the same number")
+		"number of conductors that bootstrap the cluster; must be the same on all of them")
 	f.StringSliceVar(&c.Roles, "roles", []string{node.RoleConductor, node.RoleSupervisor},
-		"what it does: conductors keep what the cluster knows of itself, supervisors run workers")
-	f.StringVar(&c.Encrypt, "encrypt", "", "the key of gossip in base64 (default: the one in --tls-dir)")
-	f.StringVar(&c.TLSDir, "tls-dir", "", "the folder with certificates, made by \"ramaworkshop tls init\"")
-	f.StringVar(&logFormat, "log-format", "text", "text or json")
-	f.StringVar(&logLevel, "log-level", "info", "debug, info, warn or error")
-	f.StringVar(&config, "config", "", "a file with values of these flags")
+		"roles of the node: a conductor stores cluster metadata, a supervisor runs workers")
+	f.StringVar(&c.Encrypt, "encrypt", "", "gossip encryption key, in base64 (default: the key in --tls-dir)")
+	f.StringVar(&c.TLSDir, "tls-dir", "", `directory with the certificates from "ramaworkshop tls init"`)
+	f.StringVar(&logFormat, "log-format", "text", "log format: text or json")
+	f.StringVar(&logLevel, "log-level", "info", "log level: debug, info, warn or error")
+	f.StringVar(&config, "config", "", "configuration file with one NAME = VALUE line per flag")
 	return cmd
 }
 
@@ -82,16 +85,16 @@ func serve(cmd *cobra.Command, c node.Config) error {
 		return err
 	}
 	w := cmd.OutOrStdout()
-	fmt.Fprintf(w, "The node %s runs, with its data in %s.\n", c.Name, n.Data())
-	fmt.Fprintf(w, "  %-22s commands ask it there\n  %-22s other nodes find it there\n", n.Address(), n.Gossip())
+	fmt.Fprintf(w, "Node %s is running. Its data directory is %s.\n", c.Name, n.Data())
+	fmt.Fprintf(w, "  %-22s RPC (--cluster)\n  %-22s gossip (--join)\n", n.Address(), n.Gossip())
 	if c.HTTP != "" {
-		fmt.Fprintf(w, "  %-22s a browser shows the cluster there\n", n.HTTP())
+		fmt.Fprintf(w, "  %-22s web UI\n", n.HTTP())
 	}
-	fmt.Fprintf(w, "Type in another terminal:\n  ramaworkshop nodes%s\n", clientFlags(n, c))
+	fmt.Fprintf(w, "In another terminal, run:\n  ramaworkshop nodes%s\n", clientFlags(n, c))
 	began := time.Now()
 	select {
 	case <-cmd.Context().Done():
-		c.Log.Info("this node leaves", "after", time.Since(began).Round(time.Second))
+		c.Log.Info("shutting down", "after", time.Since(began).Round(time.Second))
 	case <-n.Failed():
 		err = n.Err()
 	}
@@ -130,7 +133,7 @@ func newLog(w io.Writer, format, level string) (*slog.Logger, error) {
 	var o slog.HandlerOptions
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(level)); err != nil {
-		return nil, fmt.Errorf("--log-level %s: there are debug, info, warn and error", level)
+		return nil, fmt.Errorf("invalid value %q for --log-level: expected debug, info, warn or error", level)
 	}
 	o.Level = l
 	switch format {
@@ -139,7 +142,7 @@ func newLog(w io.Writer, format, level string) (*slog.Logger, error) {
 	case "text":
 		return slog.New(slog.NewTextHandler(w, &o)), nil
 	}
-	return nil, fmt.Errorf("--log-format %s: there are text and json", format)
+	return nil, fmt.Errorf("invalid value %q for --log-format: expected text or json", format)
 }
 
 // version is the version of this program, short enough to be told to other nodes.

@@ -35,9 +35,9 @@ func settle(cmd *cobra.Command, file string) error {
 			name = strings.TrimSpace(name)
 			switch {
 			case !ok:
-				return fmt.Errorf("%s:%d: a line is NAME = VALUE, as in name = node1", file, n+1)
+				return fmt.Errorf("%s:%d: expected NAME = VALUE, such as name = node1", file, n+1)
 			case !slices.Contains(names, name) || name == "config" || name == "help":
-				return fmt.Errorf("%s:%d: there is no flag --%s%s", file, n+1, name, meant(name, names))
+				return fmt.Errorf("%s:%d: unknown flag --%s%s", file, n+1, name, meant(name, names))
 			}
 			values[name] = strings.TrimSpace(value)
 		}
@@ -52,7 +52,7 @@ func settle(cmd *cobra.Command, file string) error {
 			return
 		}
 		if bad := flags.Set(f.Name, value); bad != nil { // which quotes the value
-			err = fmt.Errorf("%s: --%s takes no such value: %w", from, f.Name, bad)
+			err = fmt.Errorf("%s: cannot set --%s: %w", from, f.Name, bad)
 		}
 	})
 	return err

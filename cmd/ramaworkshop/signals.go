@@ -20,7 +20,7 @@ func (i interrupted) Error() string {
 	if i.by == syscall.SIGINT {
 		return "interrupted"
 	}
-	return fmt.Sprintf("ended by the signal %q", i.by)
+	return fmt.Sprintf("stopped by signal %q", i.by)
 }
 
 // status is the exit status of a program that a signal has ended, as shells have it.

@@ -26,11 +26,16 @@ import (
 func newStep(f *flags) *cobra.Command {
 	timeout, predict, noMotion := time.Minute, false, false
 	cmd := &cobra.Command{
-		Use: "step FILE.go", Short: "Run a Go file and go through what happened, forward and back",
-		Long: "Run a Go file and go through what happened, forward and back. With --predict you say what it\n" +
-			"prints next, before you see it, and why it printed something else when it did.\n\n" +
-			"Ctrl+c ends a program that has no end of its own, and shows what it did until then. When the file is\n" +
-			"saved while you go through its run, that is said, and x runs it anew.",
+		Use: "step FILE.go", Short: "Run a Go program and step through its events",
+		Long: `Run a Go file in a simulation, and then step forward and backward through the
+recorded run.
+
+With --predict, you are asked what the program prints next before the output is
+shown. If your prediction is wrong, the stepper explains the actual output.
+
+If the program does not exit, press Ctrl+C to stop it and step through the run
+up to that point. If you save the file while stepping, the stepper notifies you;
+press x to run it again.`,
 		Args:              cobra.ExactArgs(1),
 		Example:           "  ramaworkshop step main.go\n  ramaworkshop step --predict main.go",
 		ValidArgsFunction: completeGo,
@@ -53,9 +58,9 @@ func newStep(f *flags) *cobra.Command {
 			return step(cmd, o, timeout)
 		},
 	}
-	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "end the program after that time")
-	cmd.Flags().BoolVar(&predict, "predict", false, "say what prints next, before it is shown")
-	cmd.Flags().BoolVar(&noMotion, "no-motion", false, "no animations")
+	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "stop the program after this duration")
+	cmd.Flags().BoolVar(&predict, "predict", false, "ask you to predict each output before showing it")
+	cmd.Flags().BoolVar(&noMotion, "no-motion", false, "disable animations")
 	return cmd
 }
 
@@ -70,7 +75,8 @@ func step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duration) error {
 	stop := func() bool { return false }
 	if isScreen(os.Stderr) { // nothing can be shown before the run has ended
 		soon := time.AfterFunc(time.Second, func() {
-			fmt.Fprintf(os.Stderr, "%s is running, for at most %v; ctrl+c ends it and shows what it did.\n", o.Title, timeout)
+			fmt.Fprintf(os.Stderr, "Running %s (timeout %v). "+
+				"Press Ctrl+C to stop it and step through the run so far.\n", o.Title, timeout)
 		})
 		stop = soon.Stop
 	}
@@ -92,7 +98,7 @@ func step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duration) error {
 		release()
 		if wrong == nil {
 			fmt.Fprintln(cmd.ErrOrStderr(),
-				"There is nothing to step through: the program launched no module and printed nothing.")
+				"Nothing to step through: the program did not launch a module or print anything.")
 		}
 		return exit(exitNotYet)
 	}
@@ -192,7 +198,7 @@ func repeat(file, text string, o program.RunOptions, out *program.Outcome) *tui.
 			return tui.Ran{}, err
 		}
 		if string(now) != text {
-			return tui.Ran{}, errors.New("the file has changed since this run: run it anew, and then let things go wrong")
+			return tui.Ran{}, errors.New("the file has changed since this run; run it again before you inject faults")
 		}
 		o.Ordered, o.Faults = true, faults
 		return ran(ctx, file, o)

@@ -13,12 +13,20 @@ import (
 func newTLS() *cobra.Command {
 	dir := ""
 	var hosts []string
-	cmd := &cobra.Command{Use: "tls", Short: "Certificates for the nodes of a cluster"}
+	cmd := &cobra.Command{
+		Use: "tls", Short: "Manage the TLS certificates of a cluster",
+		Long: `Manage the TLS certificates that nodes and clients use to authenticate each
+other. A node that other machines can reach requires certificates.`,
+		Example: "  ramaworkshop tls init --tls-dir tls",
+	}
 	sub := &cobra.Command{
-		Use: "init", Short: "Make an authority, certificates for nodes and clients, and a key of gossip", Args: cobra.NoArgs,
-		Long: "Make a folder with an authority, certificates for nodes and clients, and a key of gossip.\n\n" +
-			"In a directory that already has an authority, this renews all certificates, including the authority's. The\n" +
-			"previous certificates remain valid until they expire, so nodes can be restarted one at a time.",
+		Use: "init", Short: "Generate or renew the certificates of a cluster", Args: cobra.NoArgs,
+		Long: `Create a directory with a certificate authority, certificates for nodes and
+clients, and a gossip key.
+
+If the directory already has a certificate authority, renew all certificates,
+including the authority's. The previous certificates remain valid until they
+expire, so you can restart the nodes one at a time.`,
 		Example: "  ramaworkshop tls init --tls-dir tls\n  ramaworkshop tls init --host 10.0.0.1,10.0.0.2,nodes.example.org",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			renewed, err := certs.Create(dir, hosts...)
@@ -27,22 +35,23 @@ func newTLS() *cobra.Command {
 			}
 			w := cmd.OutOrStdout()
 			if renewed {
-				fmt.Fprintf(w, "The certificates in %s are new; the authority and the key of gossip are as before.\n", dir)
+				fmt.Fprintf(w, "Renewed the certificates in %s. "+
+					"The certificate authority's key and the gossip key are unchanged.\n", dir)
 				fmt.Fprintln(w, "Copy the files, including ca.pem, to the nodes and clients, and restart the nodes one at a time.")
 				printExpiries(w, dir)
 				return nil
 			}
-			fmt.Fprintf(w, "The folder %s is made. Keep ca-key.pem here: whoever has it makes certificates that count.\n", dir)
+			fmt.Fprintf(w, "Created %s. Keep ca-key.pem private: anyone who has it can issue valid certificates.\n", dir)
 			fmt.Fprintf(w, "  nodes need    ca.pem node.pem node-key.pem %s web.pem\n", certs.GossipKey)
 			fmt.Fprintln(w, "  clients need  ca.pem client.pem client-key.pem")
-			fmt.Fprintln(w, "Start each node with --tls-dir and a folder of these, and name it in commands, too.")
+			fmt.Fprintln(w, "Copy these files to each node and client, and pass their directory with --tls-dir.")
 			printExpiries(w, dir)
 			return nil
 		},
 	}
-	sub.Flags().StringVar(&dir, "tls-dir", "tls", "the folder to make")
+	sub.Flags().StringVar(&dir, "tls-dir", "tls", "directory to write the files to")
 	sub.Flags().StringSliceVar(&hosts, "host", nil,
-		"IP addresses and names at which browsers reach the nodes, with commas between (default: those of before)")
+		"comma-separated IP addresses and host names that browsers use to reach the nodes (default: the previous list)")
 	cmd.AddCommand(sub)
 	return cmd
 }

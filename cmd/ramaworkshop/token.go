@@ -20,10 +20,14 @@ import (
 
 func newToken() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "token", Short: "Tokens, which let browsers and programs in by HTTP",
-		Long: "Tokens, which let browsers and programs in by HTTP where the nodes have certificates.\n\n" +
-			"A token has a role: read sees the cluster and what is in its modules, append also appends records, and admin\n" +
-			"also changes how modules run.",
+		Use: "token", Short: "Manage access tokens for browsers and HTTP clients",
+		Long: `Manage access tokens. If the nodes have certificates, browsers and HTTP clients
+must authenticate with a token. Each token has one of these roles:
+
+  read    View the cluster and read the data of its modules.
+  append  Also append records.
+  admin   Also pause topologies, skip records, set options and fetch profiles.`,
+		Example: "  ramaworkshop token create --role read\n  ramaworkshop token list",
 	}
 	cmd.AddCommand(newTokenCreate(), newTokenList(), newTokenRevoke())
 	return cmd
@@ -41,11 +45,13 @@ func newTokenCreate() *cobra.Command {
 	role, lasts := "", ""
 	asJSON := false
 	cmd := &cobra.Command{
-		Use: "create", Short: "Make a token, and print it: the cluster keeps only its hash", Args: cobra.NoArgs,
+		Use: "create", Short: "Create an access token", Args: cobra.NoArgs,
+		Long: `Create an access token and print it to standard output. The cluster stores only
+a hash of the token, so it cannot be shown again.`,
 		Example: "  ramaworkshop token create --role read\n  ramaworkshop token create --role append --name shop --for 30d",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if role == "" {
-				return errors.New("--role is missing: read, append or admin")
+				return errors.New("--role is required: specify read, append or admin")
 			}
 			c.Role = conductor.Role(role)
 			var err error
@@ -66,20 +72,20 @@ func newTokenCreate() *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), made)
 			}
 			w := cmd.ErrOrStderr()
-			fmt.Fprintf(w, "The token %s has the role %s and counts until %s. It is shown only now:\n", made.Called(), made.Role,
-				ends(made.Token, "it is revoked"))
+			fmt.Fprintf(w, "Created token %s with the role %s, valid until %s. It will not be shown again:\n",
+				made.Called(), made.Role, ends(made.Token, "revoked"))
 			if _, err = fmt.Fprintln(cmd.OutOrStdout(), made.Text); err == nil && security == nil {
-				fmt.Fprintln(w, "The nodes have no certificates, and ask nobody on their machine for a token.")
+				fmt.Fprintln(w, "The nodes have no certificates, so they accept local requests without a token.")
 			}
 			return err
 		},
 	}
 	r.add(cmd)
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "", "read, append or admin; each may do what those before it may")
-	f.StringVar(&c.Name, "name", "", "what it is for: \"token list\" and the log of operations say so")
-	f.StringVar(&lasts, "for", "", "how long it counts, such as 30d or 12h (default: until it is revoked)")
-	f.BoolVar(&asJSON, "json", false, "print JSON")
+	f.StringVar(&role, "role", "", "read, append or admin; each role includes the previous ones (required)")
+	f.StringVar(&c.Name, "name", "", `name to show in "token list" and in the history of operations`)
+	f.StringVar(&lasts, "for", "", "lifetime of the token, such as 30d or 12h (default: until revoked)")
+	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	_ = cmd.RegisterFlagCompletionFunc("role", cobra.FixedCompletions([]string{"read", "append", "admin"},
 		cobra.ShellCompDirectiveNoFileComp))
 	return cmd
@@ -120,7 +126,7 @@ func days(text string) (time.Duration, error) {
 		d, err = time.ParseDuration(rest)
 	}
 	if d += time.Duration(n) * 24 * time.Hour; err != nil || d <= 0 {
-		return 0, fmt.Errorf("--for is a time, such as 30d or 12h, and not %q", text)
+		return 0, fmt.Errorf("invalid value %q for --for: expected a duration, such as 30d or 12h", text)
 	}
 	return d, nil
 }
@@ -135,7 +141,9 @@ func ends(t conductor.Token, otherwise string) string {
 
 func newTokenList() *cobra.Command {
 	return asking(&cobra.Command{
-		Use: "list", Short: "The tokens that count", Args: cobra.NoArgs, Example: "  ramaworkshop token list",
+		Use: "list", Short: "List the valid access tokens", Args: cobra.NoArgs, Example: "  ramaworkshop token list",
+		Long: `List the valid access tokens, with the ID, name, role, creator and expiry time
+of each. The secret values are not shown.`,
 	}, func(ctx context.Context, c *api.Client, _ []string) ([]conductor.Token, error) {
 		seen, err := c.State(ctx, api.StateQuery{Tokens: true, Fresh: true})
 		if err != nil {
@@ -146,10 +154,10 @@ func newTokenList() *cobra.Command {
 		return tokens, nil
 	}, func(w io.Writer, tokens []conductor.Token) error {
 		if len(tokens) == 0 {
-			_, err := fmt.Fprintln(w, "There is no token: \"ramaworkshop token create --role read\" makes one.")
+			_, err := fmt.Fprintln(w, `There are no tokens. To create one, run "ramaworkshop token create --role read".`)
 			return err
 		}
-		t := newTable(w, "ID", "NAME", "ROLE", "BY", "MADE", "ENDS")
+		t := newTable(w, "ID", "NAME", "ROLE", "CREATOR", "CREATED", "EXPIRES")
 		for _, k := range tokens {
 			t.row(k.ID, k.Name, k.Role, k.By, k.Made.Local().Format("2006-01-02 15:04"), ends(k, "never"))
 		}
@@ -160,7 +168,9 @@ func newTokenList() *cobra.Command {
 func newTokenRevoke() *cobra.Command {
 	r := &reach{}
 	cmd := &cobra.Command{
-		Use: "revoke TOKEN", Short: "End a token at once, by its id or its name", Args: cobra.ExactArgs(1),
+		Use: "revoke TOKEN", Short: "Revoke an access token", Args: cobra.ExactArgs(1),
+		Long: `Revoke an access token immediately. TOKEN is its ID or its name, as shown by
+"ramaworkshop token list".`,
 		Example: "  ramaworkshop token revoke shop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := r.dial()
@@ -174,7 +184,7 @@ func newTokenRevoke() *cobra.Command {
 			if _, err := c.Do(ctx, &conductor.RevokeToken{Token: name}); err != nil {
 				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "The token %s does not count any more.\n", name)
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Revoked token %s.\n", name)
 			return err
 		},
 	}

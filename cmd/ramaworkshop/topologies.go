@@ -23,16 +23,18 @@ type pausing struct {
 
 func newPause() *cobra.Command {
 	return pauser(&cobra.Command{
-		Use: "pause-topology MODULE TOPOLOGY", Short: "Let a microbatch topology of a cluster wait",
-		Long: "Let a microbatch topology of a cluster wait, after what it is doing. Records stay in their depots until\n" +
-			"resume-topology.",
+		Use: "pause-topology MODULE TOPOLOGY", Short: "Pause a microbatch topology",
+		Long: `Pause a microbatch topology after its current microbatch. New records wait in
+their depots until you run "ramaworkshop resume-topology".`,
 		Example: "  ramaworkshop pause-topology TodoAppModule analytics",
 	}, true)
 }
 
 func newResume() *cobra.Command {
 	return pauser(&cobra.Command{
-		Use: "resume-topology MODULE TOPOLOGY", Short: "Let a microbatch topology of a cluster go on",
+		Use: "resume-topology MODULE TOPOLOGY", Short: "Resume a paused microbatch topology",
+		Long: `Resume a microbatch topology that was paused with "ramaworkshop pause-topology".
+It then processes the records that arrived in the meantime.`,
 		Example: "  ramaworkshop resume-topology TodoAppModule analytics",
 	}, false)
 }
@@ -44,17 +46,19 @@ func pauser(cmd *cobra.Command, pause bool) *cobra.Command {
 			return pausing{}, err
 		}
 		if slices.ContainsFunc(p.Streams, func(s task.Stream) bool { return s.Name == args[1] }) {
-			return pausing{}, fmt.Errorf("%s is a stream topology: only microbatch topologies wait", args[1])
+			return pausing{}, fmt.Errorf("%s is a stream topology; "+
+				"only microbatch topologies can be paused and resumed", args[1])
 		}
 		return pausing{args[0], args[1], pause}, c.PauseMicrobatch(ctx, args[0], args[1], pause)
 	}, func(cmd *cobra.Command, p pausing) error {
 		w := cmd.OutOrStdout()
 		if !p.Paused {
-			_, err := fmt.Fprintf(w, "%s of %s goes on.\n", p.Topology, p.Module)
+			_, err := fmt.Fprintf(w, "Resumed topology %s of module %s.\n", p.Topology, p.Module)
 			return err
 		}
-		_, err := fmt.Fprintf(w, "%s of %s waits. It goes on with: ramaworkshop resume-topology %s %s\n", p.Topology,
-			p.Module, shell.Quote(p.Module), shell.Quote(p.Topology))
+		_, err := fmt.Fprintf(w, "Paused topology %s of module %s. "+
+			"To resume it, run: ramaworkshop resume-topology %s %s\n",
+			p.Topology, p.Module, shell.Quote(p.Module), shell.Quote(p.Topology))
 		return err
 	}, microbatches)
 }
@@ -69,9 +73,11 @@ type setting struct {
 
 func newSetOption() *cobra.Command {
 	return calling(&cobra.Command{
-		Use: "set-option MODULE [OBJECT] OPTION VALUE", Short: "Set an option of a module of a cluster while it runs",
-		Long: "Set an option of a module of a cluster while it runs, and for good. OBJECT is a topology or a depot;\n" +
-			"without it, all of the module get the option that have it. VALUE is JSON.",
+		Use: "set-option MODULE [OBJECT] OPTION VALUE", Short: "Set an option of a running module",
+		Long: `Set an option of a running module. The setting persists across restarts.
+
+OBJECT is the name of a topology or a depot. Without it, the option applies to
+every topology or depot of the module that has this option. VALUE is JSON.`,
 		Example: "  ramaworkshop set-option Words topology.max.retries 5\n" +
 			"  ramaworkshop set-option Words '*words' depot.max.entries.per.partition 1000000",
 	}, 3, 4, func(ctx context.Context, c *client.Opened, args []string) (setting, error) {
@@ -88,9 +94,9 @@ func newSetOption() *cobra.Command {
 	}, func(cmd *cobra.Command, s setting) error {
 		of := s.Module
 		if s.Object != "" {
-			of = s.Object + " of " + of
+			of = s.Object + " in " + of
 		}
-		_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s of %s is %s.\n", s.Option, of, s.Value)
+		_, err := fmt.Fprintf(cmd.OutOrStdout(), "Set %s to %s for %s.\n", s.Option, s.Value, of)
 		return err
 	}, configurable, optionsOf)
 }
@@ -109,9 +115,10 @@ func newSkipRecord() *cobra.Command {
 	source := ""
 	cmd := calling(&cobra.Command{
 		Use:   "skip-record MODULE TOPOLOGY '*DEPOT' PARTITION OFFSET",
-		Short: "Let a stream topology of a cluster go on without a record that fails",
-		Long: "Let a stream topology of a cluster go on without a record that fails. It stays in the depot, and counts as\n" +
-			"processed. \"ramaworkshop status MODULE\" lists those that fail.",
+		Short: "Skip a failing record in a stream topology",
+		Long: `Stop retrying a failing record in a stream topology. The record stays in the
+depot and counts as processed. To list the failing records, run
+"ramaworkshop status MODULE".`,
 		Example: "  ramaworkshop skip-record Words count '*words' 2 17",
 	}, 5, 5, func(ctx context.Context, c *client.Opened, args []string) (s skipped, err error) {
 		s = skipped{Module: args[0], Topology: args[1], Depot: args[2], Source: source}
@@ -119,21 +126,21 @@ func newSkipRecord() *cobra.Command {
 			return s, err
 		}
 		if s.Partition, err = strconv.Atoi(args[3]); err != nil {
-			return s, fmt.Errorf("the partition is a number, such as 0, and not %q", args[3])
+			return s, fmt.Errorf("invalid partition %q: expected a number, such as 0", args[3])
 		}
 		if s.Offset, err = strconv.ParseInt(args[4], 10, 64); err != nil {
-			return s, fmt.Errorf("the offset is a number, such as 0, and not %q", args[4])
+			return s, fmt.Errorf("invalid offset %q: expected a number, such as 0", args[4])
 		}
 		err = c.Skip(ctx, s.Module, s.Topology, s.Depot, s.Source, s.Partition, s.Offset)
 		if errors.Is(err, task.ErrNotFailing) {
-			err = fmt.Errorf("%w; \"ramaworkshop status %s\" lists those that do", err, s.Module)
+			err = fmt.Errorf(`%w; run "ramaworkshop status %s" to list the failing records`, err, s.Module)
 		}
 		return s, err
 	}, func(cmd *cobra.Command, s skipped) error {
-		_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s goes on without the record %d of partition %d of %s.\n", s.Topology,
-			s.Offset, s.Partition, s.Depot)
+		_, err := fmt.Fprintf(cmd.OutOrStdout(), "Topology %s skipped the record at offset %d in partition %d of %s.\n",
+			s.Topology, s.Offset, s.Partition, s.Depot)
 		return err
 	}, streams, depots)
-	cmd.Flags().StringVar(&source, "source", "", "the ID of the source, if the topology has several of the depot")
+	cmd.Flags().StringVar(&source, "source", "", "ID of the source, if the topology has several sources on this depot")
 	return cmd
 }

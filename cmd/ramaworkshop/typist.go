@@ -31,8 +31,10 @@ const (
 	exitWord = "exit"
 	// helpWord tells what a prompt does, or with a word behind it, what that means.
 	helpWord   = "help"
-	promptHelp = "Type Go and the DSL: an expression shows its value, and packages need no import. c is a cluster, ctx " +
-		"a context.\nhelp WORD tells what a word of the course means, as in: help HashPartition"
+	promptHelp = "Enter Go or DSL code. " +
+		"The value of an expression is printed, and packages do not need to be imported.\n" +
+		"c is a cluster, and ctx is a context.\n" +
+		"Enter \"help WORD\" to look up a term or a name, such as: help HashPartition"
 )
 
 // unknownWord says that the course does not tell of a word.
@@ -41,7 +43,7 @@ func unknownWord(word string) string {
 	for _, t := range lessons.Terms() {
 		words = append(words, t.Word)
 	}
-	s := fmt.Sprintf("The course does not tell of %q", word)
+	s := fmt.Sprintf("No help found for %q", word)
 	if like := near.Name(word, append(words, lessons.AllNames()...)); like != "" {
 		return fmt.Sprintf("%s; did you mean %q?", s, like)
 	}
@@ -66,22 +68,15 @@ func (t *typist) reread(ctx context.Context) (*program.Answer, error) {
 	var said []string
 	switch {
 	case len(a.Mistakes) > 0:
-		said = append(said, name+" was saved with a mistake: what it declared before is still there.")
+		said = append(said, name+" was saved with an error. Its previous declarations are still in effect.")
 	case len(a.Changed) > 0:
-		said = append(said, name+" was saved: "+strings.Join(a.Changed, ", ")+" "+isOrAre(a.Changed)+" new.")
+		said = append(said, "Reloaded from "+name+": "+strings.Join(a.Changed, ", ")+".")
 	}
 	if len(a.Removed) > 0 && len(a.Mistakes) == 0 {
-		said = append(said, "No longer in "+name+": "+strings.Join(a.Removed, ", ")+".")
+		said = append(said, "Removed from "+name+": "+strings.Join(a.Removed, ", ")+".")
 	}
 	a.Notes = append(said, a.Notes...)
 	return a, nil
-}
-
-func isOrAre(names []string) string {
-	if len(names) == 1 {
-		return "is"
-	}
-	return "are"
 }
 
 // declares reports whether a name is one of the prompt's own.
@@ -130,8 +125,9 @@ func (t *typist) steps() (o tui.StepOptions, why string, err error) {
 		return o, "", err
 	}
 	if len(s.Entries) == 0 {
-		return o, "Nothing has happened on tasks yet that can be gone through: what runs here is recorded, such as Run, a " +
-			"TestPState, and modules on a cluster in this process, as c := NewCluster() makes one.", nil
+		return o, "Nothing to step through yet. " +
+			"Only code that runs on tasks in this process is recorded: Run, a TestPState, " +
+			"or a module on an in-process cluster (c := NewCluster()).", nil
 	}
 	first, _, more := strings.Cut(s.Text, "\n")
 	if more {

@@ -17,11 +17,11 @@ import (
 func verdictText(file string, v *exercises.Verdict, compare func(want, got string) []string) string {
 	var b strings.Builder
 	word := map[grade.Status]string{
-		grade.Passed: "passed", grade.NotYet: "not yet", grade.CouldNotJudge: "could not be judged",
+		grade.Passed: "passed", grade.NotYet: "not yet", grade.CouldNotJudge: "could not be graded",
 	}[v.Status]
 	fmt.Fprintf(&b, "%s %s: %s (%d ms)\n", tui.StatusGlyph(v.Status), v.ID, word, v.DurationMS)
 	if v.Reason != "" {
-		fmt.Fprintf(&b, "  This is no mistake of yours:\n      %s\n", wrapped(v.Reason))
+		fmt.Fprintf(&b, "  This is not a problem with your code:\n      %s\n", wrapped(v.Reason))
 	}
 	said := map[string]bool{} // one mistake can fail many checks, and is explained once
 	for _, c := range v.Checks {
@@ -32,7 +32,7 @@ func verdictText(file string, v *exercises.Verdict, compare func(want, got strin
 		why := c.Finding + c.At
 		switch {
 		case c.Finding != "" && said[why]:
-			fmt.Fprintln(&b, "      For the same reason as above.")
+			fmt.Fprintln(&b, "      Same cause as above.")
 		case c.Finding != "":
 			fmt.Fprintf(&b, "      %s\n", wrapped(c.Finding))
 		}
@@ -47,7 +47,7 @@ func verdictText(file string, v *exercises.Verdict, compare func(want, got strin
 		said[why] = true
 	}
 	if v.Output != "" && v.Status != grade.Passed {
-		fmt.Fprintf(&b, "  it printed\n      %s\n", indent(printedText(v.Output)))
+		fmt.Fprintf(&b, "  Program output:\n      %s\n", indent(printedText(v.Output)))
 	}
 	return b.String()
 }

@@ -36,7 +36,7 @@ func whenSlow(cmd *cobra.Command, explain func(context.Context) string) (answere
 		case <-time.After(quiet):
 		}
 		if why := explain(ctx); why != "" && ctx.Err() == nil {
-			fmt.Fprintf(cmd.ErrOrStderr(), "No answer yet. %s\n", why)
+			fmt.Fprintf(cmd.ErrOrStderr(), "No response yet. %s\n", why)
 		}
 	}()
 	return func() {
@@ -91,7 +91,8 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 		for _, i := range m.Instances {
 			for n, w := range i.Workers {
 				if w.State != conductor.Ended && w.State != conductor.Lost {
-					out = append(out, fmt.Sprintf("Waiting until worker %d on %s has stopped, or its node has failed.", n, w.Node))
+					out = append(out, fmt.Sprintf("Waiting for worker %d on %s to stop, "+
+						"or for its node to be marked as failed.", n, w.Node))
 				}
 			}
 		}
@@ -108,9 +109,9 @@ func (r *reach) away(n int, w conductor.Worker) string {
 	s += "."
 	switch w.State {
 	case conductor.Down:
-		s += " Its node keeps trying to start it."
+		s += " Its node keeps trying to restart it."
 	case conductor.Lost:
-		s += " It comes back with its node: " + r.bringBack(w.Node)
+		s += " To bring its node back, run " + r.bringBack(w.Node) + "."
 	}
 	return s
 }
@@ -118,7 +119,7 @@ func (r *reach) away(n int, w conductor.Worker) string {
 // bringBack is what to type for a node that is gone.
 func (r *reach) bringBack(node string) string {
 	if r.local == nil {
-		return "start \"ramaworkshop serve\" there again, as it was"
+		return `"ramaworkshop serve" on that machine, with the same flags as before`
 	}
 	do := "start"
 	nodes, _ := r.local.Nodes() // it was found a moment ago
@@ -132,7 +133,7 @@ func (r *reach) bringBack(node string) string {
 		}
 	}
 	f := &flags{dir: r.cmd.Flag("dir").Value.String()}
-	return fmt.Sprintf("ramaworkshop cluster %s %s%s", do, node, f.again())
+	return fmt.Sprintf("\"ramaworkshop cluster %s %s%s\"", do, node, f.again())
 }
 
 // sayAway returns what says on standard error, once for each, which workers are gone of a module that is to run: an
@@ -149,16 +150,16 @@ func (r *reach) sayAway(cmd *cobra.Command) func(m *conductor.Module) {
 				continue
 			}
 			said[key] = true
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s is %s, and waits. %s\n", m.Name, m.State, r.away(n, w))
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s is %s and is waiting for a worker. %s\n", m.Name, m.State, r.away(n, w))
 		}
 	}
 }
 
 // heldBy says what to do about threads that are held.
 func heldBy(busy []task.Busy) string {
-	s := "Everything on its thread waits for a Go function that has not returned:\n"
+	s := "A task thread is blocked by a Go function that has not returned:\n"
 	for _, b := range busy {
 		s += fmt.Sprintf("  %v\n", b)
 	}
-	return s + status.Frees(busy) + "\nThat is: ramaworkshop deploy --action update --source ..."
+	return s + status.Frees(busy) + "\nTo update the module, run: ramaworkshop deploy --action update --source ..."
 }

@@ -16,7 +16,12 @@ import (
 
 func newWatch(f *flags) *cobra.Command {
 	return &cobra.Command{
-		Use: "watch [ID]", Short: "Grade on every save, in lines of text", Args: cobra.MaximumNArgs(1),
+		Use: "watch [ID]", Short: "Grade exercises whenever you save them", Args: cobra.MaximumNArgs(1),
+		Long: `Watch the workshop folder, and grade each exercise when you save it. Results are
+printed as lines of text, without the full-screen UI. With ID, watch only that
+exercise. Press Ctrl+C to stop.
+
+An exercise that uses the local cluster is also graded when the cluster changes.`,
 		Example:           "  ramaworkshop watch mend-the-counts",
 		ValidArgsFunction: f.completeExercises,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -49,7 +54,7 @@ func watch(
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(w, "Watching %s. Save a file to have it graded; ctrl+c ends.\n", folder.Dir)
+	fmt.Fprintf(w, "Watching %s. Save a file to grade it. Press Ctrl+C to stop.\n", folder.Dir)
 	type graded struct {
 		saved   *workshop.Saved
 		verdict *exercises.Verdict
@@ -119,7 +124,7 @@ func watch(
 				fmt.Fprintln(w)
 				fmt.Fprint(w, verdictText(folder.Shown(r.saved.Exercise), r.verdict, comparer(w, plainly)))
 				if err := folder.Graded(r.saved.Exercise, r.saved.Text, r.verdict.Status, r.saved.Beside...); err != nil {
-					fmt.Fprintf(w, "The verdict could not be recorded: %v\n", err)
+					fmt.Fprintf(w, "Could not save the result: %v\n", err)
 				}
 			}
 		}
