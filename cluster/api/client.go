@@ -55,7 +55,7 @@ func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Clien
 		grpc.WithDefaultCallOptions(grpc.CallContentSubtype(Codec), grpc.MaxCallRecvMsgSize(MaxMessage),
 			grpc.MaxCallSendMsgSize(MaxMessage)))...)
 	if err != nil {
-		return nil, fmt.Errorf("%q is no address of a node, such as localhost:1973: %w", address, err)
+		return nil, fmt.Errorf("invalid node address %q (expected HOST:PORT, such as localhost:1973): %w", address, err)
 	}
 	c := &Client{Conn: conn, address: address, secure: security != nil}
 	if u, err := user.Current(); err == nil {
@@ -267,8 +267,8 @@ func (c *Client) Settled(
 		}
 		if w := m.Stuck(); w != nil {
 			if tried[w.Incarnation] = true; len(tried) == mostTries {
-				return m, fmt.Errorf("%s: a worker on %s cannot run, and is tried again and again: %s\nThe workers before it "+
-					"have ended, and records wait. Mend what failed, and update %[1]s: its data is kept", module, w.Node, w.Reason)
+				return m, fmt.Errorf("%s: a worker on %s keeps failing to start: %s\nThe previous workers have stopped, so no "+
+					"records are being processed. Fix the problem and update %[1]s; its data is kept", module, w.Node, w.Reason)
 			}
 		}
 		for _, tell := range seen {

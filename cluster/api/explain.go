@@ -19,7 +19,7 @@ import (
 // Errors of calls that reach no node, for errors.Is.
 var (
 	// ErrUnreachable matches all of them.
-	ErrUnreachable = errors.New("no node answers")
+	ErrUnreachable = errors.New("cannot reach a node")
 	// ErrCertificateRequired means that the node requires a client certificate, and the client has none.
 	ErrCertificateRequired = errors.New("the node requires a client certificate")
 	// ErrNoTLS means that the client has a certificate, and the node does not use TLS.
@@ -27,7 +27,7 @@ var (
 )
 
 // ErrUnsupported means that the node runs an earlier release, which does not have the call.
-var ErrUnsupported = errors.New("its release of ramaworkshop does not support this: upgrade the node")
+var ErrUnsupported = errors.New("this request is not supported by the node's release of ramaworkshop: upgrade the node")
 
 // unreachable is an ErrUnreachable with its cause in words, and with another sentinel if there is one.
 type unreachable struct {
@@ -46,10 +46,10 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	because := func(also error, format string, args ...any) error {
 		return &unreachable{fmt.Sprintf("%v at %s", ErrUnreachable, c.address) + fmt.Sprintf(format, args...), also}
 	}
-	const wrongPort = ": that is not the RPC port of a node. Use the address of its --rpc flag (port 1973 by default)"
+	const wrongPort = ": this is not a node's RPC port. Use the node's --rpc address (port 1973 by default)"
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("the node at %s has not answered in time: %w", c.address, context.Cause(ctx))
+		return fmt.Errorf("the node at %s did not respond in time: %w", c.address, context.Cause(ctx))
 	case s.Code() == codes.Aborted:
 		return &later{text}
 	case has("unexpected HTTP status"), has("unexpected content-type"):
@@ -57,16 +57,16 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	case s.Code() == codes.Unimplemented && has("unknown service"): // such as a worker
 		return because(nil, wrongPort)
 	case s.Code() == codes.Unimplemented:
-		return fmt.Errorf("the node at %s: %w", c.address, ErrUnsupported)
+		return fmt.Errorf("node at %s: %w", c.address, ErrUnsupported)
 	case s.Code() != codes.Unavailable:
-		return fmt.Errorf("the node at %s: %s", c.address, text)
+		return fmt.Errorf("node at %s: %s", c.address, text)
 	case has("refused"):
-		return because(nil, ": \"ramaworkshop serve\" starts one, \"ramaworkshop cluster up\" three to learn with; "+
-			"--cluster names another address")
+		return because(nil, `: connection refused. Start a node with "ramaworkshop serve" or a local cluster with `+
+			`"ramaworkshop cluster up", or use --cluster to specify another address`)
 	case has("missing port"), has("too many colons"):
-		return because(nil, ": an address is HOST:PORT, as in localhost:1973")
+		return because(nil, ": expected an address of the form HOST:PORT, such as localhost:1973")
 	case has("no such host"), has("lookup "):
-		return because(nil, ": the name cannot be resolved (%s)", inner(text))
+		return because(nil, ": cannot resolve the host name (%s)", inner(text))
 	case !has("server preface") && !has("handshake") && !has("tls: "):
 		return because(nil, ": %s", inner(text))
 	}
@@ -77,11 +77,13 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	case found == foreign:
 		return because(nil, wrongPort)
 	case found == plainNode && c.secure:
-		return because(ErrNoTLS, " with certificates: it has none, so leave out --tls-dir")
+		return because(ErrNoTLS, ": the node does not use TLS, so omit --tls-dir")
 	case found == secureNode && !c.secure:
-		return because(ErrCertificateRequired, " without a certificate: name the folder of yours with --tls-dir")
+		return because(ErrCertificateRequired, ": the node requires a client certificate. Specify your certificate "+
+			"directory with --tls-dir")
 	case has("unknown certificate authority"), has("x509"), has("bad certificate"), has("expired certificate"):
-		return because(nil, " to this certificate: its folder is of another cluster, or a clock is wrong (%s)", inner(text))
+		return because(nil, ": certificate verification failed. The certificates belong to another cluster, or a system "+
+			"clock is wrong (%s)", inner(text))
 	}
 	return because(nil, ": %s", inner(text))
 }

@@ -236,7 +236,7 @@ func method[Q, A any](name string, call func(Service, context.Context, *Q) (A, e
 		_ grpc.UnaryServerInterceptor) (any, error) {
 		q := new(Q)
 		if err := decode(q); err != nil {
-			return nil, status.Errorf(codes.InvalidArgument, "the question cannot be read: %v", err)
+			return nil, status.Errorf(codes.InvalidArgument, "cannot decode the request: %v", err)
 		}
 		g := srv.(*guarded)
 		if err := g.mayCall(ctx, name); err != nil {
@@ -278,7 +278,7 @@ func (codec) Unmarshal(data mem.BufferSlice, v any) error {
 		return nil
 	}
 	if err := json.Unmarshal(b, v); err != nil {
-		return fmt.Errorf("read %T: %w", v, err)
+		return fmt.Errorf("decode %T: %w", v, err)
 	}
 	return nil
 }

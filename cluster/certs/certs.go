@@ -37,7 +37,7 @@ func read(dir, name string) (tls.Certificate, error) {
 		return pair, denied(err)
 	}
 	if err != nil {
-		return pair, fmt.Errorf("read the certificate %q in %s: %w", name, dir, err)
+		return pair, fmt.Errorf("read certificate %q in %s: %w", name, dir, err)
 	}
 	return pair, nil
 }
@@ -45,7 +45,7 @@ func read(dir, name string) (tls.Certificate, error) {
 // denied adds advice to the error for a file that this process may not read.
 func denied(err error) error {
 	return fmt.Errorf("%w: the user that runs this process needs read access to the file and its directory. For the "+
-		"systemd service, give both to the group ramaworkshop-tls, with modes 0640 and 0750", err)
+		"systemd service, set their group to ramaworkshop-tls and their modes to 0640 and 0750", err)
 }
 
 // Node returns how a node with that folder is reached, and how it reaches others. If the directory has a usable
@@ -116,11 +116,11 @@ func load(dir, name string, now time.Time) (pair tls.Certificate, pool *x509.Cer
 		return pair, nil, denied(err)
 	}
 	if err != nil {
-		return pair, nil, fmt.Errorf("%w: --tls-dir names the folder with the certificates of the cluster; "+
-			"\"ramaworkshop tls init --tls-dir %s\" makes those of a new one, once for all nodes", err, dir)
+		return pair, nil, fmt.Errorf("%w: --tls-dir must be the directory that contains the cluster's certificates. For a "+
+			`new cluster, create them once for all nodes with "ramaworkshop tls init --tls-dir %s"`, err, dir)
 	}
 	if pool = x509.NewCertPool(); !pool.AppendCertsFromPEM(b) {
-		return pair, nil, fmt.Errorf("%s in %s is no certificate", authority+".pem", dir)
+		return pair, nil, fmt.Errorf("%s in %s is not a valid certificate", authority+".pem", dir)
 	}
 	if pair, err = read(dir, name); err != nil {
 		return pair, nil, err
@@ -136,8 +136,8 @@ func load(dir, name string, now time.Time) (pair tls.Certificate, pool *x509.Cer
 				return pair, pool, errors.New(e.describe(dir, now))
 			}
 		}
-		err = fmt.Errorf("the certificate %q in %s does not count here: %w (its files belong together, and to the clock of "+
-			"this machine)", name, dir, err)
+		err = fmt.Errorf("certificate %q in %s failed verification: %w (check that all files in the directory belong to "+
+			"the same cluster, and that the system clock is correct)", name, dir, err)
 	}
 	return pair, pool, err
 }
@@ -147,7 +147,7 @@ func IsNode(c *x509.Certificate) bool { return c.VerifyHostname(nodeName) == nil
 
 // Gossip reads the key that encrypts gossip, from the folder or as it was given.
 func Gossip(dir, given string) ([]byte, error) {
-	from := "the key of --encrypt"
+	from := "the --encrypt key"
 	if given == "" && dir != "" {
 		from = filepath.Join(dir, GossipKey)
 		b, err := os.ReadFile(from)
@@ -155,8 +155,8 @@ func Gossip(dir, given string) ([]byte, error) {
 			return nil, denied(err)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%w: all nodes have the one that \"ramaworkshop tls init\" has made, or get it with "+
-				"--encrypt", err)
+			return nil, fmt.Errorf(`%w: every node needs the gossip key that "ramaworkshop tls init" created. Copy the file, `+
+				"or pass the key with --encrypt", err)
 		}
 		given = strings.TrimSpace(string(b))
 	}
@@ -165,7 +165,8 @@ func Gossip(dir, given string) ([]byte, error) {
 	}
 	key, err := base64.StdEncoding.DecodeString(given)
 	if err != nil || len(key) != 16 && len(key) != 24 && len(key) != 32 { // the key itself is told to nobody
-		return nil, fmt.Errorf("%s is not 16, 24 or 32 bytes in base64: \"head -c 32 /dev/urandom | base64\" makes one", from)
+		return nil, fmt.Errorf(`%s must be 16, 24 or 32 bytes, encoded in base64: generate a key with "head -c 32 `+
+			`/dev/urandom | base64"`, from)
 	}
 	return key, nil
 }

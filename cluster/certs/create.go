@@ -38,7 +38,8 @@ func Create(dir string, hosts ...string) (renewed bool, err error) {
 func create(dir string, now time.Time, hosts ...string) (renewed bool, err error) {
 	for _, h := range hosts {
 		if net.ParseIP(h) == nil && (h == "" || strings.ContainsAny(h, "/:@ ")) {
-			return false, fmt.Errorf("%q is no name and no IP address of a node, such as 10.0.0.1 or node1.example.org", h)
+			return false, fmt.Errorf("invalid host %q: expected an IP address or a host name, such as 10.0.0.1 or "+
+				"node1.example.org", h)
 		}
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -103,11 +104,12 @@ func (s *signer) renewAuthority() error {
 		return err
 	}
 	if err != nil {
-		return fmt.Errorf("%w; it is needed to sign certificates: run this where the folder was made", err)
+		return fmt.Errorf("%w; the certificate authority is needed to sign certificates: run this command on the original "+
+			"directory, which contains ca-key.pem", err)
 	}
 	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
 	if !ok {
-		return fmt.Errorf("%s: the key of the authority was not made by ramaworkshop", s.dir)
+		return fmt.Errorf("%s: the certificate authority's key was not created by ramaworkshop", s.dir)
 	}
 	s.ca, s.caKey = pair.Leaf, key
 	if own := subject(authority).String(); s.ca.Subject.String() == own && s.ca.Issuer.String() == own {
@@ -115,8 +117,8 @@ func (s *signer) renewAuthority() error {
 	}
 	// The operator has supplied this authority, and renews it.
 	if s.now.After(s.ca.NotAfter) {
-		return fmt.Errorf("%s expired on %s, and ramaworkshop renews only an authority that it created: replace the "+
-			"file with a renewed certificate for %q", filepath.Join(s.dir, authority+".pem"),
+		return fmt.Errorf("%s expired on %s, and ramaworkshop can renew only a certificate authority that it created: "+
+			"replace the file with a renewed certificate for %q", filepath.Join(s.dir, authority+".pem"),
 			s.ca.NotAfter.Format(time.DateOnly), s.ca.Subject)
 	}
 	return nil

@@ -166,7 +166,7 @@ func (a *anyNode) route(
 		switch failures++; {
 		case n.lasts.Err() != nil && failures <= len(tried): // the limit is for nodes that answer probes only
 		case len(tried) > 1 && a.outage() != nil:
-			return status.Errorf(codes.Unavailable, "no other known node answers either (tried %s)",
+			return status.Errorf(codes.Unavailable, "all other known nodes are unreachable too (tried %s)",
 				strings.Join(tried, ", "))
 		default:
 			return err
@@ -278,7 +278,8 @@ func (a *anyNode) outage() error {
 	if a.tried == nil {
 		return nil
 	}
-	return fmt.Errorf("%w (tried %s): check that the nodes run and can be reached from here", api.ErrUnreachable,
+	return fmt.Errorf("%w (tried %s): check that the nodes are running and reachable from this "+
+		"machine", api.ErrUnreachable,
 		strings.Join(a.tried, ", "))
 }
 

@@ -27,9 +27,9 @@ func FailedAppend(err error, sent bool) Failed {
 	}
 	switch {
 	case !known:
-		return Failed{"whether the record is stored is not known, and sent again it may be there twice: " + err.Error(), nil}
+		return Failed{"the record may or may not have been stored, so retrying can create a duplicate: " + err.Error(), nil}
 	case stored:
-		return Failed{said(task.ErrStored, ", and sent again it would be there twice"), &stored}
+		return Failed{said(task.ErrStored, ", so retrying would create a duplicate"), &stored}
 	}
 	return Failed{said(task.ErrNotStored, ""), &stored}
 }

@@ -29,7 +29,7 @@ func (c *Cluster) Kept(ctx context.Context, module string) ([]byte, error) {
 }
 
 // errGone is that of a worker that has ended before it answered.
-var errGone = errors.New("the worker is gone")
+var errGone = errors.New("the worker is unavailable")
 
 func (c *Cluster) kept(ctx context.Context, module string) ([]byte, error) {
 	place, err := c.where.Place(ctx, module, 0)
@@ -39,11 +39,11 @@ func (c *Cluster) kept(ctx context.Context, module string) ([]byte, error) {
 	i := slices.IndexFunc(place.Workers, func(w Worker) bool { return w.Address != "" })
 	b, err := c.once(ctx, place, i, Greeting{Module: module, Kept: true})
 	if err != nil {
-		return nil, fmt.Errorf("ask module %s what it keeps: %w", module, err)
+		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, err)
 	}
 	v, why, err := task.DecodeAnswer(b)
 	if why != nil || err != nil {
-		return nil, fmt.Errorf("ask module %s what it keeps: %w", module, cmp.Or(why, err))
+		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, cmp.Or(why, err))
 	}
 	kept, _ := v.(task.Answered).V.([]byte)
 	return kept, nil
@@ -63,7 +63,7 @@ func (c *Cluster) once(ctx context.Context, place *Place, worker int, hi Greetin
 		}
 		return a.b, nil
 	case <-time.After(silence + hi.Lasts):
-		return nil, fmt.Errorf("%w: it has not answered for %v", errGone, silence+hi.Lasts)
+		return nil, fmt.Errorf("%w: no response within %v", errGone, silence+hi.Lasts)
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}

@@ -2,9 +2,11 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
@@ -28,16 +30,22 @@ func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, 
 		q.After, observed = seen.State.Version, seen.Observed
 		m, err := seen.State.Module(module)
 		if err != nil {
-			return nil, fmt.Errorf("%w (%w)", err, engine.ErrModuleNotFound)
+			return nil, noModule{err}
 		}
 		if m.State == conductor.Failed || m.State == conductor.Destroying {
-			return nil, fmt.Errorf("module %s is %s: %w %s", module, m.State, engine.ErrModuleNotFound, m.Reason)
+			return nil, noModule{errors.New(strings.TrimSuffix(
+				fmt.Sprintf("module %s is not running (state: %s): %s", module, m.State, m.Reason), ": "))}
 		}
 		if p := placeOf(m, q.After<<api.ObservedBits|uint64(observed)); p != nil {
 			return p, nil
 		}
 	}
 }
+
+// noModule makes an error match engine.ErrModuleNotFound without repeating that error's text.
+type noModule struct{ error }
+
+func (n noModule) Unwrap() []error { return []error{n.error, engine.ErrModuleNotFound} }
 
 // placeOf is nil while no worker serves.
 func placeOf(m *conductor.Module, version uint64) *Place {

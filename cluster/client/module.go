@@ -56,7 +56,7 @@ func (m *module) view() (*view, error) {
 		select {
 		case <-changed:
 		case <-late.C:
-			return nil, m.unavailable("none of its workers has answered")
+			return nil, m.unavailable("none of its workers has responded")
 		}
 	}
 }
@@ -181,7 +181,7 @@ func (m *module) serve(v *view) bool {
 		slices.SortFunc(ws, func(a, b waiting) int { return cmp.Compare(a.n, b.n) })
 		for _, w := range ws {
 			if task.GivenUp(w.m) {
-				refuse(w.m, fmt.Errorf("%w: who asked had given up before a worker was there", task.ErrNotStored))
+				refuse(w.m, fmt.Errorf("%w: the caller stopped waiting before a worker became available", task.ErrNotStored))
 				continue
 			}
 			v.pass(w)

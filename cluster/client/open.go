@@ -70,8 +70,8 @@ func open(ctx context.Context, address string, security *tls.Config, p pace) (*O
 
 // errDeploy says how modules get to a cluster: their source does, and not what a running program has of them.
 func errDeploy(do, module, action string) error {
-	return fmt.Errorf("%s %s: the cluster runs modules in other processes, and gets them as source: \"ramaworkshop "+
-		"deploy --action %s --source DIR --module NAME\"", do, module, action)
+	return fmt.Errorf(`%s %s: modules must be deployed to a remote cluster as source code: run "ramaworkshop deploy `+
+		`--action %s --source DIR --module NAME"`, do, module, action)
 }
 
 // Launch implements engine.Client.
@@ -91,7 +91,7 @@ func (o *Opened) Destroy(ctx context.Context, module string) error {
 		_, err = o.Node().Settled(ctx, module, done)
 	}
 	if errors.Is(err, conductor.ErrNotFound) {
-		return fmt.Errorf("%w (%w)", err, engine.ErrModuleNotFound)
+		return noModule{err}
 	}
 	return err
 }

@@ -43,15 +43,15 @@ func (c *Cluster) Profile(
 		return nil, err
 	}
 	if worker < 0 || worker >= len(place.Workers) {
-		return nil, fmt.Errorf("module %s has no worker %d: they are numbered from 0 to %d", module, worker,
+		return nil, fmt.Errorf("module %s has no worker %d: its workers are numbered 0 to %d", module, worker,
 			len(place.Workers)-1)
 	}
 	if place.Workers[worker].Address == "" {
-		return nil, fmt.Errorf("worker %d of %s does not run", worker, module)
+		return nil, fmt.Errorf("worker %d of %s is not running", worker, module)
 	}
 	b, err := c.once(ctx, place, worker, Greeting{Module: module, Profile: kind, Lasts: lasts})
 	if err != nil {
-		return nil, fmt.Errorf("ask worker %d of %s for a profile: %w", worker, module, err)
+		return nil, fmt.Errorf("fetch a profile from worker %d of %s: %w", worker, module, err)
 	}
 	v, why, err := task.DecodeAnswer(b)
 	if why != nil {
@@ -60,7 +60,7 @@ func (c *Cluster) Profile(
 	a, ok := v.(task.Answered)
 	profile, is := a.V.([]byte)
 	if err != nil || !ok || !is {
-		return nil, fmt.Errorf("worker %d of %s is of an earlier release, which makes no profiles", worker, module)
+		return nil, fmt.Errorf("worker %d of %s runs an earlier release that does not support profiling", worker, module)
 	}
 	return profile, nil
 }

@@ -201,13 +201,13 @@ func (w *way) greeted(ctx context.Context) error {
 	select {
 	case <-w.said:
 	case <-ctx.Done():
-		return fmt.Errorf("the worker at %s has not answered: %w", w.Address, ctx.Err())
+		return fmt.Errorf("the worker at %s did not respond: %w", w.Address, ctx.Err())
 	}
 	select {
 	case b := <-w.catalog:
 		p, err := task.DecodeCatalog(b)
 		if err != nil {
-			return fmt.Errorf("the worker at %s: %w", w.Address, err)
+			return fmt.Errorf("worker at %s: %w", w.Address, err)
 		}
 		w.prog = p
 		conn := remote.NewConn(p, w.send, func(task.Message) {})
@@ -423,7 +423,7 @@ func unanswered(err error) bool {
 func (v *view) Send(m task.Message) { v.m.send(v, m) }
 
 // errElsewhere says who may end a module.
-var errElsewhere = errors.New("the module runs in other processes, which end it")
+var errElsewhere = errors.New("the module runs on a remote cluster and cannot be stopped from this process")
 
 // Stop implements task.Group.
 func (*view) Stop(error) error { return errElsewhere }

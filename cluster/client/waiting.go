@@ -64,14 +64,14 @@ func (m *module) unavailable(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)
 	}
-	return fmt.Errorf("module %s: %s for %v; \"ramaworkshop status %[1]s\" says why", m.name, symptom, patience)
+	return fmt.Errorf(`module %s: %s for %v; run "ramaworkshop status %[1]s" for details`, m.name, symptom, patience)
 }
 
 // unserved is the error of a message that no worker has had.
 func (m *module) unserved(msg task.Message) error {
-	err := m.unavailable(fmt.Sprintf("the worker of task %d has not been there", msg.Dest()))
+	err := m.unavailable(fmt.Sprintf("the worker for task %d has been unavailable", msg.Dest()))
 	if _, ok := msg.(*task.Await); ok {
-		return fmt.Errorf("%w, but it is not known to be processed: %w", task.ErrStored, err)
+		return fmt.Errorf("%w, but its processing was not confirmed: %w", task.ErrStored, err)
 	} else if task.Stores(msg) {
 		return fmt.Errorf("%w: %w", task.ErrNotStored, err)
 	}

@@ -33,7 +33,7 @@ func (c Command) Encode() ([]byte, error) {
 	}
 	var err error
 	if s.With, err = json.Marshal(c.Do); err != nil {
-		return nil, refuse(ErrFormat, "encode a command: %v", err)
+		return nil, refuse(ErrFormat, "encode command: %v", err)
 	}
 	return json.Marshal(s)
 }
@@ -42,27 +42,28 @@ func (c Command) Encode() ([]byte, error) {
 func DecodeCommand(b []byte) (Command, error) {
 	var s storedCommand
 	if err := json.Unmarshal(b, &s); err != nil {
-		return Command{}, fmt.Errorf("read a command: %w", err)
+		return Command{}, fmt.Errorf("decode command: %w", err)
 	}
-	if err := checkFormat("a command", s.Format, Format); err != nil {
+	if err := checkFormat("the command", s.Format, Format); err != nil {
 		return Command{}, err
 	}
 	blank := actions[s.Do]
 	if blank == nil {
-		return Command{}, refuse(ErrFormat, "there is no command %q in this ramaworkshop: use the version of the other nodes",
+		return Command{}, refuse(ErrFormat, "this release of ramaworkshop does not support the command %q: run the same "+
+			"release as the other nodes",
 			s.Do)
 	}
 	c := Command{ID: s.ID, By: s.By, At: s.At, Do: blank()}
 	if err := json.Unmarshal(s.With, c.Do); err != nil {
-		return Command{}, fmt.Errorf("read the command %s: %w", s.Do, err)
+		return Command{}, fmt.Errorf("decode command %s: %w", s.Do, err)
 	}
 	return c, nil
 }
 
 func checkFormat(what string, format, newest int) error {
 	if format < 1 || format > newest {
-		return refuse(ErrFormat, "%s has format %d, and this ramaworkshop knows those up to %d: use the version that "+
-			"wrote it, or a newer one", what, format, newest)
+		return refuse(ErrFormat, "%s has format %d, but this release of ramaworkshop supports formats up to %d: use the "+
+			"release that wrote it, or a newer one", what, format, newest)
 	}
 	return nil
 }
@@ -86,13 +87,13 @@ func (s *State) Encode() ([]byte, error) {
 func DecodeState(b []byte) (*State, error) {
 	var s storedState
 	if err := json.Unmarshal(b, &s); err != nil {
-		return nil, fmt.Errorf("read the state of the cluster: %w", err)
+		return nil, fmt.Errorf("decode cluster state: %w", err)
 	}
-	if err := checkFormat("the state of the cluster", s.Format, withTokens); err != nil {
+	if err := checkFormat("the cluster state", s.Format, withTokens); err != nil {
 		return nil, err
 	}
 	if s.State == nil {
-		return nil, fmt.Errorf("read the state of the cluster: it is empty")
+		return nil, fmt.Errorf("decode cluster state: the state is empty")
 	}
 	s.State.sources = s.Sources
 	return s.State, nil

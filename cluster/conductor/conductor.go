@@ -64,9 +64,9 @@ type Conductor struct {
 // What callers of Apply and Fresh do about errors.
 var (
 	// ErrNotLeader: another conductor does it, which Leader names, if there is one.
-	ErrNotLeader = errors.New("this conductor does not lead")
+	ErrNotLeader = errors.New("this conductor is not the leader")
 	// ErrUnsure: it may be done all the same. The same command, sent again, is done once.
-	ErrUnsure = errors.New("it is not known whether it was done")
+	ErrUnsure = errors.New("the outcome of the command is unknown")
 )
 
 // Open goes on with what is in the DB. Without anything there it waits to be found: by Bootstrap, or by a leader that
@@ -96,7 +96,7 @@ func Open(cfg Config) (*Conductor, error) {
 		c.trans)
 	if err != nil {
 		c.hush()
-		return nil, fmt.Errorf("open the conductor: %w", cmp.Or(c.Err(), err))
+		return nil, fmt.Errorf("start conductor: %w", cmp.Or(c.Err(), err))
 	}
 	go c.watch(2 * cfg.Election)
 	return c, nil
@@ -121,7 +121,7 @@ func (c *Conductor) watch(election time.Duration) {
 			rc := c.raft.ReloadableConfig()
 			rc.HeartbeatTimeout, rc.ElectionTimeout = election, election
 			if err := c.raft.ReloadConfig(rc); err != nil {
-				c.cfg.Log.Warn("elections stay short", "reason", err)
+				c.cfg.Log.Warn("could not increase the election timeout", "reason", err)
 			}
 		}
 	}
@@ -142,7 +142,7 @@ func (c *Conductor) stop(why error) {
 	if <-c.opened; c.raft == nil {
 		return
 	}
-	c.cfg.Log.Error("the conductor of this node has stopped; others go on", "reason", why)
+	c.cfg.Log.Error("this node's conductor has stopped; other conductors are not affected", "reason", why)
 	c.close()
 }
 
@@ -188,7 +188,7 @@ func (c *Conductor) Newer(ctx context.Context, version uint64) (*State, error) {
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
 		case <-c.done:
-			return nil, errors.Join(errors.New("the conductor of this node has stopped"), err)
+			return nil, errors.Join(errors.New("this node's conductor has stopped"), err)
 		}
 	}
 }
@@ -256,7 +256,7 @@ func (c *Conductor) wait(ctx context.Context, f raft.Future) error {
 	case <-ctx.Done():
 		return fmt.Errorf("%w: %w", ErrUnsure, context.Cause(ctx))
 	case <-c.done:
-		return fmt.Errorf("%w: the conductor of this node has stopped", ErrUnsure)
+		return fmt.Errorf("%w: this node's conductor has stopped", ErrUnsure)
 	}
 }
 

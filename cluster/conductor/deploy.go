@@ -31,11 +31,12 @@ const (
 
 func (l *Launch) apply(d *draft) (uint64, error) {
 	if l.Module == "" || len(l.Module) > longestName || !utf8.ValidString(l.Module) {
-		return 0, refuse(ErrNotFound, "a module needs a name of up to %d bytes of text, not %.40q", longestName, l.Module)
+		return 0, refuse(ErrNotFound, "invalid module name %.40q: a name must be 1 to %d bytes of valid UTF-8", l.Module,
+			longestName)
 	}
 	if m := d.Modules[l.Module]; m != nil && m.State != Failed {
-		return 0, refuse(ErrExists, "there is a module %s already, %s: update it, destroy it first, or give the new one "+
-			"another name", l.Module, m.State)
+		return 0, refuse(ErrExists, "module %s already exists (state: %s): update it, destroy it first, or use a different "+
+			"name", l.Module, m.State)
 	}
 	if err := checkSource(l.Source); err != nil {
 		return 0, err
@@ -60,19 +61,19 @@ func (l *Launch) apply(d *draft) (uint64, error) {
 func (d *draft) place(module string, i *Instance, workers int, nodes []string) error {
 	switch {
 	case i.Tasks < 1 || i.Tasks&(i.Tasks-1) != 0 || i.Tasks > mostTasks:
-		return refuse(ErrParallelism, "the number of tasks is a power of two from 1 to %d, not %d: every record finds its "+
-			"task by it", mostTasks, i.Tasks)
+		return refuse(ErrParallelism, "the number of tasks must be a power of two from 1 to %d, but got %d: it determines "+
+			"how records are partitioned", mostTasks, i.Tasks)
 	case i.Threads > i.Tasks:
-		return refuse(ErrParallelism, "%d threads are too many for %s: each thread runs at least one task", i.Threads,
+		return refuse(ErrParallelism, "cannot use %d threads for %s: each thread needs at least one task", i.Threads,
 			many(i.Tasks, "task"))
 	case workers > i.Threads:
-		return refuse(ErrParallelism, "%d workers are too many for %s: each worker holds at least one thread", workers,
+		return refuse(ErrParallelism, "cannot use %d workers for %s: each worker needs at least one thread", workers,
 			many(i.Threads, "thread"))
 	case len(nodes) == 0:
-		return refuse(ErrNodes, "no node runs workers: start one with \"ramaworkshop serve\", whose --roles has "+
-			"supervisor, or undo a drain with \"ramaworkshop node drain --undo NAME\"")
+		return refuse(ErrNodes, `no node is available to run workers: start a node with the supervisor role ("ramaworkshop `+
+			`serve", flag --roles), or undo a drain with "ramaworkshop node drain --undo NAME"`)
 	case i.Replication > 1: // however many nodes there are
-		return refuse(ErrNodes, "data is not replicated yet: leave --replication-factor at 1")
+		return refuse(ErrNodes, "replication is not supported yet: --replication-factor must be 1")
 	}
 	load := map[string]int{}
 	for _, n := range nodes {
@@ -131,10 +132,10 @@ func many(n int, what string) string {
 func checkSource(source []byte) error {
 	switch {
 	case len(source) == 0:
-		return refuse(ErrSource, "there is no source: name a Go file or a folder of them with --source")
+		return refuse(ErrSource, "no source code given: specify a Go file or a package directory with --source")
 	case len(source) > longestSource:
-		return refuse(ErrSource, "the source has %d MB, and every conductor keeps it: leave out what is no Go file, to stay "+
-			"below %d MB", len(source)>>20, longestSource>>20)
+		return refuse(ErrSource, "the source is %d MB, but the limit is %d MB because every conductor stores a copy: "+
+			"remove files that the module does not need", len(source)>>20, longestSource>>20)
 	}
 	return nil
 }
@@ -143,7 +144,8 @@ func checkSource(source []byte) error {
 func (i *Instance) present(module string) error {
 	for n, w := range i.Workers {
 		if w.State == Lost {
-			return refuse(ErrNodes, "the data of worker %d of %s is on %s, which is gone: bring that node back first", n, module,
+			return refuse(ErrNodes, "the data of worker %d of %s is on node %s, which is unavailable: bring that node back "+
+				"first", n, module,
 				w.Node)
 		}
 	}
@@ -153,7 +155,7 @@ func (i *Instance) present(module string) error {
 func (d *draft) checkNeeds(module string, needs []string) error {
 	for _, n := range needs {
 		if m := d.Modules[n]; n != module && (m == nil || m.State == Failed || m.State == Destroying) {
-			return refuse(ErrNotFound, "%s uses objects of the module %s, which does not run: launch that first", module, n)
+			return refuse(ErrNotFound, "%s depends on module %s, which is not running: launch %[2]s first", module, n)
 		}
 	}
 	return nil
@@ -203,7 +205,7 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 	next.Source = d.keepSource(u.Source)
 	d.number(next)
 	if m.State != Running {
-		d.end(u.Module, "its workers could not run, and another update came")
+		d.end(u.Module, "the new workers could not start, and a later update replaced them")
 	}
 	m.State, m.Reason, m.Instances = Updating, "", append(m.Instances, next)
 	d.begin(u.Module, "update")
@@ -231,15 +233,16 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	next.Threads = cmp.Or(s.Threads, next.Threads)
 	next.Replication = cmp.Or(s.Replication, next.Replication)
 	if next.Threads < 1 || workers < 1 || next.Replication < 1 {
-		return 0, refuse(ErrParallelism, "there is no less than one thread, one worker and one copy")
+		return 0, refuse(ErrParallelism, "the number of threads, the number of workers and the replication factor must "+
+			"each be at least 1")
 	}
 	if err := next.present(s.Module); err != nil {
 		return 0, err
 	}
 	for n, w := range next.Workers {
 		if w.State != Serving {
-			return 0, refuse(ErrBusy, "worker %d of %s on %s has a part of the data, and does not run%s: retry when it runs, "+
-				"which \"ramaworkshop status %s\" shows", n, s.Module, w.Node, because(w.Reason), s.Module)
+			return 0, refuse(ErrBusy, "worker %d of %s on %s holds part of the data but is not running%s: retry when "+
+				`"ramaworkshop status %s" shows that it is running`, n, s.Module, w.Node, because(w.Reason), s.Module)
 		}
 	}
 	if err := d.place(s.Module, next, workers, s.Nodes); err != nil {
@@ -247,7 +250,7 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	}
 	next.Store, next.StoreID, next.Args = next.Number, s.StoreID, s.Args
 	m.State, m.Reason, m.Instances = Scaling, "", append(m.Instances, next)
-	d.begin(s.Module, fmt.Sprintf("scale to %s in %s", many(next.Threads, "thread"), many(workers, "worker")))
+	d.begin(s.Module, fmt.Sprintf("scale to %s on %s", many(next.Threads, "thread"), many(workers, "worker")))
 	return next.Number, nil
 }
 
@@ -259,10 +262,10 @@ func (d *draft) successor(module string, mends bool) (*Module, *Instance, error)
 	case err != nil:
 		return nil, nil, err
 	case m.State == Failed:
-		return nil, nil, refuse(ErrNotFound, "%s does not run, since its launch failed (%s): launch it again", module,
+		return nil, nil, refuse(ErrNotFound, "%s is not running because its launch failed (%s): launch it again", module,
 			m.Reason)
 	case m.State != Running && (!mends || m.Stuck() == nil):
-		return nil, nil, refuse(ErrBusy, "%s is %s: wait until that has ended, which \"ramaworkshop status %s\" shows",
+		return nil, nil, refuse(ErrBusy, `%s is %s: wait for that operation to finish (see "ramaworkshop status %s")`,
 			module, m.State, module)
 	}
 	return m, m.Now().clone(), nil
@@ -300,17 +303,17 @@ func (x *Destroy) apply(d *draft) (uint64, error) {
 		return 0, err
 	}
 	if m.State == Destroying {
-		return 0, refuse(ErrBusy, "%s is being destroyed already", x.Module)
+		return 0, refuse(ErrBusy, "%s is already being destroyed", x.Module)
 	}
 	for _, name := range slices.Sorted(maps.Keys(d.Modules)) {
 		for _, i := range d.Modules[name].Instances {
 			if name != x.Module && slices.Contains(i.Needs, x.Module) {
-				return 0, refuse(ErrNeeded, "%s uses objects of %s: destroy %s first, or update it so that it does not", name,
+				return 0, refuse(ErrNeeded, "%s depends on %s: destroy %s first, or update it to remove the dependency", name,
 					x.Module, name)
 			}
 		}
 	}
-	d.end(x.Module, "destroyed before that")
+	d.end(x.Module, "the module was destroyed before the operation finished")
 	d.begin(x.Module, "destroy")
 	m.State, m.Reason = Destroying, ""
 	for _, i := range m.Instances {

@@ -15,16 +15,16 @@ type Refusal struct {
 
 // What callers tell apart, with errors.Is.
 var (
-	ErrNotFound    = &Refusal{Kind: "not found", Text: "no such module"}
-	ErrExists      = &Refusal{Kind: "exists", Text: "a module of that name is there"}
-	ErrBusy        = &Refusal{Kind: "busy", Text: "something else is being done to the module"}
-	ErrParallelism = &Refusal{Kind: "parallelism", Text: "tasks, threads and workers do not fit"}
-	ErrNodes       = &Refusal{Kind: "nodes", Text: "there are not enough nodes"}
-	ErrNeeded      = &Refusal{Kind: "needed", Text: "another module uses it"}
-	ErrSource      = &Refusal{Kind: "source", Text: "the source cannot be taken"}
-	ErrVersion     = &Refusal{Kind: "version", Text: "somebody else has changed it"}
-	ErrToken       = &Refusal{Kind: "token", Text: "there is no such token, or there can be none"}
-	ErrFormat      = &Refusal{Kind: "format", Text: "it was written by a newer ramaworkshop"}
+	ErrNotFound    = &Refusal{Kind: "not found", Text: "module not found"}
+	ErrExists      = &Refusal{Kind: "exists", Text: "module already exists"}
+	ErrBusy        = &Refusal{Kind: "busy", Text: "another operation on the module is in progress"}
+	ErrParallelism = &Refusal{Kind: "parallelism", Text: "invalid combination of tasks, threads and workers"}
+	ErrNodes       = &Refusal{Kind: "nodes", Text: "not enough nodes"}
+	ErrNeeded      = &Refusal{Kind: "needed", Text: "another module depends on this module"}
+	ErrSource      = &Refusal{Kind: "source", Text: "invalid module source"}
+	ErrVersion     = &Refusal{Kind: "version", Text: "the state was modified concurrently"}
+	ErrToken       = &Refusal{Kind: "token", Text: "unknown or invalid token"}
+	ErrFormat      = &Refusal{Kind: "format", Text: "the data was written by a newer release of ramaworkshop"}
 )
 
 // Error is the whole sentence.
@@ -43,9 +43,9 @@ func refuse(kind *Refusal, format string, args ...any) error {
 func notFound(name string, names []string) error {
 	switch like := near.Name(name, names); {
 	case like != "":
-		return refuse(ErrNotFound, "there is no module %q; did you mean %q?", name, like)
+		return refuse(ErrNotFound, "module %q not found; did you mean %q?", name, like)
 	case len(names) == 0:
-		return refuse(ErrNotFound, "there is no module %q, nor any other: launch it first", name)
+		return refuse(ErrNotFound, "module %q not found: the cluster has no modules yet, so launch it first", name)
 	}
-	return refuse(ErrNotFound, "there is no module %q; there are %s", name, strings.Join(names, ", "))
+	return refuse(ErrNotFound, "module %q not found; available modules: %s", name, strings.Join(names, ", "))
 }

@@ -31,12 +31,12 @@ func (r *Report) apply(d *draft) (uint64, error) {
 	}
 	at := slices.IndexFunc(m.Instances, func(i *Instance) bool { return i.Number == r.Instance })
 	if at < 0 || r.Worker < 0 || r.Worker >= len(m.Instances[at].Workers) {
-		return 0, refuse(ErrNotFound, "%s has no worker %d of instance %d any more", r.Module, r.Worker, r.Instance)
+		return 0, refuse(ErrNotFound, "%s no longer has worker %d of instance %d", r.Module, r.Worker, r.Instance)
 	}
 	i := m.Instances[at]
 	w := &i.Workers[r.Worker]
 	if r.Incarnation < w.Incarnation {
-		return 0, refuse(ErrVersion, "worker %d of %s has started again since", r.Worker, r.Module)
+		return 0, refuse(ErrVersion, "outdated report: worker %d of %s has since restarted", r.Worker, r.Module)
 	}
 	if r.State == Serving && (w.State != Serving || r.Incarnation != w.Incarnation) {
 		for g := range i.Groups {
@@ -49,8 +49,9 @@ func (r *Report) apply(d *draft) (uint64, error) {
 	w.State, w.Address, w.Incarnation, w.Reason = r.State, r.Address, r.Incarnation, r.Reason
 	switch {
 	case m.copying() && (r.State == Down || r.State == Ended && r.Reason != "" || again):
-		d.fall(m, m.Next(), fmt.Sprintf("%s ended while data was copied (%s): try it again", blamed(r.Worker, w.Node),
-			cmp.Or(r.Reason, "it has started again")))
+		d.fall(m, m.Next(), fmt.Sprintf("%s: stopped while data was being copied (%s); retry the "+
+			"operation", blamed(r.Worker, w.Node),
+			cmp.Or(r.Reason, "the worker restarted")))
 	case r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil:
 		d.back(m, i, blamed(r.Worker, w.Node)+": "+r.Reason)
 	case r.State == Down:
@@ -92,7 +93,7 @@ func (d *draft) back(m *Module, i *Instance, why string) {
 	d.number(before)
 	i.Leaving = true
 	m.Before, m.Instances = nil, []*Instance{i, before}
-	m.Reason = "the update failed, and the module before it is back: " + why
+	m.Reason = "the update failed and was rolled back: " + why
 }
 
 // fall is told of an instance that has lost a worker: if nothing depends on it yet, it is given up.
@@ -101,7 +102,7 @@ func (d *draft) fall(m *Module, i *Instance, why string) {
 	case m.State == Launching:
 		m.State, m.Reason, m.Instances, m.Kept, m.Options = Failed, why, nil, Kept{}, nil
 	case i == m.Next() && (m.State == Scaling || !m.Now().Leaving):
-		m.Reason = fmt.Sprintf("%s failed, and all is as before: %s", map[ModuleState]string{
+		m.Reason = fmt.Sprintf("%s failed and the module is unchanged: %s", map[ModuleState]string{
 			Updating: "the update", Scaling: "scaling",
 		}[m.State], why)
 		m.State, m.Instances, m.Before = Running, m.Instances[:1], nil
@@ -132,7 +133,7 @@ func (d *draft) settle(m *Module) {
 	d.end(m.Name, m.Reason)
 }
 
-const nodeGone = "its node is gone"
+const nodeGone = "its node is unavailable"
 
 // Gone says that a node is gone, and its workers with it. When it comes back, they report again.
 type Gone struct {
@@ -160,7 +161,7 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 			if m.copying() {
 				i = m.Next()
 			}
-			d.fall(m, i, g.Node+" is gone")
+			d.fall(m, i, "node "+g.Node+" is unavailable")
 		}
 		d.settle(m)
 	}
@@ -185,7 +186,8 @@ func (k *Keep) apply(d *draft) (uint64, error) {
 		return 0, err
 	}
 	if m.Kept.Version != k.Version {
-		return 0, refuse(ErrVersion, "what is kept for %s has version %d, not %d: read it again", k.Module, m.Kept.Version,
+		return 0, refuse(ErrVersion, "the stored metadata of %s is at version %d, not %d: read it "+
+			"again", k.Module, m.Kept.Version,
 			k.Version)
 	}
 	m.Kept = Kept{k.Version + 1, k.Bytes}

@@ -67,7 +67,7 @@ func (l logStore) GetLog(index uint64, out *raft.Log) error {
 func decodeLog(index uint64, b []byte, out *raft.Log) error {
 	const head = 1 + 8 + 8 + 4
 	if len(b) < head || len(b)-head < int(binary.BigEndian.Uint32(b[17:])) {
-		return fmt.Errorf("entry %d of the conductor's log is damaged", index)
+		return fmt.Errorf("entry %d of the conductor's log is corrupt", index)
 	}
 	extensions := head + int(binary.BigEndian.Uint32(b[17:]))
 	*out = raft.Log{
@@ -192,7 +192,7 @@ func (s snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 		return nil, nil, err
 	}
 	if m == nil || m.ID != id {
-		return nil, nil, fmt.Errorf("there is a newer snapshot than %s", id)
+		return nil, nil, fmt.Errorf("snapshot %s has been replaced by a newer one", id)
 	}
 	it, err := now.Iter(append(bytes.Clone(snapshotKey), ' '), storage.After(snapshotKey))
 	if err != nil {

@@ -67,15 +67,15 @@ func (c *CreateToken) apply(d *draft) (uint64, error) {
 	odd := func(r rune) bool { return !unicode.IsPrint(r) }
 	switch {
 	case !slices.Contains(Roles, c.Role):
-		return 0, refuse(ErrToken, "there is no role %q: a token has read, append or admin", c.Role)
+		return 0, refuse(ErrToken, "unknown role %q: expected read, append or admin", c.Role)
 	case len(c.Hash) != len(Hash(nil)):
-		return 0, refuse(ErrToken, "the hash of the token is none")
+		return 0, refuse(ErrToken, "invalid token hash")
 	case utf8.RuneCountInString(c.Name) > longestTokenName || strings.ContainsFunc(c.Name, odd):
-		return 0, refuse(ErrToken, "the name of a token has up to %d letters, digits and signs in one line", longestTokenName)
+		return 0, refuse(ErrToken, "a token name must be at most %d printable characters on one line", longestTokenName)
 	case c.For < 0:
-		return 0, refuse(ErrToken, "a token that counts for %v would never count", c.For)
+		return 0, refuse(ErrToken, "invalid token lifetime %v: it must not be negative", c.For)
 	case len(d.Tokens) >= mostTokens:
-		return 0, refuse(ErrToken, "there are %d tokens, and no more are kept: revoke some that nobody uses", mostTokens)
+		return 0, refuse(ErrToken, "the cluster has reached its limit of %d tokens: revoke unused tokens first", mostTokens)
 	}
 	t := Token{ID: IDOf(c.Hash), Name: c.Name, Role: c.Role, By: d.by, Made: d.at}
 	if c.For > 0 {
@@ -84,7 +84,7 @@ func (c *CreateToken) apply(d *draft) (uint64, error) {
 	}
 	for _, other := range d.Tokens {
 		if other.ID == t.ID || other.Name == t.ID || c.Name != "" && (other.Name == c.Name || other.ID == c.Name) {
-			return 0, refuse(ErrToken, "there is a token %s already: revoke it first, or take another name", other.Called())
+			return 0, refuse(ErrToken, "token %s already exists: revoke it first, or use a different name", other.Called())
 		}
 	}
 	d.Tokens = maps.Clone(d.Tokens)
@@ -92,7 +92,7 @@ func (c *CreateToken) apply(d *draft) (uint64, error) {
 		d.Tokens = map[string]Token{}
 	}
 	d.Tokens[c.Hash] = t
-	d.did("", fmt.Sprintf("create the token %s, with the role %s", t.Called(), t.Role))
+	d.did("", fmt.Sprintf("create token %s with role %s", t.Called(), t.Role))
 	return 0, nil
 }
 
@@ -110,12 +110,12 @@ func (r *RevokeToken) apply(d *draft) (uint64, error) {
 		}
 		d.Tokens = maps.Clone(d.Tokens)
 		delete(d.Tokens, hash)
-		what := "revoke the token " + t.Called()
+		what := "revoke token " + t.Called()
 		if r.Over {
-			what = "end the token " + t.Called() + ", whose time is over"
+			what = "remove token " + t.Called() + " (expired)"
 		}
 		d.did("", what)
 		return 0, nil
 	}
-	return 0, refuse(ErrToken, "there is no token %q: \"ramaworkshop token list\" shows those that there are", r.Token)
+	return 0, refuse(ErrToken, `token %q not found: run "ramaworkshop token list" to see all tokens`, r.Token)
 }

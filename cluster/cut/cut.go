@@ -143,14 +143,14 @@ func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, erro
 	case !isNode:
 		return ctx, nil
 	case cluster != s.cluster():
-		return ctx, status.Error(codes.Unavailable, "a node of another cluster is at this address now")
+		return ctx, status.Error(codes.Unavailable, "this address now belongs to a node of another cluster")
 	case from == s.node:
 		return ctx, nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.apart(from) {
-		return ctx, status.Error(codes.Unavailable, fmt.Sprintf("%s and %s are cut off from each other", from, s.node))
+		return ctx, status.Error(codes.Unavailable, fmt.Sprintf("%s and %s are partitioned from each other", from, s.node))
 	}
 	ctx, end := context.WithCancel(ctx)
 	o := &stream{from, end}

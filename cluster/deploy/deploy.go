@@ -70,7 +70,7 @@ func (c *Cluster) Update(
 	}
 	i := now.Now()
 	if i == nil {
-		return nil, nil, fmt.Errorf("update %s: it does not run: %s", m.Name, now.Reason)
+		return nil, nil, fmt.Errorf("update %s: the module is not running: %s", m.Name, now.Reason)
 	}
 	kept, err := c.kept(ctx, now)
 	if err != nil {
@@ -89,7 +89,7 @@ func (c *Cluster) Update(
 	if !m.Migrates() { // else the module before could not read what is migrated
 		var back Args
 		if err := json.Unmarshal(i.Args, &back); err != nil {
-			return nil, nil, fmt.Errorf("what %s was deployed with cannot be read: %w", m.Name, err)
+			return nil, nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.Name, err)
 		}
 		back.After, back.Delete = kept, nil
 		if update.Back, err = json.Marshal(back); err != nil {
@@ -107,7 +107,8 @@ func (c *Cluster) Update(
 	done, err := c.do(ctx, m.Name, action)
 	was := left()
 	if err != nil && done != nil && done.State == conductor.Running {
-		err = fmt.Errorf("%w\nThe module runs on as it was, with its data: mend what failed, or try again", err)
+		err = fmt.Errorf("%w\nThe previous version is still running, and its data is intact. Fix the problem or retry the "+
+			"update", err)
 	}
 	return done, readings(changes, was), err
 }
@@ -127,7 +128,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 	if now := m.Now(); now != nil && m.State == conductor.Running && now.Serves() { // else it is refused
 		var args Args
 		if err := json.Unmarshal(now.Args, &args); err != nil {
-			return nil, fmt.Errorf("what %s was deployed with cannot be read: %w", module, err)
+			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)
 		}
 		args.Delete = nil
 		soon, cancel := context.WithTimeout(ctx, recovery)
@@ -136,7 +137,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 		if err == nil {
 			scale.Args, err = json.Marshal(args)
 		} else if m, err = c.whole(ctx, module); err == nil && m.Now() != nil && m.Now().Serves() {
-			err = fmt.Errorf("scale %s: its workers do not answer: try it again", module)
+			err = fmt.Errorf("scale %s: the module's workers are not responding; retry the command", module)
 		} // else they have gone since, and it is refused with the reason
 		if err != nil {
 			return nil, err
@@ -184,7 +185,8 @@ func (c *Cluster) do(ctx context.Context, module string, a conductor.Action) (*c
 	}
 	m, err := c.Node().Settled(ctx, module, done, c.Seen)
 	if ctx.Err() != nil && c.Stdout != nil {
-		fmt.Fprintf(c.Stdout, "The cluster goes on with it: \"ramaworkshop status %s\" shows how.\n", module)
+		fmt.Fprintf(c.Stdout, `The operation continues on the cluster. Run "ramaworkshop status %s" to see its `+
+			"progress.\n", module)
 	}
 	return m, err
 }

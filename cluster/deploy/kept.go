@@ -38,7 +38,7 @@ func (p *process) leave(ctx context.Context, kept []byte) error {
 		// Retry after a concurrent change, and for as long as there is no leader.
 		timedOut := api.Later(err) || errors.Is(err, context.DeadlineExceeded)
 		if ctx.Err() != nil || !timedOut && !errors.Is(err, conductor.ErrVersion) {
-			return fmt.Errorf("what the worker keeps is not left with the conductors: %w", err)
+			return fmt.Errorf("cannot save the module's metadata to the conductors: %w", err)
 		}
 	}
 }
@@ -48,7 +48,7 @@ func (c *Cluster) kept(ctx context.Context, m *conductor.Module) ([]byte, error)
 	if m.Stuck() != nil && !m.Now().Served() { // the data is still as the update before had to fit it
 		var args Args
 		if err := json.Unmarshal(m.Now().Args, &args); err != nil {
-			return nil, fmt.Errorf("what it was deployed with cannot be read: %w", err)
+			return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 		}
 		return args.After, nil
 	}

@@ -34,7 +34,7 @@ func (p *process) options(ctx context.Context) ([]engine.Option, error) {
 	for _, o := range m.Options {
 		v, err := value.FromJSON(o.Value)
 		if err != nil {
-			return nil, fmt.Errorf("the option %s: %w", o.Name, err)
+			return nil, fmt.Errorf("option %s: %w", o.Name, err)
 		}
 		out = append(out, engine.Option{Target: o.Target, Name: o.Name, Value: v})
 	}

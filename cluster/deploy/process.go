@@ -31,7 +31,7 @@ func Work(ctx context.Context, in io.Reader, out, log io.Writer) error {
 	lines := bufio.NewReader(in)
 	first, err := lines.ReadBytes('\n')
 	if err != nil {
-		return fmt.Errorf("a worker is started by its node, which says what it is: %w", err)
+		return fmt.Errorf("cannot read the worker's configuration (a worker must be started by a node): %w", err)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -45,7 +45,7 @@ func Work(ctx context.Context, in io.Reader, out, log io.Writer) error {
 		for {
 			order, err := lines.ReadString('\n')
 			if err != nil {
-				cancel(errors.New("the node is gone"))
+				cancel(errors.New("lost the connection to the node"))
 				return
 			}
 			if order = strings.TrimSpace(order); order == "ping" {
@@ -77,10 +77,10 @@ type process struct {
 // run runs the worker until it is to leave.
 func (p *process) run(ctx context.Context, out io.Writer) error {
 	if err := json.Unmarshal(p.spec.Args, &p.args); err != nil {
-		return fmt.Errorf("what the module was deployed with cannot be read: %w", err)
+		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
 	if p.spec.Before != nil && p.args.After == nil { // it would not find in the copy what is there
-		return errors.New("the module was scaled without what its workers keep of it: try it again")
+		return errors.New("the scale request lacks the module's metadata: retry the command")
 	}
 	source, err := Unpack(p.spec.Source)
 	if err != nil {
@@ -139,7 +139,7 @@ func (p *process) sendTraces(ctx context.Context, part engine.Part, report func(
 		Cluster: p.spec.Cluster, ID: part.Program.ID, Module: p.spec.Module, Worker: p.spec.Worker,
 	}, report)
 	if err != nil {
-		report(fmt.Errorf("traces are not sent: %w", err))
+		report(fmt.Errorf("trace export is disabled: %w", err))
 	}
 	if e == nil {
 		return func() {}
@@ -149,7 +149,7 @@ func (p *process) sendTraces(ctx context.Context, part engine.Part, report func(
 		last, cancel := context.WithTimeout(context.Background(), lastTraces)
 		defer cancel()
 		if err := e.Close(last); err != nil {
-			report(fmt.Errorf("the last traces were not sent: %w", err))
+			report(fmt.Errorf("could not export the remaining traces: %w", err))
 		}
 	}
 }
@@ -175,7 +175,7 @@ func (p *process) wait(ctx context.Context, cfg worker.Config, out io.Writer) (o
 		return order, nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("copy the data: %w", err)
+		return "", fmt.Errorf("copy data: %w", err)
 	}
 	fmt.Fprintln(out, "copied")
 	return p.order(ctx)
@@ -219,7 +219,7 @@ func (p *process) serve(ctx context.Context, w *worker.Worker, out io.Writer) er
 				return w.Leave(ctx, o != "leave")
 			}
 		case <-w.Stopped(): // started again, it goes on when there is room
-			return fmt.Errorf("its data cannot be written: %w", w.Cause())
+			return fmt.Errorf("cannot write the worker's data: %w", w.Cause())
 		case <-ctx.Done(): // at once, as if it had died
 			return nil
 		}

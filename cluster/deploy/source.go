@@ -63,7 +63,7 @@ func Read(path string) (*Source, error) {
 		s.Files = append(s.Files, File{filepath.Base(p), string(text)})
 	}
 	if len(s.Files) == 0 {
-		return nil, fmt.Errorf("there is no Go file in %s: name the folder of the package that defines the module", path)
+		return nil, fmt.Errorf("no Go files in %s: specify the directory of the package that defines the module", path)
 	}
 	return s, nil
 }
@@ -83,7 +83,8 @@ func (s *Source) Pack() []byte {
 func Unpack(b []byte) (*Source, error) {
 	s := &Source{}
 	if err := json.Unmarshal(b, s); err != nil {
-		return nil, fmt.Errorf("the source is packed in another way than this version of ramaworkshop does: %w", err)
+		return nil, fmt.Errorf("the module source is packed in a format that this release of ramaworkshop cannot read: "+
+			"%w", err)
 	}
 	return s, nil
 }
@@ -126,8 +127,8 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	case why := <-crashed:
 		return nil, why
 	case <-time.After(defining): // the process ends soon, and with it what still runs
-		return nil, fmt.Errorf("the source has not said for %v what its module is: is there a loop in an init function, in "+
-			"a package variable, or in the module's function, that does not end?", defining)
+		return nil, fmt.Errorf("loading the module timed out after %v: check for an infinite loop in an init function, a "+
+			"package variable's initializer or the module's function", defining)
 	}
 }
 
@@ -145,7 +146,7 @@ func (s *Source) load(name string, stdout io.Writer, crash func(why error)) (*en
 		return nil, Problems(problems)
 	}
 	p, err := checked.Load(interp.LoadOptions{Stdout: stdout, Stderr: stdout, Crash: func(p *interp.Panic) {
-		crash(fmt.Errorf("%w%s: a panic in a goroutine ends the whole program", p, dataflow.InFunctions(p.Stack)))
+		crash(fmt.Errorf("%w%s: a panic in a goroutine terminates the whole program", p, dataflow.InFunctions(p.Stack)))
 	}})
 	if err != nil {
 		return nil, err
@@ -158,8 +159,8 @@ func (s *Source) load(name string, stdout io.Writer, crash func(why error)) (*en
 }
 
 // errNoModule is a source without a module.
-var errNoModule = errors.New("the source defines no module: it takes a package variable, as in " +
-	"var Words = Module(\"Words\", func(setup *Setup, topologies *Topologies) { ... })")
+var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +
+	`Words = Module("Words", func(setup *Setup, topologies *Topologies) { ... })`)
 
 func module(p *interp.Program, name string) (*engine.Module, error) {
 	own := name[strings.LastIndex(name, ".")+1:]
@@ -177,15 +178,15 @@ func module(p *interp.Program, name string) (*engine.Module, error) {
 	case own == "" && len(names) == 1:
 		own = names[0]
 	case own == "":
-		return nil, fmt.Errorf("the source defines several modules: say which with --module, of %s",
+		return nil, fmt.Errorf("the source defines several modules (%s): select one with --module",
 			strings.Join(names, ", "))
 	}
 	def, ok := found[own]
 	if !ok {
 		if like := near.Name(own, names); like != "" {
-			return nil, fmt.Errorf("the source has no module %s; did you mean --module %s?", own, like)
+			return nil, fmt.Errorf("module %s not found in the source; did you mean --module %s?", own, like)
 		}
-		return nil, fmt.Errorf("the source has no module %s; it has %s", own, strings.Join(names, ", "))
+		return nil, fmt.Errorf("module %s not found in the source, which defines %s", own, strings.Join(names, ", "))
 	}
 	return defined.Module(def)
 }

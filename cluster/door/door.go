@@ -57,31 +57,33 @@ func (d *Door) Check(r *http.Request, needs conductor.Role) (conductor.Token, er
 	}
 	text := d.brought(r)
 	if text == "" {
-		return conductor.Token{}, refuse(http.StatusUnauthorized, "this needs a token with the role %s%s", needs, how(needs))
+		return conductor.Token{}, refuse(http.StatusUnauthorized, "this request requires a token with the %s "+
+			"role%s", needs, how(needs))
 	}
 	t, err := d.Known(r.Context(), text)
 	if err == nil && !t.Role.May(needs) {
-		err = refuse(http.StatusForbidden, "this needs a token with the role %s, and yours has the role %s%s", needs, t.Role,
+		err = refuse(http.StatusForbidden, "this request requires a token with the %s role, but your token has the %s "+
+			"role%s", needs, t.Role,
 			how(needs))
 	}
 	return t, err
 }
 
 func how(role conductor.Role) string {
-	return fmt.Sprintf(": \"ramaworkshop token create --role %s\" makes one, and a program sends it as \"Authorization: "+
-		"Bearer TOKEN\"", role)
+	return fmt.Sprintf(`. Create one with "ramaworkshop token create --role %s". Programs send it in the header `+
+		`"Authorization: Bearer TOKEN"`, role)
 }
 
 // Known returns the token with this text.
 func (d *Door) Known(ctx context.Context, text string) (conductor.Token, error) {
 	all, err := d.Tokens(ctx)
 	if err != nil {
-		return conductor.Token{}, refuse(http.StatusServiceUnavailable, "the tokens cannot be looked up now: %v", err)
+		return conductor.Token{}, refuse(http.StatusServiceUnavailable, "cannot verify the token right now: %v", err)
 	}
 	t, ok := all[conductor.Hash([]byte(strings.TrimSpace(text)))]
 	if !ok {
-		return t, refuse(http.StatusUnauthorized, "this token does not count: it was revoked, its time is over, or it is "+
-			"one of another cluster")
+		return t, refuse(http.StatusUnauthorized, "the token is not valid: it was revoked, has expired, or belongs to "+
+			"another cluster")
 	}
 	return t, nil
 }

@@ -128,13 +128,15 @@ func (l *Link) join(h head, part []byte) ([]byte, error) {
 	at := uint64(len(l.long))
 	if h.kind == kindMessages {
 		if at > 0 {
-			return nil, fmt.Errorf("frame %d holds messages, after %d bytes of one that has more", h.number, at)
+			return nil, fmt.Errorf("frame %d contains whole messages, but the previous message is incomplete after %d "+
+				"bytes", h.number, at)
 		}
 		return nil, nil
 	}
 	if h.offset != at || len(part) == 0 || h.total > Longest || at+uint64(len(part)) > h.total ||
 		at > 0 && h.total != uint64(cap(l.long)) {
-		return nil, fmt.Errorf("frame %d holds %d bytes from %d on of a message of %d, after %d of %d", h.number,
+		return nil, fmt.Errorf("frame %d contains %d bytes at offset %d of a %d-byte message, but %d of %d bytes were "+
+			"received before it", h.number,
 			len(part), h.offset, h.total, at, cap(l.long))
 	}
 	// The lock is free meanwhile: this takes longer than Send may.

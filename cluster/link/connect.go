@@ -68,10 +68,10 @@ func (l *Link) greet(c Conn) error {
 		b, err = c.Receive()
 	}
 	if !late() {
-		return fmt.Errorf("no answer to the greeting in %v", greetingTime)
+		return fmt.Errorf("no handshake response within %v", greetingTime)
 	}
 	if err != nil {
-		return fmt.Errorf("the connection ended before the greeting was answered: %w", err)
+		return fmt.Errorf("the connection closed during the handshake: %w", err)
 	}
 	w, err := decodeWelcome(b)
 	other := new(otherVersion)
@@ -79,13 +79,13 @@ func (l *Link) greet(c Conn) error {
 	case errors.As(err, &other):
 		return &ending{ErrProtocol, other.tell(l.host.o.Self)}
 	case err != nil:
-		return &ending{ErrProtocol, fmt.Sprintf("%s answers the greeting with something else: %v", l.name(), err)}
+		return &ending{ErrProtocol, fmt.Sprintf("%s sent an invalid handshake response: %v", l.name(), err)}
 	case w.no != nil:
 		return w.no
 	case hi.want != "" && w.from.ID != hi.want:
-		return &ending{ErrWrongPeer, fmt.Sprintf("at %s is %s, not %s", l.addr, w.from, hi.want)}
+		return &ending{ErrWrongPeer, fmt.Sprintf("the process at %s is %s, not %s", l.addr, w.from, hi.want)}
 	case hi.met && w.from != l.Peer():
-		return &ending{ErrRestarted, fmt.Sprintf("%s has started anew: it is %s, incarnation %d", l.name(), w.from,
+		return &ending{ErrRestarted, fmt.Sprintf("%s has restarted: it is now %s, incarnation %d", l.name(), w.from,
 			w.from.Incarnation)}
 	}
 	if _, no := l.attach(c, hi.attempt, w.taken, w.from); no != nil {
@@ -104,7 +104,7 @@ func (l *Link) leave(c Conn, no *ending) error {
 }
 
 // errLate is for a greeting that is read when a later one of the same link was already: its connection has ended.
-var errLate = &ending{ErrLost, "a later connection carries the link"}
+var errLate = &ending{ErrLost, "the link is using a newer connection"}
 
 // attach lets c carry the link, from where the two sides are with each other's frames.
 func (l *Link) attach(c Conn, attempt uint64, taken progress, peer Peer) (progress, *ending) {
@@ -116,7 +116,7 @@ func (l *Link) attach(c Conn, attempt uint64, taken progress, peer Peer) (progre
 		if l.say != nil {
 			return progress{}, l.say
 		}
-		return progress{}, &ending{ErrLost, fmt.Sprintf("%s has given up the link: %v", l.host.o.Self, l.err)}
+		return progress{}, &ending{ErrLost, fmt.Sprintf("%s has abandoned the link: %v", l.host.o.Self, l.err)}
 	}
 	if attempt < l.attempt {
 		defer l.mu.Unlock()
@@ -165,7 +165,7 @@ func (l *Link) detach(c Conn, why error) {
 		still := l.conn == nil && l.breaks == breaks
 		l.mu.Unlock()
 		if still {
-			l.end(&ending{ErrLost, fmt.Sprintf("%s was not connected for %v, which is too long: %v", l.name(),
+			l.end(&ending{ErrLost, fmt.Sprintf("the link to %s timed out after %v without a connection: %v", l.name(),
 				l.host.o.Lost, why)}, nil, true)
 		}
 	})
@@ -173,7 +173,7 @@ func (l *Link) detach(c Conn, why error) {
 
 // misfit ends the link because of something that the other side cannot have meant.
 func (l *Link) misfit(err error) *ending {
-	say := &ending{ErrProtocol, fmt.Sprintf("%s ends the link, for what came does not fit: %v", l.host.o.Self, err)}
-	l.end(&ending{ErrProtocol, fmt.Sprintf("%s sent what does not fit: %v", l.name(), err)}, say, true)
+	say := &ending{ErrProtocol, fmt.Sprintf("%s closed the link because of a protocol violation: %v", l.host.o.Self, err)}
+	l.end(&ending{ErrProtocol, fmt.Sprintf("%s violated the link protocol: %v", l.name(), err)}, say, true)
 	return say
 }

@@ -10,15 +10,15 @@ var (
 	// ErrClosed: one of the two sides closed the link.
 	ErrClosed = errors.New("the link is closed")
 	// ErrRefused: the process at the address does not take the link. Dialing again gives the same.
-	ErrRefused = errors.New("the link is refused")
+	ErrRefused = errors.New("the link was refused")
 	// ErrWrongPeer is the ErrRefused of a process that is not the one that was dialed: the address is out of date.
-	ErrWrongPeer = fmt.Errorf("%w: another process has the address", ErrRefused)
+	ErrWrongPeer = fmt.Errorf("%w: the address belongs to another process", ErrRefused)
 	// ErrRestarted: the other process has ended; a new one has its place.
-	ErrRestarted = errors.New("the other process has started anew")
+	ErrRestarted = errors.New("the remote process has restarted")
 	// ErrLost: there was no connection for Options.Lost.
-	ErrLost = errors.New("the other process is lost")
+	ErrLost = errors.New("the remote process is unreachable")
 	// ErrProtocol: the other side sent what does not fit.
-	ErrProtocol = errors.New("the other side speaks another protocol")
+	ErrProtocol = errors.New("the remote process uses an incompatible protocol")
 )
 
 // An ending is the reason in a sentence, and the kind it is of.

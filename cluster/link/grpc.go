@@ -85,7 +85,7 @@ func told(addr string, err error) error {
 	}
 	switch s.Code() {
 	case codes.Unimplemented, codes.Unauthenticated, codes.PermissionDenied:
-		return &ending{ErrRefused, fmt.Sprintf("%s takes no links: %s", addr, s.Message())}
+		return &ending{ErrRefused, fmt.Sprintf("%s does not accept links: %s", addr, s.Message())}
 	}
 	return fmt.Errorf("%s", s.Message())
 }
@@ -141,7 +141,7 @@ func (codec) Name() string { return "ramaworkshop-frames" }
 func (codec) Marshal(v any) (mem.BufferSlice, error) {
 	frame, ok := v.([][]byte)
 	if !ok {
-		return nil, fmt.Errorf("%T is no frame", v)
+		return nil, fmt.Errorf("%T is not a frame", v)
 	}
 	out := make(mem.BufferSlice, len(frame))
 	for i, b := range frame {
@@ -154,7 +154,7 @@ func (codec) Marshal(v any) (mem.BufferSlice, error) {
 func (codec) Unmarshal(data mem.BufferSlice, v any) error {
 	b, ok := v.(*[]byte)
 	if !ok {
-		return fmt.Errorf("%T is no frame", v)
+		return fmt.Errorf("%T is not a frame", v)
 	}
 	*b = data.Materialize()
 	return nil

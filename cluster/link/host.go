@@ -83,7 +83,7 @@ func New(o Options) *Host {
 		o.Report = func(error) {}
 	}
 	if o.Accept == nil {
-		o.Accept = func(*Link, []byte) (Handler, error) { return nil, errors.New("it takes none") }
+		o.Accept = func(*Link, []byte) (Handler, error) { return nil, errors.New("this process does not accept links") }
 	}
 	return &Host{o: o, dialed: map[*Link]bool{}, callers: map[string]*caller{}}
 }
@@ -175,15 +175,15 @@ func (h *Host) Serve(c Conn) {
 	stop := h.o.After(greetingTime, c.Close)
 	b, err := c.Receive()
 	if !stop() {
-		err = fmt.Errorf("no greeting in %v", greetingTime)
+		err = fmt.Errorf("timed out after %v", greetingTime)
 	}
 	if err != nil {
-		h.o.Report(fmt.Errorf("%s connected, but did not greet: %w", c.Remote(), err))
+		h.o.Report(fmt.Errorf("%s connected but sent no handshake: %w", c.Remote(), err))
 		return
 	}
 	hi, err := decodeHello(b)
 	if err != nil {
-		text := fmt.Sprintf("%s does not understand the greeting of %s: %v", h.o.Self, c.Remote(), err)
+		text := fmt.Sprintf("%s received an invalid handshake from %s: %v", h.o.Self, c.Remote(), err)
 		if other := new(otherVersion); errors.As(err, &other) {
 			text = other.tell(h.o.Self)
 		}
@@ -231,10 +231,10 @@ func (h *Host) refuse(c Conn, no *ending) {
 func (h *Host) admit(c Conn, hi *hello) (*Link, *ending) {
 	self := h.o.Self
 	if hi.want != "" && hi.want != self.ID {
-		return nil, &ending{ErrWrongPeer, fmt.Sprintf("%s looks for %s, but here is %s", hi.from, hi.want, self)}
+		return nil, &ending{ErrWrongPeer, fmt.Sprintf("%s expected to reach %s but reached %s", hi.from, hi.want, self)}
 	}
 	if hi.met && hi.knew != self.Incarnation {
-		return nil, &ending{ErrRestarted, fmt.Sprintf("%s has started anew: it is incarnation %d, and was %d",
+		return nil, &ending{ErrRestarted, fmt.Sprintf("%s has restarted: it is now incarnation %d (previously %d)",
 			self, self.Incarnation, hi.knew)}
 	}
 
@@ -248,8 +248,8 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *ending) {
 	switch {
 	case from != nil && hi.from.Incarnation < from.incarnation:
 		h.mu.Unlock()
-		return nil, &ending{ErrRefused, fmt.Sprintf("%s knows a newer %s: incarnation %d, and this is %d. "+
-			"Each start of a process needs a larger number", self, hi.from, from.incarnation, hi.from.Incarnation)}
+		return nil, &ending{ErrRefused, fmt.Sprintf("%s already knows a newer %s (incarnation %d, but got %d): the "+
+			"incarnation must increase with each start of a process", self, hi.from, from.incarnation, hi.from.Incarnation)}
 	case from == nil || hi.from.Incarnation > from.incarnation:
 		before = from
 		from = &caller{incarnation: hi.from.Incarnation, links: map[uint64]*Link{}}
@@ -267,18 +267,18 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *ending) {
 
 	if before != nil {
 		for _, old := range before.links {
-			old.end(&ending{ErrRestarted, fmt.Sprintf("%s has started anew: it is incarnation %d, and was %d",
+			old.end(&ending{ErrRestarted, fmt.Sprintf("%s has restarted: it is now incarnation %d (previously %d)",
 				hi.from, hi.from.Incarnation, before.incarnation)}, nil, true)
 		}
 	}
 	switch {
 	case l == nil:
-		return nil, &ending{ErrLost, fmt.Sprintf("%s has given up the link with %s, which it had lost for %v",
+		return nil, &ending{ErrLost, fmt.Sprintf("%s abandoned the link to %s after %v without a connection",
 			self, hi.from, h.o.Lost)}
 	case made:
 		handler, err := h.o.Accept(l, hi.greeting)
 		if err != nil {
-			no := &ending{ErrRefused, fmt.Sprintf("%s refuses the link: %v", self, err)}
+			no := &ending{ErrRefused, fmt.Sprintf("%s refused the link: %v", self, err)}
 			l.end(no, no, false)
 		}
 		l.handler = handler

@@ -41,10 +41,11 @@ func (i *inbox) add(f arrival) {
 // fits says whether the frame with a number is the next one, and there is room for it.
 func (i *inbox) fits(number uint64, size int) error {
 	if number != i.accepted+1 {
-		return fmt.Errorf("frame %d came where %d is next", number, i.accepted+1)
+		return fmt.Errorf("received frame %d, but expected frame %d", number, i.accepted+1)
 	}
 	if i.bytes+size > window+2*frameSize {
-		return fmt.Errorf("frame %d came while %d bytes are not handled, and %d may be", number, i.bytes, window)
+		return fmt.Errorf("received frame %d with %d bytes still unprocessed, but the window is %d "+
+			"bytes", number, i.bytes, window)
 	}
 	return nil
 }

@@ -73,7 +73,7 @@ func (l *Link) Peer() Peer {
 // Longest.
 func (l *Link) Send(message []byte) error {
 	if len(message) > Longest {
-		return fmt.Errorf("a message of %d bytes is too long for a link: %d are allowed. Send it in several",
+		return fmt.Errorf("a message of %d bytes exceeds the link's limit of %d bytes: split it into several messages",
 			len(message), Longest)
 	}
 	l.mu.Lock()
@@ -119,7 +119,7 @@ func (l *Link) Room(ctx context.Context, most int) error {
 		return l.err
 	case <-ctx.Done():
 		l.giveUp(r)
-		return fmt.Errorf("%d bytes still wait for %s: %w", l.Waiting(), l.name(), ctx.Err())
+		return fmt.Errorf("%d bytes are still queued for %s: %w", l.Waiting(), l.name(), ctx.Err())
 	}
 }
 
@@ -179,15 +179,15 @@ func (l *Link) Ready(ctx context.Context) error {
 		return err
 	}
 	if broken == nil {
-		return fmt.Errorf("%s does not answer yet: %w", l.name(), ctx.Err())
+		return fmt.Errorf("%s has not responded yet: %w", l.name(), ctx.Err())
 	}
-	return fmt.Errorf("%s cannot be reached yet (%w): %w", l.name(), ctx.Err(), broken)
+	return fmt.Errorf("%s is not reachable yet (%w): %w", l.name(), ctx.Err(), broken)
 }
 
 // Close ends the link, for the other side as well. The handler is told nothing more, unless it is just being told.
 // Messages that are Waiting may not arrive any more.
 func (l *Link) Close() {
-	l.end(&ending{ErrClosed, "this side has closed the link with " + l.name()},
+	l.end(&ending{ErrClosed, "this process has closed the link to " + l.name()},
 		&ending{ErrClosed, l.host.o.Self.String() + " has closed the link"}, false)
 }
 

@@ -44,7 +44,7 @@ func (m *Memory) Dial(_ context.Context, addr string) (Conn, error) {
 	defer m.mu.Unlock()
 	h := m.hosts[addr]
 	if h == nil {
-		return nil, fmt.Errorf("nobody listens at %s", addr)
+		return nil, fmt.Errorf("nothing is listening at %s", addr)
 	}
 	p := &pipe{of: m, addr: addr}
 	p.moved.L = &p.mu
@@ -69,7 +69,7 @@ func (m *Memory) Break(addr string) {
 // pipeRoom is how many frames a pipe holds each way until Send waits.
 const pipeRoom = 16
 
-var errBroke = errors.New("the connection broke")
+var errBroke = errors.New("the connection was broken")
 
 type pipe struct {
 	of    *Memory
@@ -147,5 +147,5 @@ func (e pipeEnd) Remote() string {
 	if e.side == 0 {
 		return e.addr
 	}
-	return "a caller of " + e.addr
+	return "a client of " + e.addr
 }

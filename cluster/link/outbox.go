@@ -119,7 +119,8 @@ func (o *outbox) take() (*frame, uint64) {
 func (o *outbox) confirm(number uint64) error {
 	sent := o.first + uint64(o.next) - 1
 	if number+1 < o.first || number > sent {
-		return fmt.Errorf("it confirms frame %d, where %d was confirmed and %d sent", number, o.first-1, sent)
+		return fmt.Errorf("invalid acknowledgment of frame %d: the last frame acknowledged was %d, and the last frame sent "+
+			"was %d", number, o.first-1, sent)
 	}
 	n := int(number + 1 - o.first)
 	for i, f := range o.frames[:n] {
@@ -138,7 +139,8 @@ func (o *outbox) confirm(number uint64) error {
 func (o *outbox) resume(p progress) error {
 	went := o.first + uint64(o.went) - 1
 	if p.handled+1 < o.first || p.accepted < p.handled || p.accepted > went {
-		return fmt.Errorf("it has taken frame %d and is done with %d, where %d was confirmed and %d sent",
+		return fmt.Errorf("invalid progress report (frame %d received, frame %d processed): the last frame acknowledged "+
+			"was %d, and the last frame sent was %d",
 			p.accepted, p.handled, o.first-1, went)
 	}
 	o.next, o.flying = int(p.accepted+1-o.first), 0

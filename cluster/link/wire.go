@@ -61,13 +61,13 @@ func (h *hello) encode() []byte {
 	return appendBytes(b, h.greeting)
 }
 
-var errCut = errors.New("it is cut short")
+var errCut = errors.New("the data is truncated")
 
 // preamble takes off what every greeting and every answer begins with.
 func preamble(b []byte) (*reader, uint64, error) {
 	rest, ok := bytes.CutPrefix(b, []byte(magic))
 	if !ok {
-		return nil, 0, fmt.Errorf("it begins with %q", b[:min(len(b), 16)])
+		return nil, 0, fmt.Errorf("unexpected prefix %q", b[:min(len(b), 16)])
 	}
 	r := &reader{b: rest}
 	v := r.number()
@@ -97,12 +97,12 @@ type otherVersion struct {
 
 // tell names both versions; self is who speaks this one.
 func (o *otherVersion) tell(self Peer) string {
-	return fmt.Sprintf("%s speaks version %d of the link protocol, and %s version %d: run the same release of "+
+	return fmt.Sprintf("%s uses version %d of the link protocol, but %s uses version %d: run the same release of "+
 		"ramaworkshop on both sides", o.who, o.theirs, self, version)
 }
 
 func (o *otherVersion) Error() string {
-	return fmt.Sprintf("version %d of the link protocol", o.theirs)
+	return fmt.Sprintf("unsupported link protocol version %d", o.theirs)
 }
 
 func (w *welcome) encode() []byte {
@@ -177,9 +177,9 @@ func decodeFrame(b []byte) (h head, rest []byte, end *ending, err error) {
 		return h, nil, &ending{kindOf(code), string(r.b)}, r.err()
 	}
 	if r.cut {
-		return h, nil, nil, errors.New("an empty frame")
+		return h, nil, nil, errors.New("empty frame")
 	}
-	return h, nil, nil, fmt.Errorf("a frame of the unknown kind %d", h.kind)
+	return h, nil, nil, fmt.Errorf("unknown frame kind %d", h.kind)
 }
 
 func encodeEnd(e *ending) []byte {
@@ -265,7 +265,7 @@ func (r *reader) err() error {
 // end is err, and also an error when something is left.
 func (r *reader) end() error {
 	if !r.cut && len(r.b) > 0 {
-		return fmt.Errorf("%d bytes too many", len(r.b))
+		return fmt.Errorf("%d unexpected trailing bytes", len(r.b))
 	}
 	return r.err()
 }

@@ -81,11 +81,12 @@ func (c *Cluster) read() (*kept, error) {
 	}
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("the cluster in %s cannot be read: \"ramaworkshop cluster down\" ends and removes it (%w)",
+		return nil, fmt.Errorf(`cannot read the local cluster in %s: run "ramaworkshop cluster down" to stop and delete it `+
+			"(%w)",
 			c.dir, err)
 	case k.Dir != c.dir:
-		return nil, fmt.Errorf("%s belongs to another cluster, %s: the folder was copied or moved. \"ramaworkshop cluster "+
-			"down\" removes what is here, then \"ramaworkshop cluster up\" makes a new one", c.dir, k.Dir)
+		return nil, fmt.Errorf(`%s was copied or moved from another cluster, %s. Run "ramaworkshop cluster down" to delete `+
+			`it here, and then "ramaworkshop cluster up" to create a new cluster`, c.dir, k.Dir)
 	}
 	return k, nil
 }
@@ -123,7 +124,7 @@ func (c *Cluster) locked(ctx context.Context, do func() error) error {
 	select {
 	case err := <-got:
 		if err != nil {
-			return fmt.Errorf("the cluster in %s cannot be changed: %w", c.folder, err)
+			return fmt.Errorf("cannot lock the cluster in %s: %w", c.folder, err)
 		}
 		return do()
 	case <-ctx.Done():
@@ -171,12 +172,13 @@ func (c *Cluster) Address() (string, error) {
 	}
 	for _, n := range nodes {
 		if n.Paused {
-			return "", fmt.Errorf("no node of the cluster in %s answers: \"ramaworkshop cluster resume %s\" lets one go on",
+			return "", fmt.Errorf("the cluster in %s is not responding because its nodes are paused: resume one with "+
+				`"ramaworkshop cluster resume %s"`,
 				c.folder, n.Name)
 		}
 	}
-	return "", fmt.Errorf("no node of the cluster in %s runs: \"ramaworkshop cluster up\" starts them, --cluster names "+
-		"another cluster", c.folder)
+	return "", fmt.Errorf(`the cluster in %s is not running: start it with "ramaworkshop cluster up", or select another `+
+		"cluster with --cluster", c.folder)
 }
 
 // node returns a node by its name, as it is now.
@@ -186,7 +188,7 @@ func (c *Cluster) node(name string) (*kept, *Node, error) {
 		return nil, nil, err
 	}
 	if k == nil {
-		return nil, nil, fmt.Errorf("%s has no cluster: \"ramaworkshop cluster up\" starts one", c.folder)
+		return nil, nil, fmt.Errorf(`%s has no cluster: start one with "ramaworkshop cluster up"`, c.folder)
 	}
 	var names []string
 	for _, n := range k.Nodes {
@@ -196,7 +198,7 @@ func (c *Cluster) node(name string) (*kept, *Node, error) {
 		names = append(names, n.Name)
 	}
 	if like := near.Name(name, names); like != "" {
-		return nil, nil, fmt.Errorf("there is no node %q; did you mean %s?", name, like)
+		return nil, nil, fmt.Errorf("node %q not found; did you mean %s?", name, like)
 	}
-	return nil, nil, fmt.Errorf("there is no node %q: there are %s", name, strings.Join(names, ", "))
+	return nil, nil, fmt.Errorf("node %q not found; available nodes: %s", name, strings.Join(names, ", "))
 }

@@ -91,7 +91,7 @@ func (c *Cluster) end(ctx context.Context, by syscall.Signal) error {
 	if _, err := os.Stat(c.path("cluster.json")); errors.Is(err, fs.ErrNotExist) {
 		os.Remove(c.path("cluster.json.new"))
 		if err := os.Remove(c.dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%s holds files that are not the cluster's, and stays", c.dir)
+			return fmt.Errorf("%s was not deleted because it contains files that do not belong to the cluster", c.dir)
 		}
 		return nil
 	}
@@ -161,7 +161,7 @@ func endOne(ctx context.Context, node int, by syscall.Signal) error {
 		return err
 	}
 	if gone, err := ended(ctx, family, leaves); !gone && err == nil {
-		return fmt.Errorf("the process %d does not end, though it was killed: the disk it waits for may not answer", node)
+		return fmt.Errorf("process %d was killed but has not exited: it may be waiting for an unresponsive disk", node)
 	} else {
 		return err
 	}

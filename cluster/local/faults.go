@@ -41,9 +41,9 @@ func (c *Cluster) Start(ctx context.Context, name string) error {
 	return c.change(ctx, name, func(k *kept, n *Node) error {
 		switch {
 		case n.Paused:
-			return fmt.Errorf("%s is paused: \"ramaworkshop cluster resume %s\" lets it go on", name, name)
+			return fmt.Errorf(`%s is paused: resume it with "ramaworkshop cluster resume %s"`, name, name)
 		case n.PID != 0:
-			return fmt.Errorf("%s runs already", name)
+			return fmt.Errorf("%s is already running", name)
 		}
 		_, err := c.bring(ctx, k, []*Node{n})
 		return err
@@ -57,7 +57,7 @@ func (c *Cluster) Pause(ctx context.Context, name string) error {
 		case n.PID == 0:
 			return errEnded(n)
 		case n.Paused:
-			return fmt.Errorf("%s is paused already: \"ramaworkshop cluster resume %s\" lets it go on", name, name)
+			return fmt.Errorf(`%s is already paused: resume it with "ramaworkshop cluster resume %s"`, name, name)
 		}
 		return tell(n, pause)
 	})
@@ -84,7 +84,7 @@ func (c *Cluster) Partition(ctx context.Context, name string) error {
 		case n.PID == 0:
 			return errEnded(n)
 		case n.Cut:
-			return fmt.Errorf("%s is cut off already: \"ramaworkshop cluster heal %s\" connects it again", name, name)
+			return fmt.Errorf(`%s is already partitioned: reconnect it with "ramaworkshop cluster heal %s"`, name, name)
 		}
 		if err := os.WriteFile(filepath.Join(c.path("cut"), name), nil, 0o644); err != nil {
 			return err
@@ -98,7 +98,7 @@ func (c *Cluster) Partition(ctx context.Context, name string) error {
 func (c *Cluster) Heal(ctx context.Context, name string) error {
 	return c.change(ctx, name, func(_ *kept, n *Node) error {
 		if !n.Cut {
-			return fmt.Errorf("%s is not cut off", name)
+			return fmt.Errorf("%s is not partitioned", name)
 		}
 		if err := os.Remove(filepath.Join(c.path("cut"), name)); err != nil {
 			return err
@@ -109,7 +109,8 @@ func (c *Cluster) Heal(ctx context.Context, name string) error {
 }
 
 func errEnded(n *Node) error {
-	return fmt.Errorf("%s does not run: \"ramaworkshop cluster start %s\" starts it with its data", n.Name, n.Name)
+	return fmt.Errorf(`%s is not running: restart it with its data by running "ramaworkshop cluster start `+
+		`%s"`, n.Name, n.Name)
 }
 
 // tell sends a signal to the processes of a node. The node gets it first, so that it starts no more of them.

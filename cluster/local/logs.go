@@ -52,7 +52,7 @@ func (c *Cluster) Logs(ctx context.Context, name string, w io.Writer, follow boo
 		case <-time.After(100 * time.Millisecond):
 		}
 		if _, err := os.Stat(c.dir); err != nil {
-			return fmt.Errorf("the cluster in %s is gone", c.folder)
+			return fmt.Errorf("the cluster in %s was deleted", c.folder)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 func ps() (table, error) {
 	b, err := exec.Command("ps", "-axww", "-o", "pid=,ppid=,stat=,command=").Output()
 	if err != nil {
-		return nil, fmt.Errorf("which processes run cannot be seen: ps: %w", err)
+		return nil, fmt.Errorf("cannot list processes: ps: %w", err)
 	}
 	var out table
 	for line := range strings.Lines(string(b)) {

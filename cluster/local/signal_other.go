@@ -18,8 +18,8 @@ const (
 
 // possible says why there can be no such cluster here.
 func possible() error {
-	return errors.New("\"ramaworkshop cluster\" does not work on " + runtime.GOOS + ", which cannot stop processes and " +
-		"let them go on. In WSL it works; or start nodes by hand, with \"ramaworkshop serve\" in a terminal each")
+	return errors.New(`"ramaworkshop cluster" is not supported on ` + runtime.GOOS + ", which cannot pause and resume " +
+		`processes. Use WSL, or start each node with "ramaworkshop serve" in its own terminal`)
 }
 
 func processes() (table, error) { return nil, possible() }

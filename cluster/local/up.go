@@ -38,7 +38,7 @@ func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []str
 		return nil, nil, err
 	}
 	if count < 0 || count > Most {
-		return nil, nil, fmt.Errorf("--nodes %d: a cluster of one machine has 1 to %d nodes", count, Most)
+		return nil, nil, fmt.Errorf("--nodes %d: a local cluster must have 1 to %d nodes", count, Most)
 	}
 	err = c.locked(ctx, func() error {
 		k, err := c.read()
@@ -81,7 +81,8 @@ func (c *Cluster) found(ctx context.Context) (*kept, error) {
 		return nil, err
 	}
 	if len(entries) > 0 && entries[0].Name() != "cluster.json.new" { // which a crash may have left
-		return nil, fmt.Errorf("%s holds other files, and is where the cluster would keep its own: move it away", c.dir)
+		return nil, fmt.Errorf("cannot create the cluster in %s because the directory contains other files: move it "+
+			"elsewhere", c.dir)
 	}
 	if err := os.MkdirAll(c.dir, 0o755); err != nil {
 		return nil, err
@@ -105,7 +106,7 @@ func (c *Cluster) bring(ctx context.Context, k *kept, some []*Node) (began []str
 			began = append(began, n.Name)
 		}
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, comesUp, fmt.Errorf("not in %v", comesUp))
+	ctx, cancel := context.WithTimeoutCause(ctx, comesUp, fmt.Errorf("timed out after %v", comesUp))
 	defer cancel()
 	var all []*started
 	for again := missing; len(again) > 0; {
@@ -127,7 +128,7 @@ func (c *Cluster) bring(ctx context.Context, k *kept, some []*Node) (began []str
 		again = nil
 		if err := c.together(ctx, k.Nodes, all); err != nil {
 			var gone *endedError
-			if !errors.As(err, &gone) || !strings.Contains(gone.said, "is in use, perhaps by another node") {
+			if !errors.As(err, &gone) || !strings.Contains(gone.said, "is already in use, possibly by another node") {
 				return nil, err
 			}
 			again = []*Node{gone.node} // another program was quicker
@@ -167,7 +168,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 	cmd.Env = append(cmd.Env, cut.Variable+"="+n.Name+"="+c.path("cut"))
 	detach(cmd)
 	if err := cmd.Start(); err != nil {
-		return nil, fmt.Errorf("%s cannot be started: %w", n.Name, err)
+		return nil, fmt.Errorf("cannot start %s: %w", n.Name, err)
 	}
 	n.PID = cmd.Process.Pid
 	s := &started{Node: n, ended: make(chan struct{}), from: st.Size()}
@@ -185,7 +186,7 @@ type endedError struct {
 }
 
 func (e *endedError) Error() string {
-	return fmt.Sprintf("%s has ended at once, and said:\n%s", e.node.Name, e.said)
+	return fmt.Sprintf("%s exited during startup. Its output was:\n%s", e.node.Name, e.said)
 }
 
 // together waits until the nodes that run know each other and, where they are enough for one, a leader. One that is cut
@@ -210,7 +211,7 @@ func (c *Cluster) together(ctx context.Context, nodes []*Node, new []*started) e
 			return err
 		}
 		defer client.Close()
-		for why := "it does not answer"; why != ""; {
+		for why := "it is not responding"; why != ""; {
 			for _, s := range new {
 				select {
 				case <-s.ended:
@@ -221,7 +222,7 @@ func (c *Cluster) together(ctx context.Context, nodes []*Node, new []*started) e
 			why = c.misses(ctx, client, others, 2*len(others) > len(nodes))
 			select {
 			case <-ctx.Done():
-				return fmt.Errorf("%s has not come up: %s (%w). The end of its log:\n%s", n.Name, why, context.Cause(ctx),
+				return fmt.Errorf("%s did not become ready: %s (%w). Its log ends with:\n%s", n.Name, why, context.Cause(ctx),
 					c.lastWords(n.Name, 0))
 			case <-time.After(20 * time.Millisecond):
 			}
@@ -242,7 +243,7 @@ func (c *Cluster) misses(ctx context.Context, client *api.Client, others []*Node
 		if !slices.ContainsFunc(seen, func(s api.Node) bool {
 			return s.Name == n.Name && s.Address == n.RPC && s.State == "alive"
 		}) {
-			return "it does not see " + n.Name
+			return "it has not discovered " + n.Name
 		}
 	}
 	if leads && !slices.ContainsFunc(seen, func(s api.Node) bool { return s.Leader }) {

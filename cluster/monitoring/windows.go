@@ -12,8 +12,8 @@ import (
 )
 
 // ErrNone is that of who asks for series where the module does not run.
-var ErrNone = errors.New("the cluster keeps no series of measurements: \"ramaworkshop deploy --action launch " +
-	"--system-module monitoring\" begins with it")
+var ErrNone = errors.New(`time series require the monitoring module: launch it with "ramaworkshop deploy --action ` +
+	`launch --system-module monitoring"`)
 
 // Window is a time up to now, with the width of the points that it is shown with.
 type Window struct {
@@ -45,7 +45,7 @@ func WindowNamed(name string) (Window, error) {
 			return w, nil
 		}
 	}
-	return Window{}, fmt.Errorf("there is no window %q, but hour, day, week, month and year", name)
+	return Window{}, fmt.Errorf("unknown window %q: expected hour, day, week, month or year", name)
 }
 
 // at is a point of a series, which began at a time.
@@ -67,7 +67,7 @@ func stored(ctx context.Context, c engine.Client, key telemetry.Key, w Window) (
 	width := w.Width().Milliseconds()
 	points, _ := v.(*value.List)
 	if points == nil {
-		return nil, fmt.Errorf("module %s is another one than that of this release: %w", Module, ErrNone)
+		return nil, fmt.Errorf("module %s is not the monitoring module of this release: %w", Module, ErrNone)
 	}
 	for _, p := range points.Elems() {
 		numbers, _ := p.(*value.List)

@@ -86,7 +86,7 @@ func (c *cable) DialTimeout(addr string, timeout time.Duration) (net.Conn, error
 // DialAddressTimeout implements memberlist.NodeAwareTransport.
 func (c *cable) DialAddressTimeout(a memberlist.Address, timeout time.Duration) (net.Conn, error) {
 	if c.off() {
-		return nil, errors.New("this node is cut off")
+		return nil, errors.New("this node is partitioned")
 	}
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }

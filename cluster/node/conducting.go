@@ -130,7 +130,7 @@ func (t *tending) look(ctx context.Context) {
 		t.failed = ""
 	case ctx.Err() == nil && !errors.Is(err, conductor.ErrNotLeader) && err.Error() != t.failed:
 		t.failed = err.Error()
-		t.log.Warn("the leader could not update the cluster's membership, and will retry", "reason", err)
+		t.log.Warn("the leader could not update cluster membership and will retry", "reason", err)
 	}
 }
 
@@ -147,7 +147,8 @@ func (t *tending) belong() error {
 		case now == "":
 			now = id
 		case id != "" && id != now:
-			return fmt.Errorf("the data folder %s belongs to another cluster: name an empty one with --data", t.folder.dir)
+			return fmt.Errorf("the data directory %s belongs to another cluster: specify an empty directory with "+
+				"--data", t.folder.dir)
 		}
 	}
 	if now == "" {
@@ -184,8 +185,9 @@ func (t *tending) found(ctx context.Context, c *conductor.Conductor) {
 	if alone || len(all) < t.cfg.Expect {
 		if !t.waited && time.Since(t.waits) > 5*time.Second {
 			t.waited = true
-			t.log.Warn("there is no cluster yet", "conductors here", len(all), "needed", t.cfg.Expect,
-				"hint", "the nodes that found one have the same --bootstrap-expect, without --join it is 1")
+			t.log.Warn("waiting to bootstrap or join a cluster", "conductors found", len(all), "needed", t.cfg.Expect,
+				"hint", "all conductors that bootstrap a cluster must have the same --bootstrap-expect; a single node bootstraps "+
+					"only without --join")
 		}
 		return
 	}
@@ -199,7 +201,7 @@ func (t *tending) found(ctx context.Context, c *conductor.Conductor) {
 	for _, f := range founders {
 		v, err := t.ask(ctx, f, &me)
 		if err != nil || !v.Free {
-			t.log.Debug("no cluster is founded yet", "because of", f.Name, "reason", v.Why, "error", err)
+			t.log.Debug("cannot bootstrap the cluster yet", "waiting for", f.Name, "reason", v.Why, "error", err)
 			return
 		}
 		members = append(members, f.voter())
@@ -208,7 +210,7 @@ func (t *tending) found(ctx context.Context, c *conductor.Conductor) {
 		return
 	}
 	if err := c.Bootstrap(members); err != nil {
-		t.log.Warn("a cluster could not be founded", "reason", err)
+		t.log.Warn("could not bootstrap the cluster", "reason", err)
 	}
 }
 
@@ -227,15 +229,15 @@ func (t *tending) ask(ctx context.Context, m member, me *api.Founder) (api.Vouch
 func (n *Node) Vouch(_ context.Context, q *api.Founder) (api.Vouched, error) {
 	switch c := n.conductor(); {
 	case c == nil:
-		return api.Vouched{Why: "it does not conduct"}, nil
+		return api.Vouched{Why: "the node is not a conductor"}, nil
 	case len(c.Members()) > 0 || n.folder.who().Cluster != "":
-		return api.Vouched{Why: "it belongs to a cluster"}, nil
+		return api.Vouched{Why: "the node already belongs to a cluster"}, nil
 	}
 	ok, err := n.folder.vouch(q.ID, vouchLasts)
 	if err != nil || ok {
 		return api.Vouched{Free: ok}, err
 	}
-	return api.Vouched{Why: "it has vouched for another node"}, nil
+	return api.Vouched{Why: "the node has agreed to bootstrap with another node"}, nil
 }
 
 func (n *Node) isAlive(id string) bool {
@@ -283,7 +285,7 @@ func (t *tending) lose(ctx context.Context, state *conductor.State, nodes []memb
 		if i < 0 && time.Since(t.since) < returns || i >= 0 && nodes[i].running() {
 			continue
 		}
-		t.log.Warn("the workers of node " + name + " are lost until it is back")
+		t.log.Warn("the workers of node " + name + " are unavailable until the node returns")
 		if err := t.apply(ctx, &conductor.Gone{Node: name}); err != nil {
 			return err
 		}

@@ -87,16 +87,17 @@ func (c *Config) check() error {
 	if c.Name == "" || len(c.Name) > 100 || strings.ContainsFunc(c.Name, func(r rune) bool {
 		return r != '-' && r != '.' && r != '_' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
 	}) {
-		errs = append(errs, fmt.Errorf("--name %q: a name is made of up to 100 letters, digits, and -, _ or ., as in node1",
+		errs = append(errs, fmt.Errorf("--name %q: a node name must be 1 to 100 letters, digits, hyphens, underscores or "+
+			"periods, such as node1",
 			c.Name))
 	}
 	for _, r := range c.Roles {
 		if r != RoleConductor && r != RoleSupervisor {
-			errs = append(errs, fmt.Errorf("--roles has %q: there are %s and %s", r, RoleConductor, RoleSupervisor))
+			errs = append(errs, fmt.Errorf("--roles: unknown role %q; expected %s or %s", r, RoleConductor, RoleSupervisor))
 		}
 	}
 	if c.Expect < 1 || c.Expect > mostConductors {
-		errs = append(errs, fmt.Errorf("--bootstrap-expect %d: a cluster is founded by 1 to %d conductors", c.Expect,
+		errs = append(errs, fmt.Errorf("--bootstrap-expect %d: the number of conductors must be from 1 to %d", c.Expect,
 			mostConductors))
 	}
 	c.HTTP, c.https = strings.CutPrefix(c.HTTP, "https://")
@@ -114,19 +115,20 @@ func (c *Config) check() error {
 		}
 	}
 	if c.https && open == "" && c.TLSDir == "" {
-		errs = append(errs, fmt.Errorf("--http https://%s needs a certificate: \"ramaworkshop tls init --tls-dir tls\" "+
-			"makes it, and --tls-dir tls names it", c.HTTP))
+		errs = append(errs, fmt.Errorf(`--http https://%s requires a certificate: create one with "ramaworkshop tls init `+
+			`--tls-dir tls", and start the node with --tls-dir tls`, c.HTTP))
 	}
 	for _, j := range c.Join {
 		if _, _, err := net.SplitHostPort(j); err != nil {
-			errs = append(errs, fmt.Errorf("--join %s: the address of another node's gossip is HOST:PORT, as in 10.0.0.1:7946",
+			errs = append(errs, fmt.Errorf("--join %s: expected another node's gossip address as HOST:PORT, such as "+
+				"10.0.0.1:7946",
 				j))
 		}
 	}
 	if open != "" && c.TLSDir == "" {
-		errs = append(errs, fmt.Errorf("%s can be reached from other machines, and whoever reaches a node runs programs on "+
-			"it. Make certificates and a key of gossip once, with \"ramaworkshop tls init --tls-dir tls\", copy that folder "+
-			"to each node, and start them with --tls-dir tls", open))
+		errs = append(errs, fmt.Errorf("%s is reachable from other machines and requires certificates, because anyone who "+
+			`can connect to a node can run programs on it. Create the certificates and a gossip key once with "ramaworkshop `+
+			`tls init --tls-dir tls", copy that directory to each node, and start the nodes with --tls-dir tls`, open))
 	}
 	if len(errs) == 0 {
 		errs = append(errs, c.checkAdvertised(), c.checkPorts())
@@ -142,26 +144,27 @@ func (c *Config) checkAdvertised() error {
 	_, port, _ := net.SplitHostPort(c.RPC)
 	switch ip := net.ParseIP(host); {
 	case localRPC && !localGossip:
-		return fmt.Errorf("--bind %s can be reached from other machines, but --rpc %s cannot, and they need both: add "+
-			"--rpc %s", c.Bind, c.RPC, net.JoinHostPort(host, port))
+		return fmt.Errorf("--bind %s is reachable from other machines, but --rpc %s is not. Other nodes need both "+
+			"addresses: add --rpc %s", c.Bind, c.RPC, net.JoinHostPort(host, port))
 	case c.Advertise == "" && ip.IsUnspecified() && ip.To4() == nil: // for 0.0.0.0, Serf finds a private address
-		return fmt.Errorf("--bind %s does not say at which address other nodes reach this one: add --advertise HOST", c.Bind)
+		return fmt.Errorf("--bind %s: cannot determine the address to advertise to other nodes; add --advertise HOST", c.Bind)
 	case c.Advertise == "":
 		return nil
 	}
 	if _, _, err := net.SplitHostPort(c.Advertise); err == nil {
-		return fmt.Errorf("--advertise %s: name the host without a port; the ports are those of --bind and --rpc",
+		return fmt.Errorf("--advertise %s: specify the host without a port; the ports come from --bind and --rpc",
 			c.Advertise)
 	}
 	to, err := net.ResolveIPAddr("ip", strings.Trim(c.Advertise, "[]"))
 	switch {
 	case err != nil:
-		return fmt.Errorf("--advertise %s: the name cannot be resolved: %w", c.Advertise, err)
+		return fmt.Errorf("--advertise %s: cannot resolve the host name: %w", c.Advertise, err)
 	case to.IP == nil || to.IP.IsUnspecified():
-		return fmt.Errorf("--advertise %s: other nodes cannot connect to that; name an address of this machine", c.Advertise)
+		return fmt.Errorf("--advertise %s: other nodes cannot connect to this address; specify an address of this "+
+			"machine", c.Advertise)
 	case localGossip && !to.IP.IsLoopback():
-		return fmt.Errorf("--advertise %s: the node listens only on this machine (--bind %s). Listen on all addresses with "+
-			"--bind 0.0.0.0:7946 --rpc 0.0.0.0:1973", c.Advertise, c.Bind)
+		return fmt.Errorf("--advertise %s: the node accepts only local connections (--bind %s). To listen on all "+
+			"addresses, use --bind 0.0.0.0:7946 --rpc 0.0.0.0:1973", c.Advertise, c.Bind)
 	}
 	c.Advertise = to.IP.String()
 	return nil
@@ -178,8 +181,8 @@ func (c *Config) checkPorts() error {
 	first, errFirst := strconv.ParseUint(strings.TrimSpace(from), 10, 16)
 	last, errLast := strconv.ParseUint(strings.TrimSpace(to), 10, 16)
 	if errFirst != nil || errLast != nil || first == 0 || first > last {
-		return fmt.Errorf("--worker-ports %s: a range is FROM-TO, from 1 to 65535 with the lower port first, as in "+
-			"20000-20099", c.WorkerPorts)
+		return fmt.Errorf("--worker-ports %s: expected a range FROM-TO of ports between 1 and 65535, with the lower port "+
+			"first, such as 20000-20099", c.WorkerPorts)
 	}
 	c.ports = [2]int{int(first), int(last)}
 	return nil
@@ -198,7 +201,7 @@ func (c *Config) advertised(address string) string {
 func isLocal(address string) (bool, error) {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
-		return false, errors.New("an address is HOST:PORT, as in 127.0.0.1:0, where 0 is a free port")
+		return false, errors.New("expected HOST:PORT, such as 127.0.0.1:0 (port 0 selects a free port)")
 	}
 	if host == "localhost" {
 		return true, nil
@@ -208,7 +211,7 @@ func isLocal(address string) (bool, error) {
 	}
 	ip, err := netip.ParseAddr(host)
 	if err != nil {
-		return false, errors.New("a node listens on an IP address of its machine, or on localhost")
+		return false, errors.New("the host must be localhost or an IP address of this machine")
 	}
 	return ip.IsLoopback(), nil
 }

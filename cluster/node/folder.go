@@ -85,14 +85,14 @@ func openFolder(dir, name string) (*folder, error) {
 	switch {
 	case err != nil:
 	case !ok && name == "":
-		err = fmt.Errorf("no node has used %s yet", dir)
+		err = fmt.Errorf("%s contains no node data", dir)
 	case !ok:
 		f.is = identity{Name: name, ID: uuid.NewString()}
 		err = f.change(func(*identity) {})
 	default:
 		if err = json.Unmarshal(b, &f.is); err == nil && name != "" && f.is.Name != name {
-			err = fmt.Errorf("the data folder %s belongs to the node %s: start it with --name %s, or name another folder "+
-				"for %s with --data", dir, f.is.Name, f.is.Name, name)
+			err = fmt.Errorf("the data directory %s belongs to node %s: use --name %s, or specify a different directory for "+
+				"%s with --data", dir, f.is.Name, f.is.Name, name)
 		}
 	}
 	if err == nil {
@@ -112,7 +112,8 @@ func openFolder(dir, name string) (*folder, error) {
 type inUse struct{ dir string }
 
 func (e *inUse) Error() string {
-	return "the data folder " + e.dir + " is in use by another node: end that, or name another folder with --data"
+	return "the data directory " + e.dir + " is in use by another node: stop that node, or specify a different " +
+		"directory with --data"
 }
 
 func (f *folder) who() identity {

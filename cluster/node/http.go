@@ -122,7 +122,7 @@ func (n *Node) onlyHere(next http.Handler) http.Handler {
 			return
 		}
 		if from := r.Header.Get("Origin"); from != "" && from != scheme+r.Host {
-			http.Error(w, "this node does not answer pages of other sites", http.StatusForbidden)
+			http.Error(w, "cross-origin requests are not allowed", http.StatusForbidden)
 			return
 		}
 		next.ServeHTTP(w, r)
@@ -136,13 +136,13 @@ func (n *Node) misnamed(host string) string {
 		return ""
 	}
 	if n.web == nil {
-		return "this node answers at localhost"
+		return "host not allowed: this node accepts only requests addressed to localhost"
 	}
 	if _, err := netip.ParseAddr(host); err == nil || n.web.Certificates[0].Leaf.VerifyHostname(host) == nil {
 		return ""
 	}
-	return "this node answers at its address, and to the names in its certificate: \"ramaworkshop tls init --host " +
-		"NAME\" makes one with another name"
+	return `host not allowed: use the node's IP address or a name in its certificate. To add a name, run "ramaworkshop ` +
+		`tls init --host NAME"`
 }
 
 func hostOf(hostport string) string {

@@ -22,7 +22,7 @@ const forgetEvent = "forget"
 func (n *Node) watchMembers(ctx context.Context) {
 	words := map[serf.EventType]string{
 		serf.EventMemberJoin: "has joined", serf.EventMemberLeave: "has left",
-		serf.EventMemberFailed: "has failed: it does not respond", serf.EventMemberReap: "was removed",
+		serf.EventMemberFailed: "has failed: it is not responding", serf.EventMemberReap: "was removed",
 	}
 	for {
 		select {
@@ -116,7 +116,7 @@ func (n *Node) join(ctx context.Context) {
 				return
 			case err.Error() != logged[address]:
 				logged[address] = err.Error()
-				n.log.Warn("this node has not joined the others yet, and keeps trying", "reason", err)
+				n.log.Warn("could not join the cluster; retrying", "reason", err)
 			}
 		}
 		wait := joinAlone
@@ -157,22 +157,22 @@ func (m *members) join(address string) error {
 	switch {
 	case has(errSoon.Error()):
 		return errSoon
-	case has("belongs to another cluster", "there is another node", "do not go together"):
+	case has("belongs to another cluster", "is already used by", "are incompatible"):
 		return &refusal{cause}
 	case strings.Contains(err.Error(), "failed to resolve"):
-		return fmt.Errorf("the host name in %s cannot be resolved (%s)", address, cause)
+		return fmt.Errorf("cannot resolve the host name in %s (%s)", address, cause)
 	case has("refused"):
-		return fmt.Errorf("no node answers at %s: the connection was refused", address)
-	case has("dial ", "cut off"):
-		return fmt.Errorf("no node answers at %s (%s)", address, cause)
+		return fmt.Errorf("cannot reach a node at %s: connection refused", address)
+	case has("dial ", "partitioned"):
+		return fmt.Errorf("cannot reach a node at %s (%s)", address, cause)
 	case has("timeout"):
 		return fmt.Errorf("%s accepts connections but does not respond: the process may be paused or overloaded", address)
 	case has("decrypt"), has("encrypt") && !speaksOtherProtocol(address):
-		return fmt.Errorf("the node at %s does not understand this one: is the key of --encrypt, or of --tls-dir, the "+
-			"same? (%s)", address, cause)
+		return fmt.Errorf("cannot exchange gossip with the node at %s: check that both nodes use the same gossip key, from "+
+			"--encrypt or --tls-dir (%s)", address, cause)
 	}
-	return fmt.Errorf("%s did not answer as a gossip port does: --join takes the --bind address of another node, "+
-		"port 7946 by default (%s)", address, cause)
+	return fmt.Errorf("%s does not appear to be a gossip port: --join expects another node's --bind address, port 7946 "+
+		"by default (%s)", address, cause)
 }
 
 // speaksOtherProtocol reports whether the server at an address answers an HTTP request, which a gossip port never does.

@@ -117,7 +117,7 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	}
 	ml.BindAddr = host
 	if ml.BindPort, err = strconv.Atoi(port); err != nil {
-		return nil, fmt.Errorf("--bind %s: the port is a number", c.Bind)
+		return nil, fmt.Errorf("--bind %s: the port must be a number", c.Bind)
 	}
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
@@ -159,13 +159,13 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 
 func explainBind(flag, address string, err error) error {
 	if strings.Contains(err.Error(), "address already in use") {
-		return fmt.Errorf("%s %s is in use, perhaps by another node. A second one on this machine is started with\n"+
-			"  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join 127.0.0.1:7946\n"+
-			"where the last address is that of --bind of the first one", flag, address)
+		return fmt.Errorf("%s %s is already in use, possibly by another node. To start a second node on this machine, "+
+			"run\n  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join "+
+			"127.0.0.1:7946\nwhere --join is the first node's --bind address", flag, address)
 	}
 	if strings.Contains(err.Error(), "no private IP address") {
-		return fmt.Errorf("%s %s: this machine has no private IP address to advertise: name the address at which other "+
-			"nodes reach it with --advertise", flag, address)
+		return fmt.Errorf("%s %s: this machine has no private IP address to advertise: use --advertise to specify the "+
+			"address that other nodes connect to", flag, address)
 	}
 	return fmt.Errorf("%s %s: %w", flag, address, err)
 }
@@ -176,7 +176,7 @@ type refusal struct{ text string }
 func (r *refusal) Error() string { return r.text }
 
 // errSoon is why a node has to wait before it joins.
-var errSoon = errors.New("the others have not noticed yet that this node has ended, and is at another address now")
+var errSoon = errors.New("the other nodes have not yet detected that this node stopped and restarted at a new address")
 
 // NotifyMerge implements memberlist.MergeDelegate: it is asked before this node and others know each other.
 func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
@@ -195,7 +195,8 @@ func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 		case tags[tagID] == m.id:
 			return errSoon
 		default:
-			return &refusal{fmt.Sprintf("there is another node %s, at %s: give this one another name with --name", n.Name,
+			return &refusal{fmt.Sprintf("the name %s is already used by the node at %s: choose a different name with "+
+				"--name", n.Name,
 				netAddress(n.Addr, n.Port))}
 		}
 	}
@@ -237,11 +238,12 @@ func (m *members) refuse(name string, tags map[string]string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if mine, theirs := m.tags[tagCluster], tags[tagCluster]; mine != "" && theirs != "" && mine != theirs {
-		return &refusal{fmt.Sprintf("%s belongs to another cluster than %s: a node changes clusters only with an empty "+
-			"folder, which --data names", m.name, name)}
+		return &refusal{fmt.Sprintf("%s belongs to another cluster and cannot join %s: to change clusters, start it with "+
+			"an empty data directory (--data)", m.name, name)}
 	}
 	if mine, theirs := m.tags[tagFormat], tags[tagFormat]; mine != theirs {
-		return &refusal{fmt.Sprintf("%s runs ramaworkshop %s and %s runs %s, which do not go together: use one version",
+		return &refusal{fmt.Sprintf("%s runs ramaworkshop %s and %s runs %s. These releases are incompatible: run the same "+
+			"release on all nodes",
 			m.name, m.tags[tagVersion], name, tags[tagVersion])}
 	}
 	return nil
@@ -263,7 +265,7 @@ func (m *members) remove(name string) error {
 	}
 	// The error only says that the broadcast has not finished yet.
 	if err := m.serf.RemoveFailedNodePrune(name); err != nil {
-		m.log.Debug("other nodes learn of the removal later", "reason", err)
+		m.log.Debug("the removal has not reached all nodes yet", "reason", err)
 	}
 	return nil
 }
@@ -354,7 +356,7 @@ func (m *members) set(tag, value string) {
 		tags := m.tags // the latest, whichever comes first
 		m.mu.Unlock()
 		if err := m.serf.SetTags(tags); err != nil {
-			m.log.Debug("others learn later how this node has changed", "reason", err)
+			m.log.Debug("this node's new tags have not reached all nodes yet", "reason", err)
 		}
 	})
 }

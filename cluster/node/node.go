@@ -249,7 +249,7 @@ func (n *Node) Close() error {
 		n.workers.Close()
 		if n.Err() == nil {
 			if err := n.handOver(); err != nil {
-				n.log.Warn("leadership could not be transferred, so the others hold an election", "reason", err)
+				n.log.Warn("could not transfer leadership; the other conductors will hold an election", "reason", err)
 			}
 		}
 		n.closeErr = n.members.leave()

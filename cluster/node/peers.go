@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 )
 
-var errEnded = errors.New("this node has ended")
+var errEnded = errors.New("this node has shut down")
 
 // peer returns a client of another node.
 func (n *Node) peer(address string) (*api.Client, error) {
@@ -135,9 +135,10 @@ func callAll[A any](
 
 // noLeader is the answer of a node that has found no leader. err is what the last node that it asked has answered.
 func noLeader(err error) error {
-	const text = "no conductor leads at the moment"
-	const advice = `; "ramaworkshop nodes" shows which conductors are missing and what to do`
-	if err == nil || strings.Contains(err.Error(), text) {
+	const text = "the cluster has no leader"
+	const advice = `; run "ramaworkshop nodes" to see which conductors are missing and what to do`
+	const earlierText = "no conductor leads at the moment" // from nodes of earlier releases
+	if err == nil || strings.Contains(err.Error(), text) || strings.Contains(err.Error(), earlierText) {
 		return errors.New(text + advice)
 	}
 	return fmt.Errorf("%s (%w)%s", text, err, advice)

@@ -88,9 +88,10 @@ func (t *tending) catchUp(ctx context.Context) {
 	}
 	if time.Since(t.waits) > grace && err.Error() != t.held && t.ctx.Err() == nil {
 		t.held = err.Error()
-		t.log.Warn("this data directory may be an old copy, so the node does not vote until it has checked with the others",
-			"waiting because", err, "hint", "start the other nodes; if they are lost permanently, stop this one and run "+
-				"\"ramaworkshop node recover --data "+t.folder.dir+"\"")
+		t.log.Warn("this data directory may be an old copy, so the node will not vote until it has checked with the other "+
+			"nodes",
+			"reason", err, "hint", "start the other nodes; if they are permanently lost, stop this node and run "+
+				`"ramaworkshop node recover --data `+t.folder.dir+"\"")
 	}
 }
 
@@ -133,16 +134,16 @@ func (t *tending) replaceLog(ctx context.Context) error {
 			}
 		}
 		if len(silent) > 0 {
-			return fmt.Errorf("there is no leader, and these voters have not answered: %s", strings.Join(silent, ", "))
+			return fmt.Errorf("there is no leader, and these voters have not responded: %s", strings.Join(silent, ", "))
 		}
 		// A configuration of one may be from before the others were added, or after they had stopped.
 		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.others()) > 0 && len(heard) < need {
-			return fmt.Errorf("%d of at least %d other nodes have answered", len(heard)-1, need-1)
+			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(heard)-1, need-1)
 		}
 	}
 	if source.ID != "" {
 		if err := t.copyLog(source); err != nil {
-			return fmt.Errorf("the log of node %s could not be copied: %w", source.Name, err)
+			return fmt.Errorf("cannot copy the Raft log from node %s: %w", source.Name, err)
 		}
 		t.log.Info("this data directory was a copy; its Raft log was replaced with that of node " + source.Name)
 	}
@@ -151,7 +152,7 @@ func (t *tending) replaceLog(ctx context.Context) error {
 	}
 	s, err := conductor.Replay(t.folder.db)
 	if err == nil && s.Version < version {
-		err = fmt.Errorf("another node has seen version %d of the cluster state, and the conductors' logs end with %d",
+		err = fmt.Errorf("another node has seen version %d of the cluster state, but the conductors' logs end at version %d",
 			version, s.Version)
 	}
 	return err
@@ -171,7 +172,7 @@ func (t *tending) followRecovery() error {
 		return nil
 	}
 	if c := t.conductor(); c != nil && len(c.Members()) > 0 {
-		t.log.Warn("the cluster was recovered on another node: this node discards its Raft log and rejoins")
+		t.log.Warn("the cluster was recovered on another node; discarding the local Raft log and rejoining")
 	}
 	t.closeConductor()
 	if err := conductor.Import(t.folder.db, nil); err != nil {

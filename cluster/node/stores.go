@@ -48,7 +48,7 @@ func (f *folder) claim(store uint64, o owner, isNew bool) error {
 	if err == nil {
 		var was owner
 		if err := json.Unmarshal(b, &was); err != nil {
-			return fmt.Errorf("%s cannot be read: %w", file, err)
+			return fmt.Errorf("cannot read %s: %w", file, err)
 		}
 		if !was.is(o) {
 			return fmt.Errorf("%s %w (of module %s)", dir, errForeignStore, was.Module)

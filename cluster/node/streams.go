@@ -81,13 +81,13 @@ func (n *Node) serveRaft(stream grpc.ServerStream) error {
 		return err
 	}
 	if s == nil {
-		return errors.New("this node does not conduct")
+		return errors.New("this node is not a conductor")
 	}
 	ours, theirs := net.Pipe()
 	select {
 	case s.come <- ours:
 	case <-s.closed:
-		return errors.New("this node does not conduct")
+		return errors.New("this node is not a conductor")
 	case <-stream.Context().Done():
 		return stream.Context().Err()
 	}

@@ -48,7 +48,7 @@ func (t *tending) changeVoters(ctx context.Context, c *conductor.Conductor, node
 		// An unreachable voter would only raise the quorum.
 		p, err := call(ctx, t.Node, m, (*api.Client).Conducts)
 		if err != nil {
-			errs = append(errs, fmt.Errorf("node %s cannot be added: %w", m.Name, err))
+			errs = append(errs, fmt.Errorf("cannot add node %s to the voters: %w", m.Name, err))
 		} else if p.ID == m.ID || p.ID == "" {
 			t.log.Info("adding conductor " + m.Name + " to the voters")
 			errs = append(errs, c.Add(ctx, m.voter()))
@@ -70,7 +70,7 @@ func (t *tending) obsolete(v conductor.Member, nodes []member) string {
 		case !m.alive():
 			continue
 		case m.ID == v.ID && !m.conducts():
-			return "it no longer has the role conductor"
+			return "it no longer has the conductor role"
 		case m.ID == v.ID:
 			delete(t.gone, v.ID)
 			return ""
@@ -86,9 +86,9 @@ func (t *tending) obsolete(v conductor.Member, nodes []member) string {
 	}
 	switch enough := min(mostConductors, max(t.cfg.Expect, 3)); {
 	case succeeded && !known:
-		return "a node with a new data directory has taken its place"
+		return "it was replaced by a node with a new data directory"
 	case time.Since(t.gone[v.ID]) > t.cfg.ReplaceAfter && living >= enough:
-		return fmt.Sprintf("it has been away for %v, and there are enough conductors without it", t.cfg.ReplaceAfter)
+		return fmt.Sprintf("it has been unreachable for %v, and there are enough conductors without it", t.cfg.ReplaceAfter)
 	}
 	return ""
 }
@@ -127,8 +127,8 @@ func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Left, error) {
 	nodes := n.members.all()
 	named := slices.IndexFunc(nodes, func(m member) bool { return m.Name == q.Name })
 	if named >= 0 && nodes[named].running() {
-		return api.Left{}, &conductor.Refusal{Kind: conductor.ErrNodes.Kind, Text: fmt.Sprintf("node %s is running, and "+
-			"would rejoin at once. Move its workers with \"ramaworkshop node drain %[1]s\", stop it, and then remove it",
+		return api.Left{}, &conductor.Refusal{Kind: conductor.ErrNodes.Kind, Text: fmt.Sprintf("node %s is running and "+
+			`would rejoin immediately. Move its workers with "ramaworkshop node drain %[1]s", stop it, and then remove it`,
 			q.Name)}
 	}
 	for _, v := range c.Members() {
@@ -146,12 +146,12 @@ func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Left, error) {
 // releases would stop at a new kind of log entry.
 func (n *Node) Drain(_ context.Context, q *api.Drainage) (api.Left, error) {
 	if q.Name != n.cfg.Name {
-		return api.Left{}, fmt.Errorf("node %s is at this address now, not %s", n.cfg.Name, q.Name)
+		return api.Left{}, fmt.Errorf("this address now belongs to node %s, not %s", n.cfg.Name, q.Name)
 	}
 	if err := n.folder.change(func(i *identity) { i.Drained = q.Drained }); err != nil {
 		return api.Left{}, err
 	}
 	n.members.set(tagDrained, flagTag(q.Drained))
-	n.log.Info("the drain mark of this node was changed", "drained", q.Drained)
+	n.log.Info("drain status changed", "drained", q.Drained)
 	return api.Left{}, nil
 }

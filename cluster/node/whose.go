@@ -67,15 +67,15 @@ func (n *Node) isOurs(ctx context.Context) error {
 	met := func(m member) bool { return m.ID == caller }
 	switch callee := header(calleeHeader); {
 	case callee != "" && callee != who.ID:
-		return fmt.Errorf("the call is meant for node %s, and %s has the ID %s", callee, n.cfg.Name, who.ID)
+		return fmt.Errorf("the request is for node ID %s, but node %s has ID %s", callee, n.cfg.Name, who.ID)
 	case cluster == "":
 		return nil
 	case n.cfg.isIsolated():
 		return errIsolated
 	case cluster != who.Cluster && (who.Cluster != "" || !slices.ContainsFunc(n.members.all(), met)):
-		return fmt.Errorf("%s belongs to another cluster than the node that calls it", n.cfg.Name)
+		return fmt.Errorf("%s and the calling node belong to different clusters", n.cfg.Name)
 	case header(epochHeader) != epochTag(who.Epoch):
-		return fmt.Errorf("the cluster was recovered, and either %s or the node that calls it has not rejoined yet",
+		return fmt.Errorf("the cluster was recovered, and either %s or the calling node has not rejoined it yet",
 			n.cfg.Name)
 	}
 	return nil

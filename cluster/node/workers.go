@@ -150,9 +150,9 @@ func (f *following) set() {
 				return
 			}
 			if _, again := f.started[k]; !again && w.Incarnation&counterMask > f.folder.opened {
-				f.log.Warn("a worker starts with data from an old copy: its later records are missing, and the microbatch "+
-					"topologies of a module with several workers can stall or count records twice", "module", m.Name,
-					"worker", number, "hint", "restore all nodes from one backup, or destroy the module and launch it again")
+				f.log.Warn("starting a worker from an old copy of its data: later records are missing, and if the module has "+
+					"several workers, its microbatch topologies may stall or process records twice", "module", m.Name,
+					"worker", number, "hint", "restore all nodes from the same backup, or destroy the module and launch it again")
 			}
 		}
 		wants, f.started[k] = append(wants, want), started{dir, i.StoreID}
@@ -163,14 +163,14 @@ func (f *following) set() {
 // prepareStore returns why a worker cannot use its directory. isNew says that it has no data yet.
 func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, worker int, isNew bool) error {
 	if !f.cfg.has(RoleSupervisor) {
-		return fmt.Errorf("%s runs without the role supervisor: restart it with that role, and move its workers with "+
-			"\"ramaworkshop node drain %[1]s\" before you take the role away", f.cfg.Name)
+		return fmt.Errorf("%s is running without the supervisor role: restart it with that role, and move its workers with "+
+			`"ramaworkshop node drain %[1]s" before you remove the role`, f.cfg.Name)
 	}
 	dir := f.folder.worker(i.Store, worker)
 	entries, err := os.ReadDir(dir)
 	empty := err == nil && len(entries) == 0 && m.State != conductor.Launching // as at the beginning of a copy
 	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
-		return fmt.Errorf("its data, which was in %s, is not there: bring the folder back, or destroy the module", dir)
+		return fmt.Errorf("the worker's data is missing from %s: restore the directory, or destroy the module", dir)
 	}
 	o := owner{Cluster: f.state.Cluster, Module: m.Name, StoreID: i.StoreID}
 	err = f.folder.claim(i.Store, o, isNew && i.StoreID != "")
@@ -178,7 +178,7 @@ func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, wor
 	case !errors.Is(err, errForeignStore):
 		return err
 	case !isNew:
-		return fmt.Errorf("%w: put the directory of this module in its place, or destroy the module", err)
+		return fmt.Errorf("%w: restore this module's directory, or destroy the module", err)
 	}
 	if err := f.orphan(i.Store); err != nil {
 		return err
@@ -189,7 +189,7 @@ func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, wor
 func (f *following) orphan(store uint64) error {
 	to, err := f.folder.orphan(store)
 	if err == nil {
-		f.log.Warn("found data of a launch that the cluster does not know; it was moved, and can be deleted", "to", to)
+		f.log.Warn("moved the data of an unknown launch; delete it if you no longer need it", "to", to)
 	}
 	return err
 }
@@ -201,7 +201,7 @@ func (f *following) source(hash string) ([]byte, error) {
 	}
 	b, err := f.Source(f.ctx, &api.SourceQuery{Hash: hash})
 	if err != nil {
-		return nil, fmt.Errorf("its source cannot be fetched: %w", err)
+		return nil, fmt.Errorf("cannot fetch the module's source: %w", err)
 	}
 	return b, f.folder.put(sourceKey(hash), b)
 }
@@ -231,7 +231,7 @@ func (f *following) clean() {
 		err = f.folder.change(func(i *identity) { i.Unconfirmed = nil })
 	}
 	if err = errors.Join(err, f.folder.keepSources(f.sources), f.folder.keepLogs(mostLogs)); err != nil {
-		f.log.Warn("what is left of modules that were destroyed could not be removed", "reason", err)
+		f.log.Warn("could not delete the remaining data of destroyed modules", "reason", err)
 	}
 	f.cleaned = f.state
 }

@@ -41,8 +41,9 @@ type change struct {
 
 // axes are the beginning and the middle of each window.
 var axes = map[string][2]string{
-	"hour": {"1 hour ago", "30 minutes"}, "day": {"1 day ago", "12 hours"}, "week": {"7 days ago", "3½ days"},
-	"month": {"30 days ago", "15 days"}, "year": {"1 year ago", "6 months"},
+	"hour": {"1 hour ago", "30 minutes ago"}, "day": {"1 day ago", "12 hours ago"},
+	"week": {"7 days ago", "3½ days ago"}, "month": {"30 days ago", "15 days ago"},
+	"year": {"1 year ago", "6 months ago"},
 }
 
 // mostMarks are in a window: the latest.
@@ -86,7 +87,7 @@ func (a *asked) chosen() (charts, monitoring.Window) {
 		out.Windows = append(out.Windows, w.Name)
 	}
 	if m := a.seen.State.Modules[monitoring.Module]; m != nil && status.RowOf(m).State == status.Down {
-		out.Wrong = "none of its workers runs" // nobody waits for them
+		out.Wrong = "it has no running workers" // nobody waits for them
 	}
 	return out, w
 }
@@ -194,11 +195,11 @@ func (a *asked) loads(c *client.Opened, of telemetry.Key) charts {
 	})
 	out.failed(err)
 	draw(&out, w, s, func(p monitoring.Load) time.Time { return p.At },
-		measure[monitoring.Load]{"Threads are busy", func(p monitoring.Load) float64 { return p.Load }, percent},
-		measure[monitoring.Load]{"They wait for the disk", func(p monitoring.Load) float64 { return p.Storing }, percent},
-		measure[monitoring.Load]{"Messages that wait", func(p monitoring.Load) float64 { return p.Waiting }, short},
+		measure[monitoring.Load]{"Thread utilization", func(p monitoring.Load) float64 { return p.Load }, percent},
+		measure[monitoring.Load]{"Time waiting for disk", func(p monitoring.Load) float64 { return p.Storing }, percent},
+		measure[monitoring.Load]{"Queued messages", func(p monitoring.Load) float64 { return p.Waiting }, short},
 		measure[monitoring.Load]{"Memory", func(p monitoring.Load) float64 { return p.Memory }, size},
-		measure[monitoring.Load]{"On the disk", func(p monitoring.Load) float64 { return p.Disk }, size})
+		measure[monitoring.Load]{"Disk usage", func(p monitoring.Load) float64 { return p.Disk }, size})
 	return out
 }
 
@@ -213,11 +214,11 @@ func (a *asked) work(c *client.Opened, module, topology string) charts {
 	out.failed(err)
 	draw(&out, w, s, func(p monitoring.Work) time.Time { return p.At },
 		measure[monitoring.Work]{"Records processed", func(p monitoring.Work) float64 { return p.Records }, rate},
-		measure[monitoring.Work]{"Records that wait", func(p monitoring.Work) float64 { return p.Behind }, short},
-		measure[monitoring.Work]{"Time of a record, median", func(p monitoring.Work) float64 { return p.Took.P50 }, lasted},
-		measure[monitoring.Work]{"99th percentile", func(p monitoring.Work) float64 { return p.Took.P99 }, lasted},
+		measure[monitoring.Work]{"Lag (records)", func(p monitoring.Work) float64 { return p.Behind }, short},
+		measure[monitoring.Work]{"Latency, median", func(p monitoring.Work) float64 { return p.Took.P50 }, lasted},
+		measure[monitoring.Work]{"Latency, 99th percentile", func(p monitoring.Work) float64 { return p.Took.P99 }, lasted},
 		measure[monitoring.Work]{"Events", func(p monitoring.Work) float64 { return p.Events }, rate},
-		measure[monitoring.Work]{"Attempts that fail", func(p monitoring.Work) float64 { return p.Failed }, rate})
+		measure[monitoring.Work]{"Failed attempts", func(p monitoring.Work) float64 { return p.Failed }, rate})
 	return out
 }
 
@@ -261,10 +262,10 @@ func barsOf(parts []float64, of string, write func(v float64) string) bars {
 	for some := range slices.Chunk(parts, each) {
 		b.Heights = append(b.Heights, barHeight*slices.Max(some)/parts[b.Full])
 	}
-	b.Says = fmt.Sprintf("%s of each task, from 0 to %d. Task %d has most: %s.", of, len(parts)-1, b.Full,
+	b.Says = fmt.Sprintf("%s (tasks 0 to %d). Task %d is the highest, with %s.", of, len(parts)-1, b.Full,
 		write(parts[b.Full]))
 	if each > 1 {
-		b.Says += fmt.Sprintf(" A bar is as high as the fullest of %d tasks.", each)
+		b.Says += fmt.Sprintf(" Each bar shows the maximum of %d tasks.", each)
 	}
 	return b
 }
@@ -275,6 +276,6 @@ func uneven(parts []float64, what string) string {
 	if full < 0 {
 		return ""
 	}
-	return fmt.Sprintf("Task %d has %s of %s. Where the key that records are partitioned by has few values, or one that "+
-		"is frequent, its task has all the work.", full, percent(share), what)
+	return fmt.Sprintf("Hot partition: task %d has %s of %s. This happens when the partitioning key has few distinct "+
+		"values, or one very common value.", full, percent(share), what)
 }

@@ -76,7 +76,7 @@ func (a *asked) modules() (string, any, error) {
 	for _, n := range a.nodes {
 		if n.State == "failed" {
 			b.Troubles = append(b.Troubles,
-				trouble{Node: n.Name, What: "does not answer: its workers are lost until it is back"})
+				trouble{Node: n.Name, What: "is not responding: its workers are unavailable until it returns"})
 		}
 	}
 	var rows []status.Row

@@ -35,7 +35,7 @@ func keyOf(s *pstate.Schema, text string) (any, error) {
 	case class == value.KindDouble && err == nil && is == value.KindLong:
 		return strconv.ParseFloat(text, 64)
 	}
-	return nil, fmt.Errorf("a key is a %v, and not %s", class, text)
+	return nil, fmt.Errorf("the key must be a %v, but got %s", class, text)
 }
 
 // pathTo leads to what a page shows of the value at a key: of a structure with many elements the first, and one
@@ -46,10 +46,10 @@ func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) 
 	at := s.At(key)
 	switch {
 	case at == nil:
-		return nil, nil, fmt.Errorf("there is no key %s: the schema names those that there are", show(longestShown, key))
+		return nil, nil, fmt.Errorf("key %s not found: the schema lists the valid keys", show(longestShown, key))
 	case at.Nested():
-		return nil, nil, errors.New("what is at a key has structures within structures, of any size: \"ramaworkshop " +
-			"select\" looks into them")
+		return nil, nil, errors.New(`the value at this key contains nested structures of unbounded size: use "ramaworkshop ` +
+			`select" to read them`)
 	case !at.Subindexed:
 	case at.Kind == pstate.MapSchema:
 		nav = append(nav, path.Nav{Name: "SortedMapRangeFromStart", Range: path.RangeOptions{Max: int64(mostElements + 1)}})

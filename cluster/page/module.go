@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-var errNotSo = errors.New("the form cannot be read")
+var errNotSo = errors.New("invalid form data")
 
 // topology is a topology of a module with what there is to say of it.
 type topology struct {
@@ -80,7 +80,7 @@ func within[A any](ctx context.Context, f func() (A, error)) (A, error) {
 		return c.a, c.err
 	case <-ctx.Done():
 		var none A
-		return none, errors.New("its workers have not answered yet")
+		return none, errors.New("the module's workers have not responded yet")
 	}
 }
 
@@ -91,7 +91,7 @@ func (a *asked) program() (*client.Opened, *task.Program, error) {
 		return nil, nil, err
 	}
 	if m.Now() == nil {
-		return nil, nil, fmt.Errorf("module %s does not run: %s", m.Name, m.Reason)
+		return nil, nil, fmt.Errorf("module %s is not running: %s", m.Name, m.Reason)
 	}
 	if r := status.RowOf(m); r.Condition == status.Condition(status.Down) { // nobody waits for its workers
 		return nil, nil, fmt.Errorf("module %s %s", m.Name, r.Summary())
@@ -139,9 +139,9 @@ func (a *asked) module() (string, any, error) {
 	if _, w := a.chosen(); !b.Charts.Missing && b.Charts.Wrong == "" {
 		s, err := within(a.ctx, func() (monitoring.Shares, error) { return monitoring.SharesOf(a.ctx, c, name, w) })
 		if err == nil {
-			b.Bars = barsOf(s.Tasks, "Work of the "+w.Name+" until now", percent)
+			b.Bars = barsOf(s.Tasks, "Load per task, last "+w.Name, percent)
 			if slices.ContainsFunc(s.Points, func(p monitoring.Share) bool { return p.Most > matters }) {
-				b.Uneven = uneven(s.Tasks, "the work of this "+w.Name)
+				b.Uneven = uneven(s.Tasks, "the load in the last "+w.Name)
 			}
 		}
 	}
@@ -165,12 +165,12 @@ func topologies(p *task.Program, h *status.Health) []topology {
 	for _, s := range p.Streams {
 		t := topology{Name: s.Name, Kind: "stream", Reads: status.Reads(p, s.Sources), Unknown: unknown}
 		if away {
-			t.Waits = "runs where workers do"
+			t.Waits = "running only on the available workers"
 		}
 		other := func(f status.Failing) bool { return f.Topology != s.Name }
 		t.Failing = slices.DeleteFunc(slices.Clone(failing), other)
 		if n := len(slices.DeleteFunc(slices.Clone(waiting), other)); n > 0 {
-			t.Waits = "has " + many(int64(n), "record") + " waiting for " + h.Awaited()
+			t.Waits = many(int64(n), "record") + " waiting for " + h.Awaited()
 		}
 		if n := len(t.Failing); n > 0 {
 			t.Trouble = many(int64(n), "record") + " failing: " + t.Failing[0].Why
@@ -180,15 +180,15 @@ func topologies(p *task.Program, h *status.Health) []topology {
 	for _, m := range p.Microbatches {
 		t := topology{Name: m.Name, Kind: "microbatch", Reads: status.Reads(p, m.Sources), Unknown: true}
 		if away {
-			t.Waits = "waits until all workers run"
+			t.Waits = "waiting until all workers are available"
 		}
 		for _, b := range h.Microbatches {
 			if b.Topology == m.Name {
 				t.Paused, t.Unknown = b.Paused, unknown
 				if b.Blame == status.BlameWorker {
-					t.Waits = "waits for " + h.Awaited()
+					t.Waits = "waiting for " + h.Awaited()
 				} else if b.Failed > 0 {
-					t.Trouble = "cannot go on, after " + many(int64(b.Failed), "attempt") + ": " + b.Why
+					t.Trouble = "blocked after " + many(int64(b.Failed), "failed attempt") + ": " + b.Why
 				}
 			}
 		}
@@ -294,7 +294,7 @@ func (a *asked) setOption() error {
 	}
 	v, err := value.FromJSON([]byte(strings.TrimSpace(a.r.PostFormValue("value"))))
 	if err != nil {
-		return fmt.Errorf("%w: the value is a number, true or false: %w", errNotSo, err)
+		return fmt.Errorf("%w: the value must be a number, true or false: %w", errNotSo, err)
 	}
 	return c.SetOption(a.ctx, p.Name, a.r.PostFormValue("of"), a.r.PostFormValue("option"), v)
 }

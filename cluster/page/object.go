@@ -134,7 +134,7 @@ func (a *asked) depot() (string, any, error) {
 	d := p.Depots[i]
 	b := objectBody{Module: p.Name, Name: name, Is: d.By, Task: a.task(), All: p.Partitions(d.Global)}
 	if d.Every > 0 {
-		b.Is = "a tick depot, which stores nothing"
+		b.Is = "tick depot (stores no records)"
 		return name, b, nil
 	}
 	all, whole, err := a.partitions(c, p.Name, name)
@@ -147,15 +147,15 @@ func (a *asked) depot() (string, any, error) {
 		parts = append(parts, float64(q.Len()))
 		b.Total += q.Len()
 	}
-	b.Bars = barsOf(parts, "Records", short)
+	b.Bars = barsOf(parts, "Records per task", short)
 	var now []float64
 	if whole { // else those that were silent would seem to have got all at once
 		now = a.watched.grown(fmt.Sprint(p.Name, "/", name), parts)
 	}
 	if now != nil {
-		b.Uneven = uneven(now, "the latest records")
+		b.Uneven = uneven(now, "the recent records")
 	} else if at, share := telemetry.Uneven(parts); at >= 0 && b.Total > 4*int64(b.All) {
-		b.Spread = fmt.Sprintf("Task %d has %s of all records that are there.", at, percent(share))
+		b.Spread = fmt.Sprintf("Task %d has %s of all stored records.", at, percent(share))
 	}
 	var asking sync.WaitGroup // what waits for a worker keeps nothing else from the page
 	asking.Go(func() { b.Charts = a.appended(c, p.Name, name) })

@@ -157,7 +157,7 @@ func kept(next http.Handler) http.Handler {
 	})
 }
 
-var errNoPage = errors.New("there is no such page")
+var errNoPage = errors.New("page not found")
 
 // problem is an error with what to do about it.
 type problem struct {
@@ -225,7 +225,7 @@ func codeOf(err error) int {
 func write(w http.ResponseWriter, code int, name string, v view) {
 	var b bytes.Buffer
 	if err := pages[name].ExecuteTemplate(&b, "page", v); err != nil {
-		http.Error(w, fmt.Sprintf("this page cannot be made, which is our fault: %v", err), http.StatusInternalServerError)
+		http.Error(w, fmt.Sprintf("internal error: cannot render the page: %v", err), http.StatusInternalServerError)
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -274,7 +274,7 @@ func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *asked) 
 	}
 	if err != nil {
 		p := a.problem(err)
-		v.Title, v.Still, v.Body = "That was not done", true, p
+		v.Title, v.Still, v.Body = "Request failed", true, p
 		write(w, p.Code, "error", v)
 		return
 	}

@@ -36,7 +36,7 @@ func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 	b, name, err := a.profiled(&v)
 	if err != nil {
 		p := a.problem(err)
-		v.Title, v.Body = "There is no profile", p
+		v.Title, v.Body = "Profiling failed", p
 		write(w, p.Code, "error", v)
 		return
 	}
@@ -50,13 +50,13 @@ func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 func (a *asked) profiled(v *view) (b []byte, name string, err error) {
 	// Its making costs something, which no page of another site may cause.
 	if from := a.r.Header.Get("Sec-Fetch-Site"); from == "cross-site" || from == "same-site" {
-		return nil, "", misfit{errors.New("another site has asked for it")}
+		return nil, "", misfit{errors.New("cross-site requests are not allowed")}
 	}
 	kind, lasts := a.r.PathValue("kind"), time.Duration(0)
 	if kind == "cpu" {
 		seconds, err := strconv.Atoi(cmp.Or(a.r.FormValue("seconds"), strconv.Itoa(int(profileLasts.Seconds()))))
 		if lasts = time.Duration(seconds) * time.Second; err != nil || lasts <= 0 {
-			return nil, "", misfit{errors.New("seconds is a number from 1 on")}
+			return nil, "", misfit{errors.New("seconds must be a positive integer")}
 		}
 	}
 	if err := telemetry.CheckProfile(kind, lasts); err != nil {

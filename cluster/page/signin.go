@@ -36,7 +36,7 @@ func (a *asked) enter(w http.ResponseWriter, v *view, needs conductor.Role) bool
 		a.askToken(w, no.Code, b)
 		return false
 	}
-	v.Title, v.Still = "That was not done", a.r.Method == http.MethodPost
+	v.Title, v.Still = "Request denied", a.r.Method == http.MethodPost
 	v.Body = problem{What: err.Error(), Code: no.Code}
 	if v.Who = &token; no.Code != http.StatusForbidden {
 		v.Who = nil

@@ -168,7 +168,7 @@ func (a *asked) wayOf(c *client.Opened, module string, of trace.Record, told []t
 		}
 		if s.Kind == trace.Hop && s.Other == nil && !led[s.ID] && whole && w.More == 0 {
 			lost[s.ID] = true
-			if row.Bad = "nothing has come of it"; goesOn {
+			if row.Bad = "no event has resulted from this hop"; goesOn {
 				row.Bad += " yet"
 			}
 		}
@@ -200,42 +200,42 @@ func (w *way) says(took string, goesOn bool) string {
 	for _, l := range w.Lanes {
 		workers[l.Worker], nodes[l.Node] = true, true
 	}
-	s := fmt.Sprintf("%s, on %s, %s and %s.", took, many(int64(len(w.Lanes)), "task"),
+	s := fmt.Sprintf("%s on %s, %s and %s.", took, many(int64(len(w.Lanes)), "task"),
 		many(int64(len(workers)), "worker"), many(int64(len(nodes)), "node"))
 	if goesOn {
-		return "It is under way. What has happened took " + s
+		return "Processing is in progress. So far it has taken " + s
 	}
-	return "It took " + s
+	return "Processing took " + s
 }
 
 // inWords says what a span is.
 func inWords(s trace.Span) string {
 	switch {
 	case s.Kind == trace.Append:
-		text := "The record is stored"
+		text := "Record stored"
 		if s.Key != "" {
-			text += ". Its key is " + s.Key
+			text += " with key " + s.Key
 		}
 		if s.Other != nil {
-			text += ". It was appended on the way of"
+			text += ", appended while processing"
 		}
 		return text
 	case s.Kind == trace.Pull:
-		return "The record comes from"
+		return "Record received from"
 	case s.Kind == trace.Answer:
-		return "Who appended it is told"
+		return "Acknowledgment sent to the client"
 	case s.Kind == trace.Attempt && s.Number > 0:
-		return s.Topology + " tries it again"
+		return s.Topology + " retries the record"
 	case s.Kind == trace.Attempt:
-		return s.Topology + " takes it"
+		return s.Topology + " starts processing the record"
 	case s.Kind == trace.Event && s.Twice:
-		return s.Topology + " runs again from " + s.At + ": the message has come twice"
+		return s.Topology + " reruns the event at " + s.At + " because the message was delivered twice"
 	case s.Kind == trace.Event:
-		return s.Topology + " runs from " + s.At
+		return s.Topology + " runs an event at " + s.At
 	case s.Other != nil:
-		return s.Why + " appends"
+		return s.Why + " appends to"
 	case s.To == s.Task:
-		return s.Why + " at " + s.At + " stays here"
+		return s.Why + " at " + s.At + " stays on this task"
 	}
-	return fmt.Sprintf("%s at %s leads to task %d", s.Why, s.At, s.To)
+	return fmt.Sprintf("%s at %s hops to task %d", s.Why, s.At, s.To)
 }

@@ -99,7 +99,7 @@ func (a *asked) troubles(ws []worker) ([]telemetry.Trouble, error) {
 		// The counters show that a topology fails or lags, but not that a missing worker is the reason.
 		m := a.seen.State.Modules[t.Module]
 		if awaited := a.evidence(m, ws).Awaited(m); awaited != "" && t.Topology != "" {
-			found[i].What = "records wait for " + awaited
+			found[i].What = "records are waiting for " + awaited
 		}
 	}
 	return found, nil
@@ -152,7 +152,7 @@ func (a *asked) oneWorker() (w worker, of int, err error) {
 	}
 	in := m.Now()
 	if in == nil {
-		return w, 0, fmt.Errorf("module %s does not run: %s", m.Name, m.Reason)
+		return w, 0, fmt.Errorf("module %s is not running: %s", m.Name, m.Reason)
 	}
 	n, err := strconv.Atoi(a.r.PathValue("worker"))
 	if err != nil || n < 0 || n >= len(in.Workers) {
@@ -193,7 +193,7 @@ func (a *asked) log() (string, any, error) {
 	w := worker{Module: a.r.PathValue("module"), Worker: conductor.Worker{Node: a.r.FormValue("node")}}
 	var err error
 	if w.Nth, err = strconv.Atoi(a.r.PathValue("worker")); err != nil || w.Nth < 0 {
-		return "", nil, fmt.Errorf("%w: a worker has a number from 0 on", errNoPage)
+		return "", nil, fmt.Errorf("%w: the worker number must be a non-negative integer", errNoPage)
 	}
 	if _, err := a.nodeNamed(w.Node); errors.Is(err, errNoPage) {
 		return "", nil, err
@@ -213,7 +213,7 @@ func (a *asked) onNode(w worker, find string) (*api.Worker, error) {
 		Module: w.Module, Instance: w.Instance, Worker: w.Nth, Find: find, Lines: mostLines,
 	})
 	if a.ctx.Err() != nil {
-		return nil, errors.New("it has not answered yet")
+		return nil, errors.New("no response yet")
 	}
 	if err == nil {
 		slices.Reverse(on.Processes) // the last one first
@@ -228,7 +228,7 @@ func (a *asked) nodeNamed(name string) (*api.Client, error) {
 		return nil, fmt.Errorf("%w: the cluster has no node %q", errNoPage, name)
 	}
 	if n := a.nodes[i]; n.State == "failed" || n.State == "left" {
-		return nil, fmt.Errorf("node %s does not answer", name)
+		return nil, fmt.Errorf("node %s is not responding", name)
 	}
 	return a.Dial(a.nodes[i].Address)
 }
@@ -249,12 +249,12 @@ func far(c status.Conductor) string {
 		}
 		return grouped(int64(n)) + " entries"
 	}
-	text := "has all"
+	text := "up to date"
 	if c.Behind > 0 {
 		text = entries(c.Behind) + " behind"
 	}
 	if n := c.Waits(); n > 0 {
-		text += ", and has " + entries(n) + " to apply"
+		text += ", with " + entries(n) + " to apply"
 	}
 	return text
 }

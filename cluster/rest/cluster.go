@@ -108,8 +108,8 @@ func (a *looking) program() (*task.Program, error) {
 	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, func(w conductor.Worker) bool {
 		return w.State == conductor.Serving
 	}) {
-		return nil, fmt.Errorf("module %s is %s, and none of its workers runs; %s", m.Name, m.State, cmp.Or(m.Reason,
-			`"ramaworkshop status" says why`))
+		return nil, fmt.Errorf("module %s is %s and has no running workers; %s", m.Name, m.State, cmp.Or(m.Reason,
+			`run "ramaworkshop status" for details`))
 	}
 	return a.c.Program(m.Name)
 }
@@ -236,7 +236,7 @@ func (a *looking) number(name string, otherwise int) (int, error) {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 0 {
-		return 0, badf("%s is a number from 0 on, not %q", name, text)
+		return 0, badf("%s must be a non-negative integer, but got %q", name, text)
 	}
 	return n, nil
 }

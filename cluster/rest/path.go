@@ -14,11 +14,11 @@ import (
 func readPath(b []byte) (*path.Compiled, *any, error) {
 	v, err := value.FromJSON(b)
 	if err != nil {
-		return nil, nil, badf("%s is no path: %w", shown(b), err)
+		return nil, nil, badf("invalid path %s: %w", shown(b), err)
 	}
 	l, ok := v.(*value.List)
 	if !ok {
-		return nil, nil, badf(`the body is %s, and should be a path, as in ["alice", ["must", "age"]]`, shown(b))
+		return nil, nil, badf(`the request body must be a path, such as ["alice", ["must", "age"]], but got %s`, shown(b))
 	}
 	steps := l.Elems()
 	var key *any
@@ -36,7 +36,7 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 		err = path.CheckNesting(nav[i])
 	}
 	if w := writes(nav); err == nil && w != "" {
-		err = fmt.Errorf("%s changes what is there, and a select only reads: it stands within transformed", w)
+		err = fmt.Errorf("%s modifies data, but a select is read-only: use it only inside transformed", w)
 	}
 	var p *path.Compiled
 	if err == nil {
@@ -105,17 +105,17 @@ func inner(v any) ([]path.Nav, error) {
 
 func navigator(l []any) ([]path.Nav, error) {
 	if len(l) == 0 {
-		return nil, fmt.Errorf(`a list in a path is a navigator, and begins with its name, as ["mapVals"]`)
+		return nil, fmt.Errorf(`a list in a path must start with a navigator name, as in ["mapVals"]`)
 	}
 	called, ok := l[0].(string)
 	if !ok {
-		return nil, fmt.Errorf(`a list in a path is a navigator, and begins with its name, not with %s; a key that is a `+
-			`list stands in ["key", [1, 2]]`, value.Brief(l[0]))
+		return nil, fmt.Errorf("a list in a path must start with a navigator name, but got %s; to use a list as a key, "+
+			`write ["key", [1, 2]]`, value.Brief(l[0]))
 	}
 	given := l[1:]
 	switch plain(called) {
 	case "pkey":
-		return nil, fmt.Errorf(`["pkey", KEY] stands in front of the whole path, once, and has one key`)
+		return nil, fmt.Errorf(`["pkey", KEY] is allowed only as the first step of the whole path, and takes exactly one key`)
 	case "filternotequal", "prednot=":
 		is, err := navigator(append([]any{"filterEqual"}, given...))
 		return single(path.Nav{Name: "NotSelected", Paths: [][]path.Nav{is}}, err)
@@ -127,7 +127,7 @@ func navigator(l []any) ([]path.Nav, error) {
 	}
 	n := path.Nav{Name: navigators().ours[plain(called)]}
 	if n.Name == "" {
-		return nil, fmt.Errorf("there is no navigator %q%s", called, navigators().like(called))
+		return nil, fmt.Errorf("unknown navigator %q%s", called, navigators().like(called))
 	}
 	return single(n, take(&n, called, given))
 }
@@ -177,7 +177,8 @@ func isFunction(v any) bool {
 func takeFunction(n *path.Nav, called string, given []any) (err error) {
 	if n.Name == "SRangeDynamic" {
 		if len(given) != 2 {
-			return fmt.Errorf("%s takes two functions: one of the list, and one of that and where the part begins", called)
+			return fmt.Errorf("%s takes two functions: the first receives the list, and the second receives the list and the "+
+				"start index", called)
 		}
 		if n.Fn, err = functionOf(called, given[0], 1); err == nil {
 			n.Fn2, err = functionOf(called, given[1], 2)
@@ -201,17 +202,18 @@ func takeFunction(n *path.Nav, called string, given []any) (err error) {
 // functionOf finds the function that a navigator is given, which has to take so many arguments; -1 is any number.
 func functionOf(called string, v any, takes int) (*path.Func, error) {
 	if !isFunction(v) {
-		return nil, fmt.Errorf(`%s takes a function, as "#__fcount", not %s`, called, value.Brief(v))
+		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, called, value.Brief(v))
 	}
 	name := strings.TrimPrefix(v.(string), functionSign)
 	o := function(name)
 	if o == nil {
-		return nil, fmt.Errorf("package ops has no function %q, by its name in Go, Clojure or Java%s", name,
+		return nil, fmt.Errorf("unknown function %q: expected the Go, Clojure or Java name of a function in package "+
+			"ops%s", name,
 			functions().like(name))
 	}
 	if takes >= 0 {
 		if err := o.CheckArity(takes); err != nil {
-			return nil, fmt.Errorf("%s: %w, and the first is the visited value", called, err)
+			return nil, fmt.Errorf("%s: %w (the visited value is passed as the first argument)", called, err)
 		}
 	}
 	return dataflow.PathFunc(dataflow.Builtin{Op: o})
@@ -245,8 +247,8 @@ func rangeOptions(name, called string, v any) (o path.RangeOptions, err error) {
 		case isBool && (option == "inclusiveend?" || option == "includeend"):
 			o.IncludeEnd = on
 		default:
-			return o, fmt.Errorf(`%s has the options "max-amt", a number, and "inclusive?", "inclusive-start?" and `+
-				`"inclusive-end?", each true or false; not %s: %s`, called, value.Brief(k), value.Brief(v))
+			return o, fmt.Errorf(`%s: invalid option %s: %s; the options are "max-amt" (a number) and "inclusive?", `+
+				`"inclusive-start?" and "inclusive-end?" (true or false)`, called, value.Brief(k), value.Brief(v))
 		}
 	}
 	return o, nil

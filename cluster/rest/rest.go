@@ -103,7 +103,7 @@ func (b *badRequest) Unwrap() error { return b.error }
 
 func badf(format string, args ...any) error { return &badRequest{fmt.Errorf(format, args...)} }
 
-var errTooLong = badf("the request is longer than %d MB: send less at once", longest>>20)
+var errTooLong = badf("the request body exceeds %d MB: send less data per request", longest>>20)
 
 // request is one, with what it names.
 type request struct {
@@ -125,7 +125,7 @@ func ask(w http.ResponseWriter, r *http.Request, open func(context.Context) (*cl
 	case errors.As(err, &long):
 		return nil, errTooLong
 	case err != nil:
-		return nil, badf("the request has not come whole: %w", err)
+		return nil, badf("the request body is incomplete: %w", err)
 	}
 	c, err := open(r.Context())
 	if err != nil {
@@ -143,11 +143,12 @@ func appendTo(r *request) (any, error) {
 		AckLevel string          `json:"ackLevel"`
 	}
 	if err := json.Unmarshal(r.body, &sent); err != nil || sent.Data == nil {
-		return nil, badf(`the body is %s, and should be as in {"data": "hello", "ackLevel": "ack"}`, shown(r.body))
+		return nil, badf(`the request body must have the form {"data": "hello", "ackLevel": "ack"}, but got `+
+			"%s", shown(r.body))
 	}
 	level, ok := levels[sent.AckLevel]
 	if !ok {
-		return nil, badf(`the ackLevel is "ack", "appendAck" or "none", not %q`, sent.AckLevel)
+		return nil, badf(`ackLevel must be "ack", "appendAck" or "none", but got %q`, sent.AckLevel)
 	}
 	v, err := read(sent.Data)
 	if err != nil {
@@ -202,7 +203,7 @@ func selected(r *request) ([]any, error) {
 func one(r *request) (any, error) {
 	vs, err := selected(r)
 	if err == nil && len(vs) != 1 {
-		err = fmt.Errorf("the path visits %d values, and selectOne is for one: use select", len(vs))
+		err = fmt.Errorf("selectOne requires exactly one value, but the path visits %d: use select instead", len(vs))
 	}
 	if err != nil {
 		return nil, err
@@ -217,7 +218,7 @@ func invoke(r *request) (any, error) {
 	}
 	args, ok := v.(*value.List)
 	if !ok {
-		return nil, badf("the body is %s, and should be a list of arguments, as in [\"hello\", 3]", shown(r.body))
+		return nil, badf(`the request body must be a list of arguments, such as ["hello", 3], but got %s`, shown(r.body))
 	}
 	v, err = r.c.Invoke(r.ctx, r.module, r.name, args.Elems())
 	if err != nil && r.misfits(args.Elems()) {

@@ -18,11 +18,11 @@ func (a *looking) series() (any, error) {
 	topology, depot := a.r.FormValue("topology"), a.r.FormValue("depot")
 	switch {
 	case module == "" && node == "":
-		return nil, badf("a series is that of a module or a node: ?module=Words&window=day")
+		return nil, badf("the module or node parameter is required, as in ?module=Words&window=day")
 	case module == "":
 		nodes, err := a.c.Node().Nodes(a.ctx)
 		if err == nil && !slices.ContainsFunc(nodes, func(n api.Node) bool { return n.Name == node }) {
-			err = badf("there is no node %q", node)
+			err = badf("node %q not found", node)
 		}
 		if err != nil {
 			return nil, err

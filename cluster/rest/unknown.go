@@ -33,12 +33,12 @@ func (k *known) handle(path string, h http.HandlerFunc) {
 // otherwise answers all other requests below an address.
 func (k *known) otherwise(below string) http.Handler {
 	k.mux.HandleFunc(below, func(w http.ResponseWriter, r *http.Request) {
-		a := Unknown{"there is no " + r.URL.EscapedPath() + "; a slash in a name is %2F", k.all}
+		a := Unknown{"unknown route " + r.URL.EscapedPath() + "; encode a slash in a name as %2F", k.all}
 		status := http.StatusNotFound
 		asked := r.Clone(r.Context())
 		asked.Method = k.method
 		if _, pattern := k.mux.Handler(asked); pattern != below {
-			a.Error = r.URL.EscapedPath() + " takes " + k.method + ", and not " + r.Method
+			a.Error = r.URL.EscapedPath() + " requires " + k.method + ", not " + r.Method
 			status = http.StatusMethodNotAllowed
 			w.Header().Set("Allow", k.method)
 		}

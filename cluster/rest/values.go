@@ -19,7 +19,7 @@ func read(b []byte) (any, error) {
 		v, err = special(v)
 	}
 	if err != nil {
-		return nil, badf("%s is no value: %w", shown(b), err)
+		return nil, badf("invalid value %s: %w", shown(b), err)
 	}
 	return v, nil
 }
@@ -43,7 +43,8 @@ func special(v any) (any, error) {
 		if m := value.MapOf(out...); m.Len() == v.Len() {
 			return m, nil
 		}
-		return nil, fmt.Errorf("two keys of an object stand for the same key, %s: remove one", value.Brief(repeatedKey(out)))
+		return nil, fmt.Errorf("two keys of an object decode to the same key, %s: remove one of "+
+			"them", value.Brief(repeatedKey(out)))
 	}
 	return v, nil
 }
@@ -90,7 +91,7 @@ func meant(text string) (any, error) {
 		return text, nil
 	}
 	kind, of := rest[0], rest[1:]
-	why := "after #__ comes L, S, B, F, C, K or f"
+	why := "#__ must be followed by L, S, B, F, C, K or f"
 	switch kind {
 	case 'L', 'S', 'B':
 		n, err := strconv.ParseInt(of, 10, bits[kind])
@@ -98,24 +99,24 @@ func meant(text string) (any, error) {
 			return n, nil
 		}
 		most := uint64(1) << (bits[kind] - 1)
-		why = fmt.Sprintf("after #__%c comes a whole number from -%d to %d", kind, most, most-1)
+		why = fmt.Sprintf("#__%c must be followed by an integer from -%d to %d", kind, most, most-1)
 	case 'F':
 		n, err := strconv.ParseFloat(of, 64)
 		if err == nil {
 			return n, nil
 		}
-		why = "after #__F comes a number"
+		why = "#__F must be followed by a number"
 	case 'C':
 		if utf8.RuneCountInString(of) == 1 {
 			return of, nil
 		}
-		why = "after #__C comes one character"
+		why = "#__C must be followed by exactly one character"
 	case 'K':
 		return of, nil
 	case 'f':
-		why = "that is a function, and functions stand in paths only"
+		why = "functions are allowed only in paths"
 	}
-	return nil, fmt.Errorf("%s: %s; the text itself is written %q", value.Cut(text, value.Quoted), why,
+	return nil, fmt.Errorf("%s: %s; to send it as a plain string, write %q", value.Cut(text, value.Quoted), why,
 		value.Cut(asText+text, value.Quoted))
 }
 

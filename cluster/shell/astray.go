@@ -38,7 +38,7 @@ func inside(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
 		if c := s.Key; c.Class == value.KindNone || c.Record != nil || c.Class == value.KindOf(k) {
 			return s.Elem, ""
 		}
-		return nil, fmt.Sprintf("the key %s is %s, and the keys there are of the class %s", value.Brief(k),
+		return nil, fmt.Sprintf("the key %s is %s, but the schema requires %s keys", value.Brief(k),
 			value.Describe(k), s.Key)
 	case s.Kind == pstate.FixedSchema:
 		for _, f := range s.Fields {
@@ -56,7 +56,7 @@ func inside(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
 	}
 	name, _ := k.(string)
 	if like := near.Name(name, names); like != "" {
-		return nil, fmt.Sprintf("there is no key %s there; did you mean %q?", value.Brief(k), like)
+		return nil, fmt.Sprintf("the schema has no key %s; did you mean %q?", value.Brief(k), like)
 	}
-	return nil, fmt.Sprintf("there is no key %s there, but %s", value.Brief(k), strings.Join(names, ", "))
+	return nil, fmt.Sprintf("the schema has no key %s; its keys are %s", value.Brief(k), strings.Join(names, ", "))
 }

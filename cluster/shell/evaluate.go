@@ -61,7 +61,7 @@ func evaluate(open, text, end string, of *deploy.Source) (any, []interp.Problem,
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), "", files[1].Text, parser.PackageClauseOnly)
 		if err != nil {
-			return nil, nil, fmt.Errorf("the source of the module: %w", err)
+			return nil, nil, fmt.Errorf("module source: %w", err)
 		}
 		name = f.Name.Name
 	}
@@ -78,7 +78,8 @@ func evaluate(open, text, end string, of *deploy.Source) (any, []interp.Problem,
 		p.Message = standins.ReplaceAllStringFunc(p.Message, func(s string) string {
 			return uuid.MustParse(strings.TrimPrefix(s, "uuid")).String()
 		})
-		p.Message = unimported.ReplaceAllString(p.Message, "there is no package $1 here, but ops with the DSL's functions")
+		p.Message = unimported.ReplaceAllString(p.Message, "package $1 is not available here; only package ops and the "+
+			"DSL's functions are")
 	}
 	if len(problems) > 0 {
 		return nil, problems, nil
@@ -99,7 +100,7 @@ func evaluate(open, text, end string, of *deploy.Source) (any, []interp.Problem,
 func mistake(what, text string, p interp.Problem) error {
 	lines := strings.Split(text, "\n")
 	if p.File != typed {
-		return fmt.Errorf("the source of the module: %w", p)
+		return fmt.Errorf("module source: %w", p)
 	}
 	if p.Line < 1 || p.Line > len(lines) || p.Col > len(lines[p.Line-1])+1 {
 		return fmt.Errorf("%s %s: %s", what, value.Cut(text, value.Quoted), p.Message)

@@ -13,8 +13,8 @@ func Depot(name string, depots []string) error {
 	if strings.HasPrefix(name, "*") {
 		return nil
 	}
-	return fmt.Errorf("%q is no name of a depot, which begins with *. Without quotes, the shell puts names of files in "+
-		"its place: type it between single quotes, as in %s", name, meant("*", name, depots))
+	return fmt.Errorf("%q is not a depot name: depot names start with *. The shell expands an unquoted * to file names, "+
+		"so use single quotes, as in %s", name, meant("*", name, depots))
 }
 
 // PState checks that a name is one of a PState at all: without quotes, a shell puts a number in the place of $$.
@@ -25,11 +25,12 @@ func PState(name string, pstates []string) error {
 	}
 	rest := strings.TrimLeft(name, "0123456789")
 	if rest == name {
-		return fmt.Errorf("%q is no name of a PState, which begins with $$: type it between single quotes, as in %s", name,
+		return fmt.Errorf("%q is not a PState name: PState names start with $$. Put the name in single quotes, as in "+
+			"%s", name,
 			meant("$$", name, pstates))
 	}
-	return fmt.Errorf("%q is no name of a PState, which begins with $$. Without single quotes, the shell puts the number "+
-		"of its process in the place of $$: type %s", name, meant("$$", rest, pstates))
+	return fmt.Errorf("%q is not a PState name: PState names start with $$. The shell replaces $$ with its process ID "+
+		"unless you use single quotes, as in %s", name, meant("$$", rest, pstates))
 }
 
 // meant is the object that a name was probably to be, between the quotes that it needs.

@@ -40,6 +40,6 @@ func Passed(m *engine.Module, depot string, record any) string {
 	if len(types) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The record is stored, and no topology does anything with it: those that read %s take records of "+
-		"the types %s.\nSuch a record is written as in the program: '%s{...}'", depot, strings.Join(types, ", "), types[0])
+	return fmt.Sprintf("The record was stored, but no topology handles it. The topologies that read %s handle only "+
+		"these types: %s.\nWrite such a record as a Go literal: '%s{...}'", depot, strings.Join(types, ", "), types[0])
 }

@@ -15,13 +15,13 @@ func Path(text string) (*path.Compiled, error) {
 	v, problems, err := evaluate("Path(", text, ")", nil)
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("the path %s: %w", value.Cut(text, value.Quoted), err)
+		return nil, fmt.Errorf("invalid path %s: %w", value.Cut(text, value.Quoted), err)
 	case len(problems) > 0:
 		return nil, noPath(text, problems)
 	}
 	p, err := defined.Path(v)
 	if err != nil {
-		return nil, fmt.Errorf("the path %s: %w", value.Cut(text, value.Quoted), err)
+		return nil, fmt.Errorf("invalid path %s: %w", value.Cut(text, value.Quoted), err)
 	}
 	return p, nil
 }
@@ -37,11 +37,11 @@ func noPath(text string, problems []interp.Problem) error {
 	}
 	plain := strings.TrimSpace(text)
 	if !strings.ContainsAny(plain, "(),\"`") && (first.Kind == interp.Syntax || undeclared(first)) {
-		return fmt.Errorf("%s is no path: %s leads to the value at that key", value.Cut(plain, value.Quoted),
+		return fmt.Errorf("%s is not a path: to select the value at that key, use %s", value.Cut(plain, value.Quoted),
 			Quote("Key("+keyed(plain)+")"))
 	}
-	if err := unquoted("the path", text, problems, func(key string) string { return "Key(" + key + ")" }); err != nil {
+	if err := unquoted("invalid path", text, problems, func(key string) string { return "Key(" + key + ")" }); err != nil {
 		return err
 	}
-	return mistake("the path", text, first)
+	return mistake("invalid path", text, first)
 }

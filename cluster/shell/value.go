@@ -40,33 +40,33 @@ func Value(text string, source func() (*deploy.Source, error)) (any, error) {
 func written(text string, of *deploy.Source) (any, error) {
 	v, problems, err := evaluate("", text, "", of)
 	if len(problems) > 0 {
-		if err := unquoted("the value", text, problems, nil); err != nil {
+		if err := unquoted("invalid value", text, problems, nil); err != nil {
 			return nil, err
 		}
-		return nil, mistake("the value", text, problems[0])
+		return nil, mistake("invalid value", text, problems[0])
 	}
 	if err == nil {
 		v, err = value.From(v)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the value %s: %w", value.Cut(text, value.Quoted), err)
+		return nil, fmt.Errorf("invalid value %s: %w", value.Cut(text, value.Quoted), err)
 	}
 	return v, nil
 }
 
 // noJSON says how a text is typed that is no JSON.
 func noJSON(text string, err error) error {
-	const quotes = "type it between single quotes, or the shell takes the double ones away"
+	const quotes = "put the argument in single quotes so that the shell keeps the double quotes"
 	short := value.Cut(text, value.Quoted)
 	switch {
 	case text == "":
-		return fmt.Errorf("the value is empty; an empty text is %s in a shell", `'""'`)
+		return fmt.Errorf("the value is empty; to pass an empty string from a shell, write %s", `'""'`)
 	case strings.Contains(text, `"`), json.Valid([]byte(text)):
-		return fmt.Errorf("%s is no value: %w", short, err)
+		return fmt.Errorf("invalid value %s: %w", short, err)
 	case strings.ContainsAny(text[:1], "{["):
-		return fmt.Errorf("%s is no JSON (%w): %s, as in '{\"name\": \"Alice\"}'", short, err, quotes)
+		return fmt.Errorf(`%s is not valid JSON (%w): %s, as in '{"name": "Alice"}'`, short, err, quotes)
 	case strings.ContainsAny(text[:1], "-0123456789"):
-		return fmt.Errorf("%s is no number (%w); as a text it is %s", short, err, quoted(text))
+		return fmt.Errorf("%s is not a valid number (%w); to pass it as a string, write %s", short, err, quoted(text))
 	}
-	return fmt.Errorf("%s is no JSON; a text stands between double quotes: %s, as in %s", short, quotes, quoted(text))
+	return fmt.Errorf("%s is not valid JSON. A string needs double quotes: %s, as in %s", short, quotes, quoted(text))
 }

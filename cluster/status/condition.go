@@ -24,8 +24,8 @@ const (
 )
 
 // NoLeader is the first line of any status from a node that knows no leader.
-const NoLeader = "The cluster has no leader, so the state shown may be out of date. " +
-	"Electing one takes a majority of the conductors."
+const NoLeader = "The cluster has no leader, so the state shown may be out of date. Electing a leader requires a " +
+	"majority of the conductors."
 
 func serves(w conductor.Worker) bool { return w.State == conductor.Serving }
 
@@ -191,7 +191,7 @@ func named(n int, w conductor.Worker) string { return fmt.Sprintf("worker %d on 
 func predicate(c Condition) string {
 	switch c {
 	case Unknown:
-		return "has not answered"
+		return "did not respond"
 	case Condition(conductor.Ended):
 		return "has stopped"
 	}

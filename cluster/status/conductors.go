@@ -84,7 +84,7 @@ func Divergence(all []Conductor) string {
 
 func (c *Conductor) ask(ctx context.Context, dial func(address string) (*api.Client, error)) {
 	if c.State == "failed" || c.State == "left" || c.State == "missing" {
-		c.Silent = "it does not answer"
+		c.Silent = "not responding"
 		return
 	}
 	client, err := dial(c.Address)
@@ -95,7 +95,7 @@ func (c *Conductor) ask(ctx context.Context, dial func(address string) (*api.Cli
 		}
 	}
 	if ctx.Err() != nil {
-		c.Progress, c.Silent = nil, "it has not answered yet"
+		c.Progress, c.Silent = nil, "no response yet"
 	} else if err != nil {
 		c.Silent = err.Error()
 	}

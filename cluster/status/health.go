@@ -89,7 +89,7 @@ const Answers = 2 * time.Second
 // HealthOf asks the workers of a module that run, as long as the context lasts, and no longer than Answers.
 func HealthOf(ctx context.Context, c *client.Opened, m *conductor.Module) Health {
 	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, Available) {
-		return silent("none of its workers is available")
+		return silent("no worker is available")
 	}
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, Answers)
@@ -148,7 +148,7 @@ func healthIn(ctx context.Context, c *client.Opened, m *conductor.Module, began 
 }
 
 func noAnswer(began time.Time) string {
-	return fmt.Sprintf("no answer in %v", time.Since(began).Round(100*time.Millisecond))
+	return fmt.Sprintf("no response within %v", time.Since(began).Round(100*time.Millisecond))
 }
 
 // silent is what is known before the workers answer.
@@ -267,13 +267,13 @@ func missing(p *task.Program, workers []conductor.Worker, late map[int]bool, beg
 				m.Why += " (" + w.Reason + ")"
 			}
 		case len(silent[i]) == all[i] && all[i] > 0:
-			m.Why = "has given " + noAnswer(began)
+			m.Why = "sent " + noAnswer(began)
 		case len(silent[i]) > 0:
 			of := "task " + silent[i][0]
 			if n := len(silent[i]); n > 1 {
-				of = fmt.Sprintf("%d of its tasks, the first of which is %s", n, silent[i][0])
+				of = fmt.Sprintf("%d of its tasks, including task %s", n, silent[i][0])
 			}
-			m.Why, m.Partial = fmt.Sprintf("has given %s for %s", noAnswer(began), of), true
+			m.Why, m.Partial = fmt.Sprintf("sent %s for %s", noAnswer(began), of), true
 		default:
 			continue
 		}

@@ -14,11 +14,12 @@ func Frees(held []task.Busy) string {
 	}
 	var out []string
 	if others {
-		out = append(out, "If it never does, an update to a module that does without ends it, and keeps the data.")
+		out = append(out, "If the function never returns, deploy an update that fixes or removes it. The update unblocks "+
+			"the thread and keeps the data.")
 	}
 	if migrations {
-		out = append(out, "If that of a migration never does, mend it, leave the migration declared with its id, and update "+
-			"the module: it goes on with what is left.")
+		out = append(out, "If a migration function never returns, fix it, keep the migration and its ID, and deploy an "+
+			"update. The migration then resumes where it stopped.")
 	}
 	return strings.Join(out, " ")
 }

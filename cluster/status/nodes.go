@@ -26,7 +26,7 @@ func conducts(n api.Node) bool { return slices.Contains(n.Roles, "conductor") }
 func (all Nodes) Notes(n api.Node) string {
 	s := ""
 	if n.Leader {
-		s += ", leads"
+		s += ", leader"
 	}
 	if conducts(n) && !n.Voter && n.State == "alive" && all.votersKnown() {
 		s += ", not a voter"
@@ -47,13 +47,13 @@ func (all Nodes) MissingConductors() []string {
 		}
 		voters++
 		why := map[string]string{
-			"failed": "its node does not answer", "left": "its node has stopped", "leaving": "its node is stopping",
-			"missing": "its node has not been seen since this one started",
+			"failed": "its node is not responding", "left": "its node has stopped", "leaving": "its node is stopping",
+			"missing": "its node has not been seen since this node started",
 		}[n.State]
 		if n.State == "missing" && slices.ContainsFunc(all, func(o api.Node) bool {
 			return o.Name == n.Name && o.State == "alive"
 		}) {
-			why = "its node runs with a new data directory, and has no vote until a leader adds it"
+			why = "its node is running with a new data directory and cannot vote until a leader adds it"
 		}
 		if why != "" {
 			out = append(out, fmt.Sprintf("Conductor %s is missing: %s.", n.Name, why))
@@ -63,9 +63,9 @@ func (all Nodes) MissingConductors() []string {
 		return out
 	}
 	alive, quorum := voters-len(out), voters/2+1
-	s := fmt.Sprintf("Voters alive: %d of %d; a quorum is %d. Start what is missing", alive, voters, quorum)
+	s := fmt.Sprintf("%d of %d voters are alive, and a quorum requires %d. Start the missing nodes", alive, voters, quorum)
 	if alive < quorum {
-		return append(out, s+`. If a majority is lost permanently, see "ramaworkshop node recover --help".`)
+		return append(out, s+`. If a majority is permanently lost, see "ramaworkshop node recover --help".`)
 	}
-	return append(out, s+`, or remove a node that is lost permanently with "ramaworkshop node remove NAME".`)
+	return append(out, s+`, or remove a permanently lost node with "ramaworkshop node remove NAME".`)
 }

@@ -30,7 +30,7 @@ func Ready(s *conductor.State, module string) error {
 	}
 	if module != "" {
 		if idle(s.Modules[module]) {
-			return fmt.Errorf("no worker of a module %q runs", module)
+			return fmt.Errorf("module %q has no running workers", module)
 		}
 		return nil
 	}
@@ -45,7 +45,7 @@ func Ready(s *conductor.State, module string) error {
 		}
 	}
 	if down {
-		return errors.New("no worker of any module runs")
+		return errors.New("no module has a running worker")
 	}
 	return nil
 }

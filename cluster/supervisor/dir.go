@@ -21,7 +21,7 @@ func makeDir(dir string, sync func(dir string) error) error {
 	for range dirLevels {
 		dir = filepath.Dir(dir)
 		if err := sync(dir); err != nil {
-			return fmt.Errorf("its data directory cannot be made durable: %w", err)
+			return fmt.Errorf("cannot sync the worker's data directory: %w", err)
 		}
 	}
 	return nil

@@ -50,7 +50,7 @@ func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (ki
 			if missed >= suspect {
 				w.setUnresponsive(false)
 				log.aside("-- the process is responding again")
-				w.logger().Info("a worker is responding again")
+				w.logger().Info("worker is responding again")
 			}
 			missed, probing = 0, true
 		case !probing || beat.deaf.Load():
@@ -62,10 +62,10 @@ func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (ki
 		case suspect:
 			w.setUnresponsive(true)
 			log.aside(fmt.Sprintf("-- the process is not responding: %d heartbeats missed", missed))
-			w.logger().Warn("a worker is not responding", "missed heartbeats", missed)
+			w.logger().Warn("worker is not responding", "missed heartbeats", missed)
 		case limit:
 			log.aside("-- " + w.frozen())
-			w.logger().Error("killing an unresponsive worker to restart it", "after", cfg.FreezeLimit)
+			w.logger().Error("killing unresponsive worker to restart it", "after", cfg.FreezeLimit)
 			return true
 		}
 		select {
@@ -85,5 +85,5 @@ func (w *worker) setUnresponsive(is bool) {
 
 // frozen is why a process has ended that missed too many probes.
 func (w *worker) frozen() string {
-	return fmt.Sprintf("it did not respond for %v and was killed", w.s.cfg.FreezeLimit)
+	return fmt.Sprintf("the process did not respond for %v and was killed", w.s.cfg.FreezeLimit)
 }

@@ -81,11 +81,11 @@ func (w *worker) run() {
 	defer w.gone()
 	log, err := openLog(w.want.Log, w.s.cfg.LogLen)
 	if err != nil {
-		w.s.cfg.Log.Warn("a worker runs without a log", "module", w.want.Spec.Module, "reason", err)
+		w.s.cfg.Log.Warn("cannot open worker log; the worker runs without one", "module", w.want.Spec.Module, "reason", err)
 	}
 	defer log.close()
 	pause := time.Duration(0)
-	w.why = "it did not run any more when it was to leave"
+	w.why = "the worker was not running when it was asked to stop"
 	for !given(w.leave) && !given(w.kill) {
 		began := time.Now()
 		reason := w.once(log)
@@ -100,7 +100,7 @@ func (w *worker) run() {
 		}
 		pause = min(pause, w.s.cfg.LongestPause)
 		if !w.froze { // which is logged already
-			w.logger().Warn("a worker has ended by itself", "reason", reason, "starts again in", pause)
+			w.logger().Warn("worker exited unexpectedly", "reason", reason, "restart delay", pause)
 		}
 		w.set(func(s *Status) {
 			w.ends, w.fault = w.ends+1, reason
@@ -132,7 +132,7 @@ func (w *worker) gone() {
 }
 
 // itself is why a process has ended that nothing was wrong with.
-const itself = "it ended by itself"
+const itself = "the process exited with status 0"
 
 // once runs one process, and returns why it has ended.
 func (w *worker) once(log *logFile) (reason string) {
@@ -154,7 +154,7 @@ func (w *worker) once(log *logFile) (reason string) {
 		w.unresponsive = false
 		*s = Status{State: conductor.Starting, Incarnation: spec.Incarnation, Reason: s.Reason, Restarts: s.Restarts}
 	})
-	log.note("incarnation %d starts", spec.Incarnation)
+	log.note("starting incarnation %d", spec.Incarnation)
 
 	cmd := exec.Command(w.s.cfg.Command[0], w.s.cfg.Command[1:]...)
 	cmd.Env = append(os.Environ(), w.s.cfg.Env...)
@@ -168,7 +168,7 @@ func (w *worker) once(log *logFile) (reason string) {
 	out, printed := io.Pipe()
 	cmd.Stdout = printed
 	if err := w.s.starts.start(cmd); err != nil {
-		return fmt.Sprintf("it cannot be started: %v", err)
+		return fmt.Sprintf("cannot start the process: %v", err)
 	}
 	w.set(func(s *Status) {
 		s.PID = cmd.Process.Pid
@@ -182,7 +182,7 @@ func (w *worker) once(log *logFile) (reason string) {
 			now := time.Now()
 			p := &w.processes[len(w.processes)-1]
 			if p.Ended, p.Why = &now, reason; reason == itself && (given(w.leave) || given(w.kill)) {
-				p.Why = "it was told to end"
+				p.Why = "stopped by its node"
 			}
 		})
 	}()
@@ -212,7 +212,7 @@ func (w *worker) once(log *logFile) (reason string) {
 	around.Wait()
 	w.refuses = failed != ""
 	last := log.last()
-	log.note("incarnation %d has ended: %v", spec.Incarnation, cmd.ProcessState)
+	log.note("incarnation %d exited: %v", spec.Incarnation, cmd.ProcessState)
 	switch {
 	case failed != "":
 		return failed
@@ -222,7 +222,7 @@ func (w *worker) once(log *logFile) (reason string) {
 		return itself
 	}
 	if last != "" {
-		return fmt.Sprintf("%v; its last words: %s; more of them are in %s", err, last, w.want.Log)
+		return fmt.Sprintf("%v; last output: %s; full log: %s", err, last, w.want.Log)
 	}
 	return err.Error()
 }
@@ -251,15 +251,15 @@ func (w *worker) remark() string {
 	case w.unresponsive && w.s.cfg.FreezeLimit < 0:
 		return Unresponsive
 	case w.unresponsive:
-		return fmt.Sprintf("%s; its node restarts it after %v", Unresponsive, w.s.cfg.FreezeLimit)
+		return fmt.Sprintf("%s; its node will restart it after %v", Unresponsive, w.s.cfg.FreezeLimit)
 	case w.ends == 0:
 		return ""
 	case w.fault == w.frozen():
-		return "it has restarted: " + w.fault
+		return "restarted: " + w.fault
 	case w.ends == 1:
-		return "it ended by itself, and runs again: " + w.fault
+		return "restarted after an unexpected exit: " + w.fault
 	}
-	return fmt.Sprintf("it ended by itself %d times, and runs again: %s", w.ends, w.fault)
+	return fmt.Sprintf("restarted after %d unexpected exits, most recently: %s", w.ends, w.fault)
 }
 
 // command gives a process its orders as they come.
@@ -301,7 +301,7 @@ func (w *worker) end(cmd *exec.Cmd, ended <-chan struct{}) {
 		case <-w.kill:
 		case <-w.hurry:
 		case <-time.After(w.s.cfg.Patience):
-			w.s.cfg.Log.Warn("a worker takes too long to leave, and is ended", "module", w.want.Spec.Module,
+			w.s.cfg.Log.Warn("worker did not shut down in time; killing it", "module", w.want.Spec.Module,
 				"worker", w.want.Spec.Worker, "after", w.s.cfg.Patience)
 		}
 	}

@@ -20,10 +20,10 @@ const LongestProfile = time.Minute
 // CheckProfile says what is wrong with the wish for a profile.
 func CheckProfile(kind string, lasts time.Duration) error {
 	if !slices.Contains(Profiles, kind) {
-		return fmt.Errorf("there is no profile %q: there are %s", kind, strings.Join(Profiles, ", "))
+		return fmt.Errorf("unknown profile kind %q: expected one of %s", kind, strings.Join(Profiles, ", "))
 	}
 	if lasts < 0 || lasts > LongestProfile {
-		return fmt.Errorf("a profile lasts up to %v, not %v", LongestProfile, lasts)
+		return fmt.Errorf("the profile duration must be between 0 and %v, but got %v", LongestProfile, lasts)
 	}
 	return nil
 }
@@ -42,7 +42,7 @@ func Profile(ctx context.Context, kind string, lasts time.Duration) ([]byte, err
 		return b.Bytes(), err
 	}
 	if err := pprof.StartCPUProfile(&b); err != nil {
-		return nil, fmt.Errorf("somebody else makes a profile of this process just now: try it again when it is done (%w)",
+		return nil, fmt.Errorf("another CPU profile of this process is in progress: retry when it has finished (%w)",
 			err)
 	}
 	select {

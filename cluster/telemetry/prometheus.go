@@ -43,7 +43,7 @@ type Restarts struct {
 }
 
 var (
-	hasLeader      = desc("cluster_has_leader", "Whether this node knows a leader of the cluster.")
+	hasLeader      = desc("cluster_has_leader", "Whether this node knows of a cluster leader.")
 	isLeader       = desc("node_is_leader", "Whether this node is the leader of the cluster.")
 	liveNodes      = desc("cluster_live_nodes", "Nodes that this node sees as alive, including itself.")
 	workerRestarts = desc("worker_restarts_total", "Restarts of the worker after a crash or a freeze.", ofWorker...)
@@ -79,30 +79,36 @@ var (
 	ofDepot    = []string{"module", "worker", "depot"}
 	ofTopology = []string{"module", "worker", "topology"}
 
-	workerUp      = desc("worker_up", "Whether the worker answers.", ofWorker...)
-	workerRuns    = desc("worker_uptime_seconds", "How long the worker has run.", ofWorker...)
-	workerMemory  = desc("worker_memory_bytes", "Resident memory of the worker process.", ofWorker...)
-	workerDisk    = desc("worker_disk_bytes", "What the data of the worker takes on the disk.", ofWorker...)
-	workerTurns   = desc("worker_turn_seconds", "How long turns of threads ran dataflow.", ofWorker...)
-	workerStores  = desc("worker_store_seconds", "How long it took to store what a turn had written.", ofWorker...)
-	threadLate    = desc("thread_stuck", "Whether the thread is in a turn that does not end.", ofThread...)
-	threadRan     = desc("thread_run_seconds_total", "How long the thread ran dataflow.", ofThread...)
-	threadStored  = desc("thread_store_seconds_total", "How long the thread waited for storage.", ofThread...)
-	threadWaiting = desc("thread_waiting_messages", "Messages that have come and not run.", ofThread...)
-	taskEvents    = desc("task_events_total", "Messages that the task has run.", ofTask...)
-	taskRan       = desc("task_run_seconds_total", "How long the task ran.", ofTask...)
-	depotAppended = desc("depot_appended_records_total", "Records that were appended.", ofDepot...)
-	depotRecords  = desc("depot_records", "Records that are stored.", ofDepot...)
-	topoEvents    = desc("topology_events_total", "Events that the topology has run.", ofTopology...)
-	topoHops      = desc("topology_hops_total", "Messages that its events sent to tasks.", ofTopology...)
-	topoWrites    = desc("topology_writes_total", "Transforms of PStates.", ofTopology...)
-	topoRecords   = desc("topology_processed_records_total", "Records processed, or queries answered.", ofTopology...)
-	topoFailed    = desc("topology_failed_attempts_total", "Attempts that failed.", ofTopology...)
-	topoTook      = desc("topology_duration_seconds",
-		"From the beginning to the end of a record, a microbatch or a query.", ofTopology...)
-	topoBehind  = desc("topology_behind_records", "Records of depots that are not processed.", ofTopology...)
-	topoRunning = desc("topology_running_records", "Records or queries that have begun.", ofTopology...)
-	topoFailing = desc("topology_failing_records", "Records that are tried again.", ofTopology...)
+	workerUp     = desc("worker_up", "Whether the worker is responding.", ofWorker...)
+	workerRuns   = desc("worker_uptime_seconds", "Time since the worker process started.", ofWorker...)
+	workerMemory = desc("worker_memory_bytes", "Resident memory of the worker process.", ofWorker...)
+	workerDisk   = desc("worker_disk_bytes", "Disk space used by the worker's data.", ofWorker...)
+	workerTurns  = desc("worker_turn_seconds", "Time that a task thread spent running dataflow code, per turn (one "+
+		"group of events).", ofWorker...)
+	workerStores = desc("worker_store_seconds", "Time taken to store the writes of one turn of a task "+
+		"thread.", ofWorker...)
+	threadLate = desc("thread_stuck", "Whether the task thread is blocked in a long-running turn.", ofThread...)
+	threadRan  = desc("thread_run_seconds_total", "Total time that the task thread spent running dataflow "+
+		"code.", ofThread...)
+	threadStored = desc("thread_store_seconds_total", "Total time that the task thread spent waiting for "+
+		"storage.", ofThread...)
+	threadWaiting = desc("thread_waiting_messages", "Messages queued for the task thread.", ofThread...)
+	taskEvents    = desc("task_events_total", "Messages processed by the task.", ofTask...)
+	taskRan       = desc("task_run_seconds_total", "Total time that the task spent running.", ofTask...)
+	depotAppended = desc("depot_appended_records_total", "Records appended to the depot.", ofDepot...)
+	depotRecords  = desc("depot_records", "Records stored in the depot.", ofDepot...)
+	topoEvents    = desc("topology_events_total", "Events run by the topology.", ofTopology...)
+	topoHops      = desc("topology_hops_total", "Messages sent to tasks by the topology's events.", ofTopology...)
+	topoWrites    = desc("topology_writes_total", "PState transforms performed by the topology.", ofTopology...)
+	topoRecords   = desc("topology_processed_records_total", "Records processed, or queries answered, by the "+
+		"topology.", ofTopology...)
+	topoFailed = desc("topology_failed_attempts_total", "Failed processing attempts in the topology.", ofTopology...)
+	topoTook   = desc("topology_duration_seconds",
+		"Time taken to process one record, microbatch or query.", ofTopology...)
+	topoBehind = desc("topology_behind_records", "Topology lag: depot records that have not been processed "+
+		"yet.", ofTopology...)
+	topoRunning = desc("topology_running_records", "Records or queries in progress.", ofTopology...)
+	topoFailing = desc("topology_failing_records", "Records that have failed and are being retried.", ofTopology...)
 )
 
 // Describe implements prometheus.Collector: which there are depends on the modules.

@@ -108,13 +108,13 @@ func troubles(module string, of []Change) (out []Trouble) {
 		l := sum[OfWorker(module, w.Worker)].Load()
 		slow := func(format string, args ...any) {
 			out = append(out, Trouble{Module: module, Worker: w.Worker,
-				What: "its disk is slow: a write takes " + fmt.Sprintf(format, args...)})
+				What: "slow disk: a write takes " + fmt.Sprintf(format, args...)})
 		}
 		stores := slices.ContainsFunc(w.Threads, func(t task.Tally) bool { return t.Storing })
 		waits := min(1, l.Stored.Seconds()/max(1e-9, l.Time.Seconds()*l.Threads))
 		switch {
 		case l.Turns > 0 && waits > waitsMost && l.Stored/time.Duration(l.Turns) > slowDisk:
-			slow("%v, and the threads wait for that %.0f%% of their time",
+			slow("%v, and the threads spend %.0f%% of their time waiting for writes",
 				(l.Stored / time.Duration(l.Turns)).Round(time.Millisecond), 100*waits)
 		case stores:
 			slow("more than %v", answers)
@@ -129,7 +129,7 @@ func troubles(module string, of []Change) (out []Trouble) {
 	}
 	if at, share := busiest(of, sum[OfTasks(module)]); at >= 0 {
 		out = append(out, Trouble{Module: module, Worker: -1,
-			What: fmt.Sprintf("task %d has %.0f%% of the work now", at, 100*share)})
+			What: fmt.Sprintf("hot partition: task %d is doing %.0f%% of the work", at, 100*share)})
 	}
 	return out
 }
@@ -142,7 +142,7 @@ func Blocked(t task.Tally) bool { return t.Late && !t.Storing && t.For >= endles
 
 // held says what holds a thread that does not answer.
 func held(t task.Tally) string {
-	what := fmt.Sprintf("an event takes more than %v", answers)
+	what := fmt.Sprintf("an event has been running for more than %v", answers)
 	if t.For >= endless {
 		what = fmt.Sprintf("a Go function has not returned for %v", t.For.Round(time.Second))
 	}
@@ -150,7 +150,7 @@ func held(t task.Tally) string {
 	if t.Doing != nil { // workers of an earlier release do not tell it
 		where = t.Doing.String()
 	}
-	return fmt.Sprintf("%s, and everything else on its thread waits (%s)", what, where)
+	return fmt.Sprintf("%s and is blocking its task thread (%s)", what, where)
 }
 
 // busiest is the task that has far more events than others, and far more work, with its share of that; -1 for none. A
@@ -180,22 +180,23 @@ func wrong(w Work, kind string, known bool) string {
 	switch {
 	case kind != Stream || w.Failing == 0:
 	case w.Failing == 1:
-		out = append(out, "1 record fails, and is tried again")
+		out = append(out, "1 record is failing and being retried")
 	default:
-		out = append(out, fmt.Sprintf("%.0f records fail, and are tried again", w.Failing))
+		out = append(out, fmt.Sprintf("%.0f records are failing and being retried", w.Failing))
 	}
 	if kind == Microbatch && w.Failing > 0 {
-		out = append(out, "its microbatches fail, and are tried again")
+		out = append(out, "microbatches are failing and being retried")
 	}
 	rate := float64(w.Records) / max(1e-9, w.Time.Seconds())
 	switch {
 	case !known || w.Behind < 100 || w.Behind < rate*lags.Seconds():
 	case rate < 0.1 && kind == Microbatch:
-		out = append(out, fmt.Sprintf("%.0f records wait, and none is processed: it may be paused", w.Behind))
+		out = append(out, fmt.Sprintf("a backlog of %.0f records is not being processed; the topology may be "+
+			"paused", w.Behind))
 	case rate < 0.1:
-		out = append(out, fmt.Sprintf("%.0f records wait, and none is processed", w.Behind))
+		out = append(out, fmt.Sprintf("a backlog of %.0f records is not being processed", w.Behind))
 	default:
-		out = append(out, fmt.Sprintf("%.0f records wait, which takes %v", w.Behind,
+		out = append(out, fmt.Sprintf("a backlog of %.0f records will take about %v to process", w.Behind,
 			time.Duration(w.Behind/rate*float64(time.Second)).Round(time.Second)))
 	}
 	return strings.Join(out, "; ")

@@ -46,7 +46,7 @@ func (w *Worker) copy(l *link.Link, tasks []int) (link.Handler, error) {
 		defer close(c.done)
 		defer c.Close()
 		if err := c.send(w.alive, l); err != nil && w.alive.Err() == nil {
-			w.cfg.Report(fmt.Errorf("the data of module %s is not copied any more: %w", w.module, err))
+			w.cfg.Report(fmt.Errorf("stopped copying the data of module %s: %w", w.module, err))
 		}
 		w.mu.Lock()
 		delete(w.copies, c)
@@ -152,7 +152,7 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 	}
 	for had := range wanted {
 		if place.Instance != from.Instance || had >= len(place.Workers) || place.Workers[had].Address == "" {
-			return fmt.Errorf("worker %d, which has a part of the data, does not run", had)
+			return fmt.Errorf("worker %d holds part of the data but is not running", had)
 		}
 	}
 	if err := os.RemoveAll(cfg.Dir); err != nil { // what another attempt has left
@@ -238,7 +238,7 @@ func (f *fetching) count(n *int, then func()) {
 // Gone implements link.Handler.
 func (f *source) Gone(_ *link.Link, why error) {
 	if !f.done {
-		f.end(fmt.Errorf("a worker that has the data is gone: %w", why))
+		f.end(fmt.Errorf("lost the connection to a worker that holds the data: %w", why))
 	}
 }
 

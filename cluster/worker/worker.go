@@ -163,14 +163,15 @@ func (w *Worker) Host() *link.Host { return w.host }
 func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 	var hi client.Greeting
 	if err := json.Unmarshal(greeting, &hi); err != nil {
-		return nil, fmt.Errorf("the greeting is not one for a worker: %w", err)
+		return nil, fmt.Errorf("invalid worker handshake: %w", err)
 	}
 	if hi.Wire != task.WireVersion {
-		return nil, fmt.Errorf("it speaks version %d of what workers understand, and this one version %d: use the same "+
-			"version of ramaworkshop on both sides", hi.Wire, task.WireVersion)
+		return nil, fmt.Errorf("the caller uses version %d of the worker protocol, but this worker uses version %d: run "+
+			"the same release of ramaworkshop on both sides", hi.Wire, task.WireVersion)
 	}
 	if hi.Module != w.module || hi.Instance != w.cfg.Instance {
-		return nil, fmt.Errorf("here runs module %s, instance %d, and not module %s, instance %d", w.module, w.cfg.Instance,
+		return nil, fmt.Errorf("this worker runs module %s (instance %d), not module %s (instance "+
+			"%d)", w.module, w.cfg.Instance,
 			hi.Module, hi.Instance)
 	}
 	if hi.Kept {
@@ -211,10 +212,11 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 	i := *hi.Worker
 	switch {
 	case i < 0 || i >= len(w.peers) || w.peers[i] == nil:
-		return nil, fmt.Errorf("it says that it is worker %d, and this is worker %d of %d", i, w.cfg.Worker, w.cfg.Workers)
+		return nil, fmt.Errorf("unexpected connection from worker %d: this is worker %d of "+
+			"%d", i, w.cfg.Worker, w.cfg.Workers)
 	case hi.Sum != w.sum:
-		return nil, fmt.Errorf("module %s is another program in worker %d than in worker %d, though its source is the same: "+
-			"declare its objects in an order that does not change, and not in a loop over a Go map", w.module, i, w.cfg.Worker)
+		return nil, fmt.Errorf("module %s has different definitions in worker %d and worker %d, although the source is the "+
+			"same: declare its objects in a deterministic order, not in a loop over a Go map", w.module, i, w.cfg.Worker)
 	}
 	return &caller{w, w.peers[i].conn}, nil
 }

@@ -41,7 +41,7 @@ type Exporter struct {
 }
 
 // ErrProtocol is that of a protocol which is not spoken here.
-var ErrProtocol = errors.New("traces are sent over HTTP")
+var ErrProtocol = errors.New("traces can be exported only over HTTP")
 
 // Start returns nil when the environment names no collector. What goes wrong later is told to report, and the same not
 // twice in a row.
@@ -50,8 +50,8 @@ func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error
 		return nil, nil
 	}
 	if p := either("PROTOCOL"); strings.EqualFold(p, "grpc") {
-		return nil, fmt.Errorf("%w, and OTEL_EXPORTER_OTLP_PROTOCOL says %s: set it to http/protobuf, and the endpoint to "+
-			"the collector's port for that, which is mostly 4318", ErrProtocol, p)
+		return nil, fmt.Errorf("%w, but OTEL_EXPORTER_OTLP_PROTOCOL is %s: set it to http/protobuf, and set the endpoint "+
+			"to the collector's HTTP port (usually 4318)", ErrProtocol, p)
 	}
 	out, err := otlptracehttp.New(ctx)
 	if err != nil {
@@ -105,7 +105,7 @@ func (o *once) Handle(err error) {
 	o.last = err.Error()
 	o.mu.Unlock()
 	if !same {
-		o.report(fmt.Errorf("send traces: %w", err))
+		o.report(fmt.Errorf("export traces: %w", err))
 	}
 }
 
