@@ -181,7 +181,7 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		return err
 	}
 	defer back()
-	fmt.Fprintln(r.out, `Tab completes, Ctrl+C interrupts, Ctrl+D exits. Enter "step" to step through the last call.`)
+	fmt.Fprintln(r.out, "Tab completes, Ctrl+C interrupts, Ctrl+D exits.\nEnter \"step\" to step through the last call.")
 	last := ""
 	for {
 		text, err := p.Read(ctx)
