@@ -9,9 +9,9 @@ import (
 )
 
 // notDropped is the finding of a count that is right until a microbatch fails.
-const notDropped = "A microbatch failed, and was tried again. What it had written to the PStates of its topology was " +
-	"dropped by then, and still a count is another one than without the failure. Variables of Go and PStates of other " +
-	"topologies are not taken back when a microbatch fails: a count that goes by them is not exact."
+const notDropped = "A count is wrong after a microbatch failed and was retried. A failure rolls back the topology's " +
+	"own PStates, but not Go variables or the PStates of other topologies. A count that depends on those is not " +
+	"exactly-once."
 
 // invokedInside is the first hop of an Invoke that stands below another one, in the microbatches behind an event of the
 // journal. An Invoke goes to each task once, and one below it for each record.

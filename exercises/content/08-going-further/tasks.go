@@ -7,7 +7,7 @@ import "fmt"
 // onTasks says on how many tasks a module runs.
 func onTasks(n int) string {
 	if n == 1 {
-		return "where everything is on one task"
+		return "on a single task"
 	}
 	return fmt.Sprintf("on %d tasks", n)
 }

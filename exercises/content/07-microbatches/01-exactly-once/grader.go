@@ -43,11 +43,11 @@ func Grade(t *grade.T) {
 		return
 	}
 	batched := r.batched()
-	t.Check("it is a microbatch topology", func(k *grade.C) {
+	t.Check("count is a microbatch topology", func(k *grade.C) {
 		if !batched {
-			k.Fail("still-a-stream", "Every count is exact here. But count is a stream topology still, and what that does to "+
-				"a record is exact only where it is a single event: so one task has to do all the work. A microbatch topology is "+
-				"exact over all tasks. topologies.Microbatch makes one.")
+			k.Fail("still-a-stream", "All counts are exact, but count is still a stream topology. A stream topology is exact "+
+				"only if each record is handled in a single event, which forces one task to do all the work. A microbatch "+
+				"topology is exact across all tasks. Create one with topologies.Microbatch.")
 		}
 	})
 	if batched {
@@ -57,17 +57,17 @@ func Grade(t *grade.T) {
 
 // ask asks a question when all else is right.
 func ask(t *grade.T) {
-	t.Check("you know what is exact", func(k *grade.C) {
+	t.Check("the answer to Mails is correct", func(k *grade.C) {
 		k.Choose("Mails", Mails, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "Both counts are exact. One question is left: Mails is not set yet."},
+				Why: "Both counts are exact. Now answer the question by setting Mails."},
 			{Name: "Once", Text: Once, Code: "mail-once",
-				Why: "What is exact are the PStates of the topology: what a failed attempt has written there is dropped. " +
-					"An e-mail that has left cannot be dropped."},
+				Why: "The exactly-once guarantee covers only the topology's PStates, where the writes of a failed attempt are " +
+					"rolled back. An email that has been sent cannot be rolled back."},
 			{Name: "OnceOrMore", Text: OnceOrMore},
 			{Name: "Never", Text: Never, Code: "mail-never",
-				Why: "What the failed attempt has written to PStates is gone. But the e-mail had left by then, or leaves " +
-					"with the attempt that succeeds."},
+				Why: "The failed attempt's PState writes are rolled back. But the email was either sent before the failure or is " +
+					"sent by the attempt that succeeds."},
 		})
 	})
 }
@@ -150,9 +150,9 @@ func (r *radio) play(stop int, ps ...Play) {
 
 // look holds all counts against what was played.
 func (r *radio) look(stopped bool) {
-	name, when := "every play counts once", "After %d plays"
+	name, when := "each play is counted once", "After playing %d of the test songs"
 	if stopped {
-		name, when = name+", when a machine stops", when+", and a machine that stopped between two events"
+		name, when = name+", even after a crash", when+" with a crash between two events"
 	}
 	for _, pstate := range []string{"$$songs", "$$listeners"} {
 		for _, key := range []string{"Waterloo", "Yesterday", "Hallelujah", "alice", "bob", "carol", "dave"} {
@@ -171,14 +171,14 @@ func (r *radio) look(stopped bool) {
 			case stopped:
 				r.afterStop(int(n) > want)
 			case r.anew:
-				r.t.Diagnose("stays-in-go", "This is a new cluster, on which only %q was played, once. On the one before it every "+
-					"count was right, and here it is %v. PStates begin anew with a cluster; a variable of Go goes on, and it does "+
-					"so when a microbatch fails, too. What is counted belongs into PStates alone.", plays[0].Song, got)
+				r.t.Diagnose("stays-in-go", "%q was played once on a new cluster, but a count is %v. All counts were correct on "+
+					"the previous cluster. A new cluster starts with empty PStates, but Go variables keep their values, as they "+
+					"also do when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
 			default:
 				r.miscounted(pstate, key, int(n), want)
 			}
 			r.t.Check(name, func(k *grade.C) {
-				k.Equal(got, want, when+", %q has another number in %s than there were plays of it.", r.all, key, pstate)
+				k.Equal(got, want, when+", the count for %q in %s does not match its number of plays.", r.all, key, pstate)
 			})
 			return
 		}
@@ -194,17 +194,17 @@ func (r *radio) kind() {
 	case r.failed:
 		return
 	case !r.batched() && late:
-		code, text = "renamed", "There is a microbatch topology, and it is not called count any more. A topology is known "+
-			"by its name: who waits for it asks for it, and after an update its PStates are found by it."
+		code, text = "renamed", "The microbatch topology must still be named count. A topology is identified by its name: "+
+			"clients use the name to wait for it, and a module update uses the name to find its PStates."
 	case r.batched() && !(r.late["$$songs"] && r.late["$$listeners"]):
-		code, text = "half-a-stream", "One of the two counts is made by a stream topology still. When a machine stops after "+
-			"the count, and before anybody has heard of it, the play is counted again. Both counts belong into the microbatch "+
-			"topology."
+		code, text = "half-a-stream", "A stream topology still maintains one of the two counts. If a machine crashes after "+
+			"the count is committed but before it is acknowledged, the play is counted again. Move both counts into the "+
+			"microbatch topology."
 	default:
 		return
 	}
 	r.failed = true
-	r.t.Check("count is a microbatch topology, and has both counts", func(k *grade.C) { k.Fail(code, "%s", text) })
+	r.t.Check("the microbatch topology count maintains both counts", func(k *grade.C) { k.Fail(code, "%s", text) })
 }
 
 // afterStop says why a count is wrong that is right when nothing fails.
@@ -213,15 +213,14 @@ func (r *radio) afterStop(more bool) {
 	case r.batched():
 		r.t.Diagnose("not-dropped", "%s", notDropped)
 	case more:
-		r.t.Diagnose("counted-again", "A machine stopped between two events of a play. What the first one had counted was "+
-			"committed by then; the play was tried again from its beginning, and counted again. In a stream topology that can "+
-			"always happen, whatever the order and the way of trying again. A microbatch that fails leaves nothing behind: it "+
-			"is tried again from the state before it.")
+		r.t.Diagnose("counted-again", "A play was counted twice after a machine crashed between two of its events. The "+
+			"first event was already committed, and the retry started from the beginning. This can happen in any stream "+
+			"topology, regardless of the statement order and the retry mode. A failed microbatch is rolled back completely, "+
+			"so its retry starts from the previous state.")
 	default:
-		r.t.Diagnose("dropped", "A machine stopped between two events of a play, and the play is missing in a count. Either "+
-			"it was not tried again, as with NoRetry; or what the first attempt had left behind kept the second one from "+
-			"counting. In a stream topology each event is committed by itself. A microbatch that fails leaves nothing behind, "+
-			"and is tried again.")
+		r.t.Diagnose("dropped", "A play is missing from a count after a machine crashed between two of its events. Either "+
+			"the record was not retried (as with NoRetry), or data from the first attempt made the retry skip the count. A "+
+			"stream topology commits each event separately. A failed microbatch is rolled back completely and then retried.")
 	}
 }
 
@@ -243,39 +242,39 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 		}
 	}
 	if len(ws) == 0 {
-		r.t.Diagnose("not-counted", "Nothing counts %q in %s.", key, pstate)
+		r.t.Diagnose("not-counted", "No count for %q was written to %s.", key, pstate)
 		return
 	}
 	if at, event := invokedInside(r.t, 0, r.loads); event > 0 {
-		r.t.DiagnoseAt(at, event, "invoked-inside", "There were %d plays of %q, and %s has %d. What follows Invoke runs for "+
-			"each play; a second Invoke below it goes through all plays again, for each of them. One Invoke is enough: its "+
-			"Out(Keys(\"*song\", \"*listener\")) binds both.", want, key, pstate, got)
+		r.t.DiagnoseAt(at, event, "invoked-inside", "Expected %d plays of %q, but %s has %d. The statements after Invoke "+
+			"run once per play, so a second Invoke acts as a nested loop over all plays. Use a single Invoke: "+
+			`Out(Keys("*song", "*listener")) binds both variables.`, want, key, pstate, got)
 		return
 	}
 	for _, w := range ws {
 		before, _ := w.Old.(int64)
 		after, _ := w.New.(int64)
 		if got < want && before > 1 && after <= before {
-			r.t.DiagnoseAt(w.At, w.Event, "replaced", "%q had %d plays in %s, and when more came, %d was written in their "+
-				"place. What is new has to be added to what is there: NilToVal(0), Term(ops.Plus, ...).", key, before, pstate,
+			r.t.DiagnoseAt(w.At, w.Event, "replaced", "%q had %d plays in %s, and later plays overwrote that count with %d. "+
+				"Add new plays to the existing count: NilToVal(0), Term(ops.Plus, ...).", key, before, pstate,
 				after)
 			return
 		}
 		if got < want && w.Old != nil && after <= before || got == 1 {
-			r.t.DiagnoseAt(w.At, w.Event, "not-added-up", "There were %d plays of %q, and %s has %d: what comes later does not "+
-				"add to what is there. NilToVal(0), Term(ops.Inc) at the end of the path does.", want, key, pstate, got)
+			r.t.DiagnoseAt(w.At, w.Event, "not-added-up", "Expected %d plays of %q, but %s has %d. Later plays are not added "+
+				"to the existing count. End the path with NilToVal(0), Term(ops.Inc).", want, key, pstate, got)
 			return
 		}
 	}
 	first, _ := ws[0].New.(int64)
 	switch {
 	case len(ws) == want && first != 1:
-		r.t.DiagnoseAt(ws[0].At, ws[0].Event, "another-step", "Before the first play of %q there is nothing in %s, and "+
-			"after it there is %d. Each play is to count 1: NilToVal(0), Term(ops.Inc).", key, pstate, first)
+		r.t.DiagnoseAt(ws[0].At, ws[0].Event, "another-step", "After the first play of %q, its count in %s is %d instead "+
+			"of 1. Each play must add 1: NilToVal(0), Term(ops.Inc).", key, pstate, first)
 	case r.onceForEachPair():
-		r.t.Diagnose("same-play-again", "Bob has heard Waterloo twice, and one of the two plays is missing. You cannot tell "+
-			"by its content whether a record has come again: two plays may be the same. A microbatch topology knows which "+
-			"records it has counted.")
+		r.t.Diagnose("same-play-again", "Bob played Waterloo twice, but only one of those plays was counted. You cannot "+
+			"detect a retry from a record's content, because two separate plays can be identical. A microbatch topology "+
+			"already tracks which records it has processed.")
 	}
 }
 
@@ -309,20 +308,20 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 	}
 	for _, h := range r.t.Hops() {
 		if h.Event < invoke.Event && h.At != invoke.At {
-			r.t.DiagnoseAt(h.At, h.Event, "hop-before-invoke", "%q is counted on task %d, and clients ask another one. There "+
-				"is a partitioner, above Invoke. But Invoke goes on where each record is, wherever it was called: what is to "+
-				"happen to a play stands below.", key, w.Task)
+			r.t.DiagnoseAt(h.At, h.Event, "hop-before-invoke", "%q is counted on task %d, but clients read it from another "+
+				"task. The partitioner before Invoke has no effect, because Invoke always emits each record on the task that "+
+				"stores it. Put the per-play statements after Invoke.", key, w.Task)
 			return
 		}
 	}
 	if pstate == "$$listeners" {
-		r.t.DiagnoseAt(w.At, w.Event, "listener-elsewhere", "%q is counted on task %d, to which the song hashes. Clients "+
-			"ask the task of the listener: HashPartition(\"*listener\") goes there.", key, w.Task)
+		r.t.DiagnoseAt(w.At, w.Event, "listener-elsewhere", "%q is counted on task %d, the song's task, but clients read "+
+			`it from the listener's task. Hop there with HashPartition("*listener").`, key, w.Task)
 		return
 	}
-	r.t.DiagnoseAt(w.At, w.Event, "where-they-landed", "%q is counted on task %d, where a play of it landed, and clients "+
-		"ask the task that it hashes to. In a microbatch topology, too, each count is made on the task of its key: the two "+
-		"partitioners stay.",
+	r.t.DiagnoseAt(w.At, w.Event, "where-they-landed", "%q is counted on task %d, where the record was appended, but "+
+		"clients read it from the task that the key hashes to. A microbatch topology must also write each count on its "+
+		"key's task, so keep both partitioners.",
 		key, w.Task)
 }
 
@@ -331,21 +330,21 @@ func (r *radio) refused(err error) {
 	text := err.Error()
 	switch {
 	case strings.Contains(text, "a microbatch is not one record"):
-		r.t.Diagnose("bound-to-a-record", "The source of a microbatch topology does not run for each play, but once for all "+
-			"that have come: what it is bound to is no play, but a way to go through them. Its name begins with %%: "+
-			"\"%%plays\". Invoke(\"%%plays\") then goes on once for each play.")
+		r.t.Diagnose("bound-to-a-record", "A microbatch source runs once per microbatch, so it binds the whole set of "+
+			`records instead of one play. Use a variable that starts with %%, such as "%%plays". Invoke("%%plays") then `+
+			"emits each play.")
 	case strings.Contains(text, "emits one record at a time"):
-		r.t.Diagnose("two-outs", "Invoke emits a play, which is one value, and here are two names for it. Keys takes it "+
-			"apart: Out(Keys(\"*song\", \"*listener\")).")
+		r.t.Diagnose("two-outs", "Invoke emits one value per play, but Out lists two variables. Destructure the play with "+
+			`Keys: Out(Keys("*song", "*listener")).`)
 	case strings.Contains(text, "AckReturn answers"):
-		r.t.Diagnose("answers-nobody", "AckReturn answers whoever appended a record. But a microbatch runs later, for many "+
-			"records at once, and nobody waits for it: an append returns as soon as the record is stored.")
+		r.t.Diagnose("answers-nobody", "A microbatch topology cannot use AckReturn. The append returns as soon as the "+
+			"record is stored, and the microbatch runs later, so no client is waiting for a response.")
 	case strings.Contains(text, "only the topology that declares"):
-		r.t.Diagnose("both-write", "The stream topology is still there, beside the new one. A PState has one topology that "+
-			"writes it: the microbatch topology takes the place of the other one, and declares the PStates itself.")
+		r.t.Diagnose("both-write", "The module has both the old stream topology and the new microbatch topology. Only a "+
+			"PState's owner can write to it. Remove the stream topology, and declare the PStates in the microbatch topology.")
 	case strings.Contains(text, "*song is not bound"):
-		r.t.Diagnose("not-invoked", "*song is not bound: the source of a microbatch topology runs once for all plays, and "+
-			"%%plays stands for all of them. Invoke(\"%%plays\").Out(Keys(\"*song\", \"*listener\")) goes on once for each, "+
-			"and takes it apart.")
+		r.t.Diagnose("not-invoked", "*song is not bound. A microbatch source runs once per microbatch, and %%plays "+
+			`represents all of its records. Use Invoke("%%plays").Out(Keys("*song", "*listener")) to emit and destructure `+
+			"each play.")
 	}
 }

@@ -53,18 +53,17 @@ func ask(t *grade.T, leavesEmpty bool) {
 	noVan := grade.Choice{Name: "NoVan", Text: NoVan}
 	if leavesEmpty {
 		noVan.Code = "no-empty-van"
-		noVan.Why = "When nothing has come for a minute, there is a microbatch without records. What stands above Invoke " +
-			"runs then, too, and in your module that makes the entry of a van."
+		noVan.Why = "If no record arrives for a minute, the topology runs an empty microbatch. The statements before " +
+			"Invoke still run, and in your module they create an entry for a van."
 	}
-	t.Check("you know what runs without parcels", func(k *grade.C) {
+	t.Check("the answer to WithoutParcels is correct", func(k *grade.C) {
 		k.Choose("WithoutParcels", WithoutParcels, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "Vans and parcels are right. One question is left: WithoutParcels is not set yet."},
+				Why: "The vans and parcels are correct. Now answer the question by setting WithoutParcels."},
 			noVan,
 			{Name: "EmptyVans", Text: EmptyVans},
 			{Name: "Fails", Text: Fails, Code: "empty-van-fails",
-				Why: "A microbatch without records is no mistake: Invoke goes on for none, and what stands above it runs " +
-					"as always."},
+				Why: "An empty microbatch is not an error. The statements before Invoke run as usual, and Invoke emits nothing."},
 		})
 	})
 }
@@ -84,8 +83,8 @@ func launch(t *grade.T) *office {
 	o := &office{t: t, c: t.Cluster()}
 	err := o.c.Launch(t.Context(), Parcels, Launch{Tasks: tasks, Threads: 2})
 	if err != nil && strings.Contains(err.Error(), "*id is not bound") {
-		t.Diagnose("above-invoke", "*id is not bound: above Invoke there is no parcel yet, only the van. Invoke binds the "+
-			"id, and goes on once for each parcel; what is to happen to parcels stands below.")
+		t.Diagnose("above-invoke", "*id is not bound before Invoke, because that part runs once per van and has no access "+
+			"to the parcels. Invoke emits each parcel and binds its ID, so put the per-parcel statements after it.")
 	}
 	t.NoError("the module launches", err)
 	return o
@@ -95,12 +94,12 @@ func launch(t *grade.T) *office {
 func (o *office) send(stop int, load []string) {
 	ctx := o.t.Context()
 	o.t.Pass(time.Second) // so that no van leaves when the module is defined, or with the one before it
-	o.t.NoError("the vans can be paused", o.c.PauseMicrobatch(ctx, "Parcels", "vans"))
+	o.t.NoError("the topology can be paused", o.c.PauseMicrobatch(ctx, "Parcels", "vans"))
 	info, err := o.c.MicrobatchInfo(ctx, "Parcels", "vans")
-	o.t.NoError("the vans can be paused", err)
+	o.t.NoError("the topology can be paused", err)
 	for _, id := range load {
 		_, err := o.c.Depot("Parcels", "*parcels").Append(ctx, Parcel{id, "Bergen"})
-		o.t.NoError("parcels are taken", err)
+		o.t.NoError("parcels can be appended", err)
 	}
 	if hops := o.t.Hops(); len(hops) > 0 {
 		o.begun = hops[len(hops)-1].Event
@@ -111,7 +110,7 @@ func (o *office) send(stop int, load []string) {
 		err = errors.Join(o.c.ResumeMicrobatch(ctx, "Parcels", "vans"),
 			o.c.WaitForMicrobatch(ctx, "Parcels", "vans", processed))
 	}
-	what := fmt.Sprintf("%d parcels came, and microbatch %d took them", len(load), info.ID+1)
+	what := fmt.Sprintf("Microbatch %[2]d processed a load of size %[1]d", len(load), info.ID+1)
 	from := NowMillis()
 	if o.slow {
 		o.t.Slow(10 * time.Second)
@@ -119,13 +118,13 @@ func (o *office) send(stop int, load []string) {
 	if stop == 0 {
 		leave()
 	} else if o.again = o.t.Interrupted(stop, leave); o.again {
-		what += ", in its second attempt, as a machine had stopped"
+		what += " (on a retry after a crash)"
 	}
 	o.t.Slow(0)
 	if err != nil {
 		o.fails(err)
 	}
-	o.t.NoError("the van leaves", err)
+	o.t.NoError("the microbatch completes", err)
 	o.look(what, load, info.ID+1, from, NowMillis())
 }
 
@@ -139,15 +138,15 @@ func (o *office) look(what string, load []string, van, from, to int64) {
 		}
 		o.failed = true
 		o.lost(id, got, van)
-		o.t.Check("each parcel has its van", func(k *grade.C) {
+		o.t.Check("each parcel is assigned to its van", func(k *grade.C) {
 			if got == nil {
-				k.Equal(got, van, "%s. But $$parcels has no van for %q.", what, id)
+				k.Equal(got, van, "%s, but $$parcels has no van for %q.", what, id)
 			}
-			k.Equal(got, van, "%s. But $$parcels has another van for %q.", what, id)
+			k.Equal(got, van, "%s, but $$parcels has the wrong van for %q.", what, id)
 		})
 		return
 	}
-	o.t.Check("each parcel has its van", func(*grade.C) {})
+	o.t.Check("each parcel is assigned to its van", func(*grade.C) {})
 
 	left, err := o.c.PState("Parcels", "$$vans").SelectOne(o.t.Context(), Key(van, "leftAtMillis"))
 	o.t.NoError("$$vans can be read", err)
@@ -158,18 +157,18 @@ func (o *office) look(what string, load []string, van, from, to int64) {
 		o.failed = true
 		o.miscounted(left, parcels, len(load), made, counted)
 	}
-	o.t.Check("each van has its parcels", func(k *grade.C) {
-		k.Equal(parcels, len(load), "%s. But $$vans has another number of parcels for that van.", what)
+	o.t.Check("each van has the correct parcel count", func(k *grade.C) {
+		k.Equal(parcels, len(load), "%s, but $$vans has a different parcel count for that van.", what)
 	})
-	o.t.Check("each van has left", func(k *grade.C) {
-		k.True(left != nil, "%s. But $$vans does not say when it left.", what)
+	o.t.Check("each van has a departure time", func(k *grade.C) {
+		k.True(left != nil, "%s, but $$vans has no departure time for that van.", what)
 		if at, _ := left.(int64); left != nil && (at < from || at > to) {
 			o.failed = true
 			o.anotherTime(k, at, from, made)
 		} else if w := o.laterTime(append(made, counted...)); w.Event > 0 && !o.again {
 			o.failed = true
-			k.FailAt(w.At, w.Event, "time-for-each-parcel", "\"leftAtMillis\" is written for each parcel, and so it changes "+
-				"until the last one is counted. A van leaves once: what belongs to it stands above Invoke.")
+			k.FailAt(w.At, w.Event, "time-for-each-parcel", `"leftAtMillis" is written once per parcel, so it keeps changing `+
+				"until the last parcel is counted. A van leaves only once: write its departure time before Invoke.")
 		}
 	})
 }
@@ -181,12 +180,13 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 		place, event = made[0].At, made[0].Event
 	}
 	if at < now/2 {
-		k.FailAt(place, event, "no-time", "\"leftAtMillis\" is %d, and the van left at %d, in milliseconds since 1970. That "+
-			"is ops.NowMillis().", at, now)
+		k.FailAt(place, event, "no-time", `"leftAtMillis" is %d, but the van left at %d (milliseconds since 1970). Use `+
+			"ops.NowMillis().", at, now)
 		return
 	}
-	k.FailAt(place, event, "time-of-definition", "\"leftAtMillis\" is %d, and the van left at %d. A function of Go, such "+
-		"as NowMillis(), is called once, while the module is defined. ops.NowMillis() is the time when the statement runs.",
+	k.FailAt(place, event, "time-of-definition", `"leftAtMillis" is %d, but the van left at %d. A Go function such as `+
+		"NowMillis() is called only once, when the module is defined. Use ops.NowMillis(), which returns the current time "+
+		"whenever the statement runs.",
 		at, now)
 }
 
@@ -230,17 +230,18 @@ func (o *office) lost(id string, got any, van int64) {
 		rs := o.t.Records("*parcels")
 		switch {
 		case w.Task == home:
-			o.t.DiagnoseAt(w.At, w.Event, "own-number", "The van is known as %v, and it is to have the number of its "+
-				"microbatch, which is %d. A number that Go counts is another one when a microbatch is tried again, or the program "+
-				"started; ops.CurrentMicrobatchID is always the same for the same parcels.", got, van)
+			o.t.DiagnoseAt(w.At, w.Event, "own-number", "The van's number is %v, but it must be the microbatch ID, %d. A Go "+
+				"counter gives a different number after a retry or a restart. ops.CurrentMicrobatchID always returns the same "+
+				"ID for the same parcels.", got, van)
 		case rs[len(rs)-1].Why == "Random":
-			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "The van of %q is written on task %d, and clients ask task "+
-				"%d, to which the id hashes. Invoke goes on where the parcel landed, and with Random that is anywhere.",
+			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "The van for %q is written on task %d, but clients read "+
+				"it from task %d, which the ID hashes to. Invoke emits each parcel on the task that stores it, and with Random "+
+				"that can be any task.",
 				id, w.Task, home)
 		default:
-			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "The van of %q is written on task %d, and clients ask task %d, "+
-				"to which the id hashes. Right below Invoke the event is there. After GlobalPartition it is not any more: what "+
-				"belongs to the parcel comes first.", id, w.Task, home)
+			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "The van for %q is written on task %d, but clients read it from "+
+				"task %d, which the ID hashes to. Invoke emits on the parcel's task, and GlobalPartition leaves that task. "+
+				"Write to $$parcels before GlobalPartition.", id, w.Task, home)
 		}
 		return
 	}
@@ -250,9 +251,9 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	n, _ := parcels.(int64)
 	all, _ := o.t.Partitions("Parcels", "$$vans")[0].(map[any]any)
 	if left == nil && parcels == nil && len(made) > 0 && len(all) > 0 {
-		o.t.DiagnoseAt(made[0].At, made[0].Event, "not-global", "The van is in $$vans on task 0, and clients ask the task "+
-			"that its number hashes to: $$vans is not Global any more. What is written once for each microbatch is written on "+
-			"task 0, and a Global PState has its only partition there.")
+		o.t.DiagnoseAt(made[0].At, made[0].Event, "not-global", "$$vans is no longer Global. The van is written on task 0, "+
+			"but clients read it from the task that its number hashes to. Per-microbatch statements run on task 0, so keep "+
+			"$$vans Global, with its only partition on that task.")
 		return
 	}
 	if o.again {
@@ -262,32 +263,32 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	inside, event := invokedInside(o.t, o.begun, 1)
 	switch {
 	case left == nil:
-		o.t.Diagnose("no-van", "Nothing says when the van has left. The line that makes its entry belongs above Invoke, "+
-			"where it runs once for each van.")
+		o.t.Diagnose("no-van", "The van has no departure time. Put the statement that creates its entry before Invoke, "+
+			"where it runs once per van.")
 	case len(made) > 1:
-		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "The entry of the van was made %d times, each time "+
-			"without parcels: that line stands below Invoke, and so it runs for each parcel. What stands above Invoke runs "+
-			"once for all of them, on task 0.", len(made))
+		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "The van's entry was created %d times, and its "+
+			"parcel count was reset each time. This statement comes after Invoke, so it runs once per parcel. Statements "+
+			"before Invoke run once per microbatch, on task 0.", len(made))
 	case int(n) > want && len(counted) == want:
-		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "another-step", "When the first parcel of the van has been counted, "+
-			"its \"parcels\" is %v. It is to be 1, and one more with each parcel of this van: NilToVal(0), Term(ops.Inc).",
+		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "another-step", `After the van's first parcel, "parcels" is %v `+
+			"instead of 1. Each parcel in this van must add 1: NilToVal(0), Term(ops.Inc).",
 			grade.Field(counted[0].New, "parcels"))
 	case int(n) > want && event > 0:
-		o.t.DiagnoseAt(inside, event, "invoked-inside", "%d parcels were counted %d times: the second "+
-			"Invoke goes through all parcels again, for each parcel of the first. One Invoke is enough for both lines.",
+		o.t.DiagnoseAt(inside, event, "invoked-inside", "%d parcels were counted a total of %d times. The second Invoke "+
+			"acts as a nested loop: it emits every parcel again for each parcel. Use a single Invoke for both statements.",
 			want, len(counted))
 	case len(counted) == 0:
-		o.t.Diagnose("not-counted", "The van has %d parcels, and nothing counts them in $$vans. The line that does has "+
-			"Key(\"*van\", \"parcels\"), and stands below GlobalPartition.", want)
+		o.t.Diagnose("not-counted", `$$vans has no parcel count for this van; expected %d. The statement with Key("*van", `+
+			`"parcels") maintains the count, and it belongs after GlobalPartition.`, want)
 	case o.invoked(counted[0]) && n > 1:
-		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "some-only", "The van has %d parcels, and %d of them are in its "+
-			"\"parcels\". The line that counts has to run for each parcel that Invoke goes on with.", want, n)
+		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "some-only", `The van has %d parcels, but "parcels" is %d. The `+
+			"counting statement must run for every parcel that Invoke emits.", want, n)
 	case o.invoked(counted[0]):
-		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "not-added-up", "The van has %d parcels, and \"parcels\" is %d. "+
-			"Each parcel has to add one to what is there: NilToVal(0), Term(ops.Inc) at the end of the path does.", want, n)
+		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "not-added-up", `The van has %d parcels, but "parcels" is %d. Each `+
+			"parcel must add 1 to the existing count: end the path with NilToVal(0), Term(ops.Inc).", want, n)
 	case len(counted) == 1:
-		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "counts-vans", "The van has %d parcels, and one was counted: the "+
-			"line that counts stands above Invoke, and so it runs once for the van, not for each parcel.", want)
+		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "counts-vans", "The van has %d parcels, but only one was counted. "+
+			"The counting statement comes before Invoke, so it runs once per van instead of once per parcel.", want)
 	}
 }
 
@@ -313,13 +314,13 @@ func (o *office) fails(err error) {
 		case strings.HasPrefix(h.Why, "records of"):
 			invoked = true
 		case !invoked:
-			o.t.DiagnoseAt(h.At, h.Event, "invoke-goes-back", "$$vans is Global, so it is written on task 0. There is a "+
-				"partitioner that goes there, above Invoke; but above Invoke the event is on task 0 anyway, and Invoke leaves it: "+
-				"it goes on where each parcel is.")
+			o.t.DiagnoseAt(h.At, h.Event, "invoke-goes-back", "$$vans is Global, so it must be written on task 0. The "+
+				"partitioner before Invoke has no effect: that part already runs on task 0, and Invoke then emits each parcel "+
+				"on the parcel's own task.")
 			return
 		case h.Why == "HashPartition" && Equal(h.Key, o.van):
-			o.t.DiagnoseAt(h.At, h.Event, "hashed-to-a-van", "$$vans is Global: its only partition is on task 0, whatever the "+
-				"number of the van hashes to. GlobalPartition goes there.")
+			o.t.DiagnoseAt(h.At, h.Event, "hashed-to-a-van", "$$vans is Global, so its only partition is on task 0, "+
+				"regardless of which task the van's number hashes to. Use GlobalPartition instead of HashPartition.")
 			return
 		}
 	}
@@ -328,8 +329,7 @@ func (o *office) fails(err error) {
 	if errors.As(err, &te) {
 		at = te.At
 	}
-	o.t.DiagnoseAt(at, 0, "not-on-task-0", "The microbatch fails again and again: $$vans is Global, so it is written on "+
-		"task 0, and this line runs where the parcel is. Does it belong to the van, or to each parcel? What belongs to the "+
-		"van stands above Invoke, where the event is on task 0. What is done for each parcel needs GlobalPartition before "+
-		"it.")
+	o.t.DiagnoseAt(at, 0, "not-on-task-0", "The microbatch fails on every retry. $$vans is Global and must be written "+
+		"on task 0, but this statement runs on the parcel's task. If it should run once per van, move it before Invoke, "+
+		"where the code runs on task 0. If it should run once per parcel, put GlobalPartition before it.")
 }

@@ -19,9 +19,9 @@ func Grade(t *grade.T) {
 	s := &shop{t: t, c: t.Cluster(), countries: map[string][]int{}, customers: map[string]*customer{}}
 	err := s.c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2})
 	if err != nil && strings.Contains(err.Error(), "the template of Compound") {
-		t.Diagnose("no-aggregator", "A template of Compound leads to places with M and L, and says at each what is to be "+
-			"done there: that takes an aggregator, such as aggs.Count() or aggs.Sum(\"*cents\"). A value alone does not say "+
-			"whether it is added, counted or written over what is there.")
+		t.Diagnose("no-aggregator", "Each leaf of a Compound template must be an aggregator, such as aggs.Count() or "+
+			`aggs.Sum("*cents"). M and L only navigate to a location. A plain value does not specify whether to add it, `+
+			"count it or overwrite the existing value.")
 	}
 	t.NoError("the module launches", err)
 	// The orders of one microbatch are counted in any order, those of the next one after them. So each customer orders
@@ -48,16 +48,16 @@ func Grade(t *grade.T) {
 
 // ask asks a question when all else is right.
 func ask(t *grade.T) {
-	t.Check("you know who counts exactly", func(k *grade.C) {
+	t.Check("the answer to InAStream is correct", func(k *grade.C) {
 		k.Choose("InAStream", InAStream, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "The statistics are right. One question is left: InAStream is not set yet."},
+				Why: "The statistics are correct. Now answer the question by setting InAStream."},
 			{Name: "NotThere", Text: NotThere, Code: "not-in-a-stream",
-				Why: "An aggregator is a name for the end of a path, such as NilToVal(0), Term(ops.Inc). Paths are " +
-					"written in every topology."},
+				Why: "An aggregator is shorthand for the end of a path, such as NilToVal(0), Term(ops.Inc). It works in stream " +
+					"topologies too."},
 			{Name: "ExactlyOnce", Text: ExactlyOnce, Code: "exact-by-itself",
-				Why: "An aggregator is a name for the end of a path, and adds what it is given. When a stream topology " +
-					"tries an order again, it adds that again. It is the microbatch that is exact."},
+				Why: "An aggregator is only shorthand for the end of a path. If a stream topology retries an order, the " +
+					"aggregator adds that order again. The exactly-once guarantee comes from the microbatch topology."},
 			{Name: "AtLeastOnce", Text: AtLeastOnce},
 		})
 	})
@@ -88,16 +88,16 @@ type customer struct {
 // take lets orders come, waits until they are counted, and looks.
 func (s *shop) take(orders []Order) {
 	ctx := s.t.Context()
-	s.t.NoError("the statistics can be paused", s.c.PauseMicrobatch(ctx, "Shop", "statistics"))
+	s.t.NoError("the topology can be paused", s.c.PauseMicrobatch(ctx, "Shop", "statistics"))
 	if hops := s.t.Hops(); len(hops) > 0 {
 		s.begun = hops[len(hops)-1].Event
 	}
 	info, err := s.c.MicrobatchInfo(ctx, "Shop", "statistics")
-	s.t.NoError("the statistics can be paused", err)
+	s.t.NoError("the topology can be paused", err)
 	s.latest = 0
 	for _, o := range orders {
 		_, err := s.c.Depot("Shop", "*orders").Append(ctx, o)
-		s.t.NoError("orders are taken", err)
+		s.t.NoError("orders can be appended", err)
 		s.latest += o.Cents
 		if s.countries[o.Country] == nil {
 			s.countries[o.Country] = []int{0, 0}
@@ -143,8 +143,8 @@ func (s *shop) diagnose() {
 	if s.again {
 		s.t.Diagnose("not-dropped", "%s", notDropped)
 	} else if at, event := invokedInside(s.t, s.begun, 1); event > 0 {
-		s.t.DiagnoseAt(at, event, "invoked-inside", "Below Invoke each statement runs for each order. This is a second "+
-			"Invoke below the first one: it goes through all orders again, for each of them.")
+		s.t.DiagnoseAt(at, event, "invoked-inside", "Orders are counted more than once. The statements after Invoke run "+
+			"once per order, so this second Invoke acts as a nested loop over all orders.")
 	}
 }
 
@@ -170,12 +170,12 @@ func (s *shop) read(pstate, key string) any {
 			continue
 		}
 		if tooLate {
-			s.t.DiagnoseAt(w.At, w.Event, "on-task-0", "%q is written on task 0, and clients ask task %d, to which it hashes. "+
-				"Below GlobalPartition the event is on task 0: only what is counted for all orders together belongs there.",
+			s.t.DiagnoseAt(w.At, w.Event, "on-task-0", "%q is written on task 0, but clients read it from task %d, which the "+
+				"key hashes to. The statements after GlobalPartition run on task 0, so put only the overall total there.",
 				key, home)
 		} else {
-			s.t.DiagnoseAt(w.At, w.Event, "on-another-task", "%q is written on task %d, and clients ask task %d, to which it "+
-				"hashes. Each of the statements belongs below the hop that goes to its key, where its comment stands.",
+			s.t.DiagnoseAt(w.At, w.Event, "on-another-task", "%q is written on task %d, but clients read it from task %d, "+
+				"which the key hashes to. Put each statement at its numbered comment, after the hop for its key.",
 				key, w.Task, home)
 		}
 	}
@@ -201,25 +201,26 @@ func (s *shop) ofCountries() bool {
 		s.diagnose()
 		switch {
 		case got == nil && !s.t.DiagnoseSign():
-			s.t.Diagnose("countries-missing", "$$countries has nothing for %q yet. Compound(\"$$countries\", M{...}) goes to "+
-				"the country, and there to the two numbers.", country)
+			s.t.Diagnose("countries-missing", `$$countries has no entry for %q. Use Compound("$$countries", M{...}) to `+
+				"navigate to the country and update its two numbers.", country)
 		case Equal(got, L{want[1], want[0]}):
-			s.t.Diagnose("positions-swapped", "The two numbers are right, and in each other's place: first comes how many "+
-				"orders there were, then the cents.")
+			s.t.Diagnose("positions-swapped", "The two numbers are correct but swapped. The order count comes first, then the "+
+				"total in cents.")
 		case Equal(got, L{want[0]}):
-			s.t.Diagnose("one-number", "%q has a List of one number, which is how many orders there were. The cents are "+
-				"missing: they are the second position, so another aggregator stands in the same L.", country)
+			s.t.Diagnose("one-number", "The list for %q contains only the order count. Add a second aggregator to the same L "+
+				"for the total in cents.", country)
 		case Equal(got, L{want[0] + want[1]}):
-			s.t.Diagnose("both-at-0", "There is one number, with both in it: orders and cents are added up at position 0. The "+
-				"two positions of a List stand in one L, one after the other.")
+			s.t.Diagnose("both-at-0", "The list has only one number, because the order count and the cents are both added to "+
+				"position 0. Put both aggregators in a single L, one after the other.")
 		case Equal(got, L{want[0], want[0]}):
-			s.t.Diagnose("counted-not-added", "The second number is how many orders there were, once more. "+
-				"aggs.Sum(\"*cents\") adds up; aggs.Count counts, whatever the values are.")
+			s.t.Diagnose("counted-not-added", "The second number is the order count again. aggs.Count counts records and "+
+				`ignores their values. Use aggs.Sum("*cents") for the total.`)
 		case len(numbers) == 2 && want[0] > 1 && Equal(numbers[0], want[0]) && s.ofOne(numbers[1]):
-			s.t.Diagnose("one-order", "%q has had %d orders, and the second number has the cents of one of them. "+
-				"aggs.Sum(\"*cents\") adds them up.", country, want[0])
+			s.t.Diagnose("one-order", "%q has %d orders, but the second number is the amount of only one of them. Use "+
+				`aggs.Sum("*cents") to add them up.`, country, want[0])
 		}
-		return s.check("countries", got, want, "%q has had %d orders with %d cents in all", country, want[0], want[1])
+		return s.check("countries", got, want, "The entry for %q should have an order count of %d and a total of %d "+
+			"cents.", country, want[0], want[1])
 	}
 	return s.check("countries", nil, nil, "")
 }
@@ -239,27 +240,28 @@ func (s *shop) ofCustomers() bool {
 		largest := grade.Field(got, "largest")
 		switch {
 		case got == nil:
-			s.t.Diagnose("customers-missing", "$$customers has nothing for %q yet. In the template stands an M with three keys "+
-				"at the customer, and at each an aggregator.", name)
+			s.t.Diagnose("customers-missing", "$$customers has no entry for %q. In the template, map the customer to an M "+
+				"with three keys, each with an aggregator.", name)
 		case c.orders > 1 && Equal(grade.Field(got, "orders"), 1):
-			s.t.Diagnose("replaced", "%q has ordered %d times, and \"orders\" is 1. Each order adds one to what is "+
-				"there: aggs.Count does.", name, c.orders)
+			s.t.Diagnose("replaced", `%q has placed %d orders, but "orders" is 1. Each order must add 1 to the existing `+
+				"count. Use aggs.Count.", name, c.orders)
 		case Equal(largest, c.sum) && c.orders > 1:
-			s.t.Diagnose("sum-not-largest", "\"largest\" has the cents of all orders of %q together. The largest order is "+
-				"aggs.Max.", name)
+			s.t.Diagnose("sum-not-largest", `"largest" is the sum of all orders by %q. Use aggs.Max to keep the largest `+
+				"order.", name)
 		case largest != nil && !Equal(largest, c.largest) && Equal(largest, c.first):
-			s.t.Diagnose("first-not-largest", "\"largest\" has the first order of %q, and a later one was larger. aggs.Max "+
-				"keeps the largest, whenever it came.", name)
+			s.t.Diagnose("first-not-largest", `"largest" is the first order by %q, but a later order was larger. Use `+
+				"aggs.Max, which keeps the largest value regardless of when it arrives.", name)
 		case largest != nil && !Equal(largest, c.largest) && Equal(largest, c.last):
-			s.t.Diagnose("last-not-largest", "\"largest\" has the last order of %q, and one before it was larger. aggs.Max "+
-				"keeps the largest, whenever it came.", name)
+			s.t.Diagnose("last-not-largest", `"largest" is the most recent order by %q, but an earlier order was larger. Use `+
+				"aggs.Max, which keeps the largest value regardless of when it arrives.", name)
 		case largest != nil && !Equal(largest, c.largest):
-			s.t.Diagnose("not-largest", "\"largest\" has %v for %q, whose largest order has %d cents. aggs.Max(\"*cents\") "+
-				"keeps the largest, whenever it came.", largest, name, c.largest)
+			s.t.Diagnose("not-largest", `"largest" is %v for %q, but that customer's largest order is %d cents. Use `+
+				`aggs.Max("*cents"), which keeps the largest value regardless of when it arrives.`, largest, name, c.largest)
 		default:
 			s.incomplete(name, got, c)
 		}
-		return s.check("customers", got, want, "this is %q after %d of their orders, the largest with %d cents", name,
+		return s.check("customers", got, want, "The entry for %q is wrong. The customer's order count is %d, and the "+
+			"largest order is %d cents.", name,
 			c.orders, c.largest)
 	}
 	return s.check("customers", nil, nil, "")
@@ -271,14 +273,14 @@ func (s *shop) incomplete(name string, got any, c *customer) {
 		{"orders", "aggs.Count()"}, {"largest", "aggs.Max(\"*cents\")"}, {"countries", "aggs.SetAgg(\"*country\")"},
 	} {
 		if grade.Field(got, of.key) == nil {
-			s.t.Diagnose("key-missing", "%q has no %q. In the template each of the three keys has an aggregator, and here that "+
-				"is %s.", name, of.key, of.aggregator)
+			s.t.Diagnose("key-missing", "The entry for %q has no %q key. Each of the three keys needs an aggregator in the "+
+				"template. For this key, use %s.", name, of.key, of.aggregator)
 			return
 		}
 	}
 	if !Equal(grade.Field(got, "countries"), c.countries) {
-		s.t.Diagnose("not-all-countries", "\"countries\" does not have the countries that %q has ordered from. "+
-			"aggs.SetAgg(\"*country\") adds each to those that are there.", name)
+		s.t.Diagnose("not-all-countries", `"countries" does not match the countries that %q has ordered from. Use `+
+			`aggs.SetAgg("*country") to add each country to the existing set.`, name)
 	}
 }
 
@@ -291,39 +293,38 @@ func (s *shop) ofAll() {
 	switch {
 	case Equal(got, s.cents):
 	case got == nil:
-		s.t.Diagnose("cents-missing", "$$cents has nothing yet. It is one value, with no key that leads to it: "+
-			"an aggregator goes there with Into.")
+		s.t.Diagnose("cents-missing", "$$cents is empty. It holds a single value with no key, so apply an aggregator to it "+
+			"with Into.")
 	case s.latest < s.cents && Equal(got, s.latest):
-		s.t.Diagnose("latest-only", "$$cents has the cents of the orders that came last, and there were others before them. "+
-			"What a microbatch adds up is to be added to what is there.")
+		s.t.Diagnose("latest-only", "$$cents contains only the total of the latest microbatch, without the earlier orders. "+
+			"Add each microbatch's total to the existing value.")
 	case s.ofOne(got):
-		s.t.Diagnose("one-of-all", "$$cents has the cents of one order, and there were %d: aggs.Sum(\"*cents\") adds them "+
-			"up.", s.orders)
+		s.t.Diagnose("one-of-all", `$$cents contains the amount of only one of the %d orders. Use aggs.Sum("*cents") to `+
+			"add them up.", s.orders)
 	case Equal(got, s.orders):
-		s.t.Diagnose("orders-not-cents", "$$cents has how many orders there were, and not how many cents: "+
-			"aggs.Sum(\"*cents\") adds up.")
+		s.t.Diagnose("orders-not-cents", "$$cents contains the number of orders instead of their total in cents. Use "+
+			`aggs.Sum("*cents").`)
 	}
-	s.check("all orders", got, s.cents, "this is what all orders have cost together")
+	s.check("total of all orders", got, s.cents, "$$cents should be the total of all orders in cents.")
 }
 
 // fails says why a microbatch fails again and again.
 func (s *shop) fails(text string) {
 	for _, m := range []struct{ has, code, why string }{
 		{"Nth navigates a List", "one-too-deep",
-			"The template begins with L, and $$countries is a Map. It has the shape of " +
-				"its schema: from the outside to the inside first M, which goes to a country, then L, which has the two numbers."},
+			"The template starts with L, but $$countries is a map. A template must have the same shape as the schema: an M " +
+				"for the country, containing an L for the two numbers."},
 		{"wants ListSchema(Long)", "not-a-list",
-			"At a country is a List of two numbers, and not one number. In the template " +
-				"stands an L there, with an aggregator for each."},
+			"Each country maps to a list of two numbers, not a single number. Use an L in the template, with one aggregator " +
+				"for each number."},
 		{"wants SetSchema(String)", "list-not-set",
-			"\"countries\" is a Set, in which each country is once. aggs.VecAgg makes a " +
-				"List of all of them, and aggs.SetAgg a Set."},
+			`"countries" must be a set, which contains each country once. aggs.VecAgg builds a list; use aggs.SetAgg instead.`},
 		{"ops.Plus takes numbers, but got nil", "nothing-to-add-to",
-			"Before the first order nothing is there, and nothing " +
-				"can be added to that: a path says NilToVal(0) first. An aggregator knows what it begins with."},
+			"The value is nil before the first order, and you cannot add to nil. A path needs NilToVal(0) first. An " +
+				"aggregator has a built-in initial value."},
 	} {
 		if strings.Contains(text, m.has) {
-			s.t.Diagnose(m.code, "%s", fmt.Sprint("The microbatch fails again and again. ", m.why))
+			s.t.Diagnose(m.code, "%s", fmt.Sprint("The microbatch fails on every retry. ", m.why))
 			return
 		}
 	}

@@ -62,16 +62,16 @@ func Grade(t *grade.T) {
 
 // ask asks a question when all else is right.
 func ask(t *grade.T) {
-	t.Check("you know which minute it is", func(k *grade.C) {
+	t.Check("the answer to AfterThePause is correct", func(k *grade.C) {
 		k.Choose("AfterThePause", AfterThePause, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "Each command counts. One question is left: AfterThePause is not set yet."},
+				Why: "Every command is counted. Now answer the question by setting AfterThePause."},
 			{Name: "WhenTheyCame", Text: WhenTheyCame, Code: "time-of-the-command",
-				Why: "ops.NowMillis() is the time when the statement runs, and that is after the pause. Nothing in a " +
-					"command says when it came: for that the client would put the time into it."},
+				Why: "ops.NowMillis() returns the processing time, which is after the pause. A command does not record when it " +
+					"was appended. For that, the client would have to include a timestamp."},
 			{Name: "WhenCounted", Text: WhenCounted},
 			{Name: "Nowhere", Text: Nowhere, Code: "lost-in-the-pause",
-				Why: "A depot keeps its records. After the pause analytics goes on where it stopped, and misses none."},
+				Why: "A depot keeps its records. After the pause, analytics resumes where it stopped and processes all of them."},
 		})
 	})
 }
@@ -83,12 +83,13 @@ func (a *app) listens() bool {
 	for _, p := range info.Partitions {
 		listens = listens || p.Depot == "*listDepot"
 	}
-	a.t.Check("analytics takes the commands about lists", func(k *grade.C) {
+	a.t.Check("analytics reads the list commands", func(k *grade.C) {
 		if err != nil {
-			k.Fail("not-a-microbatch", "There is no microbatch topology analytics any more. A stream topology counts a command "+
-				"again when a machine stops; and here nobody waits for the counts.")
+			k.Fail("not-a-microbatch", "The module no longer has a microbatch topology named analytics. A stream topology can "+
+				"count a command twice after a crash, and its low latency is not needed here, because no client waits for the "+
+				"counts.")
 		} else if !listens {
-			k.Fail("other-depot", "What users do with lists comes into *listDepot, and analytics has no source of that depot.")
+			k.Fail("other-depot", "The list commands are appended to *listDepot, but analytics has no source for that depot.")
 		}
 	})
 	return listens
@@ -109,7 +110,7 @@ type app struct {
 
 func (a *app) append(depot string, command any) {
 	_, err := a.c.Depot(module, depot).Append(a.t.Context(), command)
-	a.t.NoError("commands are taken", err)
+	a.t.NoError("commands can be appended", err)
 }
 
 func (a *app) users(commands ...any) {
@@ -126,7 +127,7 @@ func (a *app) lists(stop int, commands ...any) {
 	}
 	ctx := a.t.Context()
 	info, err := a.c.MicrobatchInfo(ctx, module, "analytics")
-	a.t.NoError("analytics can be paused", errors.Join(err, a.c.PauseMicrobatch(ctx, module, "analytics")))
+	a.t.NoError("the topology can be paused", errors.Join(err, a.c.PauseMicrobatch(ctx, module, "analytics")))
 	from, want := NowMillis()/minute, map[string]int{}
 	if from == a.until {
 		want = a.want
@@ -172,12 +173,12 @@ func (a *app) look(from, to int64, want map[string]int, stopped bool) {
 			got[fmt.Sprint(of)] += int(count)
 		}
 	}
-	name := "each command counts in its minute"
+	name := "each command is counted in its minute"
 	switch {
 	case stopped:
-		name += ", when a machine stops"
+		name += ", even after a crash"
 	case a.slow:
-		name += ", when a minute turns"
+		name += ", even if the minute changes"
 	}
 	if !Equal(got, want) {
 		a.failed = true
@@ -188,7 +189,7 @@ func (a *app) look(from, to int64, want map[string]int, stopped bool) {
 		came += n
 	}
 	a.t.Check(name, func(k *grade.C) {
-		k.Equal(got, want, "this is what a client finds in $$telemetry for the minute in which %d commands came", came)
+		k.Equal(got, want, "$$telemetry has the wrong counts for a minute in which %d commands arrived.", came)
 	})
 }
 
@@ -200,8 +201,8 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		}
 	}
 	if len(ws) == 0 {
-		a.t.Diagnose("nothing-counted", "$$telemetry has nothing yet. For each command it takes its type, the minute, a hop "+
-			"to where that minute is kept, and a count.")
+		a.t.Diagnose("nothing-counted", "Nothing was written to $$telemetry. For each command, get its type, compute the "+
+			"minute, hop to that minute's task and increment the count.")
 		return
 	}
 	if a.t.DiagnoseSign("name", "location", "createdAtMillis", "registrationID", "lists", "items", "owners", "content",
@@ -211,22 +212,22 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	w := ws[0]
 	switch key, _ := w.Path[0].(int64); {
 	case key > 1_000_000_000_000:
-		a.t.DiagnoseAt(w.At, w.Event, "each-millisecond", "The commands are counted at %d, which is a time in milliseconds: "+
-			"so hardly two of them have a count together. A minute is how often 60000 goes into it.", key)
+		a.t.DiagnoseAt(w.At, w.Event, "each-millisecond", "The commands are counted under the key %d, which is a time in "+
+			"milliseconds, so almost every command gets its own count. Divide by 60,000 to get the minute.", key)
 		return
 	case key < from/2 || key > 2*to:
-		a.t.DiagnoseAt(w.At, w.Event, "another-unit", "The commands are counted at %d, and this minute is %d: a minute has "+
-			"60000 milliseconds.", key, to)
+		a.t.DiagnoseAt(w.At, w.Event, "another-unit", "The commands are counted under the key %d, but the current minute "+
+			"is %d. A minute is 60,000 milliseconds.", key, to)
 		return
 	case key == from-1 || key == to+1:
-		a.t.DiagnoseAt(w.At, w.Event, "next-minute", "The commands are counted in the minute %d, and they came in %d. A "+
-			"minute is how often 60000 goes into the time as a whole: what is left over is left out, and nothing is added.",
+		a.t.DiagnoseAt(w.At, w.Event, "next-minute", "The commands are counted in minute %d, but they arrived in minute "+
+			"%d. Divide the time by 60,000 and discard the remainder. Do not round up or add an offset.",
 			key, to)
 		return
 	case key < from || key > to:
-		a.t.DiagnoseAt(w.At, w.Event, "time-of-definition", "The commands are counted in the minute %d, and they came in "+
-			"%d. ops.NowMillis() is the time when the statement runs. A function of Go, such as NowMillis(), is called once, "+
-			"while the module is defined.", key, to)
+		a.t.DiagnoseAt(w.At, w.Event, "time-of-definition", "The commands are counted in minute %d, but they arrived in "+
+			"minute %d. A Go function such as NowMillis() is called only once, when the module is defined. Use "+
+			"ops.NowMillis(), which returns the current time whenever the statement runs.", key, to)
 		return
 	}
 	for _, w := range ws {
@@ -240,16 +241,16 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		return
 	}
 	if at, event := invokedInside(a.t, a.begun, 1); event > 0 {
-		a.t.DiagnoseAt(at, event, "invoked-inside", "Commands count more often than they came: this is a second Invoke "+
-			"below the first one, and it goes through all commands again, for each of them.")
+		a.t.DiagnoseAt(at, event, "invoked-inside", "Commands are counted more than once. This second Invoke acts as a "+
+			"nested loop: it emits every command again for each command.")
 		return
 	}
 	for _, w := range ws {
 		for _, of := range sorted(want) {
 			before, _ := grade.Field(w.Old, of).(int64)
 			if after, _ := grade.Field(w.New, of).(int64); before > 1 && after < before {
-				a.t.DiagnoseAt(w.At, w.Event, "replaced", "%s had come %d times in this minute, and when more commands came, %d "+
-					"was written in the place of that. What is new has to be added to what is there.", of, before, after)
+				a.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for %s in this minute was %d, and later commands overwrote "+
+					"it with %d. Add new commands to the existing count.", of, before, after)
 				return
 			}
 		}
@@ -261,17 +262,17 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	for _, of := range sorted(want) {
 		switch {
 		case got["nil"] > 0:
-			a.t.Diagnose("taken-apart", "The commands are counted, and none has a type: Keys takes a field out of each, and no "+
-				"command has one of that name. Out(\"*command\") is the command as a whole.")
+			a.t.Diagnose("taken-apart", "The commands are counted under the type nil. Keys extracts a field from each "+
+				`command, but no command has a field with that name. Use Out("*command") to bind the whole command.`)
 		case got[of] > want[of]:
-			a.t.Diagnose("another-step", "%s came %d times, and counts %d. Each command is to add one to what is there: "+
-				"aggs.Count does.", of, want[of], got[of])
+			a.t.Diagnose("another-step", "The count for %s should be %d, but it is %d. Each command must add 1 to the "+
+				"existing count. Use aggs.Count.", of, want[of], got[of])
 		case got[of] == 0:
-			a.t.Diagnose("a-type-missing", "%s came %d times, and was not counted. ops.TypeName is the type of any command, "+
-				"also of one that the app gets later.", of, want[of])
+			a.t.Diagnose("a-type-missing", "%s was not counted; expected a count of %d. ops.TypeName returns the type of any "+
+				"command, including ones that are added to the app later.", of, want[of])
 		case most == 1:
-			a.t.Diagnose("not-added-up", "Each type of command counts 1, however many came: what there is is replaced. "+
-				"aggs.Count adds one to it.")
+			a.t.Diagnose("not-added-up", "Every command type has a count of 1, because each write overwrites the existing "+
+				"count. Use aggs.Count to increment it.")
 		}
 	}
 }
@@ -304,28 +305,29 @@ func (a *app) strayed(w grade.Write, home int) {
 	hashed, isNumber := last.Key.(int64)
 	switch {
 	case last.Why == "GlobalPartition":
-		a.t.DiagnoseAt(w.At, w.Event, "on-task-0", "The count is on task 0, and clients ask task %d, to which the minute "+
-			"hashes. Go there with HashPartition, or declare $$telemetry as Global: then task 0 is the place of all "+
-			"minutes.", home)
+		a.t.DiagnoseAt(w.At, w.Event, "on-task-0", "The count is written on task 0, but clients read it from task %d, "+
+			"which the minute hashes to. Either hop there with HashPartition, or declare $$telemetry as Global so that task "+
+			"0 stores all minutes.", home)
 	case last.Why == "HashPartition" && isText && strings.Contains("CreateList AddTodo EditTodo MoveTodo DeleteTodo "+
 		"RemoveList", key):
-		a.t.DiagnoseAt(w.At, w.Event, "hashed-by-type", "The count is on task %d, to which the type of the command hashes, "+
-			"and clients ask task %d: $$telemetry begins with the minute, so its place is the minute's.", w.Task, home)
+		a.t.DiagnoseAt(w.At, w.Event, "hashed-by-type", "The count is written on task %d, which the command type hashes "+
+			"to, but clients read it from task %d. The top-level key of $$telemetry is the minute, so partition by the "+
+			"minute.", w.Task, home)
 	case last.Why == "HashPartition" && isNumber && a.slow:
-		a.t.DiagnoseAt(last.At, last.Event, "minute-turned", "A minute turned while a command was on its way: the hop went "+
-			"to the task of the minute %d, and there it was counted in %v, for which clients ask task %d. ops.NowMillis() is "+
-			"read anew wherever it stands. Work out the minute once, with Out(\"*minute\"), and use that for the hop and for "+
-			"the key.", hashed, w.Path[0], home)
+		a.t.DiagnoseAt(last.At, last.Event, "minute-turned", "The minute changed during a hop. The command hopped to the "+
+			"task for minute %d but was counted in minute %v, which clients read from task %d. Each call of ops.NowMillis() "+
+			`reads the clock again. Compute the minute once, bind it with Out("*minute"), and use that variable for both the `+
+			"hop and the key.", hashed, w.Path[0], home)
 	case last.Why == "HashPartition":
-		a.t.DiagnoseAt(last.At, last.Event, "hashed-by-another", "The count is on task %d, to which this hop went, and "+
-			"clients ask task %d, to which the minute hashes: HashPartition takes the minute.", w.Task, home)
+		a.t.DiagnoseAt(last.At, last.Event, "hashed-by-another", "This hop goes to task %d, but clients read the count "+
+			"from task %d, which the minute hashes to. Pass the minute to HashPartition.", w.Task, home)
 	case above.Event > 0:
-		a.t.DiagnoseAt(above.At, above.Event, "hop-before-invoke", "The count is on task %d, where the command came in, and "+
-			"clients ask task %d. There is a hop, above Invoke. But Invoke goes on where each command is, wherever it was "+
-			"called: the hop belongs below it.", w.Task, home)
+		a.t.DiagnoseAt(above.At, above.Event, "hop-before-invoke", "The count is written on task %d, where the command was "+
+			"appended, but clients read it from task %d. The hop before Invoke has no effect, because Invoke always emits "+
+			"each command on the task that stores it. Move the hop after Invoke.", w.Task, home)
 	default:
-		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "The count is on task %d, where the command came in: that is "+
-			"the task of its list. Clients ask for a minute on the task that it hashes to, which is %d.", w.Task, home)
+		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "The count is written on task %d, the list's task, where the "+
+			"command was appended. Clients read it from task %d, which the minute hashes to.", w.Task, home)
 	}
 }
 
@@ -333,20 +335,19 @@ func (a *app) strayed(w grade.Write, home int) {
 func (a *app) fails(text string) {
 	for _, m := range []struct{ has, code, why string }{
 		{"but got a Double", "no-whole-number",
-			"A minute is a whole number, a Long, and ops.Div makes a Double where something is " +
-				"left. ops.Quot leaves that out."},
+			"The minute must be an integer (a Long), but ops.Div returns a Double if there is a remainder. Use ops.Quot, " +
+				"which discards the remainder."},
 		{"a key of class Long at the top, but got a String", "keys-swapped",
-			"$$telemetry begins with the " +
-				"minute, and below it are the types. The template has them the other way round."},
+			"The keys in the template are swapped. The top-level key of $$telemetry is the minute, and the types are nested " +
+				"under it."},
 		{"wants MapSchema(String, Long)", "no-types",
-			"At a minute is a Map with a count for each type, and not one number: the " +
-				"template needs another M there."},
+			"Each minute has a map from type to count, not a single number. Nest another M in the template."},
 		{"a key of class String", "whole-command",
-			"Below the minute are names of types, and here is something else, such as " +
-				"the whole command. ops.TypeName(\"*command\") is the name of its type."},
+			"The keys under each minute must be type names, but this key is something else, such as the whole command. " +
+				`ops.TypeName("*command") returns the name of the type.`},
 	} {
 		if strings.Contains(text, m.has) {
-			a.t.Diagnose(m.code, "%s", "The microbatch fails again and again. "+m.why)
+			a.t.Diagnose(m.code, "%s", "The microbatch fails on every retry. "+m.why)
 			return
 		}
 	}

@@ -23,7 +23,8 @@ func Grade(t *grade.T) {
 	b := openBank(t, "")
 	for _, m := range []money{{"alice", "bob", 250}, {"bob", "carol", 100}, {"alice", "bob", 250}, {"carol", "carol", 30}} {
 		b.move(m)
-		if t.Pass(quiet); !b.right(fmt.Sprintf("%s gave %d cents to %s", m.from, m.cents, m.to)) {
+		if t.Pass(quiet); !b.right(fmt.Sprintf("A transfer of %[2]d cents was made from %[1]s to "+
+			"%[3]s", m.from, m.cents, m.to)) {
 			return
 		}
 	}
@@ -37,7 +38,7 @@ func Grade(t *grade.T) {
 			b.move(money{"alice", "bob", 250})
 			t.Pass(quiet)
 		})
-		if !b.right("alice gave 250 cents to bob, while a machine stopped between two events") {
+		if !b.right("A machine crashed between two events during a transfer of 250 cents from alice to bob") {
 			return
 		}
 	}
@@ -50,7 +51,7 @@ func Grade(t *grade.T) {
 		for tries := 0; tries < 20 && (tries == 0 || !b.done()); tries++ {
 			t.Pass(quiet) // what was lost is missed after a minute, and may be lost again
 		}
-		if !b.right(fmt.Sprintf("8 transfers were made, and things went wrong, as with Faults(%q)", faults)) {
+		if !b.right(fmt.Sprintf("Eight transfers were made while faults were injected with Faults(%q)", faults)) {
 			return
 		}
 	}
@@ -131,41 +132,47 @@ func (b *bank) right(what string) (ok bool) {
 		case all:
 			ok = true
 		case event != 0:
-			k.FailAt(at, event, "account-elsewhere", "%s. The balance of %s was written on task %d, and clients look for an account on "+
-				"the task that its name hashes to. HashPartition goes there.", what, who, task)
+			k.FailAt(at, event, "account-elsewhere", "%s. The balance for %s was written on task %d, but clients read it from "+
+				"the task that the account name hashes to. Hop there with HashPartition.", what, who, task)
 		case b.times > 1 || b.faults != "":
-			k.Fail("money-made-or-lost", "%s. Now the accounts are %v, and not %v. Together they have %d cents, and all began with 0.",
+			k.Fail("money-made-or-lost", "%s. The balances are now %v; expected %v. They add up to %d cents, and all accounts "+
+				"started at 0.",
 				what, Value(got), Value(b.balances), sum)
 		case from == 0 && to == 0:
-			k.Fail("nothing-moved", "%s. Both have 0 cents still.", what)
+			k.Fail("nothing-moved", "%s, but both balances are still 0.", what)
 		case from == 0 || to == 0:
-			k.Fail("one-side-only", "%s. %s has %d cents now, and %s has %d. A transfer takes from one account what it gives to the "+
-				"other one.", what, m.from, from, m.to, to)
+			k.Fail("one-side-only", "%s. Now %s has %d cents and %s has %d. A transfer must debit one account and credit the "+
+				"other by the same amount.", what, m.from, from, m.to, to)
 		case int(from) == m.cents && int(to) == -m.cents:
-			k.Fail("other-way-round", "%s. Now %s has %d cents, and %s has %d: that is the other way round.", what, m.from, from, m.to, to)
+			k.Fail("other-way-round", "%s. Now %s has %d cents and %s has %d, so the money moved in the wrong "+
+				"direction.", what, m.from, from, m.to, to)
 		default:
-			k.Fail("moved-again", "%s. The record was taken again from its beginning, and what the first attempt had written stayed: now "+
-				"the accounts are %v. A microbatch topology drops it, on all tasks.", what, Value(got))
+			k.Fail("moved-again", "%s. The record was retried from the beginning, but the first attempt's writes were not "+
+				"rolled back, so the balances are now %v. A microbatch topology rolls back a failed attempt on all "+
+				"tasks.", what, Value(got))
 		}
 	})
 	if !ok {
 		return false
 	}
-	b.t.Check("how much was moved in all", func(k *grade.C) {
+	b.t.Check("total transferred", func(k *grade.C) {
 		moved := b.reads("$$moved", Stay)
 		switch {
 		case Equal(moved, b.moved):
 			return
 		case Equal(moved, 0):
-			k.Fail("sum-missing", "%s, and $$moved is 0 still. Its only partition is on task 0: GlobalPartition() goes there.", what)
+			k.Fail("sum-missing", "%s, but $$moved is still 0. Its only partition is on task 0; hop there with "+
+				"GlobalPartition().", what)
 		case Equal(moved, m.cents):
-			k.Fail("sum-replaced", "%s. $$moved is %v, which is this transfer alone. It is how much was moved in all.", what,
+			k.Fail("sum-replaced", "%s. $$moved is %v, the amount of this transfer alone. It must be the total of all "+
+				"transfers.", what,
 				Value(moved))
 		case Equal(moved, b.times):
-			k.Fail("sum-of-transfers", "%s. $$moved is %v: that is how many transfers there were, and cents are asked for.", what,
+			k.Fail("sum-of-transfers", "%s. $$moved is %v, the number of transfers. It must be their total in cents.", what,
 				Value(moved))
 		default:
-			k.Fail("sum-off", "%s. $$moved is %v, and %d cents were moved in all. It has to be as exact as the accounts.", what,
+			k.Fail("sum-off", "%s. $$moved is %v, but the transfers total %d cents. Like the balances, it must include each "+
+				"transfer exactly once.", what,
 				Value(moved), b.moved)
 		}
 		ok = false

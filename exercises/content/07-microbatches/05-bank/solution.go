@@ -27,7 +27,7 @@ var Bank = Module("Bank", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main moves some money: ramaworkshop run main.go
+// Main makes two transfers and prints the balances: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

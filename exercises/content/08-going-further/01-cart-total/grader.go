@@ -28,23 +28,24 @@ func Grade(t *grade.T) {
 	}
 	atTheCart := grade.Choice{Name: "AtTheCart", Text: AtTheCart}
 	onAnyTask := grade.Choice{Name: "OnAnyTask", Text: OnAnyTask, Code: "begins-without-a-hop",
-		Why: "So it would be if total had to find out first where to go. But HashPartition(\"*customer\") stands at " +
-			"its beginning, and *customer is what it is asked with: who asks can tell the task, and sends the " +
-			"question there."}
+		Why: "That would be true if total had to compute its destination first. But it starts with " +
+			`HashPartition("*customer"), and *customer is a parameter. The client can therefore send the request directly to ` +
+			"the right task."}
 	for customer, task := range s.begins() {
 		if task != grade.TaskOf(customer, s.tasks) { // as with Select in the place of the two statements
 			onAnyTask.Code = ""
-			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "So it would be if total began with HashPartition or "+
-				"PathPartition. A Select finds its task when it runs, and by then the query has begun, on any task."
+			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "That would be true if total started with HashPartition or "+
+				"PathPartition. A Select chooses its task only when it runs, and by then the query has already started on an "+
+				"arbitrary task."
 		}
 	}
-	t.Check("you know where it begins", func(k *grade.C) {
+	t.Check("the answer to QueryBegins is correct", func(k *grade.C) {
 		k.Choose("QueryBegins", QueryBegins, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "total is right. One question is left: QueryBegins is not set yet."},
+				Why: "The query is correct. Now answer the question by setting QueryBegins."},
 			{Name: "OnTask0", Text: OnTask0, Code: "begins-not-on-0",
-				Why: "Nothing here is Global, so task 0 is a task like any other. total goes by *customer, and that " +
-					"is known before anything runs."},
+				Why: "Nothing in this module is Global, so task 0 is not special. The query is partitioned by *customer, whose " +
+					"value is known before the query starts."},
 			onAnyTask, atTheCart,
 		})
 	})
@@ -67,7 +68,7 @@ func (s *shop) right() bool {
 	s.t.NoError("the module launches", err)
 	for _, i := range things {
 		_, err := s.c.Depot("Shop", "*items").Append(s.t.Context(), i)
-		s.t.NoError("carts can be filled", err)
+		s.t.NoError("items can be added to carts", err)
 	}
 	everywhere := false
 	for _, customer := range append(customers, customers...) {
@@ -76,16 +77,16 @@ func (s *shop) right() bool {
 		switch {
 		case err == nil:
 		case strings.Contains(err.Error(), "keys are taken out of a Map"):
-			s.t.Diagnose("pairs", "All emits each entry of the cart as a pair, its name and the thing, and a pair "+
-				"has no \"cents\". MapVals emits the thing alone.")
+			s.t.Diagnose("pairs", `All emits each cart entry as a [name item] pair, and a pair has no "cents" key. Use `+
+				"MapVals to emit only the item.")
 		case strings.Contains(err.Error(), "got nil"):
-			s.t.Diagnose("whole-cart", "This is the whole cart, a Map of things, and has no \"cents\" itself. Behind "+
-				"Key(\"*customer\") the path goes on to each of them: MapVals.")
+			s.t.Diagnose("whole-cart", `The path selects the whole cart, which is a map of items and has no "cents" key. Add `+
+				`MapVals after Key("*customer") to visit each item.`)
 		case severalResults(err):
-			s.t.Diagnose("result-for-each", "total has a result for each thing in the cart, and whoever asks wants "+
-				"one. An aggregator makes one value of all rows.")
+			s.t.Diagnose("result-for-each", "The query emits one result per item, but it must return a single result. Use an "+
+				"aggregator to combine all rows into one value.")
 		}
-		s.t.NoError("total answers", err)
+		s.t.NoError("the query total returns a result", err)
 		for _, h := range s.t.Hops()[before:] {
 			everywhere = everywhere || h.Why == "AllPartition"
 		}
@@ -103,21 +104,21 @@ func (s *shop) right() bool {
 		} else {
 			s.elsewhere(customer)
 		}
-		s.t.Check("what a cart costs", func(k *grade.C) {
-			k.Equal(got, want, "this is what the things in the cart of %q cost together, %s",
+		s.t.Check("each cart has the correct total", func(k *grade.C) {
+			k.Equal(got, want, "The total for %q is wrong when the module runs %s.",
 				customer, onTasks(s.tasks))
 		})
 		return false
 	}
-	s.t.Check("what a cart costs", func(*grade.C) {})
+	s.t.Check("each cart has the correct total", func(*grade.C) {})
 	if s.tasks == 1 {
 		return true
 	}
-	s.t.Check("only the cart is asked", func(k *grade.C) {
+	s.t.Check("the query reads only the cart's task", func(k *grade.C) {
 		if everywhere {
-			k.Fail("asks-everybody", "The totals are right. But AllPartition asks every task, and the cart is on "+
-				"one: with 1,000 tasks, 999 of them would look in vain, for each customer. "+
-				"HashPartition(\"*customer\") goes where it is.")
+			k.Fail("asks-everybody", "The totals are correct, but AllPartition reads every task even though only one stores "+
+				`the cart. With 1,000 tasks, each query would make 999 useless reads. Use HashPartition("*customer") to go `+
+				"directly to the cart's task.")
 		}
 	})
 	return !everywhere
@@ -129,7 +130,7 @@ func (s *shop) begins() map[string]int {
 	for _, customer := range customers {
 		before := len(s.t.Hops())
 		_, err := s.c.Query("Shop", "total").Invoke(s.t.Context(), customer)
-		s.t.NoError("total answers", err)
+		s.t.NoError("the query total returns a result", err)
 		out[customer] = s.t.Hops()[before].To
 	}
 	return out
@@ -156,21 +157,20 @@ func (s *shop) miscounted(customer string, got any) {
 		got       int
 		code, why string
 	}{
-		{0, "nothing-added", "total is 0 for a cart with things in it. LocalSelect takes them out, once for each, " +
-			"and below OriginPartition an aggregator adds up what they cost."},
-		{all, "all-carts", "This is what all carts on the task cost together: the path goes through the carts of " +
-			"everybody who is there. Key(\"*customer\") leads to the one that is asked for."},
-		{count, "counts-things", "This is how many different things are in the cart, and not what they cost: " +
-			"aggs.Sum adds up."},
-		{cents, "one-of-each", "This is what one of each thing would cost. Of some there are more: what a thing " +
-			"costs is ops.Times(\"*cents\", \"*amount\"), and that can stand in aggs.Sum."},
-		{amounts, "adds-amounts", "This is how many things there are in all, and not what they cost."},
-		{cents * amounts, "sum-times-sum", "This is the sum of all prices times the sum of all amounts, as if each thing " +
-			"were bought that often. What a thing costs is its own price times its own amount, " +
-			"ops.Times(\"*cents\", \"*amount\"), and aggs.Sum adds that up."},
-		{once, "equal-prices", "Two things in this cart cost the same, and one of them is missing. In a Set, or a Map by " +
-			"price, equal prices are one: aggs.Sum adds up all rows."},
-		{largest, "one-thing", "This is what one of the things costs, and not all of them: aggs.Sum adds up."},
+		{0, "nothing-added", "The total is 0 for a cart that is not empty. Emit each item with LocalSelect, and add up the " +
+			"costs with an aggregator after OriginPartition."},
+		{all, "all-carts", "The result is the total of all carts on the task, because the path visits every customer. Use " +
+			`Key("*customer") to select only the requested cart.`},
+		{count, "counts-things", "The result is the number of distinct items in the cart instead of their cost. Use " +
+			"aggs.Sum to add up the costs."},
+		{cents, "one-of-each", "The result is the sum of the prices and ignores the quantities. The cost of an item is " +
+			`ops.Times("*cents", "*amount"), which you can pass to aggs.Sum.`},
+		{amounts, "adds-amounts", "The result is the sum of the quantities instead of the cost of the items."},
+		{cents * amounts, "sum-times-sum", "The result is the sum of all prices multiplied by the sum of all quantities. " +
+			`Multiply each item's price by its own quantity with ops.Times("*cents", "*amount"), and pass that to aggs.Sum.`},
+		{once, "equal-prices", "Two items in this cart cost the same, and only one of them was included. A set, or a map " +
+			"keyed by price, merges equal values. Use aggs.Sum, which adds up all rows."},
+		{largest, "one-thing", "The result is the cost of only one item. Use aggs.Sum to add up all of them."},
 	} {
 		if Equal(got, m.got) {
 			s.t.Diagnose(m.code, "%s", m.why)
@@ -189,18 +189,18 @@ func (s *shop) elsewhere(customer string) {
 	}
 	switch {
 	case same && begun[customer] == 0:
-		s.t.Diagnose("on-task-0", "total looks on task 0, and the cart of %q is on task %d, to which the name "+
-			"hashes. Only what is declared Global is on task 0.", customer, home)
+		s.t.Diagnose("on-task-0", "The query reads task 0, but the cart for %q is on task %d, which the name hashes to. "+
+			"Only a Global PState is stored entirely on task 0.", customer, home)
 	case same && begun[customer] == grade.TaskOf("customer", s.tasks):
-		s.t.Diagnose("no-sign", "total looks on task %d for every customer, as it goes where the text \"customer\" "+
-			"hashes to. The name of a variable begins with its sign: \"*customer\".", begun[customer])
+		s.t.Diagnose("no-sign", "The query reads task %d for every customer, because it hashes the literal string "+
+			`"customer". A variable name starts with *: write "*customer".`, begun[customer])
 	case same:
-		s.t.Diagnose("one-task-for-all", "total looks on task %d for every customer, and the cart of %q is on task %d. "+
-			"HashPartition(\"*customer\") goes to the task of the one that is asked for.", begun[customer], customer, home)
+		s.t.Diagnose("one-task-for-all", "The query reads task %d for every customer, but the cart for %q is on task %d. "+
+			`Use HashPartition("*customer") to hop to the requested customer's task.`, begun[customer], customer, home)
 	default:
-		s.t.Diagnose("begins-anywhere", "total looked on task %d, and the cart of %q is on task %d. LocalSelect "+
-			"reads the task where the query is, and without a partitioner before it that is any task. It has to go "+
-			"to the cart first.", begun[customer], customer, home)
+		s.t.Diagnose("begins-anywhere", "The query read task %d, but the cart for %q is on task %d. LocalSelect reads only "+
+			"the current task, and a query without a leading partitioner starts on an arbitrary task. Hop to the cart's task "+
+			"first.", begun[customer], customer, home)
 	}
 }
 
@@ -208,17 +208,17 @@ func (s *shop) elsewhere(customer string) {
 func (s *shop) refused(text string) {
 	switch {
 	case strings.Contains(text, "*total is bound already"):
-		s.t.Diagnose("line-left", "*total is bound twice. Let(0).Out(\"*total\") was only there until there is an "+
-			"aggregator: take it out.")
+		s.t.Diagnose("line-left", `*total is bound twice. Remove Let(0).Out("*total"), which was only a placeholder for `+
+			"the aggregator.")
 	case strings.Contains(text, "goes to another task, and behind"):
-		s.t.Diagnose("adds-before-the-way-back", "An aggregator takes all rows, on the task where they meet. That is "+
-			"where the query began: so OriginPartition() comes first, and the aggregator below it.")
+		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows on one task, the task where the query "+
+			"started. Put OriginPartition() first and the aggregator after it.")
 	case strings.Contains(text, "has no value for one"):
-		s.t.Diagnose("aggregator-in-a-value", "An aggregator takes all things at once, and here stands something that "+
-			"is made for each of them. It is the other way round: for each thing its price times its amount, and "+
-			"around that aggs.Sum, which adds them up.")
+		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
+			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+
+			"expression in aggs.Sum.")
 	case strings.Contains(text, "the last partitioner of a query is OriginPartition"):
-		s.t.Diagnose("no-way-back", "A query comes back with what it has found: OriginPartition() goes to the task "+
-			"where it began, and is the last partitioner of each query. The aggregator stands below it.")
+		s.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(), which returns to the "+
+			"task where the query started. Put the aggregator after it.")
 	}
 }

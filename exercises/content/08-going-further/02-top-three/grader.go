@@ -21,11 +21,11 @@ func Grade(t *grade.T) {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Radio, Launch{Tasks: tasks, Threads: 1})
 	if err != nil && strings.Contains(err.Error(), "*top is bound already") {
-		t.Diagnose("line-left", "*top is bound twice. Let(L{}).Out(\"*top\") was only there until there is an "+
-			"aggregator: take it out.")
+		t.Diagnose("line-left", `*top is bound twice. Remove Let(L{}).Out("*top"), which was only a placeholder for the `+
+			"aggregator.")
 	} else if err != nil && strings.Contains(err.Error(), "OriginPartition") {
-		t.Diagnose("takes-rows-too-early", "An aggregator takes all rows, and what stands behind it stays where they "+
-			"met. So all partitioners come before it: OriginPartition() first, then the aggregator.")
+		t.Diagnose("takes-rows-too-early", "An aggregator collects all rows on one task, and the query cannot hop after "+
+			"that. Put all partitioners before it: OriginPartition() first, then the aggregator.")
 	}
 	t.NoError("the module launches", err)
 	r := &radio{t: t, c: c, plays: map[string]int{}}
@@ -40,18 +40,17 @@ func Grade(t *grade.T) {
 	if !r.right() || !t.Spread(tasks, "$$songs") {
 		return
 	}
-	t.Check("you know what travels", func(k *grade.C) {
+	t.Check("the answer to Travels is correct", func(k *grade.C) {
 		k.Choose("Travels", Travels, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "top is right. One question is left: Travels is not set yet."},
+				Why: "The query is correct. Now answer the question by setting Travels."},
 			{Name: "AllSongs", Text: AllSongs, Code: "not-all-travel",
-				Why: "16,000 songs would be a lot, for three. A song that is not among the first three of its own " +
-					"task cannot be among the first three of all: so each task ranks its own songs, before anything " +
-					"travels."},
+				Why: "There is no need to send 16,000 songs. A song that is not in its own task's top three cannot be in the " +
+					"overall top three, so each task ranks its own songs before it sends any."},
 			{Name: "ThreeOfEachTask", Text: ThreeOfEachTask},
 			{Name: "ThreeSongs", Text: ThreeSongs, Code: "three-of-which",
-				Why: "Which three they are is known when the songs of all tasks have met. Before that, a task knows " +
-					"only its own: each of its first three may be among the first three of all."},
+				Why: "The overall top three are not known until the results from all tasks are combined. Each task knows only " +
+					"its own songs, and any of its top three could be in the overall top three."},
 		})
 	})
 }
@@ -68,7 +67,7 @@ type radio struct {
 func (r *radio) play(song string, times int) {
 	for range times {
 		_, err := r.c.Depot("Radio", "*plays").Append(r.t.Context(), song)
-		r.t.NoError("songs are played", err)
+		r.t.NoError("plays can be appended", err)
 		r.plays[song]++
 		r.all++
 	}
@@ -96,10 +95,10 @@ func (r *radio) right() bool {
 		var err error
 		got, err = r.c.Query("Radio", "top").Invoke(t.Context())
 		if severalResults(err) {
-			t.Diagnose("result-for-each-song", "top has a result for each song, and whoever asks wants one List of "+
-				"them. aggs.Limit keeps rows; aggs.TopMonotonic makes a List.")
+			t.Diagnose("result-for-each-song", "The query emits one result per song, but it must return a single list. "+
+				"aggs.Limit only limits the number of rows; aggs.TopMonotonic builds a list.")
 		}
-		t.NoError("top answers", err)
+		t.NoError("the query top returns a result", err)
 		on0 = on0 && t.Hops()[before].To == 0
 		for _, h := range t.Hops()[before:] {
 			everywhere = everywhere || h.Why == "AllPartition"
@@ -109,8 +108,8 @@ func (r *radio) right() bool {
 	if !Equal(got, want) {
 		r.diagnose(got, on0, everywhere)
 	}
-	t.Check("the top three", func(k *grade.C) {
-		k.Equal(got, want, "these are the three songs that were played most, each with its plays, the first one first")
+	t.Check("the top three songs are correct", func(k *grade.C) {
+		k.Equal(got, want, "Expected the three most played songs with their play counts, highest count first.")
 	})
 	return Equal(got, want)
 }
@@ -120,21 +119,21 @@ func (r *radio) right() bool {
 func (r *radio) diagnose(got any, on0, everywhere bool) {
 	t := r.t
 	if r.before != nil && Equal(got, r.before) {
-		t.Diagnose("always-the-same", "Imagine was played 10 more times, and now it is the first. But top is what it was "+
-			"before: it has to look at $$songs each time it is asked.")
+		t.Diagnose("always-the-same", "Imagine was played 10 more times and should now be first, but the result did not "+
+			"change. The query must read $$songs each time it is invoked.")
 		return
 	}
 	list, isList := got.([]any)
 	if !isList || len(list) == 0 {
 		if _, isMap := got.(map[any]any); isMap {
-			t.Diagnose("map-without-order", "This is a Map of songs, and a Map does not say which of them comes "+
-				"first. aggs.TopMonotonic makes a List, in order.")
+			t.Diagnose("map-without-order", "The result is a map, which cannot represent a ranking. Use aggs.TopMonotonic to "+
+				"build a sorted list.")
 		} else if _, isNumber := got.(int64); isNumber {
-			t.Diagnose("one-number", "top is one number, and not three songs. aggs.TopMonotonic makes a List of the "+
-				"first ones.")
+			t.Diagnose("one-number", "The result is a single number instead of three songs. Use aggs.TopMonotonic to build a "+
+				"list of the top songs.")
 		} else {
-			t.Diagnose("nothing-ranked", "top has no songs yet. First every task is to emit its songs, then an "+
-				"aggregator keeps the first three.")
+			t.Diagnose("nothing-ranked", "The result contains no songs. Emit the songs on every task, and then keep the top "+
+				"three with an aggregator.")
 		}
 		return
 	}
@@ -144,12 +143,12 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		pair, _ := e.([]any)
 		switch e.(type) {
 		case string:
-			t.Diagnose("names-only", "Here are songs without their plays, so nobody can tell which comes first. An "+
-				"element of the ranking is a List of both: L{\"*song\", \"*plays\"}.")
+			t.Diagnose("names-only", "The result contains song names without their play counts. Each element must be a list "+
+				`of both: L{"*song", "*plays"}.`)
 			return
 		case int64:
-			t.Diagnose("numbers-only", "These are plays, and nobody knows of which songs. An element of the ranking "+
-				"is a List of both: L{\"*song\", \"*plays\"}.")
+			t.Diagnose("numbers-only", "The result contains play counts without the song names. Each element must be a list "+
+				`of both: L{"*song", "*plays"}.`)
 			return
 		}
 		if len(pair) != 2 {
@@ -157,13 +156,12 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		}
 		song, isText := pair[0].(string)
 		if !isText {
-			t.Diagnose("swapped", "Each element has its plays first, and then the song. It is the other way round: "+
-				"L{\"*song\", \"*plays\"}.")
+			t.Diagnose("swapped", `Each element has the play count before the song. Swap them: L{"*song", "*plays"}.`)
 			return
 		}
 		if song == "song" {
-			t.Diagnose("no-sign", "Every element has the text \"song\". The name of a variable begins with its sign: "+
-				"\"*song\".")
+			t.Diagnose("no-sign", `Every element contains the literal string "song". A variable name starts with *: write `+
+				`"*song".`)
 			return
 		}
 		home[grade.TaskOf(song, tasks)] = true
@@ -174,33 +172,33 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	slices.Reverse(least)
 	switch {
 	case !everywhere && len(home) == 1 && on0:
-		t.Diagnose("task-0-only", "These are songs of task 0. But $$songs is not Global: each song is on the task "+
-			"that it hashes to, so all tasks have some. AllPartition goes to all of them.")
+		t.Diagnose("task-0-only", "The result contains only songs from task 0. $$songs is not Global: each song is stored "+
+			"on the task that it hashes to. Use AllPartition to read every task.")
 	case !everywhere && len(home) == 1:
-		t.Diagnose("one-task", "These are songs of a single task, and each time it may be another one. LocalSelect "+
-			"reads the task where the query is: it has to be on all of them. AllPartition goes there.")
+		t.Diagnose("one-task", "The result contains only songs from one task, which can differ between invocations. "+
+			"LocalSelect reads only the current task. Use AllPartition to run it on every task.")
 	case Equal(list, ranking[:min(len(list), len(ranking))]):
 		code := "too-many"
 		if len(list) < 3 {
 			code = "too-few"
 		}
-		t.Diagnose(code, "The order is right, but the List has %d of them. Three are wanted: that is the first "+
-			"argument of aggs.TopMonotonic.", len(list))
+		t.Diagnose(code, "The order is correct, but the list has length %d instead of 3. The first argument of "+
+			"aggs.TopMonotonic sets the length.", len(list))
 	case Equal(list, least[:min(len(list), len(least))]):
-		t.Diagnose("least-played", "These are the songs that were played least. Without Ascending the greatest come "+
-			"first.")
+		t.Diagnose("least-played", "The result contains the least played songs. Without the option Ascending, the highest "+
+			"counts come first.")
 	case len(list) == 3 && Equal(Set(list), Set(ranking[:3])):
-		t.Diagnose("another-order", "These are the right songs, in another order: the one with the most plays comes first.")
+		t.Diagnose("another-order", "The songs are correct but in the wrong order. The most played song must come first.")
 	case len(list) > 3:
-		t.Diagnose("all-songs", "These are %d songs, and not in the order of their plays. aggs.TopMonotonic keeps the first "+
-			"ones of a ranking only.", len(list))
+		t.Diagnose("all-songs", "The result contains %d songs, and they are not sorted by play count. Use "+
+			"aggs.TopMonotonic to sort them and keep only the top three.", len(list))
 	case Equal(names, L{"Waterloo", "Lola", "Jolene"}): // the last ones of the alphabet
-		t.Diagnose("no-sort", "These are three songs, but not those with the most plays: they are sorted by their "+
-			"names. aggs.TopMonotonic has to be told what it sorts by: Sort is a function of an element, and of "+
-			"L{\"*song\", \"*plays\"} ops.Last is the plays.")
+		t.Diagnose("no-sort", "The songs are sorted by name instead of by play count. Set the Sort option of "+
+			`aggs.TopMonotonic to a function that returns an element's sort key. For L{"*song", "*plays"}, ops.Last returns `+
+			"the play count.")
 	default:
-		t.Diagnose("not-by-plays", "These are not the three songs with the most plays, in that order. "+
-			"aggs.TopMonotonic sorts all rows and keeps the first ones, by what Sort makes of an element: of "+
-			"L{\"*song\", \"*plays\"} ops.Last is the plays.")
+		t.Diagnose("not-by-plays", "The result is not the three most played songs in descending order. aggs.TopMonotonic "+
+			`ranks the elements by the key that its Sort function returns. For L{"*song", "*plays"}, ops.Last returns the `+
+			"play count.")
 	}
 }

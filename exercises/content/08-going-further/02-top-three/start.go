@@ -22,25 +22,26 @@ var Radio = Module("Radio", func(setup *Setup, topologies *Topologies) {
 	)
 
 	topologies.Query("top", In(), "*top",
-		// 1. Go to the songs on all tasks, and take each with its plays.
+		// 1. On every task, select each song with its play count.
 		OriginPartition(),
-		// 2. Keep the three that were played most, in the place of this line.
+		// 2. Replace the next line with code that keeps the three most played songs.
 		Let(L{}).Out("*top"),
 	)
 })
 
-// What travels to the task where the query began.
+// The possible answers for Travels.
 const (
 	NotAnswered     = ""
-	AllSongs        = "all songs with their plays"
-	ThreeOfEachTask = "three songs of each task"
-	ThreeSongs      = "three songs"
+	AllSongs        = "all songs with their play counts"
+	ThreeOfEachTask = "three songs from each task"
+	ThreeSongs      = "three songs in total"
 )
 
-// 3. There are 16 tasks, with 1,000 songs each. What does aggs.TopMonotonic(3, ...) let travel?
+// 3. Suppose that there are 16 tasks with 1,000 songs each. With aggs.TopMonotonic(3, ...), what is sent to
+// the task where the query started?
 var Travels = NotAnswered
 
-// Main plays some songs, and asks for the top three: ramaworkshop run main.go
+// Main plays some songs and prints the top three: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -49,7 +50,7 @@ func Main(ctx context.Context) error {
 	}
 	plays := 0
 	for i, song := range []string{"Jolene", "Imagine", "Waterloo", "Hurt", "Fernando"} {
-		for range i + 1 { // one more of each
+		for range i + 1 { // each song is played once more than the previous one
 			if _, err := c.Depot("Radio", "*plays").Append(ctx, song); err != nil {
 				return err
 			}

@@ -26,20 +26,20 @@ func Grade(t *grade.T) {
 	if !t.Spread(16, "$$profiles", "$$lists") {
 		return
 	}
-	t.Check("you know what a client would do", func(k *grade.C) {
+	t.Check("the answer to Selects is correct", func(k *grade.C) {
 		switch {
 		case Selects == 21:
 		case Selects == -1:
-			k.Fail("unanswered", "myLists is right. One question is left: Selects is not answered yet.")
+			k.Fail("unanswered", "The query is correct. Now answer the question by setting Selects.")
 		case Selects == 20:
-			k.Fail("profile-forgotten", "You said 20, one for each list. But which lists are hers? That stands in "+
-				"her profile, and it is one select more, before all others.")
+			k.Fail("profile-forgotten", "You answered 20, one select per list. But the client first needs one more select, to "+
+				"read the list IDs from her profile.")
 		case Selects == 1 || Selects == 2:
-			k.Fail("one-partition-each", "You said %d. A select reads one partition, and 20 lists are on up to 20 "+
-				"tasks: so it takes one for the profile, and one for each list.", Selects)
+			k.Fail("one-partition-each", "You answered %d. A select reads only one partition, and 20 lists can be on up to 20 "+
+				"tasks. The client needs one select for the profile and one for each list.", Selects)
 		default:
-			k.Fail("another-number", "You said %d. One select reads the profile, which names the lists, and then "+
-				"there is one for each list.", Selects)
+			k.Fail("another-number", "You answered %d. The client needs one select to read the list IDs from the profile, and "+
+				"then one for each list.", Selects)
 		}
 	})
 }
@@ -57,16 +57,15 @@ func (a *app) right() bool {
 	a.c, a.ids = a.t.Cluster(), map[string]UUIDValue{}
 	err := a.c.Launch(a.t.Context(), TodoAppModule, Launch{Tasks: a.tasks, Threads: 1})
 	if err != nil && strings.Contains(err.Error(), "*lists is bound already") {
-		a.t.Diagnose("line-left", "*lists is bound twice. Let(M{}).Out(\"*lists\") was only there until there is an "+
-			"aggregator: take it out.")
+		a.t.Diagnose("line-left", `*lists is bound twice. Remove Let(M{}).Out("*lists"), which was only a placeholder for `+
+			"the aggregator.")
 	} else if err != nil && strings.Contains(err.Error(), "OriginPartition") {
-		a.t.Diagnose("no-way-back", "A query comes back with what it has found: OriginPartition() is its last "+
-			"partitioner, and the aggregator stands below it.")
+		a.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(). Put the aggregator "+
+			"after it.")
 	}
 	if err != nil && strings.Contains(err.Error(), "has no value for one") {
-		a.t.Diagnose("aggregator-in-a-value", "An aggregator takes all rows at once, and here stands something that is "+
-			"made for each list. How many items of a list are open is known where the list is: there Subselect and "+
-			"View(ops.Count) count them.")
+		a.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a value that is "+
+			"computed per list. Count each list's open items on the list's task, with Subselect and View(ops.Count).")
 	}
 	a.t.NoError("the module launches", err)
 	home, work, done, gone := a.id("home"), a.id("work"), a.id("done"), a.id("gone")
@@ -100,11 +99,10 @@ func (a *app) everywhere() bool {
 	for _, h := range a.t.Hops() {
 		all = all || h.Why == "AllPartition"
 	}
-	a.t.Check("only her lists are asked", func(k *grade.C) {
+	a.t.Check("the query reads only the user's lists", func(k *grade.C) {
 		if all {
-			k.Fail("asks-everybody", "The pages are right. But AllPartition asks every task, and goes through the lists of "+
-				"all users, for each page. Her profile names her lists: so ask the task of the profile, and then those "+
-				"of the lists.")
+			k.Fail("asks-everybody", "The results are correct, but AllPartition makes each query scan all users' lists on "+
+				"every task. The profile contains the user's list IDs, so hop to the profile's task and then to each list's task.")
 		}
 	})
 	return all
@@ -128,7 +126,7 @@ var parse = RamaFn("parse", In("*text"), Emit(ops.ParseUUID("*text")))
 func (a *app) do(depot string, commands ...any) {
 	for _, c := range commands {
 		_, err := a.c.Depot(module, depot).Append(a.t.Context(), c)
-		a.t.NoError("lists are made", err)
+		a.t.NoError("commands can be appended", err)
 	}
 }
 
@@ -137,12 +135,12 @@ func (a *app) page(user string, want any) bool {
 	before := len(a.t.Hops())
 	got, err := a.c.Query(module, "myLists").Invoke(a.t.Context(), user)
 	if severalResults(err) {
-		a.t.Diagnose("result-for-each-list", "myLists has a result for each list, and whoever asks wants one page. "+
-			"An aggregator makes one value of all rows: aggs.MapAgg makes a Map.")
+		a.t.Diagnose("result-for-each-list", "The query emits one result per list, but it must return a single result. Use "+
+			"an aggregator to combine all rows into one value: aggs.MapAgg builds a map.")
 	}
-	a.t.NoError("myLists answers", err)
+	a.t.NoError("the query myLists returns a result", err)
 	if Equal(got, want) || want == nil && Equal(got, M{}) {
-		a.t.Check("the lists of a user", func(*grade.C) {})
+		a.t.Check("each user's lists are correct", func(*grade.C) {})
 		return true
 	}
 	if a.tasks == 1 {
@@ -151,8 +149,8 @@ func (a *app) page(user string, want any) bool {
 	} else {
 		a.elsewhere(user, a.t.Hops()[before:])
 	}
-	a.t.Check("the lists of a user", func(k *grade.C) {
-		k.Equal(got, want, "this is what %q has to see, %s", user, onTasks(a.tasks))
+	a.t.Check("each user's lists are correct", func(k *grade.C) {
+		k.Equal(got, want, "The home page for %q is wrong when the module runs %s.", user, onTasks(a.tasks))
 	})
 	return false
 }
@@ -161,30 +159,30 @@ func (a *app) page(user string, want any) bool {
 func (a *app) incomplete(got any, want M) {
 	page, isMap := got.(map[any]any)
 	if !isMap && got != nil {
-		a.t.Diagnose("no-map", "The page is a Map from the ids of the lists to what is known of them. aggs.MapAgg "+
-			"makes one: its arguments are a key and a value.")
+		a.t.Diagnose("no-map", "The result must be a map from each list ID to that list's details. Build it with "+
+			"aggs.MapAgg, which takes a key and a value.")
 		return
 	}
 	if len(page) == 0 {
-		a.t.Diagnose("no-lists", "There are no lists on the page yet. $$profiles names the lists of a user, and "+
-			"$$lists has what is known of them.")
+		a.t.Diagnose("no-lists", "The result contains no lists. $$profiles stores a user's list IDs, and $$lists stores "+
+			"each list's details.")
 		return
 	}
 	for _, id := range slices.SortedFunc(maps.Keys(page), Compare) {
 		v := page[id]
 		switch {
 		case grade.Field(v, "name") == nil && Equal(id, a.id("gone")):
-			a.t.Diagnose("list-that-is-gone", "There is a list without a name: it was removed, and the profile names "+
-				"it still. That happens for a moment, between the two events of RemoveList. Key visits nil where "+
-				"nothing is; Must lets only pass what is there.")
+			a.t.Diagnose("list-that-is-gone", "The result contains a list without a name. That list was deleted, but the "+
+				"profile still refers to it, which happens briefly between the two events of RemoveList. Key visits nil if the "+
+				"key does not exist; use Must to skip it.")
 			return
 		case want[id] == nil && a.isList(id):
-			a.t.Diagnose("of-somebody-else", "There is a list on the page that is not in the profile of who asks. "+
-				"Key(\"*username\", \"lists\"), All in $$profiles emits the ids of their lists.")
+			a.t.Diagnose("of-somebody-else", "The result contains a list that is not in the user's profile. Select "+
+				`Key("*username", "lists"), All from $$profiles to emit only this user's list IDs.`)
 			return
 		case want[id] == nil:
-			a.t.Diagnose("not-by-id", "The keys of the Map are the ids of the lists. Two lists may have the same "+
-				"name, and of such two one would be missing.")
+			a.t.Diagnose("not-by-id", "The map must be keyed by list ID. Two lists can have the same name, so a map keyed by "+
+				"name would lose one of them.")
 			return
 		}
 	}
@@ -196,21 +194,21 @@ func (a *app) incomplete(got any, want M) {
 				continue
 			}
 		}
-		a.t.Diagnose("not-both", "What belongs to a list is a Map of two: its name, and how many of its items are "+
-			"open. M{\"name\": \"*name\", \"open\": \"*open\"} makes one, and is the second argument of aggs.MapAgg.")
+		a.t.Diagnose("not-both", "Each value in the result must be a map with two keys: the list's name and its number of "+
+			`open items. Pass M{"name": "*name", "open": "*open"} as the second argument of aggs.MapAgg.`)
 		return
 	}
 	for _, name := range []string{"trip", "home"} {
 		if id := a.id(name); want[id] != nil && page[id] == nil {
-			a.t.Diagnose("not-all-lists", "The page has %d lists, and the profile names %d. All behind the key \"lists\" emits "+
-				"each of them.", len(page), len(want))
+			a.t.Diagnose("not-all-lists", "The result contains only %d of the %d lists in the profile. Use All after the key "+
+				`"lists" to emit every list ID.`, len(page), len(want))
 			return
 		}
 	}
 	if len(page) < len(want) {
-		a.t.Diagnose("nothing-open-not-there", "A list without open items is missing. A select that goes through "+
-			"items emits once for each, and without one nothing that follows runs. Subselect makes one List of "+
-			"all that a path visits, also of nothing.")
+		a.t.Diagnose("nothing-open-not-there", "A list with no open items is missing. A select emits once per matching "+
+			"item, so if there are none, the following statements do not run. Use Subselect, which emits a list even if the "+
+			"path visits nothing.")
 		return
 	}
 	open := func(list string) any { return grade.Field(page[a.id(list)], "open") }
@@ -221,17 +219,15 @@ func (a *app) incomplete(got any, want M) {
 	switch { // at home are three items, one of them done; for the trip two
 	case Equal(open("home"), 2) && Equal(open("trip"), 2) && Equal(open("work"), 0):
 	case Equal(open("home"), 3) && Equal(open("trip"), 2):
-		a.t.Diagnose("counts-all-items", "\"open\" counts all items, also those that are done. PredEq(false) "+
-			"behind Key(\"completed\") lets only the open ones pass.")
+		a.t.Diagnose("counts-all-items", `"open" counts all items, including completed ones. Add PredEq(false) after `+
+			`Key("completed") to keep only the open items.`)
 	case Equal(open("home"), 1) && Equal(open("trip"), 0):
-		a.t.Diagnose("counts-done-items", "\"open\" counts the items that are done. Open are those whose "+
-			"\"completed\" is false.")
+		a.t.Diagnose("counts-done-items", `"open" counts the completed items. An item is open if "completed" is false.`)
 	case isText:
-		a.t.Diagnose("open-is-a-text", "\"open\" is the text %q, and is to be a number.", text)
+		a.t.Diagnose("open-is-a-text", `"open" is the string %q, but it must be a number.`, text)
 	default:
-		a.t.Diagnose("open-is-another-number", "Two items of the list \"To do\" are open, and \"open\" is %v. Subselect "+
-			"makes one List of the items that a path visits, All of them whose \"completed\" is false, and View(ops.Count) "+
-			"behind it says how many they are.", Value(open("home")))
+		a.t.Diagnose("open-is-another-number", `The list "To do" has two open items, but "open" is %v. Use Subselect to `+
+			`collect all items whose "completed" is false, followed by View(ops.Count) to count them.`, Value(open("home")))
 	}
 }
 
@@ -244,18 +240,18 @@ func (a *app) isList(id any) bool {
 func (a *app) elsewhere(user string, hops []grade.Hop) {
 	home := grade.TaskOf(user, a.tasks)
 	if hops[0].To != home {
-		a.t.Diagnose("not-at-the-profile", "myLists looked for the profile of %q on task %d, and it is on task %d. "+
-			"HashPartition(\"*username\") comes first.", user,
+		a.t.Diagnose("not-at-the-profile", "The query looked for the profile of %q on task %d, but it is on task %d. Start "+
+			`with HashPartition("*username").`, user,
 			hops[0].To, home)
 		return
 	}
 	for _, h := range hops[1:] {
 		if strings.HasSuffix(h.Why, "Partition") && h.Why != "OriginPartition" && !a.isList(h.Key) {
-			a.t.DiagnoseAt(h.At, h.Event, "lists-elsewhere", "myLists looked for a list on task %d. Each list is on the task "+
-				"that its id hashes to: HashPartition(\"*listID\") goes there.", h.To)
+			a.t.DiagnoseAt(h.At, h.Event, "lists-elsewhere", "The query looked for a list on task %d, but each list is on the "+
+				`task that its ID hashes to. Hop there with HashPartition("*listID").`, h.To)
 			return
 		}
 	}
-	a.t.Diagnose("not-at-the-lists", "myLists stays on task %d, where the profile of %q is. But each list is on the "+
-		"task that its id hashes to: between the two selects there is a hop.", home, user)
+	a.t.Diagnose("not-at-the-lists", "The query stays on task %d, which stores the profile of %q. But each list is on "+
+		"the task that its ID hashes to, so you need a hop between the two selects.", home, user)
 }

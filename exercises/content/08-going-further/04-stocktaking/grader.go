@@ -38,32 +38,31 @@ func Grade(t *grade.T) {
 	rows := count(t, ops.Explode(soups).Out("*product"), Gen(), ops.Explode(products).Out("*product"))
 	optional := count(t, ops.Explode(soups).Out("*product"),
 		Gen(), ops.Explode(products).Out("*product"), Let(1).Out("**amount"))
-	t.Check("rows of a join", func(k *grade.C) {
+	t.Check("the answer to Rows is correct", func(k *grade.C) {
 		switch Rows {
 		case rows:
 		case -1:
-			k.Fail("unanswered", "The report is right. Two questions are left: Rows and RowsOptional are not "+
-				"answered yet.")
+			k.Fail("unanswered", "The report is correct. Now answer the two questions by setting Rows and RowsOptional.")
 		case 1:
-			k.Fail("each-pair-is-a-row", "You said 1, and it is %d. Soup is in both, but twice in one of them: each "+
-				"of these two rows finds the one of the other source.", rows)
+			k.Fail("each-pair-is-a-row", "You answered 1, but the join produces %d rows. Soup appears twice in the first "+
+				"source, and each of those rows matches the soup row in the second source.", rows)
 		default:
-			k.Fail("only-what-is-in-both", "You said %d, and it is %d. A row comes of each two that have the same "+
-				"product: hats and lamp find nothing, so they are not there.", Rows, rows)
+			k.Fail("only-what-is-in-both", "You answered %d, but the join produces %d rows, one for each pair of rows with "+
+				"the same product. The rows for hats and lamp have no match, so they are dropped.", Rows, rows)
 		}
 	})
-	t.Check("rows of an optional join", func(k *grade.C) {
+	t.Check("the answer to RowsOptional is correct", func(k *grade.C) {
 		switch {
 		case Rows == -1 || RowsOptional == optional:
 		case RowsOptional == -1:
-			k.Fail("half-answered", "One question is left: RowsOptional is not answered yet.")
+			k.Fail("half-answered", "Now answer the second question by setting RowsOptional.")
 		case RowsOptional < optional:
-			k.Fail("hats-stay", "You said %d, and it is %d. Hats find nothing in the other source, and need not: "+
-				"they are a row in which the variable with ** is nil.", RowsOptional, optional)
+			k.Fail("hats-stay", "You answered %d, but the join produces %d rows. The row for hats has no match in the second "+
+				"source, but an outer join keeps it and sets the ** variable to nil.", RowsOptional, optional)
 		default:
-			k.Fail("lamp-finds-nothing", "You said %d, and it is %d. The variable with ** belongs to the other "+
-				"source, so rows of the first need not find anything there. The lamp is in the other one, and has to "+
-				"find its product in the first: it does not.", RowsOptional, optional)
+			k.Fail("lamp-finds-nothing", "You answered %d, but the join produces %d rows. The ** variable makes only the "+
+				"second source optional, so unmatched rows of the first source are kept. The lamp row is in the second source "+
+				"and has no match in the first, so it is dropped.", RowsOptional, optional)
 		}
 	})
 }
@@ -86,19 +85,19 @@ func right(t *grade.T, tasks int) bool {
 	t.NoError("the module launches", err)
 	for _, o := range orders {
 		_, err := c.Depot("Shop", "*orders").Append(t.Context(), o)
-		t.NoError("orders come", err)
+		t.NoError("orders can be appended", err)
 	}
 	for _, d := range deliveries {
 		_, err := c.Depot("Shop", "*deliveries").Append(t.Context(), d)
-		t.NoError("deliveries come", err)
+		t.NoError("deliveries can be appended", err)
 	}
 	if !reports(t, c, tasks, want) {
 		return false
 	}
 	_, err = c.Depot("Shop", "*orders").Append(t.Context(), Order{"dave", "lamp", 8})
-	t.NoError("orders come", err)
+	t.NoError("orders can be appended", err)
 	_, err = c.Depot("Shop", "*deliveries").Append(t.Context(), Delivery{"hats", 9})
-	t.NoError("deliveries come", err)
+	t.NoError("deliveries can be appended", err)
 	return reports(t, c, tasks, M{
 		"soup": want["soup"], "hats": M{"ordered": 3, "inStock": 9}, "lamp": M{"ordered": 8, "inStock": 5},
 		"tea": want["tea"],
@@ -112,33 +111,33 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 		switch {
 		case err == nil:
 		case severalResults(err):
-			t.Diagnose("result-for-each-product", "report has a result for each product, and whoever asks wants one "+
-				"Map of all. GroupBy goes on once for each group; CompoundOf makes one value of all rows.")
+			t.Diagnose("result-for-each-product", "The query emits one result per product, but it must return a single map. "+
+				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
 		case strings.Contains(err.Error(), "got a Map"):
-			t.Diagnose("customers-not-products", "All emits each customer with a Map of their orders. That is one "+
-				"step too few: MapVals, All goes through the customers, and emits each product with its amount.")
+			t.Diagnose("customers-not-products", "The path is one step too short: All emits each customer with a map of their "+
+				"orders. Use MapVals, All to visit every customer and emit each product with its quantity.")
 		case strings.Contains(err.Error(), "got nil"):
-			t.Diagnose("adds-nil", "Where one of the two sources has no row, its variable is nil, and nil cannot be "+
-				"added. Or(%q, 0) is 0 there.", variable(err.Error()))
+			t.Diagnose("adds-nil", "If one source has no matching row, its variable is nil, and nil cannot be added. Use "+
+				"Or(%q, 0) to default to 0.", variable(err.Error()))
 		}
-		t.NoError("report answers", err)
+		t.NoError("the query report returns a result", err)
 		if Equal(got, now) {
 			continue
 		}
 		if Equal(got, want) {
-			t.Diagnose("always-the-same", "There was one more order, of lamps, and hats were delivered. But the report is what "+
-				"it was before: it has to look at $$orders and $$stock each time it is asked.")
+			t.Diagnose("always-the-same", "The report did not change after a new order for lamps and a delivery of hats. The "+
+				"query must read $$orders and $$stock each time it is invoked.")
 		} else if tasks == 1 {
 			incomplete(t, got)
 		} else {
 			ofOneTask(t, got)
 		}
-		t.Check("the report", func(k *grade.C) {
-			k.Equal(got, now, "this is what is ordered and in stock, %s", onTasks(tasks))
+		t.Check("the report is correct", func(k *grade.C) {
+			k.Equal(got, now, "The report does not match the orders and the stock when the module runs %s.", onTasks(tasks))
 		})
 		return false
 	}
-	t.Check("the report", func(*grade.C) {})
+	t.Check("the report is correct", func(*grade.C) {})
 	return true
 }
 
@@ -151,35 +150,34 @@ func incomplete(t *grade.T, got any) {
 	_, hasStock := entry["inStock"]
 	switch {
 	case soup == nil:
-		t.Diagnose("nothing-there", "There is nothing in the report yet, not even soup, which is ordered and in "+
-			"stock. Each of the two PStates is a source of rows, with Gen() between them.")
+		t.Diagnose("nothing-there", "The report does not even contain soup, which is both ordered and in stock. Use each "+
+			"of the two PStates as a source of rows, with Gen() between them.")
 	case hats == nil && lamp == nil:
-		t.Diagnose("in-both-only", "The report has what is ordered and in stock. Hats are ordered only, and lamps in "+
-			"stock only: such rows find nothing in the other source, and are dropped. With ** a variable may be nil, "+
-			"and they stay.")
+		t.Diagnose("in-both-only", "The report contains only products that are both ordered and in stock. Hats (only "+
+			"ordered) and lamps (only in stock) have no match in the other source, so an inner join drops them. To keep "+
+			"them, use ** variables, which can be nil.")
 	case lamp == nil:
-		t.Diagnose("not-ordered-missing", "Lamps are in stock, nobody has ordered any, and they are missing. Their "+
-			"row has to find one among the orders, unless the variable of the orders has **, too.")
+		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. A "+
+			"stock row without a matching order is dropped unless the variable for the ordered quantity also has **.")
 	case hats == nil:
-		t.Diagnose("not-in-stock-missing", "Hats are ordered, none is in stock, and just these are missing. Their "+
-			"row has to find one in the stock, unless the variable of the stock has **, too.")
+		t.Diagnose("not-in-stock-missing", "Hats are ordered but not in stock, and they are missing from the report. An "+
+			"order without a matching stock row is dropped unless the variable for the stock quantity also has **.")
 	case !hasOrdered || !hasStock:
-		t.Diagnose("other-keys", "At each product stand two keys, \"ordered\" and \"inStock\", and at hats stands %v.",
+		t.Diagnose("other-keys", `Each product must have the keys "ordered" and "inStock", but the entry for hats is %v.`,
 			Value(hats))
 	case Equal(ordered, 10) && Equal(inStock, 6):
-		t.Diagnose("swapped", "6 soups are ordered and 10 in stock, and the report has it the other way round.")
+		t.Diagnose("swapped", "The two numbers are swapped. Soup should have 6 ordered and 10 in stock.")
 	case Equal(grade.Field(lamp, "ordered"), 1):
-		t.Diagnose("counts-orders", "\"ordered\" is how many rows there are, also for lamps, which nobody has "+
-			"ordered. aggs.Sum adds up the amounts.")
+		t.Diagnose("counts-orders", `"ordered" counts rows, so it is 1 even for lamps, which nobody ordered. Use aggs.Sum `+
+			"to add up the quantities.")
 	case Equal(inStock, 20):
-		t.Diagnose("stock-for-each-order", "There are 10 soups in stock, and the report says 20. Two customers have "+
-			"ordered soup, so there are two rows of it, and each has found the same 10. They are to be taken once: "+
-			"aggs.Last keeps one of them.")
+		t.Diagnose("stock-for-each-order", "The stock of soup is 10, but the report has 20. Two customers ordered soup, so "+
+			"the join has two rows that each contain the same stock of 10. Use aggs.Last to keep just one of those values.")
 	case Equal(ordered, 2) || Equal(ordered, 4):
-		t.Diagnose("one-order-only", "Two customers have ordered soup, and the report has the amount of one of them. "+
-			"aggs.Sum adds up.")
+		t.Diagnose("one-order-only", "Two customers ordered soup, but the report has the quantity of only one of them. Use "+
+			"aggs.Sum to add them up.")
 	case grade.Field(hats, "inStock") == nil:
-		t.Diagnose("nil-in-stock", "There are no hats in stock, and the report says nil. Or(x, 0) is 0 where a "+
+		t.Diagnose("nil-in-stock", "Hats are not in stock, and the report has nil instead of 0. Or(x, 0) returns 0 if the "+
 			"variable x is nil.")
 	}
 }
@@ -193,50 +191,50 @@ func ofOneTask(t *grade.T, got any) {
 			continue
 		}
 		if n, _ := ordered.(int64); n > int64(grade.Field(w, "ordered").(int64)) {
-			t.Diagnose("more-than-ordered", "%q has %d as \"ordered\", which is more than all customers want: orders come more "+
-				"than once. AllPartition() goes to every task, and a second one does so again from each of them.", product, n)
+			t.Diagnose("more-than-ordered", `"ordered" is too high for %q (%d), because orders are read more than once. `+
+				"AllPartition() goes to every task, and a second AllPartition() repeats that from each of them.", product, n)
 			return
 		}
-		t.Diagnose("orders-of-one-task", "Orders are missing: %q has others. The first source reads the orders of a "+
-			"single task, and customers are on all of them. AllPartition() goes there.", product)
+		t.Diagnose("orders-of-one-task", "Some orders for %q are missing. The source for the orders reads only one task, "+
+			"but customers are spread over all tasks. Start it with AllPartition().", product)
 		return
 	}
-	t.Diagnose("stock-of-one-task", "All orders are there, and of the stock a part. Gen() begins anew, where the "+
-		"query began: the second source needs an AllPartition() of its own.")
+	t.Diagnose("stock-of-one-task", "The report has all the orders but only part of the stock. Gen() returns to the "+
+		"task where the query started, so the second source needs its own AllPartition().")
 }
 
 // refused says why the module is refused.
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "*report is bound already"):
-		t.Diagnose("line-left", "*report is bound twice. Let(M{}).Out(\"*report\") was only there until there is "+
-			"something better: take it out.")
+		t.Diagnose("line-left", `*report is bound twice. Remove Let(M{}).Out("*report"), which was only a placeholder.`)
 	case strings.Contains(text, "*product is bound already"):
-		t.Diagnose("no-gen", "*product is bound twice in a row. The second PState is to be a source of its own, and "+
-			"not to follow the first one: write Gen() between them. Then the two are joined by *product.")
+		t.Diagnose("no-gen", "*product is bound twice in the same source. Put Gen() between the two selects to make the "+
+			"second PState a separate source. The two sources are then joined on *product.")
 	case strings.Contains(text, "is bound only where"):
 		name := "*" + strings.TrimLeft(variable(text), "*")
-		t.Diagnose("in-one-source-only", "%s is in one of the two sources only, and would be nil where a row finds "+
-			"nothing there. Is it what joins them? Then it has one name in both, \"*product\". If not, it has two stars, "+
-			"as the other variable that may be nil: *%s.", name, name)
+		t.Diagnose("in-one-source-only", "%s is bound in only one source, so it would be nil for rows that have no match "+
+			`there. If it is the join key, give it the same name in both sources: "*product". Otherwise, make it optional `+
+			"with two stars: *%s.", name, name)
 	case strings.Contains(text, "in common"):
-		t.Diagnose("nothing-in-common", "The two sources have no variable in common, so nothing says which rows "+
-			"belong together. What is the same in both has the same name: \"*product\".")
+		t.Diagnose("nothing-in-common", "The two sources have no variable in common, so they cannot be joined. Give the "+
+			`join key the same name in both: "*product".`)
 	case strings.Contains(text, "has no value for one"):
-		t.Diagnose("aggregator-in-a-value", "An aggregator takes all rows, so it cannot stand in a value that is made "+
-			"for each of them, nor in another aggregator. Only a template has places for aggregators: "+
-			"CompoundOf(M{\"*product\": M{...}}).Out(\"*report\").")
+		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a per-row value or "+
+			`inside another aggregator. To nest aggregators in a map, use a template: CompoundOf(M{"*product": `+
+			`M{...}}).Out("*report").`)
 	case strings.Contains(text, "*report is not bound"):
-		t.Diagnose("no-report", "Nothing binds *report. Compound writes into a PState, and is no value; "+
-			"CompoundOf(M{...}).Out(\"*report\") makes one of all rows.")
+		t.Diagnose("no-report", "*report is never bound. Compound writes to a PState and does not return a value. Use "+
+			`CompoundOf(M{...}).Out("*report") to aggregate all rows into one value.`)
 	case strings.Contains(text, "the stars are a part of the name"):
 		name := strings.TrimLeft(variable(text), "*")
-		t.Diagnose("one-star", "One line says *%s, and another one **%[1]s: the stars are a part of the name, so these are two variables, "+
-			"and only one of them is bound. Write **%[1]s in both lines, as it is nil for what is missing in that source.", name)
+		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+
+			"two different variables, and only one is bound. Write **%[1]s in both places, because it is nil when its source "+
+			"has no matching row.", name)
 	case strings.Contains(text, "is not bound here"):
-		t.Diagnose("aggregates-once", "%s is not in the rows that come here. A batch aggregates once: all of its "+
-			"aggregators take the rows that were joined, and none takes what another one or a GroupBy has made. "+
-			"CompoundOf makes the whole report at once.", variable(text))
+		t.Diagnose("aggregates-once", "%s is not in scope here. A batch has only one aggregation phase: every aggregator "+
+			"reads the joined rows, and none can use the result of another aggregator or of GroupBy. Use CompoundOf to build "+
+			"the whole report in one step.", variable(text))
 	}
 }
 

@@ -29,7 +29,7 @@ func Grade(t *grade.T) {
 		{"a piano", 200_000, nil, "it is too heavy"}, {"an idea", 0, nil, "it is empty"},
 	} {
 		_, err := c.Depot("Post", "*items").Append(t.Context(), Item{i.id, i.grams})
-		t.NoError("items are taken", err)
+		t.NoError("items can be appended", err)
 		cents, err := c.PState("Post", "$$prices").SelectOne(t.Context(), Key(i.id))
 		t.NoError("$$prices can be read", err)
 		why, err := c.PState("Post", "$$refused").SelectOne(t.Context(), Key(i.id))
@@ -37,19 +37,20 @@ func Grade(t *grade.T) {
 		if !Equal(cents, i.cents) {
 			mispriced(t, i.id, i.grams, cents)
 		}
-		t.Check("what is sent has its price", func(k *grade.C) {
-			k.Equal(cents, i.cents, "this is what %s of %d grams costs; what is refused has no price", i.id, i.grams)
+		t.Check("each accepted item has the correct price", func(k *grade.C) {
+			k.Equal(cents, i.cents, "The entry in $$prices for %q (%d grams) is wrong. Only accepted items should have a "+
+				"price.", i.id, i.grams)
 		})
 		if !Equal(why, i.why) && !t.DiagnoseSign() && why == nil && len(t.Writes("$$refused")) > 0 {
 			w := t.Writes("$$refused")[0]
-			t.DiagnoseAt(w.At, w.Event, "refused-elsewhere", "%s was refused, and clients ask for it by its id. $$refused has "+
-				"nothing there: what is written leads to %v, on task %d.", i.id, Value(w.Path), w.Task)
+			t.DiagnoseAt(w.At, w.Event, "refused-elsewhere", "The item %q was refused, but clients find nothing under its ID "+
+				"in $$refused. Your code wrote to the path %v on task %d.", i.id, Value(w.Path), w.Task)
 		} else if !Equal(why, i.why) && why == nil {
-			t.Diagnose("refused-forgotten", "%s was refused, and $$refused does not say why. That stream has a "+
-				"place, <refused>, and nothing stands below it: Hook(\"<refused>\") goes on from there.", i.id)
+			t.Diagnose("refused-forgotten", "The item %q was refused, but $$refused has no reason for it. No code is attached "+
+				`to the anchor <refused>. Attach it with Hook("<refused>").`, i.id)
 		}
-		t.Check("what is refused has its reason", func(k *grade.C) {
-			k.Equal(why, i.why, "this is why %s of %d grams is refused", i.id, i.grams)
+		t.Check("each refused item has the correct reason", func(k *grade.C) {
+			k.Equal(why, i.why, "The entry in $$refused for %q (%d grams) is wrong.", i.id, i.grams)
 		})
 		if !Equal(cents, i.cents) || !Equal(why, i.why) {
 			return
@@ -58,17 +59,16 @@ func Grade(t *grade.T) {
 	if !writtenOnce(t) {
 		return
 	}
-	t.Check("you know what a stream does to which nobody listens", func(k *grade.C) {
+	t.Check("the answer to Refused is correct", func(k *grade.C) {
 		k.Choose("Refused", Refused, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "Prices and reasons are right. One question is left: Refused is not set yet."},
+				Why: "The prices and reasons are correct. Now answer the question by setting Refused."},
 			{Name: "Fails", Text: Fails, Code: "nobody-listens",
-				Why: "Nothing has gone wrong. An operation may have streams that a caller is not interested in, such " +
-					"as one for a log."},
+				Why: "An unbound stream is not an error. An operation can have streams that a caller does not need, such as one " +
+					"for logging."},
 			{Name: "Dropped", Text: Dropped},
 			{Name: "GetsAPrice", Text: GetsAPrice, Code: "another-way",
-				Why: "Behind Unify go on only the ways that it names. Weigh emits on the stream \"refused\", and on " +
-					"no other."},
+				Why: `Unify merges only the anchors that it lists. For a refused item, Weigh emits only on the stream "refused".`},
 		})
 	})
 }
@@ -77,13 +77,13 @@ func Grade(t *grade.T) {
 func writtenOnce(t *grade.T) bool {
 	writes := t.Writes("$$prices")
 	once := true
-	t.Check("one line writes the prices", func(k *grade.C) {
+	t.Check("a single statement writes the prices", func(k *grade.C) {
 		for _, w := range writes {
 			if w.At != writes[0].At {
 				once = false
-				k.FailAt(w.At, w.Event, "written-twice", "The prices are right. But letters and parcels have each a line "+
-					"of their own that writes $$prices, and there is to be one. So let each way only bind the price, and "+
-					"name a place behind that with Anchor. Unify lets the two meet, and below it stands the line.")
+				k.FailAt(w.At, w.Event, "written-twice", "The prices are correct, but letters and parcels write to $$prices with "+
+					"separate statements. In each branch, only bind the price and then add an Anchor. Merge the two anchors with "+
+					"Unify, and write the price once after it.")
 				return
 			}
 		}
@@ -95,26 +95,27 @@ func writtenOnce(t *grade.T) bool {
 func mispriced(t *grade.T, id string, grams int, cents any) {
 	for _, w := range t.Writes("$$prices") {
 		if home := grade.TaskOf(id, tasks); cents == nil && Equal(w.Path[0], id) && w.Task != home {
-			t.DiagnoseAt(w.At, w.Event, "price-elsewhere", "The price of %s is on task %d, and clients ask task %d, to which "+
-				"its id hashes. An item comes in there, so it needs no hop.", id, w.Task, home)
+			t.DiagnoseAt(w.At, w.Event, "price-elsewhere", "The price for %q is written on task %d, but clients read it from "+
+				"task %d, which its ID hashes to. The record already starts on that task, so no hop is needed.", id, w.Task, home)
 			return
 		}
 	}
 	switch {
 	case cents == nil && grams <= 500:
-		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices. What stands below a Hook runs only "+
-			"for what comes from that place; to run for letters and for parcels, it stands below the Unify of both.")
+		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices. The statements after a Hook run only for "+
+			"emits that reach its anchor. To write the price for both letters and parcels, put the write after a Unify of "+
+			"both branches.")
 	case cents == nil:
-		t.Diagnose("parcels-do-not-arrive", "Letters have their price, and parcels have none. What writes the price "+
-			"runs only for the places that Unify names: it needs both.")
+		t.Diagnose("parcels-do-not-arrive", "Letters have a price, but parcels do not. The write runs only for the anchors "+
+			"that Unify lists, so list both.")
 	case grams <= 500:
-		t.Diagnose("letter-price", "A letter costs 100 cents, whatever it weighs.")
+		t.Diagnose("letter-price", "A letter costs 100 cents, regardless of its weight.")
 	case Equal(cents, grams*300):
-		t.Diagnose("grams-not-kilos", "This is 300 cents for each gram. The stream \"parcel\" emits the weight in "+
-			"kilos, which is bound to *kilos.")
+		t.Diagnose("grams-not-kilos", `The price is 300 cents per gram instead of per kilogram. The stream "parcel" emits `+
+			"the weight in kilograms, which is bound to *kilos.")
 	case grams > 1000 && Equal(cents, 300):
-		t.Diagnose("weight-does-not-count", "A parcel costs 300 cents for each kilo, and this one has more than one: "+
-			"ops.Times(\"*kilos\", 300).")
+		t.Diagnose("weight-does-not-count", "This parcel weighs more than one kilogram but costs only 300 cents. Multiply "+
+			`by the weight: ops.Times("*kilos", 300).`)
 	}
 }
 
@@ -127,18 +128,18 @@ func refused(t *grade.T, text string) {
 	name := before[strings.LastIndex(before, " ")+1:]
 	switch {
 	case name == "*kilos":
-		t.Diagnose("kilos-of-a-letter", "This line stands below the way of the letters, which have no *kilos. "+
-			"Hook(\"<parcel>\") before it makes it go on from where parcels come in.")
+		t.Diagnose("kilos-of-a-letter", "This statement is in the branch for letters, where *kilos is not bound. Put "+
+			`Hook("<parcel>") before it to attach it to the branch for parcels.`)
 	case name == "*why":
-		t.Diagnose("refused-below-the-prices", "This line stands below those for prices, and what comes from there is "+
-			"not refused. Hook(\"<refused>\") before it makes it go on from where *why is bound.")
+		t.Diagnose("refused-below-the-prices", "This statement continues the branch for prices, where *why is not bound. "+
+			`Put Hook("<refused>") before it to attach it to the branch for refused items.`)
 	case strings.Contains(after, "not bound on every way"):
-		t.Diagnose("refused-has-no-price", "Unify lets ways meet, and what stands below it sees what all of them have "+
-			"bound, by one name: %s is not. What is refused has no price: it goes another way, from "+
-			"Hook(\"<refused>\").", name)
+		t.Diagnose("refused-has-no-price", "%s is not bound in every branch that Unify merges. A variable is in scope "+
+			"after Unify only if all branches bind it under the same name. Refused items have no price, so handle them in a "+
+			`separate branch that starts with Hook("<refused>").`, name)
 	default:
-		t.Diagnose("meet-too-early", "%s is not bound on the way to this line. Unify and Hook go on from the places "+
-			"that they name, and <letter> and <parcel> are where an item comes in, before it has a price. Behind "+
-			"the line that binds the price, Anchor names another place, and those are to meet.", name)
+		t.Diagnose("meet-too-early", "%s is not bound at this point. Unify and Hook continue from the anchors that you "+
+			"pass to them, and <letter> and <parcel> come before the price is bound. Add a new Anchor after each statement "+
+			"that binds the price, and unify those anchors.", name)
 	}
 }

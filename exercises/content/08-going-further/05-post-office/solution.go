@@ -10,13 +10,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Item is something that somebody wants to send.
+// Item is something that a customer wants to mail.
 type Item struct {
 	ID    string
 	Grams int
 }
 
-// Weigh emits on one of three streams. A parcel has its weight in whole kilos, and what is refused a reason.
+// Weigh emits on one of three streams. For a parcel it emits the weight in kilograms, rounded up. For a
+// refused item it emits the reason.
 var Weigh = RamaOp("Weigh", In("*grams"),
 	Cond(
 		Case(ops.Le("*grams", 0), EmitTo("refused", "it is empty")),
@@ -30,8 +31,8 @@ var Post = Module("Post", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*items", HashBy("id"))
 
 	s := topologies.Stream("core")
-	s.DeclarePState("$$prices", MapSchema(String, Long))    // of what is sent, in cents
-	s.DeclarePState("$$refused", MapSchema(String, String)) // and why the rest is not
+	s.DeclarePState("$$prices", MapSchema(String, Long))    // item ID, price in cents
+	s.DeclarePState("$$refused", MapSchema(String, String)) // item ID, reason for refusal
 	s.Source("*items", Keys("*id", "*grams"),
 		Weigh.Call("*grams").
 			OutStream("letter", "<letter>").
@@ -54,18 +55,18 @@ var Post = Module("Post", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// What may become of an item.
+// The possible answers for Refused.
 const (
 	NotAnswered = ""
-	Fails       = "its record fails, and is tried again"
-	Dropped     = "nothing: nobody goes on from there, and the record is done"
-	GetsAPrice  = "it goes on behind Unify, with the others"
+	Fails       = "its record fails and is retried"
+	Dropped     = "nothing: the emit is discarded, and the record succeeds"
+	GetsAPrice  = "it continues after Unify, like the other items"
 )
 
-// 4. What would become of an item that is refused, if the call had no .OutStream("refused", ...)?
+// 4. What would happen to a refused item if the call had no .OutStream("refused", ...)?
 var Refused = Dropped
 
-// Main sends some items, and shows what became of them: ramaworkshop run main.go
+// Main mails some items and prints the result for each: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -84,7 +85,7 @@ func Main(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		fmt.Println(i.ID, "costs", price, "and is refused as", why)
+		fmt.Println(i.ID, "- price:", price, "- reason for refusal:", why)
 	}
 	return nil
 }

@@ -19,29 +19,30 @@ var cars = append(HashingKeys("car ", tasks), HashingKeys("van ", tasks)...)
 func Grade(t *grade.T) {
 	p := launch(t)
 	p.park(5, 5, 30, 30, 30, 60, 5, 30)
-	if !p.right(3*time.Minute, "after 3 minutes, when nobody's time is over", 0, 0, 0, 0, 0, 0, 0, 0) {
+	if !p.right(3*time.Minute, "after 3 minutes, when no ticket has expired", 0, 0, 0, 0, 0, 0, 0, 0) {
 		return
 	}
 	t.Quiet() // ticks go on for hours
-	if !p.right(4*time.Minute, "after 7 minutes; three had paid for 5", 1, 1, 0, 0, 0, 0, 1, 0) ||
-		!p.right(10*time.Minute, "after 17 minutes; three had paid for 5", 1, 1, 0, 0, 0, 0, 1, 0) {
+	if !p.right(4*time.Minute, "after 7 minutes, when three 5-minute tickets have expired", 1, 1, 0, 0, 0, 0, 1, 0) ||
+		!p.right(10*time.Minute, "after 17 minutes, when three 5-minute tickets have expired", 1, 1, 0, 0, 0, 0, 1, 0) {
 		return
 	}
 	p.park(2)
-	if !p.right(30*time.Minute, "after 47 minutes; one had paid for 60, and the first one had come a second time",
+	if !p.right(30*time.Minute, "after 47 minutes, when only the 60-minute ticket is still valid and the first car has "+
+		"parked twice",
 		2, 1, 1, 1, 1, 0, 1, 1) ||
-		!p.right(30*time.Minute, "when all of them had to be gone, and the first one had come twice",
+		!p.right(30*time.Minute, "after all tickets have expired and the first car has parked twice",
 			2, 1, 1, 1, 1, 1, 1, 1) || !launch(t).later() {
 		return
 	}
-	t.Check("you know what a tick is", func(k *grade.C) {
+	t.Check("the answer to MadeUpFor is correct", func(k *grade.C) {
 		switch MadeUpFor {
 		case 0:
 		case -1:
-			k.Fail("unanswered", "The fines are right. One question is left: MadeUpFor is not answered yet.")
+			k.Fail("unanswered", "The fines are correct. Now answer the question by setting MadeUpFor.")
 		default:
-			k.Fail("ticks-are-not-kept", "You said %d. A tick is no record: it is stored nowhere, and nobody can "+
-				"catch up with it. So a handler goes by the time, and not by how many ticks there were.", MadeUpFor)
+			k.Fail("ticks-are-not-kept", "You answered %d. Unlike records, ticks are not stored, so missed ticks cannot be "+
+				"replayed. That is why a handler should check the current time instead of counting ticks.", MadeUpFor)
 		}
 	})
 }
@@ -62,7 +63,7 @@ func launch(t *grade.T) *parking {
 func (p *parking) park(minutes ...int) {
 	for i, m := range minutes {
 		_, err := p.c.Depot("Parking", "*tickets").Append(p.t.Context(), Ticket{cars[i], m})
-		p.t.NoError("tickets are taken", err)
+		p.t.NoError("tickets can be appended", err)
 	}
 }
 
@@ -86,7 +87,7 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 		p.diagnose(got, want)
 	}
 	p.t.Check("fines", func(k *grade.C) {
-		k.Equal(got, want, "these are the fines of eight cars, two on each task, %s", when)
+		k.Equal(got, want, "The fine counts of eight cars (two per task) are wrong %s.", when)
 	})
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
@@ -97,13 +98,14 @@ func (p *parking) later() (ok bool) {
 	p.park(60)
 	early := p.fines(10 * time.Minute)[0]
 	late := p.fines(55 * time.Minute)[0]
-	p.t.Check("60 minutes are 60 minutes, whenever they begin", func(k *grade.C) {
+	p.t.Check("a ticket expires relative to its purchase time", func(k *grade.C) {
 		if ok = early == 0 && late == 1; ok {
 			return
 		}
-		k.Fail("time-of-launch", "3 hours after the launch %s had paid for 60 minutes. It had %s after 10 minutes, and %s after 65; "+
-			"none and 1 are right. Which time does the end in $$until go by? NowMillis() is called once, when the module is launched; "+
-			"ops.NowMillis() is the time whenever the line runs.", cars[0], many(early), many(late))
+		k.Fail("time-of-launch", "A 60-minute ticket was bought for %q three hours after launch. The car had %s after 10 "+
+			"minutes and %s after 65 minutes; expected none and then 1. Check how the expiration time in $$until is "+
+			"computed. NowMillis() is called only once, at launch, whereas ops.NowMillis() returns the current time whenever "+
+			"the statement runs.", cars[0], many(early), many(late))
 	})
 	return ok
 }
@@ -111,7 +113,7 @@ func (p *parking) later() (ok bool) {
 func many(fines int) string {
 	switch fines {
 	case 0:
-		return "no fine"
+		return "no fines"
 	case 1:
 		return "1 fine"
 	}
@@ -122,7 +124,7 @@ func many(fines int) string {
 func (p *parking) left(fines []int) bool {
 	ok := true
 	until := p.t.Partitions("Parking", "$$until")
-	p.t.Check("who is still in $$until", func(k *grade.C) {
+	p.t.Check("$$until contains exactly the cars with valid tickets", func(k *grade.C) {
 		for i, car := range cars {
 			there, _ := until[i%tasks].(map[any]any)
 			end, in := there[car]
@@ -131,15 +133,15 @@ func (p *parking) left(fines []int) bool {
 			}
 			switch {
 			case !in:
-				k.Fail("all-taken-out", "%s may still stand there, and is not in $$until any more: it will never get a "+
-					"fine. It went when another car of its task got one. Key(\"*car\") leads to that one alone.", car)
+				k.Fail("all-taken-out", "%q still has a valid ticket but is no longer in $$until, so it will never be fined. It "+
+					`was removed when another car on its task was fined. Use Key("*car") to remove only the fined car.`, car)
 			case end == nil:
-				k.Fail("nil-is-there", "%s has got its fine, and is still in $$until, with nil for its time. At the next "+
-					"tick nil cannot be compared, and no car of that task gets a fine any more. None takes out what a "+
-					"path leads to; TermVal(nil) puts nil there.", car)
+				k.Fail("nil-is-there", "%q was fined but is still in $$until, with the value nil. Later ticks will fail when "+
+					"they compare nil, so no other car on that task will be fined. TermVal(nil) stores nil; use None to remove the "+
+					"entry.", car)
 			default:
-				k.Fail("still-there", "%s has got its fine, and is still in $$until, with another time: when that is "+
-					"over, it gets the next one. None takes it out.", car)
+				k.Fail("still-there", "%q was fined but is still in $$until with a new expiration time, so it will be fined "+
+					"again. Use None to remove the entry.", car)
 			}
 			return
 		}
@@ -166,8 +168,9 @@ func (p *parking) diagnose(got, want []int) {
 	}
 	for _, w := range given {
 		if home := grade.TaskOf(car, tasks); w.Task != home {
-			p.t.DiagnoseAt(w.At, w.Event, "fine-elsewhere", "The fine of %s is on task %d, and clients ask task %d, to which "+
-				"the car hashes. That is where its time was read, so a fine needs no hop.", car, w.Task, home)
+			p.t.DiagnoseAt(w.At, w.Event, "fine-elsewhere", "The fine for %q is written on task %d, but clients read it from "+
+				"task %d, which the car hashes to. The expiration time was read on that task, so no hop is "+
+				"needed.", car, w.Task, home)
 			return
 		}
 	}
@@ -177,37 +180,36 @@ func (p *parking) diagnose(got, want []int) {
 		late.park(0, 1_000_000)
 		switch fines := late.fines(2 * time.Minute); {
 		case fines[0] == 0:
-			p.t.Diagnose("fines-who-has-paid", "Those get a fine whose time is not over, and the others none: the "+
-				"comparison is the wrong way round. ops.Lt(a, b) is true when a is less than b.")
+			p.t.Diagnose("fines-who-has-paid", "The comparison is reversed: cars with valid tickets are fined, and cars with "+
+				"expired tickets are not. ops.Lt(a, b) is true if a is less than b.")
 		case fines[1] == 0:
-			p.t.Diagnose("fined-before-the-end", "Cars get a fine when their time is nearly over. $$until has the end "+
-				"itself: compare it with ops.NowMillis(), and add nothing.")
+			p.t.Diagnose("fined-before-the-end", "Cars are fined shortly before their tickets expire. $$until stores the "+
+				"exact expiration time, so compare it with ops.NowMillis() without adding an offset.")
 		default:
-			p.t.Diagnose("fined-too-early", "Every car that stands there gets a fine, also those that may. Filter "+
-				"goes on only where its argument is true: the time of the car is before ops.NowMillis().")
+			p.t.Diagnose("fined-too-early", "Every car is fined, including those with valid tickets. Use Filter to keep only "+
+				"the cars whose expiration time is earlier than ops.NowMillis().")
 		}
 	case got[first] > want[first] && want[first] == 0:
-		p.t.DiagnoseAt(given[0].At, given[0].Event, "fined-who-may-stand", "%s has got a fine, and may still stand there. "+
-			"$$until has the end of its time: a fine is due when ops.NowMillis() is behind that, and not before.", car)
+		p.t.DiagnoseAt(given[0].At, given[0].Event, "fined-who-may-stand", "%q was fined although its ticket is still "+
+			"valid. A fine is due only when ops.NowMillis() is later than the expiration time in $$until.", car)
 	case got[first] > want[first] && len(given) <= want[first]:
-		p.t.DiagnoseAt(given[0].At, given[0].Event, "another-step", "%s has got one fine, and $$fines says %d. It counts "+
-			"them: each one adds 1, as with NilToVal(0), Term(ops.Inc).", car, got[first])
+		p.t.DiagnoseAt(given[0].At, given[0].Event, "another-step", "%q was fined once, but its count in $$fines is %d. "+
+			"Each fine must add 1: NilToVal(0), Term(ops.Inc).", car, got[first])
 	case got[first] > want[first]:
-		p.t.Diagnose("fined-every-minute", "A car that stands there too long gets a fine every minute. It is to get "+
-			"one: take it out of $$until when it has got it.")
+		p.t.Diagnose("fined-every-minute", "A car with an expired ticket is fined every minute instead of once. Remove it "+
+			"from $$until when you fine it.")
 	case got[0] > 0 && got[1] == 0 && p.everywhere(0) == 0:
-		p.t.Diagnose("cars-on-task-0", "A car on task 0 has got its fine, and those on other tasks have not. A tick "+
-			"comes on task 0 only, and LocalSelect reads the task where the event is. AllPartition() takes it to all "+
-			"of them.")
+		p.t.Diagnose("cars-on-task-0", "A car on task 0 was fined, but cars on other tasks were not. A tick starts on task "+
+			"0, and LocalSelect reads only the current task. Use AllPartition() to send the tick to all tasks.")
 	case first == 0 && got[0] == 1 && want[0] == 2:
-		p.t.Diagnose("second-fine", "%s was there too long a second time, and $$fines still says 1. It counts how "+
-			"many a car has got, so each fine adds one to what is there: NilToVal(0), Term(ops.Inc).", cars[0])
+		p.t.Diagnose("second-fine", "A second ticket for %q expired, but its count in $$fines is still 1. Each fine must "+
+			"add 1 to the existing count: NilToVal(0), Term(ops.Inc).", cars[0])
 	case removed:
-		p.t.Diagnose("removed-without-a-fine", "The car is out of $$until, and has got no fine: $$fines counts how "+
-			"many each car has.")
+		p.t.Diagnose("removed-without-a-fine", "The car was removed from $$until but was not fined. Increment its count in "+
+			"$$fines.")
 	case !Equal(got, make([]int, len(cars))):
-		p.t.Diagnose("some-cars-only", "The time of %s is over, and it has got no fine, while others have. Each tick has to "+
-			"look at all cars of all tasks.", car)
+		p.t.Diagnose("some-cars-only", "The ticket for %q has expired, but the car was not fined, although other cars "+
+			"were. Each tick must check every car on every task.", car)
 	default:
 		p.nobody()
 	}
@@ -218,11 +220,11 @@ func (p *parking) nobody() {
 	before := len(p.t.Hops())
 	if p.fines(2 * time.Hour)[0] > 0 {
 		if p.everywhere(before) < 60*tasks {
-			p.t.Diagnose("ticks-too-seldom", "The fines come, but long after the time was over: *tick has to come "+
-				"every minute, as it did.")
+			p.t.Diagnose("ticks-too-seldom", "Cars are fined long after their tickets expire. Keep the interval of *tick at "+
+				"one minute.")
 		} else {
-			p.t.Diagnose("fined-late", "The fines come, but later than the time is over. $$until has the end itself: "+
-				"compare it with ops.NowMillis(), and take nothing off.")
+			p.t.Diagnose("fined-late", "Cars are fined too late. $$until stores the exact expiration time, so compare it with "+
+				"ops.NowMillis() without subtracting an offset.")
 		}
 		return
 	}
@@ -231,9 +233,9 @@ func (p *parking) nobody() {
 	late.park(-5, -5, -5, -5, -5, -5, -5, -5)
 	binds := len(p.t.Binds())
 	if late.fines(2 * time.Minute)[0] > 0 {
-		p.t.Diagnose("time-stands-still", "Ticks come to all tasks, and nobody gets a fine, however late it is. What "+
-			"is the time compared with? NowMillis() is called once, when the module is launched; ops.NowMillis() is "+
-			"the time whenever the line runs.")
+		p.t.Diagnose("time-stands-still", "Ticks reach all tasks, but no car is ever fined. Check what you compare the "+
+			"expiration time with. NowMillis() is called only once, at launch, whereas ops.NowMillis() returns the current "+
+			"time whenever the statement runs.")
 		return
 	}
 	seen := map[any]bool{}
@@ -250,18 +252,18 @@ func (p *parking) nobody() {
 	}
 	switch {
 	case one:
-		p.t.Diagnose("tick-fails", "A tick fails at the first car whose time is over, and then nothing of it stays: no "+
-			"fine, and no change of $$until. It is not tried again, and the next one fails at the same car.")
+		p.t.Diagnose("tick-fails", "The tick fails at the first car with an expired ticket, so its writes to $$fines and "+
+			"$$until are rolled back. Ticks are not retried, and the next tick fails at the same car.")
 	case len(seen) > 0:
-		p.t.Diagnose("none-goes-on", "Each tick takes the cars, and none of them gets a fine, however late it is. "+
-			"Filter goes on where its argument is true: the time of the car, in milliseconds, is before "+
-			"ops.NowMillis(). Below it $$fines counts.")
+		p.t.Diagnose("none-goes-on", "Each tick selects the cars, but none is ever fined. Filter should keep the cars "+
+			"whose expiration time, in milliseconds, is earlier than ops.NowMillis(). Increment the count in $$fines after "+
+			"the filter.")
 	case p.everywhere(0) > 0:
-		p.t.Diagnose("no-cars-taken", "Ticks come to all tasks, and take no car there: "+
-			"LocalSelect(\"$$until\", All) emits each with its time, and Elems(\"*car\", \"*until\") takes that apart.")
+		p.t.Diagnose("no-cars-taken", `Ticks reach all tasks but do not select any cars. LocalSelect("$$until", All) emits `+
+			`each car with its expiration time, and Elems("*car", "*until") destructures that pair.`)
 	default:
-		p.t.Diagnose("nobody-is-fined", "The time of a car was over, and it has got no fine. Below the source of "+
-			"*tick nothing takes the cars yet.")
+		p.t.Diagnose("nobody-is-fined", "A ticket expired, but the car was not fined. The source for *tick does not select "+
+			"any cars yet.")
 	}
 }
 

@@ -30,7 +30,7 @@ func Grade(t *grade.T) {
 	for _, name := range slices.Sorted(maps.Keys(homes)) {
 		country := homes[name]
 		_, err := c.Depot("Users", "*users").Append(t.Context(), User{name, country})
-		t.NoError("users are known", err)
+		t.NoError("users can be appended", err)
 	}
 	t.Pass(2 * time.Second) // a module that follows the depot of Users has it by then
 	want := map[string]int{}
@@ -39,19 +39,19 @@ func Grade(t *grade.T) {
 	}
 	// Who moves is known by the new country from then on.
 	_, err = c.Depot("Users", "*users").Append(t.Context(), User{"alice", "DE"})
-	t.NoError("users are known", err)
+	t.NoError("users can be appended", err)
 	t.Pass(2 * time.Second)
 	_, err = c.Depot("Shop", "*orders").Append(t.Context(), Order{"alice", 7})
-	t.NoError("orders are taken", err)
+	t.NoError("orders can be appended", err)
 	want["DE"] += 7
 	got, err := c.PState("Shop", "$$sales").SelectOne(t.Context(), Key("DE"))
 	t.NoError("$$sales can be read", err)
 	t.Check("sales by country", func(k *grade.C) {
 		if !Equal(got, want["DE"]) {
-			k.Fail("old-country", "alice has moved to DE, and bought something then. But it does not count there: where a "+
-				"customer lives is to be asked for each order, and the mirror knows it.")
+			k.Fail("old-country", "Alice moved to DE and then placed an order, but the order was not added to the sales for "+
+				"DE. Read the customer's current country from the mirror for every order.")
 		}
-		k.Equal(got, want["DE"], "this is what customers from DE have bought, in cents")
+		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
 	if !Equal(got, want["DE"]) || !t.Spread(8, "$$countries") { // Users is to stay as it is
 		return
@@ -63,7 +63,7 @@ func Grade(t *grade.T) {
 func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 	for _, o := range orders {
 		_, err := c.Depot("Shop", "*orders").Append(t.Context(), o)
-		t.NoError("orders are taken", err)
+		t.NoError("orders can be appended", err)
 		want[homes[o.Customer]] += o.Cents
 	}
 	for _, country := range []string{"NO", "DE", "SE"} {
@@ -73,7 +73,7 @@ func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 			diagnose(t, country, got)
 		}
 		t.Check("sales by country", func(k *grade.C) {
-			k.Equal(got, want[country], "this is what customers from %s have bought, in cents", country)
+			k.Equal(got, want[country], "$$sales should contain the total in cents of all orders from %s.", country)
 		})
 		if !Equal(got, want[country]) {
 			return false
@@ -84,17 +84,16 @@ func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 
 // ask asks a question when all else is right.
 func ask(t *grade.T) {
-	t.Check("you know who writes", func(k *grade.C) {
+	t.Check("the answer to Moves is correct", func(k *grade.C) {
 		k.Choose("Moves", Moves, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "The sales are right. One question is left: Moves is not set yet."},
+				Why: "The sales are correct. Now answer the question by setting Moves."},
 			{Name: "Writes", Text: Writes, Code: "one-writer",
-				Why: "A PState is written by the topology that declares it, and by nobody else, whatever name others " +
-					"have for it."},
+				Why: "A mirrored PState is read-only. Only its owner, the topology that declares it, can write to it."},
 			{Name: "AppendsToUsers", Text: AppendsToUsers},
 			{Name: "HasItsOwn", Text: HasItsOwn, Code: "no-copy",
-				Why: "There is no copy: each read of a mirror asks the other module. So nothing can be changed here, " +
-					"and nothing gets old."},
+				Why: "A mirror is not a copy: every read is a request to the other module. Shop has no local data that it could " +
+					"change or that could become stale."},
 		})
 	})
 }
@@ -111,15 +110,15 @@ func diagnose(t *grade.T, country string, got any) {
 		}
 		for _, h := range t.Hops() {
 			if h.Why == "HashPartition" && homes[text(h.Key)] != "" {
-				t.DiagnoseAt(w.At, w.Event, "by-customer", "Sales of %s are on task %d, the task of a customer. "+
-					"Clients ask the task that the country hashes to.",
+				t.DiagnoseAt(w.At, w.Event, "by-customer", "The sales for %s are written on task %d, the customer's task, but "+
+					"clients read them from the task that the country hashes to.",
 					country, w.Task)
 				return
 			}
 		}
-		t.DiagnoseAt(w.At, w.Event, "where-the-mirror-stands", "Sales of %s are on task %d, and clients ask task %d, "+
-			"to which the country hashes. After the read of the mirror the event is on some task of Shop: "+
-			"HashPartition(\"*country\") goes where the country is.", country, w.Task, home)
+		t.DiagnoseAt(w.At, w.Event, "where-the-mirror-stands", "The sales for %s are written on task %d, but clients read "+
+			"them from task %d, which the country hashes to. After it reads the mirror, the event can be on any task of "+
+			`Shop. Hop to the country's task with HashPartition("*country").`, country, w.Task, home)
 		return
 	}
 	mirrored := false
@@ -134,15 +133,16 @@ func diagnose(t *grade.T, country string, got any) {
 	}
 	switch {
 	case len(t.Writes("$$sales")) == 0:
-		t.Diagnose("no-sales", "Nothing is written into $$sales yet.")
+		t.Diagnose("no-sales", "Nothing was written to $$sales.")
 	case !mirrored:
-		t.Diagnose("own-and-empty", "Nobody has asked the module Users for a country. A PState that Shop declares is "+
-			"its own, whatever its name, and empty: setup.MirrorPState gives a name to one that another module has.")
+		t.Diagnose("own-and-empty", "Shop never reads a country from the module Users. A PState that Shop declares is a "+
+			"separate, empty PState, even if it has the same name. Use setup.MirrorPState to refer to another module's PState.")
 	case Equal(got, count):
-		t.Diagnose("counts-orders", "This is how many orders came from %s, and not what they cost: Term(ops.Plus, "+
-			"\"*cents\") adds up.", country)
+		t.Diagnose("counts-orders", "$$sales contains the number of orders from %s instead of their total in cents. Use "+
+			`Term(ops.Plus, "*cents").`, country)
 	case Equal(got, last):
-		t.Diagnose("last-order", "This is what the last order from %s cost, and there were more.", country)
+		t.Diagnose("last-order", "$$sales contains only the amount of the last order from %s. It must include the earlier "+
+			"orders too.", country)
 	}
 }
 
@@ -155,17 +155,16 @@ func text(v any) string {
 func refused(t *grade.T, why string) {
 	switch {
 	case strings.Contains(why, "begin the path with Key"):
-		t.Diagnose("begins-without-key", "Select goes to the task that a key hashes to, and takes it from the Key with "+
-			"which the path begins: Key(\"*customer\"). No other navigator tells it, not even Must.")
+		t.Diagnose("begins-without-key", "Select chooses the partition from the Key at the start of the path, so start the "+
+			`path with Key("*customer"). No other navigator works for this, not even Must.`)
 	case strings.Contains(why, "which of its partitions"):
-		t.Diagnose("whose-tasks", "A mirror has its partitions in the other module, which has tasks of its own: 8, "+
-			"and Shop has 4. So being on a task of Shop does not say which partition is meant. Select finds the "+
-			"right one by the key.")
+		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. Users has 8 tasks and Shop has 4, so the "+
+			"current task does not identify a partition of the mirror. Use Select, which finds the partition from the key.")
 	case strings.Contains(why, "no such module"):
-		t.Diagnose("another-module", "There is no module of that name. The second argument of MirrorPState is the "+
-			"module, \"Users\", and the third its PState.")
+		t.Diagnose("another-module", "No module with that name exists. The second argument of MirrorPState is the module "+
+			`name, "Users", and the third is the name of the PState in that module.`)
 	case strings.Contains(why, "$$") && strings.Contains(why, "is not bound"):
-		t.Diagnose("not-named", "Shop has no PState of that name, and knows none of other modules by itself: "+
-			"setup.MirrorPState gives one a name here.")
+		t.Diagnose("not-named", "Shop has no PState with that name. To use another module's PState, first declare a mirror "+
+			"with setup.MirrorPState.")
 	}
 }

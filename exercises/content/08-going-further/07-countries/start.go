@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// User is where somebody lives.
+// User records which country a user lives in.
 type User struct{ Name, Country string }
 
-// Users belongs to others, who run it already. Leave it so.
+// Users belongs to another team and is already running. Do not change it.
 var Users = Module("Users", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*users", HashBy("name"))
 	s := topologies.Stream("core")
@@ -23,7 +23,7 @@ var Users = Module("Users", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Order is what somebody buys.
+// Order is a purchase by a customer.
 type Order struct {
 	Customer string
 	Cents    int
@@ -31,28 +31,28 @@ type Order struct {
 
 var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*orders", Random)
-	// 1. Name $$countries of the module Users.
+	// 1. Declare a mirror of $$countries from the module Users.
 
 	s := topologies.Stream("core")
 	s.DeclarePState("$$sales", MapSchema(String, Long)) // country, cents
 	s.Source("*orders", Keys("*customer", "*cents"),
 		ops.Println("*customer", "pays", "*cents"),
-		// 2. Find the country of the customer, and add the cents to its sales.
+		// 2. Look up the customer's country, and add the cents to that country's sales.
 	)
 })
 
-// How Shop may change where a customer lives.
+// The possible answers for Moves.
 const (
 	NotAnswered    = ""
-	Writes         = "with LocalTransform, as it has the PState under a name of its own"
-	AppendsToUsers = "it appends to a depot of Users, and Users does the rest"
-	HasItsOwn      = "in its copy of the PState, which is its own"
+	Writes         = "it writes to the mirror with LocalTransform"
+	AppendsToUsers = "it appends to a depot of Users, which updates the PState"
+	HasItsOwn      = "it updates its own copy of the PState"
 )
 
-// 3. A customer tells the shop that she has moved. How does $$countries get to know?
+// 3. A customer tells the shop that she has moved. How can Shop get $$countries updated?
 var Moves = NotAnswered
 
-// Main runs both modules, and shows what is sold in each country: ramaworkshop run main.go
+// Main launches both modules and prints the sales by country: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -19,14 +19,14 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	t.Check("you know when a proxy calls", func(k *grade.C) {
+	t.Check("the answer to Calls is correct", func(k *grade.C) {
 		switch Calls {
 		case 0:
 		case -1:
-			k.Fail("unanswered", "Follow is right. One question is left: Calls is not answered yet.")
+			k.Fail("unanswered", "Follow is correct. Now answer the question by setting Calls.")
 		default:
-			k.Fail("no-change-no-call", "You said %d. Who is in a Set already is added to it again, and the Set is "+
-				"what it was. A proxy tells what has changed, and not what was written.", Calls)
+			k.Fail("no-change-no-call", "You answered %d. Adding an element that is already in a set leaves the set "+
+				"unchanged. A proxy calls its callback only when the value changes, not on every write.", Calls)
 		}
 	})
 }
@@ -36,7 +36,7 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	do := func(changes ...Change) {
 		for _, change := range changes {
 			_, err := c.Depot("Chat", "*changes").Append(t.Context(), change)
-			t.NoError("people come and go", err)
+			t.NoError("changes can be appended", err)
 		}
 	}
 	erin := "erin of the " + room
@@ -44,13 +44,13 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, room, func(text string) { told <- text })
 	if err != nil && strings.Contains(err.Error(), "one value") {
-		t.Diagnose("not-one-value", "A proxy follows one value, and this path visits each member by itself. The "+
-			"value is the Set of all of them: Path(Key(room)).")
+		t.Diagnose("not-one-value", "A proxy's path must visit exactly one value, but this path visits each member "+
+			"separately. Watch the whole set: Path(Key(room)).")
 	}
-	t.NoError("the room can be followed", err)
+	t.NoError("Follow returns without an error", err)
 	if p != nil && !p.Active() {
-		t.Diagnose("closed-at-once", "The proxy is closed already when Follow returns, and tells nothing any more. "+
-			"Whoever called Follow closes it.")
+		t.Diagnose("closed-at-once", "The proxy is already closed when Follow returns, so it reports no changes. Leave it "+
+			"open; the caller of Follow closes it.")
 	}
 	do(Change{Room: room, Comes: "bob"}, Change{Room: "the hall", Comes: "dave"},
 		Change{Room: room, Comes: "carol", Leaves: "alice"},
@@ -83,9 +83,9 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	if !Equal(got, want) {
 		diagnose(t, got, want, p != nil, followed)
 	}
-	t.Check("who comes and who leaves", func(k *grade.C) {
-		k.Equal(got, want, "this has happened in %q since it was followed: bob came, carol took the place of alice, "+
-			"bob left and came back", room)
+	t.Check("each join and leave is reported", func(k *grade.C) {
+		k.Equal(got, want, "The messages do not match what happened in %q after Follow was called: bob joined, carol "+
+			"replaced alice, bob left and rejoined, and one last member joined.", room)
 	})
 	return Equal(got, want)
 }
@@ -107,62 +107,62 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	letters := func(texts []string) string { return strings.Join(strings.Fields(strings.Join(texts, "")), "") }
 	switch {
 	case !proxy && len(got) > 0:
-		t.Diagnose("looked-once", "Follow looks who is there, once, and never hears of what comes later. Proxy calls "+
-			"a function whenever the value changes.")
+		t.Diagnose("looked-once", "Follow reads the members once and never sees later changes. Use Proxy, which calls a "+
+			"callback whenever the value changes.")
 	case !proxy:
-		t.Diagnose("not-followed", "Follow returns no proxy yet, so nothing is told. c.PState(\"Chat\", "+
-			"\"$$members\").Proxy makes one.")
+		t.Diagnose("not-followed", "Follow does not return a proxy yet, so no changes are reported. Create one with "+
+			`c.PState("Chat", "$$members").Proxy.`)
 	case len(got) == 0 && followed:
-		t.Diagnose("tell-is-not-called", "The room is followed, people came and left, and tell was not called. It is a "+
-			"parameter of Follow: the function that Proxy calls at a change hands it each text.")
+		t.Diagnose("tell-is-not-called", "The proxy received the changes, but tell was never called. The callback that you "+
+			"pass to Proxy must pass each message to tell, which is a parameter of Follow.")
 	case len(got) == 0:
-		t.Diagnose("another-room", "People came and left, and nothing was told. Which room is followed? Its name is "+
-			"in room, a parameter of Go.")
+		t.Diagnose("another-room", "Members joined and left, but nothing was reported. Check which room the proxy watches: "+
+			"the room's name is in the Go parameter room.")
 	case letters(got) == letters(want) && len(got) < len(want):
-		t.Diagnose("two-in-one-text", "alice left and carol came in one commit, and that was told in one text. These are "+
-			"two: tell is called for each of them.")
+		t.Diagnose("two-in-one-text", "Alice left and Carol joined in the same commit, and both changes were reported in "+
+			"one message. Call tell once for each change.")
 	case letters(got) == letters(want) && len(got) == len(want):
 		i := 0
 		for i < len(got)-1 && got[i] == want[i] {
 			i++
 		}
-		t.Diagnose("other-spaces", "It is told who comes and who leaves, but with other spaces, or a new line: %q is to "+
-			"be %q. fmt.Sprint puts no space between texts, and fmt.Sprintln ends the line.", got[i], want[i])
+		t.Diagnose("other-spaces", "The messages have the wrong spacing or an extra newline: got %q, expected %q. "+
+			"fmt.Sprint adds no space between strings, and fmt.Sprintln adds a newline.", got[i], want[i])
 	case strings.Contains(all, "[bob]"):
-		t.Diagnose("path-is-a-list", "Path is a List, and prints with its brackets. Its first element is who came or "+
-			"left: Path[0].")
+		t.Diagnose("path-is-a-list", "Path is a list, so it is printed with brackets. Use its first element, Path[0], "+
+			"which is the member who joined or left.")
 	case has("the last one leaves"):
-		t.Diagnose("the-wrong-way-round", "Who comes is said to leave, and who leaves, to come. setAdd is a new "+
-			"member, and setRemove one that is gone.")
+		t.Diagnose("the-wrong-way-round", `Joins and leaves are swapped. "setAdd" means that a member joined, and `+
+			`"setRemove" means that a member left.`)
 	case has("alice comes"):
-		t.Diagnose("tells-who-was-there", "alice was in the room before anybody followed it, and is said to come. "+
-			"The first call of a proxy brings the value as it is: its Kind is resync.")
+		t.Diagnose("tells-who-was-there", "Alice was reported as joining, but she was already in the room when Follow was "+
+			`called. The first callback delivers the current value, in a diff whose Kind is "resync".`)
 	case has("<nil> leaves"):
-		t.Diagnose("nil-leaves", "Who has left is not in Value: that is what is there now, and there is nothing. The "+
-			"Path of the change leads to who it was.")
+		t.Diagnose("nil-leaves", "The diff's Value is the new value, which is nil after a removal. The name of the member "+
+			"who left is in the diff's Path.")
 	case !has("bob comes") && !strings.Contains(all, "erin"):
-		t.Diagnose("other-text", "bob came, and that is to be told as \"bob comes\". What was told first is %q.", got[0])
+		t.Diagnose("other-text", `Expected the message "bob comes" when Bob joined, but the first message was %q.`, got[0])
 	case !has("bob comes"): // erin is there all the time
-		t.Diagnose("tells-everybody", "Here is told what the value is, and not what has changed in it. The function "+
-			"gets that as well, as a Diff: its Kind is setAdd or setRemove, and its Path leads to who it is.")
+		t.Diagnose("tells-everybody", "The messages report the whole value instead of what changed. Use the callback's "+
+			`Diff argument: its Kind is "setAdd" or "setRemove", and its Path contains the member.`)
 	case !has("bob leaves") && len(got) >= len(want):
 		for _, text := range got {
 			if strings.Contains(text, "bob") && text != "bob comes" {
-				t.Diagnose("other-text", "bob left, and that is to be told as \"bob leaves\". What was told is %q.", text)
+				t.Diagnose("other-text", `Expected the message "bob leaves" when Bob left, but got %q.`, text)
 				return
 			}
 		}
 	case !has("bob leaves"):
-		t.Diagnose("nobody-leaves", "bob has left, and nobody was told. The Kind of that change is setRemove.")
+		t.Diagnose("nobody-leaves", `Bob left the room, but that was not reported. The Kind of that change is "setRemove".`)
 	case !has("carol comes") || !has("alice leaves"):
-		t.Diagnose("two-changes-at-once", "carol took the place of alice, and not both of it was told. These are two "+
-			"changes in one commit, and then the Diff is one of the Kind multi. d.Leaves() takes it apart; of any "+
-			"other Diff it is the Diff itself.")
+		t.Diagnose("two-changes-at-once", "Carol replaced Alice, but at least one of those two changes was not reported. "+
+			`Changes in the same commit arrive as one diff whose Kind is "multi". Use d.Leaves(), which flattens any diff `+
+			"into a list of single changes.")
 	default:
 		for _, text := range want {
 			if told, happened := times(got, text), times(want, text); told != happened {
-				t.Diagnose("told-another-number-of-times", "%q has happened since the room was followed, and was told (happened: "+
-					"%d, told: %d). Each change is told once, also when it is like one before.", text, happened, told)
+				t.Diagnose("told-another-number-of-times", "The message %q was reported the wrong number of times: expected %d, "+
+					"got %d. Report each change exactly once, even if it is identical to an earlier one.", text, happened, told)
 				return
 			}
 		}

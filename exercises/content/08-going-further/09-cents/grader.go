@@ -24,19 +24,19 @@ func Grade(t *grade.T) {
 	s := &shop{t: t, c: t.Cluster()}
 	t.NoError("the module launches", s.c.Launch(t.Context(), Before, Launch{Tasks: 1}))
 	for _, p := range old {
-		t.NoError("prices are set", s.set(p))
+		t.NoError("prices can be set", s.set(p))
 	}
 	// So many others that it takes the module a while to rewrite them all.
 	for i := range 1200 {
 		_, err := s.c.Depot("Shop", "*prices").Append(t.Context(), Price{fmt.Sprint("thing ", i), 1}, AppendAck)
-		t.NoError("prices are set", err)
+		t.NoError("prices can be set", err)
 	}
 	got, err := s.c.PState("Shop", "$$prices").SelectOne(t.Context(), Key("tea"))
 	t.NoError("prices can be read", err)
-	t.Check("the old version is as it was", func(k *grade.C) {
+	t.Check("Before is unchanged", func(k *grade.C) {
 		if !Equal(got, 2.5) {
-			k.Fail("before-changed", "Before keeps euros, and with that the shop has been running. Put it back: what "+
-				"changes is After.")
+			k.Fail("before-changed", "Before is the version that is already running, and it must keep storing euros. Undo "+
+				"your changes to it, and change only After.")
 		}
 	})
 	if !Equal(got, 2.5) {
@@ -51,21 +51,21 @@ func Grade(t *grade.T) {
 	if err = s.set(later); err != nil && strings.Contains(err.Error(), "wants Long") {
 		s.noLong(err.Error())
 	}
-	t.NoError("a price is set after the update", err)
-	if !s.right("right after the update") {
+	t.NoError("a price can be set after the update", err)
+	if !s.right("immediately after the update") {
 		return
 	}
 	t.Pass(10 * time.Minute)
 	if !s.right("ten minutes after the update") {
 		return
 	}
-	t.Check("you know who waits", func(k *grade.C) {
+	t.Check("the answer to ClientsWait is correct", func(k *grade.C) {
 		k.Choose("ClientsWait", ClientsWait, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "The prices are right. One question is left: ClientsWait is not set yet."},
+				Why: "The prices are correct. Now answer the question by setting ClientsWait."},
 			{Name: "UntilAllDone", Text: UntilAllDone, Code: "nobody-waits",
-				Why: "Rewriting takes its time, and nobody has to wait for it: a price that is still an old one goes " +
-					"through toCents when it is read."},
+				Why: "The rewrite runs in the background, and clients do not wait for it. A price that has not been rewritten " +
+					"yet is converted by toCents when it is read."},
 			{Name: "NotForPrices", Text: NotForPrices},
 		})
 	})
@@ -94,8 +94,8 @@ func (s *shop) right(when string) bool {
 		if !Equal(got, want) {
 			s.wrong(p, got, want)
 		}
-		s.t.Check("prices are cents", func(k *grade.C) {
-			k.Equal(got, want, "%s costs %v euros, and this is what clients read %s", p.Product, p.Euros, when)
+		s.t.Check("prices are in cents", func(k *grade.C) {
+			k.Equal(got, want, "The price of %s is %v euros, but clients read the wrong value %s.", p.Product, p.Euros, when)
 		})
 		if !Equal(got, want) {
 			return false
@@ -107,18 +107,17 @@ func (s *shop) right(when string) bool {
 // noLong says what toCents makes that is no Long.
 func (s *shop) noLong(text string) {
 	if strings.Contains(text, "String") {
-		s.t.Diagnose("a-text", "toCents makes a text, a string, and the new class is Long: a whole number, an int64, "+
-			"with which one can go on counting.")
+		s.t.Diagnose("a-text", "toCents returns a string, but the new type is Long. Return an integer (an int64), so that "+
+			"the price can be used in calculations.")
 		return
 	}
 	if strings.HasSuffix(text, fmt.Sprint("a Double: ", later.Euros)) {
-		s.t.Diagnose("stores-euros", "A price that is set after the update comes in euros, as before, and so it was written "+
-			"into $$prices. Migrated is for what is there already: what is new is made into cents by the source, as with "+
-			"Call(toCents, \"*euros\").Out(\"*cents\").")
+		s.t.Diagnose("stores-euros", "A price that was set after the update was written to $$prices in euros. Migrated "+
+			"converts only existing data. New records still contain euros, so the source must convert them: Call(toCents, "+
+			`"*euros").Out("*cents").`)
 		return
 	}
-	s.t.Diagnose("not-a-long", "toCents makes a number with a fraction, a float64, and the new class is Long. "+
-		"int64(...) makes a whole number.")
+	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long. Convert the result with int64(...).")
 }
 
 // fails says why a price cannot be read.
@@ -127,9 +126,9 @@ func (s *shop) fails(text string) {
 		s.noLong(text)
 		return
 	}
-	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is in cents already. Until all prices are "+
-		"rewritten it is given every price that is read, also one that was set after the update. It has to look at "+
-		"what it got, and leave new ones as they are.")
+	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is already in cents. Until the migration finishes, it "+
+		"is called for every price that is read, including prices set after the update. It must check the type of its "+
+		"argument and return cents unchanged.")
 }
 
 // wrong says why a price is another one than it should be.
@@ -138,25 +137,25 @@ func (s *shop) wrong(p Price, got any, want int) {
 	n, _ := got.(int64)
 	switch {
 	case got == nil:
-		s.t.Diagnose("gives-nil", "The price is gone. What toCents returns takes the place of what was there.")
+		s.t.Diagnose("gives-nil", "The price is now nil. The value that toCents returns replaces the stored price.")
 	case euros && p == later:
-		s.t.Diagnose("still-euros", "Prices are euros still. $$prices of After is to be of the class Long, and "+
-			"Migrated says how an old price becomes a new one.")
+		s.t.Diagnose("still-euros", "The prices are still in euros. In After, change the value type of $$prices to Long, "+
+			"and use Migrated to specify how to convert old prices.")
 	case euros:
-		s.t.Diagnose("new-ones-only", "What is set from now on is in cents, and what was there is in euros: a schema "+
-			"that takes both does not change a value. Migrated(Long, ...) does.")
+		s.t.Diagnose("new-ones-only", "New prices are in cents, but existing prices are still in euros. A schema that "+
+			"accepts both types does not convert any values. Use Migrated(Long, ...).")
 	case int(n) > want && int(n)%(want*100) == 0:
-		s.t.Diagnose("made-new-twice", "The price was in cents already, and toCents has made cents of it again. "+
-			"Until all prices are rewritten it is given every price that is read, also one that was set after the "+
-			"update. It has to leave new ones as they are.")
+		s.t.Diagnose("made-new-twice", "toCents converted a price that was already in cents. Until the migration finishes, "+
+			"it is called for every price that is read, including prices set after the update. It must be idempotent and "+
+			"return cents unchanged.")
 	case Equal(got, want-1):
-		s.t.Diagnose("cents-cut-off", "A cent is missing. 19.99 is a little less in a float64, and int64 cuts off "+
-			"what stands behind the point: math.Round first.")
+		s.t.Diagnose("cents-cut-off", "The price is one cent too low. As a float64, 19.99 is slightly less than its exact "+
+			"value, and int64(...) truncates the fraction. Apply math.Round first.")
 	case Equal(got, want+1):
-		s.t.Diagnose("a-cent-more", "This is a cent too much. 1.1 times 100 is a little more than 110 in a float64, "+
-			"and math.Ceil takes the next whole number above. math.Round takes the nearest.")
+		s.t.Diagnose("a-cent-more", "The price is one cent too high. In floating point, 1.1 times 100 is slightly more "+
+			"than 110, and math.Ceil rounds that up. Use math.Round, which rounds to the nearest integer.")
 	case Equal(got, (want+50)/100*100):
-		s.t.Diagnose("whole-euros", "These are whole euros. First times 100, then math.Round.")
+		s.t.Diagnose("whole-euros", "The price was rounded to whole euros. Multiply by 100 first, and then apply math.Round.")
 	}
 }
 
@@ -164,10 +163,10 @@ func (s *shop) wrong(p Price, got any, want int) {
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "is to be gone"):
-		t.Diagnose("another-pstate", "After has no $$prices any more. PStates are known by their names: another name "+
-			"is another PState, which begins empty. So the name stays, and Migrated changes what is in it.")
+		t.Diagnose("another-pstate", "The module After no longer declares $$prices. A PState is identified by its name, so "+
+			"a new name creates a new, empty PState. Keep the name, and use Migrated to convert the contents.")
 	case strings.Contains(text, "stored values may not fit"):
-		t.Diagnose("does-not-fit", "There are prices already, and they are Doubles. Where Long stands in the schema, "+
-			"Migrated(Long, \"cents\", toCents) says also how an old price becomes a new one.")
+		t.Diagnose("does-not-fit", "The stored prices are Doubles, which do not match the new schema. Replace Long with "+
+			`Migrated(Long, "cents", toCents) to specify how to convert them.`)
 	}
 }

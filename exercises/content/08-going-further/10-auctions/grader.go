@@ -29,17 +29,18 @@ func Grade(t *grade.T) {
 	h.bid(chair, "bob", 100)
 	h.bid(chair, "dave", 200)
 	h.bid(lamp, "alice", 100)
-	if !h.sold(5*time.Minute, "5 minutes after it had begun", M{}) {
+	if !h.sold(5*time.Minute, "Five minutes after the auctions started", M{}) {
 		return
 	}
 	t.Quiet() // ticks go on for hours
 	h.offer(bike, 10)
-	if !h.sold(8*time.Minute, "13 minutes after it had begun, when all but one were to last 10", M{bike: "alice", chair: "dave"}) {
+	if !h.sold(8*time.Minute, "Thirteen minutes after the auctions started (all but one last 10 "+
+		"minutes)", M{bike: "alice", chair: "dave"}) {
 		return
 	}
 	h.bid(bike, "dave", 900)
-	if !h.sold(time.Minute, "when dave had bid 900 for something that was over", M{bike: "alice", chair: "dave"}) ||
-		!h.sold(20*time.Minute, "when all were over", M{bike: "alice", chair: "dave", lamp: "alice"}) {
+	if !h.sold(time.Minute, "After dave bid 900 in an auction that had ended", M{bike: "alice", chair: "dave"}) ||
+		!h.sold(20*time.Minute, "After all auctions had ended", M{bike: "alice", chair: "dave", lamp: "alice"}) {
 		return
 	}
 	if !openAuctions(t, "").later(bike) {
@@ -53,7 +54,7 @@ func Grade(t *grade.T) {
 			h.bid(bike, who, 100+100*i)
 			h.bid(lamp, who, 900-100*i)
 		}
-		if !h.sold(4*time.Hour, fmt.Sprintf("when things had gone wrong, as with Faults(%q)", faults),
+		if !h.sold(4*time.Hour, fmt.Sprintf("In a run with faults injected by Faults(%q)", faults),
 			M{bike: "dave", lamp: "alice"}) {
 			return
 		}
@@ -79,7 +80,7 @@ func openAuctions(t *grade.T, faults string) *hall {
 
 func (h *hall) put(depot string, record M) {
 	if _, err := h.t.Deliver(h.c.Depot("Auctions", depot), record); h.faults == "" {
-		h.t.NoError("records are taken", err)
+		h.t.NoError("records can be appended", err)
 	}
 }
 
@@ -97,17 +98,18 @@ func (h *hall) later(item string) (ok bool) {
 	h.t.Pass(3 * time.Hour)
 	h.offer(item, 10)
 	h.bid(item, "alice", 500)
-	if !h.sold(5*time.Minute, "5 minutes after it had begun, 3 hours after the launch", M{}) {
+	if !h.sold(5*time.Minute, "Five minutes into an auction that started 3 hours after launch", M{}) {
 		return false
 	}
 	h.t.Pass(8 * time.Minute)
 	got, err := h.c.Query("Auctions", "sold").Invoke(h.t.Context())
-	h.t.NoError("sold answers", err)
-	h.t.Check("10 minutes are 10 minutes, whenever they begin", func(k *grade.C) {
+	h.t.NoError("the query sold returns a result", err)
+	h.t.Check("an auction ends relative to its start time", func(k *grade.C) {
 		if ok = Equal(got, M{item: "alice"}); !ok {
-			k.Fail("time-of-launch", "%q was offered for 10 minutes, 3 hours after the launch, and alice bid for it at once. Now sold "+
-				"has %v, and not %v: for the module that auction was over before it began. NowMillis() is called once, when the "+
-				"module is launched; ops.NowMillis() is the time whenever the line runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
+			k.Fail("time-of-launch", "A 10-minute auction for %q started 3 hours after launch, and alice bid immediately. "+
+				"After it ended, sold returned %v instead of %v, because the module treated the auction as over before it "+
+				"started. NowMillis() is called only once, at launch, whereas ops.NowMillis() returns the current time whenever "+
+				"the statement runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
 		}
 	})
 	return ok
@@ -130,14 +132,15 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 			break // else a part of the question was lost
 		}
 	}
-	h.t.NoError("sold answers", err)
-	h.t.Check("sold has who has won", func(k *grade.C) {
+	h.t.NoError("the query sold returns a result", err)
+	h.t.Check("sold returns the correct winners", func(k *grade.C) {
 		if ok = Equal(got, want) || len(want) == 0 && got == nil; ok {
 			return
 		}
 		answer, isMap := got.(map[any]any)
 		if !isMap && got != nil {
-			k.Fail("no-map", "sold answers %v, and a Map from items to names is wanted. CompoundOf makes one of many rows.", Value(got))
+			k.Fail("no-map", "The query sold returned %v instead of a map from item to winner. Use CompoundOf to aggregate "+
+				"the rows into one map.", Value(got))
 			return
 		}
 		for _, item := range slices.SortedFunc(maps.Keys(answer), Compare) {
@@ -146,38 +149,44 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 			winner, over := want[name]
 			switch bids := h.bids[name]; {
 			case len(bids) == 0:
-				k.Fail("unsold-is-there", "sold has %q, with %v, %s. Nobody had bid for it: leave it out.", name, Value(by), when)
+				k.Fail("unsold-is-there", "%[3]s, sold includes %[1]q with the winner %[2]v. That item received no bids, so omit "+
+					"it.", name, Value(by), when)
 			case !over:
-				k.Fail("still-running", "sold has %q, %s. That auction is not over yet: ops.NowMillis() has to be behind its end.", name,
+				k.Fail("still-running", "%[2]s, sold includes %[1]q, whose auction has not ended yet. Include an item only if "+
+					"ops.NowMillis() is later than its end time.", name,
 					when)
 			case Equal(by, winner):
 				continue
 			case by == "dave" && len(want) == 2 && winner == "alice" && len(bids) == 4 && h.faults == "":
-				k.Fail("late-bid", "%q goes to dave, %s. Whoever comes too late does not get it, however much they offer.", name, when)
+				k.Fail("late-bid", "%[2]s, sold lists dave as the winner of %[1]q. Late bids must be ignored, however high they "+
+					"are.", name, when)
 			case by == "carol" && winner == "alice":
-				k.Fail("equal-bid", "%q goes to carol, %s. She had bid as much as alice, and alice was first: a bid has to be higher.",
+				k.Fail("equal-bid", "%[2]s, sold lists carol as the winner of %[1]q. Her bid was equal to alice's, but alice bid "+
+					"first. A new bid must be strictly higher to win.",
 					name, when)
 			default:
-				k.Fail("not-the-highest", "%q goes to %v, %s, and %v had bid more. Look what the highest bid is before you write.", name,
+				k.Fail("not-the-highest", "%[3]s, sold lists %[2]v as the winner of %[1]q, but %[4]v bid more. Compare each bid "+
+					"with the current highest bid before you write it.", name,
 					Value(by), when, winner)
 			}
 			return
 		}
 		switch {
 		case len(answer) == 0:
-			k.Fail("nothing-sold", "sold answers %v, %s, and is to have %v. Was anything written, and does the query find it?", Value(got),
+			k.Fail("nothing-sold", "%[2]s, sold returned %[1]v; expected %[3]v. Check that the data is written and that the "+
+				"query reads it.", Value(got),
 				when, Value(want))
 		case h.comesLater(want):
-			k.Fail("extended", "sold answers %v, %s, and is to have %v. What is missing comes later: its record had come a second time, "+
-				"and began a new auction. The first end counts.", Value(got), when, Value(want))
+			k.Fail("extended", "%[2]s, sold returned %[1]v; expected %[3]v. The missing item appears later, because a "+
+				"duplicate record restarted its auction. Keep the original end time.", Value(got), when, Value(want))
 		case h.bidsElsewhere(want, answer) != "":
 			item := h.bidsElsewhere(want, answer)
-			k.Fail("bids-elsewhere", "sold answers %v, %s, and is to have %v. The query has been on all tasks. But bids for %q began on "+
-				"other tasks than %q itself, and went nowhere from there: what is known of an item is on its own task. "+
-				"HashBy(\"item\") brings the bids there, too.", Value(got), when, Value(want), item, item)
+			k.Fail("bids-elsewhere", "%[2]s, sold returned %[1]v; expected %[3]v. The query reads all tasks, but the bids for "+
+				`%[4]q were processed on other tasks and never reached the task that stores %[5]q. Use HashBy("item") to `+
+				"partition the bids by item too.", Value(got), when, Value(want), item, item)
 		default:
-			k.Fail("some-tasks-only", "sold answers %v, %s, and is to have %v. Items are on all tasks, and a query reads the one where it "+
-				"is: AllPartition goes to all of them.", Value(got), when, Value(want))
+			k.Fail("some-tasks-only", "%[2]s, sold returned %[1]v; expected %[3]v. The items are spread over all tasks, but a "+
+				"query reads only the current task. Use AllPartition to read all of them.", Value(got), when, Value(want))
 		}
 	})
 	return ok

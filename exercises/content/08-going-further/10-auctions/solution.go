@@ -41,9 +41,9 @@ var Auctions = Module("Auctions", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main sells a bike: ramaworkshop run main.go
+// Main auctions a bike: ramaworkshop run main.go
 func Main(ctx context.Context) error {
-	clock := StartSimTime() // a clock that only moves when it is told to
+	clock := StartSimTime() // a simulated clock that moves only when you call Advance
 	defer clock.Close()
 	c := NewCluster()
 	defer c.Close()

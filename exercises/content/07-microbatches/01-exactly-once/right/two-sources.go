@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Play is a song that somebody has heard.
+// Play records that a listener played a song.
 type Play struct{ Song, Listener string }
 
 var Plays = Module("Plays", func(setup *Setup, topologies *Topologies) {
@@ -34,10 +34,10 @@ var Plays = Module("Plays", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// cuts is how often the power will fail. Main sets it.
+// cuts is the number of power failures to simulate. Main sets it.
 var cuts int
 
-// power fails the event that calls it, as a machine does that stops there.
+// power simulates a crash by failing the event that calls it.
 func power() error {
 	if cuts == 0 {
 		return nil
@@ -46,21 +46,21 @@ func power() error {
 	return errors.New("the power is off")
 }
 
-// How often an e-mail is sent.
+// The possible answers for Mails.
 const (
 	NotAnswered = ""
-	Once        = "once: in a microbatch topology all is done exactly once"
-	OnceOrMore  = "once or more: what has been sent is sent again"
-	Never       = "never: a microbatch that failed leaves nothing behind"
+	Once        = "once: a microbatch topology does everything exactly once"
+	OnceOrMore  = "once or more: the retry can send it again"
+	Never       = "never: a failed microbatch has no effects"
 )
 
-// In the place of power a Go function sends an e-mail for each play. How often is one sent for a play whose
-// microbatch fails, and is tried again?
+// Suppose that power is replaced by a Go function that sends an email for each play. If a play's microbatch
+// fails and is retried, how many times is its email sent?
 var Mails = OnceOrMore
 
-// Main lets bob hear a song once, while the power fails: ramaworkshop run main.go
+// Main plays one song for Bob during a power failure: ramaworkshop run main.go
 func Main(ctx context.Context) error {
-	clock := StartSimTime() // a clock that only moves when it is told to
+	clock := StartSimTime() // a simulated clock that moves only when you call Advance
 	defer clock.Close()
 	c := NewCluster()
 	defer c.Close()
@@ -71,7 +71,7 @@ func Main(ctx context.Context) error {
 	if _, err := c.Depot("Plays", "*plays").Append(ctx, Play{"Waterloo", "bob"}); err != nil {
 		fmt.Println(err)
 	}
-	clock.Advance(time.Second) // by then it has been tried again
+	clock.Advance(time.Second) // allow time for the retry
 	song, err := c.PState("Plays", "$$songs").SelectOne(ctx, Key("Waterloo"))
 	if err != nil {
 		return err

@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Parcel is a parcel that somebody has brought.
+// Parcel is a parcel that a customer has dropped off.
 type Parcel struct{ ID, Town string }
 
-// Parcels has a van for each microbatch: it leaves with all parcels that have come.
+// Parcels sends one van per microbatch, carrying all the parcels that have arrived.
 var Parcels = Module("Parcels", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*parcels", HashBy("id"))
 
@@ -21,31 +21,31 @@ var Parcels = Module("Parcels", func(setup *Setup, topologies *Topologies) {
 	mb.DeclarePState("$$vans", MapSchema(Long, FixedKeys{"leftAtMillis": Long, "parcels": Long}), Global)
 	mb.DeclarePState("$$parcels", MapSchema(String, Long))
 	mb.Source("*parcels", "%parcels",
-		// A van leaves: a new entry, with nothing in it but the time.
+		// Create the van's entry, which contains only the departure time.
 		ops.CurrentMicrobatchID().Out("*van"),
 		LocalTransform("$$vans", Key("*van"), TermVal(M{"leftAtMillis": ops.NowMillis()})),
 		Invoke("%parcels").Out(Keys("*id")),
-		// Who asks for a parcel learns its van.
+		// Record which van carries the parcel.
 		LocalTransform("$$parcels", Key("*id"), TermVal("*van")),
 		GlobalPartition(),
 		ops.CurrentMicrobatchID().Out("*van"),
-		// The van has one more parcel.
+		// Add one to the van's parcel count.
 		LocalTransform("$$vans", Key("*van", "parcels"), NilToVal(0), Term(ops.Inc)),
 	)
 })
 
-// What may become of $$vans.
+// The possible answers for WithoutParcels.
 const (
 	NotAnswered = ""
-	NoVan       = "nothing: without parcels no van leaves"
-	EmptyVans   = "now and then a van leaves without parcels"
-	Fails       = "nothing: the microbatch fails, as it has no parcels"
+	NoVan       = "nothing: no van leaves without parcels"
+	EmptyVans   = "it gets an empty van from time to time"
+	Fails       = "nothing: a microbatch without parcels fails"
 )
 
-// Nobody brings a parcel for ten minutes. What becomes of $$vans?
+// No parcels arrive for ten minutes. What happens to $$vans?
 var WithoutParcels = EmptyVans
 
-// Main sends three vans, and shows what is known of them: ramaworkshop run main.go
+// Main sends three vans and prints their parcel counts: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -54,7 +54,7 @@ func Main(ctx context.Context) error {
 	}
 	brought := 0
 	for _, load := range [][]string{{"shoes", "books", "lamp"}, {"piano"}, {"tea", "cups"}} {
-		if err := c.PauseMicrobatch(ctx, "Parcels", "vans"); err != nil { // the van waits for all of them
+		if err := c.PauseMicrobatch(ctx, "Parcels", "vans"); err != nil { // put the whole load in one microbatch
 			return err
 		}
 		for _, id := range load {
@@ -77,7 +77,7 @@ func Main(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		fmt.Println(load, "went with van", van, "which has", parcels, "parcels")
+		fmt.Println(load, "went with van", van, "which carries", parcels, "parcels")
 	}
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 )
 
-// Order is what a customer has bought.
+// Order is a purchase by a customer.
 type Order struct {
 	Country, Customer string
 	Cents             int
@@ -38,10 +38,10 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// What aggregators may do in a stream topology.
+// The possible answers for InAStream.
 const (
 	NotAnswered = ""
-	NotThere    = "nothing: they are for microbatch topologies"
+	NotThere    = "nothing: they work only in microbatch topologies"
 	ExactlyOnce = "they count each order exactly once"
 	AtLeastOnce = "they count each order at least once"
 )
@@ -49,7 +49,7 @@ const (
 // What would the same aggregators do if statistics were a stream topology?
 var InAStream = AtLeastOnce
 
-// Main takes some orders, and shows the statistics: ramaworkshop run main.go
+// Main appends some orders and prints the statistics: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -77,6 +77,6 @@ func Main(ctx context.Context) error {
 		fmt.Println(of.key, Value(v))
 	}
 	cents, err := c.PState("Shop", "$$cents").SelectOne(ctx, Stay)
-	fmt.Println("cents of all orders:", cents)
+	fmt.Println("total in cents:", cents)
 	return err
 }

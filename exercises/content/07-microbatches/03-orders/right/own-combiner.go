@@ -12,7 +12,7 @@ import (
 
 var larger = aggs.Combiner(0, func(a, b int64) int64 { return max(a, b) })
 
-// Order is what a customer has bought.
+// Order is a purchase by a customer.
 type Order struct {
 	Country, Customer string
 	Cents             int
@@ -31,25 +31,25 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 		Invoke("%orders").Out(Keys("*country", "*customer", "*cents")),
 
 		HashPartition("*country"),
-		// 1. A country has a List of two: how many orders, and how many cents in all.
+		// 1. For each country, keep a list of two numbers: the order count and the total in cents.
 		Compound("$$countries", M{"*country": L{aggs.Count(), aggs.Sum("*cents")}}),
 
 		HashPartition("*customer"),
-		// 2. A customer has the number of their orders, the largest in cents, and the countries.
+		// 2. For each customer, keep the order count, the largest order in cents and the countries.
 		Compound("$$customers", M{"*customer": M{
 			"orders": aggs.Count(), "largest": larger("*cents"), "countries": aggs.SetAgg("*country"),
 		}}),
 
 		GlobalPartition(),
-		// 3. The cents of all orders.
+		// 3. Keep the total of all orders in cents.
 		aggs.Sum("*cents").Into("$$cents"),
 	)
 })
 
-// What aggregators may do in a stream topology.
+// The possible answers for InAStream.
 const (
 	NotAnswered = ""
-	NotThere    = "nothing: they are for microbatch topologies"
+	NotThere    = "nothing: they work only in microbatch topologies"
 	ExactlyOnce = "they count each order exactly once"
 	AtLeastOnce = "they count each order at least once"
 )
@@ -57,7 +57,7 @@ const (
 // What would the same aggregators do if statistics were a stream topology?
 var InAStream = AtLeastOnce
 
-// Main takes some orders, and shows the statistics: ramaworkshop run main.go
+// Main appends some orders and prints the statistics: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -85,6 +85,6 @@ func Main(ctx context.Context) error {
 		fmt.Println(of.key, Value(v))
 	}
 	cents, err := c.PState("Shop", "$$cents").SelectOne(ctx, Stay)
-	fmt.Println("cents of all orders:", cents)
+	fmt.Println("total in cents:", cents)
 	return err
 }

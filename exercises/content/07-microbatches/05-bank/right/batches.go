@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// What a microbatch moves is added up before it is written.
+// This version adds up the transfers of each microbatch before it writes.
 var Bank = Module("Bank", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*transfers", Random)
 	mb := topologies.Microbatch("book")

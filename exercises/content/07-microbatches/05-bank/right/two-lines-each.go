@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Each transfer is two lines of a book, and each line finds its own way. The number has a topology of its own.
+// This version splits each transfer into two ledger entries, which hop to their accounts separately. A
+// separate topology maintains the total.
 var Bank = Module("Bank", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*transfers", Random)
 

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Item is something that a customer puts into their cart.
+// Item is a product that a customer adds to their cart.
 type Item struct {
 	Customer, Name string
 	Cents, Amount  int
@@ -34,18 +34,19 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Where a query may begin.
+// The possible answers for QueryBegins.
 const (
 	NotAnswered = ""
 	OnTask0     = "on task 0"
-	OnAnyTask   = "on any task, from which it hops to the cart"
-	AtTheCart   = "on the task of the customer's cart"
+	OnAnyTask   = "on an arbitrary task, from which it hops to the cart"
+	AtTheCart   = "on the task that stores the customer's cart"
 )
 
-// 4. Where does total begin, when it is asked for alice? OriginPartition() goes back there.
+// 4. When a client invokes total for "alice", on which task does the query start? OriginPartition() returns
+// to that task.
 var QueryBegins = AtTheCart
 
-// Main fills two carts, and asks what they cost: ramaworkshop run main.go
+// Main fills two carts and prints their totals: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -34,18 +34,19 @@ var Radio = Module("Radio", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// What travels to the task where the query began.
+// The possible answers for Travels.
 const (
 	NotAnswered     = ""
-	AllSongs        = "all songs with their plays"
-	ThreeOfEachTask = "three songs of each task"
-	ThreeSongs      = "three songs"
+	AllSongs        = "all songs with their play counts"
+	ThreeOfEachTask = "three songs from each task"
+	ThreeSongs      = "three songs in total"
 )
 
-// 3. There are 16 tasks, with 1,000 songs each. What does aggs.TopMonotonic(3, ...) let travel?
+// 3. Suppose that there are 16 tasks with 1,000 songs each. With aggs.TopMonotonic(3, ...), what is sent to
+// the task where the query started?
 var Travels = ThreeOfEachTask
 
-// Main plays some songs, and asks for the top three: ramaworkshop run main.go
+// Main plays some songs and prints the top three: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -54,7 +55,7 @@ func Main(ctx context.Context) error {
 	}
 	plays := 0
 	for i, song := range []string{"Jolene", "Imagine", "Waterloo", "Hurt", "Fernando"} {
-		for range i + 1 { // one more of each
+		for range i + 1 { // each song is played once more than the previous one
 			if _, err := c.Depot("Radio", "*plays").Append(ctx, song); err != nil {
 				return err
 			}

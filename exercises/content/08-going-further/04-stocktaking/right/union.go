@@ -11,13 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Order is what a customer wants to have.
+// Order is a customer's order for a product.
 type Order struct {
 	Customer, Product string
 	Amount            int
 }
 
-// Delivery is what comes into the store.
+// Delivery adds to the stock of a product.
 type Delivery struct {
 	Product string
 	Amount  int
@@ -48,16 +48,17 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// 3. Two sources are joined by "*product". One has the rows soup, soup and hats, the other one soup and lamp.
+// 3. Two sources are joined on "*product". The first has the rows soup, soup and hats. The second has the
+// rows soup and lamp.
 var (
-	// How many rows come of it?
+	// How many rows does the join produce?
 	Rows = 2
 
-	// And if the other one also binds a variable with **, which may be nil?
+	// How many rows does it produce if the second source also binds an optional (**) variable?
 	RowsOptional = 3
 )
 
-// Main takes orders and deliveries, and shows the report: ramaworkshop run main.go
+// Main appends orders and deliveries, and prints the report: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

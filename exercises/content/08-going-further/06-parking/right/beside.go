@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Ticket says that a car may stand somewhere for some minutes.
+// Ticket allows a car to park for a number of minutes.
 type Ticket struct {
 	Car     string
 	Minutes int
@@ -22,8 +22,8 @@ var Parking = Module("Parking", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareTickDepot("*tick", time.Minute)
 
 	s := topologies.Stream("core")
-	s.DeclarePState("$$until", MapSchema(String, Long)) // until when a car may stand there, in milliseconds
-	s.DeclarePState("$$fines", MapSchema(String, Long)) // how many fines it has got
+	s.DeclarePState("$$until", MapSchema(String, Long)) // when each car's ticket expires, in milliseconds
+	s.DeclarePState("$$fines", MapSchema(String, Long)) // the number of fines for each car
 	s.Source("*tickets", Keys("*car", "*minutes"),
 		LocalTransform("$$until", Key("*car"), TermVal(ops.Plus(ops.NowMillis(), ops.Times("*minutes", 60_000)))),
 	)
@@ -38,12 +38,12 @@ var Parking = Module("Parking", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// 4. The machine was off for an hour. How many ticks are made up for when it is on again?
+// 4. The module is down for an hour. How many missed ticks are replayed when it restarts?
 var MadeUpFor = 0
 
-// Main parks two cars, and looks after ten minutes: ramaworkshop run main.go
+// Main parks two cars and prints their fines ten minutes later: ramaworkshop run main.go
 func Main(ctx context.Context) error {
-	clock := StartSimTime() // a clock that only moves when it is told to
+	clock := StartSimTime() // a simulated clock that moves only when you call Advance
 	defer clock.Close()
 	c := NewCluster()
 	defer c.Close()
@@ -61,7 +61,7 @@ func Main(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		fmt.Println(car, "has got", fines, "fines")
+		fmt.Println("fines for "+car+":", fines)
 	}
 	return nil
 }

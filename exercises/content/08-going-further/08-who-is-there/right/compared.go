@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Change is what happens in a room: somebody comes, somebody leaves, or one takes the place of the other.
+// Change records that a member joins a room, leaves it, or replaces another member.
 type Change struct{ Room, Comes, Leaves string }
 
 var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
@@ -26,8 +26,8 @@ var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Follow tells who comes into a room from now on, "bob comes", and who leaves it, "bob leaves", until the
-// proxy is closed.
+// Follow calls tell whenever a member joins the room ("bob comes") or leaves it ("bob leaves"), from now
+// until the proxy is closed.
 func Follow(ctx context.Context, c *Cluster, room string, tell func(text string)) (*Proxy, error) {
 	return c.PState("Chat", "$$members").Proxy(ctx, Path(Key(room)), func(new, old any, d Diff) {
 		is, _ := new.(Set)
@@ -48,11 +48,11 @@ func Follow(ctx context.Context, c *Cluster, room string, tell func(text string)
 	})
 }
 
-// 2. alice is in the room, and three more records say that she comes. How often is the function of the
-// proxy called for them?
+// 2. Alice is already in the room, and three more records say that she joins it. How many times is the
+// proxy's callback called for those records?
 var Calls = 0
 
-// Main lets some people come and go, and tells who: ramaworkshop run main.go
+// Main appends some changes and prints those for the kitchen: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -74,6 +74,6 @@ func Main(ctx context.Context) error {
 			return err
 		}
 	}
-	time.Sleep(100 * time.Millisecond) // the last change may still be on its way
+	time.Sleep(100 * time.Millisecond) // the last change may not have reached the proxy yet
 	return nil
 }

@@ -9,13 +9,13 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Price is what a product costs from now on.
+// Price sets the price of a product.
 type Price struct {
 	Product string
 	Euros   float64
 }
 
-// Before is the module that runs. Leave it so.
+// Before is the running version of the module. Do not change it.
 var Before = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*prices", HashBy("product"))
 	s := topologies.Stream("core")
@@ -25,7 +25,7 @@ var Before = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// After is the next version of it.
+// After is the next version of the module.
 var After = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*prices", HashBy("product"))
 	s := topologies.Stream("core")
@@ -36,7 +36,7 @@ var After = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// toCents makes cents, an int64, of euros, a float64. What is in cents already, stays.
+// toCents converts euros (a float64) to cents (an int64). It returns a price in cents unchanged.
 func toCents(price any) any {
 	switch p := price.(type) {
 	case float64:
@@ -45,17 +45,17 @@ func toCents(price any) any {
 	return price
 }
 
-// How long clients may have to wait.
+// The possible answers for ClientsWait.
 const (
 	NotAnswered  = ""
-	UntilAllDone = "until all prices are rewritten, which takes some minutes"
-	NotForPrices = "no longer than at any other update: a price is made new when it is read"
+	UntilAllDone = "until all prices are rewritten, which takes several minutes"
+	NotForPrices = "no longer than in any other update: a price is converted when it is read"
 )
 
-// 3. There are ten million prices. How long do clients wait for one, when the module is updated?
+// 3. The module stores ten million prices. During the update, how long must a client wait to read one?
 var ClientsWait = NotForPrices
 
-// Main updates the module while it has prices: ramaworkshop run main.go
+// Main updates the module while it contains prices: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

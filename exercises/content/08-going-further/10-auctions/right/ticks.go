@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Once a minute somebody looks which auctions are over, and closes them. Open ones take bids.
+// In this version, a tick closes the expired auctions once a minute. Only open auctions accept bids.
 var Auctions = Module("Auctions", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*items", Random)
 	setup.DeclareDepot("*bids", Random)
