@@ -25,12 +25,12 @@ func New(dir string) ([]string, error) {
 	dir = filepath.Clean(dir)
 	for _, name := range []string{filepath.Base(dir), filepath.Base(filepath.Dir(dir))} {
 		if !numbered.MatchString(name) {
-			return nil, fmt.Errorf("%q is no name for it: name COURSE/01-CHAPTER/01-EXERCISE, with a number that orders it and "+
-				"small letters, as in my-course/01-basics/01-count-words", name)
+			return nil, fmt.Errorf("invalid name %q: use COURSE/01-CHAPTER/01-EXERCISE, where the chapter and the exercise "+
+				"each have a sequence number and a lowercase name, as in my-course/01-basics/01-count-words", name)
 		}
 	}
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s is there already", dir)
+		return nil, fmt.Errorf("%s already exists", dir)
 	}
 	if err := isFree(dir); err != nil {
 		return nil, err
@@ -80,8 +80,8 @@ func isFree(dir string) error {
 		if file == own || !isText && path.Ext(name) != "" || lessons.Name(name) != id {
 			continue
 		}
-		return fmt.Errorf("%s is named %s already, and a name stands for one thing in a course, whatever number is in "+
-			"front: choose another one", filepath.Join(course, filepath.FromSlash(file)), id)
+		return fmt.Errorf("%s already uses the name %s: choose another name, because names must be unique within a course, "+
+			"regardless of their number prefix", filepath.Join(course, filepath.FromSlash(file)), id)
 	}
 	return nil
 }
@@ -94,22 +94,23 @@ func (c *Catalog) Loose(chapters []*lessons.Chapter) []string {
 		for _, l := range ch.Lessons {
 			for _, id := range l.Exercises {
 				if led[id] = true; c.Find(id) == nil {
-					out = append(out, fmt.Sprintf("the lesson %s names the exercise %s, which is not there", l.ID, id))
+					out = append(out, fmt.Sprintf("lesson %s refers to exercise %s, which does not exist", l.ID, id))
 				}
 			}
 		}
 	}
 	for _, e := range c.Exercises {
 		if !led[e.ID] {
-			out = append(out, fmt.Sprintf("no lesson leads to the exercise %s: name it below the title of one, as in "+
-				"<!-- exercises: %s -->", e.ID, e.ID))
+			out = append(out, fmt.Sprintf("no lesson refers to exercise %s: add <!-- exercises: %s --> below the title of a "+
+				"lesson", e.ID, e.ID))
 		}
 		if len(e.Hints) == 0 && len(e.Flaws()) == 0 {
-			out = append(out, fmt.Sprintf("the exercise %s has no hints: write some behind \"## Hint\" in its exercise.md",
+			out = append(out, fmt.Sprintf(`exercise %s has no hints: add a "## Hint" section to its exercise.md`,
 				e.ID))
 		}
 		if len(e.Wrong()) == 0 && len(e.Unread()) == 0 {
-			out = append(out, fmt.Sprintf("the exercise %s has no wrong answers: each shows that its grader finds a mistake",
+			out = append(out, fmt.Sprintf("exercise %s has no wrong answers: add some in wrong/ to test that the grader "+
+				"detects mistakes",
 				e.ID))
 		}
 	}

@@ -41,7 +41,7 @@ func Beside(path string) ([]File, error) {
 		}
 		belongs, err := rules.MatchFile(dir, name)
 		if err != nil {
-			return nil, fmt.Errorf("%s belongs to the program, and cannot be read: %w", name, err)
+			return nil, fmt.Errorf("cannot read %s, which is part of the program: %w", name, err)
 		}
 		if !belongs || packageOf(read[name]) == "documentation" {
 			continue
@@ -75,8 +75,8 @@ func Strangers(own string, text []byte, beside []File) []dataflow.Mistake {
 	for _, f := range beside {
 		if is := packageOf(f.Text); is != "" && want != "" && is != want {
 			out = append(out, dataflow.Mistake{At: f.Name + ":1:1", Text: fmt.Sprintf(
-				"%s belongs to the package %s, and %s to %s: the Go files of a folder are one package; write \"package %s\" "+
-					"in both, or move %s to a folder of its own", f.Name, is, own, want, want, f.Name)})
+				"%s is in package %s, but %s is in package %s: all Go files in a directory must be in the same package; write "+
+					`"package %s" in both, or move %s to its own directory`, f.Name, is, own, want, want, f.Name)})
 		}
 	}
 	return out

@@ -92,7 +92,7 @@ var All = sync.OnceValue(func() *Catalog {
 			return c
 		}
 	}
-	panic(fmt.Sprintf("exercises: the embedded exercises are broken: %v", err))
+	panic(fmt.Sprintf("exercises: the embedded exercises are invalid: %v", err))
 })
 
 // Load reads exercises from a folder of chapters. What is wrong in one of them is an error.
@@ -130,7 +130,7 @@ func Draft(fsys fs.FS) (*Catalog, error) {
 			}
 			e := c.loadExercise(fsys, path.Join(ch.Name(), d.Name()), before)
 			if o := c.Find(e.ID); o != nil {
-				o.flaws = append(o.flaws, fmt.Errorf("%s: there are two exercises named %s, the other is %s", e.Dir, e.ID, o.Dir))
+				o.flaws = append(o.flaws, fmt.Errorf("%s: duplicate exercise name %s, also used by %s", e.Dir, e.ID, o.Dir))
 				continue
 			}
 			e.helpers = sync.OnceValue(func() []File { return needed(e.Grader, helpers) })
@@ -202,7 +202,10 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 		flaw(err)
 		return b, true
 	}
-	missing := func(name string) { flaw(fmt.Errorf("%s is missing: an exercise has one", path.Join(dir, name))) }
+	missing := func(name string) {
+		flaw(fmt.Errorf("%s is missing: every exercise requires this "+
+			"file", path.Join(dir, name)))
+	}
 	if text, ok := read("exercise.md"); !ok {
 		missing("exercise.md")
 	} else if err := e.readText(string(text)); err != nil {
@@ -210,7 +213,7 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	}
 	if e.Continues != "" {
 		if before = c.Find(e.Continues); before == nil {
-			flaw(fmt.Errorf("%s/exercise.md: it continues %s, and there is no such exercise before it", dir, e.Continues))
+			flaw(fmt.Errorf("%s/exercise.md: cannot continue %s: no earlier exercise has that name", dir, e.Continues))
 		}
 	}
 	for _, f := range []struct {
@@ -236,7 +239,7 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	e.wrong = sync.OnceValues(func() ([]Wrong, []error) {
 		wrong, errs := loadWrong(fsys, path.Join(dir, "wrong"), string(e.Solution))
 		if len(wrong) > 0 && wrong[0].Commands != "" && e.Commands == "" {
-			errs = append(errs, fmt.Errorf("%s: there are commands that are wrong, and no solution.sh with right ones", dir))
+			errs = append(errs, fmt.Errorf("%s: wrong/ contains shell scripts, but solution.sh is missing", dir))
 		}
 		return wrong, errs
 	})
@@ -255,7 +258,8 @@ func loadWrong(fsys fs.FS, dir, solution string) (out []Wrong, errs []error) {
 			first, rest, _ := strings.Cut(string(a.Text), "\n")
 			code, ok := strings.CutPrefix(first, kind.comment+" finding: ")
 			if !ok {
-				errs = append(errs, fmt.Errorf("%s: the first line names the finding: \"%s finding: CODE\"", name, kind.comment))
+				errs = append(errs, fmt.Errorf(`%s: the first line must name the expected finding, as in "%s finding: `+
+					`CODE"`, name, kind.comment))
 				continue
 			}
 			w := Wrong{Name: a.Name, Finding: strings.TrimSpace(code), Text: a.Text}
@@ -313,7 +317,7 @@ func (e *Exercise) readText(text string) error {
 		e.Hints = append(e.Hints, strings.TrimSpace(h))
 	}
 	if !ok {
-		return errors.New("the first line is the title, \"# Title\"")
+		return errors.New(`the first line must be the title, as in "# Title"`)
 	}
 	return nil
 }

@@ -16,28 +16,30 @@ func changed(solution, changes string) (string, error) {
 	at := 0
 	_, changes, some := strings.Cut("\n"+strings.TrimSuffix(changes, "\n"), "\n@@")
 	if !some {
-		return "", errors.New("it changes nothing: below the first line comes what \"diff -u solution.go wrong.go\" prints")
+		return "", errors.New(`the diff has no hunks: the first line must be followed by the output of "diff -u ` +
+			`solution.go wrong.go"`)
 	}
 	for n, c := range strings.Split(changes, "\n@@") {
 		from, to, err := sides(c)
 		if err != nil {
-			return "", fmt.Errorf("change %d: %w", n+1, err)
+			return "", fmt.Errorf("hunk %d: %w", n+1, err)
 		}
 		if _, lines, _ := strings.Cut(c, "\n"); strings.TrimSpace(lines) == "" {
-			return "", fmt.Errorf("change %d has no lines: perhaps the file is not saved as a whole", n+1)
+			return "", fmt.Errorf("hunk %d is empty: the file may be incomplete", n+1)
 		}
 		if len(from) == 0 {
-			return "", fmt.Errorf("change %d names no line of the solution: add one beside it, behind a space", n+1)
+			return "", fmt.Errorf("hunk %d contains no line from the solution: add a context line, prefixed with a space", n+1)
 		}
 		i := find(old, from)
 		switch {
 		case i < 0:
-			return "", fmt.Errorf("change %d: its old lines, from %q on, do not stand together in the solution", n+1, from[0])
+			return "", fmt.Errorf("hunk %d does not apply: the solution does not contain its lines, starting with "+
+				"%q", n+1, from[0])
 		case find(old[i+1:], from) >= 0:
-			return "", fmt.Errorf("change %d: its old lines, from %q on, stand in the solution more than once: add some around "+
-				"them, behind a space", n+1, from[0])
+			return "", fmt.Errorf("hunk %d is ambiguous: its lines, starting with %q, occur more than once in the solution; "+
+				"add context lines, prefixed with a space", n+1, from[0])
 		case i < at:
-			return "", fmt.Errorf("change %d is in a part of the solution that a change before it has passed", n+1)
+			return "", fmt.Errorf("hunk %d is out of order: it starts before the end of the previous hunk", n+1)
 		}
 		out = append(append(out, old[at:i]...), to...)
 		at = i + len(from)
@@ -72,7 +74,7 @@ func sides(change string) (from, to []string, err error) {
 			from, to = append(from, text), append(to, text)
 		case "\\": // diff says that a file has no end of line
 		default:
-			return nil, nil, fmt.Errorf("the line %q begins with neither a minus, a plus nor a space", line)
+			return nil, nil, fmt.Errorf(`line %q does not start with "-", "+" or a space`, line)
 		}
 	}
 	return from, to, nil

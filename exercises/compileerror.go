@@ -30,7 +30,7 @@ func (e *CompileError) of(beside []File) []dataflow.Mistake {
 			own = append(own, m)
 			continue
 		}
-		text := "your file does not fit the exercise: " + m.Text
+		text := "your file does not match what the exercise expects: " + m.Text
 		if name, ok := strings.CutPrefix(m.Text, "undefined: "); ok {
 			text = "your file must define " + name
 		}
@@ -48,12 +48,13 @@ func (e *CompileError) of(beside []File) []dataflow.Mistake {
 type ToolError struct{ Output string }
 
 func (e *ToolError) Error() string {
-	advice := "Mend that, or leave --native out"
+	advice := "Fix this problem, or omit --native"
 	if _, err := os.UserHomeDir(); err != nil {
-		advice = "There is no home folder, where it keeps its cache and the modules: set HOME, or GOCACHE and GOMODCACHE, " +
-			"or leave --native out"
+		advice = "The go command needs a home directory for its build cache and modules. Set HOME, or set GOCACHE and " +
+			"GOMODCACHE, or omit --native"
 	}
-	return "the go command could not compile anything. It says:\n" + strings.TrimSpace(e.Output) + "\n" + advice + "."
+	return "the go command failed before it could compile the " +
+		"program:\n" + strings.TrimSpace(e.Output) + "\n" + advice + "."
 }
 
 // placed is a line of the compiler about a place in a file.

@@ -23,8 +23,8 @@ func (e *TooLargeError) Error() string {
 	if e.Size <= MaxFile {
 		has = fmt.Sprintf("more than %d MB", MaxFile>>20)
 	}
-	return fmt.Sprintf("%s has %s, and a program may have %d MB: take out what is data or no longer used; a loop "+
-		"can make large data when the program runs", e.Path, has, MaxFile>>20)
+	return fmt.Sprintf("%s is %s, but the size limit for a program is %d MB: remove embedded data and unused code; to "+
+		"get a large data set, generate it in a loop at run time", e.Path, has, MaxFile>>20)
 }
 
 // ReadFile reads a learner's file as Text. What is too large is refused before it is read.
@@ -34,9 +34,9 @@ func ReadFile(path string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case st.IsDir():
-		return nil, fmt.Errorf("%s is a folder, and a Go file is needed there: move it away, or give it another name", path)
+		return nil, fmt.Errorf("%s is a directory, not a Go file: move or rename it", path)
 	case st.Mode()&fs.ModeNamedPipe != 0 && !strings.HasPrefix(path, "/dev/"): // into a shell's <(command) somebody writes
-		return nil, fmt.Errorf("%s is a pipe, and a Go file is needed there", path)
+		return nil, fmt.Errorf("%s is a named pipe, not a Go file", path)
 	}
 	f, err := os.Open(path)
 	if err != nil {

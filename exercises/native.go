@@ -20,17 +20,18 @@ import (
 
 // ErrNoToolchain is the error of native grading on a machine without Go, or without this
 // program's source.
-var ErrNoToolchain = errors.New("compiling needs the go command and the source of ramaworkshop")
+var ErrNoToolchain = errors.New("compiling requires the go command and the ramaworkshop source code")
 
 // sourceRoot is the folder of this module's source, as it was when this program was built.
 func sourceRoot() (string, error) {
 	_, file, _, _ := runtime.Caller(0)
 	root := filepath.Dir(filepath.Dir(file))
 	if _, err := os.Stat(filepath.Join(root, "go.mod")); err != nil {
-		return "", fmt.Errorf("%w: it is not at %s; run it from a clone of the repository", ErrNoToolchain, root)
+		return "", fmt.Errorf("%w: source code not found in %s; run ramaworkshop from a clone of the "+
+			"repository", ErrNoToolchain, root)
 	}
 	if _, err := exec.LookPath("go"); err != nil {
-		return "", fmt.Errorf("%w: there is no go command (%v)", ErrNoToolchain, err)
+		return "", fmt.Errorf("%w: go command not found (%v)", ErrNoToolchain, err)
 	}
 	return root, nil
 }
@@ -41,8 +42,8 @@ func sourceRoot() (string, error) {
 func Compile(ctx context.Context, dir string, files map[string][]byte) (program string, err error) {
 	defer func() {
 		if errors.Is(err, syscall.ENOSPC) {
-			err = fmt.Errorf("there is no room in the folder for temporary files, %s, to compile the program: make some, "+
-				"or set TMPDIR to another folder (%w)", os.TempDir(), err)
+			err = fmt.Errorf("not enough disk space in the temporary directory %s to compile the program: free some space, or "+
+				"set TMPDIR to another directory (%w)", os.TempDir(), err)
 		}
 	}()
 	root, err := sourceRoot()
@@ -156,11 +157,11 @@ func GradeNative(ctx context.Context, e *Exercise, file []byte, o Options) (*Ver
 	case ctx.Err() != nil:
 		return nil, context.Cause(ctx)
 	case limited.Err() != nil:
-		v.Result = NotRun("it runs to its end", "deadline",
-			dataflow.Mistake{Text: fmt.Sprintf("the program did not end within %v", o.Timeout)})
+		v.Result = NotRun("it runs to completion", "deadline",
+			dataflow.Mistake{Text: fmt.Sprintf("the program did not finish within %v", o.Timeout)})
 		return v, nil
 	}
-	v.Result = NotRun("it runs to its end", "crash",
-		dataflow.Mistake{Text: fmt.Sprintf("the program ended: %v", runErr)})
+	v.Result = NotRun("it runs to completion", "crash",
+		dataflow.Mistake{Text: fmt.Sprintf("the program exited unexpectedly: %v", runErr)})
 	return v, nil
 }

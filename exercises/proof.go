@@ -39,10 +39,10 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 	for _, id := range p.IDs {
 		switch e := c.Find(id); {
 		case e == nil:
-			return 0, fmt.Errorf("there is no exercise %q", id)
+			return 0, fmt.Errorf("unknown exercise %q", id)
 		case e.Commands != "":
-			return 0, fmt.Errorf("%s is done on a cluster: \"go test ./cmd/ramaworkshop -run ExercisesOnCluster -v\" goes "+
-				"through it with a real one", id)
+			return 0, fmt.Errorf(`%s requires a cluster: to test it on a real one, run "RAMAWORKSHOP_LONG=1 go test `+
+				`./cmd/ramaworkshop -run ExercisesOnCluster -v"`, id)
 		}
 	}
 	try := func(e *Exercise, file string, text []byte, judge func(v *Verdict) string) error {
@@ -85,7 +85,7 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 			}
 			err := try(e, "wrong/"+w.Name, w.Text, func(v *Verdict) string {
 				if other := taken[w.Finding]; other != "" {
-					return fmt.Sprintf("its finding %s is that of wrong/%s already", w.Finding, other)
+					return fmt.Sprintf("the finding %s is already used by wrong/%s", w.Finding, other)
 				}
 				taken[w.Finding] = w.Name
 				return hasFinding(v, w.Finding)
@@ -100,10 +100,10 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 
 func isPassed(v *Verdict) string {
 	if v.Status == grade.CouldNotJudge {
-		return "it could not be judged, which says nothing about the answer"
+		return "the file could not be graded, so it may be correct or incorrect"
 	}
 	if v.Status != grade.Passed {
-		return "a right answer has to pass"
+		return "a correct answer must pass"
 	}
 	return ""
 }
@@ -113,11 +113,11 @@ func isPassed(v *Verdict) string {
 func isExplained(e *Exercise) func(v *Verdict) string {
 	return func(v *Verdict) string {
 		if v.Status != grade.NotYet {
-			return "a start file has to be not yet right"
+			return `a start file must get the verdict "not yet"`
 		}
 		if len(v.Checks) > 0 && v.Checks[0].Code == "compile" {
 			if c := v.Checks[0]; !declaresNothing(e.Start) || !strings.HasPrefix(c.Finding, "your file must define ") {
-				return "a start file has to compile: " + c.At + ": " + c.Finding
+				return "a start file must compile: " + c.At + ": " + c.Finding
 			}
 		}
 		for _, c := range v.Checks {
@@ -125,7 +125,7 @@ func isExplained(e *Exercise) func(v *Verdict) string {
 				return ""
 			}
 		}
-		return "nothing says why it is not yet right"
+		return "no finding explains why the start file does not pass"
 	}
 }
 
@@ -140,7 +140,7 @@ func declaresNothing(text []byte) bool {
 
 func hasFinding(v *Verdict, code string) string {
 	if v.Status != grade.NotYet {
-		return "a wrong answer has to be not yet right"
+		return `a wrong answer must get the verdict "not yet"`
 	}
 	var codes []string
 	for _, c := range v.Checks {
@@ -149,7 +149,7 @@ func hasFinding(v *Verdict, code string) string {
 		}
 	}
 	if len(codes) != 1 || codes[0] != code {
-		return fmt.Sprintf("it has to get the finding %s, and nothing else, but got [%s]",
+		return fmt.Sprintf("expected only the finding %s, but got [%s]",
 			code, strings.Join(codes, " "))
 	}
 	return ""

@@ -125,7 +125,8 @@ func prose(text string) string {
 
 func (p *reading) spelling(t courseText) {
 	for _, d := range p.words.Check(prose(t.text)) {
-		p.add(t, d.At, "%q is no word; is %q meant? If it is right, write it into %s", d.Word, d.Meant, WordsFile)
+		p.add(t, d.At, "unknown word %q; did you mean %q? If the spelling is correct, add the word to "+
+			"%s", d.Word, d.Meant, WordsFile)
 	}
 }
 
@@ -145,12 +146,12 @@ func (p *reading) links(t courseText) {
 		}
 		if _, err := fs.Stat(p.files, path.Join(path.Dir(t.name), file)); err != nil {
 			name := lessons.Name(strings.TrimSuffix(path.Base(file), ".md"))
-			p.add(t, m[0], "the link %s leads nowhere%s", to, p.meant(name))
+			p.add(t, m[0], "broken link %s%s", to, p.meant(name))
 		}
 	}
 	for _, m := range typeThis.FindAllStringSubmatchIndex(t.text, -1) {
 		if name := t.text[m[2]:m[3]]; !p.names[name] {
-			p.add(t, m[0], "%q names no lesson or exercise of the course%s", t.text[m[0]:m[1]], p.meant(name))
+			p.add(t, m[0], "%q does not refer to a lesson or exercise in this course%s", t.text[m[0]:m[1]], p.meant(name))
 		}
 	}
 }
@@ -166,7 +167,7 @@ func (p *reading) fences(t courseText) {
 		}
 	}
 	if open >= 0 {
-		p.add(t, open, "this code is never closed: write ``` below its last line")
+		p.add(t, open, "unclosed code block: add ``` after its last line")
 	}
 }
 
@@ -177,7 +178,7 @@ func (p *reading) meant(name string) string {
 		names = append(names, n)
 	}
 	if like := near.Name(name, names); like != "" {
-		return fmt.Sprintf("; is %q meant?", like)
+		return fmt.Sprintf("; did you mean %q?", like)
 	}
 	return ""
 }

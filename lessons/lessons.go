@@ -48,7 +48,7 @@ var All = sync.OnceValue(func() []*Chapter {
 			return cs
 		}
 	}
-	panic(fmt.Sprintf("lessons: the embedded chapters are broken: %v", err))
+	panic(fmt.Sprintf("lessons: the embedded chapters are invalid: %v", err))
 })
 
 // Load reads chapters from a folder. What is wrong in one of them is an error.
@@ -78,7 +78,7 @@ func Draft(fsys fs.FS) (chapters []*Chapter, flaws []error, err error) {
 		flaws = append(flaws, wrong...)
 		for _, l := range c.Lessons {
 			if seen[l.ID] {
-				flaws = append(flaws, fmt.Errorf("%s: there are two lessons named %s", d.Name(), l.ID))
+				flaws = append(flaws, fmt.Errorf("%s: duplicate lesson name %s", d.Name(), l.ID))
 			}
 			seen[l.ID] = true
 		}
@@ -92,7 +92,7 @@ func loadChapter(fsys fs.FS, dir string) (c *Chapter, flaws []error) {
 	var err error
 	c.Title, c.Intro, err = readTitled(fsys, path.Join(dir, "chapter.md"))
 	if errors.Is(err, fs.ErrNotExist) {
-		err = fmt.Errorf("%s has no chapter.md, which begins with the title of the chapter, \"# Title\"", dir)
+		err = fmt.Errorf(`%s has no chapter.md: create one that starts with the chapter's title, as in "# Title"`, dir)
 	}
 	if err != nil {
 		flaws = append(flaws, err)
@@ -125,7 +125,7 @@ func readTitled(fsys fs.FS, name string) (title, text string, err error) {
 	first, _, _ := strings.Cut(text, "\n")
 	title, ok := strings.CutPrefix(first, "# ")
 	if !ok {
-		return "", text, fmt.Errorf("%s: the first line is the title, \"# Title\"", name)
+		return "", text, fmt.Errorf(`%s: the first line must be the title, as in "# Title"`, name)
 	}
 	return title, text, nil
 }

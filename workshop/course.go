@@ -67,7 +67,7 @@ func (c *Course) flaw(source string) error {
 		err = c.Flaws[0]
 	}
 	if err != nil {
-		return fmt.Errorf("the course %s: %w", source, err)
+		return fmt.Errorf("course %s: %w", source, err)
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func readSource(source string) (*Course, error) {
 	}
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
-		return nil, fmt.Errorf("%s is neither a folder with chapters nor a zip archive of one (%w)", source, err)
+		return nil, fmt.Errorf("%s is neither a course directory nor a zip archive of one (%w)", source, err)
 	}
 	return readCourse(source, z)
 }
@@ -106,9 +106,10 @@ func readCourse(source string, files fs.FS) (*Course, error) {
 	}
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("the course %s: %w", source, err)
+		return nil, fmt.Errorf("course %s: %w", source, err)
 	case len(c.Chapters) == 0:
-		return nil, fmt.Errorf("the course %s has no chapters: folders such as 01-basics, with a chapter.md", source)
+		return nil, fmt.Errorf("course %s has no chapters: a chapter is a directory such as 01-basics that contains a "+
+			"chapter.md", source)
 	}
 	return c, nil
 }
@@ -165,7 +166,7 @@ func Take(dir, source string) (*Folder, error) {
 			return nil, err
 		}
 	} else if !exists(f.state(courseFolder)) && !exists(f.state(courseArchive)) {
-		return nil, fmt.Errorf("%s has the workshop's own chapters: name another folder for this course", dir)
+		return nil, fmt.Errorf("%s already contains the built-in course: choose another folder for this course", dir)
 	}
 	if !isNew && !exists(f.state(handedOutFile)) {
 		_, _ = Open(dir) // records the start files of the course as it was, if that can still be read
@@ -201,8 +202,8 @@ func (f *Folder) course() error {
 	}
 	c, err := ReadCourse(source)
 	if errors.Is(err, fs.ErrNotExist) && !exists(source) {
-		return fmt.Errorf("the chapters of %s were in %s, and are not there any more: say where they are with "+
-			"\"ramaworkshop course FOLDER %s\"", f.Dir, source, f.Dir)
+		return fmt.Errorf(`the course used by %s is no longer at %s: give its new location with "ramaworkshop course `+
+			`FOLDER %s"`, f.Dir, source, f.Dir)
 	}
 	if err != nil {
 		return err

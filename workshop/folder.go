@@ -32,7 +32,7 @@ type Folder struct {
 func DefaultDir() (string, error) {
 	home, err := os.UserHomeDir()
 	if err != nil {
-		return "", fmt.Errorf("there is no home folder to put the workshop into: name a folder (%w)", err)
+		return "", fmt.Errorf("cannot find a home directory for the workshop folder: specify a folder (%w)", err)
 	}
 	return filepath.Join(home, "ramaworkshop"), nil
 }
@@ -46,7 +46,7 @@ func Open(dir string) (*Folder, error) {
 	}
 	f := &Folder{Dir: dir}
 	if st, err := os.Stat(dir); err == nil && !st.IsDir() {
-		return nil, fmt.Errorf("%s is a file: the workshop needs a folder of its own", dir)
+		return nil, fmt.Errorf("%s is a file: the workshop needs its own folder", dir)
 	}
 	if _, err := os.Stat(f.state("")); errors.Is(err, fs.ErrNotExist) {
 		err := f.mayCreate()
@@ -108,12 +108,12 @@ func explain(dir string, err error) error {
 	case err == nil || errors.As(err, &done):
 		return err
 	case notWritable(err):
-		err = fmt.Errorf("the folder %s cannot be written to: choose another one, as in "+
-			"\"ramaworkshop ~/elsewhere\" (%w)", dir, err)
+		err = fmt.Errorf(`the folder %s is not writable: choose another one, as in "ramaworkshop ~/elsewhere" (%w)`, dir, err)
 	case isFull(err):
-		err = fmt.Errorf("the disk of %s is full: make room and start again; nothing was lost (%w)", dir, err)
+		err = fmt.Errorf("the disk that contains %s is full: free some space and try again; nothing was lost (%w)", dir, err)
 	case errors.Is(err, fs.ErrNotExist) && !exists(filepath.Join(dir, ".ramaworkshop")):
-		err = fmt.Errorf("the folder %s is gone: start ramaworkshop again where it is now (%w)", dir, err)
+		err = fmt.Errorf("the folder %s no longer exists: if you moved it, restart ramaworkshop in its new location "+
+			"(%w)", dir, err)
 	default:
 		return err
 	}
@@ -127,7 +127,7 @@ func (f *Folder) mayCreate() error {
 		return explain(f.Dir, err)
 	}
 	if len(es) > 0 && !exists(f.state("")) { // another process may have made it just now
-		return fmt.Errorf("%s holds other files: the workshop needs an empty folder, or a new one", f.Dir)
+		return fmt.Errorf("%s contains other files: the workshop needs a new or empty folder", f.Dir)
 	}
 	return nil
 }
@@ -230,8 +230,8 @@ func (f *Folder) begin(e *exercises.Exercise) error {
 		last, err := stored(f.version(e, cmp.Or(r.Graded, vs[len(vs)-1])))
 		if err == nil && r.PassedAt != nil {
 			start = last
-			f.note(fmt.Sprintf("%s was gone. What was graded last is there again; \"ramaworkshop reset %s\" brings the start "+
-				"file.", f.Rel(e), e.ID))
+			f.note(fmt.Sprintf("%s was missing, so the last graded version was restored. To get the start file instead, run "+
+				`"ramaworkshop reset %s".`, f.Rel(e), e.ID))
 		}
 	}
 	for _, file := range append(start.beside, exercises.File{Name: "main.go", Text: start.main}) {
@@ -284,7 +284,7 @@ func (f *Folder) complete() (bool, error) {
 func (f *Folder) Read(e *exercises.Exercise) ([]byte, error) {
 	b, err := exercises.ReadFile(f.File(e))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s is gone: \"ramaworkshop reset %s\" brings the start file back (%w)",
+		return nil, fmt.Errorf(`%s is missing: run "ramaworkshop reset %s" to restore the start file (%w)`,
 			f.Rel(e), e.ID, err)
 	}
 	return b, err

@@ -46,13 +46,15 @@ func (f *Folder) lock() (unlock func(), err error) {
 	select {
 	case l := <-got:
 		if errors.Is(l.err, errors.ErrUnsupported) || errors.Is(l.err, syscall.ENOLCK) {
-			f.note("The disk of " + f.Dir + " cannot lock files: let only one ramaworkshop at a time work there.")
+			f.note("The file system " +
+				"of " + f.Dir + " does not support file locks. Run only one ramaworkshop process at a time in " +
+				"this folder.")
 			return func() {}, nil
 		}
 		return l.unlock, l.err
 	case <-wait.C:
 		close(late)
-		return nil, fmt.Errorf("another ramaworkshop is changing %s and does not go on: end it, or go on with it "+
-			"(fg), when it was stopped with ctrl+z", f.Dir)
+		return nil, fmt.Errorf("timed out waiting for another ramaworkshop process that is changing %s: stop that process, "+
+			"or resume it with fg if it was suspended with ctrl+z", f.Dir)
 	}
 }

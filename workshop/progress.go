@@ -78,7 +78,7 @@ func (f *Folder) readProgress() (*Progress, error) {
 	case err != nil:
 		return nil, damaged{err}
 	case read.Version > progressVersion:
-		return nil, fmt.Errorf("%s was written by a newer ramaworkshop: use that one", path)
+		return nil, fmt.Errorf("%s was written by a newer version of ramaworkshop: use that version", path)
 	}
 	for id, r := range read.Exercises {
 		if r != nil {
@@ -105,7 +105,7 @@ func parseProgress(b []byte) (*Progress, error) {
 		return nil, fmt.Errorf("line %d: %w", 1+bytes.Count(b[:min(at, int64(len(b)))], []byte("\n")), err)
 	}
 	if p.Version < 1 {
-		return nil, errors.New("it names no version")
+		return nil, errors.New("the version field is missing or invalid")
 	}
 	return p, nil
 }
@@ -124,8 +124,8 @@ func (f *Folder) progress() (*Progress, error) {
 	if err := os.Rename(path, aside); err != nil {
 		return nil, explain(f.Dir, err)
 	}
-	f.note(fmt.Sprintf("The progress file could not be read and was put aside as %s; your files are as they were, and "+
-		"\"ramaworkshop check --all\" finds out again what is passed. What was wrong: %v.", aside, why))
+	f.note(fmt.Sprintf("The progress file could not be read, so it was moved to %s. Your exercise files are unchanged. "+
+		`Run "ramaworkshop check --all" to rebuild your progress. The error was: %v.`, aside, why))
 	return f.readProgress()
 }
 
@@ -229,7 +229,7 @@ func (f *Folder) Skip(e *exercises.Exercise) error {
 // last it is the last again.
 func (f *Folder) NextHint(e *exercises.Exercise) (hint string, n int, err error) {
 	if len(e.Hints) == 0 {
-		return "", 0, fmt.Errorf("%s has no hints; \"ramaworkshop solution %s\" shows an answer", e.ID, e.ID)
+		return "", 0, fmt.Errorf(`%s has no hints; run "ramaworkshop solution %s" to see a solution`, e.ID, e.ID)
 	}
 	err = f.update(e.ID, func(r *Record) {
 		r.Hints = min(r.Hints+1, len(e.Hints))
@@ -274,10 +274,10 @@ func (f *Folder) Export() ([]byte, error) {
 func (f *Folder) Import(b []byte) error {
 	in, err := parseProgress(b)
 	if err != nil {
-		return fmt.Errorf("the file is not an exported progress: %w", err)
+		return fmt.Errorf("the file is not a valid progress export: %w", err)
 	}
 	if in.Version > progressVersion {
-		return errors.New("the file was written by a newer ramaworkshop: use that one here, too")
+		return errors.New("the file was exported by a newer version of ramaworkshop: use that version to import it")
 	}
 	return f.locked(func() error {
 		p, err := f.progress()

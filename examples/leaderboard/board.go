@@ -51,7 +51,7 @@ func (b *Board) Game(ctx context.Context, g Game) error {
 // Play adds to what a player has. It returns when the play is stored; it counts a moment later, once.
 func (b *Board) Play(ctx context.Context, p Play) error {
 	if p.Points < 0 {
-		return fmt.Errorf("%s has %d points, and nobody loses any", p.Player, p.Points)
+		return fmt.Errorf("invalid play: %s scored %d points, but points cannot be negative", p.Player, p.Points)
 	}
 	_, err := b.plays.Append(ctx, p, AppendAck)
 	return err

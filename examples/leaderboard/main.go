@@ -18,7 +18,7 @@ import (
 )
 
 func main() {
-	dir := flag.String("data", "", "the folder that keeps the data; without it they are in memory")
+	dir := flag.String("data", "", "store data in this directory (default: keep it in memory)")
 	flag.Parse()
 	if err := start(context.Background(), *dir, os.Stdin, os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -26,11 +26,11 @@ func main() {
 	}
 }
 
-const help = `  PLAYER GAME POINTS   somebody has played
-  game GAME FACTOR     what a point of a game counts from now on
-  top [N]              the best
-  of PLAYER            what somebody has
-  quit                 end
+const help = `  PLAYER GAME POINTS   record a play
+  game GAME FACTOR     multiply the game's points by FACTOR in future plays
+  top [N]              show the top N players (default 10)
+  of PLAYER            show a player's total
+  quit                 exit the program
 `
 
 // start runs the backend, and does what lines say.
@@ -39,7 +39,8 @@ func start(ctx context.Context, dir string, in io.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(out, "A leaderboard. Somebody plays: alice chess 3. help says what else there is.\n> ")
+	fmt.Fprint(out, `Leaderboard. To record a play, type a line such as "alice chess 3". Type "help" for all `+
+		"commands.\n> ")
 	lines := bufio.NewScanner(in)
 	for lines.Scan() {
 		words := strings.Fields(lines.Text())
@@ -59,7 +60,7 @@ func do(ctx context.Context, b *Board, out io.Writer, words []string) error {
 	number := func(i int) (int, error) {
 		n, err := strconv.Atoi(words[i])
 		if err != nil || n < 0 || n > 1_000_000 {
-			return 0, fmt.Errorf("%q is no number from 0 to 1000000", words[i])
+			return 0, fmt.Errorf("%q is not a number from 0 to 1000000", words[i])
 		}
 		return n, nil
 	}
@@ -101,7 +102,7 @@ func do(ctx context.Context, b *Board, out io.Writer, words []string) error {
 		}
 		return b.Play(ctx, Play{words[0], words[1], n})
 	}
-	return errors.New("that is no line for the leaderboard; help says what is")
+	return errors.New(`invalid command; type "help" for a list of commands`)
 }
 
 func top(ctx context.Context, b *Board, out io.Writer, n int) error {

@@ -18,7 +18,7 @@ type App struct {
 }
 
 // ErrTaken is the error of signing up with a name that somebody has.
-var ErrTaken = errors.New("somebody has that name already")
+var ErrTaken = errors.New("the username is already taken")
 
 // OpenApp starts the backend in this process, in memory when dir is "", else durable in that folder.
 func OpenApp(ctx context.Context, dir string) (*App, error) {
@@ -119,7 +119,7 @@ func (a *App) List(ctx context.Context, id UUIDValue) (TaskList, error) {
 	for i, item := range items {
 		r, ok := item.(*Record)
 		if !ok {
-			return l, fmt.Errorf("list %s: an item is no record: %v", id, item)
+			return l, fmt.Errorf("list %s: item is not a record: %v", id, item)
 		}
 		if err := r.As(&l.Items[i]); err != nil {
 			return l, err

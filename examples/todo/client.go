@@ -34,23 +34,23 @@ type word struct {
 }
 
 var words = []word{
-	{"signup", "NAME FULL NAME", "make a user, and go on as them", 2, false, false, (*client).signUp},
-	{"as", "NAME", "go on as another user", 1, false, false, (*client).as},
-	{"profile", "", "what is known of you", 0, true, false, (*client).profile},
+	{"signup", "NAME FULL NAME", "create a user and switch to that user", 2, false, false, (*client).signUp},
+	{"as", "NAME", "switch to another user", 1, false, false, (*client).as},
+	{"profile", "", "show your profile", 0, true, false, (*client).profile},
 	{"rename", "FULL NAME", "change your name", 1, true, false, field("name")},
-	{"locate", "PLACE", "say where you live", 1, true, false, field("location")},
-	{"new", "NAME", "make a list, and open it", 1, true, false, (*client).newList},
-	{"lists", "", "your lists", 0, true, false, (*client).lists},
-	{"open", "N", "open a list by its number in lists", 1, true, false, (*client).open},
-	{"show", "", "the open list", 0, true, true, (*client).show},
-	{"share", "NAME", "share the open list with somebody", 1, true, true, (*client).share},
+	{"locate", "PLACE", "set your location", 1, true, false, field("location")},
+	{"new", "NAME", "create a list and open it", 1, true, false, (*client).newList},
+	{"lists", "", "show your lists", 0, true, false, (*client).lists},
+	{"open", "N", "open list number N", 1, true, false, (*client).open},
+	{"show", "", "show the open list", 0, true, true, (*client).show},
+	{"share", "NAME", "share the open list with another user", 1, true, true, (*client).share},
 	{"add", "TEXT", "add an item", 1, true, true, (*client).add},
-	{"done", "N", "tick an item off", 1, true, true, (*client).done},
+	{"done", "N", "mark an item as completed", 1, true, true, (*client).done},
 	{"edit", "N TEXT", "change an item's text", 2, true, true, (*client).edit},
-	{"move", "N M", "move an item to another place", 2, true, true, (*client).move},
+	{"move", "N M", "move item N to position M", 2, true, true, (*client).move},
 	{"delete", "N", "delete an item", 1, true, true, (*client).remove},
-	{"activity", "", "what all users did with lists in this minute", 0, false, false, (*client).activity},
-	{"leave", "", "remove the list from yours; the last owner takes it along", 0, true, true, (*client).leave},
+	{"activity", "", "count all users' list commands in the current minute", 0, false, false, (*client).activity},
+	{"leave", "", "leave the open list; it is deleted when its last owner leaves", 0, true, true, (*client).leave},
 }
 
 var errQuit = errors.New("quit")
@@ -58,7 +58,7 @@ var errQuit = errors.New("quit")
 // run reads lines and does what they say.
 func (c *client) run(ctx context.Context, in io.Reader) error {
 	lines := bufio.NewScanner(in)
-	c.say("A to-do app. Begin with: signup alice Alice Smith. help says what else there is.")
+	c.say(`To-do app. Start with "signup alice Alice Smith". Type "help" for all commands.`)
 	for c.prompt(); lines.Scan(); c.prompt() {
 		switch err := c.line(ctx, lines.Text()); {
 		case errors.Is(err, errQuit) || ctx.Err() != nil:
@@ -93,7 +93,7 @@ func (c *client) line(ctx context.Context, text string) error {
 		for _, w := range words {
 			c.say("  %-24s %s", strings.TrimSpace(w.name+" "+w.args), w.help)
 		}
-		c.say("  %-24s %s", "quit", "end")
+		c.say("  %-24s %s", "quit", "exit the program")
 		return nil
 	}
 	for _, w := range words {
@@ -101,19 +101,19 @@ func (c *client) line(ctx context.Context, text string) error {
 			return c.do(ctx, w, rest)
 		}
 	}
-	return fmt.Errorf("%q is no word here; help lists them", name)
+	return fmt.Errorf(`unknown command %q; type "help" for a list of commands`, name)
 }
 
 func (c *client) do(ctx context.Context, w word, rest string) error {
 	args := strings.SplitN(strings.TrimSpace(rest), " ", max(w.n, 1))
 	if w.n > 0 && (len(args) < w.n || args[len(args)-1] == "") {
-		return fmt.Errorf("it is: %s %s", w.name, w.args)
+		return fmt.Errorf("usage: %s %s", w.name, w.args)
 	}
 	if w.user && c.user == "" {
-		return errors.New("nobody is here: signup makes a user")
+		return errors.New(`no current user: use "signup" to create one`)
 	}
 	if w.list && c.list == nil {
-		return errors.New("no list is open: new makes one, open opens one of yours")
+		return errors.New(`no list is open: use "new" to create one, or "open" to open one of yours`)
 	}
 	return w.do(c, ctx, args)
 }
@@ -143,7 +143,7 @@ func (c *client) activity(ctx context.Context, _ []string) error {
 		c.say("%3d  %s", types[of], of)
 	}
 	if err == nil && len(types) == 0 {
-		c.say("Nothing yet.")
+		c.say("No activity yet.")
 	}
 	return err
 }
@@ -152,7 +152,7 @@ func (c *client) nobody(exists bool, name string) error {
 	if exists {
 		return nil
 	}
-	return fmt.Errorf("there is no user %q", name)
+	return fmt.Errorf("user %q does not exist", name)
 }
 
 func (c *client) profile(ctx context.Context, _ []string) error {
@@ -164,7 +164,7 @@ func (c *client) profile(ctx context.Context, _ []string) error {
 	if p.Location != "" {
 		where = ", " + p.Location
 	}
-	c.say("%s: %s%s, here since %s", p.Username, p.Name, where,
+	c.say("%s: %s%s, joined %s", p.Username, p.Name, where,
 		time.UnixMilli(p.CreatedAtMillis).UTC().Format("2006-01-02 15:04 MST"))
 	return nil
 }
@@ -183,7 +183,10 @@ func field(name string) func(c *client, ctx context.Context, args []string) erro
 func number(text string, n int, what string) (int, error) {
 	i, err := strconv.Atoi(text)
 	if err != nil || i < 1 || i > n {
-		return 0, fmt.Errorf("%q is the number of no %s: there are %d", text, what, n)
+		if n == 0 {
+			return 0, fmt.Errorf("invalid %s number %q: there are no %ss", what, text, what)
+		}
+		return 0, fmt.Errorf("invalid %s number %q: expected 1 to %d", what, text, n)
 	}
 	return i - 1, nil
 }

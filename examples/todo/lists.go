@@ -19,7 +19,7 @@ func (c *client) newList(ctx context.Context, args []string) error {
 func (c *client) lists(ctx context.Context, _ []string) error {
 	ls, err := c.app.Lists(ctx, c.user)
 	for i, l := range ls {
-		c.say("%3d  %s (%d), of %s", i+1, l.Name, len(l.Items), strings.Join(l.Owners, ", "))
+		c.say("%3d  %s (%d), owned by %s", i+1, l.Name, len(l.Items), strings.Join(l.Owners, ", "))
 	}
 	if err == nil && len(ls) == 0 {
 		c.say("No lists yet.")
@@ -48,10 +48,10 @@ func (c *client) show(ctx context.Context, _ []string) error {
 	}
 	if c.list = &l; l.Name == "" {
 		c.list = nil
-		c.say("The list is gone.")
+		c.say("The list no longer exists.")
 		return nil
 	}
-	c.say("%s, of %s", l.Name, strings.Join(l.Owners, ", "))
+	c.say("%s, owned by %s", l.Name, strings.Join(l.Owners, ", "))
 	for i, item := range l.Items {
 		tick := " "
 		if item.Completed {
@@ -115,7 +115,7 @@ func (c *client) move(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	to, err := number(args[1], len(c.list.Items), "place")
+	to, err := number(args[1], len(c.list.Items), "position")
 	if err != nil {
 		return err
 	}

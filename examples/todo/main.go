@@ -18,7 +18,7 @@ import (
 )
 
 func main() {
-	dir := flag.String("data", "", "the folder that keeps the data; without it they are in memory")
+	dir := flag.String("data", "", "store data in this directory (default: keep it in memory)")
 	flag.Parse()
 	if err := start(context.Background(), *dir, os.Stdin, os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, err)

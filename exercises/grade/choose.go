@@ -34,13 +34,13 @@ func (c *C) Choose(variable, answer string, choices []Choice) {
 			continue
 		}
 		if o.Code != "" {
-			c.Fail("name-in-quotes", "%s is the text %q, and what is meant is the constant of that name, without quotes: "+
-				"%s = %s. But that is not the answer, either. %s", variable, answer, variable, o.Name, o.Why)
+			c.Fail("name-in-quotes", "%s is the string %q. To select the constant with that name, omit the quotes: %s = %s. "+
+				"However, that is not the correct answer. %s", variable, answer, variable, o.Name, o.Why)
 		}
 		return
 	}
-	c.Fail("no-choice", "%s is the text %q, which is none of the answers that there are. Set it to one of these names, "+
-		"without quotes: %s.", variable, answer, list(names))
+	c.Fail("no-choice", "%s is the string %q, which is not one of the possible answers. Set it to one of these "+
+		"constants, without quotes: %s.", variable, answer, list(names))
 }
 
 // list is names in a sentence.

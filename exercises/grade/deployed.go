@@ -68,7 +68,7 @@ const answers = 3 * time.Second
 // the run ends.
 func (t *T) Deployed() *Deployed {
 	d, code, why := t.lookAt(t.folder)
-	t.Check("your cluster answers", func(c *C) {
+	t.Check("your cluster responds", func(c *C) {
 		if why != "" {
 			c.Fail(code, "%s", why)
 		}
@@ -82,7 +82,7 @@ func (t *T) Deployed() *Deployed {
 // lookAt returns the cluster of a folder, or what is wrong with it.
 func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 	if folder == "" {
-		return nil, "no-folder", "This exercise is done on the cluster of a workshop folder, and there is no folder here."
+		return nil, "no-folder", "This exercise requires the cluster of a workshop folder, but no workshop folder is in use."
 	}
 	named := os.Getenv("RAMAWORKSHOP_CLUSTER")
 	at, err := local.At(folder)
@@ -94,15 +94,15 @@ func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 	case err != nil:
 		return nil, "cluster-unread", err.Error()
 	case len(nodes) == 0:
-		return nil, "no-cluster", fmt.Sprintf("There is no cluster in %s. Type this in a second terminal, in that "+
-			"folder:\n  ramaworkshop cluster up --nodes 3", folder)
+		return nil, "no-cluster", fmt.Sprintf("There is no cluster in %s. In a second terminal, change to that folder and "+
+			"run:\n  ramaworkshop cluster up --nodes 3", folder)
 	}
 	address, err := at.Address()
 	if err != nil {
 		return nil, "no-node-runs", err.Error()
 	}
-	const nobodyLeads = "The nodes that are there can agree on nothing, as too many of those that keep the state of the " +
-		"cluster are gone. This starts what is missing:\n  ramaworkshop cluster up"
+	const nobodyLeads = "The cluster has no quorum, because too many of its conductors are unavailable. To restart the " +
+		"stopped nodes, run:\n  ramaworkshop cluster up"
 	if tooFew(nodes) {
 		return nil, "nobody-leads", nobodyLeads
 	}
@@ -115,7 +115,7 @@ func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 	defer cancel()
 	seen, err := asked.Nodes(ctx)
 	if err != nil {
-		return nil, "cluster-silent", fmt.Sprintf("The node at %s does not answer: %v", address, err)
+		return nil, "cluster-silent", fmt.Sprintf("The node at %s is not responding: %v", address, err)
 	}
 	now, err := asked.State(ctx, api.StateQuery{Fresh: true, Log: true})
 	if err != nil {

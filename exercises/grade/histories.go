@@ -140,7 +140,7 @@ func (t *T) history(
 					text = at + ": " + text
 				}
 			}
-			err = fmt.Errorf("it panicked: %s", text)
+			err = fmt.Errorf("panic: %s", text)
 		}
 	}()
 	return nil, program(ctx)

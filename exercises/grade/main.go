@@ -25,7 +25,7 @@ func Main(grader func(t *T)) {
 
 func runMain(grader func(t *T)) error {
 	if len(os.Args) != 2 {
-		return fmt.Errorf("a compiled grader takes the file of its request")
+		return fmt.Errorf("a compiled grader requires exactly one argument, the path of its request file")
 	}
 	b, err := os.ReadFile(os.Args[1])
 	if err != nil {

@@ -42,17 +42,17 @@ func (t *T) reason() (e *journal.Entry, why string) {
 			return nil, ""
 		case e.Kind == journal.Phase && (e.Why == journal.PhaseDone || e.Why == journal.PhaseFailed):
 			if e.Why == journal.PhaseFailed && own(e.At) && !rested[e.Topology] {
-				return e, fmt.Sprintf("The topology %s fails, begins its microbatch again, and fails again: %s", e.Topology, e.Text)
+				return e, fmt.Sprintf("The topology %s keeps failing and retrying its microbatch: %s", e.Topology, e.Text)
 			}
 			rested[e.Topology] = true
 		case e.Kind == journal.Ack && e.Text == "":
 			done[r] = true
 		case e.Kind == journal.Fail && done[r]:
 		case e.Kind == journal.Fail && own(e.At):
-			return e, fmt.Sprintf("The topology %s fails on a record: %s", e.Topology, e.Text)
+			return e, fmt.Sprintf("The topology %s failed to process a record: %s", e.Topology, e.Text)
 		case e.Kind == journal.Fail && e.Key == nil:
-			return e, fmt.Sprintf("The topology %s did not hear that all of a record was done, and gave it up: its source has "+
-				"NoRetry.", e.Topology)
+			return e, fmt.Sprintf("The topology %s got no confirmation that a record was fully processed. It abandoned the "+
+				"record because its source uses NoRetry.", e.Topology)
 		}
 	}
 	return nil, ""

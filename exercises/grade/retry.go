@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-var errInterrupted = errors.New("the machine stopped here, before this event began")
+var errInterrupted = errors.New("the machine crashed before this event started")
 
 // Interrupted runs f, and fails the n-th event, counted from 1, of the record that f appends, as if
 // a machine stopped between two events: what those before it wrote stays, the append fails, and the

@@ -12,13 +12,13 @@ import (
 // and what is written behind AllPartition is written on every task. The run had so many tasks; the PStates are those
 // that are to have each thing in one place.
 func (t *T) Shares(tasks int, pstates ...string) (held bool) {
-	t.Check("the tasks share the work", func(c *C) {
+	t.Check("the load is spread across the tasks", func(c *C) {
 		t.unkeyed(c)
 		for _, name := range pstates {
 			if w, ok := t.everywhere(name, tasks); ok {
-				c.FailAt(w.At, w.Event, "on-every-task", "The answers are right. But this is written on each of the "+
-					"%d tasks, and one of them is asked for it: AllPartition goes on on every task, and everything after it "+
-					"runs on each.", tasks)
+				c.FailAt(w.At, w.Event, "on-every-task", "The results are correct, but this value is written on all %d tasks, "+
+					"although clients read it from only one. AllPartition continues on every task, so all statements after it run "+
+					"on each of them.", tasks)
 			}
 		}
 		held = c.check.Status == Passed
@@ -30,12 +30,12 @@ func (t *T) Shares(tasks int, pstates ...string) (held bool) {
 // keys say where. Global puts all of them on one task, and then the answers are right without a hop. The run had so
 // many tasks. It is for exercises that say what is where: a few things may well be on one task.
 func (t *T) Spread(tasks int, pstates ...string) (held bool) {
-	t.Check("each task has its part", func(c *C) {
+	t.Check("the data is spread across the tasks", func(c *C) {
 		for _, name := range pstates {
 			if w, ok := t.gathered(name, tasks); ok {
-				c.FailAt(w.At, w.Event, "on-one-task", "The answers are right. But all of %s is on task 0, and that one task "+
-					"does the work of all %d. Without the option Global each task has a part of a PState, and HashPartition goes to "+
-					"the task of a key.", name, tasks)
+				c.FailAt(w.At, w.Event, "on-one-task", "The results are correct, but all of %s is stored on task 0, which does "+
+					"the work of all %d tasks. Without the Global option, each task stores one partition of a PState, and "+
+					"HashPartition hops to the task that stores a key.", name, tasks)
 				return
 			}
 		}
@@ -73,12 +73,12 @@ func (t *T) unkeyed(c *C) {
 		if first[e.Object] != e || key == "" || keyed[e.Object] {
 			return
 		}
-		help := "Which of its keys decides where a record belongs?"
+		help := "Which field of the record should determine its partition?"
 		if name := unsigned(e.New, key); name != "" {
-			help = fmt.Sprintf("Did you mean HashBy(%q)? Only variables of dataflow have a sign.", name)
+			help = fmt.Sprintf("Did you mean HashBy(%q)? Only dataflow variables have a prefix such as *.", name)
 		}
-		c.FailAt("", e.ID, "hashes-nothing", "The answers are right. But all records of %s land on task %d: "+
-			"HashBy(%q) looks for a key that none of them has, and hashes nil each time. %s", e.Object, e.Task, key, help)
+		c.FailAt("", e.ID, "hashes-nothing", "The results are correct, but all records in %s go to task %d. HashBy(%q) "+
+			"looks for a key that none of the records has, so it always hashes nil. %s", e.Object, e.Task, key, help)
 	})
 }
 

@@ -254,7 +254,7 @@ func runSeed(
 	case r.Reason != "":
 		r.Status = CouldNotJudge
 	case len(t.checks) == 0:
-		r.Status, r.Reason = CouldNotJudge, "the grader checked nothing"
+		r.Status, r.Reason = CouldNotJudge, "the grader did not run any checks"
 	}
 	return r, t.journal.Entries()
 }

@@ -49,11 +49,11 @@ func (r *run) compare(how string) {
 	code, text := r.explain(f)
 	where := fmt.Sprintf("%q in %s on task %d", f.key, f.pstate, f.task)
 	if f.field == "items" {
-		where = "the items of " + where
+		where = "the items in " + where
 	} else if f.field != "" {
-		where = fmt.Sprintf("%q of %s", f.field, where)
+		where = fmt.Sprintf("the field %q of %s", f.field, where)
 	}
-	text = fmt.Sprintf("After %s: %s %s%s", r.what, where, text, r.strayed(f))
+	text = fmt.Sprintf("After %s, %s %s%s", r.what, where, text, r.strayed(f))
 	r.t.DiagnoseAt(f.at, f.event, code, "%s", text)
 	r.check(how, func(k *grade.C) { k.Equal(shown(f.got), shown(f.want), "%s", text) })
 }
@@ -87,8 +87,8 @@ func (r *run) strayed(f fault) string {
 	if f.kind != differs || f.field != "items" || len(hops) == 0 || hops[0].To == f.task {
 		return ""
 	}
-	return fmt.Sprintf(" The event went on to task %d, where this list is not: the depot hashes the id of the list, "+
-		"so it begins where it belongs.", hops[0].To)
+	return fmt.Sprintf(" The event hopped to task %d, which does not store this list. The depot is partitioned by list "+
+		"ID, so the event already starts on the right task.", hops[0].To)
 }
 
 // partition is what is to be looked at of a PState on a task: what has changed there since all was fine, and what should
@@ -245,7 +245,7 @@ func (r *run) inTime(key string, v any) fault {
 	f := fault{field: "createdAtMillis", got: at}
 	first := r.created[key]
 	if millis, ok := at.(int64); !ok || millis < 1_000_000_000_000 {
-		f.kind, f.want = noTime, "the time, in milliseconds"
+		f.kind, f.want = noTime, "the current time in milliseconds"
 	} else if first != nil && first != at {
 		f.kind, f.want = otherTime, first
 	}
@@ -274,9 +274,10 @@ func timesDiffer(runs []*run) bool {
 		}
 		t := runs[len(runs)-1].t
 		w := t.Writes(p)[0]
-		t.DiagnoseAt(w.At, w.Event, "time-of-definition", "Everything in %s has the same \"createdAtMillis\", whenever it was "+
-			"created: Go works out time.Now() once, while the module is defined. ops.NowMillis() is the time of the event.", p)
-		t.Check("the time of each", func(k *grade.C) { k.True(false, "the times are all the same") })
+		t.DiagnoseAt(w.At, w.Event, "time-of-definition", `Every entry in %s has the same "createdAtMillis", no matter `+
+			"when it was created. Go evaluates time.Now() only once, when the module is defined. Use ops.NowMillis() to get "+
+			"the time of the event.", p)
+		t.Check("each entry has its own creation time", func(k *grade.C) { k.True(false, "all creation times are the same") })
 		return false
 	}
 	return true

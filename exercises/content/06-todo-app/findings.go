@@ -16,9 +16,9 @@ import (
 func (r *run) eventFails(err error) (text, at string) {
 	var te *TopologyError
 	if errors.As(err, &te) {
-		return fmt.Sprintf("%s: the event fails, and is tried again for ever: %s%s", r.what, te.Text, beyond(te.Text)), te.At
+		return fmt.Sprintf("%s: the event fails and will be retried forever: %s%s", r.what, te.Text, beyond(te.Text)), te.At
 	}
-	return fmt.Sprintf("%s: the append fails: %v", r.what, err), ""
+	return fmt.Sprintf("%s: the append failed: %v", r.what, err), ""
 }
 
 // beyond says what it means that a path went on from an item's id.
@@ -26,7 +26,8 @@ func beyond(text string) string {
 	if !strings.Contains(text, "but here is a UUID") {
 		return ""
 	}
-	return ". The path stands at the id by then, and not at the item any more: Selected looks at the id, and comes back."
+	return ". At that point, the path has navigated from the item to its ID. Use Selected to test the ID without " +
+		"leaving the item."
 }
 
 // cameAgain reports whether the command is the registration that made its user, once more.
@@ -36,36 +37,37 @@ func (r *run) cameAgain() bool {
 }
 
 func registeredOver() (code, text string) {
-	return "registered-over", "has changed: the registration that made this user came once more, and has written again. " +
-		"What the user has edited since would be lost. Where there is a profile, nothing is written."
+	return "registered-over", "has changed. A retry of the registration that created this user wrote the profile again, " +
+		"which would undo any edits made since. If the profile already exists, write nothing."
 }
 
 // wrongAck explains the answer to a CreateUser; known says that there was such a user.
 func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 	switch {
 	case want == nil && known:
-		return "registration-refused", fmt.Sprintf("%s is the registration that made this user, come once more, as its "+
-			"answer was lost. Now the appender reads that the name is taken, and it is their own. Keep the registrationID in "+
-			"the profile, and send the error only to another one.", r.what)
+		return "registration-refused", fmt.Sprintf("%s was a retry of the registration that created this user, sent "+
+			"because the first response was lost. The client got an error saying that its own username is taken. Store the "+
+			"registrationID in the profile, and return the error only for a different registrationID.", r.what)
 	case want == nil:
-		return "ack-for-new", fmt.Sprintf("%s made a new user, and the appender got an answer all the same. Only "+
-			"one whose user exists already is to get one.", r.what)
+		return "ack-for-new", fmt.Sprintf("%s created a new user, but the append returned a value. Return a value only if "+
+			"the user already exists.", r.what)
 	case got == nil && Equal(r.want.users[r.command.(CreateUser).Username].fields["name"], r.command.(CreateUser).Name):
-		return "another-of-that-name", fmt.Sprintf("After %s the appender got no answer. Their name is the same, and they "+
-			"are somebody else: two registrations are one when their registrationID is the same.", r.what)
+		return "another-of-that-name", fmt.Sprintf("After %s, the client got no error. This is a different person who "+
+			"happens to have the same name. A registration is a retry only if its registrationID is the same.", r.what)
 	case got == nil:
-		return "ack-missing", fmt.Sprintf("After %s the appender got no answer, so they believe that the user is "+
-			"theirs. AckReturn sends a value back.", r.what)
+		return "ack-missing", fmt.Sprintf("After %s, the client got no error, so it assumes that the registration "+
+			"succeeded. Use AckReturn to return the error.", r.what)
 	}
-	return "ack-text", fmt.Sprintf("After %s the appender got another answer than programs look for.", r.what)
+	return "ack-text", fmt.Sprintf("After %s, the append returned a different value from the one that clients "+
+		"expect.", r.what)
 }
 
 // explain names the mistake that leaves a fault.
 func (r *run) explain(f fault) (code, text string) {
 	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" {
-		return "sharer-has-left", "lacks a list that bob owns: the first attempt made him an owner. Before the second one, " +
-			"alice left the list, so whoever asks about her stops there. After the line that may add an owner, ask the list " +
-			"whether *toUsername is one, and go on to his profile then."
+		return "sharer-has-left", "is missing a list that bob owns. The first attempt made him an owner, but alice left " +
+			"the list before the retry, so a check on alice stops the retry. After the statement that may add an owner, " +
+			"check whether *toUsername is an owner of the list. If so, continue to that user's profile."
 	}
 	switch f.kind {
 	case elsewhere:
@@ -76,14 +78,14 @@ func (r *run) explain(f fault) (code, text string) {
 		return r.explainMissing(f)
 	case noTime:
 		if f.got == nil {
-			return "no-time", "is not set. It is when this was created: ops.NowMillis()."
+			return "no-time", "is not set. Set it to the creation time, ops.NowMillis()."
 		}
-		return "time-not-millis", "is no time in milliseconds since 1970: ops.NowMillis() is."
+		return "time-not-millis", "is not a time in milliseconds since 1970. Use ops.NowMillis()."
 	case otherTime:
 		if r.cameAgain() {
 			return registeredOver()
 		} else if r.handler == "CreateUser" {
-			return "time-changed", "has changed. The user exists already, so nothing is written."
+			return "time-changed", "has changed. If the user already exists, write nothing."
 		}
 		return listReset()
 	}
@@ -102,8 +104,8 @@ func (r *run) explain(f fault) (code, text string) {
 }
 
 func listReset() (code, text string) {
-	return "list-reset", "has changed: the list was made a second time, over the first, and what was in it is " +
-		"gone. A command may come twice. Write only where nothing is yet: Pred(ops.IsNil) lets only that pass."
+	return "list-reset", "has changed. The list was created a second time, which overwrote its contents. A command can " +
+		"be delivered twice, so use Pred(ops.IsNil) to write only if the list does not exist yet."
 }
 
 // explainNoOwner is for a CreateList of a list that is there, and does not have the user as an owner.
@@ -111,50 +113,51 @@ func explainNoOwner(f fault) (code, text string) {
 	if f.pstate == "$$lists" {
 		return listReset()
 	}
-	return "not-an-owner", "has a list that is not theirs: it was there already, and this user is not among its owners. " +
-		"Somebody else made it, or they have left it, and their CreateList came again after that. Before the event goes on to the " +
-		"profile, look whether the user is an owner."
+	return "not-an-owner", "contains a list that this user does not own. The list already existed: either someone else " +
+		"created it, or the user left it before their CreateList was delivered again. Check that the user is an owner " +
+		"before you hop to the profile."
 }
 
 func (r *run) explainElsewhere(f fault) (code, text string) {
 	if f.pstate == "$$lists" {
-		return "list-elsewhere", fmt.Sprintf("is written here, and the list lives on task %d, to which its id hashes: "+
-			"there clients and other commands look for it. On which task is the event when it writes?", r.home(f.pstate, f.key))
+		return "list-elsewhere", fmt.Sprintf("is in the wrong partition. The list's ID hashes to task %d, so clients and "+
+			"other commands look for the list there. Which task is the event on when it writes?", r.home(f.pstate, f.key))
 	}
-	text = fmt.Sprintf("is written here, and this user lives on task %d, to which the name hashes: there clients and "+
-		"other commands look for it. ", r.home(f.pstate, f.key))
+	text = fmt.Sprintf("is in the wrong partition. The username hashes to task %d, so clients and other commands look "+
+		"for the profile there. ", r.home(f.pstate, f.key))
 	switch r.handler {
 	case "CreateUser", "EditProfileField":
-		return "profile-elsewhere", text + "The depot hashes the username, so the event begins where it belongs."
+		return "profile-elsewhere", text + "The depot is partitioned by username, so the event already starts on the right " +
+			"task."
 	}
-	return "profile-elsewhere", text + "HashPartition goes there; it has to come before what is written there."
+	return "profile-elsewhere", text + "Use HashPartition to hop to that task before the write."
 }
 
 func (r *run) explainSurplus(f fault) (code, text string) {
 	switch {
 	case f.pstate == "$$profiles":
-		return "ghost-user", "is there now, and nobody of that name was created. Key makes what is not there when " +
-			"something is written below it. Must goes on only where the key is there."
+		return "ghost-user", "exists, but that user was never created. Key creates a missing key when you write below it. " +
+			"Must continues only if the key exists."
 	case r.handler == "RemoveList":
-		return "empty-list-stays", "is still there, and nobody owns it any more, so nobody will ever remove it. When " +
-			"no owner is left, the list itself goes."
+		return "empty-list-stays", "still exists but has no owners, so no one will ever remove it. Delete the list when " +
+			"its last owner leaves."
 	}
-	return "ghost-list", "is there now, and no such list was created. Key makes what is not there when something is " +
-		"written below it. Must goes on only where the key is there."
+	return "ghost-list", "exists, but that list was never created. Key creates a missing key when you write below it. " +
+		"Must continues only if the key exists."
 }
 
 func (r *run) explainMissing(f fault) (code, text string) {
 	switch {
 	case r.handler == "CreateUser" || r.handler == "CreateList":
-		return "nothing-written", "is not there: " + r.handler + " has written nothing yet. (If there is something that " +
-			"writes, what stands above it does not emit: a LocalSelect with Must emits nothing where nothing is.)"
+		return "nothing-written", "is missing: " + r.handler + " has not written anything. (If the handler has a write, " +
+			"a statement before it does not emit. For example, a LocalSelect with Must does not emit if the key is missing.)"
 	case f.pstate == "$$profiles":
-		return "profile-removed", "is gone, with all that was in it. Only the one list goes, from the user's lists."
+		return "profile-removed", `has been deleted entirely. Remove only this one list from the profile's "lists".`
 	case r.handler == "RemoveList":
-		return "deleted-for-others", "is gone, and others own it still. It goes when the last owner has left: count them, " +
-			"after this one is removed."
+		return "deleted-for-others", "has been deleted, but other users still own it. Delete a list only when its last " +
+			"owner leaves: remove this owner, and then count the remaining owners."
 	}
-	return "list-removed", "is gone, with all its items. None removes the place where the path stands."
+	return "list-removed", "has been deleted, with all of its items. None removes the value that the path visits."
 }
 
 func (r *run) explainUser(f fault) (code, text string) {
@@ -165,20 +168,20 @@ func (r *run) explainUser(f fault) (code, text string) {
 		if r.cameAgain() {
 			return registeredOver()
 		}
-		return "user-overwritten", "has changed: the user existed already, and now somebody else has taken the name. " +
-			"Look whether there is a profile, before anything is written."
+		return "user-overwritten", "has changed. The user already existed, and a different registration overwrote the " +
+			"profile. Check whether the profile exists before you write."
 	}
 	c := r.command.(EditProfileField)
 	switch {
 	case f.field == c.Field:
-		return "nothing-written", "is not what it was set to. The user is there; whether the field was set before does " +
-			"not matter."
+		return "nothing-written", "does not have the new value. If the user exists, set the field whether or not it " +
+			"already has a value."
 	case Equal(f.got, c.Value):
-		return "another-field", fmt.Sprintf("has changed, and the command is about %q. The variable *field says which "+
-			"one; Key takes variables.", c.Field)
+		return "another-field", fmt.Sprintf("has changed, but the command edits %q. The field name is in the variable "+
+			"*field, which you can pass to Key.", c.Field)
 	}
-	return "profile-replaced", "is gone: the whole profile was replaced by one with a single field. Go on to the field, " +
-		"and replace what is there."
+	return "profile-replaced", "is missing, because the whole profile was replaced by one with a single field. Navigate " +
+		"to the field, and replace only its value."
 }
 
 func (r *run) explainList(f fault) (code, text string) {
@@ -186,49 +189,49 @@ func (r *run) explainList(f fault) (code, text string) {
 	want, _ := f.want.(Set)
 	switch {
 	case r.handler == "CreateList" && f.field == "owners" && len(got) == 0:
-		return "no-owner", "is empty. Who makes a list is its first owner."
+		return "no-owner", "is empty. The user who creates a list is its first owner."
 	case r.handler == "CreateList" && f.field == "owners":
-		return "another-owner", "names others than the one who made the list."
+		return "another-owner", "should contain only the user who created the list."
 	case r.handler == "RemoveList" && f.field == "owners" && len(got) > len(want):
-		return "owner-stays", "has the one who removed the list still."
+		return "owner-stays", "still contains the user who removed the list."
 	case r.handler == "RemoveList" && f.field == "owners":
-		return "others-removed", "has lost others, too. Only the one who removes the list leaves."
+		return "others-removed", "has lost other owners too. Remove only the user who sent the command."
 	case r.handler == "RemoveList" && len(got) < len(want):
-		return "lists-removed", "has lost other lists, too. SetElem goes to the one that is removed."
+		return "lists-removed", "has lost other lists too. Use SetElem to navigate to the one list to remove."
 	case (r.way == interrupted2 || r.way == interrupted3) && f.field == "lists":
-		return "retry-stops-early", "is out of step with the list. The first attempt changed the list, and was stopped " +
-			"before it came here. The second one found nothing left to do there, and ended. What a retry finds done, it " +
-			"has to pass over, and still go on."
+		return "retry-stops-early", "is inconsistent with the list. The first attempt changed the list but crashed before " +
+			"it reached the profile. The retry found the list already changed and stopped. A retry must skip the steps that " +
+			"are already done and still run the rest."
 	case r.handler == "RemoveList":
-		return "still-in-profile", "has the list still, and the owner has left it: the two are out of step. The user lives " +
-			"on another task than the list."
+		return "still-in-profile", "still contains the list, although the user has left it. Update the profile too; it is " +
+			"on a different task from the list."
 	case f.field == "owners" && len(got) > len(want):
-		return "stranger-shares", "has a new owner, whom somebody brought in who does not own the list. Ask the list, on " +
-			"its own task: only when *username is among its \"owners\", another one is added."
+		return "stranger-shares", "has a new owner, added by a user who does not own the list. On the list's task, add an " +
+			`owner only if *username is in the list's "owners".`
 	case f.field == "owners" && len(got) < len(want) && missesOld(got, r.command):
-		return "owners-replaced", "has only the latest owner. NoneElem adds one to those that are there."
+		return "owners-replaced", "contains only the newest owner. Use NoneElem to add an element to the existing set."
 	case f.field == "owners":
-		return "nothing-written", "does not have the new owner."
+		return "nothing-written", "does not contain the new owner."
 	case len(got) > len(want):
 		return r.explainShared()
 	case len(got) == 1 && len(want) > 1 && got[0] == r.named(grade.Field(r.command, "listID")):
-		return "lists-replaced", "has only the latest list. NoneElem adds one to those that are there."
+		return "lists-replaced", "contains only the newest list. Use NoneElem to add an element to the existing set."
 	}
-	return "not-in-profile", "does not have the list, which names this user as an owner: the two are out of step. " +
-		"Both are to change, each on its own task."
+	return "not-in-profile", "does not contain the list, although the user is one of its owners. Update both the list " +
+		"and the profile, each on its own task."
 }
 
 func (r *run) explainShared() (code, text string) {
 	c, ok := r.command.(ShareList)
 	if !ok {
-		return "something-else", "has more than it should."
+		return "something-else", "has more elements than expected."
 	}
 	if r.want.lists[r.names[c.ListID]] == nil {
-		return "missing-list-shared", "has a list that does not exist. The one who shares it had it among their lists, as " +
-			"may be while it is being removed; and the event went on when there was no list to write to. Let it end there: " +
-			"a LocalSelect with Must emits nothing."
+		return "missing-list-shared", "contains a list that does not exist. The sharer's profile still referred to the " +
+			"list, which can happen while a list is being removed, and the event continued even though the list was missing. " +
+			"End the event in that case: a LocalSelect with Must does not emit if the key is missing."
 	}
-	return "stranger-shares", "has a list that was shared by somebody who does not own it."
+	return "stranger-shares", "contains a list that was shared by a user who does not own it."
 }
 
 // missesOld reports whether owners lack the one who shares, who is one of them.

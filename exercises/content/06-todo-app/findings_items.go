@@ -12,7 +12,7 @@ import (
 func (r *run) explainItems(f fault) (code, text string) {
 	got, want, id := itemIDs(f.got), itemIDs(f.want), r.idOf()
 	if f.field != "items" {
-		return "something-else", "has changed, and " + r.handler + " is about items."
+		return "something-else", "has changed, but " + r.handler + " should change only the items."
 	}
 	switch c := r.command.(type) {
 	case AddTodo:
@@ -24,40 +24,46 @@ func (r *run) explainItems(f fault) (code, text string) {
 	}
 	switch {
 	case len(got) == 0:
-		return "all-removed", "are all gone. Only the one item whose todoID it is goes: Selected lets it pass."
+		return "all-removed", "have all been deleted. Use Selected to delete only the item with the command's todoID."
 	case count(got, "<nil>") > 0:
-		return "nil-for-item", "have nil where the item was. nil is a value like others; None takes the place away."
+		return "nil-for-item", "contain nil in place of the item. Writing nil stores it like any other value. Use None to " +
+			"remove the element."
 	case count(got, id) > count(want, id) && len(got) > len(want):
-		return "not-removed", "have the item still."
+		return "not-removed", "still include the item."
 	}
-	return "another-item", "have lost an item that the command is not about. Let only the one whose todoID it is pass."
+	return "another-item", "are missing an item that the command does not refer to. Delete only the item with the " +
+		"command's todoID."
 }
 
 func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text string) {
 	id := r.idOf()
 	switch {
 	case count(got, id) > 1:
-		return "todo-twice", fmt.Sprintf("have %q twice: what came twice was done twice. A client that gets no answer "+
-			"sends its command again, and a record that fails is tried again; the id of the item is the same. Add it only "+
-			"where no item has it: NotSelected.", id)
+		return "todo-twice", fmt.Sprintf("include %q twice, so the handler is not idempotent. A client resends a command "+
+			"that gets no response, and the topology retries a record that fails. The item's ID is the same each time, so "+
+			"use NotSelected to add the item only if no item has that ID.", id)
 	case count(got, id) == 0 && len(got) == len(want):
-		return "another-id", "have an item with an id that is not the record's. One that is made here is another one each " +
-			"time, so nobody knows it, and a retry adds another item. Ids are made by the client."
+		return "another-id", "include an item whose ID is not the one in the record. An ID generated in the handler " +
+			"differs on every attempt, so the client does not know it, and a retry adds another item. Use the ID that the " +
+			"client generated."
 	case count(got, id) == 0 && len(got) == len(want)-1 && r.hasContent(f.got, c.Content):
-		return "same-content", "do not have the new item, and there is one with the same content. That is allowed: " +
-			"two items are the same when their ids are."
+		return "same-content", "do not include the new item, which has the same content as an existing one. Duplicate " +
+			"content is allowed: two items are the same only if their IDs are equal."
 	case count(got, id) == 0 && len(got) == 1 && len(want) == 2:
-		return "only-first", fmt.Sprintf("do not have %q, and the first item was added. NotSelected goes on only when its "+
-			"path visits nothing, and here it visits something as soon as there is any item. It is to visit items with this id "+
-			"only: Key(\"todoID\"), the field of an item, then PredEq(\"*todoID\"), the id of the record.", id)
+		return "only-first", fmt.Sprintf("do not include %q, although the first item was added. NotSelected continues only "+
+			"if its path visits nothing, but your path visits something whenever the list has any item. It should visit only "+
+			`items with this ID: use Key("todoID") for the item's field, and then PredEq("*todoID") to compare it with the `+
+			"record's ID.", id)
 	case len(got) == 1 && len(want) > 1:
-		return "items-replaced", "are only the latest one. AfterElem goes to the place behind the last element."
+		return "items-replaced", "have been replaced by the newest item. Use AfterElem to navigate to the position after " +
+			"the last element."
 	case count(got, id) == 0:
-		return "nothing-written", "do not have the new item."
+		return "nothing-written", "do not include the new item."
 	case !Equal(got, want):
-		return "out-of-order", "are in another order. The new one comes behind the last."
+		return "out-of-order", "are in the wrong order. Add the new item at the end."
 	}
-	return "item-fields", "have the new item, and what is in it is not right: it has its content, and is not completed."
+	return "item-fields", "include the new item, but its fields are wrong. It should have the command's content and " +
+		"should not be completed."
 }
 
 func (r *run) hasContent(items any, content string) bool {
@@ -74,7 +80,8 @@ func (r *run) explainEdit(c EditTodo, f fault, got, want []string) (code, text s
 	gotItems, _ := f.got.(L)
 	wantItems, _ := f.want.(L)
 	if !Equal(got, want) {
-		return "out-of-order", "are others, or in another order. The item stays where it is, and only its field changes."
+		return "out-of-order", "have been replaced or reordered. The item should keep its position, and only one of its " +
+			"fields should change."
 	}
 	wrong, wrongField, own := 0, "", false
 	for i := range wantItems {
@@ -92,39 +99,42 @@ func (r *run) explainEdit(c EditTodo, f fault, got, want []string) (code, text s
 	}
 	switch {
 	case wrongField != "":
-		return "another-field", fmt.Sprintf("have an item whose %q has changed, and the command is about %q. The variable "+
-			"*field says which one.", wrongField, c.Field)
+		return "another-field", fmt.Sprintf("include an item whose %q has changed, but the command edits %q. The field "+
+			"name is in the variable *field.", wrongField, c.Field)
 	case own && wrong == 1:
-		return "nothing-written", "have the item as it was before."
+		return "nothing-written", "do not show the edit: the item is unchanged."
 	case wrong > 1 && !own:
-		return "all-edited", "have all changed. Only the item whose todoID it is may pass: Selected looks at its id " +
-			"and comes back."
+		return "all-edited", "have all changed. Edit only the item with the command's todoID. Selected tests the ID " +
+			"without leaving the item."
 	}
-	return "another-item", "have another item changed than the one that the command names. Find it by its todoID."
+	return "another-item", "show an edit to the wrong item. Find the item by its todoID."
 }
 
 func (r *run) explainMove(c MoveTodo, got, want []string) (code, text string) {
 	id := r.idOf()
 	switch {
 	case count(got, id) > 1:
-		return "item-twice", "have the item in two places. IndexedVals visits pairs of an index and an item; a new index " +
-			"moves it."
+		return "item-twice", "include the item twice. IndexedVals visits [index item] pairs, and changing the index moves " +
+			"the item."
 	case len(got) < len(want):
-		return "item-lost", "have lost an item."
+		return "item-lost", "are missing an item."
 	case len(got) > len(want):
-		return "item-made", "have an item that was not there before."
+		return "item-made", "include an extra item."
 	case c.Index < 0:
-		return "below-the-first", "have changed, and there is no index below 0. A bound has two sides."
+		return "below-the-first", "have changed, but the index is negative, so nothing should happen. Check the lower " +
+			"bound as well as the upper bound."
 	case c.Index == len(want):
-		return "index-at-size", fmt.Sprintf("have changed. There are %d, so the last index is %d.", len(want), len(want)-1)
+		return "index-at-size", fmt.Sprintf("have changed, but the index is out of range. The list has length %d, so the "+
+			"last valid index is %d.", len(want), len(want)-1)
 	case c.Index > len(want):
-		return "out-of-bounds", fmt.Sprintf("have changed. There are %d, so there is no index %d, and nothing is to happen. "+
-			"IndexedVals brings an index into range, so the handler has to look first: Filter goes on only when something is "+
-			"true.", len(want), c.Index)
+		return "out-of-bounds", fmt.Sprintf("have changed, but the list has length %d, so index %d is out of range and "+
+			"nothing should happen. IndexedVals clamps the index, so the handler must check it first. Filter continues only "+
+			"if its argument is true.", len(want), c.Index)
 	case count(want, id) == 0:
-		return "another-item", "have changed, and the item that is named is not among them."
+		return "another-item", "have changed, but the item to move is not in the list, so nothing should happen."
 	case len(got) > c.Index && got[c.Index] != id:
-		return "not-moved", fmt.Sprintf("do not have the item at the index %d.", c.Index)
+		return "not-moved", fmt.Sprintf("do not have the moved item at index %d.", c.Index)
 	}
-	return "others-moved", "have the item in its place, and others have changed places. The rest keeps its order."
+	return "others-moved", "have the moved item at the right index, but the other items are out of order. They must " +
+		"keep their relative order."
 }

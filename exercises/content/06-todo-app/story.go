@@ -269,22 +269,22 @@ func (r *run) do(command any) {
 	if r.way != interrupted2 && r.way != interrupted3 {
 		deliver()
 	} else if r.t.Interrupted(int(r.way-interrupted2)+2, deliver) {
-		r.what += ", tried again after a machine stopped between two of its events"
+		r.what += " (retried after a crash between two of its events)"
 		r.want.apply(command, r.names)
 		if r.meanwhile != nil {
 			_, err := r.c.Depot("TodoAppModule", depotOf(r.meanwhile)).Append(r.t.Context(), r.meanwhile)
-			r.t.NoError("who shared a list leaves it", err)
+			r.t.NoError("the user who shared a list can leave it", err)
 			r.want.apply(r.meanwhile, r.names)
 		}
 		r.t.Pass(time.Second)
-		r.compare("when a machine stops")
+		r.compare("after a crash")
 		return
 	}
 	r.settle(acks, err, "")
 	if r.way == again && !r.failed {
 		r.t.Pass(50 * time.Millisecond)
 		deliver()
-		r.what += ", delivered a second time"
+		r.what += " (delivered a second time)"
 		r.settle(acks, err, "delivered twice")
 	}
 }

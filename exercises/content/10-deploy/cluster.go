@@ -49,19 +49,19 @@ func look(t *grade.T) (d deployed, ok bool) {
 	t.Check("the app is deployed", func(k *grade.C) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
-			k.Fail("commands-go-elsewhere", "%s is not on the cluster of this folder. Commands may have taken it to another one: "+
-				"RAMAWORKSHOP_CLUSTER is set to %s, and counts before the folder. Type this where you give commands, and then launch "+
-				"the app here:\n  unset RAMAWORKSHOP_CLUSTER%s", app, d.Elsewhere, launch)
+			k.Fail("commands-go-elsewhere", "%s is not on this folder's cluster. Your commands may have gone to a different "+
+				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder. In the shell where "+
+				"you run commands, unset it and launch the app again:\n  unset RAMAWORKSHOP_CLUSTER%s", app, d.Elsewhere, launch)
 		case d.app == nil && len(d.Modules) == 0:
-			k.Fail("no-module", "Your cluster runs, and no module is on it yet. Type this in your workshop folder:%s", launch)
+			k.Fail("no-module", "Your cluster is running but has no modules yet. In your workshop folder, run:%s", launch)
 		case d.app == nil:
-			k.Fail("other-module", "Your cluster has the module %s, and none named %s. A module is found by the name that its "+
-				"program gives it, as in Module(%q, ...). Here the one of the chapter on the to-do app is wanted:%s",
+			k.Fail("other-module", "Your cluster has a module named %s, but none named %s. A module gets its name from its "+
+				"source code, as in Module(%q, ...). This exercise needs the module from the chapter on the to-do app:%s",
 				d.Modules[0].Name, app, app, launch)
 		case d.app.State == "failed":
-			k.Fail("launch-failed", "The launch of %s has failed: %s%s", app, d.app.Reason, d.again(launch))
+			k.Fail("launch-failed", "The launch of %s failed: %s%s", app, d.app.Reason, d.again(launch))
 		case d.app.State != "running":
-			k.Fail("not-ready", "%s is %s just now. Wait a moment, and check again.", app, d.app.State)
+			k.Fail("not-ready", "%s is currently %s. Wait a moment, and then check again.", app, d.app.State)
 		default:
 			ok = true
 		}
@@ -102,8 +102,8 @@ func (d deployed) all(pstate string, path ...Nav) []any {
 
 func (d deployed) read(pstate string, err error) {
 	if w := d.away(); err != nil && w != nil {
-		d.t.Diagnose("worker-away", "A part of %s is on %s, which does not run, so nobody answers for it. This starts what is "+
-			"missing, with its data:%s", pstate, w.Node, up)
+		d.t.Diagnose("worker-away", "Part of %s is unavailable because its worker on %s is not running. Restart the "+
+			"stopped nodes; they keep their data:%s", pstate, w.Node, up)
 	}
 	if err != nil {
 		d.t.NoError(pstate+" can be read", err)
@@ -129,10 +129,10 @@ func (d deployed) records(depot string) []any {
 func (d deployed) again(command string) string {
 	for _, n := range d.Nodes {
 		if _, why := absent(n); why != "" {
-			return fmt.Sprintf("\n%s\nThen type again:%s", why, command)
+			return fmt.Sprintf("\n%s\nThen run this command again:%s", why, command)
 		}
 	}
-	return "\nAll nodes are there now. When what it says is mended, type again:" + command
+	return "\nAll nodes are now up. Fix the problem reported above, and then run this command again:" + command
 }
 
 // isA reports whether a record is of a type of the app.
@@ -153,15 +153,16 @@ func (d deployed) noUser(k *grade.C, name string) {
 	for _, r := range append(users, lists...) {
 		_, isMap := r.(map[any]any)
 		if who := cmp.Or(grade.Field(r, "username"), grade.Field(r, "Username")); isMap && (who == nil || who == name) {
-			k.Fail("a-map", "A depot of the app has the record %v, which is a map: JSON knows no types. The app handles records "+
-				"of its own types, and passes over all others. Write it as in a program:%s", Value(r), command)
+			k.Fail("a-map", "One of the app's depots contains the record %v, which is a map, because JSON has no struct "+
+				"types. The app handles only records of its own types and ignores all others. Write the record as a Go struct "+
+				"literal:%s", Value(r), command)
 			return
 		}
 	}
 	for _, r := range lists {
 		if isA(r, "CreateUser") {
-			k.Fail("other-depot", "*listDepot has the record %v, and only commands about lists are handled there. Users have a "+
-				"depot of their own:%s", Value(r), command)
+			k.Fail("other-depot", "*listDepot contains the record %v, but that depot handles only list commands. Append user "+
+				"commands to *userDepot:%s", Value(r), command)
 			return
 		}
 	}
@@ -174,38 +175,41 @@ func (d deployed) noUser(k *grade.C, name string) {
 				about = r
 			}
 		case who == name:
-			k.Fail("not-handled", "%s has signed up, and has no profile: the app has not handled the record yet, or has failed on "+
-				"it. This says what is in the way:\n  ramaworkshop status TodoAppModule", name)
+			k.Fail("not-handled", "%s has signed up but has no profile. Either the app has not processed the record yet, or "+
+				"processing failed. To find out which, run:\n  ramaworkshop status TodoAppModule", name)
 			return
 		case strings.EqualFold(strings.TrimSpace(who), name):
-			k.Fail("other-name", "Somebody has signed up as %q, and the name that is wanted is %q, to the letter.", who, name)
+			k.Fail("other-name", "A user signed up as %q, but the username must be exactly %q.", who, name)
 			return
 		}
 	}
 	if about != nil {
-		k.Fail("not-signed-up", "%s has not signed up yet, and *userDepot has the record %v. It found no profile, and changed "+
-			"nothing. First sign up, and then append it again:%s", name, Value(about), command)
+		k.Fail("not-signed-up", "%s has not signed up yet, so the record %v in *userDepot found no profile and changed "+
+			"nothing. Run this command to sign up, and then append that record again:%s", name, Value(about), command)
 		return
 	}
 	if len(users) == 0 {
-		k.Fail("nothing-appended", "The app runs, and nothing was appended to *userDepot yet. Type:%s", command)
+		k.Fail("nothing-appended", "The app is running, but nothing has been appended to *userDepot yet. Run:%s", command)
 		return
 	}
-	k.Fail("not-there", "%s has no profile yet. Type:%s", name, command)
+	k.Fail("not-there", "%s has no profile yet. Run:%s", name, command)
 }
 
 // absent says why a node does not belong to the others now.
 func absent(n grade.Node) (code, why string) {
 	switch {
 	case !n.Runs:
-		return "node-ended", fmt.Sprintf("%s has ended. This starts it with its data:\n  ramaworkshop cluster start %s", n.Name, n.Name)
+		return "node-ended", fmt.Sprintf("%s is not running. Restart it; it keeps its data:\n  ramaworkshop cluster start "+
+			"%s", n.Name, n.Name)
 	case n.Paused:
-		return "node-paused", fmt.Sprintf("%s is paused. This lets it go on:\n  ramaworkshop cluster resume %s", n.Name, n.Name)
+		return "node-paused", fmt.Sprintf("%s is paused. To resume it, run:\n  ramaworkshop cluster resume "+
+			"%s", n.Name, n.Name)
 	case n.Cut:
-		return "node-cut-off", fmt.Sprintf("%s is cut off from the others. This connects it again:\n  ramaworkshop cluster heal %s", n.Name, n.Name)
+		return "node-cut-off", fmt.Sprintf("%s is partitioned from the other nodes. To reconnect it, run:\n  ramaworkshop "+
+			"cluster heal %s", n.Name, n.Name)
 	case n.State != "alive":
-		return "node-unseen", fmt.Sprintf("%s runs, and the others do not see it yet: they say it is %s. That takes them some "+
-			"seconds.", n.Name, n.State)
+		return "node-unseen", fmt.Sprintf("%s is running, but the other nodes still report it as %s. They need a few "+
+			"seconds to detect it.", n.Name, n.State)
 	}
 	return "", ""
 }
@@ -265,7 +269,7 @@ func (d deployed) scaled() bool {
 // keptAlice checks that what was there before an update is there still.
 func (d deployed) keptAlice() bool {
 	name := d.one("$$profiles", Key("alice", "name"))
-	d.t.Check("alice is there still", func(k *grade.C) {
+	d.t.Check("alice's profile still exists", func(k *grade.C) {
 		if name != nil {
 			return
 		}
@@ -274,9 +278,9 @@ func (d deployed) keptAlice() bool {
 			signedUp = signedUp || isA(r, "CreateUser") && grade.Field(r, "username") == "alice"
 		}
 		if ok, _ := d.updated(); ok && signedUp {
-			k.Fail("profile-lost", "alice has signed up, and her profile has no name any more. An update keeps what is stored, but "+
-				"for what a migration makes anew: what its function did not return is gone. When your file is right, and the "+
-				"cluster has it, let her sign up once more:%s", signUp("alice"))
+			k.Fail("profile-lost", "alice signed up, but her profile no longer has a name. An update keeps stored data, but a "+
+				"migration replaces each profile with the function's result, so any field that the function omits is lost. Fix "+
+				"your file, update the app, and then sign her up again:%s", signUp("alice"))
 			return
 		}
 		destroyed := false
@@ -284,8 +288,8 @@ func (d deployed) keptAlice() bool {
 			destroyed = destroyed || o.Module == app && o.What == "destroy"
 		}
 		if destroyed {
-			k.Fail("data-gone", "alice is gone: a destroy takes all data, and a launch begins with none. An update would have kept "+
-				"it. Begin anew:%s%s%s", destroy, launch, signUp("alice"))
+			k.Fail("data-gone", "alice's profile no longer exists. Destroying a module deletes all of its data, whereas an "+
+				"update would have kept it. Start over:%s%s%s", destroy, launch, signUp("alice"))
 			return
 		}
 		d.noUser(k, "alice")

@@ -73,7 +73,7 @@ func openLibrary(t *grade.T, faults string) *desk {
 func (d *desk) takes(command any) Acks {
 	acks, err := d.t.Deliver(d.c.Depot("Library", "*desk"), command)
 	if d.faults == "" {
-		d.t.NoError("commands are taken", err)
+		d.t.NoError("commands can be appended", err)
 	}
 	return acks
 }
@@ -107,9 +107,9 @@ func (d *desk) visits(v visit) bool {
 	}
 	acks := d.takes(v.command)
 	d.t.Pass(quiet)
-	what := fmt.Sprintf("%v came, and nobody had the book", Value(v.command))
+	what := fmt.Sprintf("%v was appended while the book was available", Value(v.command))
 	if had != "" {
-		what = fmt.Sprintf("%v came, and %s had the book", Value(v.command), had)
+		what = fmt.Sprintf("%v was appended while %s had the book", Value(v.command), had)
 	}
 	return d.rightBook(what, book, reader, had, borrows) && d.rightAnswer(what, v, acks, had == reader) && d.rightReaders(what)
 }
@@ -122,20 +122,21 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 		case Equal(got, want) || got == nil && want == "":
 			ok = true
 		case event != 0:
-			k.FailAt(at, event, "book-elsewhere", "%s. That was written on task %d, and clients look for a book on the task that it "+
-				"hashes to.", what, task)
+			k.FailAt(at, event, "book-elsewhere", "%s. The book was written on task %d, but clients look for a book on the "+
+				"task that its title hashes to.", what, task)
 		case got == nil && borrows && had == "":
-			k.Fail("not-lent", "%s. $$books has nothing at %q yet.", what, book)
+			k.Fail("not-lent", "%s. $$books has no entry for %q.", what, book)
 		case borrows && had != "":
-			k.Fail("lent-to-two", "%s. Now $$books says %v, and the book is still at home with %s. Write only where nobody has it.", what,
+			k.Fail("lent-to-two", "%s. $$books now has %v as the reader, although %s never returned the book. Write only if "+
+				"no one has the book.", what,
 				Value(got), had)
 		case had != reader:
-			k.Fail("returned-by-another", "%s. Now $$books says %v: a book comes back from the one who has it, and nobody else.",
+			k.Fail("returned-by-another", "%s. $$books now has %v as the reader. Only the reader who has a book can return it.",
 				what, Value(got))
 		case !borrows && got == reader:
-			k.Fail("not-returned", "%s. $$books still says %s, and nobody else can have it.", what, reader)
+			k.Fail("not-returned", "%s. $$books still has %s as the reader, so no one else can borrow the book.", what, reader)
 		default:
-			k.Equal(got, want, "%s. This is what $$books has at %q.", what, book)
+			k.Equal(got, want, "%s. $$books has the wrong value for %q.", what, book)
 		}
 	})
 	return ok
@@ -146,18 +147,18 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 	for _, a := range acks { // whatever the topology is called
 		told = a
 	}
-	d.t.Check("who does not get a book is told", func(k *grade.C) {
+	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
 		switch {
 		case Equal(told, v.answer):
 			ok = true
 		case told == "":
-			k.Fail("not-told", "%s. The append returned nothing, so they believe that the book is waiting for them. "+
-				"AckReturn(\"lent\") tells them.", what)
+			k.Fail("not-told", "%s. The append returned nothing, so the reader assumes that they got the book. Use "+
+				`AckReturn("lent") to report that it is unavailable.`, what)
 		case hadIt:
-			k.Fail("reader-refused", "%s. They have it already, and ask again, as the answer was lost. Now they read that somebody else "+
-				"has it. Ask who has it after the line that may lend it.", what)
+			k.Fail("reader-refused", "%s. The client was retrying because the first response was lost, but it was told that "+
+				"someone else has the book. Check who has the book after the statement that may lend it.", what)
 		default:
-			k.Equal(told, v.answer, "%s. This is what the append returned.", what)
+			k.Equal(told, v.answer, "%s. The append returned the wrong value.", what)
 		}
 	})
 	return ok
@@ -165,7 +166,7 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 
 func (d *desk) rightReaders(what string) (ok bool) {
 	ok = true
-	d.t.Check("readers find their books", func(k *grade.C) {
+	d.t.Check("$$readers lists each reader's books", func(k *grade.C) {
 		for _, reader := range d.readers {
 			want := Set{}
 			for book, who := range d.lentTo {
@@ -181,13 +182,14 @@ func (d *desk) rightReaders(what string) (ok bool) {
 			at, event, task := d.strayed("$$readers", reader)
 			switch {
 			case event != 0:
-				k.FailAt(at, event, "reader-elsewhere", "%s. The books of %s were written on task %d, and clients look for a reader on "+
-					"the task that the name hashes to. A book lives elsewhere: HashPartition goes on to the reader.", what, reader, task)
+				k.FailAt(at, event, "reader-elsewhere", "%s. The books of %s were written on task %d, but clients look for a "+
+					"reader on the task that the name hashes to. A book and its reader can be on different tasks, so use "+
+					"HashPartition to hop to the reader's task.", what, reader, task)
 			case len(got) > len(want):
-				k.Fail("book-stays", "%s. %s has %v, and is to have %v: what is returned, or was never lent to them, is not among their "+
-					"books.", what, reader, Value(L(got)), Value(want))
+				k.Fail("book-stays", "%s. In $$readers, %s has %v; expected %v. The set must not contain a book that the reader "+
+					"has returned or never borrowed.", what, reader, Value(L(got)), Value(want))
 			default:
-				k.Fail("book-missing", "%s. %s has %v, and is to have %v.", what, reader, Value(L(got)), Value(want))
+				k.Fail("book-missing", "%s. In $$readers, %s has %v; expected %v.", what, reader, Value(L(got)), Value(want))
 			}
 			return
 		}
@@ -206,20 +208,22 @@ func (d *desk) interrupted(n int, command any) bool {
 		d.t.Pass(quiet)
 	})
 	who, books := d.holder("Emma"), d.booksOf("carol")
-	what := fmt.Sprintf("%v came, a machine stopped between two of its events, and it was tried again", Value(command))
+	what := fmt.Sprintf("%v was retried after a crash between two of its events", Value(command))
 	ok := false
-	d.t.Check("book and reader are in step, also when a machine stops", func(k *grade.C) {
+	d.t.Check("books and readers are consistent after a crash", func(k *grade.C) {
 		switch {
 		case borrows && who == "carol" && len(books) == 1 || !borrows && who == nil && len(books) == 0:
 			ok = true
 		case borrows && who == "carol":
-			k.Fail("borrow-half-done", "%s. The book says that carol has it, and she does not find it. The first attempt had lent it, and "+
-				"the second one found it lent, and ended. It has to pass over what is done, and still go on to the reader.", what)
+			k.Fail("borrow-half-done", "%s. $$books says that carol has the book, but it is missing from her set in "+
+				"$$readers. The first attempt lent the book, and the retry found it already lent and stopped. A retry must skip "+
+				"the completed step and still continue to the reader.", what)
 		case !borrows && who == nil:
-			k.Fail("return-half-done", "%s. Nobody has the book, and carol still has it among hers. The second attempt found nothing to "+
-				"take back, and ended. It has to go on to the reader all the same.", what)
+			k.Fail("return-half-done", "%s. $$books says that no one has the book, but it is still in carol's set in "+
+				"$$readers. The retry found the book already returned and stopped. It must still continue to the reader.", what)
 		default:
-			k.Fail("half-done", "%s. $$books says %v, and carol has %v.", what, Value(who), Value(L(books)))
+			k.Fail("half-done", "%s. $$books has %v as the reader, and in $$readers carol has "+
+				"%v.", what, Value(who), Value(L(books)))
 		}
 	})
 	return ok
@@ -233,16 +237,16 @@ func (d *desk) hurried() (ok bool) {
 		v := both{fmt.Sprint("Volume ", i), d.readers[i%3]}
 		for _, command := range []any{Borrow{v.book, v.reader}, Return{v.book, v.reader}} {
 			_, err := d.c.Depot("Library", "*desk").Append(d.t.Context(), command, AppendAck)
-			d.t.NoError("commands are taken", err)
+			d.t.NoError("commands can be appended", err)
 		}
 		all = append(all, v)
 	}
 	d.t.Pass(quiet)
-	d.t.Check("book and reader say the same, also when nobody waits", func(k *grade.C) {
+	d.t.Check("books and readers are consistent when commands overlap", func(k *grade.C) {
 		ok = true
 		for _, v := range all {
 			who, has := d.holder(v.book), false
-			says := "that nobody has it"
+			says := "that no one has it"
 			if who != nil {
 				says = fmt.Sprint("that ", who, " has it")
 			}
@@ -250,9 +254,10 @@ func (d *desk) hurried() (ok bool) {
 				has = has || b == v.book
 			}
 			if ok = has == (who == v.reader); !ok {
-				k.Fail("overtaken", "%s borrowed %q, and brought it back at once. Nothing went wrong, and now $$books says %s, and %s has "+
-					"%v, for good. The two commands have met on the way. Let both take the same way: first to the book, which decides, and "+
-					"from there to the reader.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
+				k.Fail("overtaken", "%s borrowed %q and returned it immediately. No faults occurred, yet the PStates are "+
+					"permanently inconsistent: $$books says %s, but in $$readers %s has %v. The two commands raced with each "+
+					"other. Send both along the same route: first to the book's task, which decides, and then to the "+
+					"reader's.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
 				return
 			}
 		}
@@ -282,15 +287,16 @@ func (d *desk) inStep() (ok bool) {
 					has = has || b == book
 				}
 				if who := d.holder(book); has != (who == reader) {
-					wrong = fmt.Sprintf("$$books says %v for %q, and %s has %v", Value(who), book, reader, Value(L(d.booksOf(reader))))
+					wrong = fmt.Sprintf("$$books has %v as the reader of %q, but in $$readers %s has "+
+						"%v", Value(who), book, reader, Value(L(d.booksOf(reader))))
 				}
 			}
 		}
 	}
-	d.t.Check("whatever fails, book and reader say the same", func(k *grade.C) {
+	d.t.Check("books and readers are consistent under faults", func(k *grade.C) {
 		if ok = wrong == ""; !ok {
-			k.Fail("out-of-step", "Things went wrong, as with Faults(%q): %s. Each command may be handled again from its beginning, when "+
-				"others have come since.", d.faults, wrong)
+			k.Fail("out-of-step", "With Faults(%q), the PStates became inconsistent: %s. Any command can be retried from the "+
+				"beginning, even after later commands have run.", d.faults, wrong)
 		}
 	})
 	return ok

@@ -35,14 +35,14 @@ var Library = Module("Library", func(setup *Setup, topologies *Topologies) {
 		),
 		On(Return{}, Keys("*book", "*reader"),
 			LocalTransform("$$books", Key("*book"), PredEq("*reader"), None),
-			// Whoever has it now: it is not this reader any more, also when a first attempt has taken it back.
+			// Always update the reader, because an earlier attempt may already have removed the book from $$books.
 			HashPartition("*reader"),
 			LocalTransform("$$readers", Key("*reader"), SetElem("*book"), None),
 		),
 	))
 })
 
-// Main lends a book to alice, and not to bob: ramaworkshop run main.go
+// Main lends a book to alice, and then bob tries to borrow it: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -22,8 +22,8 @@ type delivery struct {
 
 func Grade(t *grade.T) {
 	for _, d := range []delivery{
-		{"", 4, false, 0}, {", each delivered twice", 8, true, 0},
-		{", when a machine stops", 4, false, 2}, {", when a machine stops", 16, false, 3},
+		{"", 4, false, 0}, {" when votes are delivered twice", 8, true, 0},
+		{" after a crash", 4, false, 2}, {" after a crash", 16, false, 3},
 	} {
 		p := &polls{t: t, c: t.Cluster(), delivery: d, choices: map[string]map[string]string{}}
 		t.NoError("the module launches", p.c.Launch(t.Context(), Polls, Launch{Tasks: d.tasks, Threads: 2}))
@@ -68,12 +68,13 @@ func lastCounts(t *grade.T, n int) (ok bool) {
 			got[choice] = 0
 		}
 	}
-	t.Check("the last vote counts, also when a machine stops", func(k *grade.C) {
+	t.Check("the latest vote counts, even after a crash", func(k *grade.C) {
 		if ok = Equal(got, M{"soup": 0, "pizza": 1}); !ok {
-			k.Fail("first-vote-counts", "alice voted for soup, and then for pizza. A machine had stopped at her first vote, so it was "+
-				"tried again when the second one was counted already: now $$counts has %v, for good. A source that takes a vote again "+
-				"has to take those behind it again, too:\n  s.SourceWith(SourceOptions{Depot: \"*votes\", Retry: AllAfter}, ...\n"+
-				"That goes by the order in one partition, so all votes of a poll have to be in the same one.", Value(got))
+			k.Fail("first-vote-counts", "alice voted for soup and then for pizza. A machine crashed during her first vote, so "+
+				"that vote was retried after the second had been counted. $$counts is now permanently wrong: %v. When the "+
+				"source retries a vote, it must also retry the votes after it:\n  s.SourceWith(SourceOptions{Depot: \"*votes\", "+
+				"Retry: AllAfter}, ...\nAllAfter preserves order only within a partition, so all votes in a poll must go to the "+
+				"same partition.", Value(got))
 		}
 	})
 	return ok
@@ -110,19 +111,19 @@ func (p *polls) vote(v vote) {
 	}
 	if p.stopped > 0 && p.t.Interrupted(p.stopped, deliver) {
 		p.t.Pass(time.Second)
-		p.what += ", and the record was tried again, as a machine had stopped between two of its events"
+		p.what += " (retried after a crash between two of its events)"
 		p.look()
 		return
 	} else if p.stopped == 0 {
 		deliver()
 	}
-	p.t.NoError("votes are taken", err)
+	p.t.NoError("votes can be appended", err)
 	if p.look(); p.twice && !p.failed {
 		p.t.Pass(50 * time.Millisecond)
 		deliver()
-		p.t.NoError("votes are taken", err)
+		p.t.NoError("votes can be appended", err)
 		p.before = v.choice
-		p.what += ", and the record came a second time"
+		p.what += " (delivered a second time)"
 		p.look()
 	}
 }
@@ -138,8 +139,9 @@ func (p *polls) look() {
 		for _, choice := range sorted(n) {
 			got, err := p.c.PState("Polls", "$$counts").SelectOne(p.t.Context(), Key(poll, choice))
 			if err != nil && !errors.Is(err, ErrObjectNotFound) {
-				p.t.Diagnose("flat-counts", "A client asks $$counts with two keys, as in Key(\"lunch\", \"soup\"), and finds no "+
-					"choices below a poll: %v. A map of maps has them: MapSchema(String, MapSchema(String, Long)).", err)
+				p.t.Diagnose("flat-counts", `Clients read $$counts with two keys, as in Key("lunch", "soup"), but that read `+
+					"failed: %v. Use a map of maps, so that each poll has a map of choices: MapSchema(String, MapSchema(String, "+
+					"Long)).", err)
 			}
 			p.t.NoError("$$counts can be read", err)
 			if got == nil {
@@ -151,7 +153,7 @@ func (p *polls) look() {
 			}
 		}
 	}
-	p.t.Check("votes are counted"+p.name, func(*grade.C) {})
+	p.t.Check("$$counts is correct"+p.name, func(*grade.C) {})
 	for _, by := range []string{"alice", "bob", "carol"} {
 		want := Set{}
 		for _, poll := range sorted(p.choices) {
@@ -166,61 +168,63 @@ func (p *polls) look() {
 			return
 		}
 	}
-	p.t.Check("everybody's polls are known"+p.name, func(*grade.C) {})
+	p.t.Check("$$voters is correct"+p.name, func(*grade.C) {})
 }
 
 // miscounted says what it means that a choice has another number of votes.
 func (p *polls) miscounted(poll, choice string, got any, want int) {
 	p.failed = true
 	n, _ := got.(int64)
-	code, text := "miscounted", "It is to be the number of people whose latest choice this is."
+	code, text := "miscounted", "The count should be the number of people whose latest vote is for this choice."
 	switch at, event, task := p.strayed("$$counts", poll); {
 	case event != 0:
 		code = "counted-elsewhere"
-		text = fmt.Sprintf("The count was written on task %d, and clients look for a poll on the task that its name "+
-			"hashes to. On which task does a record land, and where does it go from there?", task)
+		text = fmt.Sprintf("The count was written on task %d, but clients look for a poll on the task that its name hashes "+
+			"to. On which task does a record start, and where does it hop from there?", task)
 		p.t.DiagnoseAt(at, event, code, "%s: %s", p.what, text)
 	case n == 0 && choice == p.now.choice && want == 1:
-		code, text = "not-counted", "Nothing counts it yet."
+		code, text = "not-counted", "The vote was not counted."
 	case choice == p.now.choice && int(n) > want && p.before == p.now.choice:
-		code, text = "counted-again", "The same vote was counted once more. Somebody who chooses what they have chosen "+
-			"already changes nothing: keep what each person chose, and look there first."
+		code, text = "counted-again", "The same vote was counted twice. Repeating a choice should change nothing, so store "+
+			"each person's choice and check it before you count."
 	case choice == p.before && int(n) > want:
-		code, text = "old-choice-stays", "The vote for what they chose before is counted still. Everybody has one vote in "+
-			"a poll: keep what each person chose, and take it back when they choose anew."
+		code, text = "old-choice-stays", "The voter's previous choice is still counted. Each person has one vote per poll, "+
+			"so store each person's choice and undo it when they vote again."
 	case p.stopped > 0:
-		code, text = "counted-halfway", "The first attempt had written a part of it, and the second one counted on. What "+
-			"belongs together stands in one event, with no hop between."
+		code, text = "counted-halfway", "The first attempt made only some of its writes, and the retry counted on top of "+
+			"them. Put writes that belong together in one event, with no hop between them."
 	}
 	p.t.Diagnose(code, "%s: %s", p.what, text)
-	p.t.Check("votes are counted"+p.name, func(k *grade.C) {
-		k.Equal(got, want, "%s, %q has another number of votes in %q. %s", p.what, choice, poll, text)
+	p.t.Check("$$counts is correct"+p.name, func(k *grade.C) {
+		k.Equal(got, want, "%s, %q has the wrong number of votes in %q. %s", p.what, choice, poll, text)
 	})
 }
 
 // misplaced says what it means that somebody's polls are others.
 func (p *polls) misplaced(by string, got L, want Set) {
 	p.failed = true
-	code, text := "other-polls", "It is to have each poll in which they voted, once."
+	code, text := "other-polls", "It should contain each poll in which the person voted, exactly once."
 	switch at, event, task := p.strayed("$$voters", by); {
 	case event != 0:
 		code = "voter-elsewhere"
-		text = fmt.Sprintf("That was written on task %d, and clients look for a person on the task that the name hashes "+
-			"to. A poll lives elsewhere: go on to the person with HashPartition.", task)
+		text = fmt.Sprintf("The entry was written on task %d, but clients look for a person on the task that the name "+
+			"hashes to. A poll and a voter can be on different tasks, so use HashPartition to hop to the voter's task.", task)
 		p.t.DiagnoseAt(at, event, code, "%s: %s", p.what, text)
 	case len(got) < len(want) && p.stopped > 0:
-		code, text = "retry-stops-early", "The first attempt had counted the vote, and was stopped before it came here. "+
-			"The second one found it counted, and ended. What is done already it has to pass over, and still go on."
+		code, text = "retry-stops-early", "The first attempt counted the vote but crashed before it updated $$voters. The "+
+			"retry found the vote already counted and stopped. A retry must skip the steps that are already done and still "+
+			"run the rest."
 	case len(got) > len(want):
-		code, text = "poll-twice", "A poll is there more than once. A set has each once: SetSchema, and NoneElem to add."
+		code, text = "poll-twice", "A poll is listed more than once. A set has no duplicates: use SetSchema, and add "+
+			"elements with NoneElem."
 	case len(got) == 0:
-		code, text = "no-polls", "Nothing writes it yet."
+		code, text = "no-polls", "Nothing has been written for this voter."
 	case len(got) < len(want):
-		code, text = "polls-replaced", "Others are gone. NoneElem adds an element to those that are there."
+		code, text = "polls-replaced", "Earlier polls are missing. Use NoneElem to add an element to the existing set."
 	}
 	p.t.Diagnose(code, "%s: %s", p.what, text)
-	p.t.Check("everybody's polls are known"+p.name, func(k *grade.C) {
-		k.Equal(Value(got), Value(want), "%s, $$voters has other polls at %q. %s", p.what, by, text)
+	p.t.Check("$$voters is correct"+p.name, func(k *grade.C) {
+		k.Equal(Value(got), Value(want), "%s, $$voters has the wrong polls for %q. %s", p.what, by, text)
 	})
 }
 

@@ -18,22 +18,22 @@ var Polls = Module("Polls", func(setup *Setup, topologies *Topologies) {
 	s.DeclarePState("$$choices", MapSchema(String, MapSchema(String, String).Subindexed()))
 	s.DeclarePState("$$voters", MapSchema(String, SetSchema(String).Subindexed()))
 
-	// A vote that fails is counted late. AllAfter takes those behind it once more, so that the last one counts.
+	// A failed vote is retried later. AllAfter also retries the votes after it, so the latest vote wins.
 	s.SourceWith(SourceOptions{Depot: "*votes", Retry: AllAfter}, Keys("*poll", "*by", "*choice"),
-		// What somebody chose before says what there is to do.
+		// The voter's previous choice determines which counts change.
 		LocalSelect("$$choices", Key("*poll", "*by")).Out("*before"),
 		If(ops.NotEq("*before", "*choice"),
 			If("*before", LocalTransform("$$counts", Key("*poll", "*before"), Term(ops.Dec))),
 			LocalTransform("$$counts", Key("*poll", "*choice"), NilToVal(0), Term(ops.Inc)),
 			LocalTransform("$$choices", Key("*poll", "*by"), TermVal("*choice")),
 		),
-		// Also when all that was done by a first attempt.
+		// Continue even if an earlier attempt has already counted the vote.
 		HashPartition("*by"),
 		LocalTransform("$$voters", Key("*by"), NoneElem, TermVal("*poll")),
 	)
 })
 
-// Main lets three people vote: ramaworkshop run main.go
+// Main casts votes for three people: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

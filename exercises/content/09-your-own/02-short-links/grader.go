@@ -69,32 +69,32 @@ func (l *links) wish(w wish) (ok bool) {
 		l.urls[w.code] = w.url
 	}
 	acks, err := l.c.Depot("Links", "*links").Append(t.Context(), M{"code": w.code, "url": w.url})
-	t.NoError("links are taken", err)
+	t.NoError("links can be appended", err)
 	t.Pass(quiet)
 	got := l.read("$$links", w.code)
 	at, event, task := l.strayed("$$links", w.code)
-	what := fmt.Sprintf("Somebody wanted %q to lead to %s", w.code, w.url)
-	t.Check("a code leads where the first one wanted", func(k *grade.C) {
+	what := fmt.Sprintf("A client requested the code %q for %s", w.code, w.url)
+	t.Check("a code keeps the first URL requested for it", func(k *grade.C) {
 		switch {
 		case Equal(got, l.urls[w.code]):
 			ok = true
 		case event != 0:
-			k.FailAt(at, event, "link-elsewhere", "%s. That was written on task %d, and clients look for a code on the task that "+
-				"it hashes to.", what, task)
+			k.FailAt(at, event, "link-elsewhere", "%s. The link was written on task %d, but clients look for a code on the "+
+				"task that it hashes to.", what, task)
 		case got == nil && before == "":
-			k.Fail("no-link", "%s, and $$links has nothing at %q yet.", what, w.code)
+			k.Fail("no-link", "%s, but $$links has no entry for %q.", what, w.code)
 		case Equal(got, w.url):
-			k.Fail("link-taken-over", "%s, and now it does. But it had led to %s before: whoever printed that on a poster "+
-				"sends people to somebody else. Look what is there first.", what, before)
+			k.Fail("link-taken-over", "%s, and the request overwrote the existing link to %s. Anyone who published that link "+
+				"now sends people to the wrong site. Check for an existing link before you write.", what, before)
 		default:
-			k.Equal(got, l.urls[w.code], "%s. This is what $$links has at %q then.", what, w.code)
+			k.Equal(got, l.urls[w.code], "%s. $$links has the wrong value for %q.", what, w.code)
 		}
 	})
 	if !ok {
 		return false
 	}
 	ok = false
-	t.Check("who comes too late is told", func(k *grade.C) {
+	t.Check("the response says whether a code is taken", func(k *grade.C) {
 		var answer any = ""
 		for _, a := range acks { // whatever the topology is called
 			answer = a
@@ -103,16 +103,17 @@ func (l *links) wish(w wish) (ok bool) {
 		case Equal(answer, w.answer):
 			ok = true
 		case answer == "":
-			k.Fail("not-told", "%s. It leads to %s, and stays so. But the append returned nothing, so they believe that the code "+
-				"is theirs. AckReturn(\"taken\") in a stream topology tells them.", what, before)
+			k.Fail("not-told", "%s. The code already points to %s and correctly did not change. But the append returned "+
+				`nothing, so the client assumes that it got the code. Use AckReturn("taken") in a stream topology to report the `+
+				"conflict.", what, before)
 		case answer == "taken" && before == w.url:
-			k.Fail("owner-refused", "%s. It does already: the answer was lost, and they ask again. Now they read that the code is "+
-				"taken, and it is their own. Only another address is refused.", what)
+			k.Fail("owner-refused", "%s. This was a retry after a lost response, so the code already pointed to that URL, but "+
+				`the append returned "taken". Reject a request only if the existing URL is different.`, what)
 		case answer == "taken":
-			k.Fail("all-refused", "%s, and nobody had it. The link was made, and all the same the append returned \"taken\". Ask "+
-				"what is there before you write.", what)
+			k.Fail("all-refused", `%s, and the code was available. The link was created, but the append returned "taken". `+
+				"Read the existing link before you write.", what)
 		default:
-			k.Equal(answer, w.answer, "%s. This is what the append returned.", what)
+			k.Equal(answer, w.answer, "%s. The append returned the wrong value.", what)
 		}
 	})
 	return ok
@@ -124,7 +125,7 @@ func (l *links) follow(faults string, codes ...string) (ok bool) {
 	for _, code := range codes {
 		_, err := t.Deliver(l.c.Depot("Links", "*clicks"), code)
 		if faults == "" {
-			t.NoError("clicks are taken", err)
+			t.NoError("clicks can be appended", err)
 		}
 		l.clicks[code]++
 	}
@@ -140,10 +141,10 @@ func (l *links) follow(faults string, codes ...string) (ok bool) {
 	for tries := 0; tries < 20 && (tries == 0 || !counted()); tries++ {
 		t.Pass(quiet) // what was lost is missed after a minute, and may be lost again
 	}
-	name, what := "clicks are counted", "Nothing went wrong"
+	name, what := "clicks are counted", "No faults were injected"
 	if faults != "" {
-		name += " exactly, whatever fails"
-		what = fmt.Sprintf("Things went wrong, as with Faults(%q)", faults)
+		name += " exactly, even under faults"
+		what = fmt.Sprintf("Faults were injected with Faults(%q)", faults)
 	}
 	t.Check(name, func(k *grade.C) {
 		for _, code := range slices.Sorted(maps.Keys(l.clicks)) {
@@ -156,19 +157,19 @@ func (l *links) follow(faults string, codes ...string) (ok bool) {
 			}
 			switch {
 			case event != 0:
-				k.FailAt(at, event, "click-elsewhere", "A click on %q was counted on task %d, and clients look for a code on the "+
+				k.FailAt(at, event, "click-elsewhere", "A click on %q was counted on task %d, but clients look for a code on the "+
 					"task that it hashes to.", code, task)
 			case got == nil:
-				k.Fail("no-clicks", "%q was followed %d times, and $$clicks has nothing there yet.", code, want)
+				k.Fail("no-clicks", "%q was clicked %d times, but $$clicks has no entry for it.", code, want)
 			case faults == "":
-				k.Fail("miscounted", "%q was followed %d times, and $$clicks says %v. Each click is one more: somebody may follow "+
-					"the same link again.", code, want, Value(got))
+				k.Fail("miscounted", "%q was clicked %d times, but $$clicks has %v. Count every click, including repeated clicks "+
+					"on the same link.", code, want, Value(got))
 			case int(n) > want:
-				k.Fail("clicks-twice", "%s. %q was followed %d times, and advertisers pay for %d clicks. A stream topology takes a "+
-					"record again from its beginning when it does not hear that all was done. What has to be exact is for a "+
-					"microbatch topology.", what, code, want, n)
+				k.Fail("clicks-twice", "%s. %q was clicked %d times, but advertisers are charged for %d clicks. A stream "+
+					"topology retries a record from the beginning unless it gets confirmation that processing finished. For "+
+					"exactly-once processing, use a microbatch topology.", what, code, want, n)
 			default:
-				k.Fail("clicks-lost", "%s. %q was followed %d times, and $$clicks says %d.", what, code, want, n)
+				k.Fail("clicks-lost", "%s. %q was clicked %d times, but $$clicks has %d.", what, code, want, n)
 			}
 			return
 		}

@@ -14,7 +14,7 @@ var Links = Module("Links", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*links", HashBy("code"))
 	setup.DeclareDepot("*clicks", Random)
 
-	// Somebody waits for the answer.
+	// The client waits for a response, so this is a stream topology.
 	s := topologies.Stream("core")
 	s.DeclarePState("$$links", MapSchema(String, String))
 	s.Source("*links", Keys("*code", "*url"),
@@ -26,7 +26,7 @@ var Links = Module("Links", func(setup *Setup, topologies *Topologies) {
 		),
 	)
 
-	// Nobody waits for a count, and it is exact.
+	// Counts must be exact, and no client waits for them.
 	mb := topologies.Microbatch("clicks")
 	mb.DeclarePState("$$clicks", MapSchema(String, Long))
 	mb.Source("*clicks", "%clicks",
@@ -36,7 +36,7 @@ var Links = Module("Links", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main makes a link, and follows it twice: ramaworkshop run main.go
+// Main creates a link and follows it twice: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -79,7 +79,7 @@ func open(t *grade.T, faults string) *chat {
 
 func (c *chat) append(depot string, record M) {
 	if _, err := c.t.Deliver(c.c.Depot("Chat", depot), record); c.faults == "" {
-		c.t.NoError("records are taken", err)
+		c.t.NoError("records can be appended", err)
 	}
 }
 
@@ -90,7 +90,7 @@ func (c *chat) ask(query, about string) (got any) {
 			break // else a part of the question was lost
 		}
 	}
-	c.t.NoError(query+" answers", err)
+	c.t.NoError(query+" can be invoked", err)
 	return got
 }
 
@@ -99,7 +99,7 @@ func (c *chat) joins(who, room string) bool {
 	c.append("*joins", M{"who": who, "room": room})
 	c.rooms[who] = append(c.rooms[who], room)
 	c.t.Pass(quiet)
-	return c.overview(who, fmt.Sprintf("%s came into the room %q", who, room))
+	return c.overview(who, fmt.Sprintf("%s joined the room %q", who, room))
 }
 
 // says has a message come, and looks at its room and at what alice sees.
@@ -113,26 +113,28 @@ func (c *chat) says(room, id, text string) (ok bool) {
 	c.t.Pass(quiet)
 	got, want := c.ask("room", room), c.said[room]
 	list, _ := got.([]any)
-	what := fmt.Sprintf("The message %s came to the room %q: %q", id, room, text)
-	c.t.Check("room has the texts of a room", func(k *grade.C) {
+	what := fmt.Sprintf("Message %[1]s (%[3]q) was sent to the room %[2]q", id, room, text)
+	c.t.Check("the room query returns a room's messages", func(k *grade.C) {
 		switch {
 		case Equal(got, want):
 			ok = true
 		case len(list) == 0:
-			k.Fail("room-is-silent", "%s. But room answers %v. Was it written, and does the query read on the task where it was "+
-				"written?", what, Value(got))
+			k.Fail("room-is-silent", "%s, but the room query returned %v. Check that the message is written, and that the "+
+				"query reads on the same task.", what, Value(got))
 		case again && len(list) > len(want):
-			k.Fail("said-twice", "%s. That was the second time, as its sender had got no answer, and now it is there twice. The same "+
-				"id is the same message.", what)
+			k.Fail("said-twice", "%s. This was a retry after a lost response, and the room now has the message twice. Records "+
+				"with the same ID are the same message.", what)
 		case len(list) < len(want) && slices.Contains(want[:len(want)-1], text):
-			k.Fail("same-text", "%s. Somebody had said the same before, and now it is missing: two messages may have the same "+
-				"text, in a List, and each counts.", what)
+			k.Fail("same-text", "%s, but it is missing. An earlier message has the same text. Two different messages can have "+
+				"the same text, and the list must contain both.", what)
 		case len(list) < len(want):
-			k.Fail("only-the-last", "%s. What was said before is gone: the room has %v, and not %v.", what, Value(got), Value(want))
+			k.Fail("only-the-last", "%s, and the earlier messages disappeared. The room query returned %v; expected "+
+				"%v.", what, Value(got), Value(want))
 		case Equal(list[0], want[len(want)-1]) && len(want) > 1:
-			k.Fail("backwards", "%s. The texts are there, and in another order: what came first is to be the first.", what)
+			k.Fail("backwards", "%s. The room query returned the messages in the wrong order. The oldest message should come "+
+				"first.", what)
 		default:
-			k.Equal(got, want, "%s. This is what room answers.", what)
+			k.Equal(got, want, "%s. The room query returned the wrong result.", what)
 		}
 	})
 	return ok && c.overview("alice", what)
@@ -147,7 +149,7 @@ func (c *chat) overview(who, what string) (ok bool) {
 		}
 	}
 	seen, _ := got.(map[any]any)
-	c.t.Check("overview has the last text of each room that they are in", func(k *grade.C) {
+	c.t.Check("the overview query returns the latest text of each joined room", func(k *grade.C) {
 		if ok = Equal(got, want) || len(want) == 0 && (got == nil || Equal(got, M{})); ok {
 			return
 		}
@@ -156,19 +158,21 @@ func (c *chat) overview(who, what string) (ok bool) {
 			name, _ := room.(string)
 			switch {
 			case !slices.Contains(c.rooms[who], name):
-				k.Fail("listens-in", "%s. Now %s sees %q, and is not in that room.", what, who, name)
+				k.Fail("listens-in", "%s. The overview for %s includes %q, which they have not joined.", what, who, name)
 				return
 			case len(c.said[name]) == 0:
-				k.Fail("empty-room", "%s. Nobody has said anything in %q, and the overview has it, with %v. Leave it out.", what, name,
+				k.Fail("empty-room", "%s. The room %q has no messages, but the overview includes it with the value %v. Omit "+
+					"empty rooms.", what, name,
 					Value(text))
 				return
 			case !Equal(text, want[name]):
-				k.Fail("not-the-last", "%s. The overview of %s has %v from %q, and the last text there is %q.", what, who, Value(text),
+				k.Fail("not-the-last", "%s. The overview for %s has %v for the room %q, but the room's latest text is "+
+					"%q.", what, who, Value(text),
 					name, want[name])
 				return
 			}
 		}
-		k.Fail("room-not-seen", "%s. The overview of %s is %v, and is to be %v: a room is missing.", what, who, Value(got),
+		k.Fail("room-not-seen", "%s. The overview for %s is missing a room: got %v; expected %v.", what, who, Value(got),
 			Value(want))
 	})
 	return ok
@@ -185,14 +189,15 @@ func (c *chat) interrupted(n int) (ok bool) {
 		c.t.Deliver(c.c.Depot("Chat", "*messages"), M{"room": "kitchen", "id": "m1", "text": "Tea?"})
 		c.t.Pass(quiet)
 	})
-	c.t.Check("whatever fails, the overview shows the last one", func(k *grade.C) {
+	c.t.Check("the overview shows the latest text, even under faults", func(k *grade.C) {
 		ok = true
 		for _, who := range people {
 			if got := grade.Field(c.ask("overview", who), "kitchen"); !Equal(got, "Tea?") {
 				ok = false
-				k.Fail("out-of-step", "\"Tea?\" came to the room \"kitchen\", a machine stopped between two events, and the message was tried "+
-					"again. %s sees %v from there. Where a message is written to each person, a second attempt has to do that again, and "+
-					"with what the room has last by then. Or keep it once, and look for it when somebody asks.", who, Value(got))
+				k.Fail("out-of-step", `"Tea?" was sent to the room "kitchen" and retried after a crash between two of its `+
+					"events. The overview for %s has %v for that room. If you copy the text to each member, a retry must copy it "+
+					"again, using the room's latest text at that time. Alternatively, store the text once and look it up in the "+
+					"query.", who, Value(got))
 				return
 			}
 		}
@@ -207,16 +212,16 @@ func (c *chat) inOrder() (ok bool) {
 		text := fmt.Sprint("Tea ", n)
 		_, err := c.c.Depot("Chat", "*messages").Append(c.t.Context(), M{"room": "kitchen", "id": fmt.Sprint("m", n), "text": text},
 			AppendAck)
-		c.t.NoError("records are taken", err)
+		c.t.NoError("records can be appended", err)
 		want = append(want, text)
 	}
 	c.t.Pass(quiet)
 	got := c.ask("room", "kitchen")
-	c.t.Check("texts are in the order in which they came", func(k *grade.C) {
+	c.t.Check("messages keep their order", func(k *grade.C) {
 		if ok = Equal(got, want); !ok {
-			k.Fail("another-order", "12 messages came to the room \"kitchen\", one right after the other, and nothing went wrong. room "+
-				"answers %v. Only one partition of a depot keeps an order: messages of a room that begin on several tasks overtake each "+
-				"other. HashBy(\"room\") keeps them together.", Value(got))
+			k.Fail("another-order", `12 messages were sent to the room "kitchen" in quick succession, with no faults, but the `+
+				"room query returned %v. A depot preserves order only within a partition, so messages that start on different "+
+				`tasks can be reordered. HashBy("room") sends all of a room's messages to the same partition.`, Value(got))
 		}
 	})
 	return ok
@@ -238,12 +243,12 @@ func (c *chat) holds() (ok bool) {
 	}
 	c.t.Pass(quiet)
 	whole()
-	what := fmt.Sprintf("Things went wrong, as with Faults(%q)", c.faults)
-	c.t.Check("whatever fails, each message is there once", func(k *grade.C) {
+	what := fmt.Sprintf("Faults were injected with Faults(%q)", c.faults)
+	c.t.Check("each message is stored once, even under faults", func(k *grade.C) {
 		for _, room := range []string{"kitchen", "hall"} {
 			if list := rooms[room]; len(list) != 4 || len(Set(list)) != 4 {
-				k.Fail("failed-twice", "%s. Four messages were sent to %q, and room answers %v. A record may be handled again from "+
-					"its beginning: what is done already has to stay as it is.", what, room, Value(L(list)))
+				k.Fail("failed-twice", "%s. Four messages were sent to %q, but the room query returned %v. A record can be "+
+					"retried from the beginning, so the handler must be idempotent.", what, room, Value(L(list)))
 				return
 			}
 		}
@@ -252,15 +257,15 @@ func (c *chat) holds() (ok bool) {
 	if !ok {
 		return false
 	}
-	c.t.Check("whatever fails, the overview shows the last one", func(k *grade.C) {
+	c.t.Check("the overview shows the latest text, even under faults", func(k *grade.C) {
 		for _, who := range []string{"alice", "bob"} {
 			got := c.ask("overview", who)
 			for _, room := range []string{"kitchen", "hall"} {
 				if last := rooms[room][3]; !Equal(grade.Field(got, room), last) {
 					ok = false
-					k.Fail("out-of-step", "%s. The last text in %q is %v, and %s sees %v. Where a message is written to each person, a "+
-						"second attempt has to do that again, and with what the room has last by then. Or keep it once, and look for it "+
-						"when somebody asks.", what, room, Value(last), who, Value(grade.Field(got, room)))
+					k.Fail("out-of-step", "%s. The latest text in %q is %v, but the overview for %s has %v. If you copy the text to "+
+						"each member, a retry must copy it again, using the room's latest text at that time. Alternatively, store the "+
+						"text once and look it up in the query.", what, room, Value(last), who, Value(grade.Field(got, room)))
 					return
 				}
 			}

@@ -40,7 +40,7 @@ var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main lets alice come into the kitchen, and somebody offer her tea: ramaworkshop run main.go
+// Main adds alice to the kitchen and sends a message there: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

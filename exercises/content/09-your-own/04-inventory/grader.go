@@ -70,7 +70,7 @@ func open(t *grade.T, faults string) *shop {
 func (s *shop) append(depot string, record M) Acks {
 	acks, err := s.t.Deliver(s.c.Depot("Inventory", depot), record)
 	if s.faults == "" {
-		s.t.NoError("records are taken", err)
+		s.t.NoError("records can be appended", err)
 	}
 	return acks
 }
@@ -101,22 +101,22 @@ func (s *shop) arrive(id string, amount int) (ok bool) {
 	}
 	s.append("*arrivals", M{"id": id, "product": "tea", "amount": amount})
 	s.t.Pass(quiet)
-	got, what := s.left(), fmt.Sprintf("%d tea came in, as %s", amount, id)
+	got, what := s.left(), fmt.Sprintf("Arrival %[2]s delivered %[1]d units of tea", amount, id)
 	at, event, task := s.strayed("$$stock", "tea")
-	s.t.Check("what comes in is in stock", func(k *grade.C) {
+	s.t.Check("arrivals are added to the stock", func(k *grade.C) {
 		switch {
 		case Equal(got, s.stock):
 			ok = true
 		case event != 0:
-			k.FailAt(at, event, "stock-elsewhere", "%s. That was written on task %d, and clients look for a product on the task that "+
-				"it hashes to.", what, task)
+			k.FailAt(at, event, "stock-elsewhere", "%s. The stock was written on task %d, but clients look for a product on "+
+				"the task that its name hashes to.", what, task)
 		case got == nil:
-			k.Fail("no-stock", "%s. $$stock has nothing at \"tea\" yet.", what)
+			k.Fail("no-stock", `%s, but $$stock has no entry for "tea".`, what)
 		case again:
-			k.Fail("arrived-twice", "%s. That was the second time that the record came, and $$stock says %v: there is less on the "+
-				"shelf. Keep the ids of what has come in.", what, Value(got))
+			k.Fail("arrived-twice", "%s. This record was a duplicate, but $$stock now has %v, which is more than the shop "+
+				"really has. Store the IDs of arrivals so that you can skip duplicates.", what, Value(got))
 		default:
-			k.Equal(got, s.stock, "%s. This is what $$stock has then.", what)
+			k.Equal(got, s.stock, "%s. $$stock has the wrong amount.", what)
 		}
 	})
 	return ok
@@ -138,31 +138,32 @@ func (s *shop) order(id, by string, amount int, answer string) (ok bool) {
 	}
 	got := s.left()
 	n, _ := got.(int64)
-	what := fmt.Sprintf("%s ordered %d tea, as %s, and there were %d", by, amount, id, before)
-	s.t.Check("orders are filled as long as there is something", func(k *grade.C) {
+	what := fmt.Sprintf("%s ordered %d of the tea (order %s) when the stock was %d", by, amount, id, before)
+	s.t.Check("orders are filled while stock lasts", func(k *grade.C) {
 		switch {
 		case Equal(got, s.stock) && Equal(told, answer):
 			ok = true
 		case n < 0:
-			k.Fail("sold-too-much", "%s. Now $$stock says %d: the shop has sold what it does not have. Look how much is left, in the "+
-				"event that takes it.", what, n)
+			k.Fail("sold-too-much", "%s. $$stock is now %d, so the shop has sold more than it had. Check the stock in the "+
+				"same event that reduces it.", what, n)
 		case again && answer == "" && int(n) < s.stock:
-			k.Fail("taken-twice", "%s. The order had been filled, and came again, as its answer was lost. Now the tea was taken from "+
-				"the stock a second time. Keep what was decided about an id.", what)
+			k.Fail("taken-twice", "%s. This was a retry of an order that had already been filled, but it reduced the stock "+
+				"again. Store the decision for each order ID.", what)
 		case again && answer != "" && !Equal(told, answer):
-			k.Fail("changed-its-mind", "%s. The same order had been refused before more came in, and who asks again gets the same "+
-				"answer. Now it was filled: keep also the ids that were refused.", what)
+			k.Fail("changed-its-mind", "%s. This was a retry of an order that had been rejected before more tea arrived, but "+
+				"this time it was filled. A retry must get the same response, so store the IDs of rejected orders too.", what)
 		case answer == "" && told == "sold out":
-			k.Fail("refused-for-nothing", "%s. The append returned \"sold out\", though there was enough.", what)
+			k.Fail("refused-for-nothing", `%s. The append returned "sold out", although there was enough stock.`, what)
 		case answer != "" && told == "":
-			k.Fail("not-told", "%s. It was not filled, and the append returned nothing, so %s waits for a parcel. "+
-				"AckReturn(\"sold out\") in a stream topology tells them.", what, by)
+			k.Fail("not-told", "%s. The order was not filled, but the append returned nothing, so %s expects a delivery. Use "+
+				`AckReturn("sold out") in a stream topology to report the rejection.`, what, by)
 		case answer != "" && int(n) < before:
-			k.Fail("partly-filled", "%s. It was refused, and still something was taken from the stock.", what)
+			k.Fail("partly-filled", "%s. The order was rejected, but it still reduced the stock.", what)
 		case int(n) == before && !again:
-			k.Fail("not-taken", "%s. $$stock says %d still: what is sold goes out of the stock.", what, n)
+			k.Fail("not-taken", "%s. $$stock is still %d. A filled order must reduce the stock.", what, n)
 		default:
-			k.Equal(L{told, got}, L{answer, s.stock}, "%s. This is what the append returned, and what is left.", what)
+			k.Equal(L{told, got}, L{answer, s.stock}, "%s. The append's result or the remaining stock is wrong; they are "+
+				"shown in that order.", what)
 		}
 	})
 	return ok && s.has(by, what)
@@ -175,17 +176,17 @@ func (s *shop) neverCameIn() (ok bool) {
 	for _, a := range acks {
 		told = a
 	}
-	s.t.Check("who orders what never came in is told, too", func(k *grade.C) {
+	s.t.Check("an order for a product that was never stocked is rejected", func(k *grade.C) {
 		if ok = err == nil && Equal(told, "sold out"); ok {
 			return
 		}
 		what := fmt.Sprintf("The append returned %v.", Value(told))
 		if err != nil {
-			what = "The append failed, and whenever the order is tried again it fails again: " + err.Error()
+			what = "The append failed, and every retry of the order will fail too: " + err.Error()
 		}
-		k.Fail("never-came-in", "alice ordered 2 tea, and no tea had ever come in. That is sold out, like any other product of which "+
-			"there is none. %s\nWhere nothing was written $$stock has nil, and not 0. NilToVal(0) in the path of a select makes one of "+
-			"the other.", what)
+		k.Fail("never-came-in", `alice ordered 2 units of tea before any tea had arrived. The response should be "sold `+
+			"out\", as for any product that is out of stock. %s\nFor a product that was never written, $$stock has nil "+
+			"instead of 0. Use NilToVal(0) in the select's path to treat nil as 0.", what)
 	})
 	return ok
 }
@@ -194,17 +195,19 @@ func (s *shop) neverCameIn() (ok bool) {
 func (s *shop) has(by, what string) (ok bool) {
 	got := s.filled(by)
 	at, event, task := s.strayed("$$orders", by)
-	s.t.Check("customers find their orders", func(k *grade.C) {
+	s.t.Check("$$orders lists each customer's filled orders", func(k *grade.C) {
 		switch want := s.orders[by]; {
 		case Equal(Set(got), want) && len(got) == len(want):
 			ok = true
 		case event != 0:
-			k.FailAt(at, event, "order-elsewhere", "%s. The order was written on task %d, and clients look for a customer on the task "+
-				"that the name hashes to: HashPartition goes there.", what, task)
+			k.FailAt(at, event, "order-elsewhere", "%s. The order was written on task %d, but clients look for a customer on "+
+				"the task that the name hashes to. Use HashPartition to hop there.", what, task)
 		case len(got) > len(want):
-			k.Fail("refused-is-there", "%s. $$orders has %v at %q, and only %v were filled.", what, Value(L(got)), by, Value(want))
+			k.Fail("refused-is-there", "%s. $$orders has %v for %q, but only these orders were filled: "+
+				"%v.", what, Value(L(got)), by, Value(want))
 		default:
-			k.Fail("order-missing", "%s. $$orders has %v at %q, and these were filled: %v.", what, Value(L(got)), by, Value(want))
+			k.Fail("order-missing", "%s. $$orders has %v for %q, but these orders were filled: "+
+				"%v.", what, Value(L(got)), by, Value(want))
 		}
 	})
 	return ok
@@ -217,17 +220,19 @@ func (s *shop) interrupted(n int) (ok bool) {
 		s.t.Pass(quiet)
 	})
 	left, orders := s.left(), s.filled("alice")
-	what := "alice ordered 4 tea, and there were 10. A machine stopped between two events, and the order was tried again"
-	s.t.Check("an order is filled once, also when a machine stops", func(k *grade.C) {
+	what := "alice ordered 4 of the 10 units of tea in stock, and the order was retried after a crash between two of " +
+		"its events"
+	s.t.Check("an order is filled once, even after a crash", func(k *grade.C) {
 		switch {
 		case Equal(left, 6) && Equal(orders, L{"o1"}):
 			ok = true
 		case Equal(left, 6):
-			k.Fail("order-lost", "%s. The tea was taken from the stock, and alice does not have the order. The second attempt found it "+
-				"decided, and ended there. What is done already it has to pass over, and still go on to the customer.", what)
+			k.Fail("order-lost", "%s. The stock was reduced, but the order is missing from alice's orders. The retry found "+
+				"the order already decided and stopped. A retry must skip the completed step and still continue to the "+
+				"customer.", what)
 		default:
-			k.Fail("decided-again", "%s. %v tea is left, and alice has the orders %v. What belongs together, the stock and the "+
-				"decision, stands in one event, with no hop between.", what, Value(left), Value(L(orders)))
+			k.Fail("decided-again", "%s. The stock is now %v, and alice's orders are %v. Write the stock and the decision in "+
+				"one event, with no hop between them.", what, Value(left), Value(L(orders)))
 		}
 	})
 	return ok
@@ -243,10 +248,11 @@ func (s *shop) adds(arrived, each int) (ok bool) {
 		left, _ = s.left().(int64)
 		sold = len(s.filled("alice")) + len(s.filled("bob"))
 	}
-	s.t.Check("whatever fails, it adds up", func(k *grade.C) {
+	s.t.Check("stock and orders add up, even under faults", func(k *grade.C) {
 		if ok = int(left)+sold*each == arrived && sold*each+each > arrived; !ok {
-			k.Fail("does-not-add-up", "Things went wrong, as with Faults(%q). %d tea had come in, and 8 orders of %d each. Now %d is left, "+
-				"and customers have %d orders that were filled.", s.faults, arrived, each, left, sold)
+			k.Fail("does-not-add-up", "With Faults(%q), the stock and the orders do not add up. %d units of tea arrived, and "+
+				"customers placed 8 orders of %d units each. The stock is now %d, and the number of filled orders is "+
+				"%d.", s.faults, arrived, each, left, sold)
 		}
 	})
 	return ok

@@ -16,7 +16,7 @@ var Inventory = Module("Inventory", func(setup *Setup, topologies *Topologies) {
 
 	s := topologies.Stream("core")
 	s.DeclarePState("$$stock", MapSchema(String, Long))
-	s.DeclarePState("$$decisions", MapSchema(String, MapSchema(String, String).Subindexed())) // by product and id
+	s.DeclarePState("$$decisions", MapSchema(String, MapSchema(String, String).Subindexed())) // by product and ID
 	s.DeclarePState("$$orders", MapSchema(String, SetSchema(String).Subindexed()))
 
 	s.Source("*arrivals", Keys("*id", "*product", "*amount"),
@@ -37,7 +37,7 @@ var Inventory = Module("Inventory", func(setup *Setup, topologies *Topologies) {
 				LocalTransform("$$decisions", Key("*product", "*id"), TermVal("refused")),
 			),
 		),
-		// The decision counts from now on, also when a first attempt has made it.
+		// Use the stored decision, which an earlier attempt may have made.
 		LocalSelect("$$decisions", Key("*product", "*id")).Out("*decision"),
 		If(ops.Eq("*decision", "filled"),
 			HashPartition("*by"),
@@ -48,7 +48,7 @@ var Inventory = Module("Inventory", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main sells tea until there is none: ramaworkshop run main.go
+// Main sells tea until it runs out: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -45,16 +45,17 @@ func Grade(t *grade.T) {
 	seed := uint64(t.Seed())
 	err := t.In(grade.History{Seed: seed}, Main)
 	ok := false
-	t.Check("your Main finds all as it should be", func(k *grade.C) {
+	t.Check("Main succeeds without faults", func(k *grade.C) {
 		switch n, asGo := comparedAsGo(t, err); {
 		case asGo:
-			k.Fail("compared-as-go", "Nothing went wrong yet, and Main returns an error: %v\nIs %d what you want? What is read from a "+
-				"PState is an int64, and for Go that is never equal to an int: write Equal(n, %d), and not n == %d.", err, n, n, n)
+			k.Fail("compared-as-go", "Main returned an error even without faults: %v\nIf %d is the value that you expected, "+
+				"check your comparison. An integer read from a PState is an int64, which Go never treats as equal to an int. "+
+				"Write Equal(n, %d) instead of n == %d.", err, n, n, n)
 		case err != nil:
-			k.Fail("fails-already", "Nothing went wrong yet, and Main returns an error: %v", err)
+			k.Fail("fails-already", "Main returned an error even without faults: %v", err)
 		case len(t.Written()) == 0:
-			k.Fail("nothing-written", "Main returns no error, and no topology has written into a PState yet. Let it launch a "+
-				"module, append a record, and read what has become of it.")
+			k.Fail("nothing-written", "Main returned no error, but no topology wrote to a PState. Main should launch a "+
+				"module, append a record and read the result.")
 		default:
 			ok = true
 		}
@@ -63,34 +64,34 @@ func Grade(t *grade.T) {
 		return
 	}
 	err = t.In(grade.History{Seed: seed, Forgets: true}, Main)
-	t.Check("it notices when something is missing", func(k *grade.C) {
+	t.Check("Main detects missing data", func(k *grade.C) {
 		if ok = err != nil; !ok {
-			k.Fail("checks-nothing", "Here %v forgot all that was written, and Main returned no error all the same. So its "+
-				"checks would pass whatever your module does. Read a value that has to be there, and return an error when it is "+
-				"another one.", t.Written())
+			k.Fail("checks-nothing", "In this run, all writes to %v were discarded, but Main returned no error. Its checks "+
+				"would pass no matter what your module does. Read a value that should have been written, and return an error if "+
+				"it is wrong.", t.Written())
 		}
 	})
 	if !ok {
 		return
 	}
 	h, happened, err := t.Histories(40, faults, Main)
-	t.Check("your module holds in many histories", func(k *grade.C) {
+	t.Check("your module passes the simulated runs with faults", func(k *grade.C) {
 		var failed *TopologyError
-		switch what := "It takes no more than this: " + h.Faults + "."; {
+		switch what := "These faults are enough to reproduce it: " + h.Faults + "."; {
 		case err == nil && happened == 0:
-			k.Fail("nothing-goes-wrong", "In 40 histories nothing went wrong, as there was nothing to stop or to lose. Main "+
-				"appends more records, or launches the module with more tasks.")
+			k.Fail("nothing-goes-wrong", "No faults occurred in 40 simulated runs, because there was too little activity to "+
+				"disrupt. In Main, append more records or launch the module with more tasks.")
 		case err == nil:
 		case errors.Is(err, ErrUnanswered) || errors.As(err, &failed):
-			k.Fail("gives-up", "A machine stopped while Main waited for its answer, or a record had to be tried again, and Main "+
-				"gave up: %v. Programs ask again then, as send and wait in the lesson do. %s Run it again:%s", err, what,
+			k.Fail("gives-up", "Main gave up when a machine crashed before responding or a record had to be retried: %v. A "+
+				"client should handle these errors, as send and wait in the lesson do. %s To replay the run:%s", err, what,
 				again(h))
 		default:
 			if h.Faults == "" {
-				what = "Nothing has to go wrong for that: it is another order of events."
+				what = "No fault is needed to reproduce it: a different order of events is enough."
 			}
-			k.Fail("breaks", "In the history with the seed %d Main finds something wrong: %v. %s What happened is in the panes. "+
-				"Run it again:%s", h.Seed, err, what, again(h))
+			k.Fail("breaks", "In the simulated run with seed %d, Main returned an error: %v. %s The panes show what happened. "+
+				"To replay the run:%s", h.Seed, err, what, again(h))
 		}
 	})
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Seats sells those of a theatre, each once.
+// Seats sells each seat in a theater only once.
 var Seats = Module("Seats", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*sales", HashBy("seat"))
 	s := topologies.Stream("core")
@@ -20,7 +20,7 @@ var Seats = Module("Seats", func(setup *Setup, topologies *Topologies) {
 	s.DeclarePState("$$bought", MapSchema(String, SetSchema(String)))
 	s.Source("*sales", Keys("*seat", "*to"),
 		LocalTransform("$$seats", Key("*seat"), Pred(ops.IsNil), TermVal("*to")),
-		// Also when a first attempt has sold it to them.
+		// Continue even if an earlier attempt has already sold the seat to this buyer.
 		LocalSelect("$$seats", Key("*seat")).Out("*owner"),
 		Filter(ops.Eq("*owner", "*to")),
 		HashPartition("*to"),
@@ -28,7 +28,7 @@ var Seats = Module("Seats", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main sells three seats, and then one of them again.
+// Main sells three seats, and then tries to sell one of them again.
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -44,7 +44,7 @@ func Main(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := send(ctx, sales, M{"seat": "A1", "to": "bob"}); err != nil { // too late
+	if err := send(ctx, sales, M{"seat": "A1", "to": "bob"}); err != nil { // already sold
 		return err
 	}
 	if err := wait(ctx, bought, Set{"A1", "A2"}, Key("alice")); err != nil {
@@ -53,12 +53,12 @@ func Main(ctx context.Context) error {
 	return wait(ctx, bought, Set{"A3"}, Key("bob"))
 }
 
-// send appends a record until it is stored. When a machine stops, nobody knows, and it may be there twice.
+// send appends a record, retrying until it is known to be stored. A retry after a crash can create a duplicate.
 func send(ctx context.Context, d *Depot, record any) error {
 	for {
 		_, err := d.Append(ctx, record)
 		var failed *TopologyError
-		if errors.As(err, &failed) { // it is stored, and is tried again
+		if errors.As(err, &failed) { // the record is stored, and the topology will retry it
 			return nil
 		}
 		if !errors.Is(err, ErrUnanswered) {
@@ -67,7 +67,7 @@ func send(ctx context.Context, d *Depot, record any) error {
 	}
 }
 
-// wait reads until a value is there, for some seconds.
+// wait polls for a few seconds until the path has the wanted value.
 func wait(ctx context.Context, p *PState, want any, path ...Nav) error {
 	var got any
 	for range 1000 {
@@ -80,5 +80,5 @@ func wait(ctx context.Context, p *PState, want any, path ...Nav) error {
 		}
 		time.Sleep(2 * time.Millisecond)
 	}
-	return fmt.Errorf("%v is to have %v, and has %v", path, Value(want), Value(got))
+	return fmt.Errorf("%v: want %v, got %v", path, Value(want), Value(got))
 }

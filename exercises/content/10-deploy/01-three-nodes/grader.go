@@ -7,7 +7,7 @@ import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
 func Grade(t *grade.T) {
 	d := t.Deployed()
 	ok := false
-	t.Check("three nodes see each other", func(k *grade.C) {
+	t.Check("three nodes are running and connected", func(k *grade.C) {
 		for _, n := range d.Nodes {
 			if code, why := absent(n); code != "" {
 				k.Fail(code, "%s", why)
@@ -15,8 +15,8 @@ func Grade(t *grade.T) {
 			}
 		}
 		if n := len(d.Nodes); n < 3 {
-			k.Fail("too-few-nodes", "There are %s, and three are wanted. This adds those that are missing:\n"+
-				"  ramaworkshop cluster up --nodes 3", many(n))
+			k.Fail("too-few-nodes", "The cluster has %s, but it needs three. To add the missing nodes, run:\n  ramaworkshop "+
+				"cluster up --nodes 3", many(n))
 			return
 		}
 		ok = true
@@ -24,18 +24,20 @@ func Grade(t *grade.T) {
 	if !ok {
 		return
 	}
-	t.Check("you know how many may be gone", func(k *grade.C) {
+	t.Check("you know how many nodes can be down", func(k *grade.C) {
 		switch MayBeGone {
 		case 1:
 		case -1:
-			k.Fail("unanswered", "The nodes are there. One question is left: MayBeGone, in your file, is not answered yet.")
+			k.Fail("unanswered", "The nodes are running. To finish, answer the question in your file by setting MayBeGone.")
 		case 0:
-			k.Fail("none-may-be-gone", "You said that all three have to be there. More than half of them are enough to agree.")
+			k.Fail("none-may-be-gone", "You answered that all three nodes must be running. A majority of them, a quorum, is "+
+				"enough to agree on a change.")
 		case 2:
-			k.Fail("one-alone", "You said that two may be gone. The last one cannot tell whether they are, or only its own cable "+
-				"is. If it went on alone, and they did as well, there would be two clusters that know nothing of each other.")
+			k.Fail("one-alone", "You answered that two nodes can be down. The remaining node cannot tell whether the others "+
+				"crashed or it is partitioned from them. If both sides kept accepting changes, the cluster would split in two "+
+				"(split brain).")
 		default:
-			k.Fail("no-such-number", "You said %d, and there are three nodes.", MayBeGone)
+			k.Fail("no-such-number", "You answered %d, which is not possible in a cluster of three nodes.", MayBeGone)
 		}
 	})
 }

@@ -2,9 +2,9 @@
 
 package main
 
-// Start three nodes, in a second terminal:
+// Start three nodes in a second terminal:
 //
 //	ramaworkshop cluster up --nodes 3
 //
-// Then: how many of the three may be gone, and the others can still launch a module?
+// How many of the three nodes can be down while the cluster is still able to launch a module?
 var MayBeGone = 1

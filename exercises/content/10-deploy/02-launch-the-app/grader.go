@@ -10,10 +10,10 @@ func Grade(t *grade.T) {
 		return
 	}
 	ok = false
-	t.Check("it runs as you were asked", func(k *grade.C) {
+	t.Check("the app has the requested tasks, threads and workers", func(k *grade.C) {
 		m := d.app
 		if w := d.away(); w != nil {
-			k.Fail("worker-away", "A worker on %s does not run: it is %s. This starts what is missing:%s",
+			k.Fail("worker-away", "A worker on %s is not running (its state is %s). To restart the stopped nodes, run:%s",
 				w.Node, w.State, up)
 			return
 		}
@@ -22,8 +22,8 @@ func Grade(t *grade.T) {
 			return
 		}
 		if m.Tasks != 4 || m.Threads != 2 || len(m.Workers) != 2 {
-			k.Fail("other-numbers", "Its tasks, threads and workers are %d, %d and %d, and 4, 2 and 2 are wanted. Without flags a "+
-				"launch takes 4, 1 and 1. As long as nothing is stored there, begin anew:%s%s",
+			k.Fail("other-numbers", "The app's task, thread and worker counts are %d, %d and %d; expected 4, 2 and 2. Without "+
+				"flags, a launch uses 4, 1 and 1. If the app has no data yet, destroy it and launch it again:%s%s",
 				m.Tasks, m.Threads, len(m.Workers), destroy, launch)
 			return
 		}
@@ -32,15 +32,17 @@ func Grade(t *grade.T) {
 	if !ok {
 		return
 	}
-	t.Check("you know what is fixed", func(k *grade.C) {
+	t.Check("you know which number cannot be changed", func(k *grade.C) {
 		k.Choose("Fixed", Fixed, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "The app runs. One question is left: Fixed, in your file, is not answered yet."},
+				Why: "The app is running. To finish, answer the question in your file by setting Fixed."},
 			{Name: "Tasks", Text: Tasks},
 			{Name: "Threads", Text: Threads, Code: "threads-change",
-				Why: "Threads only run the tasks. When there are more of them, each has fewer tasks, and all data stays where it is."},
+				Why: "Threads only run the tasks. With more threads, each runs fewer tasks, and all data stays in the same " +
+					"partition."},
 			{Name: "Workers", Text: Workers, Code: "workers-change",
-				Why: "Workers are processes that hold threads. Threads can go to other workers, with the data of their tasks."},
+				Why: "Workers are the processes that run the threads. A thread can move to another worker, along with the data " +
+					"of its tasks."},
 		})
 	})
 }

@@ -2,13 +2,13 @@
 
 package main
 
-// What a launch says of how a module runs.
+// The three numbers that you set when you launch a module.
 const (
 	NotAnswered = ""
-	Tasks       = "how many partitions everything has"
-	Threads     = "how many threads run the tasks"
-	Workers     = "how many processes run the threads"
+	Tasks       = "the number of partitions of each depot and PState"
+	Threads     = "the number of threads that run the tasks"
+	Workers     = "the number of processes that run the threads"
 )
 
-// Which of them is fixed for good?
+// Which of them can never be changed after the launch?
 var Fixed = NotAnswered

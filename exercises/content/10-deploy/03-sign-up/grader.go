@@ -32,9 +32,9 @@ func Grade(t *grade.T) {
 		if place == nil {
 			for _, r := range d.records("*userDepot") {
 				if f := grade.Field(r, "field"); f != nil && f != "location" {
-					k.Fail("other-field", "*userDepot has the record %v, which is about the field %q. The one that is wanted is "+
-						"\"location\". When a profile has no such field, the record fails, and is tried again and again. This says how "+
-						"to skip it:\n  ramaworkshop status TodoAppModule", Value(r), fmt.Sprint(f))
+					k.Fail("other-field", `*userDepot contains the record %v, which edits the field %q instead of "location". If `+
+						"the profile schema has no such field, the record fails and is retried indefinitely. To see how to skip it, "+
+						"run:\n  ramaworkshop status TodoAppModule", Value(r), fmt.Sprint(f))
 					return
 				}
 			}
@@ -43,25 +43,27 @@ func Grade(t *grade.T) {
 					continue
 				}
 				if who, _ := grade.Field(r, "username").(string); who != "alice" {
-					k.Fail("other-user", "*userDepot has the record %v, which is about the profile of %q. The username that is wanted "+
-						"is \"alice\", to the letter.", Value(r), who)
+					k.Fail("other-user", "*userDepot contains the record %v, which edits the profile of %q. The username must be "+
+						`exactly "alice".`, Value(r), who)
 					return
 				}
-				k.Fail("too-early", "alice has signed up, and her profile has no location: *userDepot has the record %v, which came "+
-					"before there was a profile, and changed nothing. Append it again.", Value(r))
+				k.Fail("too-early", "alice has signed up, but her profile has no location. The record %v was appended to "+
+					"*userDepot before her profile existed, so it changed nothing. Append it again.", Value(r))
 				return
 			}
 			for _, r := range d.records("*listDepot") {
 				if isA(r, "EditProfileField") {
-					k.Fail("other-depot", "*listDepot has the record %v, and the app handles only commands about lists there. Append it to "+
-						"*userDepot.", Value(r))
+					k.Fail("other-depot", "*listDepot contains the record %v, but that depot handles only list commands. Append the "+
+						"record to *userDepot.", Value(r))
 					return
 				}
 			}
-			k.Fail("no-location", "alice has signed up, and her profile has no location yet. An EditProfileField sets it.")
+			k.Fail("no-location", "alice has signed up, but her profile has no location yet. Append an EditProfileField "+
+				"record to set it.")
 			return
 		}
-		k.Equal(place, "Oslo", "this is the \"location\" in the profile of alice. Another EditProfileField replaces it.")
+		k.Equal(place, "Oslo", `alice's profile has the wrong "location". Append another EditProfileField record to `+
+			"replace it.")
 	})
 	if place != "Oslo" {
 		return
@@ -69,11 +71,13 @@ func Grade(t *grade.T) {
 	t.Check("you know when append returns", func(k *grade.C) {
 		k.Choose("AppendReturns", AppendReturns, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "Alice lives in Oslo. One question is left: AppendReturns, in your file, is not answered yet."},
+				Why: "Alice's location is Oslo. To finish, answer the question in your file by setting AppendReturns."},
 			{Name: "WhenSent", Text: WhenSent, Code: "not-when-sent",
-				Why: "Then it could not tell you that a record was refused, and you might read before it is there."},
+				Why: "If it returned that early, it could not report a rejected record, and your next command might read before " +
+					"the record was stored."},
 			{Name: "WhenStored", Text: WhenStored, Code: "not-when-stored",
-				Why: "A program can ask for that, with AppendAck. The command waits longer, or you might read the old value."},
+				Why: "A program can request that with AppendAck. The command waits longer; otherwise you might read the old " +
+					"value."},
 			{Name: "WhenProcessed", Text: WhenProcessed},
 		})
 	})

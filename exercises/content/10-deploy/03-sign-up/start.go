@@ -2,14 +2,14 @@
 
 package main
 
-// When "ramaworkshop append" returns.
+// The points at which "ramaworkshop append" might return.
 const (
 	NotAnswered   = ""
 	WhenSent      = "as soon as the record is sent"
-	WhenStored    = "when the depot has the record"
-	WhenProcessed = "when the stream topologies are done with the record, too"
+	WhenStored    = "when the depot has stored the record"
+	WhenProcessed = "when the stream topologies have also processed the record"
 )
 
-// You append a record, and read the profile with the next command. You find the new value there, for append
-// returns ...
+// If you append a record and read the profile with the next command, you always see the new value.
+// When does append return?
 var AppendReturns = NotAnswered

@@ -34,8 +34,8 @@ func Grade(t *grade.T) {
 	t.Check("alice has a list with milk on it", func(k *grade.C) {
 		for _, r := range d.records("*userDepot") {
 			if len(names) == 0 && (isA(r, "CreateList") || isA(r, "AddTodo")) {
-				k.Fail("other-depot", "*userDepot has the record %v, and the app handles only commands about users there. Lists have "+
-					"a depot of their own: append it to *listDepot.", Value(r))
+				k.Fail("other-depot", "*userDepot contains the record %v, but that depot handles only user commands. Append list "+
+					"commands to *listDepot.", Value(r))
 				return
 			}
 		}
@@ -43,26 +43,26 @@ func Grade(t *grade.T) {
 			text := fmt.Sprint(Value(r))
 			switch owner, content := grade.Field(r, "username"), grade.Field(r, "content"); {
 			case owner != nil && owner != "alice" && !shopping:
-				k.Fail("list-of-another", "*listDepot has the record %s: that is a list of somebody else. The username is "+
-					"\"alice\", to the letter.", text)
+				k.Fail("list-of-another", "*listDepot contains the record %s, which is for a different user. The username must "+
+					`be exactly "alice".`, text)
 				return
 			case content == "milk" && shopping && items == 0:
-				k.Fail("other-id", "*listDepot has the record %s, and there is no such item on a list of alice: no list has "+
-					"this listID. The second command has to name the id that the first one has made.", text)
+				k.Fail("other-id", "*listDepot contains the record %s, but the item is not on any of alice's lists, because no "+
+					"list has that listID. The second command must use the same list ID as the first.", text)
 				return
 			}
 		}
 		switch {
 		case shopping && items > 0:
-			k.Fail("other-item", "There is something on the list, and no \"milk\".")
+			k.Fail("other-item", `The list has items, but "milk" is not one of them.`)
 		case shopping:
-			k.Fail("no-item", "The list Shopping is there, and nothing is on it. An AddTodo puts something there. When you run the "+
-				"program again, it makes another list of that name, which does not matter.")
+			k.Fail("no-item", `The list "Shopping" exists but is empty. Append an AddTodo record to add an item. Running the `+
+				"program again creates a second list with the same name, which is fine.")
 		case len(names) > 0:
-			k.Fail("other-name", "alice has %v, and the list that is wanted is named \"Shopping\".", Value(L(names)))
+			k.Fail("other-name", `alice's lists are %v; expected a list named "Shopping".`, Value(L(names)))
 		default:
-			k.Fail("no-list", "alice has no list on the cluster yet. Your file makes one when you run it, with x, or in "+
-				"a shell:\n  ramaworkshop run 10-deploy/shopping")
+			k.Fail("no-list", "alice has no lists on the cluster yet. Your program has to run to create one. Press x, or run "+
+				"this in a shell:\n  ramaworkshop run 10-deploy/shopping")
 		}
 	})
 }

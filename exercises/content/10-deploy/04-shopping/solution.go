@@ -9,7 +9,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Commands of the app. It knows them by the names of the types and of their fields.
+// Two of the app's commands. The app recognizes them by their type names and field names.
 type (
 	CreateList struct {
 		ListID         UUIDValue
@@ -23,19 +23,19 @@ type (
 
 // Main is a client of the app: ramaworkshop run main.go
 func Main(ctx context.Context) error {
-	// "" is the cluster of this workshop folder. Elsewhere the address of any node stands there.
+	// "" selects this workshop folder's cluster. For another cluster, pass the address of any of its nodes.
 	c, err := OpenCluster(ctx, "")
 	if err != nil {
 		return err
 	}
 	defer c.Close()
 
-	// 1. Make a list named "Shopping", of alice.
+	// 1. Create a list named "Shopping", owned by alice.
 	lists, shopping := c.Depot("TodoAppModule", "*listDepot"), NewUUID()
 	if _, err := lists.Append(ctx, CreateList{shopping, "alice", "Shopping"}); err != nil {
 		return err
 	}
-	// 2. Put "milk" on it.
+	// 2. Add "milk" to it.
 	if _, err := lists.Append(ctx, AddTodo{shopping, NewUUID(), "milk"}); err != nil {
 		return err
 	}

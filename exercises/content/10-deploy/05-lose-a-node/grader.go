@@ -14,16 +14,17 @@ func Grade(t *grade.T) {
 		return
 	}
 	ok = false
-	t.Check("a worker was gone, and is back", func(k *grade.C) {
+	t.Check("a worker went down and came back", func(k *grade.C) {
 		if w := d.away(); w != nil {
 			if there, waits := d.signsUp("bob", "carol"); there != "" && waits != "" {
-				k.Fail("one-waits", "The worker on %s does not run, and the tasks that it has wait. %s has signed up all the same. %s is "+
-					"on one of these tasks: an append for %s waits for the node. When you have typed that, too, bring the node back, and "+
-					"see it return:\n  ramaworkshop cluster start %s", w.Node, there, waits, waits, w.Node)
+				k.Fail("one-waits", "The worker on %s is down, so its tasks are unavailable. %s was still able to sign up. %s "+
+					"belongs to one of the unavailable tasks, so an append for %s waits for the node. After you have started that "+
+					"append, restart the node and watch the append return:\n  ramaworkshop cluster start "+
+					"%s", w.Node, there, waits, waits, w.Node)
 				return
 			}
-			k.Fail("still-gone", "The worker on %s does not run, and the tasks that it has wait. Let bob and carol sign up now, "+
-				"and then bring the node back:\n  ramaworkshop cluster start %s", w.Node, w.Node)
+			k.Fail("still-gone", "The worker on %s is down, so its tasks are unavailable. Sign up bob and carol now, and then "+
+				"restart the node:\n  ramaworkshop cluster start %s", w.Node, w.Node)
 			return
 		}
 		if d.app.Returned > 0 {
@@ -32,12 +33,13 @@ func Grade(t *grade.T) {
 		}
 		for _, n := range d.Nodes {
 			if !n.Runs {
-				k.Fail("no-worker-there", "%s has ended, and the app does not notice: none of its workers was there. They are on %s: "+
-					"kill one of these.", n.Name, d.where())
+				k.Fail("no-worker-there", "%s is down, but the app is unaffected because it had no worker on that node. Its "+
+					"workers are on %s. Kill one of those nodes.", n.Name, d.where())
 				return
 			}
 		}
-		k.Fail("nobody-was-gone", "The workers of the app, on %s, have run all the time. Kill one of these nodes.", d.where())
+		k.Fail("nobody-was-gone", "The app's workers, on %s, have been running without interruption. Kill one of those "+
+			"nodes.", d.where())
 	})
 	if !ok {
 		return
@@ -53,16 +55,16 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	t.Check("you know what a fire would take", func(k *grade.C) {
+	t.Check("you know what is lost with a node's disk", func(k *grade.C) {
 		k.Choose("Burnt", Burnt, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "Everything is back. One question is left: Burnt, in your file, is not answered yet."},
+				Why: "The app has recovered. To finish, answer the question in your file by setting Burnt."},
 			{Name: "Nothing", Text: Nothing, Code: "no-copies",
-				Why: "Another node could run the tasks, but where would it get their data? The one record waited for the node, " +
-					"because nobody else had it."},
+				Why: "Another node could run the tasks, but where would it get their data? One append had to wait for the node " +
+					"because no other node had a copy."},
 			{Name: "ItsTasks", Text: ItsTasks},
 			{Name: "Everything", Text: Everything, Code: "others-go-on",
-				Why: "While the node was gone, one of the two could sign up: the other tasks were not touched."},
+				Why: "While the node was down, one of the two users could still sign up, because the other tasks were unaffected."},
 		})
 	})
 }

@@ -1,4 +1,4 @@
-# This names the nodes of the workers: here one is node2.
+# This shows which nodes run the workers. In this example, one of them is node2.
 ramaworkshop status TodoAppModule
 ramaworkshop cluster kill node2
 ramaworkshop append TodoAppModule '*userDepot' \

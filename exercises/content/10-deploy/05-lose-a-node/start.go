@@ -2,13 +2,13 @@
 
 package main
 
-// What is lost.
+// The possible answers.
 const (
 	NotAnswered = ""
 	Nothing     = "nothing: another node takes over"
 	ItsTasks    = "the data of the tasks that ran there"
-	Everything  = "all data of the app"
+	Everything  = "all of the app's data"
 )
 
-// The machine of a node has burnt, with its disk. Of an app whose tasks have no copies elsewhere, what is lost?
+// A fire destroys a node's machine, including its disk. If the app's tasks have no replicas, what is lost?
 var Burnt = NotAnswered

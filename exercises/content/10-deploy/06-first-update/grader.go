@@ -31,19 +31,23 @@ func Grade(t *grade.T) {
 		updated, failed := d.updated()
 		switch {
 		case !updated && failed != "":
-			k.Fail("update-failed", "The last update has failed, and the old version goes on: %s%s", failed, d.again(update))
+			k.Fail("update-failed", "The last update failed, and the old version is still running: "+
+				"%s%s", failed, d.again(update))
 		case !updated && greeted:
-			k.Fail("launched-anew", "The new handler runs, and it came with a launch. What was there before is gone, and your users "+
-				"would not like that. Go back, and then update:%s%s%s%s", destroy, launch, signUp("alice"), update)
+			k.Fail("launched-anew", "The new handler is running, but you deployed it with a launch instead of an update. That "+
+				"loses all existing data, which real users would not accept. Restore the old version, and then update "+
+				"it:%s%s%s%s", destroy, launch, signUp("alice"), update)
 		case !updated:
-			k.Fail("not-updated", "Your file has the new handler, and the cluster still runs the old one:%s", update)
+			k.Fail("not-updated", "Your file has the new handler, but the cluster is still running the old one. To update it, "+
+				"run:%s", update)
 		case greeted:
 		case there:
-			k.Fail("old-handler", "dave has no location: the old handler has signed him up. Either that was before the update, or the "+
-				"update had the source of another folder. When the new version runs, let somebody else sign up:%s%s", update,
+			k.Fail("old-handler", "dave has no location, so he was signed up by the old handler. Either he signed up before "+
+				"the update, or the update used the source in a different directory. Deploy the new version, and then sign up "+
+				"another user:%s%s", update,
 				signUp("erin"))
 		default:
-			k.Fail("nobody-new", "The update is done. Now somebody has to sign up:%s", signUp("dave"))
+			k.Fail("nobody-new", "The update is complete. Now sign up a new user:%s", signUp("dave"))
 		}
 	})
 }
@@ -53,17 +57,17 @@ func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
 	_, err := c.Depot(app, "*userDepot").Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "dave", Name: "Dave"})
-	t.NoError("users sign up", err)
+	t.NoError("users can sign up", err)
 	got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("dave", "location"))
 	if err != nil {
 		t.NoError("profiles can be read", err)
 	}
 	t.Check("your file has the new handler", func(k *grade.C) {
 		if got == nil {
-			k.Fail("handler-as-before", "In your file, who signs up has no location. The handler of CreateUser has to write \"somewhere\" "+
-				"there.")
+			k.Fail("handler-as-before", "In your file, a new user gets no location. The CreateUser handler must set it to "+
+				`"somewhere".`)
 		} else if got != "somewhere" {
-			k.Fail("other-location", "In your file, who signs up has the location %s, and \"somewhere\" is wanted.", quoted(got))
+			k.Fail("other-location", `In your file, a new user gets the location %s; expected "somewhere".`, quoted(got))
 		}
 	})
 	return got == "somewhere"

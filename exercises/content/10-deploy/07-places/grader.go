@@ -21,16 +21,17 @@ func Grade(t *grade.T) {
 	if !ok || !d.keptAlice() {
 		return
 	}
-	t.Check("what was a text is a place on the cluster", func(k *grade.C) {
+	t.Check("locations on the cluster are migrated to places", func(k *grade.C) {
 		_, failed := d.updated()
 		places, lost := 0, ""
 		for _, u := range d.users() {
 			switch text, isText := u.place.(string); {
 			case isText && failed != "":
-				k.Fail("update-failed", "The last update has failed, and the old version goes on: %s%s", failed,
+				k.Fail("update-failed", "The last update failed, and the old version is still running: %s%s", failed,
 					d.again(update))
 			case isText:
-				k.Fail("not-updated", "On the cluster %s still has the text %q. Update the app; when that is refused, it says why:%s",
+				k.Fail("not-updated", "On the cluster, the location of %s is still the string %q. Update the app; if the update "+
+					"is rejected, the command reports why:%s",
 					u.name, text, update)
 			case u.place != nil:
 				places++
@@ -41,12 +42,14 @@ func Grade(t *grade.T) {
 			}
 		}
 		if lost != "" {
-			k.Fail("no-city", "On the cluster there are places without a city: a function that was deployed before has made them for "+
-				"people who had no location. A migration that is done does not run again under its name. This gives them one:%s", lost)
+			k.Fail("no-city", "Some places on the cluster have no city. A migration function that you deployed earlier "+
+				"created them for users who had no location. A completed migration does not run again under the same name, so "+
+				"set their cities with these commands:%s", lost)
 			return
 		}
 		if places == 0 {
-			k.Fail("no-location", "Nobody on the cluster has a location, so there is nothing to see. Let somebody sign up:%s%s", update,
+			k.Fail("no-location", "No user on the cluster has a location, so there is nothing to check. Update the app, and "+
+				"sign up a user:%s%s", update,
 				signUp("frank"))
 		}
 	})
@@ -58,21 +61,21 @@ func handles(t *grade.T) bool {
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
 	_, err := c.Depot(app, "*userDepot").Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "dave", Name: "Dave"})
 	if err != nil {
-		t.Diagnose("writes-a-text", "In your file, nobody can sign up any more: the handler of CreateUser still writes a text, and the "+
-			"schema wants a place, as in TermVal(M{\"city\": \"somewhere\"}).")
+		t.Diagnose("writes-a-text", "In your file, signing up now fails. The CreateUser handler still writes a string, but "+
+			`the schema requires a place, as in TermVal(M{"city": "somewhere"}).`)
 	}
-	t.NoError("users sign up", err)
+	t.NoError("users can sign up", err)
 	got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("dave", "location"))
 	if err != nil {
 		t.NoError("profiles can be read", err)
 	}
 	ok := Equal(got, M{"city": "somewhere"})
-	t.Check("your file has places", func(k *grade.C) {
+	t.Check("your file stores locations as places", func(k *grade.C) {
 		if text, isText := got.(string); isText {
-			k.Fail("still-a-text", "In your file a location is still a text: who signs up has %q.", text)
+			k.Fail("still-a-text", "In your file, a location is still a string: a new user gets %q.", text)
 			return
 		}
-		k.Equal(got, M{"city": "somewhere"}, "this is the location of who signs up, in your file")
+		k.Equal(got, M{"city": "somewhere"}, "In your file, a new user gets the wrong location.")
 	})
 	return ok
 }
@@ -80,7 +83,7 @@ func handles(t *grade.T) bool {
 // migrates tries the function of the learner's file on profiles as the cluster may have them, before an update does.
 func migrates(t *grade.T) bool {
 	ok := true
-	t.Check("your function takes nothing from old profiles", func(k *grade.C) {
+	t.Check("your migration preserves existing profiles", func(k *grade.C) {
 		for _, location := range []any{"Oslo", M{"city": "Oslo", "country": "Norway"}, nil} {
 			old := M{"name": "Bob", "createdAtMillis": 1_700_000_000_000, "registrationID": NewUUID()}
 			if location != nil {
@@ -103,13 +106,14 @@ func migrates(t *grade.T) bool {
 // wrong says what is wrong with what the function has made of an old profile.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
-		return "function-fails", fmt.Sprintf("The function of your migration fails on the profile %v: %v\nIt is given every profile, "+
-			"also those that have a place already, and those without a location.", Value(old), err)
+		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nIt receives every "+
+			"profile, including those that already have a place and those that have no location.", Value(old), err)
 	}
 	for _, field := range []string{"name", "createdAtMillis", "registrationID"} {
 		if !Equal(grade.Field(made, field), old[field]) {
-			return "fields-lost", fmt.Sprintf("Of the profile %v the function of your migration makes %v, and %q is lost. What it "+
-				"returns takes the place of the whole profile: change the location in the one that it was given, and return that.",
+			return "fields-lost", fmt.Sprintf("For the profile %v, your migration function returned %v, which loses %q. The "+
+				"result replaces the whole profile, so change the location in the profile that the function receives, and "+
+				"return that profile.",
 				Value(old), Value(made), field)
 		}
 	}
@@ -118,19 +122,20 @@ func wrong(old M, made any, err error) (code, why string) {
 	switch was := old["location"].(type) {
 	case string:
 		if city != was {
-			return "other-place", fmt.Sprintf("Of the location %q the function of your migration makes %v, and {\"city\": %q} is "+
-				"wanted.", was, Value(place), was)
+			return "other-place", fmt.Sprintf(`Your migration function converted the location %q to %v; expected {"city": `+
+				"%q}.", was, Value(place), was)
 		}
 	case M:
 		if !Equal(place, was) {
-			return "made-twice", fmt.Sprintf("The function of your migration makes %v of the location %v, which is a place already. It "+
-				"is also given profiles that are new, and has to leave those as they are: look whether the location is a text.",
+			return "made-twice", fmt.Sprintf("Your migration function converted the location %[2]v, which is already a place, "+
+				"to %[1]v. The function also receives new profiles and must leave them unchanged. Convert the location only if "+
+				"it is a string.",
 				Value(place), Value(was))
 		}
 	default:
 		if place != nil && city == "" {
-			return "place-of-nothing", fmt.Sprintf("Who has no location gets %v from the function of your migration: a place without "+
-				"a city. Make one only of a location that is a text.", Value(place))
+			return "place-of-nothing", fmt.Sprintf("For a profile with no location, your migration function created %v, a "+
+				"place without a city. Create a place only if the location is a string.", Value(place))
 		}
 	}
 	return "", ""

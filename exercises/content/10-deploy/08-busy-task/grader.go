@@ -29,37 +29,43 @@ func Grade(t *grade.T) {
 	}
 	first, latest := d.shares()
 	ok := false
-	t.Check("the tasks share the work", func(k *grade.C) {
+	t.Check("the load is spread across the tasks", func(k *grade.C) {
 		task := busy(latest)
 		switch done, failed := d.updated(); {
 		case slices.Max(latest) == 0:
-			k.Fail("nobody-reads", "Nobody has read the paper yet. This lets 1,000 people do it:%s", readPaper)
+			k.Fail("nobody-reads", "*reads has no records yet. To simulate 1,000 readers, run:%s", readPaper)
 		case task < 0:
 			ok = true
 		case failed != "":
-			k.Fail("update-failed", "The last try to update Reads has failed, and it runs as before: %s%s", failed, d.again(updateReads))
+			k.Fail("update-failed", "The last update of Reads failed, and the old version is still running: "+
+				"%s%s", failed, d.again(updateReads))
 		case done && task != busy(first):
-			k.Fail("no-such-key", "Reads is updated, and now its latest records are on task %d. Where records do not have the key that a "+
-				"depot goes by, it is nil for all of them. Look how that is spelled in your file, and in the records.", task)
+			k.Fail("no-such-key", "Reads has been updated, but its latest records now go to task %d. If the records do not "+
+				"have the field that the depot is partitioned by, the key is nil for all of them. Check that the field is "+
+				"spelled the same in your depot declaration and in the records.", task)
 		case done:
-			k.Fail("busy-after-update", "Reads is updated, and of its latest records most are on one task still. If nobody has read the "+
-				"paper since then, let them:%s\nElse the key that the depot goes by has one value that nearly everybody has.", readPaper)
+			k.Fail("busy-after-update", "Reads has been updated, but most of its latest records are still on one task. If you "+
+				"have not run Main since the update, run it now:%s\nOtherwise, most records still have the same value for the "+
+				"depot's partitioning key.", readPaper)
 		default:
-			k.Fail("busy-task", "Of the latest records nearly all are on one task, and the others have little to do. Mend the depot in "+
-				"your file, bring that to the cluster, and let the paper be read once more:%s%s", updateReads, readPaper)
+			k.Fail("busy-task", "Nearly all of the latest records are on one task, a hot partition, while the other tasks are "+
+				"almost idle. Fix the depot's partitioning in your file, update the module, and run Main "+
+				"again:%s%s", updateReads, readPaper)
 		}
 	})
 	was := busy(first)
 	if !ok || was < 0 { // who has mended it before the first reader came could not see it
 		return
 	}
-	t.Check("you have seen which task it was", func(k *grade.C) {
+	t.Check("you found the hot partition", func(k *grade.C) {
 		switch Busiest {
 		case was:
 		case -1:
-			k.Fail("unanswered", "All tasks get their share now. One question is left: Busiest, in your file, is not answered yet.")
+			k.Fail("unanswered", "The load is now spread across all tasks. To finish, answer the question in your file by "+
+				"setting Busiest.")
 		default:
-			k.Fail("other-task", "You said task %d. The page of *reads has a bar for each task, and one of them stands out.", Busiest)
+			k.Fail("other-task", "You answered task %d. In the web UI, the page for *reads has one bar per task. Look for the "+
+				"bar that stands out.", Busiest)
 		}
 	})
 }
@@ -67,20 +73,22 @@ func Grade(t *grade.T) {
 // runs checks that a module runs on the cluster.
 func (d *deployed) runs(name, launch string) (ok bool) {
 	d.app = d.Module(name)
-	d.t.Check(name+" runs", func(k *grade.C) {
+	d.t.Check(name+" is running", func(k *grade.C) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
-			k.Fail("commands-go-elsewhere", "%s is not on the cluster of this folder. Commands may have taken it to another one: "+
-				"RAMAWORKSHOP_CLUSTER is set to %s, and counts before the folder. Type this where you give commands, and then launch "+
-				"it here:\n  unset RAMAWORKSHOP_CLUSTER%s", name, d.Elsewhere, launch)
+			k.Fail("commands-go-elsewhere", "%s is not on this folder's cluster. Your commands may have gone to a different "+
+				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder. In the shell where "+
+				"you run commands, unset it and launch the module again:\n  unset "+
+				"RAMAWORKSHOP_CLUSTER%s", name, d.Elsewhere, launch)
 		case d.app == nil:
-			k.Fail("not-launched", "Your cluster does not have the module %s yet. This launches it:%s", name, launch)
+			k.Fail("not-launched", "The module %s is not on your cluster yet. To launch it, run:%s", name, launch)
 		case d.app.State == "failed":
-			k.Fail("launch-failed", "The launch of %s has failed: %s%s", name, d.app.Reason, d.again(launch))
+			k.Fail("launch-failed", "The launch of %s failed: %s%s", name, d.app.Reason, d.again(launch))
 		case d.app.State != "running":
-			k.Fail("not-ready", "%s is %s just now. Wait a moment, and check again.", name, d.app.State)
+			k.Fail("not-ready", "%s is currently %s. Wait a moment, and then check again.", name, d.app.State)
 		case d.away() != nil:
-			k.Fail("worker-away", "A worker of %s, on %s, does not run. This starts what is missing:%s", name, d.away().Node, up)
+			k.Fail("worker-away", "A worker of %s on %s is not running. To restart the stopped nodes, "+
+				"run:%s", name, d.away().Node, up)
 		default:
 			ok = true
 		}

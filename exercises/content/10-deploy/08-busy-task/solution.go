@@ -23,10 +23,10 @@ var Reads = Module("Reads", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Which task of Reads has nearly all records of the first morning? The page of *reads shows it.
+// Which task of Reads received nearly all the records in the first run of Main? See *reads in the web UI.
 var Busiest = 1
 
-// Main is a morning with 1,000 readers: ramaworkshop run main.go
+// Main simulates 1,000 readers: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c, err := OpenCluster(ctx, "")
 	if err != nil {
@@ -35,7 +35,7 @@ func Main(ctx context.Context) error {
 	defer c.Close()
 	var reads []*Future
 	for i := range 1000 {
-		country := "Norway" // the paper is from Oslo
+		country := "Norway" // the newspaper is based in Oslo
 		if i%10 == 0 {
 			country = []string{"Denmark", "Finland", "Sweden"}[rand.IntN(3)]
 		}

@@ -13,7 +13,7 @@ func Grade(t *grade.T) {
 		return
 	}
 	ok = false
-	t.Check("the app runs on 4 threads in 3 workers", func(k *grade.C) {
+	t.Check("the app has 4 threads and 3 workers", func(k *grade.C) {
 		m := d.app
 		failed := ""
 		for _, o := range d.Log {
@@ -23,33 +23,36 @@ func Grade(t *grade.T) {
 		}
 		switch {
 		case d.away() != nil:
-			k.Fail("worker-away", "A worker on %s does not run. This starts what is missing:%s", d.away().Node, up)
+			k.Fail("worker-away", "A worker on %s is not running. To restart the stopped nodes, run:%s", d.away().Node, up)
 		case m.Threads == 4 && len(m.Workers) == 3:
 			ok = true
 		case failed != "":
-			k.Fail("scale-failed", "The last try to scale it has failed, and it runs as before: %s%s", failed, d.again(scale))
+			k.Fail("scale-failed", "The last attempt to scale the app failed, so it is running as before: "+
+				"%s%s", failed, d.again(scale))
 		case !d.scaled():
-			k.Fail("not-scaled", "It still runs on %d threads in %d workers. This changes it, and keeps all data:%s", m.Threads,
+			k.Fail("not-scaled", "The app still has %d threads and %d workers. This command scales it and keeps all "+
+				"data:%s", m.Threads,
 				len(m.Workers), scale)
 		default:
-			k.Fail("other-numbers", "Its threads are %d and its workers %d, and 4 and 3 are wanted. What you leave out stays as it "+
-				"is:%s", m.Threads, len(m.Workers), scale)
+			k.Fail("other-numbers", "The app's thread and worker counts are %d and %d; expected 4 and 3. If you omit a flag, "+
+				"that count stays unchanged. Run:%s", m.Threads, len(m.Workers), scale)
 		}
 	})
 	if !ok || !d.keptAlice() {
 		return
 	}
-	t.Check("you know where it ends", func(k *grade.C) {
+	t.Check("you know how far the app can scale", func(k *grade.C) {
 		switch {
 		case MostThreads == 4:
 		case MostThreads == -1:
-			k.Fail("unanswered", "It runs on all three nodes. One question is left: MostThreads, in your file, is not answered yet.")
+			k.Fail("unanswered", "The app is running on all three nodes. To finish, answer the question in your file by "+
+				"setting MostThreads.")
 		case MostThreads > 4:
-			k.Fail("idle-threads", "You said %d. A task is never shared by two threads, so that no event meets another one half "+
-				"way. With 4 tasks, the fifth thread has none.", MostThreads)
+			k.Fail("idle-threads", "You answered %d. A task always runs on a single thread, so that its events never overlap. "+
+				"With 4 tasks, a fifth thread would have no task.", MostThreads)
 		default:
-			k.Fail("threads-for-more", "You said %d. Then some thread has more than one task, and another thread could take one "+
-				"of them over.", MostThreads)
+			k.Fail("threads-for-more", "You answered %d. With that many threads, at least one thread runs several tasks, so "+
+				"an additional thread could take over one of them.", MostThreads)
 		}
 	})
 }

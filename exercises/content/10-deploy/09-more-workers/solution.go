@@ -2,6 +2,6 @@
 
 package main
 
-// The app has 4 tasks. More and more people use it, and you add machines and threads. With how many threads is
-// the end reached, so that one more would have nothing to do?
+// The app has 4 tasks. As its load grows, you add machines and threads. What is the largest number of threads
+// that it can use without any thread having nothing to do?
 var MostThreads = 4

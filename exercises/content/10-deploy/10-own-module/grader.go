@@ -21,23 +21,25 @@ func Grade(t *grade.T) {
 	d := deployed{t: t, Deployed: t.Deployed()}
 	d.app = d.furthest()
 	ok := false
-	t.Check("a module of yours runs, on more than one machine", func(k *grade.C) {
+	t.Check("your module is running on more than one node", func(k *grade.C) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
-			k.Fail("commands-go-elsewhere", "Commands may have taken your module to another cluster: RAMAWORKSHOP_CLUSTER is set to %s, and "+
-				"counts before the folder. Type this where you give commands, and then launch it here:\n  unset RAMAWORKSHOP_CLUSTER%s",
+			k.Fail("commands-go-elsewhere", "Your commands may have gone to a different cluster, because RAMAWORKSHOP_CLUSTER "+
+				"is set to %s and takes precedence over the folder. In the shell where you run commands, unset it and launch "+
+				"your module again:\n  unset RAMAWORKSHOP_CLUSTER%s",
 				d.Elsewhere, launchOwn)
 		case d.app == nil:
-			k.Fail("no-own-module", "Your cluster has no module of yours yet, beside those of the exercises. Write one, and launch it:%s", launchOwn)
+			k.Fail("no-own-module", "Your cluster has no modules other than those from the earlier exercises. Write your own "+
+				"module, and launch it:%s", launchOwn)
 		case d.app.State == "failed":
-			k.Fail("launch-failed", "The launch of %s has failed: %s%s", d.app.Name, d.app.Reason, d.again(launchOwn))
+			k.Fail("launch-failed", "The launch of %s failed: %s%s", d.app.Name, d.app.Reason, d.again(launchOwn))
 		case d.app.State != "running":
-			k.Fail("not-ready", "%s is %s just now. Wait a moment, and check again.", d.app.Name, d.app.State)
+			k.Fail("not-ready", "%s is currently %s. Wait a moment, and then check again.", d.app.Name, d.app.State)
 		case d.away() != nil:
-			k.Fail("worker-away", "A worker on %s does not run. This starts what is missing:%s", d.away().Node, up)
+			k.Fail("worker-away", "A worker on %s is not running. To restart the stopped nodes, run:%s", d.away().Node, up)
 		case len(d.app.Workers) < 2:
-			k.Fail("one-worker", "%s runs in one worker, so all of it is on one machine. This spreads it, and keeps all data:\n"+
-				"  ramaworkshop scale --module %s --workers 2", d.app.Name, d.app.Name)
+			k.Fail("one-worker", "%s has only one worker, so it runs on a single node. This command scales it out and keeps "+
+				"all data:\n  ramaworkshop scale --module %s --workers 2", d.app.Name, d.app.Name)
 		default:
 			ok = true
 		}
@@ -45,15 +47,16 @@ func Grade(t *grade.T) {
 	if !ok || !d.isUsed() {
 		return
 	}
-	t.Check("it has a second version", func(k *grade.C) {
+	t.Check("your module has been updated", func(k *grade.C) {
 		source, _ := t.SourceOf(d.app.Name)
 		update := "\n  ramaworkshop deploy --action update --source " + cmp.Or(source, "10-deploy/own-module")
 		switch done, failed := d.updated(); {
 		case failed != "":
-			k.Fail("update-failed", "The last try to update %s has failed, and it runs as before: %s%s", d.app.Name, failed, d.again(update))
+			k.Fail("update-failed", "The last update of %s failed, and the old version is still running: "+
+				"%s%s", d.app.Name, failed, d.again(update))
 		case !done:
-			k.Fail("not-updated", "People use %s, and it is still as you launched it. Change something in your file. This brings it to "+
-				"them, and keeps all data:%s", d.app.Name, update)
+			k.Fail("not-updated", "%s has data, but it has not been updated since its launch. Change something in your file, "+
+				"and deploy it with this command, which keeps all data:%s", d.app.Name, update)
 		}
 	})
 }
@@ -113,13 +116,13 @@ func (d deployed) toAppend(depots []string) string {
 	}
 	switch record {
 	case "":
-		say += " of the kind that its source takes, such as a text"
+		say += " of the type that the source expects, such as a string"
 		record = `"alice"`
 	case "...": // one value
-		say += ", such as"
+		say += ", for example"
 		record = `"alice"`
 	default:
-		say += ", with your values for the dots"
+		say += ", replacing the dots with your own values"
 	}
 	return fmt.Sprintf("%s:\n  ramaworkshop append %s '%s' \\\n    '%s'", say, d.app.Name, depot, record)
 }
@@ -127,7 +130,7 @@ func (d deployed) toAppend(depots []string) string {
 // isUsed checks that something was appended to the learner's module, and that it has kept something of it.
 func (d deployed) isUsed() (ok bool) {
 	depots, pstates, err := d.Objects(d.app.Name)
-	d.t.NoError("your module answers", err)
+	d.t.NoError("your module responds", err)
 	records := int64(0)
 	for _, depot := range depots {
 		for p := range d.app.Tasks {
@@ -149,14 +152,16 @@ func (d deployed) isUsed() (ok bool) {
 			kept = kept || err == nil && len(got) > 0 && !isEmpty(got[0])
 		}
 	}
-	d.t.Check("it is used", func(k *grade.C) {
+	d.t.Check("your module has stored data", func(k *grade.C) {
 		switch {
 		case records == 0 && !kept:
-			k.Fail("nothing-appended", "%s runs, and nobody has appended anything yet. Its depots are %v. %s", d.app.Name, depots,
+			k.Fail("nothing-appended", "%s is running, but nothing has been appended yet. Its depots are %v. "+
+				"%s", d.app.Name, depots,
 				d.toAppend(depots))
 		case !kept:
-			k.Fail("nothing-kept", "%s has records in its depots, and none of its PStates %v has anything. Does a source take records "+
-				"like these, and does it write? This says whether something fails:\n  ramaworkshop status %s", d.app.Name, pstates, d.app.Name)
+			k.Fail("nothing-kept", "%s has records in its depots, but its PStates %v are all empty. Check that a source "+
+				"accepts these records and writes to a PState. To see whether processing fails, run:\n  ramaworkshop status "+
+				"%s", d.app.Name, pstates, d.app.Name)
 		default:
 			ok = true
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Visits counts how often somebody has been here.
+// Visits counts each person's visits.
 var Visits = Module("Visits", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*visits", Random)
 	s := topologies.Stream("core")

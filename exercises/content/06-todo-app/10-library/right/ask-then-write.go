@@ -12,7 +12,7 @@ type (
 	Return struct{ Book, Reader string }
 )
 
-// Commands land anywhere, and go to the book first. Nobody's name is "".
+// Commands start on any task and hop to the book's task first. No reader is named "".
 var Library = Module("Library", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*desk", Random)
 

@@ -12,7 +12,7 @@ type (
 	Return struct{ Book, Reader string }
 )
 
-// Commands begin at the reader, go to the book, which decides, and come back.
+// Commands start on the reader's task, hop to the book's task for the decision, and hop back.
 var Library = Module("Library", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*desk", HashBy("reader"))
 

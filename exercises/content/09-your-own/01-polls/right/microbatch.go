@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A microbatch topology takes each vote once, and still somebody may vote again.
+// A microbatch topology processes each record exactly once, but a person can still vote again.
 var Polls = Module("Polls", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*votes", HashBy("poll"))
 

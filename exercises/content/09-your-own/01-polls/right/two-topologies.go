@@ -17,9 +17,9 @@ var Polls = Module("Polls", func(setup *Setup, topologies *Topologies) {
 	s.DeclarePState("$$counts", MapSchema(String, MapSchema(String, Long)))
 	s.DeclarePState("$$choices", MapSchema(String, MapSchema(String, String).Subindexed()))
 
-	// A vote that fails is counted late. AllAfter takes those behind it once more, so that the last one counts.
+	// A failed vote is retried later. AllAfter also retries the votes after it, so the latest vote wins.
 	s.SourceWith(SourceOptions{Depot: "*votes", Retry: AllAfter}, Keys("*poll", "*by", "*choice"),
-		// What somebody chose before says what there is to do.
+		// The voter's previous choice determines which counts change.
 		LocalSelect("$$choices", Key("*poll", "*by")).Out("*before"),
 		If(ops.NotEq("*before", "*choice"),
 			If("*before", LocalTransform("$$counts", Key("*poll", "*before"), Term(ops.Dec))),
@@ -36,7 +36,7 @@ var Polls = Module("Polls", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main lets three people vote: ramaworkshop run main.go
+// Main casts votes for three people: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -18,7 +18,7 @@ var Polls = Module("Polls", func(setup *Setup, topologies *Topologies) {
 	s.DeclarePState("$$choices", MapSchema(String, MapSchema(String, String).Subindexed()))
 	s.DeclarePState("$$voters", MapSchema(String, SetSchema(String).Subindexed()))
 
-	// A vote that fails is counted late. AllAfter takes those behind it once more, so that the last one counts.
+	// A failed vote is retried later. AllAfter also retries the votes after it, so the latest vote wins.
 	s.SourceWith(SourceOptions{Depot: "*votes", Retry: AllAfter}, Keys("*poll", "*by", "*choice"),
 		LocalSelect("$$choices", Key("*poll", "*by")).Out("*before"),
 		If("*before", LocalTransform("$$counts", Key("*poll", "*before"), Term(ops.Dec))),
@@ -29,7 +29,7 @@ var Polls = Module("Polls", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main lets three people vote: ramaworkshop run main.go
+// Main casts votes for three people: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

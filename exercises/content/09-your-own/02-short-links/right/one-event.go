@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A click that lands where it is counted is a single event, and what that writes is stored with its progress: so a stream
-// topology counts exactly, too.
+// A click that starts on the task where it is counted takes a single event, whose writes are committed together with
+// the topology's progress. In that case, a stream topology also counts exactly.
 var Links = Module("Links", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*links", Random)
 	setup.DeclareDepot("*clicks", HashBy(ops.Identity))
@@ -18,7 +18,7 @@ var Links = Module("Links", func(setup *Setup, topologies *Topologies) {
 	s.DeclarePState("$$clicks", MapSchema(String, Long))
 	s.Source("*links", Keys("*code", "*url"),
 		HashPartition("*code"),
-		// The path finds a place only where nothing is yet.
+		// The path continues only if there is no value yet.
 		LocalTransform("$$links", Key("*code"), Pred(ops.IsNil), TermVal("*url")),
 		LocalSelect("$$links", Key("*code")).Out("*there"),
 		Filter(ops.NotEq("*there", "*url")),

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Each message has the number of those before it, and a microbatch topology takes it once.
+// Each message gets a sequence number, and a microbatch topology processes it exactly once.
 var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*joins", HashBy("room"))
 	setup.DeclareDepot("*messages", HashBy("room"))
@@ -34,7 +34,7 @@ var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
 		OriginPartition(),
 		aggs.VecAgg("*text").Out("*texts"),
 	)
-	// Every task looks through its rooms.
+	// Every task scans its own rooms.
 	topologies.Query("overview", In("*who"), "*last",
 		AllPartition(),
 		LocalSelect("$$rooms", All).Out(Elems("*room", "*all")),

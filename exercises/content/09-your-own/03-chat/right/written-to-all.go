@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The last text of a room is written to everybody who is in it. What is sent is what the room has last, and not the message
-// that came: so a second attempt brings nothing old back.
+// A room's latest text is copied to every member. The handler sends the room's latest text instead of the incoming
+// message, so a retry cannot restore an older text.
 var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*joins", Random)
 	setup.DeclareDepot("*messages", HashBy("room"))

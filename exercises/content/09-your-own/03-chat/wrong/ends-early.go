@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A second attempt ends where the first one has begun, and does not tell the others.
+// A retry stops when it finds the first attempt's write, and never updates the room's members.
 var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*joins", Random)
 	setup.DeclareDepot("*messages", HashBy("room"))

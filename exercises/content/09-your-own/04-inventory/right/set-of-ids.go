@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// One value for each product: what is left, and the ids that were filled, refused or have arrived.
+// Each product has one value: its stock, and the IDs of its arrivals and of its filled and rejected orders.
 var Inventory = Module("Inventory", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*arrivals", Random)
 	setup.DeclareDepot("*orders", Random)
