@@ -53,11 +53,12 @@ func gradePrinting(t *grade.T, p printing, hints printingHints, run func() error
 func (p printing) judge(printed []string, hints printingHints) (code, why string) {
 	predicted := trimmed(p.predicted)
 	if !same(printed, p.original) {
-		return "program-changed", "This program prints something else than it did, so " + hints.changed +
-			" for the prediction; once the exercise is passed, it stays passed, and you can change what you like."
+		return "program-changed", "The output differs from the original, so " + hints.changed +
+			" so that your prediction can be checked. Once you have passed the exercise, it stays passed and you can change " +
+			"anything you like."
 	}
 	if len(predicted) == 0 {
-		return "unanswered", "There is no prediction yet. Write the lines into the variable, in order."
+		return "unanswered", "You have not made a prediction yet. List the printed lines in the variable, in order."
 	}
 	if same(predicted, printed) {
 		return "", ""
@@ -65,10 +66,10 @@ func (p printing) judge(printed []string, hints printingHints) (code, why string
 	at := firstDifference(predicted, printed)
 	switch {
 	case plain(strings.Join(predicted, " ")) == plain(strings.Join(printed, " ")):
-		return "lines-in-one", at + " The words are right, in their order. But each line that is printed is a text of its own: " +
-			"{\"first line\", \"second line\"}."
+		return "lines-in-one", at + " The words and their order are correct, but each printed line must be a separate " +
+			`string: {"first line", "second line"}.`
 	case strings.Contains(strings.Join(predicted, " "), "*"):
-		return "name-for-value", at + " Where a variable is an argument by itself, its value is printed, and not its name."
+		return "name-for-value", at + " When a variable is passed as an argument, its value is printed, not its name."
 	}
 	for _, m := range p.mistakes {
 		if same(predicted, m.lines) {
@@ -77,7 +78,7 @@ func (p printing) judge(printed []string, hints printingHints) (code, why string
 	}
 	switch {
 	case same(sorted(predicted), sorted(printed)):
-		return "another-order", at + " You have all of the lines, but in another order" + hints.order
+		return "another-order", at + " You have all the lines, but in the wrong order" + hints.order
 	case len(predicted) < len(printed) && same(predicted, printed[:len(predicted)]):
 		return "too-few", at + " " + hints.few
 	case len(predicted) > len(printed) && same(predicted[:len(printed)], printed):
@@ -96,20 +97,20 @@ func (p printing) judge(printed []string, hints printingHints) (code, why string
 // firstDifference says how far a prediction is right, and no more.
 func firstDifference(predicted, printed []string) string {
 	n := agree(predicted, printed)
-	right := "The first line differs already:"
+	right := "The first line is wrong:"
 	switch {
 	case n == 1:
-		right = "The first line is right. Then"
+		right = "The first line is correct. After that,"
 	case n > 1:
-		right = fmt.Sprintf("The first %d lines are right. Then", n)
+		right = fmt.Sprintf("The first %d lines are correct. After that,", n)
 	}
 	switch {
 	case n == len(printed):
-		return fmt.Sprintf("%s nothing more is printed, and you predicted %q.", right, predicted[n])
+		return fmt.Sprintf("%s the program prints nothing more, but you predicted %q.", right, predicted[n])
 	case n == len(predicted):
-		return fmt.Sprintf("%s %q is printed, and your prediction ends.", right, printed[n])
+		return fmt.Sprintf("%s the program prints %q, but your prediction has no more lines.", right, printed[n])
 	}
-	return fmt.Sprintf("%s %q is printed, and you predicted %q.", right, printed[n], predicted[n])
+	return fmt.Sprintf("%s the program prints %q, but you predicted %q.", right, printed[n], predicted[n])
 }
 
 // agree is how many lines two prints begin with alike.

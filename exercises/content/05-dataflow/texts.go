@@ -26,6 +26,6 @@ func signMissing(err string) string {
 	if m == nil {
 		return ""
 	}
-	return "An operation gets the text \"" + m[1] + "\" where it wants a number. Did you mean \"*" + m[1] + "\"? The name of a " +
-		"variable begins with its sign. The error: " + err
+	return `An operation expected a number but got the string "` + m[1] + `". Did you mean "*` + m[1] + `"? A ` +
+		"variable name needs its * prefix. Error: " + err
 }

@@ -14,9 +14,9 @@ func Grade(t *grade.T) {
 	t.NoError("the module launches", c.Launch(ctx, Clicks, Size))
 	clicks, settings := c.Depot("Clicks", "*clicks"), c.Depot("Clicks", "*settings")
 	info, err := clicks.Info(ctx)
-	t.NoError("*clicks is there", err)
+	t.NoError("*clicks exists", err)
 	settingsInfo, err := settings.Info(ctx)
-	t.NoError("*settings is there", err)
+	t.NoError("*settings exists", err)
 
 	// Enough records that every task gets one, to see which thread it has.
 	thread, perThread := -1, map[int]map[int]bool{}
@@ -34,10 +34,10 @@ func Grade(t *grade.T) {
 		perThread[r.Thread][r.Task] = true
 	}
 
-	t.Check("the module is as it was", func(k *grade.C) {
+	t.Check("the module is unchanged", func(k *grade.C) {
 		if Size != (Launch{Tasks: 8, Threads: 4, Workers: 2}) || info.Partitions != 8 || settingsInfo.Partitions != 1 {
-			k.Fail("program-changed", "The module, or how it is launched, was changed. Put it back for the predictions; once the "+
-				"exercise is passed, it stays passed, and you can change what you like.")
+			k.Fail("program-changed", "The module or its launch options were changed. Restore them so that your predictions "+
+				"can be checked. Once you have passed the exercise, it stays passed and you can change anything you like.")
 		}
 	})
 	if Size.Tasks != 8 || Size.Threads != 4 {
@@ -45,31 +45,31 @@ func Grade(t *grade.T) {
 	}
 	t.Check("partitions of *clicks", func(k *grade.C) {
 		predicted(k, PartitionsOfClicks, info.Partitions, "partitions-are-tasks",
-			"*clicks has one partition on every task, and there are 8 tasks. Threads and workers only run "+
-				"tasks: they do not change how data is cut.")
+			"*clicks has one partition on each task, and there are 8 tasks. Threads and workers only run the tasks; they do "+
+				"not affect how data is partitioned.")
 	})
 	t.Check("partitions of *settings", func(k *grade.C) {
 		predicted(k, PartitionsOfSettings, settingsInfo.Partitions, "global-is-one",
-			"*settings is declared Global: it has a single partition, on task 0.")
+			"*settings is declared Global, so it has a single partition, on task 0.")
 	})
 	t.Check("the thread of task 6", func(k *grade.C) {
 		predicted(k, ThreadOfTask6, thread, "thread-is-modulo",
-			"Task i belongs to thread i modulo the number of threads, and 6 = 4 + 2. Threads do not take "+
-				"neighbouring tasks, so the first thread runs tasks 0 and 4.")
+			"Task i is assigned to thread i modulo the number of threads, and 6 = 4 + 2. A thread does not get consecutive "+
+				"tasks: thread 0 runs tasks 0 and 4.")
 	})
-	t.Check("tasks of a thread", func(k *grade.C) {
+	t.Check("tasks per thread", func(k *grade.C) {
 		predicted(k, TasksOfAThread, len(perThread[0]), "tasks-per-thread",
-			"8 tasks are shared out to 4 threads. Workers are the processes around the threads, so they do "+
-				"not come into this.")
+			"The 8 tasks are divided among 4 threads. Workers are the processes that contain the threads, so their number "+
+				"makes no difference here.")
 	})
 }
 
 func predicted(k *grade.C, prediction, actual int, code, why string) {
 	if prediction == -1 {
-		k.Fail("unanswered", "There is no prediction yet: replace the -1.")
+		k.Fail("unanswered", "You have not made a prediction yet. Replace the -1.")
 		return
 	}
 	if prediction != actual {
-		k.Fail(code, "You predicted %d, and it is %d. %s", prediction, actual, why)
+		k.Fail(code, "You predicted %d, but the answer is %d. %s", prediction, actual, why)
 	}
 }

@@ -9,7 +9,7 @@ var Clicks = Module("Clicks", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*settings", Random, Global)
 })
 
-// The module is launched like this.
+// The module is launched with these options.
 var Size = Launch{Tasks: 8, Threads: 4, Workers: 2}
 
 // Your predictions: replace each -1.
@@ -17,7 +17,7 @@ var (
 	// How many partitions does *clicks have?
 	PartitionsOfClicks = 8
 
-	// And *settings?
+	// How many partitions does *settings have?
 	PartitionsOfSettings = 1
 
 	// Threads are numbered from 0. Which one runs task 6?

@@ -33,36 +33,36 @@ func Grade(t *grade.T) {
 	}
 	for _, w := range t.Writes("$$visits") {
 		if len(w.Path) > 0 && w.Task != grade.TaskOf(w.Path[0], tasks) {
-			t.DiagnoseAt(w.At, w.Event, "no-hop", "The visits are counted on the tasks where they landed, and a client looks on the "+
-				"task that the name hashes to. The topology has lost its HashPartition(\"*name\").")
+			t.DiagnoseAt(w.At, w.Event, "no-hop", "Each visit is counted on the task where it was appended, but a client "+
+				`reads from the task that the name hashes to. Restore HashPartition("*name") in the topology.`)
 		}
 	}
 	for _, n := range []string{"alice", "bob", "carol"} {
 		v, err := c.PState("Guestbook", "$$visits").SelectOne(ctx, Key(n))
 		t.NoError("the guestbook can be read", err)
 		t.Check(n+" is counted", func(k *grade.C) {
-			k.Equal(v, want[n], "this is how often %s was appended", n)
+			k.Equal(v, want[n], "Expected the number of times that %s was appended.", n)
 		})
 	}
 	records := t.Records("*visits")
-	t.Check("*visits is spread over the tasks", func(k *grade.C) {
+	t.Check("*visits is spread across the tasks", func(k *grade.C) {
 		info, err := visits.Info(ctx)
 		k.NoError(err)
 		if info.Partitions == 1 {
-			k.Fail("global-depot", "*visits has one partition, on task 0, because it is declared Global. "+
-				"Leave the option away: a guestbook may grow.")
+			k.Fail("global-depot", "*visits is declared Global, so it has a single partition, on task 0. Remove that option, "+
+				"because a guestbook can grow large.")
 		}
 		if len(records) > 0 && records[0].Key != nil {
-			k.Fail("hashed-depot", "*visits partitions by a hash. The task asks for Random; what HashBy "+
-				"is good for comes in the next chapter.")
+			k.Fail("hashed-depot", "*visits uses hash partitioning, but this exercise requires Random. The next chapter "+
+				"covers HashBy.")
 		}
 	})
-	t.Check("$$visits is a map from strings to whole numbers", func(k *grade.C) {
+	t.Check("$$visits is a map from strings to integers", func(k *grade.C) {
 		// An update tells which schema there was, if it was another one.
 		err := c.Update(ctx, asked)
 		if err != nil && strings.Contains(err.Error(), "$$visits") {
-			k.Fail("wide-schema", "The visits are counted, but the schema of $$visits lets other things pass than names and "+
-				"counts, and nobody would be told of a mistake. A map from strings to whole numbers is MapSchema(String, Long).")
+			k.Fail("wide-schema", "The visits are counted, but the schema of $$visits accepts more than names and counts, so "+
+				"invalid writes would go unnoticed. The schema for a map from strings to integers is MapSchema(String, Long).")
 		}
 	})
 }
@@ -79,14 +79,14 @@ func explainVisit(t *grade.T, err error) {
 	switch {
 	case err == nil:
 	case errors.As(err, &se):
-		t.Diagnose("other-schema", "The schema of $$visits refuses what the topology writes: it wants "+
-			"%s, but got %s. The keys are names and the values counts: MapSchema(String, Long).", se.Want, se.Got)
+		t.Diagnose("other-schema", "The schema of $$visits rejected the topology's write: it expected %s but got %s. The "+
+			"keys are names and the values are counts, so use MapSchema(String, Long).", se.Want, se.Got)
 	case strings.Contains(err.Error(), "$$visits is global"):
-		t.Diagnose("global-pstate", "$$visits has a single partition, on task 0, because it is declared Global, and the visits are "+
-			"counted on every task. Leave the option away.")
+		t.Diagnose("global-pstate", "$$visits is declared Global, so its only partition is on task 0, but visits are "+
+			"counted on every task. Remove the Global option.")
 	case strings.Contains(err.Error(), "partitions by the key"):
-		t.Diagnose("hashed-by-a-key", "*visits hashes a key of its records, and a visit is a name, a text without keys. The task "+
-			"asks for the partitioner Random.")
+		t.Diagnose("hashed-by-a-key", "*visits is partitioned by a key in each record, but a visit is a plain string, "+
+			"which has no keys. This exercise requires the partitioner Random.")
 	}
 }
 
@@ -97,12 +97,12 @@ func diagnose(t *grade.T, err error) {
 		return
 	}
 	if strings.Contains(text, "there is no depot *visits: declare it") {
-		t.Diagnose("no-depot", "The topology listens to *visits, and the module declares no depot of that "+
-			"name. Declare it with setup.DeclareDepot, in the place marked 1.")
+		t.Diagnose("no-depot", "The topology reads from *visits, but the module does not declare that depot. Declare it "+
+			"with setup.DeclareDepot at the comment marked 1.")
 		return
 	}
 	if strings.Contains(text, "$$visits is not bound") {
-		t.Diagnose("no-pstate", "The topology writes $$visits, and no topology declares a PState of that "+
-			"name. Declare it with s.DeclarePState, in the place marked 2.")
+		t.Diagnose("no-pstate", "The topology writes to $$visits, but no topology declares that PState. Declare it with "+
+			"s.DeclarePState at the comment marked 2.")
 	}
 }

@@ -15,8 +15,8 @@ import (
 func Grade(t *grade.T) {
 	for _, r := range []run{
 		{t: t, tasks: 4, what: ""},
-		{t: t, tasks: 8, what: ", when a machine stops", stops: 2},
-		{t: t, tasks: 4, what: ", when many come at once", slow: true},
+		{t: t, tasks: 8, what: ", after a crash", stops: 2},
+		{t: t, tasks: 4, what: ", under concurrent load", slow: true},
 	} {
 		r.c = t.Cluster()
 		err := r.c.Launch(t.Context(), Connections, Launch{Tasks: r.tasks, Threads: 2})
@@ -72,10 +72,10 @@ func (r *run) happens(e change) bool {
 	what := fmt.Sprintf("After %q was appended to %s", e.server, e.depot)
 	if again {
 		r.t.Pass(time.Second)
-		what += ", and a machine had stopped before that was done"
+		what += " and a machine crashed during processing"
 	} else {
 		r.explain(err)
-		r.t.NoError("connections are taken", err)
+		r.t.NoError("connections can be appended", err)
 	}
 	r.expect(e, again)
 	return r.look(what, e)
@@ -109,10 +109,10 @@ func (r *run) together() {
 	}
 	for _, f := range waiting {
 		_, err := f.Wait(r.t.Context())
-		r.t.NoError("connections are taken", err)
+		r.t.NoError("connections can be appended", err)
 	}
 	r.t.Slow(0)
-	r.look("After 9 connections began and 3 ended, all at the same time", change{})
+	r.look("After 9 opens and 3 closes were appended concurrently", change{})
 }
 
 // look holds all counts against what has happened.
@@ -152,24 +152,24 @@ func (r *run) miscounted(what, server string, got any, e change) {
 	switch {
 	case r.t.DiagnoseSign():
 	case counted != nil && !Equal(counted, e.server):
-		r.t.Diagnose("other-server", "%s: that was counted for %v. Each server has a count of its own, at the variable that "+
-			"Source binds: Key(\"*server\").", what, Value(counted))
+		r.t.Diagnose("other-server", "%s, the count of %v was updated instead. Each server needs its own count. Use the "+
+			`variable that Source binds as the key: Key("*server").`, what, Value(counted))
 	case event != 0:
-		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s: the count was written on task %d, where the record had landed. "+
-			"Clients look for a server on the task that its name hashes to. The Guestbook goes there first, with "+
-			"HashPartition.", what, task)
+		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, the count was written on task %d, where the record was "+
+			"appended. Clients read a server's count from the task that its name hashes to. Move to that task first with "+
+			"HashPartition, as the Guestbook does.", what, task)
 	case e.depot == "*opened" && int(n) == want-1:
-		r.t.Diagnose("not-counted", "%s: nothing counts it yet. Is there a Source for *opened that writes $$open?", what)
+		r.t.Diagnose("not-counted", "%s, the count did not change. Add a Source for *opened that writes to $$open.", what)
 	case e.depot == "*closed" && int(n) == want+1:
-		r.t.Diagnose("stays-open", "%s: the connection is counted still. A Source for *closed has to take one away.", what)
+		r.t.Diagnose("stays-open", "%s, the connection is still counted as open. A Source for *closed must decrement the "+
+			"count.", what)
 	case e.depot == "*closed" && int(n) == want+2:
-		r.t.Diagnose("closing-opens", "%s: there is one more than before, and there should be one less. ops.Dec takes one "+
-			"away.", what)
+		r.t.Diagnose("closing-opens", "%s, the count went up by one instead of down. Use ops.Dec to subtract one.", what)
 	case e.depot == "*opened" && int(n) == want-2:
-		r.t.Diagnose("opening-closes", "%s: there is one less than before, and there should be one more. ops.Inc adds one.", what)
+		r.t.Diagnose("opening-closes", "%s, the count went down by one instead of up. Use ops.Inc to add one.", what)
 	}
 	r.t.Check("open connections are counted"+r.what, func(k *grade.C) {
-		k.Equal(got, want, "%s, this is how many connections %s has open.", what, server)
+		k.Equal(got, want, "%s, the number of open connections for %s is incorrect.", what, server)
 	})
 }
 
@@ -186,21 +186,22 @@ func (r *run) strayed(server string) (at string, event int64, task int) {
 // explain says what an error means here.
 func (r *run) explain(err error) {
 	for _, m := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has another name. Clients find it by the text in Module(...), and ask for " +
-			"\"Connections\"."},
-		{"may write it", "two-owners", "Only the topology that declares $$open writes it, and this is another one. A topology may " +
-			"have several sources: write s.Source here, too."},
-		{"has no depot", "no-depot", "The module has no such depot. setup.DeclareDepot declares one."},
-		{"has no PState", "no-pstate", "The module has no PState $$open. Its topology declares it, under this name."},
-		{"has no keys", "text-without-keys", "Records are texts here, and HashBy looks for a key in each. Random takes any record; " +
-			"the topology finds the way."},
-		{"here is a Long", "one-number", "$$open is one number, and a client asks for that of a server. A map has one for each: " +
-			"MapSchema(String, Long)."},
-		{"got nil", "counts-from-nil", "The first time nothing is there yet, and one more than nothing is no number. NilToVal(0) " +
-			"begins with 0, as in the Guestbook."},
+		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+			`Module, which must be "Connections".`},
+		{"may write it", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
+			"different topology. A topology can have several sources, so use s.Source here too."},
+		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
+		{"has no PState", "no-pstate", "The module has no PState named $$open. Declare it in the topology with exactly " +
+			"that name."},
+		{"has no keys", "text-without-keys", "HashBy looks up a key in each record, but these records are strings, which " +
+			"have no keys. Use Random, which accepts any record, and let the topology move to the right task."},
+		{"here is a Long", "one-number", "$$open is a single number, but clients read a separate count for each server. " +
+			"Use a map: MapSchema(String, Long)."},
+		{"got nil", "counts-from-nil", "A server's count is nil before its first record, and arithmetic on nil fails. Use " +
+			"NilToVal(0) to start from 0, as the Guestbook does."},
 	} {
 		if err != nil && strings.Contains(err.Error(), m.part) {
-			r.t.Diagnose(m.code, "%s\nThe error: %v", m.text, err)
+			r.t.Diagnose(m.code, "%s\nError: %v", m.text, err)
 		}
 	}
 }

@@ -44,29 +44,31 @@ func Grade(t *grade.T) {
 	for _, r := range records {
 		if n := number(r); n == 6 {
 			t.Check("{\"a\": 6} is found", func(k *grade.C) {
-				k.Equal(found[n], r.Task, "this is the partition that the append went to")
+				k.Equal(found[n], r.Task, "Expected the partition that the record was appended to.")
 			})
 		}
 	}
-	t.Check("every other record is found", func(k *grade.C) {
+	t.Check("all other records are found", func(k *grade.C) {
 		for _, r := range records {
-			k.Equal(found[number(r)], r.Task, "this is the partition that {\"a\": %d} went to", number(r))
+			k.Equal(found[number(r)], r.Task, `Expected the partition that {"a": %d} was appended to.`, number(r))
 		}
 	})
-	t.Check("a record that is nowhere", func(k *grade.C) {
-		k.Equal(absent, -1, "this is for a record that was never appended")
+	t.Check("a missing record is not found", func(k *grade.C) {
+		k.Equal(absent, -1, "Expected -1 for a record that was never appended.")
 		for _, like := range []struct {
 			record    M
 			code, why string
 		}{
-			{M{"a": "6"}, "compares-texts", "The number 6 and the text \"6\" print alike, and are two values. Equal(x, y) tells them apart."},
-			{M{"a": 6, "b": 1}, "compares-a-part", "{\"a\": 6} is another record: all keys and values have to be equal. Equal(x, y) " +
-				"compares records as a whole."},
+			{M{"a": "6"}, "compares-texts", `The number 6 and the string "6" print the same but are different values. ` +
+				"Equal(x, y) distinguishes them."},
+			{M{"a": 6, "b": 1}, "compares-a-part", `{"a": 6} is a different record: all keys and values must match. Equal(x, ` +
+				"y) compares entire records."},
 		} {
 			p, err := FindPartition(ctx, depot, like.record)
 			k.NoError(err)
 			if p != -1 {
-				k.Fail(like.code, "%v was never appended, and FindPartition says that it is in partition %d. %s", Value(like.record), p,
+				k.Fail(like.code, "%v was never appended, but FindPartition reports that it is in partition %d. "+
+					"%s", Value(like.record), p,
 					like.why)
 			}
 		}
@@ -92,11 +94,11 @@ func twoEach(records []grade.Record, partitions int) bool {
 func explainError(t *grade.T, err error) {
 	switch {
 	case errors.Is(err, ErrOffset):
-		t.Diagnose("read-beyond-the-end", "Read was asked for offsets that are not there: %v. PartitionInfo "+
-			"says where a partition begins and ends; ask it before you read.", err)
+		t.Diagnose("read-beyond-the-end", "Read was called with offsets that are out of range: %v. Call PartitionInfo "+
+			"first to get the partition's start and end offsets.", err)
 	case errors.Is(err, ErrObjectNotFound):
-		t.Diagnose("no-such-partition", "A partition was asked for that is not there: %v. They are counted from 0, so the last is "+
-			"info.Partitions - 1.", err)
+		t.Diagnose("no-such-partition", "FindPartition used a partition that does not exist: %v. Partitions are numbered "+
+			"from 0, so the last one is info.Partitions - 1.", err)
 	}
 }
 
@@ -133,32 +135,33 @@ func diagnose(t *grade.T, records []grade.Record, partitions int, found map[int]
 	}
 	switch {
 	case right == len(records) && absent != -1:
-		t.Diagnose("absent-record", "{\"a\": 99999} was never appended, so FindPartition has to return -1, but it "+
-			"returned %d.", absent)
+		t.Diagnose("absent-record", `{"a": 99999} was never appended, so FindPartition must return -1, but it returned `+
+			"%d.", absent)
 	case right == len(records):
 	case zeros == len(records) && absent == 0:
-		t.Diagnose("nothing-looked-up", "FindPartition says 0 for every record, even for one that was never "+
-			"appended. Read what the partitions hold, and compare.")
+		t.Diagnose("nothing-looked-up", "FindPartition returns 0 for every record, even one that was never appended. Read "+
+			"the records in each partition and compare them with the given record.")
 	case right == 0 && absent == -1:
 		foundNothing(t)
 	case offsets == len(records):
-		t.Diagnose("offset-for-partition", "FindPartition returns the offset, which says where in its partition the record is. Asked "+
-			"for is the number of the partition.")
+		t.Diagnose("offset-for-partition", "FindPartition returns the record's offset, which is its position within the "+
+			"partition. Return the partition number instead.")
 	case right == in[0] && right == 1 && found[number(firstIn(records, 0))] == 0:
-		t.Diagnose("gives-up", "Only the first record of partition 0 is found: at the first record that is another one, FindPartition "+
-			"says that there is none. Only when all are looked at, in all partitions, is it sure.")
+		t.Diagnose("gives-up", "FindPartition finds only the first record of partition 0, because it returns -1 at the "+
+			"first record that does not match. Return -1 only after checking every record in every partition.")
 	case right == in[0]:
-		t.Diagnose("one-partition", "FindPartition finds records only in partition 0, and the others have "+
-			"records too. Go through all info.Partitions of them.")
+		t.Diagnose("one-partition", "FindPartition finds records only in partition 0, but the other partitions contain "+
+			"records too. Loop over all of them; info.Partitions is the number of partitions.")
 	case lasts > 0 && firsts+others == 0:
-		t.Diagnose("last-record", "The last record of a partition is not found. End is the offset behind the "+
-			"last record, and Read stops before its second offset: read up to End.")
+		t.Diagnose("last-record", "FindPartition misses the last record of each partition. End is the offset after the "+
+			"last record, and Read excludes its end offset, so read up to End.")
 	case firsts > 0 && lasts+others == 0:
-		t.Diagnose("first-record", "The first record of a partition is not found. Start is its offset, and Read begins with its first "+
-			"offset: read from Start.")
+		t.Diagnose("first-record", "FindPartition misses the first record of each partition. Start is the offset of that "+
+			"record, and Read includes its start offset, so read from Start.")
 	case len(without) > 0 && complete(records, found, in):
-		t.Diagnose("some-partitions", "Nothing is found in partition %s. This depot has %d partitions, counted from 0, and another one "+
-			"may have more: info.Partitions says how many there are.", without[0], partitions)
+		t.Diagnose("some-partitions", "FindPartition finds nothing in partition %s. This depot has %d partitions, numbered "+
+			"from 0, and other depots may have more. Use info.Partitions to get the number of "+
+			"partitions.", without[0], partitions)
 	}
 }
 
@@ -186,22 +189,23 @@ func foundNothing(t *grade.T) {
 	ctx := t.Context()
 	c := t.Cluster()
 	m := Module("Texts", func(setup *Setup, topologies *Topologies) { setup.DeclareDepot("*texts", Random) })
-	t.NoError("a module with texts launches", c.Launch(ctx, m, Launch{Tasks: 2}))
+	t.NoError("a module with a depot of strings launches", c.Launch(ctx, m, Launch{Tasks: 2}))
 	texts := c.Depot("Texts", "*texts")
 	_, err := texts.Append(ctx, "a text")
-	t.NoError("texts can be appended", err)
+	t.NoError("strings can be appended", err)
 	index, err := FindPartition(ctx, texts, 0)
 	text, err2 := FindPartition(ctx, texts, "a text")
 	switch {
 	case err == nil && index != -1:
-		t.Diagnose("index-for-record", "No record is found: what is compared is not a record, but its place in the list. In Go, "+
-			"\"for i := range records\" counts; \"for _, r := range records\" goes through the records.")
+		t.Diagnose("index-for-record", "FindPartition finds no records, because it compares each record's index instead of "+
+			`the record itself. In Go, "for i := range records" yields indexes, and "for _, r := range records" yields the `+
+			"records.")
 	case err2 == nil && text != -1:
-		t.Diagnose("go-comparison", "No record is found, not even in partition 0: these records are maps, and Go's == cannot compare "+
-			"maps. Equal(r, record) can.")
+		t.Diagnose("go-comparison", "FindPartition finds no records, even in partition 0. These records are maps, and Go's "+
+			"== cannot compare maps. Use Equal(r, record).")
 	default:
-		t.Diagnose("finds-nothing", "No record is found, not even in partition 0. Print what Read returns, and compare it with the "+
-			"record by Equal(r, record).")
+		t.Diagnose("finds-nothing", "FindPartition finds no records, even in partition 0. Print what Read returns, and "+
+			"compare each record using Equal(r, record).")
 	}
 }
 

@@ -13,9 +13,9 @@ var DepotModule = Module("DepotModule", func(setup *Setup, topologies *Topologie
 	setup.DeclareDepot("*numbers", Random)
 })
 
-// FindPartition returns the partition of depot that has the record, -1 when none has.
+// FindPartition returns the partition of depot that contains the record, or -1 if none does.
 func FindPartition(ctx context.Context, depot *Depot, record any) (int, error) {
-	// This looks at the first ten records of partition 0 only. Look everywhere.
+	// This searches only the first ten records of partition 0. Search the whole depot.
 	records, err := depot.Read(ctx, 0, 0, 10)
 	if err != nil {
 		return -1, err
@@ -28,7 +28,7 @@ func FindPartition(ctx context.Context, depot *Depot, record any) (int, error) {
 	return -1, nil
 }
 
-// Main appends ten records and looks for one: ramaworkshop run main.go
+// Main appends ten records and searches for one: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

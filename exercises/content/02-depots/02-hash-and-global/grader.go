@@ -36,11 +36,11 @@ func Grade(t *grade.T) {
 	}
 	t.Check("*hash-depot has a partition on every task", func(k *grade.C) {
 		if hashInfo.Partitions == 1 {
-			k.Fail("hash-is-global", "*hash-depot has a single partition, because it is declared Global: then "+
-				"its partitioner has nothing to choose. Take the option away.")
+			k.Fail("hash-is-global", "*hash-depot is declared Global, so it has a single partition and its partitioner has no "+
+				"effect. Remove the Global option.")
 		}
 	})
-	t.Check("records with one id share a partition", func(k *grade.C) {
+	t.Check("records with the same ID share a partition", func(k *grade.C) {
 		for _, id := range ids {
 			p := -1
 			for _, r := range records {
@@ -48,37 +48,37 @@ func Grade(t *grade.T) {
 					continue
 				}
 				if p >= 0 && p != r.Task {
-					k.True(false, "Records with the id %v are in partitions %d and %d.", id, p, r.Task)
+					k.True(false, "Records with the ID %v are in both partition %d and partition %d.", id, p, r.Task)
 				}
 				p = r.Task
 			}
 		}
 	})
-	t.Check("the id's hash chooses the partition", func(k *grade.C) {
+	t.Check("the hash of the ID determines the partition", func(k *grade.C) {
 		for _, r := range records {
 			if r.Why == "PartitionBy" {
 				return // a function may choose as it likes, as long as equal ids share a partition
 			}
 			id := grade.Field(r.Value, "id")
 			k.Equal(r.Task, grade.TaskOf(id, hashInfo.Partitions),
-				"this is the partition of a record with the id %v", id)
+				"Expected the partition that the ID %v hashes to.", id)
 		}
 	})
-	t.Check("records are spread", func(k *grade.C) {
+	t.Check("records are spread over the partitions", func(k *grade.C) {
 		used := map[int]bool{}
 		for _, r := range records {
 			used[r.Task] = true
 		}
 		if hashInfo.Partitions > 1 && len(used) == 1 && records[0].Why == "PartitionBy" {
-			k.Fail("always-the-same", "The function of PartitionBy returns %d for every record, so one partition has them all. It has to "+
-				"depend on the id.", records[0].Task)
+			k.Fail("always-the-same", "The function passed to PartitionBy returns %d for every record, so all records are in "+
+				"one partition. Its result must depend on the ID.", records[0].Task)
 		}
 		k.True(hashInfo.Partitions == 1 || len(used) > 1, "All records are in partition %d.", records[0].Task)
 	})
 	t.Check("*global-depot has one partition", func(k *grade.C) {
 		if globalInfo.Partitions != 1 {
-			k.Fail("global-partitions", "*global-depot has %d partitions, one on every task. The option Global, "+
-				"after the partitioner, makes it one.", globalInfo.Partitions)
+			k.Fail("global-partitions", "*global-depot has %d partitions, one on each task. To give it a single partition, "+
+				"add the option Global after the partitioner.", globalInfo.Partitions)
 		}
 	})
 }
@@ -87,7 +87,7 @@ func missing(t *grade.T, err error, name string) {
 	if err != nil {
 		t.Diagnose("no-depot", "The module has no depot %s: declare it with setup.DeclareDepot.", name)
 	}
-	t.NoError(name+" is there", err)
+	t.NoError(name+" exists", err)
 }
 
 // diagnose recognises by what the depot partitions.
@@ -99,17 +99,17 @@ func diagnose(t *grade.T, records []grade.Record) {
 	}
 	switch {
 	case by == "Random":
-		t.Diagnose("same-id-scattered", "The partition of a record does not depend on its id: the depot's "+
-			"partitioner is Random. HashBy names the key whose hash decides.")
+		t.Diagnose("same-id-scattered", "The depot's partitioner is Random, so a record's partition does not depend on its "+
+			"ID. Use HashBy with the name of the key to hash.")
 	case by == "PartitionBy":
 	case strings.Contains(by, "\"*"):
-		t.Diagnose("sign-in-key", "Every record is in partition %d. %s looks for a key that begins with a sign, and the records have "+
-			"none: only variables of dataflow have signs. Their key is \"id\".", records[0].Task, by)
+		t.Diagnose("sign-in-key", "Every record is in partition %d. %s looks up a key that starts with *, and the records "+
+			`have no such key. Only dataflow variables have that prefix. The key is "id".`, records[0].Task, by)
 	case missing:
-		t.Diagnose("missing-key", "Every record is in partition %d. %s hashes a key that the records do "+
-			"not have, so it hashes nil each time; theirs is \"id\", with small letters.", records[0].Task, by)
+		t.Diagnose("missing-key", "Every record is in partition %d. %s uses a key that the records do not have, so it "+
+			`always hashes nil. The key is "id", in lower case.`, records[0].Task, by)
 	case byN:
-		t.Diagnose("other-key", "The depot hashes \"n\", which is different in every record, so records with "+
-			"one id are spread. Hash the key that records have in common: \"id\".")
+		t.Diagnose("other-key", `The depot hashes "n", which differs in every record, so records with the same ID end up `+
+			`in different partitions. Hash the key that those records share: "id".`)
 	}
 }

@@ -10,14 +10,14 @@ import (
 )
 
 var MultiDepotModule = Module("MultiDepotModule", func(setup *Setup, topologies *Topologies) {
-	// 1. Partition this one by the key "id".
+	// 1. Partition this depot by the key "id".
 	setup.DeclareDepot("*hash-depot", HashBy("id"))
 
-	// 2. Give this one a single partition.
+	// 2. Give this depot a single partition.
 	setup.DeclareDepot("*global-depot", Random, Global)
 })
 
-// Main appends records and prints what is where: ramaworkshop run main.go
+// Main appends records and prints each partition: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -17,7 +17,7 @@ func Grade(t *grade.T) {
 		b.c = t.Cluster()
 		err := b.c.Launch(t.Context(), Bank, Launch{Tasks: b.tasks, Threads: 2})
 		t.NoError("the module launches", err)
-		if !b.read("nobody", "Before there are any transfers") || !b.transfers() {
+		if !b.read("nobody", "Before any transfers") || !b.transfers() {
 			return
 		}
 	}
@@ -47,16 +47,16 @@ func (b *bank) transfers() bool {
 		b.sent[account] = append(b.sent[account], r)
 		_, err := depot.Append(b.t.Context(), r)
 		b.explain(err)
-		b.t.NoError("transfers are taken", err)
+		b.t.NoError("transfers can be appended", err)
 		if all := b.sent[account]; b.again && i%3 == 0 {
 			// The answer to an earlier one was lost.
 			_, err := depot.Append(b.t.Context(), all[len(all)/2])
-			b.t.NoError("transfers are taken", err)
+			b.t.NoError("transfers can be appended", err)
 		}
 	}
 	what := "After 48 transfers"
 	if b.again {
-		what += ", some of them appended twice"
+		what += " (some of them appended twice)"
 	}
 	for _, account := range accounts {
 		if !b.read(account, what) {
@@ -70,7 +70,7 @@ func (b *bank) transfers() bool {
 func (b *bank) read(account, what string) bool {
 	name := "statements are in order"
 	if b.again {
-		name = "a transfer that came twice is there once"
+		name = "a duplicate transfer is listed once"
 	}
 	got, err := Statement(b.t.Context(), b.c, account)
 	b.explain(err)
@@ -82,11 +82,12 @@ func (b *bank) read(account, what string) bool {
 	}
 	code, text := b.mistake(account, got, want)
 	if code != "" {
-		b.t.Diagnose(code, "%s, the statement of %q is another one. %s", what, account, text)
+		b.t.Diagnose(code, "%s, the statement for %q is incorrect. %s", what, account, text)
 	}
 	b.t.Check(name, func(k *grade.C) {
-		k.Equal(ids(got), ids(want), "%s, these are the transfers of %q.", what, account)
-		k.Equal(L(got), want, "%s, the statement of %q has the records as they were appended.", what, account)
+		k.Equal(ids(got), ids(want), "%s, the statement for %q does not list the expected transfers.", what, account)
+		k.Equal(L(got), want, "%s, the statement for %q must contain the records exactly as they were "+
+			"appended.", what, account)
 	})
 	return false
 }
@@ -96,11 +97,12 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	times := map[string]int{}
 	for _, r := range got {
 		if grade.Field(r, "id") == nil {
-			return "no-records", fmt.Sprintf("It has the element %v, which is no record. What Read gives is returned as it is, with all that "+
-				"a transfer has: its id, its account and its amount.", shown(r))
+			return "no-records", fmt.Sprintf("It contains %v, which is not a record. Return each record as Read returns it, "+
+				"with its ID, account and amount.", shown(r))
 		}
 		if of := grade.Field(r, "account"); of != nil && !Equal(of, account) {
-			return "others-too", fmt.Sprintf("It has a transfer of %v: a partition has the records of many accounts.", of)
+			return "others-too", fmt.Sprintf("It includes a transfer for %v. A partition holds the records of many "+
+				"accounts.", of)
 		}
 		times[fmt.Sprint(grade.Field(r, "id"))]++
 	}
@@ -117,23 +119,23 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	r := b.t.Records("*transfers")[0]
 	switch {
 	case len(got) == 0:
-		return "empty-statement", "It is empty. Each partition may have the records that it asks for, and partition 0 is only one " +
-			"of them."
+		return "empty-statement", "It is empty. The account's records can be in any partition, not only in partition 0."
 	case twice != "":
-		return "transfer-twice", fmt.Sprintf("It has %s twice: its sender got no answer, and appended it again. The id tells that it "+
-			"is the same transfer.", twice)
+		return "transfer-twice", fmt.Sprintf("It lists %s twice, because the client got no acknowledgment and retried the "+
+			"append. Use the ID to detect duplicates.", twice)
 	case len(missing) == 0 && len(got) == len(want) && strings.HasPrefix(r.Why, "HashBy"):
-		return "hashed-by-another", fmt.Sprintf("They are all there, in another order. The depot hashes another key than the account, "+
-			"here %v, so the transfers of an account are in several partitions, and only within one there is an order.", Value(r.Key))
+		return "hashed-by-another", fmt.Sprintf("It has all the transfers, but in the wrong order. The depot hashes a key "+
+			"other than the account (here, the value %v), so an account's transfers are spread over several partitions. "+
+			"Order is preserved only within a partition.", Value(r.Key))
 	case len(missing) == 0 && len(got) == len(want):
-		return "order-lost", "They are all there, in another order. The depot puts each record into any partition, and only within " +
-			"one there is an order. Which partitioner keeps an account together?"
+		return "order-lost", "It has all the transfers, but in the wrong order. The depot can put each record in any " +
+			"partition, and order is preserved only within a partition. Which partitioner keeps an account's records together?"
 	case like != "":
-		return "same-amount", fmt.Sprintf("It lacks %v. It has %s, which is of the same account and amount, and yet another transfer: only "+
-			"the id tells whether one came twice.", Value(missing), like)
+		return "same-amount", fmt.Sprintf("It is missing %v. It includes %s, which has the same account and amount but is "+
+			"a different transfer. Only the ID identifies a duplicate.", Value(missing), like)
 	case len(missing) > 0:
-		return "some-missing", fmt.Sprintf("It lacks %v. The records of a partition are those from Start up to End, without End "+
-			"itself.", Value(missing))
+		return "some-missing", fmt.Sprintf("It is missing %v. A partition's offsets range from Start up to, but not "+
+			"including, End.", Value(missing))
 	}
 	return "", ""
 }
@@ -165,19 +167,19 @@ func shown(v any) string {
 // spread looks whether every task takes its part.
 func (b *bank) spread() bool {
 	info, err := b.c.Depot("Bank", "*transfers").Info(b.t.Context())
-	b.t.NoError("transfers are taken", err)
+	b.t.NoError("transfers can be appended", err)
 	used := map[int]bool{}
 	for _, r := range b.t.Records("*transfers") {
 		used[r.Task] = true
 	}
-	b.t.Check("the accounts are spread over the tasks", func(k *grade.C) {
+	b.t.Check("the accounts are spread across the tasks", func(k *grade.C) {
 		switch {
 		case info.Partitions == 1:
-			k.Fail("global-depot", "The statements are right. But the depot is Global: one task takes all transfers of the bank, and the "+
-				"others have nothing to do. Without the option, an account can still be in one partition.")
+			k.Fail("global-depot", "The statements are correct, but the depot is Global, so one task handles all of the "+
+				"bank's transfers while the others are idle. You can keep each account in one partition without that option.")
 		case len(used) == 1:
-			k.Fail("one-partition", "The statements are right. But all records landed in one partition, whatever their account. Does the "+
-				"depot hash a key that they have? It is called \"account\".")
+			k.Fail("one-partition", "The statements are correct, but all records are in one partition, regardless of their "+
+				`account. Check that the depot hashes a key that the records have. The key is "account".`)
 		}
 	})
 	return info.Partitions > 1 && len(used) > 1
@@ -198,12 +200,14 @@ func ids(records []any) L {
 // explain says what an error means here.
 func (b *bank) explain(err error) {
 	for _, m := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has another name. Clients find it by the text in Module(...), and ask for \"Bank\"."},
-		{"has no depot", "no-depot", "The module has no depot *transfers. setup.DeclareDepot declares it."},
-		{"offset", "offset-not-there", "Statement reads what is not there. PartitionInfo says from where to where a partition has records."},
+		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+			`Module, which must be "Bank".`},
+		{"has no depot", "no-depot", "The module has no depot named *transfers. Declare it with setup.DeclareDepot."},
+		{"offset", "offset-not-there", "Statement reads offsets that are out of range. PartitionInfo returns the valid " +
+			"range for a partition."},
 	} {
 		if err != nil && strings.Contains(err.Error(), m.part) {
-			b.t.Diagnose(m.code, "%s\nThe error: %v", m.text, err)
+			b.t.Diagnose(m.code, "%s\nError: %v", m.text, err)
 		}
 	}
 }

@@ -13,7 +13,7 @@ var Bank = Module("Bank", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*transfers", HashBy("account"))
 })
 
-// Statement returns the transfers of an account, each once, in the order in which they were appended.
+// Statement returns an account's transfers in the order in which they were appended, without duplicates.
 func Statement(ctx context.Context, c *Cluster, account string) ([]any, error) {
 	depot := c.Depot("Bank", "*transfers")
 	info, err := depot.Info(ctx)

@@ -26,15 +26,16 @@ func Grade(t *grade.T) {
 		_, err := depot.Append(ctx, Item{"a", []string{"b", "c"}[i%2]})
 		t.NoError("records can be appended", err)
 	}
-	t.Check("the module is as it was", func(k *grade.C) {
+	t.Check("the module is unchanged", func(k *grade.C) {
 		if len(t.Hops()) > 0 {
-			k.Fail("module-changed", "The module was changed: its events hop to other tasks. That is the next "+
-				"exercise; here the wrong counts are what you look at.")
+			k.Fail("module-changed", "The module was changed: its events now hop to other tasks. You will do that in the next "+
+				"exercise. In this one, leave the module unchanged and investigate the wrong counts.")
 		}
 		for _, r := range t.Records("*depot") {
 			if r.Why != "Random" {
-				k.Fail("depot-changed", "The module was changed: *depot chooses the task of a record with %s, and that was Random. "+
-					"What it does to the counts is a later exercise; here the wrong counts are what you look at.", r.Why)
+				k.Fail("depot-changed", "The module was changed: *depot now uses the partitioner %s instead of Random. A later "+
+					"exercise covers how that affects the counts. In this one, leave the module unchanged and investigate the "+
+					"wrong counts.", r.Why)
 				return
 			}
 		}
@@ -56,11 +57,11 @@ func Grade(t *grade.T) {
 			diagnose(t, key, got, err, t.Reads("$$counts")[before:])
 		}
 		t.NoError("Everywhere returns no error", err)
-		t.Check("Everywhere finds the counts of all tasks", func(k *grade.C) {
-			k.Equal(got, actual, "this is what the tasks have counted for %q", key)
+		t.Check("Everywhere finds the counts on all tasks", func(k *grade.C) {
+			k.Equal(got, actual, "Expected each task's count for %q.", key)
 		})
 	}
-	t.Check("Everywhere on another cluster", func(k *grade.C) {
+	t.Check("Everywhere works with a different number of tasks", func(k *grade.C) {
 		if !right {
 			return
 		}
@@ -71,24 +72,27 @@ func Grade(t *grade.T) {
 		got, err := Everywhere(ctx, c.PState("StreamModule", "$$counts"), 1, "a")
 		k.NoError(err)
 		if !Equal(got, map[int]any{0: 1}) {
-			k.Fail("always-16-tasks", "On a cluster of one task Everywhere returns %v, and there is one count, on task 0. How many tasks there "+
-				"are is in tasks, a parameter of Go.", got)
+			k.Fail("always-16-tasks", "With a single task, Everywhere returned %v, but there is exactly one count, on task 0. "+
+				"Use the parameter tasks for the number of tasks.", got)
 		}
 	})
 	sum := strconv.Itoa(appends)
-	t.Check("you know why", func(k *grade.C) {
+	t.Check("Why is the correct explanation", func(k *grade.C) {
 		k.Choose("Why", Why, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "Why is not set yet. Look at what Everywhere returns, and choose."},
+				Why: "The variable Why is not set yet. Look at what Everywhere returns, then choose an explanation."},
 			{Name: "Lost", Text: Lost, Code: "nothing-is-lost",
-				Why: "Add up what Everywhere returns: it is " + sum + ", the number of appends. Nothing is lost; a task runs " +
-					"one event at a time."},
+				Why: "The counts that Everywhere returns add up " +
+					"to " + sum + ", the number of appends, so no increment was lost. A task " +
+					"runs one event at a time."},
 			{Name: "Late", Text: Late, Code: "nothing-is-late",
-				Why: "Append waits until the record is processed, so everything is written when the client asks. Look at " +
-					"where it is written."},
+				Why: "Append waits until the record has been processed, so all writes have finished before the client reads. " +
+					"Look at where the counts are written."},
 			{Name: "InOtherPlaces", Text: InOtherPlaces},
 			{Name: "Twice", Text: Twice, Code: "nothing-is-twice",
-				Why: "Add up what Everywhere returns: it is " + sum + ", the number of appends. Every record was processed once."},
+				Why: "The counts that Everywhere returns add up " +
+					"to " + sum + ", the number of appends, so every record was processed " +
+					"exactly once."},
 		})
 	})
 }
@@ -113,29 +117,30 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 	}
 	switch {
 	case errors.Is(err, ErrNotOne):
-		t.Diagnose("one-value-wanted", "Everywhere ends with an error at a task that has counted nothing: Must visits nothing "+
-			"there, and SelectOne wants exactly one value. Select returns a list, which may be empty.")
+		t.Diagnose("one-value-wanted", "Everywhere fails on a task that has no count for the key. Must visits nothing "+
+			"there, and SelectOne requires exactly one value. Use Select, which returns a list that may be empty.")
 	case err != nil:
 	case len(reads) == 0:
-		t.Diagnose("not-looked", "Everywhere asks no task yet. Ask every task for its count, as the task "+
-			"describes, to see where the increments are.")
+		t.Diagnose("not-looked", "Everywhere does not read from any task yet. To see where the increments went, read the "+
+			"count from every task, as the exercise describes.")
 	case !strings.Contains(reads[0].Path, strconv.Quote(key)):
-		t.Diagnose("another-key", "Everywhere is asked for the key %q, and selects along %s, where that key does not "+
-			"occur. The key is in key, a parameter of Go: it stands there without quotes.", key, reads[0].Path)
+		t.Diagnose("another-key", "Everywhere was called with the key %q, but its path %s does not contain that key. Use "+
+			"the Go parameter key, without quotes.", key, reads[0].Path)
 	case len(asked) == 1 && len(reads) > 1:
-		t.Diagnose("routes-by-key", "Everywhere returns the same count for every task: each select went to the "+
-			"task that the key hashes to. PKey chooses another one.")
+		t.Diagnose("routes-by-key", "Everywhere returns the same count for every task, because every select went to the "+
+			"task that the key hashes to. Use PKey to choose a different task.")
 	case len(asked) < tasks:
-		t.Diagnose("not-every-task", "Everywhere has asked %d of the %d tasks. HashingKeys(\"probe-\", tasks) returns one key for "+
-			"each, in order; PKey(keys[i]) goes to task i, and any other key goes where it hashes to.", len(asked), tasks)
+		t.Diagnose("not-every-task", `Everywhere read from only %d of the %d tasks. HashingKeys("probe-", tasks) returns `+
+			"one key per task, in task order, so PKey(keys[i]) reads from task i. Any other key goes to whichever task it "+
+			"hashes to.", len(asked), tasks)
 	case lists > 0:
-		t.Diagnose("lists-not-counts", "Everywhere returns lists: Select returns all that a path visits, here one number or none. "+
-			"What is in the list is the count.")
+		t.Diagnose("lists-not-counts", "Everywhere returns lists instead of counts. Select returns a list of all the "+
+			"values that the path visits, which here is one number or none. Take the count out of the list.")
 	case nils > 0:
-		t.Diagnose("nil-is-no-count", "Everywhere returns nil for %d tasks that have counted nothing. Key visits "+
-			"nil where a key is missing; Must visits only keys that are there.", nils)
+		t.Diagnose("nil-is-no-count", "Everywhere returns nil for %d tasks that have no count. Key visits nil if the key "+
+			"is missing, whereas Must visits only keys that exist.", nils)
 	case zeros > 0:
-		t.Diagnose("zero-is-no-count", "Everywhere returns 0 for %d tasks that have counted nothing, and they are to be left out. "+
-			"Must visits only keys that are there.", zeros)
+		t.Diagnose("zero-is-no-count", "Everywhere returns 0 for %d tasks that have no count, but it must omit those "+
+			"tasks. Must visits only keys that exist.", zeros)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 type Item struct{ K1, K2 string }
 
-// StreamModule counts wrong. Leave it so; the next exercise mends it.
+// StreamModule has a bug. Do not change it; you will fix it in the next exercise.
 var StreamModule = Module("StreamModule", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*depot", Random)
 
@@ -24,27 +24,27 @@ var StreamModule = Module("StreamModule", func(setup *Setup, topologies *Topolog
 	)
 })
 
-// Everywhere returns what each task has counted for a key; tasks without a count are left out.
+// Everywhere returns each task's count for a key, omitting tasks that have no count.
 func Everywhere(ctx context.Context, counts *PState, tasks int, key string) (map[int]any, error) {
 	out := map[int]any{}
-	// 1. Ask every task.
+	// 1. Read the count from every task.
 	return out, nil
 }
 
-// Explanations of what you see.
+// Possible explanations for the wrong counts.
 const (
 	NotAnswered   = ""
-	Lost          = "some increments are lost when records come at the same time"
-	Late          = "the counts are right, but the client asks before they are written"
-	InOtherPlaces = "each increment is made on the task where its record landed, and the client asks " +
-		"only the task that the key hashes to"
+	Lost          = "some increments are lost when records arrive concurrently"
+	Late          = "the counts are correct, but the client reads them before they are written"
+	InOtherPlaces = "each increment runs on the task where its record was appended, but the client reads " +
+		"only from the task that the key hashes to"
 	Twice = "some records are processed twice"
 )
 
-// 2. Which one is it?
+// 2. Choose one of the constants above.
 var Why = NotAnswered
 
-// Main appends and asks: ramaworkshop run main.go
+// Main appends records and reads the counts: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

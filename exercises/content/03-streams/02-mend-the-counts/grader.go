@@ -33,18 +33,19 @@ func Grade(t *grade.T) {
 		v, err := counts.SelectOne(ctx, Key(key))
 		t.NoError("the counts can be read", err)
 		t.Check("the count of "+key, func(k *grade.C) {
-			k.Equal(v, want[key], "this is how often %q was appended, as k1 or as k2", key)
+			k.Equal(v, want[key], "Expected the number of times that %q was appended as k1 or k2.", key)
 		})
 	}
-	t.Check("what each append gets back", func(k *grade.C) {
+	t.Check("each append returns the correct count", func(k *grade.C) {
 		if !Equal(acks, wantAcks) {
-			k.Equal(acks, wantAcks, "each append gets the count of its k1 as it is after it, and before its k2 is counted")
+			k.Equal(acks, wantAcks, "Each append must return the count of its k1 after k1 is incremented and before k2 is "+
+				"incremented.")
 		}
 	})
 	t.Check("every count is on the task of its key", func(k *grade.C) {
 		for _, w := range t.Writes("$$counts") {
-			k.Equal(w.Task, grade.TaskOf(w.Path[0], tasks), "%v was counted on this task, and it belongs on the "+
-				"other: nobody will find it here", w.Path[0])
+			k.Equal(w.Task, grade.TaskOf(w.Path[0], tasks), "%v was counted on the wrong task, where clients will not find "+
+				"it.", w.Path[0])
 		}
 	})
 }
@@ -62,17 +63,18 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 	}
 	switch {
 	case len(ws) > 4*len(acks):
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "counted-on-every-task", "Each record is counted %d times: AllPartition goes on "+
-			"on every task, and everything after it runs on each. One task is the right one.", len(ws)/len(acks)/2)
+		t.DiagnoseAt(ws[0].At, ws[0].Event, "counted-on-every-task", "Each record is counted %d times, because the "+
+			"statements after AllPartition run on every task. Each key must be counted on only one task.", len(ws)/len(acks)/2)
 		return
 	case everyOnZero && isGlobal(t, counts):
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "global-pstate", "$$counts is Global: clients find every count on task 0, and that one task does "+
-			"all the work. A count belongs on the task of its key. Take the option away, and go there before each transform.")
+		t.DiagnoseAt(ws[0].At, ws[0].Event, "global-pstate", "$$counts is Global, so clients find every count on task 0, "+
+			"but that one task does all the work. Each count belongs on the task that its key hashes to. Remove the Global "+
+			"option, and hop to the key's task before each transform.")
 		return
 	case everyOnZero:
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "Everything is counted on task 0. The counts are right there, "+
-			"but a client that asks for a key looks on the task that the key hashes to. (With a Global PState this "+
-			"would work, and one task would do all the work.)")
+		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "All keys are counted on task 0. The counts there are "+
+			"correct, but a client reads from the task that the key hashes to. (This would work with a Global PState, but "+
+			"one task would then do all the work.)")
 		return
 	}
 	ps := tripsOf(t, "*depot", "$$counts")
@@ -85,8 +87,7 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 		}
 	}
 	if _, ok := ps[0].counted(grade.Field(ps[0].record.Value, "k2")); !ok {
-		t.Diagnose("k2-not-counted", "Nothing counts *k2 any more. There are two transforms, one for each key; "+
-			"both stay.")
+		t.Diagnose("k2-not-counted", "*k2 is no longer counted. Keep both transforms, one for each key.")
 		return
 	}
 	all, early, missing := true, true, false
@@ -97,20 +98,20 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 	}
 	switch {
 	case all:
-		t.Diagnose("no-ack", "Every count is in its place. But no append gets one back: AckReturn has to stay, and to be given "+
-			"the count.")
+		t.Diagnose("no-ack", "Every count is on the correct task, but appends no longer return a count. Keep the "+
+			"AckReturn, and pass the count to it.")
 	case early:
-		t.Diagnose("ack-before-counting", "Every count is in its place. But each append gets back what the count was before: it "+
-			"is read above the transform that raises it.")
+		t.Diagnose("ack-before-counting", "Every count is on the correct task, but each append returns the previous count, "+
+			"because the count is read before the transform that increments it.")
 	case missing:
-		t.Diagnose("ack-of-k2", "Some appends get no count back: after the hop to *k2, LocalSelect looks for *k1 on "+
-			"the task of *k2, where it is not. Read it where it is written.")
+		t.Diagnose("ack-of-k2", "Some appends do not return a count. After the hop to the task of *k2, LocalSelect looks "+
+			"for *k1 on a task that does not store it. Read the count on the task where it is written.")
 	}
 	last := ps[3] // its k1 is its k2
 	if len(last.writes) == 2 && Equal(acks[3], last.writes[1].New) {
-		t.DiagnoseAt(last.writes[1].At, last.writes[1].Event, "k2-counted-first", "Every count is in its place. But *k2 is "+
-			"counted before *k1 is read, so a record whose k1 is its k2 gets back a count with both in it. The transforms "+
-			"stood in the right order.")
+		t.DiagnoseAt(last.writes[1].At, last.writes[1].Event, "k2-counted-first", "Every count is on the correct task, but "+
+			"*k2 is incremented before *k1 is read. If a record's k1 and k2 are equal, the returned count therefore includes "+
+			"both increments. Restore the original order of the transforms.")
 	}
 }
 
@@ -138,23 +139,23 @@ func firstMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 	second, _ := p.counted(k2)
 	switch {
 	case len(way) == 0 && hopsBy(p, k1):
-		t.DiagnoseAt(w.At, w.Event, "hops-too-late", "There is a partitioner for *k1, but the first transform has run "+
-			"before it, on the task where the record landed. A partitioner moves what comes after it.")
+		t.DiagnoseAt(w.At, w.Event, "hops-too-late", "The partitioner for *k1 comes after the first transform, so that "+
+			"transform runs on the task where the record was appended. A partitioner affects only the statements after it.")
 	case len(way) == 0:
-		t.DiagnoseAt(w.At, w.Event, "k1-where-it-landed", "The first transform runs on the task where the record "+
-			"landed: no partitioner for *k1 stands before it. A client looks for the count on the task that the "+
-			"key hashes to.")
+		t.DiagnoseAt(w.At, w.Event, "k1-where-it-landed", "The first transform runs on the task where the record was "+
+			"appended, because no partitioner for *k1 precedes it. Clients read the count from the task that the key hashes "+
+			"to.")
 	case Equal(way[len(way)-1], k2) && contains(way, k1):
-		bothBefore(t, w, "on the task of *k2")
+		bothBefore(t, w, "*k1 is counted on the task of *k2")
 	case Equal(way[len(way)-1], k2) && second.Task == grade.TaskOf(k1, tasks):
-		t.DiagnoseAt(w.At, w.Event, "keys-swapped", "*k1 is counted on the task of *k2, and *k2 on that of *k1: the "+
-			"two partitioners are in each other's place.")
+		t.DiagnoseAt(w.At, w.Event, "keys-swapped", "The two partitioners are swapped: *k1 is counted on the task of *k2, "+
+			"and *k2 on the task of *k1.")
 	case Equal(way[len(way)-1], k2):
-		t.DiagnoseAt(w.At, w.Event, "k1-on-the-task-of-k2", "The partitioner before the first transform goes to the task "+
-			"of *k2, and *k1 is counted after it.")
+		t.DiagnoseAt(w.At, w.Event, "k1-on-the-task-of-k2", "The partitioner before the first transform hops to the task "+
+			"of *k2, but that transform counts *k1.")
 	default:
-		t.DiagnoseAt(w.At, w.Event, "k1-anywhere", "There is a partitioner before the first transform, but it does not go to "+
-			"the task that *k1 hashes to, where a client looks for the count. HashPartition is given one variable, the key "+
+		t.DiagnoseAt(w.At, w.Event, "k1-anywhere", "The partitioner before the first transform does not hop to the task "+
+			"that *k1 hashes to, which is where clients read the count. Use HashPartition with a single variable: the key "+
 			"that is counted next.")
 	}
 	return true
@@ -170,27 +171,27 @@ func secondMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 	way, toFirst := p.before(w), p.before(first)
 	switch {
 	case len(way) == len(toFirst) && contains(way, k2):
-		bothBefore(t, first, "on its task, and *k2 there, too")
+		bothBefore(t, first, "both keys are counted on the task of *k1")
 	case len(way) == len(toFirst) && hopsBy(p, k2):
-		t.DiagnoseAt(w.At, w.Event, "second-too-late", "*k1 is in the right place now. There is a partitioner for *k2, too, but "+
-			"the second transform has run before it. A partitioner moves what comes after it.")
+		t.DiagnoseAt(w.At, w.Event, "second-too-late", "*k1 is now counted on the correct task, but the partitioner for "+
+			"*k2 comes after the second transform. A partitioner affects only the statements after it.")
 	case len(way) == len(toFirst):
-		t.DiagnoseAt(w.At, w.Event, "k2-on-the-task-of-k1", "*k1 is in the right place now. The second transform still "+
-			"runs on the task of *k1, because nothing goes on from there: it needs a partitioner of its own.")
+		t.DiagnoseAt(w.At, w.Event, "k2-on-the-task-of-k1", "*k1 is now counted on the correct task, but the second "+
+			"transform also runs on that task. It needs its own partitioner.")
 	case Equal(way[len(way)-1], k1):
-		t.DiagnoseAt(w.At, w.Event, "twice-to-k1", "*k1 is in the right place now. The second partitioner goes to the task of "+
-			"*k1 as well, where the event is already; the second transform counts *k2.")
+		t.DiagnoseAt(w.At, w.Event, "twice-to-k1", "*k1 is now counted on the correct task, but the second partitioner "+
+			"hops to the task of *k1 again. The second transform counts *k2.")
 	default:
-		t.DiagnoseAt(w.At, w.Event, "k2-anywhere", "*k1 is in the right place now. There is a partitioner before the second "+
-			"transform, but it does not go to the task that *k2 hashes to, where a client looks for the count.")
+		t.DiagnoseAt(w.At, w.Event, "k2-anywhere", "*k1 is now counted on the correct task, but the partitioner before the "+
+			"second transform does not hop to the task that *k2 hashes to, which is where clients read the count.")
 	}
 	return true
 }
 
 func bothBefore(t *grade.T, w grade.Write, where string) {
-	t.DiagnoseAt(w.At, w.Event, "both-at-once", "Both partitioners stand before the first transform. An event is on one task "+
-		"at a time, and the last partitioner decides on which: so *k1 is counted %s. Put each right before what belongs "+
-		"there.", where)
+	t.DiagnoseAt(w.At, w.Event, "both-at-once", "Both partitioners come before the first transform. Execution is on one "+
+		"task at a time, and the last partitioner determines which one, so %s. Put each partitioner directly before the "+
+		"statements that must run on its task.", where)
 }
 
 // hopsBy reports whether a trip goes on to the task of a key.

@@ -27,7 +27,7 @@ var StreamModule = Module("StreamModule", func(setup *Setup, topologies *Topolog
 	)
 })
 
-// Main appends and asks: ramaworkshop run main.go
+// Main appends records and reads the counts: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -32,26 +32,26 @@ func Grade(t *grade.T) {
 	t.Check("CountOf", func(k *grade.C) {
 		v, reads, err := countOf(t, counts, "alice")
 		if len(reads) > 0 && !strings.Contains(reads[0].Path, "\"alice\"") {
-			k.Fail("another-key", "CountOf is asked for \"alice\", and selects along %s, where that key does not occur. The key is in "+
-				"key, a parameter of Go: it stands there without quotes.", reads[0].Path)
+			k.Fail("another-key", `CountOf was called with "alice", but its path %s does not contain that key. Use the Go `+
+				"parameter key, without quotes.", reads[0].Path)
 		}
 		k.NoError(err)
-		k.Equal(v, want["alice"], "this is how often alice was seen")
+		k.Equal(v, want["alice"], "Expected the number of times that alice was seen.")
 		v, _, err = countOf(t, counts, "nobody")
 		if errors.Is(err, ErrNotOne) {
-			k.Fail("must-visits-nothing", "For a key that was never seen, the path visits nothing, and SelectOne "+
-				"wants exactly one value. Key always visits one.")
+			k.Fail("must-visits-nothing", "For a key that was never seen, the path visits nothing, but SelectOne requires "+
+				"exactly one value. Key always visits exactly one value.")
 		}
 		k.NoError(err)
 		if v == nil {
-			k.Fail("nil-for-zero", "CountOf returns nil for a key that was never seen, and it should be 0. "+
-				"NilToVal visits a value in the place of nil.")
+			k.Fail("nil-for-zero", "CountOf returns nil instead of 0 for a key that was never seen. NilToVal replaces nil "+
+				"with a default value.")
 		}
 		if Equal(v, "0") {
-			k.Fail("zero-in-quotes", "CountOf returns the text \"0\" for a key that was never seen, and it should be the number: 0 "+
+			k.Fail("zero-in-quotes", `CountOf returns the string "0" for a key that was never seen. Return the number 0, `+
 				"without quotes.")
 		}
-		k.Equal(v, 0, "\"nobody\" was never seen")
+		k.Equal(v, 0, `Expected 0, because the key "nobody" was never seen.`)
 	})
 
 	t.Check("Neighbours", func(k *grade.C) {
@@ -70,10 +70,11 @@ func Grade(t *grade.T) {
 		total, err := Total(ctx, counts, tasks)
 		k.NoError(err)
 		if total == before {
-			k.Fail("always-the-same", "Total is %d before and after one more record. It has to be read from the counts.", total)
+			k.Fail("always-the-same", "Total returned %d both before and after another record was appended. Compute the total "+
+				"from the stored counts.", total)
 		}
-		k.Equal(total, before+2, "one record more raises two counts")
-		k.Equal(elsewhere(t, k), 16, "on a cluster of 16 tasks 8 records raise two counts each")
+		k.Equal(total, before+2, "Appending one more record must increase the total by 2.")
+		k.Equal(elsewhere(t, k), 16, "Expected two increments for each of 8 records, on a cluster with 16 tasks.")
 	})
 }
 
@@ -89,8 +90,8 @@ func elsewhere(t *grade.T, k *grade.C) int64 {
 	total, err := Total(t.Context(), c.PState("StreamModule", "$$counts"), more)
 	k.NoError(err)
 	if total != 2*int64(len(names)) {
-		k.Fail("always-4-tasks", "On a cluster of %d tasks Total is %d, and %d increments were made. How many tasks there are is in tasks, "+
-			"a parameter of Go.", more, total, 2*len(names))
+		k.Fail("always-4-tasks", "With %d tasks, Total returned %d, but there were %d increments. Use the parameter tasks "+
+			"for the number of tasks.", more, total, 2*len(names))
 	}
 	return total
 }
@@ -106,7 +107,7 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 	keys, err := Neighbours(t.Context(), counts, name)
 	reads := t.Reads("$$counts")[before:]
 	if errors.Is(err, ErrUnroutable) {
-		k.Fail("unroutable", "The client refuses the select, because nothing says on which task to look: %v", err)
+		k.Fail("unroutable", "The client rejected the select, because it cannot determine which task to read from: %v", err)
 	}
 	k.NoError(err)
 	beside, all, others, vals := L{}, L{}, L{}, L{}
@@ -128,25 +129,26 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 	_, entries := first(keys).([]any)
 	switch {
 	case Equal(keys, L{beside}):
-		k.Fail("keys-in-one-list", "Neighbours returns a list with one list in it. MapKeys visits each key by itself, and Select "+
-			"returns them in a list already.")
+		k.Fail("keys-in-one-list", "Neighbours returns a list nested inside another list. MapKeys visits each key "+
+			"separately, and Select already collects the keys into a list.")
 	case entries:
-		k.Fail("entries-not-keys", "Neighbours returns entries, keys with their counts, and the keys alone are "+
-			"asked for. All visits entries; another navigator visits keys.")
+		k.Fail("entries-not-keys", "Neighbours returns entries (keys with their counts) instead of only the keys. All "+
+			"visits a map's entries; use the navigator that visits its keys.")
 	case Equal(keys, vals):
-		k.Fail("counts-not-keys", "Neighbours returns the counts of the right keys: MapVals visits values. The keys are asked for.")
+		k.Fail("counts-not-keys", "Neighbours returns the counts instead of the keys, because MapVals visits a map's values.")
 	case Equal(keys, others):
-		k.Fail("without-itself", "The key itself is missing. It lives in its own partition, too.")
+		k.Fail("without-itself", "The result must include the given key, which is also stored in that partition.")
 	case len(keys) == 1 && len(beside) > 1 && (Equal(keys[0], name) || Equal(keys[0], want[name])):
-		k.Fail("only-the-key", "Neighbours selects only what is at the key itself, and %d keys live in its partition.", len(beside))
+		k.Fail("only-the-key", "Neighbours selects only the given key's own entry, but its partition contains %d "+
+			"keys.", len(beside))
 	case len(keys) == len(all) && len(reads) > 1:
-		k.Fail("all-partitions", "Neighbours returns the keys of all partitions. Only those are asked for that live beside the key: "+
-			"one select does, on its task.")
+		k.Fail("all-partitions", "Neighbours returns the keys from all partitions. Return only those in the given key's "+
+			"partition. One select on that task is enough.")
 	case len(reads) > 0 && reads[0].Task != grade.TaskOf(name, tasks):
-		k.Fail("another-partition", "Neighbours of %q looks on task %d, and the key lives on task %d. PKey is given the key, which is in "+
-			"key, a parameter of Go without quotes.", name, reads[0].Task, grade.TaskOf(name, tasks))
+		k.Fail("another-partition", "For %q, Neighbours reads from task %d, but that key is stored on task %d. Pass the Go "+
+			"parameter key to PKey, without quotes.", name, reads[0].Task, grade.TaskOf(name, tasks))
 	}
-	k.Equal(keys, beside, "these keys hash to the task of %s, in order", name)
+	k.Equal(keys, beside, "Expected the keys that hash to the same task as %s, in sorted order.", name)
 }
 
 func first(vs []any) any {
@@ -176,20 +178,21 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 	switch {
 	case int(total) == sum:
 	case len(reads) == 0:
-		k.Fail("total-unanswered", "Total reads no counts yet.")
+		k.Fail("total-unanswered", "Total does not read any counts yet.")
 	case len(asked) == 1 && len(reads) > 1:
-		k.Fail("one-task-again", "Total has selected %d times, and each time on task %d. PKey goes to the task that its key hashes to, so "+
-			"it has to be given another key each time: HashingKeys makes them.", len(reads), reads[0].Task)
+		k.Fail("one-task-again", "Total ran %d selects, all on task %d. PKey routes a select to the task that its key "+
+			"hashes to, so each select needs a different key. HashingKeys generates them.", len(reads), reads[0].Task)
 	case int(total) == inFirst && len(asked) == 1:
-		k.Fail("one-partition-total", "%d is what the first partition holds. There are %d partitions.", total, tasks)
+		k.Fail("one-partition-total", "Total returned %d, which is the total for the first partition only. There are %d "+
+			"partitions.", total, tasks)
 	case len(asked) < tasks:
-		k.Fail("not-every-task", "Total has read %d of the %d partitions, some of them several times. HashingKeys(\"probe-\", tasks) "+
-			"returns a key for each.", len(asked), tasks)
+		k.Fail("not-every-task", "Total read only %d of the %d partitions, some of them more than once. "+
+			`HashingKeys("probe-", tasks) returns one key for each partition.`, len(asked), tasks)
 	case int(total) == keys:
-		k.Fail("keys-not-increments", "%d is the number of keys. Add up their counts.", total)
+		k.Fail("keys-not-increments", "Total returned %d, which is the number of keys. Add up their counts instead.", total)
 	case total == 0:
-		k.Fail("long-is-int64", "Total has read the counts, and adds up nothing. A count is a Long, which is an int64 in Go: v.(int) is "+
-			"not true of it, and leaves a 0.")
+		k.Fail("long-is-int64", "Total reads the counts but returns 0. A count is a Long, which is an int64 in Go, so the "+
+			"type assertion v.(int) fails and yields 0.")
 	}
-	k.Equal(total, sum, "20 records raise two counts each")
+	k.Equal(total, sum, "Expected two increments for each of the 20 records.")
 }

@@ -25,22 +25,22 @@ var StreamModule = Module("StreamModule", func(setup *Setup, topologies *Topolog
 	)
 })
 
-// CountOf returns how often a key was seen, 0 when it never was.
+// CountOf returns how many times a key has been seen, or 0 if it has never been seen.
 func CountOf(ctx context.Context, counts *PState, key string) (any, error) {
 	return counts.SelectOne(ctx, Key(key))
 }
 
-// Neighbours returns the keys in the partition of a key, in order.
+// Neighbours returns all keys in the same partition as key, in sorted order.
 func Neighbours(ctx context.Context, counts *PState, key string) ([]any, error) {
 	return counts.Select(ctx, MapKeys)
 }
 
-// Total returns how many increments were made in all.
+// Total returns the total number of increments.
 func Total(ctx context.Context, counts *PState, tasks int) (int64, error) {
 	return 0, nil
 }
 
-// Main appends and asks: ramaworkshop run main.go
+// Main appends records and reads the counts: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -58,8 +58,8 @@ func Main(ctx context.Context) error {
 	n, err := CountOf(ctx, counts, "nobody")
 	fmt.Println("nobody was seen", n, "times", err)
 	keys, err := Neighbours(ctx, counts, "alice")
-	fmt.Println("beside alice:", keys, err)
+	fmt.Println("in alice's partition:", keys, err)
 	total, err := Total(ctx, counts, tasks)
-	fmt.Println("in all:", total, err)
+	fmt.Println("total:", total, err)
 	return nil
 }

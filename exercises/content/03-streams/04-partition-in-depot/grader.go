@@ -35,20 +35,20 @@ func Grade(t *grade.T) {
 		v, err := counts.SelectOne(ctx, Key(key))
 		t.NoError("the counts can be read", err)
 		t.Check("the count of "+key, func(k *grade.C) {
-			k.Equal(v, want[key], "this is how often %q was appended, as k1 or as k2", key)
+			k.Equal(v, want[key], "Expected the number of times that %q was appended as k1 or k2.", key)
 		})
 	}
-	t.Check("what each append gets back", func(k *grade.C) {
-		k.Equal(acks, wantAcks, "each append gets the count of its k1 as it is after it")
+	t.Check("each append returns the correct count", func(k *grade.C) {
+		k.Equal(acks, wantAcks, "Each append must return the count of its k1 after the increment.")
 	})
-	t.Check("records land on the task of their k1", func(k *grade.C) {
+	t.Check("records are appended on the task of their k1", func(k *grade.C) {
 		for _, r := range t.Records("*depot") {
 			k.Equal(r.Task, grade.TaskOf(grade.Field(r.Value, "k1"), tasks),
-				"this is the task of %v", grade.Field(r.Value, "k1"))
+				"Expected the task that %v hashes to.", grade.Field(r.Value, "k1"))
 		}
 	})
-	t.Check("one hop a record", func(k *grade.C) {
-		k.Equal(len(t.Hops()), appends, "%d records, and one hop each, to the task of k2", appends)
+	t.Check("one hop per record", func(k *grade.C) {
+		k.Equal(len(t.Hops()), appends, "Expected one hop, to the task of k2, for each of the %d records.", appends)
 	})
 }
 
@@ -65,39 +65,44 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 	switch {
 	case t.DiagnoseSign():
 	case err == nil && info.Partitions == 1:
-		t.DiagnoseAt("", rs[0].Event, "global-depot", "The depot has a single partition, on task 0, because it is declared Global: "+
-			"then its partitioner has nothing to choose. Take the option away.")
+		t.DiagnoseAt("", rs[0].Event, "global-depot", "The depot is declared Global, so it has a single partition, on task "+
+			"0, and its partitioner has no effect. Remove the Global option.")
 	case missing && strings.HasPrefix(by, "HashBy"):
-		t.DiagnoseAt("", rs[0].Event, "key-spelled-wrong", "Every record lands on task %d: %s hashes a key that the records do "+
-			"not have, so it hashes nil each time. The key of the field K1 is \"k1\": a small letter, and no sign.", rs[0].Task, by)
+		t.DiagnoseAt("", rs[0].Event, "key-spelled-wrong", "Every record is appended on task %d. %s uses a key that the "+
+			`records do not have, so it always hashes nil. The key of the field K1 is "k1", in lower case and without a * `+
+			"prefix.", rs[0].Task, by)
 	case byK2:
-		t.DiagnoseAt("", rs[0].Event, "depot-by-k2", "Records land on the task of their k2, and they are to land on that of "+
-			"their k1, which is counted first.")
+		t.DiagnoseAt("", rs[0].Event, "depot-by-k2", "Records are appended on the task of their k2. They must be appended "+
+			"on the task of their k1, which is counted first.")
 	case !byK1 && len(hops) == len(rs) && Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "other-hop-removed", "The depot's partitioner is still %s, and HashPartition(\"*k2\") is "+
-			"gone. It is the other one that is not needed any more, once records land on the task of their k1.", by)
+		t.DiagnoseAt(hops[0].At, hops[0].Event, "other-hop-removed", "The depot's partitioner is still %s, and you removed "+
+			`HashPartition("*k2"). It is the other partitioner that becomes unnecessary once records are appended on the `+
+			"task of their k1.", by)
 	case !byK1 && len(hops) <= len(rs):
 		at, event := misplaced(t, "k1")
-		t.DiagnoseAt(at, event, "record-lands-anywhere", "The first hop is gone, and the depot's partitioner is %s: "+
-			"records start on other tasks than that of their k1, and *k1 is counted there. Let the depot hash k1.", by)
+		t.DiagnoseAt(at, event, "record-lands-anywhere", "You removed the first hop, but the depot's partitioner is %s. "+
+			"Records therefore do not start on the task of their k1, and *k1 is counted on the wrong task. Partition the "+
+			"depot by the hash of k1.", by)
 	case !byK1:
 	case len(hops) == 0:
 		at, event := misplaced(t, "k2")
-		t.DiagnoseAt(at, event, "second-hop-missing", "No event hops any more, so *k2 is counted on the task of *k1. What belongs "+
-			"to *k2 lives on another task, whatever the depot does.")
+		t.DiagnoseAt(at, event, "second-hop-missing", "The topology no longer hops at all, so *k2 is counted on the task "+
+			"of *k1. The count for *k2 belongs on its own task, regardless of how the depot is partitioned.")
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")) && len(hops) == 2*len(rs):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records land on the task of k1 now, and then "+
-			"HashPartition(\"*k1\") goes to the task where they already are. It costs a message and a commit, and "+
-			"changes nothing: take it away.")
+		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so "+
+			`HashPartition("*k1") hops to the task that they are already on. That costs a message and a commit and has no `+
+			"benefit. Remove it.")
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
-		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records land on the task of k1 now, so HashPartition(\"*k1\") goes "+
-			"to the task where they already are. The other partitioner is the one that is needed: *k2 is counted on its own task.")
+		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records are now appended on the task of k1, so "+
+			`HashPartition("*k1") hops to the task that they are already on. Keep the other partitioner instead, so that *k2 `+
+			"is counted on its own task.")
 	case !Equal(hops[0].Key, grade.Field(rs[0].Value, "k2")):
 		at, event := misplaced(t, "k2")
-		t.DiagnoseAt(at, event, "hop-elsewhere", "Records land on the task of k1 now. But the partitioner before the second transform "+
-			"does not go to the task that *k2 hashes to, where a client looks for the count.")
+		t.DiagnoseAt(at, event, "hop-elsewhere", "Records are now appended on the task of k1, but the partitioner before "+
+			"the second transform does not hop to the task that *k2 hashes to, which is where clients read the count.")
 	case acks[0] == nil:
-		t.Diagnose("no-ack", "The counts are in their places. But appends get nothing back: AckReturn has to stay, on the task of *k1.")
+		t.Diagnose("no-ack", "The counts are on the correct tasks, but appends no longer return a count. Keep the "+
+			"AckReturn, on the task of *k1.")
 	}
 }
 

@@ -16,8 +16,8 @@ import (
 
 func Grade(t *grade.T) {
 	for _, m := range []market{
-		{t: t, tasks: 4}, {t: t, tasks: 8, what: ", when many come at once", rush: true},
-		{t: t, tasks: 4, what: ", when a machine stops", stops: 1}, {t: t, tasks: 8, what: ", when a machine stops", stops: 2},
+		{t: t, tasks: 4}, {t: t, tasks: 8, what: ", under concurrent load", rush: true},
+		{t: t, tasks: 4, what: ", after a crash", stops: 1}, {t: t, tasks: 8, what: ", after a crash", stops: 2},
 	} {
 		m.c = t.Cluster()
 		err := m.c.Launch(t.Context(), Invoices, Launch{Tasks: m.tasks, Threads: 2})
@@ -80,24 +80,24 @@ func (m *market) takes(o order) bool {
 	}
 	if err != nil && m.failed {
 		m.t.Pass(time.Second)
-		what += ", and a machine had stopped before that was done"
+		what += " and a machine crashed during processing"
 		m.most[o.customer]++
 		m.given[o.shop] = append(m.given[o.shop], nil) // its sender got an error
 		return m.counted(what)
 	}
 	m.explain(err)
-	m.t.NoError("orders are taken", err)
+	m.t.NoError("orders can be appended", err)
 	return m.numbered(what, o, acks) && m.counted(what)
 }
 
 // spread looks whether every task may take orders.
 func (m *market) spread() bool {
 	info, err := m.c.Depot("Invoices", "*orders").Info(m.t.Context())
-	m.t.NoError("orders are taken", err)
-	m.t.Check("the tasks share the work", func(k *grade.C) {
+	m.t.NoError("orders can be appended", err)
+	m.t.Check("the load is spread across the tasks", func(k *grade.C) {
 		if info.Partitions == 1 {
-			k.Fail("global-depot", "The numbers are right. But *orders is Global: the orders of all shops begin on task 0, and wait there "+
-				"for each other. Only those of one shop have to be on one task, which a key sees to.")
+			k.Fail("global-depot", "The invoice numbers are correct, but *orders is Global, so the orders of all shops queue "+
+				"up on task 0. Only orders for the same shop need to be on the same task, and a partitioning key ensures that.")
 		}
 	})
 	return info.Partitions > 1
@@ -124,39 +124,41 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 		right = whole && n > 0 && !contains(before, got)
 	}
 	if right {
-		m.t.Check("orders get their numbers"+m.what, func(*grade.C) {})
+		m.t.Check("orders get correct invoice numbers"+m.what, func(*grade.C) {})
 		return true
 	}
 	switch {
 	case got == nil && m.readNil() == "":
-		m.t.Diagnose("nothing-returned", "%s, the appender got nothing back. AckReturn sends a value to whoever appended the "+
-			"record.", what)
+		m.t.Diagnose("nothing-returned", "%s, the append did not return a value. Use AckReturn to send a value to the "+
+			"client that appended the record.", what)
 	case m.t.DiagnoseSign():
 	case got == nil:
-		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the appender got nil: the number was read before the order was counted, or on a task that "+
-			"has no count of the shop.", what)
+		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the append returned nil. The number was read either before "+
+			"it was incremented or on a task that does not store the shop's counter.", what)
 	case m.together():
 	case whole && m.written > 0 && int(n) > 2*all:
-		m.t.Diagnose("number-outside", "%s, the order got the number %v. It is order %d since the module was launched anew: the number goes "+
-			"on where another run ended, so it is kept in a variable of Go. That is lost with its process, and other machines do not have it. "+
-			"What a module remembers belongs into a PState.", what, got, all)
+		m.t.Diagnose("number-outside", "%s, the order got number %v, although it is only order %d since a fresh launch. "+
+			"The numbering continues from an earlier run, so the counter is stored in a Go variable. That variable is lost "+
+			"when the process exits and is not shared with other machines. Store a module's state in a PState.", what, got, all)
 	case contains(before, got):
-		m.t.Diagnose("counted-apart", "%s, the order got the number %v, which an earlier one of that shop has. Each task has a part of "+
-			"a PState, and counts for itself: the orders of a shop have to be counted on the same task each time.", what, got)
+		m.t.Diagnose("counted-apart", "%s, the order got number %v, the same as an earlier order from that shop. Each task "+
+			"has its own partition of a PState and counts separately, so a shop's orders must always be counted on the same "+
+			"task.", what, got)
 	case Equal(got, all):
-		m.t.Diagnose("one-counter", "%s, the order got the number %v: so many orders there are in all shops together. Each shop has "+
-			"numbers of its own.", what, got)
+		m.t.Diagnose("one-counter", "%s, the order got number %v, which is the total number of orders across all shops. "+
+			"Each shop needs its own sequence of numbers.", what, got)
 	case Equal(got, m.least[o.customer]):
-		m.t.Diagnose("customer-for-shop", "%s, the order got the number %v: so many orders %s has made, in any shop. The number is "+
-			"the shop's.", what, got, o.customer)
+		m.t.Diagnose("customer-for-shop", "%s, the order got number %v, which is the number of orders that %s has placed "+
+			"across all shops. Invoices must be numbered per shop.", what, got, o.customer)
 	}
-	m.t.Check("orders get their numbers"+m.what, func(k *grade.C) {
+	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
 		if m.failed { // there is no single right one then
-			k.True(false, "%s, the order got the number %v. It has to be a whole number from 1 on that no other order of the shop has.",
+			k.True(false, "%s, an order got number %v. An invoice number must be a positive integer that is unique within the "+
+				"shop.",
 				what, got)
 			return
 		}
-		k.Equal(got, want, "%s, this is the number of the invoice.", what)
+		k.Equal(got, want, "%s, the invoice number is incorrect.", what)
 	})
 	return false
 }
@@ -165,8 +167,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 func (m *market) together() bool {
 	for _, w := range m.t.Writes("$$orders")[m.written:] {
 		if len(w.Path) == 1 && Equal(w.Path[0], "north") {
-			m.t.DiagnoseAt(w.At, w.Event, "counted-together", "Shops are counted in $$orders, where customers are: a shop may be called as a "+
-				"customer is, here \"carol\", and then both have one count. Shops need a PState of their own.")
+			m.t.DiagnoseAt(w.At, w.Event, "counted-together", "Shops and customers are both counted in $$orders, so a shop "+
+				`and a customer with the same name (here, "carol") share one counter. Count shops in a separate PState.`)
 			return true
 		}
 	}
@@ -198,21 +200,22 @@ func (m *market) rushes() bool {
 	m.failed = true // they may get their numbers in any order
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())
-		m.t.NoError("orders are taken", err)
+		m.t.NoError("orders can be appended", err)
 		for _, topology := range slices.Sorted(maps.Keys(acks)) {
 			got := acks[topology]
 			if got != nil && contains(m.given[orders[i].shop], got) {
-				m.t.Diagnose("same-number-at-once", "24 orders came at the same time, and two of the shop %s got the number %v. Between "+
-					"counting and reading the number, another order was counted: both belong in one event, with no hop between.",
+				m.t.Diagnose("same-number-at-once", "Of 24 concurrent orders, two for the shop %s got the same number, %v. "+
+					"Another order incremented the counter between one order's increment and its read. Do both in the same event, "+
+					"with no hop between them.",
 					orders[i].shop, got)
 			}
 		}
-		if !m.numbered("After 24 orders at the same time", orders[i], acks) {
+		if !m.numbered("After 24 concurrent orders", orders[i], acks) {
 			return false
 		}
 	}
 	m.t.Slow(0)
-	return m.counted("After 24 orders at the same time")
+	return m.counted("After 24 concurrent orders")
 }
 
 // counted looks at the orders of all customers.
@@ -233,7 +236,7 @@ func (m *market) counted(what string) bool {
 			return false
 		}
 	}
-	m.t.Check("the orders of customers are counted"+m.what, func(*grade.C) {})
+	m.t.Check("each customer's orders are counted"+m.what, func(*grade.C) {})
 	return true
 }
 
@@ -250,19 +253,20 @@ func (m *market) miscounted(what, customer string, got any) {
 	switch {
 	case m.t.DiagnoseSign(), m.together():
 	case event != 0:
-		m.t.DiagnoseAt(at, event, "customer-elsewhere", "%s, the count of %s was written on task %d. Clients look for a customer on the "+
-			"task that the name hashes to, and a shop lives elsewhere. How does the event go on there?", what, customer, task)
+		m.t.DiagnoseAt(at, event, "customer-elsewhere", "%s, the count for %s was written on task %d. Clients read a "+
+			"customer's count from the task that the customer's name hashes to, which can differ from the shop's task. How "+
+			"can the topology move to that task?", what, customer, task)
 	case m.stops > 0 && int(n) < want:
-		m.t.Diagnose("order-lost", "%s, an order of %s is not counted: it was stopped half way, and nothing has gone on with it. A source "+
-			"without options tries a record again.", what, customer)
+		m.t.Diagnose("order-lost", "%s, an order from %s was not counted. Its processing was interrupted and never "+
+			"retried. With the default options, a source retries a failed record.", what, customer)
 	case n == 0:
-		m.t.Diagnose("not-counted", "%s, nothing has counted the orders of %s.", what, customer)
+		m.t.Diagnose("not-counted", "%s, no orders have been counted for %s.", what, customer)
 	case int(n) > m.most[customer]:
-		m.t.Diagnose("counted-twice", "%s, %s has more orders than were made. Does a line that counts run more often than once for each "+
-			"order?", what, customer)
+		m.t.Diagnose("counted-twice", "%s, the count for %s is higher than the number of orders placed. Check whether the "+
+			"increment runs more than once per order.", what, customer)
 	}
-	m.t.Check("the orders of customers are counted"+m.what, func(k *grade.C) {
-		k.Equal(got, want, "%s, this is how many orders %s has made.", what, customer)
+	m.t.Check("each customer's orders are counted"+m.what, func(k *grade.C) {
+		k.Equal(got, want, "%s, the number of orders for %s is incorrect.", what, customer)
 	})
 }
 
@@ -278,13 +282,14 @@ func contains(all L, v any) bool {
 // explain says what an error means here.
 func (m *market) explain(err error) {
 	for _, e := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has another name. Clients find it by the text in Module(...), and ask for " +
-			"\"Invoices\"."},
-		{"has no PState", "no-pstate", "The module has no PState $$orders. A topology declares it, under this name."},
-		{"has no depot", "no-depot", "The module has no depot *orders. setup.DeclareDepot declares it."},
+		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+			`Module, which must be "Invoices".`},
+		{"has no PState", "no-pstate", "The module has no PState named $$orders. Declare it in a topology with exactly " +
+			"that name."},
+		{"has no depot", "no-depot", "The module has no depot named *orders. Declare it with setup.DeclareDepot."},
 	} {
 		if err != nil && strings.Contains(err.Error(), e.part) {
-			m.t.Diagnose(e.code, "%s\nThe error: %v", e.text, err)
+			m.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}
 }

@@ -17,7 +17,7 @@ var Invoices = Module("Invoices", func(setup *Setup, topologies *Topologies) {
 	s.DeclarePState("$$numbers", MapSchema(String, Long))
 	s.DeclarePState("$$orders", MapSchema(String, Long))
 	s.Source("*orders", Keys("*shop", "*customer"),
-		// In one event, so that nobody else has the number.
+		// Increment and read in one event, so that no other order gets the same number.
 		LocalTransform("$$numbers", Key("*shop"), NilToVal(0), Term(ops.Inc)),
 		LocalSelect("$$numbers", Key("*shop")).Out("*number"),
 		AckReturn("*number"),
@@ -26,7 +26,7 @@ var Invoices = Module("Invoices", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main has three orders made: ramaworkshop run main.go
+// Main places three orders: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -38,7 +38,7 @@ func Main(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		fmt.Println(shop, "writes invoice", acks["core"])
+		fmt.Println(shop, "issues invoice", acks["core"])
 	}
 	n, err := c.PState("Invoices", "$$orders").SelectOne(ctx, Key("alice"))
 	fmt.Println("alice has ordered", n, "times")

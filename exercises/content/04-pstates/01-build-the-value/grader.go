@@ -31,32 +31,32 @@ func Grade(t *grade.T) {
 		t.NoError("Build returns no error", err)
 	}
 	recognise(t, got)
-	t.Check("the value, built from nothing", func(k *grade.C) {
-		k.Equal(got, alone, "this is the value after Build, on an empty PState")
+	t.Check("Build creates the value in an empty PState", func(k *grade.C) {
+		k.Equal(got, alone, "Build did not create the expected value in an empty PState.")
 	})
 
 	got, err = builtOn(t, before)
 	t.NoError("Build returns no error", err)
 	if grade.Field(got, other) == nil {
-		t.Diagnose("top-replaced", "Before Build the key %q was there, and now it is gone: a transform put a whole "+
-			"value at the top, in the place of everything that was there. Let a path go to the place of each list.", other)
+		t.Diagnose("top-replaced", "The existing key %q is missing after Build, because a transform replaced the entire "+
+			"top-level value. Navigate to the location of each list and write only the list.", other)
 	} else if grade.Field(grade.Field(got, "a0"), nested) == nil {
-		t.Diagnose("inner-map-replaced", "Before Build the map at \"a0\" had the key %q, and now it has not: TermVal "+
-			"put a new map in the place of the old one. Go one key further, to the place of each list.", nested)
+		t.Diagnose("inner-map-replaced", `The existing key %q in the map at "a0" is missing after Build, because TermVal `+
+			"replaced that whole map. Navigate one key deeper, to the location of each list.", nested)
 	}
-	t.Check("the value, beside what was there", func(k *grade.C) {
-		k.Equal(got, want, "what was there before Build, %v, has to stay", Value(before))
+	t.Check("Build preserves existing data", func(k *grade.C) {
+		k.Equal(got, want, "Build must preserve the data that the PState already contained: %v", Value(before))
 	})
 	if !Equal(got, want) {
 		return
 	}
-	t.Check("what is refused is returned", func(k *grade.C) {
+	t.Check("Build returns the error of a rejected write", func(k *grade.C) {
 		for _, refused := range places {
 			p := NewTestPState(without(refused))
 			defer p.Close()
 			if err := Build(p); err == nil {
-				k.Fail("error-dropped", "On a PState whose schema refuses the list at %q %q, Build returned no error: what "+
-					"Transform returns for it has to be returned by Build.", refused.outer, refused.inner)
+				k.Fail("error-dropped", "The grader used a schema that rejects the list at %q %q, but Build returned no error. "+
+					"Build must return the error from Transform.", refused.outer, refused.inner)
 			}
 		}
 	})
@@ -83,7 +83,7 @@ func without(refused place) Schema {
 func builtOn(t *grade.T, before any) (any, error) {
 	p := t.TestPState(Tree)
 	defer p.Close()
-	t.NoError("a PState of the schema can be written", p.Transform(TermVal(before)))
+	t.NoError("a PState with the schema Tree can be written", p.Transform(TermVal(before)))
 	if err := Build(p); err != nil {
 		return nil, err
 	}
@@ -100,11 +100,11 @@ func explainRefusal(t *grade.T, err error) {
 	}
 	switch {
 	case len(se.Path) == 1:
-		t.Diagnose("one-key-only", "The schema refuses what is written at %v: it wants a map there, and the lists "+
-			"are one level further down. A path to a list has two keys.", Value(se.Path))
+		t.Diagnose("one-key-only", "The schema rejected the write at %v, where it expects a map. The lists are one level "+
+			"deeper, so the path to a list needs two keys.", Value(se.Path))
 	case len(se.Path) == 2:
-		t.Diagnose("not-a-list", "The schema refuses what is written at %v: it wants a list there, and got %s. In "+
-			"Go, L{9, 3, 6} writes a list.", Value(se.Path), se.Got)
+		t.Diagnose("not-a-list", "The schema rejected the write at %v: it expected a list but got %s. In Go, write a list "+
+			"as L{9, 3, 6}.", Value(se.Path), se.Got)
 	}
 }
 
@@ -118,23 +118,24 @@ func recognise(t *grade.T, got any) {
 	there, outer, inner := strayList(got)
 	switch {
 	case there.list != nil:
-		t.Diagnose("list-elsewhere", "The list %v is at %q %q, and it belongs at %q %q. Key goes to the outer map's key first.",
+		t.Diagnose("list-elsewhere", "The list %v is at %q %q, but it belongs at %q %q. Key takes the key of the outer map "+
+			"first.",
 			Value(there.list), outer, inner, there.outer, there.inner)
 	case Equal(got, M{}):
-		t.Diagnose("nothing-written", "Build has written nothing. Begin with one list: a transform whose path goes "+
-			"to its place.")
+		t.Diagnose("nothing-written", "Build did not write anything. Start with one list, using a transform whose path "+
+			"navigates to that list's location.")
 	case Equal(lists["a1"], L{L{9, 3, 6}}):
-		t.Diagnose("list-in-list", "At \"a0\" \"a1\" there is a list whose only element is the list: it was written "+
-			"as one element. TermVal takes the list as it is to be.")
+		t.Diagnose("list-in-list", `The list at "a0" "a1" is nested inside another list, because it was written as a `+
+			"single element. Pass the list itself to TermVal.")
 	case lists["a1"] == nil && lists["b1"] != nil:
-		t.Diagnose("second-replaces-first", "The map at \"a0\" has \"b1\", and \"a1\" is missing. TermVal at "+
-			"\"a0\" replaces the whole map, so a second one takes away what the first has written.")
+		t.Diagnose("second-replaces-first", `The map at "a0" contains "b1" but not "a1". TermVal at "a0" replaces the `+
+			"whole map, so the second write overwrote the first.")
 	case lists["a1"] != nil && (lists["b1"] == nil || lists["c1"] == nil):
-		t.Diagnose("lists-missing", "A list is there, and others are missing: %sEach needs a transform of "+
-			"its own, along a path with Key: Must goes only to keys that are there already.", absentLists(a0, b0))
+		t.Diagnose("lists-missing", "Some lists are missing: %sEach list needs its own transform. Use Key in the path, "+
+			"because Must visits only keys that already exist.", absentLists(a0, b0))
 	case holdsSame(lists["a1"], L{9, 3, 6}) && !Equal(lists["a1"], L{9, 3, 6}):
-		t.Diagnose("other-order", "The list at \"a0\" \"a1\" has the right elements in another order. A list keeps "+
-			"the order in which it is written.")
+		t.Diagnose("other-order", `The list at "a0" "a1" has the correct elements in the wrong order. A list keeps its `+
+			"elements in the order in which you write them.")
 	default:
 		otherElements(t, lists)
 	}
@@ -182,13 +183,14 @@ func otherElements(t *grade.T, lists M) {
 			switch v.(type) {
 			case string:
 				if _, ok := p.list[i].(int); ok {
-					why = " What stands in quotes is a text, and no number."
+					why = " A value in quotes is a string, not a number."
 				}
 			case float64:
-				why = " A number with a point is a Double, and 8.0 and 8 are two values."
+				why = " A number with a decimal point is a Double, and 8.0 and 8 are different values."
 			}
 		}
-		t.Diagnose("other-elements", "The list at %q %q is %v, and it has to be %v.%s", p.outer, p.inner, Value(got), Value(p.list), why)
+		t.Diagnose("other-elements", "The list at %q %q is %v; expected "+
+			"%v.%s", p.outer, p.inner, Value(got), Value(p.list), why)
 		return
 	}
 }

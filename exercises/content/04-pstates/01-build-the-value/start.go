@@ -12,13 +12,13 @@ import (
 // Tree is a map from strings to maps from strings to lists.
 var Tree = MapSchema(String, MapSchema(String, ListSchema(Object)))
 
-// Build writes the three lists into a PState of that schema.
+// Build writes the three lists to a PState with the schema Tree.
 func Build(p *TestPState) error {
-	// Write each of the three lists where it belongs.
+	// Write each of the three lists to its location.
 	return nil
 }
 
-// Main builds and shows the value: ramaworkshop run main.go
+// Main builds and prints the value: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	p := NewTestPState(Tree)
 	defer p.Close()
@@ -31,7 +31,7 @@ func Main(ctx context.Context) error {
 	}
 	fmt.Println("before:", Value(before))
 	if err := Build(p); err != nil {
-		fmt.Println("Build returns an error:", err)
+		fmt.Println("Build failed:", err)
 	}
 	after, err := p.SelectOne(Stay)
 	if err != nil {

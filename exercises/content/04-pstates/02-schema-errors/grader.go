@@ -52,21 +52,21 @@ func Grade(t *grade.T) {
 				}
 				k.NoError(err)
 			}
-			k.Equal(got, f.want, "this is the profile after a transform along the path")
+			k.Equal(got, f.want, "The transform did not produce the expected profile.")
 		})
 	}
-	t.Check("what is wrong is refused", func(k *grade.C) { stillRefuses(k, user, first) })
-	t.Check("what a refusal leaves", func(k *grade.C) {
+	t.Check("invalid data is still rejected", func(k *grade.C) { stillRefuses(k, user, first) })
+	t.Check("the profile after a rejected transform", func(k *grade.C) {
 		k.Choose("AfterRefusal", AfterRefusal, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "AfterRefusal is not set yet. Think of the two writes of the transform, and choose."},
+				Why: "AfterRefusal is not set yet. Consider both writes in the transform, then choose an answer."},
 			{Name: "NameOnly", Text: NameOnly, Code: "half-written",
-				Why: "You say that the new name is stored. It stands before the age in the transform, and is right by itself; " +
-					"still, nothing of a transform that is refused is written. No reader ever sees half of one."},
+				Why: "You answered that the new name is stored. The name is valid and comes before the age, but a transform is " +
+					"atomic: if any part is rejected, nothing is written. Readers never see a partial transform."},
 			{Name: "AsBefore", Text: AsBefore},
 			{Name: "Gone", Text: Gone, Code: "profile-removed",
-				Why: "You say that the profile is removed. A refusal takes back what the transform would have written, and " +
-					"leaves what was there before."},
+				Why: "You answered that the profile is removed. When a transform is rejected, only its own writes are rolled " +
+					"back. The existing data is unchanged."},
 		})
 	})
 }
@@ -103,45 +103,45 @@ func explainField(f field, got any, err error) (code, why string) {
 		if code, why = f.refused(se); code == "" {
 			code = "refused"
 		}
-		return code, why + " The error: " + err.Error()
+		return code, why + " Error: " + err.Error()
 	case err != nil || Equal(got, f.want):
 		return "", ""
 	}
 	if Equal(got, f.before) {
-		return "another-user", "The profile of the user is as it was. Who the user is stands in user, a parameter of Go: no text in " +
-			"quotes."
+		return "another-user", "The user's profile did not change. Use the Go parameter user as the key, without quotes."
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(f.before), Compare) {
 		v := f.before[k]
 		if now := grade.Field(got, k.(string)); now != nil && !Equal(now, v) {
-			return "another-field", fmt.Sprintf("What is given to the function is stored at %q, in the place of what was there.", k)
+			return "another-field", fmt.Sprintf("The function wrote its argument to the field %q, overwriting that field's "+
+				"value.", k)
 		}
 		if !Equal(grade.Field(got, k.(string)), v) {
-			return "profile-replaced", "The profile held more, and it is gone: TermVal put a new map in the place of the " +
-				"whole profile. Let the path go to the field."
+			return "profile-replaced", "The profile's other fields were lost, because TermVal replaced the whole profile with " +
+				"a new map. Navigate to the field and write only its value."
 		}
 	}
 	if f.stored != nil {
 		code, why = f.stored(got)
 	}
 	if code == "" {
-		return "other-value", "Something else is stored than what the function was given."
+		return "other-value", "The stored value differs from the value that was passed to the function."
 	}
 	return code, why
 }
 
 func nameRefused(e *SchemaError) (code, why string) {
 	if e.Got == `the key "Name"` {
-		return "name-misspelled", "The schema has the key \"name\", and \"Name\" is another one. Readers look for " +
-			"\"name\"."
+		return "name-misspelled", `The function writes the key "Name", but the schema has "name", and keys are ` +
+			`case-sensitive. Readers look for "name".`
 	}
-	return "", "The schema refuses the name."
+	return "", "The schema rejected the name."
 }
 
 func nameStored(got any) (code, why string) {
 	if grade.Field(got, "Name") != nil {
-		return "two-spellings", "The name is stored at \"Name\", because the schema has that key now, too. Readers look " +
-			"for \"name\", and find nothing. The write has to change."
+		return "two-spellings", `The name is stored under "Name", which the schema now allows. Readers look for "name" and ` +
+			"will not find it. Fix the write instead of the schema."
 	}
 	return "", ""
 }
@@ -149,56 +149,56 @@ func nameStored(got any) (code, why string) {
 func ageRefused(e *SchemaError) (code, why string) {
 	switch e.Got[:8] {
 	case "a Double":
-		return "double-is-not-long", "A float64 is a Double, also when it has no fraction, and the schema wants a Long. " +
-			"Readers rely on a whole number."
+		return "double-is-not-long", "A float64 is a Double even if it has no fractional part, but the schema requires a " +
+			"Long. Readers expect an integer."
 	case "a String":
-		return "age-as-text", "The age is written as a text, and the schema wants a Long. Convert the float64 to a whole " +
-			"number of Go."
+		return "age-as-text", "The age is written as a string, but the schema requires a Long. Convert the float64 to a Go " +
+			"integer type."
 	}
-	return "", "The schema refuses the age."
+	return "", "The schema rejected the age."
 }
 
 func ageStored(got any) (code, why string) {
 	if _, ok := grade.Field(got, "age").(float64); ok {
-		return "age-as-double", "The age is stored as a Double, as the schema allows that now. Readers rely on a whole " +
-			"number, and to them 31.0 and 31 are two values: PredEq(31) finds only one of them. The schema was right."
+		return "age-as-double", "The age is stored as a Double, which the schema now allows. Readers expect an integer, " +
+			"and 31.0 and 31 are different values: PredEq(31) matches only one of them. The original schema was correct."
 	}
 	return "", ""
 }
 
 func scoreRefused(e *SchemaError) (code, why string) {
 	if e.Want == "Long" {
-		return "score-wants-long", "The schema wants a Long for the score, and the function writes a Double. What readers " +
-			"rely on, a number between 0 and 1, is one of the two."
+		return "score-wants-long", "The schema requires a Long for the score, but the function writes a Double. Readers " +
+			"expect a number between 0 and 1. Which of the two types can store that?"
 	}
-	return "", "The schema refuses the score."
+	return "", "The schema rejected the score."
 }
 
 func scoreStored(got any) (code, why string) {
 	if _, ok := grade.Field(got, "score").(int64); ok {
-		return "score-cut", "The score is stored as a whole number: there is no error any more, and no score either. " +
-			"The function was right; the schema has the wrong class."
+		return "score-cut", "The score is truncated to an integer, which avoids the error but loses the score. The " +
+			"original function was correct; the schema has the wrong class."
 	}
 	return "", ""
 }
 
 func tagsRefused(e *SchemaError) (code, why string) {
 	if e.Want == "ListSchema(String)" {
-		return "string-is-not-list", "One string is written, and the schema wants a list of strings. A []string is one, as it " +
-			"is."
+		return "string-is-not-list", "The function writes a single string, but the schema requires a list of strings. You " +
+			"can write a []string directly."
 	}
-	return "", "The schema refuses the tags."
+	return "", "The schema rejected the tags."
 }
 
 func tagsStored(got any) (code, why string) {
 	switch v := grade.Field(got, "tags").(type) {
 	case string:
-		return "tags-as-text", "The tags are stored as one string, because the schema allows that now. Readers rely on a " +
-			"list; every one of them would have to take the string apart. The schema was right."
+		return "tags-as-text", "The tags are stored as a single string, which the schema now allows. Readers expect a " +
+			"list, so each of them would have to split the string. The original schema was correct."
 	case []any:
 		if len(v) == 1 {
-			return "one-tag", "The list has one element, with all tags in it. The schema cannot know that; a list has an " +
-				"element for each tag."
+			return "one-tag", "The list has a single element that contains all the tags. The schema cannot detect this " +
+				"mistake. Store each tag as a separate element."
 		}
 	}
 	return "", ""
@@ -206,10 +206,10 @@ func tagsStored(got any) (code, why string) {
 
 func cityRefused(e *SchemaError) (code, why string) {
 	if e.Got == `the key "city"` {
-		return "no-such-key", "FixedKeys names every key that there may be, and \"city\" is not among them. Readers rely " +
-			"on one."
+		return "no-such-key", `FixedKeys lists every allowed key, and "city" is not listed. Readers expect a profile to ` +
+			"have a city."
 	}
-	return "", "The schema refuses the city."
+	return "", "The schema rejected the city."
 }
 
 // stillRefuses tries what the schema has to refuse; first is the mistake that is told already.
@@ -220,20 +220,21 @@ func stillRefuses(k *grade.C, user, first string) {
 		return p.Transform(ns...) == nil
 	}
 	if accepts(Key(user, "nmae"), TermVal("Ada")) {
-		k.Fail("any-key", "The schema lets a key \"nmae\" pass: profiles may have any key now, so nobody is told of a "+
-			"key that is spelled wrong. FixedKeys names those that there are.")
+		k.Fail("any-key", `The schema accepts the misspelled key "nmae". Profiles can now have any key, so typos would go `+
+			"unnoticed. Use FixedKeys to list the allowed keys.")
 	}
 	if first != "two-spellings" && accepts(Key(user, "Name"), TermVal("Ada")) {
-		k.Fail("spare-key", "The schema lets a key \"Name\" pass beside \"name\". Whoever writes it is told nothing, and no reader looks "+
-			"there.")
+		k.Fail("spare-key", `The schema accepts the key "Name" in addition to "name". A write to "Name" would succeed, but `+
+			"readers would never see the value.")
 	}
 	if accepts(Key(7, "name"), TermVal("Ada")) {
-		k.Fail("any-user", "The schema lets 7 pass as a user. Users are strings: the keys of the map were right.")
+		k.Fail("any-user", "The schema accepts the number 7 as a user. Users are strings, so the map's original key class "+
+			"was correct.")
 	}
 	for _, bad := range []L{{"name", 7}, {"age", "31"}, {"score", "high"}, {"tags", L{7}}, {"city", 7}} {
 		if accepts(Key(user, bad[0]), TermVal(bad[1])) {
-			k.Fail("refuses-nothing", "The schema lets the value %v pass at %q. With a class as wide as Object it is the "+
-				"readers who find out that something is wrong.", Value(bad[1]), bad[0])
+			k.Fail("refuses-nothing", "The schema accepts the invalid value %v for %q. With a class as general as Object, bad "+
+				"data is not detected until someone reads it.", Value(bad[1]), bad[0])
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Profiles is a map from users to what is known of them.
+// Profiles maps each user to their profile.
 var Profiles = MapSchema(String, FixedKeys{
 	"name":  String,
 	"age":   Long,
@@ -23,7 +23,7 @@ func SetName(user, name string) []Nav {
 	return Path(Key(user, "Name"), TermVal(name))
 }
 
-// SetAge stores an age. It comes out of JSON, where every number is a float64.
+// SetAge stores an age. The age was decoded from JSON, so it is a float64.
 func SetAge(user string, age float64) []Nav {
 	return Path(Key(user, "age"), TermVal(age))
 }
@@ -43,27 +43,27 @@ func SetCity(user, city string) []Nav {
 	return Path(Key(user, "city"), TermVal(city))
 }
 
-// What a profile may hold after a transform that sets a name, and an age that is refused.
+// What does a profile contain after a transform that sets a valid name and an invalid age?
 const (
 	NotAnswered = ""
-	NameOnly    = "the new name, and the age that it had before"
-	AsBefore    = "what it held before, the name as well"
+	NameOnly    = "the new name and the old age"
+	AsBefore    = "the same data as before, including the old name"
 	Gone        = "nothing, because the profile is removed"
 )
 
-// 2. Which one is it?
+// 2. Choose one of the constants above.
 var AfterRefusal = NotAnswered
 
-// Main tries the five, and the one of the question: ramaworkshop run main.go
+// Main runs the five writes, then the transform from question 2: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	p := NewTestPState(Profiles)
 	defer p.Close()
 	try := func(name string, path []Nav) {
 		if err := p.Transform(path...); err != nil {
-			fmt.Println(name, "is refused:", err)
+			fmt.Println(name, "was rejected:", err)
 			return
 		}
-		fmt.Println(name, "is written")
+		fmt.Println(name, "was written")
 	}
 	try("name ", SetName("ada", "Ada"))
 	try("age  ", SetAge("ada", 31))
@@ -74,7 +74,7 @@ func Main(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	fmt.Println("The PState holds", Value(v))
+	fmt.Println("The PState contains", Value(v))
 
 	try("name and age", Path(Key("ada"), MultiPath(
 		Path(Key("name"), TermVal("Countess")),

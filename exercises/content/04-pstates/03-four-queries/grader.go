@@ -47,13 +47,13 @@ func Grade(t *grade.T) {
 		for i, a := range []answer{one, two} {
 			name := q.name
 			if i == 1 {
-				name += ", of another value"
+				name += ", on a second value"
 			}
 			t.Check(name, func(k *grade.C) {
 				if !a.right() && (a.err != nil || code != first) {
 					k.Fail(code, "%s", why)
 				}
-				k.Equal(a.got, a.want, "this is what the path has to select from %v", Value(a.tree))
+				k.Equal(a.got, a.want, "The path did not select the expected values from %v.", Value(a.tree))
 			})
 		}
 	}
@@ -91,21 +91,22 @@ func explainQuery(q query, shown, other answer) (code, why string) {
 		return "", ""
 	}
 	if s := fmt.Sprint(q.path); s == "[Stay]" || s == "[]" {
-		return "unanswered", "The path is still Path(Stay), which visits the whole value and nothing in it."
+		return "unanswered", "The path is still Path(Stay), which visits the whole value without navigating into it."
 	}
 	code, why = q.known(q, a)
 	switch {
 	case code != "":
 	case shown.right():
-		return "only-the-shown", "The path is right for the value that is shown, and wrong for another one of the " +
-			"same schema. It may name keys or places that only the first value has."
+		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
+			"Check whether it hard-codes keys or indexes that only the example has."
 	case uses(q, "Key(\""):
-		return "names-keys", "The path names a key, and goes nowhere else. Asked for is " + q.asked + ", in whatever maps they are: " +
-			"MapVals goes to all values."
+		return "names-keys", "The path hard-codes a key, so it visits only that key. It must " +
+			"select " + q.asked + ", whatever the " +
+			"maps' keys are. MapVals visits all values of a map."
 	case a.err != nil:
-		return "select-fails", "The select ends with an error: " + a.err.Error()
+		return "select-fails", "The select failed: " + a.err.Error()
 	default:
-		return "other-answer", "That is something else. Asked for is " + q.asked + "."
+		return "other-answer", "The result is incorrect. Expected " + q.asked + "."
 	}
 	return code, why
 }
@@ -194,23 +195,23 @@ func (a answer) is(path ...Nav) bool {
 func leavesMistake(q query, a answer) (code, why string) {
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "All, All"):
-		return "all-of-entries", "All of a map visits entries, pairs of a key and a value, and the next All visits " +
-			"both of them; so a string arrives where you want a list. MapVals visits the values only. The error: " +
+		return "all-of-entries", "On a map, All visits [key value] pairs, and the next All visits both the key and the " +
+			"value. The path therefore reaches a string where it needs a list. Use MapVals to visit only the values. Error: " +
 			a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "MapVals navigates") && strings.Contains(a.err.Error(), "is a List"):
-		return "lists-have-no-keys", "The path arrives at the lists, and MapVals goes to the values of a map. The elements of a list " +
-			"are visited by All. The error: " + a.err.Error()
+		return "lists-have-no-keys", "The path applies MapVals to a list, but MapVals works only on maps. Use All to visit " +
+			"the elements of a list. Error: " + a.err.Error()
 	case a.is(MapVals, MapVals, First), a.is(MapVals, MapVals, Last):
-		return "one-of-each", "The path selects one element of each list. All visits every one."
+		return "one-of-each", "The path selects only one element of each list. Use All to visit every element."
 	case a.is(MapVals, All, All):
-		return "keys-among-them", "The path selects keys and lists in turn: All of a map visits entries, and the next All both parts of " +
-			"each. MapVals visits the values only."
+		return "keys-among-them", "The path selects both keys and lists. On a map, All visits [key value] pairs, and the " +
+			"next All visits both parts of each pair. Use MapVals to visit only the values."
 	case a.is(MapVals, MapVals) && uses(q, "Subselect"):
-		return "one-list-each", "The elements come in a list for each list. Subselect visits one list of what its " +
-			"path selects; without it, each element is visited by itself."
+		return "one-list-each", "The elements are still grouped by list, because Subselect collects the results of its " +
+			"path into one list. Remove it to visit each element separately."
 	case a.is(MapVals, MapVals):
-		return "lists-not-leaves", "The path stops at the lists: each of them is selected as one value. Their elements " +
-			"are one step further."
+		return "lists-not-leaves", "The path stops at the lists, so it selects each list as a single value. Add one more " +
+			"navigator to reach their elements."
 	}
 	return "", ""
 }
@@ -222,29 +223,30 @@ func evenMistake(q query, a answer) (code, why string) {
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "ops.IsEven takes"):
 		if filters := strings.Split(fmt.Sprint(q.path), "Pred("); len(filters) > 2 {
-			return "filter-too-late", "ops.IsEven gets a string, and cannot say whether it is even: that is an error, " +
-				"not false. There is another filter, but behind it. Navigators work from left to right. The error: " +
+			return "filter-too-late", "ops.IsEven received a string, which causes an error rather than a false result. Your " +
+				"other filter comes after it, but navigators run from left to right. Error: " +
 				a.err.Error()
 		}
-		return "strings-are-not-even", "ops.IsEven gets a string, and cannot say whether it is even: that is an " +
-			"error, not false, and it ends the select. Let only numbers arrive there. The error: " + a.err.Error()
+		return "strings-are-not-even", "ops.IsEven received a string, which causes an error rather than a false result, so " +
+			"the whole select fails. Filter out everything except numbers first. Error: " + a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "holds int64"),
 		a.err == nil && len(a.got) == 0 && len(a.want) > 0 && uses(q, "Pred("):
-		return "long-is-int64", "No number passes the filter. A whole number of the engine, a Long, is an int64 in Go: v.(int) is " +
-			"never true of it, nor is v.(float64). isNumber asks for int64."
+		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so the type assertions v.(int) and " +
+			"v.(float64) always fail. isNumber checks for int64."
 	case a.err == nil && Equal(a.got, evenOrNegative(a.tree)):
-		return "negative-odd", "There are odd numbers among them, the negative ones: in Go, -3 % 2 is -1, and not 1. ops.IsEven knows."
+		return "negative-odd", "The result includes negative odd numbers. In Go, -3 % 2 is -1, not 1. ops.IsEven handles " +
+			"negative numbers correctly."
 	case a.is(append(numbers, View(ops.IsEven))...):
-		return "answers-not-numbers", "The path selects true and false. View goes on with what a function returns; " +
-			"Pred lets a place pass when it returns true, and stays with it."
+		return "answers-not-numbers", "The path selects true and false instead of numbers. View navigates to a function's " +
+			"result, whereas Pred keeps the current value if the function returns true."
 	case a.is(append(lists, Selected(All, even[0], even[1]))...):
-		return "lists-with-even", "The path selects the lists that have an even number in them. Selected looks ahead and " +
-			"comes back: go to the numbers themselves."
+		return "lists-with-even", "The path selects the lists that contain an even number, because Selected tests a nested " +
+			"path without leaving the list. Navigate to the numbers themselves."
 	case a.is(append(lists, Subselect(All, even[0], even[1]))...):
-		return "even-in-lists", "The numbers come in a list for each list. Subselect visits one list of what its path " +
-			"selects; without it, each number is visited by itself."
+		return "even-in-lists", "The numbers are still grouped by list, because Subselect collects the results of its path " +
+			"into one list. Remove it to visit each number separately."
 	case a.is(numbers...):
-		return "odd-ones-too", "The path selects all numbers. Let only the even ones pass."
+		return "odd-ones-too", "The path selects all numbers. Add a filter that keeps only the even ones."
 	}
 	return "", ""
 }
@@ -256,18 +258,20 @@ func innerKeysMistake(q query, a answer) (code, why string) {
 	}
 	switch {
 	case strings.Contains(text, "MapKeys navigates") && strings.Contains(text, "here is a List"):
-		return "one-level-deep", "MapKeys arrives at lists, which have no keys: the path went one map too far. After " +
-			"the first MapVals you stand at the inner maps. The error: " + text
+		return "one-level-deep", "The path goes one level too deep and applies MapKeys to lists, which have no keys. The " +
+			"first MapVals already reaches the inner maps. Error: " + text
 	case strings.Contains(text, "here is a String"):
-		return "through-the-keys", "MapKeys goes to the keys, and there is nothing below a key, as it is a string. To " +
-			"get to what is inside a map, go through its values. The error: " + text
+		return "through-the-keys", "MapKeys navigates to the keys, which are strings, so the path cannot go any deeper. To " +
+			"reach the data nested in a map, navigate to its values. Error: " + text
 	case a.is(MapKeys):
-		return "outer-keys", "These are the keys of the outer map. Go to its values first: they are the inner maps."
+		return "outer-keys", "The path selects the keys of the outer map. Navigate to its values first; those are the " +
+			"inner maps."
 	case a.is(MapVals, All):
-		return "entries-not-keys", "Each of these is an entry, a pair of a key and a list. All of a map visits entries; " +
-			"MapKeys visits the keys."
+		return "entries-not-keys", "The path selects [key list] pairs, because All visits the entries of a map. Use " +
+			"MapKeys to visit the keys."
 	case a.is(MapVals, Subselect(MapKeys)), a.is(MapVals, View(ops.MapKeys)):
-		return "keys-in-lists", "The keys come in a list for each map, as one value. MapKeys visits each key by itself."
+		return "keys-in-lists", "The path selects one list of keys per map. Use the navigator MapKeys directly to visit " +
+			"each key separately."
 	}
 	return "", ""
 }
@@ -276,28 +280,28 @@ func longListsMistake(q query, a answer) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "out of range"):
-		return "nth-has-to-be-there", "Nth wants the element to be there, so at a shorter list it is an error. Must goes " +
-			"to an element only if it is there; or ask for the size. The error: " + a.err.Error()
+		return "nth-has-to-be-there", "Nth fails if the index does not exist, so it fails on shorter lists. Use Must, " +
+			"which visits an element only if it exists, or test the list's size. Error: " + a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "takes two numbers"):
-		return "list-is-no-number", "A list is compared with a number, and that says nothing about its size. " +
-			"View(ops.Count) goes on from a list to its size. The error: " + a.err.Error()
+		return "list-is-no-number", "The path compares the list itself with a number, instead of comparing its size. " +
+			"View(ops.Count) navigates from a list to its size. Error: " + a.err.Error()
 	case a.is(append(lists, View(ops.Count), PredGt(2))...):
-		return "sizes-not-lists", "The path selects sizes: after View(ops.Count) you stand at a number, and the list is " +
-			"left behind. Ask about the size inside of Selected, and you stay at the list."
+		return "sizes-not-lists", "The path selects sizes instead of lists, because View(ops.Count) navigates away from " +
+			"the list. Test the size inside Selected, so that the path stays at the list."
 	case a.is(append(lists, Selected(View(ops.Count), PredGe(2)))...):
-		return "two-is-not-more", "Lists with exactly two elements are among them, and more than two are asked for. " +
-			"PredGe(2) lets 2 pass; PredGt(2) does not."
+		return "two-is-not-more", "The result includes lists with exactly two elements, but they must have more than two. " +
+			"PredGe(2) accepts 2, and PredGt(2) does not."
 	case a.is(append(lists, Selected(View(ops.Count), PredEq(3)))...):
-		return "exactly-three", "Only lists with exactly three elements are selected, and a longer one has more than two, too."
+		return "exactly-three", "The path selects only lists with exactly three elements. It must select longer lists too."
 	case a.is(lists...) && uses(q, "Key("):
-		return "key-always-visits", "All lists are selected. Key(2) visits something in each, nil where there is no such " +
-			"element, and Selected asks only whether anything is visited. Must visits only what is there."
+		return "key-always-visits", "The path selects every list. Selected checks only whether its path visits anything, " +
+			"and Key(2) visits nil even if the element is missing. Must visits only elements that exist."
 	case a.is(lists...) && uses(q, "Pred(ops.Count)"):
-		return "every-size-is-true", "All lists are selected. Pred lets a place pass when its function returns anything " +
-			"but false and nil, and a size is neither, not even 0."
+		return "every-size-is-true", "The path selects every list. Pred keeps a value unless its function returns false or " +
+			"nil, so every size counts as true, even 0."
 	case a.is(MapVals, Selected(View(ops.Count), PredGt(2))):
-		return "maps-not-lists", "This asks for the inner maps with more than two keys: the path has gone down one map, " +
-			"and the lists are in the second."
+		return "maps-not-lists", "The path selects the inner maps that have more than two keys. It goes down only one " +
+			"level, but the lists are two levels down."
 	}
 	return "", ""
 }

@@ -33,13 +33,13 @@ func LongLists() []Nav {
 	return Path(MapVals, MapVals, Selected(View(ops.Count), PredGt(2)))
 }
 
-// isNumber reports whether a value is a whole number: numbers of the engine are int64 in Go.
+// isNumber reports whether a value is an integer. The engine passes a Long to Go as an int64.
 func isNumber(v any) bool {
 	_, ok := v.(int64)
 	return ok
 }
 
-// Main shows what the paths select: ramaworkshop run main.go
+// Main prints what each path selects: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	p := NewTestPState(Tree)
 	defer p.Close()
@@ -53,7 +53,7 @@ func Main(ctx context.Context) error {
 	show := func(name string, path []Nav) {
 		vs, err := p.Select(path...)
 		if err != nil {
-			fmt.Println(name, "an error:", err)
+			fmt.Println(name, "error:", err)
 			return
 		}
 		fmt.Println(name, Value(vs))

@@ -22,10 +22,10 @@ type edit struct {
 
 func Grade(t *grade.T) {
 	edits := []edit{
-		{"remove 3", "every 3 removed, and nothing else", RemoveThrees(), withoutThrees, threesMistake},
-		{"append z", "\"z\" behind what is in the list at \"b0\" \"c1\"", AppendZ(), withZ, zMistake},
-		{"append !", "\"!\" behind what is in each list", AppendBang(), withBangs, bangMistake},
-		{"remove b1", "\"b1\" removed from every inner map", RemoveB1(), withoutB1, b1Mistake},
+		{"remove 3", "every 3 to be removed and nothing else to change", RemoveThrees(), withoutThrees, threesMistake},
+		{"append z", `"z" to be appended to the list at "b0" "c1"`, AppendZ(), withZ, zMistake},
+		{"append !", `"!" to be appended to every list`, AppendBang(), withBangs, bangMistake},
+		{"remove b1", `"b1" to be removed from every inner map`, RemoveB1(), withoutB1, b1Mistake},
 	}
 	shown := M{"a0": M{"a1": L{9, 3, 6}, "b1": L{0, 8}}, "b0": M{"c1": L{"x", "y"}}}
 	first := ""
@@ -44,13 +44,13 @@ func Grade(t *grade.T) {
 		for i, a := range []edited{one, two} {
 			name := e.name
 			if i == 1 {
-				name += ", in another value"
+				name += ", on a second value"
 			}
 			t.Check(name, func(k *grade.C) {
 				if !a.right() && (a.err != nil || code != first) {
 					k.Fail(code, "%s", why)
 				}
-				k.Equal(a.got, a.want, "this is what the edit has to make of %v", Value(a.tree))
+				k.Equal(a.got, a.want, "The edit did not produce the expected result for %v.", Value(a.tree))
 			})
 		}
 	}
@@ -105,23 +105,24 @@ func explainEdit(e edit, shown, other edited) (code, why string) {
 		return "", ""
 	}
 	if a.path == "[Stay]" || a.path == "[]" {
-		return "unanswered", "The path is still Path(Stay): it goes nowhere, and does not say what to write."
+		return "unanswered", "The path is still Path(Stay). It needs navigators that lead to the values to change, and a " +
+			"terminal that says what to write."
 	}
 	code, why = e.known(a)
 	switch {
 	case code != "":
 	case a.says("without a terminal"):
-		return "no-terminal", "The path says where, and not what becomes of the places there, so " +
-			"the transform is refused. Something has to stand at its end: TermVal, Term or None."
+		return "no-terminal", "The transform was rejected, because the path does not say what to do with the values that " +
+			"it visits. End it with a terminal: TermVal, Term or None."
 	case a.err != nil:
-		return "transform-fails", "The transform ends with an error, and nothing is changed: " + a.err.Error()
+		return "transform-fails", "The transform failed, so nothing was changed: " + a.err.Error()
 	case shown.right():
-		return "only-the-shown", "The path is right for the value that is shown, and wrong for another one of the " +
-			"same schema. It may name a place where the other value has something else."
+		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
+			"Check whether it hard-codes a key or index that is correct only for the example."
 	case Equal(a.got, a.tree):
-		return "nothing-changed", "The value is as it was: the path visits no place, so there is nothing to change."
+		return "nothing-changed", "The value is unchanged, because the path does not visit anything."
 	default:
-		return "other-result", "That is something else. Asked for is " + e.asked + "."
+		return "other-result", "The result is incorrect. Expected " + e.asked + "."
 	}
 	return code, why
 }
@@ -200,22 +201,22 @@ func threesMistake(a edited) (code, why string) {
 	threes := Path(MapVals, MapVals, All, PredEq(3))
 	switch {
 	case strings.Contains(a.path, `PredEq("3")`):
-		return "three-in-quotes", "The path looks for the text \"3\". The 3 that is to go is a number, and stands without quotes."
+		return "three-in-quotes", `The path matches the string "3". To match the number 3, remove the quotes.`
 	case Equal(a.got, a.tree) && strings.Contains(a.path, "Pred("):
-		return "three-is-int64", "No 3 passes the filter. A whole number of the engine is an int64 in Go, and Go's == compares the type, " +
-			"too: v == 3 asks for an int. PredEq(3) compares as the engine does."
+		return "three-is-int64", "No 3 passes the filter. A Long is an int64 in Go, and == on an interface value also " +
+			"compares types, so v == 3 matches only an int. Use PredEq(3), which compares values as the engine does."
 	case a.made(append(threes, TermVal(nil))...):
-		return "nil-for-three", "Each 3 has become nil, and nil is a value: the lists are as long as before. None " +
-			"takes an element away."
+		return "nil-for-three", "Each 3 was replaced with nil, so the lists still have the same length. Use None to remove " +
+			"an element."
 	case a.made(MapVals, MapVals, Selected(All, PredEq(3)), None):
-		return "lists-removed", "Lists with a 3 in them are removed as a whole, with their keys. Selected looks at " +
-			"the elements and comes back to the list, and None removes the place where the path stands: go to the " +
-			"elements."
+		return "lists-removed", "Every list that contains a 3 was removed entirely, along with its key. Selected tests the " +
+			"elements but stays at the list, and None removes the current value. Navigate to the elements instead."
 	case a.made(MapVals, MapVals, First, None), a.made(MapVals, MapVals, Last, None):
-		return "by-place", "An element is removed from each list because of where it stands, whatever it is. Let " +
-			"the path visit all elements, and let only a 3 pass."
+		return "by-place", "The path removes an element from each list by position, regardless of its value. Visit all " +
+			"elements, and use a filter to match only the 3s."
 	case a.made(MapVals, MapVals, All, None):
-		return "all-removed", "The lists are empty: every element was visited, and removed. Let only a 3 pass."
+		return "all-removed", "The lists are empty, because the path visits and removes every element. Add a filter that " +
+			"matches only the 3s."
 	}
 	return "", ""
 }
@@ -224,35 +225,35 @@ func zMistake(a edited) (code, why string) {
 	list := Key("b0", "c1")
 	switch {
 	case a.says("out of range"), a.made(list, Key(2), TermVal("z")):
-		return "counted-elements", "The path goes to a place by its number, and that is behind the last element only where the list has " +
-			"as many as the one that is shown. AfterElem is behind the last, however many there are."
+		return "counted-elements", "The path uses a fixed index, which works only for a list of the same length as the " +
+			"example. AfterElem visits the position after the last element of a list of any length."
 	case a.made(list, Last, TermVal("z")):
-		return "z-for-last", "\"z\" stands in the place of the last element: Last visits an element that is there. AfterElem visits the " +
-			"place behind it."
+		return "z-for-last", `"z" replaced the last element, because Last visits an existing element. AfterElem visits the ` +
+			"position after it."
 	case a.made(MapVals, Key("c1"), AfterElem, TermVal("z")):
-		return "every-c1", "\"z\" is appended at \"c1\" of every inner map, and those without a \"c1\" have one now. Asked for is the list at " +
-			"\"b0\" \"c1\" alone."
+		return "every-c1", `"z" was appended at "c1" in every inner map, which also created "c1" in maps that did not have ` +
+			`it. Append only to the list at "b0" "c1".`
 	case a.says("but got a String: \"z\""):
-		return "string-for-list", "The path stands at the list, and TermVal puts \"z\" in its place; the schema " +
-			"refuses that. Go on to the place behind the last element. The error: " + a.err.Error()
+		return "string-for-list", `The path stops at the list, so TermVal tries to replace the list with "z", which the ` +
+			"schema rejects. Navigate to the position after the last element. Error: " + a.err.Error()
 	case a.says("but got a List: [\"z\"]"):
-		return "top-level-c1", "The path goes to a key \"c1\" of the outer map. There is none, so a list is made " +
-			"there, and the schema wants a map. The list is in the map at \"b0\". The error: " + a.err.Error()
+		return "top-level-c1", `The path uses "c1" as a key of the outer map. That key does not exist, so the transform ` +
+			`creates a list where the schema requires a map. The list that you want is in the map at "b0". ` +
+			"Error: " + a.err.Error()
 	case a.says("AfterElem navigates"):
-		return "inside-the-elements", "AfterElem was given an element, and it stands behind the elements of a list. " +
-			"Go to the list, and no further. The error: " + a.err.Error()
+		return "inside-the-elements", "AfterElem was applied to an element, but it requires a list. Navigate only as far " +
+			"as the list before you use it. Error: " + a.err.Error()
 	case a.says("NoneElem navigates"):
-		return "list-is-no-set", "NoneElem adds to sets, and here is a list. A list has an order, so there are two " +
-			"ends: AfterElem is behind the last element. The error: " + a.err.Error()
+		return "list-is-no-set", "NoneElem adds an element to a set, but this value is a list. A list is ordered, so you " +
+			"add to one of its two ends. Use AfterElem to add after the last element. Error: " + a.err.Error()
 	case a.made(list, TermVal(L{"z"})):
-		return "list-replaced", "The list has only \"z\" in it: TermVal puts a new list in the place of the old " +
-			"one. Go on to the place behind its last element."
+		return "list-replaced", `The list now contains only "z", because TermVal replaced the whole list. Navigate to the ` +
+			"position after its last element."
 	case a.made(list, AfterElem, TermVal(L{"z"})):
-		return "list-as-element", "A list with \"z\" in it was appended, as one element. TermVal takes the element " +
-			"itself."
+		return "list-as-element", `The path appended a nested list that contains "z". Pass the element itself to TermVal.`
 	case a.made(list, BeforeElem, TermVal("z")):
-		return "at-the-front", "\"z\" stands in front of the others. BeforeElem is the place before the first " +
-			"element, AfterElem the one behind the last."
+		return "at-the-front", `"z" was prepended instead of appended. BeforeElem visits the position before the first ` +
+			"element, and AfterElem the position after the last."
 	}
 	return "", ""
 }
@@ -261,28 +262,29 @@ func bangMistake(a edited) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
 	case a.says("out of range"):
-		return "counted-in-each", "The path goes to the same number in each list, and the lists differ in length. AfterElem is behind the " +
-			"last element, however many there are. The error: " + a.err.Error()
+		return "counted-in-each", "The path uses the same index in every list, but the lists have different lengths. " +
+			"AfterElem visits the position after the last element of a list of any length. Error: " + a.err.Error()
 	case a.made(append(lists, BeforeElem, TermVal("!"))...):
-		return "bang-in-front", "\"!\" stands in front of the others. BeforeElem is the place before the first element, AfterElem the " +
-			"one behind the last."
+		return "bang-in-front", `"!" was prepended instead of appended. BeforeElem visits the position before the first ` +
+			"element, and AfterElem the position after the last."
 	case a.made(append(lists, AfterElem, TermVal(L{"!"}))...):
-		return "bang-in-a-list", "A list with \"!\" in it was appended to each, as one element. TermVal takes the element itself."
+		return "bang-in-a-list", `The path appended a nested list that contains "!" to each list. Pass the element itself ` +
+			"to TermVal."
 	case a.says("AfterElem navigates") && a.says("is a Map"):
-		return "maps-not-lists", "AfterElem was given a map: after one MapVals you stand at the inner maps. The " +
-			"lists are one step further. The error: " + a.err.Error()
+		return "maps-not-lists", "AfterElem was applied to a map. One MapVals reaches the inner maps, and the lists are " +
+			"one level deeper. Error: " + a.err.Error()
 	case a.says("AfterElem navigates"):
-		return "elements-not-lists", "AfterElem was given an element of a list, and it stands behind the elements of " +
-			"a list. All is one step too many. The error: " + a.err.Error()
+		return "elements-not-lists", "AfterElem was applied to an element, but it requires a list. All takes the path one " +
+			"level too deep. Error: " + a.err.Error()
 	case a.made(append(lists, Last, TermVal("!"))...):
-		return "last-replaced", "\"!\" stands in the place of the last element: Last visits an element that is " +
-			"there. AfterElem visits the place behind it, where nothing is yet."
+		return "last-replaced", `"!" replaced the last element, because Last visits an existing element. AfterElem visits ` +
+			"the empty position after it."
 	case a.made(append(lists, TermVal(L{"!"}))...):
-		return "lists-replaced", "Each list has only \"!\" in it: TermVal puts a new list in the place of the old " +
-			"one. Go on to the place behind the last element."
+		return "lists-replaced", `Each list now contains only "!", because TermVal replaced the whole list. Navigate to ` +
+			"the position after the last element."
 	case a.made(append(lists, All, TermVal("!"))...):
-		return "elements-replaced", "Every element has become \"!\". All visits elements that are there, and " +
-			"TermVal replaces what is visited."
+		return "elements-replaced", `Every element was replaced with "!". All visits the existing elements, and TermVal ` +
+			"replaces each visited value."
 	}
 	return "", ""
 }
@@ -290,30 +292,29 @@ func bangMistake(a edited) (code, why string) {
 func b1Mistake(a edited) (code, why string) {
 	switch {
 	case a.made(MapVals, MapVals, Key("b1"), None) && strings.Contains(a.path, "MapVals MapVals"):
-		return "below-the-lists", "The path looks for \"b1\" below the lists: it has gone down one map too far. After the first MapVals " +
-			"you stand at the inner maps, which have that key."
+		return "below-the-lists", `The path goes one level too deep and looks for "b1" inside the lists. The first MapVals ` +
+			"already reaches the inner maps, which contain that key."
 	case a.says("None is no value"):
-		return "none-is-no-value", "None is no value to write: it is a terminal itself, and stands at the end of the path without " +
-			"TermVal."
+		return "none-is-no-value", "None is a terminal, not a value that you can write. Put it at the end of the path, " +
+			"without TermVal."
 	case a.made(MapVals, Key("b1"), TermVal(nil)):
-		return "nil-at-b1", "The key \"b1\" is there, and its value is nil; even in maps that had no such key. nil is " +
-			"a value like others. None takes the key away."
+		return "nil-at-b1", `The key "b1" was set to nil, even in maps that did not have it. nil is an ordinary value. Use ` +
+			"None to remove the key."
 	case a.made(MapVals, Must("b1"), TermVal(nil)):
-		return "nil-where-b1-was", "The key \"b1\" is still there, and its value is nil. nil is a value like others. " +
-			"None takes the key away."
+		return "nil-where-b1-was", `The key "b1" still exists, with the value nil. nil is an ordinary value. Use None to ` +
+			"remove the key."
 	case a.made(MapVals, Selected(Must("b1")), None):
-		return "outer-keys-removed", "The maps that have a \"b1\" are removed from the outer map, with all that is in " +
-			"them. Selected comes back to where it began, and None removes the place where the path stands: go to " +
-			"\"b1\"."
+		return "outer-keys-removed", `Every inner map that contains "b1" was removed entirely. Selected tests for the key ` +
+			`but stays at the map, and None removes the current value. Navigate to "b1" instead.`
 	case a.made(MapVals, Must("b1"), All, None):
-		return "emptied-not-removed", "The lists at \"b1\" are empty, and the key is still there: All goes to the " +
-			"elements, so None removes each of them. Stop at the list."
+		return "emptied-not-removed", `The lists at "b1" are now empty, but the key still exists. All navigates to the ` +
+			"elements, so None removes each element. Stop the path at the list."
 	case a.made(Key("a0", "b1"), None) && strings.Contains(a.path, "a0"):
-		return "only-below-a0", "\"b1\" is removed from the map at \"a0\" only, and other inner maps may have it, too. " +
-			"MapVals goes to all of them."
+		return "only-below-a0", `"b1" was removed only from the map at "a0", but other inner maps can contain it too. Use ` +
+			"MapVals to visit all of them."
 	case a.made(Key("b1"), None):
-		return "outer-b1", "The value is as it was: the path looks for a key \"b1\" of the outer map, and there is none. " +
-			"To remove what is absent does nothing. Go to the inner maps first."
+		return "outer-b1", `The value is unchanged. The path looks for "b1" in the outer map, and removing a missing key ` +
+			"has no effect. Navigate to the inner maps first."
 	}
 	return "", ""
 }

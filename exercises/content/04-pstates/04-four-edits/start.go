@@ -32,7 +32,7 @@ func RemoveB1() []Nav {
 	return Path(Stay)
 }
 
-// Main shows what the transforms make of the value: ramaworkshop run main.go
+// Main prints the result of each transform: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	tree := M{
 		"a0": M{"a1": L{9, 3, 6}, "b1": L{0, 8}},
@@ -46,12 +46,12 @@ func Main(ctx context.Context) error {
 			return
 		}
 		if err := p.Transform(path...); err != nil {
-			fmt.Println(name, "an error:", err)
+			fmt.Println(name, "error:", err)
 			return
 		}
 		v, err := p.SelectOne(Stay)
 		if err != nil {
-			fmt.Println(name, "an error:", err)
+			fmt.Println(name, "error:", err)
 			return
 		}
 		fmt.Println(name, Value(v))

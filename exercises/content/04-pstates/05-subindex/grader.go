@@ -26,11 +26,11 @@ func Grade(t *grade.T) {
 	for _, event := range eventsOf(int(t.Seed())) {
 		_, err := events.Append(ctx, event)
 		explainEvent(t, event, err)
-		t.NoError("events are processed", err)
+		t.NoError("records are processed", err)
 		e.happen(event)
 	}
 	if t.DiagnoseSign("followers", "posts") {
-		t.Check("what happens is stored", func(k *grade.C) { k.True(false, "") })
+		t.Check("follows and posts are stored", func(k *grade.C) { k.True(false, "") })
 		return
 	}
 	r := &report{t: t, users: users}
@@ -88,10 +88,10 @@ func (r *report) equal(name string, got, want any, err error, m mistake) {
 		return
 	}
 	if m.code == "" {
-		m.code, m.why = "something-else", "That is something else than what is asked for."
+		m.code, m.why = "something-else", "The result is incorrect."
 	}
 	if err != nil {
-		m.why += " The error: " + err.Error()
+		m.why += " Error: " + err.Error()
 	}
 	r.diagnose(m)
 	r.t.Check(name, func(k *grade.C) {
@@ -99,7 +99,7 @@ func (r *report) equal(name string, got, want any, err error, m mistake) {
 		case err != nil:
 			k.Fail(m.code, "%s", m.why)
 		case m.code != r.first:
-			k.Fail(m.code, "%s\nIt is %v, and should be %v.", m.why, Value(got), Value(want))
+			k.Fail(m.code, "%s\nGot %v; expected %v.", m.why, Value(got), Value(want))
 		}
 		k.Equal(got, want, "%s", m.why)
 	})
@@ -182,14 +182,14 @@ func explainEvent(t *grade.T, event any, err error) {
 	_, follow := event.(Follow)
 	switch {
 	case strings.Contains(text, "AfterElem navigates") || follow && strings.Contains(text, "but got a List"):
-		t.Diagnose("set-is-no-list", "The followers are a set, and AfterElem is the place behind the last element of a "+
-			"list; a set has none. NoneElem is the place for a new element of a set. The error: %s", text)
+		t.Diagnose("set-is-no-list", "The followers are a set, but AfterElem works only on lists. Use NoneElem to add an "+
+			"element to a set. Error: %s", text)
 	case strings.Contains(text, "here is a stored Set"), follow && (strings.Contains(text, "Key navigates") || strings.Contains(text, "but got a Map")):
-		t.Diagnose("set-has-no-keys", "The path goes to a key in the followers, and they are a set: it has elements, and "+
-			"no keys. NoneElem is the place for a new one, SetElem the place of one that is in it. The error: %s", text)
+		t.Diagnose("set-has-no-keys", "The path looks up a key in the followers, but a set has elements, not keys. Use "+
+			"NoneElem for a new element and SetElem for an existing one. Error: %s", text)
 	case !follow && strings.Contains(text, "got nil"):
-		t.Diagnose("nil-in-a-set", "The path goes to the right element, and TermVal puts nil in its place, which cannot "+
-			"be an element of a set. None takes the element away. The error: %s", text)
+		t.Diagnose("nil-in-a-set", "The path reaches the correct element, but TermVal replaces it with nil, which a set "+
+			"cannot contain. Use None to remove the element. Error: %s", text)
 	}
 }
 
@@ -199,7 +199,7 @@ func (r *report) writes() mistake {
 	if m.code != "" {
 		r.diagnose(m)
 	}
-	r.t.Check("each write is of one element", func(k *grade.C) {
+	r.t.Check("each write touches only one element", func(k *grade.C) {
 		if m.code != "" && m.code != r.first {
 			k.Fail(m.code, "%s", m.why)
 		}
@@ -215,16 +215,16 @@ func (r *report) wholeWrite() mistake {
 	for _, w := range r.t.Writes("$$users") {
 		switch {
 		case len(w.Path) == 2 && w.Path[1] == "followers" && w.New == nil:
-			return mistake{"everyone-removed", "An Unfollow takes away all followers: None stands at the set, and removes " +
-				"it with everything in it. Go on to the element, with SetElem.", w.At, w.Event}
+			return mistake{"everyone-removed", "An Unfollow removes all followers, because None is applied to the whole set. " +
+				"Use SetElem to navigate to the element first.", w.At, w.Event}
 		case len(w.Path) == 2 && w.Path[1] == "followers":
 			large, followers = w, true
 			plain = plain || keeps(w.Old, w.New)
 		case len(w.Path) == 2 && w.Path[1] == "posts":
 			large, posts = w, true
 		case len(w.Path) == 1 && w.New == nil:
-			return mistake{"user-removed", "An Unfollow removes the user, with everything below: None stands at the user. " +
-				"Go on to the followers, and to the element.", w.At, w.Event}
+			return mistake{"user-removed", "An Unfollow removes the user and all of their data, because None is applied to " +
+				"the user. Navigate to the followers and then to the element.", w.At, w.Event}
 		case len(w.Path) == 1:
 			large = w
 			followers = followers || grade.Field(w.New, "followers") != nil
@@ -232,20 +232,20 @@ func (r *report) wholeWrite() mistake {
 			plain = true
 		}
 	}
-	whole := fmt.Sprintf("The last such write is of %v.", Value(large.New))
+	whole := fmt.Sprintf("The last such write stored %v.", Value(large.New))
 	switch {
 	case followers && !plain:
-		return mistake{"followers-replaced", "A write puts a whole new set in the place of the old one, so only the " +
-			"latest follower is in it. Add one element to the set that is there, with NoneElem.", large.At, large.Event}
+		return mistake{"followers-replaced", "Each write replaces the whole set, so it contains only the most recent " +
+			"follower. Use NoneElem to add one element to the existing set.", large.At, large.Event}
 	case followers && posts:
-		return mistake{"nothing-subindexed", "Each event reads and writes everything that the user has, as one value, " +
-			"because nothing in it is subindexed. " + whole, large.At, large.Event}
+		return mistake{"nothing-subindexed", "Nothing is subindexed, so each event reads and rewrites all of the user's " +
+			"data as a single value. " + whole, large.At, large.Event}
 	case followers:
-		return mistake{"followers-not-subindexed", "The posts are written one by one now. The set of followers is still " +
-			"a value, which each Follow reads and writes as a whole. " + whole, large.At, large.Event}
+		return mistake{"followers-not-subindexed", "Posts are now written individually, but the set of followers is not " +
+			"subindexed, so each Follow reads and rewrites the whole set. " + whole, large.At, large.Event}
 	case posts:
-		return mistake{"posts-not-subindexed", "Each Post reads and writes all posts of the user, as they are one value. " +
-			"Subindexed, each of them is written by itself. " + whole, large.At, large.Event}
+		return mistake{"posts-not-subindexed", "Each Post reads and rewrites all of the user's posts, because they are " +
+			"stored as a single value. If you subindex them, each post is written separately. " + whole, large.At, large.Event}
 	}
 	return mistake{}
 }
@@ -272,29 +272,29 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 		left = left && unfollowed(int(r.t.Seed()), user, by)
 	}
 	if left {
-		return mistake{code: "events-turned", why: "The followers are those who have unfollowed, and no others: what a Follow does stands " +
-			"at Unfollow, and the other way round."}
+		return mistake{code: "events-turned", why: "The set contains only users who have unfollowed. The handlers for " +
+			"Follow and Unfollow are swapped."}
 	}
 	written := false
 	for _, w := range r.t.Writes("$$users") {
 		if len(w.Path) > 0 && grade.TaskOf(w.Path[0], tasks) != w.Task {
 			if w.Path[0] != "ada" && w.Path[0] != "bob" {
-				return mistake{"other-way-round", fmt.Sprintf("%v is written as one who is followed, and on the task of "+
-					"another user. In a Follow, the one in *by follows *user: the set is that of *user.", w.Path[0]), w.At, w.Event}
+				return mistake{"other-way-round", fmt.Sprintf("%v is stored as the user being followed, and on another user's "+
+					"task. In a Follow, *by follows *user, so write to the followers of *user.", w.Path[0]), w.At, w.Event}
 			}
-			return mistake{"on-another-task", fmt.Sprintf("The followers of %v are written on task %d, and a client looks for "+
-				"them on task %d. The depot hashes the user, so every event begins where it belongs, and needs no "+
+			return mistake{"on-another-task", fmt.Sprintf("The followers of %v are written on task %d, but clients read them "+
+				"from task %d. The depot is partitioned by user, so every event already starts on the correct task and needs no "+
 				"partitioner.", w.Path[0], w.Task, grade.TaskOf(w.Path[0], tasks)), w.At, w.Event}
 		}
 		written = written || len(w.Path) > 1 && w.Path[1] == "followers" || grade.Field(w.New, "followers") != nil
 	}
 	switch {
 	case !written:
-		return mistake{code: "nobody-added", why: "No Follow has written a follower. NoneElem is the place for a new element of " +
-			"a set, and TermVal says which. SetElem visits only what is in the set already."}
+		return mistake{code: "nobody-added", why: "Follow records do not add any followers. To add an element to a set, " +
+			"use NoneElem followed by TermVal. SetElem visits only elements that are already in the set."}
 	case len(got) > len(want):
-		return mistake{code: "still-follows", why: "Some who have unfollowed are still among the followers: an Unfollow " +
-			"takes nobody away. SetElem(\"*by\") goes to an element of a set, and None removes it."}
+		return mistake{code: "still-follows", why: "Users who have unfollowed are still in the set, because Unfollow does " +
+			`not remove anyone. SetElem("*by") navigates to an element of a set, and None removes it.`}
 	}
 	return mistake{}
 }
@@ -308,33 +308,34 @@ func (r *report) counts(e expected) {
 		elems := sortedElems(e.followers[user])
 		switch {
 		case path == "[Stay]" || path == "[]":
-			m = mistake{code: "count-unanswered", why: "FollowerCount returns Path(Stay) still."}
+			m = mistake{code: "count-unanswered", why: "FollowerCount still returns Path(Stay)."}
 		case err != nil && errors.Is(err, ErrUnroutable):
-			m = mistake{code: "count-unroutable", why: "A client's path begins with Key, so that it is known on which task to " +
-				"look."}
+			m = mistake{code: "count-unroutable", why: "A client's path must start with Key, so that the client knows which " +
+				"task to read from."}
 		case err != nil && strings.Contains(err.Error(), "not one value"), Equal(got, L{nil}):
-			m = mistake{code: "whole-set", why: "The path stops at the set. It may be large, so it is not handed on as a " +
-				"whole; and its size is all that is asked for. View goes on to what a function says of it."}
+			m = mistake{code: "whole-set", why: "The path stops at the set, but a set that may be huge should not be selected " +
+				"as a whole, and you need only its size. View navigates to the result of a function applied to the set."}
 		case len(got) == 0 && len(elems) == 0 && !strings.Contains(path, "All"):
-			m = mistake{code: "must-for-nobody", why: "For a user without followers the path visits nothing. Key visits nil " +
-				"there, and the count of nil is 0."}
+			m = mistake{code: "must-for-nobody", why: "For a user with no followers, the path visits nothing. Use Key, which " +
+				"visits nil in that case; the count of nil is 0."}
 		case Equal(got, elems):
-			m = mistake{code: "followers-not-count", why: "The path selects every follower, to be counted by whoever asks. " +
-				"The size is kept with the set: View(ops.Count) is one read."}
+			m = mistake{code: "followers-not-count", why: "The path selects every follower, which leaves the counting to the " +
+				"client. The size is stored with the set, so View(ops.Count) takes only one read."}
 		case !strings.Contains(path, strconv.Quote(user)):
-			m = mistake{code: "another-user", why: "FollowerCount is asked for " + strconv.Quote(user) + ", and its path is " + path +
-				". The user is in user, a parameter of Go: it stands there without quotes."}
+			m = mistake{code: "another-user", why: "FollowerCount was called with " + strconv.Quote(user) + ", but it returned " +
+				"the path " + path +
+				". Use the Go parameter user, without quotes."}
 		case Equal(got, L{len(e.posts[user])}) && strings.Contains(path, "posts"):
-			m = mistake{code: "posts-counted", why: "That is how many posts the user has. The followers are beside them."}
+			m = mistake{code: "posts-counted", why: "The path counts the user's posts. The followers are in the other field."}
 		case Equal(got, L{2}) && !strings.Contains(path, "followers"):
-			m = mistake{code: "fields-counted", why: "2 is the number of fields that the user has, followers and posts. Go on " +
-				"to the followers."}
+			m = mistake{code: "fields-counted", why: "The path counts the user's 2 fields, followers and posts. Navigate to " +
+				"the followers first."}
 		}
-		r.equal("FollowerCount of "+user, got, L{len(e.followers[user])}, err, m)
+		r.equal("FollowerCount for "+user, got, L{len(e.followers[user])}, err, m)
 		if Equal(got, L{len(elems)}) && strings.Contains(path, "(All") {
-			r.t.Check("FollowerCount reads a size", func(k *grade.C) {
-				k.Fail("everyone-read", "The number is right. But the path reads every follower to count them, and there may be millions. "+
-					"The size is kept with the set: View(ops.Count) at the set is one read.")
+			r.t.Check("FollowerCount reads only the size", func(k *grade.C) {
+				k.Fail("everyone-read", "The count is correct, but the path reads every follower to compute it, and there may be "+
+					"millions. The size is stored with the set, so applying View(ops.Count) to the set takes only one read.")
 			})
 		}
 	}
@@ -374,9 +375,9 @@ func (r *report) posts(e expected) {
 		r.equal(name, got, all[max(0, len(all)-q.n):], err, m)
 	}
 	if path := fmt.Sprint(PostsBefore("ada", 70, 3)); m.code == "" && !strings.Contains(path, "Max") {
-		r.t.Check("PostsBefore reads n posts", func(k *grade.C) {
-			k.Fail("every-post-read", "The posts are right. But the path, %s, reads all of the user's posts before the time, and there "+
-				"may be millions. With RangeOptions{Max: n} the range itself ends after n.", path)
+		r.t.Check("PostsBefore reads only n posts", func(k *grade.C) {
+			k.Fail("every-post-read", "The result is correct, but the path %s reads all of the user's earlier posts, and "+
+				"there may be millions. Use RangeOptions{Max: n} to limit the range itself to n entries.", path)
 		})
 	}
 }
@@ -390,11 +391,11 @@ func (e expected) otherQuestion(q question, got []any) mistake {
 	switch {
 	case len(got) == 0 || Equal(got, last(q.time, q.n)):
 	case Equal(got, last(q.time-1, q.n)):
-		return mistake{code: "one-earlier", why: "A post right before the time is missing. SortedMapRangeTo ends before its key by itself: " +
-			"nothing is to be taken off."}
+		return mistake{code: "one-earlier", why: "A post made just before the given time is missing. SortedMapRangeTo " +
+			"already excludes its bound, so do not subtract anything from the time."}
 	case Equal(got, last(q.time, 3)):
-		return mistake{code: "n-is-fixed", why: fmt.Sprintf("%d posts are asked for, and the path selects up to 3. How many there are to be "+
-			"is in n.", q.n)}
+		return mistake{code: "n-is-fixed", why: fmt.Sprintf("PostsBefore was called with n = %d, but the path selects up "+
+			"to 3 posts. Use the parameter n as the limit.", q.n)}
 	}
 	return mistake{}
 }
@@ -417,52 +418,54 @@ func (r *report) postsMistake(e expected) mistake {
 	path := fmt.Sprint(PostsBefore("ada", 70, 3))
 	switch {
 	case path == "[Stay]" || path == "[]":
-		return mistake{code: "posts-unanswered", why: "PostsBefore returns Path(Stay) still."}
+		return mistake{code: "posts-unanswered", why: "PostsBefore still returns Path(Stay)."}
 	case err != nil && errors.Is(err, ErrUnroutable):
-		return mistake{code: "posts-unroutable", why: "A client's path begins with Key, so that it is known on which task to " +
-			"look; Must does not say so."}
+		return mistake{code: "posts-unroutable", why: "A client's path must start with Key, so that the client knows which " +
+			"task to read from. Must cannot be used for routing."}
 	case err != nil && strings.Contains(err.Error(), "not one value"), is(Stay):
-		return mistake{code: "whole-map", why: "The path stops at the map of all posts. It may be large, so it is not handed " +
-			"on as a whole. A range goes on to a part of it."}
+		return mistake{code: "whole-map", why: "The path stops at the map of all posts, but a map that may be huge should " +
+			"not be selected as a whole. Use a range navigator to select part of it."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 4}), MapVals):
-		return mistake{code: "one-more", why: "The path selects one post more than it is asked for: Max is how many there are at most."}
+		return mistake{code: "one-more", why: "The path selects one post too many. Max is the maximum number of entries in " +
+			"the range."}
 	case is(last3):
-		return mistake{code: "range-is-a-map", why: "The path selects one map, from times to texts: that is what a range " +
-			"visits. The texts are its values, one step further."}
+		return mistake{code: "range-is-a-map", why: "The path selects a single map from time to text, because that is what " +
+			"a range navigator visits. Add one more navigator to reach the map's values."}
 	case is(last3, All):
-		return mistake{code: "entries-not-texts", why: "Each of these is an entry, a pair of a time and a text: All of a map " +
-			"visits entries. The texts alone are its values."}
+		return mistake{code: "entries-not-texts", why: "The path selects [time text] pairs, because All visits the entries " +
+			"of a map. Select only the map's values."}
 	case is(last3, MapKeys):
-		return mistake{code: "times-not-texts", why: "These are the times of the right posts: MapKeys visits keys, and the " +
-			"texts are the values."}
+		return mistake{code: "times-not-texts", why: "The path selects the times of the correct posts, because MapKeys " +
+			"visits keys. Each post's text is the value."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3, IncludeEnd: true}), MapVals):
-		return mistake{code: "end-included", why: "The post at the very time is among them: IncludeEnd takes the end of the " +
-			"range in. Without it, a range ends before its end."}
+		return mistake{code: "end-included", why: "The result includes the post made at exactly the given time, because " +
+			"IncludeEnd makes the end of the range inclusive. By default, the end is exclusive."}
 	case is(SortedMapRangeTo(70), MapVals), is(SortedMapRange(0, 70), MapVals):
-		return mistake{code: "no-limit", why: "The path selects all posts before the time, as nothing says how many. Max in " +
-			"the options of the range does."}
+		return mistake{code: "no-limit", why: "The path selects all posts before the given time, because the range has no " +
+			"limit. Set Max in the range's options."}
 	case is(SortedMapRangeFrom(70, RangeOptions{Max: 3}), MapVals):
-		return mistake{code: "after-not-before", why: "These are the posts from the time on. SortedMapRangeFrom begins at a " +
-			"key; SortedMapRangeTo ends before one."}
+		return mistake{code: "after-not-before", why: "The path selects posts at or after the given time. " +
+			"SortedMapRangeFrom starts at a key, whereas SortedMapRangeTo ends before a key."}
 	case is(SortedMapRangeFromStart(3), MapVals) && strings.Contains(path, "FromStart"):
-		return mistake{code: "from-the-start", why: "These are the first posts that there are, whatever the time. " +
-			"FromStart counts from the other end, and asks for no key."}
+		return mistake{code: "from-the-start", why: "The path selects the user's earliest posts, regardless of the given " +
+			"time. SortedMapRangeFromStart counts from the start of the map and does not take a key."}
 	case is(SortedMapRange(0, 70, RangeOptions{Max: 3}), MapVals):
-		return mistake{code: "oldest-of-them", why: "These are the oldest posts before the time. SortedMapRange counts from " +
-			"its start; to count back from the end, there is SortedMapRangeTo."}
+		return mistake{code: "oldest-of-them", why: "The path selects the oldest posts before the given time, because " +
+			"SortedMapRange counts from the start of its range. To count backward from the end, use SortedMapRangeTo."}
 	case is(SortedMapRangeToEnd(3), MapVals):
-		return mistake{code: "newest-of-all", why: "These are the last posts that there are, also those after the time: " +
-			"ToEnd asks for no key. SortedMapRangeTo ends before one."}
+		return mistake{code: "newest-of-all", why: "The path selects the user's latest posts, including those after the " +
+			"given time, because SortedMapRangeToEnd does not take a key. SortedMapRangeTo ends before a key."}
 	case err == nil && strings.Contains(path, "SortedMapRange(67, 70"):
-		return mistake{code: "n-is-no-time", why: "The range begins n before the time, and n is a number of posts. How many " +
-			"posts there are in that time is another matter; Max is what limits their number."}
+		return mistake{code: "n-is-no-time", why: "The range starts at time - n, but n is a number of posts, not a " +
+			"duration. That interval can contain any number of posts. Use Max to limit the number."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3}), View(ops.MapVals)):
-		return mistake{code: "texts-in-a-list", why: "The texts come as one list. MapVals, the navigator, visits each by " +
-			"itself."}
+		return mistake{code: "texts-in-a-list", why: "The path selects all the texts as a single list. Use the navigator " +
+			"MapVals to visit each text separately."}
 	}
 	if err == nil && strings.Contains(path, "SortedMapRangeTo(") && !strings.Contains(path, "70") {
-		return mistake{code: "time-is-fixed", why: "The posts before 70 are asked for, and the path is " + path + ". The time is in time, a " +
-			"parameter of Go."}
+		return mistake{code: "time-is-fixed", why: "PostsBefore was called with the time 70, but it returned the " +
+			"path " + path + ". Use " +
+			"the Go parameter time."}
 	}
 	return mistake{}
 }

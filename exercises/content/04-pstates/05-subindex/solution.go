@@ -41,17 +41,17 @@ var Social = Module("Social", func(setup *Setup, topologies *Topologies) {
 	))
 })
 
-// FollowerCount selects how many followers a user has.
+// FollowerCount selects a user's number of followers.
 func FollowerCount(user string) []Nav {
 	return Path(Key(user, "followers"), View(ops.Count))
 }
 
-// PostsBefore selects the texts of the last n posts of a user before a time, oldest first.
+// PostsBefore selects the text of a user's last n posts before the given time, oldest first.
 func PostsBefore(user string, time, n int) []Nav {
 	return Path(Key(user, "posts"), SortedMapRangeTo(time, RangeOptions{Max: n}), MapVals)
 }
 
-// Main lets some events happen, and asks: ramaworkshop run main.go
+// Main appends some records and runs the queries: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -72,15 +72,15 @@ func Main(ctx context.Context) error {
 	show := func(name string, path []Nav) {
 		vs, err := users.Select(ctx, path...)
 		if err != nil {
-			fmt.Println(name, "an error:", err)
+			fmt.Println(name, "error:", err)
 			return
 		}
 		fmt.Println(name, Value(vs))
 	}
 	show("followers:            ", Path(Key("ada", "followers"), All))
-	show("how many:             ", FollowerCount("ada"))
-	show("times of the posts:   ", Path(Key("ada", "posts"), MapKeys))
-	show("their texts:          ", Path(Key("ada", "posts"), MapVals))
+	show("follower count:       ", FollowerCount("ada"))
+	show("post times:           ", Path(Key("ada", "posts"), MapKeys))
+	show("post texts:           ", Path(Key("ada", "posts"), MapVals))
 	show("the last 2 before 40: ", PostsBefore("ada", 40, 2))
 	return nil
 }

@@ -23,7 +23,7 @@ var Social = Module("Social", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*events", HashBy("user"))
 
 	s := topologies.Stream("core")
-	// 1. Subindex both structures.
+	// 1. Subindex both collections.
 	s.DeclarePState("$$users", MapSchema(String, FixedKeys{
 		"followers": SetSchema(String),
 		"posts":     MapSchema(Long, String),
@@ -32,23 +32,23 @@ var Social = Module("Social", func(setup *Setup, topologies *Topologies) {
 		On(Post{}, Keys("*user", "*time", "*text"),
 			LocalTransform("$$users", Key("*user", "posts", "*time"), TermVal("*text")),
 		),
-		// 2. Add *by to the followers of *user, and take it away again.
+		// 2. Add *by to the followers of *user on Follow, and remove it on Unfollow.
 		On(Follow{}, Keys("*user", "*by")),
 		On(Unfollow{}, Keys("*user", "*by")),
 	))
 })
 
-// 3. FollowerCount selects how many followers a user has.
+// 3. FollowerCount selects a user's number of followers.
 func FollowerCount(user string) []Nav {
 	return Path(Stay)
 }
 
-// 4. PostsBefore selects the texts of the last n posts of a user before a time, oldest first.
+// 4. PostsBefore selects the text of a user's last n posts before the given time, oldest first.
 func PostsBefore(user string, time, n int) []Nav {
 	return Path(Stay)
 }
 
-// Main lets some events happen, and asks: ramaworkshop run main.go
+// Main appends some records and runs the queries: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()
@@ -69,15 +69,15 @@ func Main(ctx context.Context) error {
 	show := func(name string, path []Nav) {
 		vs, err := users.Select(ctx, path...)
 		if err != nil {
-			fmt.Println(name, "an error:", err)
+			fmt.Println(name, "error:", err)
 			return
 		}
 		fmt.Println(name, Value(vs))
 	}
 	show("followers:            ", Path(Key("ada", "followers"), All))
-	show("how many:             ", FollowerCount("ada"))
-	show("times of the posts:   ", Path(Key("ada", "posts"), MapKeys))
-	show("their texts:          ", Path(Key("ada", "posts"), MapVals))
+	show("follower count:       ", FollowerCount("ada"))
+	show("post times:           ", Path(Key("ada", "posts"), MapKeys))
+	show("post texts:           ", Path(Key("ada", "posts"), MapVals))
 	show("the last 2 before 40: ", PostsBefore("ada", 40, 2))
 	return nil
 }

@@ -48,7 +48,7 @@ type price struct {
 }
 
 func (p price) String() string {
-	return fmt.Sprintf("%s set %s to %d from day %d on", p.shop, p.product, p.price, p.day)
+	return fmt.Sprintf("the shop %s set the price of %s to %d from day %d", p.shop, p.product, p.price, p.day)
 }
 
 // site is a run of the module, and the prices of each product and shop by day.
@@ -76,7 +76,7 @@ func (s *site) sets(p price) bool {
 		return false
 	}
 	s.explain(err)
-	s.t.NoError("prices are taken", err)
+	s.t.NoError("prices can be appended", err)
 	return true
 }
 
@@ -89,7 +89,7 @@ func (s *site) corrections() bool {
 		}
 		s.sets(now)
 		s.t.Pass(time.Second)
-		what := fmt.Sprintf("After %v, when a machine stopped, and then to %d", old, now.price)
+		what := fmt.Sprintf("After %v, a machine crashed and the price was corrected to %d", old, now.price)
 		if !s.look(what, now) {
 			return false
 		}
@@ -102,7 +102,7 @@ func (s *site) many() bool {
 	for day := 30; day < 60; day++ {
 		s.sets(price{"soap", "south", day, day})
 	}
-	if !s.look("After 30 more prices of soap", price{"soap", "south", 59, 59}) {
+	if !s.look("After 30 more prices for soap were appended", price{"soap", "south", 59, 59}) {
 		return false
 	}
 	var large grade.Write
@@ -111,10 +111,11 @@ func (s *site) many() bool {
 			large = w
 		}
 	}
-	s.t.Check("a write is of one price", func(k *grade.C) {
+	s.t.Check("each write stores only one price", func(k *grade.C) {
 		if large.Event != 0 {
-			k.FailAt(large.At, large.Event, "rewrites-all", "The answers are right. But to set one price, a value with %d numbers was read "+
-				"and written: all prices that the shop ever had. Which level of the schema may grow without a bound? Subindex it.",
+			k.FailAt(large.At, large.Event, "rewrites-all", "The results are correct, but storing one price read and rewrote "+
+				"a value with %d numbers: the shop's entire price history. Which level of the schema can grow without bound? "+
+				"Subindex it.",
 				numbers(large.New))
 		}
 	})
@@ -124,11 +125,12 @@ func (s *site) many() bool {
 // spread looks whether every task may take prices.
 func (s *site) spread() bool {
 	info, err := s.c.Depot("Prices", "*prices").Info(s.t.Context())
-	s.t.NoError("prices are taken", err)
-	s.t.Check("the tasks share the work", func(k *grade.C) {
+	s.t.NoError("prices can be appended", err)
+	s.t.Check("the load is spread across the tasks", func(k *grade.C) {
 		if info.Partitions == 1 {
-			k.Fail("global-depot", "The answers are right. But *prices is Global: the prices of all products begin on task 0, and wait there "+
-				"for each other. Only those of one product and shop need an order, which a key sees to.")
+			k.Fail("global-depot", "The results are correct, but *prices is Global, so the records for all products queue up "+
+				"on task 0. Only records for the same product and shop need to stay in order, and a partitioning key ensures "+
+				"that.")
 		}
 	})
 	return info.Partitions > 1
@@ -183,14 +185,15 @@ func (s *site) look(what string, p price) bool {
 	for _, day := range []int{p.day, p.day + 1, p.day - 1, 100, 1} {
 		got, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
 		s.explain(err)
-		s.t.NoError("clients can select along PricesOn", err)
+		s.t.NoError("clients can select with the path from PricesOn", err)
 		want := s.on(p.product, day)
 		if sameElements(got, want) {
 			continue
 		}
 		s.mistake(what, p, day, got, want)
 		s.t.Check(s.name(), func(k *grade.C) {
-			k.Equal(L(got), want, "%s, this is what %s costs on day %d, one price for each shop.", what, p.product, day)
+			k.Equal(L(got), want, "%s, the prices for %s on day %d are incorrect. Expected one price per "+
+				"shop.", what, p.product, day)
 		})
 		return false
 	}
@@ -200,9 +203,9 @@ func (s *site) look(what string, p price) bool {
 
 func (s *site) name() string {
 	if s.stops > 0 {
-		return "the last price of a day counts, when a machine stops"
+		return "the last price for a day wins, after a crash"
 	}
-	return "prices are found by their day"
+	return "the correct prices are returned for each day"
 }
 
 func sameElements(got []any, want L) bool {
@@ -241,43 +244,45 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 			landed[r.Task] = true
 		}
 	}
-	d := func(code, text string, args ...any) { s.t.DiagnoseAt(at, event, code, what+": "+text, args...) }
+	d := func(code, text string, args ...any) { s.t.DiagnoseAt(at, event, code, what+", "+text, args...) }
 	switch {
 	case s.t.DiagnoseSign("product", "shop", "day", "price"):
 	case len(writes) == 0:
-		d("not-written", "nothing has written $$prices yet.")
+		d("not-written", "nothing was written to $$prices.")
 	case event != 0:
-		d("written-elsewhere", "it was written on task %d. The path begins with the product, so clients look on the task that the "+
-			"product hashes to.", task)
+		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
+			"the task that the product hashes to.", task)
 	case s.stops > 0 && !on && len(landed) > 1:
-		d("no-order", "the first of the two is there again. It was tried again, behind the second one, as they had landed in different "+
-			"partitions, which know nothing of each other. Let the depot keep together what has an order.")
+		d("no-order", "the old price is back. The first record was retried after the correction, because the two were in "+
+			"different partitions, and there is no ordering across partitions. Partition the depot so that records that must "+
+			"stay in order share a partition.")
 	case s.stops > 0 && !on:
-		d("old-price-again", "the first of the two is there again: it was tried again, behind the second one. Where the last word counts, "+
-			"what came behind a failed record has to run again, too. The source has an option for that.")
+		d("old-price-again", "the old price is back, because the first record was retried after the correction. For the "+
+			"last write to win, the records after a failed record must be retried too. The source has an option for that.")
 	case len(got) > 0 && numbers(got[0]) > 0 && !Equal(got[0], want) && !isNumber(got[0]):
-		d("map-for-price", "the path ends at a collection, and what is asked for is in it. One more navigator goes on to that.")
+		d("map-for-price", "the path selects a collection instead of the price inside it. Add one more navigator.")
 	case before && on && after:
-		d("no-history", "that is what clients get for the days before, too. Old prices are to be kept: a shop has one for each day on "+
-			"which it set one.")
+		d("no-history", "clients get this price for earlier days too. Old prices must be kept, so store a separate price "+
+			"for each day on which the shop set one.")
 	case before:
-		d("later-prices", "clients get it for the day before, %d, when it did not hold yet. Which entries does the path visit, those up to a "+
-			"day or those from it on?", p.day-1)
+		d("later-prices", "clients get this price for day %d, before it takes effect. Does the path visit the entries up "+
+			"to the given day, or the entries from that day onward?", p.day-1)
 	case !on && after:
-		d("day-itself", "clients get it from day %d on, and it holds on day %d already. A range ends before its end, unless an option says "+
-			"otherwise.", p.day+1, p.day)
+		d("day-itself", "clients get this price only from day %d, but it already applies on day %d. A range excludes its "+
+			"end unless you set an option to include it.", p.day+1, p.day)
 	case on && !after:
-		d("only-that-day", "clients get it for day %d only. It holds until the next one is set: look for the last entry up to a day.", p.day)
+		d("only-that-day", "clients get this price only for day %d. A price applies until the next one takes effect, so "+
+			"select the last entry up to the given day.", p.day)
 	case len(got) > len(want):
-		d("older-prices-too", "for day %d clients get all prices that were set until then. Of each shop the last one counts: a range has an "+
-			"option for how many.", day)
+		d("older-prices-too", "a query for day %d returns every price up to that day. Only each shop's latest price "+
+			"applies. A range has an option that limits the number of entries.", day)
 	case len(got) < len(want) && s.shopBelowDay(p):
-		d("day-before-shop", "for day %d some shop has no price any more. In the schema the day is above the shop, so the last day up to "+
-			"this one is taken for all shops together, and a shop that set no price on it has none. With the shop above the day, each "+
-			"has a last day of its own.", day)
+		d("day-before-shop", "a query for day %d is missing a shop's price. Your schema nests shops inside days, so the "+
+			"path picks one latest day for all shops and misses any shop that did not set a price on that day. Nest days "+
+			"inside shops, so that each shop has its own latest day.", day)
 	case len(got) < len(want):
-		d("shops-mixed", "for day %d some shop has no price any more. Does another one write to the same place? The shop is a level of the "+
-			"schema, too.", day)
+		d("shops-mixed", "a query for day %d is missing a shop's price. Check whether different shops overwrite the same "+
+			"location. The schema needs a level for the shop.", day)
 	}
 }
 
@@ -310,16 +315,19 @@ func isNumber(v any) bool {
 // explain says what an error means here.
 func (s *site) explain(err error) {
 	for _, e := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has another name. Clients find it by the text in Module(...), and ask for \"Prices\"."},
-		{"has no PState", "no-pstate", "The module has no PState $$prices. A topology declares it, under this name."},
-		{"has no depot", "no-depot", "The module has no depot *prices. setup.DeclareDepot declares it."},
-		{"the schema wants", "schema-refuses", "The schema and the records do not fit. Days and prices are whole numbers."},
-		{"not one value", "whole-range", "The path ends at something that may be large, and is not handed on as a whole. Go on, to the last " +
-			"entry up to the day, and to its price."},
-		{"does not say on which task", "no-task", "A client's path begins with Key, so that it is known on which task to look."},
+		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+			`Module, which must be "Prices".`},
+		{"has no PState", "no-pstate", "The module has no PState named $$prices. Declare it in a topology with exactly " +
+			"that name."},
+		{"has no depot", "no-depot", "The module has no depot named *prices. Declare it with setup.DeclareDepot."},
+		{"the schema wants", "schema-refuses", "The data does not match the schema. Days and prices are integers."},
+		{"not one value", "whole-range", "The path stops at a subindexed collection, which may be huge and cannot be " +
+			"selected as a whole. Navigate to the last entry up to the given day, and then to its price."},
+		{"does not say on which task", "no-task", "A client's path must start with Key, so that the client knows which " +
+			"task to read from."},
 	} {
 		if err != nil && strings.Contains(err.Error(), e.part) {
-			s.t.Diagnose(e.code, "%s\nThe error: %v", e.text, err)
+			s.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}
 }

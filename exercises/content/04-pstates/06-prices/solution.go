@@ -14,18 +14,18 @@ var Prices = Module("Prices", func(setup *Setup, topologies *Topologies) {
 
 	s := topologies.Stream("core")
 	s.DeclarePState("$$prices", MapSchema(String, MapSchema(String, MapSchema(Long, Long).Subindexed()).Subindexed()))
-	// After a failure those behind it run again, so that the last price of a day stays.
+	// AllAfter also retries the records after a failed one, so the last price for a day wins.
 	s.SourceWith(SourceOptions{Depot: "*prices", Retry: AllAfter}, Keys("*product", "*shop", "*day", "*price"),
 		LocalTransform("$$prices", Key("*product", "*shop", "*day"), TermVal("*price")),
 	)
 })
 
-// PricesOn is the path to the prices of a product on a day, one for each shop.
+// PricesOn returns the path to a product's price in each shop on the given day.
 func PricesOn(product string, day int) []Nav {
 	return Path(Key(product), MapVals, SortedMapRangeTo(day, RangeOptions{Max: 1, IncludeEnd: true}), MapVals)
 }
 
-// Main has a shop set two prices: ramaworkshop run main.go
+// Main appends two prices for one shop: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -22,12 +22,12 @@ func Grade(t *grade.T) {
 }
 
 var hints = printingHints{
-	changed: "it was changed. Put it back",
-	order: ". Go through the program with a finger: at each Emit go up to the caller, do everything below the " +
-		"call, and come back to the line after the Emit.",
-	few:     "Ask at each line that you have: who was waiting to go on when it was printed?",
-	many:    "Count how often the line is reached: once for each emit that comes down to it.",
-	another: "Which emit has led there, and what do the variables hold?",
+	changed: "the program was changed. Restore it",
+	order: ". Trace the program by hand: at each Emit, switch to the caller, run all the statements after the call, and " +
+		"then resume after the Emit.",
+	few:     "After your last line is printed, is an operation still waiting to resume?",
+	many:    "Count how many times the statement runs: once for each emit that reaches it.",
+	another: "Which emit leads to this line, and what are the values of the variables at that point?",
 }
 
 var programA = printing{
@@ -36,15 +36,16 @@ var programA = printing{
 	predicted: PrintsA,
 	mistakes: []mispredicted{
 		{[]string{"waiting", "gone", "heard 1", "heard 2"}, "operation-first",
-			"It would be so if Knock ran to its end before its caller went on. But what is below the call runs at each " +
-				"Emit, before Knock comes to its next line."},
+			"Your prediction assumes that Knock finishes before its caller continues. In fact, each Emit runs the statements " +
+				"after the call before Knock moves to its next statement."},
 		{[]string{"heard 1", "heard 2", "waiting", "gone"}, "emits-first",
-			"It would be so if Knock emitted twice and printed then. But its lines are done in their order: between its " +
-				"two emits it prints."},
+			"Your prediction assumes that Knock emits twice and then prints. Its statements run in order, so it prints " +
+				"between the two emits."},
 		{[]string{"heard 1"}, "emit-is-no-return",
-			"It would be so if Emit were a return. It is not: when the caller is done, Knock goes on behind its Emit."},
+			"Your prediction treats Emit as a return. When the caller's statements have finished, Knock resumes after the " +
+				"Emit."},
 		{[]string{"heard 1", "waiting", "heard 2"}, "goes-on-after-the-last",
-			"After its last emit an operation goes on, too. Only a RamaFn has to end there."},
+			"An operation resumes even after its last emit. Only a RamaFn must end with its emit."},
 	},
 }
 
@@ -54,13 +55,13 @@ var programB = printing{
 	predicted: PrintsB,
 	mistakes: []mispredicted{
 		{[]string{"heard 1", "waiting", "heard 2", "gone", "going to the door"}, "only-the-statement",
-			"An emit runs not only the statement that the call is nested in, but everything that is below it, too."},
+			"An emit runs the statement that contains the nested call, and also all the statements after it."},
 		{[]string{"waiting", "gone", "heard 2", "going to the door"}, "last-value-counts",
-			"It would be so if the nested call had one value, the last one. It has none: it emits, and the statement " +
-				"around it runs for each emit."},
+			"Your prediction assumes that the nested call returns only its last value. It emits instead of returning, and the " +
+				"enclosing statement runs once for each emit."},
 		{[]string{"heard 1", "going to the door", "waiting", "gone"}, "first-value-counts",
-			"It would be so if the nested call had one value, the first one. It emits a second time as well, and the " +
-				"statement around it runs again."},
+			"Your prediction assumes that the nested call returns only its first value. It emits a second time, and the " +
+				"enclosing statement runs again."},
 	},
 }
 
@@ -73,14 +74,15 @@ var programC = printing{
 	predicted: PrintsC,
 	mistakes: []mispredicted{
 		{[]string{"one heads", "one tails", "two heads", "two tails"}, "statement-by-statement",
-			"It would be so if each statement were done for all of its emits before the next. But the first emit goes " +
-				"down through all that is below, the second call included, before the second emit comes."},
+			"Your prediction assumes that each statement finishes all of its emits before the next statement starts. " +
+				"Execution is depth first: the first emit runs all later statements, including the second call, before the " +
+				"second emit happens."},
 		{[]string{"one heads", "two heads", "one tails", "two tails"}, "in-step",
-			"It would be so if the two calls took turns. But the second call is made anew for each emit of the first, " +
-				"and emits twice each time."},
+			"Your prediction assumes that the two calls take turns. The second call runs from the beginning for each emit of " +
+				"the first, and emits twice each time."},
 		{[]string{"one heads", "one tails", "two heads", "two tails", "two heads", "two tails"}, "all-ones-first",
-			"The second call is made four times in all, but not after both emits of the first: what is below runs at " +
-				"once, for each of them."},
+			"The second call does emit four times in total, but it does not wait for both emits of the first call. Each emit " +
+				"runs the following statements immediately."},
 	},
 }
 
@@ -90,14 +92,15 @@ var programD = printing{
 	predicted: PrintsD,
 	mistakes: []mispredicted{
 		{[]string{"apples 0", "apples 1", "pears 0", "plums 0"}, "no-emit-no-line",
-			"ops.Range(0, 0) emits not even once, so for the pears nothing below it runs."},
+			"ops.Range(0, 0) does not emit, so the statement after it does not run for the pears."},
 		{[]string{"apples 0", "apples 1"}, "no-emit-ends-nothing",
-			"For the pears nothing below ops.Range runs, that is right. But Stock is not stopped by that: it goes on to " +
-				"its third emit."},
+			"You are right that the statement after ops.Range does not run for the pears. That does not stop Stock, which " +
+				"continues with its third emit."},
 		{[]string{"apples 0", "apples 1", "apples 2", "pears 0", "plums 0", "plums 1"}, "stops-before",
-			"ops.Range(0, 2) emits 0 and 1: it stops before its second number."},
+			"ops.Range(0, 2) emits 0 and 1. It excludes its upper bound."},
 		{[]string{"apples 2", "pears 0", "plums 1"}, "ranges-are-emits",
-			"That is what Stock emits. ops.Range stands in between, and emits once for each number from 0 on."},
+			"Your prediction lists the values that Stock emits. ops.Range runs before the print, and emits once for each " +
+				"number from 0 up to, but not including, *n."},
 	},
 }
 
@@ -107,14 +110,14 @@ var programE = printing{
 	predicted: PrintsE,
 	mistakes: []mispredicted{
 		{[]string{"open for bell", "waiting", "gone", "open for 1", "open for 2"}, "inner-one-first",
-			"It would be so if Visit waited until Knock is done. But an emit of Knock runs what is below in Visit, there " +
-				"Visit emits, and that runs what is below in the program: all of it before Knock goes on."},
+			"Your prediction assumes that Visit waits for Knock to finish. Each emit of Knock runs the rest of Visit, whose " +
+				"Emit runs the rest of the program. All of that happens before Knock resumes."},
 		{[]string{"open for bell"}, "bell-is-no-return",
-			"Visit does not end with its first emit. When what the bell led to is done, it calls Knock."},
+			`Visit does not end at its first emit. After the caller has handled "bell", Visit resumes and calls Knock.`},
 		{[]string{"open for bell", "open for 1", "open for 2", "waiting", "gone"}, "emits-pass-by",
-			"The second emit of Knock cannot pass by its first Println: Knock gets there only when all that its first " +
-				"emit led to is done."},
+			"Knock's second emit cannot happen before its first Println. Knock runs that Println as soon as the caller has " +
+				"finished handling the first emit."},
 		{[]string{"open for bell", "open for 1", "waiting"}, "second-emit-too",
-			"Knock emits a second time, and each emit goes the whole way: through Visit to the program."},
+			"Knock emits a second time, and each of its emits passes through Visit to the program."},
 	},
 }

@@ -21,8 +21,8 @@ func Grade(t *grade.T) {
 				k.NoError(failed)
 				return
 			}
-			k.Equal(got[i], formulaOf(in[0], in[1]), "10·%d + 3·%d is %d, 2·%[1]d − 5·%[2]d is %[4]d, and this is the "+
-				"product", in[0], in[1], 10*in[0]+3*in[1], 2*in[0]-5*in[1])
+			k.Equal(got[i], formulaOf(in[0], in[1]), "Expected the product of 10·%d + 3·%d = %d and 2·%[1]d − 5·%[2]d = "+
+				"%[4]d.", in[0], in[1], 10*in[0]+3*in[1], 2*in[0]-5*in[1])
 		})
 	}
 	if failed == nil && Equal(got[len(got)-1], formulaOf(n+5, 3*n+2)) {
@@ -36,8 +36,9 @@ func ofDoubles(t *grade.T, k *grade.C) {
 	if failed == nil && Equal(got[0], -147.0) {
 		return
 	}
-	k.Fail("go-function", "Longs are right, and 1.5 is not: this calculates in a function of Go, whose parameters have "+
-		"one type. The task is to do it in dataflow: ops.Plus, ops.Minus and ops.Times take any numbers.")
+	k.Fail("go-function", "The function works for Longs but not for 1.5, because it computes the result in a Go "+
+		"function whose parameters have a fixed type. Write the formula in dataflow: ops.Plus, ops.Minus and ops.Times "+
+		"accept any kind of number.")
 }
 
 // ask calls Formula in a module, whose journal shows what each statement binds.
@@ -73,36 +74,36 @@ type mistake struct {
 }
 
 var mistakes = []mistake{
-	{"unanswered", "The function emits x + y still.",
+	{"unanswered", "The function still emits x + y.",
 		func(x, y int) any { return x + y }},
-	{"minus-turned", "The result has the wrong sign: ops.Minus takes its second argument from its first, so " +
+	{"minus-turned", "The result has the wrong sign. ops.Minus subtracts its second argument from its first, so " +
 		"ops.Minus(a, b) is a − b.",
 		func(x, y int) any { return -formulaOf(x, y) }},
-	{"parameters-turned", "x and y are in each other's place: this is formula(y, x). In says which argument is which, " +
-		"by position.",
+	{"parameters-turned", "x and y are swapped, so the function computes formula(y, x). In binds the arguments by " +
+		"position.",
 		func(x, y int) any { return formulaOf(y, x) }},
-	{"factors-added", "The two parts are added, and they are to be multiplied.",
+	{"factors-added", "The two factors are added instead of multiplied.",
 		func(x, y int) any { return 10*x + 3*y + 2*x - 5*y }},
-	{"factors-turned", "In the first part 10 belongs to x, and 3 to y.",
+	{"factors-turned", "The coefficients in the first factor are swapped. It should be 10x + 3y.",
 		func(x, y int) any { return (3*x + 10*y) * (2*x - 5*y) }},
-	{"nested-too-deep", "What stands inside of a call belongs to it: ops.Times(10, ops.Plus(x, ...)) multiplies the " +
-		"whole sum. The sum is outside, the products are inside.",
+	{"nested-too-deep", "The calls are nested incorrectly: ops.Times(10, ops.Plus(x, ...)) multiplies the whole sum by " +
+		"10. Nest the products inside the sum instead.",
 		func(x, y int) any { return 10 * (x + 3*y) * (2*x - 5*y) }},
-	{"minus-nested-too-deep", "What stands inside of a call belongs to it: ops.Times(2, ops.Minus(x, ...)) multiplies " +
-		"the whole difference. The difference is outside, the products are inside.",
+	{"minus-nested-too-deep", "The calls are nested incorrectly: ops.Times(2, ops.Minus(x, ...)) multiplies the whole " +
+		"difference by 2. Nest the products inside the difference instead.",
 		func(x, y int) any { return (10*x + 3*y) * 2 * (x - 5*y) }},
-	{"a-double", "The number is right, but it is a Double, and a Long is asked for: 10.0 in an expression, or a " +
-		"function of Go that returns a float64, makes Doubles of Longs, and 1 and 1.0 are different values.",
+	{"a-double", "The result is numerically correct, but it is a Double instead of a Long, and 1 and 1.0 are different " +
+		"values. A literal such as 10.0, or a Go function that returns a float64, makes the result a Double.",
 		func(x, y int) any { return float64(formulaOf(x, y)) }},
-	{"second-turned", "In the second part 2 belongs to x, and 5 to y.",
+	{"second-turned", "The coefficients in the second factor are swapped. It should be 2x − 5y.",
 		func(x, y int) any { return (10*x + 3*y) * (5*x - 2*y) }},
-	{"first-part-twice", "The first part is multiplied by itself. The formula is the product of both.",
+	{"first-part-twice", "The first factor is multiplied by itself. Multiply it by the second factor instead.",
 		func(x, y int) any { return (10*x + 3*y) * (10*x + 3*y) }},
-	{"second-part-twice", "The second part is multiplied by itself. The formula is the product of both.",
+	{"second-part-twice", "The second factor is multiplied by itself. Multiply it by the first factor instead.",
 		func(x, y int) any { return (2*x - 5*y) * (2*x - 5*y) }},
-	{"x-for-y", "In the first part 3 belongs to y, and there it is multiplied by x.",
+	{"x-for-y", "The first factor multiplies 3 by x instead of y. It should be 10x + 3y.",
 		func(x, y int) any { return (10*x + 3*x) * (2*x - 5*y) }},
-	{"plus-for-minus", "The second part is a difference: 2x − 5y.",
+	{"plus-for-minus", "The second factor adds instead of subtracting. It should be 2x − 5y.",
 		func(x, y int) any { return (10*x + 3*y) * (2*x + 5*y) }},
 }
 
@@ -128,21 +129,21 @@ func diagnose(t *grade.T, inputs [][]int, got []any, failed error) {
 		}
 	}
 	if text, ok := got[0].(string); ok {
-		t.Diagnose("emits-a-text", "The function emits the text %q, whatever x and y are. Did you mean \"*%s\"? The name of a variable "+
-			"begins with its sign.", text, text)
+		t.Diagnose("emits-a-text", `The function emits the string %q, regardless of x and y. Did you mean "*%s"? A `+
+			"variable name needs its * prefix.", text, text)
 		return
 	}
 	first := func(x, y int) any { return 10*x + 3*y }
 	second := func(x, y int) any { return 2*x - 5*y }
 	switch {
 	case matches(first) && emitsTwo():
-		t.Diagnose("two-values", "The function emits both parts, as two values of one emit. A caller that takes one value "+
-			"gets the first (in Rama itself that is an error). Multiply them, and emit the product.")
+		t.Diagnose("two-values", "The function emits the two factors as separate values of one emit. A caller that binds "+
+			"one variable gets only the first (in Rama itself, this is an error). Multiply the factors and emit the product.")
 	case matches(first), matches(second):
-		t.Diagnose("one-part", "Only one of the two parts is emitted. The formula is their product.")
+		t.Diagnose("one-part", "The function emits only one of the two factors. Emit their product.")
 	case Equal(got[0], formulaOf(1, 2)) && Equal(got[1], formulaOf(10, 3)):
-		t.Diagnose("only-the-shown", "The two examples are right, and other numbers are not: the formula has to be computed "+
-			"from x and y.")
+		t.Diagnose("only-the-shown", "The function is correct for the two examples but not for other inputs. Compute the "+
+			"result from x and y.")
 	}
 }
 

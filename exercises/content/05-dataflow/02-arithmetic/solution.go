@@ -17,7 +17,7 @@ var Formula = RamaFn("formula", In("*x", "*y"),
 	Emit(ops.Times("*a", "*b")),
 )
 
-// Main shows what Formula emits: ramaworkshop run main.go
+// Main prints what Formula emits: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	for _, in := range [][]int{{1, 2}, {10, 3}, {0, 0}} {
 		v, err := Formula.Invoke(in[0], in[1])

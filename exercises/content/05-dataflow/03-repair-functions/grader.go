@@ -54,7 +54,7 @@ func Grade(t *grade.T) {
 			k.FailAt(m.at, 0, m.code, "%s", m.why)
 			for _, c := range f.calls {
 				if fn != nil && c.err == nil {
-					k.Equal(c.got, c.want, "this is what %s has to emit for %v", f.name, Value(c.args))
+					k.Equal(c.got, c.want, "%s emitted the wrong value for the arguments %v.", f.name, Value(c.args))
 				}
 			}
 		})
@@ -73,7 +73,8 @@ func define(f function) (fn *Fn, m mistake) {
 		}
 	}()
 	if fn = f.define(); fn == nil {
-		return nil, mistake{code: "no-function", why: f.name + " returns nil. It has to return what RamaFn defines."}
+		return nil, mistake{code: "no-function", why: f.name + " returns nil. It must return the function that RamaFn " +
+			"defines."}
 	}
 	return fn, mistake{}
 }
@@ -84,21 +85,21 @@ func refused(name string, err error) mistake {
 	var ue *UnboundVarError
 	switch {
 	case errors.As(err, &ue):
-		return mistake{"not-bound-there", "In " + name + ", " + ue.Name + " is not bound where it is used. Statements are " +
-			"done from top to bottom: what binds a variable stands above what uses it.", ue.At}
+		return mistake{"not-bound-there", "In " + name + ", " + ue.Name + " is used before it is bound. Statements run " +
+			"from top to bottom, so bind a variable before you use it.", ue.At}
 	case !errors.As(err, &de):
 		return mistake{"panic", name + " could not be defined: " + err.Error(), ""}
 	case strings.Contains(de.Reason, "never emits"):
-		return mistake{"never-emits", name + " computes something, and emits nothing: its caller would wait for a value " +
-			"that never comes. What comes out of a function is what Emit is given.", de.At}
+		return mistake{"never-emits", name + " computes a value but never emits it, so its caller would never get a " +
+			"result. Pass the result to Emit.", de.At}
 	case strings.Contains(de.Reason, "emits twice"):
-		return mistake{"emits-twice", "There is a way through " + name + " with two emits: after an If, what follows runs in " +
-			"either case. Each way has to have one.", de.At}
+		return mistake{"emits-twice", "One branch of " + name + " emits twice, because the statements after an If " +
+			"run whether or not its condition is true. Each branch must emit exactly once.", de.At}
 	case strings.Contains(de.Reason, "after its emit"):
-		return mistake{"works-after-emit", name + " does something after its emit. With its emit a function is done, so " +
-			"nothing can come after it: put this before the Emit.", de.At}
+		return mistake{"works-after-emit", name + " has a statement after its emit. The emit must be a function's last " +
+			"action, so move this statement before the Emit.", de.At}
 	}
-	return mistake{"refused", name + " is refused: " + de.Reason, de.At}
+	return mistake{"refused", name + " was rejected: " + de.Reason, de.At}
 }
 
 // callAll calls a function in a module, whose journal tells what it prints.
@@ -156,13 +157,16 @@ func (f function) mistake() mistake {
 	for _, c := range f.calls {
 		switch {
 		case c.err != nil && strings.Contains(c.err.Error(), "ended without an emit"):
-			return mistake{"a-way-without", fmt.Sprintf("For %v, %s comes to its end without an emit. That could not be "+
-				"seen when it was defined, so the call fails. Every way through a function has to end with an emit.",
+			return mistake{"a-way-without", fmt.Sprintf("For the arguments %v, %s finishes without emitting. This could not "+
+				"be detected when the function was defined, so the call fails at run time. Every branch of a function must end "+
+				"with an emit.",
 				Value(c.args), f.name), placeOf(c.err)}
 		case c.err != nil:
-			return mistake{"call-fails", fmt.Sprintf("For %v, the call fails: %v", Value(c.args), c.err), placeOf(c.err)}
+			return mistake{"call-fails", fmt.Sprintf("The call with the arguments %v failed: "+
+				"%v", Value(c.args), c.err), placeOf(c.err)}
 		case !Equal(c.got, c.want):
-			return mistake{code: "other-value", why: fmt.Sprintf("For %v, %s emits %v, and it should emit %v.", Value(c.args), f.name,
+			return mistake{code: "other-value", why: fmt.Sprintf("For the arguments %v, %s emitted %v; expected "+
+				"%v.", Value(c.args), f.name,
 				shown(c.got), shown(c.want))}
 		}
 	}
@@ -183,19 +187,19 @@ func areaMistake(f function) mistake {
 	isNil := f.emits(func(call) any { return nil })
 	switch {
 	case isNil && printed:
-		return mistake{code: "emits-what-println-returns", why: "Area emits nil: Emit is given the value of ops.Println, which " +
-			"prints and has none. Give it the area."}
+		return mistake{code: "emits-what-println-returns", why: "Area emits nil, because it passes the result of " +
+			"ops.Println to Emit. ops.Println only prints and has no result. Pass the area to Emit instead."}
 	case isNil:
-		return mistake{code: "empty-emit", why: "Area emits, but nothing: Emit() carries no value, and its caller gets nil. " +
-			"Say in the Emit what it carries."}
+		return mistake{code: "empty-emit", why: "Area calls Emit() without a value, so its caller gets nil. Pass the area " +
+			"to Emit."}
 	case f.emits(func(c call) any { return c.args[0] }):
-		return mistake{code: "emits-a-parameter", why: "Area emits its first argument. An Emit of two variables carries two " +
-			"values, and this caller takes the first (in Rama itself that is an error); what is wanted is their product."}
+		return mistake{code: "emits-a-parameter", why: "Area emits its first argument instead of the product. An Emit with " +
+			"two variables emits two values, and this caller binds only the first (in Rama itself, this is an error)."}
 	case f.emits(func(c call) any { return sum(c.args) }):
-		return mistake{code: "area-added", why: "Area emits width plus height. An area is their product."}
+		return mistake{code: "area-added", why: "Area emits the sum of the width and height instead of their product."}
 	case f.emits(func(call) any { return "area" }):
-		return mistake{code: "emits-a-text", why: "Area emits the text \"area\". Did you mean \"*area\"? The name of a variable begins with " +
-			"its sign."}
+		return mistake{code: "emits-a-text", why: `Area emits the string "area". Did you mean "*area"? A variable name ` +
+			"needs its * prefix."}
 	}
 	return mistake{}
 }
@@ -203,17 +207,18 @@ func areaMistake(f function) mistake {
 func priceMistake(f function) mistake {
 	switch {
 	case f.emits(func(call) any { return 12 }):
-		return mistake{code: "everyone-pays-12", why: "Everyone pays 12: nothing is left that asks for a member. There are two " +
-			"ways, so there have to be two emits, one on each."}
+		return mistake{code: "everyone-pays-12", why: "Price always emits 12, because it no longer checks for membership. " +
+			"It needs two branches, each with its own Emit."}
 	case f.emits(func(c call) any { return fmt.Sprint(c.want) }):
-		return mistake{code: "price-in-quotes", why: "Price emits a text, \"8\" or \"12\". A number stands without quotes."}
+		return mistake{code: "price-in-quotes", why: `Price emits the string "8" or "12". To emit a number, remove the ` +
+			"quotes."}
 	case f.emits(func(call) any { return 8 }):
-		return mistake{code: "everyone-pays-8", why: "Everyone pays 8. Either nothing is left that asks for a member: there are two " +
-			"ways, so there have to be two emits, one on each. Or the If asks for a text: \"member\" is always true, and " +
-			"\"*member\" is the variable."}
+		return mistake{code: "everyone-pays-8", why: "Price always emits 8. Either it no longer checks for membership, or " +
+			`the If tests the string "member", which is always true, instead of the variable "*member". Price needs two ` +
+			"branches, each with its own Emit."}
 	case f.emits(func(c call) any { return 20 - c.want.(int) }):
-		return mistake{code: "prices-turned", why: "Members pay 12, and everyone else 8. The body of the If is the way that is " +
-			"taken when the condition is true."}
+		return mistake{code: "prices-turned", why: "The prices are swapped: members pay 12 and everyone else pays 8. The " +
+			"body of the If runs when the condition is true."}
 	}
 	return mistake{}
 }
@@ -223,27 +228,27 @@ func greetingMistake(f function) mistake {
 	for i, c := range f.calls {
 		want := []string{"greeted Ada", "greeted Bob"}[i]
 		if c.printed != want && printed == "" {
-			printed = fmt.Sprintf("it prints %q, and should print %q", c.printed, want)
+			printed = fmt.Sprintf("it printed %q instead of %q", c.printed, want)
 		}
 	}
 	isNil := f.emits(func(call) any { return nil })
 	switch {
 	case isNil && f.calls[0].printed != "":
-		return mistake{code: "emits-the-print", why: "Greeting emits nil: what it gives to Emit is ops.Println, which prints " +
-			"and has no value. Print in a statement of its own, then emit the text."}
+		return mistake{code: "emits-the-print", why: "Greeting emits nil, because it passes the result of ops.Println to " +
+			"Emit. ops.Println only prints and has no result. Print in a separate statement, then emit the greeting."}
 	case f.right() && f.calls[0].printed == "":
-		return mistake{code: "prints-nothing", why: "Greeting emits the right text and prints nothing. The line was not the " +
-			"mistake: it only stood behind the Emit."}
+		return mistake{code: "prints-nothing", why: "Greeting emits the correct string but prints nothing. Keep the print " +
+			"statement; its only problem was that it came after the Emit."}
 	case f.emits(func(call) any { return "text" }):
-		return mistake{code: "text-for-variable", why: "Greeting emits \"text\", whoever is greeted. Did you mean \"*text\"? The name of a " +
-			"variable begins with its sign."}
+		return mistake{code: "text-for-variable", why: `Greeting emits the string "text" for every name. Did you mean ` +
+			`"*text"? A variable name needs its * prefix.`}
 	case f.emits(func(c call) any { return c.args[0] }):
-		return mistake{code: "emits-the-name", why: "Greeting emits the name alone. The greeting is in *text."}
+		return mistake{code: "emits-the-name", why: "Greeting emits only the name. The full greeting is in *text."}
 	case f.right() && strings.Contains(f.calls[0].printed, "name"):
-		return mistake{code: "prints-the-word", why: "Greeting emits the right text, but " + printed + ". The value of a variable is " +
-			"printed where its name is an argument by itself: ops.Println(\"greeted\", \"*name\")."}
+		return mistake{code: "prints-the-word", why: "Greeting emits the correct string, but " + printed + ". To print a " +
+			`variable's value, pass the variable as a separate argument: ops.Println("greeted", "*name").`}
 	case f.right() && printed != "":
-		return mistake{code: "prints-something-else", why: "Greeting emits the right text, but " + printed + "."}
+		return mistake{code: "prints-something-else", why: "Greeting emits the correct string, but " + printed + "."}
 	}
 	return mistake{}
 }

@@ -26,11 +26,11 @@ func Grade(t *grade.T) {
 }
 
 var hints = printingHints{
-	changed: "it or its records were changed. Put that back",
-	order:   ": the records are taken one after the other, each to its end.",
-	few:     "Which record comes next, and which way does it take?",
-	many:    "Is there a record that does not get as far as that line?",
-	another: "Which way does this record take, and what does each variable hold behind the branches?",
+	changed: "the program or its records were changed. Restore them",
+	order:   ". The records are processed in order, and each one finishes before the next one starts.",
+	few:     "Which record comes next, and which branch does it take?",
+	many:    "Is there a record that never reaches the print statement?",
+	another: "Which branch does this record take, and what is the value of each variable after the conditional?",
 }
 
 var programA = printing{
@@ -39,14 +39,14 @@ var programA = printing{
 	predicted: PrintsA,
 	mistakes: []mispredicted{
 		{[]string{"5 is small", "found a large one", "50 is large"}, "rebound-in-one-branch",
-			"Inside of the If *size is rebound. But there is another way past it, on which it is not; so behind the If " +
-				"*size is again what it was before."},
+			"*size is rebound inside the If, but not in the implicit empty Else branch. After the If, it therefore has its " +
+				"original value."},
 		{[]string{"5 is small", "found a small one", "50 is small"}, "rebound-inside",
-			"Behind the If *size is what it was. Inside of it, below the Let, it is what the Let has bound."},
+			"*size has its original value after the If. Inside the If, the statements after the Let see the new value."},
 		{[]string{"5 is small", "found a large one"}, "goes-on-behind",
-			"What stands behind an If runs whichever way was taken."},
+			"The statements after an If run regardless of which branch was taken."},
 		{[]string{"found a large one", "50 is small"}, "goes-on-without-else",
-			"An If without an Else lets everything pass: when the condition is not true, only its body is left out."},
+			"An If without an Else does not stop execution. When its condition is false, only its body is skipped."},
 	},
 }
 
@@ -56,12 +56,12 @@ var programB = printing{
 	predicted: PrintsB,
 	mistakes: []mispredicted{
 		{[]string{"5 is cheap", "50 is fair", "500 is nil"}, "no-case-no-line",
-			"For 500 no Case is true, and there is no Default. A Cond does not go on then: *word would not be bound to " +
-				"anything. (An If goes on. A Cond with an empty Default does, too.)"},
+			"No Case matches 500 and there is no Default, so the statements after the Cond do not run; *word would have no " +
+				"value. (Execution does continue after an If, or after a Cond with an empty Default.)"},
 		{[]string{"5 is cheap", "50 is fair", "500 is fair"}, "last-case-is-no-default",
-			"The last Case is a condition as well: 500 is not below 100. Only a Default takes what is left."},
+			"The last Case also has a condition, and 500 is not less than 100. Only a Default matches all remaining values."},
 		{[]string{"5 is cheap", "5 is fair", "50 is fair"}, "first-case-only",
-			"5 is below 100, too. But a Cond takes one way: that of the first Case which is true."},
+			"5 is also less than 100, but a Cond runs only the first Case whose condition is true."},
 	},
 }
 
@@ -71,13 +71,13 @@ var programC = printing{
 	predicted: PrintsC,
 	mistakes: []mispredicted{
 		{[]string{"ada x y", "bob x", "x y"}, "nil-is-printed",
-			"What is missing is nil, and nil is a value like others: it is bound, and it prints."},
+			"A missing key or element binds the variable to nil, which is printed like any other value."},
 		{[]string{"ada x y"}, "missing-stops-nothing",
-			"A key or an element that is missing is no mistake, and it stops nothing: the variable is nil."},
+			"A missing key or element is not an error and does not stop execution. The variable is bound to nil."},
 		{[]string{"bob x nil", "nil x y"}, "longer-fits",
-			"The tags of ada are three, and Elems names two: the third is left out, and that is all."},
+			"ada has three tags and Elems has two variables. That is not an error: the third tag is ignored."},
 		{[]string{"ada x [y z]", "bob x nil", "nil x y"}, "elems-takes-no-rest",
-			"Each variable of Elems takes one element. What is behind them is left out."},
+			"Each variable in Elems binds one element. Any extra elements are ignored."},
 	},
 }
 
@@ -87,13 +87,14 @@ var programD = printing{
 	predicted: PrintsD,
 	mistakes: []mispredicted{
 		{[]string{"2 0", "2 1", "1 odd", "3 odd"}, "filter-stops",
-			"1 is not greater than 1, so Filter does not go on: nothing below it runs, neither in the branch nor behind it."},
+			"1 is not greater than 1, so the Filter stops execution. No later statement runs, either inside the branch or " +
+				"after the If."},
 		{[]string{"2 0", "2 1", "3 odd", "0 nil"}, "no-emit-in-a-branch",
-			"ops.Range(0, 0) emits nothing, so that way never comes to its end, and nothing runs behind the If."},
+			"ops.Range(0, 0) does not emit, so the branch never reaches its end and the statement after the If does not run."},
 		{[]string{"2 0", "3 odd"}, "each-emit-goes-on",
-			"ops.Range(0, 2) emits twice, and each emit goes on: to the end of the branch, and behind the If."},
+			"ops.Range(0, 2) emits twice, and each emit runs the rest of the branch and the statement after the If."},
 		{[]string{"2 0", "2 1"}, "filter-stops-one",
-			"A Filter stops the way of one emit. For the next record everything begins anew."},
+			"A Filter stops execution only for the current emit. The next record is processed from the beginning."},
 	},
 }
 
@@ -103,12 +104,14 @@ var programE = printing{
 	predicted: PrintsE,
 	mistakes: []mispredicted{
 		{[]string{"false a default", "false a default", "true 0"}, "false-is-not-nil",
-			"nil and false are both not true. But ops.IsNil asks for nil alone, so ShadowIf leaves false as it is."},
+			"Both nil and false count as false, but ops.IsNil matches only nil, so ShadowIf leaves false unchanged."},
 		{[]string{"true a default", "false false", "true 0"}, "shadowed-below",
-			"The If stands above the ShadowIf, so it sees nil, which is not true. What is rebound below changes nothing above."},
+			"The If runs before the ShadowIf, so it sees nil, which counts as false. Rebinding a variable does not affect " +
+				"earlier statements."},
 		{[]string{"false a default", "false false", "false 0"}, "zero-is-true",
-			"Only nil and false are not true. 0 is true, and so are an empty text and an empty list."},
+			"Only nil and false count as false. 0 counts as true, and so do the empty string and the empty list."},
 		{[]string{"false nil", "false false", "true 0"}, "shadowif-rebinds",
-			"ops.IsNil is true of nil, so ShadowIf binds *v to its value. It is no branch: what follows sees that in any case."},
+			"ops.IsNil is true for nil, so ShadowIf rebinds *v to the default. ShadowIf is not a branch, so the statements " +
+				"after it see the new value."},
 	},
 }

@@ -57,7 +57,7 @@ var Programs = Module("Programs", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Records are what is appended to each depot, one after the other.
+// Records lists the records that are appended to each depot, in order.
 var Records = map[string][]any{
 	"*a": {5, 50},
 	"*b": {5, 50, 500},
@@ -88,7 +88,7 @@ func Main(ctx context.Context) error {
 		return err
 	}
 	for _, depot := range []string{"*a", "*b", "*c", "*d", "*e"} {
-		fmt.Println("the records of", depot)
+		fmt.Println("records for", depot)
 		for _, r := range Records[depot] {
 			if _, err := c.Depot("Programs", depot).Append(ctx, r); err != nil {
 				return err

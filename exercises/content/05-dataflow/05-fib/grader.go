@@ -25,8 +25,8 @@ func Grade(t *grade.T) {
 	if right {
 		t.Check("Fib calls itself", func(k *grade.C) {
 			if !callsItself(t) {
-				k.Fail("no-recursion", "The numbers are right. But Fib does not call itself, and that is what the task asks for: with "+
-					"Self, for the two numbers before.")
+				k.Fail("no-recursion", "The results are correct, but the exercise requires recursion, and Fib does not call "+
+					"itself. Use Self for n − 1 and n − 2.")
 			}
 		})
 	}
@@ -34,7 +34,7 @@ func Grade(t *grade.T) {
 		t.Check(fmt.Sprintf("fib(%d)", n), func(k *grade.C) {
 			k.NoError(errs[i])
 			if errs[i] == nil {
-				k.Equal(got[i], fibOf(n), "fib(%d) is %s", n, because(n))
+				k.Equal(got[i], fibOf(n), "fib(%d) is %s.", n, because(n))
 			}
 		})
 	}
@@ -83,9 +83,9 @@ type mistake struct {
 }
 
 var mistakes = []mistake{
-	{"unanswered", "Fib emits n + 1 still.", func(n int) int { return n + 1 }},
-	{"begins-with-0", "fib(0) is 0, and here it has to be 1: the sequence begins with 1, 1. An Emit of *n for what is " +
-		"below 2 emits 0 for 0.",
+	{"unanswered", "Fib still emits n + 1.", func(n int) int { return n + 1 }},
+	{"begins-with-0", "Fib emits 0 for 0, but this sequence starts with 1, 1. A base case that emits *n is wrong when " +
+		"*n is 0.",
 		func(n int) int {
 			a, b := 0, 1
 			for ; n > 0; n-- {
@@ -93,7 +93,8 @@ var mistakes = []mistake{
 			}
 			return a
 		}},
-	{"twice-the-same", "Each result is twice the one before: both calls are made with n − 1. The second is made with n − 2.",
+	{"twice-the-same", "Each result is twice the previous one, because both recursive calls use n − 1. The second call " +
+		"must use n − 2.",
 		func(n int) int {
 			out := 1
 			for ; n > 1; n-- {
@@ -101,30 +102,31 @@ var mistakes = []mistake{
 			}
 			return out
 		}},
-	{"adds-n", "The sum is of *n and fib(n − 1), and it has to be of the two results before: call Self twice.",
+	{"adds-n", "Fib adds *n to fib(n − 1), but it must add the two previous results. Call Self twice.",
 		func(n int) int {
 			if n < 2 {
 				return 1
 			}
 			return n * (n + 1) / 2
 		}},
-	{"two-is-1", "fib(2) is 1, and has to be 2, so everything behind it comes one late: only 0 and 1 are known at once. " +
-		"ops.Le(*n, 2) is true for 2, too.",
+	{"two-is-1", "Fib emits 1 for 2 instead of 2, so all later results are shifted by one position. Only 0 and 1 are " +
+		`base cases, but ops.Le("*n", 2) is also true for 2.`,
 		func(n int) int {
 			if n < 2 {
 				return 1
 			}
 			return fibOf(n - 1)
 		}},
-	{"without-the-call", "The numbers before n are added, not their results: fib(n − 1) is what Self(n − 1) emits.",
+	{"without-the-call", "Fib adds the numbers n − 1 and n − 2 instead of their Fibonacci values. Use Self(n − 1) to " +
+		"compute fib(n − 1).",
 		func(n int) int {
 			if n < 2 {
 				return 1
 			}
 			return 2*n - 3
 		}},
-	{"always-1", "It is 1 for every number. Either the one result before is handed on, and the one two before is not " +
-		"added; or they are multiplied, and 1 times 1 stays 1.",
+	{"always-1", "Fib emits 1 for every input. Either it emits fib(n − 1) without adding fib(n − 2), or it multiplies " +
+		"the two instead of adding them.",
 		func(n int) int { return 1 }},
 }
 
@@ -137,36 +139,36 @@ func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 	}
 	switch {
 	case endless == len(inputs):
-		t.Diagnose("never-ends", "Fib calls itself, and never stops. Before anything else it has to ask whether the result "+
-			"is known: for 0 and 1 there is nothing to call.")
+		t.Diagnose("never-ends", "Fib recurses forever on every input. It must check for the base case first: 0 and 1 need "+
+			"no recursive call.")
 		return
 	case endless > 0 && errs[0] == nil && errs[1] != nil:
-		t.Diagnose("one-is-not-known", "For 0 it ends, and for 1 it does not: 1 is not 0, so it goes on with 0 and -1, and "+
-			"from -1 on downwards for ever. The result of 1 is known, too.")
+		t.Diagnose("one-is-not-known", "Fib terminates for 0 but not for 1. For 1 it calls itself with 0 and -1, and from "+
+			"-1 it recurses forever. Make 1 a base case too.")
 		return
 	case endless > 0 && errs[1] == nil && errs[0] != nil:
-		t.Diagnose("zero-is-not-known", "For 1 it ends, and for 0 it does not: 0 is not 1, so it goes on with -1 and -2, "+
-			"downwards for ever. The result of 0 is known, too.")
+		t.Diagnose("zero-is-not-known", "Fib terminates for 1 but not for 0. For 0 it calls itself with -1 and -2, and "+
+			"then recurses forever. Make 0 a base case too.")
 		return
 	case endless > 0 && errs[0] == nil && errs[1] == nil:
-		t.Diagnose("never-smaller", "For 0 and 1 it ends, and for greater numbers it does not: each call has to be made with a smaller "+
-			"number than the one before.")
+		t.Diagnose("never-smaller", "Fib terminates for 0 and 1 but not for larger numbers. Each recursive call must use a "+
+			"smaller number than the current call.")
 		return
 	}
 	for _, err := range errs {
 		if err != nil && strings.Contains(err.Error(), "ended without an emit") {
-			t.Diagnose("a-way-without", "There is a number for which Fib comes to its end without an Emit: no branch takes it. "+
-				"Every way through a function ends with one; an Else, or a Default, takes what is left. The error: %v", err)
+			t.Diagnose("a-way-without", "For some input, no branch matches and Fib finishes without emitting. A function must "+
+				"always end with an Emit, so add an Else or a Default for the remaining cases. Error: %v", err)
 			return
 		}
 		if err != nil && strings.Contains(err.Error(), "ops.Le takes") || err != nil && signMissing(err.Error()) != "" {
-			t.Diagnose("text-is-no-variable", "An operation gets a text where it wants a number. Did you mean \"*n\"? \"n\" is a text of one "+
-				"letter; the name of a variable begins with its sign. The error: %v", err)
+			t.Diagnose("text-is-no-variable", `An operation expected a number but got a string. Did you mean "*n"? Without `+
+				`the * prefix, "n" is a one-letter string, not a variable. Error: %v`, err)
 			return
 		}
 		if err != nil && strings.Contains(err.Error(), "but got nil") {
-			t.Diagnose("adds-nil", "What is added is nil: the call before has emitted no value. The Emit of the known numbers "+
-				"has to carry 1. The error: %v", err)
+			t.Diagnose("adds-nil", "Fib tries to add nil, because a recursive call emitted no value. The base case must emit "+
+				"1. Error: %v", err)
 			return
 		}
 		if err != nil {
@@ -184,15 +186,15 @@ func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 		}
 	}
 	if Equal(got[:4], L{1, 2, 3, 5}) {
-		t.Diagnose("one-early", "Each number is that of its neighbour: fib(0) and fib(1) are both 1, and fib(2) is the first that is "+
-			"computed. ops.Lt(\"*n\", 1) is true for 0 alone.")
+		t.Diagnose("one-early", "The results are shifted by one position. fib(0) and fib(1) are both base cases with the "+
+			`result 1, and fib(2) is the first computed value. ops.Lt("*n", 1) is true only for 0.`)
 	}
 	if Equal(got[:4], L{1, 1, 2, 3}) && !Equal(got[:5], L{1, 1, 2, 3, 5}) {
-		t.Diagnose("other-neighbours", "The numbers are right up to fib(3), and then they are not. Each is the sum of the two right "+
-			"before it: those for n − 1 and n − 2, ops.Minus(\"*n\", 2).")
+		t.Diagnose("other-neighbours", "The results are correct only up to fib(3). Each result is the sum of the results "+
+			`for n − 1 and n − 2. To compute n − 2, use ops.Minus("*n", 2).`)
 	}
 	if Equal(got[:6], L{1, 1, 2, 3, 5, 8}) {
-		t.Diagnose("only-the-first", "The first results are right, and the later ones are not. Each number but 0 and 1 is "+
-			"computed in the same way.")
+		t.Diagnose("only-the-first", "The first few results are correct, but later ones are not. Use the same rule for "+
+			"every number other than 0 and 1.")
 	}
 }

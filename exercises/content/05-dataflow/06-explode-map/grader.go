@@ -15,7 +15,7 @@ import (
 // most is how many emits are taken before a loop is called endless.
 const most = 200
 
-var errEndless = errors.New("there is no end of emits")
+var errEndless = errors.New("the operation never stops emitting")
 
 // answer is what ExplodeMap emits for a map.
 type answer struct {
@@ -37,10 +37,10 @@ func Grade(t *grade.T) {
 	answers = ask(t, answers)
 	diagnose(t, answers)
 	if all(answers, func(want L) L { return want }) {
-		t.Check("it goes through the map in a Loop", func(k *grade.C) {
+		t.Check("ExplodeMap iterates with a Loop", func(k *grade.C) {
 			if !loops(t) {
-				k.Fail("no-loop", "The entries are right. But something else goes through them: there are operations that do, and the "+
-					"task is to build one, with a Loop.")
+				k.Fail("no-loop", "The entries are correct, but ExplodeMap does not use a Loop. The exercise is to implement the "+
+					"iteration yourself instead of calling an existing operation.")
 			}
 		})
 	}
@@ -51,12 +51,12 @@ func Grade(t *grade.T) {
 		}
 		t.Check(name, func(k *grade.C) {
 			if len(a.got) > most {
-				k.True(false, "there is no end of emits")
+				k.True(false, "ExplodeMap never stops emitting.")
 				return
 			}
 			k.NoError(a.err)
 			if a.err == nil {
-				k.Equal(a.got, a.want, "these are the pairs that it has to emit")
+				k.Equal(a.got, a.want, "ExplodeMap did not emit the expected keys and values.")
 			}
 		})
 	}
@@ -82,8 +82,9 @@ func ask(t *grade.T, answers []answer) []answer {
 	c := t.Cluster()
 	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
 		if strings.Contains(err.Error(), "here are 2 outputs") {
-			t.Diagnose("a-pair-is-one-value", "ExplodeMap emits one value at a time, and its caller binds two variables, the key and the "+
-				"value. An entry, too, is one value, a list of two: take it apart, and give both parts to Emit.")
+			t.Diagnose("a-pair-is-one-value", "ExplodeMap emits one value at a time, but its caller binds two variables, the "+
+				"key and the value. An entry is a single value: a list with two elements. Destructure it and pass both parts to "+
+				"Emit.")
 		}
 		t.NoError("ExplodeMap can be called with a map", err)
 	}
@@ -129,49 +130,51 @@ func diagnose(t *grade.T, answers []answer) {
 	}
 	switch {
 	case strings.Contains(text, errEndless.Error()) && len(three.got) > 3 && Equal(three.got[:3], three.want):
-		t.Diagnose("never-empty", "The entries come, and after them nil and nil, for ever: the loop does not notice that "+
-			"nothing is left. An empty list is true: ops.Rest of one entry is an empty list, ops.Next of it is nil. And a text is "+
-			"true: If asks for the variable, with its sign.")
+		t.Diagnose("never-empty", "After the last entry, ExplodeMap emits nil, nil forever, because the loop condition "+
+			"never becomes false. An empty list counts as true: when one entry is left, ops.Rest returns an empty list, "+
+			"whereas ops.Next returns nil. A string also counts as true, so check that the variable in the If has its * "+
+			"prefix.")
 	case strings.Contains(text, errEndless.Error()) && !Equal(three.got[1], three.got[0]):
-		t.Diagnose("other-entries", "There is no end of emits, and what comes after the first entry is none: %v. Continue is given the "+
-			"entries that are left, ops.Next of the loop's variable, with its sign.", Value(three.got[1]))
+		t.Diagnose("other-entries", "ExplodeMap never stops emitting, and its second emit, %v, is not an entry of the map. "+
+			"Pass the remaining entries to Continue: apply ops.Next to the loop variable, including its * "+
+			"prefix.", Value(three.got[1]))
 	case strings.Contains(text, errEndless.Error()):
-		t.Diagnose("endless", "The same entry comes again and again. Continue gives the loop's variable its next value, and "+
-			"it has to be less than before.")
+		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable, "+
+			"which must have fewer entries than the current value.")
 	case strings.Contains(text, "Continue ran twice"):
-		t.Diagnose("two-continues", "Continue runs more than once in a turn of the loop, as something above it emits several "+
-			"times. The loop itself goes through the entries, one in each turn. The error: %s", text)
+		t.Diagnose("two-continues", "Continue runs more than once in one iteration, because a statement before it emits "+
+			"several times. The loop itself should iterate over the entries, one per iteration. Error: %s", text)
 	case failed != nil:
 	case all(answers, func(L) L { return L{} }) && strings.Contains(t.Printed(), "not yet:"):
-		t.Diagnose("unanswered", "ExplodeMap still prints its map, and emits nothing.")
+		t.Diagnose("unanswered", "ExplodeMap still only prints the map and does not emit.")
 	case all(answers, func(L) L { return L{} }):
-		t.Diagnose("nothing-comes-out", "Nothing is emitted to the caller. An Emit inside of a Loop emits from the loop: it "+
-			"runs what is below it. For the operation to emit, there has to be an Emit below the loop, too.")
+		t.Diagnose("nothing-comes-out", "ExplodeMap emits nothing to its caller. An Emit inside a Loop emits only from the "+
+			"loop, to the statements after it. For the operation to emit, add a second Emit after the loop.")
 	case all(answers, names):
-		t.Diagnose("names-for-values", "Each emit is of two texts, \"key\" and \"value\", as often as there are entries. Did you mean "+
-			"\"*key\" and \"*value\"? The name of a variable begins with its sign.")
+		t.Diagnose("names-for-values", `ExplodeMap emits the strings "key" and "value" for every entry. Did you mean `+
+			`"*key" and "*value"? A variable name needs its * prefix.`)
 	case all(answers, func(want L) L { return want[:min(1, len(want))] }):
-		t.Diagnose("one-turn", "Only the first entry comes: the loop takes one turn. Behind its Emit it has to Continue with "+
-			"the entries that are left.")
+		t.Diagnose("one-turn", "ExplodeMap emits only the first entry, because the loop runs only once. After the Emit, "+
+			"call Continue with the remaining entries.")
 	case all(answers, func(want L) L { return want[min(1, len(want)):] }):
-		t.Diagnose("first-left-out", "The first entry is missing: the loop begins with the entries behind it. ops.Next "+
-			"belongs into the Continue.")
+		t.Diagnose("first-left-out", "The first entry is missing, because the loop starts with the second entry. Use "+
+			"ops.Next only in the Continue.")
 	case all(answers, func(want L) L { return want[:max(0, len(want)-1)] }):
-		t.Diagnose("last-left-out", "The last entry is missing: the loop ends when nothing is left behind an entry, before "+
-			"that one is emitted. Ask whether there is something left, not whether there is more.")
+		t.Diagnose("last-left-out", "The last entry is missing, because the loop ends before emitting an entry that has no "+
+			"successor. Test whether any entry is left, not whether another entry follows it.")
 	case all(answers, turned):
-		t.Diagnose("value-first", "The value comes before the key. An entry is a pair [key value].")
+		t.Diagnose("value-first", "ExplodeMap emits the value before the key. An entry is a [key value] pair.")
 	case all(answers, backwards):
-		t.Diagnose("backwards", "The entries come from the last to the first. ops.Seq has them in the order of their keys.")
+		t.Diagnose("backwards", "ExplodeMap emits the entries in reverse order. ops.Seq returns them in key order.")
 	case all(answers, func(want L) L { return append(append(L{}, want...), L{nil, nil}) }):
-		t.Diagnose("one-too-many", "After the last entry comes an emit of nil and nil, and for an empty map nothing else. "+
-			"Ask whether something is left before taking the first of it.")
+		t.Diagnose("one-too-many", "ExplodeMap emits an extra nil, nil at the end, even for an empty map. Check that an "+
+			"entry is left before you call ops.First.")
 	case Equal(answers[3].got, L{L{nil, nil}}):
-		t.Diagnose("empty-emits", "For an empty map there comes an emit of nil and nil: the first of nothing is nil. Ask "+
-			"whether something is left before taking the first of it.")
+		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil, nil, because ops.First returns nil if there are "+
+			"no entries. Check that an entry is left before you call ops.First.")
 	case all(answers, twice):
-		t.Diagnose("each-twice", "Each entry comes twice: there are two ways for it to the caller. The Emit in the loop leads to "+
-			"the one below it, and that is enough.")
+		t.Diagnose("each-twice", "ExplodeMap emits each entry twice. One Emit inside the loop and one after it are enough "+
+			"to pass each entry to the caller.")
 	}
 }
 

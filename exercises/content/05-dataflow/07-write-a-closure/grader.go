@@ -48,7 +48,7 @@ func Grade(t *grade.T) {
 var times10 = RamaFn("times10", In("*y"), Emit(ops.Times("*y", 10)))
 
 func line(a, b, x int) call {
-	return call{fmt.Sprintf("Line of %d and %d, called with %d", a, b, x), []int{a, b, x}, L{}, L{a*x + b}, nil}
+	return call{fmt.Sprintf("Line(%d, %d), called with %d", a, b, x), []int{a, b, x}, L{}, L{a*x + b}, nil}
 }
 
 func multiplesOf(step, n int) call {
@@ -56,11 +56,11 @@ func multiplesOf(step, n int) call {
 	for i := 0; i < n; i++ {
 		want = append(want, i*step)
 	}
-	return call{fmt.Sprintf("Multiples of %d, called with %d", step, n), []int{step, n}, L{}, want, nil}
+	return call{fmt.Sprintf("Multiples(%d), called with %d", step, n), []int{step, n}, L{}, want, nil}
 }
 
 func twoOf(x int) call {
-	return call{fmt.Sprintf("Both of \"add 1\" and \"times 10\", called with %d", x), []int{x}, L{}, L{(x + 1) * 10}, nil}
+	return call{fmt.Sprintf(`Both("add 1", "times 10"), called with %d`, x), []int{x}, L{}, L{(x + 1) * 10}, nil}
 }
 
 // ask makes the calls in a module, whose journal shows what each statement binds, and returns them up
@@ -69,7 +69,7 @@ func ask(t *grade.T, name string, calls []call, in Binding, body ...Stmt) []call
 	var emitted L
 	take := func(v any) error {
 		if emitted = append(emitted, v); len(emitted) > most {
-			return errors.New("there is no end of emits")
+			return errors.New("the operation never stops emitting")
 		}
 		return nil
 	}
@@ -105,16 +105,16 @@ func tell(t *grade.T, name string, calls []call, m mistake) {
 			case m.code != "":
 				k.Fail(m.code, "%s", m.why)
 			case c.err != nil:
-				k.Fail("call-fails", "The call fails: %v", c.err)
+				k.Fail("call-fails", "The call failed: %v", c.err)
 			default:
-				k.Fail("other-value", "What %s emits is something else than is asked for.", name)
+				k.Fail("other-value", "The closure that %s emits produces the wrong result.", name)
 			}
 			switch {
 			case c.err != nil:
 			case len(c.got) == 1 && len(c.want) == 1:
-				k.Equal(c.got[0], c.want[0], "this is what it has to emit")
+				k.Equal(c.got[0], c.want[0], "The closure emitted the wrong value.")
 			default:
-				k.Equal(c.got, c.want, "these are all its emits, in order")
+				k.Equal(c.got, c.want, "The closure did not emit the expected sequence of values.")
 			}
 		})
 	}
@@ -147,30 +147,31 @@ func lineMistake(calls []call) mistake {
 	}
 	switch {
 	case strings.Contains(text, "what is called here has to be a function"):
-		return mistake{"emits-a-value", "Line emits a value, and its caller wants to call it: what Line hands on is not the " +
-			"function, but what it makes of something. Emit \"%line\", the function itself."}
+		return mistake{"emits-a-value", "Line emits a plain value, but its caller expects a function that it can call. " +
+			`Emit the function itself, "%line", instead of its result.`}
 	case strings.Contains(text, "%line takes"):
-		return mistake{"asks-again", "The function that Line emits asks for more than x. It need not be given a and b: it sees " +
-			"them, as it is defined inside of Line. The error: " + text}
+		return mistake{"asks-again", "The function that Line emits must take only x. It does not need a and b as " +
+			"parameters, because it captures them from Line. Error: " + text}
 	case signMissing(text) != "":
 		return mistake{"text-is-no-variable", signMissing(text)}
 	case is(func(a, b, x int) int { return x }):
-		return mistake{"line-unanswered", "The function that Line emits still emits its x."}
+		return mistake{"line-unanswered", "The function that Line emits still emits x unchanged."}
 	case is(func(a, b, x int) int { return b*x + a }):
-		return mistake{"a-and-b-turned", "*a and *b are in each other's place: it is a·x + b."}
+		return mistake{"a-and-b-turned", "*a and *b are swapped. The function must compute a·x + b."}
 	case is(func(a, b, x int) int { return a * x }):
-		return mistake{"without-b", "It is a·x, without the b: both variables of Line are there in the body."}
+		return mistake{"without-b", "The function computes a·x and does not add b. Both *a and *b are in scope in its body."}
 	case is(func(a, b, x int) int { return x*x + b }):
-		return mistake{"parameter-hides", "It is x·x + b: the parameter of the inner function has the name of one of Line, and " +
-			"hides it. Inside of the body, that name is the parameter. Give it another one."}
+		return mistake{"parameter-hides", "The function computes x·x + b. Its parameter has the same name as a parameter " +
+			"of Line and shadows it inside the body. Rename the inner parameter."}
 	case is(func(a, b, x int) int { return a*x - b }):
-		return mistake{"b-taken-off", "It is a·x − b, and b is to be added."}
+		return mistake{"b-taken-off", "The function computes a·x − b. Add b instead of subtracting it."}
 	case is(func(a, b, x int) int { return a + x + b }):
-		return mistake{"all-added", "It is a + x + b. x is to be multiplied by a first."}
+		return mistake{"all-added", "The function computes a + x + b. Multiply x by a before you add b."}
 	case is(func(a, b, x int) int { return 2*x + 1 }):
-		return mistake{"always-one-line", "It is 2·x + 1, whatever Line was given. The numbers are in *a and *b."}
+		return mistake{"always-one-line", "The function always computes 2·x + 1, regardless of Line's arguments. Use *a " +
+			"and *b."}
 	case is(func(a, b, x int) int { return a * (x + b) }):
-		return mistake{"nested-too-deep", "It is a·(x + b): the sum stands inside of the product. The sum is outside."}
+		return mistake{"nested-too-deep", "The function computes a·(x + b). Nest the product inside the sum instead."}
 	}
 	return mistake{}
 }
@@ -189,29 +190,29 @@ func multiplesMistake(calls []call) mistake {
 	}
 	switch {
 	case strings.Contains(text, "emits a second time"), strings.Contains(text, "ended without an emit"):
-		return mistake{"function-for-operation", "What Multiples emits is a function, and that emits exactly once. To emit any " +
-			"number of times it has to be an operation: LocalOp. The error: " + text}
+		return mistake{"function-for-operation", "Multiples emits a function, and a function must emit exactly once. To " +
+			"emit any number of times, define an operation with LocalOp. Error: " + text}
 	case is(func(step, n int) L { return L{n} }):
-		return mistake{"multiples-unanswered", "The operation that Multiples emits still emits its n."}
+		return mistake{"multiples-unanswered", "The operation that Multiples emits still emits n unchanged."}
 	case is(func(step, n int) L { return multiples(0, n, 1) }):
-		return mistake{"without-step", "It emits 0, 1 and so on: n numbers, but not multiples of step. *step is a variable of the " +
-			"function around it, and is there in the body."}
+		return mistake{"without-step", "The operation emits the n numbers 0, 1 and so on, but does not multiply them by " +
+			"step. *step, from the enclosing function, is in scope in its body."}
 	case is(func(step, n int) L { return multiples(0, step*n, 1) }):
-		return mistake{"every-number", "It emits every number up to step times n. There are n multiples: go from 0 to n, and " +
-			"multiply each."}
+		return mistake{"every-number", "The operation emits every number below step·n, but there should be only n values. " +
+			"Iterate from 0 to n, and multiply each number by step."}
 	case is(func(step, n int) L { return multiples(1, n+1, step) }), is(func(step, n int) L { return multiples(1, n, step) }):
-		return mistake{"without-zero", "It begins with step, and the first multiple is 0 times step."}
+		return mistake{"without-zero", "The operation starts at step, but the first multiple is 0·step = 0."}
 	case is(func(step, n int) L { return multiples(0, n+1, step) }):
-		return mistake{"one-too-many", "It emits one more than n. Counted from 0, the n-th multiple is that of n − 1, and " +
-			"ops.Range stops before its second number."}
+		return mistake{"one-too-many", "The operation emits n + 1 values instead of n. The last multiple is (n − 1)·step, " +
+			"and ops.Range already excludes its upper bound."}
 	case is(func(step, n int) L { return L{multiples(0, n, step)} }):
-		return mistake{"one-list", "It emits once, a list of all multiples. Each of them is to come by itself."}
+		return mistake{"one-list", "The operation emits all the multiples as a single list. Emit each one separately."}
 	case is(func(step, n int) L { return times(n, step*n) }), is(func(step, n int) L { return times(n, step) }),
 		is(func(step, n int) L { return times(n, n) }):
-		return mistake{"same-each-time", "It emits as often as it should, and the same each time: the Emit does not use what " +
-			"ops.Range binds. That is another number for each emit."}
+		return mistake{"same-each-time", "The operation emits the correct number of times, but always the same value. In " +
+			"the Emit, use the variable that ops.Range binds, which has a different value each time."}
 	case is(func(step, n int) L { return multiples(0, 3, step) }):
-		return mistake{"always-three", "It emits three multiples each time. How many there are to be is in *n."}
+		return mistake{"always-three", "The operation always emits three multiples. Use *n for the number of multiples."}
 	case is(func(step, n int) L {
 		out := L{}
 		for i := 0; i < n; i++ {
@@ -219,10 +220,11 @@ func multiplesMistake(calls []call) mistake {
 		}
 		return out
 	}):
-		return mistake{"step-added", "It emits step, step + 1 and so on: the step is added to each number, and each is to be multiplied by it."}
+		return mistake{"step-added", "The operation emits step, step + 1 and so on. Multiply each number by step instead " +
+			"of adding step."}
 	case is(func(step, n int) L { return L{step * n} }):
-		return mistake{"one-product", "It emits once, step times n. What is asked for are the multiples with 0, 1 and so on, " +
-			"before n."}
+		return mistake{"one-product", "The operation emits a single value, step·n. It must emit 0·step, 1·step and so on, " +
+			"up to (n − 1)·step."}
 	}
 	return mistake{}
 }
@@ -245,19 +247,20 @@ func bothMistake(calls []call) mistake {
 	case signMissing(text) != "":
 		return mistake{"text-is-no-variable", signMissing(text)}
 	case strings.Contains(text, "takes numbers, but got"), strings.Contains(text, "arithmetic on"):
-		return mistake{"function-for-value", "One of the functions is given a function where it wants a number. \"%first\" is the " +
-			"function itself; Invoke(\"%first\", \"*x\") is what it makes of *x. The error: " + text}
+		return mistake{"function-for-value", `One of the functions received a function where it expects a number. "%first" ` +
+			`is the function itself, and Invoke("%first", "*x") is the result of calling it with *x. Error: ` + text}
 	case is(func(x int) int { return x }):
-		return mistake{"both-unanswered", "The function that Both emits still emits its x."}
+		return mistake{"both-unanswered", "The function that Both emits still emits x unchanged."}
 	case is(func(x int) int { return x*10 + 1 }):
-		return mistake{"second-first", "The second function is called first. What is nested inside is called first: the inner " +
-			"Invoke is the one of %first."}
+		return mistake{"second-first", "The functions are applied in the wrong order. The inner call runs first, so the " +
+			"inner Invoke must call %first."}
 	case is(func(x int) int { return x + 1 }):
-		return mistake{"first-only", "Only %first is called. What it emits has to go through %second."}
+		return mistake{"first-only", "Only %first is called. Pass its result to %second."}
 	case is(func(x int) int { return x * 10 }):
-		return mistake{"second-only", "Only %second is called, with x itself. It is to get what %first makes of x."}
+		return mistake{"second-only", "Only %second is called, directly on x. Call %first on x, and pass the result to " +
+			"%second."}
 	case is(func(x int) int { return x + 2 }):
-		return mistake{"first-twice", "%first is called twice, and %second not at all."}
+		return mistake{"first-twice", "%first is called twice, and %second is never called."}
 	}
 	return mistake{}
 }

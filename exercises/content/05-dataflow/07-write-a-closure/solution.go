@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Line emits a function of one number, x, which emits a·x + b.
+// Line emits a function that takes a number x and emits a·x + b.
 var Line = RamaFn("line", In("*a", "*b"),
 	LocalFn("%line", In("*x"),
 		Emit(ops.Plus(ops.Times("*a", "*x"), "*b")),
@@ -18,8 +18,8 @@ var Line = RamaFn("line", In("*a", "*b"),
 	Emit("%line"),
 )
 
-// Multiples emits an operation of one number, n, which emits the first n multiples of step: 0, step,
-// 2·step and so on, each by itself.
+// Multiples emits an operation that takes a number n and emits the first n multiples of step, one at
+// a time: 0, step, 2·step and so on.
 var Multiples = RamaFn("multiples", In("*step"),
 	LocalOp("%multiples", In("*n"),
 		ops.Range(0, "*n").Out("*i"),
@@ -28,7 +28,7 @@ var Multiples = RamaFn("multiples", In("*step"),
 	Emit("%multiples"),
 )
 
-// Both emits a function of one value, x, which emits what %second makes of what %first makes of x.
+// Both emits a function that takes a value x, applies %first to it, and applies %second to the result.
 var Both = RamaFn("both", In("%first", "%second"),
 	LocalFn("%both", In("*x"),
 		Emit(Invoke("%second", Invoke("%first", "*x"))),
@@ -36,9 +36,9 @@ var Both = RamaFn("both", In("%first", "%second"),
 	Emit("%both"),
 )
 
-// Main calls what they emit: ramaworkshop run main.go
+// Main calls the emitted functions and operation: ramaworkshop run main.go
 func Main(ctx context.Context) error {
-	f, err := Line.Invoke(2, 1) // from Go, a function of dataflow is a *Fn
+	f, err := Line.Invoke(2, 1) // in Go, a dataflow function is a *Fn
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func Main(ctx context.Context) error {
 		Invoke("%fives", 3).Out("*m"),
 		ops.Println("a multiple of 5:", "*m"),
 
-		// Once for each multiple, as all that is below.
+		// All remaining statements also run once for each multiple.
 		Line.Call(1, "*m").Out("%plus"),
 		Line.Call(10, 0).Out("%times10"),
 		Both.Call("%plus", "%times10").Out("%f"),

@@ -106,33 +106,36 @@ func gradeSwap(t *grade.T) {
 	m := mistake{}
 	switch {
 	case err != nil:
-		m = mistake{"swap-fails", "A program with Swap does not run: " + err.Error()}
+		m = mistake{"swap-fails", "A program that uses Swap failed: " + err.Error()}
 	case Equal(got, L{n, "r"}):
-		m = mistake{"swap-unanswered", "After Swap both variables are as they were."}
+		m = mistake{"swap-unanswered", "Swap leaves both variables unchanged."}
 	case contains(got, "a"), contains(got, "b"):
-		m = mistake{"parameter-in-quotes", "After Swap a variable holds the text \"a\" or \"b\". a and b are parameters of Go, in which the names " +
-			"of the variables are: they stand without quotes."}
+		m = mistake{"parameter-in-quotes", `After Swap, a variable contains the string "a" or "b". The Go parameters a and ` +
+			"b hold the names of the variables, so use them without quotes."}
 	case Equal(got, L{"r", n}) && (err2 != nil && strings.Contains(err2.Error(), "*left") || Equal(twice, L{1, 2, n})):
-		m = mistake{"always-left-and-right", "Swap exchanges *left and *right, whatever variables it is given. Their names are in a and b."}
+		m = mistake{"always-left-and-right", "Swap always swaps *left and *right, regardless of its arguments. Use the " +
+			"variable names in a and b."}
 	case Equal(got, L{"r", "r"}), Equal(got, L{n, n}):
-		m = mistake{"no-third-place", "After Swap both variables hold the same value: the first Let has put one of them in the " +
-			"other's place, and what was there is gone. Keep it somewhere before."}
+		m = mistake{"no-third-place", "After Swap, both variables have the same value, because the first Let overwrote one " +
+			"of them. Save that value first."}
 	case len(changed) > 0:
-		m = mistake{"takes-a-name", "Swap exchanges the values, but a program that has a variable " + strings.Join(changed, ", ") +
-			" of its own finds it changed. GenVar makes a name that nobody has."}
+		m = mistake{"takes-a-name", "Swap swaps the values, but it also overwrites the caller's " +
+			"variable " + strings.Join(changed, ", ") +
+			". Use GenVar to generate a unique name."}
 	case Equal(got, L{"r", n}) && (err2 != nil || !Equal(twice, L{2, n, 1})):
-		m = mistake{"only-once", "One Swap is right, and the second in the same program is not. The variable that it keeps a " +
-			"value in has to be bound anew by each."}
+		m = mistake{"only-once", "The first Swap in a program works, but the second does not. Each Swap must bind its " +
+			"temporary variable again."}
 	}
 	t.Check("Swap", func(k *grade.C) {
 		if m.code != "" {
 			k.Fail(m.code, "%s", m.why)
 		}
 		if err == nil {
-			k.Equal(got, L{"r", n}, "this is what *left and *right hold after Swap")
+			k.Equal(got, L{"r", n}, "*left and *right have the wrong values after Swap.")
 		}
 		if err == nil && err2 == nil {
-			k.Equal(twice, L{2, n, 1}, "this is what three variables hold when the first two are exchanged, then the last two")
+			k.Equal(twice, L{2, n, 1}, "Three variables have the wrong values after swapping the first two and then the last "+
+				"two.")
 		}
 	})
 }
@@ -149,7 +152,7 @@ func gradeAverage(t *grade.T) {
 	trials := []trial{
 		{"a variable", "*mine", 5},
 		{"a literal", L{1, 4}, 2.5},
-		{"a literal with variables in it", L{"*four", n, n}, nil},
+		{"a literal that contains variables", L{"*four", n, n}, nil},
 		{"a call", ops.Conj("*mine", 9), 6},
 	}
 	trials[2].want = quotient(4+2*n, 3)
@@ -179,7 +182,7 @@ func gradeAverage(t *grade.T) {
 				k.Fail(m.code, "%s", m.why)
 			}
 			if err == nil && len(got) == 1 {
-				k.Equal(got[0], tr.want, "this is the average")
+				k.Equal(got[0], tr.want, "Expected the average of the numbers in the list.")
 			}
 		})
 	}
@@ -192,16 +195,16 @@ func gradeAverage(t *grade.T) {
 	if err != nil || calls == 0 {
 		return
 	}
-	t.Check("Average works its list out once", func(k *grade.C) {
+	t.Check("Average evaluates its list only once", func(k *grade.C) {
 		if calls > 1 {
-			k.Fail("worked-out-twice", "The list is worked out %d times: a macro puts its argument wherever it is written, and a "+
-				"call that is written twice is called twice. Bind it to a variable first.", calls)
+			k.Fail("worked-out-twice", "The list is evaluated %d times. A macro inserts its argument wherever it is used, so "+
+				"a call that is used twice runs twice. Bind it to a variable first.", calls)
 		}
 	})
 }
 
 // errInGo is the error of a macro that panics instead of returning statements.
-var errInGo = errors.New("Go says:")
+var errInGo = errors.New("panic:")
 
 // averageOf is the statements of Average.
 func averageOf(list any) (s Stmt, err error) {
@@ -216,42 +219,44 @@ func averageOf(list any) (s Stmt, err error) {
 func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 	switch {
 	case errors.Is(err, errInGo):
-		return mistake{"computed-in-go", "Given " + tr.name + ", Average panics. A macro runs once, when the program is put " +
-			"together, and then there are no numbers yet: \"*list\" is only a name. Have the statements do it, which run for " +
-			"each record. (" + err.Error() + ")"}
+		return mistake{"computed-in-go", "Given " + tr.name + ", Average panics. A macro runs once, when the program is " +
+			`defined, and there are no numbers yet at that point: "*list" is only a name. Compute the average in the ` +
+			"returned statements, which run for each record. (" + err.Error() + ")"}
 	case err != nil && strings.Contains(err.Error(), "*answer is not bound"):
-		return mistake{"binds-another", "The variable that Average is given as out is not bound after it: the statements bind " +
-			"another one, or none. out is the name to bind: Out(out)."}
+		return mistake{"binds-another", "Average does not bind the output variable that its caller names. The parameter " +
+			"out holds that name, so use Out(out)."}
 	case err != nil && strings.Contains(err.Error(), "is not bound here"),
 		err != nil && strings.Contains(err.Error(), "but got a String"),
 		err != nil && strings.Contains(err.Error(), fmt.Sprint(mine)):
-		return mistake{"name-for-value", "When it is given " + tr.name + ", Average looks at something else than its argument: " +
-			"at a text, or at a variable of the program around it. list is a variable of Go: it stands without quotes where a value is wanted. " +
-			"The error: " + err.Error()}
+		return mistake{"name-for-value", "Given " + tr.name + ", Average uses a string or one of the caller's " +
+			"variables instead of its argument. list is a Go parameter, so use it without quotes wherever you need its " +
+			"value. Error: " + err.Error()}
 	case err != nil:
-		return mistake{"average-fails", "A program with Average of " + tr.name + " does not run: " + err.Error()}
+		return mistake{"average-fails", "A program that calls Average with " + tr.name + " failed: " + err.Error()}
 	case Equal(got, L{0}):
-		return mistake{"average-unanswered", "Average of " + tr.name + " is 0 still."}
+		return mistake{"average-unanswered", "Average of " + tr.name + " is still 0."}
 	case Equal(got, L{tr.want}) && len(changed) > 0:
-		return mistake{"average-takes-a-name", "The average is right, but a program that has a variable " +
-			strings.Join(changed, ", ") + " of its own finds it changed. GenVar makes a name that nobody has."}
+		return mistake{"average-takes-a-name", "The average is correct, but Average also overwrites the caller's variable " +
+			strings.Join(changed, ", ") + ". Use GenVar to generate a unique name."}
 	case len(got) == 0:
-		return mistake{"goes-nowhere", "What follows Average does not run: a statement in it does not emit."}
+		return mistake{"goes-nowhere", "The statements after Average do not run, because one of its statements does not " +
+			"emit."}
 	}
 	f, isDouble := tr.want.(float64)
 	if isDouble && Equal(got, L{int(f)}) {
-		return mistake{"whole-numbers", "The average of " + tr.name + " is no whole number, and here it is cut down to one. ops.Div keeps " +
-			"what is behind the point; ops.Quot leaves it out."}
+		return mistake{"whole-numbers", "The average of " + tr.name + " was truncated to an integer. ops.Quot discards the " +
+			"fractional part, and ops.Div keeps it."}
 	}
 	if want, ok := double(tr.want); ok && len(got) == 1 && want != 1 && sameNumber(got[0], 1/want) {
-		return mistake{"count-by-sum", "That is how many numbers there are, divided by their sum. ops.Div divides its first argument by its " +
-			"second."}
+		return mistake{"count-by-sum", "Average divides the count by the sum, instead of the sum by the count. ops.Div " +
+			"divides its first argument by its second."}
 	}
 	if sum, ok := double(sumOf(tr)); ok && len(got) == 1 && !sameNumber(sum/3, tr.want) && sameNumber(got[0], sum/3) {
-		return mistake{"always-by-3", "The sum of " + tr.name + " is divided by 3, whatever list it is. ops.Count says how many numbers there are."}
+		return mistake{"always-by-3", "Given " + tr.name + ", Average divides the sum by 3, regardless of the list's " +
+			"length. Use ops.Count to get the length."}
 	}
 	if Equal(got, L{sumOf(tr)}) {
-		return mistake{"a-sum", "That is the sum of the numbers. Divide it by how many there are."}
+		return mistake{"a-sum", "Average computes only the sum. Divide it by the number of elements."}
 	}
 	return mistake{}
 }

@@ -41,37 +41,40 @@ func Grade(t *grade.T) {
 	without := countingTasksWithout(t)
 	for _, q := range []question{
 		{"everyone: delivered", EveryoneDelivered, everyone, 8, "all-is-every-task",
-			"AllPartition emits on every task, and there are 8. What stands below runs on each of them."},
+			"AllPartition emits on each of the 8 tasks, so the statements after it run on each of them."},
 		{"everyone: counted", EveryoneCounted, everyoneCounted, 8, "global-gathers-nothing",
-			"8 events come to GlobalPartition, one from each task, and each goes on on task 0 by itself. A partitioner moves; " +
-				"it does not wait for others, nor make one of many."},
+			"8 events reach GlobalPartition, one from each task, and each continues separately on task 0. A partitioner only " +
+				"moves execution; it does not wait for other events or merge them."},
 		{"some, 3: delivered", SomeDelivered, some, 3, "loop-emits-each-turn",
-			"The loop emits in the turns with 3, 2 and 1, and what stands below it runs for each of its emits. In the turn with 0 " +
-				"it neither emits nor continues."},
+			"The loop emits when *i is 3, 2 and 1, and the statements after it run once for each emit. When *i is 0, it " +
+				"neither emits nor continues."},
 		{"some, 3: counted", SomeCounted, someCounted, 3, "each-emit-is-counted",
-			"Each emit of the loop goes the whole way: it is delivered where it is, and then counted on task 0."},
+			"Each emit of the loop runs all the remaining statements: the notice is delivered on the current task and then " +
+				"counted on task 0."},
 		{"some, 0: delivered", NoneDelivered, none, 0, "no-emit-nothing-below",
-			"With 0 the loop ends in its first turn, without an emit; so nothing below it runs."},
+			"With N = 0, the loop ends in its first iteration without emitting, so the statements after it do not run."},
 		{"some, 0: counted", NoneCounted, noneCounted, 0, "nothing-to-count",
-			"Nothing comes out of the loop. The line that counts stands below it as well, however far."},
+			`The loop does not emit, so none of the statements after it run, including the one that prints "counted".`},
 		{"alice: delivered", AliceDelivered, alice, 1, "hash-is-one-task",
-			"\"alice\" is no Case, so it is the Default's: HashPartition emits once, on the task that the name hashes to."},
+			`"alice" matches no Case, so the Default runs. HashPartition emits once, on the task that the name hashes to.`},
 		{"alice: counted", AliceCounted, aliceCounted, 1, "one-hop-more",
-			"One event delivers it, goes on on task 0, and counts it there."},
+			"The notice is delivered once. Execution then hops to task 0, where it is counted once."},
 		{"tasks that count", CountingTasks, tasks, 1, "counts-on-task-0",
-			"What stands below GlobalPartition runs on task 0, wherever the event comes from."},
-		{"tasks that count without it", CountingTasksWithout, without, 8, "stays-where-it-is",
-			"Without a partitioner in between, a line runs where the one above it does: each of the 8 tasks would count its own."},
+			"The statements after GlobalPartition always run on task 0, regardless of which task the event came from."},
+		{"tasks that count without GlobalPartition", CountingTasksWithout, without, 8, "stays-where-it-is",
+			"Without a partitioner, a statement runs on the same task as the previous statement, so each of the 8 tasks would " +
+				"count its own delivery."},
 	} {
 		t.Check(q.name, func(k *grade.C) {
 			switch {
 			case q.actual != q.original:
-				k.Fail("program-changed", "The program does something else than it did, so it was changed. Put it back for the "+
-					"prediction; once the exercise is passed, it stays passed, and you can change what you like.")
+				k.Fail("program-changed", "The program was changed and now behaves differently. Restore it so that your "+
+					"predictions can be checked. Once you have passed the exercise, it stays passed and you can change anything "+
+					"you like.")
 			case q.predicted == -1:
-				k.Fail("unanswered", "There is no prediction yet: replace the -1.")
+				k.Fail("unanswered", "You have not made a prediction yet. Replace the -1.")
 			case q.predicted != q.actual:
-				k.Fail(q.code, "You predicted %d, and it is %d. %s", q.predicted, q.actual, q.why)
+				k.Fail(q.code, "You predicted %d, but the answer is %d. %s", q.predicted, q.actual, q.why)
 			}
 		})
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Notice is a notice to everyone, to some by chance, or to a user.
+// Notice is addressed to everyone, to some random tasks, or to one user.
 type Notice struct {
 	To string // "everyone", "some" or a user's name
-	N  int    // for "some": how many
+	N  int    // for "some": the number of deliveries
 }
 
 var Notices = Module("Notices", func(setup *Setup, topologies *Topologies) {
@@ -43,31 +43,31 @@ var Notices = Module("Notices", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// The module is launched like this.
+// The module is launched with these options.
 var Size = Launch{Tasks: 8, Threads: 2}
 
 // Your predictions: replace each -1.
 var (
-	// Notice{To: "everyone"}: how many lines "delivered", and how many "counted"?
+	// Notice{To: "everyone"}: how many "delivered" lines and "counted" lines are printed?
 	EveryoneDelivered = 8
 	EveryoneCounted   = 8
 
-	// Notice{To: "some", N: 3}?
+	// The same question for Notice{To: "some", N: 3}.
 	SomeDelivered = 3
 	SomeCounted   = 3
 
-	// Notice{To: "some", N: 0}?
+	// The same question for Notice{To: "some", N: 0}.
 	NoneDelivered = 0
 	NoneCounted   = 0
 
-	// Notice{To: "alice"}?
+	// The same question for Notice{To: "alice"}.
 	AliceDelivered = 1
 	AliceCounted   = 1
 
-	// How many of the 8 tasks ever print "counted", whatever is appended?
+	// How many of the 8 tasks ever print "counted", across all possible notices?
 	CountingTasks = 1
 
-	// Without the line GlobalPartition(): how many tasks would print "counted" for "everyone"?
+	// Without the GlobalPartition() line, how many tasks would print "counted" for "everyone"?
 	CountingTasksWithout = 8
 )
 

@@ -15,9 +15,9 @@ import (
 
 func Grade(t *grade.T) {
 	for _, o := range []office{
-		{t: t, tasks: 4}, {t: t, tasks: 8, what: ", when many come at once", rush: true},
-		{t: t, tasks: 8, what: ", when a machine stops", stops: 2}, {t: t, tasks: 4, what: ", when a machine stops", stops: 4},
-		{t: t, tasks: 16, what: ", when a machine stops", stops: 7},
+		{t: t, tasks: 4}, {t: t, tasks: 8, what: ", under concurrent load", rush: true},
+		{t: t, tasks: 8, what: ", after a crash", stops: 2}, {t: t, tasks: 4, what: ", after a crash", stops: 4},
+		{t: t, tasks: 16, what: ", after a crash", stops: 7},
 	} {
 		o.c = t.Cluster()
 		err := o.c.Launch(t.Context(), Mail, Launch{Tasks: o.tasks, Threads: 2})
@@ -63,7 +63,7 @@ var people = []string{"alice", "bob", "carol", "dave", "erin"}
 func (o *office) puts(group, member string) {
 	_, err := o.c.Depot("Mail", "*members").Append(o.t.Context(), M{"group": group, "member": member})
 	o.explain(err)
-	o.t.NoError("members are taken", err)
+	o.t.NoError("members can be appended", err)
 	o.members[group] = append(o.members[group], member)
 }
 
@@ -77,9 +77,10 @@ func (o *office) nests() bool {
 	o.mails["erin"] = append(o.mails["erin"], "mail to team 1")
 	_, err := o.c.Depot("Mail", "*mails").Append(o.t.Context(), M{"to": "team 1", "text": "mail to team 1"})
 	o.explain(err)
-	o.t.NoError("mails are taken", err)
+	o.t.NoError("messages can be appended", err)
 	o.nested = true
-	return o.look(fmt.Sprintf("After a mail to team 1, in which is team 2, and so on to team %d, in which is erin", depth), "mail to team 1")
+	return o.look(fmt.Sprintf("After a message was sent to team 1 (which contains team 2, and so on down to team %d, "+
+		"which contains erin)", depth), "mail to team 1")
 }
 
 // spreads looks whether each task has a part of the groups.
@@ -96,10 +97,11 @@ func (o *office) spreads() bool {
 			names = append(names, w.PState)
 		}
 	}
-	o.t.Check("the groups are spread over the tasks", func(k *grade.C) {
+	o.t.Check("the groups are spread across the tasks", func(k *grade.C) {
 		if len(tasks) == 1 {
-			k.FailAt(last.At, last.Event, "groups-on-one-task", "People get their mails. But all groups are on task %d, and there are too many "+
-				"for one. Without the option Global, each task has a part of a PState: keep a group on the task that its name hashes to.",
+			k.FailAt(last.At, last.Event, "groups-on-one-task", "Messages are delivered correctly, but all groups are stored "+
+				"on task %d, and there are too many for one task. Use a PState that is not Global, and store each group on the "+
+				"task that its name hashes to.",
 				last.Task)
 		}
 	})
@@ -136,21 +138,21 @@ func (o *office) delivers() bool {
 		deliver := func() {
 			_, err = o.c.Depot("Mail", "*mails").Append(o.t.Context(), M{"to": to, "text": text})
 		}
-		what := fmt.Sprintf("After a mail to %s", to)
+		what := fmt.Sprintf("After a message was sent to %s", to)
 		switch {
 		case o.rush:
 			waiting = append(waiting, o.c.Depot("Mail", "*mails").AppendAsync(o.t.Context(), M{"to": to, "text": text}))
 			continue
 		case o.stops > 0 && o.t.Interrupted(o.stops, deliver):
 			o.t.Pass(time.Second)
-			what += ", and a machine had stopped before it was everywhere"
+			what += " and a machine crashed during delivery"
 		case o.stops > 0:
 		default:
 			deliver()
 		}
-		if !strings.Contains(what, "stopped") {
+		if !strings.Contains(what, "crashed") {
 			o.explain(err)
-			o.t.NoError("mails are taken", err)
+			o.t.NoError("messages can be appended", err)
 		}
 		if !o.look(what, text) {
 			return false
@@ -161,10 +163,10 @@ func (o *office) delivers() bool {
 	}
 	for _, f := range waiting {
 		_, err := f.Wait(o.t.Context())
-		o.t.NoError("mails are taken", err)
+		o.t.NoError("messages can be appended", err)
 	}
 	o.t.Slow(0)
-	return o.look("After 7 mails at the same time", "")
+	return o.look("After 7 messages were sent concurrently", "")
 }
 
 // behind returns the people whom a name stands for.
@@ -192,18 +194,18 @@ func (o *office) look(what, text string) bool {
 			continue
 		}
 		o.mistake(what, text, person, got, want)
-		o.t.Check("people get their mails"+o.what, func(k *grade.C) {
-			k.Equal(L(got), want, "%s, these are the mails of %s.", what, person)
+		o.t.Check("people receive their messages"+o.what, func(k *grade.C) {
+			k.Equal(L(got), want, "%s, the inbox of %s is incorrect.", what, person)
 		})
 		return false
 	}
 	right := true
-	o.t.Check("people get their mails"+o.what, func(k *grade.C) {
+	o.t.Check("people receive their messages"+o.what, func(k *grade.C) {
 		for _, w := range o.t.Writes("$$inbox")[o.written:] {
 			if len(w.Path) > 0 && len(o.members[fmt.Sprint(w.Path[0])]) > 0 {
 				right = false
-				k.FailAt(w.At, w.Event, "groups-too", "%s, everybody has it. But it lies in the inbox of %v as well, which is a group. Only a "+
-					"name that has no members is a person.", what, w.Path[0])
+				k.FailAt(w.At, w.Event, "groups-too", "%s, every recipient has the message, but it is also in the inbox of %v, "+
+					"which is a group. Only a name without members is a person.", what, w.Path[0])
 			}
 		}
 	})
@@ -241,8 +243,9 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		return
 	}
 	if o.nested { // all was well until then
-		o.t.Diagnose("fixed-depth", "%s, erin has not got it: the program goes down so many levels, and no further. However deep a group is, "+
-			"what is done for it is done for each of its members. A RamaOp can call Self for that, or a Loop goes on.", what)
+		o.t.Diagnose("fixed-depth", "%s, erin did not receive it, because the topology follows groups only to a fixed "+
+			"depth. Groups can be nested to any depth, so handle each member in the same way as its group. Use a RamaOp that "+
+			"calls Self, or a Loop.", what)
 		return
 	}
 	writes := o.t.Writes("$$inbox")[o.written:]
@@ -254,16 +257,18 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		home := grade.TaskOf(name, o.tasks)
 		switch {
 		case len(o.members[name]) > 0 && o.landed(name) >= 0:
-			d(w, "members-elsewhere", "the mail lies in the inbox of %s, which is a group. Its members were put down where their records "+
-				"landed, one of them on task %d. Whoever asks for them goes to the task that the name hashes to, %d: keep them there.", name,
+			d(w, "members-elsewhere", "the message is in the inbox of %s, which is a group. Its members were stored on the "+
+				"tasks where their records were appended, including task %d. Store them on the task that the group's name "+
+				"hashes to (task %d), where they are looked up.", name,
 				o.landed(name), home)
 			return
 		case len(o.members[name]) > 0:
-			d(w, "group-as-person", "the mail lies in the inbox of %s, which is a group. Ask of each name whether it has members, on the "+
-				"task where these are kept, before a mail is put down there. A member of a group may be a group, too, and so on.", name)
+			d(w, "group-as-person", "the message is in the inbox of %s, which is a group. Before you deliver to a name, check "+
+				"whether it has members, on the task that stores them. A member can itself be a group, at any depth.", name)
 			return
 		case w.Task != home:
-			d(w, "inbox-elsewhere", "it was written for %s on task %d. Clients look for a person on the task that the name hashes to.",
+			d(w, "inbox-elsewhere", "the message for %s was written on task %d. Clients read an inbox from the task that the "+
+				"person's name hashes to.",
 				name, w.Task)
 			return
 		}
@@ -285,23 +290,25 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 	switch {
 	case stranger != "" && o.written > 0:
-		d(last, "members-outside", "%s has %q, and is in no group that it went to. In a run before, of another cluster, it was so: members are "+
-			"kept in a variable of Go. That is lost with its process, and other machines do not have it. What a module remembers belongs "+
-			"into a PState.", person, stranger)
+		d(last, "members-outside", "%s has the message %q but is not in any group that it was sent to. They were a member "+
+			"in an earlier run on a different cluster, so the members are stored in a Go variable. That variable is lost "+
+			"when the process exits and is not shared with other machines. Store a module's state in a "+
+			"PState.", person, stranger)
 	case stranger != "":
-		d(last, "not-a-member", "%s has %q, and is in no group that it went to.", person, stranger)
+		d(last, "not-a-member", "%s has the message %q but is not in any group that it was sent to.", person, stranger)
 	case replaced:
-		d(last, "mails-replaced", "%s has only the last mail. The others have to stay.", person)
+		d(last, "mails-replaced", "%s has only the most recent message. Earlier messages must be kept.", person)
 	case o.stops > 0 && len(got) < len(want):
-		d(last, "mail-lost", "%s has not got it: the mail was stopped on its way, and nothing has gone on with it. A source without options tries "+
-			"a record again.", person)
+		d(last, "mail-lost", "%s did not receive it. The delivery was interrupted and never retried. With the default "+
+			"options, a source retries a failed record.", person)
 	case len(writes) == 0:
-		d(last, "not-delivered", "nothing has written $$inbox yet.")
+		d(last, "not-delivered", "nothing was written to $$inbox.")
 	case len(got) > len(want):
-		d(last, "mail-twice", "%s has a mail twice: by way of several groups, or as it was tried again. To put down what is there already has to "+
-			"change nothing.", person)
+		d(last, "mail-twice", "%s has a duplicate message, delivered either through several groups or by a retry. Make the "+
+			"write idempotent: adding a message that is already in the inbox must change nothing.", person)
 	default:
-		d(last, "left-out", "%s has not got it. Is everybody in the group whom *members has put there, and is the mail sent on to each of them?",
+		d(last, "left-out", "%s did not receive it. Check that every member appended to *members is stored in its group, "+
+			"and that the message is forwarded to each member.",
 			person)
 	}
 }
@@ -326,12 +333,14 @@ func (o *office) landed(group string) int {
 // explain says what an error means here.
 func (o *office) explain(err error) {
 	for _, e := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has another name. Clients find it by the text in Module(...), and ask for \"Mail\"."},
-		{"has no PState", "no-pstate", "The module has no PState $$inbox. A topology declares it, under this name."},
-		{"has no depot", "no-depot", "The module has no such depot. setup.DeclareDepot declares one."},
+		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+			`Module, which must be "Mail".`},
+		{"has no PState", "no-pstate", "The module has no PState named $$inbox. Declare it in a topology with exactly that " +
+			"name."},
+		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
 	} {
 		if err != nil && strings.Contains(err.Error(), e.part) {
-			o.t.Diagnose(e.code, "%s\nThe error: %v", e.text, err)
+			o.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}
 }

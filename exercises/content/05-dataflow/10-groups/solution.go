@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// People emits everybody whom a name stands for, each on their own task.
+// People expands a name to the people that it refers to, and emits each person on that person's task.
 var People = RamaOp("people", In("$$members", "*name"),
 	HashPartition("*name"),
 	LocalSelect("$$members", Key("*name")).Out("*members"),
@@ -39,7 +39,7 @@ var Mail = Module("Mail", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// Main sends a mail to a group in a group: ramaworkshop run main.go
+// Main sends a message to a group that contains another group: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// One task has all servers, as there are few.
+// There are only a few servers, so one task can store them all.
 var Connections = Module("Connections", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*opened", Random, Global)
 	setup.DeclareDepot("*closed", Random, Global)

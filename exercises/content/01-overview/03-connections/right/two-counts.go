@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Both are counted, and what is open is the difference.
+// Count opens and closes separately; the difference is the number of open connections.
 var Connections = Module("Connections", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*closed", Random)
 	setup.DeclareDepot("*opened", Random)

@@ -8,7 +8,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// partitionOf is the partition of an account: the sum of its letters says it, to the depot and to who reads.
+// partitionOf computes an account's partition from the sum of its letters. The depot and the reader both use it.
 func partitionOf(account string, n int) int {
 	sum := 0
 	for _, letter := range account {
@@ -35,7 +35,7 @@ func Statement(ctx context.Context, c *Cluster, account string) ([]any, error) {
 		return nil, err
 	}
 	out := L{}
-	for at := pi.Start; at < pi.End; at++ { // one by one
+	for at := pi.Start; at < pi.End; at++ { // one record at a time
 		records, err := depot.Read(ctx, p, at, at+1)
 		if err != nil {
 			return nil, err

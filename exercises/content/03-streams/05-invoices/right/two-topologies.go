@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// One topology gives out numbers, on one task for all shops; another one counts customers.
+// One topology assigns the numbers for all shops on a single task; another counts customers' orders.
 var Invoices = Module("Invoices", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*orders", Random)
 

@@ -12,7 +12,7 @@ import (
 // Tree is a map from strings to maps from strings to lists.
 var Tree = MapSchema(String, MapSchema(String, ListSchema(Object)))
 
-// Build writes the three lists into a PState of that schema.
+// Build writes the three lists to a PState with the schema Tree.
 func Build(p *TestPState) error {
 	if err := p.Transform(Key("a0", "a1"), TermVal(L{9, 3, 6})); err != nil {
 		return err
@@ -23,7 +23,7 @@ func Build(p *TestPState) error {
 	return p.Transform(Key("b0"), Key("c1"), TermVal([]string{"x", "y"}))
 }
 
-// Main builds and shows the value: ramaworkshop run main.go
+// Main builds and prints the value: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	p := NewTestPState(Tree)
 	defer p.Close()
@@ -36,7 +36,7 @@ func Main(ctx context.Context) error {
 	}
 	fmt.Println("before:", Value(before))
 	if err := Build(p); err != nil {
-		fmt.Println("Build returns an error:", err)
+		fmt.Println("Build failed:", err)
 	}
 	after, err := p.SelectOne(Stay)
 	if err != nil {

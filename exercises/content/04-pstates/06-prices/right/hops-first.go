@@ -6,7 +6,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The depot keeps a shop's records together, which is enough for their order.
+// The depot keeps each shop's records in one partition, which is enough to preserve their order.
 var Prices = Module("Prices", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*prices", HashBy("shop"))
 

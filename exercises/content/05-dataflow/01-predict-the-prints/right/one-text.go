@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Knock emits twice, and prints after each time.
+// Knock emits twice, and prints a line after each emit.
 var Knock = RamaOp("knock", In(),
 	Emit(1),
 	ops.Println("waiting"),
@@ -18,7 +18,7 @@ var Knock = RamaOp("knock", In(),
 	ops.Println("gone"),
 )
 
-// Visit emits by itself, and for each emit of Knock.
+// Visit emits once, and then once more for each emit of Knock.
 var Visit = RamaOp("visit", In(),
 	Emit("bell"),
 	Knock.Call().Out("*n"),
@@ -82,7 +82,7 @@ var (
 	PrintsE = []string{"open for bell", "open for 1", "waiting", "open for 2", "gone"}
 )
 
-// Main runs the programs, one record each: ramaworkshop run main.go
+// Main runs each program with one record: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	c := NewCluster()
 	defer c.Close()

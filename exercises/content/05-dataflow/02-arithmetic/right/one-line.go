@@ -15,7 +15,7 @@ var Formula = RamaFn("formula", In("*x", "*y"),
 	Emit(ops.Times(ops.Plus(ops.Times(10, "*x"), ops.Times(3, "*y")), ops.Minus(ops.Times(2, "*x"), ops.Times(5, "*y")))),
 )
 
-// Main shows what Formula emits: ramaworkshop run main.go
+// Main prints what Formula emits: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	for _, in := range [][]int{{1, 2}, {10, 3}, {0, 0}} {
 		v, err := Formula.Invoke(in[0], in[1])

@@ -17,14 +17,14 @@ func Area() *Fn {
 	)
 }
 
-// Price emits what a ticket costs: 8 for a member, 12 for everyone else.
+// Price emits the price of a ticket: 8 for a member, 12 for everyone else.
 func Price() *Fn {
 	return RamaFn("price", In("*member"),
 		If("*member", Emit(8)).Else(Emit(12)),
 	)
 }
 
-// Greeting emits a greeting, and prints a line about it.
+// Greeting emits a greeting, and prints who was greeted.
 func Greeting() *Fn {
 	return RamaFn("greeting", In("*name"),
 		ops.Str("Hello, ", "*name").Out("*text"),
@@ -33,7 +33,7 @@ func Greeting() *Fn {
 	)
 }
 
-// Main defines and calls each of them: ramaworkshop run main.go
+// Main defines and calls each function: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	show("Area of 3 and 4:", Area, 3, 4)
 	show("Price for a member:", Price, true)
@@ -42,8 +42,8 @@ func Main(ctx context.Context) error {
 	return nil
 }
 
-// show defines a function and shows what it emits. RamaFn panics when what it is given is no
-// function; here that is caught, so that the others are shown, too.
+// show defines a function and prints what it emits. RamaFn panics if the definition is invalid;
+// show recovers from the panic so that the other functions still run.
 func show(what string, define func() *Fn, args ...any) {
 	defer func() {
 		if broken := recover(); broken != nil {
@@ -52,7 +52,7 @@ func show(what string, define func() *Fn, args ...any) {
 	}()
 	v, err := define().Invoke(args...)
 	if err != nil {
-		fmt.Println(what, "an error:", err)
+		fmt.Println(what, "error:", err)
 		return
 	}
 	fmt.Println(what, v)

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// PastHundred doubles a number until it is above 100: 1 becomes 128. It is here as an example.
+// PastHundred doubles a number until it exceeds 100, so 1 becomes 128. It is provided as an example.
 var PastHundred = RamaFn("past-hundred", In("*x"),
 	If(ops.Gt("*x", 100),
 		Emit("*x"),
@@ -19,7 +19,7 @@ var PastHundred = RamaFn("past-hundred", In("*x"),
 	),
 )
 
-// Fib is 1 for 0 and for 1, and for each other number the sum of Fib of the two before it.
+// Fib emits 1 for 0 and 1, and fib(n − 1) + fib(n − 2) for any larger n.
 var Fib = RamaFn("fib", In("*n"),
 	Switch("*n",
 		Case(0, Emit(1)),
@@ -32,7 +32,7 @@ var Fib = RamaFn("fib", In("*n"),
 	),
 )
 
-// Main shows what both emit: ramaworkshop run main.go
+// Main prints what the example and your code emit: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	for _, x := range []int{1, 7, 200} {
 		v, err := PastHundred.Invoke(x)

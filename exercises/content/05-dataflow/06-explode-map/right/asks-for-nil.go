@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// CountDown emits *n, and each number below it down to 0. It is here as an example.
+// CountDown emits each number from *n down to 0. It is provided as an example.
 var CountDown = RamaOp("count-down", In("*n"),
 	Loop(In("*i", "*n"),
 		If(ops.Ge("*i", 0),
@@ -20,7 +20,7 @@ var CountDown = RamaOp("count-down", In("*n"),
 	Emit("*down"), // from the operation
 )
 
-// ExplodeMap emits the key and the value of each entry of a map, in order.
+// ExplodeMap emits the key and the value of each entry of a map, in key order.
 var ExplodeMap = RamaOp("explode-map", In("*m"),
 	Loop(In("*left", ops.Seq("*m")),
 		If(ops.Not(ops.IsNil("*left")),
@@ -32,7 +32,7 @@ var ExplodeMap = RamaOp("explode-map", In("*m"),
 	Emit("*key", "*value"),
 )
 
-// Main shows what both emit: ramaworkshop run main.go
+// Main prints what the example and your code emit: ramaworkshop run main.go
 func Main(ctx context.Context) error {
 	err := Run(
 		CountDown.Call(3).Out("*i"),

@@ -9,12 +9,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Unless runs its body when cond is not true. It is here as an example.
+// Unless runs its body if cond is not true. It is provided as an example.
 func Unless(cond any, body ...Stmt) Stmt {
 	return If(cond).Else(body...)
 }
 
-// Swap exchanges the values of two variables.
+// Swap swaps the values of two variables.
 func Swap(a, b string) Stmt {
 	tmp := GenVar("*tmp")
 	return Do(
@@ -24,7 +24,7 @@ func Swap(a, b string) Stmt {
 	)
 }
 
-// Average binds out to the average of the numbers in a list that is not empty.
+// Average binds out to the average of the numbers in a non-empty list.
 func Average(list any, out string) Stmt {
 	return ops.Avg(list).Out(out)
 }

@@ -9,17 +9,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Unless runs its body when cond is not true. It is here as an example.
+// Unless runs its body if cond is not true. It is provided as an example.
 func Unless(cond any, body ...Stmt) Stmt {
 	return If(cond).Else(body...)
 }
 
-// Swap exchanges the values of two variables.
+// Swap swaps the values of two variables.
 func Swap(a, b string) Stmt {
 	return Let(L{a, b}).Out(Elems(b, a))
 }
 
-// Average binds out to the average of the numbers in a list that is not empty.
+// Average binds out to the average of the numbers in a non-empty list.
 func Average(list any, out string) Stmt {
 	numbers := GenVar("*numbers")
 	return Do(

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Deliver brings a mail to whoever is behind a name, and emits nothing.
+// Deliver delivers a message to every person that a name refers to. It does not emit.
 var Deliver = RamaOp("deliver", In("$$members", "$$inbox", "*name", "*text"),
 	HashPartition("*name"),
 	LocalSelect("$$members", Key("*name"), View(ops.Count)).Out("*n"),

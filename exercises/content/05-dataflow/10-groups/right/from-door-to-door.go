@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// One event goes from name to name, with a list of those that are left.
+// A single chain of events visits the names in turn, carrying a list of the remaining names.
 var Mail = Module("Mail", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*members", Random)
 	setup.DeclareDepot("*mails", HashBy("to"))
