@@ -124,7 +124,8 @@ func namesOf[T any](objects []T, name func(T) string) []string {
 
 // mirrorError sends a client to the module that has the object.
 func mirrorError(name, module string, m *task.Mirror) error {
-	return fmt.Errorf("%s is only a mirror in module %s (%w): take %s of module %s", name, module, ErrObjectNotFound,
+	return fmt.Errorf("%s is only a mirror in module %s (%w): use %s in module %s "+
+		"instead", name, module, ErrObjectNotFound,
 		m.Object, m.Module)
 }
 
@@ -134,9 +135,9 @@ func notFound(module, what, name string, names []string) error {
 	if like := near.Name(name, names); like != "" {
 		s += fmt.Sprintf("; did you mean %s?", like)
 	} else if len(names) > listed {
-		s += fmt.Sprintf("; it has %s and %d more", strings.Join(names[:listed], ", "), len(names)-listed)
+		s += fmt.Sprintf("; available: %s and %d more", strings.Join(names[:listed], ", "), len(names)-listed)
 	} else if len(names) > 0 {
-		s += "; it has " + strings.Join(names, ", ")
+		s += "; available: " + strings.Join(names, ", ")
 	}
 	return fmt.Errorf("%s (%w)", s, ErrObjectNotFound)
 }
@@ -155,10 +156,10 @@ func (c *Cluster) Append(module, name string, v any, level task.AckLevel) (Pendi
 	}
 	d := &r.prog.Depots[i]
 	if d.Every > 0 {
-		return nil, fmt.Errorf("append to %s: %w: it is a tick depot, whose records are the ticks", name, ErrDisallowed)
+		return nil, fmt.Errorf("append to %s: %w: it is a tick depot", name, ErrDisallowed)
 	}
 	if d.Disallow {
-		return nil, fmt.Errorf("append to %s: %w: only topologies may append to it", name, ErrDisallowed)
+		return nil, fmt.Errorf("append to %s: %w: only topologies can append to it", name, ErrDisallowed)
 	}
 	if err := value.CheckSent(v); err != nil {
 		return nil, fmt.Errorf("append to %s: %w", name, err)
@@ -205,10 +206,10 @@ func (c *Cluster) depotPartition(module, name string, partition int) (*running, 
 		return nil, 0, err
 	}
 	if r.prog.Depots[i].Every > 0 {
-		return nil, 0, fmt.Errorf("%s is a tick depot: nothing is stored in it (%w)", name, ErrObjectNotFound)
+		return nil, 0, fmt.Errorf("%s is a tick depot and stores no records (%w)", name, ErrObjectNotFound)
 	}
 	if n := r.prog.Partitions(r.prog.Depots[i].Global); partition < 0 || partition >= n {
-		return nil, 0, fmt.Errorf("%s has the partitions 0 to %d, but not %d (%w)",
+		return nil, 0, fmt.Errorf("%s has no partition %[3]d: its partitions are 0 to %[2]d (%[4]w)",
 			name, n-1, partition, ErrObjectNotFound)
 	}
 	return r, i, nil
@@ -289,7 +290,7 @@ func checkSent(p []path.Nav) error {
 	for i := range p {
 		for _, a := range p[i].Args {
 			if err := value.CheckSent(a); err != nil {
-				return fmt.Errorf("an argument of %s: %w", path.Brief(p[i:i+1]), err)
+				return fmt.Errorf("argument of %s: %w", path.Brief(p[i:i+1]), err)
 			}
 		}
 		for _, inner := range p[i].Paths {
@@ -370,8 +371,8 @@ func (at *spot) route(def task.PState, p *path.Compiled, pkey *any) (err error) 
 	case len(nav) > 0 && nav[0].Name == "Key":
 		at.key = nav[0].Args[0]
 	default:
-		return fmt.Errorf("%w: there are %d partitions, and %s does not begin with Key; begin the path with "+
-			"the key that you look for, or choose a partition with PKey", ErrUnroutable, n, pathName(nav))
+		return fmt.Errorf("%w: the PState has %d partitions, and %s does not start with Key; start the path with Key, or "+
+			"choose a partition with PKey", ErrUnroutable, n, pathName(nav))
 	}
 	if at.byModule = def.Guided; !at.byModule {
 		at.task, err = def.TaskOf(n, at.key)

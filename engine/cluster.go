@@ -200,8 +200,8 @@ func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program
 		return prog, num, nil
 	}
 	if num.tasks != 0 && num.tasks != l.Tasks {
-		return nil, nil, fmt.Errorf("launch %s: %w: its data here is for %d tasks, and a module's number of tasks is "+
-			"for good", m.Name, ErrParallelism, num.tasks)
+		return nil, nil, fmt.Errorf("launch %s: %w: the existing data was written with %d tasks, and the number of tasks "+
+			"cannot be changed", m.Name, ErrParallelism, num.tasks)
 	}
 	num.tasks = l.Tasks
 	prog, err := compile(m, l, num, c.program, c.cfg.Journal != nil)
@@ -209,7 +209,7 @@ func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program
 		return nil, nil, err
 	}
 	if err := c.evolve(prog, num, b, c.finished); err != nil {
-		return nil, nil, fmt.Errorf("launch %s on the data that is here: %w", m.Name, err)
+		return nil, nil, fmt.Errorf("launch %s on existing data: %w", m.Name, err)
 	}
 	return prog, num, nil
 }
@@ -310,7 +310,7 @@ func (c *Cluster) module(name string) (*running, error) {
 	if len(names) == 0 {
 		return nil, fmt.Errorf("module %q: %w: launch it first", name, ErrModuleNotFound)
 	}
-	return nil, fmt.Errorf("module %q: %w; running: %s", name, ErrModuleNotFound, strings.Join(names, ", "))
+	return nil, fmt.Errorf("module %q: %w; running modules: %s", name, ErrModuleNotFound, strings.Join(names, ", "))
 }
 
 // Part is what this process runs of a module.

@@ -51,10 +51,10 @@ func (c *compiler) failf(at dataflow.Pos, format string, args ...any) {
 func (c *compiler) name(at dataflow.Pos, what, sigil, name string, seen map[string]bool) string {
 	meant := name
 	if strings.TrimLeft(name, "*$%") == "" {
-		c.failf(at, "a %s needs a name behind its sign, such as %q", what, sigil+"name")
+		c.failf(at, "a %s needs a name after its prefix, such as %q", what, sigil+"name")
 	} else if !strings.HasPrefix(name, sigil) {
 		meant = sigil + strings.TrimLeft(name, "*$%")
-		c.failf(at, "the name of a %s begins with %s: write %q", what, sigil, meant)
+		c.failf(at, "a %s name must start with %s: write %q", what, sigil, meant)
 	} else if seen[name] {
 		c.failf(at, "%s is declared twice", name)
 	}
@@ -73,7 +73,7 @@ func (c *compiler) depots() {
 		}
 		def.Name = c.name(d.At, "depot", "*", d.Name, c.seen)
 		if m := d.Migration; m != nil && m.Err != nil {
-			c.failf(d.At, "the migration of %s: %v", d.Name, m.Err)
+			c.failf(d.At, "invalid migration for %s: %v", d.Name, m.Err)
 		}
 		c.prog.Depots = append(c.prog.Depots, task.Depot{
 			Definition: &def, Object: c.num.object(d.Name),
@@ -109,7 +109,7 @@ func (c *compiler) compileTopologies() {
 		case s.Name == "":
 			c.failf(s.At, "a topology needs a name")
 		case seen[s.Name]:
-			c.failf(s.At, "a topology needs a name of its own, but there is %q already", s.Name)
+			c.failf(s.At, "a topology named %q is already declared: topology names must be unique", s.Name)
 		}
 		seen[s.Name] = true
 		micro := i >= len(c.m.Streams)
@@ -136,7 +136,7 @@ func (c *compiler) queries() {
 	}
 	for i, q := range c.m.Queries {
 		if slices.Contains(names, q.Name) || q.Name == "" {
-			c.failf(q.At, "a query topology needs a name of its own, but there is %q already", q.Name)
+			c.failf(q.At, "invalid query topology name %q: topology names must be unique and not empty", q.Name)
 		}
 		names = append(names, q.Name)
 		out := task.Query{Topology: task.Topology{
@@ -178,23 +178,24 @@ func (c *compiler) source(out *compiled, owner int, src Source) {
 		switch {
 		case o.Depot != depot:
 		case o.ID == src.ID && src.ID == "":
-			c.failf(src.At, "topology %s has a source of %s already: give this one an ID, with SourceWith",
+			c.failf(src.At, "topology %s already has a source on %s: use SourceWith to give this one an ID",
 				out.Name, src.Depot)
 		case o.ID == src.ID:
-			c.failf(src.At, "topology %s has a source of %s with the ID %q already", out.Name, src.Depot, src.ID)
+			c.failf(src.At, "topology %s already has a source on %s with ID %q", out.Name, src.Depot, src.ID)
 		case o.Retry == task.NoRetry || src.Retry == task.NoRetry:
-			c.failf(src.At, "a depot with several sources in one topology has none with NoRetry: what one of "+
-				"them skips, another would process")
+			c.failf(src.At, "NoRetry cannot be used when a topology has several sources on the same depot: one source would "+
+				"process records that another skips")
 		}
 	}
 	if depot >= 0 && c.prog.Depots[depot].Mirror != nil {
 		object += c.prog.Depots[depot].Mirror.Object + c.mirrored(depot)
 		switch {
 		case src.Retry == task.AllAfter:
-			c.failf(src.At, "a source on the mirror %s cannot have the retry mode AllAfter: take Individual or NoRetry",
+			c.failf(src.At, "a source on the mirror %s cannot use retry mode AllAfter: use Individual or NoRetry",
 				src.Depot)
 		case src.Start.From == task.FromMillisAgo || src.Start.From == task.FromAfter:
-			c.failf(src.At, "a source on the mirror %s cannot start at a time: take Beginning, End or so many records ago",
+			c.failf(src.At, "a source on the mirror %s cannot start from a point in time: use Beginning, End or OffsetAgo(n, "+
+				`"records")`,
 				src.Depot)
 		}
 	}
@@ -219,8 +220,8 @@ type moduleNames struct {
 func (n moduleNames) PState(name string) (dataflow.Ref, bool, error) {
 	for i, p := range n.c.prog.PStates {
 		if p.Name == name && p.Mirror != nil {
-			return 0, false, fmt.Errorf("%s is a mirror of a PState of module %s: here it can only be read, by its "+
-				"name, with Select or LocalSelect", name, p.Mirror.Module)
+			return 0, false, fmt.Errorf("%s mirrors a PState of module %s and is read-only: it can be used only by name in "+
+				"Select or LocalSelect", name, p.Mirror.Module)
 		}
 		if p.Name == name {
 			return dataflow.Ref(i), p.Owner == n.owner, nil
@@ -266,7 +267,7 @@ func (n moduleNames) Acks() bool { return n.owner < len(n.c.m.Streams) }
 
 // unknown is the mistake of a name that nothing declares.
 func unknown(name string, names []string, at dataflow.Pos, what, declare string) error {
-	s := fmt.Sprintf("there is no %s %s", what, name)
+	s := fmt.Sprintf("unknown %s %s", what, name)
 	if like := near.Name(name, names); like != "" {
 		s += fmt.Sprintf("; did you mean %s?", like)
 	} else {
@@ -286,13 +287,13 @@ func (l *Launch) check() error {
 	const most = 1 << 12
 	switch {
 	case l.Tasks < 1 || l.Tasks&(l.Tasks-1) != 0 || l.Tasks > most:
-		return fmt.Errorf("%w: the number of tasks is a power of two from 1 to %d, not %d",
+		return fmt.Errorf("%w: the number of tasks must be a power of two from 1 to %d, but got %d",
 			ErrParallelism, most, l.Tasks)
 	case l.Threads < 1 || l.Threads > l.Tasks:
-		return fmt.Errorf("%w: %d threads for %d tasks; each thread runs at least one task",
+		return fmt.Errorf("%w: %d threads for %d tasks; the number of threads must be from 1 to the number of tasks",
 			ErrParallelism, l.Threads, l.Tasks)
 	case l.Workers < 1 || l.Workers > l.Threads:
-		return fmt.Errorf("%w: %d workers for %d threads; each worker holds at least one thread",
+		return fmt.Errorf("%w: %d workers for %d threads; the number of workers must be from 1 to the number of threads",
 			ErrParallelism, l.Workers, l.Threads)
 	}
 	return nil

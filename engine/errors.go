@@ -10,15 +10,15 @@ import (
 // Errors that programs tell apart. They come wrapped in a sentence that says what to do.
 var (
 	ErrUnroutable     = task.ErrUnroutable
-	ErrNotOne         = errors.New("not exactly one value")
+	ErrNotOne         = errors.New("expected exactly one value")
 	ErrModuleNotFound = task.ErrModuleNotFound
-	ErrModuleExists   = errors.New("a module of that name is already running: Update puts this one in its place, and " +
-		"with another name both run")
+	ErrModuleExists   = errors.New("a module with this name is already running: use Update to replace it, or choose " +
+		"another name to run both")
 	ErrObjectNotFound = task.ErrObjectNotFound
-	ErrDisallowed     = errors.New("the depot takes no appends from clients")
+	ErrDisallowed     = errors.New("the depot does not accept appends from clients")
 	ErrPrivate        = task.ErrPrivate
 	ErrInUse          = errors.New("other modules mirror its objects")
-	ErrParallelism    = errors.New("tasks, threads and workers do not fit")
+	ErrParallelism    = errors.New("invalid number of tasks, threads or workers")
 	ErrOffset         = depot.ErrOffset
 	ErrThrottled      = task.ErrThrottled
 	ErrTimeout        = task.ErrTimeout

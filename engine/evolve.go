@@ -77,20 +77,20 @@ func (n *numbers) deletable(del []string) error {
 		case !n.used[name] && !listed:
 			anew := ""
 			if strings.HasPrefix(name, "$$") {
-				anew = ", and one of another name begins empty: a new topology with StartFrom: Beginning fills it from a depot"
+				anew = " (a renamed PState starts empty; a new topology with StartFrom: Beginning can rebuild it from a depot)"
 			}
-			errs = append(errs, &UpdateError{Object: name, Was: "declared", Want: "gone", Do: fmt.Sprintf(
-				"its data would be deleted%s; declare it, or list it in UpdateOptions{Delete: []string{%q}}", anew, name)})
+			errs = append(errs, &UpdateError{Object: name, Was: "declared", Want: "missing", Do: fmt.Sprintf(
+				"its data would be deleted%s; declare it again, or list it in UpdateOptions{Delete: []string{%q}}", anew, name)})
 		case n.used[name] && listed:
-			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: "it is still declared; " +
-				"take it off the list, or do not declare it"})
+			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: "the module still declares it; remove " +
+				"it from the list, or remove its declaration"})
 		}
 	}
 	for _, name := range del {
 		if !slices.Contains(known, name) {
-			do := "the module has no such depot or PState; take it off the list"
+			do := "the module has no such depot or PState; remove it from the list"
 			if like := near.Name(name, known); like != "" {
-				do = fmt.Sprintf("the module has none of that name; did you mean %s?", like)
+				do = fmt.Sprintf("the module has no such depot or PState; did you mean %s?", like)
 			}
 			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: do})
 		}
@@ -116,7 +116,7 @@ func (c *Cluster) dependents(prog *task.Program) error {
 			}
 			errs = append(errs, fmt.Errorf("%w (%w)", &UpdateError{
 				Object: object, Was: "mirrored by module " + name, Want: want,
-				Do: "keep it as it is, or update " + name + " first so that it does not mirror it",
+				Do: "leave it unchanged, or first remove the mirror from module " + name,
 			}, ErrInUse))
 		}
 	}

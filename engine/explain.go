@@ -31,7 +31,7 @@ func Explain(m *Module) (dataflow.Plan, error) {
 		out.Kids = append(out.Kids, dataflow.Plan{At: g.At, Text: "task global " + g.Name})
 	}
 	for _, o := range m.Mirrors {
-		text := fmt.Sprintf("mirror %s of %s of module %s", o.Name, o.Object, o.Module)
+		text := fmt.Sprintf("mirror %s of %s in module %s", o.Name, o.Object, o.Module)
 		out.Kids = append(out.Kids, dataflow.Plan{At: o.At, Text: text})
 	}
 	state := 0
@@ -43,7 +43,7 @@ func Explain(m *Module) (dataflow.Plan, error) {
 		}
 		of := "for each record of "
 		if kind == "microbatch" {
-			of = "once for the new records of "
+			of = "for each microbatch from "
 		}
 		for _, src := range sources {
 			body := src.Program.Explain()

@@ -127,7 +127,7 @@ func (r *running) sourceAt(stream int, depot, id string) (int, error) {
 			return n, nil
 		}
 	}
-	return 0, fmt.Errorf("topology %s has no source of %s with the id %q (%w)", s.Name, depot, id, ErrObjectNotFound)
+	return 0, fmt.Errorf("topology %s has no source on %s with ID %q (%w)", s.Name, depot, id, ErrObjectNotFound)
 }
 
 // Failing implements Client.

@@ -16,14 +16,14 @@ func (c *Cluster) Glimpse(ctx context.Context, module, name string, partition, m
 		return pstate.Glimpse{}, err
 	}
 	if r.prog.PStates[i].Schema == nil { // with which the messages came that ask for this
-		return pstate.Glimpse{}, fmt.Errorf("look into %s: the workers of module %s are of an earlier release, which "+
-			"does not show it: start their nodes again with this one", name, module)
+		return pstate.Glimpse{}, fmt.Errorf("inspect %s: the workers of module %s run an older release that does not "+
+			"support this: restart their nodes with this release", name, module)
 	}
 	f := task.NewFuture()
 	r.group.Send(&task.Glimpse{Task: partition, PState: i, Most: most, Room: room, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
 	if err != nil {
-		return pstate.Glimpse{}, fmt.Errorf("look into %s: %w", name, err)
+		return pstate.Glimpse{}, fmt.Errorf("inspect %s: %w", name, err)
 	}
 	return v.(pstate.Glimpse), nil
 }
@@ -43,11 +43,12 @@ func (c *Cluster) pstatePartition(module, name string, partition int) (*running,
 		return nil, 0, privateError(name)
 	}
 	if n := r.prog.Partitions(s.Global); partition < 0 || partition >= n {
-		return nil, 0, fmt.Errorf("%s has the partitions 0 to %d, but not %d (%w)", name, n-1, partition, ErrObjectNotFound)
+		return nil, 0, fmt.Errorf("%s has no partition %[3]d: its partitions are 0 to %[2]d "+
+			"(%[4]w)", name, n-1, partition, ErrObjectNotFound)
 	}
 	return r, i, nil
 }
 
 func privateError(name string) error {
-	return fmt.Errorf("select from %s: %w: only topologies of its module may read it", name, ErrPrivate)
+	return fmt.Errorf("select from %s: %w: only topologies in its module can read it", name, ErrPrivate)
 }

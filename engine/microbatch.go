@@ -60,7 +60,7 @@ type pausedError struct {
 }
 
 func (e pausedError) Error() string {
-	return fmt.Sprintf("it is paused, and goes on with ResumeMicrobatch(ctx, %q, %q)", e.module, e.topology)
+	return fmt.Sprintf("the topology is paused: resume it with ResumeMicrobatch(ctx, %q, %q)", e.module, e.topology)
 }
 
 func (e pausedError) Unwrap() error { return e.error }

@@ -92,13 +92,13 @@ func evolveDepot(d *depot.Definition, was *value.Map, finished bool) (*value.Map
 	}
 	forGood := func(words map[bool]string, is bool) error {
 		return &UpdateError{Object: d.Name, Was: words[!is], Want: words[is],
-			Do: "that is for good; declare another depot beside it, under another name"}
+			Do: "this cannot be changed; declare a new depot with a different name"}
 	}
 	if tick := d.Every > 0; was != nil && (get("tick") == true) != tick {
-		return nil, forGood(map[bool]string{true: "a tick depot", false: "a depot of records"}, tick)
+		return nil, forGood(map[bool]string{true: "a tick depot", false: "a regular depot"}, tick)
 	}
 	if was != nil && get("global") != d.Global {
-		return nil, forGood(map[bool]string{true: "global", false: "in a partition for each task"}, d.Global)
+		return nil, forGood(map[bool]string{true: "global", false: "partitioned"}, d.Global)
 	}
 	id, _ := get("migration").(string)
 	gen, _ := get("gen").(int64)
@@ -109,9 +109,10 @@ func evolveDepot(d *depot.Definition, was *value.Map, finished bool) (*value.Map
 	m := d.Migration
 	if m == nil {
 		if id != "" && !finished {
-			return nil, &UpdateError{Object: d.Name, Was: fmt.Sprintf("being migrated, as %q", id), Do: "that has not " +
-				"come to its end; keep DepotMigration until Migrations says that it has. A function that fails, or never " +
-				"returns, is mended under the same id; another id begins again"}
+			return nil, &UpdateError{Object: d.Name, Was: fmt.Sprintf("being migrated (migration "+
+				"%q)", id), Do: "the migration has " +
+				"not finished; keep DepotMigration until Migrations reports that it is done. If its function fails or hangs, " +
+				"fix it and keep the same ID; a new ID restarts the migration"}
 		}
 		return out.Set("gen", gen), nil
 	}

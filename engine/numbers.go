@@ -75,7 +75,7 @@ func readNumbers(module string, b []byte) (*numbers, error) {
 	v, err := value.Decode(b)
 	m, isMap := v.(*value.Map)
 	if err != nil || !isMap {
-		return nil, fmt.Errorf("the stored numbers of module %s cannot be read: %v", module, err)
+		return nil, fmt.Errorf("cannot read the stored metadata of module %s: %v", module, err)
 	}
 	get := func(k string) int {
 		v, _ := m.Get(k)

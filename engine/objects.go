@@ -19,10 +19,10 @@ func (c *compiler) globals() {
 	for _, g := range c.m.Globals {
 		c.name(g.At, "task global", "*", g.Name, c.seen)
 		if g.Make == nil {
-			c.failf(g.At, "the task global %s needs a function that makes it: func(task int) any", g.Name)
+			c.failf(g.At, "task global %s needs a constructor function: func(task int) any", g.Name)
 		}
 		if g.Tick != nil && g.Every <= 0 {
-			c.failf(g.At, "OnTick of %s needs a period longer than %v", g.Name, g.Every)
+			c.failf(g.At, "the OnTick period of %s must be positive, but got %v", g.Name, g.Every)
 		}
 		c.prog.Globals = append(c.prog.Globals, g.TaskGlobal)
 	}
@@ -35,7 +35,7 @@ func (c *compiler) mirrors() {
 	}
 	for _, m := range c.m.Mirrors {
 		if m.Module == c.m.Name {
-			c.failf(m.At, "%s mirrors the module's own %s: use that", m.Name, m.Object)
+			c.failf(m.At, "%s mirrors %s of the same module: use it directly instead", m.Name, m.Object)
 			continue
 		}
 		of := &task.Mirror{Module: m.Module, Object: m.Object}
@@ -92,8 +92,8 @@ func (c *compiler) mirroredPState(m Mirror) pstate.Definition {
 		}
 		if names = append(names, d.Name); d.Name == m.Object {
 			if d.Private {
-				c.errs = append(c.errs, fmt.Errorf("%s%s mirrors %s of module %s: %w: only topologies of its module may "+
-					"read it", place(m.At), m.Name, m.Object, m.Module, ErrPrivate))
+				c.errs = append(c.errs, fmt.Errorf("%s%s mirrors %s of module %s: %w: only topologies in that module can read "+
+					"it", place(m.At), m.Name, m.Object, m.Module, ErrPrivate))
 			}
 			out = *d.Definition
 			out.Name = m.Name
@@ -128,7 +128,7 @@ func (c *compiler) mirroredDepot(m Mirror) depot.Definition {
 		}
 		if names = append(names, d.Name); d.Name == m.Object {
 			if d.Every > 0 {
-				c.failf(m.At, "%s of module %s is a tick depot, which has no records to mirror: declare one here",
+				c.failf(m.At, "%s of module %s is a tick depot and cannot be mirrored: declare a tick depot in this module instead",
 					m.Object, m.Module)
 			}
 			out.Global = d.Global
@@ -274,5 +274,5 @@ func (c *Cluster) unused(module string) error {
 	if len(by) == 0 {
 		return nil
 	}
-	return fmt.Errorf("destroy %s: %w: %s; destroy that first", module, ErrInUse, strings.Join(by, ", "))
+	return fmt.Errorf("destroy %s: %w: %s; destroy those modules first", module, ErrInUse, strings.Join(by, ", "))
 }

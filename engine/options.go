@@ -61,7 +61,7 @@ func loadOptions(db *storage.DB, module string) ([]Option, error) {
 	v, err := value.Decode(b)
 	l, isList := v.(*value.List)
 	if err != nil || !isList {
-		return nil, fmt.Errorf("the stored options of module %s cannot be read: %v", module, err)
+		return nil, fmt.Errorf("cannot read the stored options of module %s: %v", module, err)
 	}
 	var out []Option
 	for _, e := range l.Elems() {
@@ -89,7 +89,7 @@ func (c *Cluster) SetOption(ctx context.Context, module, target, name string, v 
 		return err
 	}
 	if err := r.prog.CheckOption(target, name, v); err != nil {
-		return fmt.Errorf("set an option of %s: %w", module, err)
+		return fmt.Errorf("set option on module %s: %w", module, err)
 	}
 	if err := c.keepOption(module, Option{Target: target, Name: name, Value: v}); err != nil {
 		return err
@@ -98,7 +98,7 @@ func (c *Cluster) SetOption(ctx context.Context, module, target, name string, v 
 		f := task.NewFuture()
 		r.group.Send(&task.Configure{Task: i, Target: target, Name: name, Value: v, Reply: f})
 		if _, err := c.sched.Wait(ctx, f); err != nil {
-			return fmt.Errorf("set an option of %s: %w", module, err)
+			return fmt.Errorf("set option on module %s: %w", module, err)
 		}
 	}
 	r.prog.Configured(target, name, v)

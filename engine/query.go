@@ -33,7 +33,7 @@ func (c *Cluster) Invoke(ctx context.Context, module, query string, args []any) 
 	}
 	for _, a := range args {
 		if err := value.CheckSent(a); err != nil {
-			return nil, fmt.Errorf("an argument of the query %s: %w", query, err)
+			return nil, fmt.Errorf("argument of query %s: %w", query, err)
 		}
 	}
 	to, err := r.prog.QueryTask(i, args, c.intN)

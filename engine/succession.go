@@ -121,7 +121,8 @@ func (c *Cluster) succeeds(
 	num.options = here.options
 	first := num.next
 	if l.Tasks != num.tasks {
-		return nil, nil, fmt.Errorf("update %s: %w: it has %d tasks, and a module's number of tasks is for good", m.Name,
+		return nil, nil, fmt.Errorf("update %s: %w: the module has %d tasks, and the number of tasks cannot be "+
+			"changed", m.Name,
 			ErrParallelism, num.tasks)
 	}
 	prog, err := compile(m, l, num, c.program, c.cfg.Journal != nil)

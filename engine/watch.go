@@ -26,7 +26,7 @@ func (c *Cluster) Watch(
 	at.r.group.Send(&task.Watch{Task: at.task, PState: at.pstate, Path: p, ID: w.id, Feed: first})
 	if _, err := c.sched.Wait(ctx, first.f); err != nil {
 		w.Close()
-		return nil, fmt.Errorf("follow %s: %w", name, err)
+		return nil, fmt.Errorf("watch %s: %w", name, err)
 	}
 	return w, nil
 }

@@ -16,10 +16,10 @@ import (
 // records goes. Both are transforms with a path that the aggregator knows.
 
 func newAgg(a *agg.Agg, vs []any) *Expr {
-	reason := fmt.Sprintf("%s goes on from record to record, so it has no value here: %[1]s(...).Into(\"$$p\") writes a "+
-		"PState, and Compound(\"$$p\", M{\"*key\": %[1]s(...)}) a place in one; only a Batch has all records at once", a.Name)
+	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record: write it to a PState with "+
+		`%[1]s(...).Into("$$p") or Compound("$$p", M{"*key": %[1]s(...)}); its result can be bound only in a Batch`, a.Name)
 	if a.AtEnd {
-		reason = fmt.Sprintf("%s has a value when all records are taken, which only a Batch does", a.Name)
+		reason = fmt.Sprintf("%s needs all rows to compute its result, so it can be used only in a Batch", a.Name)
 	}
 	e := newExpr(dataflow.AggOp{Agg: a, Reason: reason}, vs...)
 	if err := a.CheckArity(len(vs)); err != nil {
@@ -39,7 +39,7 @@ func aggregator(name string, vs []any) *Expr {
 	}
 	a := agg.Get(name)
 	if a == nil {
-		panic(fmt.Sprintf("rama: no aggregator %q", name))
+		panic(fmt.Sprintf("rama: unknown aggregator %q", name))
 	}
 	return newAgg(a, vs)
 }
@@ -48,8 +48,8 @@ func aggregator(name string, vs []any) *Expr {
 func topMonotonic(n, v, id, by any, ascending bool) *Expr {
 	r := agg.Ranking{N: howMany(n), Ascending: ascending}
 	if r.N == 0 {
-		return newExpr(dataflow.InvalidOp{Reason: "aggs.TopMonotonic keeps so many elements as its first argument says, a " +
-			"number from 1 on"})
+		return newExpr(dataflow.InvalidOp{Reason: "the first argument of aggs.TopMonotonic must be a positive integer: the " +
+			"number of elements to keep"})
 	}
 	for _, of := range []struct {
 		fn   any
@@ -81,7 +81,7 @@ func limit(n any, vars []any, by any, reverse bool, index string) *Expr {
 	bad := func(reason string) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }
 	count := howMany(n)
 	if count == 0 {
-		return bad("aggs.Limit keeps so many rows as its first argument says, a number from 1 on")
+		return bad("the first argument of aggs.Limit must be a positive integer: the number of rows to keep")
 	}
 	o := dataflow.LimitOp{Agg: agg.Limit(count, by != nil, reverse), Sorted: by != nil, Index: index}
 	var args []any
@@ -91,13 +91,13 @@ func limit(n any, vars []any, by any, reverse bool, index string) *Expr {
 	for _, v := range vars {
 		name, ok := v.(string)
 		if !ok || !dataflow.IsVar(name) {
-			return bad("aggs.Limit keeps variables of the rows: aggs.Limit(10, Vars(\"*player\", \"*score\"))")
+			return bad(`aggs.Limit takes the names of the variables to keep, as in aggs.Limit(10, Vars("*player", "*score"))`)
 		}
 		o.Vars = append(o.Vars, name)
 		args = append(args, v)
 	}
 	if len(vars) == 0 {
-		return bad("aggs.Limit has to know which variables of the rows it keeps: aggs.Limit(10, Vars(\"*player\"))")
+		return bad(`aggs.Limit needs at least one variable to keep, as in aggs.Limit(10, Vars("*player"))`)
 	}
 	return newExpr(o, args...)
 }
@@ -119,11 +119,11 @@ func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	}
 	f, err := pathFunc(fn)
 	if err != nil {
-		return bad("an aggregator of one's own: " + err.Error())
+		return bad("custom aggregator: " + err.Error())
 	}
 	begin, err := starts(start)
 	if err != nil {
-		return bad("what an aggregator of one's own begins with: " + err.Error())
+		return bad("initial value of a custom aggregator: " + err.Error())
 	}
 	kind, n := agg.Accumulator, -1
 	if combiner {
@@ -161,8 +161,8 @@ func (e *Expr) Into(pstate string) *Expr {
 		return e
 	}
 	if e.agg == nil {
-		return newExpr(dataflow.InvalidOp{Reason: fmt.Sprintf("Into is for aggregators, such as aggs.Sum(\"*v\"): a value "+
-			"is written with LocalTransform(%q, TermVal(...))", pstate)})
+		return newExpr(dataflow.InvalidOp{Reason: fmt.Sprintf(`Into applies only to aggregators, such as aggs.Sum("*v"): `+
+			"to write a value, use LocalTransform(%q, TermVal(...))", pstate)})
 	}
 	way, leaves, err := e.leaf(nil)
 	if err != nil {
@@ -184,8 +184,8 @@ func (e *Expr) wrong() bool {
 //	Compound("$$counts", M{"*word": aggs.Count().NewVal("*count")})
 func (e *Expr) NewVal(v string) *Expr {
 	if e.agg == nil && !e.wrong() {
-		return newExpr(dataflow.InvalidOp{Reason: fmt.Sprintf("NewVal is for aggregators in the template of Compound; what "+
-			"another call emits is bound with Out(%q)", v)})
+		return newExpr(dataflow.InvalidOp{Reason: fmt.Sprintf("NewVal applies only to aggregators in a Compound template: "+
+			"bind the result of any other call with Out(%q)", v)})
 	}
 	e.newVal = v
 	return e
@@ -198,8 +198,8 @@ func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 		return nil, nil, err
 	}
 	if e.agg.AtEnd {
-		return nil, nil, fmt.Errorf("%s has its value when all records are taken, and cannot go on in a PState: bind it "+
-			"in a Batch, with Out(\"*v\")", e.agg.Name)
+		return nil, nil, fmt.Errorf("%s needs all rows to compute its result and cannot update a PState incrementally: use "+
+			`it in a Batch and bind the result with Out("*v")`, e.agg.Name)
 	}
 	return e.agg.Path(args), []dataflow.Leaf{{Way: way, Agg: e.agg, Args: args, NewVal: e.newVal}}, nil
 }
@@ -211,8 +211,8 @@ func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 func Compound(pstate string, template any) *Expr {
 	way, leaves, err := compound(template, nil)
 	if err == nil && strings.HasPrefix(pstate, "*") {
-		err = fmt.Errorf("Compound writes into a PState, whose name begins with $$; in a Batch, CompoundOf(M{...}).Out(%q) "+
-			"makes a value", pstate)
+		err = fmt.Errorf("Compound writes to a PState, whose name must start with $$; to compute a value in a Batch, use "+
+			"CompoundOf(M{...}).Out(%q)", pstate)
 	}
 	if err != nil {
 		return newExpr(dataflow.InvalidOp{Reason: err.Error()})
@@ -234,7 +234,8 @@ func CompoundOf(template any) *Expr {
 // compound makes a path of a template, and lists its aggregators, each with its way from the top.
 func compound(t any, at []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	if len(at) > value.MaxDepth {
-		return nil, nil, fmt.Errorf("the template of Compound is nested deeper than %d levels; does it contain itself?",
+		return nil, nil, fmt.Errorf("the Compound template is nested more than %d levels deep; check whether it contains "+
+			"itself",
 			value.MaxDepth)
 	}
 	var ways [][]path.Nav
@@ -284,8 +285,8 @@ func compound(t any, at []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	}
 	switch len(ways) {
 	case 0:
-		return nil, nil, fmt.Errorf("the template of Compound is M or L, and where it ends stands an aggregator, such as "+
-			"aggs.Count(), not %s", inTemplate(t))
+		return nil, nil, fmt.Errorf("a Compound template must be an M or L whose leaves are aggregators, such as "+
+			"aggs.Count(), but found %s", inTemplate(t))
 	case 1:
 		return append(first, ways[0]...), leaves, nil
 	}
@@ -300,9 +301,9 @@ func inTemplate(t any) string {
 	case M, L:
 		return "an empty collection"
 	case *value.Map:
-		return "a Map that is made already: write M{...}"
+		return "an already constructed Map: write M{...}"
 	case *value.List:
-		return "a List that is made already: write L{...}"
+		return "an already constructed List: write L{...}"
 	case string:
 		return fmt.Sprintf("%q", t)
 	}

@@ -106,4 +106,4 @@ func (a alone) Print(at dataflow.Pos, text string) {
 	fmt.Fprint(runenv.Stdout, text)
 }
 
-var errAlone = fmt.Errorf("there is no task here: this runs outside of any module")
+var errAlone = fmt.Errorf("this code runs outside a module, so there is no task")

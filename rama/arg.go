@@ -57,10 +57,11 @@ func argIn(v any, depth int) any {
 	case Nav:
 		return dataflow.Invalid{Reason: navAsValue(v.nav())}
 	case []Nav:
-		return dataflow.Invalid{Reason: "an argument is a path: paths are given to selects, transforms and MultiPath"}
+		return dataflow.Invalid{Reason: "a path cannot be used as an argument here: pass paths only to selects, transforms " +
+			"and MultiPath"}
 	case Stmt:
-		return dataflow.Invalid{Reason: `an argument is a statement, which has no value: let it stand before this ` +
-			`one, bind what it emits with .Out("*v"), and hand over "*v"`}
+		return dataflow.Invalid{Reason: "a statement has no value and cannot be used as an argument: put it before this " +
+			`statement, bind its output with .Out("*v"), and pass "*v"`}
 	case *TestPState:
 		if v == nil {
 			return dataflow.Invalid{Reason: "an argument is a nil TestPState"}
@@ -80,9 +81,9 @@ func argIn(v any, depth int) any {
 // navAsValue says what to type instead of a navigator where a value belongs.
 func navAsValue(n path.Nav) string {
 	if n.Name == "None" {
-		return "None is no value, but a terminal of its own: it stands in the path without TermVal"
+		return "None is a terminal, not a value: use it directly in the path, without TermVal"
 	}
-	text := fmt.Sprintf("an argument is the navigator %s, and navigators stand in paths", n)
+	text := fmt.Sprintf("%s is a navigator and can be used only in a path, not as an argument", n)
 	if n.Name == "Key" && len(n.Args) == 1 {
 		text += fmt.Sprintf("; did you mean %s?", shown(n.Args[0]))
 	}
@@ -102,8 +103,8 @@ func classArg(s Schema) any {
 	c := s.schema()
 	switch {
 	case c.Kind != pstate.ClassSchema:
-		return dataflow.Invalid{Reason: fmt.Sprintf("an argument is the schema %s: what can be asked about a "+
-			"value is its class, such as String or ClassOf(Item{})", s.Name())}
+		return dataflow.Invalid{Reason: fmt.Sprintf("the schema %s cannot be used as an argument: a value can be tested "+
+			"only against a class, such as String or ClassOf(Item{})", s.Name())}
 	case c.Record != nil:
 		return dataflow.Const{V: op.Class(c.Record.Name)}
 	case c.Class == value.KindNone:
@@ -125,7 +126,7 @@ func argsIn(vs []any, depth int) []any {
 func constant(v any) any {
 	c, err := value.From(v)
 	if err != nil {
-		return dataflow.Invalid{Reason: "an argument is no value: " + err.Error()}
+		return dataflow.Invalid{Reason: "invalid argument: " + err.Error()}
 	}
 	return dataflow.Const{V: c}
 }
@@ -134,7 +135,7 @@ func constant(v any) any {
 func template(kind value.Kind, items []any, depth int) any {
 	if depth >= value.MaxDepth {
 		return dataflow.Invalid{Reason: fmt.Sprintf(
-			"an argument is nested deeper than %d levels; does it contain itself?", value.MaxDepth)}
+			"an argument is nested more than %d levels deep; check whether it contains itself", value.MaxDepth)}
 	}
 	t := &dataflow.Template{Kind: kind, Items: argsIn(items, depth+1)}
 	for _, a := range t.Items {
@@ -146,7 +147,7 @@ func template(kind value.Kind, items []any, depth int) any {
 	for i, a := range t.Items {
 		vs[i] = a.(dataflow.Const).V
 		if value.KindOf(vs[i]) == value.KindNone {
-			return dataflow.Invalid{Reason: "a function is no value, so it cannot stand in a collection"}
+			return dataflow.Invalid{Reason: "a function cannot be stored in a collection"}
 		}
 	}
 	switch kind {
@@ -186,13 +187,13 @@ var exprType = reflect.TypeFor[*Expr]()
 // a RamaFn, a RamaOp, or a Go function.
 func callee(fn any) (dataflow.Callee, error) {
 	if s, ok := fn.(Schema); ok {
-		return nil, fmt.Errorf("%s is a class or a schema, not a function: whether a value is of a class says "+
-			"ops.IsA, in a path Pred(ops.IsA, %[1]s)", s.Name())
+		return nil, fmt.Errorf("%s is a class or schema, not a function: test a value's class with ops.IsA, or with "+
+			"Pred(ops.IsA, %[1]s) in a path", s.Name())
 	}
 	switch f := fn.(type) {
 	case *Fn:
 		if f == nil || f.def == nil {
-			return nil, fmt.Errorf("the function here is a closure: call it with Invoke in dataflow")
+			return nil, fmt.Errorf("this function is a closure and can be called only with Invoke in dataflow")
 		}
 		return f.def, nil
 	case *OpDef:
@@ -201,13 +202,13 @@ func callee(fn any) (dataflow.Callee, error) {
 		return f(nil).call.Op, nil
 	}
 	if name, ok := fn.(string); ok {
-		return nil, fmt.Errorf("%q is a text, and a function is needed here: a function of Go or of the DSL stands "+
-			"without quotes; what a variable holds is called with Invoke(%q)", name, "%"+strings.TrimLeft(name, "*%$"))
+		return nil, fmt.Errorf("expected a function, but got the string %q: write a Go or DSL function without quotes, or "+
+			"call a fragment variable with Invoke(%q)", name, "%"+strings.TrimLeft(name, "*%$"))
 	}
 	r := reflect.ValueOf(fn)
 	if r.Kind() != reflect.Func {
-		return nil, fmt.Errorf("a function is needed here: an operation of ops without its arguments, "+
-			"a RamaFn or a Go function, not %s", describe(fn))
+		return nil, fmt.Errorf("expected a function (a function from package ops without arguments, a RamaFn or a Go "+
+			"function), but got %s", describe(fn))
 	}
 	if t := r.Type(); t.NumOut() == 1 && t.Out(0) == exprType && !r.IsNil() {
 		in := make([]reflect.Value, t.NumIn())
@@ -234,7 +235,7 @@ func describe(v any) string {
 func builtin(name string) dataflow.Builtin {
 	o := op.Get(name)
 	if o == nil {
-		panic(fmt.Sprintf("rama: no operation %q", name))
+		panic(fmt.Sprintf("rama: unknown operation %q", name))
 	}
 	return dataflow.Builtin{Op: o}
 }
@@ -247,11 +248,12 @@ func bind(v any) dataflow.Bind {
 	case Binding:
 		return v.bind()
 	case L, []any:
-		return dataflow.Bind{Bad: "a list cannot be bound to: Elems takes one apart, Out(Elems(\"*a\", \"*b\"))"}
+		return dataflow.Bind{Bad: `a list is not a valid binding: destructure with Elems, as in Out(Elems("*a", "*b"))`}
 	case M, map[any]any:
-		return dataflow.Bind{Bad: "a map cannot be bound to: Keys takes one apart, or KeysAs, if the names differ"}
+		return dataflow.Bind{Bad: "a map is not a valid binding: destructure with Keys, or with KeysAs if the variable " +
+			"names differ from the keys"}
 	}
-	return dataflow.Bind{Bad: "what is bound is a variable, or Keys, KeysAs or Elems, not " + describe(v)}
+	return dataflow.Bind{Bad: "a binding must be a variable, Keys, KeysAs or Elems, not " + describe(v)}
 }
 
 func binds(vs []any) []dataflow.Bind {

@@ -70,8 +70,8 @@ func SubBatch(out []any, body ...Stmt) *Expr {
 	for _, v := range out {
 		name, ok := v.(string)
 		if !ok || !dataflow.IsVar(name) {
-			return newExpr(dataflow.InvalidOp{Reason: fmt.Sprintf("SubBatch names the variables that it emits first, as in "+
-				"SubBatch(Vars(\"*n\"), ...), not %s", inTemplate(v))})
+			return newExpr(dataflow.InvalidOp{Reason: fmt.Sprintf("the first argument of SubBatch must list the variables to "+
+				`emit, as in SubBatch(Vars("*n"), ...), but found %s`, inTemplate(v))})
 		}
 		o.Vars = append(o.Vars, name)
 	}

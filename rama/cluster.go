@@ -72,8 +72,8 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 		switch o := o.(type) {
 		case onDisk:
 			if cfg.Dir = string(o); cfg.Dir == "" {
-				return &Cluster{err: errors.New("new cluster: OnDisk has an empty name for its folder, and nothing would be " +
-					"kept: name one, or leave OnDisk out for a cluster in memory")}
+				return &Cluster{err: errors.New("new cluster: the OnDisk path is an empty string: pass a directory, or omit " +
+					"OnDisk for an in-memory cluster")}
 			}
 		case seed:
 			cfg.Seed = uint64(o)
@@ -89,11 +89,11 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 				simulate = func(n uint64) task.Scheduler { return task.NewSim(n) }
 			}
 		default:
-			return &Cluster{err: fmt.Errorf("new cluster: %s is no option of a cluster; there are OnDisk, Seed and Faults",
+			return &Cluster{err: fmt.Errorf("new cluster: %s is not a cluster option; the options are OnDisk, Seed and Faults",
 				optionName(o))}
 		case *SimTime:
-			return &Cluster{err: errors.New("new cluster: StartSimTime is no option of a cluster: call it before " +
-				"NewCluster, which then goes by its clock")}
+			return &Cluster{err: errors.New("new cluster: StartSimTime is not a cluster option: call it before NewCluster, " +
+				"and the cluster will use the simulated clock")}
 		}
 	}
 	if wrong != nil {
@@ -168,7 +168,7 @@ func (c *Cluster) Close() error {
 		return nil
 	}
 	held := time.AfterFunc(closeTold, func() {
-		fmt.Fprintln(runenv.Stdout, "Close of a cluster waits: a Go function in dataflow, or one of OnClose, has not "+
+		fmt.Fprintln(runenv.Stdout, "Cluster.Close is blocked: a Go function in dataflow or an OnClose function has not "+
 			"returned")
 	})
 	defer held.Stop()
@@ -272,7 +272,7 @@ func (d *Depot) AppendAsync(ctx context.Context, v any, opts ...Option) *Future 
 	}
 	rec, err := value.From(v)
 	if err != nil {
-		return &Future{err: fmt.Errorf("append to %s: the record is no value: %w", d.name, err)}
+		return &Future{err: fmt.Errorf("append to %s: invalid record: %w", d.name, err)}
 	}
 	p, err := d.c.c.Append(d.module, d.name, rec, level)
 	if err != nil {

@@ -27,7 +27,7 @@ func (c CustomNav) custom() *path.Custom {
 	return &path.Custom{
 		Select: func(_ *path.Env, v any, args []any, next func(any) error) (err error) {
 			if c.Select == nil {
-				return fmt.Errorf("the navigator %s has no Select", c.Name)
+				return fmt.Errorf("navigator %s does not define Select", c.Name)
 			}
 			perr := guard(func() error {
 				c.Select(value.ToGo(v), goValues(args), func(x any) {
@@ -46,7 +46,7 @@ func (c CustomNav) custom() *path.Custom {
 			_ *path.Env, v any, args []any, next func(any) (any, bool, error),
 		) (out any, err error) {
 			if c.Transform == nil {
-				return nil, fmt.Errorf("the navigator %s has no Transform", c.Name)
+				return nil, fmt.Errorf("navigator %s does not define Transform", c.Name)
 			}
 			perr := guard(func() error {
 				got := c.Transform(value.ToGo(v), goValues(args), func(x any) (any, bool) {

@@ -67,7 +67,7 @@ func On(record any, b Binding, body ...Stmt) Clause {
 	if t, ok := value.RecordTypeFor(reflect.TypeOf(record)); ok {
 		c.typ = t.Name
 	} else {
-		c.bad = "On takes an example of a struct type, such as On(CreateUser{}, ...), not " + describe(record)
+		c.bad = "On takes a value of a struct type, as in On(CreateUser{}, ...), but got " + describe(record)
 	}
 	return c
 }
@@ -85,9 +85,9 @@ func Cond(cs ...Clause) Stmt {
 	for i, c := range cs {
 		switch {
 		case c.kind == onClause:
-			bad = append(bad, invalid(c.at, "On is a branch of SubSource; in Cond and Switch it is Case"))
+			bad = append(bad, invalid(c.at, "On can be used only in SubSource; in Cond and Switch, use Case"))
 		case c.kind == defaultClause && (s.HasDefault || i < len(cs)-1):
-			bad = append(bad, invalid(c.at, "there is one Default, and it comes last"))
+			bad = append(bad, invalid(c.at, "Default must be the last branch and can appear only once"))
 		case c.kind == defaultClause:
 			s.Default, s.HasDefault = c.body, true
 		default:
@@ -124,9 +124,9 @@ func SubSource(v any, cs ...Clause) Stmt {
 		case c.bad != "":
 			bad = append(bad, invalid(c.at, c.bad))
 		case c.kind == caseClause:
-			bad = append(bad, invalid(c.at, "Case is a branch of Cond and Switch; in SubSource it is On"))
+			bad = append(bad, invalid(c.at, "Case can be used only in Cond and Switch; in SubSource, use On"))
 		case c.kind == defaultClause && (s.HasDefault || i < len(cs)-1):
-			bad = append(bad, invalid(c.at, "there is one Default, and it comes last"))
+			bad = append(bad, invalid(c.at, "Default must be the last branch and can appear only once"))
 		case c.kind == defaultClause:
 			s.Default, s.HasDefault = c.body, true
 		default:
@@ -187,7 +187,7 @@ func Loop(vars []any, body ...Stmt) *LoopStmt {
 		l.Inits = append(l.Inits, arg(vars[i+1]))
 	}
 	if !pairs {
-		l.Bad = "a Loop's In names variables and their first values in turn: In(\"*i\", 0)"
+		l.Bad = `the In of a Loop takes pairs of a variable and its initial value, as in In("*i", 0)`
 	}
 	return &LoopStmt{l}
 }

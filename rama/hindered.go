@@ -15,12 +15,12 @@ func hindered(c *engine.Cluster, within time.Duration) []dataflow.Mistake {
 		waits := ""
 		switch {
 		case h.Records == 1:
-			waits = ", and 1 record still waits for it"
+			waits = " (1 record pending)"
 		case h.Records > 1:
-			waits = fmt.Sprintf(", and %d records still wait for it", h.Records)
+			waits = fmt.Sprintf(" (%d records pending)", h.Records)
 		}
 		out = append(out, dataflow.Mistake{
-			At: h.Why.At, Text: fmt.Sprintf("the topology %s fails%s: %s", h.Topology, waits, h.Why.Text),
+			At: h.Why.At, Text: fmt.Sprintf("topology %s is failing%s: %s", h.Topology, waits, h.Why.Text),
 		})
 	}
 	return out

@@ -16,11 +16,11 @@ func Make(example any, fields M) *Expr {
 	bad := func(reason string) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }
 	v, err := value.From(example)
 	if err != nil {
-		return bad("an argument is no value: " + err.Error())
+		return bad("invalid argument: " + err.Error())
 	}
 	r, ok := v.(*value.Record)
 	if !ok {
-		return bad("Make builds a record like its example, which is a struct, not " + value.Describe(v))
+		return bad("the first argument of Make must be a struct, but got " + value.Describe(v))
 	}
 	into := fieldsInto(reflect.TypeOf(example), len(r.Type().Fields))
 	op := dataflow.MakeOp{Type: r.Type()}

@@ -93,7 +93,7 @@ func optionName(o any) string {
 		return fmt.Sprint(s) // which a nil pointer survives
 	}
 	if _, ok := o.(*Expr); ok {
-		return "a statement of dataflow"
+		return "a dataflow statement"
 	}
 	if v, err := value.From(o); err == nil {
 		return value.Brief(v)
@@ -103,16 +103,16 @@ func optionName(o any) string {
 
 // noOption tells that something is no option of what is declared or done.
 func noOption(o any, of string) string {
-	s := fmt.Sprintf("%s is no option of %s", optionName(o), of)
+	s := fmt.Sprintf("%s is not a valid option for %s", optionName(o), of)
 	switch o := o.(type) {
 	case string:
 		for _, known := range []any{Global, Private, FullAck, AppendAck, NoAck} {
 			if strings.EqualFold(optionName(known), o) {
-				s += fmt.Sprintf("; write %s, without quotes", optionName(known))
+				s += fmt.Sprintf("; write %s without quotes", optionName(known))
 			}
 		}
 	case partitioner:
-		s += "; a depot's partitioner stands before its options"
+		s += "; a depot's partitioner must come before its options"
 	}
 	return s
 }
@@ -162,15 +162,15 @@ func noPartitioner(depot string, p any) string {
 	switch p := p.(type) {
 	case string:
 		if p == "Random" || p == "Disallow" {
-			return fmt.Sprintf("%q is a text; write %s, without quotes", p, p)
+			return fmt.Sprintf("%q is a string; write %s without quotes", p, p)
 		}
-		return fmt.Sprintf("%q is no partitioner of a depot: HashBy(%q) goes by the value at that key", p,
+		return fmt.Sprintf("%q is not a depot partitioner: to partition by the value at that key, use HashBy(%q)", p,
 			strings.TrimLeft(p, "*%$"))
 	case globalOption:
-		return fmt.Sprintf("Global is an option, which stands behind the partitioner: DeclareDepot(%q, Random, Global)",
+		return fmt.Sprintf("Global is an option and must come after the partitioner: DeclareDepot(%q, Random, Global)",
 			depot)
 	}
-	return fmt.Sprintf("the depot %s needs a partitioner: Random, HashBy(\"key\"), PartitionBy(fn) or Disallow", depot)
+	return fmt.Sprintf(`depot %s needs a partitioner: Random, HashBy("key"), PartitionBy(fn) or Disallow`, depot)
 }
 
 var (
@@ -246,7 +246,7 @@ func (s *Setup) DeclareDepot(name string, p DepotPartitioner, opts ...Option) {
 	if how.key != "" {
 		how.fn = depot.HashBy(string(d.At), how.key)
 		if dataflow.IsVar(how.key) {
-			dataflow.Warnf(d.At, "HashBy takes the name of a key, which has no sign; did you mean HashBy(%q)?",
+			dataflow.Warnf(d.At, "HashBy takes a key name, not a variable; did you mean HashBy(%q)?",
 				strings.TrimLeft(how.key, "*%$"))
 		}
 	}

@@ -26,7 +26,7 @@ func navs(ns []Nav) []path.Nav {
 	for i, n := range ns {
 		if n == nil {
 			out[i] = path.Nav{Name: "Stay", Args: []any{dataflow.Invalid{
-				Reason: "a navigator is nil: TermVal(nil) writes nil, and None removes what is there",
+				Reason: "a navigator is nil: use TermVal(nil) to write nil, or None to remove a value",
 			}}}
 			continue
 		}
@@ -90,8 +90,8 @@ func notConstant(a any) error {
 	case dataflow.Const:
 		return nil
 	case dataflow.Var:
-		return fmt.Errorf("%s is a variable, and there are none outside of dataflow; write "+
-			"Lit(%q) if the text itself is meant", string(a), string(a))
+		return fmt.Errorf("%s is a variable, and variables exist only in dataflow; write Lit(%q) if you meant a literal "+
+			"string", string(a), string(a))
 	case dataflow.Invalid:
 		return errors.New(a.Reason)
 	case *dataflow.Template:
@@ -101,8 +101,7 @@ func notConstant(a any) error {
 			}
 		}
 	}
-	return errors.New("an expression stands in a path outside of dataflow, where nothing " +
-		"evaluates it: give a plain value")
+	return errors.New("a path outside dataflow cannot contain an expression: pass a plain value")
 }
 
 func compiled(ns []Nav) (*path.Compiled, error) {

@@ -33,7 +33,7 @@ func (s *Setup) DeclareTickDepot(name string, every time.Duration) {
 	d := engine.Depot{At: placeOf(name)}
 	d.Name, d.Global, d.Disallow, d.By, d.Every = name, true, true, "Tick", every
 	if every < time.Millisecond {
-		s.failf(d.At, "the period of the tick depot %s has to be a millisecond at least, and is %v", name, every)
+		s.failf(d.At, "the period of tick depot %s must be at least 1ms, but got %v", name, every)
 	}
 	s.m.Depots = append(s.m.Depots, d)
 }
@@ -72,7 +72,8 @@ func (s *Setup) MirrorPState(name, module, pstate string) {
 func (s *Setup) mirror(name, module, object, sigil, what string) {
 	m := engine.Mirror{Name: name, Module: module, Object: object, At: placeOf(name)}
 	if len(name) <= len(sigil) || name[:len(sigil)] != sigil {
-		s.failf(m.At, "the name of a mirrored %s begins with %s, and is more than that: %q", what, sigil, name)
+		s.failf(m.At, "the name of a mirrored %s must be %s followed by at least one character, but got "+
+			"%q", what, sigil, name)
 		return
 	}
 	s.m.Mirrors = append(s.m.Mirrors, m)

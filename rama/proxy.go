@@ -205,7 +205,7 @@ func (x *Proxy) call(e proxyEvent) {
 		return nil
 	})
 	if err != nil {
-		fmt.Fprintf(runenv.Stdout, "the function of the proxy on %s: %v\n", x.pstate, err)
+		fmt.Fprintf(runenv.Stdout, "the callback of the proxy on %s failed: %v\n", x.pstate, err)
 	}
 }
 

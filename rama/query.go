@@ -64,7 +64,7 @@ func (q *QueryClient) Invoke(ctx context.Context, args ...any) (any, error) {
 	for i, a := range args {
 		v, err := value.From(a)
 		if err != nil {
-			return nil, fmt.Errorf("argument %d of the query %s is no value: %w", i+1, q.name, err)
+			return nil, fmt.Errorf("invalid argument %d for query %s: %w", i+1, q.name, err)
 		}
 		vs[i] = v
 	}

@@ -64,12 +64,12 @@ func OffsetAgo(n int64, unit string) any {
 	millis, ok := units[plural]
 	switch {
 	case n < 0:
-		return startFrom{err: fmt.Errorf("OffsetAgo counts from 0 on, not %d", n)}
+		return startFrom{err: fmt.Errorf("the amount for OffsetAgo must not be negative, but got %d", n)}
 	case plural == "records":
 		return startFrom{start: task.Start{From: task.FromRecordsAgo, N: n}}
 	case !ok:
-		return startFrom{err: fmt.Errorf("OffsetAgo does not count %q, but \"records\", \"millis\", \"seconds\", "+
-			"\"minutes\", \"hours\" or \"days\"", unit)}
+		return startFrom{err: fmt.Errorf(`unknown OffsetAgo unit %q: use "records", "millis", "seconds", "minutes", `+
+			`"hours" or "days"`, unit)}
 	case n > math.MaxInt64/millis:
 		n, millis = math.MaxInt64, 1
 	}
@@ -88,7 +88,7 @@ func (s *Setup) SetOption(target, option string, v any) {
 	at := placeOf(target)
 	c, err := value.From(v)
 	if err != nil {
-		s.failf(at, "the value of the option %s: %v", option, err)
+		s.failf(at, "invalid value for option %s: %v", option, err)
 		return
 	}
 	s.m.Options = append(s.m.Options, engine.Option{At: at, Target: target, Name: option, Value: c})
@@ -108,7 +108,7 @@ func (t *StreamTopology) SourceWith(o SourceOptions, binding any, body ...Stmt) 
 }
 
 func (t declared) source(at dataflow.Pos, o SourceOptions, binding any, body []Stmt) {
-	fail := func(err error) { (&Setup{t.m}).failf(at, "the source of %s: %v", o.Depot, err) }
+	fail := func(err error) { (&Setup{t.m}).failf(at, "source on %s: %v", o.Depot, err) }
 	src := engine.Source{
 		Depot: o.Depot, At: at, In: bind(binding), Body: nodes("Source", 2, body), ID: o.ID, Retry: o.Retry.mode,
 	}
@@ -125,10 +125,10 @@ func (t declared) source(at dataflow.Pos, o SourceOptions, binding any, body []S
 			src.Start.From = task.FromBeginning
 		case "End":
 		default:
-			fail(fmt.Errorf("StartFrom is Beginning, End, OffsetAgo or AfterTimestamp, not %v", from))
+			fail(fmt.Errorf("StartFrom must be Beginning, End, OffsetAgo or AfterTimestamp, not %v", from))
 		}
 	default:
-		fail(fmt.Errorf("StartFrom is Beginning, End, OffsetAgo or AfterTimestamp, not %s", describe(from)))
+		fail(fmt.Errorf("StartFrom must be Beginning, End, OffsetAgo or AfterTimestamp, not %s", describe(from)))
 	}
 	if o.AckReturnAgg != nil {
 		c, err := callee(o.AckReturnAgg)
@@ -136,7 +136,7 @@ func (t declared) source(at dataflow.Pos, o SourceOptions, binding any, body []S
 			src.AckAgg, err = dataflow.GoFold(c)
 		}
 		if err != nil {
-			fail(fmt.Errorf("AckReturnAgg is a function of two values: %w", err))
+			fail(fmt.Errorf("AckReturnAgg must be a function of two arguments: %w", err))
 		}
 	}
 	t.s.Sources = append(t.s.Sources, src)

@@ -66,7 +66,7 @@ func (e *Expr) OutStream(label, anchor string, vars ...any) *Expr {
 func (e *Expr) AllowYield() *Expr {
 	o, ok := e.call.Op.(dataflow.SelectOp)
 	if !ok {
-		e.call.Op = dataflow.InvalidOp{Reason: "AllowYield is for LocalSelect and Select: other calls never yield"}
+		e.call.Op = dataflow.InvalidOp{Reason: "AllowYield applies only to LocalSelect and Select"}
 		return e
 	}
 	o.Yield = true
@@ -93,8 +93,8 @@ func nodes(call string, others int, ss []Stmt) []dataflow.Stmt {
 	out := make([]dataflow.Stmt, len(ss))
 	for i, s := range ss {
 		if isNil(s) {
-			out[i] = &dataflow.Call{Op: dataflow.InvalidOp{Reason: fmt.Sprintf("argument %d of %s is nil, and a statement "+
-				"stands there; was a call of the DSL left out?", others+i+1, call)}}
+			out[i] = &dataflow.Call{Op: dataflow.InvalidOp{Reason: fmt.Sprintf("argument %d of %s must be a statement, but is "+
+				"nil; check for a missing DSL call", others+i+1, call)}}
 		} else {
 			out[i] = s.node()
 		}
@@ -197,7 +197,7 @@ func EmitTo(stream string, vs ...any) *Expr {
 func Async(fn any, vs ...any) *Expr {
 	g, err := dataflow.NewGoFunc(fn)
 	if err == nil && !g.TakesContext() {
-		err = errors.New("the function of Async takes a context.Context first")
+		err = errors.New("the function passed to Async must take a context.Context as its first parameter")
 	}
 	if err != nil {
 		return newExpr(dataflow.InvalidOp{Reason: err.Error()}, vs...)

@@ -82,7 +82,7 @@ func (t declared) pstate(name string, s Schema, opts []Option) {
 		case initialOption:
 			v, err := value.From(o.v)
 			if err != nil {
-				fail("the initial value of %s: %v", name, err)
+				fail("invalid initial value for %s: %v", name, err)
 			}
 			p.Initial = v
 		case keyPartitionerOption:
@@ -111,18 +111,18 @@ func (t *MicrobatchTopology) SourceWith(o SourceOptions, frag string, body ...St
 
 func (t *MicrobatchTopology) batch(at dataflow.Pos, o SourceOptions, frag string, body []Stmt) {
 	fail := func(format string, args ...any) {
-		(&Setup{t.m}).failf(at, "the source of %s: %s", o.Depot, fmt.Sprintf(format, args...))
+		(&Setup{t.m}).failf(at, "source on %s: %s", o.Depot, fmt.Sprintf(format, args...))
 	}
 	if !strings.HasPrefix(frag, "%") || !dataflow.IsVar(frag) {
-		fail("a microbatch is not one record: it is bound to a fragment variable, which begins with %%, and "+
-			"Invoke(%q).Out(...) goes on once for each record", "%"+strings.TrimLeft(frag, "*$%"))
+		fail("a microbatch source binds a whole batch of records, so it needs a fragment variable, which starts with %%; "+
+			"Invoke(%q).Out(...) then emits each record", "%"+strings.TrimLeft(frag, "*$%"))
 		frag = "%" + strings.TrimLeft(frag, "*$%")
 	}
 	if o.Retry != (Retry{}) {
-		fail("Retry is for stream topologies: a microbatch that fails is tried again as a whole, until it succeeds")
+		fail("Retry applies only to stream topologies: a failed microbatch is always retried as a whole until it succeeds")
 	}
 	if o.AckReturnAgg != nil {
-		fail("AckReturnAgg is for stream topologies: nobody waits for a microbatch")
+		fail("AckReturnAgg applies only to stream topologies: appends do not wait for microbatches")
 	}
 	o.Retry, o.AckReturnAgg = Retry{}, nil
 	t.source(at, o, frag, body)

@@ -112,11 +112,11 @@ func Migrated(to Schema, id string, fn any, opts ...Option) Schema {
 			case keyRemovals:
 				g.Remove = append(g.Remove, o...)
 			default:
-				g.Err = fmt.Errorf("%s is no option of Migrated", optionName(o))
+				g.Err = fmt.Errorf("%s is not a valid option for Migrated", optionName(o))
 			}
 		}
 		if s.Migration != nil {
-			g.Err = fmt.Errorf("Migrated in Migrated: one of them is enough for a place")
+			g.Err = fmt.Errorf("Migrated cannot wrap another Migrated: use only one per schema")
 		}
 		s.Migration = g
 		return s
@@ -142,7 +142,7 @@ func (depotMigration) String() string { return "DepotMigration" }
 func (o depotMigration) migration() *depot.Migration {
 	m := &depot.Migration{ID: o.id}
 	if m.Fn, m.Err = migrationFunc(o.fn); o.id == "" {
-		m.Err = fmt.Errorf("it needs an id, which tells it from a later one")
+		m.Err = fmt.Errorf("a migration needs an ID to distinguish it from later migrations")
 	}
 	return m
 }

@@ -10,13 +10,13 @@ import (
 
 // Parts of dataflow are no values, though they are structs.
 func init() {
-	value.Refuse(reflect.TypeFor[Expr](), "an expression has its value where dataflow runs, and here Go makes one at "+
-		"once, as MapOf and Lit do: M{...} and L{...} take it, among the arguments of a statement")
-	value.Refuse(reflect.TypeFor[navigator](), "a navigator is no value: it stands in a path")
-	value.Refuse(reflect.TypeFor[Clause](), "a branch is no value: it stands in Cond, Switch or SubSource")
-	value.Refuse(reflect.TypeFor[Binding](), "what binds variables is no value: it stands in In and Out")
+	value.Refuse(reflect.TypeFor[Expr](), "a dataflow expression cannot be used in a value that Go builds immediately, "+
+		"as MapOf and Lit do: put it in M{...} or L{...} in the arguments of a statement")
+	value.Refuse(reflect.TypeFor[navigator](), "a navigator is not a value and can be used only in a path")
+	value.Refuse(reflect.TypeFor[Clause](), "a branch is not a value and can be used only in Cond, Switch or SubSource")
+	value.Refuse(reflect.TypeFor[Binding](), "a binding is not a value and can be used only in In or Out")
 	for _, t := range []reflect.Type{reflect.TypeFor[stmt](), reflect.TypeFor[IfStmt](), reflect.TypeFor[LoopStmt]()} {
-		value.Refuse(t, "a statement is no value: it stands in the body of dataflow")
+		value.Refuse(t, "a statement is not a value and can be used only in a dataflow body")
 	}
 }
 

@@ -39,7 +39,7 @@ const (
 )
 
 // ErrTooSlow is that of a copy that was given up, since more was written meanwhile than could be copied.
-var ErrTooSlow = errors.New("the data is written faster than it can be copied")
+var ErrTooSlow = errors.New("data is being written faster than it can be copied")
 
 // Copy begins to copy what a module keeps in some tasks. Close has to be called.
 func (db *DB) Copy(module uint32, tasks []int) *Copy {

@@ -52,9 +52,9 @@ type DB struct {
 // Errors that callers tell apart.
 var (
 	ErrBroken = errors.New("storage stopped")
-	ErrInUse  = errors.New("the data folder is already in use")
+	ErrInUse  = errors.New("the data directory is already in use")
 	// ErrUnsure comes with ErrBroken: the batch was being written, and is there after the next Open, or not.
-	ErrUnsure = errors.New("it may be stored all the same")
+	ErrUnsure = errors.New("the write may or may not have been stored")
 )
 
 // Open opens the store in o.Dir, which it creates, or a new one in memory.
@@ -136,23 +136,23 @@ func begins(disk vfs.FS, dir string) error {
 	if data == "" {
 		return nil
 	}
-	return fmt.Errorf("there is data, such as %s, but no file %smanifest.*, which says where it begins: bring back all "+
-		"files of the folder, also empty ones, as they were together; nothing was changed", data, markers)
+	return fmt.Errorf("the directory contains data (such as %s), but its %smanifest.* file is missing: restore all "+
+		"files of the directory, including empty ones, from the same backup; nothing was changed", data, markers)
 }
 
 func explainOpen(err error) error {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the folder cannot be written to: %w", err)
+		return fmt.Errorf("the directory is not writable: %w", err)
 	case errors.Is(err, syscall.EAGAIN):
-		return fmt.Errorf("%w by another process: end that first", ErrInUse)
+		return fmt.Errorf("%w by another process: stop that process first", ErrInUse)
 	case strings.Contains(err.Error(), "lock held by current"):
-		return fmt.Errorf("%w by this process: its Close has to return first", ErrInUse)
+		return fmt.Errorf("%w by this process: wait for Close to return first", ErrInUse)
 	case errors.Is(err, syscall.ENOSPC):
-		return fmt.Errorf("%w: make room, and open it again", err)
+		return fmt.Errorf("%w: free some disk space and try again", err)
 	case errors.Is(err, pebble.ErrCorruption), spoilt.MatchString(err.Error()):
-		return fmt.Errorf("a file of the folder is damaged or missing (%w): bring back all its files as they were together, "+
-			"from a copy", err)
+		return fmt.Errorf("a file in the directory is corrupt or missing (%w): restore all files of the directory from the "+
+			"same backup", err)
 	}
 	return err
 }
@@ -236,7 +236,7 @@ func (db *DB) Apply(b *Batch) error {
 	}
 	b.p.Reset()
 	if err := db.fail.get(); err != nil {
-		return fmt.Errorf("%w, and %w", err, ErrUnsure)
+		return fmt.Errorf("%w; %w", err, ErrUnsure)
 	}
 	return nil
 }

@@ -301,7 +301,7 @@ type unreadable struct {
 
 func (u *unreadable) Error() string {
 	if errors.Is(u.err, io.EOF) {
-		return fmt.Sprintf("%s ends too early", u.name)
+		return fmt.Sprintf("%s is truncated", u.name)
 	}
 	return fmt.Sprintf("read %s: %v", u.name, u.err)
 }

@@ -31,7 +31,7 @@ func (f *failure) get() error {
 
 // set remembers the first cause and returns what callers are told.
 func (f *failure) set(cause error) error {
-	if f.first.CompareAndSwap(nil, &stop{cause, fmt.Errorf("%w: %w (mend that, then close the cluster and open it again)",
+	if f.first.CompareAndSwap(nil, &stop{cause, fmt.Errorf("%w: %w (fix the cause, then close and reopen the cluster)",
 		ErrBroken, cause)}) {
 		close(f.told)
 	}
@@ -50,7 +50,7 @@ func (logger) Errorf(string, ...any) {}
 // Fatalf is told what is wrong in Pebble itself: a failing disk does not come this far. Pebble does not go
 // on after it, and may hold its locks, so that others would wait for ever.
 func (logger) Fatalf(format string, args ...any) {
-	panic("storage: a fault in Pebble: " + fmt.Sprintf(format, args...))
+	panic("storage: fatal error in Pebble: " + fmt.Sprintf(format, args...))
 }
 
 // damage makes the errors of reads say which file is damaged.
@@ -60,7 +60,7 @@ func damage(doing string, err error) error {
 		return fmt.Errorf("%s: %w", doing, u)
 	}
 	if info := pebble.ExtractDataCorruptionInfo(err); info != nil {
-		return fmt.Errorf("%s: %s is damaged: %w", doing, info.Path, info.Details)
+		return fmt.Errorf("%s: %s is corrupt: %w", doing, info.Path, info.Details)
 	}
 	return fmt.Errorf("%s: %w", doing, err)
 }

@@ -50,14 +50,11 @@ func (a *Agg) CheckArity(n int) error {
 	if a.Args < 0 || n == a.Args {
 		return nil
 	}
-	takes, here := fmt.Sprintf("%d arguments", a.Args), "are"
+	takes := fmt.Sprintf("%d arguments", a.Args)
 	if a.Args == 1 {
 		takes = "1 argument"
 	}
-	if n == 1 {
-		here = "is"
-	}
-	return fmt.Errorf("%s takes %s, but here %s %d", a.Name, takes, here, n)
+	return fmt.Errorf("%s takes %s, but got %d", a.Name, takes, n)
 }
 
 // Start is what an aggregator has without a row.

@@ -183,7 +183,8 @@ func going[T any](name, wants string, empty T, f func(c T, args []any) (any, err
 		case acc == nil:
 			c = empty
 		case !ok:
-			return nil, fmt.Errorf("%s goes on with %s, but here is %s: %s", name, wants, value.Describe(acc), value.Brief(acc))
+			return nil, fmt.Errorf("%s expects the current value to be %s, but found %s: "+
+				"%s", name, wants, value.Describe(acc), value.Brief(acc))
 		}
 		return f(c, args)
 	}
@@ -199,7 +200,7 @@ var shapes = map[path.Shape]string{path.ShapeMap: "a Map", path.ShapeSet: "a Set
 // takes returns an error when a stored structure is not of the shape that the elements of a part fit in.
 func takes(s path.Struct, shape path.Shape) error {
 	if s.Shape() != shape {
-		return fmt.Errorf("the elements of %s do not fit in what is stored here", shapes[shape])
+		return fmt.Errorf("cannot add the elements of %s to the stored collection, which has a different type", shapes[shape])
 	}
 	return nil
 }

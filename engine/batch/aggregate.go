@@ -15,8 +15,8 @@ func (b *body) aggregate(aggs []*Stmt) {
 	for _, a := range aggs {
 		for _, v := range a.Binds {
 			if !b.bound(v) {
-				b.lost[v] = a.Text + " makes it, of the same rows, and a Batch aggregates once: put everything up to " + a.Text +
-					" into SubBatch(Vars(...), ...), and go on with what it emits"
+				b.lost[v] = "it is the result of " + a.Text + ", and a Batch can aggregate only once; move everything up to " +
+					"and including " + a.Text + " into SubBatch(Vars(...), ...) and aggregate its output"
 			}
 		}
 	}
@@ -82,8 +82,8 @@ func (b *body) whereTo(aggs []*Stmt, atOnce bool) (keys []string, own bool) {
 			continue
 		}
 		if many != nil {
-			b.mistake(a, "%s emits several rows, and so does %s before it: put each into a SubBatch of its own, and "+
-				"their rows are joined by the names that both have", a.Text, many.Text)
+			b.mistake(a, "%s and %s both emit multiple rows, and a Batch allows only one such aggregator: put each in its own "+
+				"SubBatch; their rows are then joined on the variables they share", a.Text, many.Text)
 		}
 		many = a
 	}
@@ -95,14 +95,14 @@ func (b *body) whereTo(aggs []*Stmt, atOnce bool) (keys []string, own bool) {
 	case other == nil:
 		return group.Keys, true
 	case b.final != nil:
-		b.mistake(group, "%s takes the rows of a group to different tasks, so %s would emit a group several times: write "+
+		b.mistake(group, "%s sends the rows of a group to different tasks, so %s would emit that group more than once: use "+
 			"HashPartition(%q) before the aggregators", b.final.Text, group.Text, strings.Join(group.Keys, " "))
 	case len(other.Keys) == 1:
-		b.mistake(other, "%s has to know on which task it meets the rows: write HashPartition(%q) before it, for the "+
-			"task where that belongs", other.Text, other.Keys[0])
+		b.mistake(other, "%s needs a partitioner before it: add HashPartition(%q) to send each row to the task that owns "+
+			"its key", other.Text, other.Keys[0])
 	default:
-		b.mistake(other, "%s has to know on which task it meets the rows: write GlobalPartition() before the aggregators "+
-			"for one result of all rows, or HashPartition(...) for one on each task, behind all sources", other.Text)
+		b.mistake(other, "%s needs a partitioner between the last source and the aggregators: add GlobalPartition() for a "+
+			"single result over all rows, or HashPartition(...) for one result per task", other.Text)
 	}
 	return nil, false
 }
@@ -174,7 +174,7 @@ func (b *body) goOn(br *branch, total *Buffer, aggs []*Stmt) {
 	out.open = false
 	total.rows.has = has
 	for _, v := range without(br.end.has, has) {
-		b.lost[v] = "behind " + b.agg.Text + " a Batch has what the aggregators bind, and the keys of a GroupBy"
+		b.lost[v] = "after " + b.agg.Text + ", only aggregator results and GroupBy keys are in scope"
 	}
 	if br.by != nil && within(br.by, has) {
 		out.by = br.by

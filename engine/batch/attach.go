@@ -153,16 +153,16 @@ func (b *body) allowedBehind(s *Stmt) bool {
 	why := ""
 	switch {
 	case s.Kind == Hop || s.Moves:
-		why = "goes to another task"
+		why = "move to another task"
 	case s.Kind == Gen || s.Kind == Source:
-		why = "opens a source"
+		why = "open a source"
 	case s.aggregates():
-		why = "aggregates once more"
+		why = "aggregate again"
 	default:
 		return true
 	}
-	b.mistake(s, "%s %s, and behind %s, which has taken all rows, a Batch can only use what came of them: put "+
-		"everything up to here into SubBatch(Vars(...), ...), and go on with what it emits", s.Text, why, b.agg.Text)
+	b.mistake(s, "%s cannot %s after %s has aggregated the rows of the Batch: move the preceding statements into "+
+		"SubBatch(Vars(...), ...) and continue with its output", s.Text, why, b.agg.Text)
 	return false
 }
 
@@ -172,8 +172,7 @@ func (b *body) source(s *Stmt) {
 		b.branch()
 	}
 	for _, v := range without(s.Needs, b.outer) {
-		b.unbound(s, v, "a source begins before the rows of the Batch are there, and knows only what was bound before "+
-			"the Batch")
+		b.unbound(s, v, "a source can use only variables that were bound before the Batch")
 	}
 	br := b.now
 	if s.Body == nil {
@@ -259,14 +258,14 @@ func (b *body) bind(s *Stmt, br *branch, has, binds []string) []string {
 	for _, v := range binds {
 		switch {
 		case slices.Contains(b.outer, v):
-			b.mistake(s, "%s is bound before the Batch, and in it a name means one thing: call this one otherwise, %s",
+			b.mistake(s, "%s is already bound outside the Batch and cannot be rebound inside it: use another name, such as %s",
 				v, b.another(v))
 		case slices.Contains(has, v):
-			b.mistake(s, "%s is bound already, and in a Batch a name means one thing, since rows of two sources are "+
-				"joined by the names that both have: call this one otherwise, %s", v, b.another(v))
+			b.mistake(s, "%s is already bound, and a Batch cannot rebind a variable because it joins sources by variable "+
+				"name: use another name, such as %s", v, b.another(v))
 		case nullable(v) && b.bound(v):
-			b.mistake(s, "%s is bound by two sources, and a variable with ** is nil where no row is found, so none can "+
-				"be found by it: write %s, or take another name, %s", v, v[1:], b.another(v))
+			b.mistake(s, "%s is bound by two sources, but a ** variable can be nil and cannot be a join key: use %s to join "+
+				"on it, or use another name, such as %s", v, v[1:], b.another(v))
 		}
 		br.open = br.open || nullable(v)
 		has = union(has, []string{v})
@@ -342,7 +341,7 @@ func (b *body) side(s *Stmt) {
 	b.branches = []*branch{b.now}
 	for _, in := range s.Body {
 		if in.aggregates() || in.Kind == Gen || in.Kind == Source {
-			b.mistake(in, "%s stands in a Branch: put it among the statements of the Batch itself", in.Text)
+			b.mistake(in, "%s is not allowed inside a Branch: move it to the top level of the Batch", in.Text)
 			continue
 		}
 		b.stmt(in)
@@ -373,7 +372,7 @@ func (b *body) unify(s *Stmt) {
 	}
 	for _, f := range n.From {
 		for _, v := range without(f.has, n.has) {
-			b.lost[v] = "it is not bound on every way to the Unify"
+			b.lost[v] = "not every branch that leads to the Unify binds it"
 		}
 		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return br.end == f })
 	}

@@ -104,8 +104,8 @@ func (b *body) apart(s *Stmt, some, others []string) {
 		return
 	}
 	b.told = true
-	b.mistake(s, "%s needs the rows of two sources together, one with %s and one with %s, and they have no variable in "+
-		"common by which they could be joined: bind what belongs together to the same name in both",
+	b.mistake(s, "%s needs to join two sources (one binds %s, the other %s), but they have no variable in common: bind "+
+		"the join key to the same name in both",
 		s.Text, strings.Join(some, " "), strings.Join(others, " "))
 }
 
@@ -118,12 +118,13 @@ func (br *branch) keys() []string {
 func (b *body) keysElsewhere(s *Stmt, br *branch, have []string) bool {
 	keys := br.keys()
 	if len(keys) == 0 {
-		b.mistake(s, "%s needs %s, whose source has no other variable by which its rows could be found: bind one there "+
-			"under a name that another source has, too", s.Text, strings.Join(br.end.has, " "))
+		b.mistake(s, "%s needs %s, but the source that binds it has no join key: in that source, also bind a variable that "+
+			"another source binds", s.Text, strings.Join(br.end.has, " "))
 		return false
 	}
 	if only := without(keys, have); len(only) > 0 {
-		b.mistake(s, "%s is bound only where %s is, and would be nil, too, for a row that finds none there: write *%[1]s",
+		b.mistake(s, "%s is bound only by the source of %s, so it is also nil when the outer join finds no match: rename "+
+			"it to *%[1]s",
 			only[0], strings.Join(without(br.end.has, keys), " "))
 		return false
 	}
@@ -134,8 +135,8 @@ func (b *body) keysElsewhere(s *Stmt, br *branch, have []string) bool {
 func (b *body) joinOpen(s *Stmt) bool {
 	first := b.branches[0]
 	if len(b.branches) == 1 {
-		b.mistake(s, "%s begins with ** because rows of another source may find none here, but there is no other source "+
-			"before %s: write %s, or open the other source first, with Gen()", openVar(first), s.Text, openVar(first)[1:])
+		b.mistake(s, "%s starts with **, which marks an outer join, but there is no other source to join before %s: use "+
+			"%s, or add the other source first with Gen()", openVar(first), s.Text, openVar(first)[1:])
 		first.open = false
 		return false
 	}

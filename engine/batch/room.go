@@ -89,7 +89,7 @@ func encoded(keys, vals []any) ([]byte, error) {
 	all := listOf(keys, vals)
 	for v := range all.All() {
 		if value.KindOf(v) == value.KindNone {
-			return nil, fmt.Errorf("the Batch has more rows than fit into memory, and %s cannot wait on the disk",
+			return nil, fmt.Errorf("the rows of the Batch do not fit in memory, and %s cannot be spilled to disk",
 				value.Describe(v))
 		}
 	}

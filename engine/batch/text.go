@@ -49,7 +49,7 @@ func (b *Buffer) String() string {
 			}
 			vars := strings.Join(s.Vars, " ")
 			if vars == "" {
-				vars = "nothing more"
+				vars = "no other variables"
 			}
 			if s.Optional {
 				vars += " or nil"
@@ -91,7 +91,7 @@ func (p *Piece) tell(b *strings.Builder, n *Node, indent string, told map[*Node]
 			continue
 		}
 		for i, t := range next {
-			fmt.Fprintf(b, "%sway %d\n", indent, i+1)
+			fmt.Fprintf(b, "%sbranch %d\n", indent, i+1)
 			if told[t] {
 				fmt.Fprintf(b, "%s  %s, as above\n", indent, t)
 				continue

@@ -151,7 +151,7 @@ func progOf(fragment any) (p *prog, captured []any, err error) {
 	case *GoFunc:
 		return nil, nil, nil
 	}
-	return nil, nil, fmt.Errorf("what is called here has to be a function or an operation, but is %s: %s",
+	return nil, nil, fmt.Errorf("only a function or an operation can be invoked, but got %s: %s",
 		value.Describe(fragment), value.Brief(fragment))
 }
 
@@ -203,7 +203,7 @@ func buildEmitter(n *nEmitter, k step) step {
 func emitN(o *op.Op, vs []any, outs []binder, f *frame, next func() error) error {
 	return o.EmitN(vs, func(out []any) error {
 		if len(out) != len(outs) {
-			return fmt.Errorf("ops.%s emits %d values here, but %d outputs are bound",
+			return fmt.Errorf("ops.%s emits %d values here, but Out binds %d",
 				o.Name, len(out), len(outs))
 		}
 		if err := f.bindAll(outs, out); err != nil {
@@ -293,13 +293,12 @@ func (f *frame) paged(n *nPaged, e *path.Env, m *Message) error {
 	case err != nil:
 		return err
 	case s != nil:
-		return errors.New("a PState of no module cannot be read in several events: take AllowYield away")
+		return errors.New("AllowYield requires a PState that belongs to a module: remove AllowYield")
 	}
 	return f.x.host.SelectPaged(n.at, ref, n.path, e, m)
 }
 
-var errFnHop = errors.New("a partitioner ran inside a RamaFn, which emits in its own event: make it " +
-	"a RamaOp")
+var errFnHop = errors.New("a partitioner ran inside a RamaFn, but a RamaFn cannot leave its task: make it a RamaOp")
 
 func buildHop(n *nHop, k step) step {
 	n.point.k = k
@@ -360,7 +359,7 @@ func (f *frame) hop(n *nHop, key any, to func(task int) error) error {
 	switch n.kind {
 	case PartHash:
 		if value.KindOf(key) == value.KindNone {
-			return fmt.Errorf("%s has no hash to partition by", value.Describe(key))
+			return fmt.Errorf("cannot partition by %s: it is not hashable", value.Describe(key))
 		}
 		task = value.TaskOf(key, h.NumTasks())
 	case PartShuffle:
@@ -375,7 +374,7 @@ func (f *frame) hop(n *nHop, key any, to func(task int) error) error {
 	case PartDirect, PartCustom:
 		i, ok := key.(int64)
 		if !ok || i < 0 || i >= int64(h.NumTasks()) {
-			return fmt.Errorf("%s goes to a task from 0 to %d, but got %s",
+			return fmt.Errorf("%s expects a task number from 0 to %d, but got %s",
 				n.kind, h.NumTasks()-1, value.Brief(key))
 		}
 		task = int(i)

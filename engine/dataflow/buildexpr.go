@@ -103,7 +103,7 @@ func buildMake(x xMake) eval {
 			}
 			at := x.Fields[i]
 			if vals[at], err = x.Into[i](v); err != nil {
-				return nil, fmt.Errorf("%s of %s: %w", x.Type.Fields[at], x.Type.One(), err)
+				return nil, fmt.Errorf("field %s of %s: %w", x.Type.Fields[at], x.Type.One(), err)
 			}
 		}
 		return value.Nested(value.NewRecord(x.Type, vals...))

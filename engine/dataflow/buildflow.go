@@ -76,7 +76,7 @@ func (p *prog) control(n node, k step) step {
 	case *nHop:
 		return buildHop(n, k)
 	}
-	panic(fmt.Sprintf("dataflow: %T is no statement", n))
+	panic(fmt.Sprintf("dataflow: %T is not a statement", n))
 }
 
 // branchStep builds a branch that goes on with k; a branch without nodes is k itself.
@@ -214,8 +214,7 @@ func (p *prog) buildLoop(n *nLoop, k step) step {
 	}
 }
 
-var errTwice = errors.New("Continue ran twice in one turn of the loop; only after a partitioner may " +
-	"a turn have several next ones")
+var errTwice = errors.New("Continue ran twice in one iteration of the loop; this is allowed only after a partitioner")
 
 func buildContinue(n *nContinue) step {
 	args, l := buildAll(n.args), n.loop
@@ -292,8 +291,8 @@ func emitFromLoop(n *nEmit, args []eval) step {
 func emitFromFn(n *nEmit, args []eval) step {
 	return func(f *frame) error {
 		if f.emits++; f.emits > 1 {
-			return failAt(n.at, fmt.Errorf("%s emits a second time, and a RamaFn emits exactly once: "+
-				"make it a RamaOp", f.prog.name))
+			return failAt(n.at, fmt.Errorf("%s emitted a second time, but a RamaFn must emit exactly once: make it a "+
+				"RamaOp", f.prog.name))
 		}
 		for i, a := range args {
 			v, err := a(f)
@@ -317,7 +316,7 @@ func emitFromOp(n *nEmit, args []eval) step {
 	return func(f *frame) error {
 		caller, site := f.parent, f.site
 		if len(site.outs) > len(args) {
-			return failAt(n.at, fmt.Errorf("this emit of %s carries %s, but its caller binds %d (%s)",
+			return failAt(n.at, fmt.Errorf("%s emits %s here, but its caller binds %d (at %s)",
 				f.prog.name, plural(len(args), "value"), len(site.outs), site.at))
 		}
 		for i, a := range args {

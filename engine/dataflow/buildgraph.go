@@ -27,8 +27,8 @@ func emitToStream(n *nEmit, args []eval) step {
 			return nil
 		}
 		if len(s.outs) > len(args) {
-			return failAt(n.at, fmt.Errorf("this emit of %s on the stream %s carries %s, but its caller "+
-				"binds %d (%s)", f.prog.name, n.stream, plural(len(args), "value"), len(s.outs), f.site.at))
+			return failAt(n.at, fmt.Errorf("%s emits %[3]s on output stream %[2]s here, but its caller binds %[4]d (at "+
+				"%[5]s)", f.prog.name, n.stream, plural(len(args), "value"), len(s.outs), f.site.at))
 		}
 		err = f.parent.bindAll(s.outs, vs[:len(s.outs)])
 		if err != nil || s.k == nil {

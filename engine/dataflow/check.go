@@ -63,8 +63,8 @@ const maxNested = 10_000
 // inside runs f for an expression or a statement, unless it stands too deeply inside of others.
 func (c *checker) inside(at Pos, f func()) {
 	if c.depth == maxNested {
-		c.failf(at, "expressions and statements stand more than %d levels deep inside of each other: bind what is "+
-			"inside to a variable first, or go round with Loop", maxNested)
+		c.failf(at, "expressions and statements are nested more than %d levels deep: bind inner expressions to variables "+
+			"first, or use a Loop", maxNested)
 		return
 	}
 	around := c.around
@@ -166,7 +166,7 @@ func (c *checker) local(s *Local) {
 	c.errs = append(c.errs, in.errs...)
 	c.prog.locals = append(c.prog.locals, p)
 	if !strings.HasPrefix(s.Var, "%") {
-		c.failf(s.At, "LocalFn and LocalOp bind a fragment variable, which begins with %%: write %q instead of %q",
+		c.failf(s.At, "LocalFn and LocalOp bind a fragment variable, which must start with %%: write %q instead of %q",
 			"%"+strings.TrimLeft(s.Var, "*$"), s.Var)
 		return
 	}
@@ -191,7 +191,7 @@ func (c *checker) slot(at Pos, name string) int {
 		why = c.inQuotes(name)
 	}
 	if i := strings.LastIndexAny(name, "*%$"); why == "" && i > 1 && isVar(strings.TrimRight(name[:i], "$")) {
-		why = fmt.Sprintf("Go has joined two texts with +; ops.Plus(%q, %q) adds what the variables hold",
+		why = fmt.Sprintf("Go's + concatenated the two variable names; to add their values, use ops.Plus(%q, %q)",
 			strings.TrimRight(name[:i], "$"), name[i:])
 	}
 	like := near.Name(name, c.vars.names())
@@ -211,7 +211,7 @@ func (c *checker) bind(at Pos, b Bind) binder {
 	}
 	if b.Var != "" && b.Var != "_" {
 		if !isVar(b.Var) {
-			c.failf(at, "what is bound is a variable, which begins with *, %% or $$: write %q instead of %q",
+			c.failf(at, "a variable name must start with *, %% or $$: write %q instead of %q",
 				"*"+b.Var, b.Var)
 			return out
 		}
@@ -257,8 +257,8 @@ func (c *checker) stmts(ss []Stmt) {
 
 func (c *checker) stmt(s Stmt) {
 	if c.out.ends && !startsAnew(s) {
-		c.failf(PosOf(s), "this never runs: before it stands a Continue, a Throw, a Loop without an Emit, or branches "+
-			"that all end so; put it before that, or take it away")
+		c.failf(PosOf(s), "unreachable statement: it follows a Continue, a Throw, a Loop without an Emit, or branches that "+
+			"all end in one of these; move it earlier or remove it")
 		c.out.ends = false
 	}
 	switch s := s.(type) {
@@ -303,11 +303,11 @@ func (c *checker) stmt(s Stmt) {
 	case *Batch:
 		c.batch(s)
 	case *Gen:
-		c.failf(s.At, "Gen opens another source in a Batch, and there is none around it")
+		c.failf(s.At, "Gen can be used only inside a Batch")
 	case *GroupBy:
-		c.failf(s.At, "GroupBy groups the rows of a Batch, and there is none around it")
+		c.failf(s.At, "GroupBy can be used only inside a Batch")
 	default:
-		c.failf("", "%T is no statement", s)
+		c.failf("", "%T is not a statement", s)
 	}
 }
 

@@ -1,7 +1,6 @@
 package dataflow
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -31,11 +30,12 @@ func (r *rowsOf) valueOf(s *Call, a *agg.Agg) (*batch.Stmt, rowCall) {
 		r.c.failf(s.At, "%v", err)
 	}
 	if a.Kind == agg.Remover {
-		r.c.failf(s.At, "%s takes something out of a PState, and makes no value: write %[1]s(...).Into(\"$$p\"), or a "+
-			"place of Compound's template", a.Name)
+		r.c.failf(s.At, `%s removes data from a PState and has no result: use %[1]s(...).Into("$$p"), or put it in a `+
+			"Compound template", a.Name)
 	}
 	if len(s.Outs) != 1 {
-		r.c.failf(s.At, "%s makes one value of all rows: bind it with Out(\"*v\"), or write it with Into(\"$$p\")", a.Name)
+		r.c.failf(s.At, `%s produces one value from all rows: bind it with Out("*v"), or write it to a PState with `+
+			`Into("$$p")`, a.Name)
 	}
 	b := &batch.Stmt{Kind: batch.Agg, Text: a.Name, Binds: bindNames(s.Outs), Combines: a.Kind == agg.Combiner}
 	b.Needs, b.Local = r.reads(s.At, s.Args)
@@ -59,8 +59,8 @@ func (r *rowsOf) compoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 
 func (r *rowsOf) limit(s *Call, o LimitOp) []*batch.Stmt {
 	if by, ok := s.Args[0].(Const); ok && o.Sorted {
-		r.c.failf(s.At, "Sort says what a row is sorted by, a variable or an expression of some, and %s is the same for "+
-			"all: write Sort: \"*v\"", describeConst(by))
+		r.c.failf(s.At, "Sort must be a variable or an expression that uses variables, but %s is the same for every row: "+
+			`write Sort: "*v"`, describeConst(by))
 	}
 	b := &batch.Stmt{Kind: batch.Agg, Text: o.Name, Combines: true, Rows: true, Binds: o.Vars}
 	b.Needs, b.Local = r.reads(s.At, s.Args)
@@ -90,18 +90,18 @@ func (r *rowsOf) groupBy(s *GroupBy) []*batch.Stmt {
 		v, ok := k.(Var)
 		if text, isConst := k.(Const); isConst {
 			if name, _ := text.V.(string); slices.Contains(r.known, "*"+name) {
-				r.c.failf(s.At, "GroupBy takes variables, and %q is a text: did you mean %q?", name, "*"+name)
+				r.c.failf(s.At, "GroupBy takes variables, but %q is a string; did you mean %q?", name, "*"+name)
 				continue
 			}
 		}
 		if !ok {
-			r.c.failf(s.At, "GroupBy takes the variables whose values make a group: bind what is here to one before, with Out")
+			r.c.failf(s.At, "GroupBy keys must be variables: bind this value to a variable with Out first")
 			continue
 		}
 		b.Keys = append(b.Keys, string(v))
 	}
 	if len(s.Keys) == 0 {
-		r.c.failf(s.At, "GroupBy takes the variables whose values make a group, and there is none")
+		r.c.failf(s.At, "GroupBy needs at least one variable to group by")
 	}
 	part := &rowPart{}
 	body := s.Body
@@ -119,14 +119,13 @@ func (r *rowsOf) groupBy(s *GroupBy) []*batch.Stmt {
 			in, call = r.valueOf(a, o.Agg)
 		case LimitOp:
 			if i := slices.IndexFunc(o.Vars, func(v string) bool { return slices.Contains(b.Keys, v) }); i >= 0 {
-				r.c.failf(a.At, "a GroupBy has %s for each group anyway: leave it out of Limit's variables", o.Vars[i])
+				r.c.failf(a.At, "%s is a GroupBy key, so every group already has it: remove it from Limit's variables", o.Vars[i])
 			}
 			in = r.limit(a, o)[0]
 			call = r.parts[in].calls[0]
 		default:
-			r.c.failf(s.At, "in a GroupBy stand aggregators, such as aggs.Count().Out(\"*n\"): what takes rows one by one "+
-				"stands before it, what uses its values behind it, and a PState is written with Compound, whose template "+
-				"has the keys")
+			r.c.failf(s.At, `GroupBy can contain only aggregators, such as aggs.Count().Out("*n"): put per-row statements `+
+				"before it and statements that use its results after it; to write a PState by key, use Compound")
 			continue
 		}
 		b.Needs, b.Binds = union(b.Needs, in.Needs), append(b.Binds, in.Binds...)
@@ -157,13 +156,13 @@ func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 	b := &batch.Stmt{Kind: batch.Source, Text: "SubBatch", Outs: o.Vars}
 	for _, out := range s.Outs {
 		if out.Var == "" || len(out.Keys)+len(out.Elems) > 0 {
-			r.c.failf(s.At, "what a SubBatch emits is bound to variables: take it apart behind it")
+			r.c.failf(s.At, "the output of a SubBatch must be bound to plain variables: destructure them in a later statement")
 			continue
 		}
 		b.Binds = append(b.Binds, out.Var)
 	}
 	if len(b.Binds) != len(o.Vars) {
-		r.c.failf(s.At, "the SubBatch emits %s, but here %s bound", plural(len(o.Vars), "value"), areBound(len(b.Binds)))
+		r.c.failf(s.At, "the SubBatch emits %s, but Out binds %d", plural(len(o.Vars), "value"), len(b.Binds))
 	}
 	known := r.known
 	r.known = r.outer
@@ -173,13 +172,6 @@ func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 	}
 	r.known = known
 	return r.one(b, s)
-}
-
-func areBound(n int) string {
-	if n == 1 {
-		return "1 is"
-	}
-	return fmt.Sprintf("%d are", n)
 }
 
 // into is an aggregation into a PState: a statement of the planner for the leaves with the same keys.
@@ -202,8 +194,8 @@ func (r *rowsOf) into(s *Call, o TransformOp) []*batch.Stmt {
 		r.parts[b] = &rowPart{calls: []rowCall{{agg: allRows, args: to.raw}}, to: to}
 		out = append(out, b)
 		if r.newVals(o.Leaves) {
-			r.c.failf(s.At, "NewVal is for aggregators that combine, and %s takes records one by one: read what is there "+
-				"behind the Batch", o.Leaves[0].Agg.Name)
+			r.c.failf(s.At, "NewVal requires a combiner, but %s processes records one at a time: read the PState after the "+
+				"Batch instead", o.Leaves[0].Agg.Name)
 		}
 		return out
 	}

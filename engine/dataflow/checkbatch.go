@@ -58,8 +58,8 @@ type aggregated struct {
 func (c *checker) batch(s *Batch) {
 	alone := !c.names.Tasks()
 	if !alone && !c.names.Batches() {
-		c.failf(s.At, "a stream topology has one record at a time, and a Batch needs all of them: write this in a "+
-			"microbatch topology, or let aggregators go on in a PState, with Into or Compound")
+		c.failf(s.At, "Batch is not allowed in a stream topology, which processes one record at a time: use a microbatch "+
+			"topology, or aggregate into a PState with Into or Compound")
 		return
 	}
 	r := &rowsOf{
@@ -88,7 +88,7 @@ func (c *checker) batch(s *Batch) {
 	maps.Copy(c.temps, r.temps)
 	for _, v := range r.known {
 		if _, bound := c.vars[v]; !bound {
-			c.lose(v, "a Batch keeps its variables, as it has many rows: put this into it")
+			c.lose(v, "variables bound inside a Batch are not in scope after it; move this statement into the Batch")
 		}
 	}
 	n := &nBatch{at: s.At, block: r.block, alone: alone}

@@ -7,10 +7,10 @@ import (
 // call checks a call that is a statement.
 func (c *checker) call(a *Call) {
 	if len(a.Outs) > 0 && isStatement(a.Op) {
-		c.failf(a.At, "%s has no value that could be bound: take its Out away", calleeName(a.Op))
+		c.failf(a.At, "%s has no result to bind: remove its Out", calleeName(a.Op))
 	}
 	if len(a.Streams) > 0 && !hasStreams(a.Op) {
-		c.failf(a.At, "%s has no named streams: only a RamaFn, a RamaOp or a GoOp emits on them", calleeName(a.Op))
+		c.failf(a.At, "%s has no named output streams: only a RamaFn, RamaOp or GoOp can have them", calleeName(a.Op))
 	}
 	switch o := a.Op.(type) {
 	case YieldOp:
@@ -57,8 +57,8 @@ func (c *checker) call(a *Call) {
 		return
 	case AckReturnOp:
 		if !c.names.Acks() {
-			c.failf(a.At, "AckReturn answers the appender of a record: only a stream topology has one. A function or "+
-				"operation emits the value, and its caller answers")
+			c.failf(a.At, "AckReturn can be used only directly in a stream topology: from a function or operation, emit the "+
+				"value and let the caller pass it to AckReturn")
 		}
 		c.add(&nAckReturn{a.At, c.expr(a.At, a.Args[0])})
 		return
@@ -82,16 +82,16 @@ func (c *checker) noTasks() string {
 	for o := c; o != nil; o = o.outer {
 		if o.self != nil && o.self.fn {
 			fn, op := o.self.def.kinds()
-			return "a " + fn + " emits in its own event: make it a " + op
+			return "a " + fn + " must emit in the event that called it: make it a " + op
 		}
 	}
-	return "Run has no module around it: write this in a topology"
+	return "Run executes outside a module: move this code into a topology"
 }
 
 // yield checks a place where other events may run.
 func (c *checker) yield(a *Call) {
 	if !c.names.Tasks() {
-		c.failf(a.At, "YieldIfOvertime may end the event, and %s", c.noTasks())
+		c.failf(a.At, "YieldIfOvertime may end the current event, but %s", c.noTasks())
 		return
 	}
 	c.prog.async = true
@@ -101,18 +101,18 @@ func (c *checker) yield(a *Call) {
 // async checks the call of a Go function away from the task's thread.
 func (c *checker) async(a *Call, o AsyncOp, into []binder) {
 	if err := o.Fn.CheckArity(len(a.Args) + 1); err != nil {
-		c.failf(a.At, "%v", arityError("the function of Async, after its context,", len(o.Fn.in)-1, len(a.Args)))
+		c.failf(a.At, "%v", arityError("besides its context, the function passed to Async", len(o.Fn.in)-1, len(a.Args)))
 		return
 	}
 	if !c.names.Tasks() {
-		c.failf(a.At, "Async ends the event, and %s", c.noTasks())
+		c.failf(a.At, "Async ends the current event, but %s", c.noTasks())
 		return
 	}
 	args := c.goExprs(a.At, a.Args)
 	outs := c.outs(a, into)
 	switch {
 	case len(outs) > 1:
-		c.failf(a.At, "Async emits one value, but here are %d outputs", len(outs))
+		c.failf(a.At, "Async emits one value, but Out binds %d", len(outs))
 		return
 	case len(outs) == 0:
 		outs = []binder{{slot: -1}}
@@ -148,7 +148,7 @@ func isStatement(o Callee) bool {
 // callInto checks a call and binds what it emits: to into, or to the outputs it declares.
 func (c *checker) callInto(a *Call, into []binder) {
 	if into != nil && isStatement(a.Op) {
-		c.failf(a.At, "%s has no value: it is a statement of its own", calleeName(a.Op))
+		c.failf(a.At, "%s has no value and cannot be used as an expression: make it a separate statement", calleeName(a.Op))
 		return
 	}
 	switch o := a.Op.(type) {
@@ -162,13 +162,13 @@ func (c *checker) callInto(a *Call, into []binder) {
 		}
 	case Frag:
 		if !strings.HasPrefix(o.Var, "%") {
-			c.failf(a.At, "Invoke calls what a fragment variable holds, and its name begins with %%: write Invoke(%q)",
+			c.failf(a.At, "Invoke takes a fragment variable, which must start with %%: write Invoke(%q)",
 				"%"+strings.TrimLeft(o.Var, "*$"))
 			return
 		}
 		if outs := max(len(a.Outs), len(into)); c.handles[o.Var] && (len(a.Args) > 0 || outs > 1) {
-			c.failf(a.At, "%s stands for the records of a microbatch: it takes no arguments, and emits one record at a time; "+
-				"Out(Keys(\"*a\", \"*b\")) takes it apart", o.Var)
+			c.failf(a.At, "%s takes no arguments and emits one record at a time from the microbatch; to destructure a record, "+
+				`use Out(Keys("*a", "*b"))`, o.Var)
 		}
 		slot, args := c.slot(a.At, o.Var), c.exprs(a.At, a.Args)
 		c.prog.async = true // it may hold an operation that leaves the task
@@ -192,7 +192,7 @@ func (c *checker) callInto(a *Call, into []binder) {
 		return
 	case Self:
 		if c.self == nil {
-			c.failf(a.At, "Self calls the function or operation around it, and there is none here")
+			c.failf(a.At, "Self can be used only inside a function or operation")
 			return
 		}
 		if !c.self.fn || len(a.Streams) > 0 {
@@ -246,7 +246,7 @@ func (c *checker) evalInto(a *Call, x expr, into []binder) {
 		out = outs[0]
 	}
 	if len(outs) > 1 {
-		c.failf(a.At, "%s emits one value, but here are %d outputs", calleeName(a.Op), len(outs))
+		c.failf(a.At, "%s emits one value, but Out binds %d", calleeName(a.Op), len(outs))
 	}
 	c.add(&nEval{a.At, x, out})
 	c.traceOuts(a)
@@ -258,7 +258,7 @@ func (c *checker) multi(a *Call) {
 	switch o := a.Op.(type) {
 	case *GoFunc:
 		if len(a.Outs) > o.results {
-			c.failf(a.At, "%s has %d results, but here are %d outputs", o.Name, o.results, len(a.Outs))
+			c.failf(a.At, "%s returns %s, but Out binds %d", o.Name, plural(o.results, "value"), len(a.Outs))
 		}
 		if err := o.CheckArity(len(a.Args)); err != nil {
 			c.failf(a.At, "%v", err)
@@ -270,7 +270,7 @@ func (c *checker) multi(a *Call) {
 		c.checkSelf(a)
 		n.prog, n.captured = c.self, c.ownCaptured(c.self)
 	default:
-		c.failf(a.At, "%s emits one value, but here are %d outputs", calleeName(a.Op), len(a.Outs))
+		c.failf(a.At, "%s emits one value, but Out binds %d", calleeName(a.Op), len(a.Outs))
 		return
 	}
 	if n.fn != nil {
@@ -318,7 +318,7 @@ func (c *checker) emitter(a *Call, o Builtin, into []binder) {
 		most = len(outs)
 	}
 	if len(outs) > most {
-		c.failf(a.At, "ops.%s emits %s at a time, but here are %d outputs", o.Name, plural(most, "value"), len(outs))
+		c.failf(a.At, "ops.%s emits %s at a time, but Out binds %d", o.Name, plural(most, "value"), len(outs))
 		return
 	}
 	c.add(&nEmitter{a.At, o.Op, args, outs})
@@ -342,8 +342,8 @@ func (c *checker) selectMany(a *Call, o SelectOp, into []binder) {
 	case 1:
 		out = outs[0]
 	default:
-		c.failf(a.At, "a select emits one value at a time, but here are %d outputs: Out(Elems(\"*a\", \"*b\")) "+
-			"takes a List or an entry of a Map apart", len(outs))
+		c.failf(a.At, "a select emits one value at a time, but Out binds %d: to destructure a List or a Map entry, use "+
+			`Out(Elems("*a", "*b"))`, len(outs))
 	}
 	if o.Yield {
 		c.paged(&nPaged{a.At, on, p, args, nil}, val, out)
@@ -356,9 +356,9 @@ func (c *checker) selectMany(a *Call, o SelectOp, into []binder) {
 func (c *checker) paged(n *nPaged, val expr, out binder) {
 	switch {
 	case val != nil:
-		c.failf(n.at, "AllowYield is for the select of a PState: a variable's value is there already")
+		c.failf(n.at, "AllowYield applies only to a select on a PState, not on a value in a variable")
 	case !c.names.Tasks():
-		c.failf(n.at, "a select that may yield ends the event, and %s, or take AllowYield away", c.noTasks())
+		c.failf(n.at, "a select with AllowYield ends the current event, but %s, or remove AllowYield", c.noTasks())
 	default:
 		c.prog.async = true
 		n.site = c.prog.newPoint(n.at, []binder{out})

@@ -36,7 +36,7 @@ func (c *checker) resolve(at Pos, a any) expr {
 			a.At = at
 		}
 		if len(a.Outs) > 0 || len(a.Streams) > 0 {
-			c.failf(a.At, "a nested call gives its value to the call around it: take its Out or OutStream away")
+			c.failf(a.At, "a nested call passes its value to the enclosing call: remove its Out or OutStream")
 		}
 		return c.nested(a)
 	case *Template:
@@ -47,7 +47,7 @@ func (c *checker) resolve(at Pos, a any) expr {
 		c.failf(at, "%s", a.Reason)
 		return xConst{nil}
 	}
-	c.failf(at, "%T is no argument", a)
+	c.failf(at, "%T is not a valid argument", a)
 	return xConst{nil}
 }
 
@@ -105,14 +105,14 @@ func (c *checker) asExpr(a *Call) (x expr, ok bool) {
 		return xConst{nil}, true
 	case AggOp:
 		if c.prog.ofBlock {
-			c.failf(a.At, "%s takes all rows of the Batch, and has no value for one: it is a statement of its own, "+
-				"%[1]s(...).Out(\"*v\"), behind the last partitioner, and what follows goes on with *v", o.Name)
+			c.failf(a.At, "%s aggregates all rows of the Batch and cannot be used as an expression: write "+
+				`%[1]s(...).Out("*v") as a separate statement after the last partitioner, then use *v`, o.Name)
 			return xConst{nil}, true
 		}
 		c.failf(a.At, "%s", o.Reason)
 		return xConst{nil}, true
 	case LimitOp, SubBatchOp, CompoundOp, MaterializeOp:
-		c.failf(a.At, "%s is for a Batch, which has many rows at once, and there it is a statement of its own",
+		c.failf(a.At, "%s can be used only as a separate statement inside a Batch",
 			calleeName(a.Op))
 		return xConst{nil}, true
 	case Builtin:
@@ -181,8 +181,7 @@ func (c *checker) lazy(a *Call, make func(xs []expr) expr) (expr, bool) {
 	before := len(c.out.nodes)
 	xs := c.exprs(a.At, a.Args)
 	if len(c.out.nodes) > before {
-		c.failf(a.At, "inside And, Or and IfExpr only what emits exactly once can stand: use If, or "+
-			"bind the value with Out before")
+		c.failf(a.At, "the arguments of And, Or and IfExpr must emit exactly once: use If, or bind the value with Out first")
 	}
 	return make(xs), true
 }
@@ -210,7 +209,7 @@ func (c *checker) checkSelf(a *Call) {
 // pstate resolves the name of a PState.
 func (c *checker) pstate(at Pos, name string) (ref Ref, writable, ok bool) {
 	if !strings.HasPrefix(name, "$$") {
-		c.failf(at, "the name of a PState begins with $$: write %q", "$$"+strings.TrimLeft(name, "$*%"))
+		c.failf(at, "a PState name must start with $$: write %q", "$$"+strings.TrimLeft(name, "$*%"))
 		return 0, false, false
 	}
 	ref, writable, err := c.names.PState(name)
@@ -244,9 +243,9 @@ func (c *checker) noPState() string {
 	}
 	switch {
 	case c.self != nil:
-		return "a function or operation of its own knows no PStates: make it a parameter, and hand the PState on"
+		return "a standalone function or operation cannot refer to a PState by name; pass the PState as a parameter"
 	case c.names == noNames{}:
-		return "Run has no module around it, and so no PStates: write this in a topology"
+		return "Run executes outside a module, so there are no PStates; move this code into a topology"
 	}
 	return ""
 }

@@ -39,7 +39,7 @@ func (c *checker) unify(bs []*block, ends []scope) {
 			bound = bound && ok && (!before || s != was)
 		}
 		if !bound {
-			c.lose(name, "not every branch before it binds it; bind it in all of them, or before they part")
+			c.lose(name, "only some of the preceding branches bind it; bind it in every branch, or before the conditional")
 			continue
 		}
 		slot := c.prog.newSlot(name)
@@ -74,7 +74,7 @@ func (c *checker) condStmt(s *Cond) {
 		before := len(c.out.nodes)
 		n.conds = append(n.conds, c.expr(at, k.Cond))
 		if len(c.out.nodes) > before {
-			c.failf(at, "a case's condition has to emit exactly once: bind it with Out before")
+			c.failf(at, "a Case condition must emit exactly once: bind it with Out first")
 		}
 		b, end := c.branch(k.Body, nil)
 		n.bodies, ends = append(n.bodies, b), append(ends, end)
@@ -86,7 +86,7 @@ func (c *checker) condStmt(s *Cond) {
 		all = append(slices.Clone(all), b)
 	}
 	if len(all) == 0 {
-		c.failf(s.At, "Cond without a Case does nothing: what follows never runs")
+		c.failf(s.At, "Cond has no Case, so the statements after it never run")
 		return
 	}
 	c.add(n)
@@ -102,7 +102,7 @@ func (c *checker) subSource(s *SubSource) {
 			if at == "" {
 				at = s.At
 			}
-			c.failf(at, "there are two branches for %s: the first is always taken", shortType(k.Type))
+			c.failf(at, "duplicate branch for %s: only the first one can run", shortType(k.Type))
 		}
 		n.types = append(n.types, k.Type)
 		b, end := c.branch(k.Body, func() {
@@ -118,7 +118,7 @@ func (c *checker) subSource(s *SubSource) {
 		all = append(slices.Clone(all), b)
 	}
 	if len(all) == 0 {
-		c.failf(s.At, "SubSource without On does nothing: what follows never runs")
+		c.failf(s.At, "SubSource has no On, so the statements after it never run")
 		return
 	}
 	c.add(n)
@@ -147,13 +147,13 @@ func (c *checker) loop(s *Loop) {
 		n.outs = make([]binder, len(s.Outs))
 	})
 	c.emits = emits
-	c.leave(inner, "it belongs to the body of a Loop; emit its value, and bind it with the loop's Out")
+	c.leave(inner, "it is in scope only inside the Loop; emit its value and bind it with the loop's Out")
 	loopEmits := slices.ContainsFunc(blocksOf(n.body), func(x node) bool {
 		e, ok := x.(*nEmit)
 		return ok && e.loop == n
 	})
 	if !loopEmits && len(s.Outs) > 0 {
-		c.failf(s.At, "the loop never emits, so nothing is ever bound to its Out: add an Emit to its body")
+		c.failf(s.At, "the loop never emits, so its Out is never bound: add an Emit to its body")
 	}
 	copy(n.outs, c.bindAll(s.At, s.Outs))
 	c.checkLoopEmits(n, len(s.Outs))
@@ -166,7 +166,8 @@ func (c *checker) loop(s *Loop) {
 func (c *checker) checkLoopEmits(l *nLoop, outs int) {
 	for _, x := range blocksOf(l.body) {
 		if e, ok := x.(*nEmit); ok && e.loop == l && outs > len(e.args) {
-			c.failf(e.at, "the loop's Out names %s, but this Emit carries %d", plural(outs, "variable"), len(e.args))
+			c.failf(e.at, "the loop's Out binds %s, but this Emit has %s", plural(outs, "variable"),
+				plural(len(e.args), "value"))
 		}
 	}
 }
@@ -178,7 +179,7 @@ func (c *checker) emit(a *Call) {
 	}
 	if n.loop == nil {
 		if c.emits.prog == nil {
-			c.failf(a.At, "Emit belongs to a Loop, a RamaFn or a RamaOp, and there is none around it")
+			c.failf(a.At, "Emit can be used only inside a Loop, RamaFn or RamaOp")
 			return
 		}
 		n.fn = c.emits.prog.fn
@@ -189,11 +190,12 @@ func (c *checker) emit(a *Call) {
 func (c *checker) continueLoop(a *Call) {
 	l := c.emits.loop
 	if l == nil {
-		c.failf(a.At, "Continue starts the next turn of a Loop, and there is none around it")
+		c.failf(a.At, "Continue can be used only inside a Loop")
 		return
 	}
 	if len(a.Args) != len(l.vars) {
-		c.failf(a.At, "the loop has %s, but Continue gives %s", plural(len(l.vars), "variable"), plural(len(a.Args), "value"))
+		c.failf(a.At, "the loop has %s, but Continue passes "+
+			"%s", plural(len(l.vars), "variable"), plural(len(a.Args), "value"))
 		return
 	}
 	c.add(&nContinue{a.At, l, c.exprs(a.At, a.Args)})
@@ -207,7 +209,7 @@ func (c *checker) shadowIf(s *ShadowIf) {
 	before := len(c.out.nodes)
 	val := c.expr(s.At, s.Val)
 	if len(c.out.nodes) > before {
-		c.failf(s.At, "the value of ShadowIf has to emit exactly once: bind it with Out before")
+		c.failf(s.At, "the value of ShadowIf must emit exactly once: bind it with Out first")
 	}
 	slot := c.prog.newSlot(s.Var)
 	c.vars[s.Var] = slot

@@ -50,7 +50,7 @@ func (c *checker) atomic(s *Atomic) {
 	n := &nAtomic{at: s.At}
 	var inner scope
 	n.body, inner = c.branch(s.Body, nil)
-	c.leave(inner, "what the body of Atomic binds stays in it; bind it before")
+	c.leave(inner, "it is in scope only inside the body of Atomic; bind it before the Atomic")
 	c.add(n)
 }
 
@@ -60,7 +60,7 @@ func (c *checker) name(at Pos, name string, a *anchor) {
 		return
 	}
 	if _, ok := c.graph.anchors[name]; ok {
-		c.failf(at, "there are two places with the name %s here: give one of them another", name)
+		c.failf(at, "anchor %s is defined twice: rename one of them", name)
 	}
 	c.graph.anchors[name] = a
 }
@@ -82,12 +82,12 @@ func (c *checker) place(at Pos, name string) *anchor {
 	like := near.Name(name, names)
 	switch {
 	case like != "":
-		c.failf(at, "there is no place %s before this; did you mean %s?", name, like)
+		c.failf(at, "anchor %s is not defined before this statement; did you mean %s?", name, like)
 	case len(names) == 0:
-		c.failf(at, "there is no place %s before this: name one with Anchor(%q), or with OutStream, among the "+
-			"statements of the same row", name, name)
+		c.failf(at, "anchor %s is not defined before this statement: define it earlier in the same block with Anchor(%q) "+
+			"or OutStream", name, name)
 	default:
-		c.failf(at, "there is no place %s before this, only %s", name, strings.Join(names, ", "))
+		c.failf(at, "anchor %s is not defined before this statement; available anchors: %s", name, strings.Join(names, ", "))
 	}
 	return nil
 }
@@ -121,7 +121,7 @@ func (c *checker) unifyAnchors(s *Unify) {
 	var places []*anchor
 	for i, n := range s.Names {
 		if slices.Contains(s.Names[:i], n) {
-			c.failf(s.At, "Unify names %s twice: what follows would run twice for each emit", n)
+			c.failf(s.At, "Unify lists %s twice, so the statements after it would run twice for each emit", n)
 			return
 		}
 		a := c.place(s.At, n)
@@ -131,7 +131,7 @@ func (c *checker) unifyAnchors(s *Unify) {
 		places = append(places, a)
 	}
 	if len(places) == 0 {
-		c.failf(s.At, "Unify goes on from the places that it names: name some")
+		c.failf(s.At, "Unify needs at least one anchor")
 		return
 	}
 	j := &join{n: len(c.graph.top.joins) + 1, body: &block{}}
@@ -161,7 +161,7 @@ func (c *checker) unifyAnchors(s *Unify) {
 	for i, a := range places {
 		for name := range a.vars {
 			if _, ok := vars[name]; !ok {
-				c.lose(name, "it is not bound on every way to this Unify")
+				c.lose(name, "not every branch that leads to the Unify binds it")
 			}
 		}
 		a.fork.children = append(a.fork.children, &block{nodes: append(moves[i], &nGoto{j})})
@@ -178,7 +178,7 @@ func (c *checker) streams(a *Call, site *point, vars scope) {
 			at = a.At
 		}
 		if site.stream(s.Label) != nil {
-			c.failf(at, "the stream %s is bound twice: hook several branches to one place instead", s.Label)
+			c.failf(at, "output stream %s is bound twice: bind it once and hook several branches to its anchor", s.Label)
 			continue
 		}
 		c.vars, c.out = vars.clone(), &block{}

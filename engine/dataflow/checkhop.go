@@ -30,8 +30,7 @@ func (c *checker) way(a *Call, o PartitionOp) *nHop {
 	switch o.Kind {
 	case PartOrigin:
 		if !c.names.Origin() {
-			c.failf(a.At, "OriginPartition goes back to where a query began, and this is no query: "+
-				"GlobalPartition goes to task 0")
+			c.failf(a.At, "OriginPartition can be used only in a query topology: to move to task 0, use GlobalPartition")
 			return nil
 		}
 	case PartHash, PartDirect:
@@ -60,7 +59,7 @@ func (c *checker) way(a *Call, o PartitionOp) *nHop {
 
 func (c *checker) addHop(n *nHop) {
 	if !c.names.Tasks() {
-		c.failf(n.at, "%s leaves the task, and %s", n.kind, c.noTasks())
+		c.failf(n.at, "%s moves to another task, but %s", n.kind, c.noTasks())
 		return
 	}
 	c.prog.async = true
@@ -106,7 +105,7 @@ func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 // leadingKey returns the key that says on which task a path has to be followed.
 func (c *checker) leadingKey(at Pos, kind Partitioner, nav []path.Nav) expr {
 	if len(nav) == 0 || nav[0].Name != "Key" || len(nav[0].Args) == 0 {
-		c.failf(at, "%s goes to the task of the path's leading key: begin the path with Key", kind)
+		c.failf(at, "%s partitions by the first key of the path: start the path with Key", kind)
 		return nil
 	}
 	k := nav[0].Args[0]

@@ -27,12 +27,12 @@ func (c *checker) writes(at Pos, p *path.Compiled) {
 	if !ok {
 		return
 	}
-	where := "the path is empty, and so nothing says what to write"
+	where := "the transform's path is empty"
 	if last.Name != "" {
-		where = fmt.Sprintf("the path ends with %s, and nothing says what to write there", last)
+		where = fmt.Sprintf("the transform's path ends with %s, which is not a terminal", last)
 	}
-	c.told(at, p.One(), where+": end it with TermVal(value), with Term(fn), which gets what is there, or with None, "+
-		"which removes it")
+	c.told(at, p.One(), where+": end it with TermVal(value) to set the value, Term(fn) to apply a function to it, or "+
+		"None to remove it")
 }
 
 // reads finds terminals in the path of a select.
@@ -42,11 +42,12 @@ func (c *checker) reads(at Pos, p *path.Compiled) {
 			continue
 		}
 		before, err := path.Compile(p.Nav()[:i])
-		instead := "LocalTransform writes"
+		instead := "use LocalTransform to write"
 		if n.Name == "Term" {
-			instead = fmt.Sprintf("View(%s) shows what the function makes of it", n.Fn.Name)
+			instead = fmt.Sprintf("use View(%s) to read the function's result", n.Fn.Name)
 		}
-		c.told(at, err == nil && before.One(), fmt.Sprintf("%s changes what is there, and a select only reads: %s", n.Name,
+		c.told(at, err == nil && before.One(), fmt.Sprintf("%s is a terminal and cannot be used in a select, which is "+
+			"read-only: %s", n.Name,
 			instead))
 	}
 }
@@ -93,8 +94,8 @@ func misused(nav []path.Nav) error {
 				continue
 			}
 			name := calleeName(fn)
-			return fmt.Errorf("%s takes a value, and %s is a function: Term(%[2]s) writes what it makes of the value that "+
-				"is there, View(%[2]s) reads it, and Pred(%[2]s) goes on where it is true", n.Name, name)
+			return fmt.Errorf("%s takes a value, but %s is a function: use Term(%[2]s) to update the current value with it, "+
+				"View(%[2]s) to read its result, or Pred(%[2]s) to filter by it", n.Name, name)
 		}
 		for _, p := range n.Paths {
 			if err := misused(p); err != nil {

@@ -19,16 +19,16 @@ func (e *UnboundVarError) Error() string {
 	case e.Why != "":
 		s += ": " + e.Why
 	case e.Nearest != "" && strings.TrimLeft(e.Nearest, "*") == strings.TrimLeft(e.Name, "*"):
-		s += fmt.Sprintf(", and %s is: the stars are a part of the name, so write it alike in both places, with two where "+
-			"it may be nil", e.Nearest)
+		s += fmt.Sprintf(", but %s is: the asterisks are part of the name, so use the same spelling in both places (** if "+
+			"the value can be nil)", e.Nearest)
 	case e.Nearest != "":
 		s += fmt.Sprintf("; did you mean %s?", e.Nearest)
 	case strings.HasPrefix(e.Name, "$$"):
-		s += ": no topology of this module declares it (DeclarePState)"
+		s += ": no topology in this module declares it with DeclarePState"
 	case strings.HasPrefix(e.Name, "%"):
-		s += "; bind it first, with LocalFn, LocalOp or Out"
+		s += "; bind it first with LocalFn, LocalOp or Out"
 	default:
-		s += fmt.Sprintf("; bind it with Out first, or write Lit(%q) if the text itself is meant", e.Name)
+		s += fmt.Sprintf("; bind it first with Out, or write Lit(%q) if you meant a literal string", e.Name)
 	}
 	return s
 }
@@ -169,7 +169,7 @@ func (m *mistakes) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-func andMore(n int) string { return "and " + plural(n, "more mistake") }
+func andMore(n int) string { return "and " + plural(n, "more error") }
 
 // Unwrap returns all of them, for errors.Is and errors.As.
 func (m *mistakes) Unwrap() []error { return m.errs }

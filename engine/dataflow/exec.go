@@ -94,7 +94,7 @@ const maxStack = 400 << 20
 const maxTurns = 200_000_000
 
 // ErrEndless is the reason of an event whose loops made too many turns.
-var ErrEndless = fmt.Errorf("the loop has made %d turns in one event: does it ever end?", maxTurns)
+var ErrEndless = fmt.Errorf("the loop ran %d iterations in one event: check for an infinite loop", maxTurns)
 
 // frame holds the variables of one run of a program.
 type frame struct {
@@ -164,8 +164,8 @@ func (x *Exec) drop(e *path.Env) {
 }
 
 // ErrDepth is the reason of an event that called too deeply.
-var ErrDepth = fmt.Errorf("calls are nested too deeply: their stack takes more than %d MB; does the "+
-	"recursion ever end?", maxStack>>20)
+var ErrDepth = fmt.Errorf("calls are nested too deeply (the stack exceeds %d MB): check for infinite "+
+	"recursion", maxStack>>20)
 
 // start runs f's program from the beginning.
 func (x *Exec) start(f *frame) error {
@@ -198,8 +198,8 @@ func (x *Exec) callFn(p *prog, args []any, captured []any) (*frame, error) {
 }
 
 func noEmit(p *prog) error {
-	return &RunError{p.at, fmt.Errorf("%s ended without an emit, and a RamaFn emits exactly once: "+
-		"is there a way through it that ends without Emit?", p.name)}
+	return &RunError{p.at, fmt.Errorf("%s finished without emitting, but a RamaFn must emit exactly once: check that "+
+		"every branch ends with Emit", p.name)}
 }
 
 // bind puts a value where a binder says.
@@ -226,7 +226,7 @@ func (f *frame) takeApart(b binder, v any) error {
 				e = value.Asked(c, string(k.at), s)
 			}
 		default:
-			return fmt.Errorf("keys are taken out of a Map or a record, but here is %s: %s",
+			return fmt.Errorf("destructuring by key requires a Map or a record, but got %s: %s",
 				value.Describe(v), value.Brief(v))
 		}
 		if err := f.bind(k.bind, e); err != nil {
@@ -238,7 +238,7 @@ func (f *frame) takeApart(b binder, v any) error {
 	}
 	es, err := op.FirstElems("Elems", v, len(b.elems))
 	if err != nil {
-		return fmt.Errorf("elements are taken out of a sequence, but here is %s: %s",
+		return fmt.Errorf("destructuring with Elems requires a sequence, but got %s: %s",
 			value.Describe(v), value.Brief(v))
 	}
 	for i, eb := range b.elems {

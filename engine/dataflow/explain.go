@@ -75,7 +75,7 @@ func (p *prog) slots() string {
 		s += ": " + strings.Join(named, " ")
 	}
 	if n := len(p.names) - len(named); n > 0 && len(named) > 0 {
-		s += fmt.Sprintf(", and %d without a name", n)
+		s += fmt.Sprintf(", and %d unnamed", n)
 	}
 	return s
 }
@@ -111,7 +111,7 @@ func (p *prog) plans(b *block) []Plan {
 			j++
 		}
 		if j > i+1 {
-			row := Plan{At: nodePos(b.nodes[i]), Text: fmt.Sprintf("%d steps in a row", j-i)}
+			row := Plan{At: nodePos(b.nodes[i]), Text: fmt.Sprintf("%d sequential steps", j-i)}
 			for _, n := range b.nodes[i:j] {
 				row.Kids = append(row.Kids, p.planOf(n))
 			}
@@ -137,7 +137,7 @@ func (p *prog) plans(b *block) []Plan {
 	}
 	for _, j := range b.joins {
 		if j != b.exit {
-			text := fmt.Sprintf("unified %d: for each emit that arrives", j.n)
+			text := fmt.Sprintf("unified %d: runs for each incoming emit", j.n)
 			out = append(out, Plan{Text: text, Kids: p.plans(j.body)})
 		} else if len(j.body.nodes) > 0 {
 			out = append(out, Plan{Text: "at the end", Kids: p.plans(j.body)})

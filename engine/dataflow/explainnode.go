@@ -23,7 +23,7 @@ func (p *prog) planOf(n node) Plan {
 		}
 		out.Text = p.bound(n.outs, call(name, p.exprs(n.args)))
 	case *nMove:
-		out.Text = fmt.Sprintf("%s goes on, from slot %d to slot %d", p.name1(n.dst), n.src, n.dst)
+		out.Text = fmt.Sprintf("move %s from slot %d to slot %d", p.name1(n.dst), n.src, n.dst)
 	case *nTransform:
 		out.Text = call("LocalTransform", append([]string{p.target(n.on)}, p.path(n.path, n.args)...))
 	case *nClear:
@@ -37,7 +37,7 @@ func (p *prog) planOf(n node) Plan {
 	case *nLocal:
 		out.Text = p.name1(n.slot) + " ← " + n.prog.name
 	case *nTrace:
-		out.Text = "to the journal"
+		out.Text = "write to the journal"
 	case *nFilter:
 		out.Text = call("Filter", []string{p.expr(n.cond)})
 	case *nIf:
@@ -80,39 +80,39 @@ func (p *prog) planOf(n node) Plan {
 		p.planCall(&out, n.op.Name, n.args, n.site)
 	case *nEmitter:
 		out.Text = p.bound(n.outs, call("ops."+n.op.Name, p.exprs(n.args)))
-		out.Note = "what follows runs for each emit"
+		out.Note = "the rest runs for each emit"
 	case *nSelect:
 		on := p.target(n.on)
 		if n.val != nil {
 			on = p.expr(n.val)
 		}
 		out.Text = p.bound([]binder{n.out}, call("LocalSelect", append([]string{on}, p.path(n.path, n.args)...)))
-		out.Note = "what follows runs for each value"
+		out.Note = "the rest runs for each value"
 	case *nPaged:
 		out.Text = p.bound(n.site.outs, call("LocalSelect", append([]string{p.target(n.on)}, p.path(n.path, n.args)...)))
-		out.Note = "ends the event; what follows runs page by page, with " + p.named(n.site.live)
+		out.Note = "ends the event; the rest runs page by page and needs " + p.named(n.site.live)
 	case *nAsync:
 		out.Text = p.bound(n.site.outs, call("Async "+n.fn.Name, p.exprs(n.args)))
-		out.Note = "ends the event; what follows needs " + p.named(n.site.live)
+		out.Note = "ends the event; the rest needs " + p.named(n.site.live)
 	case *nAppend:
 		out.Text = call("DepotAppend", []string{n.object.Name, p.expr(n.x)})
 		if n.site != nil {
 			out.Text = p.bound(n.site.outs, out.Text)
-			out.Note = "ends the event; what follows needs " + p.named(n.site.live)
+			out.Note = "ends the event; the rest needs " + p.named(n.site.live)
 		}
 	case *nMirror:
 		out.Text = p.bound(n.site.outs, call("LocalSelect", append([]string{n.object.Name}, p.path(n.path, n.args)...)))
-		out.Note = "asks module " + n.object.Mirror + ", and ends the event; what follows needs " + p.named(n.site.live)
+		out.Note = "reads from module " + n.object.Mirror + " and ends the event; the rest needs " + p.named(n.site.live)
 	case *nYield:
 		out.Text = "YieldIfOvertime()"
-		out.Note = "may end the event; what follows needs " + p.named(n.point.live)
+		out.Note = "may end the event; the rest needs " + p.named(n.point.live)
 	case *nAtomic:
 		out.Text = "Atomic"
 		out.Kids = p.plans(n.body)
 	case *nFork:
-		out.Text = "from here on"
+		out.Text = "fork"
 		for i, b := range n.children {
-			out.Kids = append(out.Kids, Plan{Text: fmt.Sprintf("way %d", i+1), Kids: p.plans(b)})
+			out.Kids = append(out.Kids, Plan{Text: fmt.Sprintf("branch %d", i+1), Kids: p.plans(b)})
 		}
 	case *nBatch:
 		out.Text = "Batch"
@@ -131,18 +131,18 @@ func (p *prog) planOf(n node) Plan {
 		}
 	case *nQuery:
 		out.Text = p.bound(n.site.outs, call("InvokeQuery "+n.object.Name, p.exprs(n.args)))
-		out.Note = "ends the event; what follows needs " + p.named(n.site.live)
+		out.Note = "ends the event; the rest needs " + p.named(n.site.live)
 	case *nTemp:
-		out.Text = n.name + " is kept for this microbatch, empty at first"
+		out.Text = n.name + " is a temporary PState, empty at the start of each microbatch"
 	case *nResult:
-		out.Text = "answers with " + p.expr(n.x)
+		out.Text = "returns " + p.expr(n.x)
 	case *nPut:
 		out.Text = strings.Join(append(p.exprs(n.args), "into", n.put.into.Name()), " ")
 		if n.hop != nil {
 			out.Note = "on the task of " + p.hopText(n.hop)
 		}
 	case *nGoto:
-		out.Text = fmt.Sprintf("goes on with unified %d", n.join.n)
+		out.Text = fmt.Sprintf("continues at unified %d", n.join.n)
 	case *nHop:
 		out.Text = p.hopText(n)
 		out.Note = "ends the event; carries " + p.named(n.point.live)
@@ -175,7 +175,7 @@ func (p *prog) hopText(n *nHop) string {
 // planCall explains the call of an operation, and what follows its named streams.
 func (p *prog) planCall(out *Plan, name string, args []expr, site *point) {
 	out.Text = p.bound(site.outs, call(name, p.exprs(args)))
-	out.Note = "what follows runs for each emit; where it comes from another task, it needs " + p.named(site.live)
+	out.Note = "the rest runs for each emit; an emit from another task carries " + p.named(site.live)
 	for _, s := range site.streams {
 		out.Kids = append(out.Kids, Plan{Text: p.bound(s.outs, "stream "+s.label), Kids: p.plans(s.body)})
 	}

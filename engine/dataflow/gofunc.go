@@ -33,10 +33,10 @@ var errType = reflect.TypeFor[error]()
 func NewGoFunc(fn any) (*GoFunc, error) {
 	v := reflect.ValueOf(fn)
 	if v.Kind() != reflect.Func {
-		return nil, fmt.Errorf("a Go function is needed here, not %s", value.Describe(fn))
+		return nil, fmt.Errorf("expected a Go function, but got %s", value.Describe(fn))
 	}
 	if v.IsNil() {
-		return nil, errors.New("the Go function here is nil")
+		return nil, errors.New("the Go function is nil")
 	}
 	t := v.Type()
 	g := &GoFunc{Name: funcName(v), fn: v, results: t.NumOut()}

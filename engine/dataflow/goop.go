@@ -26,10 +26,12 @@ func NewGoOp(name string, fn any) (*GoOp, error) {
 	}
 	emitter := reflect.TypeFor[func(stream string, vals ...any)]()
 	if len(g.in) == 0 || !emitter.ConvertibleTo(g.in[0]) {
-		return nil, fmt.Errorf("the Go function of %s has to take an Emitter first: func(emit Emitter, ...)", name)
+		return nil, fmt.Errorf("the Go function of %s must take an Emitter as its first parameter: func(emit Emitter, "+
+			"...)", name)
 	}
 	if g.results > 0 {
-		return nil, fmt.Errorf("the Go function of %s emits through its Emitter: it returns nothing, or an error", name)
+		return nil, fmt.Errorf("the Go function of %s must return nothing or an error: emit results through its "+
+			"Emitter", name)
 	}
 	g.Name = name
 	return &GoOp{name, g}, nil
@@ -43,7 +45,8 @@ func (o *GoOp) CheckArity(n int) error {
 	return nil
 }
 
-var errLateEmit = errors.New("the Emitter was called after its function had returned: emit while it runs")
+var errLateEmit = errors.New("the Emitter was called after its function returned: emit only while the function is " +
+	"running")
 
 // call runs the function; emit is called for each of its emits, with values.
 func (o *GoOp) call(args []any, emit func(stream string, vals []any) error) error {
@@ -59,7 +62,7 @@ func (o *GoOp) call(args []any, emit func(stream string, vals []any) error) erro
 				return
 			}
 			if vs[i], failed = value.From(v); failed != nil {
-				failed = fmt.Errorf("value %d of an emit of %s: %w", i+1, o.Name, failed)
+				failed = fmt.Errorf("value %d emitted by %s: %w", i+1, o.Name, failed)
 			}
 		}
 		if failed == nil {

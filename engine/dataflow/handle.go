@@ -15,7 +15,7 @@ func (h Handle) String() string { return "<the microbatch's records of " + h.Dep
 // each goes on with the records of a handle, after a call without arguments.
 func (f *frame) each(h Handle, args int, site *point) error {
 	if args > 0 {
-		return fmt.Errorf("what is called here has the records of %s, and takes no arguments", h.Depot)
+		return fmt.Errorf("the fragment variable that emits the records of %s takes no arguments", h.Depot)
 	}
 	m, err := f.capture(site)
 	if err != nil {

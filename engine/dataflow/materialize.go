@@ -46,14 +46,14 @@ func (r *rowsOf) temp(a *Call, name string, size int) bool {
 	_, object := c.names.Object(name)
 	switch {
 	case c.handles == nil:
-		c.failf(a.At, "%s is kept for later Batches of the same microbatch, and only the source of a microbatch topology "+
-			"has several: bind the value to a variable that begins with *", name)
+		c.failf(a.At, "%s would be saved for a later Batch, which is possible only in the source of a microbatch topology: "+
+			"bind the value to a * variable instead", name)
 	case mine && (was != size || size == aValue):
-		c.failf(a.At, "%s is written twice in this Batch: only rows with equally many values come together", name)
+		c.failf(a.At, "%s is written twice in this Batch: that is allowed only for rows with the same number of values", name)
 	case mine:
 		return true
 	case known || object:
-		c.failf(a.At, "there is a %s already: what a Batch keeps needs a name of its own", name)
+		c.failf(a.At, "%s already exists: choose a new name for the result of this Batch", name)
 	default:
 		c.add(&nTemp{a.At, name, c.bind(a.At, Bind{Var: name})})
 		r.temps[name] = size
@@ -70,11 +70,10 @@ func (r *rowsOf) materialize(a *Call) []*batch.Stmt {
 	name := keptIn(a)
 	switch {
 	case name == "":
-		r.c.failf(a.At, "Materialize gives its rows a name that begins with $$: "+
-			"write Materialize(\"*a\", \"*b\").Out(\"$$rows\")")
+		r.c.failf(a.At, `Materialize needs an output name that starts with $$: write Materialize("*a", "*b").Out("$$rows")`)
 		return nil
 	case len(a.Args) == 0:
-		r.c.failf(a.At, "Materialize names the variables whose values it keeps, and there is none")
+		r.c.failf(a.At, "Materialize needs at least one variable")
 		return nil
 	case !r.temp(a, name, len(a.Args)):
 		return nil
@@ -103,16 +102,16 @@ func (r *rowsOf) materialized(a *Call, name string) []*batch.Stmt {
 	_, here := r.temps[name]
 	switch {
 	case here:
-		r.c.failf(a.At, "this Batch writes %s itself: a later one reads it, when it is whole", name)
+		r.c.failf(a.At, "%s cannot be read in the Batch that writes it: read it in a later Batch", name)
 	case !ok:
-		r.c.failf(a.At, "no Batch before this one keeps rows under %s: "+
-			"write Materialize(\"*a\", \"*b\").Out(%q) there", name, name)
+		r.c.failf(a.At, `no earlier Batch materializes %s: add Materialize("*a", "*b").Out(%q) to an earlier `+
+			"Batch", name, name)
 	case size == aValue:
-		r.c.failf(a.At, "%s is one value, and no rows: read it with LocalSelect(%q, ...)", name, name)
+		r.c.failf(a.At, "%s holds a single value, not rows: read it with LocalSelect(%q, ...)", name, name)
 	case len(a.Args) > 0:
-		r.c.failf(a.At, "%s has rows, and takes no arguments", name)
+		r.c.failf(a.At, "%s is a source of rows and takes no arguments", name)
 	case len(a.Outs) != size:
-		r.c.failf(a.At, "the rows of %s have %s, but here %s bound", name, plural(size, "value"), areBound(len(a.Outs)))
+		r.c.failf(a.At, "each row of %s has %s, but Out binds %d", name, plural(size, "value"), len(a.Outs))
 	default:
 		b := r.step(&Do{Body: []Stmt{
 			&Call{At: a.At, Op: PartitionOp{Kind: PartAll}},

@@ -234,13 +234,13 @@ func (u *Unit) appendSlot(b []byte, v any) ([]byte, error) {
 		}
 	default:
 		if value.KindOf(v) == value.KindNone {
-			return nil, fmt.Errorf("%s cannot leave its task", value.Describe(v))
+			return nil, fmt.Errorf("%s cannot be sent to another task", value.Describe(v))
 		}
 		return value.AppendBody(append(b, slotValue), v), nil
 	}
 	id, ok := u.ids[p]
 	if !ok {
-		return nil, fmt.Errorf("%s is not known on other tasks: name it in the topology", p.name)
+		return nil, fmt.Errorf("%s is not known on other tasks: refer to it directly in the topology", p.name)
 	}
 	b = binary.AppendUvarint(append(b, slotClosure), uint64(id))
 	for _, c := range captured {

@@ -69,12 +69,12 @@ func (c *checker) object(at Pos, name string) (Object, bool) {
 	case ok && o.Kind != TaskGlobalObject && o.Kind != QueryObject:
 		return o, true
 	case ok:
-		c.failf(at, "%s is a task global: every task has one, and it has no partitions", name)
+		c.failf(at, "%s is a task global and has no partitions: each task has its own instance", name)
 	case c.self != nil && c.outer == nil:
-		c.failf(at, "a function or operation of its own knows no depots and no PStates, so not %s: write a Go "+
-			"function that returns the statements with Do", name)
+		c.failf(at, "a standalone function or operation cannot refer to a depot or PState such as %s: write a macro "+
+			"instead (a Go function that returns the statements with Do)", name)
 	default:
-		s := fmt.Sprintf("there is no depot or PState %s", name)
+		s := fmt.Sprintf("unknown depot or PState %s", name)
 		if like := near.Name(name, c.names.Objects()); like != "" {
 			s += fmt.Sprintf("; did you mean %s?", like)
 		} else {
@@ -105,8 +105,8 @@ func (c *checker) partitionOf(at Pos, o Object) (slot int, ok bool) {
 	case !ok && o.Unknown:
 		return -1, true
 	case !ok:
-		c.failf(at, "%s is a mirror, and which of its partitions in module %s is meant is not said: go to one "+
-			"first, with HashPartitionOf(%q, key)", o.Name, o.Mirror, o.Name)
+		c.failf(at, "%s is a mirror, and no partition of it in module %s has been selected: call HashPartitionOf(%q, key) "+
+			"first", o.Name, o.Mirror, o.Name)
 	}
 	return slot, ok
 }
@@ -148,11 +148,11 @@ func (c *checker) mirrorSelect(a *Call, o SelectOp, obj Object, into []binder) {
 	case n.path == nil || !ok:
 		return
 	case len(outs) > 1:
-		c.failf(a.At, "a select emits one value at a time, but here are %d outputs: Out(Elems(\"*a\", \"*b\")) "+
-			"takes a List or an entry of a Map apart", len(outs))
+		c.failf(a.At, "a select emits one value at a time, but Out binds %d: to destructure a List or a Map entry, use "+
+			`Out(Elems("*a", "*b"))`, len(outs))
 		return
 	case !c.names.Tasks():
-		c.failf(a.At, "%s is a mirror: reading it ends the event, and %s", obj.Name, c.noTasks())
+		c.failf(a.At, "reading the mirror %s ends the current event, but %s", obj.Name, c.noTasks())
 		return
 	}
 	c.prog.async = true
@@ -181,18 +181,18 @@ func (c *checker) appendTo(a *Call, o AppendOp, into []binder) {
 	case !ok:
 		return
 	case obj.Kind != DepotObject:
-		c.failf(a.At, "%s is a PState: DepotAppend appends to a depot", obj.Name)
+		c.failf(a.At, "DepotAppend requires a depot, but %s is a PState", obj.Name)
 		return
 	case obj.Tick:
-		c.failf(a.At, "%s is a tick depot: its records are the ticks, and nothing can be appended to it", obj.Name)
+		c.failf(a.At, "cannot append to %s: it is a tick depot", obj.Name)
 		return
 	case o.Level == FullAck && obj.Consumed:
-		c.failf(a.At, "this would wait for itself: with FullAck the append to %s ends when this topology has "+
-			"processed the record, while it waits for the append; use AppendAck, or append to a depot that "+
-			"only other topologies listen to", obj.Name)
+		c.failf(a.At, "this append to %s would deadlock: with FullAck it waits for this topology to process the record, "+
+			"while the topology waits for the append; use AppendAck, or append to a depot that only other topologies "+
+			"consume", obj.Name)
 		return
 	case len(outs) > 1:
-		c.failf(a.At, "DepotAppend emits one value, but here are %d outputs", len(outs))
+		c.failf(a.At, "DepotAppend emits one value, but Out binds %d", len(outs))
 		return
 	case o.Level == NoAck:
 		c.add(&nAppend{a.At, obj, part, x, o.Level, nil})
@@ -200,7 +200,7 @@ func (c *checker) appendTo(a *Call, o AppendOp, into []binder) {
 			c.add(&nEval{a.At, xConst{value.EmptyMap}, outs[0]})
 		}
 	case !c.names.Tasks():
-		c.failf(a.At, "an append that waits for its acknowledgement ends the event, and %s, or use NoAck", c.noTasks())
+		c.failf(a.At, "an append that waits for an acknowledgment ends the current event, but %s, or use NoAck", c.noTasks())
 		return
 	default:
 		c.prog.async = true
@@ -237,10 +237,9 @@ func (c *checker) notAValue(at Pos, name string) bool {
 	}
 	switch o.Kind {
 	case TaskGlobalObject:
-		c.failf(at, "%s is a task global, which stays on its task: only a Go function can take it, as an argument "+
-			"of its call: Call(fn, %q)", name, name)
+		c.failf(at, "%s is a task global and can be used only as an argument to a Go function: Call(fn, %q)", name, name)
 	default:
-		c.failf(at, "%s is a depot, not a variable: records come from it with Source, and go to it with DepotAppend",
+		c.failf(at, "%s is a depot, not a variable: read from it with Source, or append to it with DepotAppend",
 			name)
 	}
 	return true
@@ -344,7 +343,7 @@ func filled(p *path.Compiled, vs []any) (*path.Compiled, error) {
 }
 
 // errNotKnown is that of a partitioner whose partition only another module knows.
-var errNotKnown = errors.New("only the other module knows the partition")
+var errNotKnown = errors.New("only the other module can determine the partition")
 
 // hopToKey goes to a partition that only another module knows.
 func (f *frame) hopToKey(n *nHop, key any) error {
@@ -378,7 +377,7 @@ func (f *frame) hopOf(n *nHop, key any, to func(task int) error) error {
 		return nil
 	case PartHash:
 		if value.KindOf(key) == value.KindNone {
-			return fmt.Errorf("%s has no hash to partition by", value.Describe(key))
+			return fmt.Errorf("cannot partition by %s: it is not hashable", value.Describe(key))
 		}
 		return send(value.TaskOf(key, parts))
 	case PartPath, PartSelect:
@@ -393,7 +392,7 @@ func (f *frame) hopOf(n *nHop, key any, to func(task int) error) error {
 	case PartDirect, PartCustom:
 		i, ok := key.(int64)
 		if !ok || i < 0 || i >= int64(parts) {
-			return fmt.Errorf("%sOf goes to a partition of %s from 0 to %d, but got %s",
+			return fmt.Errorf("%sOf expects a partition number of %s from 0 to %d, but got %s",
 				n.kind, o.Name, parts-1, value.Brief(key))
 		}
 		return send(int(i))

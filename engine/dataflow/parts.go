@@ -7,11 +7,7 @@ import (
 
 // arityError says that something takes another number of arguments than it got.
 func arityError(name string, takes, got int) error {
-	here := "are"
-	if got == 1 {
-		here = "is"
-	}
-	return fmt.Errorf("%s takes %s, but here %s %d", name, plural(takes, "argument"), here, got)
+	return fmt.Errorf("%s takes %s, but got %d", name, plural(takes, "argument"), got)
 }
 
 // plural is a number of things.

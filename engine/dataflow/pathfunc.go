@@ -15,7 +15,7 @@ func PathFunc(c Callee) (*path.Func, error) {
 	switch c := c.(type) {
 	case Builtin:
 		if c.Emits() {
-			return nil, fmt.Errorf("ops.%s emits any number of times, and a path needs exactly one value",
+			return nil, fmt.Errorf("ops.%s can emit any number of times, but a function in a path must return exactly one value",
 				c.Name)
 		}
 		return builtinFunc(c.Op), nil
@@ -32,8 +32,8 @@ func PathFunc(c Callee) (*path.Func, error) {
 		return f, nil
 	case *Def:
 		if !c.Fn {
-			return nil, fmt.Errorf("%s is a RamaOp, which emits as it likes, and a path needs exactly one "+
-				"value: make it a RamaFn", c.Name)
+			return nil, fmt.Errorf("%s is a RamaOp and can emit any number of times, but a function in a path must return "+
+				"exactly one value: make it a RamaFn", c.Name)
 		}
 		p, err := compileDef(c, false)
 		if err != nil {
@@ -62,8 +62,8 @@ func PathFunc(c Callee) (*path.Func, error) {
 	case AggOp:
 		return nil, errors.New(o.Reason)
 	}
-	return nil, fmt.Errorf("%s cannot be called in a path: give it an operation of ops, a RamaFn or a "+
-		"Go function", calleeName(c))
+	return nil, fmt.Errorf("%s cannot be called in a path: use a function from package ops, a RamaFn or a Go "+
+		"function", calleeName(c))
 }
 
 // Used makes a function say where it is used when it fails at a place of its own, or panics: where at says, else where
@@ -114,7 +114,7 @@ func builtinFunc(o *op.Op) *path.Func {
 			}
 			x, ok := e.Host.(*Exec)
 			if !ok || x.host == nil {
-				return nil, fmt.Errorf("ops.%s depends on a task, and this path runs on none", o.Name)
+				return nil, fmt.Errorf("ops.%s requires a task, but this path is not running on one", o.Name)
 			}
 			return o.Here(x.context(""), as)
 		}

@@ -82,7 +82,7 @@ func (u *Unit) Query(
 	temp := "$$" + name + "$$"
 	q.prog.in = append(q.prog.in, c.bind(at, Bind{Var: temp}))
 	if !isVar(out) {
-		c.failf(at, "a query names the variable of its result, which begins with *: write %q instead of %q", "*"+out, out)
+		c.failf(at, "a query's result variable must start with *: write %q instead of %q", "*"+out, out)
 		out = "*" + out
 	}
 	result := &Call{At: at, Op: resultOp{}, Args: []any{Var(out)}}
@@ -140,9 +140,8 @@ func (c *checker) comesBack(at Pos, body []Stmt) {
 		}
 	}
 	if last != PartOrigin {
-		c.failf(at, "the last partitioner of a query is OriginPartition(), "+
-			"which brings what it found back to where it began: "+
-			"write it before the aggregators, or before the result")
+		c.failf(at, "the last partitioner of a query must be OriginPartition(), which returns to the task where the query "+
+			"started: add it before the aggregators or the result")
 	}
 }
 
@@ -155,8 +154,8 @@ func (c *checker) anywhere(body []Stmt) {
 			return
 		case SelectOp:
 			if obj, ok := c.names.Object(o.PState); ok && !o.Hop && obj.Kind == PStateObject && !obj.Global && obj.Mirror == "" {
-				Warnf(a.At, "the query begins on any task, and %s reads only what %s has there: write HashPartition(...) of what "+
-					"it looks for before it, or AllPartition() for all tasks", calleeName(o), o.PState)
+				Warnf(a.At, "a query starts on an arbitrary task, so %s reads only that task's partition of %s: add "+
+					"HashPartition(key) before it, or AllPartition() to read all partitions", calleeName(o), o.PState)
 				return
 			}
 		}
@@ -168,7 +167,7 @@ func CheckInputs(name string, inputs, n int) error {
 	if n == inputs {
 		return nil
 	}
-	return arityError("the query "+name, inputs, n)
+	return arityError("query "+name, inputs, n)
 }
 
 // Inputs is how many arguments the query takes, and Leads whether it begins with a partitioner.
@@ -222,17 +221,17 @@ func (c *checker) query(a *Call, o QueryOp, into []binder) {
 	obj, ok := c.names.Object(o.Name)
 	switch {
 	case !c.names.Tasks():
-		c.failf(a.At, "InvokeQuery ends the event, and %s", c.noTasks())
+		c.failf(a.At, "InvokeQuery ends the current event, but %s", c.noTasks())
 		return
 	case !ok || obj.Kind != QueryObject:
-		c.failf(a.At, "there is no query topology %s; declare it with topologies.Query, or mirror it from another module",
+		c.failf(a.At, "unknown query topology %s: declare it with topologies.Query, or mirror it from another module",
 			o.Name)
 		return
 	case obj.Inputs >= 0 && obj.Inputs != len(a.Args):
-		c.failf(a.At, "%v", arityError("the query "+o.Name, obj.Inputs, len(a.Args)))
+		c.failf(a.At, "%v", arityError("query "+o.Name, obj.Inputs, len(a.Args)))
 		return
 	case len(outs) > 1:
-		c.failf(a.At, "a query answers with one value, but here are %d outputs", len(outs))
+		c.failf(a.At, "a query returns one value, but Out binds %d", len(outs))
 		return
 	}
 	c.prog.async = true
@@ -245,7 +244,7 @@ func buildResult(n *nResult) step {
 	return func(f *frame) error {
 		v, err := x(f)
 		if err == nil && value.KindOf(v) == value.KindNone {
-			err = fmt.Errorf("a query answers with a value, and %s is none", value.Describe(v))
+			err = fmt.Errorf("a query must return a data value, but got %s", value.Describe(v))
 		}
 		if err == nil {
 			err = f.x.host.Result(n.at, v)

@@ -8,13 +8,13 @@ func (c *checker) checkFn(d *Def, p *prog) {
 	fn, op := d.kinds()
 	switch {
 	case !mayEmit(p.body):
-		c.failf(d.At, "%s never emits, and a %s emits exactly once: end it with Emit, or make it a %s", d.Name, fn, op)
+		c.failf(d.At, "%s never emits, but a %s must emit exactly once: end it with Emit, or make it a %s", d.Name, fn, op)
 	default:
 		c.checkLast(d, p.body)
 	}
 	for _, n := range blocksOf(p.body) {
 		if call, ok := n.(*nOpCall); ok && call.prog.async && !call.prog.fn {
-			c.failf(call.at, "%s may leave the task, and %s is a %s, which emits in its own event: make it a %s",
+			c.failf(call.at, "%s may move to another task, but %s is a %s and cannot leave its task: make it a %s",
 				call.prog.name, d.Name, fn, op)
 		}
 	}
@@ -61,15 +61,15 @@ func (c *checker) checkLast(d *Def, b *block) {
 			case *nMove, *nGoto:
 				continue
 			}
-			what, fix := "does something after its emit", "put this before the Emit"
+			what, fix := "has a statement after its emit", "move this statement before the Emit"
 			if isResult(after) {
-				what, fix = "emits twice on one way", "take one Emit away"
+				what, fix = "emits twice in the same branch", "remove one Emit"
 				if _, ok := n.(*nIf); ok {
-					fix = "where the If decides between them, put this one into its Else, If(...).Else(Emit(...))"
+					fix = "if only one of them should run, move this one into the Else, as in If(...).Else(Emit(...))"
 				}
 			}
 			fn, op := d.kinds()
-			c.failf(nodePos(after), "%s %s, and a %s emits exactly once, as the last thing it does: %s, or make it a %s",
+			c.failf(nodePos(after), "%s %s, but a %s must emit exactly once, as its last action: %s, or make it a %s",
 				d.Name, what, fn, fix, op)
 			return
 		}
@@ -349,8 +349,8 @@ func (c *checker) checkEmits(a *Call, p *prog) {
 	for _, n := range blocksOf(p.body) {
 		e, ok := n.(*nEmit)
 		if ok && e.loop == nil && outs[e.stream] > len(e.args) {
-			c.failf(a.At, "here are %s, but the emit of %s at %s carries %d", plural(outs[e.stream], "output"), p.name,
-				e.at, len(e.args))
+			c.failf(a.At, "Out binds %s, but the Emit in %s at %s has %s", plural(outs[e.stream], "variable"), p.name,
+				e.at, plural(len(e.args), "value"))
 			return
 		}
 	}

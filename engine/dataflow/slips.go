@@ -39,7 +39,7 @@ func (c *checker) slips(at Pos, arg any, outs []Bind) {
 func (c *checker) condition(at Pos, cond any) {
 	k, _ := cond.(Const)
 	if fn, ok := k.V.(Callee); ok && !c.dry {
-		Warnf(at, "%s is a function, which is always true as a condition; call it, as in %[1]s(\"*x\")", calleeName(fn))
+		Warnf(at, `%s is a function, so this condition is always true; call it, as in %[1]s("*x")`, calleeName(fn))
 	}
 }
 
@@ -65,7 +65,7 @@ func (c *checker) inQuotes(name string) string {
 	if _, err := strconv.ParseFloat(right, 64); err != nil && right != "nil" {
 		right = strconv.Quote(right)
 	}
-	return fmt.Sprintf("between quotes stands a name, and nothing is worked out there; write ops.%s(%q, %s)",
+	return fmt.Sprintf("a quoted variable name cannot contain an expression; write ops.%s(%q, %s)",
 		operators[m[2]], m[1], right)
 }
 
@@ -123,7 +123,7 @@ func (w *slipWalk) constant(at Pos, v any, meant bool) {
 	}
 	name := "*" + s
 	if _, bound := w.c.vars[name]; meant && bound && !w.said[name] {
-		Warnf(at, "%q is a text here; did you mean %q? Lit(%[1]q) says that the text is meant", s, name)
+		Warnf(at, "%q is a literal string here; did you mean %q? If you meant the string, write Lit(%[1]q)", s, name)
 	}
 }
 
@@ -134,11 +134,11 @@ func (w *slipWalk) inside(at Pos, v any, of string, depth int) {
 		switch _, bound := w.c.vars[v]; {
 		case !bound || !isVar(v):
 		case of == "":
-			Warnf(at, "the map holds the text %q, not what the variable holds: M{...} takes variables, and ops.Assoc "+
-				"puts in what M cannot hold", v)
+			Warnf(at, "the map contains the literal string %q, not the variable's value: use M{...}, which evaluates "+
+				"variables, or ops.Assoc for entries that M cannot hold", v)
 		default:
-			Warnf(at, "%s holds the text %q, not what the variable holds: Make(%s{}, M{...}) makes a record out of "+
-				"variables", of, v, of)
+			Warnf(at, "%s contains the literal string %q, not the variable's value: use Make(%s{}, M{...}) to build a record "+
+				"from variables", of, v, of)
 		}
 	case *value.Map: // MapOf's, where M is a template
 		for k, x := range v.All() {
@@ -187,7 +187,7 @@ func (w *slipWalk) call(at Pos, a *Call) {
 	for i, x := range a.Args {
 		if k, ok := x.(Const); ok && i == 1 && takesKey(a.Op) {
 			if fn, isFn := k.V.(Callee); isFn {
-				Warnf(at, "%s looks for a key, and %s is a function: name the key, such as 1 for the second element of a List",
+				Warnf(at, "%s expects a key, but %s is a function: pass the key itself, such as 1 for the second element of a List",
 					calleeName(a.Op), calleeName(fn))
 			}
 		}

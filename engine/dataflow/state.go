@@ -67,7 +67,7 @@ func (c *checker) written(at Pos, name string) (t target, ok bool) {
 }
 
 func onlyOwner(name string) string {
-	return fmt.Sprintf("only the topology that declares %s may write it; here it can be read", name)
+	return fmt.Sprintf("only the topology that declares %s can write to it; it is read-only here", name)
 }
 
 // checkWrites finds PStates among the arguments of a call that the callee writes and this topology
@@ -80,7 +80,7 @@ func (c *checker) checkWrites(at Pos, p *prog, args []expr) {
 		switch a := a.(type) {
 		case xConst:
 			if s, ok := a.v.(PState); ok && !s.Writable {
-				c.failf(at, "%s writes %s, and %s", p.name, s.Name, onlyOwner(s.Name))
+				c.failf(at, "%s writes to %s, but %s", p.name, s.Name, onlyOwner(s.Name))
 			}
 		case xSlot:
 			c.prog.writes = append(c.prog.writes, a.n)
@@ -88,7 +88,7 @@ func (c *checker) checkWrites(at Pos, p *prog, args []expr) {
 	}
 }
 
-var errNoTasks = errors.New("this PState is of no module: it has no tasks to go to")
+var errNoTasks = errors.New("this PState does not belong to a module, so there are no tasks to move to")
 
 // at finds the PState of a target: a number, or a State.
 func (f *frame) at(t target) (Ref, State, error) {
@@ -103,7 +103,7 @@ func (f *frame) at(t target) (Ref, State, error) {
 	case Temp:
 		return 0, f.x.host.Temp(s.ID), nil
 	}
-	return 0, nil, fmt.Errorf("%s has to be a PState, but is %s: %s", f.prog.names[t.slot],
+	return 0, nil, fmt.Errorf("%s must be a PState, but got %s: %s", f.prog.names[t.slot],
 		value.Describe(f.s[t.slot]), value.Brief(f.s[t.slot]))
 }
 

@@ -106,7 +106,7 @@ func (c *Closure) Invoke(h Host, args []any) (any, error) {
 		return nil, arityError(p.name, len(p.in), len(args))
 	}
 	if !p.fn {
-		return nil, errors.New(p.name + " is an operation: it is called from dataflow only")
+		return nil, errors.New(p.name + " is an operation and can be called only from dataflow")
 	}
 	var v any
 	x := NewExec()

@@ -43,7 +43,7 @@ func HashBy(at, field string) func(v any, n int) (int, any, error) {
 			key, _ = r.Get(field)
 		case nil:
 		default:
-			return 0, nil, fmt.Errorf("the depot partitions by the key %q, and %s has no keys",
+			return 0, nil, fmt.Errorf("the depot partitions by the key %q, but the record is %s, which has no keys",
 				field, value.Describe(v))
 		}
 		return value.TaskOf(key, n), key, nil
@@ -169,8 +169,8 @@ func (p *Partition) Read(from, to int64) ([]Record, error) {
 // Records is Read, where a record that cannot be migrated has an Err.
 func (p *Partition) Records(from, to int64) ([]Record, error) {
 	if from < p.start || to > p.visible || from > to {
-		return nil, fmt.Errorf("read %s from %d to %d: %w: there are the offsets from %d up to, and "+
-			"without, %d", p.name, from, to, ErrOffset, p.start, p.visible)
+		return nil, fmt.Errorf("read %s from %d to %d: %w: valid offsets are from %d (inclusive) to %d "+
+			"(exclusive)", p.name, from, to, ErrOffset, p.start, p.visible)
 	}
 	var out []Record
 	next, err := p.each(from, to, func(offset int64, row []byte) (bool, error) {

@@ -59,7 +59,7 @@ func (p *Partition) Migrate(m *Migration, module uint32, task, object int) error
 	if ok {
 		v, err := value.Decode(b)
 		if err != nil {
-			return fmt.Errorf("the progress of the migration of %s: %w", p.name, err)
+			return fmt.Errorf("read the migration progress of %s: %w", p.name, err)
 		}
 		row, _ := v.(*value.Map)
 		long := func(k string) int64 {
@@ -129,7 +129,7 @@ func (p *Partition) Rewrite(b *storage.Batch, n int) (failed error) {
 		return true, nil
 	})
 	if failed != nil {
-		failed = fmt.Errorf("the record at %d: %w", at.next, failed)
+		failed = fmt.Errorf("record at offset %d: %w", at.next, failed)
 		at.err = failed.Error()
 	} else {
 		at.next = to

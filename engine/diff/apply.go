@@ -9,7 +9,7 @@ import (
 
 // ErrMisfit is what Apply returns for a diff of another value than the one it is applied to; it is wrapped with the
 // reason.
-var ErrMisfit = errors.New("the diff does not fit the value")
+var ErrMisfit = errors.New("the diff does not apply to the value")
 
 // Apply returns v as it is after the diff. A diff fits a value only when everything that it goes through, replaces
 // or removes is there, and what it adds to a set is not. What adds to a collection makes it, and the maps that lead
@@ -32,7 +32,7 @@ func Apply(v any, d Diff) (any, error) {
 
 func applyParts(v any, d Diff) (any, error) {
 	if len(d.Path) > 0 {
-		return nil, fmt.Errorf("%w: multi has a path", ErrMisfit)
+		return nil, fmt.Errorf("%w: a multi diff cannot have a path", ErrMisfit)
 	}
 	var err error
 	for parts := d.Parts; len(parts) > 0; {
@@ -146,7 +146,7 @@ func (s step) into(v any, path []any) (any, error) {
 			return c.SetAt(i, inner), nil
 		}
 	default:
-		return nil, s.misfit(path, v, "has nothing inside to change")
+		return nil, s.misfit(path, v, "is not a collection")
 	}
 	return nil, err
 }
@@ -166,7 +166,7 @@ func (s step) begun(steps int) any {
 
 // misfit is the error of a diff at v, from where the rest of the path was to be gone.
 func (s step) misfit(rest []any, v any, format string, args ...any) error {
-	at := "the top"
+	at := "the top level"
 	if gone := s.Path[:len(s.Path)-len(rest)]; len(gone) > 0 {
 		at = pathString(gone)
 	}
@@ -209,7 +209,7 @@ func (s step) change(v, k any) (any, error) {
 	return nil, s.wrongKind(v, k)
 }
 
-func (s step) wrongKind(v, k any) error { return s.misfit([]any{k}, v, "has no such change") }
+func (s step) wrongKind(v, k any) error { return s.misfit([]any{k}, v, "does not support this change") }
 
 func (s step) inMap(m *value.Map, k any) (any, error) {
 	if s.Kind == KindKey || s.Kind == KindUnknown {
@@ -235,7 +235,7 @@ func (s step) inSet(set *value.Set, e any) (any, error) {
 	case s.Kind == KindSetRemove && set.Has(e):
 		return set.Delete(e), nil
 	case s.Kind == KindSetAdd:
-		return nil, s.misfit([]any{e}, set, "has this element already")
+		return nil, s.misfit([]any{e}, set, "already contains this element")
 	case s.Kind == KindSetRemove:
 		return nil, s.misfit([]any{e}, set, "has no such element")
 	}
@@ -270,7 +270,7 @@ func (s step) inList(l *value.List, k any) (any, error) {
 	default:
 		return nil, s.wrongKind(l, k)
 	}
-	return nil, s.misfit([]any{k}, l, "of %d elements has no such index", l.Len())
+	return nil, s.misfit([]any{k}, l, "has no such index (its length is %d)", l.Len())
 }
 
 // inserted puts elements into a list; at the ends a large list shares its structure with the result.

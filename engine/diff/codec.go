@@ -27,13 +27,14 @@ func Encode(d Diff) any {
 func Decode(v any) (Diff, error) {
 	l, ok := v.(*value.List)
 	if !ok || l.Len() < 2 || l.Len() > 3 {
-		return Diff{}, fmt.Errorf("%w: %s is no list of a kind and what belongs to it", ErrCodec, value.Describe(v))
+		return Diff{}, fmt.Errorf("%w: expected a List of a diff kind and its fields, but got "+
+			"%s", ErrCodec, value.Describe(v))
 	}
 	kind, _ := l.At(0).(string)
 	rest, ok := l.At(1).(*value.List)
 	switch {
 	case !ok || (kind == string(KindMulti)) != (l.Len() == 2):
-		return Diff{}, fmt.Errorf("%w: a list of kind %q is built otherwise", ErrCodec, kind)
+		return Diff{}, fmt.Errorf("%w: invalid fields for kind %q", ErrCodec, kind)
 	case l.Len() == 2:
 		return decodeMulti(rest)
 	}
@@ -95,17 +96,17 @@ func (d Diff) check() error {
 	}
 	switch {
 	case !ok:
-		return fmt.Errorf("%q is no kind of diff", d.Kind)
+		return fmt.Errorf("unknown diff kind %q", d.Kind)
 	case s.path == noPath && len(d.Path) > 0:
-		return fmt.Errorf("%s has a path", d.Kind)
+		return fmt.Errorf("%s must not have a path", d.Kind)
 	case (s.path == somePath || s.path == indexPath) && len(d.Path) == 0:
-		return fmt.Errorf("%s has no path", d.Kind)
+		return fmt.Errorf("%s requires a path", d.Kind)
 	case s.path == indexPath && !isIndex(last), d.Kind == KindReorder && !isIndex(d.Value):
-		return fmt.Errorf("%s is at no index", d.Kind)
+		return fmt.Errorf("%s requires an index", d.Kind)
 	case s.noValue && d.Value != nil:
-		return fmt.Errorf("%s has a value", d.Kind)
+		return fmt.Errorf("%s must not have a value", d.Kind)
 	case d.Kind == KindSetAdd && !value.Equal(d.Value, last):
-		return fmt.Errorf("%s adds another element than the one that its path ends with", d.Kind)
+		return fmt.Errorf("%s adds an element that differs from the last key of its path", d.Kind)
 	}
 	return nil
 }

@@ -223,7 +223,7 @@ type Decoder struct {
 // Decode reads one entry and returns the rest.
 func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	if len(b) == 0 || b[0] != codecVersion {
-		return nil, nil, fmt.Errorf("journal: unknown version of an entry")
+		return nil, nil, fmt.Errorf("journal: unknown entry version")
 	}
 	r := reader{d: c, b: b[1:]}
 	e = &Entry{}
@@ -297,7 +297,7 @@ type reader struct {
 
 func (r *reader) byte() byte {
 	if len(r.b) == 0 {
-		r.err = fmt.Errorf("journal: an entry ends too early")
+		r.err = fmt.Errorf("journal: truncated entry")
 		return 0
 	}
 	c := r.b[0]

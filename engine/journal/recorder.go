@@ -108,5 +108,5 @@ func (r *Recorder) Note() string {
 	if r.dropped == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The journal holds the first %d entries; %d more were left out.", r.limit, r.dropped)
+	return fmt.Sprintf("The journal holds only the first %d entries; %d more were dropped.", r.limit, r.dropped)
 }

@@ -80,7 +80,8 @@ func (r *Room) Note() string {
 	if r.cut == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The journal has room for %d MB of values; %d large ones after that are cut, and say so.",
+	return fmt.Sprintf("The journal reached its limit of %d MB of values; %d later large values were truncated and are "+
+		"marked as such.",
 		MaxValues>>20, r.cut)
 }
 
@@ -157,7 +158,7 @@ func cut(v any, kept *int) any {
 	switch v := v.(type) {
 	case string:
 		if len(v) > keptText {
-			return fmt.Sprintf("%s… (%d bytes in all)", clip(v, keptText), len(v))
+			return fmt.Sprintf("%s… (%d bytes total)", clip(v, keptText), len(v))
 		}
 	case []byte:
 		if len(v) > keptText {

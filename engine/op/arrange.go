@@ -89,7 +89,7 @@ func init() {
 			}
 			n := uint64(to) - uint64(from)
 			if n > mostMade {
-				return nil, tooMany("RangeList", n, ": ops.Range emits them one by one")
+				return nil, tooMany("RangeList", n, ": use ops.Range to emit them one at a time")
 			}
 			out := make([]any, n)
 			for i := range out {
@@ -101,7 +101,7 @@ func init() {
 }
 
 func tooMany[N int64 | uint64](name string, n N, instead string) error {
-	return fmt.Errorf("ops.%s would make a List of %d elements, and makes at most %d%s", name, n, mostMade, instead)
+	return fmt.Errorf("ops.%s would create a List of %d elements, but the limit is %d%s", name, n, mostMade, instead)
 }
 
 // sortBy sorts by what each element holds at a key.
@@ -115,7 +115,7 @@ func sortBy(a, key any) (any, error) {
 	for i, e := range es {
 		k, _, err := find("SortBy", e, key)
 		if err != nil {
-			return nil, fmt.Errorf("%w (the element with index %d)", err, i)
+			return nil, fmt.Errorf("%w (element at index %d)", err, i)
 		}
 		ks[i] = keyed{k, e}
 	}
@@ -157,7 +157,7 @@ func distinct(a any) (any, error) {
 
 func flatten(out, es []any, depth int) ([]any, error) {
 	if depth > value.MaxDepth {
-		return nil, fmt.Errorf("ops.Flatten takes Lists that nest at most %d levels deep", value.MaxDepth)
+		return nil, fmt.Errorf("ops.Flatten takes Lists nested at most %d levels deep", value.MaxDepth)
 	}
 	for _, e := range es {
 		l, ok := e.(*value.List)
@@ -178,9 +178,9 @@ func chunks(a, size any) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	n, err := long("Chunks", "a Long from 1 on as size", size)
+	n, err := long("Chunks", "a positive Long as the size", size)
 	if err == nil && n < 1 {
-		err = misfit("Chunks", "a Long from 1 on as size", size)
+		err = misfit("Chunks", "a positive Long as the size", size)
 	}
 	if err != nil {
 		return nil, err
@@ -208,7 +208,7 @@ func listAt(name string, a, index any, behind int) (*value.List, int, error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	i, err := long(name, "a Long as index", index)
+	i, err := long(name, "a Long as the index", index)
 	if err == nil && (i < 0 || i >= int64(l.Len()+behind)) {
 		err = outOfRange(name, index, l.Len())
 	}

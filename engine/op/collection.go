@@ -39,7 +39,7 @@ func init() {
 		fnN("AssocIn", 3, 3, func(as []any) (any, error) {
 			keys, err := keyPath("AssocIn", as[1])
 			if err == nil && len(keys) == 0 {
-				err = fmt.Errorf("ops.AssocIn takes at least one key, but got the empty List")
+				err = fmt.Errorf("ops.AssocIn takes at least one key, but got an empty List")
 			}
 			if err != nil {
 				return nil, err
@@ -125,7 +125,7 @@ func contains(c, v any) (any, error) {
 	case string:
 		part, ok := v.(string)
 		if !ok {
-			return nil, misfit("Contains", "a String as a part of a String", v)
+			return nil, misfit("Contains", "a String when searching in a String", v)
 		}
 		return strings.Contains(x, part), nil
 	case path.Struct:
@@ -218,7 +218,7 @@ func assoc(name string, c, k, v any) (any, error) {
 		}
 		return c.SetAt(i, v), nil
 	case *value.List:
-		switch i, err := long(name, "a Long as index of a List", k); {
+		switch i, err := long(name, "a Long as the index into a List", k); {
 		case err != nil:
 			return nil, err
 		case i >= 0 && i < int64(c.Len()):
@@ -331,7 +331,7 @@ func conj(c, x any) (any, error) {
 	case *value.Map:
 		pair, ok := x.(*value.List)
 		if !ok || pair.Len() != 2 {
-			return nil, misfit("Conj", "a pair [key value] for a Map", x)
+			return nil, misfit("Conj", "a [key value] pair when adding to a Map", x)
 		}
 		return s.Set(pair.At(0), pair.At(1)), nil
 	}
@@ -347,13 +347,13 @@ func toMap(a any) (any, error) {
 	}
 	pairs, err := listOrSet("ToMap", a)
 	if err != nil {
-		return nil, misfit("ToMap", "a Map, a record, or a List or Set of pairs [key value]", a)
+		return nil, misfit("ToMap", "a Map, a record, or a List or Set of [key value] pairs", a)
 	}
 	es := make([]value.Entry, len(pairs))
 	for i, p := range pairs {
 		pair, ok := p.(*value.List)
 		if !ok || pair.Len() != 2 {
-			return nil, misfit("ToMap", "pairs [key value]", p)
+			return nil, misfit("ToMap", "[key value] pairs", p)
 		}
 		es[i] = value.Entry{K: pair.At(0), V: pair.At(1)}
 	}

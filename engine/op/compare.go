@@ -71,7 +71,7 @@ func equal(name string, a, b any, want bool) (any, error) {
 func comparableValues(name string, vs ...any) error {
 	for _, v := range vs {
 		if value.KindOf(v) == value.KindNone {
-			return fmt.Errorf("ops.%s compares values, and %s is none", name, shown(v))
+			return fmt.Errorf("ops.%s can compare only data values, but got %s", name, shown(v))
 		}
 	}
 	return nil

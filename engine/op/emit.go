@@ -54,9 +54,9 @@ func init() {
 			if err != nil {
 				return err
 			}
-			step, err := long("RangeBy", "a Long as step", as[2])
+			step, err := long("RangeBy", "a Long as the step", as[2])
 			if err == nil && step == 0 {
-				err = fmt.Errorf("ops.RangeBy with the step 0 would never arrive: step by another Long")
+				err = fmt.Errorf("ops.RangeBy takes a non-zero step, but got 0")
 			}
 			if err != nil {
 				return err
@@ -109,7 +109,7 @@ func emitRange(name string, from, to, step int64, emit func(any) error) error {
 	}
 	n := (span-1)/stride + 1
 	if n > maxEmits {
-		return fmt.Errorf("ops.%s from %d to %d would emit %d numbers in one event, and emits at most %d",
+		return fmt.Errorf("ops.%s from %d to %d would emit %d numbers in one event, but the limit is %d",
 			name, from, to, n, maxEmits)
 	}
 	for i := from; n > 0; n-- {

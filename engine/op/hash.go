@@ -17,7 +17,7 @@ func init() {
 			return int64(value.Hash(a)), nil
 		}),
 		fn2("TaskOf", func(a, tasks any) (any, error) {
-			const wants = "a Long from 1 on as number of tasks"
+			const wants = "a positive Long as the number of tasks"
 			n, err := long("TaskOf", wants, tasks)
 			if err == nil && n < 1 {
 				err = misfit("TaskOf", wants, tasks)
@@ -36,7 +36,7 @@ func init() {
 // hashable refuses what has no hash: a function, also inside of collections.
 func hashable(name string, a any) error {
 	if !isValue(a) {
-		return fmt.Errorf("ops.%s takes a value, and a function is none that could be told from others", name)
+		return fmt.Errorf("ops.%s takes a data value, but got a function, which cannot be hashed", name)
 	}
 	return nil
 }

@@ -34,14 +34,14 @@ func init() {
 			if id := c.Microbatch(); id > 0 {
 				return id, nil
 			}
-			return nil, errors.New("CurrentMicrobatchID is for microbatch topologies, and this runs in none")
+			return nil, errors.New("CurrentMicrobatchID can be used only in a microbatch topology")
 		}),
 		here("NewUUID", func(c Context) any { return c.NewUUID() }),
 		here("NowMillis", func(c Context) any { return c.NowMillis() }),
 
 		here("Random", func(c Context) any { return float64(random(c)>>9) / (1 << 53) }),
 		hereN("RandomLong", 1, 1, func(c Context, as []any) (any, error) {
-			const wants = "a Long from 1 on, which the result is below"
+			const wants = "a positive Long as the exclusive upper bound"
 			n, err := long("RandomLong", wants, as[0])
 			if err == nil && n < 1 {
 				err = misfit("RandomLong", wants, as[0])

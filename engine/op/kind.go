@@ -93,8 +93,8 @@ func isOf(class string, v any) bool {
 	return class == k.String()
 }
 
-var errNoClass = errors.New("ops.IsA takes a class and a value, but neither of what it got is a class: " +
-	"name one, such as String, Long or ClassOf(Item{})")
+var errNoClass = errors.New("ops.IsA takes a class and a value, but neither argument is a class: pass a class such " +
+	"as String, Long or ClassOf(Item{})")
 
 func className(v any) (string, bool) {
 	r, ok := v.(*value.Record)

@@ -30,7 +30,7 @@ func init() {
 		fn1("Sqrt", func(a any) (any, error) {
 			x, err := double("Sqrt", "a number", a)
 			if err == nil && x < 0 {
-				err = fmt.Errorf("ops.Sqrt of %v: no number has a negative square", a)
+				err = fmt.Errorf("ops.Sqrt of %v: the argument must not be negative", a)
 			}
 			return math.Sqrt(x), err
 		}),
@@ -92,7 +92,7 @@ func pow(a, b any) (any, error) {
 	case f == 0 && g < 0:
 		return nil, byZero("Pow", a, b)
 	case math.IsNaN(p) && !math.IsNaN(f) && !math.IsNaN(g):
-		return nil, fmt.Errorf("ops.Pow of %v and %v: the result is no real number", a, b)
+		return nil, fmt.Errorf("ops.Pow of %v and %v: the result is not a real number", a, b)
 	default:
 		return p, nil
 	}
@@ -131,10 +131,10 @@ func bits(name string, f func(x, y int64) int64) *Op {
 
 func shift(name string, a, b any) (x, n int64, err error) {
 	if x, err = long(name, "a Long to shift", a); err == nil {
-		n, err = long(name, "a Long from 0 to 63 as distance", b)
+		n, err = long(name, "a Long from 0 to 63 as the shift count", b)
 	}
 	if err == nil && (n < 0 || n > 63) {
-		err = misfit(name, "a Long from 0 to 63 as distance", b)
+		err = misfit(name, "a Long from 0 to 63 as the shift count", b)
 	}
 	if err != nil {
 		return 0, 0, err

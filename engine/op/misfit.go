@@ -12,7 +12,7 @@ import (
 
 // Overflow and division by zero are errors, never a wrong number.
 var (
-	ErrOverflow  = errors.New("the result does not fit a Long (64 bits)")
+	ErrOverflow  = errors.New("the result overflows a Long (64 bits)")
 	ErrDivByZero = errors.New("division by zero")
 )
 
@@ -60,31 +60,31 @@ func hint(name, wants string, got any) string {
 	case nil:
 		switch {
 		case wants == comparables:
-			return "; where it may be missing, NilToVal in a path or Or in an expression puts a value in its place"
+			return "; if the value can be missing, supply a default with NilToVal in a path or Or in an expression"
 		case number:
-			return "; where it may be missing, NilToVal(0) in a path or Or(x, 0) in an expression makes it 0"
+			return "; if the value can be missing, default it to 0 with NilToVal(0) in a path or Or(x, 0) in an expression"
 		case text:
-			return "; where it may be missing, Or(x, \"\") makes it empty"
+			return `; if the value can be missing, default it to an empty string with Or(x, "")`
 		}
 	case string:
 		if _, err := strconv.ParseFloat(v, 64); err == nil && number {
-			return "; ops.ParseLong and ops.ParseDouble make a number of a text"
+			return "; convert a string to a number with ops.ParseLong or ops.ParseDouble"
 		}
 	case float64:
 		if strings.Contains(wants, "Long") {
-			return "; ops.Floor, ops.Round and ops.ToLong make a Long of a Double"
+			return "; convert a Double to a Long with ops.Floor, ops.Round or ops.ToLong"
 		}
 	case *value.List, *value.Set:
 		if other := ofList[name]; other != "" {
-			return "; ops." + other + " takes a List or Set of them"
+			return "; use ops." + other + " for a List or Set"
 		}
 	case *value.Map, *value.Record:
 		if strings.HasPrefix(wants, "a List or Set") {
-			return "; ops.MapVals lists the values of a Map"
+			return "; use ops.MapVals to get the values of a Map"
 		}
 	}
 	if text && value.KindOf(got) != value.KindNone {
-		return "; ops.Str makes a text of any value"
+		return "; convert any value to a string with ops.Str"
 	}
 	return ""
 }
@@ -102,8 +102,8 @@ func long(name, wants string, v any) (int64, error) {
 func element(name string, vs ...any) error {
 	for _, v := range vs {
 		if value.KindOf(v) == value.KindNone {
-			return fmt.Errorf("ops.%s got %s, which is no value that could stand in a collection: hand it on "+
-				"in a variable of its own", name, shown(v))
+			return fmt.Errorf("ops.%s got %s, which cannot be stored in a collection: pass it in a separate "+
+				"variable", name, shown(v))
 		}
 	}
 	return nil
@@ -114,7 +114,7 @@ const mostMade = 1_000_000
 
 // amount returns a number of elements.
 func amount(name string, v any) (int64, error) {
-	const wants = "a number of elements, a Long from 0 on"
+	const wants = "a non-negative Long as the number of elements"
 	n, err := long(name, wants, v)
 	if err == nil && n < 0 {
 		err = misfit(name, wants, v)

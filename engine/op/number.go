@@ -97,7 +97,7 @@ func overflow(name string, a any, more ...any) error {
 }
 
 func byZero(name string, a, b any) error {
-	return fmt.Errorf("ops.%s of %v and %v: %w; ops.IsZero asks before", name, a, b, ErrDivByZero)
+	return fmt.Errorf("ops.%s of %v and %v: %w; check with ops.IsZero first", name, a, b, ErrDivByZero)
 }
 
 // negative is 0 less a number.

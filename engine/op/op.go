@@ -57,19 +57,15 @@ func (o *Op) Emits() bool { return o.Emit1 != nil || o.Emit2 != nil || o.EmitN !
 
 // CheckArity returns an error when the operation does not take n arguments.
 func (o *Op) CheckArity(n int) error {
-	here := fmt.Sprintf("here are %d", n)
-	if n == 1 {
-		here = "here is 1"
-	}
 	switch {
 	case n >= o.Min && (o.Max < 0 || n <= o.Max):
 		return nil
 	case o.Max < 0:
-		return fmt.Errorf("ops.%s takes at least %s, but %s", o.Name, args(o.Min), here)
+		return fmt.Errorf("ops.%s takes at least %s, but got %d", o.Name, args(o.Min), n)
 	case o.Min == o.Max:
-		return fmt.Errorf("ops.%s takes %s, but %s", o.Name, args(o.Min), here)
+		return fmt.Errorf("ops.%s takes %s, but got %d", o.Name, args(o.Min), n)
 	}
-	return fmt.Errorf("ops.%s takes %d to %s, but %s", o.Name, o.Min, args(o.Max), here)
+	return fmt.Errorf("ops.%s takes %d to %s, but got %d", o.Name, o.Min, args(o.Max), n)
 }
 
 func args(n int) string {
@@ -102,7 +98,7 @@ func (o *Op) Call(as []any) (any, error) {
 		return o.FnN(as)
 	}
 	if o.Here != nil {
-		return nil, fmt.Errorf("ops.%s depends on where it runs, and there is no task here", o.Name)
+		return nil, fmt.Errorf("ops.%s requires a task, but this code is not running on one", o.Name)
 	}
 	return nil, fmt.Errorf("ops.%s does not emit exactly once, so it cannot be called here", o.Name)
 }

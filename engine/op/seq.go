@@ -167,7 +167,7 @@ func walkTo(name string, a any, i int) (v any, ok bool, err error) {
 }
 
 func nth(a, i any) (any, error) {
-	n, err := long("Nth", "a Long as index", i)
+	n, err := long("Nth", "a Long as the index", i)
 	if err != nil || a == nil {
 		return nil, err
 	}
@@ -180,8 +180,8 @@ func nth(a, i any) (any, error) {
 	}
 	if s, ok := a.(path.Struct); ok {
 		if s.Shape() != path.ShapeList {
-			return nil, fmt.Errorf("ops.Nth looks at a stored List, and this is another structure: " +
-				"go to its elements with All or a range in the path")
+			return nil, fmt.Errorf("ops.Nth cannot index a stored structure other than a List: navigate to its elements with " +
+				"All or a range in the path")
 		}
 		v, _, err := storedGet(s, n)
 		return v, err
@@ -342,7 +342,7 @@ func slice(as []any) (any, error) {
 	case err != nil:
 		return nil, err
 	case from < 0 || to < from || to > int64(size):
-		return nil, fmt.Errorf("ops.Slice: the part from %d to %d is out of range: %s", from, to,
+		return nil, fmt.Errorf("ops.Slice: the slice from %d to %d is out of range: %s", from, to,
 			thereAre(size))
 	}
 	return between("Slice", as[0], int(from), int(to))
@@ -365,7 +365,7 @@ func indexOf(a, v any) (any, error) {
 	case string:
 		s, ok := v.(string)
 		if !ok {
-			return nil, misfit("IndexOf", "a String as a part of a String", v)
+			return nil, misfit("IndexOf", "a String when searching in a String", v)
 		}
 		i := strings.Index(c, s)
 		if i < 0 {

@@ -85,7 +85,7 @@ func asSet(name string, a any) (*value.Set, error) {
 	case *value.Set:
 		return s, nil
 	case *value.List:
-		return nil, misfit(name, "Sets (ops.ToSet makes one of a List)", a)
+		return nil, misfit(name, "Sets (convert a List with ops.ToSet)", a)
 	}
 	return nil, misfit(name, "Sets or nil", a)
 }

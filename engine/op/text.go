@@ -50,7 +50,7 @@ func init() {
 				}
 			}
 			if ss[1] == "" {
-				return nil, fmt.Errorf("ops.Replace takes a text to look for, but got an empty one")
+				return nil, fmt.Errorf("ops.Replace takes a non-empty string to search for, but got an empty string")
 			}
 			return strings.ReplaceAll(ss[0], ss[1], ss[2]), nil
 		}),

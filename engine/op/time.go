@@ -33,14 +33,14 @@ func init() {
 }
 
 func formatTime(a any) (any, error) {
-	ms, err := long("FormatTime", "a Long of milliseconds since 1970", a)
+	ms, err := long("FormatTime", "a Long (milliseconds since 1970)", a)
 	if err != nil {
 		return nil, err
 	}
 	t := time.UnixMilli(ms).UTC()
 	if y := t.Year(); y < 0 || y > 9999 {
-		return nil, fmt.Errorf("ops.FormatTime of %d: that is in the year %d, and dates have years from 0 to "+
-			"9999: are these milliseconds?", ms, y)
+		return nil, fmt.Errorf("ops.FormatTime of %d: year %d is outside the range 0 to 9999; check that the value is in "+
+			"milliseconds", ms, y)
 	}
 	return t.Format("2006-01-02T15:04:05.000Z07:00"), nil
 }

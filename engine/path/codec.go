@@ -36,7 +36,7 @@ func encodePath(p []Nav, name func(f *Func) (string, error)) (*value.List, error
 		}
 		for _, a := range append(n.Args[:len(n.Args):len(n.Args)], n.Range.Max) {
 			if value.KindOf(a) == value.KindNone {
-				return nil, fmt.Errorf("%s in a path that leaves its process is no value", argString(a))
+				return nil, fmt.Errorf("cannot send the path to another process: %s is not a data value", argString(a))
 			}
 		}
 		inner := make([]any, len(n.Paths))

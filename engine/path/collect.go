@@ -97,7 +97,7 @@ func buildCollectOne(a at, n *Nav, next *chain) (*chain, error) {
 			return nil, err
 		}
 		if len(vs) != 1 {
-			return nil, a.errf("CollectOne collects exactly one value, but its path visits %d", len(vs))
+			return nil, a.errf("CollectOne expects exactly one value, but its path visits %d", len(vs))
 		}
 		return e.with(vs[0]), nil
 	}), nil

@@ -56,8 +56,7 @@ var none any = &struct{ name string }{"none"}
 
 // ErrNoTerminal is the reason of a transform whose path reached a place and had no Term,
 // TermVal or None to say what to do there.
-var ErrNoTerminal = errors.New("the path ends without a terminal: say what to write with " +
-	"Term, TermVal or None")
+var ErrNoTerminal = errors.New("the path has no terminal: end it with Term, TermVal or None")
 
 // Error is a path that could not be followed.
 type Error struct {
@@ -96,7 +95,7 @@ func (a at) misfit(v any, wants string) error {
 	if s, ok := v.(Struct); ok {
 		what = "a stored " + shapeNames[s.Shape()]
 	}
-	return a.errf("%s navigates %s, but here is %s", a.path[a.i].Name, wants, what)
+	return a.errf("%s expects %s, but found %s", a.path[a.i].Name, wants, what)
 }
 
 var shapeNames = [...]string{"Map", "Set", "List", "Map with fixed keys"}
@@ -107,7 +106,7 @@ func Compile(p []Nav) (*Compiled, error) {
 		return nil, err
 	}
 	if n := lengthOf(p); n > MaxWay {
-		return nil, fmt.Errorf("path %s: it has %d navigators, and may have at most %d", Brief(p), n, MaxWay)
+		return nil, fmt.Errorf("path %s: it has %d navigators, but the limit is %d", Brief(p), n, MaxWay)
 	}
 	ch, err := compile(p)
 	if err != nil {
@@ -186,7 +185,7 @@ func compileTo(p []Nav, next *chain) (*chain, error) {
 			return nil, a.err(err)
 		}
 		if def.terminal && i < len(p)-1 {
-			return nil, a.errf("%s is a terminal: nothing can follow it", n.Name)
+			return nil, a.errf("%s is a terminal and must be the last step of the path", n.Name)
 		}
 		var err error
 		if ch, err = def.build(a, n, ch); err != nil {
@@ -240,7 +239,7 @@ func (c *Compiled) Transform(e *Env, root any) (any, error) {
 	case !hit:
 		return root, nil
 	case v == none:
-		return nil, errors.New("None has nothing to remove from: the path visits the top")
+		return nil, errors.New("None cannot remove the top-level value: navigate to a key or an element first")
 	}
 	if v, err = value.Nested(v); err != nil {
 		return nil, &Error{Brief(c.nav), "", err}

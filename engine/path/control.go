@@ -66,7 +66,7 @@ func compileEach(paths [][]Nav, next *chain) ([]*chain, error) {
 
 func buildIfPath(a at, n *Nav, next *chain) (*chain, error) {
 	if l := len(n.Paths); l != 2 && l != 3 {
-		return nil, a.errf("IfPath takes a condition, a path, and perhaps another, not %d paths", l)
+		return nil, a.errf("IfPath takes a condition, a then path and an optional else path, but got %d paths", l)
 	}
 	paths := n.Paths
 	if len(paths) == 2 {
@@ -77,7 +77,7 @@ func buildIfPath(a at, n *Nav, next *chain) (*chain, error) {
 
 func buildCondPath(a at, n *Nav, next *chain) (*chain, error) {
 	if len(n.Paths)%2 != 0 {
-		return nil, a.errf("CondPath takes conditions and paths in turn, but here are %d paths",
+		return nil, a.errf("CondPath takes pairs of a condition and a path, but got an odd number of arguments (%d)",
 			len(n.Paths))
 	}
 	return condChain(n.Paths, next)

@@ -11,7 +11,7 @@ type Custom struct {
 
 func buildCustom(a at, n *Nav, next *chain) (*chain, error) {
 	if n.Fn.Custom == nil {
-		return nil, a.errf("%s is no navigator", n.Fn.Name)
+		return nil, a.errf("%s is not a navigator", n.Fn.Name)
 	}
 	c, args := n.Fn.Custom, argsOf(n.Args)
 	return &chain{

@@ -184,7 +184,7 @@ func (d *draft) Put(k, v any) error {
 	if !had {
 		if d.shape == ShapeList {
 			if n, err := d.Len(); err != nil || k != int64(n) {
-				return fmt.Errorf("index %s is out of range: the List has %d elements", value.Brief(k), n)
+				return fmt.Errorf("index %s is out of range for a List of length %d", value.Brief(k), n)
 			}
 		}
 		d.more++

@@ -125,7 +125,7 @@ func buildMapKeys(a at, _ *Nav, next *chain) (*chain, error) {
 					return renameStored(a, e, c, next)
 				}
 			}
-			return nil, false, a.misfit(v, "a Map or nil when it changes something")
+			return nil, false, a.misfit(v, "a Map or nil in a transform")
 		},
 	}, nil
 }

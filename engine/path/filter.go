@@ -133,7 +133,7 @@ func buildOrder(name string, holds func(int) bool) func(a at, n *Nav, next *chai
 			if ok && ok2 {
 				return holds(strings.Compare(x, y)), nil
 			}
-			return false, a.errf("%s compares two numbers or two strings, but here are %s and %s",
+			return false, a.errf("%s compares two numbers or two strings, but found %s and %s",
 				name, value.Describe(v), value.Describe(w))
 		}), nil
 	}

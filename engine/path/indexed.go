@@ -59,7 +59,7 @@ func buildIndexNav(a at, n *Nav, next *chain) (*chain, error) {
 	find := func(e *Env, v any) (i, size int, ok bool, err error) {
 		at, isLong := arg.of(e).(int64)
 		if !isLong {
-			return 0, 0, false, a.errf("an index is a Long, not %s", value.Describe(arg.of(e)))
+			return 0, 0, false, a.errf("an index must be a Long, not %s", value.Describe(arg.of(e)))
 		}
 		size, err = lengthOfList(a, v)
 		return int(at), size, at >= 0 && at < int64(size), err
@@ -83,7 +83,7 @@ func buildIndexNav(a at, n *Nav, next *chain) (*chain, error) {
 			}
 			l, ok := nv.(int64)
 			if !ok {
-				return nil, false, a.errf("an index is replaced by a Long, not by %s", describe(nv))
+				return nil, false, a.errf("the new index must be a Long, not %s", describe(nv))
 			}
 			to := int(max(0, min(l, int64(size-1))))
 			if to == i {
@@ -119,7 +119,7 @@ func buildIndexedVals(a at, n *Nav, next *chain) (*chain, error) {
 	first := func(e *Env) (int, error) {
 		i, ok := start.of(e).(int64)
 		if !ok {
-			return 0, a.errf("an index is a Long, not %s", value.Describe(start.of(e)))
+			return 0, a.errf("an index must be a Long, not %s", value.Describe(start.of(e)))
 		}
 		return int(i), nil
 	}
@@ -194,7 +194,7 @@ func reindexed(a at, e *Env, vs []any, from int, next *chain) (out []any, hits b
 		}
 		l, ok := elemsIn(np)
 		if !ok || len(l) != 2 || value.KindOf(l[0]) != value.KindLong {
-			return nil, false, a.errf("%s makes a pair [index element] of each, but here is %s",
+			return nil, false, a.errf("%s expects each result to be an [index element] pair, but found %s",
 				a.path[a.i].Name, describe(np))
 		}
 		to := max(0, min(int(l[0].(int64))-from, at+len(behind)))

@@ -24,7 +24,8 @@ func buildTransformed(a at, n *Nav, next *chain) (*chain, error) {
 		case !hit:
 			return v, nil
 		case nv == none:
-			return nil, a.errf("None has nothing to remove from: the path inside visits the top")
+			return nil, a.errf("None cannot remove the value at which the inner path starts: navigate to a key or an element " +
+				"first")
 		}
 		return nv, nil
 	}

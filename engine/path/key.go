@@ -94,7 +94,7 @@ func mustChain(a at, key arg, next *chain) *chain {
 	}
 }
 
-const keyed = "a Map, a List by index, a record or nil"
+const keyed = "a Map, a List (with an index), a record or nil"
 
 // asked is child for a select: of a record, it tells of a key that its type cannot have.
 func asked(a at, e *Env, v, k any) (any, error) {
@@ -196,7 +196,7 @@ func putIn(a at, s Struct, k, nc any) error {
 func putElem(a at, l *value.List, k any, had bool, nc any) (any, error) {
 	i, ok := k.(int64)
 	if !ok {
-		return nil, a.errf("a List is written at an index, not at %s", value.Brief(k))
+		return nil, a.errf("writing to a List requires a Long index, not %s", value.Brief(k))
 	}
 	switch {
 	case had && nc == none:
@@ -208,7 +208,7 @@ func putElem(a at, l *value.List, k any, had bool, nc any) (any, error) {
 	case i == int64(l.Len()):
 		return l.Append(nc), nil
 	}
-	return nil, a.errf("index %d is out of range: the List has %d elements", i, l.Len())
+	return nil, a.errf("index %d is out of range for a List of length %d", i, l.Len())
 }
 
 func putField(a at, r *value.Record, k, nc any) (any, error) {

@@ -18,8 +18,8 @@ const MaxNesting = 300
 // mostQuoted is how many characters errors quote of a path.
 const mostQuoted = 300
 
-var errEndless = fmt.Errorf("it goes through more than %d navigators on the way to one place: does the "+
-	"recursion ever end? Key goes on also where nothing is, and Must ends there", MaxWay)
+var errEndless = fmt.Errorf("more than %d navigator steps to reach one value: check for infinite recursion (Key "+
+	"continues into missing values; Must stops at them)", MaxWay)
 
 // customLength is what a navigator of the program's own counts for: it calls what follows, and may be
 // interpreted.
@@ -46,7 +46,7 @@ func CheckNesting(n Nav) error {
 	if !deeper(n, MaxNesting) {
 		return nil
 	}
-	return fmt.Errorf("%s: more than %d paths stand inside of each other", Brief([]Nav{n}), MaxNesting)
+	return fmt.Errorf("%s: paths are nested more than %d levels deep", Brief([]Nav{n}), MaxNesting)
 }
 
 func deeper(n Nav, levels int) bool {

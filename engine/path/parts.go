@@ -2,7 +2,7 @@ package path
 
 import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
-const listPart = "a part of a List"
+const listPart = "a sublist"
 
 // partElems reads what takes the place of what: no elements when that is removed.
 func partElems(a at, what string, part any) ([]any, error) {
@@ -12,7 +12,7 @@ func partElems(a at, what string, part any) ([]any, error) {
 	if part == nil || part == none {
 		return nil, nil
 	}
-	return nil, a.errf("what replaces %s is a List, not %s", what, describe(part))
+	return nil, a.errf("the replacement for %s must be a List, not %s", what, describe(part))
 }
 
 // buildSRange visits the elements from one index up to another as one list.
@@ -65,10 +65,10 @@ func srange(a at, next *chain, bounds func(e *Env, l any) (from, to any, err err
 		j, ok2 := hi.(int64)
 		switch {
 		case !ok || !ok2:
-			return nil, 0, a.errf("an index is a Long, but the bounds are %s and %s", value.Describe(lo),
+			return nil, 0, a.errf("the bounds must be Longs, not %s and %s", value.Describe(lo),
 				value.Describe(hi))
 		case i < 0 || j < i || j > int64(n):
-			return nil, 0, a.errf("the part from %d to %d is out of range: the List has %d elements", i, j, n)
+			return nil, 0, a.errf("the sublist from %d to %d is out of range for a List of length %d", i, j, n)
 		}
 		vs, err = slice(a, v, i, j)
 		return vs, int(i), err
@@ -207,7 +207,7 @@ func buildEdge(end bool) func(a at, n *Nav, next *chain) (*chain, error) {
 					more, ok := part.(string)
 					switch {
 					case !ok:
-						return nil, false, a.errf("what is added to a String is a String, not %s", value.Describe(part))
+						return nil, false, a.errf("only a String can be added to a String, not %s", value.Describe(part))
 					case end:
 						return s + more, true, nil
 					}

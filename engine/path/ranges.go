@@ -38,7 +38,7 @@ func buildRange(form rangeForm, set bool) func(a at, n *Nav, next *chain) (*chai
 			most, ok := limit.of(e).(int64)
 			switch {
 			case !ok && (counts || limit.of(e) != nil):
-				return nil, a.errf("how many there are at most is a Long, not %s", value.Describe(limit.of(e)))
+				return nil, a.errf("the maximum number of elements must be a Long, not %s", value.Describe(limit.of(e)))
 			case !counts && most == 0:
 				most = math.MaxInt64
 			}

@@ -22,7 +22,7 @@ func nthChain(a at, index arg, next *chain) *chain {
 		xf: func(e *Env, v any) (any, bool, error) {
 			k := index.of(e)
 			if v == nil {
-				return nil, false, a.errf("nil has no element %s to change", value.Brief(k))
+				return nil, false, a.errf("cannot change element %s of nil", value.Brief(k))
 			}
 			c, err := nth(a, v, k)
 			if err != nil {
@@ -68,10 +68,10 @@ func nth(a at, v, k any) (any, error) {
 	}
 	i, ok := k.(int64)
 	if !ok {
-		return nil, a.errf("an index is a Long, not %s", value.Describe(k))
+		return nil, a.errf("an index must be a Long, not %s", value.Describe(k))
 	}
 	if i < 0 || i >= int64(size) {
-		return nil, a.errf("index %d is out of range: the List has %d elements", i, size)
+		return nil, a.errf("index %d is out of range for a List of length %d", i, size)
 	}
 	c, _, err := child(a, v, k)
 	return c, err
@@ -94,7 +94,7 @@ func buildEnd(last bool) func(a at, n *Nav, next *chain) (*chain, error) {
 					return v, false, err
 				}
 				if k == nil {
-					return nil, false, a.misfit(v, "a List when it changes something")
+					return nil, false, a.misfit(v, "a List in a transform")
 				}
 				nc, hit, err := next.xf(e, c)
 				if err != nil || !hit || same(c, nc) {
@@ -308,7 +308,7 @@ func entryOf(a at, v any) (k, x any, keep bool, err error) {
 	l, ok := v.(*value.List)
 	if !ok || l.Len() > 2 {
 		return nil, nil, false, a.errf(
-			"All on a Map makes a pair [key value] of each entry, but here is %s", value.Describe(v))
+			"All on a Map expects each result to be a [key value] pair, but found %s", value.Describe(v))
 	}
 	if l.Len() < 2 {
 		return nil, nil, false, nil

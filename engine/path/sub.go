@@ -161,9 +161,9 @@ func evalAll(e *Env, args []arg) []any {
 func elemsOf(a at, v any) ([]any, error) {
 	var out []any
 	if isMap(v) {
-		return nil, a.misfit(v, "by a List or Set of keys")
+		return nil, a.misfit(v, "a List or Set of keys")
 	}
-	err := each(a, v, false, "by a List or Set of keys", func(k, x any) (bool, error) {
+	err := each(a, v, false, "a List or Set of keys", func(k, x any) (bool, error) {
 		if _, ok := v.(*value.List); !ok {
 			x = k
 		}
@@ -204,7 +204,7 @@ func replacePart(a at, v, was, part any) (any, error) {
 	old, _ := entriesIn(was)
 	m, ok := entriesIn(part)
 	if !ok && part != nil && part != none {
-		return nil, a.errf("what replaces a part of a Map is a Map, not %s", describe(part))
+		return nil, a.errf("the replacement for a submap must be a Map, not %s", describe(part))
 	}
 	var err error
 	for k := range old.All() {
@@ -266,7 +266,7 @@ func replaceElems(a at, v, was, part any) (any, error) {
 	old := was.(*value.Set)
 	set, ok := part.(*value.Set)
 	if !ok && part != nil && part != none {
-		return nil, a.errf("what replaces a part of a Set is a Set, not %s", describe(part))
+		return nil, a.errf("the replacement for a subset must be a Set, not %s", describe(part))
 	}
 	var err error
 	for x := range old.All() {

@@ -111,11 +111,11 @@ func init() {
 func (d navDef) check(n *Nav) error {
 	switch {
 	case len(n.Args) < d.min || d.max >= 0 && len(n.Args) > d.max:
-		return fmt.Errorf("%s has %d arguments, which is not what it takes", n.Name, len(n.Args))
+		return fmt.Errorf("wrong number of arguments for %s: got %d", n.Name, len(n.Args))
 	case d.fn != (n.Fn != nil):
 		return fmt.Errorf("%s needs a function as its first argument", n.Name)
 	case d.paths == noPath && len(n.Paths) > 0, d.paths == onePath && len(n.Paths) != 1:
-		return fmt.Errorf("%s has %d paths inside, which is not what it takes", n.Name, len(n.Paths))
+		return fmt.Errorf("wrong number of inner paths for %s: got %d", n.Name, len(n.Paths))
 	}
 	return nil
 }

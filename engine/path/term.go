@@ -3,7 +3,7 @@ package path
 import "errors"
 
 // errTermInSelect is a select that reached a terminal.
-var errTermInSelect = errors.New("a terminal changes what is there, and a select only reads")
+var errTermInSelect = errors.New("a terminal cannot be used in a select, which is read-only")
 
 func terminal(a at, xf func(e *Env, v any) (any, bool, error)) *chain {
 	return &chain{

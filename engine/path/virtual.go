@@ -56,7 +56,7 @@ func buildBeforeIndex(a at, n *Nav, next *chain) (*chain, error) {
 	return virtual(next, func(e *Env, v, elem any) (any, error) {
 		i, ok := index.of(e).(int64)
 		if !ok {
-			return nil, a.errf("an index is a Long, not %s", value.Describe(index.of(e)))
+			return nil, a.errf("an index must be a Long, not %s", value.Describe(index.of(e)))
 		}
 		return insert(a, v, i, elem)
 	}), nil
@@ -77,7 +77,7 @@ func insert(a at, v any, i int64, elem any) (any, error) {
 		return nil, a.misfit(v, "a List or nil")
 	}
 	if i < 0 || i > int64(l.Len()) {
-		return nil, a.errf("index %d is out of range: the List has %d elements", i, l.Len())
+		return nil, a.errf("index %d is out of range for a List of length %d", i, l.Len())
 	}
 	if i == 0 {
 		return l.Prepend(elem), nil
@@ -92,7 +92,7 @@ func insertStored(a at, s Struct, i int64, elem any) error {
 		return a.err(err)
 	}
 	if i < 0 || i > int64(n) {
-		return a.errf("index %d is out of range: the List has %d elements", i, n)
+		return a.errf("index %d is out of range for a List of length %d", i, n)
 	}
 	for j := int64(n); j > i; j-- {
 		v, _, err := s.Get(j - 1)

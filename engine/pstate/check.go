@@ -18,7 +18,7 @@ type SchemaError struct {
 }
 
 func (e *SchemaError) Error() string {
-	at := "at the top"
+	at := "at the top level"
 	if len(e.Path) > 0 {
 		keys := make([]string, len(e.Path))
 		for i, k := range e.Path {
@@ -26,7 +26,7 @@ func (e *SchemaError) Error() string {
 		}
 		at = "at " + value.Cut(strings.Join(keys, " "), mostPlace)
 	}
-	return fmt.Sprintf("the schema wants %s %s, but got %s", e.Want, at, e.Got)
+	return fmt.Sprintf("the schema expects %s %s, but got %s", e.Want, at, e.Got)
 }
 
 // describe names a value for a SchemaError.
@@ -135,8 +135,8 @@ func checkDepth(v any) error {
 		return nil
 	}
 	return &SchemaError{
-		nil, fmt.Sprintf("at most %d levels of collections", value.MaxDepth),
-		value.Describe(v) + " with more",
+		nil, fmt.Sprintf("at most %d levels of nesting", value.MaxDepth),
+		value.Describe(v) + " that is nested deeper",
 	}
 }
 
@@ -187,7 +187,7 @@ func (c *coll) check(k, v any) (*place, error) {
 // takes compares a value with the schema of its place; where returns the keys that lead there.
 func (p *Partition) takes(pl *place, v any, where func() []any) error {
 	if _, ok := v.(path.Struct); ok {
-		return fmt.Errorf("a stored %s cannot be moved to another place, %s: write a value there",
+		return fmt.Errorf("a stored %s cannot be moved to another location (%s): write a plain value instead",
 			kindName(pl.s.Kind), keysString(where()))
 	}
 	if !pl.s.quick(v) && p.onlyEdited(pl.s, v, where()) {

@@ -93,7 +93,7 @@ func (c *coll) Value() (any, error) {
 		return nil, c.whole("subindexed " + kindName(c.pl.s.Kind))
 	}
 	if c.pl.deep() {
-		return nil, c.whole("structure that holds subindexed ones")
+		return nil, c.whole("structure that contains subindexed collections")
 	}
 	var es []value.Entry
 	err := c.Scan(path.Bounds{}, false, func(k, v any) (bool, error) {
@@ -104,13 +104,13 @@ func (c *coll) Value() (any, error) {
 }
 
 func (c *coll) whole(what string) error {
-	return fmt.Errorf("a %s is not one value that could be handed on: navigate into it, with Key, All, "+
-		"MapVals, Submap or a range (%s of %s)", what, keysString(c.where()), c.p.name)
+	return fmt.Errorf("a %s cannot be read as one value (%s in %s): navigate into it with Key, All, MapVals, Submap or "+
+		"a range", what, keysString(c.where()), c.p.name)
 }
 
 func keysString(at []any) string {
 	if len(at) == 0 {
-		return "the top"
+		return "at the top level"
 	}
 	keys := make([]string, len(at))
 	for i, k := range at {
@@ -211,7 +211,7 @@ func (c *coll) inRange(k any) error {
 		return err
 	}
 	if i, ok := k.(int64); !ok || i < 0 || i > int64(n) {
-		return fmt.Errorf("index %s is out of range: the List has %d elements", value.Brief(k), n)
+		return fmt.Errorf("index %s is out of range for a List of length %d", value.Brief(k), n)
 	}
 	return nil
 }

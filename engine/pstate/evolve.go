@@ -24,9 +24,9 @@ func (d *Definition) Evolve(stored *value.Map, finished bool) (Evolution, error)
 	}
 	e := &evolving{d: d, running: readMigration(at(stored, "migration"))}
 	if global, _ := at(stored, "global").(bool); global != d.Global {
-		words := map[bool]string{true: "global", false: "in a partition for each task"}
+		words := map[bool]string{true: "global", false: "partitioned"}
 		e.errs = append(e.errs, &UpdateError{d.Name, "", words[global], words[d.Global],
-			"that is for good; declare another PState beside it, under another name"})
+			"this cannot be changed; declare a new PState with a different name"})
 	}
 	d.gen, _ = at(stored, "gen").(int64)
 	e.compare(was, d.top, nil, step{})
@@ -81,20 +81,20 @@ func (e *evolving) compare(was, now *place, at []string, s step) {
 	}
 	switch {
 	case top && a.Kind != b.Kind:
-		e.fail(at, a, b, "a PState's top stays what it is; declare another PState beside it, under another name")
+		e.fail(at, a, b, "the top-level type of a PState cannot be changed; declare a new PState with a different name")
 	case a.Subindexed && !b.Subindexed:
 		e.fail(at, a, b, staysSubindexed(a, b))
 	case b.Subindexed && !a.Subindexed && !now.legal:
-		e.fail(at, a, b, "a fixed key does not become subindexed; declare another key beside it")
+		e.fail(at, a, b, "an existing fixed key cannot become subindexed; add a new key instead")
 	case b.Subindexed && !a.Subindexed:
 		do := e.wrap(s, ", MigrateToSubindexed")
 		if s.again == "" {
-			do = fmt.Sprintf("wrap %s: Migrated(schema, \"id\", ops.Identity, MigrateToSubindexed); a function in the place "+
-				"of ops.Identity may change the elements, too", schemaAt(s.name))
+			do = fmt.Sprintf(`wrap %s in Migrated(schema, "id", ops.Identity, MigrateToSubindexed); to convert the elements `+
+				"as well, replace ops.Identity with your own function", schemaAt(s.name))
 		}
 		e.fail(at, a, b, do)
 	case a.NoSize && !b.NoSize:
-		e.fail(at, a, b, "its elements were never counted; keep WithoutSize")
+		e.fail(at, a, b, "size tracking cannot be turned on for existing data; keep WithoutSize")
 	case b.Kind == ClassSchema:
 		if !classTakesAll(b, a) || was.deep() {
 			e.fail(at, a, b, e.narrowed(s))
@@ -119,9 +119,9 @@ func (e *evolving) compare(was, now *place, at []string, s step) {
 // staysSubindexed says what to do about a structure that is to be one value.
 func staysSubindexed(was, now *Schema) string {
 	if was.Kind != now.Kind {
-		return "what is subindexed stays so; declare another key or PState beside it"
+		return "a subindexed structure must stay subindexed; declare a new key or PState instead"
 	}
-	return "what is subindexed stays so; write Subindexed() behind its schema, as before"
+	return "a subindexed structure must stay subindexed; add Subindexed() back to its schema"
 }
 
 // schemaAt names the schema of a place that locate has printed.
@@ -137,14 +137,13 @@ func (e *evolving) inside(was, now *place, at []string, s step) {
 	if now.s.Kind == MapSchema && !classTakesAll(now.s.Key, was.s.Key) {
 		e.errs = append(e.errs, &UpdateError{e.d.Name, locate(append(slices.Clone(at), "each key")),
 			was.s.Key.String(), now.s.Key.String(),
-			"keys cannot be migrated; widen the class, as to Object, or declare another PState beside it"})
+			"keys cannot be migrated; use a wider class such as Object, or declare a new PState"})
 	}
 	if now.s.Kind == SetSchema {
 		if !classTakesAll(now.s.Elem, was.s.Elem) {
 			do := e.narrowed(s)
 			if now.node >= 0 {
-				do = "elements of sets cannot be migrated; widen the class, as to Object, or declare another " +
-					"set beside it"
+				do = "set elements cannot be migrated; use a wider class such as Object, or declare a new set"
 			}
 			e.fail(append(slices.Clone(at), "each element"), was.s.Elem, now.s.Elem, do)
 		}
@@ -168,9 +167,9 @@ func (e *evolving) fixed(was, now *place, at []string, s step) {
 		if q == nil {
 			do := e.wrap(s, fmt.Sprintf(", KeyRemovals(%s)", value.Brief(f.Key)))
 			if s.legal == nil {
-				do = "a key of a PState's top stays; keep it, or declare another PState beside it"
+				do = "a top-level key of a PState cannot be removed; keep it, or declare a new PState"
 			}
-			e.errs = append(e.errs, &UpdateError{e.d.Name, locate(next), f.Schema.String(), "gone", do})
+			e.errs = append(e.errs, &UpdateError{e.d.Name, locate(next), f.Schema.String(), "missing", do})
 			continue
 		}
 		e.compare(was.fields[f.Key], q, next, s)
@@ -180,16 +179,18 @@ func (e *evolving) fixed(was, now *place, at []string, s step) {
 // wrap says which place to wrap in Migrated.
 func (e *evolving) wrap(s step, opts string) string {
 	if s.again != "" {
-		return fmt.Sprintf("the migration %q began with another schema; give it another id", s.again)
+		return fmt.Sprintf("migration %q was started with a different schema; give it a new ID", s.again)
 	}
 	if s.legal == nil {
-		return "nothing around it can be migrated; declare another PState beside it, under another name"
+		return "no enclosing schema can be migrated; declare a new PState with a different name"
 	}
-	return fmt.Sprintf("wrap %s: Migrated(schema, \"id\", fn%s), where fn makes a new value of an old one and "+
-		"leaves a new one as it is", schemaAt(s.name), opts)
+	return fmt.Sprintf(`wrap %s in Migrated(schema, "id", fn%s), where fn converts an old value and returns an already `+
+		"converted value unchanged", schemaAt(s.name), opts)
 }
 
-func (e *evolving) narrowed(s step) string { return "stored values may not fit; " + e.wrap(s, "") }
+func (e *evolving) narrowed(s step) string {
+	return "stored values may not match the new schema; " + e.wrap(s, "")
+}
 
 // classTakesAll reports whether every value of schema a is one of class b.
 func classTakesAll(b, a *Schema) bool {

@@ -65,8 +65,8 @@ func (f *fields) Value() (any, error) {
 	}
 	for _, d := range f.pl.s.Fields {
 		if f.pl.fields[d.Key].deep() {
-			return nil, fmt.Errorf("the value %s of %s holds something subindexed (%q), so it is not one value "+
-				"that could be handed on: take what you need with Submap or Key",
+			return nil, fmt.Errorf("the value %s in %s cannot be read as one value because its key %q is subindexed: select "+
+				"the parts you need with Submap or Key",
 				keysString(f.where()), f.c.p.name, d.Key)
 		}
 	}

@@ -54,7 +54,7 @@ func layout(s *Schema) (*place, error) {
 	p.legal = s.Kind == ClassSchema
 	p.findBelow()
 	if n > maxNodes {
-		return nil, fmt.Errorf("the schema has %d subindexed structures; %d is the most", n-1, maxNodes-1)
+		return nil, fmt.Errorf("the schema has %d subindexed structures, but the limit is %d", n-1, maxNodes-1)
 	}
 	return p, nil
 }

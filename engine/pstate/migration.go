@@ -49,8 +49,8 @@ func (d *Definition) declared() (*migration, error) {
 			around = schemaAt(locate(at))
 		}
 		if k := p.s.Key; k != nil && k.Migration != nil {
-			return refused(append(slices.Clone(at), "each key"), k.Migration, "keys cannot be migrated: they are "+
-				"where rows are found; wrap the values, or declare another PState beside it")
+			return refused(append(slices.Clone(at), "each key"), k.Migration, "keys cannot be migrated because rows are "+
+				"stored by key: migrate the values instead, or declare a new PState")
 		}
 		if g := p.s.Migration; g != nil {
 			if err := p.mayMigrate(g, at, in, around); err != nil {
@@ -84,7 +84,7 @@ func (d *Definition) declared() (*migration, error) {
 }
 
 func refused(at []string, g *Migration, why string) error {
-	where := "the PState's top"
+	where := "the top level"
 	if len(at) > 0 {
 		where = locate(at)
 	}
@@ -102,39 +102,40 @@ func (p *place) mayMigrate(g *Migration, at []string, in *place, around string) 
 	case g.Err != nil:
 		return no("%v", g.Err)
 	case g.ID == "":
-		return no("a migration needs an id, which tells it from a later one")
+		return no("a migration needs an ID to distinguish it from later migrations")
 	case p.legal:
 	case len(at) == 0:
-		return no("the top is no value, its elements are: wrap the schema of the values")
+		return no("a top-level collection cannot be migrated as a whole: wrap the schema of its values instead")
 	case in.node >= 0 && in.s.Kind == SetSchema:
-		return no("elements of sets cannot be migrated: declare another set beside it")
+		return no("set elements cannot be migrated: declare a new set instead")
 	case around == "":
-		return no("nothing around it can be migrated: declare another key or PState beside it")
+		return no("no enclosing schema can be migrated: declare a new key or PState instead")
 	case last[0] == '"':
-		return no("a fixed key is part of a value: wrap %s, whose function gets and returns all of it", around)
+		return no("a fixed key cannot be migrated on its own: wrap %s instead, with a function that takes and returns the "+
+			"whole value", around)
 	default:
-		return no("what is inside a collection that is not subindexed is no row of its own: wrap %s, whose function "+
-			"gets and returns all of it", around)
+		return no("the elements of a collection that is not subindexed cannot be migrated individually: wrap %s instead, "+
+			"with a function that takes and returns the whole value", around)
 	}
 	s := p.s
 	if g.Subindexed && !s.Subindexed {
-		return no("MigrateToSubindexed is for a subindexed schema, not %s: add Subindexed()", s)
+		return no("MigrateToSubindexed requires a subindexed schema, but got %s: add Subindexed()", s)
 	}
 	if s.Subindexed && !g.Subindexed {
-		return no("a subindexed structure is no one value: wrap the schema of its elements, or give " +
-			"MigrateToSubindexed when it was a plain collection")
+		return no("a subindexed structure cannot be migrated as a whole: wrap the schema of its elements, or pass " +
+			"MigrateToSubindexed if it was a plain collection before")
 	}
 	if len(g.Add)+len(g.Remove) > 0 && s.Kind != FixedSchema {
-		return no("KeyAdditions and KeyRemovals are for FixedKeys, not %s", s)
+		return no("KeyAdditions and KeyRemovals apply only to FixedKeys, not to %s", s)
 	}
 	for _, k := range g.Add {
 		if s.field(k) == nil {
-			return no("KeyAdditions names %q, which is no key of %s", k, s)
+			return no("KeyAdditions lists %q, which is not a key of %s", k, s)
 		}
 	}
 	for _, k := range g.Remove {
 		if s.field(k) != nil {
-			return no("KeyRemovals names %q, which is still a key of %s", k, s)
+			return no("KeyRemovals lists %q, which is still a key of %s", k, s)
 		}
 	}
 	return nil
@@ -146,20 +147,20 @@ func (e *evolving) migrated(was, now *place, at []string, s step) {
 	fixed := a.Kind == FixedSchema && b.Kind == FixedSchema
 	switch {
 	case len(at) == 0 && a.Kind != ClassSchema:
-		e.fail(at, a, b, "a PState's top stays what it is; declare another PState beside it, under another name")
+		e.fail(at, a, b, "the top-level type of a PState cannot be changed; declare a new PState with a different name")
 	case a.Subindexed && !b.Subindexed:
 		e.fail(at, a, b, staysSubindexed(a, b))
 	case a.Subindexed && a.Kind != b.Kind:
-		e.fail(at, a, b, "a subindexed structure stays what it is; declare another key or PState beside it")
+		e.fail(at, a, b, "the type of a subindexed structure cannot be changed; declare a new key or PState instead")
 	case a.Subindexed:
 		if a.NoSize && !b.NoSize {
-			e.fail(at, a, b, "its elements were never counted; keep WithoutSize")
+			e.fail(at, a, b, "size tracking cannot be turned on for existing data; keep WithoutSize")
 		}
 		e.inside(was, now, at, s)
 	case b.Subindexed:
 		// fn makes a plain collection, which is stored element by element.
 	case (was.deep() || now.deep()) && !fixed:
-		e.fail(at, a, b, "a value with subindexed structures stays FixedKeys; declare another PState beside it")
+		e.fail(at, a, b, "a value that contains subindexed structures must remain FixedKeys; declare a new PState instead")
 	}
 	if !fixed {
 		return
@@ -169,12 +170,11 @@ func (e *evolving) migrated(was, now *place, at []string, s step) {
 		next := append(slices.Clone(at), fmt.Sprintf("%q", f.Key))
 		switch {
 		case p == nil && !slices.Contains(g.Add, f.Key):
-			e.errs = append(e.errs, &UpdateError{e.d.Name, locate(next), "no key", f.Schema.String(),
-				fmt.Sprintf("with a function that migrates it has to be said: add KeyAdditions(%q)", f.Key)})
+			e.errs = append(e.errs, &UpdateError{e.d.Name, locate(next), "absent", f.Schema.String(),
+				fmt.Sprintf("a migration must list the keys that it adds: add KeyAdditions(%q)", f.Key)})
 		case p == nil || !p.deep() && !q.deep():
 		case p.s.Subindexed != q.s.Subindexed:
-			e.fail(next, p.s, q.s, "a fixed key of a value does not become subindexed, or plain; declare another "+
-				"key beside it")
+			e.fail(next, p.s, q.s, "an existing fixed key cannot change between plain and subindexed; add a new key instead")
 		default:
 			e.compare(p, q, next, step{})
 		}
@@ -182,7 +182,8 @@ func (e *evolving) migrated(was, now *place, at []string, s step) {
 	for _, f := range a.Fields {
 		if now.fields[f.Key] == nil && !slices.Contains(g.Remove, f.Key) {
 			e.errs = append(e.errs, &UpdateError{e.d.Name, locate(append(slices.Clone(at), fmt.Sprintf("%q", f.Key))),
-				f.Schema.String(), "gone", fmt.Sprintf("it has to be said: add KeyRemovals(%q)", f.Key)})
+				f.Schema.String(), "missing", fmt.Sprintf("a migration must list the keys that it removes: add "+
+					"KeyRemovals(%q)", f.Key)})
 		}
 	}
 }
@@ -227,9 +228,9 @@ func (e *evolving) migrations(finished bool) {
 	}
 	for where, id := range e.running.ids {
 		if !done && ids[where] == "" {
-			e.errs = append(e.errs, &UpdateError{e.d.Name, where, fmt.Sprintf("being migrated, as %q", id), "",
-				"that has not come to its end; keep Migrated until Migrations says that it has. A function that fails, or " +
-					"never returns, is mended under the same id; another id begins again"})
+			e.errs = append(e.errs, &UpdateError{e.d.Name, where, fmt.Sprintf("being migrated (migration %q)", id), "",
+				"the migration has not finished; keep Migrated until Migrations reports that it is done. If its function fails " +
+					"or hangs, fix it and keep the same ID; a new ID restarts the migration"})
 		}
 	}
 	if m := e.d.migration; m != nil {

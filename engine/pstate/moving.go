@@ -165,7 +165,7 @@ func (p *place) noStructures(v any) error {
 	m, _ := v.(*value.Map)
 	for k, f := range p.fields {
 		if _, ok := m.Get(k); ok && f.deep() {
-			return fmt.Errorf("the function gives a value for %q, which is subindexed: leave it out", k)
+			return fmt.Errorf("the migration function returned a value for the subindexed key %q: omit that key", k)
 		}
 	}
 	return nil

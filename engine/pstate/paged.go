@@ -57,7 +57,7 @@ type Paged struct {
 	err   error
 }
 
-var errStopped = errors.New("the select was given up")
+var errStopped = errors.New("the select was canceled")
 
 // SelectPaged prepares a select; e belongs to it until Close.
 func (p *Partition) SelectPaged(g *Pager, v View, c *path.Compiled, e *path.Env) *Paged {

@@ -37,7 +37,7 @@ func (d *Definition) Prepare() error {
 	}
 	if err == nil && d.Initial != nil {
 		if d.Schema.Kind != ClassSchema {
-			err = errors.New("only a class schema has an initial value: a map starts empty")
+			err = errors.New("only a PState with a class schema can have an initial value; a map always starts empty")
 		} else {
 			err = d.Schema.check(d.Initial)
 		}
@@ -65,7 +65,7 @@ func (d *Definition) TaskOf(n int, key any) (int, error) {
 	}
 	t := d.KeyPartitioner(n, key)
 	if t < 0 || t >= n {
-		return 0, fmt.Errorf("the key partitioner of %s gave %d for %s: it has to be from 0 to %d",
+		return 0, fmt.Errorf("the key partitioner of %s returned %d for %s, but the result must be from 0 to %d",
 			d.Name, t, value.Brief(key), n-1)
 	}
 	return t, nil

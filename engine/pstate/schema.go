@@ -167,16 +167,16 @@ func (s *Schema) Validate() error {
 	}
 	switch s.Kind {
 	case SetSchema, ListSchema:
-		return fmt.Errorf("a PState's top is a map, fixed keys or a class, not %s: put it under a key, "+
-			"or use the class List", s)
+		return fmt.Errorf("the top-level schema of a PState must be a map, fixed keys or a class, not %s: nest it under a "+
+			"key, or use the class List", s)
 	}
 	if s.Subindexed {
-		return fmt.Errorf("a PState's top is stored element by element as it is: take Subindexed off %s", s)
+		return fmt.Errorf("the top level of a PState is always stored element by element: remove Subindexed from %s", s)
 	}
 	return s.validate()
 }
 
-var errNil = errors.New("a schema is nil: name a class, such as Object, or a collection")
+var errNil = errors.New("a schema is nil: use a class, such as Object, or a collection schema")
 
 func (s *Schema) validate() error {
 	for _, inner := range s.inner() {
@@ -185,13 +185,13 @@ func (s *Schema) validate() error {
 		}
 	}
 	if s.Kind == MapSchema && s.Key.Kind != ClassSchema {
-		return fmt.Errorf("the keys of a map have a class, not the schema %s", s.Key)
+		return fmt.Errorf("the key schema of a map must be a class, not %s", s.Key)
 	}
 	if s.Kind == SetSchema && s.Elem.Kind != ClassSchema {
-		return fmt.Errorf("the elements of a set have a class, not the schema %s", s.Elem)
+		return fmt.Errorf("the element schema of a set must be a class, not %s", s.Elem)
 	}
 	if s.NoSize && !s.Subindexed {
-		return fmt.Errorf("WithoutSize is for subindexed structures: write Subindexed().WithoutSize()")
+		return fmt.Errorf("WithoutSize applies only to subindexed structures: write Subindexed().WithoutSize()")
 	}
 	for _, inner := range s.inner() {
 		if err := inner.validate(); err != nil {
@@ -206,8 +206,7 @@ func (s *Schema) validate() error {
 func (s *Schema) validateNested(top bool) error {
 	plain := !top && !s.Subindexed && s.Kind != FixedSchema && s.Kind != ClassSchema
 	if plain && s.Elem.deep() {
-		return fmt.Errorf("%s holds something subindexed and is not subindexed itself: add Subindexed() "+
-			"to it too", s)
+		return fmt.Errorf("%s contains a subindexed structure, so it must be subindexed too: add Subindexed()", s)
 	}
 	for _, inner := range s.inner() {
 		if err := inner.validateNested(false); err != nil {

@@ -151,7 +151,7 @@ func at(m *value.Map, k string) any {
 	return v
 }
 
-var errShape = fmt.Errorf("the stored shape of a PState cannot be read")
+var errShape = fmt.Errorf("cannot read the stored schema of a PState")
 
 // nodes calls f for every place with rows of its own.
 func (p *place) nodes(f func(p *place)) {

@@ -23,11 +23,11 @@ type UpdateError struct {
 func (e *UpdateError) Error() string {
 	at := e.Object
 	if e.At != "" {
-		at += ", " + value.Cut(e.At, mostPlace)
+		at += " (" + value.Cut(e.At, mostPlace) + ")"
 	}
 	s := fmt.Sprintf("%s was %s", at, value.Cut(e.Was, mostSchema))
 	if e.Want != "" {
-		s += " and is to be " + value.Cut(e.Want, mostSchema)
+		s += " but is now " + value.Cut(e.Want, mostSchema)
 	}
 	return s + ": " + e.Do
 }

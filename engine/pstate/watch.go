@@ -40,7 +40,7 @@ func (w *Watch) touch() {
 
 // errNotOne says what a watched path has to visit.
 func errNotOne(c *path.Compiled, n int) error {
-	return fmt.Errorf("what is followed has to be one value, and %s visits %d", path.String(c.Nav()), n)
+	return fmt.Errorf("a watched path must visit exactly one value, but %s visits %d", path.String(c.Nav()), n)
 }
 
 // Watch begins to follow what a path visits, as committed.

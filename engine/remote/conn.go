@@ -55,7 +55,7 @@ const (
 )
 
 // ErrMalformed is what Receive returns for bytes that the Conn on the other side did not send.
-var ErrMalformed = errors.New("malformed bytes from another process")
+var ErrMalformed = errors.New("malformed data from another process")
 
 // NewConn returns a Conn for a module. send takes bytes for the other process, and to the messages that come from
 // there; neither may wait. An error of send is that of bytes which will never arrive.
@@ -72,15 +72,15 @@ func nameOf(f *path.Func) (string, error) {
 	if dataflow.BuiltinFunc(f.Name) != nil {
 		return f.Name, nil
 	}
-	return "", fmt.Errorf("%s, in the path, is of this program, and the module runs in another process, which does not "+
-		"have it: take functions of package ops, or select the values and go on with them here", f.Name)
+	return "", fmt.Errorf("the path uses %s, which exists only in this program and not in the module's process: use "+
+		"functions from package ops, or select the values and process them in the client", f.Name)
 }
 
 func named(name string) (*path.Func, error) {
 	if f := dataflow.BuiltinFunc(name); f != nil {
 		return f, nil
 	}
-	return nil, fmt.Errorf("%w: no function %q", ErrMalformed, name)
+	return nil, fmt.Errorf("%w: unknown function %q", ErrMalformed, name)
 }
 
 // Send sends a message. Who waits for its answer gets it, or the reason of Gone; task.ErrMoved when it was not sent
@@ -227,7 +227,7 @@ func (c *Conn) Receive(b []byte) error {
 	case answers:
 		v, answer, err := task.DecodeAnswer(b)
 		if err != nil {
-			answer = fmt.Errorf("%w: the answer: %w", ErrMalformed, err)
+			answer = fmt.Errorf("%w: decode response: %w", ErrMalformed, err)
 		}
 		c.answered(id, v, answer, answer != nil)
 		return err

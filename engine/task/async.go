@@ -19,7 +19,7 @@ type Async struct {
 // Dest implements Message.
 func (m *Async) Dest() int { return m.back.page.Task }
 
-func (m *Async) run(*Task) { panic("an Async is for the scheduler, not for a task") }
+func (m *Async) run(*Task) { panic("an Async must be handled by the scheduler, not by a task") }
 
 // asyncLimit is how long such a function may take.
 const asyncLimit = 30 * time.Second
@@ -30,7 +30,7 @@ func (m *Async) Run(ctx context.Context) (any, error) {
 	defer cancel()
 	v, err := m.call(ctx)
 	if ctx.Err() == context.DeadlineExceeded {
-		err = fmt.Errorf("the function of Async took longer than %v", asyncLimit)
+		err = fmt.Errorf("the function passed to Async timed out after %v", asyncLimit)
 	}
 	return v, err
 }

@@ -42,7 +42,7 @@ func DecodeCatalog(b []byte) (*Program, error) {
 	w := &wire{p: p, reads: true, b: b}
 	version := 0
 	if integer(w, &version); w.err == nil && (version < 1 || version > CatalogVersion) {
-		return nil, fmt.Errorf("the catalog of a module has version %d, and this program knows those up to %d", version,
+		return nil, fmt.Errorf("unsupported module catalog version %d: this program supports versions up to %d", version,
 			CatalogVersion)
 	}
 	w.catalog(p, version)

@@ -48,7 +48,7 @@ func (w *wire) message(m *Message) {
 	if !w.reads {
 		kind = slices.IndexFunc(travellers[:], func(t travelling) bool { return reflect.TypeOf(t) == reflect.TypeOf(*m) })
 		if kind < 0 {
-			w.fail(fmt.Errorf("%w: %T is not one that travels", ErrCodec, *m))
+			w.fail(fmt.Errorf("%w: %T cannot be sent between processes", ErrCodec, *m))
 			return
 		}
 	}

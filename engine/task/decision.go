@@ -26,7 +26,7 @@ func loadDecision(db *storage.DB, module uint32, topology int) (d decision, err 
 	v, err := value.Decode(b)
 	l, _ := v.(*value.List)
 	if err != nil || l == nil || l.Len() < 4 {
-		return d, fmt.Errorf("the stored state of a microbatch topology cannot be read: %v", err)
+		return d, fmt.Errorf("cannot read the stored state of a microbatch topology: %v", err)
 	}
 	d.ID, _ = l.At(0).(int64)
 	d.Version, _ = l.At(1).(int64)

@@ -9,14 +9,14 @@ import (
 
 // Errors that clients tell apart, and that come from workers, too. They are wrapped in a sentence that says what to do.
 var (
-	ErrUnroutable     = errors.New("the path does not say on which task to look")
+	ErrUnroutable     = errors.New("cannot determine which task to read from")
 	ErrModuleNotFound = errors.New("no such module is running")
-	ErrObjectNotFound = errors.New("no such object of the module")
+	ErrObjectNotFound = errors.New("object not found")
 	ErrPrivate        = errors.New("the PState is private")
 
 	// ErrNotStored and ErrStored say what has become of what was to be stored, where it is known.
 	ErrNotStored = errors.New("nothing was stored")
-	ErrStored    = errors.New("the record is stored")
+	ErrStored    = errors.New("the record was stored")
 
 	// ErrMigration is a record on which the function of the depot's migration fails.
 	ErrMigration = depot.ErrMigration

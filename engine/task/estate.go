@@ -29,7 +29,7 @@ type owed struct {
 func (o *owed) Dest() int { return o.w.task.ID }
 
 func (o *owed) reply() *Reply { return &o.w.reply }
-func (o *owed) run(*Task)     { panic("an append that waits is not run again") }
+func (o *owed) run(*Task)     { panic("a pending append must not be run again") }
 
 // add takes a message that will not be run. Events of topologies are run again with their records,
 // and with them the appends that such an event waits for.
@@ -131,8 +131,8 @@ func (s *stream) bequeath(e *Estate) {
 			e.owe(w)
 			continue
 		}
-		w.reply.Answer(nil, &Failure{Topology: s.prog.Name, Text: "an update of the module ended what was being done " +
-			"for the record, and its source has the retry mode NoRetry"})
+		w.reply.Answer(nil, &Failure{Topology: s.prog.Name, Text: "a module update interrupted processing of the record, " +
+			"and it is not retried because its source uses NoRetry"})
 		w.reply, w.closed = nil, true
 	}
 	for i := range s.sources {

@@ -45,7 +45,7 @@ const (
 // What failures of these causes are.
 var (
 	ErrThrottled = errors.New("the topology is throttled")
-	ErrTimeout   = errors.New("the record took too long")
+	ErrTimeout   = errors.New("processing of the record timed out")
 )
 
 func (f *Failure) Error() string {

@@ -32,7 +32,7 @@ func (m *Broken) Dest() int { return m.Task }
 func (m *Broken) fields(w *wire) { integer(w, &m.Task) }
 
 func (m *Broken) run(t *Task) {
-	const text = "a worker of the module has died while the record was being processed"
+	const text = "a worker of the module crashed while the record was being processed"
 	for _, s := range t.streams {
 		s.giveUp(t.th.now, CauseDied, text)
 	}
@@ -45,7 +45,8 @@ func (m *Broken) run(t *Task) {
 		if q, ok := p.(*query); ok {
 			for _, n := range slices.Sorted(maps.Keys(q.asked)) {
 				q.answer(q.asked[n], nil, &Failure{
-					Topology: q.Name, Cause: CauseDied, Text: "a worker of the module has died while the query ran: ask again",
+					Topology: q.Name, Cause: CauseDied, Text: "a worker of the module crashed while the query was running: retry " +
+						"the query",
 				})
 			}
 		}

@@ -41,7 +41,7 @@ func (t *Task) openGlobals() error {
 			return nil
 		})
 		if err != nil {
-			return fmt.Errorf("the task global %s of task %d: %w", g.Name, t.ID, err)
+			return fmt.Errorf("create task global %s on task %d: %w", g.Name, t.ID, err)
 		}
 		t.globals = append(t.globals, v)
 		if g.Tick != nil {
@@ -82,7 +82,7 @@ func (t *Task) globalFailed(g TaskGlobal, what string, err error) {
 	if err == nil {
 		return
 	}
-	text := fmt.Sprintf("%s of the task global %s on task %d: %v", what, g.Name, t.ID, err)
+	text := fmt.Sprintf("%s of task global %s failed on task %d: %v", what, g.Name, t.ID, err)
 	t.journal(journal.Entry{Kind: journal.Error, Object: g.Name, Text: text})
 	t.th.env.Print(text + "\n")
 }

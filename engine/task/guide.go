@@ -111,7 +111,7 @@ func (m *Locate) fields(w *wire) {
 func (d *Depot) PartitionOf(v any, n int) (to int, key any, err error) {
 	to, key, err = d.Partition(v, n)
 	if err == nil && (to < 0 || to >= n) {
-		err = fmt.Errorf("the depot's partitioner gave %d: it has to be from 0 to %d", to, n-1)
+		err = fmt.Errorf("the depot partitioner returned %d, but the result must be from 0 to %d", to, n-1)
 	}
 	return to, key, err
 }

@@ -84,8 +84,8 @@ func (h *host) pstate(ref dataflow.Ref) (*pstate.Partition, pstate.View, error) 
 	p := h.t.pstates[ref]
 	def := h.th.env.Program.PStates[ref]
 	if p == nil {
-		return nil, false, fmt.Errorf("%s is global: its only partition is on task 0, and this is task "+
-			"%d; go there with GlobalPartition() first", def.Name, h.t.ID)
+		return nil, false, fmt.Errorf("%s is global: its only partition is on task 0, but this code is running on task %d; "+
+			"call GlobalPartition() first", def.Name, h.t.ID)
 	}
 	return p, pstate.View(def.Owner == h.p.index), nil
 }
@@ -199,10 +199,10 @@ func (h *host) hopped(at dataflow.Pos, why string, key any, to int, id uint64, m
 // AckReturn implements dataflow.Host.
 func (h *host) AckReturn(at dataflow.Pos, v any) error {
 	if value.KindOf(v) == value.KindNone {
-		return fmt.Errorf("%s cannot be returned to the appender: that takes a value", value.Describe(v))
+		return fmt.Errorf("AckReturn requires a data value, but got %s", value.Describe(v))
 	}
 	if value.TooDeep(v) {
-		return fmt.Errorf("the value for the appender is nested deeper than %d levels", value.MaxDepth)
+		return fmt.Errorf("the value passed to AckReturn is nested more than %d levels deep", value.MaxDepth)
 	}
 	h.acks = append(h.acks, v)
 	h.t.journal(journal.Entry{

@@ -85,7 +85,7 @@ func (r *runner) named(why *Failure) *Failure {
 		return why
 	}
 	out := *why
-	out.Text += "; it fails because of " + r.hunt.found
+	out.Text += "; caused by " + r.hunt.found
 	return &out
 }
 
@@ -118,7 +118,7 @@ func (m *microbatch) narrow(p *Phase) (only string) {
 
 // describe names a record for people, with the beginning of its value.
 func (m *microbatch) describe(s *share, offset int64) string {
-	text := fmt.Sprintf("the record at offset %d of partition %d of %s", offset, s.partition(m.t),
+	text := fmt.Sprintf("the record at offset %d in partition %d of %s", offset, s.partition(m.t),
 		m.t.th.env.Program.Depots[s.Depot].Name)
 	if rs, err := s.depot.Records(offset, offset+1); err == nil && len(rs) == 1 && rs[0].Err == nil {
 		text += ": " + value.Brief(rs[0].Value)

@@ -140,8 +140,8 @@ func here(p dataflow.Place, task int, root Root) bool {
 // Batch implements dataflow.Host.
 func (h *host) Batch(at dataflow.Pos, b *dataflow.Block, outer []any, m *dataflow.Message) error {
 	if h.lead == nil {
-		return fmt.Errorf("a Batch is called on task %d, and this is task %d: it stands before what goes to other tasks, or "+
-			"behind another Batch", h.root.Task, h.t.ID)
+		return fmt.Errorf("a Batch must start on task %d, but this code is running on task %d: put the Batch before any "+
+			"statement that moves to another task, or after another Batch", h.root.Task, h.t.ID)
 	}
 	page := h.later(at, "Batch", m).page
 	page.Vals = []any{nil}

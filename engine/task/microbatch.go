@@ -316,9 +316,9 @@ func (m *microbatch) fits() error {
 	if n <= MostChanged {
 		return nil
 	}
-	return fmt.Errorf("the microbatch has changed more than %d rows of PStates on task %d, which are in memory until it "+
-		"is done: give it fewer records, with the depot's option depot.microbatch.max.records, or records that "+
-		"change less", MostChanged, m.t.ID)
+	return fmt.Errorf("the microbatch changed more than %d PState rows on task %d, and changes are held in memory until "+
+		"it commits: lower the depot option depot.microbatch.max.records, or change fewer rows per "+
+		"record", MostChanged, m.t.ID)
 }
 
 // interrupted fails an event that is to fail before it begins.

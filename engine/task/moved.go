@@ -8,7 +8,7 @@ import (
 // When the threads of a worker end for those of another process, who waits for an answer is told what to ask there.
 
 // ErrMoved is the answer of threads that end: what was asked is not done, and their successor can be asked.
-var ErrMoved = errors.New("the worker ends, and another one takes its place")
+var ErrMoved = errors.New("the worker is shutting down and being replaced")
 
 // Stored is the answer to an append whose record is in the depot and not processed, when the threads end: an Await asks
 // their successor for the rest.
@@ -19,7 +19,8 @@ type Stored struct {
 }
 
 func (s *Stored) Error() string {
-	return fmt.Sprintf("the record is at offset %d of partition %d of %s, and will be processed", s.Offset, s.Partition,
+	return fmt.Sprintf("the record was stored at offset %d in partition %d of %s and will be "+
+		"processed", s.Offset, s.Partition,
 		s.Depot)
 }
 

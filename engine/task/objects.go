@@ -20,7 +20,7 @@ func (e *Env) peer(module string) (*Program, Group, error) {
 			return p, g, nil
 		}
 	}
-	return nil, nil, fmt.Errorf("module %q, whose objects are mirrored here, is not running now", module)
+	return nil, nil, fmt.Errorf("the mirrored module %q is not running", module)
 }
 
 // depotNamed returns the number of a depot of the module itself, -1 for none.
@@ -74,7 +74,7 @@ func (p *Program) Offers(object string) string {
 	if p.depotNamed(object) >= 0 || p.QueryNamed(object) >= 0 {
 		return ""
 	}
-	return "gone"
+	return "missing"
 }
 
 // Partitions implements dataflow.Host.
@@ -153,7 +153,7 @@ func (e *Env) failed(root Root, from int, at dataflow.Pos, why error) {
 }
 
 func goneError(name, module string) error {
-	return fmt.Errorf("%s is in module %s no more", name, module)
+	return fmt.Errorf("%s no longer exists in module %s", name, module)
 }
 
 // TaskGlobal implements dataflow.Host.
@@ -164,14 +164,14 @@ func (h *host) DepotAppend(
 	at dataflow.Pos, o dataflow.Object, partition int, v any, level dataflow.AckLevel, m *dataflow.Message,
 ) error {
 	if value.KindOf(v) == value.KindNone {
-		return fmt.Errorf("%s cannot be appended to a depot: that takes a value", value.Describe(v))
+		return fmt.Errorf("only a data value can be appended to a depot, but got %s", value.Describe(v))
 	}
 	if value.TooDeep(v) {
-		return fmt.Errorf("the record for %s is nested deeper than %d levels", o.Name, value.MaxDepth)
+		return fmt.Errorf("the record for %s is nested more than %d levels deep", o.Name, value.MaxDepth)
 	}
 	d := h.th.env.Program.Depots[o.Ref]
 	if o.Mirror == "" && h.t.depots[o.Ref] == nil {
-		return fmt.Errorf("%s is global: its only partition is on task 0, and this is task %d; go there with "+
+		return fmt.Errorf("%s is global: its only partition is on task 0, but this code is running on task %d; call "+
 			"GlobalPartition() first", o.Name, h.t.ID)
 	}
 	a := &Append{
@@ -259,7 +259,7 @@ type Away struct {
 // Dest implements Message: the task of the other module.
 func (m *Away) Dest() int { return m.Message.Dest() }
 
-func (m *Away) run(*Task)     { panic("an Away is for the scheduler, not for a task") }
+func (m *Away) run(*Task)     { panic("an Away must be handled by the scheduler, not by a task") }
 func (m *Away) reply() *Reply { return m.Message.(asking).reply() }
 
 // aim finds the object in the module as it runs now.

@@ -2,21 +2,22 @@ package task
 
 // optionHelp says in a few words what each option does.
 var optionHelp = map[string]string{
-	"topology.stream.max.executing.per.task":             "how many records a task processes at a time",
-	"topology.stream.timeout.seconds":                    "how long an attempt to process a record may take",
-	"topology.max.retries":                               "how often a record that fails is tried again; -1: without end",
-	"topology.query.timeout.millis":                      "how long a query may take",
-	"topology.microbatch.poll.new.data.frequency.millis": "how long a microbatch waits for more when a record has come",
-	"topology.microbatch.empty.sleep.time.millis":        "after how long without records it runs all the same",
-	"topology.microbatch.force.delay.millis":             "how much time is at least between the beginnings of two",
-	"topology.microbatch.phase.timeout.seconds":          "how long nothing may happen before one is given up",
-	"depot.microbatch.max.records":                       "how many records of a partition one microbatch takes",
-	"depot.trace.one.in":                                 "traces one in so many records on their way; 0: none",
-	"depot.max.pending.streaming.per.partition":          "how many appends wait for a partition before more are refused",
-	"depot.ack.failure.on.any.streaming.failure":         "whether an append fails with the first attempt at its record",
-	"depot.max.entries.per.partition":                    "how many records a partition keeps; 0: all",
-	"depot.excess.proportion":                            "how far above that a partition grows before it is trimmed",
-	"depot.trim.coordinate.local.topologies":             "whether records stay until all topologies have processed them",
+	"topology.stream.max.executing.per.task":             "maximum records in progress per task",
+	"topology.stream.timeout.seconds":                    "timeout for one attempt to process a record",
+	"topology.max.retries":                               "maximum retries of a failed record (-1: no limit)",
+	"topology.query.timeout.millis":                      "timeout for a query",
+	"topology.microbatch.poll.new.data.frequency.millis": "time to wait for more records after the first arrives",
+	"topology.microbatch.empty.sleep.time.millis":        "idle time before an empty microbatch runs",
+	"topology.microbatch.force.delay.millis":             "minimum time between the starts of two microbatches",
+	"topology.microbatch.phase.timeout.seconds":          "time without progress before a microbatch attempt fails",
+	"depot.microbatch.max.records":                       "maximum records per partition in a microbatch",
+	"depot.trace.one.in":                                 "trace one in this many records (0: no tracing)",
+	"depot.max.pending.streaming.per.partition":          "maximum waiting appends per partition before throttling",
+	"depot.ack.failure.on.any.streaming.failure":         "fail an append if the first attempt to process it fails",
+	"depot.max.entries.per.partition":                    "records to keep per partition (0: keep all)",
+	"depot.excess.proportion": "fraction by which a partition can exceed its limit before " +
+		"trimming",
+	"depot.trim.coordinate.local.topologies": "keep records until all topologies have processed them",
 }
 
 // optionDefault is the value of each option where nothing is set, as one sets it.

@@ -212,7 +212,7 @@ func (p *Program) OptionNames(target string) []string {
 func whole[T int | int64](v any, low T, to *T) error {
 	n, ok := v.(int64)
 	if !ok || n < int64(low) || n > math.MaxInt32 {
-		return fmt.Errorf("a whole number from %d on, not %s", low, shown(v))
+		return fmt.Errorf("an integer of at least %d, not %s", low, shown(v))
 	}
 	*to = T(n)
 	return nil
@@ -224,7 +224,7 @@ func number(v any, low float64) (float64, error) {
 		f, ok = float64(n), true
 	}
 	if !ok || !(f >= low) || f > math.MaxInt32 {
-		return 0, fmt.Errorf("a number from %v on, not %s", low, shown(v))
+		return 0, fmt.Errorf("a number of at least %v, not %s", low, shown(v))
 	}
 	return f, nil
 }
@@ -241,7 +241,7 @@ func truth(v any, to *bool) error {
 func shown(v any) string { return value.String(v) }
 
 // ErrOption is a dynamic option that there is not, or that does not take the value.
-var ErrOption = errors.New("the option cannot be set")
+var ErrOption = errors.New("cannot set option")
 
 // SetOption sets a dynamic option of every topology and depot that target names: "" is all of the
 // module, whichever have it.
@@ -295,22 +295,22 @@ func eachOption(p *Program, target, name string, set func(o option, i int) error
 		}
 		found = true
 		if err := set(opt, i); err != nil {
-			return fmt.Errorf("%w: %s takes %v; the default is %s", ErrOption, name, err, shown(OptionDefault(name)))
+			return fmt.Errorf("%w: %s must be %v; the default is %s", ErrOption, name, err, shown(OptionDefault(name)))
 		}
 	}
 	if target != "" && !found {
-		return fmt.Errorf("%w: %s is one of a %s, and the module has none of the name %q; there are: %s",
+		return fmt.Errorf("%w: %s applies to a %s, but the module has none named %q; available: %s",
 			ErrOption, name, kind, target, strings.Join(objects, ", "))
 	}
 	return nil
 }
 
 func unknownOption(name string, names []string) error {
-	s := "there are: " + strings.Join(names, ", ")
+	s := "available: " + strings.Join(names, ", ")
 	if like := near.Name(name, names); like != "" {
 		s = "did you mean " + like + "?"
 	}
-	return fmt.Errorf("%w: there is no %s; %s", ErrOption, name, s)
+	return fmt.Errorf("%w: unknown option %s; %s", ErrOption, name, s)
 }
 
 // Configure sets a dynamic option on a task while it runs. The answer is nil.

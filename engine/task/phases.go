@@ -76,7 +76,7 @@ func (m *microbatch) prime(p *Phase) {
 // abandon forgets what an attempt has written.
 func (m *microbatch) abandon() {
 	if m.traced != nil {
-		why := "the attempt was given up, and another one has its records"
+		why := "the attempt was abandoned, and its records are retried in another attempt"
 		if m.failed != nil {
 			why = m.failed.Text
 		}
@@ -84,7 +84,7 @@ func (m *microbatch) abandon() {
 	}
 	if len(m.wrote) > 0 {
 		m.t.journal(journal.Entry{Kind: journal.Discard, Topology: m.Name, Names: m.wroteNames(),
-			Text: "the attempt ended, and another one begins with the state before it"})
+			Text: "the attempt was rolled back; the next attempt starts from the previous state"})
 	}
 	for _, ref := range m.wrote {
 		m.t.pstates[ref].Abort()
@@ -127,7 +127,7 @@ func (m *microbatch) prepare(p *Phase) {
 
 // restarted is the failure of an attempt of which a task has forgotten what it did.
 func (m *microbatch) restarted() *Failure {
-	return &Failure{Topology: m.Name, Text: fmt.Sprintf("the thread of task %d has died and started again", m.t.ID)}
+	return &Failure{Topology: m.Name, Text: fmt.Sprintf("the thread of task %d crashed and restarted", m.t.ID)}
 }
 
 // apply shows what a decided attempt has written to everybody, and brings it to its place, a staged row in a turn. A

@@ -117,7 +117,7 @@ func (p *Plan) Missed(faults []Fault) error {
 	var errs []error
 	for _, f := range p.missed(faults) {
 		if f.Task >= p.tasks && p.tasks > 0 {
-			errs = append(errs, fmt.Errorf("%q has not happened: the last task is %d", f, p.tasks-1))
+			errs = append(errs, fmt.Errorf("fault %q was not injected: the highest task number is %d", f, p.tasks-1))
 			continue
 		}
 		n, what, were := p.hops, "hop", "was"
@@ -129,9 +129,9 @@ func (p *Plan) Missed(faults []Fault) error {
 		}
 		of := ""
 		if f.Task != AnyTask {
-			of = fmt.Sprintf(" of task %d", f.Task)
+			of = fmt.Sprintf(" on task %d", f.Task)
 		}
-		errs = append(errs, fmt.Errorf("%q has not happened: there %s %d %s%s", f, were, n, what, of))
+		errs = append(errs, fmt.Errorf("fault %q was not injected: there %s %d %s%s", f, were, n, what, of))
 	}
 	return errors.Join(errs...)
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-const faultWords = `"stop", "lose", "double" or "delay", or one for certain, such as "stop task 3 after write 2" or ` +
-	`"lose hop 5"; semicolons separate several`
+const faultWords = `"stop", "lose", "double" or "delay" for random faults, or a specific fault such as "stop task 3 ` +
+	`after write 2" or "lose hop 5"; separate multiple faults with semicolons`
 
 // ParseFaults reads what is to go wrong: faults with semicolons between them.
 //
@@ -25,7 +25,7 @@ func ParseFaults(text string) ([]Fault, error) {
 		out = append(out, f)
 	}
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no fault is named: write %s", faultWords)
+		return nil, fmt.Errorf("no fault specified: use %s", faultWords)
 	}
 	return out, nil
 }
@@ -58,7 +58,7 @@ func parseFault(text string) (Fault, error) {
 		rest = words
 	}
 	if len(rest) > 0 {
-		return f, fmt.Errorf("%q is no fault: %s", strings.TrimSpace(text), instead(text, rest))
+		return f, fmt.Errorf("invalid fault %q: %s", strings.TrimSpace(text), instead(text, rest))
 	}
 	return f, nil
 }
@@ -67,16 +67,16 @@ func parseFault(text string) (Fault, error) {
 func instead(text string, rest []string) string {
 	if apart := strings.NewReplacer(",", ";", " and ", ";").Replace(text); apart != text {
 		if several, err := ParseFaults(apart); err == nil {
-			return fmt.Sprintf("semicolons separate faults, as in %q", FaultWords(several))
+			return fmt.Sprintf("separate faults with semicolons, as in %q", FaultWords(several))
 		}
 	}
 	if len(rest) > 1 {
 		what := rest[len(rest)-2]
 		if n, err := strconv.Atoi(rest[len(rest)-1]); err == nil && n < 1 && (what == "hop" || what == "write") {
-			return fmt.Sprintf("%ss count from 1", what)
+			return fmt.Sprintf("%ss are numbered from 1", what)
 		}
 	}
-	return "write " + faultWords
+	return "use " + faultWords
 }
 
 // FaultWords is faults in the words that ParseFaults reads.

@@ -105,7 +105,7 @@ func appendProgress(b []byte, books *topology.Books, source int, mode Retry) []b
 
 func readProgress(b []byte) (next int64, done []topology.Span, err error) {
 	if len(b)%16 != 8 {
-		return 0, nil, fmt.Errorf("the stored progress of a topology cannot be read: %x", b)
+		return 0, nil, fmt.Errorf("cannot read the stored progress of a topology: %x", b)
 	}
 	long := func(i int) int64 { return int64(binary.BigEndian.Uint64(b[i:])) }
 	for i := 8; i < len(b); i += 16 {

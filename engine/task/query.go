@@ -103,9 +103,8 @@ func (q *query) over(a *asked) {
 		q.answer(a, a.v, nil)
 		return
 	}
-	text := fmt.Sprintf("the query has emitted %d results, and it has exactly one: "+
-		"an aggregator makes one value of many rows, "+
-		"or of none", a.results)
+	text := fmt.Sprintf("the query emitted %d results, but it must emit exactly one: use an aggregator to reduce any "+
+		"number of rows to one value", a.results)
 	q.answer(a, nil, &Failure{Topology: q.Name, At: string(q.prog.Program.At()), Text: text})
 }
 
@@ -248,7 +247,7 @@ func (q *query) done(d *Done) {
 		q.answer(a, nil, d.Fail)
 	case a.threads[d.From] != 0 && a.threads[d.From] != d.Thread:
 		q.answer(a, nil, &Failure{Topology: q.Name, Text: fmt.Sprintf(
-			"the thread of task %d has died while the query ran: ask again", d.From)})
+			"the thread of task %d crashed while the query was running: retry the query", d.From)})
 	default:
 		a.threads[d.From] = d.Thread
 		a.report(d)
@@ -395,10 +394,10 @@ func (s starter) Partitions(o dataflow.Object) (int, error) {
 // Result implements dataflow.Host.
 func (h *host) Result(_ dataflow.Pos, v any) error {
 	if h.lead == nil || h.lead.result == nil {
-		return fmt.Errorf("this is task %d, and the query began on task %d", h.t.ID, h.root.Task)
+		return fmt.Errorf("the result was produced on task %d, but the query started on task %d", h.t.ID, h.root.Task)
 	}
 	if value.TooDeep(v) {
-		return fmt.Errorf("the result is nested deeper than %d levels", value.MaxDepth)
+		return fmt.Errorf("the result is nested more than %d levels deep", value.MaxDepth)
 	}
 	h.lead.result(v)
 	return nil
@@ -424,7 +423,7 @@ func (h *host) TempID() uint64 { return h.th.newID() }
 func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *dataflow.Message) error {
 	for _, v := range args {
 		if err := value.CheckSent(v); err != nil {
-			return fmt.Errorf("an argument of the query %s: %w", o.Name, err)
+			return fmt.Errorf("argument of query %s: %w", o.Name, err)
 		}
 	}
 	p, object := h.th.env.Program, o.Name

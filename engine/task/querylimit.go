@@ -35,8 +35,8 @@ func (p *Program) QueryLimit(query int) time.Duration {
 // QueryBusy is the failure of a query whose thread has not answered in time.
 func (p *Program) QueryBusy(query int) error {
 	q := p.query(query)
-	f := &Failure{Topology: q.Name, Cause: CauseTimeout, Text: fmt.Sprintf("%s, and its task thread is still busy: is "+
-		"there a slow Go function in dataflow?", tookLonger(p.QueryLimit(query)))}
+	f := &Failure{Topology: q.Name, Cause: CauseTimeout, Text: fmt.Sprintf("%s, and its task thread is still busy: "+
+		"check for a slow Go function in dataflow", tookLonger(p.QueryLimit(query)))}
 	if q.Program != nil {
 		f.At = string(q.Program.At())
 	}
@@ -44,5 +44,5 @@ func (p *Program) QueryBusy(query int) error {
 }
 
 func tookLonger(limit time.Duration) string {
-	return fmt.Sprintf("the query took longer than %v", limit)
+	return fmt.Sprintf("the query timed out after %v", limit)
 }

@@ -88,7 +88,7 @@ func (m *Skip) fields(w *wire) {
 }
 
 // ErrNotFailing is the answer to who skips a record that does not fail.
-var ErrNotFailing = errors.New("only a record that fails can be skipped")
+var ErrNotFailing = errors.New("only a failing record can be skipped")
 
 // once reports whether a record is tried once at most: because the source says so, or because it is a tick,
 // which is stored nowhere.
@@ -300,7 +300,7 @@ func (t *Task) skip(m *Skip) {
 		}
 	}
 	if src.failing[m.Offset] == nil {
-		t.th.answer(m.Reply, nil, fmt.Errorf("skip the record at offset %d of partition %d: %w",
+		t.th.answer(m.Reply, nil, fmt.Errorf("skip the record at offset %d in partition %d: %w",
 			m.Offset, m.Partition, ErrNotFailing))
 		return
 	}

@@ -320,7 +320,7 @@ func (r *runner) broken() {
 			}
 		}
 	default:
-		r.failed(&Failure{Topology: r.m.Name, Cause: CauseDied, Text: "a worker of the module has died during the attempt"})
+		r.failed(&Failure{Topology: r.m.Name, Cause: CauseDied, Text: "a worker of the module crashed during the attempt"})
 	}
 }
 
@@ -411,7 +411,7 @@ func (r *runner) late() {
 		r.patient()
 	default:
 		r.failed(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Text: fmt.Sprintf(
-			"nothing has happened for %v: an event or what it reports was lost, or does not end",
+			"the attempt made no progress for %v: an event is still running, or an event or its acknowledgment was lost",
 			time.Duration(r.m.opt.Timeout)*time.Millisecond)})
 		// Within a process nothing is lost: it does not end.
 		if r.slow++; r.slow >= hopeless && th.env.near && th.env.Far == nil {

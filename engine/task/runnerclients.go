@@ -21,7 +21,7 @@ func (r *runner) despair() {
 func (r *runner) tellWhy() {
 	r.errors, r.slow = 0, 0
 	why := *r.why
-	why.Text = fmt.Sprintf("microbatch %d has failed %d times, and is tried again: %s", r.ID+1, r.tries, why.Text)
+	why.Text = fmt.Sprintf("microbatch %d has failed %d times and is being retried: %s", r.ID+1, r.tries, why.Text)
 	for _, m := range r.waiting {
 		r.m.t.th.answer(m.Reply, nil, &why)
 	}

@@ -38,10 +38,10 @@ type Group interface {
 // Errors of a scheduler.
 var (
 	ErrClosed = errors.New("the cluster is closed")
-	ErrStuck  = errors.New("nothing is left to do, and the answer has not come: does the call wait " +
-		"for something that only happens after it?")
-	ErrHeld = errors.New("nothing is left to do while the time stands still, and the answer has not come: " +
-		"Advance the SimTime before you wait for it")
+	ErrStuck  = errors.New("the cluster is idle, but the call has not completed: check whether it waits for something " +
+		"that can happen only after it returns")
+	ErrHeld = errors.New("the call cannot complete while simulated time is stopped: call Advance on the SimTime before " +
+		"waiting")
 )
 
 // Future is an answer that is on its way.

@@ -83,7 +83,7 @@ func (s *share) load(db *storage.DB) (ok bool, err error) {
 		return false, err
 	}
 	if len(b) != 24 {
-		return false, fmt.Errorf("the stored progress of a microbatch topology cannot be read: %x", b)
+		return false, fmt.Errorf("cannot read the stored progress of a microbatch topology: %x", b)
 	}
 	long := func(i int) int64 { return int64(binary.BigEndian.Uint64(b[i:])) }
 	s.id, s.from, s.to = long(0), long(8), long(16)

@@ -337,7 +337,7 @@ func (s *Sim) turn() bool {
 		}
 		t.g.wentWrong(task, 0, append(lost, t.g.threads[t.g.env.Program.ThreadOf(task)].hops()...))
 		if err := t.g.restart(t.g.env.Program.ThreadOf(task)); err != nil {
-			panic("a worker cannot start again: " + err.Error())
+			panic("cannot restart a worker: " + err.Error())
 		}
 		return true
 	}

@@ -51,7 +51,7 @@ func (h Had) Plus(o Had) Had {
 
 // ErrCrashed is the answer to whoever waited for a worker that died. Whether the record of an append
 // is in the depot is not known.
-var ErrCrashed error = unanswered("the worker died before it answered; what was asked of it may be done or not")
+var ErrCrashed error = unanswered("the worker crashed before responding; the request may or may not have taken effect")
 
 // Had returns what has gone wrong.
 func (s *Sim) Had() Had {
@@ -87,7 +87,7 @@ func (s *Sim) mayDie(t *simThread) bool {
 		return false
 	}
 	if err != nil {
-		panic("a worker cannot start again: " + err.Error())
+		panic("cannot restart a worker: " + err.Error())
 	}
 	return true
 }

@@ -12,10 +12,11 @@ import (
 
 // ErrLost is the answer to whoever lost the connection to a worker. Whether what was asked is done is not
 // known.
-var ErrLost error = unanswered("the connection broke before the answer came; what was asked may be done or not")
+var ErrLost error = unanswered("the connection was lost before a response arrived; the request may or may not have " +
+	"taken effect")
 
 // ErrUnanswered is what ErrLost and ErrCrashed have in common.
-var ErrUnanswered = errors.New("there is no answer, and what was asked may be done or not")
+var ErrUnanswered = errors.New("no response; the request may or may not have taken effect")
 
 type unanswered string
 
@@ -96,7 +97,7 @@ func (g *simGroup) post(sender int, m Message) {
 			reply.Answer(nil, err)
 			return
 		case err != nil:
-			panic(fmt.Sprintf("a message does not survive its encoding: %v", err))
+			panic(fmt.Sprintf("cannot decode an encoded message: %v", err))
 		}
 		l := g.laneOf(sender, out)
 		if !s.delay(g, l, out, later) {
@@ -130,7 +131,7 @@ func (g *simGroup) through(m Message, reply Reply) (Message, error) {
 		}
 		i := 0
 		if _, err := fmt.Sscanf(name, "local %d", &i); err != nil || i >= len(local) {
-			return nil, fmt.Errorf("no function %s", name)
+			return nil, fmt.Errorf("unknown function %s", name)
 		}
 		return local[i], nil
 	})

@@ -157,10 +157,10 @@ func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	case full && src.Retry == NoRetry && src.next == r.Offset:
 		src.next++
 		s.books.Complete(src.index, r.Offset)
-		w.refused(s.prog.Name, s.throttled("skipped: its source has the retry mode NoRetry"))
+		w.refused(s.prog.Name, s.throttled("will be skipped because its source uses NoRetry"))
 		return
 	case full:
-		w.refused(s.prog.Name, s.throttled("processed later"))
+		w.refused(s.prog.Name, s.throttled("will be processed later"))
 	case w.reply != nil && len(src.owners) >= s.t.options[src.Depot].MaxPending:
 		w.refused(s.prog.Name, s.crowded(len(src.owners)))
 	case w.reply == nil:
@@ -173,15 +173,15 @@ func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 
 func (s *stream) throttled(then string) *Failure {
 	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
-		"%v: task %d has %d records to process already; the depot has the record, and it is %s",
+		"%v: task %d already has %d records in progress; the record was stored and %s",
 		ErrThrottled, s.t.ID, s.books.Pending(), then)}
 }
 
 // crowded is why an append does not wait until its record begins, as others do already.
 func (s *stream) crowded(others int) *Failure {
 	return &Failure{Topology: s.prog.Name, Cause: CauseThrottled, Text: fmt.Sprintf(
-		"%v: on task %d %d appends wait for it already, and depot.max.pending.streaming.per.partition allows no more; the "+
-			"depot has the record, and it is processed later", ErrThrottled, s.t.ID, others)}
+		"%v: task %d already has %d waiting appends, the limit set by depot.max.pending.streaming.per.partition; the "+
+			"record was stored and will be processed later", ErrThrottled, s.t.ID, others)}
 }
 
 // wake looks at a time for records of a source to begin.
@@ -303,7 +303,8 @@ func (s *stream) freed() {
 // expire fails the records that take too long.
 func (s *stream) expire() {
 	s.deadline = 0
-	s.giveUp(s.t.th.now-s.opt.TimeoutMillis, CauseTimeout, fmt.Sprintf("%v: its events did not end within %v", ErrTimeout,
+	s.giveUp(s.t.th.now-s.opt.TimeoutMillis, CauseTimeout, fmt.Sprintf("%v: its events did not finish within "+
+		"%v", ErrTimeout,
 		time.Duration(s.opt.TimeoutMillis)*time.Millisecond))
 }
 
@@ -333,6 +334,6 @@ func (s *stream) expect() {
 
 // earlier is why a record fails with another one, which stands before it in its partition.
 func (s *stream) earlier(offset int64, f *Failure) *Failure {
-	return &Failure{Topology: s.prog.Name, At: f.At, Text: fmt.Sprintf("the record at offset %d of the partition "+
-		"failed, and those behind it are processed again with it (retry mode AllAfter): %s", offset, f.Text)}
+	return &Failure{Topology: s.prog.Name, At: f.At, Text: fmt.Sprintf("an earlier record in the partition (offset %d) "+
+		"failed, so all later records are retried with it (retry mode AllAfter): %s", offset, f.Text)}
 }

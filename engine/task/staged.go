@@ -24,7 +24,7 @@ func (a attempt) append(b []byte) []byte {
 
 func readAttempt(b []byte) (a attempt, rest []byte, err error) {
 	if len(b) < 16 {
-		return a, nil, fmt.Errorf("what a microbatch left on the disk cannot be read: %x", b)
+		return a, nil, fmt.Errorf("cannot read the stored attempt of a microbatch: %x", b)
 	}
 	long := func(i int) int64 { return int64(binary.BigEndian.Uint64(b[i:])) }
 	return attempt{long(0), long(8)}, b[16:], nil
@@ -124,7 +124,7 @@ func placeOne(b []byte, to *storage.Batch) (rest []byte, err error) {
 	for i := range parts {
 		n, k := binary.Uvarint(b)
 		if k <= 0 || n > uint64(len(b)-k) {
-			return nil, fmt.Errorf("what a microbatch has staged cannot be read: %x", b[:min(len(b), 32)])
+			return nil, fmt.Errorf("cannot read the staged writes of a microbatch: %x", b[:min(len(b), 32)])
 		}
 		parts[i], b = b[k:k+int(n)], b[k+int(n):]
 	}

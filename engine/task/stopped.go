@@ -53,9 +53,9 @@ func (th *Thread) fates(err error) func(r Reply, v any) error {
 	}
 	written := fmt.Errorf("%w: %w", ErrNotStored, err)
 	if errors.Is(err, storage.ErrUnsure) {
-		written = fmt.Errorf("%w: who sends it again may have it twice", err)
+		written = fmt.Errorf("%w: retrying can create a duplicate", err)
 	}
-	begun := fmt.Errorf("%w, but it is not known to be processed: %w", ErrStored, th.stopped)
+	begun := fmt.Errorf("%w, but it may not have been processed: %w", ErrStored, th.stopped)
 	return func(r Reply, v any) error {
 		_, appended := v.(Acks)
 		switch {

@@ -278,8 +278,8 @@ func (s *stream) settle(storageErr error) {
 
 // besides is why the other records of a batch fail when one does.
 func (s *stream) besides(f *Failure) *Failure {
-	return &Failure{Topology: s.prog.Name, At: f.At, Cause: CauseBatch, Text: fmt.Sprintf("another record, which was "+
-		"processed in the same batch, failed here, and what the batch wrote is dropped as a whole: %s", f.Text)}
+	return &Failure{Topology: s.prog.Name, At: f.At, Cause: CauseBatch, Text: fmt.Sprintf("another record in the same "+
+		"batch failed here, so all writes of the batch were rolled back: %s", f.Text)}
 }
 
 // report takes what an event of a tree reports. A tree that is complete makes progress, which
@@ -352,7 +352,7 @@ func (s *stream) lostOne(src *source, offset int64, why *Failure) {
 	if why.Cause == CauseTimeout { // a machine stopped, or a message was lost: the program is not to blame
 		return
 	}
-	dataflow.Warnf(dataflow.Pos(why.At), "this has failed for something that came from %s, which is not tried again: %s",
+	dataflow.Warnf(dataflow.Pos(why.At), "this statement failed on input from %s and will not be retried: %s",
 		s.t.th.env.Program.Depots[src.Depot].Name, why.Text)
 }
 
@@ -367,7 +367,7 @@ func (s *stream) ackOf(src *source, acks []any) (any, error) {
 	v, err := src.AckAgg(acks)
 	if err != nil {
 		return nil, &Failure{Topology: s.prog.Name, At: string(src.At), Text: fmt.Sprintf(
-			"the record is processed, but the values for the appender cannot be aggregated: %v", err)}
+			"the record was processed, but its AckReturn values cannot be aggregated: %v", err)}
 	}
 	return v, nil
 }

@@ -13,7 +13,7 @@ import (
 const stuck = 10 * time.Second
 
 // ErrEndless is that of a Leave while a Go function in dataflow does not return: that ends only with its process.
-var ErrEndless = errors.New("a Go function in dataflow does not return")
+var ErrEndless = errors.New("a Go function in dataflow has not returned")
 
 // Busy says what holds a thread whose turn does not end.
 type Busy struct {
@@ -39,7 +39,7 @@ func (b Busy) String() string {
 		s += ", topology " + b.Topology
 	}
 	if b.Depot != "" {
-		s += fmt.Sprintf(", the record at offset %d of partition %d of %s", b.Offset, b.Partition, b.Depot)
+		s += fmt.Sprintf(", record at offset %d in partition %d of %s", b.Offset, b.Partition, b.Depot)
 	}
 	return s
 }
@@ -120,12 +120,13 @@ func (g *realGroup) lookForStuck() {
 		w.mu.Unlock()
 		if tell && g.env.Print != nil {
 			busy := w.th.busy()
-			do := "One that asks the cluster waits for itself: read with Select in dataflow, or call it with Async"
+			do := "A function that calls the cluster from dataflow deadlocks: read with Select instead, or run the function " +
+				"with Async"
 			if busy.Migrating != "" {
-				do = "Mend it, and update the module: under the same id the migration goes on"
+				do = "Fix the function and update the module; the migration resumes if its ID is unchanged"
 			}
-			g.env.Print(fmt.Sprintf("module %s: a Go function in dataflow has not returned for %v, and everything on its task "+
-				"thread waits for it (%v). %s\n", g.env.Program.Name, stuck, busy, do))
+			g.env.Print(fmt.Sprintf("module %s: a Go function in dataflow has been running for %v and is blocking its task "+
+				"thread (%v). %s\n", g.env.Program.Name, stuck, busy, do))
 		}
 	}
 	if alive {

@@ -46,7 +46,7 @@ func (th *Thread) traceStored(err error) {
 	now := th.stamp()
 	for _, e := range th.traced {
 		if err != nil && e.Failed == "" {
-			e.Failed, e.caused = "it was not stored: "+err.Error(), nil
+			e.Failed, e.caused = "commit failed: "+err.Error(), nil
 		}
 		switch e.Kind {
 		case trace.Answer:

@@ -24,8 +24,8 @@ func unreadOr(err error) error {
 // unread takes a record that cannot be read. It is among those that fail, where people see it and may skip
 // it, and is tried again; until then nothing behind it begins. Who waits for a record behind it is told.
 func (s *stream) unread(src *source, offset int64, err error) {
-	why := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf("the record at offset %d cannot be "+
-		"read, and those behind it in its partition are in the depot and wait until it can, or is skipped: %v",
+	why := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf("cannot read the record at offset %d; "+
+		"later records in its partition are stored, but are blocked until it can be read or is skipped: %v",
 		offset, err)}
 	f := s.failedAgain(src, offset, why)
 	src.hole = f

@@ -96,7 +96,7 @@ func (r *Ring) Add(of Record, s Span, caused ...Span) {
 }
 
 // given is why an attempt has no end: the thread that led it has died, and what it knew of it is gone.
-const given = "it was not finished, and another attempt has begun"
+const given = "the attempt did not finish, and another attempt has started"
 
 // add returns the spans that have ended with this.
 func (t *Trace) add(s Span, caused []Span) (ended []Span) {

@@ -37,7 +37,7 @@ func Decode(b []byte) (any, error) {
 	}
 	v, rest, err := ReadBody(b[1:])
 	if err == nil && len(rest) > 0 {
-		return nil, fmt.Errorf("%w: %d bytes too many", ErrCodec, len(rest))
+		return nil, fmt.Errorf("%w: %d trailing bytes", ErrCodec, len(rest))
 	}
 	return v, err
 }
@@ -89,7 +89,7 @@ func AppendBody(b []byte, v any) []byte {
 		}
 		return closeExt(b, at)
 	}
-	panic(fmt.Sprintf("value: encoding of %s", Describe(v)))
+	panic(fmt.Sprintf("value: cannot encode %s", Describe(v)))
 }
 
 // openExt writes an extension's header with a length that closeExt fills in.
@@ -123,7 +123,7 @@ func ReadBody(b []byte) (v any, rest []byte, err error) {
 
 func readBody(b []byte, depth int) (any, []byte, error) {
 	if depth > decodeDepth {
-		return nil, nil, fmt.Errorf("%w: nested deeper than %d levels", ErrCodec, MaxDepth)
+		return nil, nil, fmt.Errorf("%w: nested more than %d levels deep", ErrCodec, MaxDepth)
 	}
 	if len(b) == 0 {
 		return nil, nil, msgp.ErrShortBytes
@@ -181,7 +181,7 @@ func readExt(b []byte, depth int) (any, []byte, error) {
 		return uuid.UUID(b[2:18]), b[18:], nil
 	}
 	if b[0] != 0xc9 || len(b) < 6 {
-		return nil, nil, fmt.Errorf("%w: byte %#x starts no value", ErrCodec, b[0])
+		return nil, nil, fmt.Errorf("%w: invalid leading byte %#x", ErrCodec, b[0])
 	}
 	n, typ := uint64(binary.BigEndian.Uint32(b[1:])), b[5]
 	b = b[6:]
@@ -198,7 +198,7 @@ func readExt(b []byte, depth int) (any, []byte, error) {
 		if es, ok := l.(*List); ok {
 			v = NewSet(es.flat...)
 		} else if err == nil {
-			err = fmt.Errorf("%w: a set of no list", ErrCodec)
+			err = fmt.Errorf("%w: a set is not encoded as a list", ErrCodec)
 		}
 	case extRecord:
 		v, body, err = readRecord(body, depth)
@@ -206,7 +206,7 @@ func readExt(b []byte, depth int) (any, []byte, error) {
 		err = fmt.Errorf("%w: unknown extension %d", ErrCodec, typ)
 	}
 	if err == nil && len(body) > 0 {
-		err = fmt.Errorf("%w: an extension is too long", ErrCodec)
+		err = fmt.Errorf("%w: trailing bytes in an extension", ErrCodec)
 	}
 	return v, rest, err
 }

@@ -121,7 +121,7 @@ func fromSlice(vs []any, depth int) ([]any, error) {
 
 func tooDeep() error {
 	return &ConvertError{"", fmt.Sprintf(
-		"nested deeper than %d levels; does a pointer or a slice contain itself?", MaxDepth)}
+		"nested more than %d levels deep; check for a pointer or slice that refers to itself", MaxDepth)}
 }
 
 func fromReflect(r reflect.Value, depth int) (any, error) {
@@ -135,7 +135,7 @@ func fromReflect(r reflect.Value, depth int) (any, error) {
 		return r.Int(), nil
 	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64, reflect.Uintptr:
 		if r.Uint() > math.MaxInt64 {
-			return nil, &ConvertError{"", fmt.Sprintf("%d is above the largest Long", r.Uint())}
+			return nil, &ConvertError{"", fmt.Sprintf("%d overflows a Long", r.Uint())}
 		}
 		return int64(r.Uint()), nil
 	case reflect.Float32, reflect.Float64:
@@ -159,11 +159,11 @@ func fromReflect(r reflect.Value, depth int) (any, error) {
 	case reflect.Struct:
 		return fromStruct(r, depth)
 	case reflect.Complex64, reflect.Complex128:
-		return nil, &ConvertError{"", fmt.Sprintf("a %s cannot be a value: store its parts, real(x) and imag(x), as "+
+		return nil, &ConvertError{"", fmt.Sprintf("a %s cannot be used as a value: store real(x) and imag(x) as "+
 			"Doubles", r.Kind())}
 	}
 	return nil, &ConvertError{"", fmt.Sprintf(
-		"a %s cannot be a value: it has no meaning on another task or after a restart", r.Kind())}
+		"a %s cannot be used as a value: it cannot be stored or sent to another task", r.Kind())}
 }
 
 // fromElem converts a part of a Go value; through Interface where that is possible, so that
@@ -199,7 +199,7 @@ func fromReflectMap(r reflect.Value, depth int) (any, error) {
 	for it := r.MapRange(); it.Next(); {
 		k, err := fromElem(it.Key(), depth+1)
 		if err != nil {
-			return nil, within(fmt.Sprintf("[a key, %s]", it.Key().Type()), err)
+			return nil, within(fmt.Sprintf("[key of type %s]", it.Key().Type()), err)
 		}
 		v, err := fromElem(it.Value(), depth+1)
 		if err != nil {
@@ -209,7 +209,7 @@ func fromReflectMap(r reflect.Value, depth int) (any, error) {
 	}
 	m := NewMap(es...)
 	if m.Len() < len(es) { // Go's maps have no order: which of them stayed would be chance
-		return nil, &ConvertError{"", fmt.Sprintf("several keys of a %s are the value %s here: keep one of them",
+		return nil, &ConvertError{"", fmt.Sprintf("several keys of a %s convert to the same value %s: keep only one of them",
 			r.Type(), Brief(doubled(r, depth)))}
 	}
 	return m, nil
@@ -232,13 +232,13 @@ func fromStruct(r reflect.Value, depth int) (any, error) {
 	p := planOf(r.Type())
 	switch {
 	case r.Type() == reflect.TypeFor[time.Time]():
-		return nil, &ConvertError{"", "a time.Time cannot be a value: store its milliseconds, t.UnixMilli(), as a Long; " +
-			"time.UnixMilli(n) makes a time of them again"}
+		return nil, &ConvertError{"", "a time.Time cannot be used as a value: store t.UnixMilli() as a Long, and convert " +
+			"it back with time.UnixMilli(n)"}
 	case p.refused != "":
 		return nil, &ConvertError{"", p.refused}
 	case p.hidden:
-		return nil, &ConvertError{"", fmt.Sprintf("%s has fields, but none that is exported, so nothing of "+
-			"it would be kept: begin their names with a capital letter", p.record.One())}
+		return nil, &ConvertError{"", fmt.Sprintf("%s has no exported fields, so none of its data would be stored: start "+
+			"the field names with a capital letter", p.record.One())}
 	}
 	vals := make([]any, len(p.index))
 	for i, f := range p.index {

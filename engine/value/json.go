@@ -69,12 +69,12 @@ func FromJSON(b []byte) (any, error) {
 	var v any
 	if err := d.Decode(&v); err != nil {
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			return nil, errors.New("the JSON ends too early")
+			return nil, errors.New("unexpected end of JSON input")
 		}
 		return nil, err
 	}
 	if at := d.InputOffset(); len(bytes.TrimSpace(b[at:])) > 0 {
-		return nil, fmt.Errorf("something follows the JSON: %s", Brief(string(bytes.TrimSpace(b[at:]))))
+		return nil, fmt.Errorf("unexpected data after the JSON value: %s", Brief(string(bytes.TrimSpace(b[at:]))))
 	}
 	v, err := numbers(v)
 	if err != nil {
@@ -96,7 +96,7 @@ func garbled(b []byte) error {
 		case c == '\\' && utf16.IsSurrogate(escaped(b[i:])):
 			const long = len(`\ud83d`)
 			if utf16.DecodeRune(escaped(b[i:]), escaped(b[min(i+long, len(b)):])) == unicode.ReplacementChar {
-				return fmt.Errorf("%s, at byte %d, is only half of a character", b[i:i+long], i)
+				return fmt.Errorf("unpaired surrogate %s at byte %d", b[i:i+long], i)
 			}
 			i += 2 * long
 		case c == '\\':
@@ -106,7 +106,7 @@ func garbled(b []byte) error {
 		default:
 			r, n := utf8.DecodeRune(b[i:])
 			if r == utf8.RuneError && n == 1 {
-				return fmt.Errorf("byte %d, which is 0x%x, is no text in UTF-8", i, c)
+				return fmt.Errorf("invalid UTF-8 at byte %d (0x%x)", i, c)
 			}
 			i += n
 		}
@@ -154,11 +154,11 @@ func number(s string) (any, error) {
 	}
 	f, err := strconv.ParseFloat(s, 64)
 	if err != nil {
-		return nil, fmt.Errorf("%s is too large for a number", Cut(s, Quoted))
+		return nil, fmt.Errorf("the number %s is out of range", Cut(s, Quoted))
 	}
 	// A large Double has no point in JSON, either.
 	if !strings.ContainsAny(s, ".eE") && strconv.FormatFloat(f, 'f', -1, 64) != s {
-		return nil, fmt.Errorf("%s has more digits than a Long holds; as a text, between double quotes, it keeps them",
+		return nil, fmt.Errorf("%s is too large for a Long; to keep all its digits, put it in double quotes as a string",
 			Cut(s, Quoted))
 	}
 	return f, nil

@@ -96,7 +96,7 @@ func AppendKey(b []byte, v any) []byte {
 		}
 		return append(b, keyEnd)
 	}
-	panic(fmt.Sprintf("value: key of %s", Describe(v)))
+	panic(fmt.Sprintf("value: cannot encode %s as a key", Describe(v)))
 }
 
 // appendLongKey writes the nearest double at or below i, and what is missing to i: below

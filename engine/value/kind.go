@@ -29,7 +29,7 @@ const (
 
 var kindNames = [...]string{
 	"nil", "Bool", "Long", "Double", "String", "Bytes", "UUID", "List", "Set", "Map", "Record",
-	"no value",
+	"not a value",
 }
 
 // String returns the kind's name as schemas and errors write it.

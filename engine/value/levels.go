@@ -15,7 +15,7 @@ const (
 )
 
 // ErrTooDeep is the reason why a value is refused that nests deeper than MaxDepth.
-var ErrTooDeep = fmt.Errorf("collections nest at most %d levels deep in a value", MaxDepth)
+var ErrTooDeep = fmt.Errorf("a value can be nested at most %d levels deep", MaxDepth)
 
 // levelsOf returns how many collections nest in v, or a few more where something was taken out.
 func levelsOf(v any) int {

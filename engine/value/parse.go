@@ -10,7 +10,7 @@ import (
 )
 
 // ErrParse is what Parse returns for a text that String does not print.
-var ErrParse = errors.New("not a printed value")
+var ErrParse = errors.New("invalid value syntax")
 
 // Parse reads a value from what String prints of it, and refuses every other text. A record's type
 // has the name that is printed, which is without its package.

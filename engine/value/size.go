@@ -7,8 +7,8 @@ import "fmt"
 const MaxSize = 128 << 20
 
 // ErrTooLarge is the reason why a value is refused that is larger than MaxSize.
-var ErrTooLarge = fmt.Errorf("a value that is sent has at most %d MB: send it in parts, or keep it elsewhere and "+
-	"send where it is", MaxSize>>20)
+var ErrTooLarge = fmt.Errorf("the value exceeds the size limit of %d MB: split it into parts, or store it elsewhere "+
+	"and send a reference", MaxSize>>20)
 
 // CheckSent refuses what may not be sent: values that nest too deeply, or have more than MaxSize bytes, roughly as
 // they are stored. It counts no further.

@@ -91,7 +91,7 @@ func hashable(k any) bool {
 func Into(v any, dst any) error {
 	r := reflect.ValueOf(dst)
 	if r.Kind() != reflect.Pointer || r.IsNil() {
-		return &ConvertError{"", fmt.Sprintf("a destination has to be a pointer, not a %T", dst)}
+		return &ConvertError{"", fmt.Sprintf("the destination must be a non-nil pointer, but got %T", dst)}
 	}
 	return store(r.Elem(), v)
 }
@@ -104,7 +104,7 @@ func ToType(v any, t reflect.Type) (reflect.Value, error) {
 }
 
 func misfit(v any, t reflect.Type) error {
-	return &ConvertError{"", fmt.Sprintf("%s does not fit a Go %s", Describe(v), t)}
+	return &ConvertError{"", fmt.Sprintf("cannot convert %s to Go type %s", Describe(v), t)}
 }
 
 func store(dst reflect.Value, v any) error {
@@ -267,7 +267,7 @@ func storeMap(dst reflect.Value, v any) error {
 	out := reflect.MakeMapWithSize(t, m.Len())
 	for k, e := range m.All() {
 		if !hashable(k) {
-			return &ConvertError{"", fmt.Sprintf("%s cannot be the key of a Go map", Describe(k))}
+			return &ConvertError{"", fmt.Sprintf("%s cannot be used as a Go map key", Describe(k))}
 		}
 		rk, err := ToType(k, t.Key())
 		if err == nil {
