@@ -93,10 +93,10 @@ func explainVisit(t *grade.T, err error) {
 // diagnose says what is not there yet.
 func diagnose(t *grade.T, err error) {
 	text := err.Error()
-	if strings.Contains(text, "begins with") { // it is declared under a name that is none, which says itself what to type
+	if strings.Contains(text, "must start with") { // it is declared under a name that is none, which says itself what to type
 		return
 	}
-	if strings.Contains(text, "there is no depot *visits: declare it") {
+	if strings.Contains(text, "unknown depot *visits: declare it") {
 		t.Diagnose("no-depot", "The topology reads from *visits, but the module does not declare that depot. Declare it "+
 			"with setup.DeclareDepot at the comment marked 1.")
 		return

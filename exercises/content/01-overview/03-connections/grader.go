@@ -188,14 +188,14 @@ func (r *run) explain(err error) {
 	for _, m := range []struct{ part, code, text string }{
 		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Connections".`},
-		{"may write it", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
+		{"can write to it", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
 			"different topology. A topology can have several sources, so use s.Source here too."},
 		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
 		{"has no PState", "no-pstate", "The module has no PState named $$open. Declare it in the topology with exactly " +
 			"that name."},
 		{"has no keys", "text-without-keys", "HashBy looks up a key in each record, but these records are strings, which " +
 			"have no keys. Use Random, which accepts any record, and let the topology move to the right task."},
-		{"here is a Long", "one-number", "$$open is a single number, but clients read a separate count for each server. " +
+		{"found a Long", "one-number", "$$open is a single number, but clients read a separate count for each server. " +
 			"Use a map: MapSchema(String, Long)."},
 		{"got nil", "counts-from-nil", "A server's count is nil before its first record, and arithmetic on nil fails. Use " +
 			"NilToVal(0) to start from 0, as the Guestbook does."},

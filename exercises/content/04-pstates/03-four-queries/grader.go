@@ -198,7 +198,7 @@ func leavesMistake(q query, a answer) (code, why string) {
 		return "all-of-entries", "On a map, All visits [key value] pairs, and the next All visits both the key and the " +
 			"value. The path therefore reaches a string where it needs a list. Use MapVals to visit only the values. Error: " +
 			a.err.Error()
-	case a.err != nil && strings.Contains(a.err.Error(), "MapVals navigates") && strings.Contains(a.err.Error(), "is a List"):
+	case a.err != nil && strings.Contains(a.err.Error(), "MapVals expects") && strings.Contains(a.err.Error(), "found a List"):
 		return "lists-have-no-keys", "The path applies MapVals to a list, but MapVals works only on maps. Use All to visit " +
 			"the elements of a list. Error: " + a.err.Error()
 	case a.is(MapVals, MapVals, First), a.is(MapVals, MapVals, Last):
@@ -229,7 +229,7 @@ func evenMistake(q query, a answer) (code, why string) {
 		}
 		return "strings-are-not-even", "ops.IsEven received a string, which causes an error rather than a false result, so " +
 			"the whole select fails. Filter out everything except numbers first. Error: " + a.err.Error()
-	case a.err != nil && strings.Contains(a.err.Error(), "holds int64"),
+	case a.err != nil && strings.Contains(a.err.Error(), "is int64, not"),
 		a.err == nil && len(a.got) == 0 && len(a.want) > 0 && uses(q, "Pred("):
 		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so the type assertions v.(int) and " +
 			"v.(float64) always fail. isNumber checks for int64."
@@ -257,10 +257,10 @@ func innerKeysMistake(q query, a answer) (code, why string) {
 		text = a.err.Error()
 	}
 	switch {
-	case strings.Contains(text, "MapKeys navigates") && strings.Contains(text, "here is a List"):
+	case strings.Contains(text, "MapKeys expects") && strings.Contains(text, "found a List"):
 		return "one-level-deep", "The path goes one level too deep and applies MapKeys to lists, which have no keys. The " +
 			"first MapVals already reaches the inner maps. Error: " + text
-	case strings.Contains(text, "here is a String"):
+	case strings.Contains(text, "found a String"):
 		return "through-the-keys", "MapKeys navigates to the keys, which are strings, so the path cannot go any deeper. To " +
 			"reach the data nested in a map, navigate to its values. Error: " + text
 	case a.is(MapKeys):

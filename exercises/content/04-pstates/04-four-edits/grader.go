@@ -111,7 +111,7 @@ func explainEdit(e edit, shown, other edited) (code, why string) {
 	code, why = e.known(a)
 	switch {
 	case code != "":
-	case a.says("without a terminal"):
+	case a.says("has no terminal"):
 		return "no-terminal", "The transform was rejected, because the path does not say what to do with the values that " +
 			"it visits. End it with a terminal: TermVal, Term or None."
 	case a.err != nil:
@@ -240,10 +240,10 @@ func zMistake(a edited) (code, why string) {
 		return "top-level-c1", `The path uses "c1" as a key of the outer map. That key does not exist, so the transform ` +
 			`creates a list where the schema requires a map. The list that you want is in the map at "b0". ` +
 			"Error: " + a.err.Error()
-	case a.says("AfterElem navigates"):
+	case a.says("AfterElem expects"):
 		return "inside-the-elements", "AfterElem was applied to an element, but it requires a list. Navigate only as far " +
 			"as the list before you use it. Error: " + a.err.Error()
-	case a.says("NoneElem navigates"):
+	case a.says("NoneElem expects"):
 		return "list-is-no-set", "NoneElem adds an element to a set, but this value is a list. A list is ordered, so you " +
 			"add to one of its two ends. Use AfterElem to add after the last element. Error: " + a.err.Error()
 	case a.made(list, TermVal(L{"z"})):
@@ -270,10 +270,10 @@ func bangMistake(a edited) (code, why string) {
 	case a.made(append(lists, AfterElem, TermVal(L{"!"}))...):
 		return "bang-in-a-list", `The path appended a nested list that contains "!" to each list. Pass the element itself ` +
 			"to TermVal."
-	case a.says("AfterElem navigates") && a.says("is a Map"):
+	case a.says("AfterElem expects") && a.says("found a Map"):
 		return "maps-not-lists", "AfterElem was applied to a map. One MapVals reaches the inner maps, and the lists are " +
 			"one level deeper. Error: " + a.err.Error()
-	case a.says("AfterElem navigates"):
+	case a.says("AfterElem expects"):
 		return "elements-not-lists", "AfterElem was applied to an element, but it requires a list. All takes the path one " +
 			"level too deep. Error: " + a.err.Error()
 	case a.made(append(lists, Last, TermVal("!"))...):
@@ -294,7 +294,7 @@ func b1Mistake(a edited) (code, why string) {
 	case a.made(MapVals, MapVals, Key("b1"), None) && strings.Contains(a.path, "MapVals MapVals"):
 		return "below-the-lists", `The path goes one level too deep and looks for "b1" inside the lists. The first MapVals ` +
 			"already reaches the inner maps, which contain that key."
-	case a.says("None is no value"):
+	case a.says("None is a terminal, not a value"):
 		return "none-is-no-value", "None is a terminal, not a value that you can write. Put it at the end of the path, " +
 			"without TermVal."
 	case a.made(MapVals, Key("b1"), TermVal(nil)):

@@ -181,10 +181,10 @@ func explainEvent(t *grade.T, event any, err error) {
 	}
 	_, follow := event.(Follow)
 	switch {
-	case strings.Contains(text, "AfterElem navigates") || follow && strings.Contains(text, "but got a List"):
+	case strings.Contains(text, "AfterElem expects") || follow && strings.Contains(text, "but got a List"):
 		t.Diagnose("set-is-no-list", "The followers are a set, but AfterElem works only on lists. Use NoneElem to add an "+
 			"element to a set. Error: %s", text)
-	case strings.Contains(text, "here is a stored Set"), follow && (strings.Contains(text, "Key navigates") || strings.Contains(text, "but got a Map")):
+	case strings.Contains(text, "found a stored Set"), follow && (strings.Contains(text, "Key expects") || strings.Contains(text, "but got a Map")):
 		t.Diagnose("set-has-no-keys", "The path looks up a key in the followers, but a set has elements, not keys. Use "+
 			"NoneElem for a new element and SetElem for an existing one. Error: %s", text)
 	case !follow && strings.Contains(text, "got nil"):
@@ -312,7 +312,7 @@ func (r *report) counts(e expected) {
 		case err != nil && errors.Is(err, ErrUnroutable):
 			m = mistake{code: "count-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 				"task to read from."}
-		case err != nil && strings.Contains(err.Error(), "not one value"), Equal(got, L{nil}):
+		case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), Equal(got, L{nil}):
 			m = mistake{code: "whole-set", why: "The path stops at the set, but a set that may be huge should not be selected " +
 				"as a whole, and you need only its size. View navigates to the result of a function applied to the set."}
 		case len(got) == 0 && len(elems) == 0 && !strings.Contains(path, "All"):
@@ -422,7 +422,7 @@ func (r *report) postsMistake(e expected) mistake {
 	case err != nil && errors.Is(err, ErrUnroutable):
 		return mistake{code: "posts-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 			"task to read from. Must cannot be used for routing."}
-	case err != nil && strings.Contains(err.Error(), "not one value"), is(Stay):
+	case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), is(Stay):
 		return mistake{code: "whole-map", why: "The path stops at the map of all posts, but a map that may be huge should " +
 			"not be selected as a whole. Use a range navigator to select part of it."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 4}), MapVals):

@@ -320,10 +320,10 @@ func (s *site) explain(err error) {
 		{"has no PState", "no-pstate", "The module has no PState named $$prices. Declare it in a topology with exactly " +
 			"that name."},
 		{"has no depot", "no-depot", "The module has no depot named *prices. Declare it with setup.DeclareDepot."},
-		{"the schema wants", "schema-refuses", "The data does not match the schema. Days and prices are integers."},
-		{"not one value", "whole-range", "The path stops at a subindexed collection, which may be huge and cannot be " +
+		{"the schema expects", "schema-refuses", "The data does not match the schema. Days and prices are integers."},
+		{"cannot be read as one value", "whole-range", "The path stops at a subindexed collection, which may be huge and cannot be " +
 			"selected as a whole. Navigate to the last entry up to the given day, and then to its price."},
-		{"does not say on which task", "no-task", "A client's path must start with Key, so that the client knows which " +
+		{"cannot determine which task", "no-task", "A client's path must start with Key, so that the client knows which " +
 			"task to read from."},
 	} {
 		if err != nil && strings.Contains(err.Error(), e.part) {

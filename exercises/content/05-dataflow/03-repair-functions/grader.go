@@ -156,7 +156,7 @@ func (f function) mistake() mistake {
 	}
 	for _, c := range f.calls {
 		switch {
-		case c.err != nil && strings.Contains(c.err.Error(), "ended without an emit"):
+		case c.err != nil && strings.Contains(c.err.Error(), "finished without emitting"):
 			return mistake{"a-way-without", fmt.Sprintf("For the arguments %v, %s finishes without emitting. This could not "+
 				"be detected when the function was defined, so the call fails at run time. Every branch of a function must end "+
 				"with an emit.",

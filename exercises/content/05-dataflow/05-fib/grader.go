@@ -133,7 +133,7 @@ var mistakes = []mistake{
 func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 	endless := 0
 	for _, err := range errs {
-		if err != nil && strings.Contains(err.Error(), "does the recursion ever end?") {
+		if err != nil && strings.Contains(err.Error(), "check for infinite recursion") {
 			endless++
 		}
 	}
@@ -156,7 +156,7 @@ func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 		return
 	}
 	for _, err := range errs {
-		if err != nil && strings.Contains(err.Error(), "ended without an emit") {
+		if err != nil && strings.Contains(err.Error(), "finished without emitting") {
 			t.Diagnose("a-way-without", "For some input, no branch matches and Fib finishes without emitting. A function must "+
 				"always end with an Emit, so add an Else or a Default for the remaining cases. Error: %v", err)
 			return

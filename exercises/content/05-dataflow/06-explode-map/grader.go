@@ -81,7 +81,7 @@ func ask(t *grade.T, answers []answer) []answer {
 	})
 	c := t.Cluster()
 	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
-		if strings.Contains(err.Error(), "here are 2 outputs") {
+		if strings.Contains(err.Error(), "Out binds 2") {
 			t.Diagnose("a-pair-is-one-value", "ExplodeMap emits one value at a time, but its caller binds two variables, the "+
 				"key and the value. An entry is a single value: a list with two elements. Destructure it and pass both parts to "+
 				"Emit.")

@@ -146,7 +146,7 @@ func lineMistake(calls []call) mistake {
 		return emit(calls, func(in []int) L { return L{f(in[0], in[1], in[2])} })
 	}
 	switch {
-	case strings.Contains(text, "what is called here has to be a function"):
+	case strings.Contains(text, "only a function or an operation can be invoked"):
 		return mistake{"emits-a-value", "Line emits a plain value, but its caller expects a function that it can call. " +
 			`Emit the function itself, "%line", instead of its result.`}
 	case strings.Contains(text, "%line takes"):
@@ -189,7 +189,7 @@ func multiplesMistake(calls []call) mistake {
 		return out
 	}
 	switch {
-	case strings.Contains(text, "emits a second time"), strings.Contains(text, "ended without an emit"):
+	case strings.Contains(text, "emitted a second time"), strings.Contains(text, "finished without emitting"):
 		return mistake{"function-for-operation", "Multiples emits a function, and a function must emit exactly once. To " +
 			"emit any number of times, define an operation with LocalOp. Error: " + text}
 	case is(func(step, n int) L { return L{n} }):
