@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-var emitted = regexp.MustCompile(`has emitted (\d+) results`)
+var emitted = regexp.MustCompile(`the query emitted (\d+) results`)
 
 // severalResults reports whether a query failed because it has emitted more than one result. It may also have none.
 func severalResults(err error) bool {

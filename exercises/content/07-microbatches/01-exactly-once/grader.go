@@ -329,14 +329,14 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 func (r *radio) refused(err error) {
 	text := err.Error()
 	switch {
-	case strings.Contains(text, "a microbatch is not one record"):
+	case strings.Contains(text, "a microbatch source binds a whole batch"):
 		r.t.Diagnose("bound-to-a-record", "A microbatch source runs once per microbatch, so it binds the whole set of "+
 			`records instead of one play. Use a variable that starts with %%, such as "%%plays". Invoke("%%plays") then `+
 			"emits each play.")
 	case strings.Contains(text, "emits one record at a time"):
 		r.t.Diagnose("two-outs", "Invoke emits one value per play, but Out lists two variables. Destructure the play with "+
 			`Keys: Out(Keys("*song", "*listener")).`)
-	case strings.Contains(text, "AckReturn answers"):
+	case strings.Contains(text, "AckReturn can be used only"):
 		r.t.Diagnose("answers-nobody", "A microbatch topology cannot use AckReturn. The append returns as soon as the "+
 			"record is stored, and the microbatch runs later, so no client is waiting for a response.")
 	case strings.Contains(text, "only the topology that declares"):

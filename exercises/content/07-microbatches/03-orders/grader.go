@@ -18,7 +18,7 @@ const tasks = 4
 func Grade(t *grade.T) {
 	s := &shop{t: t, c: t.Cluster(), countries: map[string][]int{}, customers: map[string]*customer{}}
 	err := s.c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2})
-	if err != nil && strings.Contains(err.Error(), "the template of Compound") {
+	if err != nil && strings.Contains(err.Error(), "Compound template must be") {
 		t.Diagnose("no-aggregator", "Each leaf of a Compound template must be an aggregator, such as aggs.Count() or "+
 			`aggs.Sum("*cents"). M and L only navigate to a location. A plain value does not specify whether to add it, `+
 			"count it or overwrite the existing value.")
@@ -311,13 +311,13 @@ func (s *shop) ofAll() {
 // fails says why a microbatch fails again and again.
 func (s *shop) fails(text string) {
 	for _, m := range []struct{ has, code, why string }{
-		{"Nth navigates a List", "one-too-deep",
+		{"Nth expects a List", "one-too-deep",
 			"The template starts with L, but $$countries is a map. A template must have the same shape as the schema: an M " +
 				"for the country, containing an L for the two numbers."},
-		{"wants ListSchema(Long)", "not-a-list",
+		{"expects ListSchema(Long)", "not-a-list",
 			"Each country maps to a list of two numbers, not a single number. Use an L in the template, with one aggregator " +
 				"for each number."},
-		{"wants SetSchema(String)", "list-not-set",
+		{"expects SetSchema(String)", "list-not-set",
 			`"countries" must be a set, which contains each country once. aggs.VecAgg builds a list; use aggs.SetAgg instead.`},
 		{"ops.Plus takes numbers, but got nil", "nothing-to-add-to",
 			"The value is nil before the first order, and you cannot add to nil. A path needs NilToVal(0) first. An " +

@@ -337,10 +337,10 @@ func (a *app) fails(text string) {
 		{"but got a Double", "no-whole-number",
 			"The minute must be an integer (a Long), but ops.Div returns a Double if there is a remainder. Use ops.Quot, " +
 				"which discards the remainder."},
-		{"a key of class Long at the top, but got a String", "keys-swapped",
+		{"a key of class Long at the top level, but got a String", "keys-swapped",
 			"The keys in the template are swapped. The top-level key of $$telemetry is the minute, and the types are nested " +
 				"under it."},
-		{"wants MapSchema(String, Long)", "no-types",
+		{"expects MapSchema(String, Long)", "no-types",
 			"Each minute has a map from type to count, not a single number. Nest another M in the template."},
 		{"a key of class String", "whole-command",
 			"The keys under each minute must be type names, but this key is something else, such as the whole command. " +

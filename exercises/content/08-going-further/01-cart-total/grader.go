@@ -76,7 +76,7 @@ func (s *shop) right() bool {
 		got, err := s.c.Query("Shop", "total").Invoke(s.t.Context(), customer)
 		switch {
 		case err == nil:
-		case strings.Contains(err.Error(), "keys are taken out of a Map"):
+		case strings.Contains(err.Error(), "destructuring by key requires a Map"):
 			s.t.Diagnose("pairs", `All emits each cart entry as a [name item] pair, and a pair has no "cents" key. Use `+
 				"MapVals to emit only the item.")
 		case strings.Contains(err.Error(), "got nil"):
@@ -207,17 +207,17 @@ func (s *shop) elsewhere(customer string) {
 // refused says why the module is refused.
 func (s *shop) refused(text string) {
 	switch {
-	case strings.Contains(text, "*total is bound already"):
+	case strings.Contains(text, "*total is already bound"):
 		s.t.Diagnose("line-left", `*total is bound twice. Remove Let(0).Out("*total"), which was only a placeholder for `+
 			"the aggregator.")
-	case strings.Contains(text, "goes to another task, and behind"):
+	case strings.Contains(text, "cannot move to another task after"):
 		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows on one task, the task where the query "+
 			"started. Put OriginPartition() first and the aggregator after it.")
-	case strings.Contains(text, "has no value for one"):
+	case strings.Contains(text, "aggregates all rows of the Batch"):
 		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
 			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+
 			"expression in aggs.Sum.")
-	case strings.Contains(text, "the last partitioner of a query is OriginPartition"):
+	case strings.Contains(text, "the last partitioner of a query must be OriginPartition"):
 		s.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(), which returns to the "+
 			"task where the query started. Put the aggregator after it.")
 	}

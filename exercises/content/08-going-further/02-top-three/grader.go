@@ -20,7 +20,7 @@ var songs = []string{"Jolene", "Imagine", "Waterloo", "Lola", "Dancing Queen", "
 func Grade(t *grade.T) {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Radio, Launch{Tasks: tasks, Threads: 1})
-	if err != nil && strings.Contains(err.Error(), "*top is bound already") {
+	if err != nil && strings.Contains(err.Error(), "*top is already bound") {
 		t.Diagnose("line-left", `*top is bound twice. Remove Let(L{}).Out("*top"), which was only a placeholder for the `+
 			"aggregator.")
 	} else if err != nil && strings.Contains(err.Error(), "OriginPartition") {

@@ -206,12 +206,12 @@ func ofOneTask(t *grade.T, got any) {
 // refused says why the module is refused.
 func refused(t *grade.T, text string) {
 	switch {
-	case strings.Contains(text, "*report is bound already"):
+	case strings.Contains(text, "*report is already bound"):
 		t.Diagnose("line-left", `*report is bound twice. Remove Let(M{}).Out("*report"), which was only a placeholder.`)
-	case strings.Contains(text, "*product is bound already"):
+	case strings.Contains(text, "*product is already bound"):
 		t.Diagnose("no-gen", "*product is bound twice in the same source. Put Gen() between the two selects to make the "+
 			"second PState a separate source. The two sources are then joined on *product.")
-	case strings.Contains(text, "is bound only where"):
+	case strings.Contains(text, "is bound only by the source of"):
 		name := "*" + strings.TrimLeft(variable(text), "*")
 		t.Diagnose("in-one-source-only", "%s is bound in only one source, so it would be nil for rows that have no match "+
 			`there. If it is the join key, give it the same name in both sources: "*product". Otherwise, make it optional `+
@@ -219,14 +219,14 @@ func refused(t *grade.T, text string) {
 	case strings.Contains(text, "in common"):
 		t.Diagnose("nothing-in-common", "The two sources have no variable in common, so they cannot be joined. Give the "+
 			`join key the same name in both: "*product".`)
-	case strings.Contains(text, "has no value for one"):
+	case strings.Contains(text, "aggregates all rows of the Batch"):
 		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a per-row value or "+
 			`inside another aggregator. To nest aggregators in a map, use a template: CompoundOf(M{"*product": `+
 			`M{...}}).Out("*report").`)
 	case strings.Contains(text, "*report is not bound"):
 		t.Diagnose("no-report", "*report is never bound. Compound writes to a PState and does not return a value. Use "+
 			`CompoundOf(M{...}).Out("*report") to aggregate all rows into one value.`)
-	case strings.Contains(text, "the stars are a part of the name"):
+	case strings.Contains(text, "the asterisks are part of the name"):
 		name := strings.TrimLeft(variable(text), "*")
 		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+
 			"two different variables, and only one is bound. Write **%[1]s in both places, because it is nil when its source "+

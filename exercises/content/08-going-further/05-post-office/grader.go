@@ -133,7 +133,7 @@ func refused(t *grade.T, text string) {
 	case name == "*why":
 		t.Diagnose("refused-below-the-prices", "This statement continues the branch for prices, where *why is not bound. "+
 			`Put Hook("<refused>") before it to attach it to the branch for refused items.`)
-	case strings.Contains(after, "not bound on every way"):
+	case strings.Contains(after, "not every branch that leads to the Unify"):
 		t.Diagnose("refused-has-no-price", "%s is not bound in every branch that Unify merges. A variable is in scope "+
 			"after Unify only if all branches bind it under the same name. Refused items have no price, so handle them in a "+
 			`separate branch that starts with Hook("<refused>").`, name)

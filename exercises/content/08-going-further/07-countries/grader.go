@@ -154,10 +154,10 @@ func text(v any) string {
 // refused says why Shop is refused.
 func refused(t *grade.T, why string) {
 	switch {
-	case strings.Contains(why, "begin the path with Key"):
+	case strings.Contains(why, "start the path with Key"):
 		t.Diagnose("begins-without-key", "Select chooses the partition from the Key at the start of the path, so start the "+
 			`path with Key("*customer"). No other navigator works for this, not even Must.`)
-	case strings.Contains(why, "which of its partitions"):
+	case strings.Contains(why, "no partition of it in module"):
 		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. Users has 8 tasks and Shop has 4, so the "+
 			"current task does not identify a partition of the mirror. Use Select, which finds the partition from the key.")
 	case strings.Contains(why, "no such module"):

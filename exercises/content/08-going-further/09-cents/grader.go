@@ -48,7 +48,7 @@ func Grade(t *grade.T) {
 		refused(t, err.Error())
 	}
 	t.NoError("the module can be updated", err)
-	if err = s.set(later); err != nil && strings.Contains(err.Error(), "wants Long") {
+	if err = s.set(later); err != nil && strings.Contains(err.Error(), "expects Long") {
 		s.noLong(err.Error())
 	}
 	t.NoError("a price can be set after the update", err)
@@ -122,7 +122,7 @@ func (s *shop) noLong(text string) {
 
 // fails says why a price cannot be read.
 func (s *shop) fails(text string) {
-	if strings.Contains(text, "wants Long") {
+	if strings.Contains(text, "expects Long") {
 		s.noLong(text)
 		return
 	}
@@ -162,10 +162,10 @@ func (s *shop) wrong(p Price, got any, want int) {
 // refused says why the module cannot be updated.
 func refused(t *grade.T, text string) {
 	switch {
-	case strings.Contains(text, "is to be gone"):
+	case strings.Contains(text, "but is now missing"):
 		t.Diagnose("another-pstate", "The module After no longer declares $$prices. A PState is identified by its name, so "+
 			"a new name creates a new, empty PState. Keep the name, and use Migrated to convert the contents.")
-	case strings.Contains(text, "stored values may not fit"):
+	case strings.Contains(text, "stored values may not match"):
 		t.Diagnose("does-not-fit", "The stored prices are Doubles, which do not match the new schema. Replace Long with "+
 			`Migrated(Long, "cents", toCents) to specify how to convert them.`)
 	}
