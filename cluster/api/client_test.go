@@ -130,23 +130,23 @@ func TestUnreachable(t *testing.T) {
 	secureWeb.EnableHTTP2, secureWeb.Config.ErrorLog = true, log.New(io.Discard, "", 0)
 	secureWeb.StartTLS()
 	defer secureWeb.Close()
-	const wrongPort = "not the RPC port"
+	const wrongPort = "not a node's RPC port"
 	for _, f := range []struct {
 		name, address string
 		security      *tls.Config
 		want          string
 	}{
-		{"nobody", l.Addr().String(), nil, `"ramaworkshop serve" starts one`},
-		{"a certificate too many", plain, known, "leave out --tls-dir"},
+		{"nobody", l.Addr().String(), nil, `Start a node with "ramaworkshop serve"`},
+		{"a certificate too many", plain, known, "omit --tls-dir"},
 		{"no certificate", secured, nil, "with --tls-dir"},
-		{"of another cluster", secured, stranger, "its folder is of another cluster"},
+		{"of another cluster", secured, stranger, "certificates belong to another cluster"},
 		{"the HTTP port", web.Listener.Addr().String(), nil, wrongPort},
 		{"the HTTP port, with a certificate", web.Listener.Addr().String(), known, wrongPort},
 		{"the HTTPS port", secureWeb.Listener.Addr().String(), nil, wrongPort},
 		{"the HTTPS port, with a certificate", secureWeb.Listener.Addr().String(), known, wrongPort},
 		{"no port", "localhost", nil, "HOST:PORT"},
 		{"a URL", "http://" + plain, nil, "HOST:PORT"},
-		{"no host name", "no..such:1973", nil, "cannot be resolved"},
+		{"no host name", "no..such:1973", nil, "cannot resolve the host name"},
 	} {
 		_, err := dial(t, f.address, f.security).Nodes(t.Context())
 		if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), f.want) {

@@ -121,8 +121,8 @@ func TestWrongFolders(t *testing.T) {
 	}
 	f("nothing", "tls init", func(dir string) { os.RemoveAll(dir) })
 	f("no key", "node-key.pem", func(dir string) { os.Remove(filepath.Join(dir, "node-key.pem")) })
-	f("text", "no certificate", func(dir string) { os.WriteFile(filepath.Join(dir, "ca.pem"), []byte("x"), 0o600) })
-	f("another authority", "belong together", func(dir string) {
+	f("text", "not a valid certificate", func(dir string) { os.WriteFile(filepath.Join(dir, "ca.pem"), []byte("x"), 0o600) })
+	f("another authority", "belong to the same cluster", func(dir string) {
 		if err := (&signer{dir: dir, now: time.Now()}).createAuthority(); err != nil {
 			t.Fatal(err)
 		}

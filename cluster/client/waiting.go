@@ -71,7 +71,7 @@ func (m *module) unavailable(symptom string) error {
 func (m *module) unserved(msg task.Message) error {
 	err := m.unavailable(fmt.Sprintf("the worker for task %d has been unavailable", msg.Dest()))
 	if _, ok := msg.(*task.Await); ok {
-		return fmt.Errorf("%w, but its processing was not confirmed: %w", task.ErrStored, err)
+		return fmt.Errorf("%w, but it may not have been processed: %w", task.ErrStored, err)
 	} else if task.Stores(msg) {
 		return fmt.Errorf("%w: %w", task.ErrNotStored, err)
 	}

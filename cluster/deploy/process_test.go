@@ -14,8 +14,8 @@ import (
 func TestWorkerFails(t *testing.T) {
 	for line, want := range map[string]string{
 		"{": "unexpected end of JSON", `{"args": {}, "source": "e30="}`: "there is no file to run",
-		`{"args": 1}`: "what the module was deployed with cannot be read",
-		`{"args": {}, "before": {"instance": 1}}`: "scaled without what its workers keep of it",
+		`{"args": 1}`: "cannot decode the module's deployment arguments",
+		`{"args": {}, "before": {"instance": 1}}`: "the scale request lacks the module's metadata",
 	} {
 		var out strings.Builder
 		err := deploy.Work(t.Context(), strings.NewReader(line+"\n"), &out, io.Discard)

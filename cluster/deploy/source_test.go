@@ -41,7 +41,7 @@ func init() { time.Sleep(2 * time.Second) }
 
 var Slow = Module("Slow", func(setup *Setup, topologies *Topologies) {})
 `}}}
-	if _, err := s.Load("Slow", io.Discard); err == nil || !strings.Contains(err.Error(), "does not end") {
+	if _, err := s.Load("Slow", io.Discard); err == nil || !strings.Contains(err.Error(), "check for an infinite loop") {
 		t.Errorf("got %v", err)
 	}
 }

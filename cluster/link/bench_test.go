@@ -82,7 +82,7 @@ func (echo) Receive(l *Link, messages [][]byte) {
 }
 func (echo) Gone(*Link, error) {}
 
-// callers each wait for the answer to what they sent; it begins with their number.
+// callers each wait for the answer to what they sent; unexpected prefix their number.
 type callers []chan struct{}
 
 func (c callers) Receive(_ *Link, messages [][]byte) {

@@ -139,7 +139,7 @@ func TestNobodyThere(t *testing.T) {
 
 	none := listen(t, nil)
 	l = host(t, Options{Self: Peer{"client", 1}, Dial: GRPC(plain)}).Dial(none, "worker", nil, &k)
-	is(t, l.Ready(soon(t)), ErrRefused, none+" takes no links: unknown service ramaworkshop.Link")
+	is(t, l.Ready(soon(t)), ErrRefused, none+" does not accept links: unknown service ramaworkshop.Link")
 }
 
 // certificate makes a certificate for 127.0.0.1 that by has signed, or itself when by is nil.
@@ -187,7 +187,7 @@ func TestMutualTLS(t *testing.T) {
 	l = host(t, Options{Self: Peer{"other", 1}, Dial: GRPC(with())}).Dial(addr, "", nil, &none)
 	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 	defer cancel()
-	if err := l.Ready(ctx); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "cannot be reached") {
+	if err := l.Ready(ctx); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "is not reachable") {
 		t.Errorf("without a certificate: %v", err)
 	}
 	none.goesOn(t)

@@ -166,7 +166,7 @@ func TestCloseEndsBothSides(t *testing.T) {
 		l.Close()
 		synctest.Wait()
 		is(t, w.at.why(t), ErrClosed, "client has closed the link")
-		is(t, l.Send(nil), ErrClosed, "this side has closed the link with worker (w:1)")
+		is(t, l.Send(nil), ErrClosed, "this process has closed the link to worker (w:1)")
 		w.atClient.goesOn(t) // who closes is not told
 
 		l = w.client.Dial("w:1", "", nil, &w.atClient)
@@ -185,7 +185,7 @@ func TestNotReachableYet(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		is(t, l.Ready(ctx), context.DeadlineExceeded,
-			"worker (w:1) cannot be reached yet (context deadline exceeded): nobody listens at w:1")
+			"worker (w:1) is not reachable yet (context deadline exceeded): nothing is listening at w:1")
 		w.net.Listen("w:1", w.worker)
 		must(t, l.Ready(t.Context()))
 		must(t, l.Room(t.Context(), 0))
@@ -199,14 +199,14 @@ func TestNotReachableYet(t *testing.T) {
 func TestRefused(t *testing.T) {
 	bubble(t, func(t *testing.T, w *two) {
 		l := w.client.Dial("w:1", "worker", []byte("bad"), &w.atClient)
-		const text = "worker refuses the link: no module bad runs here"
+		const text = "worker refused the link: no module bad runs here"
 		is(t, l.Ready(t.Context()), ErrRefused, text)
 		synctest.Wait()
 		is(t, w.atClient.why(t), ErrRefused, text)
 
 		var other taker
 		is(t, w.client.Dial("w:1", "worker-2", nil, &other).Ready(t.Context()), ErrRefused,
-			"client looks for worker-2, but here is worker")
+			"client expected to reach worker-2 but reached worker")
 	})
 }
 
@@ -221,7 +221,7 @@ func TestRestarts(t *testing.T) {
 		w.net.Break("w:1")
 		synctest.Wait()
 		time.Sleep(time.Second)
-		is(t, w.atClient.why(t), ErrRestarted, "worker has started anew: it is incarnation 2, and was 1")
+		is(t, w.atClient.why(t), ErrRestarted, "worker has restarted: it is now incarnation 2 (previously 1)")
 		if len(next.links) != 0 {
 			t.Error("the new process has got the link of the old one")
 		}
@@ -232,7 +232,7 @@ func TestRestarts(t *testing.T) {
 		defer other.Close()
 		must(t, other.Dial("w:1", "worker", nil, &taker{}).Ready(t.Context()))
 		synctest.Wait()
-		is(t, next.why(t), ErrRestarted, "client has started anew: it is incarnation 7, and was 1")
+		is(t, next.why(t), ErrRestarted, "client has restarted: it is now incarnation 7 (previously 1)")
 	})
 }
 
@@ -246,8 +246,8 @@ func TestLost(t *testing.T) {
 		w.at.goesOn(t)
 		w.atClient.goesOn(t)
 		time.Sleep(2 * time.Second)
-		is(t, w.at.why(t), ErrLost, "client (a caller of w:1) was not connected for 30s, which is too long: the connection broke")
-		is(t, w.atClient.why(t), ErrLost, "worker (w:1) was not connected for 30s, which is too long: the connection broke")
+		is(t, w.at.why(t), ErrLost, "the link to client (a client of w:1) timed out after 30s without a connection: the connection was broken")
+		is(t, w.atClient.why(t), ErrLost, "the link to worker (w:1) timed out after 30s without a connection: the connection was broken")
 	})
 }
 
@@ -349,7 +349,7 @@ func TestRoom(t *testing.T) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		is(t, l.Room(ctx, 2500), context.DeadlineExceeded, "4000 bytes still wait for worker (w:1): context deadline exceeded")
+		is(t, l.Room(ctx, 2500), context.DeadlineExceeded, "4000 bytes are still queued for worker (w:1): context deadline exceeded")
 		next <- struct{}{}
 		time.Sleep(time.Second)
 		if got := free.told(); got != "3" {
@@ -363,6 +363,6 @@ func TestRoom(t *testing.T) {
 			t.Errorf("with nothing waiting %q have room", got)
 		}
 		l.Close()
-		is(t, l.Room(t.Context(), 0), ErrClosed, "this side has closed the link with worker (w:1)")
+		is(t, l.Room(t.Context(), 0), ErrClosed, "this process has closed the link to worker (w:1)")
 	})
 }

@@ -40,18 +40,18 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 		answer   string
 	}{
 		{[]byte("GET / HTTP/1.1\r\n\r\n"),
-			`worker does not understand the greeting of a caller of w:1: it begins with "GET / HTTP/1.1\r\n"`},
-		{nil, `worker does not understand the greeting of a caller of w:1: it begins with ""`},
-		{newer, "client speaks version 2 of the link protocol, and worker version 1: " +
+			`worker received an invalid handshake from a client of w:1: unexpected prefix "GET / HTTP/1.1\r\n"`},
+		{nil, `worker received an invalid handshake from a client of w:1: unexpected prefix ""`},
+		{newer, "client uses version 2 of the link protocol, but worker uses version 1: " +
 			"run the same release of ramaworkshop on both sides"},
-		{hi[:len(hi)-2], "worker does not understand the greeting of a caller of w:1: it is cut short"},
-		{append(hi, 1, 2), "worker does not understand the greeting of a caller of w:1: 2 bytes too many"},
-		{(&hello{from: Peer{"other", 3}, taken: progress{5, 4}}).encode(), "worker ends the link, for what came does " +
-			"not fit: it has taken frame 5 and is done with 4, where 0 was confirmed and 0 sent"},
-		{(&hello{from: Peer{"client", 0}}).encode(), "worker knows a newer client: incarnation 1, and this is 0. " +
-			"Each start of a process needs a larger number"},
+		{hi[:len(hi)-2], "worker received an invalid handshake from a client of w:1: the data is truncated"},
+		{append(hi, 1, 2), "worker received an invalid handshake from a client of w:1: 2 unexpected trailing bytes"},
+		{(&hello{from: Peer{"other", 3}, taken: progress{5, 4}}).encode(), "worker closed the link because of a protocol " +
+			"violation: invalid progress report (frame 5 received, frame 4 processed): the last frame acknowledged was 0, and the last frame sent was 0"},
+		{(&hello{from: Peer{"client", 0}}).encode(), "worker already knows a newer client (incarnation 1, but got 0): " +
+			"the incarnation must increase with each start of a process"},
 		{(&hello{from: Peer{"client", 1}, number: 9, met: true, knew: 1}).encode(),
-			"worker has given up the link with client, which it had lost for 30s"},
+			"worker abandoned the link to client after 30s without a connection"},
 	} {
 		bubble(t, func(t *testing.T, w *two) {
 			l := w.client.Dial("w:1", "worker", nil, &w.atClient)
@@ -88,8 +88,8 @@ func TestNoGreeting(t *testing.T) {
 		must(t, err)
 		conn.Close()
 		time.Sleep(time.Minute)
-		const want = "a caller of w:1 connected, but did not greet: the connection broke " +
-			"a caller of w:1 connected, but did not greet: no greeting in 10s"
+		const want = "a client of w:1 connected but sent no handshake: the connection was broken " +
+			"a client of w:1 connected but sent no handshake: timed out after 10s"
 		if got := w.log.told(); got != want {
 			t.Errorf("the log says\n%s\nnot\n%s", got, want)
 		}
@@ -106,29 +106,29 @@ func TestFramesThatDoNotFit(t *testing.T) {
 		frames [][]byte
 		wrong  string
 	}{
-		{[][]byte{{}}, "an empty frame"},
-		{[][]byte{{9, 1, 1}}, "a frame of the unknown kind 9"},
-		{[][]byte{{kindMessages, 0}}, "it is cut short"},
-		{[][]byte{messages[:len(messages)-1]}, "it is cut short"},
-		{[][]byte{append(numbers(kindMessages, 0, 1), 200, 'a')}, "it is cut short"},
+		{[][]byte{{}}, "empty frame"},
+		{[][]byte{{9, 1, 1}}, "unknown frame kind 9"},
+		{[][]byte{{kindMessages, 0}}, "the data is truncated"},
+		{[][]byte{messages[:len(messages)-1]}, "the data is truncated"},
+		{[][]byte{append(numbers(kindMessages, 0, 1), 200, 'a')}, "the data is truncated"},
 		{[][]byte{append(numbers(kindMessages, 0, 1), 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f)},
-			"it is cut short"},
-		{[][]byte{{kindConfirmed}}, "it is cut short"},
-		{[][]byte{{kindConfirmed, 0, 0}}, "1 bytes too many"},
-		{[][]byte{numbers(kindConfirmed, 1)}, "it confirms frame 1, where 0 was confirmed and 0 sent"},
+			"the data is truncated"},
+		{[][]byte{{kindConfirmed}}, "the data is truncated"},
+		{[][]byte{{kindConfirmed, 0, 0}}, "1 unexpected trailing bytes"},
+		{[][]byte{numbers(kindConfirmed, 1)}, "invalid acknowledgment of frame 1: the last frame acknowledged was 0, and the last frame sent was 0"},
 		{[][]byte{numbers(kindConfirmed, 1<<64-1)},
-			"it confirms frame 18446744073709551615, where 0 was confirmed and 0 sent"},
-		{[][]byte{numbers(kindMessages, 0, 2)}, "frame 2 came where 1 is next"},
-		{[][]byte{messages, messages}, "frame 1 came where 2 is next"},
-		{[][]byte{part(1, 10, 0, 0)}, "frame 1 holds 0 bytes from 0 on of a message of 10, after 0 of 0"},
-		{[][]byte{part(1, 10, 0, 11)}, "frame 1 holds 11 bytes from 0 on of a message of 10, after 0 of 0"},
-		{[][]byte{part(1, 10, 5, 5)}, "frame 1 holds 5 bytes from 5 on of a message of 10, after 0 of 0"},
+			"invalid acknowledgment of frame 18446744073709551615: the last frame acknowledged was 0, and the last frame sent was 0"},
+		{[][]byte{numbers(kindMessages, 0, 2)}, "received frame 2, but expected frame 1"},
+		{[][]byte{messages, messages}, "received frame 1, but expected frame 2"},
+		{[][]byte{part(1, 10, 0, 0)}, "frame 1 contains 0 bytes at offset 0 of a 10-byte message, but 0 of 0 bytes were received before it"},
+		{[][]byte{part(1, 10, 0, 11)}, "frame 1 contains 11 bytes at offset 0 of a 10-byte message, but 0 of 0 bytes were received before it"},
+		{[][]byte{part(1, 10, 5, 5)}, "frame 1 contains 5 bytes at offset 5 of a 10-byte message, but 0 of 0 bytes were received before it"},
 		{[][]byte{part(1, Longest+1, 0, 5)},
-			"frame 1 holds 5 bytes from 0 on of a message of 268435457, after 0 of 0"},
+			"frame 1 contains 5 bytes at offset 0 of a 268435457-byte message, but 0 of 0 bytes were received before it"},
 		{[][]byte{part(1, 10, 0, 5), part(2, 11, 5, 5)},
-			"frame 2 holds 5 bytes from 5 on of a message of 11, after 5 of 10"},
+			"frame 2 contains 5 bytes at offset 5 of a 11-byte message, but 5 of 10 bytes were received before it"},
 		{[][]byte{part(1, 10, 0, 5), append(numbers(kindMessages, 0, 2), 0)},
-			"frame 2 holds messages, after 5 bytes of one that has more"},
+			"frame 2 contains whole messages, but the previous message is incomplete after 5 bytes"},
 	} {
 		bubble(t, func(t *testing.T, w *two) {
 			l := w.client.Dial("w:1", "worker", nil, &taker{})
@@ -145,12 +145,12 @@ func TestFramesThatDoNotFit(t *testing.T) {
 				send(t, conn, f)
 			}
 			synctest.Wait()
-			is(t, at.why(t), ErrProtocol, "odd (a caller of w:1) sent what does not fit: "+c.wrong)
+			is(t, at.why(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+c.wrong)
 			b, err := conn.Receive()
 			must(t, err)
 			_, _, end, err := decodeFrame(b)
 			must(t, err)
-			is(t, end, ErrProtocol, "worker ends the link, for what came does not fit: "+c.wrong)
+			is(t, end, ErrProtocol, "worker closed the link because of a protocol violation: "+c.wrong)
 			conn.Close()
 
 			must(t, l.Send(nil))
@@ -174,8 +174,8 @@ func TestTooMuchAtOnce(t *testing.T) {
 		}
 		close(busy)
 		synctest.Wait()
-		is(t, w.at.why(t), ErrProtocol, "odd (a caller of w:1) sent what does not fit: "+
-			"frame 18 came while 8912947 bytes are not handled, and 8388608 may be")
+		is(t, w.at.why(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+
+			"received frame 18 with 8912947 bytes still unprocessed, but the window is 8388608 bytes")
 		if len(w.at.got) != 17 {
 			t.Errorf("%d messages were taken", len(w.at.got))
 		}
@@ -191,14 +191,14 @@ func TestAnswersThatDoNotFit(t *testing.T) {
 		text   string
 	}{
 		{[]byte("220 mail.example ESMTP"), ErrProtocol,
-			`worker (w:1) answers the greeting with something else: it begins with "220 mail.example"`},
-		{append([]byte(magic), 1), ErrProtocol, "worker (w:1) answers the greeting with something else: it is cut short"},
-		{appendPeer(append([]byte(magic), 2, 0), Peer{"worker", 5}), ErrProtocol, "worker speaks version 2 of the link " +
-			"protocol, and client version 1: run the same release of ramaworkshop on both sides"},
+			`worker (w:1) sent an invalid handshake response: unexpected prefix "220 mail.example"`},
+		{append([]byte(magic), 1), ErrProtocol, "worker (w:1) sent an invalid handshake response: the data is truncated"},
+		{appendPeer(append([]byte(magic), 2, 0), Peer{"worker", 5}), ErrProtocol, "worker uses version 2 of the link " +
+			"protocol, but client uses version 1: run the same release of ramaworkshop on both sides"},
 		{append(append([]byte(magic), 2, 77), "because"...), ErrRefused, "because"},
-		{(&welcome{from: Peer{"other", 1}}).encode(), ErrRefused, "at w:1 is other, not worker"},
-		{(&welcome{from: Peer{"worker", 1}, taken: progress{1, 1}}).encode(), ErrProtocol, "worker (w:1) sent what does " +
-			"not fit: it has taken frame 1 and is done with 1, where 0 was confirmed and 0 sent"},
+		{(&welcome{from: Peer{"other", 1}}).encode(), ErrRefused, "the process at w:1 is other, not worker"},
+		{(&welcome{from: Peer{"worker", 1}, taken: progress{1, 1}}).encode(), ErrProtocol, "worker (w:1) violated the link " +
+			"protocol: invalid progress report (frame 1 received, frame 1 processed): the last frame acknowledged was 0, and the last frame sent was 0"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			near, far := newPipe()
@@ -234,9 +234,9 @@ func TestNoAnswer(t *testing.T) {
 		var at taker
 		l := h.Dial("w:1", "worker", nil, &at)
 		for _, text := range []string{
-			"worker (w:1) cannot be reached yet (context deadline exceeded): no answer to the greeting in 10s",
-			"worker (w:1) cannot be reached yet (context deadline exceeded): the connection ended before the greeting " +
-				"was answered: the connection broke",
+			"worker (w:1) is not reachable yet (context deadline exceeded): no handshake response within 10s",
+			"worker (w:1) is not reachable yet (context deadline exceeded): the connection closed during the " +
+				"handshake: the connection was broken",
 		} {
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second+2*time.Millisecond)
 			is(t, l.Ready(ctx), context.DeadlineExceeded, text)
@@ -255,7 +255,7 @@ func TestTooLong(t *testing.T) {
 	bubble(t, func(t *testing.T, w *two) {
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		err := l.Send(make([]byte, Longest+1))
-		const want = "a message of 268435457 bytes is too long for a link: 268435456 are allowed. Send it in several"
+		const want = "a message of 268435457 bytes exceeds the link's limit of 268435456 bytes: split it into several messages"
 		if err == nil || err.Error() != want || errors.Is(err, ErrClosed) {
 			t.Errorf("%v, not\n%s", err, want)
 		}

@@ -17,7 +17,7 @@ func TestPorts(t *testing.T) {
 	}
 	defer l.Close()
 	port := l.Addr().(*net.TCPAddr).Port
-	if _, err := freeFrom(port, 1, false, nil); err == nil || !strings.Contains(err.Error(), "are taken on 127.0.0.1") {
+	if _, err := freeFrom(port, 1, false, nil); err == nil || !strings.Contains(err.Error(), "on 127.0.0.1 are in use") {
 		t.Error("a port that is taken is given:", err)
 	}
 	a, err := freeFrom(port, 50, true, nil)

@@ -27,9 +27,9 @@ func TestJoinErrors(t *testing.T) {
 		c.Encrypt = key
 		n := open(t, c)
 		for address, want := range map[string]string{
-			other.Address(): "--join takes the --bind address",
-			strings.TrimPrefix(other.HTTP(), "http://"): "--join takes the --bind address",
-			freeAddress(): "the connection was refused",
+			other.Address(): "--join expects another node's --bind address",
+			strings.TrimPrefix(other.HTTP(), "http://"): "--join expects another node's --bind address",
+			freeAddress(): "connection refused",
 		} {
 			if err := n.members.join(address); err == nil || !strings.Contains(err.Error(), want) ||
 				strings.Contains(err.Error(), "key") {
@@ -39,7 +39,7 @@ func TestJoinErrors(t *testing.T) {
 		if key == "" {
 			continue
 		}
-		if err := n.members.join(other.Gossip()); err == nil || !strings.Contains(err.Error(), "is the key") {
+		if err := n.members.join(other.Gossip()); err == nil || !strings.Contains(err.Error(), "the same gossip key") {
 			t.Error("joining a node without a key:", err)
 		}
 	}
@@ -51,7 +51,7 @@ func TestJoinDoesNotCountItself(t *testing.T) {
 	var r rack
 	first, second := r.add(t, 2), r.add(t, 2)
 	r.start(first)
-	eventually(t, "its first attempt has failed", func() bool { return first.logged("has not joined") })
+	eventually(t, "its first attempt has failed", func() bool { return first.logged("could not join") })
 	rack{second}.start(second)
 	r.whole()
 }
@@ -108,13 +108,13 @@ func TestAdvertise(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, c := range map[string]Config{
-		"add --advertise":          {Bind: "[::]:0", RPC: "[::]:0"},
-		"add --rpc 192.0.2.1:1973": {Bind: "192.0.2.1:7946", RPC: "127.0.0.1:1973"},
-		"cannot connect to that":   {Advertise: "0.0.0.0"},
-		"without a port":           {Advertise: "127.0.0.1:7946"},
-		"listens only on this":     {Advertise: "192.0.2.1"},
-		"lower port first":         {WorkerPorts: "9-1"},
-		"FROM-TO":                  {WorkerPorts: "1-70000"},
+		"add --advertise":                {Bind: "[::]:0", RPC: "[::]:0"},
+		"add --rpc 192.0.2.1:1973":       {Bind: "192.0.2.1:7946", RPC: "127.0.0.1:1973"},
+		"cannot connect to this address": {Advertise: "0.0.0.0"},
+		"without a port":                 {Advertise: "127.0.0.1:7946"},
+		"only local connections":         {Advertise: "192.0.2.1"},
+		"lower port first":               {WorkerPorts: "9-1"},
+		"FROM-TO":                        {WorkerPorts: "1-70000"},
 	} {
 		c.Name, c.TLSDir = "node1", tls
 		if err := c.check(); err == nil || !strings.Contains(err.Error(), want) {

@@ -259,7 +259,7 @@ func TestRestoredNodeWaits(t *testing.T) {
 	r[0].sees("its worker has run since the backup", func(s *api.Seen) bool {
 		return s.Observed == 0 && s.State.Modules["old"].Now().Workers[0].Incarnation > before
 	})
-	const stale = "data from an old copy"
+	const stale = "from an old copy of its data"
 	if r[0].logged(stale) {
 		t.Error("a restart was taken for a restore")
 	}
@@ -268,7 +268,7 @@ func TestRestoredNodeWaits(t *testing.T) {
 	r[1].crash()
 	restore()
 	r.start(r[0], r[2])
-	neverLeads(t, "voters have not answered: n2", r[0])
+	neverLeads(t, "voters have not responded: n2", r[0])
 	neverLeads(t, "there is no leader", r[2])
 	r.start(r[1])
 	r.whole()
@@ -319,7 +319,7 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 	r[2].wipe()
 	r.start(r[2])
 	r[0].sees("the data is missing", func(s *api.Seen) bool {
-		return strings.Contains(s.State.Modules["words"].Now().Workers[2].Reason, "bring the folder back")
+		return strings.Contains(s.State.Modules["words"].Now().Workers[2].Reason, "restore the directory")
 	})
 	if m, err := settled(t, dialed(t, r[0].Node), "words", &conductor.Destroy{Module: "words"}); m != nil || err != nil {
 		t.Fatal(m, err)
@@ -356,7 +356,7 @@ func TestLostQuorum(t *testing.T) {
 	must[*api.Seen](t)(dialed(t, r[0].Node).Newer(ctx, api.StateQuery{After: observed.State.Version, Observed: &observed.Observed}))
 	r[0].sees("its worker was restarted", restarted)
 
-	if _, err := PlanRecovery(r[0].cfg.Data); err == nil || !strings.Contains(err.Error(), "is running: stop it") {
+	if _, err := PlanRecovery(r[0].cfg.Data); err == nil || !strings.Contains(err.Error(), "in use by a running node: stop the node") {
 		t.Fatal("the recovery of a running node:", err)
 	}
 	r[0].shutDown()
@@ -394,7 +394,7 @@ func TestForeignStore(t *testing.T) {
 	if lines := must[[]byte](t)(os.ReadFile(filepath.Join(m.folder.worker(2, 0), "lines"))); string(lines) != "other by worker 0\n" {
 		t.Errorf("a launch has the data %q", lines)
 	}
-	if !m.logged("a launch that the cluster does not know") {
+	if !m.logged("the data of an unknown launch") {
 		t.Error("the foreign data was not reported")
 	}
 	eventually(t, "the launch is logged", func() bool { return m.logged(`"operation finished" node=n1 operation=launch by=ann module=other`) })
@@ -432,7 +432,7 @@ func TestRoleTakenAway(t *testing.T) {
 	r[0].cfg.Roles = []string{RoleConductor}
 	r.start(r[0])
 	r[0].sees("the role is missing", func(s *api.Seen) bool {
-		return strings.Contains(s.State.Modules["words"].Now().Workers[0].Reason, "without the role supervisor")
+		return strings.Contains(s.State.Modules["words"].Now().Workers[0].Reason, "without the supervisor role")
 	})
 }
 

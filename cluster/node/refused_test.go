@@ -35,7 +35,7 @@ func TestRefusedAtOnce(t *testing.T) {
 	f("--name node2", func(c *Config) { c.Bind = n.Gossip() })
 	f("is in use by another node", func(c *Config) { c.Name, c.Data = "node1", cfg.Data })
 	f("letters, digits", func(c *Config) { c.Name = "my node" })
-	f("conductor and supervisor", func(c *Config) { c.Roles = []string{"boss"} })
+	f("conductor or supervisor", func(c *Config) { c.Roles = []string{"boss"} })
 	f("1 to 5", func(c *Config) { c.Expect = 9 })
 	f("HOST:PORT", func(c *Config) { c.Join = []string{"localhost"} })
 	f("HOST:PORT", func(c *Config) { c.Bind = "7946" })
@@ -51,7 +51,7 @@ func TestRefusedAtOnce(t *testing.T) {
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
-	f("belongs to the node node1", func(c *Config) { c.Data = cfg.Data })
+	f("belongs to node node1", func(c *Config) { c.Data = cfg.Data })
 }
 
 // ends waits until a node says why it cannot go on.
@@ -73,7 +73,7 @@ func TestRefusedByOthers(t *testing.T) {
 
 	namesake := config(t, "node1")
 	namesake.Join = []string{first.Gossip()}
-	ends(t, open(t, namesake), "another node node1")
+	ends(t, open(t, namesake), "the name node1 is already used")
 
 	stranger := config(t, "node2")
 	n := open(t, stranger)
@@ -105,7 +105,7 @@ func TestWrongKey(t *testing.T) {
 	second := with("node2", dirs[1])
 	var never *refusal
 	if err := second.members.join(first.Gossip()); err == nil || errors.As(err, &never) ||
-		!strings.Contains(err.Error(), "is the key") {
+		!strings.Contains(err.Error(), "the same gossip key") {
 		t.Error("with another key:", err)
 	}
 	key, _ := os.ReadFile(filepath.Join(dirs[1], certs.GossipKey))
@@ -135,7 +135,7 @@ func TestMissingData(t *testing.T) {
 		n = open(t, cfg)
 		eventually(t, "it is told", func() bool {
 			m := n.conductor().State().Modules["todo"]
-			return m != nil && strings.Contains(m.Now().Workers[0].Reason, "bring the folder back")
+			return m != nil && strings.Contains(m.Now().Workers[0].Reason, "restore the directory")
 		})
 	}
 }

@@ -16,7 +16,7 @@ func TestKeyOf(t *testing.T) {
 	}{
 		{value.KindString, "alice", `"alice" <nil>`}, {value.KindString, `"alice"`, `"alice" <nil>`},
 		{value.KindString, "17", `"17" <nil>`}, {value.KindString, `"`, `"\"" <nil>`},
-		{value.KindLong, "17", "17 <nil>"}, {value.KindLong, "x", "nil a key is a Long, and not x"},
+		{value.KindLong, "17", "17 <nil>"}, {value.KindLong, "x", "nil the key must be a Long, but got x"},
 		{value.KindDouble, "2", "2.0 <nil>"}, {value.KindNone, "17", "17 <nil>"}, {value.KindNone, "x y", `"x y" <nil>`},
 	} {
 		key, err := keyOf(&pstate.Schema{Kind: pstate.MapSchema, Key: &pstate.Schema{Class: c.class}}, c.text)

@@ -45,7 +45,7 @@ func TestNoLinkToNothing(t *testing.T) {
 	if p := get("/operations?find=Gone"); !strings.Contains(p, ">Gone<") || strings.Contains(p, "/modules/Gone") {
 		t.Errorf("the operations of a module that is gone: %s", p)
 	}
-	if p := get("/modules/Gone"); !strings.Contains(p, "there is no module") || strings.Contains(p, "Back to") {
+	if p := get("/modules/Gone"); !strings.Contains(p, "not found") || strings.Contains(p, "Back to") {
 		t.Errorf("its page: %s", p)
 	}
 	if p := get("/modules/Module0001/workers/7"); !strings.Contains(p, "Back to Module0001") {

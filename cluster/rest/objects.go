@@ -50,7 +50,7 @@ func (a *looking) depot() (any, error) {
 		one := Partition{Partition: i, Start: at.Start, End: at.End}
 		switch {
 		case errors.Is(at.Err, context.DeadlineExceeded):
-			one.Silent = fmt.Sprintf("its worker did not respond within %v", status.Answers)
+			one.Silent = fmt.Sprintf("the worker did not respond within %v", status.Answers)
 		case at.Err != nil:
 			one.Silent = at.Err.Error()
 		}

@@ -28,13 +28,13 @@ func TestFailedAppend(t *testing.T) {
 		{&unfinished{fmt.Errorf("%w: the disk is full", task.ErrNotStored)},
 			`{"error":"nothing was stored: the disk is full","stored":false}`},
 		{&unfinished{&task.Failure{Topology: "t", Text: "oh"}},
-			`{"error":"the record is stored, and sent again it would be there twice: topology t: oh","stored":true}`},
+			`{"error":"the record was stored, so retrying would create a duplicate: topology t: oh","stored":true}`},
 		{&unfinished{fmt.Errorf("%w, but the disk is full", task.ErrStored)},
-			`{"error":"the record is stored, but the disk is full","stored":true}`},
-		{&unfinished{storage.ErrUnsure}, `{"error":"whether the record is stored is not known, and sent again it may be there ` +
-			`twice: it may be stored all the same","stored":null}`},
+			`{"error":"the record was stored, but the disk is full","stored":true}`},
+		{&unfinished{storage.ErrUnsure}, `{"error":"the record may or may not have been stored, so retrying can create a ` +
+			`duplicate: the write may or may not have been stored","stored":null}`},
 		{&unfinished{fmt.Errorf("module M: %w", engine.ErrModuleNotFound)}, // it was removed meanwhile
-			`{"error":"whether the record is stored is not known, and sent again it may be there twice: module M: ` +
+			`{"error":"the record may or may not have been stored, so retrying can create a duplicate: module M: ` +
 				`no such module is running","stored":null}`},
 	} {
 		b, err := json.Marshal(failedAppend(c.err))
@@ -59,7 +59,7 @@ func TestTooLong(t *testing.T) {
 	r.ContentLength = longest + 1
 	w := httptest.NewRecorder()
 	h.ServeHTTP(w, r)
-	if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "longer than 128 MB") {
+	if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), "exceeds 128 MB") {
 		t.Errorf("%d %s", w.Code, w.Body)
 	}
 }
@@ -74,12 +74,12 @@ func TestUnknown(t *testing.T) {
 		status      int
 		says, has   string
 	}{
-		{modules, "POST", "/rest/M/depots/*d/append", 404, "there is no /rest/M/depots/*d/append", "POST /rest/MODULE/depot/*DEPOT/append"},
-		{modules, "GET", "/rest/", 404, "there is no /rest/", "POST /rest/MODULE/pstate/$$PSTATE/selectOne"},
-		{modules, "POST", "/rest/a/b/query/q/invoke", 404, "a slash in a name is %2F", "POST /rest/MODULE/query/QUERY/invoke"},
-		{modules, "GET", "/rest/M/query/q/invoke", 405, "/rest/M/query/q/invoke takes POST, and not GET", "POST /rest/MODULE/query/QUERY/invoke"},
-		{cluster, "GET", "/api/module", 404, "there is no /api/module", "GET /api/modules/MODULE/topologies/TOPOLOGY"},
-		{cluster, "DELETE", "/api/modules/M", 405, "/api/modules/M takes GET, and not DELETE", "GET /api/modules/MODULE"},
+		{modules, "POST", "/rest/M/depots/*d/append", 404, "unknown route /rest/M/depots/*d/append", "POST /rest/MODULE/depot/*DEPOT/append"},
+		{modules, "GET", "/rest/", 404, "unknown route /rest/", "POST /rest/MODULE/pstate/$$PSTATE/selectOne"},
+		{modules, "POST", "/rest/a/b/query/q/invoke", 404, "encode a slash in a name as %2F", "POST /rest/MODULE/query/QUERY/invoke"},
+		{modules, "GET", "/rest/M/query/q/invoke", 405, "/rest/M/query/q/invoke requires POST, not GET", "POST /rest/MODULE/query/QUERY/invoke"},
+		{cluster, "GET", "/api/module", 404, "unknown route /api/module", "GET /api/modules/MODULE/topologies/TOPOLOGY"},
+		{cluster, "DELETE", "/api/modules/M", 405, "/api/modules/M requires GET, not DELETE", "GET /api/modules/MODULE"},
 	} {
 		w := httptest.NewRecorder()
 		c.h.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), c.method, c.url, http.NoBody))

@@ -19,16 +19,16 @@ func TestValues(t *testing.T) {
 		{`[{"#__Kname": {"#__F2": 0.0, "#__K#__x": 1}}]`, `[{"name":{"#__x":1,"2.0":0.0}}]`},
 		{`{"#__L1": "a", "1": "b"}`, `{"\"1\"":"b","1":"a"}`},
 
-		{`{"#__Ka": 1, "a": 2}`, `two keys of an object stand for the same key, "a"`},
-		{`{"#__hello": 1}`, `the text itself is written "#__K#__hello"`},
-		{`"#__hello"`, `after #__ comes L, S, B, F, C, K or f; the text itself is written "#__K#__hello"`},
-		{`["#__fcount"]`, `functions stand in paths only; the text itself is written "#__K#__fcount"`},
-		{`"#__B300"`, `a whole number from -128 to 127`}, {`"#__S70000"`, `a whole number from -32768 to 32767`},
-		{`"#__L9223372036854775808"`, `from -9223372036854775808 to 9223372036854775807`}, {`"#__Fx"`, `comes a number`},
-		{`"#__Cxy"`, `comes one character`}, {`{"a": "#__C"}`, `comes one character`},
-		{"\"ab\xff\"", `byte 3, which is 0xff, is no text in UTF-8`},
-		{`["ab", "\ud83d"]`, `\ud83d, at byte 8, is only half of a character`},
-		{`9223372036854775808`, `has more digits than a Long holds`}, {`{"a": `, `{"a":  is no value: the JSON ends too early`},
+		{`{"#__Ka": 1, "a": 2}`, `two keys of an object decode to the same key, "a"`},
+		{`{"#__hello": 1}`, `to send it as a plain string, write "#__K#__hello"`},
+		{`"#__hello"`, `#__ must be followed by L, S, B, F, C, K or f; to send it as a plain string, write "#__K#__hello"`},
+		{`["#__fcount"]`, `functions are allowed only in paths; to send it as a plain string, write "#__K#__fcount"`},
+		{`"#__B300"`, `an integer from -128 to 127`}, {`"#__S70000"`, `an integer from -32768 to 32767`},
+		{`"#__L9223372036854775808"`, `from -9223372036854775808 to 9223372036854775807`}, {`"#__Fx"`, `followed by a number`},
+		{`"#__Cxy"`, `followed by exactly one character`}, {`{"a": "#__C"}`, `followed by exactly one character`},
+		{"\"ab\xff\"", `invalid UTF-8 at byte 3 (0xff)`},
+		{`["ab", "\ud83d"]`, `unpaired surrogate \ud83d at byte 8`},
+		{`9223372036854775808`, `is too large for a Long`}, {`{"a": `, `invalid value {"a": : unexpected end of JSON input`},
 	} {
 		v, err := read([]byte(c[0]))
 		got := ""

@@ -24,10 +24,10 @@ func TestAstray(t *testing.T) {
 		`Key("a")`: "", `Key("a", "name"), MapVals`: "", `Key("a", "more", "x")`: "", `Key("a", "by", 5)`: "", "All": "",
 		`Key("a"), Key("items"), Key(0, "x")`: "", `Key("a", "first", "done")`: "",
 
-		`Key(5, "name")`:          "the key 5 is a Long, and the keys there are of the class String",
-		`Key("a", "nme")`:         `there is no key "nme" there; did you mean "name"?`,
-		`Key("a"), Must("x")`:     `there is no key "x" there, but by, first, items, more, name`,
-		`Key("a", "first", "is")`: `there is no key "is" there, but id, done`,
+		`Key(5, "name")`:          "the key 5 is a Long, but the schema requires String keys",
+		`Key("a", "nme")`:         `the schema has no key "nme"; did you mean "name"?`,
+		`Key("a"), Must("x")`:     `the schema has no key "x"; its keys are by, first, items, more, name`,
+		`Key("a", "first", "is")`: `the schema has no key "is"; its keys are id, done`,
 	} {
 		p, err := shell.Path(path)
 		if err != nil {

@@ -21,7 +21,7 @@ func TestNames(t *testing.T) {
 	tell(t, "x", shell.Depot("x", nil), "'*x'")
 	there = []string{"$$all", "$$counts"}
 	for name, want := range map[string]string{
-		"$$counts": "", "4711counts": "number of its process in the place of $$: type '$$counts'",
+		"$$counts": "", "4711counts": "replaces $$ with its process ID unless you use single quotes, as in '$$counts'",
 		"$counts": "'$$counts'", "counts": "'$$counts'", "4711": "'$$all'", "": "'$$all'",
 	} {
 		tell(t, name, shell.PState(name, there), want)
@@ -47,9 +47,9 @@ func TestRecord(t *testing.T) {
 		`User{Nme: "a"}`:        "unknown field Nme in struct literal of type User\n  User{Nme: \"a\"}\n       ^",
 		`User{Name: a}`:         `as in 'User{Name: "a"}'`,
 		`Usr{}`:                 "did you mean User?",
-		`User{Name: "a"`:        "write a } behind the last thing that belongs into it\n  User{Name: \"a\"\n      ^",
+		`User{Name: "a"`:        "add the matching }\n  User{Name: \"a\"\n      ^",
 		`ops.Inc(1)`:            "an expression has its value where dataflow runs",
-		`Value(make(chan int))`: "a chan cannot be a value",
+		`Value(make(chan int))`: "a chan cannot be used as a value",
 	} {
 		_, err := shell.Value(text, source)
 		tell(t, text, err, want)
@@ -60,9 +60,9 @@ func TestRecord(t *testing.T) {
 
 func TestValue(t *testing.T) {
 	for text, want := range map[string]string{
-		"": `is '""' in a shell`, "hello": `'"hello"'`, "it's": `'"it'\''s"'`, "{a: 1}": `'{"name": "Alice"}'`,
-		"007": `'"007"'`, `{"a" 1}`: "after object key", `"a" "b"`: "something follows",
-		"99999999999999999999": "more digits", "[1, 2]": "", "null": "", id: "",
+		"": `from a shell, write '""'`, "hello": `'"hello"'`, "it's": `'"it'\''s"'`, "{a: 1}": `'{"name": "Alice"}'`,
+		"007": `'"007"'`, `{"a" 1}`: "after object key", `"a" "b"`: "unexpected data after",
+		"99999999999999999999": "too large for a Long", "[1, 2]": "", "null": "", id: "",
 	} {
 		_, err := shell.Value(text, nil)
 		tell(t, text, err, want)

@@ -24,18 +24,18 @@ func TestPath(t *testing.T) {
 func TestPathMistakes(t *testing.T) {
 	for text, want := range map[string]string{
 		`Key("é"), Kay("b")`:         "Kay is not declared; did you mean Key?\n  Key(\"é\"), Kay(\"b\")\n            ^",
-		`Key("a"`:                    "never closed: write a ) behind the last thing that belongs into it\n  Key(\"a\"\n     ^",
-		`Key("a"))`:                  "one ) too many here; take it away\n  Key(\"a\"))\n          ^",
+		`Key("a"`:                    "never closed; add the matching )\n  Key(\"a\"\n     ^",
+		`Key("a"))`:                  "unmatched ); remove it\n  Key(\"a\"))\n          ^",
 		`Key("a") MapVals`:           "a comma is missing\n  Key(\"a\") MapVals\n           ^",
 		`mapvals`:                    "did you mean MapVals?\n  mapvals\n  ^",
-		`View(strings.ToUpper)`:      "no package strings here, but ops",
+		`View(strings.ToUpper)`:      "package strings is not available here; only package ops",
 		"Key(1),\nKay(" + id + ")":   "did you mean Key?\n  Kay(" + id + ")\n  ^",
 		`Key("*a")`:                  `write Lit("*a") if the text itself is meant`,
-		`Key(Value(make(chan int)))`: "a chan cannot be a value",
+		`Key(Value(make(chan int)))`: "a chan cannot be used as a value",
 
 		// Texts that the shell has taken the quotes from.
-		"hello":                     `'Key("hello")' leads to the value at that key`,
-		"alice smith":               `'Key("alice smith")' leads`,
+		"hello":                     `to select the value at that key, use 'Key("hello")'`,
+		"alice smith":               `use 'Key("alice smith")'`,
 		"a.b@c.de":                  `'Key("a.b@c.de")' leads`,
 		id:                          "Key(" + id + ") goes to a key",
 		"5":                         "Key(5) goes to a key",

@@ -26,7 +26,7 @@ func quoted(text string) string { return Quote(value.String(text)) }
 
 // undeclared reports whether a name is like none that there is.
 func undeclared(p interp.Problem) bool {
-	return strings.HasSuffix(p.Message, " is not declared; declare it, or check how it is spelled")
+	return strings.HasSuffix(p.Message, " is not declared; declare it or check the spelling")
 }
 
 var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)

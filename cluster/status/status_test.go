@@ -51,7 +51,7 @@ func TestCondition(t *testing.T) {
 		{running, workers{runs, lost}, Evidence{NoLeader: true}, "running, 1 of 1 [unknown lost]: is degraded: worker 1 on " +
 			"node1 is lost"},
 		{running, workers{runs, runs}, Evidence{Asked: true, Silent: []int{1}}, "running, 0 of 0 [running unknown]: is in " +
-			"an unknown state: worker 1 on node1 has not answered"},
+			"an unknown state: worker 1 on node1 did not respond"},
 		{running, workers{runs}, Evidence{Asked: true, Blocked: true}, "running, 0 of 0 [running]: is degraded: a task " +
 			"thread is blocked"},
 	} {
@@ -115,11 +115,11 @@ func TestMissingConductors(t *testing.T) {
 	for want, nodes := range map[string]Nodes{
 		"^$": {a, b, node("c", "failed", false), node("d", "left", false)},
 		"^Conductor c is missing: its node has not been seen": {a, b, {Name: "c", State: "missing", Voter: true}},
-		"^Conductor c is missing: its node runs with a new data directory.*2 of 3; a quorum is 2.*node remove": {
+		"^Conductor c is missing: its node is running with a new data directory.*2 of 3 voters are alive, and a quorum requires 2.*node remove": {
 			a, b, node("c", "alive", false), {Name: "c", State: "missing", Voter: true},
 		},
 		"^Conductor b is missing.*Conductor c is missing.*1 of 3.*node recover": {a, node("b", "left", true), node("c", "failed", true)},
-		"^Conductor b is missing: its node does not answer.$": { // the voters are unknown
+		"^Conductor b is missing: its node is not responding.$": { // the voters are unknown
 			node("a", "alive", false), node("b", "failed", false), node("c", "left", false), {Name: "d", State: "failed"},
 		},
 	} {
@@ -138,10 +138,10 @@ func TestMissingConductors(t *testing.T) {
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
 	serving := worker(conductor.Serving, "")
-	got := missing(p, []conductor.Worker{serving, worker(conductor.Lost, "its node is gone"), serving, serving},
+	got := missing(p, []conductor.Worker{serving, worker(conductor.Lost, "its node is unavailable"), serving, serving},
 		map[int]bool{0: true, 3: true, 7: true}, time.Now().Add(-2*time.Second))
-	want := "[worker 0 on node1 has given no answer in 2s for task 0 worker 1 on node1 is lost (its node is gone) " +
-		"worker 3 on node1 has given no answer in 2s]"
+	want := "[worker 0 on node1 sent no response within 2s for task 0 worker 1 on node1 is lost (its node is unavailable) " +
+		"worker 3 on node1 sent no response within 2s]"
 	if fmt.Sprint(got) != want {
 		t.Errorf("%v, want %s", got, want)
 	}
@@ -163,15 +163,15 @@ func TestReady(t *testing.T) {
 	want("", "<nil>")
 	add("New", conductor.Launching, worker(conductor.Starting, ""))
 	want("", "<nil>")
-	want("New", `no worker of a module "New" runs`)
+	want("New", `module "New" has no running workers`)
 	add("Words", conductor.Running, lost, lost)
-	want("", "no worker of any module runs")
-	want("Words", `no worker of a module "Words" runs`)
+	want("", "no module has a running worker")
+	want("Words", `module "Words" has no running workers`)
 	add("Shop", conductor.Running, lost, runs)
 	want("", "<nil>")
 	want("Shop", "<nil>")
-	want("Words", `no worker of a module "Words" runs`)
+	want("Words", `module "Words" has no running workers`)
 	add("Frozen", conductor.Running, worker(conductor.Serving, supervisor.Unresponsive))
-	want("Frozen", `no worker of a module "Frozen" runs`)
-	want("Wrods", `no worker of a module "Wrods" runs`)
+	want("Frozen", `module "Frozen" has no running workers`)
+	want("Wrods", `module "Wrods" has no running workers`)
 }

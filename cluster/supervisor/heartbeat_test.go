@@ -66,10 +66,10 @@ func TestFrozenWorkerIsRestarted(t *testing.T) {
 		return st.State == conductor.Serving && st.PID != first.PID && !strings.HasPrefix(st.Reason, Unresponsive)
 	})
 	if alive(first.PID) || second.Restarts <= first.Restarts ||
-		second.Reason != "it has restarted: it did not respond for 2s and was killed" {
+		second.Reason != "restarted: the process did not respond for 2s and was killed" {
 		t.Errorf("after %+v came %+v", first, second)
 	}
-	for _, line := range []string{`level=WARN msg="a worker is not responding" module=m worker=0`, "level=ERROR"} {
+	for _, line := range []string{`level=WARN msg="worker is not responding" module=m worker=0`, "level=ERROR"} {
 		if !strings.Contains(nodeLog(), line) {
 			t.Errorf("the node's log lacks %q:\n%s", line, nodeLog())
 		}
@@ -86,7 +86,7 @@ func TestProbes(t *testing.T) {
 		// expect lets some probes pass, then checks the worker's Reason and whether it was killed.
 		expect func(probes int, reason string, killed bool)
 	}
-	const suspected = Unresponsive + "; its node restarts it after 30s"
+	const suspected = Unresponsive + "; its node will restart it after 30s"
 	for name, c := range map[string]struct {
 		limit time.Duration
 		run   func(p probed)

@@ -166,7 +166,7 @@ func TestKilledWorkerStartsAgain(t *testing.T) {
 		return st.State == conductor.Serving && st.PID != first.PID
 	})
 	if second.Incarnation <= first.Incarnation || second.Address == first.Address ||
-		second.Reason != "it ended by itself, and runs again: signal: killed" {
+		second.Reason != "restarted after an unexpected exit: signal: killed" {
 		t.Errorf("after %+v came %+v", first, second)
 	}
 	if first.Restarts != 0 || second.Restarts != 1 {
@@ -185,7 +185,7 @@ func TestReasons(t *testing.T) {
 	for n, f := range []struct{ args, reason string }{
 		{"fail", "main.go:3: undefined: x"},
 		{"breaks", "no space left on device"},
-		{"panic", "exit status 2; its last words: panic: out of luck; more of them are in " + dir},
+		{"panic", "exit status 2; last output: panic: out of luck; full log: " + dir},
 	} {
 		i := uint64(n + 1)
 		s.Set([]Want{want(dir, i, f.args)})
@@ -203,7 +203,7 @@ func TestReasons(t *testing.T) {
 	defer s.Close()
 	s.cfg.Command = []string{filepath.Join(dir, "nothing")}
 	s.Set([]Want{want(dir, 9, "")})
-	if st := until(t, s, 9, "it is down", is(conductor.Down)); !strings.Contains(st.Reason, "cannot be started") {
+	if st := until(t, s, 9, "it is down", is(conductor.Down)); !strings.Contains(st.Reason, "cannot start the process") {
 		t.Errorf("the reason is %q", st.Reason)
 	}
 }

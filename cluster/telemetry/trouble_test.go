@@ -12,13 +12,13 @@ import (
 // What is wrong is found in what two workers with four tasks tell, and nothing where nothing is.
 func TestTroubles(t *testing.T) {
 	for want, wrong := range map[string]func(w *Worker){
-		"count: 4 records fail, and are tried again":  func(w *Worker) { w.Threads[0].Topologies[0].Failing = 2 },
-		"count: 2000 records wait, which takes 8m20s": func(w *Worker) { w.Threads[1].Topologies[0].Behind = 993 },
-		": task 0 has 97% of the work now": func(w *Worker) {
+		"count: 4 records are failing and being retried":                    func(w *Worker) { w.Threads[0].Topologies[0].Failing = 2 },
+		"count: a backlog of 2000 records will take about 8m20s to process": func(w *Worker) { w.Threads[1].Topologies[0].Behind = 993 },
+		": hot partition: task 0 is doing 97% of the work": func(w *Worker) {
 			w.Threads[0].Tasks[0].Ran += time.Second
 			w.Threads[0].Tasks[0].Events += 100
 		},
-		"worker 0: its disk is slow: a write takes 102ms, and the threads wait for that 51% of their time": func(w *Worker) {
+		"worker 0: slow disk: a write takes 102ms, and the threads spend 51% of their time waiting for writes": func(w *Worker) {
 			for i := range w.Threads {
 				w.Threads[i].Stored = task.Spread{}
 				for range 50 + 1 {
@@ -27,10 +27,10 @@ func TestTroubles(t *testing.T) {
 				w.Threads[i].Turns = 100
 			}
 		},
-		"worker 0: a Go function has not returned for 45s, and everything else on its thread waits (task 1, topology count)": func(w *Worker) {
+		"worker 0: a Go function has not returned for 45s and is blocking its task thread (task 1, topology count)": func(w *Worker) {
 			w.Threads[1].Late, w.Threads[1].For, w.Threads[1].Doing = true, 45*time.Second, &task.Busy{Task: 1, Topology: "count"}
 		},
-		"worker 0: an event takes more than 1s, and everything else on its thread waits (thread 2)": func(w *Worker) {
+		"worker 0: an event has been running for more than 1s and is blocking its task thread (thread 2)": func(w *Worker) {
 			w.Threads[1].Late = true
 		},
 	} {
@@ -70,7 +70,7 @@ func TestTroublesOfSome(t *testing.T) {
 	w := counted(10)
 	w.Threads[0].Topologies[0].Failing = 2
 	got := Troubles([]Change{{&w, nil}, {&Worker{Module: w.Module, Worker: 1, Workers: 2}, nil}})
-	if len(got) == 0 || got[0].What != "2 records fail, and are tried again" {
+	if len(got) == 0 || got[0].What != "2 records are failing and being retried" {
 		t.Errorf("got %v", got)
 	}
 }
@@ -83,9 +83,9 @@ func TestTroublesOfLongAgo(t *testing.T) {
 		want    string
 	}{
 		{time.Hour, 0, "[]"},
-		{time.Hour, 1, "[{M batches -1 its microbatches fail, and are tried again false}]"},
-		{10 * time.Second, 0, "[{M  0 its disk is slow: a write takes 1s, and the threads wait for that 100% of their time false} " +
-			"{M batches -1 200 records wait, and none is processed: it may be paused false} {M  -1 task 1 has 100% of the work now false}]"},
+		{time.Hour, 1, "[{M batches -1 microbatches are failing and being retried false}]"},
+		{10 * time.Second, 0, "[{M  0 slow disk: a write takes 1s, and the threads spend 100% of their time waiting for writes false} " +
+			"{M batches -1 a backlog of 200 records is not being processed; the topology may be paused false} {M  -1 hot partition: task 1 is doing 100% of the work false}]"},
 	} {
 		w := Worker{Module: "M", Workers: 1, NumTasks: 2, Up: c.up, Topologies: []Topology{{"batches", Microbatch}},
 			Threads: []task.Tally{{
