@@ -107,7 +107,7 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 	keys, err := Neighbours(t.Context(), counts, name)
 	reads := t.Reads("$$counts")[before:]
 	if errors.Is(err, ErrUnroutable) {
-		k.Fail("unroutable", "The client rejected the select, because it cannot determine which task to read from: %v", err)
+		k.Fail("unroutable", "The client rejected the select without sending it. Error: %v", err)
 	}
 	k.NoError(err)
 	beside, all, others, vals := L{}, L{}, L{}, L{}

@@ -89,7 +89,7 @@ func (s *site) corrections() bool {
 		}
 		s.sets(now)
 		s.t.Pass(time.Second)
-		what := fmt.Sprintf("After %v, a machine crashed and the price was corrected to %d", old, now.price)
+		what := fmt.Sprintf("After %v (interrupted by a crash) and then corrected it to %d", old, now.price)
 		if !s.look(what, now) {
 			return false
 		}
