@@ -246,9 +246,9 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 		return
 	}
 	if at, event := invokedInside(r.t, 0, r.loads); event > 0 {
-		r.t.DiagnoseAt(at, event, "invoked-inside", "Expected %d plays of %q, but %s has %d. The statements after Invoke "+
-			"run once per play, so a second Invoke acts as a nested loop over all plays. Use a single Invoke: "+
-			`Out(Keys("*song", "*listener")) binds both variables.`, want, key, pstate, got)
+		r.t.DiagnoseAt(at, event, "invoked-inside", "The count for %[2]q in %[3]s should be %[1]d, but it is %[4]d. The "+
+			"statements after Invoke run once per play, so a second Invoke acts as a nested loop over all plays. Use a "+
+			`single Invoke: Out(Keys("*song", "*listener")) binds both variables.`, want, key, pstate, got)
 		return
 	}
 	for _, w := range ws {

@@ -329,7 +329,7 @@ func (o *office) fails(err error) {
 	if errors.As(err, &te) {
 		at = te.At
 	}
-	o.t.DiagnoseAt(at, 0, "not-on-task-0", "The microbatch fails on every retry. $$vans is Global and must be written "+
-		"on task 0, but this statement runs on the parcel's task. If it should run once per van, move it before Invoke, "+
-		"where the code runs on task 0. If it should run once per parcel, put GlobalPartition before it.")
+	o.t.DiagnoseAt(at, 0, "not-on-task-0", "$$vans is Global and must be written on task 0, but this statement runs on "+
+		"the parcel's task. If it should run once per van, move it before Invoke, where the code runs on task 0. If it "+
+		"should run once per parcel, put GlobalPartition before it.")
 }

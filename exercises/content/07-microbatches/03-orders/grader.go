@@ -4,7 +4,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -324,7 +323,7 @@ func (s *shop) fails(text string) {
 				"aggregator has a built-in initial value."},
 	} {
 		if strings.Contains(text, m.has) {
-			s.t.Diagnose(m.code, "%s", fmt.Sprint("The microbatch fails on every retry. ", m.why))
+			s.t.Diagnose(m.code, "%s", m.why)
 			return
 		}
 	}

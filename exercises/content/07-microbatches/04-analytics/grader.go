@@ -347,7 +347,7 @@ func (a *app) fails(text string) {
 				`ops.TypeName("*command") returns the name of the type.`},
 	} {
 		if strings.Contains(text, m.has) {
-			a.t.Diagnose(m.code, "%s", "The microbatch fails on every retry. "+m.why)
+			a.t.Diagnose(m.code, "%s", m.why)
 			return
 		}
 	}

@@ -34,8 +34,8 @@ func Grade(t *grade.T) {
 	}
 	t.Quiet() // ticks go on for hours
 	h.offer(bike, 10)
-	if !h.sold(8*time.Minute, "Thirteen minutes after the auctions started (all but one last 10 "+
-		"minutes)", M{bike: "alice", chair: "dave"}) {
+	if !h.sold(8*time.Minute, "Three minutes after the 10-minute auctions should have "+
+		"ended", M{bike: "alice", chair: "dave"}) {
 		return
 	}
 	h.bid(bike, "dave", 900)
