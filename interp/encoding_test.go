@@ -46,7 +46,7 @@ func TestEncodings(t *testing.T) {
 			if problems[0].At() != c.at || !strings.Contains(problems[0].Message, "NUL") {
 				t.Errorf("%s: %v, want one at %s", name, problems, c.at)
 			}
-		case len(problems) != 1 || problems[0].At() != c.at || !strings.Contains(problems[0].Message, "encoding UTF-8"):
+		case len(problems) != 1 || problems[0].At() != c.at || !strings.Contains(problems[0].Message, "UTF-8 encoding"):
 			t.Errorf("%s: %v, want one at %s", name, problems, c.at)
 		}
 	}

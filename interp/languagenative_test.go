@@ -117,7 +117,7 @@ var (
 	ownName    = regexp.MustCompile(`\bc\d+\.[a-z]\w*`)
 	goFunction = "the Go function"
 	// idle is what only the interpreter's check warns of.
-	idle = regexp.MustCompile(`(?m)^warning: .* does nothing here: .*\n?`)
+	idle = regexp.MustCompile(`(?m)^warning: .* has no effect here: .*\n?`)
 )
 
 // compiled makes a text that an interpreted and a compiled program have in common.

@@ -32,7 +32,7 @@ func TestMistakesAreShown(t *testing.T) {
 }
 
 // neverSaid are for what no program can do.
-var neverSaid = []string{"%T is no argument", "%T is no statement"}
+var neverSaid = []string{"%T is not a valid argument", "%T is not a statement"}
 
 // definitionSentences are the texts with which packages refuse dataflow: those of failf and invalid, and
 // the reasons why something is no argument, no call or no output.

@@ -12,26 +12,28 @@ import (
 func TestPastedText(t *testing.T) {
 	inMain := func(body string) string { return "package main\n\nimport \"fmt\"\n\nfunc main() {\n" + body + "\n}\n" }
 	for _, c := range []struct{ text, want string }{
-		{inMain("\tfmt.Println(1,\u00a02)"), "main.go:6:16: this looks like a space and is another sign, U+00A0, as text from web pages " +
-			"and chats has it: type a space in its place"},
-		{inMain("\u00a0\u00a0fmt.Println(1)\n\u00a0\u00a0fmt.Println(2)"), "main.go:6:1: this looks like … in its place; line 7 has that, too"},
+		{inMain("\tfmt.Println(1,\u00a02)"), "main.go:6:16: invalid character U+00A0, which looks like a space, probably pasted from " +
+			"a web page or chat; replace it with a regular space"},
+		{inMain("\u00a0\u00a0fmt.Println(1)\n\u00a0\u00a0fmt.Println(2)"), "main.go:6:1: invalid character … regular space (also on line 7)"},
 		{inMain("\u3000fmt.Println(1)" + strings.Repeat("\n\u3000fmt.Println(2)", 30)),
-			"main.go:6:1: this looks like … U+3000, … in its place; 30 more lines have that, up to line 36"},
-		{inMain("\tfmt.\u200bPrintln(1)"), "main.go:6:6: here is a sign that nobody sees, U+200B, as text from web pages and chats has it: delete it"},
-		{inMain("\tfmt.Println(“a”, ‘b’)"), "main.go:6:14: “ and ” are no quotes in Go: write \" before the text and behind it\n" +
-			"main.go:6:23: ‘ and ’ are no quotes in Go: write \" before the text and behind it"},
-		{inMain("\tfmt.Println(\"a”)"), "main.go:6:14: the string begins with \" and ends with ”, which is no quote in Go: write \" there, too"},
-		{inMain("\tfmt.Println(3 − 2)"), "main.go:6:16: − is no sign of Go: write -"},
-		{inMain("\tif 1 ≤ 2 {}\n\tfmt.Println（1)"), "main.go:6:7: ≤ is no sign of Go: write <=\nmain.go:7:13: （ is no sign of Go: write ("},
+			"main.go:6:1: invalid character U+3000, … regular space (also on 30 more lines, through line 36)"},
+		{inMain("\tfmt.\u200bPrintln(1)"), "main.go:6:6: invisible character U+200B, probably pasted from a web page or chat; delete it"},
+		{inMain("\tfmt.Println(“a”, ‘b’)"), "main.go:6:14: “ and ” are not valid in Go; enclose strings in straight double quotes (\")\n" +
+			"main.go:6:23: ‘ and ’ are not valid in Go; enclose strings in straight double quotes (\")"},
+		{inMain("\tfmt.Println(\"a”)"), "main.go:6:14: the string starts with \" but ends with ”, which is not a valid quote in Go; " +
+			"replace it with \""},
+		{inMain("\tfmt.Println(3 − 2)"), "main.go:6:16: invalid character −; write - instead"},
+		{inMain("\tif 1 ≤ 2 {}\n\tfmt.Println（1)"), "main.go:6:7: invalid character ≤; write <= instead\n" +
+			"main.go:7:13: invalid character （; write ( instead"},
 		{inMain("\tfmt.Println(\"a\u00a0– “b”\") // – “c”"), ""},
-		{inMain("<<<<<<< HEAD\n\tfmt.Println(1)\n=======\n\tfmt.Println(2)\n>>>>>>> other"), "main.go:6:1: here are two versions of the text, " +
-			"which git could not merge: keep what is right of both, and delete the lines that begin with <<<<<<<, ======= and >>>>>>>"},
-		{inMain("\tfmt.Println(1,\n<<<<<<< HEAD\n\t\t2)\n=======\n\t\t3)\n>>>>>>> other"), "main.go:7:1: here are two versions …"},
-		{inMain("\tfmt.Println(`\n=======\n`) 2"), "main.go:8:4: … is not expected here; …"},
-		{inMain("\tfmt.Println(1)") + "\x00\x00\x00", "main.go:8:1: the file ends with 3 NUL characters, as after a crash while it was saved: " +
-			"delete them, and look whether the end of your text is there"},
+		{inMain("<<<<<<< HEAD\n\tfmt.Println(1)\n=======\n\tfmt.Println(2)\n>>>>>>> other"), "main.go:6:1: unresolved git merge conflict; " +
+			"keep the code you want and delete the lines that start with <<<<<<<, ======= and >>>>>>>"},
+		{inMain("\tfmt.Println(1,\n<<<<<<< HEAD\n\t\t2)\n=======\n\t\t3)\n>>>>>>> other"), "main.go:7:1: unresolved git merge conflict; …"},
+		{inMain("\tfmt.Println(`\n=======\n`) 2"), "main.go:8:4: unexpected …; start a new line …"},
+		{inMain("\tfmt.Println(1)") + "\x00\x00\x00", "main.go:8:1: the file ends with 3 NUL characters, which can happen after a crash " +
+			"during a save; delete every NUL and check that the end of your code is intact"},
 		{inMain("\tfmt.Println(1)") + strings.Repeat("\x00", 4096), "main.go:8:1: the file ends with 4096 NUL characters, …"},
-		{strings.Repeat("\x00", 512), "main.go:1:1: the file has nothing but NUL characters, …"},
+		{strings.Repeat("\x00", 512), "main.go:1:1: the file contains only NUL characters, …"},
 	} {
 		_, problems := interp.Check([]interp.File{{Name: "main.go", Text: []byte(c.text)}}, interp.CheckOptions{})
 		var got []string

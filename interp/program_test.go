@@ -171,7 +171,7 @@ func TestLoweringIsDeterministic(t *testing.T) {
 
 func TestNoFiles(t *testing.T) {
 	_, ps := interp.Check(nil, interp.CheckOptions{})
-	if len(ps) != 1 || ps[0].Kind != interp.Missing || ps[0].Message != "there is no file to run" {
+	if len(ps) != 1 || ps[0].Kind != interp.Missing || ps[0].Message != "no Go files to run" {
 		t.Errorf("got %v", ps)
 	}
 }

@@ -43,13 +43,13 @@ func TestSessionReopens(t *testing.T) {
 	if len(ps) > 0 || err != nil {
 		t.Fatal(ps, err)
 	}
-	if got, want := fmt.Sprint(r), "{[by twice] [old] [uses: old is not declared any more]}"; got != want {
+	if got, want := fmt.Sprint(r), "{[by twice] [old] [uses: old is no longer declared]}"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	wants("twice + n", "35")
 	wants("t.A", "3")
 	wants("seven()", "7")
-	wants("old()", "in:1:1: old is not declared; declare it, or check how it is spelled")
+	wants("old()", "in:1:1: old is not declared; declare it or check the spelling")
 
 	if _, ps, _ = s.Reopen(file("var n = missing\n")); len(ps) != 1 || !strings.Contains(ps[0].Message, "missing") {
 		t.Error(ps)

@@ -97,7 +97,7 @@ func TestJournalOfAGrowingList(t *testing.T) {
 func TestJournalOfLargeRecords(t *testing.T) {
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
 		`appends(60, func(i int) any { return fmt.Sprint(i, strings.Repeat("x", 1_000_000)) })`, 5*time.Minute)
-	if len(out.Mistakes) > 0 || !strings.Contains(out.Note, "are cut") {
+	if len(out.Mistakes) > 0 || !strings.Contains(out.Note, "were truncated") {
 		t.Fatal(out.Mistakes, out.Note)
 	}
 	whole, cut := 0, 0
@@ -107,7 +107,7 @@ func TestJournalOfLargeRecords(t *testing.T) {
 		}
 		if s, _ := e.New.(string); len(s) > 1_000_000 && !e.Cut {
 			whole++
-		} else if e.Cut && strings.HasSuffix(s, "bytes in all)") {
+		} else if e.Cut && strings.HasSuffix(s, "bytes total)") {
 			cut++
 		}
 	}
@@ -128,7 +128,7 @@ func TestJournalOfWhatDoesNotEnd(t *testing.T) {
 			}
 		}
 		if writes != 3 || len(out.Mistakes) != 1 || printed != "begun\n" ||
-			!strings.Contains(out.Mistakes[0].Text, fmt.Sprint("did not end within ", limit)) {
+			!strings.Contains(out.Mistakes[0].Text, fmt.Sprint("did not finish within ", limit)) {
 			return fmt.Errorf("%d writes, %v, %q", writes, out.Mistakes, printed)
 		}
 		return nil
@@ -141,7 +141,7 @@ func TestLongPanic(t *testing.T) {
 		`appends(1, func(i int) any { return i })
 	panic(strings.Repeat("no ", 1_000_000))`, time.Minute)
 	if len(out.Mistakes) != 1 || len(out.Mistakes[0].Text) > 10_000 ||
-		!strings.HasSuffix(out.Mistakes[0].Text, "… (3000007 bytes in all)") {
+		!strings.HasSuffix(out.Mistakes[0].Text, "… (3000007 bytes in total)") {
 		t.Errorf("%.200v", out.Mistakes)
 	}
 }

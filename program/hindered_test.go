@@ -83,11 +83,11 @@ func TestHindered(t *testing.T) {
 		late                  bool
 	}{
 		{"microbatch", "Long", "*batched", "info.Failed > 0", "main.go:20:3",
-			"the topology mb fails, and 2 records still wait for it: ", false},
+			"topology mb is failing (2 records pending): ", false},
 		{"stream", "Long", "*streamed", "info.Failed == 0", "main.go:25:3",
-			"the topology s fails, and 2 records still wait for it: ", false},
+			"topology s is failing (2 records pending): ", false},
 		{"late", "Long", "*batched", "info.Records > 2", "main.go:20:3",
-			"the topology mb fails, and 2 records still wait for it: ", true},
+			"topology mb is failing (2 records pending): ", true},
 		{"well", "String", "*batched", "info.Records == 2", "", "", false},
 		{"waits", "String", "*batched", "info.Records > 2", "", "", true},
 	} {
@@ -118,7 +118,7 @@ func TestHindered(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					again := strings.HasSuffix(out.Note, "but a topology fails at the end. Run it again with --seed 1")
+					again := strings.HasSuffix(out.Note, "was still failing at the end. Reproduce it with --seed 1")
 					switch {
 					case c.want == "" && len(out.Hindered) > 0:
 						return fmt.Errorf("nothing fails: %v", out.Hindered)
@@ -157,7 +157,7 @@ func TestNotHinderedByFaults(t *testing.T) {
 			out, err := Run(t.Context(), file, RunOptions{
 				Stdout: io.Discard, Stderr: io.Discard, Faults: faults, Histories: histories, Ordered: histories == 0,
 			})
-			if err != nil || len(out.Mistakes)+len(out.Hindered) > 0 || strings.Contains(out.Note, "fails") {
+			if err != nil || len(out.Mistakes)+len(out.Hindered) > 0 || strings.Contains(out.Note, "fail") {
 				t.Errorf("%s, %d histories: %v %+v", faults, histories, err, out)
 			}
 		}
@@ -183,7 +183,7 @@ func TestHinderedAndReturned(t *testing.T) {
 			continue
 		}
 		if err != nil || len(out.Mistakes) != 1 || len(out.Hindered) > 0 ||
-			!strings.Contains(out.Mistakes[0].Text, "the topology s failed") && out.Mistakes[0].Text != "the program ended with exit status 1" {
+			!strings.Contains(out.Mistakes[0].Text, "topology s failed") && out.Mistakes[0].Text != "the program failed: exit status 1" {
 			t.Errorf("%s: %v %+v", way.name, err, out)
 		}
 	}
@@ -208,7 +208,7 @@ func main() { log.Fatal(run(context.Background())) }
 			continue
 		}
 		if err != nil || len(out.Mistakes) != 1 || len(out.Hindered) != 1 ||
-			!strings.HasPrefix(out.Hindered[0].Text, "the topology s fails, and 2 records still wait for it: ") {
+			!strings.HasPrefix(out.Hindered[0].Text, "topology s is failing (2 records pending): ") {
 			t.Errorf("%s: %v %+v", way.name, err, out)
 		}
 	}

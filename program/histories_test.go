@@ -17,8 +17,8 @@ func TestLimitOfHistories(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
 	for _, c := range []struct{ body, want string }{
-		{"time.Sleep(limit * 2 / 15)", "All 12 histories went well"},
-		{"select {}", "History 1 of 12 does not come to its end. Run it again with --seed 1"},
+		{"time.Sleep(limit * 2 / 15)", "All 12 simulated runs passed"},
+		{"select {}", "Simulated run 1 of 12 timed out. Reproduce it with --seed 1"},
 	} {
 		suite.WithLimit(t, time.Second, func(limit time.Duration) error {
 			text := fmt.Sprintf("package main\n\nimport \"time\"\n\nconst limit = time.Duration(%d)\n\nfunc main() {\n\t%s\n}\n",
@@ -80,7 +80,7 @@ func Main(context.Context) error {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.HasPrefix(out.Note, "All 2 histories went well") {
+	if !strings.HasPrefix(out.Note, "All 2 simulated runs passed") {
 		t.Errorf("%s, %v", out.Note, out.Mistakes)
 	}
 }
@@ -114,7 +114,7 @@ func Main(context.Context) error {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.HasPrefix(out.Note, "History 1 of 2 failed, and did not when it was run again") || len(out.Mistakes) != 1 ||
+		if !strings.HasPrefix(out.Note, "Simulated run 1 of 2 failed, but passed when it was repeated") || len(out.Mistakes) != 1 ||
 			!strings.Contains(out.Mistakes[0].Text, "the first time") {
 			return fmt.Errorf("%s, %v", out.Note, out.Mistakes)
 		}

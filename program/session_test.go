@@ -103,7 +103,8 @@ func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 		strings.Repeat("x++\n", 5000),
 		"func fib(n int) int { if n < 2 { return n }; return fib(n-1) + fib(n-2) }\nfib(90)",
 	} {
-		if got := p.run(endless, 100*time.Millisecond); strings.Contains(got, "Gone") {
+		if got := p.run(endless, 100*time.Millisecond); strings.Contains(got, "lost") || strings.Contains(got, "Removed") ||
+			strings.Contains(got, "restored") {
 			t.Errorf("%s: %s", endless, got)
 		}
 		p.wants("x > 0 && ctx.Err() == nil", "true")
@@ -119,7 +120,7 @@ func TestSessionBeginsAgain(t *testing.T) {
 	p.wants(`fn := RamaFn("fn", In("*x"), Emit(ops.Inc("*x")))`, "")
 	p.wants("func usesX() T { return x.Next() }\nx.Next()", "T{n: 4}")
 	got := p.runUntilItPrints("fmt.Println(\"begun\"); time.Sleep(time.Hour)")
-	for _, want := range []string{"was ended", "Gone: x", "variables of own.go", "usesX: "} {
+	for _, want := range []string{"was killed", "Variables lost: x", "variables in own.go", "usesX: "} {
 		if !strings.Contains(got, want) {
 			t.Errorf("after the end it says %q, without %q", got, want)
 		}
@@ -132,7 +133,7 @@ func TestSessionBeginsAgain(t *testing.T) {
 		t.Errorf("a panic in a goroutine gives %q", got)
 	}
 	p.wants("T{1}.Next()", "T{n: 2}")
-	if got := p.run("func down(n int) int { return down(n+1) + 1 }\ndown(0)", time.Minute); !strings.Contains(got, "without end") {
+	if got := p.run("func down(n int) int { return down(n+1) + 1 }\ndown(0)", time.Minute); !strings.Contains(got, "stack overflow") {
 		t.Errorf("an endless recursion gives %q", got)
 	}
 	p.wants("T{1}.Next()", "T{n: 2}")

@@ -10,17 +10,17 @@ import (
 
 // Before anything of a program runs there is no loop to look for.
 func TestWhileLoading(t *testing.T) {
-	const loop = "look for a loop"
+	const loop = "look for an infinite loop"
 	for _, c := range []struct {
 		kind sandbox.Kind
 		pos  string
 		size int
 		want string
 	}{
-		{sandbox.Memory, "", 3 << 20, "main.go is too large to be interpreted: its 3.0 MB take more than 512 MB of memory"},
+		{sandbox.Memory, "", 3 << 20, "main.go is too large to interpret: loading its 3.0 MB takes more than 512 MB of memory"},
 		{sandbox.Memory, "main.go:7:1", 3 << 20, "main.go is too large"},
 		{sandbox.Memory, "main.go:7:1", 3 << 10, loop},
-		{sandbox.Deadline, "", 3 << 20, "main.go is too large to be interpreted: its 3.0 MB take longer than 1m0s"},
+		{sandbox.Deadline, "", 3 << 20, "main.go is too large to interpret: loading its 3.0 MB takes longer than 1m0s"},
 		{sandbox.Crash, "", 3 << 20, loop},
 	} {
 		o := whileLoading(sandbox.Outcome{Kind: c.kind, Pos: c.pos, Message: loop}, "main.go", c.size, time.Minute)

@@ -54,45 +54,45 @@ func TestOutcomes(t *testing.T) {
 	}{
 		{job: "places", kind: sandbox.Done, pos: "main.go:4:2"},
 		{job: "fail", kind: sandbox.Broken, message: "the disk is gone"},
-		{job: "nothing", kind: sandbox.Broken, message: `no job "nothing"`},
-		{job: "exit", kind: sandbox.Broken, message: "the child process ended without a result: exit status 3"},
+		{job: "nothing", kind: sandbox.Broken, message: `unknown job "nothing"`},
+		{job: "exit", kind: sandbox.Broken, message: "the child process exited without a result: exit status 3"},
 		{job: "loop", deadline: brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within LIMIT: it still ran at main.go:4:2; look for a loop whose " +
-				"condition never becomes false"},
+			message: "the program did not finish within LIMIT: it was still running at main.go:4:2; look for an " +
+				"infinite loop"},
 		{job: "wait", deadline: brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within LIMIT: it waits at main.go:4:2 for something that does not " +
-				"come; look for a channel, a lock or a WaitGroup that nobody serves"},
+			message: "the program did not finish within LIMIT: it was blocked at main.go:4:2; look for a channel, " +
+				"lock or WaitGroup that blocks forever"},
 		{job: "calls", deadline: brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within LIMIT: it waits at main.go:4:2 for comesLater, which does not return"},
+			message: "the program did not finish within LIMIT: it was blocked at main.go:4:2, waiting for " +
+				"comesLater to return"},
 		{job: "steps", deadline: 5 * brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within LIMIT: it went on until then, last at main.go:4:2; look for a loop " +
-				"whose condition never becomes false, or for more work than that time is enough for"},
+			message: "the program did not finish within LIMIT: it was still making progress at main.go:4:2; " +
+				"look for an infinite loop, or for work that needs more time"},
 		{job: "sleep", deadline: brief, kind: sandbox.Deadline, pos: "main.go:4:2",
-			message: "the program did not end within LIMIT: it sleeps at main.go:4:2; look for a loop whose condition " +
-				"never becomes false, or for a sleep that is too long"},
+			message: "the program did not finish within LIMIT: it was sleeping at main.go:4:2; look for an " +
+				"infinite loop or a sleep that is too long"},
 		{job: "late", deadline: brief, kind: sandbox.Deadline,
-			message: "the program did not end within LIMIT: it waits for something that does not come; look for " +
-				"a channel, a lock or a WaitGroup that nobody serves"},
+			message: "the program did not finish within LIMIT: it was blocked; look for a channel, lock or " +
+				"WaitGroup that blocks forever"},
 		{job: "recurse", kind: sandbox.StackOverflow, pos: "main.go:4:2",
-			message: "functions called one another without end at main.go:4:2; look for a recursion that never " +
-				"reaches its last case"},
+			message: "stack overflow at main.go:4:2; look for a recursive call that never reaches its base case"},
 		{job: "grow", kind: sandbox.Memory, pos: "main.go:4:2",
-			message: "the program wanted more than 256 MB of memory at main.go:4:2; look for something that grows " +
-				"in a loop"},
+			message: "the program exceeded the memory limit of 256 MB at main.go:4:2; look for data that keeps " +
+				"growing in a loop"},
 		{job: "huge", kind: sandbox.Memory, pos: "main.go:4:2",
-			message: "the program wanted more than 256 MB of memory at main.go:4:2; look for something that grows " +
-				"in a loop"},
+			message: "the program exceeded the memory limit of 256 MB at main.go:4:2; look for data that keeps " +
+				"growing in a loop"},
 		{job: "thread", kind: sandbox.Memory, pos: "main.go:4:2",
-			message: "the program wanted more than 256 MB of memory at main.go:4:2; look for something that grows " +
-				"in a loop"},
+			message: "the program exceeded the memory limit of 256 MB at main.go:4:2; look for data that keeps " +
+				"growing in a loop"},
 		{job: "fault", kind: sandbox.Memory, pos: "main.go:4:2",
-			message: "the program wanted more than 256 MB of memory at main.go:4:2; look for something that grows " +
-				"in a loop"},
+			message: "the program exceeded the memory limit of 256 MB at main.go:4:2; look for data that keeps " +
+				"growing in a loop"},
 		{job: "maps", kind: sandbox.Crash, pos: "main.go:4:2",
-			message: "several goroutines used one map at the same time at main.go:4:2, and one of them wrote to " +
+			message: "concurrent map access at main.go:4:2: one goroutine wrote to a map while another was using " +
 				"it; protect the map with a sync.Mutex"},
 		{job: "panic", kind: sandbox.Crash, pos: "main.go:4:2",
-			message: "the program ended with a panic that nothing recovered at main.go:4:2: worker fails"},
+			message: "unrecovered panic at main.go:4:2: worker fails"},
 		{job: "crash", kind: sandbox.Crash, message: "a goroutine failed", pos: "main.go:7:7"},
 	} {
 		t.Run(c.job, func(t *testing.T) {
@@ -158,7 +158,7 @@ func TestOutputIsCut(t *testing.T) {
 		{1, strings.Repeat("x", 1023) + "\ndone\n"},
 		{8, strings.Repeat(strings.Repeat("x", 1023)+"\n", 8) + "done\n"},
 		{1000, strings.Repeat(strings.Repeat("x", 1023)+"\n", 8) +
-			"\n(the rest of the output is left out: the program has printed too much)\ndone\n"},
+			"\n(output truncated: the program printed too much)\ndone\n"},
 	} {
 		o, out := do(t, box, sandbox.Work{Job: "print", Data: fmt.Append(nil, c.kb)})
 		if o.Kind != sandbox.Done || out != c.want {
@@ -191,7 +191,7 @@ func TestCancelled(t *testing.T) {
 		<-run.Frames() // it loops by now
 		end(cancel, run)
 		o := run.Wait()
-		if o.Kind != sandbox.Cancelled || o.Message != "the run was cancelled" || o.Pos != "main.go:4:2" {
+		if o.Kind != sandbox.Cancelled || o.Message != "the run was canceled" || o.Pos != "main.go:4:2" {
 			t.Errorf("%s: got %s %q at %s", name, o.Kind, o.Message, o.Pos)
 		}
 		if again := run.Wait(); again != o {
