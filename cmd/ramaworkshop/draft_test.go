@@ -32,9 +32,9 @@ func TestDamagedExercises(t *testing.T) {
 		// checked are the files of the damaged exercise that are judged all the same.
 		checked string
 	}{
-		{"solution.go", cut("HashPartition("), "solution.go:13:19: this ( is never closed: ", ""},
+		{"solution.go", cut("HashPartition("), "solution.go:13:19: this ( is never closed; ", ""},
 		{"solution.go", empty, "solution.go:1:1: the file must begin with a package clause", ""},
-		{"solution.go", cut("package main\n"), "solution.go:3:1: nothing is defined here", ""},
+		{"solution.go", cut("package main\n"), "solution.go:3:1: the solution declares nothing", ""},
 		{"solution.go", nil, "solution.go is missing", ""},
 		{"grader.go", cut("for range appends {"), "grader.go:13:24: this { is never closed", ""},
 		{"grader.go", empty, "grader.go:1:1: the file must begin with a package clause", ""},
@@ -42,16 +42,16 @@ func TestDamagedExercises(t *testing.T) {
 		{"start.go", cut("HashPartition("), "start.go:13:19: this ( is never closed", "solution wrong/no-hop right/other"},
 		{"start.go", empty, "start.go:1:1: the file must begin with a package clause", "solution wrong/no-hop right/other"},
 		{"right/other.go", cut("HashPartition("), "at 01-basics/02-second/right/other.go:13:19", "start solution wrong/no-hop"},
-		{"exercise.md", empty, `exercise.md: the first line is the title, "# Title"`, "start solution wrong/no-hop right/other"},
+		{"exercise.md", empty, `exercise.md: the first line must be the title, as in "# Title"`, "start solution wrong/no-hop right/other"},
 		{"exercise.md", nil, "exercise.md is missing", "start solution wrong/no-hop right/other"},
-		{"exercise.md", cut("## Hint"), "the exercise second has no hints", "start solution wrong/no-hop right/other"},
-		{"exercise.md", func(text string) string { return text + "\n```go\nfunc\n" }, "exercise.md:15: this code is never closed",
+		{"exercise.md", cut("## Hint"), "exercise second has no hints", "start solution wrong/no-hop right/other"},
+		{"exercise.md", func(text string) string { return text + "\n```go\nfunc\n" }, "exercise.md:15: unclosed code block",
 			"start solution wrong/no-hop right/other"},
-		{"wrong/no-hop.diff", empty, `no-hop.diff: the first line names the finding`, "start solution right/other"},
-		{"wrong/no-hop.diff", cut("@@\n"), `no-hop.diff: change 1 has no lines`, "start solution right/other"},
-		{"wrong/no-hop.diff", cut("HashPar"), `no-hop.diff: change 1: its old lines`, "start solution right/other"},
+		{"wrong/no-hop.diff", empty, `no-hop.diff: the first line must name the expected finding`, "start solution right/other"},
+		{"wrong/no-hop.diff", cut("@@\n"), `no-hop.diff: hunk 1 is empty`, "start solution right/other"},
+		{"wrong/no-hop.diff", cut("HashPar"), `no-hop.diff: hunk 1 does not apply`, "start solution right/other"},
 		{"wrong/no-hop.diff", func(text string) string { return text + "+\t\tHashPartition(\n" },
-			"no-hop.diff, in the answer that it makes: main.go:17:16", "start solution right/other"},
+			"no-hop.diff (in the patched file, main.go:17:16)", "start solution right/other"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
 			if graded := c.checked != ""; seen[graded] { // the default suite has one case of each kind

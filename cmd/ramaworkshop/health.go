@@ -59,10 +59,11 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 		if m.Done < m.Tasks {
 			state = fmt.Sprintf("finished on %d of %d tasks", m.Done, m.Tasks)
 		}
+		state += fmt.Sprintf(", rows: %d", m.Rows)
 		if m.Error != "" {
 			state, stopped = state+", stopped: "+hanging(m.Error), true
 		}
-		fmt.Fprintf(w, "  %s  %s, rows: %d\n", value.Escape(m.Object), state, m.Rows)
+		fmt.Fprintf(w, "  %s  %s\n", value.Escape(m.Object), state)
 	}
 	if stopped {
 		fmt.Fprintln(w, "To resume a stopped migration, fix its function, keep its ID, and deploy an update: "+

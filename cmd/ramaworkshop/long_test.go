@@ -27,7 +27,7 @@ func TestRollingRestart(t *testing.T) {
 			for isThere(pid) {
 				time.Sleep(10 * time.Millisecond)
 			}
-			x.sees("runs", "cluster", "start", fmt.Sprint("node", node+1))
+			x.sees("Started node", "cluster", "start", fmt.Sprint("node", node+1))
 		})
 	}
 }
@@ -43,12 +43,12 @@ func TestLeaderCutOff(t *testing.T) {
 		}
 	}
 	x.during(leader+" is cut off", func() {
-		x.sees("is cut off", "cluster", "partition", leader)
+		x.sees("Partitioned "+leader, "cluster", "partition", leader)
 		x.sees("", "set-option", "Visits", "topology.stream.timeout.seconds", "50")
 		x.sees("!", "deploy", "--action", "update", "--source", x.source) // its worker cannot be reached
-		x.sees("is connected", "cluster", "heal", leader)
+		x.sees("Reconnected "+leader, "cluster", "heal", leader)
 	})
-	x.sees("Module Visits runs", "deploy", "--action", "update", "--source", x.source)
+	x.sees("Module Visits is running", "deploy", "--action", "update", "--source", x.source)
 }
 
 // A hundred small modules run on three nodes, also after one of these has died with its workers.
@@ -100,6 +100,6 @@ func TestHundredModules(t *testing.T) {
 	}
 	visit(1, 0)
 	x.kill(1, false)
-	x.sees("runs", "cluster", "start", "node2")
+	x.sees("Started node", "cluster", "start", "node2")
 	visit(2, 1)
 }

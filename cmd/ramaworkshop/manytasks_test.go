@@ -46,7 +46,7 @@ func TestManyTasks(t *testing.T) {
 	if err := os.WriteFile(source, []byte(wide), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("runs: 4096 tasks", "deploy", "--action", "launch", "--source", source, "--tasks", "4096", "--threads", "2")
+	l.sees("is running: 4096 tasks", "deploy", "--action", "launch", "--source", source, "--tasks", "4096", "--threads", "2")
 	c, err := rama.OpenCluster(t.Context(), l.nodes()[0].Address)
 	if err != nil {
 		t.Fatal(err)
@@ -71,9 +71,9 @@ func TestManyTasks(t *testing.T) {
 	for path, want := range map[string]string{
 		"":                         "4\u2009096 tasks",
 		"/topologies/all":          "A stream topology",
-		"/depots/*texts":           "These are 64 of ",
+		"/depots/*texts":           "Showing 64 of the ",
 		"/depots/*texts?task=4095": "Task 4095",
-		"/pstates/$$all":           "These are the tasks from 0 to 63 that hold something. There are 4\u2009096.",
+		"/pstates/$$all":           "Showing the non-empty tasks from 0 to 63. The module has 4\u2009096 tasks.",
 		"/pstates/$$one":           "&#34;alone&#34;",
 		"/workers/0":               "and 2032 more",
 	} {

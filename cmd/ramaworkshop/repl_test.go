@@ -12,17 +12,17 @@ import (
 // At the prompt ctrl+c ends what runs, and nothing else; ctrl+d ends the prompt, and a signal does.
 func TestPromptKeys(t *testing.T) {
 	t.Parallel()
-	w := openWindow(t, "ramaworkshop", "repl").sees("ctrl+d the prompt")
+	w := openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D exits")
 	w.press("x := 20 + 1\r").sees("> x := 20 + 1").press("x * 2\r").sees("42")
 	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").sees("running").press("\x03").sees("Stopped.")
 	w.press("x * 3\r").sees("63")
 	// What it prints comes when it waits: between two statements it would stop.
 	w.press("go func() { time.Sleep(time.Second / 2); fmt.Print(\"wait\", \"ing\") }(); <-make(chan int)\r").sees("waiting")
-	w.press("\x03").sees("It did not stop by itself").sees("Gone: x.")
+	w.press("\x03").sees("did not respond to the interrupt").sees("Variables lost: x.")
 	w.press("x\r").sees("x is not declared")
 	w.press("ops.IsE\t").sees("IsEven tells whether a Long is even.").press("\x03\x04").over(0)
 
-	w = openWindow(t, "ramaworkshop", "repl").sees("ctrl+d the prompt").press("6 * 7\r").sees("42")
+	w = openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D exits").press("6 * 7\r").sees("42")
 	if err := w.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +30,7 @@ func TestPromptKeys(t *testing.T) {
 
 	w = openWindow(t, "ramaworkshop", "repl", "--plain").sees("> ").press("6 * 7\n").sees("42")
 	w.press("fmt.Print(\"be\", \"gun\"); for {}\n").sees("begun").press("\x03").sees("Stopped.").press("(3 +\n").sees(". ").press("4)\n").sees("7")
-	w.press("Run(ops.Plus(1, 2).Out(\"*v\"))\n").sees("> ").press("step\n").sees("a run of 2 entries").press("step 2\n")
+	w.press("Run(ops.Plus(1, 2).Out(\"*v\"))\n").sees("> ").press("step\n").sees("recorded 2 entries").press("step 2\n")
 	w.sees("*v").press("quit\n").sees("> ").press("6 * 7\n").sees("42")
 	w.press("\x04").over(0)
 }
@@ -45,14 +45,14 @@ func TestPromptAndItsFile(t *testing.T) {
 		}
 	}
 	write("func By() int { return 2 }")
-	w := openWindow(t, "ramaworkshop", "repl", file).sees("ctrl+d the prompt").press("By() * 100\r").sees("200")
+	w := openWindow(t, "ramaworkshop", "repl", file).sees("Ctrl+D exits").press("By() * 100\r").sees("200")
 	write("func By() int { return 3 }")
-	w.press("By() * 100\r").sees("own.go was saved: By is new.").sees("300")
+	w.press("By() * 100\r").sees("Reloaded from own.go: By.").sees("300")
 	write("func By() int { return no }")
-	w.press("By() * 1000\r").sees("own.go was saved with a mistake").sees("3000")
+	w.press("By() * 1000\r").sees("own.go was saved with an error").sees("3000")
 
-	w.press("step\r").sees("Nothing has happened on tasks yet")
+	w.press("step\r").sees("Nothing to step through yet")
 	w.press("Run(ops.Plus(1, 2).Out(\"*v\"), ops.Println(\"OUT\", \"*v\"))\r").sees("OUT 3")
-	w.press("step\r").sees("before the first of 3 entries")
+	w.press("step\r").sees("start of the run · 3 entries")
 	w.press("q").sees("> step").press("2 * 21\r").sees("42").press("exit\r").over(0)
 }

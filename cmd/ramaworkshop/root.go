@@ -81,7 +81,9 @@ folder that contains the current directory, or else to ~/ramaworkshop.`,
 	root.SetHelpCommand(newHelp(f))
 	root.SetHelpCommandGroupID("other")
 	root.SetCompletionCommandGroupID("other")
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 80 "))
+	root.SetUsageTemplate(strings.NewReplacer( // to fit 80 columns
+		".FlagUsages ", ".FlagUsagesWrapped 80 ", "more information about a command", "details about a command",
+	).Replace(root.UsageTemplate()))
 	plainArgs(root)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		var bad *pflag.InvalidValueError

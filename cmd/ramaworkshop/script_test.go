@@ -138,7 +138,7 @@ func unhurried(ts *testscript.TestScript, neg bool, args []string) {
 	var err error
 	inTime := eventually(func() bool {
 		err = ts.Exec("ramaworkshop", args...)
-		return !strings.Contains(ts.ReadFile("stdout"), "did not end within")
+		return !strings.Contains(ts.ReadFile("stdout"), "did not finish within")
 	})
 	if !inTime || (err != nil) != neg {
 		ts.Fatalf("finished in time: %v; error: %v", inTime, err)

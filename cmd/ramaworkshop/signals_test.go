@@ -195,8 +195,8 @@ func (w *window) givenBack() {
 // exercise opens one.
 func (w *window) exercise() *window {
 	const id = "mend-the-counts"
-	w.sees("quit").press("/").sees("find:").press(id).sees("find: " + id).press("\r").sees("Only what has")
-	return w.press("\r").sees("1 Task").sees("recorded")
+	w.sees("quit").press("/").sees("find:").press(id).sees("find: " + id).press("\r").sees("Showing matches for")
+	return w.press("\r").sees("1 Task").sees("Recorded a run")
 }
 
 const endless = "package main\n\nimport \"context\"\n\nfunc Main(ctx context.Context) error {\n\tfor {\n\t}\n}\n"
@@ -256,10 +256,10 @@ func TestInterruptKey(t *testing.T) {
 	t.Parallel()
 	w := openWindow(t, "ramaworkshop").exercise()
 	for i := range 3 {
-		w.press("e").sees(fmt.Sprintf("Editor %d runs.", i+1)).press("\x03").sees("The editor was ended.")
+		w.press("e").sees(fmt.Sprintf("Editor %d runs.", i+1)).press("\x03").sees("The editor was interrupted.")
 	}
 	w.press("\x03").over(0)
-	openWindow(t, "ramaworkshop", "watch").sees("ctrl+c ends").press("\x03").over(0)
+	openWindow(t, "ramaworkshop", "watch").sees("Save a file").press("\x03").over(0)
 }
 
 // ctrl+z goes back to the shell, as often as one likes, and fg to the workshop. A stopped workshop can be ended.

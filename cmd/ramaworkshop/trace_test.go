@@ -40,7 +40,7 @@ func TestTracePage(t *testing.T) {
 		}
 		return string(b)
 	}
-	if body := get(traces + "/traces"); !strings.Contains(body, "No record was traced yet") {
+	if body := get(traces + "/traces"); !strings.Contains(body, "No traces yet") {
 		t.Errorf("before anything is traced:\n%s", body)
 	}
 	set, err := http.PostForm(traces+"/options", url.Values{"of": {"*visits"}, "option": {"depot.trace.one.in"}, "value": {"1"}})
@@ -66,13 +66,13 @@ func TestTracePage(t *testing.T) {
 		}
 	}
 	body := get(way)
-	for end := time.Now().Add(waitLimit); !strings.Contains(body, "total takes it") && time.Now().Before(end); {
+	for end := time.Now().Add(waitLimit); !strings.Contains(body, "total starts processing") && time.Now().Before(end); {
 		time.Sleep(50 * time.Millisecond) // a microbatch waits for more
 		body = get(way)
 	}
 	for _, want := range []string{
-		"The record is stored", "count takes it", "count runs from visits.go", "HashPartition at visits.go", "total takes it",
-		"Who appended it is told", `<rect class="event"`, "Task ", "worker 0, node1",
+		"Record stored", "count starts processing", "count runs an event at visits.go", "HashPartition at visits.go", "total starts processing",
+		"Acknowledgment sent to the client", `<rect class="event"`, "Task ", "worker 0, node1",
 	} {
 		if !strings.Contains(body, want) {
 			t.Errorf("the way of the record has no %q:\n%s", want, body)
@@ -130,12 +130,12 @@ func TestTraceOverModules(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, module := range []string{"Log", "After"} {
-		l.sees("runs", "deploy", "--action", "launch", "--source", source, "--module", module, "--tasks", "2")
+		l.sees("is running", "deploy", "--action", "launch", "--source", source, "--module", module, "--tasks", "2")
 	}
 	l.sees("", "set-option", "Visits <b>", "*visits", "depot.trace.one.in", "1")
 	l.sees("stored and processed", "append", "Visits <b>", "*visits", `"/far"`)
 	b.do(chromedp.Navigate(site + "/modules/After/traces"))
 	b.sees("processed")
-	b.goes(to{"*seen", "DepotAppend appends *lines"}, to{"*lines", "It was appended on the way of *seen"},
-		to{"*seen", "The record comes from *visits"}, to{"*visits", "The record goes on in another module, as *seen"})
+	b.goes(to{"*seen", "DepotAppend appends to *lines"}, to{"*lines", "appended while processing *seen"},
+		to{"*seen", "Record received from *visits"}, to{"*visits", "The trace continues in another module, as *seen"})
 }

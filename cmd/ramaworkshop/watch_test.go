@@ -80,7 +80,7 @@ func TestWatch(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	w.expect("Save a file to have it graded")
+	w.expect("Save a file to grade it")
 	save(e.Wrong()[0].Text)
 	w.expect("• mend-the-counts: not yet")
 	save(e.Solution)

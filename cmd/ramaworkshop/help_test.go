@@ -1,0 +1,64 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+)
+
+// helpRoot is the command line with the commands that cobra adds when it runs.
+func helpRoot() *cobra.Command {
+	root := newRoot()
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	return root
+}
+
+// visit calls a function for every visible command, except cobra's own "completion".
+func visit(c *cobra.Command, do func(c *cobra.Command)) {
+	if c.Hidden || c.Name() == "completion" {
+		return
+	}
+	do(c)
+	for _, sub := range c.Commands() {
+		visit(sub, do)
+	}
+}
+
+// "help" lists every visible command under one of its headings.
+func TestHelpGroups(t *testing.T) {
+	t.Parallel()
+	root := helpRoot()
+	for _, c := range root.Commands() {
+		if !c.Hidden && !root.ContainsGroup(c.GroupID) {
+			t.Errorf("%s is in no group", c.CommandPath())
+		}
+	}
+	usage := root.UsageString()
+	for _, heading := range []string{"Learning:", "Cluster:", "Authoring:", "Other:"} {
+		if !strings.Contains(usage, "\n"+heading+"\n  ") {
+			t.Errorf("no commands are listed under %q:\n%s", heading, usage)
+		}
+	}
+	if strings.Contains(usage, "Additional Commands") {
+		t.Errorf("some commands are listed outside the groups:\n%s", usage)
+	}
+}
+
+// Every command has a summary, a description and an example, and its help fits a terminal. Examples are not wrapped,
+// so that they can be copied.
+func TestHelpTexts(t *testing.T) {
+	t.Parallel()
+	visit(helpRoot(), func(c *cobra.Command) {
+		if c.Short == "" || c.Long == "" || c.Example == "" {
+			t.Errorf("%s lacks a Short, a Long or an Example", c.CommandPath())
+		}
+		for line := range strings.SplitSeq(c.Long+"\n"+c.UsageString(), "\n") {
+			if utf8.RuneCountInString(line) > 80 && !strings.Contains(c.Example, line) && line != "  "+c.UseLine() {
+				t.Errorf("%s: this line is wider than 80 columns:\n%s", c.CommandPath(), line)
+			}
+		}
+	})
+}
