@@ -45,7 +45,7 @@ func TestDamagedExercises(t *testing.T) {
 		{"exercise.md", empty, `exercise.md: the first line must be the title, as in "# Title"`, "start solution wrong/no-hop right/other"},
 		{"exercise.md", nil, "exercise.md is missing", "start solution wrong/no-hop right/other"},
 		{"exercise.md", cut("## Hint"), "exercise second has no hints", "start solution wrong/no-hop right/other"},
-		{"exercise.md", func(text string) string { return text + "\n```go\nfunc\n" }, "exercise.md:15: unclosed code block",
+		{"exercise.md", func(text string) string { return text + "\n```go\nfunc\n" }, "exercise.md:16: unclosed code block",
 			"start solution wrong/no-hop right/other"},
 		{"wrong/no-hop.diff", empty, `no-hop.diff: the first line must name the expected finding`, "start solution right/other"},
 		{"wrong/no-hop.diff", cut("@@\n"), `no-hop.diff: hunk 1 is empty`, "start solution right/other"},
