@@ -98,13 +98,13 @@ func TestWrongAsChanges(t *testing.T) {
 		}
 	}
 	for diff, want := range map[string]string{
-		"@@\n-\tadd()\n":                      `wrong/minus.diff: change 1: its old lines, from "\tadd()" on, stand in the solution more than once`,
-		"@@\n-func a() {}\n@@\n-gone()\n":     `change 2: its old lines, from "gone()" on, do not stand together`,
-		"@@\n+func c() {}\n":                  "change 1 names no line of the solution",
-		"@@\nfunc a() {}\n":                   `the line "func a() {}" begins with neither`,
-		"@@\n-func b() {\n@@\n-func a() {}\n": "change 2 is in a part of the solution that a change before it has passed",
-		"@@\n-func a() {}\n@@ -1,2 +1,2 @@\n": "change 2 has no lines",
-		"":                                    "it changes nothing",
+		"@@\n-\tadd()\n":                      `wrong/minus.diff: hunk 1 is ambiguous: its lines, starting with "\tadd()", occur more than once`,
+		"@@\n-func a() {}\n@@\n-gone()\n":     `hunk 2 does not apply: the solution does not contain its lines, starting with "gone()"`,
+		"@@\n+func c() {}\n":                  "hunk 1 contains no line from the solution",
+		"@@\nfunc a() {}\n":                   `line "func a() {}" does not start with`,
+		"@@\n-func b() {\n@@\n-func a() {}\n": "hunk 2 is out of order",
+		"@@\n-func a() {}\n@@ -1,2 +1,2 @@\n": "hunk 2 is empty",
+		"":                                    "the diff has no hunks",
 	} {
 		if _, err := exercises.Load(changed("# finding: subtracts\n" + diff)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", diff, err)
@@ -120,13 +120,13 @@ func TestLoadRefuses(t *testing.T) {
 	}{
 		"no grader": {map[string]string{"01-basics/02-add/grader.go": ""}, "02-add/grader.go"},
 		"no start":  {map[string]string{"01-basics/02-add/start.go": ""}, "02-add/start.go"},
-		"no title":  {map[string]string{"01-basics/02-add/exercise.md": "Add"}, "02-add/exercise.md: the first line is the title"},
+		"no title":  {map[string]string{"01-basics/02-add/exercise.md": "Add"}, "02-add/exercise.md: the first line must be the title"},
 		"no finding": {map[string]string{"01-basics/02-add/wrong/minus.go": "package main\n"},
-			"wrong/minus.go: the first line names the finding"},
+			"wrong/minus.go: the first line must name the expected finding"},
 		"two of a name": {map[string]string{
 			"02-more/01-add/exercise.md": "# Add", "02-more/01-add/start.go": "x", "02-more/01-add/solution.go": "x",
 			"02-more/01-add/grader.go": "x",
-		}, "02-more/01-add: there are two exercises named add"},
+		}, "02-more/01-add: duplicate exercise name add"},
 	} {
 		_, err := exercises.Load(folder(c.changes))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
@@ -175,23 +175,23 @@ func TestProof(t *testing.T) {
 		want    string
 	}{
 		"all is well":      {judge{"solution": passed, "subtracts": notYet("subtracts")}, nil, ""},
-		"a solution fails": {judge{"subtracts": notYet("subtracts")}, nil, "solution: a right answer has to pass"},
+		"a solution fails": {judge{"subtracts": notYet("subtracts")}, nil, "solution: a correct answer must pass"},
 		"another right answer fails": {judge{"solution": passed, "subtracts": notYet("subtracts")},
-			map[string]string{"01-basics/02-add/right/twice.go": "package main\n"}, "right/twice: a right answer has to pass"},
-		"a start passes":           {judge{"package": passed}, nil, "start: a start file has to be not yet right"},
-		"a start does not compile": {judge{"package": notYet("compile")}, nil, "start: a start file has to compile: "},
+			map[string]string{"01-basics/02-add/right/twice.go": "package main\n"}, "right/twice: a correct answer must pass"},
+		"a start passes":           {judge{"package": passed}, nil, `start: a start file must get the verdict "not yet"`},
+		"a start does not compile": {judge{"package": notYet("compile")}, nil, "start: a start file must compile: "},
 		"an empty start is told what to define": {judge{"solution": passed, "subtracts": notYet("subtracts"),
 			"empty": undefined}, map[string]string{"01-basics/02-add/start.go": "// empty\npackage main\n"}, ""},
 		"one with imports, too": {judge{"solution": passed, "subtracts": notYet("subtracts"), "empty": undefined},
 			map[string]string{"01-basics/02-add/start.go": "// empty\npackage main\n\nimport \"fmt\"\n"}, ""},
 		"a start that is not empty defines it": {judge{"solution": passed, "subtracts": notYet("subtracts"),
 			"empty": undefined}, map[string]string{"01-basics/02-add/start.go": "// empty\npackage main\nvar x = 1\n"},
-			"start: a start file has to compile: "},
-		"a wrong answer passes": {judge{"solution": passed, "subtracts": passed}, nil, "wrong/minus: a wrong answer has to be"},
+			"start: a start file must compile: "},
+		"a wrong answer passes": {judge{"solution": passed, "subtracts": passed}, nil, "wrong/minus: a wrong answer must get"},
 		"another finding": {judge{"solution": passed, "subtracts": notYet("adds-twice")}, nil,
-			"wrong/minus: it has to get the finding subtracts, and nothing else, but got [adds-twice]"},
+			"wrong/minus: expected only the finding subtracts, but got [adds-twice]"},
 		"a finding twice": {judge{"solution": passed, "subtracts": notYet("subtracts")}, second,
-			"wrong/other: its finding subtracts is that of wrong/minus already"},
+			"wrong/other: the finding subtracts is already used by wrong/minus"},
 	} {
 		catalog, err := exercises.Load(folder(c.changes))
 		if err != nil {

@@ -25,7 +25,7 @@ func TestReadFile(t *testing.T) {
 		switch {
 		case fits && (err != nil || int64(len(b)) != size):
 			t.Errorf("%d bytes: read %d, %v", size, len(b), err)
-		case !fits && (!errors.As(err, &tooLarge) || tooLarge.Size != size || !strings.Contains(err.Error(), "may have 32 MB")):
+		case !fits && (!errors.As(err, &tooLarge) || tooLarge.Size != size || !strings.Contains(err.Error(), "limit for a program is 32 MB")):
 			t.Errorf("%d bytes: %v", size, err)
 		}
 	}
@@ -33,7 +33,7 @@ func TestReadFile(t *testing.T) {
 
 // A folder in the place of a file is told as one.
 func TestReadFolder(t *testing.T) {
-	if _, err := exercises.ReadFile(t.TempDir()); err == nil || !strings.Contains(err.Error(), "is a folder, and a Go file") {
+	if _, err := exercises.ReadFile(t.TempDir()); err == nil || !strings.Contains(err.Error(), "is a directory, not a Go file") {
 		t.Error(err)
 	}
 }

@@ -35,12 +35,12 @@ func TestProofread(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{
-		`01-a/01-first.md:3: "partitons" is no word; is "partitions" meant? If it is right, write it into words.txt`,
+		`01-a/01-first.md:3: unknown word "partitons"; did you mean "partitions"? If the spelling is correct, add the word to words.txt`,
 		`01-a/01-first.md:6: this line is wider than the screen: ` + strings.Repeat("=", 60) + "…",
-		`01-a/02-next.md:3: the link 02-secnd.md leads nowhere; is "second" meant?`,
+		`01-a/02-next.md:3: broken link 02-secnd.md; did you mean "second"?`,
 		`01-a/02-next.md:4: the link https:///x has no host`,
-		`01-a/02-next.md:5: "ramaworkshop lesson frist" names no lesson or exercise of the course; is "first" meant?`,
-		`01-a/02-second/exercise.md:3: "Recieve" is no word; is "receive" meant? If it is right, write it into words.txt`,
+		`01-a/02-next.md:5: "ramaworkshop lesson frist" does not refer to a lesson or exercise in this course; did you mean "first"?`,
+		`01-a/02-second/exercise.md:3: unknown word "Recieve"; did you mean "receive"? If the spelling is correct, add the word to words.txt`,
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -59,7 +59,7 @@ func TestProofreadWorkshop(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range append(found, tasks...) {
-		if !strings.Contains(f, "names no lesson or exercise") { // they are in two folders
+		if !strings.Contains(f, "does not refer to a lesson or exercise") { // they are in two folders
 			t.Error(f)
 		}
 	}

@@ -106,6 +106,12 @@ func (f *Folder) Reset(e *exercises.Exercise) error {
 // ErrNothingToUndo is the error of Undo without a reset before it, and of Redo without an undo.
 var ErrNothingToUndo = errors.New("nothing to undo")
 
+// nothingToRedo is ErrNothingToUndo, worded for Redo.
+type nothingToRedo struct{}
+
+func (nothingToRedo) Error() string { return "nothing to redo" }
+func (nothingToRedo) Unwrap() error { return ErrNothingToUndo }
+
 // Undo brings back what the last reset replaced, and before that what the one before it did. Redo brings back
 // what Undo replaces: neither loses what was written in between.
 func (f *Folder) Undo(e *exercises.Exercise) error {
@@ -123,7 +129,7 @@ func (f *Folder) Redo(e *exercises.Exercise) error {
 	return f.exchange(e, func(r *Record, now string) (program, error) {
 		p, err := f.step(e, now, &r.Redo, &r.Undo)
 		if errors.Is(err, ErrNothingToUndo) {
-			err = fmt.Errorf("%w: no undo has replaced your file for %s", err, e.ID)
+			err = fmt.Errorf("%w: no undo has replaced your file for %s", nothingToRedo{}, e.ID)
 		}
 		return p, err
 	})

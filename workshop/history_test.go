@@ -95,7 +95,7 @@ func TestDeletedFileComesBack(t *testing.T) {
 	if b, err := os.ReadFile(f.File(e)); err != nil || string(b) != "package main // mine" {
 		t.Errorf("the file is %q, %v", b, err)
 	}
-	if len(f.Notes) == 0 || !strings.Contains(f.Notes[0], "was gone. What was graded last is there again") {
+	if len(f.Notes) == 0 || !strings.Contains(f.Notes[0], "was missing, so the last graded version was restored") {
 		t.Errorf("the notes are %q", f.Notes)
 	}
 }

@@ -216,8 +216,8 @@ func TestCorruptProgress(t *testing.T) {
 			t.Fatal(err)
 		}
 		g := open(t, dir)
-		if len(g.Notes) != 1 || !strings.Contains(g.Notes[0], "was put aside") ||
-			!strings.Contains(g.Notes[0], "What was wrong: line 1: ") {
+		if len(g.Notes) != 1 || !strings.Contains(g.Notes[0], "was moved to") ||
+			!strings.Contains(g.Notes[0], "The error was: line 1: ") {
 			t.Errorf("%q: notes %q", bad, g.Notes)
 		}
 	}
@@ -227,7 +227,7 @@ func TestCorruptProgress(t *testing.T) {
 	if err := os.WriteFile(path, []byte(`{"version": 99}`), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := workshop.Open(dir); err == nil || !strings.Contains(err.Error(), "newer ramaworkshop") {
+	if _, err := workshop.Open(dir); err == nil || !strings.Contains(err.Error(), "newer version of ramaworkshop") {
 		t.Errorf("got %v", err)
 	}
 	_ = f
@@ -240,14 +240,14 @@ func TestBadFolders(t *testing.T) {
 	if _, err := workshop.Open(file); err == nil || !strings.Contains(err.Error(), "is a file") {
 		t.Errorf("got %v", err)
 	}
-	if _, err := workshop.Open(dir); err == nil || !strings.Contains(err.Error(), "holds other files") {
+	if _, err := workshop.Open(dir); err == nil || !strings.Contains(err.Error(), "contains other files") {
 		t.Errorf("got %v", err)
 	}
 	if os.Getuid() != 0 {
 		closed := filepath.Join(t.TempDir(), "closed")
 		os.Mkdir(closed, 0o500)
 		if _, err := workshop.Open(filepath.Join(closed, "w")); err == nil ||
-			!strings.Contains(err.Error(), "cannot be written to") {
+			!strings.Contains(err.Error(), "is not writable") {
 			t.Errorf("got %v", err)
 		}
 	}

@@ -26,7 +26,7 @@ func TestTerminal(t *testing.T) {
 	got := talk(t, dir, "top", "game chess 3", "alice chess 2", "bob darts 5", "top", "of eve", "bob chess -1", "what", "quit")
 	for _, want := range []string{
 		"Nobody has played yet.", "  1  alice                6\n  2  bob                  5\n", "eve has not played",
-		`"-1" is no number`, "no line for the leaderboard",
+		`"-1" is not a number`, "invalid command",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("it does not say %q:\n%s", want, got)

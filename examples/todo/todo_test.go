@@ -38,21 +38,21 @@ func TestClient(t *testing.T) {
 		"show", "new At home", "add milk", "add eggs", "add rye bread", "move 3 1", "done 2", "edit 3 six eggs",
 		"move 1 9", "delete 1", "share bob", "share eve", "as bob", "lists", "open 1", "leave", "lists",
 		"as alice", "open 1", "leave", "lists", "nonsense", "add", "quit", "lists")
-	says(t, got, "nobody is here", "Welcome, Alice Smith.", "somebody has that name already", "Welcome, Bob.",
-		"Alice Smith, Oslo, here since 2", "no list is open", "At home, of alice",
-		"  1  [ ] rye bread\n  2  [ ] milk\n  3  [ ] eggs", "[x] milk", "six eggs", `"9" is the number of no place`,
-		"  1  [x] milk\n  2  [ ] six eggs\n", "At home, of alice, bob", `there is no user "eve"`,
-		"Hello, Bob.", "  1  At home (2), of alice, bob", "no longer one of your lists", "No lists yet.",
-		"At home, of alice\n", "no longer one of your lists", "No lists yet.", `"nonsense" is no word`,
-		"it is: add TEXT")
+	says(t, got, "no current user", "Welcome, Alice Smith.", "the username is already taken", "Welcome, Bob.",
+		"Alice Smith, Oslo, joined 2", "no list is open", "At home, owned by alice",
+		"  1  [ ] rye bread\n  2  [ ] milk\n  3  [ ] eggs", "[x] milk", "six eggs", `invalid position number "9": expected 1 to 3`,
+		"  1  [x] milk\n  2  [ ] six eggs\n", "At home, owned by alice, bob", `user "eve" does not exist`,
+		"Hello, Bob.", "  1  At home (2), owned by alice, bob", "no longer one of your lists", "No lists yet.",
+		"At home, owned by alice\n", "no longer one of your lists", "No lists yet.", `unknown command "nonsense"`,
+		"usage: add TEXT")
 }
 
 // What was answered is there when the program starts again.
 func TestDurable(t *testing.T) {
 	dir := t.TempDir()
 	talk(t, dir, "signup alice Alice", "new Groceries", "add milk", "done 1")
-	says(t, talk(t, dir, "signup alice Mallory", "as alice", "lists", "open 1"), "somebody has that name",
-		"Hello, Alice.", "Groceries (1), of alice", "[x] milk")
+	says(t, talk(t, dir, "signup alice Mallory", "as alice", "lists", "open 1"), "the username is already taken",
+		"Hello, Alice.", "Groceries (1), owned by alice", "[x] milk")
 }
 
 // A command that is sent twice does once what it says, wherever its parts are.
@@ -121,7 +121,7 @@ func TestActivity(t *testing.T) {
 	do("activity", "move 2 1")
 	clock.Advance(time.Second)
 	do("activity")
-	says(t, out.String(), "Nothing yet.", "  2  AddTodo\n  1  CreateList\nNothing yet.\n", "  1  MoveTodo\n")
+	says(t, out.String(), "No activity yet.", "  2  AddTodo\n  1  CreateList\nNo activity yet.\n", "  1  MoveTodo\n")
 	first, err := app.Activity(t.Context(), time.UnixMilli(0))
 	if err != nil || !Equal(first, map[string]int{"AddTodo": 2, "CreateList": 1}) {
 		t.Errorf("in the first minute there were %v, %v", first, err)

@@ -54,9 +54,9 @@ func TestHistories(t *testing.T) {
 			err := g.In(grade.History{Seed: 1, Forgets: true}, twice)
 			k.True(err != nil && err.Error() == "a has <nil>", "%v when all is forgotten", err)
 			err = g.In(grade.History{Seed: 1}, func(context.Context) error { panic("at the disco") })
-			k.True(err != nil && err.Error() == "it panicked: at the disco", "%v", err)
+			k.True(err != nil && err.Error() == "panic: at the disco", "%v", err)
 			err = g.In(grade.History{Faults: "hail"}, twice)
-			k.True(err != nil && strings.Contains(err.Error(), "no fault"), "%v", err)
+			k.True(err != nil && strings.Contains(err.Error(), "invalid fault"), "%v", err)
 		})
 		g.Check("delays break nothing", func(k *grade.C) {
 			_, happened, err := g.Histories(10, "delay", twice)

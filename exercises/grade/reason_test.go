@@ -22,14 +22,15 @@ func TestReason(t *testing.T) {
 		want, at string
 	}{
 		{"a microbatch that fails again and again", []journal.Entry{launch, fails, fails},
-			"The topology mb fails, begins its microbatch again, and fails again: no number.\n" + nothing, "main.go:7:3"},
+			"The topology mb keeps failing and retrying its microbatch: no number.\n" + nothing, "main.go:7:3"},
 		{"one that went well", []journal.Entry{launch, fails, works}, nothing, ""},
 		{"one whose thread has died", []journal.Entry{launch, stops}, nothing, ""},
 		{"another cluster", []journal.Entry{launch, fails, launch}, nothing, ""},
-		{"a record", []journal.Entry{launch, record}, "The topology s fails on a record: too long.\n" + nothing, "main.go:8:3"},
+		{"a record", []journal.Entry{launch, record}, "The topology s failed to process a record: too long.\n" + nothing, "main.go:8:3"},
 		{"one that was processed later", []journal.Entry{launch, record, late}, nothing, ""},
 		{"one that was given up", []journal.Entry{launch, dropped},
-			"The topology s did not hear that all of a record was done, and gave it up: its source has NoRetry.\n" + nothing, ""},
+			"The topology s got no confirmation that a record was fully processed. It abandoned the record because its source " +
+				"uses NoRetry.\n" + nothing, ""},
 	} {
 		g := &T{journal: journal.NewRecorder(0, nil)}
 		for _, e := range c.happened {

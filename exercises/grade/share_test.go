@@ -20,8 +20,8 @@ func TestShares(t *testing.T) {
 		"a Global depot":      {[]any{HashBy("k"), Global}, HashPartition("*k"), "", ""},
 		"one task on purpose": {[]any{Random}, GlobalPartition(), "", ""},
 		"a sign":              {[]any{HashBy("*k")}, HashPartition("*k"), "hashes-nothing", `Did you mean HashBy("k")?`},
-		"no such key":         {[]any{HashBy("K")}, HashPartition("*k"), "hashes-nothing", "Which of its keys"},
-		"every task":          {[]any{HashBy("k")}, AllPartition(), "on-every-task", "each of the 4 tasks"},
+		"no such key":         {[]any{HashBy("K")}, HashPartition("*k"), "hashes-nothing", "Which field of the record"},
+		"every task":          {[]any{HashBy("k")}, AllPartition(), "on-every-task", "on all 4 tasks"},
 	} {
 		m := Module("M", func(setup *Setup, topologies *Topologies) {
 			if len(c.depot) > 1 {
@@ -59,8 +59,8 @@ func TestSpread(t *testing.T) {
 		says   string // "" when each task has its part
 	}{
 		"each on its task":      {false, HashPartition("*k"), HashingKeys("k", 4), ""},
-		"Global":                {true, GlobalPartition(), HashingKeys("k", 4), "all of $$last is on task 0"},
-		"one task by a hop":     {false, GlobalPartition(), HashingKeys("k", 4), "all of $$last is on task 0"},
+		"Global":                {true, GlobalPartition(), HashingKeys("k", 4), "all of $$last is stored on task 0"},
+		"one task by a hop":     {false, GlobalPartition(), HashingKeys("k", 4), "all of $$last is stored on task 0"},
 		"a single key":          {true, GlobalPartition(), HashingKeys("k", 4)[:1], ""},
 		"nothing was written":   {true, GlobalPartition(), nil, ""},
 		"wherever a record was": {false, Let(1).Out("*one"), HashingKeys("k", 4), ""},

@@ -52,6 +52,8 @@ func (r *run) compare(how string) {
 		where = "the items in " + where
 	} else if f.field != "" {
 		where = fmt.Sprintf("the field %q of %s", f.field, where)
+	} else {
+		where = "the entry for " + where
 	}
 	text = fmt.Sprintf("After %s, %s %s%s", r.what, where, text, r.strayed(f))
 	r.t.DiagnoseAt(f.at, f.event, code, "%s", text)

@@ -23,7 +23,7 @@ func (r *run) eventFails(err error) (text, at string) {
 
 // beyond says what it means that a path went on from an item's id.
 func beyond(text string) string {
-	if !strings.Contains(text, "but here is a UUID") {
+	if !strings.Contains(text, "but found a UUID") {
 		return ""
 	}
 	return ". At that point, the path has navigated from the item to its ID. Use Selected to test the ID without " +

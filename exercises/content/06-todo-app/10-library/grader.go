@@ -131,7 +131,7 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 				"no one has the book.", what,
 				Value(got), had)
 		case had != reader:
-			k.Fail("returned-by-another", "%s. $$books now has %v as the reader. Only the reader who has a book can return it.",
+			k.Fail("returned-by-another", "%s. The entry in $$books changed to %v. Only the reader who has a book can return it.",
 				what, Value(got))
 		case !borrows && got == reader:
 			k.Fail("not-returned", "%s. $$books still has %s as the reader, so no one else can borrow the book.", what, reader)

@@ -138,7 +138,7 @@ func (s *shop) order(id, by string, amount int, answer string) (ok bool) {
 	}
 	got := s.left()
 	n, _ := got.(int64)
-	what := fmt.Sprintf("%s ordered %d of the tea (order %s) when the stock was %d", by, amount, id, before)
+	what := fmt.Sprintf("%s placed order %s for tea, with amount %d, when the stock was %d", by, id, amount, before)
 	s.t.Check("orders are filled while stock lasts", func(k *grade.C) {
 		switch {
 		case Equal(got, s.stock) && Equal(told, answer):
