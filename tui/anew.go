@@ -103,7 +103,7 @@ func (m *model) showAnew(ran Ran) {
 	if len(ran.Journal) == 0 {
 		m.notice = "The new run has nothing to step through: the program launched no module and printed nothing."
 		if wrong != "" {
-			m.notice = "The rerun failed, so the previous run is still shown. " + wrong
+			m.notice = "Rerun failed (old run shown): " + wrong
 		}
 		return
 	}

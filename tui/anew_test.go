@@ -57,17 +57,17 @@ func TestSavedWhileStepping(t *testing.T) {
 			Title: "main.go", Entries: clicks(4, 2), Source: Source{"main.go", string(ran[0].Text)},
 			Ran: ran, Reread: read, Again: again,
 		})
-		d.sees("before the first of 5 entries", "stepper").press("right", "right").sees("entry 2 of 5")
+		d.sees("start of the run · 5 entries", "stepper").press("right", "right").sees("entry 2 of 5")
 		save("package broken\n")
-		d.sees("main.go was saved since · x runs it as it is now", "x run it anew").press("left").sees("entry 1 of 5")
-		d.press("x").sees("This is still the run before. main.go:1:1: it is broken", "entry 1 of 5", "saved since")
+		d.sees("main.go has changed since this run · press x to rerun", "x rerun").press("left").sees("entry 1 of 5")
+		d.press("x").sees("Rerun failed (old run shown): main.go:1:1: it is broken", "entry 1 of 5", "changed since this run")
 		save("package second\n")
-		d.press("x").sees("main.go ran as it is now.", "stepper").misses("saved since")
+		d.press("x").sees("main.go was rerun.", "stepper").misses("changed since this run")
 		d.press("right").sees("entry 1 of 7").press("4").sees("package second")
 		save("package first\n")
-		d.sees("saved since")
+		d.sees("changed since this run")
 		save("package second\n")
-		d.misses("saved since").press("q").wait()
+		d.misses("changed since this run").press("q").wait()
 	}
 }
 
@@ -124,11 +124,11 @@ func TestScrolledLanes(t *testing.T) {
 // What was looked for before is replaced by what is typed, and stays when nothing is.
 func TestFilterAgain(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, 80, 24).open(countsID).press("5", "/").typed("takes").press("enter").has("entries with “takes”")
-	h.press("/").has("find: takes").press("enter").has("entries with “takes”")
+	h := newHarness(t, 80, 24).open(countsID).press("5", "/").typed("appended").press("enter").has("entries matching “appended”")
+	h.press("/").has("find: appended").press("enter").has("entries matching “appended”")
 	h.press("/", "a").has("find: a▏").press("backspace", "esc")
-	h.press("/").typed("takes").press("enter", "/", "right", "s").has("find: takess▏").press("esc")
-	h.press("/").typed("takes").press("enter", "/", "backspace").has("find: ▏").press("esc").has("entries · o shows")
+	h.press("/").typed("appended").press("enter", "/", "right", "s").has("find: appendeds▏").press("esc")
+	h.press("/").typed("appended").press("enter", "/", "backspace").has("find: ▏").press("esc").has("entries · o for output")
 }
 
 // ctrl+z leaves to the shell from everywhere, also while something is typed.

@@ -48,7 +48,7 @@ func TestChange(t *testing.T) {
   │  ├─ "in": "a long text"
   │  └─ "on": 1 → 2
   ├─ "c": 1
-  └─ … 2 more the same`},
+  └─ … 2 unchanged`},
 		{"a record is added", `["a rather long text"]`, `["a rather long text" Item{id: "a rather long text", n: 1}]`, `
   "a": 1
 ▸ "k"  changed
@@ -68,7 +68,7 @@ func TestChange(t *testing.T) {
   → "another text that is long"`},
 		{"nothing changes", `["a rather long text" 1]`, `["a rather long text" 1]`, `
   "a": 1
-▸ "k"  written, the same as before`},
+▸ "k"  written, unchanged`},
 	} {
 		old, err := value.Parse(c.old)
 		now, err2 := value.Parse(c.now)

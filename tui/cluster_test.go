@@ -202,19 +202,19 @@ func TestCluster(t *testing.T) {
 			d, f := withCluster(t, w, h)
 			d.press("7").sees("worker 1").golden(name("cluster"))
 			f.set(5, worker(1, conductor.Down, 1, "signal: killed"))
-			d.sees("nobody leads thread 1", "09:00:05 ✗").golden(name("cluster-down"))
+			d.sees("no leader for thread 1", "09:00:05 ✗").golden(name("cluster-down"))
 			f.set(6, worker(1, conductor.Starting, 2, "signal: killed"))
 			f.set(7, worker(1, conductor.Serving, 2, ""))
-			d.sees("09:00:07").misses("nobody leads")
+			d.sees("09:00:07").misses("no leader for")
 			f.set(9, func(now *ClusterSight, words *conductor.Module) {
 				now.Nodes[0] = api.Node{Name: "node1", State: "failed"}
 				now.Nodes[1].Leader = true
-				worker(0, conductor.Lost, 1, "its node is gone")(now, words)
+				worker(0, conductor.Lost, 1, "its node is unavailable")(now, words)
 			})
-			d.sees("node2 leads", "nobody leads thread 0").golden(name("cluster-lost"))
-			d.press("enter").sees("The cluster, 09:00:09", "launch Words, by ann: took 216ms").press("q").misses("The cluster, 09:00:09")
+			d.sees("node2 is now the leader", "no leader for thread 0").golden(name("cluster-lost"))
+			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
 			f.set(12, func(now *ClusterSight, _ *conductor.Module) { *now = ClusterSight{At: clock(12), Gone: errNoCluster} })
-			d.sees("The cluster is gone.", "ramaworkshop cluster up").golden(name("cluster-gone"))
+			d.sees("The cluster no longer exists.", "ramaworkshop cluster up").golden(name("cluster-gone"))
 		})
 	}
 }
@@ -236,14 +236,14 @@ func TestLostWorkerIsSeen(t *testing.T) {
 		f.set(5, func(now *ClusterSight, words *conductor.Module) {
 			add(now, words)
 			now.Nodes[1].State = "failed"
-			worker(1, conductor.Lost, 1, "its node is gone")(now, words)
+			worker(1, conductor.Lost, 1, "its node is unavailable")(now, words)
 			now.State.Modules["Drafts"].Instances[0].Workers[1].State = conductor.Lost
 		})
 		d.sees("Drafts is degraded", "worker 1  node2  lost").settle()
 		if n := strings.Count(d.screen(), "✗ worker 1  node2  lost"); n != 2 {
 			t.Errorf("%d of 2 lost workers are seen:\n%s", n, d.screen())
 		}
-		d.sees("nobody leads thread 1").golden(fmt.Sprintf("cluster-many-%dx%d", size[0], size[1]))
+		d.sees("no leader for thread 1").golden(fmt.Sprintf("cluster-many-%dx%d", size[0], size[1]))
 	}
 }
 
@@ -255,15 +255,15 @@ func TestClusterObjects(t *testing.T) {
 	if !d.poll(func() bool { return f.watched() == 0 }) {
 		t.Error("the cluster is watched while a depot is shown")
 	}
-	d.press("o").sees("*empty of Words · 2 of 6", "No partition holds a record.")
-	d.press("o").sees("$$users of Words · 3 of 6", "task 2 · its worker does not answer").golden("cluster-pstate-80x24")
-	d.press("enter").sees("$$users as it was seen last", `"somewhere on earth"`).press("q").misses("as it was seen last")
+	d.press("o").sees("*empty of Words · 2 of 6", "No partition contains any records.")
+	d.press("o").sees("$$users of Words · 3 of 6", "task 2 · worker not responding").golden("cluster-pstate-80x24")
+	d.press("enter").sees("$$users (snapshot)", `"somewhere on earth"`).press("q").misses("(snapshot)")
 	d.press("o").sees("task 0", "  42")
 	d.press("o").sees("$$few of Words").golden("cluster-pstate-few").press("o").sees("$$secret is private.").press("o").sees("● worker 1")
 	f.mu.Lock()
 	f.here = false // its workers are silent
 	f.mu.Unlock()
-	d.press("o").sees("asking the workers").press("o").sees("● worker 1")
+	d.press("o").sees("Waiting for the workers").press("o").sees("● worker 1")
 	f.mu.Lock()
 	f.here = true
 	f.mu.Unlock()
@@ -294,7 +294,7 @@ func TestClusterCostsNothing(t *testing.T) {
 	watched(0)
 	// What happened meanwhile did not happen just now.
 	f.set(5, worker(1, conductor.Serving, 7, ""))
-	d.press("7").sees("worker 1").settle().misses("ended", "asking")
+	d.press("7").sees("worker 1").settle().misses("exited", "connecting")
 	watched(1)
 	d.press("esc").sees("exercises passed")
 	watched(0)
@@ -322,18 +322,18 @@ func TestClusterChanges(t *testing.T) {
 	}{
 		{"nothing", []func(*ClusterSight, *conductor.Module){worker(0, conductor.Serving, 1, "")}, ""},
 		{"a worker that is back at once", []func(*ClusterSight, *conductor.Module){worker(0, conductor.Serving, 2, "")},
-			"!worker 0 of Words on node1 ended: it starts again|worker 0 of Words runs again"},
+			"!worker 0 of Words on node1 exited: restarting|worker 0 of Words restarted"},
 		{"a worker that does not come up", []func(*ClusterSight, *conductor.Module){
 			worker(0, conductor.Down, 1, "no disk"), worker(0, conductor.Starting, 2, "no disk"),
 			worker(0, conductor.Down, 2, "still none"), worker(0, conductor.Serving, 3, "")},
-			"!worker 0 of Words on node1 ended: no disk|!worker 0 of Words on node1 ended: still none|worker 0 of Words runs again"},
+			"!worker 0 of Words on node1 exited: no disk|!worker 0 of Words on node1 exited: still none|worker 0 of Words restarted"},
 		{"a node that comes, leaves and is forgotten", []func(*ClusterSight, *conductor.Module){
 			func(s *ClusterSight, _ *conductor.Module) {
 				s.Nodes = append(s.Nodes, api.Node{Name: "node4", State: "alive"})
 			},
 			func(s *ClusterSight, _ *conductor.Module) { s.Nodes[3].State = "left" },
 			func(s *ClusterSight, _ *conductor.Module) { s.Nodes = s.Nodes[:3] }},
-			"node4 has come|node4 has left"},
+			"node4 joined|node4 left the cluster"},
 	} {
 		was, fell, got := newFakeCluster().now, map[workerKey]bool{}, []string{}
 		for i, step := range c.steps {

@@ -31,7 +31,7 @@ func TestClusterShowsTrouble(t *testing.T) {
 				},
 			}}
 		})
-		d.sees("2 records fail, the first in", "✗ the migration of $$users has", "$$counts is migrated: 3 of 4", "ramaworkshop status Words",
+		d.sees("2 records are failing, the first in", "✗ migration of $$users stopped", "migrating $$counts: 3 of 4", "ramaworkshop status Words",
 			"http://127.0.0.1:8888").misses("$$done")
 		d.golden(fmt.Sprintf("cluster-ails-%dx%d", size[0], size[1]))
 	}
@@ -42,25 +42,25 @@ func TestAils(t *testing.T) {
 	words := newFakeCluster().now.State.Modules["Words"]
 	for want, h := range map[string]status.Health{
 		"": {Microbatches: []status.Microbatch{{Topology: "sum", Records: 7}}, Migrations: []status.Migration{{Tasks: 2}}},
-		"1 record fails in count, *words partition 0 offset 1, given up: no number": {
+		"1 record is failing in count at *words partition 0 offset 1 (abandoned): no number": {
 			Failing: []status.Failing{{Topology: "count", Depot: "*words", Offset: 1, GivenUp: true, Why: "no number"}},
 		},
-		"sum cannot go on, tried 1 time: no number": {
+		"sum is blocked after 1 failed attempt: no number": {
 			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Why: "no number"}},
 		},
-		"1 record waiting for worker 1 on node2; sum waits for worker 1 on node2": {
+		"1 record waiting for worker 1 on node2; sum is waiting for worker 1 on node2": {
 			Failing:      []status.Failing{{Topology: "count", Blame: status.BlameWorker}},
 			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Blame: status.BlameWorker}},
 			Missing:      []status.Missing{{Worker: 1, Node: "node2", State: conductor.Lost}},
 		},
-		`sum cannot go on, tried 1 time: \x1b[2J\x9b`: {
+		`sum is blocked after 1 failed attempt: \x1b[2J\x9b`: {
 			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Why: "\x1b[2J\x9b"}},
 		},
 		"sum is paused": {Microbatches: []status.Microbatch{{Topology: "sum", Paused: true}}},
 		"worker 1 on node2 has given no answer in 2s": {Missing: []status.Missing{
 			{Worker: 1, Node: "node2", State: conductor.Serving, Why: "has given no answer in 2s"}, {State: conductor.Lost},
 		}},
-		"the state of the topologies is unknown: no answer in 2s": {Silent: "no answer in 2s"},
+		"topology status is unknown: no answer in 2s": {Silent: "no answer in 2s"},
 	} {
 		if got := strings.Join(ails(words, h), "; "); got != want {
 			t.Errorf("%q, want %q", got, want)
@@ -115,7 +115,7 @@ func TestClusterConditions(t *testing.T) {
 		}
 	}
 	shows(func(_ *ClusterSight, m *conductor.Module) { m.Now().Workers[1].Reason = supervisor.Unresponsive },
-		"Words is degraded", "✗ worker 1  node2  not responding  has thread")
+		"Words is degraded", "✗ worker 1  node2  not responding  hosts thread")
 	shows(func(s *ClusterSight, _ *conductor.Module) {
 		s.Health = map[string]status.Health{"Words": {Missing: []status.Missing{{Worker: 1, State: conductor.Serving}}}}
 	}, "Words is in an unknown state", "worker 0  node1  running", "worker 1  node2  unknown")

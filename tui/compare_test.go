@@ -54,9 +54,9 @@ want                                  got
 want                        got
 "a0"                        "a0"
 ├─ "a1": [9]                ├─ "a1": [9]
-│  not wanted             ≠ ├─ "b1": nil
+│  unexpected             ≠ ├─ "b1": nil
 └─ "c1": [1 [3]]            ├─ "c1": [1 [3]]
-   not wanted             ≠ └─ "d1": nil
+   unexpected             ≠ └─ "d1": nil
 "b0": {}                  ≠ "b0": {"b1": nil}`,
 		}, {
 			"short and flat",
@@ -67,7 +67,7 @@ want {"age": 21}                      got {"age": 21.0}`,
 			`["a1" "b1"]`, `[["a1" [9 3 6]] ["b1" [0 8]]]`, 60, `
 want ["a1" "b1"]
 got  [["a1" [9 3 6]] ["b1" [0 8]]]
-      ^ they differ from here on`,
+      ^ first difference`,
 		}, {
 			"too narrow",
 			`{"a": {"b": 1}}`, `{"a": {"b": 2}}`, 53, `
@@ -77,18 +77,18 @@ want {"a": {"b": 1}}        got {"a": {"b": 2}}`,
 			`[[9 3 6] ["x" "y"]]`, `[[9 3 6] [0 8] ["x" "y"]]`, 54, `
 want                        got
 0: [9 3 6]                  0: [9 3 6]
-not wanted                ≠ 1: [0 8]
+unexpected                ≠ 1: [0 8]
 1: ["x" "y"]                2: ["x" "y"]`,
 		}, {
 			"what is the same is folded",
 			numbers(60), numbers(60, 30, 31), 60, `
 want                           got
-… 29 more the same             … 29 more the same
+… 29 identical                 … 29 identical
 29: 29                         29: 29
 30: 30                       ≠ missing
 31: 31                       ≠ missing
 32: 32                         30: 32
-… 27 more the same             … 27 more the same`,
+… 27 identical                 … 27 identical`,
 		}, {
 			"inside, too",
 			`{"a": {"b": [1], "c": [2], "d": [3], "e": [4], "f": [5], "g": [6]}, ` + rest,
@@ -96,11 +96,11 @@ want                           got
 			64, `
 want                             got
 "a"                              "a"
-├─ … 4 more the same             ├─ … 4 more the same
+├─ … 4 identical                 ├─ … 4 identical
 ├─ "f": [5]                      ├─ "f": [5]
 └─ "g": [6]                    ≠ └─ "g": [9]
 "h": {"i": [7], "j": {}, "k":…   "h": {"i": [7], "j": {}, "k":…
-… 2 more the same                … 2 more the same`,
+… 2 identical                    … 2 identical`,
 		}, {
 			"long texts are shown around the first difference",
 			`{"k": {"text": "` + long + `X` + long + `"}, "l": 1}`,
@@ -155,7 +155,7 @@ func TestManyDifferences(t *testing.T) {
 	}
 	lines := compare(value.String(value.MapOf(want...)), value.String(value.MapOf(got...)), 74)
 	if last := plainLines(lines[len(lines)-1:]); len(lines) != mostRows+1 ||
-		last != "… 25 more rows, and 25 differences in them" {
+		last != "… 25 more rows with 25 differences" {
 		t.Errorf("got %d lines, the last %q", len(lines), last)
 	}
 }
@@ -279,8 +279,8 @@ func TestInWords(t *testing.T) {
 			`At "a0", "a1": missing, want [9 3 6].
 At "a0", "b1": want [0 8], got [0 9].
 At "b0", element 1: want [2], got [3].
-At "b0", element 2: not wanted, got 4.
-At "c0": not wanted, got nil.
+At "b0", element 2: unexpected, got 4.
+At "c0": unexpected, got nil.
 At "s": want #{1 2}, got #{2 3}.`,
 		},
 	} {

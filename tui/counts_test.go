@@ -79,7 +79,7 @@ func countsGrader(body []rama.Stmt) func(t *grade.T) {
 		for _, w := range t.Writes("$$counts") {
 			if w.Task != grade.TaskOf(w.Path[0], tasks) {
 				t.DiagnoseAt(w.At, w.Event, "k1-where-it-landed", "The first transform runs on the task where the "+
-					"record landed: no partitioner for *k1 stands before it. A client looks for the count on the task "+
+					"record was appended, because no partitioner for *k1 precedes it. Clients read the count from the task "+
 					"that the key hashes to.")
 			}
 		}
@@ -88,7 +88,7 @@ func countsGrader(body []rama.Stmt) func(t *grade.T) {
 			t.NoError("the counts can be read", err)
 			t.Check("the count of "+key, func(k *grade.C) { k.Equal(v, want[key], "how often %q was appended", key) })
 		}
-		t.Check("what each append gets back", func(k *grade.C) { k.Equal(acks, wantAcks, "the count of its k1") })
+		t.Check("the result of each append", func(k *grade.C) { k.Equal(acks, wantAcks, "the count of its k1") })
 	}
 }
 

@@ -33,7 +33,7 @@ func TestGradedWithCluster(t *testing.T) {
 	graded(2)
 	f.set(6, worker(1, conductor.Serving, 2, ""))
 	graded(3)
-	d.press("s", "s").sees("Type this in a second terminal", "  ramaworkshop cluster up --nodes 3").press("q")
+	d.press("s", "s").sees("Run these commands in a second terminal", "  ramaworkshop cluster up --nodes 3").press("q")
 	d.press("esc").sees("exercises passed")
 	f.set(7, worker(1, conductor.Down, 2, "signal: killed"))
 	d.open(countsID)
@@ -49,11 +49,11 @@ func TestGradedWithCluster(t *testing.T) {
 func TestMainAndTheCluster(t *testing.T) {
 	h, n := newHarness(t, 80, 24).open("shopping"), 0
 	h.set.runMain = fakeMain(&n)
-	h.press("x").has("what Main printed", "run 1", "not yet")
+	h.press("x").has("output of Main", "run 1", "not yet")
 	a := h.attempt(h.bench.exercise)
 	a.byItself = true
 	h.send(gradedMsg{exercise: h.bench.exercise, seq: a.seq, verdict: mendedVerdict()})
-	h.has("what Main printed", "run 1", "✓ passed. n goes on.")
+	h.has("output of Main", "run 1", "✓ passed. Press n to continue.")
 }
 
 // Each command of an exercise that is done on the cluster is whole on every window, and where there are columns the
@@ -110,7 +110,7 @@ func TestDeployScreens(t *testing.T) {
 			f.changed = make(chan struct{})
 			f.mu.Unlock()
 			d.sees("● worker 1").golden(name("deploy-there"))
-			d.press("3").sees("is done on the cluster: 7 shows it.")
+			d.press("3").sees("uses the cluster: press 7 to see it.")
 		})
 	}
 }

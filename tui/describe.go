@@ -117,7 +117,7 @@ func (t telling) describe(e *journal.Entry) string {
 func (t telling) fails(e *journal.Entry) string {
 	next, again := e.Key.(int64)
 	f := journal.Failing{Attempts: e.To, At: e.At, Text: e.Text, GivenUp: !again, NextMillis: next}
-	return fmt.Sprintf("%s #%d %s in topology %s: %s", e.Object, e.Offset, attempts(f, e.Millis), e.Topology,
+	return fmt.Sprintf("%s #%d %s (topology %s): %s", e.Object, e.Offset, attempts(f, e.Millis), e.Topology,
 		oneLine(e.Text))
 }
 
@@ -221,7 +221,7 @@ func (t telling) event(e *journal.Entry) string {
 	case c.Kind == journal.Hop && c.Task == e.Task:
 		return name + " continues on the same task"
 	case c.Kind == journal.Hop:
-		return fmt.Sprintf("%s continues here from task %d", name, c.Task)
+		return fmt.Sprintf("from task %d: %s continues here", c.Task, name)
 	default:
 		return fmt.Sprintf("topology %s starts processing %s #%d", e.Topology, c.Object, c.Offset)
 	}

@@ -84,13 +84,13 @@ func TestFailingScreens(t *testing.T) {
 		w, h := size[0], size[1]
 		t.Run(fmt.Sprintf("%dx%d", w, h), func(t *testing.T) {
 			t.Parallel()
-			d := startOrders(t, w, h).press("1", "K").sees("No record fails here. Where one does, the partitions say so.")
-			d.press("$").sees("failed 2 times", "orders.go:5", "an order of nothing", "K skips it")
+			d := startOrders(t, w, h).press("1", "K").sees("No record is failing at this entry. Failing records are listed in the")
+			d.press("$").sees("failed 2 times", "orders.go:5", "an order of nothing", "K to skip")
 			d.golden(fmt.Sprintf("failing-%dx%d", w, h))
-			d.press("K").sees("It ran again, and *orders #0 of partition", "↷", "· skip").misses("✗")
+			d.press("K").sees("Reran the program: *orders #0 of partition", "↷", "· skip").misses("✗")
 			d.golden(fmt.Sprintf("skipped-%dx%d", w, h))
-			d.press("$").misses("It ran again").sees("failed once").press("K").sees("It ran again", "· skip")
-			d.press("$").misses("It ran again", "✗").press("3").sees("skip  ", "is s").press("K").sees("No record fails here.")
+			d.press("$").misses("Reran the program").sees("failed once").press("K").sees("Reran the program", "· skip")
+			d.press("$").misses("Reran the program", "✗").press("3").sees("skip  ", "#1 skip").press("K").sees("No record is failing at this entry.")
 		})
 	}
 }
@@ -122,11 +122,11 @@ func TestSkipInAnExercise(t *testing.T) {
 		ran.Again = again
 		return ran
 	}
-	h.press("K").has("No record fails here.")
+	h.press("K").has("No record is failing at this entry.")
 	h.bench.record(newTravel(fails(nil).Journal), newSource("orders.go", ordersText), "")
-	h.press("3", "K").has("This is the graded run, of which nothing is left out. x runs Main")
+	h.press("3", "K").has("Records cannot be skipped in the graded run. Press x to run Main")
 	h.set.runMain = func(context.Context, string) (Ran, error) { return fails(nil), nil }
-	h.press("x", "3", "K").has("This run cannot be repeated")
+	h.press("x", "3", "K").has("this program cannot be rerun")
 	var asked [][]journal.Work
 	h.set.runMain = func(context.Context, string) (Ran, error) {
 		return fails(func(ctx context.Context, skip []journal.Work) (Ran, error) {
@@ -134,7 +134,7 @@ func TestSkipInAnExercise(t *testing.T) {
 			return ordersRun(ctx, nil) // where it does not fail
 		}), nil
 	}
-	h.press("x", "3", "K").has("did not fail: nothing was skipped.")
+	h.press("x", "3", "K").has("did not fail, so nothing")
 	h.press("x", "$", "3", "K")
 	if len(asked) != 2 || len(asked[1]) != 1 {
 		t.Errorf("asked to skip %v", asked)
@@ -155,10 +155,10 @@ func TestPlainFailing(t *testing.T) {
 		"skip-record", "last", "failing")
 	rest := out
 	for _, want := range []string{
-		"No record fails here.", "1. *orders #0 of task", "failed 2 times, again in", "an order of nothing",
-		"2. *orders #", "failed once", "failed", "There is no number 3.", "It is running again.", "skip.",
-		"is skipped: topology count counts it as processed", ", skipped", "1. *orders #0", "It is running again.",
-		"No record fails here.",
+		"No record is failing at this entry.", "1. *orders #0 of task", "failed 2 times, retry in", "an order of nothing",
+		"2. *orders #", "failed once", "failed", "There is no failing record number 3.", "Rerunning the program.", "skip.",
+		"skipped: topology count marks it as processed", ", skipped", "1. *orders #0", "Rerunning the program.",
+		"No record is failing at this entry.",
 	} {
 		i := strings.Index(rest, want)
 		if i < 0 {

@@ -15,7 +15,7 @@ func (h *harness) typed(s string) *harness { return h.press(strings.Split(s, "")
 // What is looked for is found in the texts, too, with its place, and the lesson opens there.
 func TestFind(t *testing.T) {
 	h := newHarness(t, 80, 24).press("/").typed("NoneElem").has("find: NoneElem", "Paths that write", "a new element of")
-	h.press("enter").has("Only what has “NoneElem” in it. esc shows everything.")
+	h.press("enter").has("Showing matches for “NoneElem”. Press esc to clear the filter.")
 	h.press("enter").has("PStates · Paths that write", "NoneElem")
 	// A title comes before a text that has its words.
 	h = newHarness(t, 80, 24).press("/").typed("hops").press("enter", "enter").has("lesson · ")
@@ -23,8 +23,8 @@ func TestFind(t *testing.T) {
 		t.Errorf("opened %s", h.lesson.lesson.ID)
 	}
 	// A name of Rama's that no text has leads to the page with the names.
-	newHarness(t, 80, 24).press("/").typed("retryNone").has("it is a name in Rama").press("enter").has("NoRetry")
-	newHarness(t, 80, 24).press("/").typed("qqq").has("Nothing has “qqq”").press("enter", "esc").has("1 Overview")
+	newHarness(t, 80, 24).press("/").typed("retryNone").has("but a name in Rama's API does").press("enter").has("NoRetry")
+	newHarness(t, 80, 24).press("/").typed("qqq").has("No matches for “qqq”").press("enter", "esc").has("1 Overview")
 }
 
 // The page with the names opens from everywhere, and closes to where the learner was.
@@ -36,8 +36,8 @@ func TestNames(t *testing.T) {
 		h := newHarness(t, 80, 24)
 		scene(h)
 		before := h.text()
-		h.press("W").has("In Rama's own words", "here", "means").press("/").typed("keypath").has("find: keypath", "Key")
-		h.press("enter").has("with “keypath”").press("/", "esc").has("Rama has two APIs").press("esc")
+		h.press("W").has("Names in Rama", "here", "means").press("/").typed("keypath").has("find: keypath", "Key")
+		h.press("enter").has("matching “keypath”").press("/", "esc").has("Rama has two APIs").press("esc")
 		if h.over != nil || h.filter != nil || strings.Split(h.text(), "\n")[4] != strings.Split(before, "\n")[4] {
 			t.Errorf("%s: it does not go back to\n%s\nbut to\n%s", name, before, h.text())
 		}
@@ -48,8 +48,8 @@ func TestNames(t *testing.T) {
 func TestWhole(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.save(countsID, solution(h))
-	h.press("3", "enter").has("The partitions of StreamModule", "task ", "#0 ✓").press("esc")
-	h.press("4", "enter").has("All of $$counts").press("esc")
+	h.press("3", "enter").has("Partitions of StreamModule", "task ", "#0 ✓").press("esc")
+	h.press("4", "enter").has("Contents of $$counts").press("esc")
 	h.press("5", "g", "enter").has("entry 1 of")
 	long := strings.Repeat("0123456789", 50)
 	got := plainLines(wholeValue("#7 ", value.NewMap(value.Entry{K: "long", V: long}), 40))
@@ -87,7 +87,7 @@ func TestSearchAndBack(t *testing.T) {
 			t.Errorf("%v: nor from there to the exercise:\n%s", c.keys, h.text())
 		}
 	}
-	newHarness(t, 80, 24).press("/", "d", "enter", "esc", "esc").has("These are all chapters.")
+	newHarness(t, 80, 24).press("/", "d", "enter", "esc", "esc").has("No filter to clear.")
 }
 
 // What is found is shown as it is read.
@@ -116,7 +116,7 @@ func TestCheckShowsVerdict(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {150, 50}} {
 		h := newHarness(t, size[0], size[1]).open(countsID)
 		for _, looking := range [][]string{{"1"}, {"2"}, {"3"}, {"4", "z"}, {"5", "/", "b", "enter"}, {"5", "o"}, {"6"}, {"3", "r"}} {
-			h.press(looking...).press("c").has("• not yet", "▸2 Verdict", "of 8 checks hold", "want ")
+			h.press(looking...).press("c").has("• not yet", "▸2 Verdict", "of 8 checks passed", "want ")
 			if h.bench.focus != verdictPane {
 				t.Errorf("%v: %s has the focus", looking, paneNames[h.bench.focus])
 			}
@@ -129,7 +129,7 @@ func TestCheckShowsVerdict(t *testing.T) {
 func TestFindInLesson(t *testing.T) {
 	h := newHarness(t, 80, 24).press("enter")
 	title := h.lesson.lesson.Title
-	h.press("/").typed("depot").has("find: depot▏", "found").press("enter").has("“depot”: 1 of ", "n next place")
+	h.press("/").typed("depot").has("find: depot▏", "found").press("enter").has("“depot”: 1 of ", "n next match")
 	n := len(h.lesson.words.all)
 	h.press("n").has("“depot”: 2 of ").press("N", "N").has("“depot”: " + itoa(n) + " of " + itoa(n))
 	if at := h.lesson.words.line(); at < h.lesson.top || at >= h.lesson.top+h.pageBody().h {
@@ -139,9 +139,9 @@ func TestFindInLesson(t *testing.T) {
 	if h.lesson.lesson.Title == title {
 		t.Error("n does not go on to the next lesson")
 	}
-	h.press("/").typed("qqq").press("enter").has("This lesson has no “qqq”. tab looks in all").press("tab").has("Nothing has “qqq”")
-	h = newHarness(t, 80, 24).press("enter", "/").typed("NoneElem").press("tab").has("Only what has “NoneElem” in it", "PStates")
-	h.press("enter").has("“NoneElem”: 1 of ").press("esc", "esc").has("Only what has “NoneElem” in it")
+	h.press("/").typed("qqq").press("enter").has("No matches for “qqq”. Press tab to search all").press("tab").has("No matches for “qqq”. Press esc")
+	h = newHarness(t, 80, 24).press("enter", "/").typed("NoneElem").press("tab").has("Showing matches for “NoneElem”", "PStates")
+	h.press("enter").has("“NoneElem”: 1 of ").press("esc", "esc").has("Showing matches for “NoneElem”")
 	newHarness(t, 80, 24).press("enter", "tab").has("find: ▏", "1 Overview")
 
 	var m markedWords
@@ -164,9 +164,9 @@ func TestFindInLesson(t *testing.T) {
 
 // t explains the words of the screen, and leads to their lessons.
 func TestGlossary(t *testing.T) {
-	h := newHarness(t, 80, 24).open(countsID).press("t").has("What words mean", "module · ", "not on this screen", "anchor · ")
-	h.press("/").typed("tick dep").has("2 found").press("enter", "enter", "enter").has("- tick depot", "from the lesson")
-	h.press("esc", "t", "enter").has("from the lesson ").press("/").typed("from the lesson").press("enter", "enter", "enter")
+	h := newHarness(t, 80, 24).open(countsID).press("t").has("Glossary", "module · ", "Other terms", "anchor · ")
+	h.press("/").typed("tick dep").has("2 found").press("enter", "enter", "enter").has("- tick depot", "Lesson: ")
+	h.press("esc", "t", "enter").has("Lesson: ").press("/").typed("Lesson: ").press("enter", "enter", "enter")
 	if h.screen != lessonScreen {
 		t.Errorf("enter does not lead to the lesson:\n%s", h.text())
 	}

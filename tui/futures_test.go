@@ -95,14 +95,14 @@ func TestFutures(t *testing.T) {
 		name := func(s string) string { return fmt.Sprintf("%s-%dx%d", s, w, h) }
 		t.Run(name("futures"), func(t *testing.T) {
 			t.Parallel()
-			d := startStepper(t, w, h, movesOptions(t)).press("F").sees("entry 2, append.")
-			d.press("l").sees("Here is no message between tasks").press("f").sees("There are none yet")
+			d := startStepper(t, w, h, movesOptions(t)).press("F").sees("entry 2 (append).")
+			d.press("l").sees("This entry is not a hop between tasks").press("f").sees("Nothing to compare yet")
 			d.press("n").sees("lose hop 1", "stop task").golden(name("fault"))
-			d.press("l").sees(`Without hop 1 "hall" in $$chairs is 5 in the end instead of 6.`,
-				"*moves #0 of task 2 failed: the record took too long", "processed.", "as it was").golden(name("futures"))
+			d.press("l").sees(`If hop 1 is lost, $$chairs › "hall" ends up as 5 (6 without the fault).`,
+				"*moves #0 of task 2 failed: processing of the record timed", "processed.", "original run").golden(name("futures"))
 			d.press("n").sees("▸").press("y").sees("Copied: ramaworkshop run moves.go --faults 'lose hop 1'")
-			d.press("tab", "n", "p", "tab", "G", "s").sees("This is the run without hop 1.", " of ")
-			d.press("F", "s").sees("the first place is entry 2").press("f").sees("as it was").press("esc").misses("as it was")
+			d.press("tab", "n", "p", "tab", "G", "s").sees("This is the run with hop 1 lost.", " of ")
+			d.press("F", "s").sees("Go back to entry 2").press("f").sees("original run").press("esc").misses("original run")
 		})
 	}
 }
@@ -110,10 +110,10 @@ func TestFutures(t *testing.T) {
 // A second fault comes on top of the first; who goes back has the run as it was.
 func TestFaultsAddUp(t *testing.T) {
 	o := movesOptions(t)
-	d := startStepper(t, 120, 36, o).press("F", "n", "t").sees("With hop 1 twice").press("s").sees("This is the run with hop 1 twice")
-	d.press("$", "[", "F").sees("Besides what goes wrong already: double hop 1")
-	d.press("s").sees("When task").press("y").sees("--faults 'double hop 1; stop task")
-	d.press("tab", "s").sees("This is the run as it was.").press("F").sees("Besides").press("f").sees("When task")
+	d := startStepper(t, 120, 36, o).press("F", "n", "t").sees("If hop 1 is duplicated").press("s").sees("This is the run with hop 1 duplicated")
+	d.press("$", "[", "F").sees("Already injected: double hop 1")
+	d.press("s").sees("If task").press("y").sees("--faults 'double hop 1; stop task")
+	d.press("tab", "s").sees("This is the original run.").press("F").sees("Already injected").press("f").sees("If task")
 }
 
 // What happened in both runs for the same reason is in one row, and every entry of both is there once.
@@ -155,8 +155,8 @@ func TestAlign(t *testing.T) {
 // What goes wrong is an entry where it did, and a message that never arrives does not wait for ever.
 func TestFaultsHaveEntries(t *testing.T) {
 	for faults, say := range map[string]string{
-		"lose hop 2": "never comes here", "double hop 1": "comes here twice", "delay hop 2": "comes late",
-		"stop task 2 after write 1": "the machine is gone with its memory, and begins again",
+		"lose hop 2": "is lost", "double hop 1": "is delivered twice", "delay hop 2": "is delayed",
+		"stop task 2 after write 1": "the machine crashes, loses its memory and restarts",
 	} {
 		ran, err := movesRun(t.Context(), faults)
 		if err != nil {
@@ -190,9 +190,9 @@ func TestPlainFutures(t *testing.T) {
 	}, "fault", "step", "fault", "fault explode", "future", "write", "fault lose", "step", "fault", "fault lose", "future", "future", "quit")
 	rest := out
 	for _, want := range []string{
-		"The next place is entry 2, append.", "Nothing is stored here", "explode is nothing that can go wrong", "There is only this run.",
-		"Here is no message between tasks", "fault stop: ", "fault lose: ", "Without hop 1", "was tried again", "only:", "--faults 'lose hop 1'",
-		"This is the run without hop 1.", "This is the run as it was.",
+		"Try entry 2 (append).", "only be injected after a durable write", `Unknown fault "explode"`, "There is no other run to switch to.",
+		"This entry is not a hop between tasks", "fault stop: ", "fault lose: ", "If hop 1 is lost", "was retried", "only one run:", "--faults 'lose hop 1'",
+		"This is the run with hop 1 lost.", "This is the run without the fault.",
 	} {
 		i := strings.Index(rest, want)
 		if i < 0 {
@@ -214,11 +214,11 @@ func TestFuturesOfCutJournals(t *testing.T) {
 	}
 	was.Repeat.Cut, is.Repeat.Cut = "There were more.", "There were more."
 	fs := newFutures(was, is, task.Fault{Kind: task.Lose, Task: task.AnyTask, N: 1}, 1)
-	if len(fs.places) > 0 || len(fs.same) > 0 || !strings.Contains(fs.outcome[0], "nobody can tell") {
+	if len(fs.places) > 0 || len(fs.same) > 0 || !strings.Contains(fs.outcome[0], "is unknown, because the journal is truncated") {
 		t.Errorf("told of the end: %v, %v, %v", fs.places, fs.same, fs.outcome)
 	}
 	for _, said := range fs.outcome {
-		if strings.Contains(said, "never acknowledged") || strings.Contains(said, "by the end") {
+		if strings.Contains(said, "never acknowledged") || strings.Contains(said, "when the run ended") {
 			t.Errorf("said %q", said)
 		}
 	}

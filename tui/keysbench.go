@@ -15,7 +15,7 @@ func benchKeys() []*action {
 	return append(fileKeys(), []*action{
 		{
 			id: "next", keys: []string{"n"}, in: onBench, short: "next", rank: 3,
-			long: "go to the next lesson or exercise",
+			long: "go to the next item in the course",
 			why: func(m *model) string {
 				e := m.bench.exercise
 				if !settled(m.progress.status[e.ID]) && m.attempt(e).status() != grade.Passed {
@@ -26,7 +26,7 @@ func benchKeys() []*action {
 			do: func(m *model) tea.Cmd { return m.openItem(m.course.after(m.bench.item, m.progress)) },
 		},
 		{
-			id: "previous", keys: []string{"p"}, in: onBench, long: "go to the previous lesson or exercise",
+			id: "previous", keys: []string{"p"}, in: onBench, long: "go to the previous item in the course",
 			why: func(m *model) string { return firstReason(m.bench.item) },
 			do:  func(m *model) tea.Cmd { return m.openItem(m.bench.item - 1) },
 		},
@@ -115,7 +115,7 @@ func fileKeys() []*action {
 		},
 		{
 			id: "reset", keys: []string{"R"}, in: onBench,
-			long: "reset to the start file (u to undo)",
+			long: "reset to the start file (u restores your version)",
 			do: func(m *model) tea.Cmd {
 				e, say := m.bench.exercise, ""
 				return m.change(func(f *workshop.Folder) error {

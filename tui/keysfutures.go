@@ -14,14 +14,14 @@ var faultChoices = []struct {
 	key, does  string
 	impossible string // why it cannot be at an entry
 }{
-	{task.Stop, "s", "crash the machine here: it loses its memory and restarts",
-		"A crash can only be injected where data is stored, and this entry stores nothing."},
-	{task.Lose, "l", "lose this message: it never reaches its task", notAHop},
+	{task.Stop, "s", "crash and restart the machine here, losing its in-memory state",
+		"A crash can only be injected after a durable write, and there is none here."},
+	{task.Lose, "l", "drop this message so that it never reaches its task", notAHop},
 	{task.Double, "t", "deliver this message twice", notAHop},
 	{task.Delay, "d", "delay this message so that later messages overtake it", notAHop},
 }
 
-const notAHop = "Only a hop between tasks can be lost, duplicated or delayed, and this entry is not one."
+const notAHop = "This entry is not a hop between tasks, so there is no message to lose, duplicate or delay."
 
 // faultKeys let something go wrong at an entry.
 func faultKeys() []*action {

@@ -94,11 +94,11 @@ func TestLoadIsTold(t *testing.T) {
 		{"one task", 1, hops(400, "HashPartition", func(i int) (int, any) { return 0, "NO" }), ""},
 		{
 			"few values", 8, hops(400, "HashPartition", func(i int) (int, any) { return 3 * (i % 2), int64(i % 4) }),
-			"half of all events are on task 0: *country has only 4 values",
+			"half of all events ran on task 0: *country has only 4 distinct values",
 		},
 		{
 			"one value", 8, hops(40, "HashPartition", func(i int) (int, any) { return 3, "NO" }),
-			`all events are on task 3: *country is always "NO"`,
+			`all events ran on task 3: *country is always "NO"`,
 		},
 		{
 			"a hot key", 8, hops(400, "HashPartition", func(i int) (int, any) {
@@ -107,7 +107,7 @@ func TestLoadIsTold(t *testing.T) {
 				}
 				return i / 4 % 8, int64(i)
 			}),
-			`78 % of all events are on task 5: *country is "NO" in 300 of 400`,
+			`78% of all events ran on task 5: *country is "NO" in 300 of 400 events`,
 		},
 		{
 			"many tasks", 1000, hops(10_000, "HashPartition", func(i int) (int, any) {
@@ -116,15 +116,15 @@ func TestLoadIsTold(t *testing.T) {
 				}
 				return i % 1000, int64(i % 1000)
 			}),
-			`task 5 has 8 times as many events as others: *country is "NO" in 80 of 10000`,
+			`task 5 ran 8 times as many events as the other tasks on average: *country is "NO" in 80 of 10000 events`,
 		},
 		{
 			"global", 4, hops(40, "GlobalPartition", func(i int) (int, any) { return 0, nil }),
-			"all events are on task 0: GlobalPartition sends all that comes to it there",
+			"all events ran on task 0: GlobalPartition sends everything to that task",
 		},
 		{
 			"no reason", 4, slices.Repeat([]journal.Entry{{Kind: journal.Event}}, 40),
-			"all events are on task 0",
+			"all events ran on task 0",
 		},
 	} {
 		tr := newTravel(run(c.tasks, c.es...))
@@ -232,7 +232,7 @@ func TestPace(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	var every time.Duration
 	h.set.later = func(d time.Duration, _ func(time.Time) tea.Msg) tea.Cmd { every = d; return nil }
-	h.press("3", "r").has("playing, 5 a second").press("+").has("Playing goes through 10 a second.")
+	h.press("3", "r").has("playing, 5 entries/s").press("+").has("Playback speed: 10 entries/s.")
 	h.send(playMsg{h.bench.playing})
 	if every != 100*time.Millisecond {
 		t.Errorf("a step takes %v", every)
@@ -240,11 +240,11 @@ func TestPace(t *testing.T) {
 	for range paces {
 		h.press("+")
 	}
-	h.has("That is as fast as it goes: 10000 a second.")
+	h.has("Already at the maximum speed: 10000 entries/s.")
 	for range paces {
 		h.press("-")
 	}
-	h.has("That is as slow as it goes: 1 a second.").press("r", "0")
+	h.has("Already at the minimum speed: 1 entry/s.").press("r", "0")
 	h.faster = len(paces) - 1 - usualPace
 	h.press("r").send(playMsg{h.bench.playing})
 	if !h.bench.travel.atEnd() {
@@ -298,7 +298,7 @@ func TestFills(t *testing.T) {
 	tr := newTravel(run(4, phase(journal.PhaseWorks), rows(0, 1), rows(3, 2), rows(3, 40),
 		journal.Entry{Kind: journal.Hop, Topology: "count", At: "main.go:3:1", Why: "round 2 of the Batch, over join 1"},
 		phase(journal.PhaseCommits), phase(journal.PhaseDone), phase(journal.PhaseFailed)))
-	const works = "▰▱▱    microbatch 2 of topology count begins with 9 records"
+	const works = "▰▱▱    microbatch 2 of topology count starts with 9 records"
 	for n, want := range map[int]string{
 		1: "",
 		2: works,
@@ -306,9 +306,9 @@ func TestFills(t *testing.T) {
 		4: works + "\n▪▪▪    join 1 by *user: 3 rows on 2 tasks",
 		5: works + "\n▪▪▪▪▪▪ join 1 by *user: 41 rows on 2 tasks",
 		6: works,
-		7: "▰▰▱    microbatch 2 of topology count commits: every task shows what it wrote",
-		8: "▰▰▰    microbatch 2 of topology count is done",
-		9: "✗      microbatch 2 of topology count fails, and begins again with the state before it:",
+		7: "▰▰▱    microbatch 2 of topology count commits: its writes become visible on all tasks",
+		8: "▰▰▰    microbatch 2 of topology count is complete",
+		9: "✗      microbatch 2 of topology count fails, rolls back and is retried:",
 	} {
 		tr.goTo(n)
 		if got := plainLines(fills(tr.module(""), 100, 5)); got != want {

@@ -47,7 +47,7 @@ func TestCrowdedPStates(t *testing.T) {
 	tr.goTo(2 + 2*200)
 	var v pstatesView
 	got := plainLines(v.Render(60, 8, tr))
-	want := "task 199 · not committed yet  {\"a\": 199, \"b\": 199}\ntask 200 · not committed yet\n▸ \"a\": nil → 200"
+	want := "task 199 · uncommitted  {\"a\": 199, \"b\": 199}\ntask 200 · uncommitted\n▸ \"a\": nil → 200"
 	if !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

@@ -20,18 +20,18 @@ func fakeMain(n *int) func(ctx context.Context, file string) (Ran, error) {
 // x runs Main and shows what it printed; its run can be gone through, and a save ends all that.
 func TestRunMain(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.press("x").has("It cannot be run from here.", "ramaworkshop run ~/ramaworkshop/03-streams/mend-the-counts/main.go")
+	h.press("x").has("Main cannot be run from here.", "ramaworkshop run ~/ramaworkshop/03-streams/mend-the-counts/main.go")
 	n := 0
 	h.set.runMain = fakeMain(&n)
-	h.press("1").has("Run    x runs its Main")
-	h.press("x").has("▸5 Journal", "what Main printed", "run 1", "Main has run.")
+	h.press("1").has("Run    Press x to run Main")
+	h.press("x").has("▸5 Journal", "output of Main", "run 1", "Main finished.")
 	h.press("x").has("run 2").press("o", "g").has("Main · entry 1 of 117").press("o")
-	h.press("2", "enter").has("entry 5 of 77 · task 14 · write", "This is where it comes from.")
+	h.press("2", "enter").has("entry 5 of 77 · task 14 · write", "The check refers to this entry.")
 	h.press("x").has("run 3")
 	h.run(h.saved(h.bench.exercise, []byte("// changed\nfunc Main(\n")))
 	h.draw()
-	h.has("▸2 Verdict", "not yet").press("5").has("entries · o shows").press("o")
-	h.has("what the graded run printed", "Main is not part of it: x runs that.")
+	h.has("▸2 Verdict", "not yet").press("5").has("entries · o for output").press("o")
+	h.has("output of the graded run", "Grading does not run Main; press x to run it.")
 }
 
 // What Main printed stays when the verdict on the save before comes, or the news of that save; a later save, or c, shows
@@ -49,21 +49,21 @@ func TestMainStaysWhenGraded(t *testing.T) {
 	}
 	first := change("// one\nfunc Main(\n")
 	verdict := h.saved(e, first) // which takes its time
-	h.press("x").has("what Main printed", "run 1")
+	h.press("x").has("output of Main", "run 1")
 	h.run(verdict)
 	h.draw()
-	h.has("▸5 Journal", "what Main printed", "run 1", "not yet. 2 shows the verdict.")
+	h.has("▸5 Journal", "output of Main", "run 1", "not yet. Press 2 for the verdict.")
 
 	second := change("// two\nfunc Main(\n")
 	h.press("x").has("run 2")
 	h.run(h.saved(e, second))
 	h.draw()
-	h.has("▸5 Journal", "what Main printed", "run 2")
+	h.has("▸5 Journal", "output of Main", "run 2")
 
 	h.run(h.saved(e, change("// three\nfunc Main(\n")))
 	h.draw()
-	h.has("▸2 Verdict").press("5").has("entries · o shows")
-	h.press("x").has("run 3").press("c").has("▸2 Verdict").press("5").has("entries · o shows")
+	h.has("▸2 Verdict").press("5").has("entries · o for output")
+	h.press("x").has("run 3").press("c").has("▸2 Verdict").press("5").has("entries · o for output")
 }
 
 func TestRunMainFails(t *testing.T) {
@@ -71,7 +71,7 @@ func TestRunMainFails(t *testing.T) {
 	h.set.runMain = func(context.Context, string) (Ran, error) { return Ran{Output: "a", Wrong: "main.go:1:1: no"}, nil }
 	h.press("x").has(" a ", " main.go:1:1: no")
 	h.set.runMain = func(context.Context, string) (Ran, error) { return Ran{}, errors.New("no processes") }
-	h.press("x").has("Main could not be run: no processes")
+	h.press("x").has("Could not run Main: no processes")
 }
 
 // esc stops a Main that does not end, and so does running it again.
@@ -85,7 +85,7 @@ func TestRunMainStops(t *testing.T) {
 			return Ran{}, ctx.Err()
 		}
 	}).open(countsID)
-	d.press("x").sees("Main is running. esc stops it.")
+	d.press("x").sees("Main is running. Press esc to stop it.")
 	<-began
 	d.press("x")
 	<-began
@@ -117,14 +117,14 @@ func TestRunMainIsEnough(t *testing.T) {
 			return did, nil
 		}
 	}).open(countsID)
-	d.press("x").sees("Main is running. esc stops it.")
+	d.press("x").sees("Main is running. Press esc to stop it.")
 	<-began
-	d.press("esc").sees("Main was stopped, and this is what it did.", "▸5 Journal", "until now")
+	d.press("esc").sees("Main was stopped; this is the run so far.", "▸5 Journal", "until now")
 	d.press("x")
 	<-began
-	d.press("esc").sees("It had done nothing yet.", "until now").press("1", "x")
+	d.press("esc").sees("Main was stopped before it did anything.", "until now").press("1", "x")
 	<-began
-	d.press("esc").sees("comes in a moment").press("esc").sees("Main was stopped.", "▸1 Task")
+	d.press("esc").sees("will appear shortly").press("esc").sees("Main was stopped.", "▸1 Task")
 	close(stuck)
 	d.press("q").wait()
 }
@@ -139,7 +139,7 @@ func TestPlainRunMain(t *testing.T) {
 	}, "run", "open predict-tasks", "run", "open "+countsID, "run", "step", "back", "output", "check", "output")
 	for _, want := range []string{
 		"No exercise is open.", "This file has no Main to run.", "Main is running.\nrun 1\n",
-		"> back\nEntry 116 of 117", "> output\nrun 1\n", "> output\nNothing was printed.",
+		"> back\nEntry 116 of 117", "> output\nrun 1\n", "> output\nNo output.",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is not in\n%s", want, out)

@@ -434,7 +434,7 @@ func TestMouse(t *testing.T) {
 		t.Errorf("a click on the middle of the way goes to %d of %d", got, all)
 	}
 	click(0, strip-1)
-	h.has("before the first of")
+	h.has("start of the run · ")
 	click(at("3 Partitions"))
 	h.send(tea.WindowSizeMsg{Width: 80, Height: 24})
 	click(at("6 Source"))

@@ -73,14 +73,14 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 		want  []string
 	}{
 		{false, task.Fault{Kind: task.Lose, Task: task.AnyTask, N: 1}, []string{
-			"Without hop 1 the program gives up, with the error of an append.",
-			"The append of *words #0 of task", "So \"word",
+			"If hop 1 is lost, the program fails because an append returned an error.",
+			"The append of *words #0 of task", "As a result, $$counts › \"word",
 		}},
 		{true, task.Fault{Kind: task.Double, Task: task.AnyTask, N: 2}, []string{
-			"With hop 2 twice every PState holds in the end what it held.",
-			"The second message was dropped: a microbatch takes each one once.",
+			"If hop 2 is duplicated, every PState ends up the same as in the original run.",
+			"The duplicate was dropped: a microbatch processes each message exactly once.",
 		}},
-		{false, task.Fault{Kind: task.Double, Task: task.AnyTask, N: 2}, []string{"With hop 2 twice \"word"}},
+		{false, task.Fault{Kind: task.Double, Task: task.AnyTask, N: 2}, []string{"If hop 2 is duplicated, $$counts › \"word"}},
 	} {
 		is := countsRun(t, c.micro, c.fault.String())
 		was, at, hops := countsRun(t, c.micro, ""), 0, 0
@@ -100,7 +100,7 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 			}
 		}
 		for _, e := range is.Journal {
-			if e.Kind == journal.Fault && c.micro != strings.Contains(story(is.Journal).describe(e), "the second is dropped") {
+			if e.Kind == journal.Fault && c.micro != strings.Contains(story(is.Journal).describe(e), "drops the duplicate") {
 				t.Errorf("%v is told as %s", c.fault, story(is.Journal).describe(e))
 			}
 		}

@@ -84,7 +84,7 @@ func TestPicks(t *testing.T) {
 	if got := h.bench.partitions.selected(); got != e.Task {
 		t.Errorf("after a step task %d is selected, and the entry is on %d", got, e.Task)
 	}
-	h.press("4", "$", "{", "enter").has("All of $$counts", "▸ ")
+	h.press("4", "$", "{", "enter").has("Contents of $$counts", "▸ ")
 	w := h.bench.travel.here()
 	if got := h.over.outline.selected(); !got.is(w.Path[0]) {
 		t.Errorf("opened at %q, and written was %v", got.label(nil), w.Path)

@@ -240,7 +240,7 @@ func TestDescribe(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 	h.Vals[1], h.To = "a", 3 // which of the two it was is not known
-	if got := (telling{}).hop(h); got != `HashPartition "a" → task 3, the same` {
+	if got := (telling{}).hop(h); got != `HashPartition "a" → task 3 (same task)` {
 		t.Errorf("got %q", got)
 	}
 }
@@ -289,7 +289,7 @@ func TestSetWrites(t *testing.T) {
 	joins, again, leaves := e, e, e
 	again.Old, leaves.Old, leaves.Removed = "x", "x", true
 	for want, e := range map[string]*journal.Entry{
-		`$$s › "x" joins the set`: &joins, `$$s › "x" is in the set already`: &again, `$$s › "x" leaves the set`: &leaves,
+		`$$s › "x" added to the set`: &joins, `$$s › "x" is already in the set`: &again, `$$s › "x" removed from the set`: &leaves,
 	} {
 		if got := (story{e}).describe(e); got != want {
 			t.Errorf("got %s, want %s", got, want)

@@ -49,9 +49,9 @@ func TestMainOfOnesOwn(t *testing.T) {
 	h := newHarness(t, 80, 24).open("predict-tasks")
 	h.set.runMain = fakeMain(new(int))
 	h.press("x").has("This file has no Main to run", "func Main(ctx")
-	h.press("F").has("x runs a func Main(ctx")
+	h.press("F").has("Add a func Main(ctx")
 	h.save("predict-tasks", "package main\n\nfunc Main(ctx context.Context) error { return nil }\n")
-	h.press("F").has("x runs Main: there things can go wrong.").press("1", "x").has("run 1")
+	h.press("F").has("Press x to run Main, then").press("1", "x").has("run 1")
 	h.open(countsID)
 	h.save(countsID, "package main\n\n// func Main(\n").press("x").has("This file has no Main to run")
 	h.try().beside = []exercises.File{{Name: "b.go", Text: []byte("package main\nfunc main() {}\n")}}
@@ -60,7 +60,7 @@ func TestMainOfOnesOwn(t *testing.T) {
 
 // A pass that comes while something lies over the exercise says which keys mean something.
 func TestPassBehindAnOverlay(t *testing.T) {
-	for _, c := range []struct{ key, say string }{{"h", "✓ passed. n goes on."}, {"?", "✓ passed. esc closes this. n goes on."}} {
+	for _, c := range []struct{ key, say string }{{"h", "✓ passed. Press n to continue."}, {"?", "✓ passed. Press esc to close this view. Press n to continue."}} {
 		h := newHarness(t, 80, 24).open(countsID).press(c.key)
 		at := h.bench.item
 		h.save(countsID, solution(h)).has(c.say)
@@ -91,7 +91,7 @@ func TestGradedRunRestsAtItsFirstPart(t *testing.T) {
 	v := &exercises.Verdict{Journal: twoLaunches()}
 	v.Status, v.Checks = grade.Passed, []grade.Check{{Name: "a", Status: grade.Passed}}
 	h.send(gradedMsg{exercise: h.bench.exercise, seq: h.try().seq, verdict: v})
-	h.press("1").has("A run of the start file is recorded: 4 entries.", "m goes to the next of its 2 launches.")
+	h.press("1").has("Recorded a run of the start file: 4 entries.", "cycle its 2 launches with m.")
 	h.press("3").has("first", "entry 2 of 4", "m next launch").press("m").has("entry 3 of 4").press("right").has("second")
 	h.press("m").has("entry 1 of 4")
 	v.Status = grade.NotYet
@@ -116,11 +116,11 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 func TestLongLinesOfPanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.bench.source = newSource("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
-	h.press("6").has("short", "L long lines").press("L", "L", "L", "L").has("xend").press("L").has("No line here goes on.", "xend")
+	h.press("6").has("short", "L scroll right").press("L", "L", "L", "L").has("xend").press("L").has("Cannot scroll further right.", "xend")
 	h.press("H", "H", "H").has("short")
 	h.bench.source = newSource("main.go", "short\nlines\n")
 	h.draw()
-	h.press("L").has("No line here goes on.", "short", "lines")
+	h.press("L").has("Cannot scroll further right.", "short", "lines")
 }
 
 // What has no room ends with a sign for that.

@@ -59,8 +59,8 @@ func TestPlainPass(t *testing.T) {
 	}
 	got := transcript(t, f, env, "open "+countsID, "check", "solution", "next", "reset", "open "+countsID, "reset", "undo")
 	for _, want := range []string{
-		"Passed: all 8 checks hold. Type next to go on.", "Your file is the solution, to the letter.",
-		"Ask the right task", "No exercise is open.", "The start file is back.", "Your file is back as it was",
+		"Exercise complete: 8 of 8 checks passed. Type next to continue.", "Your file is identical to the solution.",
+		"Ask the right task", "No exercise is open.", "Restored the start file.", "Reset undone: your file is restored",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is not in\n%s", want, got)
@@ -91,7 +91,7 @@ func TestPlainWatch(t *testing.T) {
 			Folder: f, Grader: &fakeGrader{hold: make(chan struct{})}, Env: env, In: in, Out: out, Plain: true,
 		})
 	}()
-	d := &driver{t: t, folder: f, watched: true} // the test waits for "Watching." itself
+	d := &driver{t: t, folder: f, watched: true} // the test waits for "Watching for changes." itself
 	sees := func(s string) {
 		t.Helper()
 		if !d.poll(func() bool { return strings.Contains(out.String(), s) }) {
@@ -99,13 +99,13 @@ func TestPlainWatch(t *testing.T) {
 		}
 	}
 	_, _ = io.WriteString(keys, "open "+countsID+"\nwatch\n")
-	sees("Watching.")
+	sees("Watching for changes.")
 	d.save(countsID, "// grader: wait\n")
-	sees("Saved: Mend the counts.")
+	sees("Saved: Fix the counts.")
 	d.save(countsID, string(f.Catalog.Find(countsID).Solution))
-	sees("Passed: all 8 checks hold.")
+	sees("Exercise complete: 8 of 8 checks passed.")
 	_, _ = io.WriteString(keys, "\n")
-	sees("No longer watching.")
+	sees("Stopped watching.")
 	keys.Close()
 	if err := <-done; err != nil {
 		t.Error(err)

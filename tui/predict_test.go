@@ -70,7 +70,7 @@ func TestPredictionHides(t *testing.T) {
 		t.Errorf("%+v", p)
 	}
 	tr.end()
-	if p.say("nothing more"); !p.over || !p.last.right || tr.covered || p.summary() != "You predicted 3 of 4 prints." {
+	if p.say("nothing more"); !p.over || !p.last.right || tr.covered || p.summary() != "You predicted 3 of 4 lines correctly." {
 		t.Errorf("%+v, %s", p, p.summary())
 	}
 }
@@ -121,7 +121,7 @@ func TestBecause(t *testing.T) {
 	f(wordsRun(), words, "a is counted 2 times",
 		"because\na client reads $$counts at Key(\"a\"): 2\n$$counts › \"a\": 1 → 2\nHashPartition *word = \"a\" → task 0")
 	f(wordsRun(), nil, "b 1",
-		"because\nHashPartition *word = \"b\" → task 0\n*lines #0 takes [\"a\" \"b\" \"a\"]  (Random: task 2)")
+		"because\nHashPartition *word = \"b\" → task 0\n*lines #0 appended: [\"a\" \"b\" \"a\"]  (Random: task 2)")
 	alone := aloneRun(t)
 	f(alone, newSource("alone.go", aloneText), "B 2", "because\n*v = 2")
 	f(alone, newSource("alone.go", aloneText), "between", "after\nB 1")
@@ -131,21 +131,21 @@ func TestPredictInWorkshop(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.press("w").has("This run prints nothing, so there is nothing to predict.")
 	h = predictWords(newHarness(t, 80, 24))
-	h.has("▸6 Source", "Type what prints. → goes on", "What prints next? ▏", "enter answer  ctrl+n nothing more")
-	h.press("enter").has("Type what prints next, or press ctrl+n").press("q", "space", "1").has("What prints next? q 1▏")
-	h.press("ctrl+u", "a", "space", "1", "enter").has("✓ printed   a 1", "1 of 1 right", "What prints next? ▏")
+	h.has("▸6 Source", "Type the next line of output. Press → to step", "What is printed next? ▏", "enter submit  ctrl+n no more output")
+	h.press("enter").has("Type the next line of output, or press ctrl+n").press("q", "space", "1").has("What is printed next? q 1▏")
+	h.press("ctrl+u", "a", "space", "1", "enter").has("✓ printed   a 1", "1 of 1 correct", "What is printed next? ▏")
 	for range 9 {
 		h.press("right")
 	}
-	h.has("From here it prints, or ends. Say which.").press("left", "tab", "shift+tab", "shift+tab", "up")
-	h.has("▸5 Journal", "1 of 1 right")
+	h.has("The program now either prints or exits. Enter your prediction.").press("left", "tab", "shift+tab", "shift+tab", "up")
+	h.has("▸5 Journal", "1 of 1 correct")
 	if strings.Contains(h.text(), "b 1") {
 		t.Errorf("what is to be predicted can be seen:\n%s", h.text())
 	}
-	h.press("ctrl+n").has("✗ printed   b 1", "  you said  nothing more", "because   HashPartition", "1 of 2 right")
-	h.press("esc").has("You predicted 1 of 2 prints. w predicts again.", "Main · entry").press("right")
-	h.press("w").has("What prints next? ▏").press("x", "enter").has("✗ printed   a 2").press("y", "enter")
-	h.press("0", "enter").has("✗ Nothing more prints. You predicted 0 of 2 prints.")
+	h.press("ctrl+n").has("✗ printed   b 1", "  predicted nothing more", "because   HashPartition", "1 of 2 correct")
+	h.press("esc").has("You predicted 1 of 2 lines correctly. Press w to try again.", "Main · entry").press("right")
+	h.press("w").has("What is printed next? ▏").press("x", "enter").has("✗ printed   a 2").press("y", "enter")
+	h.press("0", "enter").has("✗ There is no more output. You predicted 0 of 2 lines correctly.")
 	h.press("5", "o").has("a is counted 2 times")
 	h = predictWords(newHarness(t, 80, 24)).press("a")
 	h.save(countsID, "// changed\n").has("not yet").press("5").has("▸5 Journal", "entry ")
@@ -159,7 +159,7 @@ func TestPredictMainFails(t *testing.T) {
 		return Ran{Output: "a 1\n", Wrong: "main.go:1:1: no", Journal: wordsRun()}, nil
 	}
 	h = h.open(countsID)
-	h.press("w").press("esc").has("You predicted no print.", "Main failed: 5 and o show how.")
+	h.press("w").press("esc").has("You made no predictions.", "Main failed: press 5 and then o")
 	h.press("5", "o").has("main.go:1:1: no")
 }
 
@@ -173,8 +173,8 @@ func TestPlainPredictMain(t *testing.T) {
 		})
 	}, "predict", "open "+countsID, "predict", "b 1", "/step", "/check", "next")
 	for _, want := range []string{
-		"> predict\nNothing was recorded yet", "Main is running.\nType what prints next", "Not so. It printed: a 1\n",
-		"> /step\nEntry 15", "> /check\nChecking", "> next\nMend the counts is not passed yet.",
+		"> predict\nNo run recorded yet", "Main is running.\nPredict the output", "Incorrect. The program printed: a 1\n",
+		"> /step\nEntry 15", "> /check\nChecking", "> next\nYou have not passed \"Fix the counts\" yet.",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is not in\n%s", want, out)
@@ -224,10 +224,10 @@ func TestLastEntrySaysHowItEnded(t *testing.T) {
 		r    *Repeat
 		want string
 	}{
-		{nil, "That was the last entry."},
-		{&Repeat{}, "That was the last entry."},
-		{&Repeat{Wrong: "main.go:3:1: boom\nmore"}, "That was the last entry. The program ended with an error: main.go:3:1: boom."},
-		{&Repeat{Cut: "There were more."}, "The journal ends here. There were more."},
+		{nil, "This is the last entry."},
+		{&Repeat{}, "This is the last entry."},
+		{&Repeat{Wrong: "main.go:3:1: boom\nmore"}, "This is the last entry. The program ended with an error: main.go:3:1: boom."},
+		{&Repeat{Cut: "There were more."}, "End of the journal. There were more."},
 	} {
 		if got := c.r.ended(); got != c.want {
 			t.Errorf("%+v: %q, want %q", c.r, got, c.want)
@@ -242,9 +242,9 @@ func TestCutJournalSaysSo(t *testing.T) {
 	for _, w := range []int{80, 120} {
 		for _, o := range []StepOptions{{Repeat: &Repeat{Cut: cut}}, {Note: cut}} {
 			o.Title, o.Entries, o.Source = "main.go", clicks(4, 2), Source{"main.go", "package main\n"}
-			d := startStepper(t, w, 24, o).sees("before the first of 5 entries", "140002")
+			d := startStepper(t, w, 24, o).sees("start of the run · 5 entries", "140002")
 			d.press("right").sees("entry 1 of 5").misses("140002")
-			d.press("$").sees("entry 5 of 5", cut).press("right").sees("The journal ends here.").press("q").wait()
+			d.press("$").sees("entry 5 of 5", cut).press("right").sees("End of the journal.").press("q").wait()
 		}
 	}
 }

@@ -99,7 +99,7 @@ func TestPromptLines(t *testing.T) {
 	d.sees(">").press("1 + 2", "enter").sees("> 1 + 2\n>")
 	d.press("func f() {", "enter", "return", "enter", "}").sees("> func f() {\n.     return\n. }")
 	d.press("enter").sees(". }\n>")
-	d.press("wrong", "ctrl+c").misses("wrong").press("ctrl+c").sees("ctrl+d ends the prompt")
+	d.press("wrong", "ctrl+c").misses("wrong").press("ctrl+c").sees("press ctrl+d to exit")
 	d.press("ctrl+d")
 	d.typedIn(got, "1 + 2", "func f() {\n    return\n}")
 }
@@ -118,7 +118,7 @@ func TestPromptCompletion(t *testing.T) {
 	d.sees(">").press("c.Sel", "tab").sees("> c.Select", "SelectOne(path)", "SelectOne reads one value.")
 	d.press("tab", "tab").sees("> c.SelectOne", "▸ SelectOne").press("(", ")").misses("reads")
 	d.press("left", "App", "tab").sees("> c.SelectOne(Append)", "Append appends.").press("x", "enter")
-	d.sees("> c.SelectOne(Appendx)\n>").press("nothing", "tab").sees("nothing begins like that").press("ctrl+c", "ctrl+d")
+	d.sees("> c.SelectOne(Appendx)\n>").press("nothing", "tab").sees("no completions").press("ctrl+c", "ctrl+d")
 	d.typedIn(got, "c.SelectOne(Appendx)")
 }
 

@@ -23,7 +23,7 @@ func fakeConsoles() ConsoleOptions {
 			if strings.Contains(file, "broken") {
 				return nil, nil, errors.New("it cannot be read")
 			}
-			say(Said{Kind: SaidNote, Text: "Of main.go there is Counts."})
+			say(Said{Kind: SaidNote, Text: "Loaded from main.go: Counts."})
 			return &fakeConsole{say: say}, []string{"before"}, nil
 		},
 	}
@@ -38,7 +38,7 @@ func (c *fakeConsole) Run(ctx context.Context, text string) error {
 		}
 		c.say(Said{Kind: SaidNote, Text: "Stopped."})
 	case text == "wrong":
-		c.say(Said{Kind: SaidWrong, Text: "  wrong\n  ^ wrong is not declared; declare it, or check how it is spelled"})
+		c.say(Said{Kind: SaidWrong, Text: "  wrong\n  ^ undefined: wrong; declare it, or check the spelling of the name"})
 	case text == "large":
 		c.say(Said{Kind: SaidValue, Value: strings.Repeat("long ", 300_000)})
 	case text == "tree":
@@ -80,21 +80,21 @@ func TestPromptPane(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d := start(t, size[0], size[1], func(o *Options) { o.Console = fakeConsoles() })
 		name := "prompt-" + itoa(size[0]) + "x" + itoa(size[1])
-		d.open(countsID).press("8").sees("▸8 Prompt", "there is Counts").press("tr").sees("> tr").press("tab").sees("> tree")
-		d.press("enter").sees("the garden behind").press("wrong", "enter").sees("^ wrong is not").golden(name)
+		d.open(countsID).press("8").sees("▸8 Prompt", "main.go: Counts.").press("tr").sees("> tr").press("tab").sees("> tree")
+		d.press("enter").sees("the garden behind").press("wrong", "enter").sees("^ undefined: wrong").golden(name)
 		d.press("f(1,", "enter").sees(".").press("2)", "enter").sees("2 lines ran")
 		d.press("up").sees(". 2)").press("ctrl+c").press("befo").sees("> befo").press("up").sees("> before").press("ctrl+c")
-		d.press("forever", "enter").sees("again and again", "ctrl+c ends it").press("more", "enter").sees("Something runs")
-		d.press("ctrl+c").sees("Stopped.", "> more").misses("ctrl+c ends it").press("enter").sees("1 lines ran")
-		d.press("large", "enter").sees("1500000 bytes in all").press("\x1b[5~", "\x1b[5~").sees("again and again").press("pgdown", "pgdown")
-		d.press("\x1b[200~" + strings.Repeat("x\n", 5000) + "\x1b[201~").sees("and 5000 lines, pasted").press("enter").sees("5000 lines ran")
+		d.press("forever", "enter").sees("again and again", "ctrl+c to interrupt").press("more", "enter").sees("Code is still running")
+		d.press("ctrl+c").sees("Stopped.", "> more").misses("ctrl+c to interrupt").press("enter").sees("1 lines ran")
+		d.press("large", "enter").sees("1500000 bytes total").press("\x1b[5~", "\x1b[5~").sees("again and again").press("pgdown", "pgdown")
+		d.press("\x1b[200~" + strings.Repeat("x\n", 5000) + "\x1b[201~").sees("+ 5000 lines pasted").press("enter").sees("5000 lines ran")
 
-		d.press("\x13").sees("stepper", "before the first of", "esc back to the prompt").press("right").sees("entry 1 of")
+		d.press("\x13").sees("stepper", "start of the run · ", "esc to return to the prompt").press("right").sees("entry 1 of")
 		d.press("esc").sees("▸8 Prompt", "5000 lines ran")
 		d.save(countsID, string(d.exercise(countsID).Solution)).sees("main.go was saved: Counts is new.")
 		d.press("\x13").sees("Nothing has happened on tasks yet.")
-		d.press("fails", "enter").sees("the prompt has ended").press("x", "enter").sees("8 begins a new one")
-		d.press("esc").misses("8 Prompt").press("8").sees("there is Counts").misses("has ended")
+		d.press("fails", "enter").sees("the prompt has ended").press("x", "enter").sees("8 to start a new one")
+		d.press("esc").misses("8 Prompt").press("8").sees("main.go: Counts.").misses("has ended", "has exited")
 		d.press("esc").misses("▸8 Prompt").press("q").wait()
 	}
 }
@@ -104,18 +104,18 @@ func TestPromptPane(t *testing.T) {
 func TestPromptKeeps(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, func(o *Options) { o.Console = fakeConsoles() }).open(countsID)
-	d.press("8").sees("there is Counts").press("one", "enter").sees("1 lines ran").press("draft", "esc").misses("8 Prompt")
+	d.press("8").sees("main.go: Counts.").press("one", "enter").sees("1 lines ran").press("draft", "esc").misses("8 Prompt")
 	d.press("8").sees("> draft").press("ctrl+c").press("up").sees("> one\n").press("ctrl+c")
 	d.press("fails", "enter").sees("the prompt has ended").press("more", "esc").misses("8 Prompt")
-	d.press("8").sees("there is Counts", "> more").press("ctrl+c").press("up", "up").sees("> one")
-	d.press("esc", "esc").open("route-selects").press("8").sees("there is Counts").misses("> one").press("esc", "esc")
+	d.press("8").sees("main.go: Counts.", "> more").press("ctrl+c").press("up", "up").sees("> one")
+	d.press("esc", "esc").open("route-selects").press("8").sees("main.go: Counts.").misses("> one").press("esc", "esc")
 	d.open(countsID).press("8").sees("> one").press("esc", "q").wait()
 }
 
 // A line that is longer than the prompt is wide is seen up to the cursor, while it is typed and when it has run.
 func TestPromptLongLine(t *testing.T) {
 	t.Parallel()
-	d := start(t, 60, 16, func(o *Options) { o.Console = fakeConsoles() }).open(countsID).press("8").sees("there is Counts")
+	d := start(t, 60, 16, func(o *Options) { o.Console = fakeConsoles() }).open(countsID).press("8").sees("main.go: Counts.")
 	line := "begin " + strings.Repeat("and on ", 14) + "end"
 	d.press(line).sees("> begin and on", "   and on", "end").press("enter").sees("> begin and on", "on end", "1 lines ran")
 	d.press("tr", "tab").sees("> tree").press("ctrl+c", "esc", "q").wait()
@@ -162,7 +162,7 @@ func TestTalk(t *testing.T) {
 	for i := range 10_000 {
 		talk.say(Said{Text: itoa(i) + strings.Repeat(" wide", 3000) + "\n"})
 	}
-	if rows, _ := talk.view(20, 3, 0); len(talk.parts) > 2*keptParts || !strings.Contains(rows[2], "15004 bytes in all") {
+	if rows, _ := talk.view(20, 3, 0); len(talk.parts) > 2*keptParts || !strings.Contains(rows[2], "15004 bytes total") {
 		t.Errorf("%d parts, at the end %q", len(talk.parts), rows)
 	}
 }

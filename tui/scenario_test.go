@@ -46,20 +46,20 @@ func (d *driver) again() *driver {
 func TestNewcomer(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, nil)
-	d.sees("Welcome. Your files are in ~/ramaworkshop", "One platform for a whole backend").press("enter")
-	d.sees("enter goes on in the text").press("enter", "enter", "enter").sees("Tasks, threads, workers")
-	d.press("n").sees("Predict where things are", "~/ramaworkshop/01-overview/predict-tasks/main.go", "○ not started")
-	d.press("esc").sees("0 of 3 passed", "Predict where things are").open(countsID)
+	d.sees("Welcome! Your files are in ~/ramaworkshop", "One platform for a whole backend").press("enter")
+	d.sees("Press enter to continue reading").press("enter", "enter", "enter").sees("Tasks, threads, workers")
+	d.press("n").sees("Predict partitions and threads", "~/ramaworkshop/01-overview/predict-tasks/main.go", "○ not started")
+	d.press("esc").sees("0 of 3 passed", "Predict partitions and threads").open(countsID)
 	d.save(countsID, "package main\n").sees("▸2 Verdict", "want 2", "got nil", "main.go:19").misses("grading")
 	d.press("enter").sees("▸4 PStates", `"a": nil → 1`, "entry 5 of 77 · task 14 · write")
 	d.press("right").sees("entry 6 of 77").press("left", "left").sees("entry 4 of 77 · task 14 · bind")
-	d.save(countsID, string(d.exercise(countsID).Solution)).sees("✓ passed. n goes on.", "▸4 PStates")
+	d.save(countsID, string(d.exercise(countsID).Solution)).sees("✓ passed. Press n to continue.", "▸4 PStates")
 	d.press("n").sees("Ask the right task", "lesson ·").press("q")
 	if err := d.wait(); err != nil {
 		t.Errorf("quitting: %v", err)
 	}
 	d = d.again()
-	d.sees(d.passed(1), "▸   Ask the right task", "← next", "✓ passed       Mend the counts")
+	d.sees(d.passed(1), "▸   Ask the right task", "← next", "✓ passed       Fix the counts")
 	d.press("n").sees("lesson ·").press("ctrl+c")
 	d.wait()
 }
@@ -68,9 +68,9 @@ func TestNewcomer(t *testing.T) {
 func TestGoingOn(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, nil).open(countsID)
-	d.press("n").sees("It is not passed yet. S skips it for now").press("S").sees("Skipped. It stays open for later.")
-	d.press("S").sees("It is skipped already. n goes on.").press("n").sees("Ask the right task")
-	d.press("p").sees("Mend the counts").press("l").sees("Hopping to another task").press("esc").sees("↷ skipped")
+	d.press("n").sees("You have not passed this exercise yet. Press S to skip it").press("S").sees("Skipped. You can return to it later.")
+	d.press("S").sees("You have already skipped this exercise. Press n to continue.").press("n").sees("Ask the right task")
+	d.press("p").sees("Fix the counts").press("l").sees("Hopping to another task").press("esc").sees("↷ skipped")
 }
 
 // The newest save wins: what is still being graded is called off.
@@ -81,7 +81,7 @@ func TestNewestSaveWins(t *testing.T) {
 	if !d.poll(func() bool { d.grader.mu.Lock(); defer d.grader.mu.Unlock(); return len(d.grader.graded) > 0 }) {
 		t.Fatal("the first save is not graded")
 	}
-	d.save(countsID, string(d.exercise(countsID).Solution)).sees("✓ passed. n goes on.")
+	d.save(countsID, string(d.exercise(countsID).Solution)).sees("✓ passed. Press n to continue.")
 	if !d.poll(func() bool { d.grader.mu.Lock(); defer d.grader.mu.Unlock(); return d.grader.called == 1 }) {
 		t.Error("the grading of the first save was not called off")
 	}
@@ -91,17 +91,17 @@ func TestNewestSaveWins(t *testing.T) {
 func TestSaveElsewhere(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, nil).sees("Overview").settle()
-	d.save(countsID, string(d.exercise(countsID).Solution)).sees("Mend the counts: ✓ passed", d.passed(1))
+	d.save(countsID, string(d.exercise(countsID).Solution)).sees("Fix the counts: ✓ passed", d.passed(1))
 	d.press("enter").sees("lesson ·").save("route-selects", "x").sees("Route your selects: • not yet", "lesson ·")
 }
 
 func TestHintsAndSolution(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, nil).open(countsID)
-	d.press("s").sees("There are 2 hints left: h. Press s again to see the solution.")
-	d.press("h").sees("Hint 1 of 2", "on which task am I?").press("h").sees("Hint 2 of 2", "That was the last hint")
-	d.press("h").sees("That was the last hint. s shows the solution.").press("s")
-	d.sees("Solution of Mend the counts", `+         HashPartition("*k1"),`).press("q").misses("Solution of").sees("All 2 seen")
+	d.press("s").sees("You have 2 hints left. Press h for a hint, or s again to see the solution.")
+	d.press("h").sees("Hint 1 of 2", "ask which task it runs on").press("h").sees("Hint 2 of 2", "No more hints")
+	d.press("h").sees("No more hints. Press s to see the solution.").press("s")
+	d.sees("Solution: Fix the counts", `+         HashPartition("*k1"),`).press("q").misses("Solution:").sees("All 2 shown")
 	if p, _ := d.folder.Progress(); p.Record(countsID).Hints != 2 {
 		t.Errorf("%d hints recorded", p.Record(countsID).Hints)
 	}
@@ -117,15 +117,15 @@ func TestLongLinesOfASolution(t *testing.T) {
 		keys []string
 		want []string
 	}{
-		{80, nil, []string{"- goes, + comes", "- old", "+ short", "+ xxx", moreGlyph, "→ more of long lines"}},
-		{80, []string{"right", "right", "right", "right"}, []string{"- goes, + comes", "- ", "+ xxx", "xend"}},
-		{120, nil, []string{"- goes, + comes", "- old", "+ short", "+ xxx", "xend"}},
+		{80, nil, []string{"your file (-) to the solution (+)", "- old", "+ short", "+ xxx", moreGlyph, "→ scroll right"}},
+		{80, []string{"right", "right", "right", "right"}, []string{"your file (-) to the solution (+)", "- ", "+ xxx", "xend"}},
+		{120, nil, []string{"your file (-) to the solution (+)", "- old", "+ short", "+ xxx", "xend"}},
 	} {
 		h := newHarness(t, c.w, 24)
 		h.lay(solutionOverlay(e, []byte("old\n")))
 		h.draw()
 		h.press(c.keys...).has(c.want...)
-		if cut := strings.Contains(h.text(), "x"+moreGlyph); cut != strings.Contains(h.text(), "→ more of") {
+		if cut := strings.Contains(h.text(), "x"+moreGlyph); cut != strings.Contains(h.text(), "→ scroll right") {
 			t.Errorf("%d columns: lines are cut: %v, in\n%s", c.w, cut, h.text())
 		}
 	}
@@ -135,12 +135,12 @@ func TestLongLinesOfASolution(t *testing.T) {
 func TestResetAndUndo(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, nil).open(countsID)
-	d.press("u").sees("There is nothing to undo")
-	d.save(countsID, "package mine\n").sees("▸2 Verdict", "not yet").press("R").sees("The start file is back.")
+	d.press("u").sees("Nothing to undo")
+	d.save(countsID, "package mine\n").sees("▸2 Verdict", "not yet").press("R").sees("Restored the start file.")
 	if d.file(countsID) != string(d.exercise(countsID).Start) {
 		t.Error("it is not the start file")
 	}
-	d.press("u").sees("Your file is back as it was before the reset.")
+	d.press("u").sees("Reset undone: your file is restored.")
 	if d.file(countsID) != "package mine\n" {
 		t.Errorf("the file is %q", d.file(countsID))
 	}
@@ -148,13 +148,13 @@ func TestResetAndUndo(t *testing.T) {
 	// screen shows a later save.
 	const later = "package mine // later\n"
 	d.press("6").sees("package mine").save(countsID, later).sees("// later")
-	d.press("1", "R").sees("The start file is back.", "▸1 Task").settle().sees("▸1 Task")
-	d.press("R").sees("This is the start file already").save(countsID, "package new\n").sees("▸2 Verdict")
-	d.press("u").sees("before the reset. U takes")
+	d.press("1", "R").sees("Restored the start file.", "▸1 Task").settle().sees("▸1 Task")
+	d.press("R").sees("the file is already the start file").save(countsID, "package new\n").sees("▸2 Verdict")
+	d.press("u").sees("restored. Press U to redo")
 	if d.file(countsID) != later {
 		t.Errorf("the file is %q", d.file(countsID))
 	}
-	d.press("U").sees("Your file is back as it was before the undo.")
+	d.press("U").sees("Restored the version from before the undo.")
 	if d.file(countsID) != "package new\n" {
 		t.Errorf("what the undo replaced is lost: the file is %q", d.file(countsID))
 	}
@@ -168,13 +168,13 @@ func TestCouldNotJudge(t *testing.T) {
 		"panic": "the grader failed: a mistake in the grader", "error": "context deadline exceeded",
 		"unsure": "the grader checked nothing",
 	} {
-		d.save(countsID, "// grader: "+ask+"\n").sees("? could not judge", "That is our fault", want)
+		d.save(countsID, "// grader: "+ask+"\n").sees("? could not be graded", "This is not your fault", want)
 	}
 	if p, _ := d.folder.Progress(); p.Record(countsID).Attempts != 0 {
 		t.Errorf("%d attempts were counted", p.Record(countsID).Attempts)
 	}
 	d.save(countsID, "// grader: broken\n").sees("it compiles", "undefined: depott", "main.go:12:3")
-	d.press("3").sees("Nothing was recorded: the file does not compile")
+	d.press("3").sees("No run recorded: the file does not compile")
 }
 
 // A file that is gone is no dead end.
@@ -184,8 +184,8 @@ func TestFileGone(t *testing.T) {
 	if err := os.Remove(d.folder.File(d.exercise(countsID))); err != nil {
 		t.Fatal(err)
 	}
-	d.open(countsID).press("2").sees("The file is gone. R puts the start file back", "• not yet · there is no file")
-	d.press("R").sees("The start file is back.", "This is what the start file does")
+	d.open(countsID).press("2").sees("The file is missing. Save it again, or press R to restore the start file", "• not yet · file missing")
+	d.press("R").sees("Restored the start file.", "This is the verdict for the unmodified start file")
 }
 
 // Notes about the folder are shown once.
@@ -201,31 +201,31 @@ func TestNotes(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := start(t, 80, 24, func(o *Options) { o.Folder = f })
-	d.sees("Before you go on", "could not be read").press("q").misses("Before you go on").sees("Overview")
+	d.sees("Before you continue", "could not be read").press("q").misses("Before you continue").sees("Overview")
 	d.press("q").wait()
-	d.again().sees("Overview").settle().misses("Before you go on")
+	d.again().sees("Overview").settle().misses("Before you continue")
 }
 
 // What cannot be done says why; q closes what lies over the screen and quits otherwise.
 func TestReasons(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, nil).sees("Overview")
-	d.press("esc").sees("These are all chapters. q quits.").press("?").sees("Keys").press("q").misses("Keys ·")
-	d.open("predict-tasks").press("E").sees("This is not running in tmux or Zellij")
+	d.press("esc").sees("No filter to clear. Press q to quit.").press("?").sees("Keys").press("q").misses("Keys ·")
+	d.open("predict-tasks").press("E").sees("Split editing requires tmux or Zellij")
 	d.press("x").sees("This file has no Main to run")
-	d.press("$", "right").sees("That was the last entry.").press("0", "left").sees("This is before the first entry.")
-	d.press("m").sees("The journal is of one module.").press("ctrl+p").sees("What can be done").press("undo")
-	d.sees("There is nothing to undo").press("enter").sees("There is nothing to undo").misses("What can be done")
+	d.press("$", "right").sees("This is the last entry.").press("0", "left").sees("Already at the start of the run.")
+	d.press("m").sees("This run launches only one module.").press("ctrl+p").sees("─ Commands ").press("undo")
+	d.sees("Nothing to undo").press("enter").sees("Nothing to undo").misses("─ Commands ")
 	d.press("q").wait()
 }
 
 // The journal can be filtered, and what it lists is gone through with the arrows.
 func TestJournalFilter(t *testing.T) {
 	t.Parallel()
-	d := start(t, 80, 24, nil).open(countsID).press("5", "/", "takes", "enter")
-	d.sees("entries with “takes”", "*depot #0").misses("ack-return").press("g").sees("entry 2 of 77")
-	d.press("j").sees("entry 11 of 77 · task 13 · append").press("esc").sees("ack-return", "entries · o shows")
-	d.press("o").sees("what the graded run printed", "Nothing.")
+	d := start(t, 80, 24, nil).open(countsID).press("5", "/", "appended", "enter")
+	d.sees("entries matching “appended”", "*depot #0").misses("ack-return").press("g").sees("entry 2 of 77")
+	d.press("j").sees("entry 11 of 77 · task 13 · append").press("esc").sees("ack-return", "entries · o for output")
+	d.press("o").sees("output of the graded run", "No output.")
 }
 
 func TestEndOfContext(t *testing.T) {
@@ -263,7 +263,7 @@ func TestPanic(t *testing.T) {
 	os.Stderr = null // the library prints the stack there
 	defer func() { os.Stderr = old; null.Close() }()
 	d := start(t, 80, 24, nil).open(countsID).save(countsID, "// grader: poison\n")
-	if err := d.wait(); err == nil || !strings.Contains(err.Error(), "our fault") {
+	if err := d.wait(); err == nil || !strings.Contains(err.Error(), "internal error") {
 		t.Errorf("got %v", err)
 	}
 	d.restored()

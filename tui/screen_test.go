@@ -19,7 +19,7 @@ func TestScreens(t *testing.T) {
 			d := start(t, w, h, nil)
 			d.sees("Overview").golden(name("home"))
 			d.press("?").sees("Keys").golden(name("help")).press("q").misses("Keys ·")
-			d.press("enter").sees("enter go on").golden(name("lesson"))
+			d.press("enter").sees("enter continue").golden(name("lesson"))
 		})
 		t.Run(name("exercise"), func(t *testing.T) {
 			t.Parallel()
@@ -27,16 +27,16 @@ func TestScreens(t *testing.T) {
 			d.sees("File").golden(name("task"))
 			d.press("2").sees("start file").golden(name("verdict-start"))
 			d.save(countsID, "package main // changed\n").sees("Graded again").golden(name("verdict"))
-			d.press("enter").sees("This is where it comes from").golden(name("verdict-where"))
+			d.press("enter").sees("The check refers to this entry").golden(name("verdict-where"))
 			d.press("5", "g").sees("entry 1 of").golden(name("journal"))
-			d.press(":").sees("What can be done").press("hin").golden(name("palette"))
+			d.press(":").sees("─ Commands ").press("hin").golden(name("palette"))
 			d.press("esc").press("h").sees("Hint 1 of 2").golden(name("hint"))
 		})
 		t.Run(name("run"), func(t *testing.T) {
 			t.Parallel()
 			d := start(t, w, h, nil).open(countsID)
-			d.save(countsID, string(d.exercise(countsID).Solution)).sees("passed. n goes on").golden(name("passed"))
-			d.press("3", "0").sees("before the first").golden(name("partitions-first"))
+			d.save(countsID, string(d.exercise(countsID).Solution)).sees("passed. Press n to continue").golden(name("passed"))
+			d.press("3", "0").sees("start of the run").golden(name("partitions-first"))
 			d.press("}", ",", ",").sees("· hop").golden(name("partitions-hop"))
 			d.press("4", "}").sees("· write").golden(name("pstates-write"))
 			d.press("6").sees("LocalTransform").golden(name("source"))
@@ -46,17 +46,17 @@ func TestScreens(t *testing.T) {
 		t.Run(name("step"), func(t *testing.T) {
 			t.Parallel()
 			d := startStep(t, w, h)
-			d.sees("before the first").golden(name("step-first"))
+			d.sees("start of the run").golden(name("step-first"))
 			d.press("}", "]").sees("append").golden(name("step-append"))
 		})
 		t.Run(name("predict"), func(t *testing.T) {
 			t.Parallel()
 			d := startPredict(t, w, h)
-			d.sees("What prints next?").golden(name("predict-first"))
-			d.press("a 1", "enter").sees("1 of 1 right").press("c 1").sees("c 1▏").press("enter")
-			d.sees("1 of 2 right").golden(name("predict-wrong"))
-			d.press("a 2", "enter").sees("2 of 3 right").press("a is counted 2 times", "enter").sees("3 of 4 right")
-			d.press("ctrl+n").sees("You predicted 3 of 4 prints.").golden(name("predict-over"))
+			d.sees("What is printed next?").golden(name("predict-first"))
+			d.press("a 1", "enter").sees("1 of 1 correct").press("c 1").sees("c 1▏").press("enter")
+			d.sees("1 of 2 correct").golden(name("predict-wrong"))
+			d.press("a 2", "enter").sees("2 of 3 correct").press("a is counted 2 times", "enter").sees("3 of 4 correct")
+			d.press("ctrl+n").sees("You predicted 3 of 4 lines correctly.").golden(name("predict-over"))
 		})
 	}
 }
@@ -88,6 +88,6 @@ func startStepper(t *testing.T, w, h int, o StepOptions) *driver {
 
 func TestScreenTooSmall(t *testing.T) {
 	t.Parallel()
-	start(t, 59, 15, nil).sees("This window is 59 × 15").press("enter", "?", "x").settle().
+	start(t, 59, 15, nil).sees("Terminal too small: 59 × 15").press("enter", "?", "x").settle().
 		golden("small").press("q").wait()
 }

@@ -13,8 +13,8 @@ import (
 func TestStepsOfPaths(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.save(countsID, solution(h)).press("4", "0", "}").has(
-		"what its path visits", `Key("a") → nil`, "NilToVal(0) → 0", "Term(ops.Inc) → leaves 1")
-	h.press("right", "5", "enter").has("*count = 1", "- its path", `Key("a") → 1`).press("esc")
+		"values visited by the path", `Key("a") → nil`, "NilToVal(0) → 0", "Term(ops.Inc) → writes 1")
+	h.press("right", "5", "enter").has("*count = 1", "- path", `Key("a") → 1`).press("esc")
 
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: 1, Partition: 1, Vals: []any{"$$p"}})
@@ -34,9 +34,9 @@ func TestStepsOfPaths(t *testing.T) {
 		Steps: []path.Step{{Nav: `Must("x")`}, {Nav: "TermVal(1)"}},
 	})
 	h.bench.record(newTravel(r.Entries()), nil, "")
-	h.press("4").has(`Must("x") → nothing`, "reaches nothing to change in $$p")
-	h.press("left").has("MapVals → 3 places: 1, 2, 4", "Pred(even) → 2 of 3 are left: 2, 4", "None → 2 places removed")
-	h.press("5", "enter").has("- MapVals → 3 places", "0: 1", "None → 2 places removed").press("esc")
+	h.press("4").has(`Must("x") → nothing`, "matches nothing to change in $$p")
+	h.press("left").has("MapVals → 3 values: 1, 2, 4", "Pred(even) → 2 of 3 match: 2, 4", "None → 2 values removed")
+	h.press("5", "enter").has("- MapVals → 3 values", "0: 1", "None → 2 values removed").press("esc")
 
 	long := value.NewList(strings.Repeat("x", 500))
 	lines := stepLines(newTravel([]*journal.Entry{{ID: 1, Kind: journal.Select, Steps: []path.Step{
@@ -87,8 +87,8 @@ func TestEventsOfQueries(t *testing.T) {
 		journal.Entry{Kind: journal.Event, Topology: "s", Cause: 8},
 	))
 	for id, want := range map[int64]string{
-		3: "query q begins here", 5: "from task 0: query q goes on here", 7: "topology s begins with *d #0",
-		9: "on the same task: topology s goes on",
+		3: "query q starts here", 5: "from task 0: query q continues here", 7: "topology s starts processing *d #0",
+		9: "topology s continues on the same task",
 	} {
 		if got := s.describe(s.entry(id)); got != want {
 			t.Errorf("entry %d: got %q, want %q", id, got, want)

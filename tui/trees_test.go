@@ -32,7 +32,7 @@ func TestTreeScreens(t *testing.T) {
 			name := fmt.Sprintf("tree-%s-%dx%d", c.wrong, size[0], size[1])
 			d.save(c.id, d.wrongAnswer(c.id, c.wrong)).sees("not yet · ")
 			if size[0] >= columnsWidth {
-				d.sees("z shows the two as trees.").golden(name).press("z")
+				d.sees("Press z to compare them as trees.").golden(name).press("z")
 				name += "-zoom"
 			}
 			d.sees(" " + differGlyph + " ").golden(name)
@@ -50,7 +50,7 @@ func TestTodoScreens(t *testing.T) {
 			d := start(t, size[0], size[1], func(o *Options) { o.Grader = g }).open(c.id)
 			name := fmt.Sprintf("todo-%s-%dx%d", c.wrong, size[0], size[1])
 			d.save(c.id, d.wrongAnswer(c.id, c.wrong)).sees("not yet · ").golden(name)
-			d.press("enter").sees("This is where it comes from.", "  changed").golden(name + "-there")
+			d.press("enter").sees("The check refers to this entry.", "  changed").golden(name + "-there")
 		}
 	}
 }
@@ -83,7 +83,7 @@ func TestNoRun(t *testing.T) {
 		}
 		h.fits()
 	}
-	h.press("5").has("o shows what was printed").press("o")
+	h.press("5").has("o for output").press("o")
 	if strings.Contains(h.text(), say) {
 		t.Errorf("what was printed is not shown in\n%s", h.text())
 	}

@@ -31,17 +31,17 @@ func TestVerdictOrder(t *testing.T) {
     main.go:3:2  func wrong() {
 
   • not yet  third
-    For the same reason as above.
+    Same cause as above.
 
   ✓ passed   first`
 	if got := plainLines(v.Render(60, 10, a, "")); got != want {
 		t.Errorf("got\n%s", got)
 	}
-	if a.summary(); !strings.Contains(plainLines([]string{a.summary()}), "1 of 3 checks hold") {
+	if a.summary(); !strings.Contains(plainLines([]string{a.summary()}), "1 of 3 checks passed") {
 		t.Errorf("got %q", a.summary())
 	}
 	one := attemptAt("", nil, grade.Check{Name: "first", Status: grade.NotYet, Code: "x"})
-	if got := plainLines([]string{one.summary()}); got != "• not yet · 0 of 1 check holds" {
+	if got := plainLines([]string{one.summary()}); got != "• not yet · 0 of 1 check passed" {
 		t.Errorf("got %q", got)
 	}
 }
@@ -65,12 +65,12 @@ func TestCheckLeadsToTheLine(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	text := strings.Repeat("// a line\n", 30) + "// grader: broken\n"
 	h.save(countsID, text).press("2").has("does not compile", "main.go:12:3  // a line")
-	h.press("3").has("Nothing was recorded: the file").press("2")
-	h.press("enter").has("▸6 Source", "▸ 12  // a line", "This is the line.")
+	h.press("3").has("No run recorded: the file").press("2")
+	h.press("enter").has("▸6 Source", "▸ 12  // a line", "The check refers to this line.")
 	if n := h.bench.line(h.try()); n != 12 {
 		t.Errorf("e would open line %d", n)
 	}
-	h.press("2").save(countsID, solution(h)).press("enter").has("This check is about the run as a whole.")
+	h.press("2").save(countsID, solution(h)).press("enter").has("This check applies to the whole run.")
 }
 
 // The same verdict again is told: otherwise nothing would move.
@@ -82,10 +82,10 @@ func TestSameVerdict(t *testing.T) {
 		h.draw()
 		return h
 	}
-	save("// one\n").has("Graded again: the verdict is the same as before.")
-	h.press("c").has("Graded again: the verdict is the same as before.")
-	save(solution(h)).has("✓ passed. n goes on.")
-	save("").has("The file is empty. R puts the start file back.")
+	save("// one\n").has("Graded again: the verdict has not changed.")
+	h.press("c").has("Graded again: the verdict has not changed.")
+	save(solution(h)).has("✓ passed. Press n to continue.")
+	save("").has("The file is empty. Press R to restore the start file.")
 }
 
 // A grading that takes long says for how long, and when it will be stopped.
@@ -97,7 +97,7 @@ func TestLongGrading(t *testing.T) {
 	h.send(secondMsg{e, seq - 1}, secondMsg{e, seq})
 	h.has("◌ grading · 1 s")
 	h.send(secondMsg{e, seq})
-	h.has("◌ grading · 2 s", "is stopped after 10s")
+	h.has("◌ grading · 2 s", "limit is 10s")
 	h.send(gradedMsg{exercise: e, seq: seq, verdict: startVerdict()}, secondMsg{e, seq})
 	if h.attempt(e).seconds != 0 {
 		t.Error("it goes on counting")
@@ -119,9 +119,9 @@ func TestTheEnd(t *testing.T) {
 	}
 	h.update(p)
 	last := all[len(all)-1]
-	h.open(last.ID).save(last.ID, solution(h)).has("✓ passed. This was the last exercise: esc goes back")
-	h.press("esc").has("You are through", "--faults", "docs/program.md").press("n").has("Every exercise is passed or skipped.")
-	h.press("esc").has("These are all chapters", "--faults", "docs/program.md")
+	h.open(last.ID).save(last.ID, solution(h)).has("✓ passed. This was the last exercise. Press esc to return")
+	h.press("esc").has("Course complete", "--faults", "docs/program.md").press("n").has("You have passed or skipped every exercise.")
+	h.press("esc").has("You have completed the course", "--faults", "docs/program.md")
 	if strings.Contains(h.text(), "← next") {
 		t.Errorf("something is next in\n%s", h.text())
 	}
@@ -129,7 +129,7 @@ func TestTheEnd(t *testing.T) {
 		t.Error("the last is not passed")
 	}
 	// One in the middle is not the last, though nothing else is open.
-	h.open(all[0].ID).save(all[0].ID, solution(h)).has("✓ passed. No other exercise is open: esc goes back")
+	h.open(all[0].ID).save(all[0].ID, solution(h)).has("✓ passed. No exercises remain. Press esc to return")
 }
 
 // The ends of a pane say that there is more.

@@ -65,17 +65,17 @@ func TestPStateRows(t *testing.T) {
 	add(journal.Entry{Kind: journal.Write, Task: 0, Object: "$$s", Path: []any{"y"}, Container: journal.InSet})
 	add(journal.Entry{Kind: journal.Write, Task: 0, Object: "$$s", Path: []any{"y"}, Old: "y", Container: journal.InSet})
 	want := map[int]string{
-		2:  "task 2 · not committed yet\n  \"bob\"\n▸ └─ \"age\": nil → 7",
-		5:  "task 2 · not committed yet\n  \"al\":  {\"age\": 1}\n  \"bob\"\n▸ ├─ \"age\":  7 → 8\n  └─ \"name\": \"Bob\"",
+		2:  "task 2 · uncommitted\n  \"bob\"\n▸ └─ \"age\": nil → 7",
+		5:  "task 2 · uncommitted\n  \"al\":  {\"age\": 1}\n  \"bob\"\n▸ ├─ \"age\":  7 → 8\n  └─ \"name\": \"Bob\"",
 		6:  "▸ ├─ \"age\": removed, was 8\n  └─ \"name\": \"Bob\"",
 		7:  "▸ \"x\"  + new",
 		8:  "▸ \"x\"  removed",
 		9:  "▸ 0: nil → \"a\"",
 		10: "▸ nil → 2.0",
 		11: "▸ 2.0 → 3.0",
-		12: "task 1 · a client reads here\n  nothing",
+		12: "task 1 · read by a client\n  empty",
 		13: "▸ \"y\"  + new",
-		14: "▸ \"y\"  was there",
+		14: "▸ \"y\"  already present",
 	}
 	tr := newTravel(r.Entries())
 	for n := range len(r.Entries()) + 1 {
@@ -101,10 +101,10 @@ func TestTightPStates(t *testing.T) {
 	}
 	tr := newTravel(r.Entries())
 	var v pstatesView
-	const opened = "task 11 · not committed yet\n  \"a\":  11\n▸ \"bb\": nil → 11"
+	const opened = "task 11 · uncommitted\n  \"a\":  11\n▸ \"bb\": nil → 11"
 	for h, want := range map[int]string{
-		40: "task 10 · not committed yet\n  \"a\":  10\n  \"bb\": 10\n" + opened,
-		20: "task 10 · not committed yet  {\"a\": 10, \"bb\": 10}\n" + opened,
+		40: "task 10 · uncommitted\n  \"a\":  10\n  \"bb\": 10\n" + opened,
+		20: "task 10 · uncommitted  {\"a\": 10, \"bb\": 10}\n" + opened,
 	} {
 		if got := plainLines(v.Render(60, h, tr)); !strings.Contains(got, want) {
 			t.Errorf("on %d lines:\n%s", h, got)
@@ -123,7 +123,7 @@ func TestLongMap(t *testing.T) {
 	r.Add(journal.Entry{Kind: journal.Write, Module: "M", Object: "$$m", Path: []any{int64(30)}, Old: int64(30), New: int64(0)})
 	tr := newTravel(r.Entries())
 	v := pstatesView{}
-	if got := plainLines(v.Render(60, 40, tr)); !strings.Contains(got, "43 more, f shows them") ||
+	if got := plainLines(v.Render(60, 40, tr)); !strings.Contains(got, "43 more (f to expand)") ||
 		!strings.Contains(got, "▸ 30: 30 → 0") || strings.Contains(got, "  29: 29") {
 		t.Errorf("got\n%s", got)
 	}
@@ -144,8 +144,8 @@ func TestPartitionRows(t *testing.T) {
 	add(journal.Entry{Kind: journal.Hop, Task: 40, To: 40, Why: "GlobalPartition"})
 	add(journal.Entry{Kind: journal.Event, Task: 40, Cause: 2})
 	want := map[int][]string{
-		1: {"   …    nothing happens on 3 tasks\n   3\n   …    nothing happens on 36 tasks\n  40\n"},
-		2: {"▸  3 ┐\n   … │  nothing happens on 36 tasks\n  40 └▶ ▤"},
+		1: {"   …    no activity on 3 tasks\n   3\n   …    no activity on 36 tasks\n  40\n"},
+		2: {"▸  3 ┐\n   … │  no activity on 36 tasks\n  40 └▶ ▤"},
 		3: {"   3 ┌▶ ▤", "▸ 40 ┘  ▤"},
 		4: {"▸ 40 ↺  ▤▤"},
 		5: {"   3 ┐", "▸ 40 └▶ ▤ "},
