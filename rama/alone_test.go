@@ -37,7 +37,7 @@ func TestJournalOfRun(t *testing.T) {
 	want := []string{
 		"0 run [] []", "1 bind [*x] [1]", "1 bind [*v] [1]", "1 print [] []got 1 <%f>", "1 print [] []between",
 		"1 bind [*v] [2]", "1 print [] []got 2 <%f>", "0 run [] []",
-		"8 error [] []ops.Div of 1 and 0: division by zero; ops.IsZero asks before", "0 print [] []say 3",
+		"8 error [] []ops.Div of 1 and 0: division by zero; check with ops.IsZero first", "0 print [] []say 3",
 	}
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

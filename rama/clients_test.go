@@ -51,18 +51,18 @@ func TestAppendsThatCannotStart(t *testing.T) {
 		}
 		f("N", "*closed", ErrModuleNotFound, `module "N"`)
 		f("M", "*close", ErrObjectNotFound, "did you mean *closed?")
-		f("M", "*closed", ErrDisallowed, "only topologies may append to it")
-		f("M", "*by", nil, `the depot partitions by the key "k", and a String has no keys`)
-		f("M", "*far", nil, "gave 99: it has to be from 0 to 3")
+		f("M", "*closed", ErrDisallowed, "only topologies can append to it")
+		f("M", "*by", nil, `the depot partitions by the key "k", but the record is a String, which has no keys`)
+		f("M", "*far", nil, "returned 99, but the result must be from 0 to 3")
 		f("M", "*bang", nil, "oh")
 		f("M", "*fn", nil, "ah")
 		if _, err := c.Depot("M", "*by").Append(ctx, make(chan int), level); err == nil ||
-			!strings.Contains(err.Error(), "append to *by: the record is no value") {
+			!strings.Contains(err.Error(), "append to *by: invalid record") {
 			t.Errorf("a channel: %v", err)
 		}
 	}
 	if _, err := c.Depot("M", "*by").Append(ctx, 1, Global); err == nil ||
-		!strings.Contains(err.Error(), "Global is no option of an append") {
+		!strings.Contains(err.Error(), "Global is not a valid option for an append") {
 		t.Errorf("got %v", err)
 	}
 	gone, cancel := context.WithCancel(ctx)
@@ -79,11 +79,11 @@ func TestClusterOptions(t *testing.T) {
 	clock := StartSimTime()
 	defer clock.Close()
 	for want, o := range map[string]any{
-		"StartSimTime is no option of a cluster: call it before NewCluster":   clock,
-		"Global is no option of a cluster; there are OnDisk, Seed and Faults": Global,
-		`"data" is no option of a cluster`:                                    "data",
-		"a Go chan int is no option of a cluster":                             make(chan int),
-		"nil is no option of a cluster":                                       nil,
+		"StartSimTime is not a cluster option: call it before NewCluster":         clock,
+		"Global is not a cluster option; the options are OnDisk, Seed and Faults": Global,
+		`"data" is not a cluster option`:                                          "data",
+		"a Go chan int is not a cluster option":                                   make(chan int),
+		"nil is not a cluster option":                                             nil,
 	} {
 		if _, err := NewCluster(o).Modules(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)
@@ -119,20 +119,20 @@ func TestClientPaths(t *testing.T) {
 		for _, path := range [][]Nav{
 			Path(), Path(All), Path(MapVals), Path(Stay), Path(Must(7)), Path(SortedMapRangeFrom(1)),
 		} {
-			f(n, ErrUnroutable, "begin the path with the key", path...)
+			f(n, ErrUnroutable, "start the path with Key", path...)
 		}
-		f(n, nil, "a select only reads", Key(7), TermVal(1))
-		f(n, nil, "here is a Long", Key(7), Key("x"))
+		f(n, nil, "cannot be used in a select", Key(7), TermVal(1))
+		f(n, nil, "found a Long", Key(7), Key("x"))
 		f(n, nil, "oh", Key(7), View(func(any) any { panic("oh") }))
 		f(n, nil, `Lit("*k")`, Key("*k"))
 		f(n, nil, `Lit("*k")`, Key(M{"k": L{1, "*k"}}))
-		f(n, nil, "nothing evaluates it", Key(7), View(ops.Plus, ops.Inc(1)))
+		f(n, nil, "cannot contain an expression", Key(7), View(ops.Plus, ops.Inc(1)))
 		f(n, nil, "a navigator is nil", nil)
 		f(n, nil, "IsEven", Key("none"), Pred(ops.IsEven))
 		f(n.PKey(make(chan int)), nil, "PKey", All)
 		f(c.PState("M", "$$bang"), nil, "oh", Key(1))
-		f(c.PState("M", "$$far"), nil, "gave -1 for 1", Key(1))
-		f(c.PState("M", "$$sub"), nil, "is not one value", Key(7))
+		f(c.PState("M", "$$far"), nil, "returned -1 for 1", Key(1))
+		f(c.PState("M", "$$sub"), nil, "cannot be read as one value", Key(7))
 
 		g := func(want any, p *PState, path ...Nav) {
 			t.Helper()
@@ -187,7 +187,7 @@ func TestDestroy(t *testing.T) {
 				t.Errorf("old data came back: %d", got)
 			}
 			is(t, c.Launch(ctx, Module("M", func(*Setup, *Topologies) {}), Launch{Tasks: 2}), ErrModuleExists, "M")
-			is(t, c.Destroy(ctx, "N"), ErrModuleNotFound, "running: M")
+			is(t, c.Destroy(ctx, "N"), ErrModuleNotFound, "running modules: M")
 			if err := c.Destroy(ctx, "M"); err != nil {
 				t.Fatal(err)
 			}

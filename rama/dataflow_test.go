@@ -35,7 +35,7 @@ func TestLoopSearchesInParallel(t *testing.T) {
 	})
 	// In one event a turn has one next turn.
 	got := output(t, Loop(In("*i", 0), If(ops.Lt("*i", 2), ops.Range(0, 2).Out("*j"), Continue(ops.Inc("*i")))))
-	if !strings.Contains(got, "Continue ran twice in one turn") {
+	if !strings.Contains(got, "Continue ran twice in one iteration") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -163,7 +163,7 @@ func TestEndlessRecursion(t *testing.T) {
 			return Run(LocalFn("%f", In("%g"), Emit(Invoke("%g", "%g"))), Invoke("%f", "%f").Out("*x"))
 		},
 	} {
-		if err := run(); err == nil || !strings.Contains(err.Error(), "does the recursion ever end?") {
+		if err := run(); err == nil || !strings.Contains(err.Error(), "check for infinite recursion") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -189,28 +189,28 @@ func TestMoreMistakes(t *testing.T) {
 			t.Errorf("a broken module is running: %v %v", ms, err)
 		}
 	}
-	f("HashPartition has no value that could be bound", HashPartition("*r").Out("*x"))
-	f("LocalTransform has no value that could be bound", LocalTransform("$$n", Key(1), TermVal(1)).Out("*x"))
-	f("AckReturn has no value that could be bound", AckReturn(1).Out("*x"))
-	f("LocalClear has no value: it is a statement", ops.Println(LocalClear("$$n")))
-	f("begin the path with Key", Select("$$n", All).Out("*x"))
-	f("begin the path with Key", PathPartition("$$n", Must("*r")))
+	f("HashPartition has no result to bind", HashPartition("*r").Out("*x"))
+	f("LocalTransform has no result to bind", LocalTransform("$$n", Key(1), TermVal(1)).Out("*x"))
+	f("AckReturn has no result to bind", AckReturn(1).Out("*x"))
+	f("LocalClear has no value and cannot be used as an expression", ops.Println(LocalClear("$$n")))
+	f("start the path with Key", Select("$$n", All).Out("*x"))
+	f("start the path with Key", PathPartition("$$n", Must("*r")))
 	f("*zz is not bound here", LocalTransform("$$n", Key("*r"), Term(ops.Plus, "*zz")))
 	f("did you mean $$n?", LocalSelect("$$m", Key(1)).Out("*x"))
 	f("*s is not bound here", LocalSelect("*s", Key(1)).Out("*x"))
-	f("a terminal: nothing can follow it", LocalTransform("$$n", TermVal(1), Key("*r")))
-	f("this never runs", Throw("stop"), ops.Println("*r"))
-	f("this never runs", Loop(In("*i", 0), Continue("*i")), ops.Println("*r"))
-	f("1 variable, but Continue gives 2 values", Loop(In("*i", 0), Continue("*i", 2)))
-	f("variables and their first values in turn", Loop(In("*i"), Emit()))
-	f("On is a branch of SubSource", Cond(On(Item{}, Keys())))
-	f("Case is a branch of Cond", SubSource("*r", Case(1)))
-	f("there is one Default, and it comes last", Cond(Default(), Case(true)))
-	f("there are two branches for", SubSource("*r", On(Item{}, Keys()), On(Item{}, Keys())))
-	f("a function is needed here", Call(3, "*r"))
-	f("takes 1 argument, but here are 2", Call(func(any) {}, 1, 2))
-	f("a chan cannot be a value", Let(make(chan int)).Out("*x"))
-	f("Emit belongs to", Emit(1))
-	f("Continue starts the next turn of a Loop", Continue(1))
-	f("Self calls the function or operation around it", Self(1))
+	f("a terminal and must be the last step", LocalTransform("$$n", TermVal(1), Key("*r")))
+	f("unreachable statement", Throw("stop"), ops.Println("*r"))
+	f("unreachable statement", Loop(In("*i", 0), Continue("*i")), ops.Println("*r"))
+	f("1 variable, but Continue passes 2 values", Loop(In("*i", 0), Continue("*i", 2)))
+	f("pairs of a variable and its initial value", Loop(In("*i"), Emit()))
+	f("On can be used only in SubSource", Cond(On(Item{}, Keys())))
+	f("Case can be used only in Cond", SubSource("*r", Case(1)))
+	f("Default must be the last branch and can appear only once", Cond(Default(), Case(true)))
+	f("duplicate branch for", SubSource("*r", On(Item{}, Keys()), On(Item{}, Keys())))
+	f("expected a function", Call(3, "*r"))
+	f("takes 1 argument, but got 2", Call(func(any) {}, 1, 2))
+	f("a chan cannot be used as a value", Let(make(chan int)).Out("*x"))
+	f("Emit can be used only inside", Emit(1))
+	f("Continue can be used only inside a Loop", Continue(1))
+	f("Self can be used only inside a function or operation", Self(1))
 }

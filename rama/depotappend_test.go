@@ -162,15 +162,15 @@ func launchError(t *testing.T, body ...Stmt) string {
 
 func TestDepotAppendMistakes(t *testing.T) {
 	for want, body := range map[string]Stmt{
-		"this would wait for itself":                DepotAppend("*in", 1, FullAck),
-		"did you mean *other?":                      DepotAppend("*othr", 1),
-		"$$n is a PState: DepotAppend appends to a": DepotAppend("$$n", 1),
-		"*cache is a task global: every task":       DepotAppend("*cache", 1),
-		"ends the event, and a LocalFn emits": LocalFn("%f", In("*x"),
+		"this append to *in would deadlock":             DepotAppend("*in", 1, FullAck),
+		"did you mean *other?":                          DepotAppend("*othr", 1),
+		"requires a depot, but $$n is a PState":         DepotAppend("$$n", 1),
+		"*cache is a task global and has no partitions": DepotAppend("*cache", 1),
+		"ends the current event, but a LocalFn must emit": LocalFn("%f", In("*x"),
 			DepotAppend("*other", "*x"), Emit("*x")),
-		"Global is no option of DepotAppend": DepotAppend("*in", 1, Global),
-		"*in is a depot, not a variable":     Let("*in").Out("*x"),
-		"only a Go function can take it":     Let("*cache").Out("*x"),
+		"Global is not a valid option for DepotAppend": DepotAppend("*in", 1, Global),
+		"*in is a depot, not a variable":               Let("*in").Out("*x"),
+		"only as an argument to a Go function":         Let("*cache").Out("*x"),
 	} {
 		if got := launchError(t, body); !strings.Contains(got, want) {
 			t.Errorf("%q is not in: %s", want, got)
@@ -256,7 +256,7 @@ func TestPartitionersOfAnObject(t *testing.T) {
 			t.Errorf("all: task 3 was visited %d times", now-was)
 		}
 		_, err := c.Depot("M", "*in").Append(t.Context(), M{"how": "direct of one", "v": 1})
-		if err == nil || !strings.Contains(err.Error(), "DirectPartitionOf goes to a partition of *one from 0 to 0") {
+		if err == nil || !strings.Contains(err.Error(), "DirectPartitionOf expects a partition number of *one from 0 to 0") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -59,11 +59,11 @@ func TestDataThatHoldsItself(t *testing.T) {
 	var p pointer
 	p = &p
 	for name, v := range map[string]any{"a pointer": r, "a map": m, "a list": l, "a key": M{inKey: 1}, "a type": p} {
-		short(t, name, Run(Let(v).Out("*v")), "nested deeper than 1000 levels")
-		short(t, name+" from a function", Run(Let(Call(func() any { return v })).Out("*v")), "nested deeper than 1000 levels")
+		short(t, name, Run(Let(v).Out("*v")), "nested more than 1000 levels deep")
+		short(t, name+" from a function", Run(Let(Call(func() any { return v })).Out("*v")), "nested more than 1000 levels deep")
 		short(t, name+" in a panic", Run(Let(Call(func() any { panic(v) })).Out("*v")), "panic: a ")
 	}
-	short(t, "into such a type", Run(Let(Call(func(p pointer) any { return p }, 1)).Out("*v")), "does not fit")
+	short(t, "into such a type", Run(Let(Call(func(p pointer) any { return p }, 1)).Out("*v")), "cannot convert")
 	if ClassOf(pointer(nil)).Name() != "nil" {
 		t.Error("want the class of nil")
 	}

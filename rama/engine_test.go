@@ -359,7 +359,7 @@ func TestMistakes(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
-	f("there is no depot *deopt; did you mean *depot?", func(setup *Setup, topologies *Topologies) {
+	f("unknown depot *deopt; did you mean *depot?", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*depot", Random)
 		topologies.Stream("s").Source("*deopt", "*x")
 	})
@@ -369,23 +369,23 @@ func TestMistakes(t *testing.T) {
 		s.DeclarePState("$$count", Long)
 		s.Source("*depot", "*x", LocalTransform("$$cuont", Term(ops.Inc)))
 	})
-	f("only the topology that declares $$p may write it", func(setup *Setup, topologies *Topologies) {
+	f("only the topology that declares $$p can write to it", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*depot", Random)
 		a, b := topologies.Stream("a"), topologies.Stream("b")
 		a.DeclarePState("$$p", Long)
 		b.Source("*depot", "*x", LocalTransform("$$p", TermVal(1)))
 	})
-	f("the name of a depot begins with *", func(setup *Setup, topologies *Topologies) {
+	f("a depot name must start with *", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("depot", Random)
 	})
-	f("put it under a key", func(setup *Setup, topologies *Topologies) {
+	f("nest it under a key", func(setup *Setup, topologies *Topologies) {
 		topologies.Stream("s").DeclarePState("$$p", SetSchema(Long))
 	})
-	f("Emit belongs to a Loop, a RamaFn or a RamaOp", func(setup *Setup, topologies *Topologies) {
+	f("Emit can be used only inside a Loop, RamaFn or RamaOp", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*depot", Random)
 		topologies.Stream("s").Source("*depot", "*x", Emit("*x"))
 	})
-	f("ops.Inc takes 1 argument, but here are 2", func(setup *Setup, topologies *Topologies) {
+	f("ops.Inc takes 1 argument, but got 2", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*depot", Random)
 		topologies.Stream("s").Source("*depot", "*x", NewExpr("Inc", "*x", 1).Out("*y"))
 	})

@@ -50,7 +50,7 @@ func TestStorageStops(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = c.Depot("M", "*in").Append(soon(t), M{"k": 1})
-	if err == nil || !strings.Contains(err.Error(), "again), and it may be stored all the same: who") {
+	if err == nil || !strings.Contains(err.Error(), "the cluster); the write may or may not have been stored: retrying") {
 		t.Errorf("append: %v", err)
 	}
 	_, err = c.Depot("M", "*in").Append(soon(t), M{"k": 1})
@@ -91,7 +91,8 @@ func TestStoredBeforeStorageStops(t *testing.T) {
 	c := start(t, dir, m, 1)
 	runenv.Set(old)
 	_, err := c.Depot("M", "*in").Append(soon(t), 1)
-	if err == nil || !strings.Contains(err.Error(), "the record is stored, but it is not known to be processed: storage stopped") {
+	if err == nil || !strings.Contains(err.Error(), "the record was stored, but it may not have been processed: storage "+
+		"stopped") {
 		t.Errorf("got %v", err)
 	}
 	c.Close()
@@ -150,7 +151,7 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 
 	c = start(t, dir, plainDepot(false), 1)
-	if rs, err := c.Depot("M", "*in").Read(soon(t), 0, 0, n); err == nil || !strings.Contains(err.Error(), ".sst is damaged: ") {
+	if rs, err := c.Depot("M", "*in").Read(soon(t), 0, 0, n); err == nil || !strings.Contains(err.Error(), ".sst is corrupt: ") {
 		t.Fatalf("read %d, %v", len(rs), err)
 	}
 	update(t, c, plainDepot(true))
@@ -181,7 +182,7 @@ func TestUnreadableRecords(t *testing.T) {
 		if module == "M" {
 			records++
 			_, err := c.Depot("M", "*in").Append(soon(t), "new")
-			if err == nil || !strings.Contains(err.Error(), "are in the depot and wait until it can") {
+			if err == nil || !strings.Contains(err.Error(), "are stored, but are blocked until it can") {
 				t.Errorf("an append behind the hole: %v", err)
 			}
 		}
@@ -219,7 +220,7 @@ func TestFolderWithoutName(t *testing.T) {
 	c := NewCluster(OnDisk(""))
 	defer c.Close()
 	if err := c.Launch(t.Context(), plainDepot(false), Launch{Tasks: 1}); err == nil ||
-		!strings.Contains(err.Error(), "OnDisk has an empty name") {
+		!strings.Contains(err.Error(), "the OnDisk path is an empty string") {
 		t.Errorf("got %v", err)
 	}
 }

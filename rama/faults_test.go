@@ -61,11 +61,11 @@ func TestFaults(t *testing.T) {
 		"delay; delay hop 2":         "10 10",
 		"lose hop 3":                 "11 10", // the record is processed again, from its first event
 		"double hop 3":               "10 11", // streams process at least once
-		"lose hop 1, hop 2":          "no fault",
+		"lose hop 1, hop 2":          "invalid fault",
 		"stop task 99":               "10 10",
-		"lose hop 3000":              `"lose hop 3000" has not happened: there were 10 hops`,
-		"Stop Task 9 after  write 1": `"stop task 9 after write 1" has not happened: the last task is 3`,
-		" ; ":                        "no fault is named",
+		"lose hop 3000":              `fault "lose hop 3000" was not injected: there were 10 hops`,
+		"Stop Task 9 after  write 1": `fault "stop task 9 after write 1" was not injected: the highest task number is 3`,
+		" ; ":                        "no fault specified",
 	} {
 		from, to, err := transferred(t, 1, words)
 		got := fmt.Sprint(from, to)

@@ -109,39 +109,39 @@ func TestStreams(t *testing.T) {
 
 func TestGraphMistakes(t *testing.T) {
 	for want, body := range map[string][]Stmt{
-		`no place <other> before this, only <a>`: {Anchor("<a>"), Hook("<other>")},
-		`no place <a> before this: name one`:     {Hook("<a>")},
-		`did you mean <even>?`:                   {route.Call(1).OutStream("even", "<even>"), Hook("<evn>")},
-		`two places with the name <a>`:           {Anchor("<a>"), Anchor("<a>")},
-		`names <a> twice`:                        {Anchor("<a>"), Unify("<a>", "<a>")},
-		`Unify goes on from the places`:          {Unify()},
-		`*y is not bound here: it is not bound on every way to this Unify`: {
+		`<other> is not defined before this statement; available anchors: <a>`: {Anchor("<a>"), Hook("<other>")},
+		`<a> is not defined before this statement: define it`:                  {Hook("<a>")},
+		`did you mean <even>?`:            {route.Call(1).OutStream("even", "<even>"), Hook("<evn>")},
+		`anchor <a> is defined twice`:     {Anchor("<a>"), Anchor("<a>")},
+		`lists <a> twice`:                 {Anchor("<a>"), Unify("<a>", "<a>")},
+		`Unify needs at least one anchor`: {Unify()},
+		"*y is not bound here: not every branch that leads to the Unify binds it": {
 			Let(1).Out("*x"), Anchor("<x>"), Let(2).Out("*y"), Anchor("<y>"), Unify("<x>", "<y>"), ops.Println("*y"),
 		},
-		`*y is not bound here: not every branch`:    {If(true, Let(1).Out("*y")), ops.Println("*y")},
-		`*e is not bound here`:                      {route.Call(1).OutStream("even", "<e>", "*e"), ops.Println("*e")},
-		`ops.Inc has no named streams`:              {ops.Inc(1).OutStream("x", "<x>")},
-		`the stream even is bound twice`:            {route.Call(1).OutStream("even", "<a>").OutStream("even", "<b>")},
-		`here are 2 outputs, but the emit of route`: {route.Call(1).OutStream("odd", "<a>", "*a", "*b")},
-		`begins with %: write Invoke("%f")`:         {Let(route).Out("*f"), Invoke("*f", 1)},
-		`a nested call gives its value`:             {ops.Println(route.Call(1).OutStream("odd", "<a>"))},
-		`Run has no module around it`:               {Async(func(ctx context.Context) int { return 1 })},
-		`takes a context.Context first`:             {Async(func(i int) int { return 1 }, 1)},
-		`YieldIfOvertime may end the event`:         {YieldIfOvertime()},
+		`*y is not bound here: only some of the preceding branches`: {If(true, Let(1).Out("*y")), ops.Println("*y")},
+		`*e is not bound here`:                         {route.Call(1).OutStream("even", "<e>", "*e"), ops.Println("*e")},
+		`ops.Inc has no named output streams`:          {ops.Inc(1).OutStream("x", "<x>")},
+		`output stream even is bound twice`:            {route.Call(1).OutStream("even", "<a>").OutStream("even", "<b>")},
+		`Out binds 2 variables, but the Emit in route`: {route.Call(1).OutStream("odd", "<a>", "*a", "*b")},
+		`must start with %: write Invoke("%f")`:        {Let(route).Out("*f"), Invoke("*f", 1)},
+		`a nested call passes its value`:               {ops.Println(route.Call(1).OutStream("odd", "<a>"))},
+		`Run executes outside a module`:                {Async(func(ctx context.Context) int { return 1 })},
+		`must take a context.Context as its first`:     {Async(func(i int) int { return 1 }, 1)},
+		`YieldIfOvertime may end the current event`:    {YieldIfOvertime()},
 	} {
 		if got := output(t, body...); !strings.Contains(got, want) {
 			t.Errorf("got %s\nwant %s", got, want)
 		}
 	}
 	for want, define := range map[string]func(){
-		"has to take an Emitter first": func() { GoOp("f", func(i int) {}) },
-		"emits through its Emitter":    func() { GoOp("f", func(e Emitter) int { return 1 }) },
-		"does something after its emit": func() {
+		"must take an Emitter as its first": func() { GoOp("f", func(i int) {}) },
+		"emit results through its Emitter":  func() { GoOp("f", func(e Emitter) int { return 1 }) },
+		"has a statement after its emit": func() {
 			RamaFn("f", In("*x"), Anchor("<a>"), Emit(1), Hook("<a>"), ops.Println("*x"))
 		},
-		"emits twice on one way": func() { RamaFn("f", In("*x"), Anchor("<a>"), Emit(1), Hook("<a>"), Emit(2)) },
-		"make it a parameter":    func() { RamaOp("f", In("*x"), LocalSelect("$$p", Key("*x")).Out("*v"), Emit("*v")) },
-		"ends the event, and a RamaFn": func() {
+		"emits twice in the same branch": func() { RamaFn("f", In("*x"), Anchor("<a>"), Emit(1), Hook("<a>"), Emit(2)) },
+		"pass the PState as a parameter": func() { RamaOp("f", In("*x"), LocalSelect("$$p", Key("*x")).Out("*v"), Emit("*v")) },
+		"ends the current event, but a RamaFn": func() {
 			RamaFn("f", In("$$p"), LocalSelect("$$p", All).AllowYield().Out("*x"), Emit("*x"))
 		},
 	} {
@@ -174,7 +174,8 @@ func TestPStateArguments(t *testing.T) {
 	if v, err := twice.Invoke(p, "a"); err != nil || !Equal(v, 8) {
 		t.Errorf("got %v, %v", v, err)
 	}
-	if _, err := twice.Invoke(1, "a"); err == nil || !strings.Contains(err.Error(), "$$p has to be a PState, but is a Long: 1") {
+	if _, err := twice.Invoke(1, "a"); err == nil || !strings.Contains(err.Error(), "$$p must be a PState, but got a "+
+		"Long: 1") {
 		t.Errorf("got %v", err)
 	}
 	clusters(t, func(t *testing.T, c *Cluster) {
@@ -201,7 +202,7 @@ func TestPStateArguments(t *testing.T) {
 		counts(a)
 		b.Source("*in", "*k", addTo.Call("$$n", "*k", 1))
 	}), Launch{Tasks: 1})
-	if err == nil || !strings.Contains(err.Error(), "addTo writes $$n, and only the topology that declares $$n") {
+	if err == nil || !strings.Contains(err.Error(), "addTo writes to $$n, but only the topology that declares $$n") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -43,9 +43,9 @@ func TestPathWithoutEnd(t *testing.T) {
 		}.Nav())},
 	} {
 		_, err := SelectIn(M{"a": M{"next": M{}}}, p...)
-		short(t, name, err, "RecursivePath(", "50000 navigators", "does the recursion ever end?")
+		short(t, name, err, "RecursivePath(", "50000 navigator steps", "check for infinite recursion")
 		_, err = TransformIn(M{"a": M{"next": M{}}}, append(p[:len(p):len(p)], TermVal(1))...)
-		short(t, name+" in a transform", err, "RecursivePath(", "50000 navigators")
+		short(t, name+" in a transform", err, "RecursivePath(", "50000 navigator steps")
 	}
 }
 
@@ -71,12 +71,12 @@ func TestLongPaths(t *testing.T) {
 		deep = Path(Selected(deep...))
 	}
 	_, err := SelectIn(1, deep...)
-	short(t, "nested", err, "Selected(Selected(", "300 paths stand inside of each other")
+	short(t, "nested", err, "Selected(Selected(", "paths are nested more than 300 levels deep")
 	for range 50_001 {
 		long = append(long, Key("a"))
 	}
 	_, err = SelectIn(M{}, long...)
-	short(t, "long", err, `Key("a"), Key("a")`, "50001 navigators", "at most 50000")
+	short(t, "long", err, `Key("a"), Key("a")`, "50001 navigators", "the limit is 50000")
 }
 
 func TestErrorsQuoteLittle(t *testing.T) {
@@ -103,7 +103,7 @@ func TestTooLargeToSend(t *testing.T) {
 		t.Fatal(err)
 	}
 	large := strings.Repeat("x", 128<<20)
-	const limit = "a value that is sent has at most 128 MB"
+	const limit = "the value exceeds the size limit of 128 MB"
 	_, err := c.Depot("Large", "*in").Append(ctx, large)
 	short(t, "a record", err, "append to *in", limit)
 	_, err = c.Depot("Large", "*in").Append(ctx, M{"a": L{1, large}})

@@ -31,7 +31,7 @@ func TestMicrobatchIsNotEndless(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := c.WaitForMicrobatch(t.Context(), "M", "mb", 1)
-	if err == nil || !strings.Contains(err.Error(), "has changed more than 100 rows") {
+	if err == nil || !strings.Contains(err.Error(), "changed more than 100 PState rows") {
 		t.Errorf("got %v", err)
 	}
 	if n := rows.Load(); n > 101*10 {

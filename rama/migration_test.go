@@ -129,7 +129,7 @@ func TestMigrationFails(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	append1(t, c, M{"k": "k5", "v": "n5"})
-	refused(t, c, version(in, state("$$p", MapSchema(String, String)), written), nil, `being migrated, as "bad"`)
+	refused(t, c, version(in, state("$$p", MapSchema(String, String)), written), nil, `being migrated (migration "bad")`)
 	update(t, c, m("good", texts))
 	finish(t, c)
 	if v, err := c.PState("M", "$$p").SelectOne(t.Context(), Key("k3")); err != nil || v != "n3" {
@@ -292,7 +292,7 @@ func TestDepotMigrationFails(t *testing.T) {
 		return min(n, 1), nil
 	})))
 	eventually(t, func() error {
-		if ms := migrations(t, c); !strings.Contains(ms[0].Err, `the record at 3: migration "bad" of *in: not this one`) {
+		if ms := migrations(t, c); !strings.Contains(ms[0].Err, `record at offset 3: migration "bad" of *in: not this one`) {
 			return fmt.Errorf("%+v", ms)
 		}
 		return nil
@@ -307,9 +307,9 @@ func TestDepotMigrationFails(t *testing.T) {
 	if _, err := c.Depot("M", "*in").Append(t.Context(), 3); err == nil || !strings.Contains(err.Error(), "not this one") {
 		t.Errorf("got %v", err)
 	}
-	refused(t, c, m(), nil, `*in was being migrated, as "bad"`)
+	refused(t, c, m(), nil, `*in was being migrated (migration "bad")`)
 	err = c.Update(t.Context(), m(DepotMigration("", texts)))
-	if err == nil || !strings.Contains(err.Error(), "needs an id") {
+	if err == nil || !strings.Contains(err.Error(), "needs an ID") {
 		t.Errorf("got %v", err)
 	}
 	update(t, c, m(DepotMigration("good", func(n int64) int64 { return min(n, 2) })))

@@ -26,27 +26,27 @@ func TestMigrationsThatCannotBe(t *testing.T) {
 		m    *ModuleDef
 		text string
 	}{
-		{p(m(old)), `$$p: Migrated "id" at the PState's top: the top is no value, its elements are`},
+		{p(m(old)), `$$p: Migrated "id" at the top level: a top-level collection cannot be migrated as a whole`},
 		{p(MapSchema(m(String), MapSchema(String, Long).Subindexed())), "at each key: keys cannot be migrated"},
 		{p(MapSchema(String, MapSchema(m(String), Long).Subindexed())), "at each value → each key: keys cannot"},
-		{p(MapSchema(String, m(MapSchema(String, Long).Subindexed()))), "a subindexed structure is no one value"},
-		{p(MapSchema(String, MapSchema(String, FixedKeys{"x": m(Long)}).Subindexed())), "a fixed key is part of a value"},
-		{p(MapSchema(String, ListSchema(m(String)))), "what is inside a collection that is not subindexed"},
-		{p(MapSchema(String, SetSchema(m(String)).Subindexed())), "elements of sets cannot"},
-		{p(MapSchema(String, Migrated(String, "", texts))), "needs an id"},
-		{p(MapSchema(String, Migrated(String, "id", 3))), "a function is needed here"},
+		{p(MapSchema(String, m(MapSchema(String, Long).Subindexed()))), "a subindexed structure cannot be migrated as a whole"},
+		{p(MapSchema(String, MapSchema(String, FixedKeys{"x": m(Long)}).Subindexed())), "a fixed key cannot be migrated on its own"},
+		{p(MapSchema(String, ListSchema(m(String)))), "the elements of a collection that is not subindexed"},
+		{p(MapSchema(String, SetSchema(m(String)).Subindexed())), "set elements cannot"},
+		{p(MapSchema(String, Migrated(String, "", texts))), "needs an ID"},
+		{p(MapSchema(String, Migrated(String, "id", 3))), "expected a function"},
 		{p(MapSchema(String, Migrated(String, "id", texts, MigrateToSubindexed))), "add Subindexed()"},
-		{p(MapSchema(String, Migrated(String, "id", texts, KeyAdditions("x")))), "are for FixedKeys"},
-		{p(MapSchema(String, Migrated(FixedKeys{"a": Long}, "id", texts, KeyAdditions("x")))), `names "x", which is no key`},
+		{p(MapSchema(String, Migrated(String, "id", texts, KeyAdditions("x")))), "apply only to FixedKeys"},
+		{p(MapSchema(String, Migrated(FixedKeys{"a": Long}, "id", texts, KeyAdditions("x")))), `lists "x", which is not a key`},
 		{p(MapSchema(String, Migrated(FixedKeys{"a": Long}, "id", texts, KeyRemovals("a")))), "which is still a key"},
-		{p(MapSchema(String, Migrated(String, "id", texts, Global))), "is no option of Migrated"},
+		{p(MapSchema(String, Migrated(String, "id", texts, Global))), "is not a valid option for Migrated"},
 	} {
 		err := c.Update(t.Context(), bad.m)
 		if err == nil || !strings.Contains(err.Error(), bad.text) || !strings.Contains(err.Error(), "update_test.go:") {
 			t.Errorf("want %q, got %v", bad.text, err)
 		}
 	}
-	refused(t, c, p(MapSchema(String, m(Object))), nil, "what is subindexed stays so")
+	refused(t, c, p(MapSchema(String, m(Object))), nil, "a subindexed structure must stay subindexed")
 	update(t, c, p(old))
 }
 

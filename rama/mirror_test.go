@@ -260,9 +260,9 @@ func TestMirrorsNeedTheirModule(t *testing.T) {
 		}
 		refused("did you mean $$people?", ErrObjectNotFound, func(s *Setup) { s.MirrorPState("$$p", "People", "$$peple") })
 		refused("did you mean *people?", ErrObjectNotFound, func(s *Setup) { s.MirrorDepot("*p", "People", "*peopl") })
-		refused("only topologies of its module", ErrPrivate, func(s *Setup) { s.MirrorPState("$$p", "People", "$$secret") })
-		refused("the module's own", nil, func(s *Setup) { s.MirrorPState("$$p", "M", "$$n") })
-		refused("begins with $$", nil, func(s *Setup) { s.MirrorPState("*p", "People", "$$people") })
+		refused("only topologies in that module", ErrPrivate, func(s *Setup) { s.MirrorPState("$$p", "People", "$$secret") })
+		refused("of the same module", nil, func(s *Setup) { s.MirrorPState("$$p", "M", "$$n") })
+		refused("must be $$ followed by", nil, func(s *Setup) { s.MirrorPState("*p", "People", "$$people") })
 		refused("*p is declared twice", nil, func(s *Setup) {
 			s.DeclareDepot("*p", Random)
 			s.MirrorDepot("*p", "People", "*people")
@@ -275,7 +275,7 @@ func TestMirrorsNeedTheirModule(t *testing.T) {
 			t.Errorf("got %v", err)
 		}
 		if _, err := c.PState("M", "$$friends").Select(t.Context(), Key("a")); !errors.Is(err, ErrObjectNotFound) ||
-			!strings.Contains(err.Error(), "$$people of module People") {
+			!strings.Contains(err.Error(), "use $$people in module People") {
 			t.Errorf("got %v", err)
 		}
 		if _, err := c.Depot("M", "*newPeople").Append(t.Context(), 1); !errors.Is(err, ErrObjectNotFound) {
@@ -298,12 +298,12 @@ func TestMirrorMistakes(t *testing.T) {
 	}
 	op := RamaOp("op", In("$$p"), Emit())
 	for want, body := range map[string]Stmt{
-		"go to one first, with HashPartitionOf(\"$$friends\", key)": LocalSelect("$$friends", Key("a")).Out("*x"),
-		"go to one first, with HashPartitionOf(\"*newPeople\"":      DepotAppend("*newPeople", 1),
-		"can only be read":           LocalTransform("$$friends", Key("a"), TermVal(nil)),
-		"by its name":                op.Call("$$friends"),
-		"a LocalFn emits in its own": LocalFn("%f", In(), LocalSelect("$$total").Out("*x"), Emit("*x")),
-		"not every":                  Do(If("*r", HashPartitionOf("$$friends", "*r")), LocalSelect("$$friends", Key("a")).Out("*x")),
+		"has been selected: call HashPartitionOf(\"$$friends\", key)": LocalSelect("$$friends", Key("a")).Out("*x"),
+		"has been selected: call HashPartitionOf(\"*newPeople\"":      DepotAppend("*newPeople", 1),
+		"is read-only":                     LocalTransform("$$friends", Key("a"), TermVal(nil)),
+		"only by name":                     op.Call("$$friends"),
+		"a LocalFn must emit in the event": LocalFn("%f", In(), LocalSelect("$$total").Out("*x"), Emit("*x")),
+		"not every":                        Do(If("*r", HashPartitionOf("$$friends", "*r")), LocalSelect("$$friends", Key("a")).Out("*x")),
 	} {
 		m := Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*in", Random)
@@ -312,7 +312,7 @@ func TestMirrorMistakes(t *testing.T) {
 		})
 		err := c.Launch(t.Context(), m, Launch{Tasks: 2})
 		if want == "not every" {
-			want = "which of its partitions"
+			want = "no partition of it in module"
 		}
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "mirror_test.go:") {
 			t.Errorf("want %q, got %v", want, err)
@@ -380,8 +380,8 @@ func TestMirrorSourceOptions(t *testing.T) {
 	defer c.Close()
 	launch(t, c, 2, Random, counts, "*v")
 	for want, o := range map[string]SourceOptions{
-		"cannot have the retry mode AllAfter": {Depot: "*theirs", Retry: AllAfter},
-		"cannot start at a time":              {Depot: "*theirs", StartFrom: AfterTimestamp(5)},
+		"cannot use retry mode AllAfter":    {Depot: "*theirs", Retry: AllAfter},
+		"cannot start from a point in time": {Depot: "*theirs", StartFrom: AfterTimestamp(5)},
 	} {
 		err := c.Launch(t.Context(), Module("Other", func(setup *Setup, topologies *Topologies) {
 			setup.MirrorDepot("*theirs", "M", "*in")

@@ -50,7 +50,7 @@ func TestNavigatorScripts(t *testing.T) {
 				for _, at := range placesOf(v) {
 					got := onPState(d.Cmd, at, v, nav)
 					bothFail := strings.HasPrefix(got, "error") && strings.HasPrefix(out, "error")
-					asOne := strings.Contains(got, "is not one value that could be handed on")
+					asOne := strings.Contains(got, "cannot be read as one value")
 					if got != out && !bothFail && !asOne && !d.HasArg("values-only") {
 						d.Fatalf(t, "on a PState of %s:\n%s\non the value:\n%s", at.schema.Name(), got, out)
 					}

@@ -275,7 +275,7 @@ func TestRandomPathsAgree(t *testing.T) {
 				t.Fatalf("select %s\ngives %s\non the value %s", where(), got, want)
 			}
 			got = printed(p.Select(nav...))
-			if asOne := stored && strings.Contains(got, "not one value"); !asOne && !agree(got, want) {
+			if asOne := stored && strings.Contains(got, "cannot be read as one value"); !asOne && !agree(got, want) {
 				t.Fatalf("select %s\ngives %s\nwith all in it %s", where(), got, want)
 			}
 			return
@@ -348,7 +348,7 @@ func (ss *sharedStates) close() {
 func mayRefuse(err string, nav []Nav, changed bool) bool {
 	moved := strings.Contains(err, "cannot be moved")
 	return changed && moved || branches.MatchString(fmt.Sprint(nav)) &&
-		(moved || strings.Contains(err, "the schema wants") || strings.Contains(err, "but here is a stored"))
+		(moved || strings.Contains(err, "the schema expects") || strings.Contains(err, "but found a stored"))
 }
 
 var branches = regexp.MustCompile("MultiPath|StayThenContinue|ContinueThenStay|Subselect|Filtered")

@@ -253,11 +253,11 @@ func TestProxyMistakes(t *testing.T) {
 		return err
 	}
 	for want, err := range map[string]error{
-		"has to be one value, and Must(\"a\") visits": proxy("$$p", Must("a")),
+		"must visit exactly one value, but Must(\"a\") visits": proxy("$$p", Must("a")),
 		"no PState":                     proxy("$$q", Key("a")),
-		"only topologies of its module": proxy("$$hidden", Key("a")),
-		"is not one value":              proxy("$$sub", Key("b")),
-		"MapVals navigates":             proxy("$$sub", Key("a", "name"), View(ops.Str), MapVals),
+		"only topologies in its module": proxy("$$hidden", Key("a")),
+		"cannot be read as one value":   proxy("$$sub", Key("b")),
+		"MapVals expects":               proxy("$$sub", Key("a", "name"), View(ops.Str), MapVals),
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

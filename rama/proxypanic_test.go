@@ -52,7 +52,7 @@ func TestPanicInProxy(t *testing.T) {
 	}
 	out.mu.Lock()
 	defer out.mu.Unlock()
-	if s := out.b.String(); !strings.Contains(s, "the function of the proxy on $$p: panic: interface conversion") {
+	if s := out.b.String(); !strings.Contains(s, "the callback of the proxy on $$p failed: panic: interface conversion") {
 		t.Errorf("printed %q", s)
 	}
 }
@@ -78,7 +78,7 @@ func TestCloseSaysThatItWaits(t *testing.T) {
 	go func() { closed <- c.Close() }()
 	for said := false; !said; time.Sleep(time.Millisecond) {
 		out.mu.Lock()
-		said = strings.Contains(out.b.String(), "Close of a cluster waits")
+		said = strings.Contains(out.b.String(), "Cluster.Close is blocked")
 		out.mu.Unlock()
 	}
 	goOn <- true

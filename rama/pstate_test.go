@@ -194,14 +194,14 @@ func TestSchemaMistakes(t *testing.T) {
 	s.get(L{"u"}, MapKeys)
 
 	for text, schema := range map[string]Schema{
-		"a schema is nil":                  nil,
-		"nil: name a class":                MapSchema(String, FixedKeys{"a": ListSchema(nil)}),
-		"put it under a key":               ListSchema(Long),
-		"take Subindexed off":              MapSchema(Long, Long).Subindexed(),
-		"add Subindexed() to it too":       MapSchema(Long, MapSchema(Long, SetSchema(Long).Subindexed())),
-		"the keys of a map have a class":   MapSchema(ListSchema(Long), Long),
-		"the elements of a set have a":     MapSchema(Long, SetSchema(ListSchema(Long))),
-		"WithoutSize is for subindexed st": MapSchema(Long, SetSchema(Long).WithoutSize()),
+		"a schema is nil":                           nil,
+		"nil: use a class":                          MapSchema(String, FixedKeys{"a": ListSchema(nil)}),
+		"nest it under a key":                       ListSchema(Long),
+		"remove Subindexed from":                    MapSchema(Long, Long).Subindexed(),
+		"subindexed too: add Subindexed()":          MapSchema(Long, MapSchema(Long, SetSchema(Long).Subindexed())),
+		"the key schema of a map must be a class":   MapSchema(ListSchema(Long), Long),
+		"the element schema of a set must be a":     MapSchema(Long, SetSchema(ListSchema(Long))),
+		"WithoutSize applies only to subindexed st": MapSchema(Long, SetSchema(Long).WithoutSize()),
 	} {
 		p := NewTestPState(schema)
 		if _, err := p.Select(Stay); err == nil || !strings.Contains(err.Error(), text) {

@@ -197,8 +197,8 @@ func TestSimQueries(t *testing.T) {
 			}
 		}
 		unsure := func(err error) bool { // also where it was another query that was lost
-			return simtest.Unsure(err) || strings.Contains(err.Error(), "may be done or not") ||
-				strings.Contains(err.Error(), "has died")
+			return simtest.Unsure(err) || strings.Contains(err.Error(), "may or may not have taken effect") ||
+				strings.Contains(err.Error(), "crashed")
 		}
 		for range 15 {
 			v, err := c.Query("M", "fib").Invoke(ctx, 5)
@@ -242,7 +242,7 @@ func TestSlowQuery(t *testing.T) {
 	if err := Engine(c).SetOption(t.Context(), "M", "slow", "topology.query.timeout.millis", int64(10)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.Query("M", "slow").Invoke(t.Context(), 3); err == nil || !strings.Contains(err.Error(), "longer than 10ms") {
+	if _, err := c.Query("M", "slow").Invoke(t.Context(), 3); err == nil || !strings.Contains(err.Error(), "timed out after 10ms") {
 		t.Errorf("with less time it ends with %v", err)
 	}
 	close(goOn[3])

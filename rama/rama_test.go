@@ -191,7 +191,7 @@ func TestRun(t *testing.T) {
 	f("[1 {\"k\": 2}]\n", Let(2).Out("*x"), ops.Println(L{1, M{"k": "*x"}}))
 	f("Item\n", Let(Lit(Item{"a", "b"})).Out("*i"),
 		SubSource("*i", On(Item{}, Keys("*k1"), ops.Println("Item"))))
-	f("error: rama_test.go:195: *z is not bound here; bind it with Out first, or write Lit(\"*z\") if the text itself is meant",
+	f(`error: rama_test.go:195: *z is not bound here; bind it first with Out, or write Lit("*z") if you meant a literal string`,
 		ops.Println("*z"))
 	f("error: rama_test.go:198: *cuont is not bound here; did you mean *count?",
 		Let(1).Out("*count"),
@@ -221,11 +221,11 @@ func TestBrokenFunctions(t *testing.T) {
 		}()
 		RamaFn("bad", In(), body...)
 	}
-	f("emits twice on one way", Emit(1), Emit(2))
+	f("emits twice in the same branch", Emit(1), Emit(2))
 	f("never emits")
-	f("does something after its emit", Emit(1), ops.Println("B"))
-	f("does something after its emit", If(true, Emit(1)), ops.Println("B"))
-	f("leaves the task", GlobalPartition(), Emit(1))
+	f("has a statement after its emit", Emit(1), ops.Println("B"))
+	f("has a statement after its emit", If(true, Emit(1)), ops.Println("B"))
+	f("moves to another task", GlobalPartition(), Emit(1))
 }
 
 func TestTestPState(t *testing.T) {

@@ -54,7 +54,7 @@ func (m *machine) arg(x arg, e env, a around, then func(v any) error) error {
 	case *call:
 		return m.call(x, e, a, func(vs []any) error { return then(vs[0]) }, nil)
 	}
-	return fmt.Errorf("%T is no argument", x)
+	return fmt.Errorf("%T is not a valid argument", x)
 }
 
 // call runs a call: emitted is what follows its emits, odd what follows those on the stream.
@@ -155,7 +155,7 @@ func (m *machine) invoke(c closure, vs []any, emitted, odd func(vs []any) error)
 	var out []any
 	a.emit = func(vs []any) error {
 		if out != nil {
-			return errors.New("emits a second time")
+			return errors.New("emitted a second time")
 		}
 		out = vs
 		return nil
@@ -164,7 +164,7 @@ func (m *machine) invoke(c closure, vs []any, emitted, odd func(vs []any) error)
 		return err
 	}
 	if out == nil {
-		return errors.New("ended without an emit")
+		return errors.New("finished without emitting")
 	}
 	return emitted(out)
 }

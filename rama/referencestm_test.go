@@ -94,7 +94,7 @@ func (m *machine) stm(s stm, l *layout, e env, a around, then func(env) error) e
 			return nil
 		})
 	}
-	return fmt.Errorf("%T is no statement", s)
+	return fmt.Errorf("%T is not a statement", s)
 }
 
 func (m *machine) say(state string, e env, vs []any) {
@@ -178,7 +178,7 @@ func (m *machine) ofType(s types, v any, e env, a around, then func(env) error) 
 	return m.branches(s.rows(), with, i, e, a, then)
 }
 
-var errTwice = errors.New("Continue ran twice in one turn of the loop")
+var errTwice = errors.New("Continue ran twice in one iteration of the loop")
 
 // turns runs a loop. A Continue in the event of its turn is for when the turn is over; one in a later
 // event runs the next turn at once.
@@ -235,7 +235,7 @@ func bind(e env, ps []pat, vs []any) (env, error) {
 		}
 		l, ok := vs[i].(*value.List)
 		if !ok {
-			return nil, errors.New("elements are taken out of a sequence")
+			return nil, errors.New("destructuring with Elems requires a sequence")
 		}
 		elems := append(l.Elems(), make([]any, len(p.elems))...) // what is not there is nil
 		var err error

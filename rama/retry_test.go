@@ -145,7 +145,7 @@ func TestAllAfterBlocks(t *testing.T) {
 	d := c.Depot("M", "*in")
 	d.Append(t.Context(), M{"n": 0, "k": ks[0]})
 	_, err := d.Append(t.Context(), M{"n": 1, "k": ks[0]})
-	if err == nil || !strings.Contains(err.Error(), "the record at offset 0 of the partition failed") {
+	if err == nil || !strings.Contains(err.Error(), "an earlier record in the partition (offset 0) failed") {
 		t.Errorf("got %v", err)
 	}
 	if _, err := d.Append(t.Context(), M{"n": 2, "k": ks[1]}); err != nil {
@@ -301,7 +301,7 @@ func TestSkip(t *testing.T) {
 			skip := func(offset int64) error {
 				return Engine(c).Skip(t.Context(), "M", "t", "*in", "", 0, offset)
 			}
-			if err := skip(0); err == nil || !strings.Contains(err.Error(), "only a record that fails can be skipped") {
+			if err := skip(0); err == nil || !strings.Contains(err.Error(), "only a failing record can be skipped") {
 				t.Errorf("a record that is processed: %v", err)
 			}
 			if err := Engine(c).Skip(t.Context(), "M", "t", "*in", "x", 0, 1); !errors.Is(err, ErrObjectNotFound) {

@@ -216,16 +216,17 @@ func TestSourceMistakes(t *testing.T) {
 		return func(s *StreamTopology) { o.Depot = "*in"; s.SourceWith(o, "*r") }
 	}
 	for want, define := range map[string]func(*StreamTopology){
-		"has a source of *in already: give this one an ID":           two(SourceOptions{}, SourceOptions{}),
-		`has a source of *in with the ID "a" already`:                two(SourceOptions{ID: "a"}, SourceOptions{ID: "a"}),
-		"has none with NoRetry":                                      two(SourceOptions{Retry: NoRetry}, SourceOptions{ID: "b"}),
-		"StartFrom is Beginning, End, OffsetAgo or AfterTimestamp, ": one(SourceOptions{StartFrom: "start"}),
-		"or AfterTimestamp, not All":                                 one(SourceOptions{StartFrom: All}),
-		`OffsetAgo does not count "weeks"`:                           one(SourceOptions{StartFrom: OffsetAgo(1, "weeks")}),
-		"OffsetAgo counts from 0 on, not -1":                         one(SourceOptions{StartFrom: OffsetAgo(-1, "days")}),
-		"AckReturnAgg is a function of two values: a function is":    one(SourceOptions{AckReturnAgg: 7}),
-		"AckReturnAgg is a function of two values: ops.Inc takes":    one(SourceOptions{AckReturnAgg: ops.Inc}),
-		"AckReturnAgg is a function of two values: ops.Range emits":  one(SourceOptions{AckReturnAgg: ops.Range}),
+		"already has a source on *in: use SourceWith to give this one an ID": two(SourceOptions{}, SourceOptions{}),
+		`already has a source on *in with ID "a"`:                            two(SourceOptions{ID: "a"}, SourceOptions{ID: "a"}),
+		"NoRetry cannot be used":                                             two(SourceOptions{Retry: NoRetry}, SourceOptions{ID: "b"}),
+		"StartFrom must be Beginning, End, OffsetAgo or AfterTimestamp, ":    one(SourceOptions{StartFrom: "start"}),
+		"or AfterTimestamp, not All":                                         one(SourceOptions{StartFrom: All}),
+		`unknown OffsetAgo unit "weeks"`:                                     one(SourceOptions{StartFrom: OffsetAgo(1, "weeks")}),
+		"the amount for OffsetAgo must not be negative, but got " +
+			"-1": one(SourceOptions{StartFrom: OffsetAgo(-1, "days")}),
+		"AckReturnAgg must be a function of two arguments: expected a function": one(SourceOptions{AckReturnAgg: 7}),
+		"AckReturnAgg must be a function of two arguments: ops.Inc takes":       one(SourceOptions{AckReturnAgg: ops.Inc}),
+		"AckReturnAgg must be a function of two arguments: ops.Range can emit":  one(SourceOptions{AckReturnAgg: ops.Range}),
 	} {
 		m := Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*in", Random)

@@ -106,7 +106,7 @@ func TestTaskGlobalTicks(t *testing.T) {
 			sim.Advance(60_000)
 		}
 		runenv.Stdout = stdout
-		if !strings.Contains(out.String(), "OnTick of the task global *cache on task 1: ") {
+		if !strings.Contains(out.String(), "OnTick of task global *cache failed on task 1: ") {
 			t.Errorf("printed %q", &out)
 		}
 	}
@@ -126,7 +126,7 @@ func TestTaskGlobalThatCannotBeMade(t *testing.T) {
 			}, OnClose(func(any) { open.Add(-1) }))
 		})
 		err := c.Launch(t.Context(), m, Launch{Tasks: 4, Threads: 2})
-		if err == nil || !strings.Contains(err.Error(), "the task global *g of task 3") ||
+		if err == nil || !strings.Contains(err.Error(), "task global *g on task 3") ||
 			!strings.Contains(err.Error(), "no connection") {
 			t.Errorf("got %v", err)
 		}
@@ -195,19 +195,19 @@ func TestTickDepotIsNoLog(t *testing.T) {
 	_, appendErr := tick.Append(t.Context(), nil)
 	_, readErr := tick.Read(t.Context(), 0, 0, 0)
 	for want, err := range map[string]error{
-		"append to *tick: the depot takes no appends from clients: it is a tick depot": appendErr,
-		"*tick is a tick depot: nothing is stored in it":                               readErr,
+		"append to *tick: the depot does not accept appends from clients: it is a tick depot": appendErr,
+		"*tick is a tick depot and stores no records":                                         readErr,
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v", err)
 		}
 	}
 	for want, setup := range map[string]func(*Setup){
-		"a millisecond at least":   func(s *Setup) { s.DeclareTickDepot("*t", 0) },
-		"*t is declared twice":     func(s *Setup) { s.DeclareTickDepot("*t", 1e9); s.DeclareDepot("*t", Random) },
-		"OnTick of *g needs a per": func(s *Setup) { s.DeclareTaskGlobal("*g", func(int) any { return 1 }, OnTick(0, func(any) {})) },
-		"no option of a task glob": func(s *Setup) { s.DeclareTaskGlobal("*g", func(int) any { return 1 }, Global) },
-		`write "*g"`:               func(s *Setup) { s.DeclareTaskGlobal("g", func(int) any { return 1 }) },
+		"at least 1ms":                       func(s *Setup) { s.DeclareTickDepot("*t", 0) },
+		"*t is declared twice":               func(s *Setup) { s.DeclareTickDepot("*t", 1e9); s.DeclareDepot("*t", Random) },
+		"OnTick period of *g must":           func(s *Setup) { s.DeclareTaskGlobal("*g", func(int) any { return 1 }, OnTick(0, func(any) {})) },
+		"not a valid option for a task glob": func(s *Setup) { s.DeclareTaskGlobal("*g", func(int) any { return 1 }, Global) },
+		`write "*g"`:                         func(s *Setup) { s.DeclareTaskGlobal("g", func(int) any { return 1 }) },
 	} {
 		m := Module("Other", func(s *Setup, _ *Topologies) { setup(s) })
 		if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err == nil || !strings.Contains(err.Error(), want) {

@@ -131,7 +131,7 @@ func TestNonePending(t *testing.T) {
 	}
 	refused := 0
 	for _, err := range appendAll(t, c, 10) {
-		if err != nil && !strings.Contains(err.Error(), "0 appends wait for it already, and depot.max.pending.") {
+		if err != nil && !strings.Contains(err.Error(), "0 waiting appends, the limit set by depot.max.pending.") {
 			t.Error(err)
 		} else if err != nil {
 			refused++
@@ -149,16 +149,16 @@ func TestOptionsOfTopologies(t *testing.T) {
 		"did you mean topology.stream.timeout.seconds?": func(s *Setup) {
 			s.SetOption("t", "topology.stream.timeout.second", 1)
 		},
-		"takes a number from 0.001 on, not 0": func(s *Setup) {
+		"must be a number of at least 0.001, not 0": func(s *Setup) {
 			s.SetOption("", "topology.stream.timeout.seconds", 0)
 		},
-		`takes a whole number from 1 on, not "x"`: func(s *Setup) {
+		`must be an integer of at least 1, not "x"`: func(s *Setup) {
 			s.SetOption("t", "topology.stream.max.executing.per.task", "x")
 		},
-		`is one of a stream topology, and the module has none of the name "*in"; there are: t`: func(s *Setup) {
+		`applies to a stream topology, but the module has none named "*in"; available: t`: func(s *Setup) {
 			s.SetOption("*in", "topology.stream.max.executing.per.task", 1)
 		},
-		"takes true or false, not 1": func(s *Setup) {
+		"must be true or false, not 1": func(s *Setup) {
 			s.SetOption("*in", "depot.trim.coordinate.local.topologies", 1)
 		},
 	} {

@@ -216,9 +216,9 @@ func TestNilStatements(t *testing.T) {
 		topologies.Stream("s").Source("*d", "*v", ops.Println("*v"), nil)
 	})
 	for want, err := range map[string]error{
-		"argument 2 of Run is nil":    Run(Let(1), nil),
-		"argument 1 of Run is nil":    Run(none),
-		"argument 4 of Source is nil": c.Launch(t.Context(), m, Launch{Tasks: 1}),
+		"argument 2 of Run must be a statement, but is nil":    Run(Let(1), nil),
+		"argument 1 of Run must be a statement, but is nil":    Run(none),
+		"argument 4 of Source must be a statement, but is nil": c.Launch(t.Context(), m, Launch{Tasks: 1}),
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "traps_test.go:") {
 			t.Errorf("%v, want %s and its place", err, want)

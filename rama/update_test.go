@@ -64,11 +64,11 @@ func TestUpdate(t *testing.T) {
 			}
 		}
 		second := version(in, n, counted(10))
-		refused(t, c, second, nil, `$$extra was declared and is to be gone: its data would be deleted, `+
-			`and one of another name begins empty: a new topology with StartFrom: Beginning fills it from a depot; `+
-			`declare it, or list it in UpdateOptions{Delete: []string{"$$extra"}}`, "*extra was declared")
+		refused(t, c, second, nil, "$$extra was declared but is now missing: its data would be deleted (a renamed PState "+
+			"starts empty; a new topology with StartFrom: Beginning can rebuild it from a depot); declare it again, or list "+
+			`it in UpdateOptions{Delete: []string{"$$extra"}}`, "*extra was declared")
 		refused(t, c, second, []string{"*extra", "$$extra", "$$n", "$$extr"},
-			"$$n was listed in Delete: it is still declared", "$$extr was listed in Delete: the module has none")
+			"$$n was listed in Delete: the module still declares it", "$$extr was listed in Delete: the module has no such")
 		append1(t, c, M{"k": "a"})
 		update(t, c, second, "*extra", "$$extra")
 		append1(t, c, M{"k": "a"})
@@ -296,28 +296,29 @@ func TestSchemaChanges(t *testing.T) {
 		{MapSchema(String, set.Subindexed()), MapSchema(String, set.Subindexed().WithoutSize()), ""},
 		{Long, Object, ""},
 		{FixedKeys{"a": Long}, FixedKeys{"a": Long, "b": Long}, ""},
-		{MapSchema(String, Object), MapSchema(String, Long), "$$p, each value was Object and is to be Long: stored " +
-			"values may not fit; wrap the schema of each value: Migrated(schema, \"id\", fn)"},
+		{MapSchema(String, Object), MapSchema(String, Long), "$$p (each value) was Object but is now Long: stored values " +
+			`may not match the new schema; wrap the schema of each value in Migrated(schema, "id", fn)`},
 		{MapSchema(Object, Long), MapSchema(String, Long),
-			"each key was Object and is to be String: keys cannot be migrated"},
-		{Object, Long, "$$p was Object and is to be Long: stored values may not fit; wrap the PState's schema"},
-		{Map, MapSchema(String, Long), "top stays"},
+			"(each key) was Object but is now String: keys cannot be migrated"},
+		{Object, Long, "$$p was Object but is now Long: stored values may not match the new schema; wrap the PState's " +
+			"schema"},
+		{Map, MapSchema(String, Long), "top-level type of a PState cannot be changed"},
 		{MapSchema(String, set), MapSchema(String, set.Subindexed()), `Migrated(schema, "id", ops.Identity, MigrateToSubindexed)`},
 		{MapSchema(String, set), MapSchema(String, Migrated(set.Subindexed(), "id", ops.Identity, MigrateToSubindexed)), ""},
 		{MapSchema(String, FixedKeys{"a": set}), MapSchema(String, FixedKeys{"a": set.Subindexed()}),
-			"a fixed key does not become subindexed; declare another key beside it"},
-		{MapSchema(String, set.Subindexed()), MapSchema(String, set), "write Subindexed() behind its schema, as before"},
-		{MapSchema(String, set.Subindexed()), MapSchema(String, Object), "what is subindexed stays so"},
-		{MapSchema(String, set.Subindexed().WithoutSize()), MapSchema(String, set.Subindexed()), "never counted"},
+			"an existing fixed key cannot become subindexed; add a new key instead"},
+		{MapSchema(String, set.Subindexed()), MapSchema(String, set), "add Subindexed() back to its schema"},
+		{MapSchema(String, set.Subindexed()), MapSchema(String, Object), "a subindexed structure must stay subindexed"},
+		{MapSchema(String, set.Subindexed().WithoutSize()), MapSchema(String, set.Subindexed()), "size tracking cannot be turned on"},
 		{MapSchema(String, FixedKeys{"a": Long, "b": Long}), MapSchema(String, FixedKeys{"a": Long}),
-			`$$p, each value → "b" was Long and is to be gone: wrap the schema of each value: Migrated(schema, "id", fn, ` +
+			`$$p (each value → "b") was Long but is now missing: wrap the schema of each value in Migrated(schema, "id", fn, ` +
 				`KeyRemovals("b"))`},
 		{MapSchema(String, FixedKeys{"s": MapSchema(Long, Object).Subindexed()}),
 			MapSchema(String, FixedKeys{"s": MapSchema(Long, Long).Subindexed()}),
-			`each value → "s" → each value was Object and is to be Long: stored values may not fit; wrap the schema of ` +
-				`each value → "s" → each value`},
-		{FixedKeys{"a": Object}, FixedKeys{"a": Long}, "nothing around it can be migrated"},
-		{FixedKeys{"a": Long, "b": Long}, FixedKeys{"a": Long}, "a key of a PState's top stays"},
+			`each value → "s" → each value) was Object but is now Long: stored values may not match the new schema; wrap the ` +
+				`schema of each value → "s" → each value`},
+		{FixedKeys{"a": Object}, FixedKeys{"a": Long}, "no enclosing schema can be migrated"},
+		{FixedKeys{"a": Long, "b": Long}, FixedKeys{"a": Long}, "a top-level key of a PState cannot be removed"},
 	} {
 		dir := t.TempDir()
 		cl := start(t, dir, version(in, state("$$p", c.was)), 2)
@@ -338,11 +339,11 @@ func TestSchemaChanges(t *testing.T) {
 	}
 	cl := start(t, t.TempDir(), version(in, state("$$p", Long)), 2)
 	refused(t, cl, version(in, state("$$p", Long, Global)), nil,
-		"$$p was in a partition for each task and is to be global")
+		"$$p was partitioned but is now global")
 	refused(t, cl, Module("M", func(s *Setup, ts *Topologies) {
 		s.DeclareDepot("*in", Random, Global)
 		ts.Stream("t").DeclarePState("$$p", Long)
-	}), nil, "*in was in a partition for each task and is to be global")
+	}), nil, "*in was partitioned but is now global")
 	if err := cl.Update(t.Context(), version(in, in)); err == nil || !strings.Contains(err.Error(), "declared twice") {
 		t.Errorf("a mistake in the module: %v", err)
 	}

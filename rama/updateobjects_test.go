@@ -46,7 +46,7 @@ func TestUpdateTaskGlobals(t *testing.T) {
 			t.Errorf("got %v, made %v, closed %v", acks, made, closed)
 		}
 		err := c.Update(t.Context(), m("bad"), UpdateOptions{Delete: []string{"*extra"}})
-		if err == nil || !strings.Contains(err.Error(), "the task global *g of task 1: ") ||
+		if err == nil || !strings.Contains(err.Error(), "create task global *g on task 1: ") ||
 			!strings.Contains(err.Error(), "no connection") {
 			t.Errorf("got %v", err)
 		}
@@ -129,12 +129,12 @@ func TestUpdateTicks(t *testing.T) {
 		}
 		log := version(func(setup *Setup, _ *StreamTopology) { setup.DeclareDepot("*tick", Random, Global) },
 			state("$$n", MapSchema(Object, Long)))
-		refused(t, c, log, nil, "*tick was a tick depot and is to be a depot of records: that is for good")
+		refused(t, c, log, nil, "*tick was a tick depot but is now a regular depot: this cannot be changed")
 		if err := c.Destroy(t.Context(), "M"); err != nil {
 			t.Fatal(err)
 		}
 		launched(t, c, log, 4)
-		refused(t, c, ticking(time.Second), nil, "*tick was a depot of records and is to be a tick depot")
+		refused(t, c, ticking(time.Second), nil, "*tick was a regular depot but is now a tick depot")
 	}
 }
 
@@ -238,8 +238,8 @@ func TestUpdateOfWhatIsMirrored(t *testing.T) {
 			})
 		}
 		gone := []string{"*log", "$$total", "$$secret"}
-		refused(t, c, changed(true), gone, "*log was mirrored by module M and is to be gone: keep it as it is, or update M",
-			"$$total was mirrored by module M and is to be gone", "$$people was mirrored by module M and is to be private")
+		refused(t, c, changed(true), gone, "*log was mirrored by module M but is now missing: leave it unchanged, or first remove the mirror from module M",
+			"$$total was mirrored by module M but is now missing", "$$people was mirrored by module M but is now private")
 		if err := c.Update(t.Context(), changed(false), UpdateOptions{Delete: gone}); !errors.Is(err, ErrInUse) {
 			t.Errorf("got %v", err)
 		}
@@ -248,7 +248,7 @@ func TestUpdateOfWhatIsMirrored(t *testing.T) {
 			s := topologies.Stream("t")
 			counts(s)
 		}))
-		refused(t, c, changed(true), gone, "$$people was mirrored by module M and is to be private")
+		refused(t, c, changed(true), gone, "$$people was mirrored by module M but is now private")
 		update(t, c, changed(false), gone...)
 		err := c.Update(t.Context(), follower())
 		if !errors.Is(err, ErrObjectNotFound) || !strings.Contains(err.Error(), "has no PState $$total") {

@@ -241,7 +241,7 @@ func TestUpdateCutsOff(t *testing.T) {
 			update(t, c, m(mode))
 			for i, f := range fs {
 				acks, err := f.Wait(t.Context())
-				if mode == NoRetry && err != nil && strings.Contains(err.Error(), "the retry mode NoRetry") {
+				if mode == NoRetry && err != nil && strings.Contains(err.Error(), "its source uses NoRetry") {
 					cut++
 				} else if _, ok := acks["t"]; err != nil || !ok {
 					t.Errorf("%v, seed %d, record %d: %v, %v", mode, seed, i, acks, err)

@@ -127,12 +127,12 @@ func TestConversions(t *testing.T) {
 			t.Errorf("%T was written", v)
 		}
 	}
-	bad(make(chan int), "", "a chan cannot be a value")
-	bad(M{"a": L{1, func() {}}}, `["a"][1]`, "a func cannot be a value")
-	bad(uint64(math.MaxUint64), "", "above the largest Long")
-	bad(loop, "[0][0]", "nested deeper than 1000 levels")
-	bad(struct{ When time.Time }{time.Now()}, ".when", "store its milliseconds, t.UnixMilli()")
-	bad(M{"a": &struct{ hidden int }{1}}, `["a"]`, "nothing of it would be kept")
+	bad(make(chan int), "", "a chan cannot be used as a value")
+	bad(M{"a": L{1, func() {}}}, `["a"][1]`, "a func cannot be used as a value")
+	bad(uint64(math.MaxUint64), "", "overflows a Long")
+	bad(loop, "[0][0]", "nested more than 1000 levels deep")
+	bad(struct{ When time.Time }{time.Now()}, ".when", "store t.UnixMilli() as a Long")
+	bad(M{"a": &struct{ hidden int }{1}}, `["a"]`, "none of its data would be stored")
 	if _, err := SelectIn(struct{}{}); err != nil {
 		t.Errorf("a struct without fields: %v", err)
 	}

@@ -116,9 +116,9 @@ func TestAllowYieldInside(t *testing.T) {
 
 func TestAllowYieldMistakes(t *testing.T) {
 	for want, body := range map[string][]Stmt{
-		"is for LocalSelect and Select": {ops.Plus(1, 2).AllowYield()},
-		"is for the select of a PState": {Let(L{1}).Out("*v"), LocalSelect("*v", All).AllowYield()},
-		"only what emits exactly once":  {And(true, LocalSelect("$$nums", Key("a"), All).AllowYield())},
+		"applies only to LocalSelect and Select": {ops.Plus(1, 2).AllowYield()},
+		"applies only to a select on a PState":   {Let(L{1}).Out("*v"), LocalSelect("*v", All).AllowYield()},
+		"IfExpr must emit exactly once":          {And(true, LocalSelect("$$nums", Key("a"), All).AllowYield())},
 	} {
 		c := NewCluster(Seed(1))
 		defer c.Close()

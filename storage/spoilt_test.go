@@ -16,7 +16,7 @@ func TestOpenSaysWhatHelps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := storage.Open(storage.Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), "its Close has to return") {
+	if _, err := storage.Open(storage.Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), "wait for Close to return") {
 		t.Errorf("in use: %v", err)
 	}
 	for i := range 1000 {
@@ -57,7 +57,7 @@ func TestOpenSaysWhatHelps(t *testing.T) {
 		if err == nil {
 			db.Close()
 		}
-		if err == nil || !strings.Contains(err.Error(), "bring back all its files") || !strings.Contains(err.Error(), spoilt) {
+		if err == nil || !strings.Contains(err.Error(), "restore all files") || !strings.Contains(err.Error(), spoilt) {
 			t.Errorf("%s: %v", pattern, err)
 		}
 	}

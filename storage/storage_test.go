@@ -272,7 +272,7 @@ func TestMissingFiles(t *testing.T) {
 		return names[0]
 	}
 	marker := remove("marker.manifest.*")
-	if _, err := storage.Open(storage.Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), "no file marker.manifest.*") {
+	if _, err := storage.Open(storage.Options{Dir: dir}); err == nil || !strings.Contains(err.Error(), "its marker.manifest.* file is missing") {
 		t.Errorf("without a marker: %v", err)
 	}
 	if err := os.WriteFile(marker, nil, 0o600); err != nil {

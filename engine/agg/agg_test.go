@@ -89,8 +89,8 @@ func TestValues(t *testing.T) {
 		{"Sum", nil, "0"},
 		{"Sum", one(int64(1), int64(2)), "3"},
 		{"Sum", one(int64(1), 0.5), "1.5"},
-		{"Sum", one(int64(1), nil), "error: aggs.Sum takes numbers, but got nil; where it may be missing, NilToVal(0) in a " +
-			"path or Or(x, 0) in an expression makes it 0"},
+		{"Sum", one(int64(1), nil), "error: aggs.Sum takes numbers, but got nil; if the value can be missing, default it " +
+			"to 0 with NilToVal(0) in a path or Or(x, 0) in an expression"},
 		{"Min", nil, "nil"},
 		{"Min", one(int64(3), int64(1), int64(2)), "1"},
 		{"Max", nil, "nil"},
@@ -130,7 +130,7 @@ func TestValues(t *testing.T) {
 		{"longest", one("a", "abc", "ab"), "abc"},
 		{"weighted", nil, "1"},
 		{"weighted", [][]any{{int64(2), int64(3)}, {int64(1), int64(1)}}, "161"},
-		{"weighted", one(int64(2)), "error: weighted takes 2 arguments, but here is 1"},
+		{"weighted", one(int64(2)), "error: weighted takes 2 arguments, but got 1"},
 	} {
 		v, err := over(named(c.name), c.rows)
 		got := value.String(v)

@@ -65,7 +65,7 @@ func TestPartition(t *testing.T) {
 		}
 		for _, r := range [][2]int64{{0, 5}, {-1, 2}, {3, 2}} {
 			_, err := q.Read(r[0], r[1])
-			if !errors.Is(err, depot.ErrOffset) || !strings.Contains(err.Error(), "from 0 up to, and without, 4") {
+			if !errors.Is(err, depot.ErrOffset) || !strings.Contains(err.Error(), "from 0 (inclusive) to 4 (exclusive)") {
 				t.Errorf("read %v: %v", r, err)
 			}
 		}

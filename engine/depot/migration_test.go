@@ -128,7 +128,8 @@ func TestRewriteFails(t *testing.T) {
 	p = migrating(t, db, tens)
 	for range 2 {
 		b.Reset()
-		if err := p.Rewrite(b, 10); err == nil || !strings.Contains(err.Error(), `the record at 1: migration "tens" of *d: too`) {
+		if err := p.Rewrite(b, 10); err == nil || !strings.Contains(err.Error(), `record at offset 1: migration "tens" of `+
+			"*d: too") {
 			t.Errorf("got %v", err)
 		}
 		if err := db.Apply(b); err != nil {

@@ -64,7 +64,7 @@ func TestUnreadable(t *testing.T) {
 	}
 	for range 3 {
 		b := db.NewBatch()
-		if err := p.Rewrite(b, 1000); err == nil || !strings.Contains(err.Error(), ".sst is damaged") {
+		if err := p.Rewrite(b, 1000); err == nil || !strings.Contains(err.Error(), ".sst is corrupt") {
 			t.Fatalf("the migration passes over it: %v", err)
 		}
 		if err := db.Apply(b); err != nil {

@@ -403,7 +403,7 @@ func TestApply(t *testing.T) {
 		}
 	}
 	_, err := diff.Apply(val(M{"a": L{1}}), D{Kind: "key", Path: at("a", "b", "c")})
-	want := `the diff does not fit the value: key ["a" "b" "c"]: a List at ["a"] has no element "b"`
+	want := `the diff does not apply to the value: key ["a" "b" "c"]: a List at ["a"] has no element "b"`
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

@@ -103,12 +103,12 @@ func TestLargeValuesAreCut(t *testing.T) {
 		es = append(es, &journal.Entry{ID: int64(i) + 1, Kind: journal.Append, New: text, Key: "small"})
 	}
 	got, size, note := through(t, es)
-	if size > journal.MaxValues || !strings.Contains(note, "are cut") {
+	if size > journal.MaxValues || !strings.Contains(note, "were truncated") {
 		t.Errorf("%d bytes, %q", size, note)
 	}
 	first, last := got[0], got[len(got)-1]
 	text, _ := last.New.(string)
-	if first.Cut || !value.Equal(first.New, es[0].New) || !last.Cut || !strings.HasSuffix(text, "(1048578 bytes in all)") ||
+	if first.Cut || !value.Equal(first.New, es[0].New) || !last.Cut || !strings.HasSuffix(text, "(1048578 bytes total)") ||
 		last.Key != "small" {
 		t.Errorf("the last is %.200v", last)
 	}

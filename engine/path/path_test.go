@@ -86,8 +86,8 @@ var table = []struct {
 	{v: L{1, 2}, path: p(n("Key", 2)), sel: "[nil]"},
 	{v: L{1, 2}, path: p(n("Key", 2), n("TermVal", 3)), xf: "[1 2 3]"},
 	{v: L{1, 2}, path: p(n("Key", 0), n("None")), xf: "[2]"},
-	{v: L{1, 2}, path: p(n("Key", 3), n("TermVal", 3)), xf: "-", errHas: "out of range: the List has 2"},
-	{v: "s", path: p(n("Key", 3)), errHas: "path Key(3): Key navigates a Map, a List by index"},
+	{v: L{1, 2}, path: p(n("Key", 3), n("TermVal", 3)), xf: "-", errHas: "out of range for a List of length 2"},
+	{v: "s", path: p(n("Key", 3)), errHas: "path Key(3): Key expects a Map, a List (with an index)"},
 	{v: item{1, 2}, path: p(n("Key", "a")), sel: "[1]"},
 	{v: item{1, 2}, path: p(n("Key", "z")), sel: "[nil]"},
 	{v: item{1, 2}, path: p(n("Key", "b"), n("Term", inc)), xf: "item{a: 1, b: 3}"},
@@ -101,7 +101,7 @@ var table = []struct {
 	{v: M{"a": 1}, path: p(n("MapKey", "a"), n("TermVal", "b")), xf: `{"b": 1}`},
 	{v: M{"a": 1}, path: p(n("MapKey", "a"), n("None")), xf: `{}`},
 	{v: L{7, 8}, path: p(n("Nth", 1), n("TermVal", 9)), xf: `[7 9]`},
-	{v: L{7, 8}, path: p(n("Nth", 2)), errHas: "path Nth(2): index 2 is out of range: the List has 2"},
+	{v: L{7, 8}, path: p(n("Nth", 2)), errHas: "path Nth(2): index 2 is out of range for a List of length 2"},
 	{v: nil, path: p(n("Nth", 2)), sel: "[nil]"},
 	{v: L{7, 8}, path: p(n("First")), sel: "[7]"},
 	{v: L{}, path: p(n("Last")), sel: "[]"},
@@ -114,12 +114,12 @@ var table = []struct {
 	{v: L{1, 2, 3}, path: p(n("All"), n("Pred", even), n("None")), xf: "[1 3]"},
 	{v: S{1, 2, 3}, path: p(n("All"), n("Term", inc)), xf: "#{2 3 4}"},
 	{v: item{1, 2}, path: p(n("All")), sel: `[["a" 1] ["b" 2]]`},
-	{v: 5, path: p(n("All")), errHas: "All navigates a List, Set, Map, record or nil, but here is a Long"},
+	{v: 5, path: p(n("All")), errHas: "All expects a List, Set, Map, record or nil, but found a Long"},
 	{v: M{"b": 1, "a": 2}, path: p(n("MapVals"), n("Term", inc)), xf: `{"a": 3, "b": 2}`},
 	{v: M{"b": 1, "a": 2}, path: p(n("MapVals"), n("PredEq", 1), n("None")), xf: `{"a": 2}`},
 	{v: M{"b": 1, "a": 2}, path: p(n("MapKeys")), sel: `["a" "b"]`},
 	{v: M{"b": 1, "a": 2}, path: p(n("MapKeys"), n("TermVal", "x")), xf: `{"x": 1}`},
-	{v: L{1}, path: p(n("MapVals")), errHas: "MapVals navigates a Map, a record or nil"},
+	{v: L{1}, path: p(n("MapVals")), errHas: "MapVals expects a Map, a record or nil"},
 	{v: S{1, 2}, path: p(n("SetElem", 2)), sel: "[2]"},
 	{v: S{1, 2}, path: p(n("SetElem", 2), n("TermVal", 9)), xf: "#{1 9}"},
 	{v: S{1, 2}, path: p(n("SetElem", 2), n("None")), xf: "#{1}"},
@@ -164,9 +164,9 @@ var table = []struct {
 	{v: S{1, 2, 3, 4}, path: p(n("SortedSetRangeFromStart", path.RangeOptions{Max: int64(2)}), n("None")), xf: `#{3 4}`},
 	{v: nil, path: p(n("SortedSetRange", 1, 2)), sel: `[#{}]`},
 	{v: M{"a": 1}, path: p(n("Key", "a"), n("Stop"), n("TermVal", 1)), xf: `{"a": 1}`},
-	{v: M{"a": 1}, path: p(n("Key", "a")), xf: "-", errHas: "without a terminal"},
-	{v: M{"a": 1}, path: p(n("Key", "a"), n("TermVal", 1)), sel: "-", errHas: "a select only reads"},
-	{v: M{"a": 1}, path: p(n("None")), xf: "-", errHas: "nothing to remove from"},
+	{v: M{"a": 1}, path: p(n("Key", "a")), xf: "-", errHas: "has no terminal"},
+	{v: M{"a": 1}, path: p(n("Key", "a"), n("TermVal", 1)), sel: "-", errHas: "cannot be used in a select"},
+	{v: M{"a": 1}, path: p(n("None")), xf: "-", errHas: "None cannot remove"},
 }
 
 func TestNavigators(t *testing.T) {
@@ -224,10 +224,10 @@ func TestHoles(t *testing.T) {
 
 func TestMistakes(t *testing.T) {
 	for want, bad := range map[string][]nav{
-		`unknown navigator "Foo"`:                p(n("Foo")),
-		"path TermVal(1): TermVal is a terminal": p(n("TermVal", 1), n("Stay")),
-		"Key has 0 arguments":                    p(n("Key")),
-		"Pred needs a function":                  p(n("Pred", 1)),
+		`unknown navigator "Foo"`:                  p(n("Foo")),
+		"path TermVal(1): TermVal is a terminal":   p(n("TermVal", 1), n("Stay")),
+		"wrong number of arguments for Key: got 0": p(n("Key")),
+		"Pred needs a function":                    p(n("Pred", 1)),
 	} {
 		if _, err := path.Compile(bad); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

@@ -249,9 +249,9 @@ func TestMigrateFixedKeys(t *testing.T) {
 	}
 	err := s.evolve(to([]string{"fresh"}, []string{"old"}))
 	for _, want := range []string{
-		`each value → "new" was no key and is to be String: with a function that migrates it has to be said: add ` +
-			`KeyAdditions("new")`, `each value → "gone" was SetSchema(Long).Subindexed() and is to be gone: it has to be ` +
-			`said: add KeyRemovals("gone")`,
+		`each value → "new") was absent but is now String: a migration must list the keys that it adds: add ` +
+			`KeyAdditions("new")`, `each value → "gone") was SetSchema(Long).Subindexed() but is now missing: a migration must ` +
+			`list the keys that it removes: add KeyRemovals("gone")`,
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
@@ -322,22 +322,22 @@ func TestMigrationMistakes(t *testing.T) {
 		return s
 	}
 	for want, s := range map[string]*schema{
-		"keys cannot be migrated":              mapOf(m(class(value.KindLong)), long),
-		"its own: wrap the schema of each val": mapOf(str, mapOf(str, m(class(value.KindLong)))),
-		"elements of sets cannot be migrated":  mapOf(str, sub(setOf(m(class(value.KindLong))))),
+		"keys cannot be migrated":                   mapOf(m(class(value.KindLong)), long),
+		"individually: wrap the schema of each val": mapOf(str, mapOf(str, m(class(value.KindLong)))),
+		"set elements cannot be migrated":           mapOf(str, sub(setOf(m(class(value.KindLong))))),
 		// The first answer names the place that may be wrapped, however deep the one is that was.
-		"part of a value: wrap the schema of each value, whose": mapOf(str, fixed(map[string]*schema{
+		"on its own: wrap the schema of each value instead": mapOf(str, fixed(map[string]*schema{
 			"a": mapOf(str, fixed(map[string]*schema{"b": m(class(value.KindLong))}))})),
-		`wrap the schema of each value → "s" → each value, whose`: mapOf(str, fixed(map[string]*schema{
+		`wrap the schema of each value → "s" → each value instead`: mapOf(str, fixed(map[string]*schema{
 			"s": sub(mapOf(str, fixed(map[string]*schema{"b": m(class(value.KindLong))})))})),
-		"nothing around it can be migrated":    fixed(map[string]*schema{"a": m(class(value.KindLong))}),
-		"the top is no value":                  m(mapOf(str, long)),
-		"needs an id":                          mapOf(str, migrated(class(value.KindLong), "", id)),
-		`at each value → each element: what`:   mapOf(str, listOf(m(class(value.KindLong)))),
-		"a subindexed structure is no one":     mapOf(str, with(sub(setOf(long)), pstate.Migration{})),
-		"MigrateToSubindexed is for a":         mapOf(str, with(class(value.KindLong), pstate.Migration{Subindexed: true})),
-		`KeyAdditions names "b", which is no`:  mapOf(str, with(fixed(nil), pstate.Migration{Add: []string{"b"}})),
-		"KeyAdditions and KeyRemovals are for": mapOf(str, with(class(value.KindLong), pstate.Migration{Remove: []string{"b"}})),
+		"no enclosing schema can be migrated":        fixed(map[string]*schema{"a": m(class(value.KindLong))}),
+		"a top-level collection cannot be":           m(mapOf(str, long)),
+		"needs an ID":                                mapOf(str, migrated(class(value.KindLong), "", id)),
+		`at each value → each element: the elements`: mapOf(str, listOf(m(class(value.KindLong)))),
+		"a subindexed structure cannot be":           mapOf(str, with(sub(setOf(long)), pstate.Migration{})),
+		"MigrateToSubindexed requires a":             mapOf(str, with(class(value.KindLong), pstate.Migration{Subindexed: true})),
+		`KeyAdditions lists "b", which is not`:       mapOf(str, with(fixed(nil), pstate.Migration{Add: []string{"b"}})),
+		"KeyAdditions and KeyRemovals apply only to": mapOf(str, with(class(value.KindLong), pstate.Migration{Remove: []string{"b"}})),
 	} {
 		d := &pstate.Definition{Name: "$$p", Schema: s}
 		if err := d.Prepare(); err == nil || !strings.Contains(err.Error(), want) {
@@ -372,12 +372,12 @@ func TestMigrationIDs(t *testing.T) {
 	must(s.evolve(to("a")))
 	must(s.p.Migrate(2))
 	s.commit()
-	if err := s.evolve(mapOf(long, str)); err == nil || !strings.Contains(err.Error(), `$$p, each value was being `+
-		`migrated, as "a": that has not come to its end`) {
+	if err := s.evolve(mapOf(long, str)); err == nil || !strings.Contains(err.Error(), `$$p (each value) was being `+
+		`migrated (migration "a"): the migration has not finished`) {
 		t.Errorf("got %v", err)
 	}
 	if err := s.evolve(mapOf(long, migrated(class(value.KindDouble), "a", toText))); err == nil ||
-		!strings.Contains(err.Error(), `the migration "a" began with another schema; give it another id`) {
+		!strings.Contains(err.Error(), `migration "a" was started with a different schema; give it a new ID`) {
 		t.Errorf("got %v", err)
 	}
 	calls = 0

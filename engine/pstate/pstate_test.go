@@ -162,7 +162,7 @@ func TestTopMap(t *testing.T) {
 	s.want(`[{"b": 2}]`, n("SortedMapRangeFrom", "aa"))
 	err := s.transform(n("Key", "b"), n("TermVal", "v"))
 	var se *pstate.SchemaError
-	if !errors.As(err, &se) || err.Error() != `path Key("b"): the schema wants Long at "b", but got a String: "v"` {
+	if !errors.As(err, &se) || err.Error() != `path Key("b"): the schema expects Long at "b", but got a String: "v"` {
 		t.Errorf("got %v", err)
 	}
 	if err := s.transform(n("Key", nil), n("TermVal", 1)); err == nil {
@@ -231,10 +231,10 @@ func TestSubindexed(t *testing.T) {
 	check()
 	s.commit()
 	check()
-	if got := s.sel(pstate.Pending, n("Key", "alice", "lists")); !strings.Contains(got, "subindexed set is not one value") {
+	if got := s.sel(pstate.Pending, n("Key", "alice", "lists")); !strings.Contains(got, "subindexed set cannot be read as one value") {
 		t.Errorf("the handle left: %s", got)
 	}
-	if got := s.sel(pstate.Pending, n("Key", "alice")); !strings.Contains(got, "holds something subindexed") {
+	if got := s.sel(pstate.Pending, n("Key", "alice")); !strings.Contains(got, "cannot be read as one value because its key") {
 		t.Errorf("the record left: %s", got)
 	}
 	s.must(n("Key", "alice", "log"), n("First"), n("None"))
@@ -282,10 +282,10 @@ func TestCell(t *testing.T) {
 
 func TestDefinitionMistakes(t *testing.T) {
 	for want, s := range map[string]*schema{
-		"put it under a key":       setOf(long),
-		"take Subindexed off":      sub(mapOf(str, long)),
-		"is not subindexed itself": mapOf(str, mapOf(str, sub(mapOf(str, long)))),
-		"have a class":             mapOf(mapOf(str, long), long),
+		"nest it under a key":    setOf(long),
+		"remove Subindexed from": sub(mapOf(str, long)),
+		"must be subindexed too": mapOf(str, mapOf(str, sub(mapOf(str, long)))),
+		"must be a class":        mapOf(mapOf(str, long), long),
 	} {
 		d := &pstate.Definition{Name: "$$p", Schema: s}
 		if err := d.Prepare(); err == nil || !strings.Contains(err.Error(), want) {

@@ -38,7 +38,8 @@ func TestUpdateErrorsAreShort(t *testing.T) {
 		t.Fatal("no error")
 	}
 	text := err.Error()
-	if len(text) > screen || !strings.HasSuffix(text, "\nand 195 more") || !strings.Contains(text, `"k004" was String and is to be Long`) {
+	if len(text) > screen || !strings.HasSuffix(text, "\nand 195 more") || !strings.Contains(text, `"k004") was String `+
+		"but is now Long") {
 		t.Errorf("%d characters: %s", len(text), text)
 	}
 	all, ok := err.(interface{ Unwrap() []error })
@@ -67,10 +68,11 @@ func TestUpdateErrorsAreShort(t *testing.T) {
 func TestSchemaErrorsAreShort(t *testing.T) {
 	s := wideSchema(200, value.KindString)
 	if err := s.check(value.MapOf("k1500", "x")); err == nil || err.Error() !=
-		`the schema wants one of the keys "k100", "k000", "k001", "k002", "k003" and 195 more at the top, but got the key "k1500"` {
+		`the schema expects one of the keys "k100", "k000", "k001", "k002", "k003" and 195 more at the top level, but got the `+
+			`key "k1500"` {
 		t.Error(err)
 	}
-	if err := s.check(int64(1)); err == nil || len(err.Error()) > 300 || !strings.Contains(err.Error(), `wants FixedKeys{"k000": String, `) {
+	if err := s.check(int64(1)); err == nil || len(err.Error()) > 300 || !strings.Contains(err.Error(), `expects FixedKeys{"k000": String, `) {
 		t.Error(err)
 	}
 }

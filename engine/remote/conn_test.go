@@ -102,7 +102,7 @@ func TestGoFunctionsStayHere(t *testing.T) {
 	client, _, got := pair(t)
 	f := &fed{}
 	client.Send(&task.Select{Path: whole(t, &path.Func{Name: "mine"}), Reply: f})
-	if f.err == nil || !strings.Contains(f.err.Error(), "mine, in the path, is of this program") || len(*got) != 0 || len(client.calls) != 0 {
+	if f.err == nil || !strings.Contains(f.err.Error(), "mine, which exists only in this program") || len(*got) != 0 || len(client.calls) != 0 {
 		t.Errorf("got %v, and the worker %v", f.err, *got)
 	}
 }

@@ -38,13 +38,13 @@ func TestFromJSON(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"": "ends too early", `{"a": 1`: "ends too early", "1 2": `follows the JSON: "2"`, "{a}": "invalid character 'a'",
-		"[99999999999999999999]": "more digits than a Long", "1e999": "too large",
-		strings.Repeat("9", 200):                              strings.Repeat("9", value.Quoted-3) + "... has more digits",
-		strings.Repeat("[", 2000) + strings.Repeat("]", 2000): "nest at most 1000 levels deep",
-		"\"\xff\"": "byte 1, which is 0xff, is no text in UTF-8", "{\"\xc3\": 1}": "byte 2, which is 0xc3",
-		`"\ude00"`: `\ude00, at byte 1, is only half of a character`, `"\\\ud83d\u0041"`: `\ud83d, at byte 3`, `"\ud83d`: "half",
-		`"\u12"`: "invalid character", `"\`: "ends too early",
+		"": "unexpected end of JSON input", `{"a": 1`: "unexpected end of JSON input", "1 2": `after the JSON value: "2"`, "{a}": "invalid character 'a'",
+		"[99999999999999999999]": "too large for a Long", "1e999": "out of range",
+		strings.Repeat("9", 200):                              strings.Repeat("9", value.Quoted-3) + "... is too large for a Long",
+		strings.Repeat("[", 2000) + strings.Repeat("]", 2000): "nested at most 1000 levels deep",
+		"\"\xff\"": "invalid UTF-8 at byte 1 (0xff)", "{\"\xc3\": 1}": "byte 2 (0xc3)",
+		`"\ude00"`: `unpaired surrogate \ude00 at byte 1`, `"\\\ud83d\u0041"`: `\ud83d at byte 3`, `"\ud83d`: "unpaired surrogate",
+		`"\u12"`: "invalid character", `"\`: "unexpected end of JSON input",
 	} {
 		if v, err := value.FromJSON([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %s, %v, want ...%s...", text, value.String(v), err, want)

@@ -238,17 +238,17 @@ func TestConversionErrors(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
-	f(map[string]any{"a": []any{1, func() {}}}, `["a"][1]: a func cannot be a value`)
-	f(make(chan int), "a chan cannot be a value")
-	f(uint64(math.MaxUint64), "above the largest Long")
-	f(loop, "contain itself")
+	f(map[string]any{"a": []any{1, func() {}}}, `["a"][1]: a func cannot be used as a value`)
+	f(make(chan int), "a chan cannot be used as a value")
+	f(uint64(math.MaxUint64), "overflows a Long")
+	f(loop, "refers to itself")
 	var n int8
 	if err := value.Into(int64(300), &n); err == nil {
 		t.Error("300 fits an int8")
 	}
 	var s struct{ A []int }
 	err := value.Into(value.MapOf("a", value.NewList(int64(1), "x")), &s)
-	if err == nil || err.Error() != ".a[1]: a String does not fit a Go int" {
+	if err == nil || err.Error() != ".a[1]: cannot convert a String to Go type int" {
 		t.Errorf("got %v", err)
 	}
 }

@@ -53,7 +53,7 @@ func CurrentTopologyType() *rama.Expr { return e("CurrentTopologyType") }
 // CurrentMicrobatchID is the number of the microbatch that runs: 1 for the first, and the same when it is tried again.
 // It fails outside of microbatch topologies.
 //
-//	ops.CurrentMicrobatchID() → error: CurrentMicrobatchID is for microbatch topologies, and this runs in none
+//	ops.CurrentMicrobatchID() → error: CurrentMicrobatchID can be used only in a microbatch topology
 func CurrentMicrobatchID() *rama.Expr { return e("CurrentMicrobatchID") }
 
 // NewUUID is a new UUID, in the order of time. What is tried again after a failure gets another one.

@@ -88,11 +88,11 @@ func TestStored(t *testing.T) {
 	f(`["b" 2]`, in("marks", ops.Last)...)
 	f("nil", Path(Key("empty", "log"), View(ops.First))...)
 	f("nil", Path(Key("empty", "marks"), View(ops.Last))...)
-	f(`the entry at "r", which holds a stored structure`, in("rooms", ops.First)...)
+	f(`the Map entry at "r" because it contains a stored structure`, in("rooms", ops.First)...)
 
 	f(`"y"`, in("log", ops.Nth, 1)...)
 	f("index 3 is out of range: there are 3 elements", in("log", ops.Nth, 3)...)
-	f("ops.Nth looks at a stored List", in("tags", ops.Nth, 0)...)
+	f("ops.Nth cannot index a stored structure other than a List", in("tags", ops.Nth, 0)...)
 
 	f("true", in("log", ops.IsList)...)
 	f("true", in("tags", ops.IsSet)...)
@@ -104,8 +104,8 @@ func TestStored(t *testing.T) {
 	f("false", in("log", ops.IsA, Map)...)
 	f(`"alice"`, Path(Key("a"), MapVals, Pred(ops.IsA, String))...)
 
-	f("a subindexed list is not one value", in("log", ops.Reverse)...)
-	f("a subindexed set is not one value", in("tags", ops.Second)...)
+	f("a subindexed list cannot be read as one value", in("log", ops.Reverse)...)
+	f("a subindexed set cannot be read as one value", in("tags", ops.Second)...)
 }
 
 // The package comment names the operations that look at stored structures.
@@ -210,7 +210,7 @@ func TestRandomIsFair(t *testing.T) {
 // Expand binds as many variables as there are elements.
 func TestExpand(t *testing.T) {
 	err := Run(ops.Expand(L{1, 2, 3}).Out("*a", "*b"), ops.Println("*a", "*b"))
-	if err == nil || !strings.Contains(err.Error(), "ops.Expand emits 3 values here, but 2 outputs are bound") {
+	if err == nil || !strings.Contains(err.Error(), "ops.Expand emits 3 values here, but Out binds 2") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -218,7 +218,7 @@ func TestExpand(t *testing.T) {
 // A class is no function, and a function no class.
 func TestClasses(t *testing.T) {
 	_, err := SelectIn(L{1}, All, Pred(String))
-	if err == nil || !strings.Contains(err.Error(), "String is a class or a schema, not a function") {
+	if err == nil || !strings.Contains(err.Error(), "String is a class or schema, not a function") {
 		t.Errorf("got %v", err)
 	}
 	vs, err := SelectIn(L{1, "a", nil, Item{}, "b"}, All, Pred(ops.IsA, String))
@@ -269,10 +269,10 @@ func TestClosuresAreNoValues(t *testing.T) {
 		x    *Expr
 		want string
 	}{
-		{ops.Tuple("%f"), "ops.Tuple got the function <%f>, which is no value"},
+		{ops.Tuple("%f"), "ops.Tuple got the function <%f>, which cannot be stored in a collection"},
 		{ops.Inc("%f"), "ops.Inc takes numbers, but got the function <%f>"},
-		{ops.Eq("%f", "%f"), "ops.Eq compares values"},
-		{ops.Hash(L{"%f"}), "ops.Hash takes a value, and a function is none"},
+		{ops.Eq("%f", "%f"), "ops.Eq can compare only data values"},
+		{ops.Hash(L{"%f"}), "ops.Hash takes a data value, but got a function"},
 	} {
 		err := Run(LocalFn("%f", In("*x"), Emit("*x")), c.x.Out("*y"))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
