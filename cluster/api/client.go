@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os/user"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -259,6 +260,9 @@ func (c *Client) Settled(
 		for _, o := range now.State.Log {
 			if o.Number != a.Operation || o.Ended == nil {
 				continue
+			}
+			if strings.HasPrefix(o.Failed, "the update failed") { // a rollback, whose reason names the operation
+				return m, fmt.Errorf("%s: %s", module, o.Failed)
 			}
 			if o.Failed != "" {
 				return m, fmt.Errorf("%s: %s failed: %s", module, o.What, o.Failed)

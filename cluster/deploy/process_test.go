@@ -13,7 +13,7 @@ import (
 // A worker that cannot start says why.
 func TestWorkerFails(t *testing.T) {
 	for line, want := range map[string]string{
-		"{": "unexpected end of JSON", `{"args": {}, "source": "e30="}`: "there is no file to run",
+		"{": "unexpected end of JSON", `{"args": {}, "source": "e30="}`: "no Go files to run",
 		`{"args": 1}`: "cannot decode the module's deployment arguments",
 		`{"args": {}, "before": {"instance": 1}}`: "the scale request lacks the module's metadata",
 	} {

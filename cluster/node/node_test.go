@@ -385,7 +385,7 @@ func TestForeignNode(t *testing.T) {
 	for _, n := range []*Node{one, other} {
 		eventually(t, "it belongs to its cluster", func() bool { return n.folder.who().Cluster != "" })
 	}
-	const words = "belongs to another cluster"
+	const words = "belong to different clusters"
 	p := must[*api.Client](t)(one.peer(other.Address()))
 	if _, err := p.StateNow(t.Context(), api.StateQuery{}); err == nil || !strings.Contains(err.Error(), words) {
 		t.Error("it answers a node of another cluster:", err)

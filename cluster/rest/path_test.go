@@ -71,7 +71,7 @@ func TestReadPath(t *testing.T) {
 		`["a", ["withPageSize", 3]]`:             `a number and a path`,
 		`["a", ["pred"]]`:                        `pred takes a function, as in ["pred", "#__fcount"]`,
 		`["a", ["filterPred", "odd?"]]`:          `filterPred takes a function, such as "#__fcount", but got "odd?"`,
-		`["a", ["filterPred", "#__f<"]]`:         `ops.Lt takes 2 arguments, but here is 1 (the visited value is passed as the first argument)`,
+		`["a", ["filterPred", "#__f<"]]`:         `ops.Lt takes 2 arguments, but got 1 (the visited value is passed as the first argument)`,
 		`["a", ["view", "#__fexplode"]]`:         `ops.Explode can emit any number of times`,
 		`["a", "#__fevne?"]`:                     `unknown function "evne?": expected the Go, Clojure or Java name of a function in package ops; did you mean "even?"?`,
 		`["a", ["view", "#__fx; os.Exit(1)"]]`:   `unknown function "x; os.Exit(1)"`,
@@ -86,7 +86,7 @@ func TestReadPath(t *testing.T) {
 		}
 	}
 	deep := strings.Repeat(`["subselect", `, 400) + `["all"]` + strings.Repeat(`]`, 400)
-	if got := readAs(t, "["+deep+"]"); !strings.Contains(got, "more than 300 paths stand inside of each other") {
+	if got := readAs(t, "["+deep+"]"); !strings.Contains(got, "paths are nested more than 300 levels deep") {
 		t.Errorf("a path 400 levels deep is %.200s", got)
 	}
 }

@@ -48,7 +48,7 @@ func TestRecord(t *testing.T) {
 		`User{Name: a}`:         `as in 'User{Name: "a"}'`,
 		`Usr{}`:                 "did you mean User?",
 		`User{Name: "a"`:        "add the matching }\n  User{Name: \"a\"\n      ^",
-		`ops.Inc(1)`:            "an expression has its value where dataflow runs",
+		`ops.Inc(1)`:            "a dataflow expression cannot be used in a value",
 		`Value(make(chan int))`: "a chan cannot be used as a value",
 	} {
 		_, err := shell.Value(text, source)

@@ -30,15 +30,15 @@ func TestPathMistakes(t *testing.T) {
 		`mapvals`:                    "did you mean MapVals?\n  mapvals\n  ^",
 		`View(strings.ToUpper)`:      "package strings is not available here; only package ops",
 		"Key(1),\nKay(" + id + ")":   "did you mean Key?\n  Kay(" + id + ")\n  ^",
-		`Key("*a")`:                  `write Lit("*a") if the text itself is meant`,
+		`Key("*a")`:                  `write Lit("*a") if you meant a literal string`,
 		`Key(Value(make(chan int)))`: "a chan cannot be used as a value",
 
 		// Texts that the shell has taken the quotes from.
 		"hello":                     `to select the value at that key, use 'Key("hello")'`,
 		"alice smith":               `use 'Key("alice smith")'`,
-		"a.b@c.de":                  `'Key("a.b@c.de")' leads`,
-		id:                          "Key(" + id + ") goes to a key",
-		"5":                         "Key(5) goes to a key",
+		"a.b@c.de":                  `use 'Key("a.b@c.de")'`,
+		id:                          "Key(" + id + ") to navigate to that key",
+		"5":                         "Key(5) to navigate to that key",
 		"Key(alice, name), MapVals": `as in 'Key("alice", "name"), MapVals'`,
 		"alice, name":               `as in 'Key("alice"), Key("name")'`,
 	} {

@@ -27,7 +27,7 @@ func TestBackup(t *testing.T) {
 		}
 	}
 	node = startNode(t, "node1", "--data", filepath.Join(dir, "node1"))
-	sees("Module Words runs", "deploy", "--action", "launch", "--source", source)
+	sees("Module Words is running", "deploy", "--action", "launch", "--source", source)
 	sees("processed", "append", "Words", "*words", `"hello"`)
 	sees("processed", "append", "Words", "*words", `"hello"`)
 	if err := node.cmd.Process.Signal(syscall.SIGTERM); err != nil {

@@ -121,7 +121,7 @@ func (l *learner) gone(pids []int) {
 func TestClusterUpDown(t *testing.T) {
 	l := newLearner(t)
 	l.sees("has no cluster", "cluster", "down")
-	l.sees("!a cluster has 1 to 9 nodes", "cluster", "up", "--nodes", "0")
+	l.sees("!--nodes: expected 1 to 9", "cluster", "up", "--nodes", "0")
 	l.sees("node2 ", "cluster", "up", "--nodes", "2")
 	if n := l.nodes(); len(n) != 2 || n[0].State != "alive" || n[1].State != "alive" || n[0].Leader == n[1].Leader {
 		t.Errorf("the nodes are %+v", n)
@@ -134,8 +134,8 @@ func TestClusterUpDown(t *testing.T) {
 			t.Errorf("in a folder of the workshop, %s prints %q", strings.Join(args, " "), out)
 		}
 	}
-	inside("No module is there", "modules")
-	l.sees("runs already", "cluster", "up")
+	inside("No modules are deployed", "modules")
+	l.sees("is already running", "cluster", "up")
 	before := l.pids()
 
 	// One more joins them, and one that has died comes back with its data.
@@ -143,15 +143,15 @@ func TestClusterUpDown(t *testing.T) {
 		t.Fatal(err)
 	}
 	exited(t, before[1])
-	l.sees("Started just now: node2, node3.", "cluster", "up", "--nodes", "3")
+	l.sees("Started node2, node3.", "cluster", "up", "--nodes", "3")
 	now := l.pids()
 	if len(now) != 3 || now[0] != before[0] || now[1] == before[1] || slices.Contains(now, 0) {
 		t.Errorf("the processes were %v and are %v", before, now)
 	}
-	l.sees("are gone", "cluster", "down")
+	l.sees("Deleted the cluster", "cluster", "down")
 	l.gone(now)
 	l.sees("has no cluster", "cluster", "down")
-	inside(`has no cluster: "ramaworkshop cluster up" starts one`, "modules", "--dir", l.dir)
+	inside(`has no cluster; start one with "ramaworkshop cluster up"`, "modules", "--dir", l.dir)
 }
 
 // A cluster that has stopped comes back with its nodes, its modules and their data, also one with a node that was paused.
@@ -165,21 +165,21 @@ func TestClusterStop(t *testing.T) {
 	if err := os.WriteFile(file, []byte(visits), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("runs", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
+	l.sees("is running", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
 	for n := 1; n <= 2; n++ {
 		l.sees("processed", "append", "Visits", "*visits", `"a"`)
 		pids := l.pids()
 		if n == 2 {
-			l.sees("is paused", "cluster", "pause", "node2")
+			l.sees("Paused node2", "cluster", "pause", "node2")
 		}
-		l.sees("its data is kept", "cluster", "stop")
+		l.sees("Its data was kept", "cluster", "stop")
 		for _, pid := range pids {
 			if isThere(pid) {
 				t.Errorf("the process %d is still there", pid)
 			}
 		}
-		l.sees("No node of the cluster", "cluster", "stop")
-		l.sees("runs.\n", "cluster", "up")
+		l.sees("is already stopped", "cluster", "stop")
+		l.sees("is running.\n", "cluster", "up")
 		if nodes := l.nodes(); len(nodes) != 3 {
 			t.Errorf("the nodes are %+v", nodes)
 		}
@@ -196,7 +196,7 @@ func TestClusterAfterCrash(t *testing.T) {
 		t.Fatal(err)
 	}
 	exited(t, pids[0])
-	l.sees(`!"ramaworkshop cluster up" starts them`, "nodes")
+	l.sees(`!start it with "ramaworkshop cluster up"`, "nodes")
 	l.sees("node1 ", "cluster", "up")
 	pids = append(pids, l.pids()...)
 
@@ -219,7 +219,7 @@ func TestClusterAfterCrash(t *testing.T) {
 // A folder that was moved or copied has what belongs to another cluster in it.
 func TestClusterMoved(t *testing.T) {
 	l := newLearner(t)
-	l.sees("and keeps their data", "cluster", "up", "--nodes", "1")
+	l.sees("and keep their data", "cluster", "up", "--nodes", "1")
 	pids := l.pids()
 	was := l.dir
 	l.dir += " of mine"
@@ -229,7 +229,7 @@ func TestClusterMoved(t *testing.T) {
 	for _, c := range []string{"nodes", "cluster up"} {
 		l.sees("!was copied or moved", strings.Fields(c)...)
 	}
-	l.sees("are gone", "cluster", "down")
+	l.sees("Deleted the cluster", "cluster", "down")
 	if !isThere(pids[0]) {
 		t.Error("the cluster of the other folder has ended")
 	}
@@ -239,7 +239,7 @@ func TestClusterMoved(t *testing.T) {
 	if err := os.Rename(was, l.dir); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("are gone", "cluster", "down")
+	l.sees("Deleted the cluster", "cluster", "down")
 	l.gone(pids)
 }
 
@@ -269,26 +269,26 @@ func TestClusterFaults(t *testing.T) {
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Words runs", "deploy", "--action", "launch", "--source", source)
+	l.sees("Module Words is running", "deploy", "--action", "launch", "--source", source)
 	l.sees("processed", "append", "Words", "*words", `"hello"`)
 
 	l.sees("!did you mean node1?", "cluster", "kill", "node2")
-	l.sees("!runs already", "cluster", "start", "node1")
-	l.sees("is dead", "cluster", "kill", "node1")
-	l.sees("!does not run", "cluster", "kill", "node1")
-	l.sees("!does not run", "cluster", "pause", "node1")
-	l.sees("node1 runs", "cluster", "start", "node1")
+	l.sees("!is already running", "cluster", "start", "node1")
+	l.sees("Killed node1", "cluster", "kill", "node1")
+	l.sees("!is not running", "cluster", "kill", "node1")
+	l.sees("!is not running", "cluster", "pause", "node1")
+	l.sees("Started node1", "cluster", "start", "node1")
 	l.sees("processed", "append", "Words", "*words", `"hello"`)
 	l.sees("2", "select", "Words", "$$counts", `Key("hello")`)
 
 	// The data of its workers is away for a while.
 	modules := filepath.Join(l.dir, ".cluster", "node1", "modules")
-	l.sees("is dead", "cluster", "kill", "node1")
+	l.sees("Killed node1", "cluster", "kill", "node1")
 	if err := os.Rename(modules, modules+"-away"); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("node1 runs", "cluster", "start", "node1")
-	l.sees("!is not there: bring the folder back", "scale", "--module", "Words", "--threads", "2")
+	l.sees("Started node1", "cluster", "start", "node1")
+	l.sees("!restore the directory, or destroy the module", "scale", "--module", "Words", "--threads", "2")
 	if err := errors.Join(os.RemoveAll(modules), os.Rename(modules+"-away", modules)); err != nil {
 		t.Fatal(err)
 	}
@@ -296,23 +296,23 @@ func TestClusterFaults(t *testing.T) {
 	l.sees("3", "select", "Words", "$$counts", `Key("hello")`)
 
 	l.sees("!is not paused", "cluster", "resume", "node1")
-	l.sees("is paused", "cluster", "pause", "node1")
+	l.sees("Paused node1", "cluster", "pause", "node1")
 	l.sees("!cluster resume node1", "nodes")
 	l.sees("!cluster resume node1", "cluster", "start", "node1")
-	l.sees("goes on", "cluster", "resume", "node1")
+	l.sees("Resumed node1", "cluster", "resume", "node1")
 	l.sees("processed", "append", "Words", "*words", `"hello"`)
 
-	l.sees("The node node1 runs", "cluster", "logs", "node1")
+	l.sees("Node node1 is running", "cluster", "logs", "node1")
 	logs, err := l.types("cluster", "logs", "node1", "--dir", l.dir)
 	if err != nil || !regexp.MustCompile(`Words-0\.log\n\d{4}-\S+Z -- `).MatchString(logs) {
 		t.Errorf("the worker's log is missing: %q, %v", logs, err)
 	}
-	l.sees("is paused", "cluster", "pause", "node1")
+	l.sees("Paused node1", "cluster", "pause", "node1")
 	pids := l.pids()
 
 	// A node whose folder is no folder says so. It takes the usual ports, which no other parallel test does.
-	l.sees("Started just now: node2.", "cluster", "up", "--nodes", "2")
-	l.sees("is dead", "cluster", "kill", "node2")
+	l.sees("Started node2.", "cluster", "up", "--nodes", "2")
+	l.sees("Killed node2", "cluster", "kill", "node2")
 	data := filepath.Join(l.dir, ".cluster", "node2")
 	if err := os.RemoveAll(data); err != nil {
 		t.Fatal(err)
@@ -320,8 +320,8 @@ func TestClusterFaults(t *testing.T) {
 	if err := os.WriteFile(data, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("!node2 has ended at once, and said:\n  ramaworkshop: open storage", "cluster", "start", "node2")
-	l.sees("are gone", "cluster", "down")
+	l.sees("!node2 exited during startup. Its output was:\n  ramaworkshop: open storage", "cluster", "start", "node2")
+	l.sees("Deleted the cluster", "cluster", "down")
 	l.gone(pids)
 }
 
@@ -335,13 +335,13 @@ func TestClusterLostWorker(t *testing.T) {
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Words runs", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2",
+	l.sees("Module Words is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2",
 		"--workers", "2")
 	l.sees("0          0      0\n1          0      0\n", "depot", "Words", "*words")
-	l.sees("is dead", "cluster", "kill", "node2")
-	l.sees("!1          -      -  its worker has not answered in 5s\nramaworkshop: 1 of 2 partitions have not told their offsets",
+	l.sees("Killed node2", "cluster", "kill", "node2")
+	l.sees("!1          -      -  the worker did not respond within 5s\nramaworkshop: could not get the offsets of 1 of 2 partitions",
 		"depot", "Words", "*words")
-	l.sees(`!"end": 0,`+"\n"+`    "silent": "its worker has not answered`, "depot", "Words", "*words", "--json")
+	l.sees(`!"end": 0,`+"\n"+`    "silent": "the worker did not respond`, "depot", "Words", "*words", "--json")
 	l.sees("*words    Random", "status", "Words")
 	l.seesSoon("worker 1 on node2 is lost", "status", "Words")
 }
@@ -373,13 +373,13 @@ func TestClusterPartition(t *testing.T) {
 			t.Fatalf("not in %v: %s; the nodes are%s%s", waitLimit, what, got, leads)
 		}
 	}
-	l.sees("!is not cut off", "cluster", "heal", "node3")
-	l.sees("is cut off", "cluster", "partition", "node3")
-	l.sees("!cut off already", "cluster", "partition", "node3")
+	l.sees("!is not partitioned", "cluster", "heal", "node3")
+	l.sees("Partitioned node3", "cluster", "partition", "node3")
+	l.sees("!already partitioned", "cluster", "partition", "node3")
 	until("the others go on without it", "alive alive failed with a leader")
 	until("it is alone", "failed failed alive without a leader", "--cluster", address)
-	l.sees("runs already", "cluster", "up")
-	l.sees("is connected", "cluster", "heal", "node3")
+	l.sees("is already running", "cluster", "up")
+	l.sees("Reconnected node3", "cluster", "heal", "node3")
 	until("they are together again", "alive alive alive with a leader")
 	until("it knows that, too", "alive alive alive with a leader", "--cluster", address)
 }

@@ -204,7 +204,8 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 // outrun is for a command that has to finish before a module's sleep does.
 func outrun(ts *testscript.TestScript, _ bool, args []string) {
 	for range 6 {
-		if ts.Exec("ramaworkshop", args[1:]...) == nil {
+		// A command that crashed after it had submitted the launch has left the module behind.
+		if ts.Exec("ramaworkshop", args[1:]...) == nil || strings.Contains(ts.ReadFile("stderr"), "already exists") {
 			return
 		}
 		edit(ts, false, []string{args[0], "time.Sleep(", "time.Sleep(2 * "})

@@ -40,8 +40,8 @@ func TestStatusWithoutLeader(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
 	l, _ := withPagesOn(t, "3")
-	l.sees("is dead", "cluster", "kill", "node2")
-	l.sees("is dead", "cluster", "kill", "node3")
+	l.sees("Killed node2", "cluster", "kill", "node2")
+	l.sees("Killed node3", "cluster", "kill", "node3")
 	const first = `^The cluster has no leader`
 	l.printsSoon(status.NoLeader, "nodes")
 	matchesAll(t, l.printsSoon("Conductor node2 is missing", "nodes"), first)
@@ -86,7 +86,7 @@ func TestSIGTERMDrainsAppends(t *testing.T) {
 	if !eventually(func() bool { return acked.Load() >= 50 }) {
 		t.Error("the appends make no progress")
 	}
-	l.sees("data is kept", "cluster", "stop")
+	l.sees("Its data was kept", "cluster", "stop")
 	appenders.Wait()
 	l.sees("node1 ", "cluster", "up")
 	matchesAll(t, l.printsSoon("", "select", "Visits <b>", "$$counts", `Key("x")`), fmt.Sprintf(`(?m)^%d$`, acked.Load()))
@@ -113,7 +113,7 @@ var Ids = Module("Ids", func(setup *Setup, topologies *Topologies) {
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("runs", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
+	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "1")
 	var ids []string
 	for i := range 200 {
 		ids = append(ids, fmt.Sprintf(`"r1a2ae70696d-10-%d"`, 100+i))

@@ -142,7 +142,7 @@ func TestDeploy(t *testing.T) {
 		t.Fatalf("the nodes are %+v", first.nodes(t))
 	}
 	out := deploy("first", "--action", "launch", "--tasks", "8", "--threads", "3", "--workers", "3")
-	if out != "Module Visits runs: 8 tasks, 3 threads, 3 workers.\n" {
+	if out != "Module Visits is running: 8 tasks, 3 threads, 3 workers.\n" {
 		t.Errorf("deploy prints %q", out)
 	}
 	c, err := rama.OpenCluster(t.Context(), first.address)
@@ -157,7 +157,7 @@ func TestDeploy(t *testing.T) {
 	deploy("second", "--action", "update")
 	l.advance(t)
 	scaled, err := first.command(t, "scale", "--module", "Visits", "--threads", "4", "--workers", "2").CombinedOutput()
-	if want := "Module Visits runs: 8 tasks, 4 threads, 2 workers.\n"; err != nil || string(scaled) != want {
+	if want := "Module Visits is running: 8 tasks, 4 threads, 2 workers.\n"; err != nil || string(scaled) != want {
 		t.Errorf("scale prints %q, %v", scaled, err)
 	}
 	l.advance(t)
@@ -170,7 +170,7 @@ func TestDeploy(t *testing.T) {
 	before := counted(t, c)
 	l = &load{c: c, end: make(chan struct{})}
 	l.run(t, func(err error) bool {
-		return strings.Contains(err.Error(), "died") || strings.Contains(err.Error(), "broke")
+		return strings.Contains(err.Error(), "crashed") || strings.Contains(err.Error(), "connection was lost")
 	})
 	l.advance(t)
 	killWorker(t, first)

@@ -88,12 +88,12 @@ func TestCtrlCSteps(t *testing.T) {
 		if want == 0 && !eventually(func() bool { return shown.has("begun") }) {
 			t.Fatalf("the program does not start: %q", <-shown.text)
 		}
-		shown.expect("ctrl+c ends it and shows what it did")
+		shown.expect("Press Ctrl+C to stop it and step through the run so far")
 		if _, err := tty.Write([]byte{'c' & 31}); err != nil {
 			t.Fatal(err)
 		}
 		if want == 0 {
-			shown.expect("before the first of 1 entry")
+			shown.expect("start of the run · 1 entry")
 			if _, err := tty.WriteString("q"); err != nil {
 				t.Fatal(err)
 			}
@@ -122,7 +122,7 @@ func TestTerminated(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = cmd.Wait()
-	const want = "ramaworkshop: ended by the signal \"terminated\"\n"
+	const want = "ramaworkshop: stopped by signal \"terminated\"\n"
 	if got, status := <-said.text, cmd.ProcessState.ExitCode(); status != 143 || got != want {
 		t.Errorf("status %d, %q", status, got)
 	}
@@ -154,7 +154,7 @@ func TestProgramRemoved(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	said.expect("ctrl+c ends.")
+	said.expect("Press Ctrl+C to stop.")
 	if err := os.Remove(program); err != nil {
 		t.Fatal(err)
 	}

@@ -59,11 +59,11 @@ var Pages = Module("Pages", func(setup *Setup, topologies *Topologies) {
 		}
 	}
 	l.sees("processed", "append", "Pages", "*pages", `"a"`)
-	l.sees("dead", "cluster", "kill", "node1")
+	l.sees("Killed ", "cluster", "kill", "node1")
 	time.Sleep(time.Until(until))
-	l.sees("runs", "cluster", "start", "node1")
+	l.sees("Started node", "cluster", "start", "node1")
 	write(time.Now().Add(time.Hour))
-	l.sees("Module Pages runs", "deploy", "--action", "update", "--source", file)
+	l.sees("Module Pages is running", "deploy", "--action", "update", "--source", file)
 	l.sees("processed", "append", "Pages", "*pages", `"a"`)
 	l.sees("2", "select", "Pages", "$$pages", `Key("a")`)
 }

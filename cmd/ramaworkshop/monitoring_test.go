@@ -55,13 +55,13 @@ func TestMonitoring(t *testing.T) {
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Words runs", "deploy", "--action", "launch", "--source", source, "--tasks", "2")
+	l.sees("Module Words is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2")
 	for range 3 {
 		l.sees("stored", "append", "Words", "*words", `"<b>"`)
 	}
 	l.comes("/api/series?module=Words", `^404 .*deploy --action launch --system-module monitoring`)
 	deploy := []string{"deploy", "--system-module", "monitoring", "--action"}
-	l.sees("Module Monitoring runs", append(deploy, "launch", "--tasks", "1")...)
+	l.sees("Module Monitoring is running", append(deploy, "launch", "--tasks", "1")...)
 
 	for path, want := range map[string]string{
 		"/metrics": `^200 .*ramaworkshop_depot_appended_records_total\{depot="\*words",module="Words",worker="0"\} 3\n` +
@@ -103,17 +103,17 @@ func TestMonitoring(t *testing.T) {
 		l.comes("/api/series?node=node1", `"memory":[1-9]`)
 	}
 	seen()
-	l.sees("Module Monitoring runs", append(deploy, "update")...)
+	l.sees("Module Monitoring is running", append(deploy, "update")...)
 	seen()
 	l.sees("", "cluster", "kill", "node1")
 	l.sees("", "cluster", "start", "node1")
 	seen()
-	l.sees("are gone", "destroy", "Monitoring")
+	l.sees("deleted its data", "destroy", "Monitoring")
 	l.comes("/api/series?module=Words", `^404 `)
 }
 
 func TestSystemModule(t *testing.T) {
 	l := newLearner(t)
-	l.sees("!only monitoring", "deploy", "--action", "launch", "--system-module", "other")
-	l.sees("!leave out --source", "deploy", "--action", "launch", "--system-module", "monitoring", "--source", "x.go")
+	l.sees("!the only system module is monitoring", "deploy", "--action", "launch", "--system-module", "other")
+	l.sees("!cannot be combined with --source", "deploy", "--action", "launch", "--system-module", "monitoring", "--source", "x.go")
 }

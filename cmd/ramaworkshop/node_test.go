@@ -29,7 +29,7 @@ func withWords(t *testing.T, workers string) (l *learner, source string) {
 	if err := os.WriteFile(source, []byte(words), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Words runs", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", workers)
+	l.sees("Words is running", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", workers)
 	l.sees("processed", "append", "Words", "*words", `"a"`)
 	return l, source
 }
@@ -38,7 +38,7 @@ func (l *learner) dataOf(node string) string { return filepath.Join(l.dir, ".clu
 
 func (l *learner) loseDisk(node string) {
 	l.Helper()
-	l.sees("is dead", "cluster", "kill", node)
+	l.sees("Killed ", "cluster", "kill", node)
 	if err := os.RemoveAll(l.dataOf(node)); err != nil {
 		l.Fatal(err)
 	}
@@ -60,11 +60,11 @@ func TestReplaceDisk(t *testing.T) {
 	suite.OnlyLong(t)
 	l, source := withWords(t, "3")
 	l.loseDisk("node3")
-	l.sees("node3 runs", "cluster", "start", "node3")
+	l.sees("Started node3", "cluster", "start", "node3")
 	l.seesSoon("destroy the module", "status", "Words")
 	l.hasVoters("node1", "node2", "node3")
-	l.sees("are gone", "destroy", "Words")
-	l.sees("Words runs", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", "3")
+	l.sees("deleted its data", "destroy", "Words")
+	l.sees("Words is running", "deploy", "--action", "launch", "--source", source, "--threads", "3", "--workers", "3")
 	l.sees("processed", "append", "Words", "*words", `"a"`)
 	l.sees("1\n", "select", "Words", "$$counts", `Key("a")`)
 }
@@ -86,7 +86,7 @@ func TestRemoveNode(t *testing.T) {
 	}
 	l.sees("Words now runs on node1.", "node", "drain", "node2")
 	l.sees("!no other node can take", "node", "drain", "node1")
-	l.sees("takes new workers", "node", "drain", "--undo", "node2")
+	l.sees("accepts new workers", "node", "drain", "--undo", "node2")
 	l.sees("Words now runs on node2.", "node", "drain", "node1")
 	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
 }
@@ -97,23 +97,23 @@ func TestRecoverQuorum(t *testing.T) {
 	l.loseDisk("node2")
 	l.loseDisk("node3")
 	recovery := []string{"node", "recover", "--data", l.dataOf("node1")}
-	l.sees("!is running: stop it first", recovery...)
-	l.sees("!is not the data directory", "node", "recover", "--data", l.dir)
+	l.sees("!in use by a running node: stop the node first", recovery...)
+	l.sees("!is not a node's data directory", "node", "recover", "--data", l.dir)
 
 	// Without a quorum the worker restarts, and clients find it.
-	l.sees("is dead", "cluster", "kill", "node1")
-	l.sees("node1 runs", "cluster", "start", "node1")
+	l.sees("Killed node1", "cluster", "kill", "node1")
+	l.sees("Started node1", "cluster", "start", "node1")
 	l.sees("processed", "append", "Words", "*words", `"a"`)
 	l.seesSoon("there is no leader", "cluster", "logs", "node1")
 
-	l.sees("its data is kept", "cluster", "stop")
+	l.sees("Its data was kept", "cluster", "stop")
 	l.sees("!What may be lost", recovery...)
 	l.sees("!nothing was changed", recovery...)
 	l.sees("node1 is now the only conductor", append(recovery, "--yes")...)
-	l.sees("node1 runs", "cluster", "start", "node1")
+	l.sees("Started node1", "cluster", "start", "node1")
 	l.hasVoters("node1")
 	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
-	l.sees("Started just now: node2, node3.", "cluster", "up")
+	l.sees("Started node2, node3.", "cluster", "up")
 	l.hasVoters("node1", "node2", "node3")
 	l.sees("3 workers", "scale", "--module", "Words", "--workers", "3")
 	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)

@@ -50,7 +50,7 @@ func TestPrintWithoutLeader(t *testing.T) {
 	matchesAll(t, nodes.String(), first, `n1 +alive, drained`, `Conductor n2 is missing`, `node recover`)
 }
 
-// Records that wait for a frozen worker are not to be skipped or filtered out; a bad record among them still is.
+// Records waiting for a frozen worker are not to be skipped or filtered out; a bad record among them still is.
 func TestPrintFrozenWorker(t *testing.T) {
 	m := status.Known(bankWith("n1", conductor.Worker{Node: "n2", State: conductor.Serving, Reason: supervisor.Unresponsive}), "Bank")
 	m.Missing = []status.Missing{{Worker: 1, Node: "n2", Why: "is not responding"}}
@@ -65,10 +65,10 @@ func TestPrintFrozenWorker(t *testing.T) {
 		return b.String()
 	}
 	matchesAll(t, text(), `^Bank is degraded: worker 1 on n2 is not responding`, `1 +n2 +not responding`, `ids +stream +unknown`,
-		`Records that wait for worker 1 on n2: 1`, `money waits for worker 1 on n2`, `!skip|Filter|no leader`)
+		`Records waiting for worker 1 on n2: 1`, `money is waiting for worker 1 on n2`, `!skip|Filter|no leader`)
 	m.Failing = append(m.Failing, status.Failing{Topology: "ids", Depot: "d", Offset: 4, Blame: status.BlameBatch},
 		status.Failing{Topology: "ids", Depot: "d", Offset: 5, Blame: status.BlameRecord, Why: "bad\x1b\nBank is running"})
-	matchesAll(t, text(), `Records that fail: 2`, `skip-record Bank ids d 0 5`, `bad\\x1b\n +Bank is running`)
+	matchesAll(t, text(), `Failing records: 2`, `skip-record Bank ids d 0 5`, `bad\\x1b\n +Bank is running`)
 }
 
 func TestEscaper(t *testing.T) {

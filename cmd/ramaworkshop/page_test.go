@@ -70,7 +70,7 @@ func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
 	if err := os.WriteFile(source, []byte(visited), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("runs", "deploy", "--action", "launch", "--source", source, "--tasks", "4", "--threads", nodes,
+	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "4", "--threads", nodes,
 		"--workers", nodes)
 	l.sees("stored and processed", "append", "Visits <b>", "*visits", fmt.Sprintf("%q", textOfUsers))
 	return l, l.http()
@@ -80,7 +80,7 @@ func withPagesOn(t *testing.T, nodes string) (l *learner, site string) {
 func TestPages(t *testing.T) {
 	t.Parallel()
 	l, site := withPages(t)
-	l.sees("Monitoring runs", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
+	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
 	get := func(path string) (int, string) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, site+path, nil)
 		if err != nil {
@@ -136,13 +136,13 @@ func TestPages(t *testing.T) {
 	if _, body := get(log + "READY"); !strings.Contains(body, "ready 127.0.0.1") || strings.Contains(body, "incarnation") {
 		t.Errorf("the lines with READY are %s", body)
 	}
-	if _, body := get(log + "nothing"); !strings.Contains(body, "No line has “nothing” in it") {
+	if _, body := get(log + "nothing"); !strings.Contains(body, "No lines contain “nothing”") {
 		t.Errorf("the lines with nothing are %s", body)
 	}
 	for _, f := range []struct{ pstate, key, want string }{
-		{"$$counts", textOfUsers, "<dd><code>1</code></dd>"}, {"$$counts", "none", "No task has the key <code>none</code>"},
+		{"$$counts", textOfUsers, "<dd><code>1</code></dd>"}, {"$$counts", "none", "Key <code>none</code> was not found on any task"},
 		{"$$total", fmt.Sprint(utf8.RuneCountInString(textOfUsers)), "<dd><code>1</code></dd>"},
-		{"$$total", "none", "a key is a Long, and not none"},
+		{"$$total", "none", "the key must be a Long, but got none"},
 	} {
 		at := "/modules/" + url.PathEscape("Visits <b>") + "/pstates/" + f.pstate + "?" + url.Values{"key": {f.key}}.Encode()
 		if _, body := get(at); !strings.Contains(body, f.want) {
@@ -159,8 +159,8 @@ func TestPages(t *testing.T) {
 		}
 	}
 	// A number is no page: the first page leads to the record that fails.
-	l.sees("!it is tried again", "append", "Visits <b>", "*visits", "5")
-	leads := `topologies/count">count of Visits &lt;b&gt;</a>: 1 record fails`
+	l.sees("!the record is being retried", "append", "Visits <b>", "*visits", "5")
+	leads := `topologies/count">count of Visits &lt;b&gt;</a>: 1 record is failing`
 	for late := time.Now().Add(waitLimit); ; time.Sleep(200 * time.Millisecond) {
 		_, body := get("/")
 		if strings.Contains(body, leads) {
@@ -203,7 +203,7 @@ func TestLogOfFailedLaunch(t *testing.T) {
 		t.Fatal(err)
 	}
 	l.sees("!out of luck", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2", "--workers", "2")
-	link := regexp.MustCompile(`<a href="([^"]+)">Its log</a>`)
+	link := regexp.MustCompile(`<a href="([^"]+)">View log</a>`)
 	follow := func(page string) {
 		t.Helper()
 		m := link.FindStringSubmatch(l.get(page))
@@ -221,7 +221,7 @@ func TestLogOfFailedLaunch(t *testing.T) {
 	}
 	follow("/operations")
 	follow("/modules/Early")
-	l.sees("gone", "destroy", "Early")
+	l.sees("deleted its data", "destroy", "Early")
 	follow("/")
 	for _, wrong := range []string{"0/log", "0/log?node=node9", "x/log?node=node1"} {
 		if answer := l.get("/modules/Early/workers/" + wrong); !strings.HasPrefix(answer, "404 ") {
@@ -348,29 +348,29 @@ func TestBrowser(t *testing.T) {
 			l, site := withPages(t)
 			b.do(chromedp.Navigate(site))
 			b.sees("Visits <b>")
-			b.goes(to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "paused"},
+			b.goes(to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"},
 				to{"*visits", "</script> שלום"})
 			l.sees("stored", "append", "Visits <b>", "*visits", `"comes later"`)
 			b.sees("comes later")                  // without another click
 			for _, n := range []string{"5", "7"} { // are no pages
-				l.sees("!it is tried again", "append", "Visits <b>", "*visits", n)
+				l.sees("!the record is being retried", "append", "Visits <b>", "*visits", n)
 			}
-			b.goes(to{"Visits", "2 records failing"}, to{"count", "Records that fail"})
+			b.goes(to{"Visits", "2 records failing"}, to{"count", "Failing records"})
 			skip := func() {
 				b.do(chromedp.Click(chromedp.CSS(".failing summary")))
-				b.sees("for good")
+				b.sees("cannot be undone")
 				b.click("Skip this record")
 			}
 			skip()
 			b.sees("1 record failing") // where one goes on with the other
 			skip()
-			b.misses("Records that fail")
+			b.misses("Failing records")
 			b.goes(to{"Visits", "Topologies"})
 			b.do(chromedp.Click(chromedp.CSS("#set-option summary")))
-			b.sees("All of the module that have it")
+			b.sees("Whole module")
 			b.goes(to{"$$counts", `"comes later"`}, to{"Workers", "running"},
-				to{"Visits", "Restarts"}, to{"Nodes", "Address"}, to{"node1", "own process"},
-				to{"Conductors", "has all"}, to{"Operations", "launch"})
+				to{"Visits", "Restarts"}, to{"Nodes", "Address"}, to{"node1", "node process"},
+				to{"Conductors", "up to date"}, to{"Operations", "launch"})
 		})
 	}
 }
@@ -381,7 +381,7 @@ func TestTabForAWeek(t *testing.T) {
 	b := newBrowser(t, 1280)
 	l, site := withPagesOn(t, "2")
 	b.do(chromedp.Navigate(site + "/nodes/node2"))
-	b.sees("own process")
+	b.sees("node process")
 	b.goes(to{"Visits", "ready 127.0.0.1"}) // its log
 	asks := func(times int) (elements, goroutines float64) {
 		elements = b.number(fmt.Sprintf(`(async () => {
@@ -394,13 +394,13 @@ func TestTabForAWeek(t *testing.T) {
 	if e, g := asks(300); e > elements || g > goroutines+20 {
 		t.Errorf("the page had %v elements, and has %v; the node had %v goroutines, and has %v", elements, e, goroutines, g)
 	}
-	l.sees("node2 is dead", "cluster", "kill", "node2")
-	b.sees("The log is on node2, which has not told it")
-	l.sees("node2 runs", "cluster", "start", "node2")
+	l.sees("Killed node2", "cluster", "kill", "node2")
+	b.sees("Cannot fetch the log from node2")
+	l.sees("Started node2", "cluster", "start", "node2")
 	b.sees("Restarts")
-	l.sees("node1 is dead", "cluster", "kill", "node1")
-	b.sees("The node node1 does not answer since")
-	l.sees("node1 runs", "cluster", "start", "node1")
+	l.sees("Killed node1", "cluster", "kill", "node1")
+	b.sees("Node node1 has not responded since")
+	l.sees("Started node1", "cluster", "start", "node1")
 	for end := time.Now().Add(waitLimit); b.number(`+document.getElementById("lost").hidden`) == 0; {
 		if time.Now().After(end) {
 			t.Fatal("the page does not go on")
@@ -408,8 +408,8 @@ func TestTabForAWeek(t *testing.T) {
 		time.Sleep(50 * time.Millisecond)
 	}
 	b.sees("Restarts")
-	l.sees("gone", "destroy", "Visits <b>")
-	b.sees("there is no module")
+	l.sees("deleted its data", "destroy", "Visits <b>")
+	b.sees(`module "Visits <b>" not found`)
 }
 
 // Where the nodes have certificates, a browser is asked for a token, which has to be one of an admin to change things.
@@ -427,24 +427,24 @@ func TestBrowserWithToken(t *testing.T) {
 	}
 	reads := token("read") // the cluster is there then
 	b.do(chromedp.Navigate(site + "/nodes/node1"))
-	b.sees("Whoever has a certificate")
+	b.sees("Anyone with a certificate")
 	signIn("rama_wrong")
-	b.sees("this token does not count")
+	b.sees("the token is not valid")
 	signIn(reads)
-	b.sees("No worker runs here") // where one wanted to go
-	b.misses("Profiles")          // which needs more than that token
+	b.sees("This node has no workers") // where one wanted to go
+	b.misses("Profiles")               // which needs more than that token
 	b.do(chromedp.Navigate(site + "/nodes/node1/profile/heap"))
-	b.sees("yours has the role read")
-	b.goes(to{"Sign in with another token", "Whoever has a certificate"})
+	b.sees("your token has the read role")
+	b.goes(to{"Sign in with another token", "Anyone with a certificate"})
 	signIn(token("admin"))
-	b.sees("Latest operations")
+	b.sees("Recent operations")
 	b.do(chromedp.Navigate(site + "/nodes/node1"))
 	b.sees("Profiles")
-	b.goes(to{"Operations", "create the token admin"})
+	b.goes(to{"Operations", "create token admin"})
 	if out, _ := run("token", "revoke", "admin"); out == "" {
 		t.Fatal("the token is not revoked")
 	}
-	b.sees("Whoever has a certificate") // without another click
+	b.sees("Anyone with a certificate") // without another click
 	signIn(token("append"))
-	b.goes(to{"Sign out", "Whoever has a certificate"})
+	b.goes(to{"Sign out", "Anyone with a certificate"})
 }

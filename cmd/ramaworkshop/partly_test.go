@@ -40,10 +40,10 @@ func TestWorkerIsLost(t *testing.T) {
 	// Not the node whose pages are asked, and not the worker that leads the microbatches.
 	workers := all.Instances[0].Workers
 	lost := 1 + slices.IndexFunc(workers[1:], func(w conductor.Worker) bool { return w.Node != "node1" })
-	l.sees("is dead", "cluster", "kill", workers[lost].Node)
-	l.comes("/modules/Visits%20%3Cb%3E", "is lost .its node is gone")
+	l.sees("Killed ", "cluster", "kill", workers[lost].Node)
+	l.comes("/modules/Visits%20%3Cb%3E", "is lost .its node is unavailable")
 	page := l.get("/modules/Visits%20%3Cb%3E", "X-Again", "1")
-	for _, want := range []string{"runs where workers do", "waits until all workers run", "$$counts", "class=\"state degraded\""} {
+	for _, want := range []string{"running only on the available workers", "waiting until all workers are available", "$$counts", "class=\"state degraded\""} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page has no %q: %s", want, page)
 		}
@@ -80,7 +80,7 @@ func TestEndlessIsNamed(t *testing.T) {
 	if err := os.WriteFile(source, []byte(holding), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("runs", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2")
+	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "2")
 	ctx, cancel := context.WithCancel(t.Context())
 	var posts sync.WaitGroup
 	defer posts.Wait()
@@ -101,6 +101,6 @@ func TestEndlessIsNamed(t *testing.T) {
 			}
 		})
 	}
-	l.comes("/", `Endless</a>: .* everything else on its thread waits .task \d, topology turns, the record at offset 0 `)
-	l.comes("/modules/Endless", "a Go function that has not returned")
+	l.comes("/", `Endless</a>: .* is blocking its task thread .task \d, topology turns, record at offset 0 `)
+	l.comes("/modules/Endless", "A Go function has not returned and is blocking")
 }

@@ -16,7 +16,7 @@ import (
 func (l *learner) http() string {
 	l.Helper()
 	said, err := os.ReadFile(filepath.Join(l.dir, ".cluster", "node1.log"))
-	m := regexp.MustCompile(`(http://\S+) +a browser`).FindAllSubmatch(said, -1)
+	m := regexp.MustCompile(`(http://\S+) +web UI`).FindAllSubmatch(said, -1)
 	if err != nil || m == nil {
 		l.Fatalf("the node says %q, %v", said, err)
 	}
@@ -65,7 +65,7 @@ func TestREST(t *testing.T) {
 	if err := os.WriteFile(source, []byte(notes), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	l.sees("Module Notes runs", "deploy", "--action", "launch", "--source", source, "--tasks", "4")
+	l.sees("Module Notes is running", "deploy", "--action", "launch", "--source", source, "--tasks", "4")
 	at := l.http()
 	for _, q := range []struct {
 		path, body string
@@ -97,28 +97,28 @@ func TestREST(t *testing.T) {
 
 		// What became of a record that failed.
 		{"depot/*notes/append", `{"data": {"who": 7, "what": "x"}}`, 500,
-			`{"error":"the record is stored, and sent again it would be there twice: topology keep: ..."stored":true}`},
+			`{"error":"the record was stored, so retrying would create a duplicate: topology keep: ..."stored":true}`},
 		{"depot/*astray/append", `{"data": 1}`, 500,
-			`{"error":"nothing was stored: the depot's partitioner gave 4: it has to be from 0 to 3","stored":false}`},
+			`{"error":"nothing was stored: the depot partitioner returned 4, but the result must be from 0 to 3","stored":false}`},
 
 		// The request is wrong, and would be so again.
 		{"depot/*notes/append", `{"data": 5}`, 400, `append to *notes: the depot partitions by the key "who"`},
 		{"depot/*closed/append", `{"data": 5}`, 400, `append to *closed: `},
 		{"depot/*note/append", `{"data": 5}`, 400, `module Notes has no depot *note; did you mean *notes?`},
-		{"depot/*notes/append", `hello`, 400, `the body is hello, and should be as in {"data": "hello"`},
-		{"depot/*notes/append", `{"data": "#__hello"}`, 400, `"#__hello" is no value: #__hello: after #__ comes`},
-		{"depot/*notes/append", "{\"data\": \"a\xff\"}", 400, `"\"a\xff\"" is no value: byte 2, which is 0xff`},
-		{"depot/*notes/append", `{"data": "` + strings.Repeat("x", 129<<20) + `"}`, 400, "the request is longer than 128 MB"},
+		{"depot/*notes/append", `hello`, 400, `the request body must have the form {"data": "hello", "ackLevel": "ack"}, but got hello`},
+		{"depot/*notes/append", `{"data": "#__hello"}`, 400, `invalid value "#__hello": #__hello: #__ must be followed by`},
+		{"depot/*notes/append", "{\"data\": \"a\xff\"}", 400, `invalid value "\"a\xff\"": invalid UTF-8 at byte 2 (0xff)`},
+		{"depot/*notes/append", `{"data": "` + strings.Repeat("x", 129<<20) + `"}`, 400, "the request body exceeds 128 MB"},
 		{"pstate/$$note/select", `["al"]`, 400, `module Notes has no PState $$note; did you mean $$notes?`},
 		{"pstate/$$own/select", `["al"]`, 400, `select from $$own: the PState is private`},
-		{"pstate/$$notes/select", `[["mapKeys"]]`, 400, `select from $$notes: the path does not say on which task to look`},
+		{"pstate/$$notes/select", `[["mapKeys"]]`, 400, `select from $$notes: cannot determine which task to read from`},
 		{"pstate/$$notes/select", `["al", ["mapKey"]]`, 400, `path Key("al"), MapKey: `},
 		{"query/total/invoke", `[]`, 400, `module Notes has no query topology total`},
-		{"query/count/invoke", `[]`, 400, `the query count takes 1 argument, but here are 0`},
-		{"query/count/invoke", `"al"`, 400, `the body is "al", and should be a list of arguments`},
+		{"query/count/invoke", `[]`, 400, `query count takes 1 argument, but got 0`},
+		{"query/count/invoke", `"al"`, 400, `the request body must be a list of arguments, such as ["hello", 3], but got "al"`},
 
 		// The request is right, and what is stored does not go with it.
-		{"pstate/$$notes/selectOne", `["al", "xs", ["all"]]`, 500, "the path visits 3 values, and selectOne is for one"},
+		{"pstate/$$notes/selectOne", `["al", "xs", ["all"]]`, 500, "selectOne requires exactly one value, but the path visits 3"},
 		{"pstate/$$notes/select", `["al", "xs", ["mapKeys"]]`, 500, "select from $$notes: "},
 	} {
 		status, got := l.posts(at+"/rest/Notes/"+q.path, q.body, "")
@@ -132,7 +132,7 @@ func TestREST(t *testing.T) {
 		t.Errorf("a module that is not there: %d %s", status, got)
 	}
 	status, got := l.posts(at+"/rest/Notes/depot/*notes/append", `{"data": 1}`, "https://example.org")
-	if status != 403 || !strings.Contains(got, "other sites") {
+	if status != 403 || !strings.Contains(got, "cross-origin requests") {
 		t.Errorf("from another site: %d %s", status, got)
 	}
 }

@@ -48,7 +48,7 @@ func startNode(t *testing.T, name string, flags ...string) *served {
 		_ = s.cmd.Process.Kill()
 		_ = s.cmd.Wait()
 	})
-	for end := time.Now().Add(waitLimit); !strings.Contains(s.said(), "Type in another terminal"); {
+	for end := time.Now().Add(waitLimit); !strings.Contains(s.said(), "In another terminal, run"); {
 		if time.Now().After(end) {
 			t.Fatalf("%s says %q", name, s.said())
 		}
@@ -61,7 +61,7 @@ func startNode(t *testing.T, name string, flags ...string) *served {
 		}
 		return m[1]
 	}
-	s.address, s.joins = find("commands ask"), find("other nodes")
+	s.address, s.joins = find("RPC"), find("gossip")
 	return s
 }
 
@@ -98,7 +98,7 @@ func TestServe(t *testing.T) {
 		return len(nodes) == 3 && (nodes[0].Leader || nodes[1].Leader || nodes[2].Leader)
 	})
 	if out, err := exec.Command("ramaworkshop", "modules", "--cluster", all[2].address).CombinedOutput(); err != nil ||
-		string(out) != "No module is there.\n" {
+		string(out) != "No modules are deployed.\n" {
 		t.Errorf("modules prints %q, %v", out, err)
 	}
 
@@ -109,7 +109,7 @@ func TestServe(t *testing.T) {
 		t.Errorf("a node that is told to end says %q, %v", all[1].said(), err)
 	}
 	out, err := exec.Command("ramaworkshop", "nodes", "--cluster", all[1].address).CombinedOutput()
-	if err == nil || !strings.Contains(string(out), `"ramaworkshop serve" starts one`) {
+	if err == nil || !strings.Contains(string(out), `Start a node with "ramaworkshop serve"`) {
 		t.Errorf("asked when it has ended, it says %q, %v", out, err)
 	}
 	until("it has left", func(nodes []api.Node) bool { return nodes[1].State == "left" })

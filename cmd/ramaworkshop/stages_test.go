@@ -60,7 +60,7 @@ func newTrial(t *testing.T) *trial {
 
 func (x *trial) launch() {
 	x.Helper()
-	x.sees("Module Visits runs", "deploy", "--action", "launch", "--source", x.source, "--tasks", "8", "--threads", "4",
+	x.sees("Module Visits is running", "deploy", "--action", "launch", "--source", x.source, "--tasks", "8", "--threads", "4",
 		"--workers", "3")
 }
 
@@ -200,7 +200,7 @@ func TestKilledAtEachStage(t *testing.T) {
 						x.kill(node, alone)
 						if !alone {
 							time.Sleep(time.Second)
-							x.sees("runs", "cluster", "start", fmt.Sprint("node", node+1))
+							x.sees("Started node", "cluster", "start", fmt.Sprint("node", node+1))
 						}
 						<-over
 					} else {

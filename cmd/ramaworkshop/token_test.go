@@ -23,7 +23,7 @@ func guardedNode(t *testing.T, flags ...string) (site string, run func(args ...s
 		t.Fatalf("%s %v", out, err)
 	}
 	n := startNode(t, "node1", append(flags, "--tls-dir", dir)...)
-	m := regexp.MustCompile(`(https?://\S+) +a browser`).FindStringSubmatch(n.said())
+	m := regexp.MustCompile(`(https?://\S+) +web UI`).FindStringSubmatch(n.said())
 	if m == nil {
 		t.Fatalf("the node says %q", n.said())
 	}
@@ -42,7 +42,7 @@ func TestToken(t *testing.T) {
 	t.Parallel()
 	site, run := guardedNode(t)
 	text, said := run("token", "create", "--role", "read", "--name", "shop", "--for", "30d")
-	if !regexp.MustCompile(`^rama_\w{26}\n$`).MatchString(text) || !strings.Contains(said, "The token shop has the role read") {
+	if !regexp.MustCompile(`^rama_\w{26}\n$`).MatchString(text) || !strings.Contains(said, "Created token shop with the role read") {
 		t.Fatalf("create prints %q and says %q", text, said)
 	}
 	status := func() int {
@@ -68,12 +68,12 @@ func TestToken(t *testing.T) {
 		t.Errorf("list prints %s, %v", out, err)
 	}
 	for _, f := range []struct{ args, want string }{
-		{"create", "--role is missing: read, append or admin"},
-		{"create --role boss", `there is no role "boss"`},
+		{"create", "--role is required: specify read, append or admin"},
+		{"create --role boss", `unknown role "boss"`},
 		{"create --role read --for soon", "such as 30d or 12h"},
 		{"create --role read --for 0d", "such as 30d or 12h"},
-		{"create --role read --name shop", "there is a token shop already"},
-		{"revoke nobody", `there is no token "nobody"`},
+		{"create --role read --name shop", "token shop already exists"},
+		{"revoke nobody", `token "nobody" not found`},
 	} {
 		if out, said := run(append([]string{"token"}, strings.Fields(f.args)...)...); out != "" || !strings.Contains(said, f.want) {
 			t.Errorf("token %s prints %q and says %q", f.args, out, said)
@@ -85,7 +85,7 @@ func TestToken(t *testing.T) {
 			t.Errorf("revoke prints %q and says %q", out, said)
 		}
 	}
-	if out, said := run("token", "revoke", "shop"); out != "The token shop does not count any more.\n" {
+	if out, said := run("token", "revoke", "shop"); out != "Revoked token shop.\n" {
 		t.Errorf("revoke prints %q and says %q", out, said)
 	}
 	if got := status(); got != http.StatusUnauthorized {
@@ -99,13 +99,13 @@ func TestProfile(t *testing.T) {
 	_, run := guardedNode(t)
 	file := filepath.Join(t.TempDir(), "p")
 	for _, f := range []struct{ args, want string }{
-		{"--node node1 --kind goroutine -o " + file, "The profile is in"},
-		{"--node node1 --lasts 1s -o " + file, "The profile is in"},
-		{"--node node2", "there is no node node2"},
-		{"--node node1 --kind trace", `there is no profile "trace": there are cpu, heap`},
-		{"--node node1 --lasts 1h", "lasts up to 1m0s"},
-		{"Words", `there is no module "Words"`},
-		{"Words first", "by its number"},
+		{"--node node1 --kind goroutine -o " + file, "Saved the profile to"},
+		{"--node node1 --lasts 1s -o " + file, "Saved the profile to"},
+		{"--node node2", `unknown node "node2"`},
+		{"--node node1 --kind trace", `unknown profile kind "trace": expected one of cpu, heap`},
+		{"--node node1 --lasts 1h", "between 0 and 1m0s"},
+		{"Words", `module "Words" not found`},
+		{"Words first", "expected a worker number"},
 	} {
 		out, said := run(append([]string{"profile"}, strings.Fields(f.args)...)...)
 		if !strings.Contains(out+said, f.want) {

@@ -45,7 +45,7 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 	}
 	l.up(3)
 	write("0")
-	l.sees("runs", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
+	l.sees("is running", "deploy", "--action", "launch", "--source", file, "--tasks", "4", "--threads", "3", "--workers", "3")
 
 	// The node has to be killed while the new workers start. If they were quicker, they get slower.
 	for seconds := 3; ; seconds *= 2 {
@@ -57,16 +57,16 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 		if err := update.Start(); err != nil {
 			t.Fatal(err)
 		}
-		const done = "Module Slow runs"
+		const done = "Module Slow is running"
 		if !eventually(func() bool {
 			out, _ := l.types("status", "Slow", "--dir", l.dir)
-			return shown.has(done) || strings.Contains(out, "is updating") && !strings.Contains(out, "which ends") &&
+			return shown.has(done) || strings.Contains(out, "is updating") && !strings.Contains(out, "(shutting down)") &&
 				strings.Count(out, "\nInstance") == 1
 		}) {
 			t.Fatal("the workers before the update do not end")
 		}
-		l.sees("is dead", "cluster", "kill", "node3")
-		const why = "on node3 is lost: its node is gone. It comes back with its node: ramaworkshop cluster start node3 --dir "
+		l.sees("Killed node3", "cluster", "kill", "node3")
+		const why = "on node3 is lost: its node is unavailable. To bring its node back, run \"ramaworkshop cluster start node3 --dir "
 		if !eventually(func() bool { return shown.has(why) || shown.has(done) }) {
 			t.Fatalf("it prints %q", <-shown.text)
 		}
@@ -74,7 +74,7 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 		if waited {
 			shown.expect(why)
 		}
-		l.sees("node3 runs", "cluster", "start", "node3")
+		l.sees("Started node3", "cluster", "start", "node3")
 		if err := update.Wait(); err != nil {
 			t.Fatal(err)
 		}

@@ -252,7 +252,7 @@ func TestFrozenWorkerAndFailingRecordAreLogged(t *testing.T) {
 	if now, _ := c.successor(1, was); !strings.Contains(now.Reason, "did not respond for 30s") {
 		t.Errorf("the new worker is %+v", now)
 	}
-	if said := c.nodes[1].said(); !strings.Contains(said, "a worker is not responding") {
+	if said := c.nodes[1].said(); !strings.Contains(said, "worker is not responding") {
 		t.Errorf("the node's log is:\n%s", said)
 	}
 	c.works()
