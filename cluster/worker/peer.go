@@ -26,6 +26,8 @@ type peer struct {
 	wait [][]byte
 }
 
+// send fails only for a message that is too long. A message for a link that has ended is lost like one that was sent
+// just before the end: lost follows, and the records in flight are retried. An error would fail them instead.
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -33,7 +35,10 @@ func (p *peer) send(b []byte) error {
 		p.wait = append(p.wait, b)
 		return nil
 	}
-	return p.link.Send(b)
+	if err := p.link.Send(b); len(b) > link.Longest {
+		return err
+	}
+	return nil
 }
 
 // move opens the link to a process, when it is another one than before.

@@ -230,7 +230,9 @@ func TestRestart(t *testing.T) {
 		})
 	}
 	for n := range 6 {
-		time.Sleep(50 * time.Millisecond)
+		for goal := done.Load() + 100; done.Load() < goal && !t.Failed(); {
+			time.Sleep(time.Millisecond)
+		}
 		began := time.Now()
 		if err := c.Restart(t.Context(), "Words", n%2); err != nil {
 			t.Fatal(err)

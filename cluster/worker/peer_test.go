@@ -1,0 +1,37 @@
+package worker
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/remote"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+type answers []error
+
+func (a *answers) Answer(_ any, err error) { *a = append(*a, err) }
+
+// Between the end of a link and its replacement, a message must be reported as lost, which is retried, and not with
+// the link's error, which is not.
+func TestSendOnEndedLink(t *testing.T) {
+	var net link.Memory
+	host := link.New(link.Options{Self: link.Peer{ID: "worker", Incarnation: 1}, Dial: net.Dial})
+	defer host.Close()
+	p := &peer{link: host.Dial("nowhere", "", nil, silent{})}
+	p.link.Close()
+	prog := &task.Program{Tasks: 2, Threads: 2, Depots: []task.Depot{{Definition: &depot.Definition{Name: "*d"}}}}
+	p.conn = remote.NewConn(prog, p.send, func(m task.Message) { t.Errorf("unexpected message %v", m) })
+
+	var got answers
+	p.conn.Send(&task.Await{Task: 1, Reply: &got})
+	p.conn.Lost(task.ErrLost)
+	if len(got) != 1 || !errors.Is(got[0], task.ErrLost) {
+		t.Errorf("the answers are %v, want only ErrLost", got)
+	}
+	if err := p.send(make([]byte, link.Longest+1)); err == nil {
+		t.Error("a message that is too long was accepted")
+	}
+}
