@@ -196,21 +196,21 @@ func (c *Client) Survey(ctx context.Context, q SurveyQuery) (*Surveyed, error) {
 
 // Drain sets or clears the drain mark of the node that is asked.
 func (c *Client) Drain(ctx context.Context, q Drainage) error {
-	_, err := call[Left](ctx, c, "Drain", &q)
+	_, err := call[Empty](ctx, c, "Drain", &q)
 	return err
 }
 
 // Remove removes a node that is not running. While there is no leader, it waits.
 func (c *Client) Remove(ctx context.Context, name string) error {
-	_, err := patiently(ctx, func(ctx context.Context) (Left, error) {
-		return Left{}, c.RemoveNow(ctx, Removal{Name: name})
+	_, err := patiently(ctx, func(ctx context.Context) (Empty, error) {
+		return Empty{}, c.RemoveNow(ctx, Removal{Name: name})
 	})
 	return err
 }
 
 // RemoveNow is Remove for a node that asks another one: it does not wait.
 func (c *Client) RemoveNow(ctx context.Context, q Removal) error {
-	_, err := call[Left](ctx, c, "Remove", &q)
+	_, err := call[Empty](ctx, c, "Remove", &q)
 	return err
 }
 

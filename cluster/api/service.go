@@ -39,11 +39,11 @@ type Service interface {
 	// Survey returns what this node knows by itself, for a node that finds no leader or was restored.
 	Survey(ctx context.Context, q *SurveyQuery) (*Surveyed, error)
 	// Drain sets or clears the mark that keeps new workers off this node.
-	Drain(ctx context.Context, q *Drainage) (Left, error)
+	Drain(ctx context.Context, q *Drainage) (Empty, error)
 	// Remove lets the leader remove a node that is not running.
-	Remove(ctx context.Context, q *Removal) (Left, error)
+	Remove(ctx context.Context, q *Removal) (Empty, error)
 	// Leave is called by a stopping conductor of an earlier release.
-	Leave(ctx context.Context, q *Leaver) (Left, error)
+	Leave(ctx context.Context, q *Leaver) (Empty, error)
 }
 
 // StateQuery asks for a State.
@@ -173,8 +173,8 @@ type Leaver struct {
 	Hops int    `json:"hops,omitempty"`
 }
 
-// Left is the empty answer to a Leaver, a Removal or a Drainage.
-type Left struct{}
+// Empty is the response of a call that returns no data.
+type Empty struct{}
 
 // Removal names a node to remove.
 type Removal struct {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // fakeCluster is the list of nodes that its fake nodes report.
@@ -100,26 +101,17 @@ func (c *fakeCluster) opened(at *fakeNode, stalled time.Duration) *Opened {
 
 // known waits until a client knows the current addresses.
 func (c *fakeCluster) known(o *Opened) {
-	eventually(c.t, "the client knows all nodes", func() bool {
+	suite.Eventually(c.t, "the client knows all nodes", func() bool {
 		o.nodes.mu.Lock()
 		defer o.nodes.mu.Unlock()
 		return !slices.ContainsFunc(c.nodes, func(n api.Node) bool { return o.nodes.known[n.Name].address != n.Address })
 	})
 }
 
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("timed out waiting until", what)
-		}
-	}
-}
-
 // answers waits until a node gets the calls of a client.
 func (n *fakeNode) answers(c *api.Client) {
 	n.of.t.Helper()
-	eventually(n.of.t, n.name+" answers", func() bool {
+	suite.Eventually(n.of.t, n.name+" answers", func() bool {
 		seen, err := c.StateNow(n.of.t.Context(), api.StateQuery{})
 		return err == nil && seen.Leader == n.name
 	})

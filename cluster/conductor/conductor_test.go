@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 	"go.uber.org/goleak"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -92,16 +93,6 @@ func threeNodes(t *testing.T) []*testNode {
 	return nodes
 }
 
-// eventually waits for what happens in the background.
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(20 * time.Second); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("not in 20 seconds:", what)
-		}
-	}
-}
-
 // do sends a command to whoever leads until it is known what came of it.
 func do(t *testing.T, nodes []*testNode, a Action) (Answer, error) {
 	cmd := Command{ID: uuid.NewString(), By: "test", At: time.Now(), Do: a}
@@ -127,7 +118,7 @@ func launched(n int) *Launch {
 
 func same(t *testing.T, nodes []*testNode) {
 	t.Helper()
-	eventually(t, "all have the same state", func() bool {
+	suite.Eventually(t, "all have the same state", func() bool {
 		a, err := nodes[0].State().Encode()
 		if err != nil {
 			t.Fatal(err)
@@ -170,9 +161,9 @@ func TestLeadersAreLost(t *testing.T) {
 	}
 	for range 3 {
 		from := next.Load()
-		eventually(t, "the clients go on", func() bool { return next.Load() > from+20 })
+		suite.Eventually(t, "the clients go on", func() bool { return next.Load() > from+20 })
 		var leader *testNode
-		eventually(t, "somebody leads", func() bool {
+		suite.Eventually(t, "somebody leads", func() bool {
 			for _, n := range nodes {
 				if n.Leads() {
 					leader = n
@@ -182,7 +173,7 @@ func TestLeadersAreLost(t *testing.T) {
 		})
 		leader.Conductor.Close() // as if its node were gone: clients go on with the others
 		from = next.Load()
-		eventually(t, "the others go on", func() bool { return next.Load() > from+20 })
+		suite.Eventually(t, "the others go on", func() bool { return next.Load() > from+20 })
 		mu.Lock()
 		leader.close()
 		leader.open()
@@ -229,7 +220,7 @@ func TestSnapshots(t *testing.T) {
 	want, _ := a.State().Encode()
 	a.close()
 	a.open()
-	eventually(t, "the node leads again", a.Leads)
+	suite.Eventually(t, "the node leads again", a.Leads)
 	if _, err := a.Fresh(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -249,7 +240,7 @@ func TestSnapshots(t *testing.T) {
 	if err := a.HandOver(t.Context(), b.Member); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "b leads", b.Leads)
+	suite.Eventually(t, "b leads", b.Leads)
 	if err := b.Remove(t.Context(), "a"); err != nil {
 		t.Fatal(err)
 	}
@@ -277,7 +268,7 @@ func TestFullDisk(t *testing.T) {
 		if _, err := do(t, nodes, launched(10+n)); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "it says why it has stopped", func() bool { return node.Err() != nil })
+		suite.Eventually(t, "it says why it has stopped", func() bool { return node.Err() != nil })
 		if _, err := node.Newer(t.Context(), 1<<40); err == nil {
 			t.Error("waiting for news of a conductor that has stopped went well")
 		}
@@ -300,7 +291,7 @@ func TestNewerCommand(t *testing.T) {
 	newer := bytes.Replace(encoded(t, Command{Do: launched(2)}), []byte(`"format":1`), []byte(`"format":99`), 1)
 	a.raft.Apply(newer, 0)
 	a.raft.Apply(encoded(t, Command{Do: launched(3)}), 0)
-	eventually(t, "it says why it has stopped", func() bool { return errors.Is(a.Err(), ErrFormat) })
+	suite.Eventually(t, "it says why it has stopped", func() bool { return errors.Is(a.Err(), ErrFormat) })
 	if s := a.State(); s.Version != 1 {
 		t.Errorf("it went on to version %d", s.Version)
 	}
@@ -313,7 +304,7 @@ func TestFreshWritesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "a leader answers 50 reads in a row without an entry", func() bool {
+	suite.Eventually(t, "a leader answers 50 reads in a row without an entry", func() bool {
 		for _, n := range nodes {
 			if _, err := n.Fresh(t.Context()); err != nil {
 				continue

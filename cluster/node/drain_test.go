@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 func serving(t *testing.T, handler func(s *webServer) http.Handler) (*webServer, string) {
@@ -86,14 +88,14 @@ func TestDrainAnswersEveryAppend(t *testing.T) {
 	for range clients {
 		appenders.Go(func() { appendUntilRefused("200 ok") })
 	}
-	eventually(t, "the appends run", func() bool { return running.Load() == clients })
+	suite.Eventually(t, "the appends run", func() bool { return running.Load() == clients })
 	drained := make(chan bool, 1)
 	go func() { drained <- s.drain() }()
 	<-s.draining.Done()
 	for range clients {
 		appenders.Go(func() { appendUntilRefused("503") })
 	}
-	eventually(t, "new appends are rejected", func() bool { return rejected.Load() == clients })
+	suite.Eventually(t, "new appends are rejected", func() bool { return rejected.Load() == clients })
 	c := ownClient(t)
 	if ready, live := fetch(c, "GET", url+"/readyz"), fetch(c, "GET", url+"/healthz"); live != "200 ok" ||
 		ready != "503 this node is shutting down" {
@@ -146,7 +148,7 @@ func TestCloseDrainsHTTP(t *testing.T) {
 	cfg := config(t, "node1")
 	cfg.HTTP = "127.0.0.1:0"
 	n, c := open(t, cfg), ownClient(t)
-	eventually(t, "it is ready", func() bool { return fetch(c, "GET", n.HTTP()+"/readyz") == "200 ok" })
+	suite.Eventually(t, "it is ready", func() bool { return fetch(c, "GET", n.HTTP()+"/readyz") == "200 ok" })
 	conn := must[net.Conn](t)(net.Dial("tcp", strings.TrimPrefix(n.HTTP(), "http://")))
 	defer conn.Close()
 	fmt.Fprint(conn, "POST /rest/M/depot/*d/append HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"+
@@ -154,7 +156,7 @@ func TestCloseDrainsHTTP(t *testing.T) {
 	must[int](t)(io.ReadFull(conn, make([]byte, len("HTTP/1.1 100 Continue\r\n\r\n")))) // the handler runs
 	closed := make(chan error)
 	go func() { closed <- n.Close() }()
-	eventually(t, "it is not ready", func() bool {
+	suite.Eventually(t, "it is not ready", func() bool {
 		return fetch(c, "GET", n.HTTP()+"/readyz") == "503 this node is shutting down"
 	})
 	fmt.Fprint(conn, "?")

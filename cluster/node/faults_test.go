@@ -104,7 +104,7 @@ func (h *history) round() {
 	for _, m := range h.rack {
 		m.off.Store(false)
 	}
-	eventually(h.T, "a command is acknowledged, and all nodes know each other", func() bool {
+	suite.Eventually(h.T, "a command is acknowledged, and all nodes know each other", func() bool {
 		h.startAll()
 		ok := h.write(time.Second)
 		for _, m := range h.rack {
@@ -118,7 +118,7 @@ func (h *history) round() {
 	for _, m := range h.rack {
 		seen := must[*api.Seen](h.T)(dialed(h.T, m.Node).State(h.Context(), api.StateQuery{Fresh: true, Tokens: true}))
 		h.complete(m, seen.State, len(h.acknowledged))
-		eventually(h.T, "the conductor catches up", func() bool { return m.conductor().State().Version >= seen.State.Version })
+		suite.Eventually(h.T, "the conductor catches up", func() bool { return m.conductor().State().Version >= seen.State.Version })
 	}
 	h.compare()
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/door"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // guarded is a node with certificates, and a client of its pages that trusts them.
@@ -31,7 +32,7 @@ func guarded(t *testing.T, http string) (*Node, *http.Client) {
 		t.Fatal(err)
 	}
 	n := open(t, cfg)
-	eventually(t, "it has a cluster", func() bool { return n.folder.who().Cluster != "" })
+	suite.Eventually(t, "it has a cluster", func() bool { return n.folder.who().Cluster != "" })
 	return n, trusting(t, cfg.TLSDir)
 }
 
@@ -181,7 +182,7 @@ func TestTokensEnd(t *testing.T) {
 	n.clock.last = n.clock.last.Add(2 * time.Hour) // as if the node had run for so long
 	n.clock.strays = 1
 	n.clock.mu.Unlock()
-	eventually(t, "it has ended", func() bool { return tokens() == 0 })
+	suite.Eventually(t, "it has ended", func() bool { return tokens() == 0 })
 }
 
 // Over TLS the node answers at any address, and to the names in its certificate: others may be led here.
@@ -215,7 +216,7 @@ func TestClusterMetrics(t *testing.T) {
 		cfg.HTTP, cfg.Expect = "127.0.0.1:0", expect
 		n, c := open(t, cfg), ownClient(t)
 		want := []string{"cluster_has_leader " + leaders, "node_is_leader " + leaders, "cluster_live_nodes 1"}
-		eventually(t, strings.Join(want, ", "), func() bool {
+		suite.Eventually(t, strings.Join(want, ", "), func() bool {
 			got := fetch(c, "GET", n.HTTP()+"/metrics")
 			return !slices.ContainsFunc(want, func(w string) bool { return !strings.Contains(got, "\nramaworkshop_"+w) })
 		})

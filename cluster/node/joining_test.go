@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const gossipKey = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="
@@ -51,7 +52,7 @@ func TestJoinDoesNotCountItself(t *testing.T) {
 	var r rack
 	first, second := r.add(t, 2), r.add(t, 2)
 	r.start(first)
-	eventually(t, "its first attempt has failed", func() bool { return first.logged("has not joined") })
+	suite.Eventually(t, "its first attempt has failed", func() bool { return first.logged("has not joined") })
 	rack{second}.start(second)
 	r.whole()
 }
@@ -64,7 +65,7 @@ func TestRememberedAddressOfAnotherCluster(t *testing.T) {
 	rack{r[1]}.start(r[1])
 	rack{r[1]}.whole()
 	rack{r[0]}.start(r[0])
-	eventually(t, "it is refused", func() bool { return r[0].logged("belongs to another cluster") })
+	suite.Eventually(t, "it is refused", func() bool { return r[0].logged("belongs to another cluster") })
 	if err := r[0].Err(); err != nil {
 		t.Error(err)
 	}
@@ -82,7 +83,7 @@ func TestReplacementInAnotherCluster(t *testing.T) {
 	rack{r[2]}.whole()
 	r[0].off.Store(false)
 	r[1].off.Store(false)
-	eventually(t, "its predecessor counts as failed", func() bool { return !r[0].isAlive(id) && !r[1].isAlive(id) })
+	suite.Eventually(t, "its predecessor counts as failed", func() bool { return !r[0].isAlive(id) && !r[1].isAlive(id) })
 	r[2].wipe()
 	r.start(r[2])
 	r.whole()
@@ -93,7 +94,7 @@ func TestProbeAnsweredByAnotherCluster(t *testing.T) {
 	m := newRack(t, 1)[0]
 	self := &memberlist.Node{Name: m.cfg.Name}
 	for _, cluster := range []string{"another", m.folder.who().Cluster, "another", ""} {
-		eventually(t, "it has a cluster", func() bool { return len(m.members.AckPayload()) > 0 })
+		suite.Eventually(t, "it has a cluster", func() bool { return len(m.members.AckPayload()) > 0 })
 		m.members.NotifyPingComplete(self, 0, []byte(cluster))
 		if alive := m.isAlive(m.self().ID); alive == (cluster == "another") {
 			t.Errorf("after an answer from the cluster %q, alive is %v", cluster, alive)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // machine is a node through all its starts, with its data directory, its addresses and its log.
@@ -141,7 +142,7 @@ func (m *machine) leads() bool { return m.Node != nil && m.conductor() != nil &&
 // the leader.
 func (r rack) whole() (leader *machine) {
 	r[0].t.Helper()
-	eventually(r[0].t, "the running nodes are the voters", func() bool {
+	suite.Eventually(r[0].t, "the running nodes are the voters", func() bool {
 		i := slices.IndexFunc(r, (*machine).leads)
 		if i < 0 {
 			return false
@@ -178,7 +179,7 @@ func (m *machine) launch(module string, on ...*machine) *conductor.Module {
 // sees waits until the state that the node answers with satisfies a condition.
 func (m *machine) sees(what string, ok func(*api.Seen) bool) {
 	m.t.Helper()
-	eventually(m.t, m.cfg.Name+" sees that "+what, func() bool {
+	suite.Eventually(m.t, m.cfg.Name+" sees that "+what, func() bool {
 		seen, err := m.State(m.t.Context(), &api.StateQuery{Tokens: true})
 		return err == nil && ok(seen)
 	})
@@ -195,7 +196,7 @@ func (m *machine) serves(module string) {
 // neverLeads waits until each of the machines has found no leader for several election timeouts.
 func neverLeads(t *testing.T, logs string, machines ...*machine) {
 	t.Helper()
-	eventually(t, "the nodes log: "+logs, func() bool {
+	suite.Eventually(t, "the nodes log: "+logs, func() bool {
 		all := true
 		for _, m := range machines {
 			if m.leads() {
@@ -275,7 +276,7 @@ func TestRestoredNodeWaits(t *testing.T) {
 	for _, m := range r {
 		m.serves("words")
 	}
-	eventually(t, "the old data is reported", func() bool { return r[0].logged(stale) })
+	suite.Eventually(t, "the old data is reported", func() bool { return r[0].logged(stale) })
 }
 
 // A conductor that was removed while it was partitioned still finds itself in its own configuration.
@@ -288,19 +289,19 @@ func TestRemovedConductorFollows(t *testing.T) {
 		t.Error("a running node was removed:", err)
 	}
 	r[2].off.Store(true)
-	eventually(t, "it is removed", func() bool { return c.Remove(t.Context(), "n3") == nil })
+	suite.Eventually(t, "it is removed", func() bool { return c.Remove(t.Context(), "n3") == nil })
 	for _, m := range r[:2] {
-		eventually(t, "it is no longer listed", func() bool {
+		suite.Eventually(t, "it is no longer listed", func() bool {
 			return len(must[[]api.Node](t)(m.Nodes(t.Context(), nil))) == 2 && m.folder.who().Peers["n3"] == ""
 		})
 	}
 	for range 3 { // so that there is no room for it
 		r.start(r.add(t, 1))
 	}
-	eventually(t, "there are five voters", func() bool { return len(r[0].conductor().Members()) == 5 })
+	suite.Eventually(t, "there are five voters", func() bool { return len(r[0].conductor().Members()) == 5 })
 	must[conductor.Answer](t)(c.Do(t.Context(), &conductor.RevokeToken{Token: "old"}))
 	r[2].off.Store(false)
-	eventually(t, "it refuses the token", func() bool {
+	suite.Eventually(t, "it refuses the token", func() bool {
 		tokens, err := r[2].tokens(t.Context())
 		return err == nil && len(tokens) == 0
 	})
@@ -309,7 +310,7 @@ func TestRemovedConductorFollows(t *testing.T) {
 	if tokens, _ := r[2].tokens(t.Context()); len(tokens) > 0 {
 		t.Error("after a restart it accepts", tokens)
 	}
-	eventually(t, "it has rejoined", func() bool { return r[0].isAlive(r[2].self().ID) && r[1].isAlive(r[2].self().ID) })
+	suite.Eventually(t, "it has rejoined", func() bool { return r[0].isAlive(r[2].self().ID) && r[1].isAlive(r[2].self().ID) })
 	r[2].launch("words", r[2])
 }
 
@@ -379,7 +380,7 @@ func TestLostQuorum(t *testing.T) {
 			return s.State.Modules["lost"] == nil && s.State.Modules["next"] != nil
 		})
 	}
-	eventually(t, "the data of the lost launch is kept", func() bool {
+	suite.Eventually(t, "the data of the lost launch is kept", func() bool {
 		kept, _ := filepath.Glob(filepath.Join(r[1].cfg.Data, "orphaned", "*", "0", "lines"))
 		return len(kept) == 1
 	})
@@ -397,7 +398,7 @@ func TestForeignStore(t *testing.T) {
 	if !m.logged("a launch that the cluster does not know") {
 		t.Error("the foreign data was not reported")
 	}
-	eventually(t, "the launch is logged", func() bool { return m.logged(`"operation finished" node=n1 operation=launch by=ann module=other`) })
+	suite.Eventually(t, "the launch is logged", func() bool { return m.logged(`"operation finished" node=n1 operation=launch by=ann module=other`) })
 
 	from, to := m.folder.store(1), m.folder.store(2)
 	m.shutDown()
@@ -456,7 +457,7 @@ func TestRecoveredTwice(t *testing.T) {
 	}
 	r.whole()
 	r[0].serves("on2")
-	eventually(t, "the data of the lost launch is kept", func() bool {
+	suite.Eventually(t, "the data of the lost launch is kept", func() bool {
 		kept, _ := filepath.Glob(filepath.Join(r[0].cfg.Data, "orphaned", "*", "0", "lines"))
 		return len(kept) == 1
 	})

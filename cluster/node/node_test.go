@@ -26,6 +26,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const asWorker = "work"
@@ -101,15 +102,6 @@ func dialed(t *testing.T, n *Node) *api.Client {
 	return c
 }
 
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(2 * time.Minute); !ok(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("not in 2 minutes:", what)
-		}
-	}
-}
-
 func must[A any](t *testing.T) func(A, error) A {
 	return func(a A, err error) A {
 		t.Helper()
@@ -163,7 +155,7 @@ func TestAlone(t *testing.T) {
 	n = open(t, cfg)
 	c = dialed(t, n)
 	version := uint64(0)
-	eventually(t, "the module runs again", func() bool {
+	suite.Eventually(t, "the module runs again", func() bool {
 		seen := must[*api.Seen](t)(c.Newer(t.Context(), api.StateQuery{After: version}))
 		version = seen.State.Version
 		now := seen.State.Modules["todo"].Now()
@@ -180,7 +172,7 @@ func TestAlone(t *testing.T) {
 	if _, err := settled(t, c, "todo", &conductor.Destroy{Module: "todo"}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the data is gone", func() bool {
+	suite.Eventually(t, "the data is gone", func() bool {
 		left, _ := os.ReadDir(n.folder.modules())
 		return len(left) == 0
 	})
@@ -205,7 +197,7 @@ func three(t *testing.T, change func(*Config)) []*Node {
 
 func leader(t *testing.T, nodes []*Node) int {
 	at := -1
-	eventually(t, "somebody leads all of them", func() bool {
+	suite.Eventually(t, "somebody leads all of them", func() bool {
 		at = slices.IndexFunc(nodes, func(n *Node) bool { return n.conductor() != nil && n.conductor().Leads() })
 		return at >= 0 && nodes[at].conductor().State().Cluster != ""
 	})
@@ -231,14 +223,14 @@ func TestThree(t *testing.T) {
 	state := func() conductor.WorkerState {
 		return must[*api.Seen](t)(c.State(t.Context(), api.StateQuery{})).State.Modules["todo"].Now().Workers[worker].State
 	}
-	eventually(t, "its worker is lost", func() bool { return state() == conductor.Lost })
+	suite.Eventually(t, "its worker is lost", func() bool { return state() == conductor.Lost })
 	if _, err := c.Do(t.Context(), &conductor.SetOption{Module: "todo", Name: "o", Value: []byte("1")}); err != nil {
 		t.Error("the others do not go on:", err)
 	}
 	cfg := killed.cfg
 	cfg.Join, cfg.Bind, cfg.RPC = nil, "", "" // at other addresses, where it finds the others by itself
 	nodes[at] = open(t, cfg)
-	eventually(t, "its worker is back", func() bool { return state() == conductor.Serving })
+	suite.Eventually(t, "its worker is back", func() bool { return state() == conductor.Serving })
 
 	if err := nodes[(at+2)%3].Close(); err != nil {
 		t.Fatal(err)
@@ -307,7 +299,7 @@ func TestAllAtOnce(t *testing.T) {
 			cfg.Join, cfg.Bind, cfg.RPC = nil, "127.0.0.1:0", "127.0.0.1:0"
 			nodes[i] = open(t, cfg)
 		}
-		eventually(t, "the module runs again, and all conduct", func() bool {
+		suite.Eventually(t, "the module runs again, and all conduct", func() bool {
 			at := leader(t, nodes)
 			m := nodes[at].conductor().State().Modules["todo"]
 			return m != nil && m.Now().Workers[0].State == conductor.Serving && len(nodes[at].conductor().Members()) == 3
@@ -328,7 +320,7 @@ func TestReplaced(t *testing.T) {
 			return m.ID == n.folder.who().ID
 		})
 	}
-	eventually(t, "the leader knows", func() bool { return !nodes[at].isAlive(gone.folder.who().ID) })
+	suite.Eventually(t, "the leader knows", func() bool { return !nodes[at].isAlive(gone.folder.who().ID) })
 	time.Sleep(time.Second) // longer than it may be gone, and nobody could take its place
 	if !is(gone) {
 		t.Fatal("it was given up without need")
@@ -337,7 +329,7 @@ func TestReplaced(t *testing.T) {
 	short(&c)
 	c.Join = []string{nodes[at].Gossip()}
 	fourth := open(t, c)
-	eventually(t, "another one takes its place", func() bool { return is(fourth) && !is(gone) })
+	suite.Eventually(t, "another one takes its place", func() bool { return is(fourth) && !is(gone) })
 }
 
 // Five nodes start at once, and three of them found the cluster, whoever meets first: it is one, and all conduct.
@@ -368,8 +360,8 @@ func TestFounding(t *testing.T) {
 			n.stop()
 		}
 	})
-	eventually(t, "all conduct", func() bool { return len(nodes[leader(t, nodes)].conductor().Members()) == 5 })
-	eventually(t, "all belong to one cluster", func() bool {
+	suite.Eventually(t, "all conduct", func() bool { return len(nodes[leader(t, nodes)].conductor().Members()) == 5 })
+	suite.Eventually(t, "all belong to one cluster", func() bool {
 		ids := map[string]bool{}
 		for _, n := range nodes {
 			ids[n.folder.who().Cluster] = true
@@ -383,7 +375,7 @@ func TestForeignNode(t *testing.T) {
 	t.Parallel()
 	one, other := open(t, config(t, "node1")), open(t, config(t, "node2"))
 	for _, n := range []*Node{one, other} {
-		eventually(t, "it belongs to its cluster", func() bool { return n.folder.who().Cluster != "" })
+		suite.Eventually(t, "it belongs to its cluster", func() bool { return n.folder.who().Cluster != "" })
 	}
 	const words = "belongs to another cluster"
 	p := must[*api.Client](t)(one.peer(other.Address()))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // What does not go together is told where it is started, and harms nobody else.
@@ -69,7 +70,7 @@ func ends(t *testing.T, n *Node, want string) {
 func TestRefusedByOthers(t *testing.T) {
 	t.Parallel()
 	first := open(t, config(t, "node1"))
-	eventually(t, "it has a cluster", func() bool { return first.folder.who().Cluster != "" })
+	suite.Eventually(t, "it has a cluster", func() bool { return first.folder.who().Cluster != "" })
 
 	namesake := config(t, "node1")
 	namesake.Join = []string{first.Gossip()}
@@ -77,7 +78,7 @@ func TestRefusedByOthers(t *testing.T) {
 
 	stranger := config(t, "node2")
 	n := open(t, stranger)
-	eventually(t, "it has a cluster of its own", func() bool { return n.folder.who().Cluster != "" })
+	suite.Eventually(t, "it has a cluster of its own", func() bool { return n.folder.who().Cluster != "" })
 	n.Close()
 	stranger.Join = []string{first.Gossip()}
 	ends(t, open(t, stranger), "another cluster")
@@ -133,7 +134,7 @@ func TestMissingData(t *testing.T) {
 			t.Fatal(err)
 		}
 		n = open(t, cfg)
-		eventually(t, "it is told", func() bool {
+		suite.Eventually(t, "it is told", func() bool {
 			m := n.conductor().State().Modules["todo"]
 			return m != nil && strings.Contains(m.Now().Workers[0].Reason, "bring the folder back")
 		})

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -65,7 +65,7 @@ func (f *folder) claim(store uint64, o owner, isNew bool) error {
 		return err
 	}
 	b, _ = json.Marshal(o) // of plain fields
-	return errors.Join(writeSynced(file, b), syncDir(f.modules()), syncDir(f.dir))
+	return errors.Join(writeSynced(file, b), supervisor.SyncDir(f.modules()), supervisor.SyncDir(f.dir))
 }
 
 // orphan moves a store out of the way without deleting it, and returns where it is now.
@@ -105,18 +105,7 @@ func writeSynced(file string, content []byte) error {
 	if err := os.Rename(f.Name(), file); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(file))
-}
-
-func syncDir(dir string) error {
-	if runtime.GOOS == "windows" { // which cannot sync directories
-		return nil
-	}
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return supervisor.SyncDir(filepath.Dir(file))
 }
 
 // The state that the workers last followed, and their sources by hash, are kept in the node's store. With them workers

@@ -114,44 +114,44 @@ func (n *Node) handOver() error {
 }
 
 // Leave implements api.Service. Nodes of earlier releases call it when they stop; they stay voters like all others.
-func (n *Node) Leave(context.Context, *api.Leaver) (api.Left, error) { return api.Left{}, nil }
+func (n *Node) Leave(context.Context, *api.Leaver) (api.Empty, error) { return api.Empty{}, nil }
 
 // Remove implements api.Service.
-func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Left, error) {
+func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 	c := n.conductor()
 	if c == nil || !c.Leads() {
-		return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (api.Left, error) {
-			return api.Left{}, p.RemoveNow(ctx, api.Removal{Name: q.Name, Hops: q.Hops + 1})
+		return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (api.Empty, error) {
+			return api.Empty{}, p.RemoveNow(ctx, api.Removal{Name: q.Name, Hops: q.Hops + 1})
 		})
 	}
 	nodes := n.members.all()
 	named := slices.IndexFunc(nodes, func(m member) bool { return m.Name == q.Name })
 	if named >= 0 && nodes[named].running() {
-		return api.Left{}, &conductor.Refusal{Kind: conductor.ErrNodes.Kind, Text: fmt.Sprintf("node %s is running, and "+
+		return api.Empty{}, &conductor.Refusal{Kind: conductor.ErrNodes.Kind, Text: fmt.Sprintf("node %s is running, and "+
 			"would rejoin at once. Move its workers with \"ramaworkshop node drain %[1]s\", stop it, and then remove it",
 			q.Name)}
 	}
 	for _, v := range c.Members() {
 		if nameOf(v, nodes) == q.Name {
 			if err := c.Remove(ctx, v.ID); err != nil {
-				return api.Left{}, err
+				return api.Empty{}, err
 			}
 		}
 	}
 	n.log.Info("removing node " + q.Name + " from the cluster")
-	return api.Left{}, n.members.remove(q.Name)
+	return api.Empty{}, n.members.remove(q.Name)
 }
 
 // Drain implements api.Service. The mark is kept by the node itself and spread by gossip, since conductors of earlier
 // releases would stop at a new kind of log entry.
-func (n *Node) Drain(_ context.Context, q *api.Drainage) (api.Left, error) {
+func (n *Node) Drain(_ context.Context, q *api.Drainage) (api.Empty, error) {
 	if q.Name != n.cfg.Name {
-		return api.Left{}, fmt.Errorf("node %s is at this address now, not %s", n.cfg.Name, q.Name)
+		return api.Empty{}, fmt.Errorf("node %s is at this address now, not %s", n.cfg.Name, q.Name)
 	}
 	if err := n.folder.change(func(i *identity) { i.Drained = q.Drained }); err != nil {
-		return api.Left{}, err
+		return api.Empty{}, err
 	}
 	n.members.set(tagDrained, flagTag(q.Drained))
 	n.log.Info("the drain mark of this node was changed", "drained", q.Drained)
-	return api.Left{}, nil
+	return api.Empty{}, nil
 }

@@ -27,8 +27,8 @@ func makeDir(dir string, sync func(dir string) error) error {
 	return nil
 }
 
-// syncDir makes the entries of a directory durable, where the system supports that.
-func syncDir(dir string) error {
+// SyncDir makes the entries of a directory durable, where the system supports that.
+func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil
 	}

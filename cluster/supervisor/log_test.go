@@ -82,7 +82,7 @@ func TestNewDirectoryIsDurable(t *testing.T) {
 	err := makeDir(dir, func(parent string) error {
 		synced = append(synced, parent)
 		_, err := os.Stat(dir)
-		return errors.Join(err, syncDir(parent))
+		return errors.Join(err, SyncDir(parent))
 	})
 	if want := []string{filepath.Dir(dir), filepath.Join(data, "modules"), data}; err != nil || !slices.Equal(synced, want) {
 		t.Errorf("synced %q, want %q: %v", synced, want, err)

@@ -145,7 +145,7 @@ func (w *worker) once(log *logFile) (reason string) {
 	spec.Successor = spec.Successor && !given(w.mayRun)
 	line, err := json.Marshal(spec)
 	if err == nil {
-		err = makeDir(spec.Dir, syncDir)
+		err = makeDir(spec.Dir, SyncDir)
 	}
 	if err != nil {
 		return err.Error()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/released/testdata/first/shop"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -40,16 +41,6 @@ func holds(t *testing.T, c *Cluster, module, pstate string, want any, path ...Na
 	t.Helper()
 	if vs, err := c.PState(module, pstate).Select(t.Context(), path...); err != nil || !Equal(L(vs), want) {
 		t.Errorf("%s %v is %v, %v, want %v", pstate, path, vs, err, want)
-	}
-}
-
-// eventually waits for what happens after an answer, such as another try at a record.
-func eventually(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for end := time.Now().Add(20 * time.Second); !done(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("not within 20 seconds: %s", what)
-		}
 	}
 }
 
@@ -107,7 +98,7 @@ func TestData(t *testing.T) {
 			holds(t, c, "Diary", "$$days", L{"day 20"}, Key(20))
 			// The record that failed from the first release on is processed as soon as the module can.
 			update(t, c, shop.Shop(true))
-			eventually(t, "the bad record is processed", func() bool {
+			suite.Eventually(t, "the bad record is processed", func() bool {
 				v, err := c.PState("Shop", "$$values").SelectOne(t.Context(), Key("bad"))
 				return err == nil && v == "mended"
 			})
@@ -131,7 +122,7 @@ func goOn(t *testing.T, c *Cluster) {
 	holds(t, c, "Shop", "$$total", L{100 + len(shop.Values()) + 1}, Stay)
 
 	// Reader was launched before the last record of then.
-	eventually(t, "Reader has read on", func() bool {
+	suite.Eventually(t, "Reader has read on", func() bool {
 		for i := range 4 {
 			v, err := c.PState("Reader", "$$read").SelectOne(t.Context(), Key(n-1+i))
 			if err != nil || v == nil {
@@ -168,7 +159,7 @@ func goOn(t *testing.T, c *Cluster) {
 
 	appended(t, c, "Moving", "*in", "n60")
 	moved(t, c, 61)
-	eventually(t, "the migrations have come to their end", func() bool {
+	suite.Eventually(t, "the migrations have come to their end", func() bool {
 		ms, err := c.Migrations(t.Context(), "Moving")
 		if err != nil {
 			t.Fatal(err)

@@ -8,6 +8,16 @@ import (
 // Patience is how long a test waits for something that must happen, before it reports a hang.
 const Patience = 2 * time.Minute
 
+// Eventually polls a condition until it is true. It ends the test if that takes longer than Patience.
+func Eventually(t testing.TB, what string, holds func() bool) {
+	t.Helper()
+	for end := time.Now().Add(Patience); !holds(); time.Sleep(5 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("timed out after %v waiting for: %s", Patience, what)
+		}
+	}
+}
+
 // WithLimit tests behavior that needs a real time limit to expire, such as the message for an endless loop. A short
 // limit keeps the test fast, but on a loaded machine it can expire before the program reaches the state in question.
 // So WithLimit calls try with the first limit, and triples the limit while try returns an error. The test fails when

@@ -230,7 +230,7 @@ func TestChildEndsWithItsParent(t *testing.T) {
 	if o := run.Wait(); o.Kind != sandbox.Done {
 		t.Fatalf("the parent: %s %q", o.Kind, o.Message)
 	}
-	eventually(t, "the child is gone", func() bool { return gone(pid) })
+	suite.Eventually(t, "the child is gone", func() bool { return gone(pid) })
 }
 
 // gone reports whether a process has ended, whether or not somebody has asked for its status.
@@ -241,15 +241,6 @@ func gone(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, rest, _ := strings.Cut(string(stat), ") ")
 	return err == nil && strings.HasPrefix(rest, "Z")
-}
-
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for end := time.Now().Add(plenty); !is(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("not even after a while: " + what)
-		}
-	}
 }
 
 // A warm child does the next job, and then there is another one.
@@ -293,7 +284,7 @@ func TestWarm(t *testing.T) {
 	if err := box.Warm(); !errors.Is(err, sandbox.ErrClosed) {
 		t.Errorf("Warm after Close: %v", err)
 	}
-	eventually(t, "the goroutines are gone", func() bool { return runtime.NumGoroutine() <= before })
+	suite.Eventually(t, "the goroutines are gone", func() bool { return runtime.NumGoroutine() <= before })
 }
 
 // A warm child that has died does not keep a job from being done.
@@ -308,7 +299,7 @@ func TestWarmChildDies(t *testing.T) {
 	if err := syscall.Kill(dead, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the warm child is gone", func() bool { return gone(dead) })
+	suite.Eventually(t, "the warm child is gone", func() bool { return gone(dead) })
 	if o, _ := do(t, &box, sandbox.Work{Job: "places"}); o.Kind != sandbox.Done {
 		t.Errorf("got %s %q", o.Kind, o.Message)
 	}
