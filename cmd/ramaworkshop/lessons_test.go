@@ -292,20 +292,26 @@ func Main(ctx context.Context) error {
 		LocalSelect("$$ages", Key("alice")).Out("*now"), ops.Println("*now"))`, `"31"`), "31\ndone\n"},
 	} {
 		t.Run(c.lesson, func(t *testing.T) {
-			text := regexp.MustCompile(`(?m)^\s*SAMPLE (.*)$`).ReplaceAllStringFunc(c.program, func(line string) string {
-				_, has, _ := strings.Cut(line, "SAMPLE ")
-				return sample(t, c.lesson, has)
-			})
-			file := filepath.Join(t.TempDir(), "sample.go")
-			if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			var out, wrong strings.Builder
-			got, err := program.Run(t.Context(), file, program.RunOptions{Stdout: &out, Stderr: &wrong})
-			if err != nil || len(got.Mistakes) > 0 || out.String() != c.want || wrong.Len() > 0 {
-				t.Errorf("%q %q %+v %v\n%s", out.String(), wrong.String(), got, err, text)
-			}
+			runSamples(t, c.program, c.want, func(has string) string { return sample(t, c.lesson, has) })
 		})
+	}
+}
+
+// runSamples replaces each line "SAMPLE text" of a program with find(text), runs it, and compares its output.
+func runSamples(t *testing.T, source, want string, find func(has string) string) {
+	t.Helper()
+	text := regexp.MustCompile(`(?m)^\s*SAMPLE (.*)$`).ReplaceAllStringFunc(source, func(line string) string {
+		_, has, _ := strings.Cut(line, "SAMPLE ")
+		return find(has)
+	})
+	file := filepath.Join(t.TempDir(), "sample.go")
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	var out, wrong strings.Builder
+	got, err := program.Run(t.Context(), file, program.RunOptions{Stdout: &out, Stderr: &wrong})
+	if err != nil || len(got.Mistakes) > 0 || out.String() != want || wrong.Len() > 0 {
+		t.Errorf("got %q, want %q\n%q %+v %v\n%s", out.String(), want, wrong.String(), got, err, text)
 	}
 }
 

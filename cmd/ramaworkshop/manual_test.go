@@ -1,0 +1,272 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// manualSamples returns the Go samples of the manual. Those of clients.md and program.md need a cluster or the Go
+// compiler, and have tests of their own.
+func manualSamples(t *testing.T) (samples []string) {
+	t.Helper()
+	pages, err := filepath.Glob("../../docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, page := range pages {
+		if name := filepath.Base(page); name == "clients.md" || name == "program.md" {
+			continue
+		}
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range goSample.FindAllStringSubmatch(string(text), -1) {
+			samples = append(samples, m[1])
+		}
+	}
+	return samples
+}
+
+// withResult matches an expression that is followed by its result in a comment, and perhaps by an explanation.
+var withResult = regexp.MustCompile(`(?m)^((SelectIn|TransformIn|Equal|ops\.\w+)\(.*\)) +// (true|false|.*).*$`)
+
+// expressionProgram returns a program that evaluates the expressions of a sample, and the results in their comments.
+func expressionProgram(sample string) (source, want string) {
+	body := withResult.ReplaceAllStringFunc(sample, func(line string) string {
+		m := withResult.FindStringSubmatch(line)
+		want += m[3] + "\n"
+		if m[2] == "SelectIn" || m[2] == "TransformIn" {
+			return "{ v, err := " + m[1] + "; check(err); fmt.Println(Value(v)) }"
+		}
+		return "check(Run(ops.Println(" + m[1] + ")))"
+	})
+	return manualHead + "func Main(context.Context) error {\n" + body + "return nil\n}\n", want
+}
+
+const manualHead = head + `
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func appendTo(ctx context.Context, c *Cluster, depot string, records ...any) {
+	for _, r := range records {
+		_, err := c.Depot("Words", depot).Append(ctx, r)
+		check(err)
+	}
+}
+
+func show(ctx context.Context, c *Cluster, pstate string, path ...Nav) {
+	v, err := c.PState("Words", pstate).SelectOne(ctx, path...)
+	check(err)
+	fmt.Println(Value(v))
+}
+`
+
+// launched is a program that launches a module Words with a depot *words and more declarations, and then runs main.
+func launched(declarations, main string) string {
+	return manualHead + `
+var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*words", HashBy(ops.Identity))
+` + declarations + `
+})
+
+func Main(ctx context.Context) error {
+	c := NewCluster()
+	defer c.Close()
+	check(c.Launch(ctx, Words, Launch{Tasks: 1}))
+` + main + `
+	return nil
+}
+`
+}
+
+// updated is a program that launches Words, runs before, updates the module, and runs after.
+func updated(old, before, next, after string) string {
+	return launched(old, before+`
+	check(c.Update(ctx, Module("Words", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*words", HashBy(ops.Identity))
+`+next+`
+	})))
+`+after)
+}
+
+const (
+	stream = `
+	s := topologies.Stream("count")
+`
+	counts = stream + `
+	s.DeclarePState("$$counts", MapSchema(String, Long))
+`
+	counting = counts + `
+	s.Source("*words", "*word", LocalTransform("$$counts", Key("*word"), NilToVal(0), Term(ops.Inc)))
+`
+)
+
+// manualPrograms use the samples that are not expressions with results. SAMPLE is as in TestLessonSamples. A sample
+// with a blank line has two parts: "SAMPLE 1: text" and "SAMPLE 2: text".
+var manualPrograms = []struct{ name, program, want string }{
+	{"functions", manualHead + `
+SAMPLE var Doubled
+SAMPLE var Check
+SAMPLE 1: var add
+func Main(context.Context) error {
+	SAMPLE 2: var add
+	n, err := p.SelectOne(Key("a"))
+	check(err)
+	check(Run(Doubled.Call(n).Out("*d"), Twice.Call("*d").Out("*v"), ops.Println("*v")))
+	return Run(ops.Explode(L{30, -1}).Out("*n"),
+		SAMPLE Check.Call
+	)
+}
+`, "4\n4\n30\nbelow zero\n"},
+	{"selects", launched(counts+`
+	SAMPLE s.DeclarePState("$$people"
+	s.Source("*words", "*word", LocalTransform("$$counts", Key("*word"), TermVal(7)),
+		SAMPLE ops.Println("*word", "*count")
+		ops.Identity("*word").Out("*id"),
+		LocalTransform("$$people", Key("*id", "friends"), NoneElem, TermVal("bob")),
+		SAMPLE View(ops.Count)
+		ops.Println("*n"))`, `appendTo(ctx, c, "*words", "a")`), "a 7\n1\n"},
+	{"all keys", launched(counts+`SAMPLE 1: $$known`, `appendTo(ctx, c, "*words", "two", "one")
+	keys, err :=
+		SAMPLE 2: $$known
+	fmt.Println(keys, err)`), "[one two] <nil>\n"},
+	{"proxy", launched(counting, `lines := make(chan string, 10) // the callback runs on another goroutine
+	printer := struct{ Println func(...any) }{func(a ...any) { lines <- fmt.Sprintln(a...) }}
+	{
+		fmt := printer
+		SAMPLE .Proxy(
+		check(err)
+	}
+	appendTo(ctx, c, "*words", "two", "two")
+	fmt.Print(<-lines, <-lines, <-lines)`), "<nil> <nil> resync = nil\n1 <nil> value = 1\n2 1 value = 2\n"},
+	{"select into", launched(counting, `appendTo(ctx, c, "*words", "two", "two")
+	SAMPLE SelectInto
+	fmt.Println(n, err)`), "2 <nil>\n"},
+	{"ack level", launched(`SAMPLE SetOption`, `SAMPLE AppendAck)
+	fmt.Println(err)`), "<nil>\n"},
+	{"source options", launched(counting+`SAMPLE AckReturnAgg`, `
+	acks, err := c.Depot("Words", "*words").Append(ctx, "abc")
+	fmt.Println(acks["count"], err)`), "4 <nil>\n"},
+	{"microbatch", launched(`SAMPLE topologies.Microbatch("count")
+	mb.DeclarePState("$$longest", Long, Global)`, `
+	for range 10 {
+		appendTo(ctx, c, "*words", "a")
+	}
+	SAMPLE WaitForMicrobatch
+	check(err)
+	show(ctx, c, "$$counts", Key("a"))`), "10\n"},
+	{"materialize", launched(`mb := topologies.Microbatch("count")
+	mb.DeclarePState("$$longest", Long, Global)
+	SAMPLE Materialize`, `appendTo(ctx, c, "*words", "a", "three")
+	check(c.WaitForMicrobatch(ctx, "Words", "count", 2))
+	show(ctx, c, "$$longest", Stay)`), "5\n"},
+	{"batch", launched(stream+`setup.DeclareDepot("*orders", Random)
+	s.DeclarePState("$$countries", MapSchema(String, String))
+	s.Source("*words", "*user", LocalTransform("$$countries", Key("*user"), TermVal("NO")))
+	mb := topologies.Microbatch("sums")
+	SAMPLE **country`, `check(c.PauseMicrobatch(ctx, "Words", "sums"))
+	appendTo(ctx, c, "*words", "ada")
+	appendTo(ctx, c, "*orders", M{"user": "ada", "cents": 2}, M{"user": "ada", "cents": 3})
+	check(c.ResumeMicrobatch(ctx, "Words", "sums"))
+	check(c.WaitForMicrobatch(ctx, "Words", "sums", 2))`), "NO 5\n"},
+	{"query", launched(counting+`SAMPLE 1: topologies.Query`, `appendTo(ctx, c, "*words", "a", "a", "c")
+	SAMPLE 2: topologies.Query
+	fmt.Println(sum, err)`), "2 <nil>\n"},
+	{"depot append", launched(stream+`setup.DeclareDepot("*log", Disallow)
+	s.Source("*words", "*user", ops.Identity("signed up").Out("*entry"),
+		SAMPLE DepotAppend
+		ops.Println("*acks"))`, `appendTo(ctx, c, "*words", "ada")`), "{}\n"},
+	{"task global", launched(stream+`type cache struct{ uses int }
+	SAMPLE DeclareTaskGlobal
+	s.Source("*words", "*word", Call(func(c *cache) int { c.uses++; return c.uses }, "*cache").Out("*n"),
+		ops.Println("*n"))`, `appendTo(ctx, c, "*words", "a", "b")`), "1\n2\n"},
+	{"mirror", launched(``, `check(c.Launch(ctx, Module("Users", func(setup *Setup, topologies *Topologies) {
+		topologies.Stream("core").DeclarePState("$$countries", MapSchema(String, String))
+	}), Launch{Tasks: 1}))
+	check(c.Launch(ctx, Module("Shop", func(setup *Setup, topologies *Topologies) {
+		SAMPLE MirrorPState
+	}), Launch{Tasks: 1}))
+	fmt.Println(c.Destroy(ctx, "Users") != nil)`), "true\n"},
+	{"simulated time", manualHead + `
+var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
+	SAMPLE DeclareTickDepot
+	s := topologies.Stream("count")
+	s.DeclarePState("$$ticks", Long, Global)
+	s.Source("*tick", "*none", LocalTransform("$$ticks", NilToVal(0), Term(ops.Inc)))
+})
+
+func Main(ctx context.Context) error {
+	SAMPLE StartSimTime
+	show(ctx, c, "$$ticks", Stay)
+	return c.Close()
+}
+`, "60\n"},
+	{"update", launched(stream+`setup.DeclareDepot("*old", Random)
+	s.DeclarePState("$$old", Long)`, `next := Module("Words", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*words", HashBy(ops.Identity))
+	})
+	SAMPLE UpdateOptions
+	_, err := c.Depot("Words", "*old").Append(ctx, 1)
+	fmt.Println(err != nil)`), "true\n"},
+	{"new topology", updated(`setup.DeclareDepot("*orders", Random)`,
+		`appendTo(ctx, c, "*orders", M{"customer": "ada", "cents": 2})`, `setup.DeclareDepot("*orders", Random)
+		SAMPLE "payments"`, `appendTo(ctx, c, "*orders", M{"customer": "ada", "cents": 3})
+	show(ctx, c, "$$paid", Key("ada"))`), "5\n"},
+	{"migrations", updated(stream+`s.DeclarePState("$$p", MapSchema(String, Long))
+	s.DeclarePState("$$items", MapSchema(String, FixedKeys{"n": Long, "cents": Long}))
+	SAMPLE 1: MigrateToSubindexed
+	s.Source("*words", "*w", LocalTransform("$$p", Key("*w"), TermVal(1)),
+		LocalTransform("$$items", Key("*w"), TermVal(M{"n": 1, "cents": 2})),
+		LocalTransform("$$orders", Key("*w", 1), TermVal("tea")))`, `appendTo(ctx, c, "*words", "a")`,
+		stream+`SAMPLE s.DeclarePState("$$p"
+	SAMPLE s.DeclarePState("$$items"
+	SAMPLE 2: MigrateToSubindexed`, `show(ctx, c, "$$p", Key("a"), View(ops.IsString))
+	show(ctx, c, "$$items", Key("a"))
+	show(ctx, c, "$$orders", Key("a", 1))`), "true\n{\"cents\": \"2\", \"n\": 1}\ntea\n"},
+	{"depot migration", updated(`setup.DeclareDepot("*in", HashBy("k"))`,
+		`appendTo(ctx, c, "*in", M{"k": "a", "v": -1}, M{"k": "a", "v": 1})`, stream+`SAMPLE DepotMigration
+		s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "*r", ops.Println("*r"))`,
+		`appendTo(ctx, c, "*in", M{"k": "a", "v": "2"})`), "{\"k\": \"a\", \"v\": \"1\"}\n{\"k\": \"a\", \"v\": \"2\"}\n"},
+}
+
+// Every Go sample of the manual runs, and has the result that the manual states.
+func TestManualSamples(t *testing.T) {
+	t.Parallel()
+	samples := manualSamples(t)
+	used := map[int]bool{}
+	for _, c := range manualPrograms {
+		t.Run(c.name, func(t *testing.T) {
+			runSamples(t, strings.ReplaceAll(c.program, "SAMPLE", "\nSAMPLE"), c.want, func(has string) string {
+				part, text, split := strings.Cut(has, ": ")
+				if !split {
+					text = has
+				}
+				i := slices.IndexFunc(samples, func(s string) bool { return strings.Contains(s, text) })
+				if i < 0 {
+					t.Fatalf("the manual has no sample with %q", text)
+				}
+				used[i] = true
+				if split {
+					return strings.SplitN(samples[i], "\n\n", 2)[part[0]-'1'] + "\n"
+				}
+				return strings.Replace(samples[i], "// ... launch a module with a tick depot of one minute",
+					"check(c.Launch(ctx, Words, Launch{Tasks: 1}))", 1)
+			})
+		})
+	}
+	for i, s := range samples {
+		if source, want := expressionProgram(s); want != "" {
+			runSamples(t, source, want, nil)
+		} else if !used[i] && !t.Failed() {
+			t.Errorf("no entry of manualPrograms uses this sample:\n%s", s)
+		}
+	}
+}
