@@ -3,6 +3,7 @@ package task
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"math"
 	"slices"
 	"strings"
@@ -108,6 +109,17 @@ type option struct {
 	microbatch func(o *MicrobatchOptions, v any) error
 	query      func(o *QueryOptions, v any) error
 	depot      func(o *DepotOptions, v any) error
+}
+
+// Options iterates over all options, grouped by the kind of object that they apply to, such as "depot".
+func Options() iter.Seq2[string, string] {
+	return func(yield func(kind, name string) bool) {
+		for _, o := range options {
+			if kind, _ := o.objects(&Program{}); !yield(kind, o.name) {
+				return
+			}
+		}
+	}
 }
 
 // objects names those that may have the option.
