@@ -156,7 +156,7 @@ func sums(body ...Stmt) *ModuleDef {
 // twoPhase counts the messages of a sum over all tasks, against those of one that each number travels to.
 func twoPhase(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "two-phase", What: "messages between tasks to sum 10,000 numbers on 64 tasks with a Batch (two-phase " +
+		Name: "two-phase", What: "messages sent between tasks when a Batch sums 10,000 numbers on 64 tasks (two-phase " +
 			"aggregation)",
 		Unit: "messages", Peer: "the same sum with every number sent to one task",
 	}

@@ -30,7 +30,7 @@ var growthOfValues = benchmarks(
 	ofPath("growth-srange", "selects/s of a 10-element range from a list of N "+
 		"elements", 1, 0.5, nav("SRange", int64(500), int64(510))),
 	growth{
-		name: "growth-indexed-vals", what: "elements/s moved by one position with IndexedVals in a list of N " +
+		name: "growth-indexed-vals", what: "elements/s that IndexedVals moves by one position, in a list of N " +
 			"elements", small: 1000, large: 50_000, keeps: 0.3,
 		open: func(_ context.Context, size int) (func() error, int, func(), error) {
 			swap := &path.Func{Name: "swap", Call1: func(_ *path.Env, v any) (any, error) {

@@ -220,8 +220,8 @@ type moduleNames struct {
 func (n moduleNames) PState(name string) (dataflow.Ref, bool, error) {
 	for i, p := range n.c.prog.PStates {
 		if p.Name == name && p.Mirror != nil {
-			return 0, false, fmt.Errorf("%s mirrors a PState of module %s and is read-only: it can be used only by name in "+
-				"Select or LocalSelect", name, p.Mirror.Module)
+			return 0, false, fmt.Errorf("%s mirrors a PState of module %s and is read-only: it can be used only by passing "+
+				"its name directly to Select or LocalSelect", name, p.Mirror.Module)
 		}
 		if p.Name == name {
 			return dataflow.Ref(i), p.Owner == n.owner, nil

@@ -126,7 +126,7 @@ func HeirOf(module string, old, now *task.Program) task.Heir {
 			name := old.PStates[i].Name
 			i, err := r.pstateAt(module, name)
 			if err == nil && r.prog.PStates[i].Private {
-				err = fmt.Errorf("%s: %w as of a module update", name, ErrPrivate)
+				err = fmt.Errorf("%s: %w now that its module has been updated", name, ErrPrivate)
 			}
 			return i, err
 		},

@@ -258,7 +258,7 @@ func loadWrong(fsys fs.FS, dir, solution string) (out []Wrong, errs []error) {
 			first, rest, _ := strings.Cut(string(a.Text), "\n")
 			code, ok := strings.CutPrefix(first, kind.comment+" finding: ")
 			if !ok {
-				errs = append(errs, fmt.Errorf(`%s: the first line must name the expected finding, as in "%s finding: `+
+				errs = append(errs, fmt.Errorf(`%s: the first line must specify the expected finding, as in "%s finding: `+
 					`CODE"`, name, kind.comment))
 				continue
 			}

@@ -122,7 +122,7 @@ func TestLoadRefuses(t *testing.T) {
 		"no start":  {map[string]string{"01-basics/02-add/start.go": ""}, "02-add/start.go"},
 		"no title":  {map[string]string{"01-basics/02-add/exercise.md": "Add"}, "02-add/exercise.md: the first line must be the title"},
 		"no finding": {map[string]string{"01-basics/02-add/wrong/minus.go": "package main\n"},
-			"wrong/minus.go: the first line must name the expected finding"},
+			"wrong/minus.go: the first line must specify the expected finding"},
 		"two of a name": {map[string]string{
 			"02-more/01-add/exercise.md": "# Add", "02-more/01-add/start.go": "x", "02-more/01-add/solution.go": "x",
 			"02-more/01-add/grader.go": "x",

@@ -100,7 +100,7 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 
 func isPassed(v *Verdict) string {
 	if v.Status == grade.CouldNotJudge {
-		return "the file could not be graded, so it may be correct or incorrect"
+		return "the file could not be graded, so it is not known whether it is correct"
 	}
 	if v.Status != grade.Passed {
 		return "a correct answer must pass"

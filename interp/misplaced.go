@@ -162,8 +162,8 @@ func (c *checker) noMicrobatch(a argument, text string) string {
 		}
 		return true
 	})
-	said := "a microbatch source runs once for the whole microbatch, so this argument must be a variable for all of its " +
-		"records"
+	said := "a microbatch source runs once for the whole microbatch, so this argument must be a variable that " +
+		"represents all of the microbatch's records"
 	if t := c.info.TypeOf(a.expr); t != nil && isDSL(t, "Binding") {
 		record = text
 	} else if t != nil && (isDSL(t, "Expr") || isDSL(t, "Stmt")) {
@@ -280,8 +280,8 @@ func (c *checker) noStatement(e ast.Expr, text, to string) string {
 			"early", text,
 			to)
 	case isDSL(t, "Binding"):
-		return fmt.Sprintf("%s is a binding, but %s expects a statement here; a binding belongs in In or Out, or after a "+
-			"depot or record argument", text, to)
+		return fmt.Sprintf("%s is a binding, but %s expects a statement here; a binding belongs in In or Out, or directly "+
+			"after the first argument of Source or On", text, to)
 	case isDSL(t, "DepotPartitioner"):
 		return fmt.Sprintf("%s is a depot partitioner for DeclareDepot, but %s expects a statement here; to move to the "+
 			`task for a value, use HashPartition("*v")`, text, to)
@@ -334,8 +334,8 @@ func (c *checker) noNavigator(a argument, text, to string) string {
 		return fmt.Sprintf("%s is a statement, but %s expects a navigator here; check for a missing closing parenthesis "+
 			"before it, or wrap the function in Term, View or Pred", text, to)
 	case isList(t, "Nav"):
-		return fmt.Sprintf("%s is a whole path, but %s expects individual navigators; list them, or pass %s... as the "+
-			"entire path", text, to, text)
+		return fmt.Sprintf("%s is a whole path, but %s expects individual navigators; list the navigators one by one, or "+
+			"write %s... (with the three dots) and pass no other navigators", text, to, text)
 	case isFunc || isDSL(t, "Fn"):
 		nav := "View"
 		if writes {

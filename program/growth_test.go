@@ -141,7 +141,7 @@ func TestLongPanic(t *testing.T) {
 		`appends(1, func(i int) any { return i })
 	panic(strings.Repeat("no ", 1_000_000))`, time.Minute)
 	if len(out.Mistakes) != 1 || len(out.Mistakes[0].Text) > 10_000 ||
-		!strings.HasSuffix(out.Mistakes[0].Text, "… (3000007 bytes in total)") {
+		!strings.HasSuffix(out.Mistakes[0].Text, "… (3000007 bytes total)") {
 		t.Errorf("%.200v", out.Mistakes)
 	}
 }

@@ -95,7 +95,8 @@ func (s *Session) start() (*Answer, error) {
 // Run runs a text. When ctx ends, so does what runs, and the session goes on.
 func (s *Session) Run(ctx context.Context, text string) (*Answer, error) {
 	if !utf8.ValidString(text) {
-		return &Answer{Mistakes: []dataflow.Mistake{{Text: "the input is not valid UTF-8, which Go requires"}}}, nil
+		return &Answer{Mistakes: []dataflow.Mistake{{Text: "the input is not valid UTF-8; Go source code must be " +
+			"UTF-8"}}}, nil
 	}
 	s.n++
 	name := fmt.Sprintf("typed-%d", s.n)
@@ -269,7 +270,7 @@ func (s *Session) again(end sandbox.Outcome) (*Answer, error) {
 		note += " The variables in " + filepath.Base(s.o.Files[0].Name) + " were reset to their initial values."
 	}
 	if s.o.Cluster == "" {
-		note += " c is now a new cluster with no modules."
+		note += " The variable c is now a new cluster with no modules."
 	}
 	out.Notes = append(append(out.Notes, strings.TrimSpace(note)), a.Notes...)
 	return out, nil

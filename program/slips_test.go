@@ -67,7 +67,7 @@ func TestSlipIsTheFinding(t *testing.T) {
 		for _, c := range r.Checks {
 			if c.Status == grade.NotYet {
 				found = true
-				if !strings.HasPrefix(c.Finding, with[len("HashPartition("):len(with)-1]+` is a string constant here; did you mean "*k`) || !strings.HasPrefix(c.At, "main.go:") {
+				if !strings.HasPrefix(c.Finding, with[len("HashPartition("):len(with)-1]+` is a literal string here; did you mean "*k`) || !strings.HasPrefix(c.At, "main.go:") {
 					t.Errorf("%s, %s: at %s: %s", with, c.Name, c.At, c.Finding)
 				}
 			}

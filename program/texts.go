@@ -24,7 +24,7 @@ func upTo(s string, most int) string {
 	if len(s) <= most {
 		return s
 	}
-	return fmt.Sprintf("%s… (%d bytes in total)", strings.ToValidUTF8(s[:most], ""), len(s))
+	return fmt.Sprintf("%s… (%d bytes total)", strings.ToValidUTF8(s[:most], ""), len(s))
 }
 
 func shortMistakes(ms []dataflow.Mistake) []dataflow.Mistake {

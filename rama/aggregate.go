@@ -17,7 +17,8 @@ import (
 
 func newAgg(a *agg.Agg, vs []any) *Expr {
 	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record: write it to a PState with "+
-		`%[1]s(...).Into("$$p") or Compound("$$p", M{"*key": %[1]s(...)}); its result can be bound only in a Batch`, a.Name)
+		`%[1]s(...).Into("$$p") or Compound("$$p", M{"*key": %[1]s(...)}); only a Batch can bind an aggregator's result `+
+		"to a variable", a.Name)
 	if a.AtEnd {
 		reason = fmt.Sprintf("%s needs all rows to compute its result, so it can be used only in a Batch", a.Name)
 	}

@@ -60,8 +60,8 @@ func argIn(v any, depth int) any {
 		return dataflow.Invalid{Reason: "a path cannot be used as an argument here: pass paths only to selects, transforms " +
 			"and MultiPath"}
 	case Stmt:
-		return dataflow.Invalid{Reason: "a statement has no value and cannot be used as an argument: put it before this " +
-			`statement, bind its output with .Out("*v"), and pass "*v"`}
+		return dataflow.Invalid{Reason: "a statement has no value and cannot be used as an argument: move the inner " +
+			`statement before the outer one, bind its output with .Out("*v"), and pass "*v"`}
 	case *TestPState:
 		if v == nil {
 			return dataflow.Invalid{Reason: "an argument is a nil TestPState"}

@@ -202,7 +202,7 @@ func TestMoreMistakes(t *testing.T) {
 	f("unreachable statement", Throw("stop"), ops.Println("*r"))
 	f("unreachable statement", Loop(In("*i", 0), Continue("*i")), ops.Println("*r"))
 	f("1 variable, but Continue passes 2 values", Loop(In("*i", 0), Continue("*i", 2)))
-	f("pairs of a variable and its initial value", Loop(In("*i"), Emit()))
+	f("each variable followed by its initial value", Loop(In("*i"), Emit()))
 	f("On can be used only in SubSource", Cond(On(Item{}, Keys())))
 	f("Case can be used only in Cond", SubSource("*r", Case(1)))
 	f("Default must be the last branch and can appear only once", Cond(Default(), Case(true)))

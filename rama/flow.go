@@ -187,7 +187,7 @@ func Loop(vars []any, body ...Stmt) *LoopStmt {
 		l.Inits = append(l.Inits, arg(vars[i+1]))
 	}
 	if !pairs {
-		l.Bad = `the In of a Loop takes pairs of a variable and its initial value, as in In("*i", 0)`
+		l.Bad = `in a Loop, In takes each variable followed by its initial value, as in In("*i", 0)`
 	}
 	return &LoopStmt{l}
 }

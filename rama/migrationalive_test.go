@@ -31,7 +31,7 @@ func TestMigrationsThatCannotBe(t *testing.T) {
 		{p(MapSchema(String, MapSchema(m(String), Long).Subindexed())), "at each value → each key: keys cannot"},
 		{p(MapSchema(String, m(MapSchema(String, Long).Subindexed()))), "a subindexed structure cannot be migrated as a whole"},
 		{p(MapSchema(String, MapSchema(String, FixedKeys{"x": m(Long)}).Subindexed())), "a fixed key cannot be migrated on its own"},
-		{p(MapSchema(String, ListSchema(m(String)))), "the elements of a collection that is not subindexed"},
+		{p(MapSchema(String, ListSchema(m(String)))), "not subindexed, so its elements cannot be migrated"},
 		{p(MapSchema(String, SetSchema(m(String)).Subindexed())), "set elements cannot"},
 		{p(MapSchema(String, Migrated(String, "", texts))), "needs an ID"},
 		{p(MapSchema(String, Migrated(String, "id", 3))), "expected a function"},

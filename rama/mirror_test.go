@@ -298,10 +298,10 @@ func TestMirrorMistakes(t *testing.T) {
 	}
 	op := RamaOp("op", In("$$p"), Emit())
 	for want, body := range map[string]Stmt{
-		"has been selected: call HashPartitionOf(\"$$friends\", key)": LocalSelect("$$friends", Key("a")).Out("*x"),
-		"has been selected: call HashPartitionOf(\"*newPeople\"":      DepotAppend("*newPeople", 1),
+		"was selected: call HashPartitionOf(\"$$friends\", key)": LocalSelect("$$friends", Key("a")).Out("*x"),
+		"was selected: call HashPartitionOf(\"*newPeople\"":      DepotAppend("*newPeople", 1),
 		"is read-only":                     LocalTransform("$$friends", Key("a"), TermVal(nil)),
-		"only by name":                     op.Call("$$friends"),
+		"only by passing its name":         op.Call("$$friends"),
 		"a LocalFn must emit in the event": LocalFn("%f", In(), LocalSelect("$$total").Out("*x"), Emit("*x")),
 		"not every":                        Do(If("*r", HashPartitionOf("$$friends", "*r")), LocalSelect("$$friends", Key("a")).Out("*x")),
 	} {
@@ -312,7 +312,7 @@ func TestMirrorMistakes(t *testing.T) {
 		})
 		err := c.Launch(t.Context(), m, Launch{Tasks: 2})
 		if want == "not every" {
-			want = "no partition of it in module"
+			want = "but no partition was selected"
 		}
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "mirror_test.go:") {
 			t.Errorf("want %q, got %v", want, err)

@@ -10,8 +10,8 @@ import (
 
 // Parts of dataflow are no values, though they are structs.
 func init() {
-	value.Refuse(reflect.TypeFor[Expr](), "a dataflow expression cannot be used in a value that Go builds immediately, "+
-		"as MapOf and Lit do: put it in M{...} or L{...} in the arguments of a statement")
+	value.Refuse(reflect.TypeFor[Expr](), "a dataflow expression cannot be used in a value that Go builds before the "+
+		"dataflow runs, such as the result of MapOf or Lit: use M{...} or L{...} instead, as an argument of a statement")
 	value.Refuse(reflect.TypeFor[navigator](), "a navigator is not a value and can be used only in a path")
 	value.Refuse(reflect.TypeFor[Clause](), "a branch is not a value and can be used only in Cond, Switch or SubSource")
 	value.Refuse(reflect.TypeFor[Binding](), "a binding is not a value and can be used only in In or Out")

@@ -15,7 +15,7 @@ func benchKeys() []*action {
 	return append(fileKeys(), []*action{
 		{
 			id: "next", keys: []string{"n"}, in: onBench, short: "next", rank: 3,
-			long: "go to the next item in the course",
+			long: "go to the next lesson or exercise",
 			why: func(m *model) string {
 				e := m.bench.exercise
 				if !settled(m.progress.status[e.ID]) && m.attempt(e).status() != grade.Passed {
@@ -26,7 +26,7 @@ func benchKeys() []*action {
 			do: func(m *model) tea.Cmd { return m.openItem(m.course.after(m.bench.item, m.progress)) },
 		},
 		{
-			id: "previous", keys: []string{"p"}, in: onBench, long: "go to the previous item in the course",
+			id: "previous", keys: []string{"p"}, in: onBench, long: "go to the previous lesson or exercise",
 			why: func(m *model) string { return firstReason(m.bench.item) },
 			do:  func(m *model) tea.Cmd { return m.openItem(m.bench.item - 1) },
 		},
@@ -97,7 +97,7 @@ func fileKeys() []*action {
 		},
 		{
 			id: "check", keys: []string{"c"}, in: onBench, short: "check", rank: 7,
-			long: "check the file now",
+			long: "check (grade) the file now",
 			do: func(m *model) tea.Cmd {
 				a := m.attempt(m.bench.exercise)
 				a.done, a.asked, a.byItself = nil, true, false // grade it again, also when it has not changed
@@ -109,13 +109,13 @@ func fileKeys() []*action {
 		},
 		{
 			id: "main", keys: []string{"x"}, in: onBench, short: "run", rank: 7,
-			long: "run the file's Main and show its output",
+			long: "run the file's Main function and show its output",
 			why:  func(m *model) string { return m.mainReason() },
 			do:   func(m *model) tea.Cmd { return m.startMain(m.set.runMain) },
 		},
 		{
 			id: "reset", keys: []string{"R"}, in: onBench,
-			long: "reset to the start file (u restores your version)",
+			long: "reset your file to the start file (press u to restore your version)",
 			do: func(m *model) tea.Cmd {
 				e, say := m.bench.exercise, ""
 				return m.change(func(f *workshop.Folder) error {

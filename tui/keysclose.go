@@ -11,7 +11,7 @@ func wholeAction() *action {
 	return &action{
 		id: "whole", keys: []string{"enter"}, in: onPartitions | onPStates | onJournal | onCluster,
 		short: "open", rank: 4,
-		long: "open the selected partition, value or entry in full",
+		long: "show the full contents of the selected partition, value or entry",
 		why: func(m *model) string {
 			if _, of := m.whole(); of == nil {
 				return "Nothing to open here."
@@ -37,7 +37,8 @@ func outlineKeys() []*action {
 			do: func(m *model) tea.Cmd { do(m.over.outline); return nil },
 		}
 	}
-	enter := act("enter", "open", "expand or collapse, or go to the selected match", 1, (*outline).enter, "enter")
+	enter := act("enter", "open", "expand or collapse the row; in a search, go to the selected "+
+		"match", 1, (*outline).enter, "enter")
 	enter.do = func(m *model) tea.Cmd {
 		o := m.over.outline
 		if l := o.lesson(); l != nil {
@@ -56,7 +57,7 @@ func outlineKeys() []*action {
 	return []*action{
 		enter,
 		act("right", "", "expand", 0, func(o *outline) { o.fold(true) }, "right", "l"),
-		act("left", "", "collapse, or go to the parent", 0, (*outline).up, "left", "h"),
+		act("left", "", "collapse the row, or go to its parent", 0, (*outline).up, "left", "h"),
 		{
 			id: "outline.copy", keys: []string{"y"}, in: onWhole, long: "copy the selection",
 			do: func(m *model) tea.Cmd {

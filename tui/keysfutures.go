@@ -14,7 +14,7 @@ var faultChoices = []struct {
 	key, does  string
 	impossible string // why it cannot be at an entry
 }{
-	{task.Stop, "s", "crash and restart the machine here, losing its in-memory state",
+	{task.Stop, "s", "crash and restart the machine at this entry; in-memory state is lost",
 		"A crash can only be injected after a durable write, and there is none here."},
 	{task.Lose, "l", "drop this message so that it never reaches its task", notAHop},
 	{task.Double, "t", "deliver this message twice", notAHop},
@@ -27,7 +27,7 @@ const notAHop = "This entry is not a hop between tasks, so there is no message t
 func faultKeys() []*action {
 	out := []*action{{
 		id: "fault", keys: []string{"F"}, in: onStepper, short: "fault", rank: 10,
-		long: "inject a fault here and compare the two runs",
+		long: "inject a fault at this entry and compare the runs with and without it",
 		why:  func(m *model) string { return m.faultReason() },
 		do:   func(m *model) tea.Cmd { return m.openFaults() },
 	}}
@@ -50,7 +50,7 @@ func faultKeys() []*action {
 	}
 	return append(out, &action{
 		id: "fault.next", keys: []string{"n"}, in: onFaults, short: "next hop", rank: 2,
-		long: "go to the next hop between tasks, wrapping around",
+		long: "go to the next hop between tasks (after the last hop, go to the first)",
 		why: func(m *model) string {
 			if m.bench.repeat.turn(m.bench.travel.n, task.Lose) == 0 {
 				return "This run has no hops between tasks."

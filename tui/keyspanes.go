@@ -25,7 +25,7 @@ func paneKeys() []*action {
 		},
 		{
 			id: "leave", keys: []string{"esc", "b"}, in: onStepper, short: "back", rank: 12,
-			long: "clear the filter, unzoom, or leave the exercise",
+			long: "go back: clear the filter, turn off zoom, or leave the exercise",
 			why: func(m *model) string {
 				if b := m.bench; b.exercise == nil && b.from == nil && !b.zoom && b.main == 0 && b.journal.filter == "" {
 					return "Nothing to go back to. Press q to quit."
@@ -36,13 +36,13 @@ func paneKeys() []*action {
 		},
 		{
 			id: "verdict.go", keys: []string{"enter"}, in: onVerdict, short: "jump", rank: 4,
-			long: "jump to the selected check's entry or line",
+			long: "jump to the journal entry or source line of the selected check",
 			why:  func(m *model) string { return m.checkReason() },
 			do:   func(m *model) tea.Cmd { m.showCheck(); return nil },
 		},
 		{
 			id: "object", keys: []string{"o"}, in: onPartitions | onPStates | onJournal | onCluster, short: "switch", rank: 14,
-			long: "switch depot or PState, or between entries and output",
+			long: "show the next depot or PState; in the Journal, toggle the program output",
 			why:  func(m *model) string { return m.otherReason() },
 			do:   func(m *model) tea.Cmd { m.bench.otherObject(); return nil },
 		},
@@ -59,7 +59,7 @@ func paneKeys() []*action {
 		},
 		{
 			id: "journal.filter", keys: []string{"/"}, in: onJournal, short: "find", rank: 9,
-			long: "filter the entries",
+			long: "filter the journal entries",
 			do: func(m *model) tea.Cmd {
 				m.bench.journal.output = false
 				m.filter = newInput(m.bench.journal.filter)
@@ -96,7 +96,7 @@ func paneKeys() []*action {
 		}
 		long := "focus pane " + itoa(i+1)
 		if exercisePanes[i] == clusterPane {
-			long += " (Cluster); press again to return to the nodes"
+			long += " (Cluster); press again to return to the list of nodes"
 		}
 		out = append(out, &action{
 			id: "pane." + itoa(i+1), keys: []string{itoa(i + 1)}, in: in, long: long,
@@ -134,14 +134,14 @@ func stepperKeys() []*action {
 		}
 	}
 	return []*action{
-		step("back", "back", "step back one entry", 1, func(b *bench) string {
+		step("back", "back", "step back one journal entry", 1, func(b *bench) string {
 			if b.travel.n == 0 {
 				return "Already at the start of the run."
 			}
 			b.travel.by(-1)
 			return ""
 		}, "left", ","),
-		step("on", "step", "step forward one entry", 2, func(b *bench) string {
+		step("on", "step", "step forward one journal entry", 2, func(b *bench) string {
 			if b.travel.atEnd() {
 				return b.ended() + " Press 0 to return to the start."
 			}

@@ -39,13 +39,13 @@ func predictKeys() []*action {
 			long: "predict that there is no more output",
 			do:   func(m *model) tea.Cmd { m.predicted(nothingMore); return nil },
 		},
-		step("on", "step", "step forward, stopping before the next print", 4, 1, func(b *bench) string {
+		step("on", "step", "step forward, but not past the next line of output", 4, 1, func(b *bench) string {
 			if b.travel.atEnd() {
 				return "The program now either prints or exits. Enter your prediction."
 			}
 			return ""
 		}, "right"),
-		step("back", "back", "step back one entry", 5, -1, func(b *bench) string {
+		step("back", "back", "step back one journal entry", 5, -1, func(b *bench) string {
 			if b.travel.n == 0 {
 				return "Already at the start of the run."
 			}

@@ -9,7 +9,8 @@ func replKeys() []*action {
 			return m.repl.press(tea.KeyPressMsg{Code: code, Mod: mod})
 		}}
 	}
-	complete := typed("complete", "complete and describe a name; again for the next candidate", "tab", tea.KeyTab, 0)
+	complete := typed("complete", "complete a name and describe it; press again for the next "+
+		"completion", "tab", tea.KeyTab, 0)
 	complete.short, complete.rank = "complete", 3
 	complete.why = func(m *model) string {
 		if m.repl.said.isRunning() {
@@ -37,11 +38,11 @@ func replKeys() []*action {
 		typed("line", "start a new line", "alt+enter", tea.KeyEnter, tea.ModAlt),
 		complete,
 		typed("complete.back", "select the previous completion", "shift+tab", tea.KeyTab, tea.ModShift),
-		typed("older", "move up, or recall earlier input with the typed prefix", "up", tea.KeyUp, 0),
-		typed("newer", "move down, or recall later input", "down", tea.KeyDown, 0),
+		typed("older", "move up, or recall earlier input that starts with what you have typed", "up", tea.KeyUp, 0),
+		typed("newer", "move down, or recall more recent input", "down", tea.KeyDown, 0),
 		{
 			id: "repl.step", keys: []string{"ctrl+s"}, in: onRepl, short: "step through", rank: 2,
-			long: "step through the last call",
+			long: "step through the events of the last call that you entered",
 			do:   func(m *model) tea.Cmd { return m.stepRepl() },
 		},
 		{
@@ -74,7 +75,7 @@ func replKeys() []*action {
 		},
 		{
 			id: "repl.close", keys: []string{"esc", "ctrl+d"}, in: onRepl, short: "close", rank: 4,
-			long: "close the prompt; its state and running code are kept",
+			long: "close the prompt; its variables are kept, and running code continues",
 			do: func(m *model) tea.Cmd {
 				if m.repl.write.offer != nil {
 					m.repl.write.offer = nil

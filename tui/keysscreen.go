@@ -37,7 +37,7 @@ func screenKeys() []*action {
 		},
 		{
 			id: "copy", keys: []string{"y"}, in: onScreen,
-			long: "copy the selected path, finding or row",
+			long: "copy the selected file path, grader message or row",
 			why: func(m *model) string {
 				if _, text := m.copied(); text == "" {
 					return "Nothing to copy here."
@@ -53,7 +53,7 @@ func screenKeys() []*action {
 		{
 			id: "suspend", keys: []string{"ctrl+z"},
 			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onRepl | onSmall,
-			long: "suspend to the shell (fg to resume)",
+			long: "suspend ramaworkshop and return to the shell (run fg to resume)",
 			do:   func(m *model) tea.Cmd { return m.pause() },
 		},
 		{

@@ -42,7 +42,7 @@ func (m *model) startPredict() tea.Cmd {
 	return nil
 }
 
-const predictHello = "Type the next line of output. Press → to step up to the next print."
+const predictHello = "Type the next line of output. Press → to step toward the next print."
 
 // startPredict begins where the stepper is.
 func (b *bench) startPredict() error {

@@ -61,8 +61,8 @@ func (l *Launch) apply(d *draft) (uint64, error) {
 func (d *draft) place(module string, i *Instance, workers int, nodes []string) error {
 	switch {
 	case i.Tasks < 1 || i.Tasks&(i.Tasks-1) != 0 || i.Tasks > mostTasks:
-		return refuse(ErrParallelism, "the number of tasks must be a power of two from 1 to %d, but got %d: it determines "+
-			"how records are partitioned", mostTasks, i.Tasks)
+		return refuse(ErrParallelism, "the number of tasks must be a power of two from 1 to %d, but got %d: the number of "+
+			"tasks determines how records are partitioned", mostTasks, i.Tasks)
 	case i.Threads > i.Tasks:
 		return refuse(ErrParallelism, "cannot use %d threads for %s: each thread needs at least one task", i.Threads,
 			many(i.Tasks, "task"))
@@ -70,8 +70,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 		return refuse(ErrParallelism, "cannot use %d workers for %s: each worker needs at least one thread", workers,
 			many(i.Threads, "thread"))
 	case len(nodes) == 0:
-		return refuse(ErrNodes, `no node is available to run workers: start a node with the supervisor role ("ramaworkshop `+
-			`serve", flag --roles), or undo a drain with "ramaworkshop node drain --undo NAME"`)
+		return refuse(ErrNodes, "no node is available to run workers: start a node with the supervisor role (see --roles "+
+			`in "ramaworkshop serve --help"), or undo a drain with "ramaworkshop node drain --undo NAME"`)
 	case i.Replication > 1: // however many nodes there are
 		return refuse(ErrNodes, "replication is not supported yet: --replication-factor must be 1")
 	}

@@ -273,7 +273,7 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *ending) {
 	}
 	switch {
 	case l == nil:
-		return nil, &ending{ErrLost, fmt.Sprintf("%s abandoned the link to %s after %v without a connection",
+		return nil, &ending{ErrLost, fmt.Sprintf("%s abandoned the link to %s after being disconnected for %v",
 			self, hi.from, h.o.Lost)}
 	case made:
 		handler, err := h.o.Accept(l, hi.greeting)

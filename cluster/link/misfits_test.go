@@ -51,7 +51,7 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 		{(&hello{from: Peer{"client", 0}}).encode(), "worker already knows a newer client (incarnation 1, but got 0): " +
 			"the incarnation must increase with each start of a process"},
 		{(&hello{from: Peer{"client", 1}, number: 9, met: true, knew: 1}).encode(),
-			"worker abandoned the link to client after 30s without a connection"},
+			"worker abandoned the link to client after being disconnected for 30s"},
 	} {
 		bubble(t, func(t *testing.T, w *two) {
 			l := w.client.Dial("w:1", "worker", nil, &w.atClient)

@@ -86,7 +86,7 @@ func (c *Cluster) read() (*kept, error) {
 			c.dir, err)
 	case k.Dir != c.dir:
 		return nil, fmt.Errorf(`%s was copied or moved from another cluster, %s. Run "ramaworkshop cluster down" to delete `+
-			`it here, and then "ramaworkshop cluster up" to create a new cluster`, c.dir, k.Dir)
+			`this copy, and then "ramaworkshop cluster up" to create a new cluster`, c.dir, k.Dir)
 	}
 	return k, nil
 }

@@ -81,8 +81,8 @@ func (c *Cluster) found(ctx context.Context) (*kept, error) {
 		return nil, err
 	}
 	if len(entries) > 0 && entries[0].Name() != "cluster.json.new" { // which a crash may have left
-		return nil, fmt.Errorf("cannot create the cluster in %s because the directory contains other files: move it "+
-			"elsewhere", c.dir)
+		return nil, fmt.Errorf("cannot create the cluster in %s because the directory contains other files: move those "+
+			"files elsewhere", c.dir)
 	}
 	if err := os.MkdirAll(c.dir, 0o755); err != nil {
 		return nil, err

@@ -186,8 +186,8 @@ func (t *tending) found(ctx context.Context, c *conductor.Conductor) {
 		if !t.waited && time.Since(t.waits) > 5*time.Second {
 			t.waited = true
 			t.log.Warn("waiting to bootstrap or join a cluster", "conductors found", len(all), "needed", t.cfg.Expect,
-				"hint", "all conductors that bootstrap a cluster must have the same --bootstrap-expect; a single node bootstraps "+
-					"only without --join")
+				"hint", "all conductors that bootstrap a cluster must have the same --bootstrap-expect; to bootstrap a "+
+					"single-node cluster, omit --join")
 		}
 		return
 	}

@@ -150,8 +150,9 @@ func (f *following) set() {
 				return
 			}
 			if _, again := f.started[k]; !again && w.Incarnation&counterMask > f.folder.opened {
-				f.log.Warn("starting a worker from an old copy of its data: later records are missing, and if the module has "+
-					"several workers, its microbatch topologies may stall or process records twice", "module", m.Name,
+				f.log.Warn("starting a worker from an old copy of its data: records appended since the copy was made are "+
+					"missing, and if the module has several workers, its microbatch topologies may stall or process records "+
+					"twice", "module", m.Name,
 					"worker", number, "hint", "restore all nodes from the same backup, or destroy the module and launch it again")
 			}
 		}
@@ -189,7 +190,8 @@ func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, wor
 func (f *following) orphan(store uint64) error {
 	to, err := f.folder.orphan(store)
 	if err == nil {
-		f.log.Warn("moved the data of an unknown launch; delete it if you no longer need it", "to", to)
+		f.log.Warn("moved the data of an unknown launch of a module to another directory; delete the data if you no longer "+
+			"need it", "to", to)
 	}
 	return err
 }

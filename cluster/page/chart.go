@@ -265,7 +265,7 @@ func barsOf(parts []float64, of string, write func(v float64) string) bars {
 	b.Says = fmt.Sprintf("%s (tasks 0 to %d). Task %d is the highest, with %s.", of, len(parts)-1, b.Full,
 		write(parts[b.Full]))
 	if each > 1 {
-		b.Says += fmt.Sprintf(" Each bar shows the maximum of %d tasks.", each)
+		b.Says += fmt.Sprintf(" Each bar covers %d tasks and shows their highest value.", each)
 	}
 	return b
 }

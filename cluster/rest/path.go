@@ -36,7 +36,8 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 		err = path.CheckNesting(nav[i])
 	}
 	if w := writes(nav); err == nil && w != "" {
-		err = fmt.Errorf("%s modifies data, but a select is read-only: use it only inside transformed", w)
+		err = fmt.Errorf(`%s modifies data, but a select is read-only: use this navigator only inside the "transformed" `+
+			"navigator", w)
 	}
 	var p *path.Compiled
 	if err == nil {

@@ -85,10 +85,11 @@ var (
 	workerDisk   = desc("worker_disk_bytes", "Disk space used by the worker's data.", ofWorker...)
 	workerTurns  = desc("worker_turn_seconds", "Time that a task thread spent running dataflow code, per turn (one "+
 		"group of events).", ofWorker...)
-	workerStores = desc("worker_store_seconds", "Time taken to store the writes of one turn of a task "+
-		"thread.", ofWorker...)
-	threadLate = desc("thread_stuck", "Whether the task thread is blocked in a long-running turn.", ofThread...)
-	threadRan  = desc("thread_run_seconds_total", "Total time that the task thread spent running dataflow "+
+	workerStores = desc("worker_store_seconds", "Time taken to store the writes of one turn (one group of events) of a "+
+		"task thread.", ofWorker...)
+	threadLate = desc("thread_stuck", "Whether the task thread is blocked in a long-running turn (one group of "+
+		"events).", ofThread...)
+	threadRan = desc("thread_run_seconds_total", "Total time that the task thread spent running dataflow "+
 		"code.", ofThread...)
 	threadStored = desc("thread_store_seconds_total", "Total time that the task thread spent waiting for "+
 		"storage.", ofThread...)

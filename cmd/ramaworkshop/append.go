@@ -75,19 +75,12 @@ func newAppend() *cobra.Command {
 	var sent atomic.Bool
 	cmd := calling(&cobra.Command{
 		Use: "append MODULE '*DEPOT' JSON", Short: "Append a record to a depot",
-		Long: `Append a record to a depot, wait until the stream topologies have processed it,
-and print their return values.
-
-Write the record as JSON. To append one of the module's own types, write it as
-you would in the module's Go source.
-
-Exit status:
-
-  0  The record was stored, and the stream topologies have processed it.
-  1  The record was stored, but has not been processed. Do not resend it: that
-     would create a duplicate.
-  2  The record was not stored.
-  3  The outcome is unknown. Resending the record may create a duplicate.`,
+		Long: "Append a record to a depot, wait until the stream topologies have processed it,\nand print the values that " +
+			"the topologies return.\n\nWrite the record as JSON. If the record has a type that the module declares,\nwrite " +
+			"it as a Go literal instead, as in the last example.\n\nExit status:\n\n  0  The record was stored, and the " +
+			"stream topologies have processed it.\n  1  The record was stored, but has not been processed. Do not resend it: " +
+			"that\n     would create a duplicate.\n  2  The record was not stored.\n  3  The outcome is unknown. Resending " +
+			"the record may create a duplicate.",
 		Example: "  ramaworkshop append Words '*words' '\"hello\"'\n" +
 			"  ramaworkshop append Users '*users' '{\"name\": \"Alice\", \"age\": 30}'\n" +
 			"  ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), \"alice\", \"Alice\"}'",

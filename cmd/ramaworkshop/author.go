@@ -21,11 +21,9 @@ import (
 func newCourse(f *flags) *cobra.Command {
 	return &cobra.Command{
 		Use: "course SOURCE [FOLDER]", Short: "Create a workshop folder for a custom course",
-		Long: `Create a workshop folder for a custom course. SOURCE is the course's directory,
-or a zip archive of it.
-
-FOLDER is the new workshop folder, which tracks its own progress. It defaults to
-~/ramaworkshop-NAME, where NAME is the base name of SOURCE.`,
+		Long: "Create a workshop folder for a custom course. SOURCE is the course's directory,\nor a zip archive of that " +
+			"directory.\n\nFOLDER is the new workshop folder. Your progress in it is tracked separately\nfrom other workshop " +
+			"folders. FOLDER defaults to ~/ramaworkshop-NAME, where NAME\nis the base name of SOURCE.",
 		Args:    cobra.RangeArgs(1, 2),
 		Example: "  ramaworkshop course my-course\n  ramaworkshop course ~/Downloads/queues.zip ~/queues",
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -59,8 +57,8 @@ FOLDER is the new workshop folder, which tracks its own progress. It defaults to
 func newAuthor() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "author", Short: "Create and validate your own exercises", Args: cobra.NoArgs,
-		Long: `Create and validate the exercises of your own course. A course is a directory of
-chapters, which learners install with "ramaworkshop course".`,
+		Long: "Create and validate the exercises of your own course. A course is a directory of\nchapters. Learners " +
+			`install a course with "ramaworkshop course".`,
 		Example: "  ramaworkshop author new my-course/01-basics/01-count-words\n  ramaworkshop author check my-course",
 	}
 	cmd.AddCommand(newAuthorNew(), newAuthorCheck())
@@ -70,9 +68,9 @@ chapters, which learners install with "ramaworkshop course".`,
 func newAuthorNew() *cobra.Command {
 	return &cobra.Command{
 		Use: "new COURSE/CHAPTER/EXERCISE", Short: "Create an exercise from a template", Args: cobra.ExactArgs(1),
-		Long: `Generate a working exercise for you to edit: its task, start file, solution,
-grader and lesson. The course and chapter directories are created if they do not
-exist.`,
+		Long: "Generate a working exercise for you to edit. It consists of a task description,\na start file (the code " +
+			"that the learner begins with), a solution, a grader and a\nlesson. The course and chapter directories are " +
+			"created if they do not exist.",
 		Example: "  ramaworkshop author new my-course/01-basics/01-count-words",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			wrote, err := exercises.New(args[0])
@@ -91,15 +89,12 @@ func newAuthorCheck() *cobra.Command {
 	seeds := 200
 	cmd := &cobra.Command{
 		Use: "check COURSE [EXERCISE...]", Short: "Validate the exercises of a course",
-		Long: `Validate the named exercises of a course, or all of them:
-
-  - Each start file must fail, with a finding that explains why.
-  - The solution and the other correct answers must pass with every seed, and
-    also when they are compiled with Go.
-  - Each wrong answer must produce its expected finding.
-
-The course's text is checked for misspelled words, broken links, unknown names,
-and lines that are too wide for the screen.`,
+		Long: "Validate the exercises that you list, or all exercises of the course:\n\n  - Each start file must fail, and " +
+			"the grader must explain why it fails.\n  - The solution and any other correct answers must pass with every seed " +
+			"(each\n    seed selects a different simulated run). They must also pass when they are\n    compiled with Go " +
+			"instead of interpreted.\n  - Each wrong answer must produce the finding (the grader's diagnosis) that is\n    " +
+			"expected for that answer.\n\nThe course's text is checked for misspelled words, broken links, unknown " +
+			"names,\nand lines that are too wide for the screen.",
 		Args: cobra.MinimumNArgs(1), Example: "  ramaworkshop author check my-course",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			course, err := workshop.ReadDraft(args[0])
@@ -149,7 +144,7 @@ and lines that are too wide for the screen.`,
 			return nil
 		},
 	}
-	cmd.Flags().IntVar(&seeds, "seeds", seeds, "number of seeds that each solution must pass with")
+	cmd.Flags().IntVar(&seeds, "seeds", seeds, "number of seeds to run each solution with")
 	return cmd
 }
 

@@ -27,15 +27,12 @@ func newCheck(f *flags) *cobra.Command {
 	c := &checkFlags{}
 	cmd := &cobra.Command{
 		Use: "check [ID...]", Short: "Grade your exercises",
-		Long: `Grade exercises in the workshop folder. Name them by ID or by path. Without
-arguments, grade the exercise in the current directory, or else the next
-exercise that you have not passed.
-
-The exit status is 0 if all of them passed, 1 if one has not passed yet, 2 for a
-usage or environment error, and 3 if one could not be graded.
-
-The flags --solutions, --starts and --wrong are for authors. They test the
-built-in exercises instead of your files.`,
+		Long: "Grade exercises in the workshop folder. Specify each exercise by ID or by path.\nWithout arguments, the " +
+			"command grades the exercise in the current directory.\nOutside an exercise's directory, it grades the next " +
+			"exercise that you have not\npassed.\n\nThe exit status is 0 if all graded exercises passed, 1 if any did not " +
+			"pass, 2\nfor a usage or environment error, and 3 if an exercise could not be graded.\n\nThe flags --solutions, " +
+			"--starts and --wrong are for exercise authors. They grade\nthe built-in solutions, start files and wrong " +
+			"answers instead of your files.",
 		Example:           "  ramaworkshop check\n  ramaworkshop check mend-the-counts\n  ramaworkshop check --all --json",
 		ValidArgsFunction: f.completeExercises,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -55,7 +52,7 @@ built-in exercises instead of your files.`,
 	cmd.Flags().BoolVar(&c.native, "native", false, "grade with the Go compiler instead of the interpreter")
 	cmd.Flags().BoolVar(&c.solutions, "solutions", false, "verify that every reference solution passes")
 	cmd.Flags().BoolVar(&c.starts, "starts", false, "verify that no start file passes")
-	cmd.Flags().BoolVar(&c.wrong, "wrong", false, "verify that every wrong answer produces its expected finding")
+	cmd.Flags().BoolVar(&c.wrong, "wrong", false, "verify that every wrong answer fails for the expected reason")
 	cmd.Flags().IntVar(&c.seeds, "seeds", 1, "number of seeds to run each file with")
 	return cmd
 }

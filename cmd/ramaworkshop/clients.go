@@ -166,11 +166,10 @@ func newSelect() *cobra.Command {
 	var cmd *cobra.Command
 	cmd = calling(&cobra.Command{
 		Use: "select MODULE '$$PSTATE' PATH", Short: "Read values from a PState",
-		Long: `Read from a PState, and print each value that PATH visits on its own line.
-
-Write PATH as you would in Go, with commas between the navigators. Write UUIDs
-without quotes. The path must start with Key, which determines the partition to
-read, unless you choose the partition with --pkey.`,
+		Long: "Read from a PState, and print the values that PATH selects, one per line.\n\nWrite PATH as you would in Go, " +
+			"with commas between the navigators. Write UUIDs\nwithout quotes.\n\nThe path must start with Key, because that " +
+			"key determines which partition is\nread. If you choose the partition with --pkey, the path can start with " +
+			"any\nnavigator.",
 		Example: "  ramaworkshop select Words '$$counts' 'Key(\"hello\")'\n" +
 			"  ramaworkshop select Users '$$users' 'Key(\"alice\"), MapVals'\n" +
 			"  ramaworkshop select Words '$$counts' 'Subselect(All)' --pkey '\"hello\"'",
@@ -217,7 +216,7 @@ read, unless you choose the partition with --pkey.`,
 		}
 		return nil
 	}, pstates, schemas)
-	cmd.Flags().StringVar(&pkey, "pkey", "", "read from the partition of this partitioning key (JSON)")
+	cmd.Flags().StringVar(&pkey, "pkey", "", "partitioning key, as JSON, that determines which partition is read")
 	return cmd
 }
 

@@ -18,14 +18,10 @@ import (
 func newCluster(f *flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "cluster", Short: "Manage a local cluster for learning and experiments", Args: cobra.ArbitraryArgs,
-		Long: `Manage a local cluster for learning and experiments. Each node is a process on
-this machine and keeps its data in the workshop folder.
-
-Commands such as "nodes" and "deploy" use this cluster when you run them inside
-the workshop folder, or pass the folder with --dir.
-
-"cluster stop" stops the nodes and keeps their data for the next "cluster up".
-"cluster down" also deletes the data.`,
+		Long: "Manage a local cluster for learning and experiments. Each node is a process on\nthis machine and keeps its " +
+			"data in the workshop folder.\n\nCommands such as \"nodes\" and \"deploy\" use this cluster when you run them " +
+			"inside\nthe workshop folder, or when you specify that folder with --dir.\n\n\"cluster stop\" stops the nodes " +
+			"and keeps their data for the next \"cluster up\".\n\"cluster down\" stops the nodes and deletes their data.",
 		Example: "  ramaworkshop cluster up\n  ramaworkshop nodes\n  ramaworkshop cluster stop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -51,8 +47,8 @@ node keeps its data. To restart it, use "ramaworkshop cluster start".`,
 			`Restart a stopped or killed node of the local cluster with its existing data.`,
 			(*local.Cluster).Start, "Started %[1]s."),
 		f.toNode("pause", "Freeze a node and its workers",
-			`Freeze the processes of a node and its workers. Their connections stay open but
-get no response. To unfreeze them, use "ramaworkshop cluster resume".`,
+			"Freeze the processes of a node and its workers. Their connections stay open, but\nthe processes do not respond. "+
+				"To unfreeze them, use\n\"ramaworkshop cluster resume\".",
 			(*local.Cluster).Pause,
 			"Paused %[1]s. Its connections stay open, but it does not respond.\n"+
 				"To resume it, run \"ramaworkshop cluster resume %[1]s\"."),
@@ -60,9 +56,8 @@ get no response. To unfreeze them, use "ramaworkshop cluster resume".`,
 			`Resume a node and its workers after "ramaworkshop cluster pause".`,
 			(*local.Cluster).Resume, "Resumed %[1]s."),
 		f.toNode("partition", "Isolate a node to simulate a network partition",
-			`Isolate a node and its workers from the other nodes. The node keeps running, and
-commands and clients can still reach both sides of the partition. To reconnect
-it, use "ramaworkshop cluster heal".`,
+			"Isolate a node and its workers from the other nodes. The isolated node keeps\nrunning, and commands and clients "+
+				"can still reach every node. To reconnect the\nnode, use \"ramaworkshop cluster heal\".",
 			(*local.Cluster).Partition,
 			"Partitioned %[1]s from the other nodes. It keeps running, and commands can still reach both sides.\n"+
 				"To reconnect it, run \"ramaworkshop cluster heal %[1]s\"."),
@@ -153,11 +148,10 @@ func newClusterUp(f *flags) *cobra.Command {
 	count := 0
 	cmd := &cobra.Command{
 		Use: "up", Short: "Start the local cluster", Args: cobra.NoArgs,
-		Long: `Start the local cluster, or any of its nodes that are not running. Existing
-nodes keep their data. To add nodes, pass a larger --nodes.
-
-The nodes keep running after you close the terminal. Stop them with
-"cluster stop", which keeps their data, or "cluster down", which deletes it.`,
+		Long: "Start the local cluster. If some of its nodes are already running, only the\nothers are started. Existing " +
+			"nodes keep their data. To add nodes, pass a larger\nnumber to --nodes.\n\nThe nodes keep running after you " +
+			"close the terminal. To stop them and keep their\ndata, use \"cluster stop\". To stop them and delete it, use " +
+			`"cluster down".`,
 		Example: "  ramaworkshop cluster up --nodes 3",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("nodes") && count < 1 {
@@ -209,7 +203,7 @@ The nodes keep running after you close the terminal. Stop them with
 			return err
 		},
 	}
-	cmd.Flags().IntVar(&count, "nodes", 0, "number of nodes (default: the existing number, or 3)")
+	cmd.Flags().IntVar(&count, "nodes", 0, "number of nodes (default: unchanged, or 3 for a new cluster)")
 	return cmd
 }
 

@@ -25,11 +25,9 @@ func newDeploy(f *flags) *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "deploy", Short: "Launch or update a module", Args: cobra.NoArgs,
-		Long: `Launch or update a module. The source code is sent to the nodes, which check it
-and run it.
-
-An update keeps the module's data. If the new version no longer declares a depot
-or PState, you must list it in --objects-to-delete.`,
+		Long: "Launch or update a module. The source code is sent to the nodes, which check it\nand run it.\n\nAn update " +
+			"keeps the module's data. If the new version no longer declares one of\nthe module's depots or PStates, you must " +
+			"list that depot or PState in\n--objects-to-delete.",
 		Example: "  ramaworkshop deploy --action launch --source words.go --tasks 4 --threads 2\n" +
 			"  ramaworkshop deploy --action update --source words.go\n" +
 			"  ramaworkshop deploy --action launch --system-module monitoring --tasks 1",
@@ -120,7 +118,7 @@ func typed(err error) error {
 		return err
 	}
 	text := listed.ReplaceAllString(err.Error(), "delete it with --objects-to-delete '${1}'")
-	return errors.New(strings.ReplaceAll(text, "was listed in Delete:", "was named with --objects-to-delete:"))
+	return errors.New(strings.ReplaceAll(text, "was listed in Delete:", "was listed in --objects-to-delete:"))
 }
 
 // many is a number of things.
@@ -147,8 +145,8 @@ func printReadings(w io.Writer, all []deploy.Reading) error {
 		case !r.Gone:
 			begun = true
 		case r.Depot != "":
-			text = fmt.Sprintf("A source of topology %s on %s was removed. "+
-				"Any records that it had not processed are skipped.", r.Topology, r.Depot)
+			text = fmt.Sprintf("A source of topology %s on %s was removed. Any records that this source had not processed are "+
+				"skipped.", r.Topology, r.Depot)
 		case r.Left == nil:
 			text = fmt.Sprintf("Topology %s was removed. Its workers did not report how many records were still unprocessed.",
 				r.Topology)

@@ -147,10 +147,9 @@ func newDepot() *cobra.Command {
 	var cmd *cobra.Command
 	cmd = calling(&cobra.Command{
 		Use: "depot MODULE '*DEPOT'", Short: "Show the offsets or records of a depot",
-		Long: `Print the start and end offsets of each partition of a depot.
-
-With --partition, print the records of that partition instead, from the offset
---from up to but not including --to. The default is the last 10 records.`,
+		Long: "Print the start and end offsets of each partition of a depot.\n\nWith --partition, print the records of " +
+			"that partition instead. By default, the\nlast 10 records are printed. To choose a range of offsets, use " +
+			"--from\n(inclusive) and --to (exclusive).",
 		Example: "  ramaworkshop depot Words '*words'\n" +
 			"  ramaworkshop depot Words '*words' --partition 0 --from 0 --to 10",
 	}, 2, 2, func(ctx context.Context, c *client.Opened, args []string) (any, error) {
@@ -202,6 +201,6 @@ With --partition, print the records of that partition instead, from the offset
 	f := cmd.Flags()
 	f.IntVar(&partition, "partition", 0, "print the records of this partition")
 	f.Int64Var(&from, "from", -10, "first offset to print; a negative value counts from the end")
-	f.Int64Var(&to, "to", 0, "offset to stop before (default: the end of the partition)")
+	f.Int64Var(&to, "to", 0, "offset at which to stop, exclusive (default: the end of the partition)")
 	return cmd
 }

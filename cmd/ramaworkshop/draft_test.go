@@ -47,7 +47,7 @@ func TestDamagedExercises(t *testing.T) {
 		{"exercise.md", cut("## Hint"), "exercise second has no hints", "start solution wrong/no-hop right/other"},
 		{"exercise.md", func(text string) string { return text + "\n```go\nfunc\n" }, "exercise.md:16: unclosed code block",
 			"start solution wrong/no-hop right/other"},
-		{"wrong/no-hop.diff", empty, `no-hop.diff: the first line must name the expected finding`, "start solution right/other"},
+		{"wrong/no-hop.diff", empty, `no-hop.diff: the first line must specify the expected finding`, "start solution right/other"},
 		{"wrong/no-hop.diff", cut("@@\n"), `no-hop.diff: hunk 1 is empty`, "start solution right/other"},
 		{"wrong/no-hop.diff", cut("HashPar"), `no-hop.diff: hunk 1 does not apply`, "start solution right/other"},
 		{"wrong/no-hop.diff", func(text string) string { return text + "+\t\tHashPartition(\n" },

@@ -9,9 +9,10 @@ import (
 func newExplain(f *flags) *cobra.Command {
 	return &cobra.Command{
 		Use: "explain FILE.go", Short: "Show how the dataflow code in a Go file is compiled",
-		Long: `Print the compiled form of the modules, RamaFns and RamaOps in a Go file, as a
-tree. The tree shows the slot of each variable, which steps run in sequence,
-where each event ends, and which variables are sent to the next event.`,
+		Long: "Print the compiled form of the modules, RamaFns and RamaOps in a Go file, as a\ntree. The tree shows:\n\n  " +
+			"- the slot (the numbered storage location) that holds each variable\n  - which steps run in sequence\n  - where " +
+			"each event ends (an event is an uninterrupted run of code on one task)\n  - which variables are sent to the " +
+			"next event",
 		Example: "  ramaworkshop explain main.go", Args: cobra.ExactArgs(1), ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file, err := f.goFile(args[0])

@@ -126,7 +126,8 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	}
 	advice, source := "To skip the first record, run", ""
 	if f.Blame != status.BlameRecord {
-		advice = "The first record may not be the cause. If it keeps failing and you do not need it, skip it with"
+		advice = "The first record may not be the cause of the failure. If that record keeps failing and you do not need " +
+			"it, skip it with"
 	}
 	if f.Source != "" {
 		source = " --source " + shell.Quote(f.Source)

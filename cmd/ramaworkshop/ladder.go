@@ -33,8 +33,8 @@ is repeated.`,
 
 func newSolution(f *flags) *cobra.Command {
 	return onExercise(f, "solution", "Show the solution as a diff against your file",
-		`Show the reference solution as a diff against your file, which is not changed.
-For an exercise on a cluster, also show the commands to run.`,
+		"Show the reference solution as a diff against your file. Your file is not\nchanged. If the exercise uses a "+
+			"cluster, also show the commands to run.",
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			mine, err := folder.Read(e)
 			if err != nil {
@@ -55,8 +55,8 @@ For an exercise on a cluster, also show the commands to run.`,
 
 func newReset(f *flags) *cobra.Command {
 	return onExercise(f, "reset", "Restore the start file of an exercise",
-		`Replace your file with the start file of the exercise. Your version is saved,
-and "ramaworkshop undo" restores it.`,
+		"Replace your file with the exercise's start file (the code that you began with).\nYour version is saved, and "+
+			`"ramaworkshop undo" restores it.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			if _, err := folder.Read(e); err == nil && !folder.Changed(e) {
 				fmt.Fprintf(cmd.OutOrStdout(), "%s already matches the start file. Nothing was changed.\n", folder.Shown(e))
@@ -77,8 +77,8 @@ and "ramaworkshop undo" restores it.`,
 
 func newUndo(f *flags) *cobra.Command {
 	return onExercise(f, "undo", "Undo the last reset of an exercise",
-		`Restore the version of your file that the last reset replaced. Repeat the
-command to undo earlier resets. To reverse an undo, use "ramaworkshop redo".`,
+		"Restore your file to what it was before the last reset. Repeat the command to\nundo earlier resets. To reverse an "+
+			`undo, use "ramaworkshop redo".`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			if err := folder.Undo(e); err != nil {
 				return err
@@ -92,7 +92,7 @@ command to undo earlier resets. To reverse an undo, use "ramaworkshop redo".`,
 
 func newRedo(f *flags) *cobra.Command {
 	return onExercise(f, "redo", "Reverse the last undo of an exercise",
-		`Restore the version of your file that the last undo replaced.`,
+		"Restore your file to what it was before the last undo.",
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			if err := folder.Redo(e); err != nil {
 				return err
@@ -122,7 +122,8 @@ count as passed, and you can return to it at any time.`,
 			fmt.Fprintf(out, "Skipped %s. You can return to it at any time.\n", e.ID)
 			for _, later := range folder.Catalog.Exercises {
 				if folder.Given(later) == e {
-					fmt.Fprintf(out, "The exercise %s builds on it, so its file starts with the reference solution.\n", later.ID)
+					fmt.Fprintf(out, "The exercise %s builds on it, so you will start from the reference solution of the skipped "+
+						"exercise.\n", later.ID)
 				}
 			}
 			if next := folder.NextAfter(p, e); next != nil {

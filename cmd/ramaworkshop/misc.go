@@ -42,10 +42,8 @@ func newBench() *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use: "bench [NAME...]", Short: "Run the benchmarks",
-		Long: `Run the named benchmarks, or all of them. Each result is printed next to a
-baseline that is measured in the same run.
-
-The exit status is 1 if a benchmark misses its target.`,
+		Long: "Run the benchmarks that you list, or all benchmarks. Each result is printed next\nto a baseline that is " +
+			"measured in the same run.\n\nThe exit status is 1 if a benchmark misses its target.",
 		Example:   "  ramaworkshop bench\n  ramaworkshop bench append-memory --json",
 		ValidArgs: names,
 		RunE: func(cmd *cobra.Command, args []string) error {

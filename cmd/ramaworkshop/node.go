@@ -24,8 +24,9 @@ import (
 func newNode() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "node", Short: "Drain, remove or recover a node", Args: cobra.NoArgs,
-		Long: `Perform maintenance on a node: move its workers to other nodes, remove it from
-the cluster, or make it the only conductor after the quorum is lost.`,
+		Long: "Perform maintenance on a node. \"drain\" moves the node's workers to other nodes.\n\"remove\" removes the " +
+			"node from the cluster. \"recover\" makes the node the only\nconductor after a majority of the conductors has " +
+			"been lost.",
 		Example: "  ramaworkshop node drain node3",
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -54,13 +55,10 @@ func newNodeDrain() *cobra.Command {
 	undo := false
 	cmd := &cobra.Command{
 		Use: "drain NAME", Short: "Move all workers off a node without downtime", Args: cobra.ExactArgs(1),
-		Long: `Move all workers off a node while their modules keep serving.
-
-Each module that has a worker on the node is copied to new workers on the other
-nodes, as with "scale". Those nodes need disk space for a second copy.
-
-A drained node gets no new workers, even after a restart, until you run this
-command with --undo.`,
+		Long: "Move all workers off a node while their modules keep serving requests.\n\nEach module that has a worker on " +
+			"the node is copied to new workers on the other\nnodes, in the same way as by \"ramaworkshop scale\". The other " +
+			"nodes need enough\ndisk space for a second copy of the module's data.\n\nA drained node gets no new workers, " +
+			"even after a restart, until you run this\ncommand with --undo.",
 		Example: "  ramaworkshop node drain node3\n  ramaworkshop node drain --undo node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, w := cmd.Context(), cmd.OutOrStdout()
@@ -121,11 +119,9 @@ func newNodeRemove() *cobra.Command {
 	r := &reach{}
 	cmd := &cobra.Command{
 		Use: "remove NAME", Short: "Remove a stopped or failed node from the cluster", Args: cobra.ExactArgs(1),
-		Long: `Remove a stopped or failed node from the cluster. The node is no longer listed
-and no longer counts toward the quorum. No data is deleted, and the node rejoins
-if you start it again.
-
-To keep its modules available, run "ramaworkshop node drain" before you stop it.`,
+		Long: "Remove a stopped or failed node from the cluster. The node is no longer listed\nand no longer counts toward " +
+			"the quorum. No data is deleted, and the node rejoins\nif you start it again.\n\nTo keep the modules on the node " +
+			"available, run \"ramaworkshop node drain\" before\nyou stop the node.",
 		Example: "  ramaworkshop node remove node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := r.dial()
@@ -150,7 +146,7 @@ To keep its modules available, run "ramaworkshop node drain" before you stop it.
 			w := cmd.OutOrStdout()
 			fmt.Fprintf(w, "Node %s was removed.\n", n.Name)
 			for _, m := range seen.State.ModulesOn(n.Name) {
-				fmt.Fprintf(w, "Module %s still has data on it. Start the node again, or run: ramaworkshop destroy %[1]s\n",
+				fmt.Fprintf(w, "Module %s still has data on that node. Start the node again, or run: ramaworkshop destroy %[1]s\n",
 					shell.Quote(m))
 			}
 			return nil
@@ -164,12 +160,10 @@ func newNodeRecover() *cobra.Command {
 	dir, yes := "", false
 	cmd := &cobra.Command{
 		Use: "recover", Short: "Make a stopped node the only conductor after quorum loss", Args: cobra.NoArgs,
-		Long: `Make a stopped node the only conductor, after a majority of the conductors has
-been lost permanently.
-
-Run this command on only one surviving conductor. It shows what may be lost and
-asks for confirmation. Cluster changes that this node had not received are lost,
-so if you can restart a majority of the conductors, do that instead.`,
+		Long: "Make a stopped node the only conductor, after a majority of the conductors has\nbeen lost " +
+			"permanently.\n\nRun this command on only one of the surviving conductors. The command shows what\nmay be lost " +
+			"and asks for confirmation.\n\nRecovery loses any changes to the cluster that this node had not received. " +
+			"If\nyou can restart a majority of the conductors, restart them instead.",
 		Example: "  ramaworkshop node recover --data /var/lib/ramaworkshop",
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if dir == "" {
@@ -228,20 +222,17 @@ func printRecovery(w io.Writer, r *node.Recovery) {
 	}
 	fmt.Fprintf(w, ".\nThe cluster will continue from state version %d.\n", r.State.Version)
 	if r.Seen > r.State.Version {
-		fmt.Fprintf(w, "A newer version (%d) is known to have existed. "+
-			"If another conductor survived, prefer that one.\n", r.Seen)
+		fmt.Fprintf(w, "A newer version (%d) is known to have existed. If another conductor survived, consider recovering "+
+			"from that conductor instead.\n", r.Seen)
 	}
 	if len(r.State.Log) > 0 {
 		o := r.State.Log[len(r.State.Log)-1]
 		fmt.Fprintf(w, "The last operation in this node's state is %q, at %s.\n", strings.TrimSpace(o.What+" "+o.Module),
 			o.At.Local().Format(time.DateTime))
 	}
-	fmt.Fprint(w, `
-What may be lost:
-  - Launches, updates, scalings, options and tokens that this node had not
-    received. Destroyed modules and revoked tokens can reappear.
-  - The data of workers on nodes that do not return.
-`)
+	fmt.Fprint(w, "\nWhat may be lost:\n  - Launches, updates, scaling operations, options and tokens that this node "+
+		"had\n    not received. Destroyed modules and revoked tokens can reappear.\n  - The data of workers on nodes that "+
+		"do not return.\n")
 	for _, name := range slices.Sorted(maps.Keys(r.State.Modules)) {
 		var needs []string
 		for _, host := range slices.Sorted(maps.Keys(r.State.Hosts())) {
@@ -255,5 +246,5 @@ What may be lost:
 			fmt.Fprintf(w, "    Module %s has no workers on other nodes.\n", shell.Quote(name))
 		}
 	}
-	fmt.Fprint(w, "\nIf the other conductors are only partitioned from this one, stop them first.\n")
+	fmt.Fprint(w, "\nIf the other conductors are still running behind a network partition, stop them first.\n")
 }

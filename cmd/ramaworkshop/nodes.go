@@ -51,9 +51,8 @@ func asking[A any](cmd *cobra.Command, ask func(ctx context.Context, c *api.Clie
 func newNodes() *cobra.Command {
 	return asking(&cobra.Command{
 		Use: "nodes", Short: "List the nodes of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop nodes",
-		Long: `List the nodes of a cluster, with the address, state, roles and number of
-workers of each. The output also identifies the leader and any missing
-conductors.`,
+		Long: "List the nodes of a cluster. The output shows each node's address, state, roles\nand number of workers. It " +
+			"also identifies the leader and any missing conductors.",
 	}, func(ctx context.Context, c *api.Client, _ []string) ([]api.Node, error) {
 		return c.Nodes(ctx)
 	}, func(w io.Writer, nodes []api.Node) error {
@@ -94,9 +93,9 @@ func (l moduleList) MarshalJSON() ([]byte, error) { return json.Marshal(l.rows) 
 func newModules() *cobra.Command {
 	return asking(&cobra.Command{
 		Use: "modules", Short: "List the modules of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop modules",
-		Long: `List the modules of a cluster, with the state of each and its numbers of tasks,
-threads and workers. This command reads only the recorded state. To query a
-module's workers, use "ramaworkshop status".`,
+		Long: "List the modules of a cluster. The output shows each module's state and how many\ntasks, threads and " +
+			"workers it has.\n\nThis command shows the state that the cluster has recorded, and does not contact\nthe " +
+			`workers. To query a module's workers, use "ramaworkshop status".`,
 	}, func(ctx context.Context, c *api.Client, _ []string) (moduleList, error) {
 		seen, err := c.Newer(ctx, api.StateQuery{})
 		if err != nil {

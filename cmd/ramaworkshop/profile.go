@@ -22,9 +22,8 @@ func newProfile() *cobra.Command {
 	lasts := 10 * time.Second
 	cmd := &cobra.Command{
 		Use: "profile MODULE [WORKER]", Short: "Fetch a pprof profile from a worker or a node",
-		Long: `Fetch a profile from a worker of a module, and save it for "go tool pprof".
-WORKER is the worker's number, and defaults to 0. To profile a node instead, use
---node without arguments.`,
+		Long: "Fetch a profile from a worker of a module, and save it for \"go tool pprof\".\nWORKER is the worker's " +
+			"number, and defaults to 0. To profile a node instead, use\n--node and omit MODULE and WORKER.",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if node != "" {
 				return cobra.NoArgs(cmd, args)

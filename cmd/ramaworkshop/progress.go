@@ -20,9 +20,9 @@ func newProgress(f *flags) *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "progress", Short: "Show your progress and what to read next", Args: cobra.NoArgs,
-		Long: `Show the status of the exercises in each chapter, the terms that you have
-learned, and the next lesson to read. Lessons whose exercises took you many
-attempts or hints are suggested for review.`,
+		Long: "Show the status of the exercises in each chapter, the terms that you have\nlearned, and the next lesson to " +
+			"read. If you needed many attempts or hints for a\nlesson's exercises, the command suggests that you review the " +
+			"lesson.",
 		Example: "  ramaworkshop progress\n  ramaworkshop progress export progress.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			folder, err := f.open(cmd)

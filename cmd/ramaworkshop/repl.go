@@ -27,15 +27,12 @@ func newRepl(f *flags) *cobra.Command {
 	cluster, source := "", ""
 	cmd := &cobra.Command{
 		Use: "repl [FILE.go]", Short: "Start an interactive prompt for Go and the DSL",
-		Long: `Start an interactive prompt (a REPL) that evaluates Go and the DSL: expressions,
-paths, dataflow code and modules. With FILE.go or --source, the declarations of
-that file or package are in scope. Packages do not need to be imported.
-
-The variable ctx is a context, and c is a cluster. By default, c is the workshop
-folder's cluster if it is running, and otherwise an in-process cluster.
-
-Enter "step" to step through what the last call did on the tasks. Press Ctrl+C
-to interrupt running code, and Ctrl+D to exit.`,
+		Long: "Start an interactive prompt (a REPL) that evaluates Go and the DSL: expressions,\npaths, dataflow code and " +
+			"modules. With FILE.go or --source, the declarations of\nthat file or package are in scope. Packages do not need " +
+			"to be imported.\n\nTwo variables are predefined: ctx is a context, and c is a cluster. By default,\nc connects " +
+			"to the workshop folder's cluster. If that cluster is not running, c\nis an in-process cluster.\n\nEnter " +
+			"\"step\" to step through the events that your last call ran on the tasks.\nPress Ctrl+C to interrupt running " +
+			"code, and Ctrl+D to exit.",
 		Example: "  ramaworkshop repl\n" +
 			"  ramaworkshop repl main.go\n" +
 			"  ramaworkshop repl --source ~/shop\n" +
@@ -84,7 +81,8 @@ to interrupt running code, and Ctrl+D to exit.`,
 	}
 	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load")
 	cmd.Flags().StringVar(&cluster, "cluster", "",
-		"address of a node that c connects to (default: RAMAWORKSHOP_CLUSTER, or the workshop folder's cluster)")
+		"address of the node that the variable c connects to (default: RAMAWORKSHOP_CLUSTER, or the workshop folder's "+
+			"cluster)")
 	return cmd
 }
 

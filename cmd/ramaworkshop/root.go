@@ -29,12 +29,10 @@ func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "ramaworkshop [DIR]",
 		Short: "Learn Rama by running it",
-		Long: `Learn Rama by running it. Read the lessons in the terminal and solve the
-exercises in your editor. Each exercise is graded when you save it.
-
-Without a command, ramaworkshop opens the interactive workshop. DIR is the
-workshop folder, which is created on first use. It defaults to the workshop
-folder that contains the current directory, or else to ~/ramaworkshop.`,
+		Long: "Learn Rama by running it. Read the lessons in the terminal and solve the\nexercises in your editor. Each " +
+			"exercise is graded when you save it.\n\nWithout a command, ramaworkshop opens the interactive workshop. DIR is " +
+			"the\nworkshop folder, which holds your exercise files and is created on first use. If\nyou omit DIR while you " +
+			"are inside a workshop folder, that folder is used.\nOtherwise the default is ~/ramaworkshop.",
 		Example:       "  ramaworkshop\n  ramaworkshop ~/learning/rama",
 		Args:          cobra.MaximumNArgs(1),
 		SilenceUsage:  true,
@@ -63,7 +61,7 @@ folder that contains the current directory, or else to ~/ramaworkshop.`,
 		},
 	}
 	root.PersistentFlags().StringVar(&f.dir, "dir", "",
-		"workshop folder (default: the one that contains the current directory, or ~/ramaworkshop)")
+		"workshop folder (default: the workshop folder that you are in, or ~/ramaworkshop)")
 	root.PersistentFlags().BoolVar(&f.plain, "plain", false, "use plain text, without the full-screen UI or colors")
 	root.Flags().BoolVar(&noMotion, "no-motion", false, "disable animations")
 	addGroup(root, "learning", "Learning:",

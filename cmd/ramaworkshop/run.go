@@ -28,18 +28,15 @@ func newRun(f *flags) *cobra.Command {
 	journalFile, native := "", false
 	cmd := &cobra.Command{
 		Use: "run FILE.go", Short: "Run a Go program on an in-process engine", Args: cobra.ExactArgs(1),
-		Long: `Run a Go file on an in-process engine. The file must declare
-func Main(ctx context.Context) error, or func main() in package main.
-
-By default the program uses the real clock and real threads. The following flags
-run it in a simulation instead:
-
-  --faults  Injects faults. Without --seed or --seeds, events run in the same
-            order as in "ramaworkshop step", where the F key injects faults.
-  --seed    Selects one simulated run. The same seed reproduces the same run,
-            provided that only one goroutine uses the cluster.
-  --seeds   Tries many seeds until Main returns an error or panics, and then
-            reports the faults that are needed to reproduce the failure.`,
+		Long: "Run a Go file on an in-process engine. The file must declare\nfunc Main(ctx context.Context) error, or func " +
+			"main() in package main.\n\nBy default the program uses the real clock and real threads. The following " +
+			"flags\nrun the program in a simulation instead:\n\n  --faults  Injects faults: \"stop\" crashes a machine, and " +
+			"\"lose\", \"double\" and\n            \"delay\" affect a message between tasks. Without --seed or --seeds,\n    " +
+			"        events run in the same order as in \"ramaworkshop step\", so you can\n            reproduce a fault " +
+			"that you injected in the stepper with the F key.\n  --seed    Selects one simulated run. The same seed " +
+			"reproduces the same run,\n            provided that only one goroutine uses the cluster.\n  --seeds   Tries " +
+			"many seeds until Main returns an error or panics, and then\n            reports the faults that are needed to " +
+			"reproduce the failure.",
 		Example: "  ramaworkshop run main.go\n" +
 			"  ramaworkshop run main.go --journal run.jsonl\n" +
 			"  ramaworkshop run main.go --faults 'stop task 3 after write 2; lose hop 5'\n" +
@@ -80,7 +77,8 @@ run it in a simulation instead:
 			return tellOutcome(cmd.ErrOrStderr(), file, out)
 		},
 	}
-	cmd.Flags().StringVar(&journalFile, "journal", "", "write the journal of the run to this file, as JSON Lines")
+	cmd.Flags().StringVar(&journalFile, "journal", "", "write the run's journal (the record of everything that "+
+		"happened) to this file, as JSON Lines")
 	cmd.Flags().DurationVar(&o.Timeout, "timeout", time.Minute, "stop the program after this duration")
 	cmd.Flags().BoolVar(&native, "native", false, "run with the Go compiler instead of the interpreter")
 	cmd.Flags().StringVar(&o.Faults, "faults", "", "faults to inject, such as 'stop; lose; double; delay'")

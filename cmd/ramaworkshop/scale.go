@@ -17,12 +17,10 @@ func newScale() *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "scale", Short: "Change a module's number of threads and workers", Args: cobra.NoArgs,
-		Long: `Change a module's number of threads and workers. Its data is copied to the new
-workers while the old workers keep running.
-
-Settings that you omit stay the same. Without --threads and --workers, the
-command only redistributes the workers, for example onto nodes that you have
-added. The number of tasks cannot be changed.`,
+		Long: "Change a module's number of threads and workers. The module's data is copied to\nthe new workers while the " +
+			"old workers keep running.\n\nSettings that you omit stay the same. If you omit both --threads and " +
+			"--workers,\nthe command only redistributes the workers, for example onto nodes that you have\nadded. The number " +
+			"of tasks cannot be changed.",
 		Example: "  ramaworkshop scale --module Words --threads 4 --workers 3",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if module == "" {

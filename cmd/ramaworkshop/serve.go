@@ -23,12 +23,10 @@ func newServe() *cobra.Command {
 	var config, logFormat, logLevel string
 	cmd := &cobra.Command{
 		Use: "serve", Short: "Run a cluster node", Args: cobra.NoArgs,
-		Long: `Run a cluster node until it receives Ctrl+C or SIGTERM. A single node is a
-complete cluster. To add more nodes, start them with --join.
-
-You can also set each flag in an environment variable (RAMAWORKSHOP_NAME=node1)
-or as a line in the --config file (name = node1). The command line overrides the
-environment, and the environment overrides the file.`,
+		Long: "Run a cluster node until it receives Ctrl+C or SIGTERM. A single node is a\ncomplete cluster. To add more " +
+			"nodes, start them with --join.\n\nYou can also set each flag in an environment variable or in the --config " +
+			"file.\nFor example, --name node1 is RAMAWORKSHOP_NAME=node1 in the environment, and the\nline \"name = node1\" " +
+			"in the file. The command line overrides the environment, and\nthe environment overrides the file.",
 		Example: "  ramaworkshop serve\n" +
 			"  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join 127.0.0.1:7946",
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -59,15 +57,16 @@ environment, and the environment overrides the file.`,
 	f.StringVar(&c.RPC, "rpc", "127.0.0.1:1973", "listen address for RPC from nodes, the CLI and Go clients")
 	f.StringVar(&c.HTTP, "http", "127.0.0.1:8888", "listen address for the web UI, the REST API and metrics")
 	f.StringVar(&c.Advertise, "advertise", "",
-		"host that other machines connect to, for example behind NAT (default: the listen host)")
+		"host name or IP address that other machines use to reach this node, for example behind NAT (default: the host "+
+			"that the node listens on)")
 	f.StringVar(&c.WorkerPorts, "worker-ports", "", "port range for workers, such as 20000-20099 (default: any free port)")
 	f.DurationVar(&c.WorkerTimeout, "worker-timeout", 30*time.Second,
 		"restart a worker that has not responded for this long; a negative value disables the restart")
 	f.StringSliceVar(&c.Join, "join", nil, "comma-separated gossip (--bind) addresses of other nodes")
 	f.IntVar(&c.Expect, "bootstrap-expect", 1,
-		"number of conductors that bootstrap the cluster; must be the same on all of them")
+		"number of conductors needed to bootstrap a new cluster; give each of them the same value")
 	f.StringSliceVar(&c.Roles, "roles", []string{node.RoleConductor, node.RoleSupervisor},
-		"roles of the node: a conductor stores cluster metadata, a supervisor runs workers")
+		"roles of the node: conductor (stores cluster metadata), supervisor (runs workers), or both")
 	f.StringVar(&c.Encrypt, "encrypt", "", "gossip encryption key, in base64 (default: the key in --tls-dir)")
 	f.StringVar(&c.TLSDir, "tls-dir", "", `directory with the certificates from "ramaworkshop tls init"`)
 	f.StringVar(&logFormat, "log-format", "text", "log format: text or json")

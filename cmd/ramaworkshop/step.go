@@ -27,15 +27,11 @@ func newStep(f *flags) *cobra.Command {
 	timeout, predict, noMotion := time.Minute, false, false
 	cmd := &cobra.Command{
 		Use: "step FILE.go", Short: "Run a Go program and step through its events",
-		Long: `Run a Go file in a simulation, and then step forward and backward through the
-recorded run.
-
-With --predict, you are asked what the program prints next before the output is
-shown. If your prediction is wrong, the stepper explains the actual output.
-
-If the program does not exit, press Ctrl+C to stop it and step through the run
-up to that point. If you save the file while stepping, the stepper notifies you;
-press x to run it again.`,
+		Long: "Run a Go file in a simulation, and then step forward and backward through the\nrecorded run.\n\nWith " +
+			"--predict, the stepper asks you to predict each line of output before it\nshows that line. If your prediction " +
+			"is wrong, it explains the actual output.\n\nIf the program does not exit, press Ctrl+C to stop it and step " +
+			"through the run\nup to that point. If you save the file while stepping, the stepper notifies you,\nand you can " +
+			"press x to run the new version.",
 		Args:              cobra.ExactArgs(1),
 		Example:           "  ramaworkshop step main.go\n  ramaworkshop step --predict main.go",
 		ValidArgsFunction: completeGo,

@@ -15,18 +15,16 @@ func newTLS() *cobra.Command {
 	var hosts []string
 	cmd := &cobra.Command{
 		Use: "tls", Short: "Manage the TLS certificates of a cluster",
-		Long: `Manage the TLS certificates that nodes and clients use to authenticate each
-other. A node that other machines can reach requires certificates.`,
+		Long: "Manage the TLS certificates that nodes and clients use to authenticate each\nother. A node must have " +
+			"certificates if it is reachable from other machines.",
 		Example: "  ramaworkshop tls init --tls-dir tls",
 	}
 	sub := &cobra.Command{
 		Use: "init", Short: "Generate or renew the certificates of a cluster", Args: cobra.NoArgs,
-		Long: `Create a directory with a certificate authority, certificates for nodes and
-clients, and a gossip key.
-
-If the directory already has a certificate authority, renew all certificates,
-including the authority's. The previous certificates remain valid until they
-expire, so you can restart the nodes one at a time.`,
+		Long: "Create a directory that contains a certificate authority, certificates for nodes\nand clients, and the key " +
+			"that encrypts gossip between nodes.\n\nIf the directory already has a certificate authority, the command renews " +
+			"all\ncertificates, including the authority's own. The previous certificates remain\nvalid until they expire, so " +
+			"you can restart the nodes one at a time.",
 		Example: "  ramaworkshop tls init --tls-dir tls\n  ramaworkshop tls init --host 10.0.0.1,10.0.0.2,nodes.example.org",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			renewed, err := certs.Create(dir, hosts...)
@@ -51,7 +49,8 @@ expire, so you can restart the nodes one at a time.`,
 	}
 	sub.Flags().StringVar(&dir, "tls-dir", "tls", "directory to write the files to")
 	sub.Flags().StringSliceVar(&hosts, "host", nil,
-		"comma-separated IP addresses and host names that browsers use to reach the nodes (default: the previous list)")
+		"comma-separated IP addresses and host names that browsers use to reach the nodes (default: the hosts that you "+
+			"specified last time)")
 	cmd.AddCommand(sub)
 	return cmd
 }

@@ -21,12 +21,10 @@ import (
 func newToken() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "token", Short: "Manage access tokens for browsers and HTTP clients",
-		Long: `Manage access tokens. If the nodes have certificates, browsers and HTTP clients
-must authenticate with a token. Each token has one of these roles:
-
-  read    View the cluster and read the data of its modules.
-  append  Also append records.
-  admin   Also pause topologies, skip records, set options and fetch profiles.`,
+		Long: "Manage access tokens. If the nodes have certificates, browsers and HTTP clients\nmust authenticate with a " +
+			"token. Each token has one of these roles:\n\n  read    Can view the cluster and read the data of its modules.\n " +
+			" append  Can do everything that the read role can, and append records.\n  admin   Can do everything that the " +
+			"append role can, and pause topologies, skip\n          records, set options and fetch profiles.",
 		Example: "  ramaworkshop token create --role read\n  ramaworkshop token list",
 	}
 	cmd.AddCommand(newTokenCreate(), newTokenList(), newTokenRevoke())
@@ -46,8 +44,8 @@ func newTokenCreate() *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "create", Short: "Create an access token", Args: cobra.NoArgs,
-		Long: `Create an access token and print it to standard output. The cluster stores only
-a hash of the token, so it cannot be shown again.`,
+		Long: "Create an access token and print it to standard output. The token cannot be\nshown again, because the " +
+			"cluster stores only its hash.",
 		Example: "  ramaworkshop token create --role read\n  ramaworkshop token create --role append --name shop --for 30d",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if role == "" {
@@ -82,7 +80,7 @@ a hash of the token, so it cannot be shown again.`,
 	}
 	r.add(cmd)
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "", "read, append or admin; each role includes the previous ones (required)")
+	f.StringVar(&role, "role", "", "read, append or admin; append includes read, and admin includes both (required)")
 	f.StringVar(&c.Name, "name", "", `name to show in "token list" and in the history of operations`)
 	f.StringVar(&lasts, "for", "", "lifetime of the token, such as 30d or 12h (default: until revoked)")
 	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
@@ -142,8 +140,8 @@ func ends(t conductor.Token, otherwise string) string {
 func newTokenList() *cobra.Command {
 	return asking(&cobra.Command{
 		Use: "list", Short: "List the valid access tokens", Args: cobra.NoArgs, Example: "  ramaworkshop token list",
-		Long: `List the valid access tokens, with the ID, name, role, creator and expiry time
-of each. The secret values are not shown.`,
+		Long: "List the valid access tokens. The output shows each token's ID, name, role,\ncreator and expiry time, but " +
+			"not its secret value.",
 	}, func(ctx context.Context, c *api.Client, _ []string) ([]conductor.Token, error) {
 		seen, err := c.State(ctx, api.StateQuery{Tokens: true, Fresh: true})
 		if err != nil {
@@ -169,8 +167,8 @@ func newTokenRevoke() *cobra.Command {
 	r := &reach{}
 	cmd := &cobra.Command{
 		Use: "revoke TOKEN", Short: "Revoke an access token", Args: cobra.ExactArgs(1),
-		Long: `Revoke an access token immediately. TOKEN is its ID or its name, as shown by
-"ramaworkshop token list".`,
+		Long: "Revoke an access token immediately. TOKEN is the token's ID or name, as shown by\n\"ramaworkshop token " +
+			`list".`,
 		Example: "  ramaworkshop token revoke shop",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := r.dial()

@@ -33,8 +33,8 @@ their depots until you run "ramaworkshop resume-topology".`,
 func newResume() *cobra.Command {
 	return pauser(&cobra.Command{
 		Use: "resume-topology MODULE TOPOLOGY", Short: "Resume a paused microbatch topology",
-		Long: `Resume a microbatch topology that was paused with "ramaworkshop pause-topology".
-It then processes the records that arrived in the meantime.`,
+		Long: "Resume a microbatch topology that was paused with \"ramaworkshop pause-topology\".\nThe topology then " +
+			"processes the records that arrived while it was paused.",
 		Example: "  ramaworkshop resume-topology TodoAppModule analytics",
 	}, false)
 }
@@ -74,10 +74,9 @@ type setting struct {
 func newSetOption() *cobra.Command {
 	return calling(&cobra.Command{
 		Use: "set-option MODULE [OBJECT] OPTION VALUE", Short: "Set an option of a running module",
-		Long: `Set an option of a running module. The setting persists across restarts.
-
-OBJECT is the name of a topology or a depot. Without it, the option applies to
-every topology or depot of the module that has this option. VALUE is JSON.`,
+		Long: "Set an option of a running module. The setting persists across restarts.\n\nOBJECT is the name of a " +
+			"topology or a depot. If you omit OBJECT, the setting\napplies to all of the module's topologies or depots that " +
+			"support the option.\nWrite VALUE as JSON.",
 		Example: "  ramaworkshop set-option Words topology.max.retries 5\n" +
 			"  ramaworkshop set-option Words '*words' depot.max.entries.per.partition 1000000",
 	}, 3, 4, func(ctx context.Context, c *client.Opened, args []string) (setting, error) {

@@ -17,11 +17,9 @@ import (
 func newWatch(f *flags) *cobra.Command {
 	return &cobra.Command{
 		Use: "watch [ID]", Short: "Grade exercises whenever you save them", Args: cobra.MaximumNArgs(1),
-		Long: `Watch the workshop folder, and grade each exercise when you save it. Results are
-printed as lines of text, without the full-screen UI. With ID, watch only that
-exercise. Press Ctrl+C to stop.
-
-An exercise that uses the local cluster is also graded when the cluster changes.`,
+		Long: "Watch the workshop folder, and grade each exercise when you save it. Results are\nprinted as lines of text, " +
+			"without the full-screen UI. If you give an exercise's\nID, only that exercise is watched. Press Ctrl+C to " +
+			"stop.\n\nAn exercise that uses the local cluster is also graded when the cluster changes.",
 		Example:           "  ramaworkshop watch mend-the-counts",
 		ValidArgsFunction: f.completeExercises,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -82,8 +82,8 @@ func (b *body) whereTo(aggs []*Stmt, atOnce bool) (keys []string, own bool) {
 			continue
 		}
 		if many != nil {
-			b.mistake(a, "%s and %s both emit multiple rows, and a Batch allows only one such aggregator: put each in its own "+
-				"SubBatch; their rows are then joined on the variables they share", a.Text, many.Text)
+			b.mistake(a, "%s and %s both emit multiple rows, and a Batch allows only one such aggregator: put each aggregator "+
+				"in its own SubBatch; the Batch then joins their rows on the variables they share", a.Text, many.Text)
 		}
 		many = a
 	}

@@ -125,7 +125,7 @@ func (r *rowsOf) groupBy(s *GroupBy) []*batch.Stmt {
 			call = r.parts[in].calls[0]
 		default:
 			r.c.failf(s.At, `GroupBy can contain only aggregators, such as aggs.Count().Out("*n"): put per-row statements `+
-				"before it and statements that use its results after it; to write a PState by key, use Compound")
+				"before the GroupBy, and put statements that use the results after it; to write to a PState by key, use Compound")
 			continue
 		}
 		b.Needs, b.Binds = union(b.Needs, in.Needs), append(b.Binds, in.Binds...)
@@ -194,8 +194,8 @@ func (r *rowsOf) into(s *Call, o TransformOp) []*batch.Stmt {
 		r.parts[b] = &rowPart{calls: []rowCall{{agg: allRows, args: to.raw}}, to: to}
 		out = append(out, b)
 		if r.newVals(o.Leaves) {
-			r.c.failf(s.At, "NewVal requires a combiner, but %s processes records one at a time: read the PState after the "+
-				"Batch instead", o.Leaves[0].Agg.Name)
+			r.c.failf(s.At, "NewVal requires a combiner, but %s processes records one at a time: remove NewVal, and read the "+
+				"PState after the Batch", o.Leaves[0].Agg.Name)
 		}
 		return out
 	}

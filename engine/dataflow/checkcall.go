@@ -57,8 +57,8 @@ func (c *checker) call(a *Call) {
 		return
 	case AckReturnOp:
 		if !c.names.Acks() {
-			c.failf(a.At, "AckReturn can be used only directly in a stream topology: from a function or operation, emit the "+
-				"value and let the caller pass it to AckReturn")
+			c.failf(a.At, "AckReturn can be used only in the body of a stream topology: to return a value from a function or "+
+				"operation, emit the value and let the topology pass it to AckReturn")
 		}
 		c.add(&nAckReturn{a.At, c.expr(a.At, a.Args[0])})
 		return

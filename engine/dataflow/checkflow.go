@@ -153,7 +153,7 @@ func (c *checker) loop(s *Loop) {
 		return ok && e.loop == n
 	})
 	if !loopEmits && len(s.Outs) > 0 {
-		c.failf(s.At, "the loop never emits, so its Out is never bound: add an Emit to its body")
+		c.failf(s.At, "the loop never emits, so the variables in its Out are never bound: add an Emit to the loop's body")
 	}
 	copy(n.outs, c.bindAll(s.At, s.Outs))
 	c.checkLoopEmits(n, len(s.Outs))

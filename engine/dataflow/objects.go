@@ -105,7 +105,7 @@ func (c *checker) partitionOf(at Pos, o Object) (slot int, ok bool) {
 	case !ok && o.Unknown:
 		return -1, true
 	case !ok:
-		c.failf(at, "%s is a mirror, and no partition of it in module %s has been selected: call HashPartitionOf(%q, key) "+
+		c.failf(at, "%s mirrors an object of module %s, but no partition was selected: call HashPartitionOf(%q, key) "+
 			"first", o.Name, o.Mirror, o.Name)
 	}
 	return slot, ok
@@ -187,8 +187,8 @@ func (c *checker) appendTo(a *Call, o AppendOp, into []binder) {
 		c.failf(a.At, "cannot append to %s: it is a tick depot", obj.Name)
 		return
 	case o.Level == FullAck && obj.Consumed:
-		c.failf(a.At, "this append to %s would deadlock: with FullAck it waits for this topology to process the record, "+
-			"while the topology waits for the append; use AppendAck, or append to a depot that only other topologies "+
+		c.failf(a.At, "this append to %s would deadlock: with FullAck, the append waits for this topology to process the "+
+			"record, while the topology waits for the append; use AppendAck, or append to a depot that only other topologies "+
 			"consume", obj.Name)
 		return
 	case len(outs) > 1:

@@ -19,7 +19,7 @@ const MaxNesting = 300
 const mostQuoted = 300
 
 var errEndless = fmt.Errorf("more than %d navigator steps to reach one value: check for infinite recursion (Key "+
-	"continues into missing values; Must stops at them)", MaxWay)
+	"keeps navigating when a key is missing, whereas Must stops)", MaxWay)
 
 // customLength is what a navigator of the program's own counts for: it calls what follows, and may be
 // interpreted.

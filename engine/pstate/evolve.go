@@ -182,10 +182,11 @@ func (e *evolving) wrap(s step, opts string) string {
 		return fmt.Sprintf("migration %q was started with a different schema; give it a new ID", s.again)
 	}
 	if s.legal == nil {
-		return "no enclosing schema can be migrated; declare a new PState with a different name"
+		return "neither this schema nor any schema that contains it can be migrated; declare a new PState with a different " +
+			"name"
 	}
-	return fmt.Sprintf(`wrap %s in Migrated(schema, "id", fn%s), where fn converts an old value and returns an already `+
-		"converted value unchanged", schemaAt(s.name), opts)
+	return fmt.Sprintf(`wrap %s in Migrated(schema, "id", fn%s), where fn converts an old value; if a value is already `+
+		"converted, fn must return it unchanged", schemaAt(s.name), opts)
 }
 
 func (e *evolving) narrowed(s step) string {

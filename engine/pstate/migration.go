@@ -109,12 +109,12 @@ func (p *place) mayMigrate(g *Migration, at []string, in *place, around string) 
 	case in.node >= 0 && in.s.Kind == SetSchema:
 		return no("set elements cannot be migrated: declare a new set instead")
 	case around == "":
-		return no("no enclosing schema can be migrated: declare a new key or PState instead")
+		return no("neither this schema nor any schema that contains it can be migrated: declare a new key or PState instead")
 	case last[0] == '"':
 		return no("a fixed key cannot be migrated on its own: wrap %s instead, with a function that takes and returns the "+
 			"whole value", around)
 	default:
-		return no("the elements of a collection that is not subindexed cannot be migrated individually: wrap %s instead, "+
+		return no("this collection is not subindexed, so its elements cannot be migrated individually: wrap %s instead, "+
 			"with a function that takes and returns the whole value", around)
 	}
 	s := p.s

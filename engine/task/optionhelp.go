@@ -2,22 +2,29 @@ package task
 
 // optionHelp says in a few words what each option does.
 var optionHelp = map[string]string{
-	"topology.stream.max.executing.per.task":             "maximum records in progress per task",
-	"topology.stream.timeout.seconds":                    "timeout for one attempt to process a record",
-	"topology.max.retries":                               "maximum retries of a failed record (-1: no limit)",
-	"topology.query.timeout.millis":                      "timeout for a query",
-	"topology.microbatch.poll.new.data.frequency.millis": "time to wait for more records after the first arrives",
-	"topology.microbatch.empty.sleep.time.millis":        "idle time before an empty microbatch runs",
-	"topology.microbatch.force.delay.millis":             "minimum time between the starts of two microbatches",
-	"topology.microbatch.phase.timeout.seconds":          "time without progress before a microbatch attempt fails",
-	"depot.microbatch.max.records":                       "maximum records per partition in a microbatch",
-	"depot.trace.one.in":                                 "trace one in this many records (0: no tracing)",
-	"depot.max.pending.streaming.per.partition":          "maximum waiting appends per partition before throttling",
-	"depot.ack.failure.on.any.streaming.failure":         "fail an append if the first attempt to process it fails",
-	"depot.max.entries.per.partition":                    "records to keep per partition (0: keep all)",
-	"depot.excess.proportion": "fraction by which a partition can exceed its limit before " +
-		"trimming",
-	"depot.trim.coordinate.local.topologies": "keep records until all topologies have processed them",
+	"topology.stream.max.executing.per.task": "maximum number of records that one task processes at a time",
+	"topology.stream.timeout.seconds":        "timeout for one attempt to process a record",
+	"topology.max.retries":                   "maximum retries of a failed record (-1: no limit)",
+	"topology.query.timeout.millis":          "timeout for a query",
+	"topology.microbatch.poll.new.data.frequency.millis": "how long an idle topology waits for more records after one " +
+		"arrives, before it starts a microbatch",
+	"topology.microbatch.empty.sleep.time.millis": "how long an idle topology waits before it runs a microbatch " +
+		"with no records",
+	"topology.microbatch.force.delay.millis":    "minimum time between the starts of two microbatches",
+	"topology.microbatch.phase.timeout.seconds": "time without progress before a microbatch attempt fails",
+	"depot.microbatch.max.records": "maximum number of records that one microbatch reads from " +
+		"each partition",
+	"depot.trace.one.in": "sampling rate for traces: N traces one record in every N (0: " +
+		"no tracing)",
+	"depot.max.pending.streaming.per.partition": "maximum number of appends per partition that can wait for " +
+		"processing to start; further appends are throttled",
+	"depot.ack.failure.on.any.streaming.failure": "whether an append fails when the first attempt to process " +
+		"its record fails (false: wait for a retry)",
+	"depot.max.entries.per.partition": "records to keep per partition (0: keep all)",
+	"depot.excess.proportion": "extra records to keep when trimming, as a fraction of depot.max.entries.per.partition " +
+		"(0.2: 20% more)",
+	"depot.trim.coordinate.local.topologies": "whether trimming keeps a record until all of the module's topologies " +
+		"have processed it",
 }
 
 // optionDefault is the value of each option where nothing is set, as one sets it.

@@ -120,8 +120,8 @@ func (g *realGroup) lookForStuck() {
 		w.mu.Unlock()
 		if tell && g.env.Print != nil {
 			busy := w.th.busy()
-			do := "A function that calls the cluster from dataflow deadlocks: read with Select instead, or run the function " +
-				"with Async"
+			do := "Calling the cluster from a function in dataflow causes a deadlock: read with Select instead, or run the " +
+				"function with Async"
 			if busy.Migrating != "" {
 				do = "Fix the function and update the module; the migration resumes if its ID is unchanged"
 			}

@@ -17,8 +17,7 @@ func (t *T) Shares(tasks int, pstates ...string) (held bool) {
 		for _, name := range pstates {
 			if w, ok := t.everywhere(name, tasks); ok {
 				c.FailAt(w.At, w.Event, "on-every-task", "The results are correct, but this value is written on all %d tasks, "+
-					"although clients read it from only one. AllPartition continues on every task, so all statements after it run "+
-					"on each of them.", tasks)
+					"although clients read it from only one. After AllPartition, every later statement runs on every task.", tasks)
 			}
 		}
 		held = c.check.Status == Passed
@@ -75,7 +74,8 @@ func (t *T) unkeyed(c *C) {
 		}
 		help := "Which field of the record should determine its partition?"
 		if name := unsigned(e.New, key); name != "" {
-			help = fmt.Sprintf("Did you mean HashBy(%q)? Only dataflow variables have a prefix such as *.", name)
+			help = fmt.Sprintf("Did you mean HashBy(%q)? HashBy takes a field name, and only dataflow variables have a prefix "+
+				"such as *.", name)
 		}
 		c.FailAt("", e.ID, "hashes-nothing", "The results are correct, but all records in %s go to task %d. HashBy(%q) "+
 			"looks for a key that none of the records has, so it always hashes nil. %s", e.Object, e.Task, key, help)

@@ -40,8 +40,8 @@ func (t *T) DiagnoseSign(fields ...string) bool {
 				if !bound || slices.Contains(fields, text) || slices.Contains(vs, any(text)) {
 					continue
 				}
-				t.DiagnoseAt(e.At, e.ID, "no-sign", "%q is a string constant here; did you mean %q? A constant is the same for "+
-					"every record. A variable name starts with *.", text, "*"+text)
+				t.DiagnoseAt(e.At, e.ID, "no-sign", "%q is a literal string here; did you mean %q? A literal string is the same "+
+					"for every record. A variable name starts with *.", text, "*"+text)
 				return true
 			}
 		}
@@ -58,8 +58,8 @@ func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 		key := hashed(e)
 		if name := unsigned(e.New, key); name != "" {
 			t.DiagnoseAt("", e.ID, "sign-in-key", "All records in %s go to task %d. HashBy(%q) looks for a key that none of "+
-				"the records has, so it always hashes nil. Did you mean HashBy(%q)? Only dataflow variables have a prefix such "+
-				"as *.", e.Object, e.Task, key, name)
+				"the records has, so it always hashes nil. Did you mean HashBy(%q)? HashBy takes a field name, and only "+
+				"dataflow variables have a prefix such as *.", e.Object, e.Task, key, name)
 			return true
 		}
 	}

@@ -58,7 +58,8 @@ func (p printing) judge(printed []string, hints printingHints) (code, why string
 			"anything you like."
 	}
 	if len(predicted) == 0 {
-		return "unanswered", "You have not made a prediction yet. List the printed lines in the variable, in order."
+		return "unanswered", "You have not made a prediction yet. In the variable for this program's prediction, list the " +
+			"lines that the program prints, in order."
 	}
 	if same(predicted, printed) {
 		return "", ""

@@ -26,8 +26,8 @@ func beyond(text string) string {
 	if !strings.Contains(text, "but found a UUID") {
 		return ""
 	}
-	return ". At that point, the path has navigated from the item to its ID. Use Selected to test the ID without " +
-		"leaving the item."
+	return ". At the step that fails, the path has already navigated from the item to the item's ID. Use Selected to " +
+		"test the ID without leaving the item."
 }
 
 // cameAgain reports whether the command is the registration that made its user, once more.
@@ -52,8 +52,9 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 		return "ack-for-new", fmt.Sprintf("%s created a new user, but the append returned a value. Return a value only if "+
 			"the user already exists.", r.what)
 	case got == nil && Equal(r.want.users[r.command.(CreateUser).Username].fields["name"], r.command.(CreateUser).Name):
-		return "another-of-that-name", fmt.Sprintf("After %s, the client got no error. This is a different person who "+
-			"happens to have the same name. A registration is a retry only if its registrationID is the same.", r.what)
+		return "another-of-that-name", fmt.Sprintf("After %s, the client got no error. This registration comes from a "+
+			"different person who happens to have the same name as the existing user. A registration is a retry only if its "+
+			"registrationID is the same.", r.what)
 	case got == nil:
 		return "ack-missing", fmt.Sprintf("After %s, the client got no error, so it assumes that the registration "+
 			"succeeded. Use AckReturn to return the error.", r.what)
@@ -65,9 +66,9 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 // explain names the mistake that leaves a fault.
 func (r *run) explain(f fault) (code, text string) {
 	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" {
-		return "sharer-has-left", "is missing a list that bob owns. The first attempt made him an owner, but alice left " +
-			"the list before the retry, so a check on alice stops the retry. After the statement that may add an owner, " +
-			"check whether *toUsername is an owner of the list. If so, continue to that user's profile."
+		return "sharer-has-left", "is missing a list that bob owns. The first attempt made bob an owner. Then alice, who " +
+			"shared the list, left it, so the retry stopped at the check that alice is an owner. After the statement that " +
+			"may add an owner, check whether *toUsername is an owner of the list instead. If so, update that user's profile."
 	}
 	switch f.kind {
 	case elsewhere:
@@ -136,21 +137,22 @@ func (r *run) explainElsewhere(f fault) (code, text string) {
 func (r *run) explainSurplus(f fault) (code, text string) {
 	switch {
 	case f.pstate == "$$profiles":
-		return "ghost-user", "exists, but that user was never created. Key creates a missing key when you write below it. " +
-			"Must continues only if the key exists."
+		return "ghost-user", "exists, but that user was never created. If a key is missing, a write through the navigator " +
+			"Key creates it. The navigator Must continues only if the key exists."
 	case r.handler == "RemoveList":
 		return "empty-list-stays", "still exists but has no owners, so no one will ever remove it. Delete the list when " +
 			"its last owner leaves."
 	}
-	return "ghost-list", "exists, but that list was never created. Key creates a missing key when you write below it. " +
-		"Must continues only if the key exists."
+	return "ghost-list", "exists, but that list was never created. If a key is missing, a write through the navigator " +
+		"Key creates it. The navigator Must continues only if the key exists."
 }
 
 func (r *run) explainMissing(f fault) (code, text string) {
 	switch {
 	case r.handler == "CreateUser" || r.handler == "CreateList":
-		return "nothing-written", "is missing: " + r.handler + " has not written anything. (If the handler has a write, " +
-			"a statement before it does not emit. For example, a LocalSelect with Must does not emit if the key is missing.)"
+		return "nothing-written", "is missing: " + r.handler + " has not written anything. (If the handler contains a " +
+			"write, the write never ran, because an earlier statement did not emit. For example, a LocalSelect with Must " +
+			"does not emit if the key is missing.)"
 	case f.pstate == "$$profiles":
 		return "profile-removed", `has been deleted entirely. Remove only this one list from the profile's "lists".`
 	case r.handler == "RemoveList":
@@ -227,9 +229,10 @@ func (r *run) explainShared() (code, text string) {
 		return "something-else", "has more elements than expected."
 	}
 	if r.want.lists[r.names[c.ListID]] == nil {
-		return "missing-list-shared", "contains a list that does not exist. The sharer's profile still referred to the " +
-			"list, which can happen while a list is being removed, and the event continued even though the list was missing. " +
-			"End the event in that case: a LocalSelect with Must does not emit if the key is missing."
+		return "missing-list-shared", "contains a list that does not exist. The profile of the user who shared the list " +
+			"still referred to it, which can happen while a list is being removed. The event then continued even though the " +
+			"list was missing. End the event if the list is missing: a LocalSelect with Must does not emit if the key is " +
+			"missing."
 	}
 	return "stranger-shares", "contains a list that was shared by a user who does not own it."
 }

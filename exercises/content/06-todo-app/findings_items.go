@@ -40,7 +40,7 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 	switch {
 	case count(got, id) > 1:
 		return "todo-twice", fmt.Sprintf("include %q twice, so the handler is not idempotent. A client resends a command "+
-			"that gets no response, and the topology retries a record that fails. The item's ID is the same each time, so "+
+			"if it gets no response, and the topology retries a record that fails. The item's ID is the same each time, so "+
 			"use NotSelected to add the item only if no item has that ID.", id)
 	case count(got, id) == 0 && len(got) == len(want):
 		return "another-id", "include an item whose ID is not the one in the record. An ID generated in the handler " +
@@ -51,9 +51,9 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 			"content is allowed: two items are the same only if their IDs are equal."
 	case count(got, id) == 0 && len(got) == 1 && len(want) == 2:
 		return "only-first", fmt.Sprintf("do not include %q, although the first item was added. NotSelected continues only "+
-			"if its path visits nothing, but your path visits something whenever the list has any item. It should visit only "+
-			`items with this ID: use Key("todoID") for the item's field, and then PredEq("*todoID") to compare it with the `+
-			"record's ID.", id)
+			"if its path visits nothing, but your path visits something whenever the list has any item. Your path should "+
+			`visit only items with the new item's ID: use Key("todoID") for the item's field, and then PredEq("*todoID") to `+
+			"compare it with the record's ID.", id)
 	case len(got) == 1 && len(want) > 1:
 		return "items-replaced", "have been replaced by the newest item. Use AfterElem to navigate to the position after " +
 			"the last element."
@@ -128,8 +128,8 @@ func (r *run) explainMove(c MoveTodo, got, want []string) (code, text string) {
 			"last valid index is %d.", len(want), len(want)-1)
 	case c.Index > len(want):
 		return "out-of-bounds", fmt.Sprintf("have changed, but the list has length %d, so index %d is out of range and "+
-			"nothing should happen. IndexedVals clamps the index, so the handler must check it first. Filter continues only "+
-			"if its argument is true.", len(want), c.Index)
+			"nothing should happen. IndexedVals changes an out-of-range index to the nearest valid one, so the handler must "+
+			"check the index first. Filter continues only if its argument is true.", len(want), c.Index)
 	case count(want, id) == 0:
 		return "another-item", "have changed, but the item to move is not in the list, so nothing should happen."
 	case len(got) > c.Index && got[c.Index] != id:

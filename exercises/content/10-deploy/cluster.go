@@ -51,7 +51,8 @@ func look(t *grade.T) (d deployed, ok bool) {
 		case d.app == nil && d.Elsewhere != "":
 			k.Fail("commands-go-elsewhere", "%s is not on this folder's cluster. Your commands may have gone to a different "+
 				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder. In the shell where "+
-				"you run commands, unset it and launch the app again:\n  unset RAMAWORKSHOP_CLUSTER%s", app, d.Elsewhere, launch)
+				"you run commands, unset the variable and launch the app again:\n  unset "+
+				"RAMAWORKSHOP_CLUSTER%s", app, d.Elsewhere, launch)
 		case d.app == nil && len(d.Modules) == 0:
 			k.Fail("no-module", "Your cluster is running but has no modules yet. In your workshop folder, run:%s", launch)
 		case d.app == nil:
@@ -184,8 +185,8 @@ func (d deployed) noUser(k *grade.C, name string) {
 		}
 	}
 	if about != nil {
-		k.Fail("not-signed-up", "%s has not signed up yet, so the record %v in *userDepot found no profile and changed "+
-			"nothing. Run this command to sign up, and then append that record again:%s", name, Value(about), command)
+		k.Fail("not-signed-up", "%s has not signed up yet, so there was no profile for the record %v in *userDepot to "+
+			"change. Run this command to sign up, and then append that record again:%s", name, Value(about), command)
 		return
 	}
 	if len(users) == 0 {
@@ -209,7 +210,7 @@ func absent(n grade.Node) (code, why string) {
 			"cluster heal %s", n.Name, n.Name)
 	case n.State != "alive":
 		return "node-unseen", fmt.Sprintf("%s is running, but the other nodes still report it as %s. They need a few "+
-			"seconds to detect it.", n.Name, n.State)
+			"seconds to detect the change.", n.Name, n.State)
 	}
 	return "", ""
 }

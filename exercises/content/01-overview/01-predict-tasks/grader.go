@@ -59,8 +59,8 @@ func Grade(t *grade.T) {
 	})
 	t.Check("tasks per thread", func(k *grade.C) {
 		predicted(k, TasksOfAThread, len(perThread[0]), "tasks-per-thread",
-			"The 8 tasks are divided among 4 threads. Workers are the processes that contain the threads, so their number "+
-				"makes no difference here.")
+			"The 8 tasks are divided among 4 threads. Workers are the processes that contain the threads, so the number of "+
+				"workers does not affect the answer.")
 	})
 }
 

@@ -34,7 +34,7 @@ func Grade(t *grade.T) {
 	for _, w := range t.Writes("$$visits") {
 		if len(w.Path) > 0 && w.Task != grade.TaskOf(w.Path[0], tasks) {
 			t.DiagnoseAt(w.At, w.Event, "no-hop", "Each visit is counted on the task where it was appended, but a client "+
-				`reads from the task that the name hashes to. Restore HashPartition("*name") in the topology.`)
+				`reads from the task that the visitor's name hashes to. Restore HashPartition("*name") in the topology.`)
 		}
 	}
 	for _, n := range []string{"alice", "bob", "carol"} {
@@ -79,8 +79,8 @@ func explainVisit(t *grade.T, err error) {
 	switch {
 	case err == nil:
 	case errors.As(err, &se):
-		t.Diagnose("other-schema", "The schema of $$visits rejected the topology's write: it expected %s but got %s. The "+
-			"keys are names and the values are counts, so use MapSchema(String, Long).", se.Want, se.Got)
+		t.Diagnose("other-schema", "The schema of $$visits rejected the topology's write: the schema expected %s but got "+
+			"%s. The keys are names and the values are counts, so use MapSchema(String, Long).", se.Want, se.Got)
 	case strings.Contains(err.Error(), "$$visits is global"):
 		t.Diagnose("global-pstate", "$$visits is declared Global, so its only partition is on task 0, but visits are "+
 			"counted on every task. Remove the Global option.")

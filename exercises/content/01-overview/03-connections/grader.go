@@ -156,8 +156,8 @@ func (r *run) miscounted(what, server string, got any, e change) {
 			`variable that Source binds as the key: Key("*server").`, what, Value(counted))
 	case event != 0:
 		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, the count was written on task %d, where the record was "+
-			"appended. Clients read a server's count from the task that its name hashes to. Move to that task first with "+
-			"HashPartition, as the Guestbook does.", what, task)
+			"appended. Clients read a server's count from the task that the server's name hashes to. Move to that task first "+
+			"with HashPartition, as the Guestbook does.", what, task)
 	case e.depot == "*opened" && int(n) == want-1:
 		r.t.Diagnose("not-counted", "%s, the count did not change. Add a Source for *opened that writes to $$open.", what)
 	case e.depot == "*closed" && int(n) == want+1:
@@ -191,8 +191,8 @@ func (r *run) explain(err error) {
 		{"can write to it", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
 			"different topology. A topology can have several sources, so use s.Source here too."},
 		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
-		{"has no PState", "no-pstate", "The module has no PState named $$open. Declare it in the topology with exactly " +
-			"that name."},
+		{"has no PState", "no-pstate", "The module has no PState named $$open. In the topology, declare a PState with " +
+			"exactly that name."},
 		{"has no keys", "text-without-keys", "HashBy looks up a key in each record, but these records are strings, which " +
 			"have no keys. Use Random, which accepts any record, and let the topology move to the right task."},
 		{"found a Long", "one-number", "$$open is a single number, but clients read a separate count for each server. " +

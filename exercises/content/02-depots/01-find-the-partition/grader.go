@@ -144,8 +144,8 @@ func diagnose(t *grade.T, records []grade.Record, partitions int, found map[int]
 	case right == 0 && absent == -1:
 		foundNothing(t)
 	case offsets == len(records):
-		t.Diagnose("offset-for-partition", "FindPartition returns the record's offset, which is its position within the "+
-			"partition. Return the partition number instead.")
+		t.Diagnose("offset-for-partition", "FindPartition returns the record's offset, which is the record's position "+
+			"within its partition. Return the partition number instead.")
 	case right == in[0] && right == 1 && found[number(firstIn(records, 0))] == 0:
 		t.Diagnose("gives-up", "FindPartition finds only the first record of partition 0, because it returns -1 at the "+
 			"first record that does not match. Return -1 only after checking every record in every partition.")

@@ -104,7 +104,8 @@ func diagnose(t *grade.T, records []grade.Record) {
 	case by == "PartitionBy":
 	case strings.Contains(by, "\"*"):
 		t.Diagnose("sign-in-key", "Every record is in partition %d. %s looks up a key that starts with *, and the records "+
-			`have no such key. Only dataflow variables have that prefix. The key is "id".`, records[0].Task, by)
+			"have no such key. The * prefix is for dataflow variables, not for record keys. The key is "+
+			`"id".`, records[0].Task, by)
 	case missing:
 		t.Diagnose("missing-key", "Every record is in partition %d. %s uses a key that the records do not have, so it "+
 			`always hashes nil. The key is "id", in lower case.`, records[0].Task, by)

@@ -131,8 +131,8 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 		return "order-lost", "It has all the transfers, but in the wrong order. The depot can put each record in any " +
 			"partition, and order is preserved only within a partition. Which partitioner keeps an account's records together?"
 	case like != "":
-		return "same-amount", fmt.Sprintf("It is missing %v. It includes %s, which has the same account and amount but is "+
-			"a different transfer. Only the ID identifies a duplicate.", Value(missing), like)
+		return "same-amount", fmt.Sprintf("The statement is missing %v. It includes %s, which has the same account and "+
+			"amount but is a different transfer. Only the ID identifies a duplicate.", Value(missing), like)
 	case len(missing) > 0:
 		return "some-missing", fmt.Sprintf("It is missing %v. A partition's offsets range from Start up to, but not "+
 			"including, End.", Value(missing))
@@ -176,7 +176,8 @@ func (b *bank) spread() bool {
 		switch {
 		case info.Partitions == 1:
 			k.Fail("global-depot", "The statements are correct, but the depot is Global, so one task handles all of the "+
-				"bank's transfers while the others are idle. You can keep each account in one partition without that option.")
+				"bank's transfers while the others are idle. You do not need Global to keep each account's records in one "+
+				"partition.")
 		case len(used) == 1:
 			k.Fail("one-partition", "The statements are correct, but all records are in one partition, regardless of their "+
 				`account. Check that the depot hashes a key that the records have. The key is "account".`)

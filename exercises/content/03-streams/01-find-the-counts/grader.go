@@ -28,14 +28,14 @@ func Grade(t *grade.T) {
 	}
 	t.Check("the module is unchanged", func(k *grade.C) {
 		if len(t.Hops()) > 0 {
-			k.Fail("module-changed", "The module was changed: its events now hop to other tasks. You will do that in the next "+
-				"exercise. In this one, leave the module unchanged and investigate the wrong counts.")
+			k.Fail("module-changed", "The module was changed: its events now hop to other tasks. You will add hops in the "+
+				"next exercise. In this exercise, leave the module unchanged and investigate the wrong counts.")
 		}
 		for _, r := range t.Records("*depot") {
 			if r.Why != "Random" {
 				k.Fail("depot-changed", "The module was changed: *depot now uses the partitioner %s instead of Random. A later "+
-					"exercise covers how that affects the counts. In this one, leave the module unchanged and investigate the "+
-					"wrong counts.", r.Why)
+					"exercise covers how the depot's partitioner affects the counts. In this exercise, leave the module unchanged "+
+					"and investigate the wrong counts.", r.Why)
 				return
 			}
 		}
@@ -73,7 +73,7 @@ func Grade(t *grade.T) {
 		k.NoError(err)
 		if !Equal(got, map[int]any{0: 1}) {
 			k.Fail("always-16-tasks", "With a single task, Everywhere returned %v, but there is exactly one count, on task 0. "+
-				"Use the parameter tasks for the number of tasks.", got)
+				"Take the number of tasks from the parameter named tasks.", got)
 		}
 	})
 	sum := strconv.Itoa(appends)
@@ -117,15 +117,16 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 	}
 	switch {
 	case errors.Is(err, ErrNotOne):
-		t.Diagnose("one-value-wanted", "Everywhere fails on a task that has no count for the key. Must visits nothing "+
-			"there, and SelectOne requires exactly one value. Use Select, which returns a list that may be empty.")
+		t.Diagnose("one-value-wanted", "Everywhere fails on a task that has no count for the key. On such a task, the "+
+			"navigator Must visits nothing, but SelectOne requires exactly one value. Use Select, which returns a list that "+
+			"may be empty.")
 	case err != nil:
 	case len(reads) == 0:
 		t.Diagnose("not-looked", "Everywhere does not read from any task yet. To see where the increments went, read the "+
 			"count from every task, as the exercise describes.")
 	case !strings.Contains(reads[0].Path, strconv.Quote(key)):
 		t.Diagnose("another-key", "Everywhere was called with the key %q, but its path %s does not contain that key. Use "+
-			"the Go parameter key, without quotes.", key, reads[0].Path)
+			"the Go parameter named key, without quotes.", key, reads[0].Path)
 	case len(asked) == 1 && len(reads) > 1:
 		t.Diagnose("routes-by-key", "Everywhere returns the same count for every task, because every select went to the "+
 			"task that the key hashes to. Use PKey to choose a different task.")
@@ -137,10 +138,10 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 		t.Diagnose("lists-not-counts", "Everywhere returns lists instead of counts. Select returns a list of all the "+
 			"values that the path visits, which here is one number or none. Take the count out of the list.")
 	case nils > 0:
-		t.Diagnose("nil-is-no-count", "Everywhere returns nil for %d tasks that have no count. Key visits nil if the key "+
-			"is missing, whereas Must visits only keys that exist.", nils)
+		t.Diagnose("nil-is-no-count", "Everywhere returns nil for %d tasks that have no count. The navigator Key visits "+
+			"nil if the key is missing, whereas the navigator Must visits only keys that exist.", nils)
 	case zeros > 0:
 		t.Diagnose("zero-is-no-count", "Everywhere returns 0 for %d tasks that have no count, but it must omit those "+
-			"tasks. Must visits only keys that exist.", zeros)
+			"tasks. The navigator Must visits only keys that exist.", zeros)
 	}
 }

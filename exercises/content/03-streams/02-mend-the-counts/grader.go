@@ -38,8 +38,8 @@ func Grade(t *grade.T) {
 	}
 	t.Check("each append returns the correct count", func(k *grade.C) {
 		if !Equal(acks, wantAcks) {
-			k.Equal(acks, wantAcks, "Each append must return the count of its k1 after k1 is incremented and before k2 is "+
-				"incremented.")
+			k.Equal(acks, wantAcks, "Each append must return the count of the record's k1. Read that count after k1 is "+
+				"incremented and before k2 is incremented.")
 		}
 	})
 	t.Check("every count is on the task of its key", func(k *grade.C) {
@@ -105,7 +105,7 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 			"because the count is read before the transform that increments it.")
 	case missing:
 		t.Diagnose("ack-of-k2", "Some appends do not return a count. After the hop to the task of *k2, LocalSelect looks "+
-			"for *k1 on a task that does not store it. Read the count on the task where it is written.")
+			"for *k1 on a task that does not store *k1. Read the count of *k1 on the task where that count is written.")
 	}
 	last := ps[3] // its k1 is its k2
 	if len(last.writes) == 2 && Equal(acks[3], last.writes[1].New) {
@@ -177,7 +177,7 @@ func secondMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 			"*k2 comes after the second transform. A partitioner affects only the statements after it.")
 	case len(way) == len(toFirst):
 		t.DiagnoseAt(w.At, w.Event, "k2-on-the-task-of-k1", "*k1 is now counted on the correct task, but the second "+
-			"transform also runs on that task. It needs its own partitioner.")
+			"transform also runs on that task. The second transform needs its own partitioner.")
 	case Equal(way[len(way)-1], k1):
 		t.DiagnoseAt(w.At, w.Event, "twice-to-k1", "*k1 is now counted on the correct task, but the second partitioner "+
 			"hops to the task of *k1 again. The second transform counts *k2.")
@@ -189,8 +189,8 @@ func secondMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 }
 
 func bothBefore(t *grade.T, w grade.Write, where string) {
-	t.DiagnoseAt(w.At, w.Event, "both-at-once", "Both partitioners come before the first transform. Execution is on one "+
-		"task at a time, and the last partitioner determines which one, so %s. Put each partitioner directly before the "+
+	t.DiagnoseAt(w.At, w.Event, "both-at-once", "Both partitioners come before the first transform. The code runs on "+
+		"one task at a time, and the last partitioner chooses that task, so %s. Put each partitioner directly before the "+
 		"statements that must run on its task.", where)
 }
 

@@ -33,14 +33,14 @@ func Grade(t *grade.T) {
 		v, reads, err := countOf(t, counts, "alice")
 		if len(reads) > 0 && !strings.Contains(reads[0].Path, "\"alice\"") {
 			k.Fail("another-key", `CountOf was called with "alice", but its path %s does not contain that key. Use the Go `+
-				"parameter key, without quotes.", reads[0].Path)
+				"parameter named key, without quotes.", reads[0].Path)
 		}
 		k.NoError(err)
 		k.Equal(v, want["alice"], "Expected the number of times that alice was seen.")
 		v, _, err = countOf(t, counts, "nobody")
 		if errors.Is(err, ErrNotOne) {
 			k.Fail("must-visits-nothing", "For a key that was never seen, the path visits nothing, but SelectOne requires "+
-				"exactly one value. Key always visits exactly one value.")
+				"exactly one value. Use the navigator Key, which always visits exactly one value.")
 		}
 		k.NoError(err)
 		if v == nil {
@@ -90,8 +90,8 @@ func elsewhere(t *grade.T, k *grade.C) int64 {
 	total, err := Total(t.Context(), c.PState("StreamModule", "$$counts"), more)
 	k.NoError(err)
 	if total != 2*int64(len(names)) {
-		k.Fail("always-4-tasks", "With %d tasks, Total returned %d, but there were %d increments. Use the parameter tasks "+
-			"for the number of tasks.", more, total, 2*len(names))
+		k.Fail("always-4-tasks", "With %d tasks, Total returned %d, but there were %d increments. Take the number of tasks "+
+			"from the parameter named tasks.", more, total, 2*len(names))
 	}
 	return total
 }
@@ -137,7 +137,7 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 	case Equal(keys, vals):
 		k.Fail("counts-not-keys", "Neighbours returns the counts instead of the keys, because MapVals visits a map's values.")
 	case Equal(keys, others):
-		k.Fail("without-itself", "The result must include the given key, which is also stored in that partition.")
+		k.Fail("without-itself", "The result must include the given key itself, along with the other keys in its partition.")
 	case len(keys) == 1 && len(beside) > 1 && (Equal(keys[0], name) || Equal(keys[0], want[name])):
 		k.Fail("only-the-key", "Neighbours selects only the given key's own entry, but its partition contains %d "+
 			"keys.", len(beside))
@@ -146,7 +146,7 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 			"partition. One select on that task is enough.")
 	case len(reads) > 0 && reads[0].Task != grade.TaskOf(name, tasks):
 		k.Fail("another-partition", "For %q, Neighbours reads from task %d, but that key is stored on task %d. Pass the Go "+
-			"parameter key to PKey, without quotes.", name, reads[0].Task, grade.TaskOf(name, tasks))
+			"parameter named key to PKey, without quotes.", name, reads[0].Task, grade.TaskOf(name, tasks))
 	}
 	k.Equal(keys, beside, "Expected the keys that hash to the same task as %s, in sorted order.", name)
 }

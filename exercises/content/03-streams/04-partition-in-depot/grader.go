@@ -39,7 +39,7 @@ func Grade(t *grade.T) {
 		})
 	}
 	t.Check("each append returns the correct count", func(k *grade.C) {
-		k.Equal(acks, wantAcks, "Each append must return the count of its k1 after the increment.")
+		k.Equal(acks, wantAcks, "Each append must return the count of the record's k1 after the increment.")
 	})
 	t.Check("records are appended on the task of their k1", func(k *grade.C) {
 		for _, r := range t.Records("*depot") {
@@ -76,8 +76,8 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 			"on the task of their k1, which is counted first.")
 	case !byK1 && len(hops) == len(rs) && Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "other-hop-removed", "The depot's partitioner is still %s, and you removed "+
-			`HashPartition("*k2"). It is the other partitioner that becomes unnecessary once records are appended on the `+
-			"task of their k1.", by)
+			`HashPartition("*k2"). That hop is still needed. Once records are appended on the task of their k1, you can `+
+			`remove HashPartition("*k1") instead.`, by)
 	case !byK1 && len(hops) <= len(rs):
 		at, event := misplaced(t, "k1")
 		t.DiagnoseAt(at, event, "record-lands-anywhere", "You removed the first hop, but the depot's partitioner is %s. "+
@@ -87,15 +87,15 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 	case len(hops) == 0:
 		at, event := misplaced(t, "k2")
 		t.DiagnoseAt(at, event, "second-hop-missing", "The topology no longer hops at all, so *k2 is counted on the task "+
-			"of *k1. The count for *k2 belongs on its own task, regardless of how the depot is partitioned.")
+			"of *k1. The count for *k2 belongs on the task that *k2 hashes to, regardless of how the depot is partitioned.")
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")) && len(hops) == 2*len(rs):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so "+
 			`HashPartition("*k1") hops to the task that they are already on. That costs a message and a commit and has no `+
 			"benefit. Remove it.")
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records are now appended on the task of k1, so "+
-			`HashPartition("*k1") hops to the task that they are already on. Keep the other partitioner instead, so that *k2 `+
-			"is counted on its own task.")
+			`HashPartition("*k1") hops to the task that they are already on. Replace it with HashPartition("*k2"), so that `+
+			"*k2 is counted on its own task.")
 	case !Equal(hops[0].Key, grade.Field(rs[0].Value, "k2")):
 		at, event := misplaced(t, "k2")
 		t.DiagnoseAt(at, event, "hop-elsewhere", "Records are now appended on the task of k1, but the partitioner before "+

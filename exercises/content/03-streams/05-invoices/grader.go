@@ -138,8 +138,9 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 	case m.together():
 	case whole && m.written > 0 && int(n) > 2*all:
 		m.t.Diagnose("number-outside", "%s, the order got number %v, although it is only order %d since a fresh launch. "+
-			"The numbering continues from an earlier run, so the counter is stored in a Go variable. That variable is lost "+
-			"when the process exits and is not shared with other machines. Store a module's state in a PState.", what, got, all)
+			"The numbering continues from an earlier run, which suggests that your code keeps the counter in a Go variable. "+
+			"That variable is lost when the process exits and is not shared with other machines. Store a module's state in a "+
+			"PState.", what, got, all)
 	case contains(before, got):
 		m.t.Diagnose("counted-apart", "%s, the order got number %v, the same as an earlier order from that shop. Each task "+
 			"has its own partition of a PState and counts separately, so a shop's orders must always be counted on the same "+
@@ -204,9 +205,9 @@ func (m *market) rushes() bool {
 		for _, topology := range slices.Sorted(maps.Keys(acks)) {
 			got := acks[topology]
 			if got != nil && contains(m.given[orders[i].shop], got) {
-				m.t.Diagnose("same-number-at-once", "Of 24 concurrent orders, two for the shop %s got the same number, %v. "+
-					"Another order incremented the counter between one order's increment and its read. Do both in the same event, "+
-					"with no hop between them.",
+				m.t.Diagnose("same-number-at-once", "Of 24 concurrent orders, two for the shop %s got the same number, %v. One "+
+					"order incremented the counter, but before it read the new value, another order incremented the counter again. "+
+					"Increment and read the counter in the same event, with no hop between the two statements.",
 					orders[i].shop, got)
 			}
 		}
@@ -284,8 +285,8 @@ func (m *market) explain(err error) {
 	for _, e := range []struct{ part, code, text string }{
 		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Invoices".`},
-		{"has no PState", "no-pstate", "The module has no PState named $$orders. Declare it in a topology with exactly " +
-			"that name."},
+		{"has no PState", "no-pstate", "The module has no PState named $$orders. In a topology, declare a PState with " +
+			"exactly that name."},
 		{"has no depot", "no-depot", "The module has no depot named *orders. Declare it with setup.DeclareDepot."},
 	} {
 		if err != nil && strings.Contains(err.Error(), e.part) {

@@ -132,7 +132,7 @@ func recognise(t *grade.T, got any) {
 			"whole map, so the second write overwrote the first.")
 	case lists["a1"] != nil && (lists["b1"] == nil || lists["c1"] == nil):
 		t.Diagnose("lists-missing", "Some lists are missing: %sEach list needs its own transform. Use Key in the path, "+
-			"because Must visits only keys that already exist.", absentLists(a0, b0))
+			"because the navigator Must visits only keys that already exist.", absentLists(a0, b0))
 	case holdsSame(lists["a1"], L{9, 3, 6}) && !Equal(lists["a1"], L{9, 3, 6}):
 		t.Diagnose("other-order", `The list at "a0" "a1" has the correct elements in the wrong order. A list keeps its `+
 			"elements in the order in which you write them.")

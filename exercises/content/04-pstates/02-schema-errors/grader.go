@@ -108,7 +108,8 @@ func explainField(f field, got any, err error) (code, why string) {
 		return "", ""
 	}
 	if Equal(got, f.before) {
-		return "another-user", "The user's profile did not change. Use the Go parameter user as the key, without quotes."
+		return "another-user", "The user's profile did not change. Use the Go parameter named user as the key, without " +
+			"quotes."
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(f.before), Compare) {
 		v := f.before[k]
@@ -161,7 +162,7 @@ func ageRefused(e *SchemaError) (code, why string) {
 func ageStored(got any) (code, why string) {
 	if _, ok := grade.Field(got, "age").(float64); ok {
 		return "age-as-double", "The age is stored as a Double, which the schema now allows. Readers expect an integer, " +
-			"and 31.0 and 31 are different values: PredEq(31) matches only one of them. The original schema was correct."
+			"and 31.0 is a different value from 31: PredEq(31) does not match 31.0. The original schema was correct."
 	}
 	return "", ""
 }
@@ -169,15 +170,15 @@ func ageStored(got any) (code, why string) {
 func scoreRefused(e *SchemaError) (code, why string) {
 	if e.Want == "Long" {
 		return "score-wants-long", "The schema requires a Long for the score, but the function writes a Double. Readers " +
-			"expect a number between 0 and 1. Which of the two types can store that?"
+			"expect a number between 0 and 1. Can a Long store such a number, or does it take a Double?"
 	}
 	return "", "The schema rejected the score."
 }
 
 func scoreStored(got any) (code, why string) {
 	if _, ok := grade.Field(got, "score").(int64); ok {
-		return "score-cut", "The score is truncated to an integer, which avoids the error but loses the score. The " +
-			"original function was correct; the schema has the wrong class."
+		return "score-cut", "The score is truncated to an integer, which avoids the error but loses the fractional part. " +
+			"The original function was correct; the schema has the wrong class."
 	}
 	return "", ""
 }
@@ -194,7 +195,7 @@ func tagsStored(got any) (code, why string) {
 	switch v := grade.Field(got, "tags").(type) {
 	case string:
 		return "tags-as-text", "The tags are stored as a single string, which the schema now allows. Readers expect a " +
-			"list, so each of them would have to split the string. The original schema was correct."
+			"list, so every reader would have to split the string. The original schema was correct."
 	case []any:
 		if len(v) == 1 {
 			return "one-tag", "The list has a single element that contains all the tags. The schema cannot detect this " +

@@ -223,8 +223,8 @@ func evenMistake(q query, a answer) (code, why string) {
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "ops.IsEven takes"):
 		if filters := strings.Split(fmt.Sprint(q.path), "Pred("); len(filters) > 2 {
-			return "filter-too-late", "ops.IsEven received a string, which causes an error rather than a false result. Your " +
-				"other filter comes after it, but navigators run from left to right. Error: " +
+			return "filter-too-late", "ops.IsEven received a string, which causes an error rather than a false result. " +
+				"Navigators run from left to right, so put your other filter before ops.IsEven. Error: " +
 				a.err.Error()
 		}
 		return "strings-are-not-even", "ops.IsEven received a string, which causes an error rather than a false result, so " +
@@ -287,15 +287,16 @@ func longListsMistake(q query, a answer) (code, why string) {
 			"View(ops.Count) navigates from a list to its size. Error: " + a.err.Error()
 	case a.is(append(lists, View(ops.Count), PredGt(2))...):
 		return "sizes-not-lists", "The path selects sizes instead of lists, because View(ops.Count) navigates away from " +
-			"the list. Test the size inside Selected, so that the path stays at the list."
+			"the list. Put the size test inside Selected, so that the path stays at the list."
 	case a.is(append(lists, Selected(View(ops.Count), PredGe(2)))...):
 		return "two-is-not-more", "The result includes lists with exactly two elements, but they must have more than two. " +
 			"PredGe(2) accepts 2, and PredGt(2) does not."
 	case a.is(append(lists, Selected(View(ops.Count), PredEq(3)))...):
 		return "exactly-three", "The path selects only lists with exactly three elements. It must select longer lists too."
 	case a.is(lists...) && uses(q, "Key("):
-		return "key-always-visits", "The path selects every list. Selected checks only whether its path visits anything, " +
-			"and Key(2) visits nil even if the element is missing. Must visits only elements that exist."
+		return "key-always-visits", "The path selects every list. Selected checks only whether its nested path visits " +
+			"anything, and Key(2) always visits something: if the element is missing, it visits nil. The navigator Must " +
+			"visits only elements that exist."
 	case a.is(lists...) && uses(q, "Pred(ops.Count)"):
 		return "every-size-is-true", "The path selects every list. Pred keeps a value unless its function returns false or " +
 			"nil, so every size counts as true, even 0."

@@ -212,8 +212,8 @@ func threesMistake(a edited) (code, why string) {
 		return "lists-removed", "Every list that contains a 3 was removed entirely, along with its key. Selected tests the " +
 			"elements but stays at the list, and None removes the current value. Navigate to the elements instead."
 	case a.made(MapVals, MapVals, First, None), a.made(MapVals, MapVals, Last, None):
-		return "by-place", "The path removes an element from each list by position, regardless of its value. Visit all " +
-			"elements, and use a filter to match only the 3s."
+		return "by-place", "The path removes an element from each list by position, regardless of the element's value. " +
+			"Visit all elements, and use a filter to match only the 3s."
 	case a.made(MapVals, MapVals, All, None):
 		return "all-removed", "The lists are empty, because the path visits and removes every element. Add a filter that " +
 			"matches only the 3s."
@@ -241,8 +241,8 @@ func zMistake(a edited) (code, why string) {
 			`creates a list where the schema requires a map. The list that you want is in the map at "b0". ` +
 			"Error: " + a.err.Error()
 	case a.says("AfterElem expects"):
-		return "inside-the-elements", "AfterElem was applied to an element, but it requires a list. Navigate only as far " +
-			"as the list before you use it. Error: " + a.err.Error()
+		return "inside-the-elements", "AfterElem requires a list, but your path applies it to an element of a list. " +
+			"Navigate only as far as the list, and then use AfterElem. Error: " + a.err.Error()
 	case a.says("NoneElem expects"):
 		return "list-is-no-set", "NoneElem adds an element to a set, but this value is a list. A list is ordered, so you " +
 			"add to one of its two ends. Use AfterElem to add after the last element. Error: " + a.err.Error()
@@ -268,14 +268,14 @@ func bangMistake(a edited) (code, why string) {
 		return "bang-in-front", `"!" was prepended instead of appended. BeforeElem visits the position before the first ` +
 			"element, and AfterElem the position after the last."
 	case a.made(append(lists, AfterElem, TermVal(L{"!"}))...):
-		return "bang-in-a-list", `The path appended a nested list that contains "!" to each list. Pass the element itself ` +
-			"to TermVal."
+		return "bang-in-a-list", `The path appended the nested list ["!"] to each list, instead of the string "!". Pass ` +
+			"the element itself to TermVal."
 	case a.says("AfterElem expects") && a.says("found a Map"):
-		return "maps-not-lists", "AfterElem was applied to a map. One MapVals reaches the inner maps, and the lists are " +
-			"one level deeper. Error: " + a.err.Error()
+		return "maps-not-lists", "AfterElem was applied to a map. A single MapVals reaches only the inner maps, and the " +
+			"lists are one level deeper. Error: " + a.err.Error()
 	case a.says("AfterElem expects"):
-		return "elements-not-lists", "AfterElem was applied to an element, but it requires a list. All takes the path one " +
-			"level too deep. Error: " + a.err.Error()
+		return "elements-not-lists", "AfterElem requires a list, but your path applies it to an element of a list. The " +
+			"navigator All takes the path one level too deep. Error: " + a.err.Error()
 	case a.made(append(lists, Last, TermVal("!"))...):
 		return "last-replaced", `"!" replaced the last element, because Last visits an existing element. AfterElem visits ` +
 			"the empty position after it."
@@ -283,8 +283,8 @@ func bangMistake(a edited) (code, why string) {
 		return "lists-replaced", `Each list now contains only "!", because TermVal replaced the whole list. Navigate to ` +
 			"the position after the last element."
 	case a.made(append(lists, All, TermVal("!"))...):
-		return "elements-replaced", `Every element was replaced with "!". All visits the existing elements, and TermVal ` +
-			"replaces each visited value."
+		return "elements-replaced", `Every element was replaced with "!". The navigator All visits the existing elements, ` +
+			"and TermVal replaces each visited value."
 	}
 	return "", ""
 }
@@ -298,17 +298,17 @@ func b1Mistake(a edited) (code, why string) {
 		return "none-is-no-value", "None is a terminal, not a value that you can write. Put it at the end of the path, " +
 			"without TermVal."
 	case a.made(MapVals, Key("b1"), TermVal(nil)):
-		return "nil-at-b1", `The key "b1" was set to nil, even in maps that did not have it. nil is an ordinary value. Use ` +
-			"None to remove the key."
+		return "nil-at-b1", `The key "b1" was set to nil, even in maps that did not have that key. Writing nil stores it ` +
+			"like any other value. Use None to remove the key."
 	case a.made(MapVals, Must("b1"), TermVal(nil)):
-		return "nil-where-b1-was", `The key "b1" still exists, with the value nil. nil is an ordinary value. Use None to ` +
-			"remove the key."
+		return "nil-where-b1-was", `The key "b1" still exists, with the value nil. Writing nil stores it like any other ` +
+			"value. Use None to remove the key."
 	case a.made(MapVals, Selected(Must("b1")), None):
 		return "outer-keys-removed", `Every inner map that contains "b1" was removed entirely. Selected tests for the key ` +
 			`but stays at the map, and None removes the current value. Navigate to "b1" instead.`
 	case a.made(MapVals, Must("b1"), All, None):
-		return "emptied-not-removed", `The lists at "b1" are now empty, but the key still exists. All navigates to the ` +
-			"elements, so None removes each element. Stop the path at the list."
+		return "emptied-not-removed", `The lists at "b1" are now empty, but the key still exists. The navigator All visits ` +
+			"the list's elements, so None removes each element. Stop the path at the list."
 	case a.made(Key("a0", "b1"), None) && strings.Contains(a.path, "a0"):
 		return "only-below-a0", `"b1" was removed only from the map at "a0", but other inner maps can contain it too. Use ` +
 			"MapVals to visit all of them."

@@ -216,7 +216,7 @@ func (r *report) wholeWrite() mistake {
 		switch {
 		case len(w.Path) == 2 && w.Path[1] == "followers" && w.New == nil:
 			return mistake{"everyone-removed", "An Unfollow removes all followers, because None is applied to the whole set. " +
-				"Use SetElem to navigate to the element first.", w.At, w.Event}
+				"Use SetElem to navigate to the one follower first.", w.At, w.Event}
 		case len(w.Path) == 2 && w.Path[1] == "followers":
 			large, followers = w, true
 			plain = plain || keeps(w.Old, w.New)
@@ -279,8 +279,9 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 	for _, w := range r.t.Writes("$$users") {
 		if len(w.Path) > 0 && grade.TaskOf(w.Path[0], tasks) != w.Task {
 			if w.Path[0] != "ada" && w.Path[0] != "bob" {
-				return mistake{"other-way-round", fmt.Sprintf("%v is stored as the user being followed, and on another user's "+
-					"task. In a Follow, *by follows *user, so write to the followers of *user.", w.Path[0]), w.At, w.Event}
+				return mistake{"other-way-round", fmt.Sprintf("%v is stored as the user being followed, but is actually the "+
+					"follower. The write is also on another user's task. In a Follow record, *by is the follower and *user is the "+
+					"user being followed, so add *by to the followers of *user.", w.Path[0]), w.At, w.Event}
 			}
 			return mistake{"on-another-task", fmt.Sprintf("The followers of %v are written on task %d, but clients read them "+
 				"from task %d. The depot is partitioned by user, so every event already starts on the correct task and needs no "+
@@ -290,8 +291,8 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 	}
 	switch {
 	case !written:
-		return mistake{code: "nobody-added", why: "Follow records do not add any followers. To add an element to a set, " +
-			"use NoneElem followed by TermVal. SetElem visits only elements that are already in the set."}
+		return mistake{code: "nobody-added", why: "The handler for Follow does not add any followers. To add an element to " +
+			"a set, use NoneElem followed by TermVal. SetElem visits only elements that are already in the set."}
 	case len(got) > len(want):
 		return mistake{code: "still-follows", why: "Users who have unfollowed are still in the set, because Unfollow does " +
 			`not remove anyone. SetElem("*by") navigates to an element of a set, and None removes it.`}
@@ -313,7 +314,7 @@ func (r *report) counts(e expected) {
 			m = mistake{code: "count-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 				"task to read from."}
 		case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), Equal(got, L{nil}):
-			m = mistake{code: "whole-set", why: "The path stops at the set, but a set that may be huge should not be selected " +
+			m = mistake{code: "whole-set", why: "The path stops at the set. The set may be huge, so it should not be selected " +
 				"as a whole, and you need only its size. View navigates to the result of a function applied to the set."}
 		case len(got) == 0 && len(elems) == 0 && !strings.Contains(path, "All"):
 			m = mistake{code: "must-for-nobody", why: "For a user with no followers, the path visits nothing. Use Key, which " +
@@ -324,7 +325,7 @@ func (r *report) counts(e expected) {
 		case !strings.Contains(path, strconv.Quote(user)):
 			m = mistake{code: "another-user", why: "FollowerCount was called with " + strconv.Quote(user) + ", but it returned " +
 				"the path " + path +
-				". Use the Go parameter user, without quotes."}
+				". Use the Go parameter named user, without quotes."}
 		case Equal(got, L{len(e.posts[user])}) && strings.Contains(path, "posts"):
 			m = mistake{code: "posts-counted", why: "The path counts the user's posts. The followers are in the other field."}
 		case Equal(got, L{2}) && !strings.Contains(path, "followers"):
@@ -334,8 +335,9 @@ func (r *report) counts(e expected) {
 		r.equal("FollowerCount for "+user, got, L{len(e.followers[user])}, err, m)
 		if Equal(got, L{len(elems)}) && strings.Contains(path, "(All") {
 			r.t.Check("FollowerCount reads only the size", func(k *grade.C) {
-				k.Fail("everyone-read", "The count is correct, but the path reads every follower to compute it, and there may be "+
-					"millions. The size is stored with the set, so applying View(ops.Count) to the set takes only one read.")
+				k.Fail("everyone-read", "The count is correct, but the path reads every follower to compute the count, and a "+
+					"user may have millions of followers. The size is stored with the set, so applying View(ops.Count) to the set "+
+					"takes only one read.")
 			})
 		}
 	}
@@ -421,22 +423,23 @@ func (r *report) postsMistake(e expected) mistake {
 		return mistake{code: "posts-unanswered", why: "PostsBefore still returns Path(Stay)."}
 	case err != nil && errors.Is(err, ErrUnroutable):
 		return mistake{code: "posts-unroutable", why: "A client's path must start with Key, so that the client knows which " +
-			"task to read from. Must cannot be used for routing."}
+			"task to read from. The navigator Must cannot be used for routing."}
 	case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), is(Stay):
-		return mistake{code: "whole-map", why: "The path stops at the map of all posts, but a map that may be huge should " +
-			"not be selected as a whole. Use a range navigator to select part of it."}
+		return mistake{code: "whole-map", why: "The path stops at the map of all posts. That map may be huge, so it should " +
+			"not be selected as a whole. Use a range navigator to select part of the map."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 4}), MapVals):
 		return mistake{code: "one-more", why: "The path selects one post too many. Max is the maximum number of entries in " +
 			"the range."}
 	case is(last3):
-		return mistake{code: "range-is-a-map", why: "The path selects a single map from time to text, because that is what " +
-			"a range navigator visits. Add one more navigator to reach the map's values."}
+		return mistake{code: "range-is-a-map", why: "The path selects a single map (with times as keys and texts as " +
+			"values), because a range navigator visits the whole range as one map. Add one more navigator to reach the map's " +
+			"values."}
 	case is(last3, All):
 		return mistake{code: "entries-not-texts", why: "The path selects [time text] pairs, because All visits the entries " +
 			"of a map. Select only the map's values."}
 	case is(last3, MapKeys):
 		return mistake{code: "times-not-texts", why: "The path selects the times of the correct posts, because MapKeys " +
-			"visits keys. Each post's text is the value."}
+			"visits keys. The text of each post is a value of the map, not a key."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3, IncludeEnd: true}), MapVals):
 		return mistake{code: "end-included", why: "The result includes the post made at exactly the given time, because " +
 			"IncludeEnd makes the end of the range inclusive. By default, the end is exclusive."}
@@ -464,8 +467,7 @@ func (r *report) postsMistake(e expected) mistake {
 	}
 	if err == nil && strings.Contains(path, "SortedMapRangeTo(") && !strings.Contains(path, "70") {
 		return mistake{code: "time-is-fixed", why: "PostsBefore was called with the time 70, but it returned the " +
-			"path " + path + ". Use " +
-			"the Go parameter time."}
+			"path " + path + ". Use the Go parameter named time."}
 	}
 	return mistake{}
 }

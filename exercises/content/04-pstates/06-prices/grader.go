@@ -254,8 +254,8 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 			"the task that the product hashes to.", task)
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The first record was retried after the correction, because the two were in "+
-			"different partitions, and there is no ordering across partitions. Partition the depot so that records that must "+
-			"stay in order share a partition.")
+			"different partitions, and there is no ordering across partitions. If records must stay in order, the depot must "+
+			"put them in the same partition.")
 	case s.stops > 0 && !on:
 		d("old-price-again", "the old price is back, because the first record was retried after the correction. For the "+
 			"last write to win, the records after a failed record must be retried too. The source has an option for that.")
@@ -263,7 +263,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 		d("map-for-price", "the path selects a collection instead of the price inside it. Add one more navigator.")
 	case before && on && after:
 		d("no-history", "clients get this price for earlier days too. Old prices must be kept, so store a separate price "+
-			"for each day on which the shop set one.")
+			"for each day on which the shop set a price.")
 	case before:
 		d("later-prices", "clients get this price for day %d, before it takes effect. Does the path visit the entries up "+
 			"to the given day, or the entries from that day onward?", p.day-1)
@@ -278,8 +278,8 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 			"applies. A range has an option that limits the number of entries.", day)
 	case len(got) < len(want) && s.shopBelowDay(p):
 		d("day-before-shop", "a query for day %d is missing a shop's price. Your schema nests shops inside days, so the "+
-			"path picks one latest day for all shops and misses any shop that did not set a price on that day. Nest days "+
-			"inside shops, so that each shop has its own latest day.", day)
+			"path picks a single day, the latest one, for all shops. It misses any shop that did not set a price on that "+
+			"day. Nest days inside shops, so that each shop has its own latest day.", day)
 	case len(got) < len(want):
 		d("shops-mixed", "a query for day %d is missing a shop's price. Check whether different shops overwrite the same "+
 			"location. The schema needs a level for the shop.", day)
@@ -317,8 +317,8 @@ func (s *site) explain(err error) {
 	for _, e := range []struct{ part, code, text string }{
 		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Prices".`},
-		{"has no PState", "no-pstate", "The module has no PState named $$prices. Declare it in a topology with exactly " +
-			"that name."},
+		{"has no PState", "no-pstate", "The module has no PState named $$prices. In a topology, declare a PState with " +
+			"exactly that name."},
 		{"has no depot", "no-depot", "The module has no depot named *prices. Declare it with setup.DeclareDepot."},
 		{"the schema expects", "schema-refuses", "The data does not match the schema. Days and prices are integers."},
 		{"cannot be read as one value", "whole-range", "The path stops at a subindexed collection, which may be huge and cannot be " +

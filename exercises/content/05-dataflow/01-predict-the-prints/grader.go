@@ -45,7 +45,8 @@ var programA = printing{
 			"Your prediction treats Emit as a return. When the caller's statements have finished, Knock resumes after the " +
 				"Emit."},
 		{[]string{"heard 1", "waiting", "heard 2"}, "goes-on-after-the-last",
-			"An operation resumes even after its last emit. Only a RamaFn must end with its emit."},
+			"An operation resumes even after its last emit, and runs its remaining statements. Only in a RamaFn does the emit " +
+				"have to come last."},
 	},
 }
 
@@ -55,12 +56,12 @@ var programB = printing{
 	predicted: PrintsB,
 	mistakes: []mispredicted{
 		{[]string{"heard 1", "waiting", "heard 2", "gone", "going to the door"}, "only-the-statement",
-			"An emit runs the statement that contains the nested call, and also all the statements after it."},
+			"Each time the nested call emits, the statement that contains the call runs, and so do all later statements."},
 		{[]string{"waiting", "gone", "heard 2", "going to the door"}, "last-value-counts",
-			"Your prediction assumes that the nested call returns only its last value. It emits instead of returning, and the " +
-				"enclosing statement runs once for each emit."},
+			"Your prediction assumes that the nested call returns only its last value. The call emits instead of returning, " +
+				"and the enclosing statement runs once for each emit."},
 		{[]string{"heard 1", "going to the door", "waiting", "gone"}, "first-value-counts",
-			"Your prediction assumes that the nested call returns only its first value. It emits a second time, and the " +
+			"Your prediction assumes that the nested call returns only its first value. The call emits a second time, and the " +
 				"enclosing statement runs again."},
 	},
 }
@@ -75,14 +76,14 @@ var programC = printing{
 	mistakes: []mispredicted{
 		{[]string{"one heads", "one tails", "two heads", "two tails"}, "statement-by-statement",
 			"Your prediction assumes that each statement finishes all of its emits before the next statement starts. " +
-				"Execution is depth first: the first emit runs all later statements, including the second call, before the " +
-				"second emit happens."},
+				"Execution is depth first: when the first call emits, all later statements run, including the second call. Only " +
+				"then does the first call emit again."},
 		{[]string{"one heads", "two heads", "one tails", "two tails"}, "in-step",
-			"Your prediction assumes that the two calls take turns. The second call runs from the beginning for each emit of " +
-				"the first, and emits twice each time."},
+			"Your prediction assumes that the two calls take turns. In fact, each time the first call emits, the second call " +
+				"runs from the beginning and emits twice."},
 		{[]string{"one heads", "one tails", "two heads", "two tails", "two heads", "two tails"}, "all-ones-first",
-			"The second call does emit four times in total, but it does not wait for both emits of the first call. Each emit " +
-				"runs the following statements immediately."},
+			"The second call does emit four times in total, but it does not wait for both emits of the first call. Each time " +
+				"the first call emits, the later statements run immediately."},
 	},
 }
 
@@ -110,13 +111,13 @@ var programE = printing{
 	predicted: PrintsE,
 	mistakes: []mispredicted{
 		{[]string{"open for bell", "waiting", "gone", "open for 1", "open for 2"}, "inner-one-first",
-			"Your prediction assumes that Visit waits for Knock to finish. Each emit of Knock runs the rest of Visit, whose " +
-				"Emit runs the rest of the program. All of that happens before Knock resumes."},
+			"Your prediction assumes that Visit waits for Knock to finish. In fact, each time Knock emits, Visit continues " +
+				"and reaches its own Emit, which runs the rest of the program. All of that happens before Knock resumes."},
 		{[]string{"open for bell"}, "bell-is-no-return",
 			`Visit does not end at its first emit. After the caller has handled "bell", Visit resumes and calls Knock.`},
 		{[]string{"open for bell", "open for 1", "open for 2", "waiting", "gone"}, "emits-pass-by",
-			"Knock's second emit cannot happen before its first Println. Knock runs that Println as soon as the caller has " +
-				"finished handling the first emit."},
+			"Knock's second emit cannot happen before Knock's first Println. Knock runs that Println as soon as the caller " +
+				"has finished handling the first emit."},
 		{[]string{"open for bell", "open for 1", "waiting"}, "second-emit-too",
 			"Knock emits a second time, and each of its emits passes through Visit to the program."},
 	},

@@ -138,7 +138,8 @@ func diagnose(t *grade.T, inputs [][]int, got []any, failed error) {
 	switch {
 	case matches(first) && emitsTwo():
 		t.Diagnose("two-values", "The function emits the two factors as separate values of one emit. A caller that binds "+
-			"one variable gets only the first (in Rama itself, this is an error). Multiply the factors and emit the product.")
+			"one variable gets only the first value (in Rama itself, binding fewer variables than there are values is an "+
+			"error). Multiply the factors and emit the product.")
 	case matches(first), matches(second):
 		t.Diagnose("one-part", "The function emits only one of the two factors. Emit their product.")
 	case Equal(got[0], formulaOf(1, 2)) && Equal(got[1], formulaOf(10, 3)):

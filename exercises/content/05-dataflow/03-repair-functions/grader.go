@@ -194,7 +194,8 @@ func areaMistake(f function) mistake {
 			"to Emit."}
 	case f.emits(func(c call) any { return c.args[0] }):
 		return mistake{code: "emits-a-parameter", why: "Area emits its first argument instead of the product. An Emit with " +
-			"two variables emits two values, and this caller binds only the first (in Rama itself, this is an error)."}
+			"two variables emits two values, and this caller binds only the first value (in Rama itself, binding fewer " +
+			"variables than there are values is an error)."}
 	case f.emits(func(c call) any { return sum(c.args) }):
 		return mistake{code: "area-added", why: "Area emits the sum of the width and height instead of their product."}
 	case f.emits(func(call) any { return "area" }):

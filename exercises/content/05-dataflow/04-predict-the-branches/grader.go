@@ -39,8 +39,8 @@ var programA = printing{
 	predicted: PrintsA,
 	mistakes: []mispredicted{
 		{[]string{"5 is small", "found a large one", "50 is large"}, "rebound-in-one-branch",
-			"*size is rebound inside the If, but not in the implicit empty Else branch. After the If, it therefore has its " +
-				"original value."},
+			"*size is rebound inside the If, but not in the Else branch, which is empty because the If has no Else. The new " +
+				"value is not bound in every branch, so after the If, *size has its original value."},
 		{[]string{"5 is small", "found a small one", "50 is small"}, "rebound-inside",
 			"*size has its original value after the If. Inside the If, the statements after the Let see the new value."},
 		{[]string{"5 is small", "found a large one"}, "goes-on-behind",
@@ -56,8 +56,9 @@ var programB = printing{
 	predicted: PrintsB,
 	mistakes: []mispredicted{
 		{[]string{"5 is cheap", "50 is fair", "500 is nil"}, "no-case-no-line",
-			"No Case matches 500 and there is no Default, so the statements after the Cond do not run; *word would have no " +
-				"value. (Execution does continue after an If, or after a Cond with an empty Default.)"},
+			"No Case matches 500 and there is no Default, so the statements after the Cond do not run. If they did, *word " +
+				"would have no value. (Execution does continue after an If whose condition is false, and after a Cond with an " +
+				"empty Default.)"},
 		{[]string{"5 is cheap", "50 is fair", "500 is fair"}, "last-case-is-no-default",
 			"The last Case also has a condition, and 500 is not less than 100. Only a Default matches all remaining values."},
 		{[]string{"5 is cheap", "5 is fair", "50 is fair"}, "first-case-only",
@@ -75,7 +76,8 @@ var programC = printing{
 		{[]string{"ada x y"}, "missing-stops-nothing",
 			"A missing key or element is not an error and does not stop execution. The variable is bound to nil."},
 		{[]string{"bob x nil", "nil x y"}, "longer-fits",
-			"ada has three tags and Elems has two variables. That is not an error: the third tag is ignored."},
+			"The record for ada has three tags, but Elems has only two variables. That is not an error: the third tag is " +
+				"ignored."},
 		{[]string{"ada x [y z]", "bob x nil", "nil x y"}, "elems-takes-no-rest",
 			"Each variable in Elems binds one element. Any extra elements are ignored."},
 	},
@@ -106,7 +108,7 @@ var programE = printing{
 		{[]string{"false a default", "false a default", "true 0"}, "false-is-not-nil",
 			"Both nil and false count as false, but ops.IsNil matches only nil, so ShadowIf leaves false unchanged."},
 		{[]string{"true a default", "false false", "true 0"}, "shadowed-below",
-			"The If runs before the ShadowIf, so it sees nil, which counts as false. Rebinding a variable does not affect " +
+			"The If runs before the ShadowIf, so the If sees nil, which counts as false. Rebinding a variable does not affect " +
 				"earlier statements."},
 		{[]string{"false a default", "false false", "false 0"}, "zero-is-true",
 			"Only nil and false count as false. 0 counts as true, and so do the empty string and the empty list."},

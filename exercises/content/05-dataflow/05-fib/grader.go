@@ -84,8 +84,8 @@ type mistake struct {
 
 var mistakes = []mistake{
 	{"unanswered", "Fib still emits n + 1.", func(n int) int { return n + 1 }},
-	{"begins-with-0", "Fib emits 0 for 0, but this sequence starts with 1, 1. A base case that emits *n is wrong when " +
-		"*n is 0.",
+	{"begins-with-0", "Fib emits 0 for n = 0, but this sequence starts with 1, 1. A base case that emits *n is wrong " +
+		"when *n is 0.",
 		func(n int) int {
 			a, b := 0, 1
 			for ; n > 0; n-- {
@@ -109,8 +109,8 @@ var mistakes = []mistake{
 			}
 			return n * (n + 1) / 2
 		}},
-	{"two-is-1", "Fib emits 1 for 2 instead of 2, so all later results are shifted by one position. Only 0 and 1 are " +
-		`base cases, but ops.Le("*n", 2) is also true for 2.`,
+	{"two-is-1", "Fib emits 1 for n = 2, but fib(2) is 2, so all later results are shifted by one position. Only 0 and " +
+		`1 are base cases, but ops.Le("*n", 2) is also true for 2.`,
 		func(n int) int {
 			if n < 2 {
 				return 1

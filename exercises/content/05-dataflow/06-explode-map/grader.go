@@ -130,17 +130,17 @@ func diagnose(t *grade.T, answers []answer) {
 	}
 	switch {
 	case strings.Contains(text, errEndless.Error()) && len(three.got) > 3 && Equal(three.got[:3], three.want):
-		t.Diagnose("never-empty", "After the last entry, ExplodeMap emits nil, nil forever, because the loop condition "+
-			"never becomes false. An empty list counts as true: when one entry is left, ops.Rest returns an empty list, "+
-			"whereas ops.Next returns nil. A string also counts as true, so check that the variable in the If has its * "+
-			"prefix.")
+		t.Diagnose("never-empty", "After the last entry, ExplodeMap keeps emitting nil as both key and value, because the "+
+			"loop condition never becomes false. An empty list counts as true: when one entry is left, ops.Rest returns an "+
+			"empty list, whereas ops.Next returns nil. A string also counts as true, so check that the variable in the If "+
+			"has its * prefix.")
 	case strings.Contains(text, errEndless.Error()) && !Equal(three.got[1], three.got[0]):
 		t.Diagnose("other-entries", "ExplodeMap never stops emitting, and its second emit, %v, is not an entry of the map. "+
 			"Pass the remaining entries to Continue: apply ops.Next to the loop variable, including its * "+
 			"prefix.", Value(three.got[1]))
 	case strings.Contains(text, errEndless.Error()):
-		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable, "+
-			"which must have fewer entries than the current value.")
+		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable. "+
+			"That value must have fewer entries than the current one.")
 	case strings.Contains(text, "Continue ran twice"):
 		t.Diagnose("two-continues", "Continue runs more than once in one iteration, because a statement before it emits "+
 			"several times. The loop itself should iterate over the entries, one per iteration. Error: %s", text)
@@ -148,8 +148,8 @@ func diagnose(t *grade.T, answers []answer) {
 	case all(answers, func(L) L { return L{} }) && strings.Contains(t.Printed(), "not yet:"):
 		t.Diagnose("unanswered", "ExplodeMap still only prints the map and does not emit.")
 	case all(answers, func(L) L { return L{} }):
-		t.Diagnose("nothing-comes-out", "ExplodeMap emits nothing to its caller. An Emit inside a Loop emits only from the "+
-			"loop, to the statements after it. For the operation to emit, add a second Emit after the loop.")
+		t.Diagnose("nothing-comes-out", "ExplodeMap emits nothing to its caller. An Emit inside a Loop passes its values "+
+			"only to the statements after the loop. To pass them on to the caller, add a second Emit after the loop.")
 	case all(answers, names):
 		t.Diagnose("names-for-values", `ExplodeMap emits the strings "key" and "value" for every entry. Did you mean `+
 			`"*key" and "*value"? A variable name needs its * prefix.`)
@@ -160,18 +160,18 @@ func diagnose(t *grade.T, answers []answer) {
 		t.Diagnose("first-left-out", "The first entry is missing, because the loop starts with the second entry. Use "+
 			"ops.Next only in the Continue.")
 	case all(answers, func(want L) L { return want[:max(0, len(want)-1)] }):
-		t.Diagnose("last-left-out", "The last entry is missing, because the loop ends before emitting an entry that has no "+
-			"successor. Test whether any entry is left, not whether another entry follows it.")
+		t.Diagnose("last-left-out", "The last entry is missing, because the loop emits an entry only if another entry "+
+			"follows it. Test whether any entry is left instead.")
 	case all(answers, turned):
 		t.Diagnose("value-first", "ExplodeMap emits the value before the key. An entry is a [key value] pair.")
 	case all(answers, backwards):
 		t.Diagnose("backwards", "ExplodeMap emits the entries in reverse order. ops.Seq returns them in key order.")
 	case all(answers, func(want L) L { return append(append(L{}, want...), L{nil, nil}) }):
-		t.Diagnose("one-too-many", "ExplodeMap emits an extra nil, nil at the end, even for an empty map. Check that an "+
-			"entry is left before you call ops.First.")
+		t.Diagnose("one-too-many", "ExplodeMap emits one extra time at the end, with nil as both key and value, even for "+
+			"an empty map. Check that an entry is left before you call ops.First.")
 	case Equal(answers[3].got, L{L{nil, nil}}):
-		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil, nil, because ops.First returns nil if there are "+
-			"no entries. Check that an entry is left before you call ops.First.")
+		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil as both key and value, because ops.First returns "+
+			"nil if there are no entries. Check that an entry is left before you call ops.First.")
 	case all(answers, twice):
 		t.Diagnose("each-twice", "ExplodeMap emits each entry twice. One Emit inside the loop and one after it are enough "+
 			"to pass each entry to the caller.")

@@ -150,7 +150,7 @@ func lineMistake(calls []call) mistake {
 		return mistake{"emits-a-value", "Line emits a plain value, but its caller expects a function that it can call. " +
 			`Emit the function itself, "%line", instead of its result.`}
 	case strings.Contains(text, "%line takes"):
-		return mistake{"asks-again", "The function that Line emits must take only x. It does not need a and b as " +
+		return mistake{"asks-again", "The function that Line emits must take only x. The function does not need a and b as " +
 			"parameters, because it captures them from Line. Error: " + text}
 	case signMissing(text) != "":
 		return mistake{"text-is-no-variable", signMissing(text)}
@@ -195,13 +195,14 @@ func multiplesMistake(calls []call) mistake {
 	case is(func(step, n int) L { return L{n} }):
 		return mistake{"multiples-unanswered", "The operation that Multiples emits still emits n unchanged."}
 	case is(func(step, n int) L { return multiples(0, n, 1) }):
-		return mistake{"without-step", "The operation emits the n numbers 0, 1 and so on, but does not multiply them by " +
-			"step. *step, from the enclosing function, is in scope in its body."}
+		return mistake{"without-step", "The operation emits the numbers from 0 to n − 1, but does not multiply them by " +
+			"step. The operation's body can use the variable *step of the enclosing function."}
 	case is(func(step, n int) L { return multiples(0, step*n, 1) }):
 		return mistake{"every-number", "The operation emits every number below step·n, but there should be only n values. " +
 			"Iterate from 0 to n, and multiply each number by step."}
 	case is(func(step, n int) L { return multiples(1, n+1, step) }), is(func(step, n int) L { return multiples(1, n, step) }):
-		return mistake{"without-zero", "The operation starts at step, but the first multiple is 0·step = 0."}
+		return mistake{"without-zero", "The first value that the operation emits is 1·step, but the first multiple is " +
+			"0·step = 0."}
 	case is(func(step, n int) L { return multiples(0, n+1, step) }):
 		return mistake{"one-too-many", "The operation emits n + 1 values instead of n. The last multiple is (n − 1)·step, " +
 			"and ops.Range already excludes its upper bound."}
@@ -220,8 +221,8 @@ func multiplesMistake(calls []call) mistake {
 		}
 		return out
 	}):
-		return mistake{"step-added", "The operation emits step, step + 1 and so on. Multiply each number by step instead " +
-			"of adding step."}
+		return mistake{"step-added", "The operation emits step, step + 1 and so on. Multiply each number by *step instead " +
+			"of adding *step."}
 	case is(func(step, n int) L { return L{step * n} }):
 		return mistake{"one-product", "The operation emits a single value, step·n. It must emit 0·step, 1·step and so on, " +
 			"up to (n − 1)·step."}
@@ -252,15 +253,18 @@ func bothMistake(calls []call) mistake {
 	case is(func(x int) int { return x }):
 		return mistake{"both-unanswered", "The function that Both emits still emits x unchanged."}
 	case is(func(x int) int { return x*10 + 1 }):
-		return mistake{"second-first", "The functions are applied in the wrong order. The inner call runs first, so the " +
-			"inner Invoke must call %first."}
+		return mistake{"second-first", "The functions are applied in the wrong order. When one Invoke is nested inside " +
+			"another, the inner one runs before the outer one. The inner Invoke must therefore call the function in the " +
+			"variable %first."}
 	case is(func(x int) int { return x + 1 }):
-		return mistake{"first-only", "Only %first is called. Pass its result to %second."}
+		return mistake{"first-only", "Only the function in the variable %first is called. Pass its result to the function " +
+			"in the variable %second."}
 	case is(func(x int) int { return x * 10 }):
-		return mistake{"second-only", "Only %second is called, directly on x. Call %first on x, and pass the result to " +
-			"%second."}
+		return mistake{"second-only", "Only the function in the variable %second is called, directly on x. Call the " +
+			"function in %first on x, and pass the result to the function in %second."}
 	case is(func(x int) int { return x + 2 }):
-		return mistake{"first-twice", "%first is called twice, and %second is never called."}
+		return mistake{"first-twice", "The function in the variable %first is called twice, and the function in the " +
+			"variable %second is never called."}
 	}
 	return mistake{}
 }

@@ -113,8 +113,8 @@ func gradeSwap(t *grade.T) {
 		m = mistake{"parameter-in-quotes", `After Swap, a variable contains the string "a" or "b". The Go parameters a and ` +
 			"b hold the names of the variables, so use them without quotes."}
 	case Equal(got, L{"r", n}) && (err2 != nil && strings.Contains(err2.Error(), "*left") || Equal(twice, L{1, 2, n})):
-		m = mistake{"always-left-and-right", "Swap always swaps *left and *right, regardless of its arguments. Use the " +
-			"variable names in a and b."}
+		m = mistake{"always-left-and-right", "Swap always swaps *left and *right, regardless of its arguments. Use the Go " +
+			"parameters a and b, which hold the names of the variables to swap."}
 	case Equal(got, L{"r", "r"}), Equal(got, L{n, n}):
 		m = mistake{"no-third-place", "After Swap, both variables have the same value, because the first Let overwrote one " +
 			"of them. Save that value first."}
@@ -197,8 +197,9 @@ func gradeAverage(t *grade.T) {
 	}
 	t.Check("Average evaluates its list only once", func(k *grade.C) {
 		if calls > 1 {
-			k.Fail("worked-out-twice", "The list is evaluated %d times. A macro inserts its argument wherever it is used, so "+
-				"a call that is used twice runs twice. Bind it to a variable first.", calls)
+			k.Fail("worked-out-twice", "The list is evaluated %d times. A macro inserts its argument at every place that uses "+
+				"the argument. If the argument is a call and is used twice, the call runs twice. Bind the argument to a "+
+				"variable first.", calls)
 		}
 	})
 }
@@ -221,16 +222,16 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 	case errors.Is(err, errInGo):
 		return mistake{"computed-in-go", "Given " + tr.name + ", Average panics. A macro runs once, when the program is " +
 			`defined, and there are no numbers yet at that point: "*list" is only a name. Compute the average in the ` +
-			"returned statements, which run for each record. (" + err.Error() + ")"}
+			"statements that the macro returns, which run for each record. (" + err.Error() + ")"}
 	case err != nil && strings.Contains(err.Error(), "*answer is not bound"):
-		return mistake{"binds-another", "Average does not bind the output variable that its caller names. The parameter " +
-			"out holds that name, so use Out(out)."}
+		return mistake{"binds-another", "Average does not bind the caller's output variable. The caller passes the name of " +
+			"that variable in the Go parameter named out, so use Out(out)."}
 	case err != nil && strings.Contains(err.Error(), "is not bound here"),
 		err != nil && strings.Contains(err.Error(), "but got a String"),
 		err != nil && strings.Contains(err.Error(), fmt.Sprint(mine)):
-		return mistake{"name-for-value", "Given " + tr.name + ", Average uses a string or one of the caller's " +
-			"variables instead of its argument. list is a Go parameter, so use it without quotes wherever you need its " +
-			"value. Error: " + err.Error()}
+		return mistake{"name-for-value", "Given " + tr.name + ", Average uses a string or one of the caller's variables " +
+			"instead of its argument. The argument is in the Go parameter named list, so write list, without quotes, " +
+			"wherever you need its value. Error: " + err.Error()}
 	case err != nil:
 		return mistake{"average-fails", "A program that calls Average with " + tr.name + " failed: " + err.Error()}
 	case Equal(got, L{0}):

@@ -205,7 +205,7 @@ func (o *office) look(what, text string) bool {
 			if len(w.Path) > 0 && len(o.members[fmt.Sprint(w.Path[0])]) > 0 {
 				right = false
 				k.FailAt(w.At, w.Event, "groups-too", "%s, every recipient has the message, but it is also in the inbox of %v, "+
-					"which is a group. Only a name without members is a person.", what, w.Path[0])
+					"which is a group. Deliver only to people: a name refers to a person if it has no members.", what, w.Path[0])
 			}
 		}
 	})
@@ -243,9 +243,9 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		return
 	}
 	if o.nested { // all was well until then
-		o.t.Diagnose("fixed-depth", "%s, erin did not receive it, because the topology follows groups only to a fixed "+
-			"depth. Groups can be nested to any depth, so handle each member in the same way as its group. Use a RamaOp that "+
-			"calls Self, or a Loop.", what)
+		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message, because the topology expands nested groups only "+
+			"to a fixed depth. Groups can be nested to any depth, so treat each member as a possible group. Use a RamaOp "+
+			"that calls Self, or a Loop.", what)
 		return
 	}
 	writes := o.t.Writes("$$inbox")[o.written:]
@@ -257,14 +257,15 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		home := grade.TaskOf(name, o.tasks)
 		switch {
 		case len(o.members[name]) > 0 && o.landed(name) >= 0:
-			d(w, "members-elsewhere", "the message is in the inbox of %s, which is a group. Its members were stored on the "+
-				"tasks where their records were appended, including task %d. Store them on the task that the group's name "+
-				"hashes to (task %d), where they are looked up.", name,
+			d(w, "members-elsewhere", "the message is in the inbox of %s, which is a group. The group's members were stored "+
+				"on the tasks where their records were appended, including task %d. Store the members on the task that the "+
+				"group's name hashes to (task %d), because that is where they are looked up.", name,
 				o.landed(name), home)
 			return
 		case len(o.members[name]) > 0:
-			d(w, "group-as-person", "the message is in the inbox of %s, which is a group. Before you deliver to a name, check "+
-				"whether it has members, on the task that stores them. A member can itself be a group, at any depth.", name)
+			d(w, "group-as-person", "the message is in the inbox of %s, which is a group. Before you deliver to a recipient, "+
+				"check whether the recipient has members. Do that check on the task that would store those members. A member "+
+				"can itself be a group, at any depth.", name)
 			return
 		case w.Task != home:
 			d(w, "inbox-elsewhere", "the message for %s was written on task %d. Clients read an inbox from the task that the "+
@@ -290,25 +291,26 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 	switch {
 	case stranger != "" && o.written > 0:
-		d(last, "members-outside", "%s has the message %q but is not in any group that it was sent to. They were a member "+
-			"in an earlier run on a different cluster, so the members are stored in a Go variable. That variable is lost "+
-			"when the process exits and is not shared with other machines. Store a module's state in a "+
-			"PState.", person, stranger)
+		d(last, "members-outside", "%s has the message %q but is not in any group that the message was sent to. This "+
+			"person was a member in an earlier run on a different cluster, which suggests that your code keeps the members "+
+			"in a Go variable. That variable is lost when the process exits and is not shared with other machines. Store a "+
+			"module's state in a PState.", person, stranger)
 	case stranger != "":
-		d(last, "not-a-member", "%s has the message %q but is not in any group that it was sent to.", person, stranger)
+		d(last, "not-a-member", "%s has the message %q but is not in any group that the message was sent "+
+			"to.", person, stranger)
 	case replaced:
 		d(last, "mails-replaced", "%s has only the most recent message. Earlier messages must be kept.", person)
 	case o.stops > 0 && len(got) < len(want):
-		d(last, "mail-lost", "%s did not receive it. The delivery was interrupted and never retried. With the default "+
-			"options, a source retries a failed record.", person)
+		d(last, "mail-lost", "%s did not receive the message. The delivery was interrupted and never retried. With the "+
+			"default options, a source retries a failed record.", person)
 	case len(writes) == 0:
 		d(last, "not-delivered", "nothing was written to $$inbox.")
 	case len(got) > len(want):
 		d(last, "mail-twice", "%s has a duplicate message, delivered either through several groups or by a retry. Make the "+
 			"write idempotent: adding a message that is already in the inbox must change nothing.", person)
 	default:
-		d(last, "left-out", "%s did not receive it. Check that every member appended to *members is stored in its group, "+
-			"and that the message is forwarded to each member.",
+		d(last, "left-out", "%s did not receive the message. Check that every member appended to *members is stored in its "+
+			"group, and that the message is forwarded to each member.",
 			person)
 	}
 }
@@ -335,8 +337,8 @@ func (o *office) explain(err error) {
 	for _, e := range []struct{ part, code, text string }{
 		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Mail".`},
-		{"has no PState", "no-pstate", "The module has no PState named $$inbox. Declare it in a topology with exactly that " +
-			"name."},
+		{"has no PState", "no-pstate", "The module has no PState named $$inbox. In a topology, declare a PState with " +
+			"exactly that name."},
 		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
 	} {
 		if err != nil && strings.Contains(err.Error(), e.part) {

@@ -153,10 +153,11 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 			ok = true
 		case told == "":
 			k.Fail("not-told", "%s. The append returned nothing, so the reader assumes that they got the book. Use "+
-				`AckReturn("lent") to report that it is unavailable.`, what)
+				`AckReturn("lent") to report that the book is unavailable.`, what)
 		case hadIt:
-			k.Fail("reader-refused", "%s. The client was retrying because the first response was lost, but it was told that "+
-				"someone else has the book. Check who has the book after the statement that may lend it.", what)
+			k.Fail("reader-refused", "%s. The client was retrying because the first response was lost, but the client was "+
+				"told that someone else has the book. First run the statement that lends the book if it is available, and then "+
+				"check who has the book.", what)
 		default:
 			k.Equal(told, v.answer, "%s. The append returned the wrong value.", what)
 		}
@@ -217,10 +218,11 @@ func (d *desk) interrupted(n int, command any) bool {
 		case borrows && who == "carol":
 			k.Fail("borrow-half-done", "%s. $$books says that carol has the book, but it is missing from her set in "+
 				"$$readers. The first attempt lent the book, and the retry found it already lent and stopped. A retry must skip "+
-				"the completed step and still continue to the reader.", what)
+				"the completed step and still update the reader's set.", what)
 		case !borrows && who == nil:
 			k.Fail("return-half-done", "%s. $$books says that no one has the book, but it is still in carol's set in "+
-				"$$readers. The retry found the book already returned and stopped. It must still continue to the reader.", what)
+				"$$readers. The retry found the book already returned and stopped. A retry must still update the reader's "+
+				"set.", what)
 		default:
 			k.Fail("half-done", "%s. $$books has %v as the reader, and in $$readers carol has "+
 				"%v.", what, Value(who), Value(L(books)))
@@ -256,8 +258,8 @@ func (d *desk) hurried() (ok bool) {
 			if ok = has == (who == v.reader); !ok {
 				k.Fail("overtaken", "%s borrowed %q and returned it immediately. No faults occurred, yet the PStates are "+
 					"permanently inconsistent: $$books says %s, but in $$readers %s has %v. The two commands raced with each "+
-					"other. Send both along the same route: first to the book's task, which decides, and then to the "+
-					"reader's.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
+					"other. Send both along the same route: first to the book's task, which decides who has the book, and then to "+
+					"the reader's task.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
 				return
 			}
 		}

@@ -43,11 +43,11 @@ func Grade(t *grade.T) {
 		return
 	}
 	batched := r.batched()
-	t.Check("count is a microbatch topology", func(k *grade.C) {
+	t.Check("the topology named count is a microbatch topology", func(k *grade.C) {
 		if !batched {
-			k.Fail("still-a-stream", "All counts are exact, but count is still a stream topology. A stream topology is exact "+
-				"only if each record is handled in a single event, which forces one task to do all the work. A microbatch "+
-				"topology is exact across all tasks. Create one with topologies.Microbatch.")
+			k.Fail("still-a-stream", "All counts are exact, but the topology named count is still a stream topology. A stream "+
+				"topology is exact only if each record is handled in a single event, which forces one task to do all the work. "+
+				"A microbatch topology is exact across all tasks. Create one with topologies.Microbatch.")
 		}
 	})
 	if batched {
@@ -66,8 +66,8 @@ func ask(t *grade.T) {
 					"rolled back. An email that has been sent cannot be rolled back."},
 			{Name: "OnceOrMore", Text: OnceOrMore},
 			{Name: "Never", Text: Never, Code: "mail-never",
-				Why: "The failed attempt's PState writes are rolled back. But the email was either sent before the failure or is " +
-					"sent by the attempt that succeeds."},
+				Why: "The failed attempt's PState writes are rolled back, but the email is still sent at least once: either the " +
+					"failed attempt sent it before failing, or the successful attempt sends it."},
 		})
 	})
 }
@@ -172,8 +172,8 @@ func (r *radio) look(stopped bool) {
 				r.afterStop(int(n) > want)
 			case r.anew:
 				r.t.Diagnose("stays-in-go", "%q was played once on a new cluster, but a count is %v. All counts were correct on "+
-					"the previous cluster. A new cluster starts with empty PStates, but Go variables keep their values, as they "+
-					"also do when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
+					"the previous cluster. A new cluster starts with empty PStates, but Go variables keep their values. They also "+
+					"keep their values when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
 			default:
 				r.miscounted(pstate, key, int(n), want)
 			}
@@ -198,13 +198,13 @@ func (r *radio) kind() {
 			"clients use the name to wait for it, and a module update uses the name to find its PStates."
 	case r.batched() && !(r.late["$$songs"] && r.late["$$listeners"]):
 		code, text = "half-a-stream", "A stream topology still maintains one of the two counts. If a machine crashes after "+
-			"the count is committed but before it is acknowledged, the play is counted again. Move both counts into the "+
-			"microbatch topology."
+			"the count is committed but before the record is acknowledged, the play is counted again. Move both counts into "+
+			"the microbatch topology."
 	default:
 		return
 	}
 	r.failed = true
-	r.t.Check("the microbatch topology count maintains both counts", func(k *grade.C) { k.Fail(code, "%s", text) })
+	r.t.Check("the microbatch topology named count maintains both counts", func(k *grade.C) { k.Fail(code, "%s", text) })
 }
 
 // afterStop says why a count is wrong that is right when nothing fails.
@@ -331,8 +331,8 @@ func (r *radio) refused(err error) {
 	switch {
 	case strings.Contains(text, "a microbatch source binds a whole batch"):
 		r.t.Diagnose("bound-to-a-record", "A microbatch source runs once per microbatch, so it binds the whole set of "+
-			`records instead of one play. Use a variable that starts with %%, such as "%%plays". Invoke("%%plays") then `+
-			"emits each play.")
+			`records instead of one play. Use a variable whose name starts with a percent sign, such as "%%plays". `+
+			`Invoke("%%plays") then emits each play.`)
 	case strings.Contains(text, "emits one record at a time"):
 		r.t.Diagnose("two-outs", "Invoke emits one value per play, but Out lists two variables. Destructure the play with "+
 			`Keys: Out(Keys("*song", "*listener")).`)
@@ -343,8 +343,8 @@ func (r *radio) refused(err error) {
 		r.t.Diagnose("both-write", "The module has both the old stream topology and the new microbatch topology. Only a "+
 			"PState's owner can write to it. Remove the stream topology, and declare the PStates in the microbatch topology.")
 	case strings.Contains(text, "*song is not bound"):
-		r.t.Diagnose("not-invoked", "*song is not bound. A microbatch source runs once per microbatch, and %%plays "+
-			`represents all of its records. Use Invoke("%%plays").Out(Keys("*song", "*listener")) to emit and destructure `+
-			"each play.")
+		r.t.Diagnose("not-invoked", "*song is not bound. A microbatch source runs once per microbatch, and the variable "+
+			`%%plays represents all records in that microbatch. Use Invoke("%%plays").Out(Keys("*song", "*listener")) to `+
+			"emit and destructure each play.")
 	}
 }

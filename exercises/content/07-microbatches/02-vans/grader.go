@@ -83,8 +83,9 @@ func launch(t *grade.T) *office {
 	o := &office{t: t, c: t.Cluster()}
 	err := o.c.Launch(t.Context(), Parcels, Launch{Tasks: tasks, Threads: 2})
 	if err != nil && strings.Contains(err.Error(), "*id is not bound") {
-		t.Diagnose("above-invoke", "*id is not bound before Invoke, because that part runs once per van and has no access "+
-			"to the parcels. Invoke emits each parcel and binds its ID, so put the per-parcel statements after it.")
+		t.Diagnose("above-invoke", "*id is not bound before Invoke, because the statements before Invoke run once per van "+
+			"and have no access to the parcels. Invoke emits each parcel and binds its ID, so put the per-parcel statements "+
+			"after Invoke.")
 	}
 	t.NoError("the module launches", err)
 	return o
@@ -235,13 +236,13 @@ func (o *office) lost(id string, got any, van int64) {
 				"ID for the same parcels.", got, van)
 		case rs[len(rs)-1].Why == "Random":
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "The van for %q is written on task %d, but clients read "+
-				"it from task %d, which the ID hashes to. Invoke emits each parcel on the task that stores it, and with Random "+
-				"that can be any task.",
+				"it from task %d, which the ID hashes to. Invoke emits each parcel on the task that stores it. If the depot is "+
+				"partitioned with Random, that can be any task.",
 				id, w.Task, home)
 		default:
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "The van for %q is written on task %d, but clients read it from "+
-				"task %d, which the ID hashes to. Invoke emits on the parcel's task, and GlobalPartition leaves that task. "+
-				"Write to $$parcels before GlobalPartition.", id, w.Task, home)
+				"task %d, which the ID hashes to. Invoke emits each parcel on the parcel's task, and GlobalPartition then hops "+
+				"to task 0. Write to $$parcels before GlobalPartition.", id, w.Task, home)
 		}
 		return
 	}
@@ -252,8 +253,8 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	all, _ := o.t.Partitions("Parcels", "$$vans")[0].(map[any]any)
 	if left == nil && parcels == nil && len(made) > 0 && len(all) > 0 {
 		o.t.DiagnoseAt(made[0].At, made[0].Event, "not-global", "$$vans is no longer Global. The van is written on task 0, "+
-			"but clients read it from the task that its number hashes to. Per-microbatch statements run on task 0, so keep "+
-			"$$vans Global, with its only partition on that task.")
+			"but clients read it from the task that the van's number hashes to. Per-microbatch statements run on task 0, so "+
+			"keep $$vans Global: a Global PState has its only partition on task 0.")
 		return
 	}
 	if o.again {
@@ -288,7 +289,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 			"parcel must add 1 to the existing count: end the path with NilToVal(0), Term(ops.Inc).", want, n)
 	case len(counted) == 1:
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "counts-vans", "The van has %d parcels, but only one was counted. "+
-			"The counting statement comes before Invoke, so it runs once per van instead of once per parcel.", want)
+			"The counting statement runs once per van instead of once per parcel, because it comes before Invoke.", want)
 	}
 }
 
@@ -315,8 +316,8 @@ func (o *office) fails(err error) {
 			invoked = true
 		case !invoked:
 			o.t.DiagnoseAt(h.At, h.Event, "invoke-goes-back", "$$vans is Global, so it must be written on task 0. The "+
-				"partitioner before Invoke has no effect: that part already runs on task 0, and Invoke then emits each parcel "+
-				"on the parcel's own task.")
+				"partitioner before Invoke has no effect: the statements before Invoke already run on task 0, and Invoke then "+
+				"emits each parcel on the parcel's own task.")
 			return
 		case h.Why == "HashPartition" && Equal(h.Key, o.van):
 			o.t.DiagnoseAt(h.At, h.Event, "hashed-to-a-van", "$$vans is Global, so its only partition is on task 0, "+
@@ -330,6 +331,6 @@ func (o *office) fails(err error) {
 		at = te.At
 	}
 	o.t.DiagnoseAt(at, 0, "not-on-task-0", "$$vans is Global and must be written on task 0, but this statement runs on "+
-		"the parcel's task. If it should run once per van, move it before Invoke, where the code runs on task 0. If it "+
-		"should run once per parcel, put GlobalPartition before it.")
+		"the parcel's task. If the statement should run once per van, move it before Invoke, where the code runs on task "+
+		"0. If it should run once per parcel, put GlobalPartition before it.")
 }

@@ -19,8 +19,8 @@ func Grade(t *grade.T) {
 	err := s.c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2})
 	if err != nil && strings.Contains(err.Error(), "Compound template must be") {
 		t.Diagnose("no-aggregator", "Each leaf of a Compound template must be an aggregator, such as aggs.Count() or "+
-			`aggs.Sum("*cents"). M and L only navigate to a location. A plain value does not specify whether to add it, `+
-			"count it or overwrite the existing value.")
+			`aggs.Sum("*cents"). M and L only navigate to a location. Given a plain value, Compound cannot tell whether to `+
+			"add it, count it or overwrite the existing value.")
 	}
 	t.NoError("the module launches", err)
 	// The orders of one microbatch are counted in any order, those of the next one after them. So each customer orders
@@ -174,7 +174,8 @@ func (s *shop) read(pstate, key string) any {
 				key, home)
 		} else {
 			s.t.DiagnoseAt(w.At, w.Event, "on-another-task", "%q is written on task %d, but clients read it from task %d, "+
-				"which the key hashes to. Put each statement at its numbered comment, after the hop for its key.",
+				"which the key hashes to. Put each statement where its numbered comment is, so that it runs after the hop to "+
+				"its key's task.",
 				key, w.Task, home)
 		}
 	}

@@ -67,11 +67,13 @@ func ask(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "Every command is counted. Now answer the question by setting AfterThePause."},
 			{Name: "WhenTheyCame", Text: WhenTheyCame, Code: "time-of-the-command",
-				Why: "ops.NowMillis() returns the processing time, which is after the pause. A command does not record when it " +
-					"was appended. For that, the client would have to include a timestamp."},
+				Why: "ops.NowMillis() returns the time at which a command is processed, which is after the pause. A command does " +
+					"not contain the time at which it was appended. To count by that time, the client would have to include a " +
+					"timestamp."},
 			{Name: "WhenCounted", Text: WhenCounted},
 			{Name: "Nowhere", Text: Nowhere, Code: "lost-in-the-pause",
-				Why: "A depot keeps its records. After the pause, analytics resumes where it stopped and processes all of them."},
+				Why: "A depot keeps its records. After the pause, the analytics topology resumes where it stopped and processes " +
+					"all the waiting records."},
 		})
 	})
 }
@@ -83,13 +85,14 @@ func (a *app) listens() bool {
 	for _, p := range info.Partitions {
 		listens = listens || p.Depot == "*listDepot"
 	}
-	a.t.Check("analytics reads the list commands", func(k *grade.C) {
+	a.t.Check("the analytics topology reads the list commands", func(k *grade.C) {
 		if err != nil {
 			k.Fail("not-a-microbatch", "The module no longer has a microbatch topology named analytics. A stream topology can "+
-				"count a command twice after a crash, and its low latency is not needed here, because no client waits for the "+
-				"counts.")
+				"count a command twice after a crash. It has lower latency, but that does not matter here, because no client "+
+				"waits for the counts.")
 		} else if !listens {
-			k.Fail("other-depot", "The list commands are appended to *listDepot, but analytics has no source for that depot.")
+			k.Fail("other-depot", "The list commands are appended to *listDepot, but the analytics topology has no source for "+
+				"that depot.")
 		}
 	})
 	return listens
@@ -262,8 +265,9 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	for _, of := range sorted(want) {
 		switch {
 		case got["nil"] > 0:
-			a.t.Diagnose("taken-apart", "The commands are counted under the type nil. Keys extracts a field from each "+
-				`command, but no command has a field with that name. Use Out("*command") to bind the whole command.`)
+			a.t.Diagnose("taken-apart", "The commands are counted under the key nil instead of their type. Keys extracts a "+
+				`field from each command, but no command has the field that you requested. Use Out("*command") to bind the `+
+				"whole command.")
 		case got[of] > want[of]:
 			a.t.Diagnose("another-step", "The count for %s should be %d, but it is %d. Each command must add 1 to the "+
 				"existing count. Use aggs.Count.", of, want[of], got[of])
@@ -326,8 +330,8 @@ func (a *app) strayed(w grade.Write, home int) {
 			"appended, but clients read it from task %d. The hop before Invoke has no effect, because Invoke always emits "+
 			"each command on the task that stores it. Move the hop after Invoke.", w.Task, home)
 	default:
-		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "The count is written on task %d, the list's task, where the "+
-			"command was appended. Clients read it from task %d, which the minute hashes to.", w.Task, home)
+		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "The count is written on task %d, which is the list's task, "+
+			"where the command was appended. Clients read the count from task %d, which the minute hashes to.", w.Task, home)
 	}
 }
 

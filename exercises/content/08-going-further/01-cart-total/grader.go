@@ -28,14 +28,14 @@ func Grade(t *grade.T) {
 	}
 	atTheCart := grade.Choice{Name: "AtTheCart", Text: AtTheCart}
 	onAnyTask := grade.Choice{Name: "OnAnyTask", Text: OnAnyTask, Code: "begins-without-a-hop",
-		Why: "That would be true if total had to compute its destination first. But it starts with " +
+		Why: "That would be true if the query had to compute its destination first. But the query starts with " +
 			`HashPartition("*customer"), and *customer is a parameter. The client can therefore send the request directly to ` +
 			"the right task."}
 	for customer, task := range s.begins() {
 		if task != grade.TaskOf(customer, s.tasks) { // as with Select in the place of the two statements
 			onAnyTask.Code = ""
-			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "That would be true if total started with HashPartition or "+
-				"PathPartition. A Select chooses its task only when it runs, and by then the query has already started on an "+
+			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "That would be true if the query started with HashPartition "+
+				"or PathPartition. A Select chooses its task only when it runs, and by then the query has already started on an "+
 				"arbitrary task."
 		}
 	}
@@ -86,7 +86,7 @@ func (s *shop) right() bool {
 			s.t.Diagnose("result-for-each", "The query emits one result per item, but it must return a single result. Use an "+
 				"aggregator to combine all rows into one value.")
 		}
-		s.t.NoError("the query total returns a result", err)
+		s.t.NoError("the query named total returns a result", err)
 		for _, h := range s.t.Hops()[before:] {
 			everywhere = everywhere || h.Why == "AllPartition"
 		}
@@ -130,7 +130,7 @@ func (s *shop) begins() map[string]int {
 	for _, customer := range customers {
 		before := len(s.t.Hops())
 		_, err := s.c.Query("Shop", "total").Invoke(s.t.Context(), customer)
-		s.t.NoError("the query total returns a result", err)
+		s.t.NoError("the query named total returns a result", err)
 		out[customer] = s.t.Hops()[before].To
 	}
 	return out

@@ -25,7 +25,8 @@ func Grade(t *grade.T) {
 			"aggregator.")
 	} else if err != nil && strings.Contains(err.Error(), "OriginPartition") {
 		t.Diagnose("takes-rows-too-early", "An aggregator collects all rows on one task, and the query cannot hop after "+
-			"that. Put all partitioners before it: OriginPartition() first, then the aggregator.")
+			"that. Put all partitioners before the aggregator: the query must end with OriginPartition() and then the "+
+			"aggregator.")
 	}
 	t.NoError("the module launches", err)
 	r := &radio{t: t, c: c, plays: map[string]int{}}
@@ -45,8 +46,8 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The query is correct. Now answer the question by setting Travels."},
 			{Name: "AllSongs", Text: AllSongs, Code: "not-all-travel",
-				Why: "There is no need to send 16,000 songs. A song that is not in its own task's top three cannot be in the " +
-					"overall top three, so each task ranks its own songs before it sends any."},
+				Why: "There is no need to send 16,000 songs. Only the top three songs on each task can be in the overall top " +
+					"three, so each task ranks its own songs before it sends any."},
 			{Name: "ThreeOfEachTask", Text: ThreeOfEachTask},
 			{Name: "ThreeSongs", Text: ThreeSongs, Code: "three-of-which",
 				Why: "The overall top three are not known until the results from all tasks are combined. Each task knows only " +
@@ -98,7 +99,7 @@ func (r *radio) right() bool {
 			t.Diagnose("result-for-each-song", "The query emits one result per song, but it must return a single list. "+
 				"aggs.Limit only limits the number of rows; aggs.TopMonotonic builds a list.")
 		}
-		t.NoError("the query top returns a result", err)
+		t.NoError("the query named top returns a result", err)
 		on0 = on0 && t.Hops()[before].To == 0
 		for _, h := range t.Hops()[before:] {
 			everywhere = everywhere || h.Why == "AllPartition"
@@ -119,8 +120,8 @@ func (r *radio) right() bool {
 func (r *radio) diagnose(got any, on0, everywhere bool) {
 	t := r.t
 	if r.before != nil && Equal(got, r.before) {
-		t.Diagnose("always-the-same", "Imagine was played 10 more times and should now be first, but the result did not "+
-			"change. The query must read $$songs each time it is invoked.")
+		t.Diagnose("always-the-same", `The song "Imagine" was played 10 more times and should now be first, but the result `+
+			"did not change. The query must read $$songs each time it is invoked.")
 		return
 	}
 	list, isList := got.([]any)
@@ -175,8 +176,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		t.Diagnose("task-0-only", "The result contains only songs from task 0. $$songs is not Global: each song is stored "+
 			"on the task that it hashes to. Use AllPartition to read every task.")
 	case !everywhere && len(home) == 1:
-		t.Diagnose("one-task", "The result contains only songs from one task, which can differ between invocations. "+
-			"LocalSelect reads only the current task. Use AllPartition to run it on every task.")
+		t.Diagnose("one-task", "The result contains only songs from one task, and that task can differ between "+
+			"invocations. LocalSelect reads only the current task. Use AllPartition to run the LocalSelect on every task.")
 	case Equal(list, ranking[:min(len(list), len(ranking))]):
 		code := "too-many"
 		if len(list) < 3 {

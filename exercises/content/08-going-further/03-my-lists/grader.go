@@ -33,7 +33,7 @@ func Grade(t *grade.T) {
 			k.Fail("unanswered", "The query is correct. Now answer the question by setting Selects.")
 		case Selects == 20:
 			k.Fail("profile-forgotten", "You answered 20, one select per list. But the client first needs one more select, to "+
-				"read the list IDs from her profile.")
+				"read the list IDs from the user's profile.")
 		case Selects == 1 || Selects == 2:
 			k.Fail("one-partition-each", "You answered %d. A select reads only one partition, and 20 lists can be on up to 20 "+
 				"tasks. The client needs one select for the profile and one for each list.", Selects)
@@ -173,12 +173,12 @@ func (a *app) incomplete(got any, want M) {
 		switch {
 		case grade.Field(v, "name") == nil && Equal(id, a.id("gone")):
 			a.t.Diagnose("list-that-is-gone", "The result contains a list without a name. That list was deleted, but the "+
-				"profile still refers to it, which happens briefly between the two events of RemoveList. Key visits nil if the "+
-				"key does not exist; use Must to skip it.")
+				"profile still refers to it, which happens briefly between the two events of RemoveList. The Key navigator "+
+				"visits nil if the key does not exist; use Must instead to skip a missing list.")
 			return
 		case want[id] == nil && a.isList(id):
-			a.t.Diagnose("of-somebody-else", "The result contains a list that is not in the user's profile. Select "+
-				`Key("*username", "lists"), All from $$profiles to emit only this user's list IDs.`)
+			a.t.Diagnose("of-somebody-else", "The result contains a list that is not in the user's profile. To emit only this "+
+				`user's list IDs, select from $$profiles with this path: Key("*username", "lists"), All.`)
 			return
 		case want[id] == nil:
 			a.t.Diagnose("not-by-id", "The map must be keyed by list ID. Two lists can have the same name, so a map keyed by "+
@@ -207,8 +207,8 @@ func (a *app) incomplete(got any, want M) {
 	}
 	if len(page) < len(want) {
 		a.t.Diagnose("nothing-open-not-there", "A list with no open items is missing. A select emits once per matching "+
-			"item, so if there are none, the following statements do not run. Use Subselect, which emits a list even if the "+
-			"path visits nothing.")
+			"item, so if no item matches, the statements after the select do not run. Use Subselect, which emits a list even "+
+			"if the path visits nothing.")
 		return
 	}
 	open := func(list string) any { return grade.Field(page[a.id(list)], "open") }

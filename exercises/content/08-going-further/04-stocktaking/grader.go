@@ -48,7 +48,7 @@ func Grade(t *grade.T) {
 				"source, and each of those rows matches the soup row in the second source.", rows)
 		default:
 			k.Fail("only-what-is-in-both", "You answered %d, but the join produces %d rows, one for each pair of rows with "+
-				"the same product. The rows for hats and lamp have no match, so they are dropped.", Rows, rows)
+				`the same product. The rows for "hats" and "lamp" have no match, so they are dropped.`, Rows, rows)
 		}
 	})
 	t.Check("the answer to RowsOptional is correct", func(k *grade.C) {
@@ -115,7 +115,7 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
 		case strings.Contains(err.Error(), "got a Map"):
 			t.Diagnose("customers-not-products", "The path is one step too short: All emits each customer with a map of their "+
-				"orders. Use MapVals, All to visit every customer and emit each product with its quantity.")
+				"orders. To visit every customer and emit each product with its quantity, use MapVals followed by All.")
 		case strings.Contains(err.Error(), "got nil"):
 			t.Diagnose("adds-nil", "If one source has no matching row, its variable is nil, and nil cannot be added. Use "+
 				"Or(%q, 0) to default to 0.", variable(err.Error()))
@@ -158,10 +158,10 @@ func incomplete(t *grade.T, got any) {
 			"them, use ** variables, which can be nil.")
 	case lamp == nil:
 		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. A "+
-			"stock row without a matching order is dropped unless the variable for the ordered quantity also has **.")
+			"stock row without a matching order is dropped unless the variable for the ordered quantity also starts with **.")
 	case hats == nil:
 		t.Diagnose("not-in-stock-missing", "Hats are ordered but not in stock, and they are missing from the report. An "+
-			"order without a matching stock row is dropped unless the variable for the stock quantity also has **.")
+			"order without a matching stock row is dropped unless the variable for the stock quantity also starts with **.")
 	case !hasOrdered || !hasStock:
 		t.Diagnose("other-keys", `Each product must have the keys "ordered" and "inStock", but the entry for hats is %v.`,
 			Value(hats))
@@ -192,7 +192,8 @@ func ofOneTask(t *grade.T, got any) {
 		}
 		if n, _ := ordered.(int64); n > int64(grade.Field(w, "ordered").(int64)) {
 			t.Diagnose("more-than-ordered", `"ordered" is too high for %q (%d), because orders are read more than once. `+
-				"AllPartition() goes to every task, and a second AllPartition() repeats that from each of them.", product, n)
+				"AllPartition() goes to every task, and a second AllPartition() goes from each of those tasks to every task "+
+				"again.", product, n)
 			return
 		}
 		t.Diagnose("orders-of-one-task", "Some orders for %q are missing. The source for the orders reads only one task, "+
@@ -229,8 +230,8 @@ func refused(t *grade.T, text string) {
 	case strings.Contains(text, "the asterisks are part of the name"):
 		name := strings.TrimLeft(variable(text), "*")
 		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+
-			"two different variables, and only one is bound. Write **%[1]s in both places, because it is nil when its source "+
-			"has no matching row.", name)
+			"two different variables, and only one is bound. Write **%[1]s in both places, because the variable is nil when "+
+			"its source has no matching row.", name)
 	case strings.Contains(text, "is not bound here"):
 		t.Diagnose("aggregates-once", "%s is not in scope here. A batch has only one aggregation phase: every aggregator "+
 			"reads the joined rows, and none can use the result of another aggregator or of GroupBy. Use CompoundOf to build "+

@@ -68,7 +68,8 @@ func Grade(t *grade.T) {
 					"for logging."},
 			{Name: "Dropped", Text: Dropped},
 			{Name: "GetsAPrice", Text: GetsAPrice, Code: "another-way",
-				Why: `Unify merges only the anchors that it lists. For a refused item, Weigh emits only on the stream "refused".`},
+				Why: "Unify merges only the anchors that you pass to it. For a refused item, Weigh emits only on the stream " +
+					`"refused".`},
 		})
 	})
 }
@@ -81,9 +82,9 @@ func writtenOnce(t *grade.T) bool {
 		for _, w := range writes {
 			if w.At != writes[0].At {
 				once = false
-				k.FailAt(w.At, w.Event, "written-twice", "The prices are correct, but letters and parcels write to $$prices with "+
-					"separate statements. In each branch, only bind the price and then add an Anchor. Merge the two anchors with "+
-					"Unify, and write the price once after it.")
+				k.FailAt(w.At, w.Event, "written-twice", "The prices are correct, but the branches for letters and parcels each "+
+					"have their own statement that writes to $$prices. In each branch, just bind the price and add an Anchor. "+
+					"Merge the two anchors with Unify, and write the price once, after the Unify.")
 				return
 			}
 		}
@@ -107,7 +108,7 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 			"both branches.")
 	case cents == nil:
 		t.Diagnose("parcels-do-not-arrive", "Letters have a price, but parcels do not. The write runs only for the anchors "+
-			"that Unify lists, so list both.")
+			"that you pass to Unify, so pass the anchors of both branches.")
 	case grams <= 500:
 		t.Diagnose("letter-price", "A letter costs 100 cents, regardless of its weight.")
 	case Equal(cents, grams*300):
@@ -139,7 +140,7 @@ func refused(t *grade.T, text string) {
 			`separate branch that starts with Hook("<refused>").`, name)
 	default:
 		t.Diagnose("meet-too-early", "%s is not bound at this point. Unify and Hook continue from the anchors that you "+
-			"pass to them, and <letter> and <parcel> come before the price is bound. Add a new Anchor after each statement "+
-			"that binds the price, and unify those anchors.", name)
+			"pass to them, but the anchors <letter> and <parcel> come before the statements that bind the price. Add a new "+
+			"Anchor after each of those statements, and pass the new anchors to Unify.", name)
 	}
 }

@@ -87,7 +87,7 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 		p.diagnose(got, want)
 	}
 	p.t.Check("fines", func(k *grade.C) {
-		k.Equal(got, want, "The fine counts of eight cars (two per task) are wrong %s.", when)
+		k.Equal(got, want, "The numbers of fines for the eight cars (two per task) are wrong %s.", when)
 	})
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
@@ -137,8 +137,8 @@ func (p *parking) left(fines []int) bool {
 					`was removed when another car on its task was fined. Use Key("*car") to remove only the fined car.`, car)
 			case end == nil:
 				k.Fail("nil-is-there", "%q was fined but is still in $$until, with the value nil. Later ticks will fail when "+
-					"they compare nil, so no other car on that task will be fined. TermVal(nil) stores nil; use None to remove the "+
-					"entry.", car)
+					"they compare that nil with the current time, so no other car on that task will be fined. TermVal(nil) stores "+
+					"nil; use None to remove the entry.", car)
 			default:
 				k.Fail("still-there", "%q was fined but is still in $$until with a new expiration time, so it will be fined "+
 					"again. Use None to remove the entry.", car)
@@ -169,8 +169,8 @@ func (p *parking) diagnose(got, want []int) {
 	for _, w := range given {
 		if home := grade.TaskOf(car, tasks); w.Task != home {
 			p.t.DiagnoseAt(w.At, w.Event, "fine-elsewhere", "The fine for %q is written on task %d, but clients read it from "+
-				"task %d, which the car hashes to. The expiration time was read on that task, so no hop is "+
-				"needed.", car, w.Task, home)
+				"task %d, which the car hashes to. The tick is already on the car's task when it reads the expiration time, so "+
+				"no hop is needed.", car, w.Task, home)
 			return
 		}
 	}
@@ -255,7 +255,7 @@ func (p *parking) nobody() {
 		p.t.Diagnose("tick-fails", "The tick fails at the first car with an expired ticket, so its writes to $$fines and "+
 			"$$until are rolled back. Ticks are not retried, and the next tick fails at the same car.")
 	case len(seen) > 0:
-		p.t.Diagnose("none-goes-on", "Each tick selects the cars, but none is ever fined. Filter should keep the cars "+
+		p.t.Diagnose("none-goes-on", "Each tick selects the cars, but no car is ever fined. Use Filter to keep the cars "+
 			"whose expiration time, in milliseconds, is earlier than ops.NowMillis(). Increment the count in $$fines after "+
 			"the filter.")
 	case p.everywhere(0) > 0:

@@ -21,12 +21,12 @@ var homes = map[string]string{"alice": "NO", "bob": "DE", "carol": "NO", "dave":
 
 func Grade(t *grade.T) {
 	c := t.Cluster()
-	t.NoError("Users launches", c.Launch(t.Context(), Users, Launch{Tasks: 8, Threads: 1}))
+	t.NoError("the module Users launches", c.Launch(t.Context(), Users, Launch{Tasks: 8, Threads: 1}))
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
 		refused(t, err.Error())
 	}
-	t.NoError("Shop launches", err)
+	t.NoError("the module Shop launches", err)
 	for _, name := range slices.Sorted(maps.Keys(homes)) {
 		country := homes[name]
 		_, err := c.Depot("Users", "*users").Append(t.Context(), User{name, country})
@@ -92,8 +92,8 @@ func ask(t *grade.T) {
 				Why: "A mirrored PState is read-only. Only its owner, the topology that declares it, can write to it."},
 			{Name: "AppendsToUsers", Text: AppendsToUsers},
 			{Name: "HasItsOwn", Text: HasItsOwn, Code: "no-copy",
-				Why: "A mirror is not a copy: every read is a request to the other module. Shop has no local data that it could " +
-					"change or that could become stale."},
+				Why: "A mirror is not a copy: every read is a request to the other module. The module Shop has no local copy to " +
+					"change, and none that could become stale."},
 		})
 	})
 }
@@ -117,8 +117,8 @@ func diagnose(t *grade.T, country string, got any) {
 			}
 		}
 		t.DiagnoseAt(w.At, w.Event, "where-the-mirror-stands", "The sales for %s are written on task %d, but clients read "+
-			"them from task %d, which the country hashes to. After it reads the mirror, the event can be on any task of "+
-			`Shop. Hop to the country's task with HashPartition("*country").`, country, w.Task, home)
+			"them from task %d, which the country hashes to. After reading the mirror, the event can be on any task of the "+
+			`module Shop. Hop to the country's task with HashPartition("*country").`, country, w.Task, home)
 		return
 	}
 	mirrored := false
@@ -157,9 +157,10 @@ func refused(t *grade.T, why string) {
 	case strings.Contains(why, "start the path with Key"):
 		t.Diagnose("begins-without-key", "Select chooses the partition from the Key at the start of the path, so start the "+
 			`path with Key("*customer"). No other navigator works for this, not even Must.`)
-	case strings.Contains(why, "no partition of it in module"):
-		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. Users has 8 tasks and Shop has 4, so the "+
-			"current task does not identify a partition of the mirror. Use Select, which finds the partition from the key.")
+	case strings.Contains(why, "but no partition was selected"):
+		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. The module Users has 8 tasks and the "+
+			"module Shop has 4, so the current task does not identify a partition of the mirror. Use Select, which finds the "+
+			"partition from the key.")
 	case strings.Contains(why, "no such module"):
 		t.Diagnose("another-module", "No module with that name exists. The second argument of MirrorPState is the module "+
 			`name, "Users", and the third is the name of the PState in that module.`)

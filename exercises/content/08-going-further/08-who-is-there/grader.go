@@ -23,7 +23,7 @@ func Grade(t *grade.T) {
 		switch Calls {
 		case 0:
 		case -1:
-			k.Fail("unanswered", "Follow is correct. Now answer the question by setting Calls.")
+			k.Fail("unanswered", "The function Follow is correct. Now answer the question by setting Calls.")
 		default:
 			k.Fail("no-change-no-call", "You answered %d. Adding an element that is already in a set leaves the set "+
 				"unchanged. A proxy calls its callback only when the value changes, not on every write.", Calls)
@@ -107,20 +107,20 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	letters := func(texts []string) string { return strings.Join(strings.Fields(strings.Join(texts, "")), "") }
 	switch {
 	case !proxy && len(got) > 0:
-		t.Diagnose("looked-once", "Follow reads the members once and never sees later changes. Use Proxy, which calls a "+
-			"callback whenever the value changes.")
+		t.Diagnose("looked-once", "The function Follow reads the members once and never sees later changes. Use Proxy, "+
+			"which calls a callback whenever the value changes.")
 	case !proxy:
-		t.Diagnose("not-followed", "Follow does not return a proxy yet, so no changes are reported. Create one with "+
-			`c.PState("Chat", "$$members").Proxy.`)
+		t.Diagnose("not-followed", "The function Follow does not return a proxy yet, so no changes are reported. Create a "+
+			`proxy with c.PState("Chat", "$$members").Proxy.`)
 	case len(got) == 0 && followed:
-		t.Diagnose("tell-is-not-called", "The proxy received the changes, but tell was never called. The callback that you "+
-			"pass to Proxy must pass each message to tell, which is a parameter of Follow.")
+		t.Diagnose("tell-is-not-called", "The proxy received the changes, but the function named tell was never called. "+
+			"That function is a parameter of Follow. Call it with each message in the callback that you pass to Proxy.")
 	case len(got) == 0:
 		t.Diagnose("another-room", "Members joined and left, but nothing was reported. Check which room the proxy watches: "+
-			"the room's name is in the Go parameter room.")
+			"the room's name is in the Go parameter named room.")
 	case letters(got) == letters(want) && len(got) < len(want):
 		t.Diagnose("two-in-one-text", "Alice left and Carol joined in the same commit, and both changes were reported in "+
-			"one message. Call tell once for each change.")
+			"one message. Call the function named tell once for each change.")
 	case letters(got) == letters(want) && len(got) == len(want):
 		i := 0
 		for i < len(got)-1 && got[i] == want[i] {
@@ -129,8 +129,8 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 		t.Diagnose("other-spaces", "The messages have the wrong spacing or an extra newline: got %q, expected %q. "+
 			"fmt.Sprint adds no space between strings, and fmt.Sprintln adds a newline.", got[i], want[i])
 	case strings.Contains(all, "[bob]"):
-		t.Diagnose("path-is-a-list", "Path is a list, so it is printed with brackets. Use its first element, Path[0], "+
-			"which is the member who joined or left.")
+		t.Diagnose("path-is-a-list", "The diff's Path is a list, so it is printed with brackets. Use its first element, "+
+			"Path[0], which is the member who joined or left.")
 	case has("the last one leaves"):
 		t.Diagnose("the-wrong-way-round", `Joins and leaves are swapped. "setAdd" means that a member joined, and `+
 			`"setRemove" means that a member left.`)

@@ -33,10 +33,10 @@ func Grade(t *grade.T) {
 	}
 	got, err := s.c.PState("Shop", "$$prices").SelectOne(t.Context(), Key("tea"))
 	t.NoError("prices can be read", err)
-	t.Check("Before is unchanged", func(k *grade.C) {
+	t.Check("the module Before is unchanged", func(k *grade.C) {
 		if !Equal(got, 2.5) {
-			k.Fail("before-changed", "Before is the version that is already running, and it must keep storing euros. Undo "+
-				"your changes to it, and change only After.")
+			k.Fail("before-changed", "The module Before is the version that is already running, and it must keep storing "+
+				"euros. Undo your changes to it, and change only the module After.")
 		}
 	})
 	if !Equal(got, 2.5) {
@@ -112,9 +112,9 @@ func (s *shop) noLong(text string) {
 		return
 	}
 	if strings.HasSuffix(text, fmt.Sprint("a Double: ", later.Euros)) {
-		s.t.Diagnose("stores-euros", "A price that was set after the update was written to $$prices in euros. Migrated "+
-			"converts only existing data. New records still contain euros, so the source must convert them: Call(toCents, "+
-			`"*euros").Out("*cents").`)
+		s.t.Diagnose("stores-euros", "A price that was set after the update was written to $$prices in euros. Using "+
+			"Migrated converts only existing data. New records still contain euros, so the source must convert them: "+
+			`Call(toCents, "*euros").Out("*cents").`)
 		return
 	}
 	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long. Convert the result with int64(...).")
@@ -126,9 +126,9 @@ func (s *shop) fails(text string) {
 		s.noLong(text)
 		return
 	}
-	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is already in cents. Until the migration finishes, it "+
-		"is called for every price that is read, including prices set after the update. It must check the type of its "+
-		"argument and return cents unchanged.")
+	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is already in cents. Until the migration finishes, "+
+		"toCents is called for every price that is read, including prices set after the update. It must check the type of "+
+		"its argument and return cents unchanged.")
 }
 
 // wrong says why a price is another one than it should be.
@@ -139,15 +139,15 @@ func (s *shop) wrong(p Price, got any, want int) {
 	case got == nil:
 		s.t.Diagnose("gives-nil", "The price is now nil. The value that toCents returns replaces the stored price.")
 	case euros && p == later:
-		s.t.Diagnose("still-euros", "The prices are still in euros. In After, change the value type of $$prices to Long, "+
-			"and use Migrated to specify how to convert old prices.")
+		s.t.Diagnose("still-euros", "The prices are still in euros. In the module After, change the value type of $$prices "+
+			"to Long, and use Migrated to specify how to convert old prices.")
 	case euros:
 		s.t.Diagnose("new-ones-only", "New prices are in cents, but existing prices are still in euros. A schema that "+
 			"accepts both types does not convert any values. Use Migrated(Long, ...).")
 	case int(n) > want && int(n)%(want*100) == 0:
 		s.t.Diagnose("made-new-twice", "toCents converted a price that was already in cents. Until the migration finishes, "+
-			"it is called for every price that is read, including prices set after the update. It must be idempotent and "+
-			"return cents unchanged.")
+			"toCents is called for every price that is read, including prices set after the update. It must be idempotent "+
+			"and return cents unchanged.")
 	case Equal(got, want-1):
 		s.t.Diagnose("cents-cut-off", "The price is one cent too low. As a float64, 19.99 is slightly less than its exact "+
 			"value, and int64(...) truncates the fraction. Apply math.Round first.")

@@ -103,13 +103,13 @@ func (h *hall) later(item string) (ok bool) {
 	}
 	h.t.Pass(8 * time.Minute)
 	got, err := h.c.Query("Auctions", "sold").Invoke(h.t.Context())
-	h.t.NoError("the query sold returns a result", err)
+	h.t.NoError("the query named sold returns a result", err)
 	h.t.Check("an auction ends relative to its start time", func(k *grade.C) {
 		if ok = Equal(got, M{item: "alice"}); !ok {
 			k.Fail("time-of-launch", "A 10-minute auction for %q started 3 hours after launch, and alice bid immediately. "+
-				"After it ended, sold returned %v instead of %v, because the module treated the auction as over before it "+
-				"started. NowMillis() is called only once, at launch, whereas ops.NowMillis() returns the current time whenever "+
-				"the statement runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
+				`After the auction ended, the "sold" query returned %v instead of %v, because the module treated the auction as `+
+				"over before it started. NowMillis() is called only once, at launch, whereas ops.NowMillis() returns the "+
+				"current time whenever the statement runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
 		}
 	})
 	return ok
@@ -132,14 +132,14 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 			break // else a part of the question was lost
 		}
 	}
-	h.t.NoError("the query sold returns a result", err)
-	h.t.Check("sold returns the correct winners", func(k *grade.C) {
+	h.t.NoError("the query named sold returns a result", err)
+	h.t.Check("the query named sold returns the correct winners", func(k *grade.C) {
 		if ok = Equal(got, want) || len(want) == 0 && got == nil; ok {
 			return
 		}
 		answer, isMap := got.(map[any]any)
 		if !isMap && got != nil {
-			k.Fail("no-map", "The query sold returned %v instead of a map from item to winner. Use CompoundOf to aggregate "+
+			k.Fail("no-map", `The "sold" query returned %v instead of a map from item to winner. Use CompoundOf to aggregate `+
 				"the rows into one map.", Value(got))
 			return
 		}
@@ -149,44 +149,45 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 			winner, over := want[name]
 			switch bids := h.bids[name]; {
 			case len(bids) == 0:
-				k.Fail("unsold-is-there", "%[3]s, sold includes %[1]q with the winner %[2]v. That item received no bids, so omit "+
-					"it.", name, Value(by), when)
+				k.Fail("unsold-is-there", `%[3]s, the result of the "sold" query includes %[1]q with the winner %[2]v. That item `+
+					"received no bids, so omit it.", name, Value(by), when)
 			case !over:
-				k.Fail("still-running", "%[2]s, sold includes %[1]q, whose auction has not ended yet. Include an item only if "+
-					"ops.NowMillis() is later than its end time.", name,
+				k.Fail("still-running", `%[2]s, the result of the "sold" query includes %[1]q, whose auction has not ended yet. `+
+					"Include an item only if ops.NowMillis() is later than the item's end time.", name,
 					when)
 			case Equal(by, winner):
 				continue
 			case by == "dave" && len(want) == 2 && winner == "alice" && len(bids) == 4 && h.faults == "":
-				k.Fail("late-bid", "%[2]s, sold lists dave as the winner of %[1]q. Late bids must be ignored, however high they "+
-					"are.", name, when)
+				k.Fail("late-bid", `%[2]s, the "sold" query returned dave as the winner of %[1]q. Late bids must be ignored, `+
+					"however high they are.", name, when)
 			case by == "carol" && winner == "alice":
-				k.Fail("equal-bid", "%[2]s, sold lists carol as the winner of %[1]q. Her bid was equal to alice's, but alice bid "+
-					"first. A new bid must be strictly higher to win.",
+				k.Fail("equal-bid", `%[2]s, the "sold" query returned carol as the winner of %[1]q. Her bid was equal to `+
+					"alice's, but alice bid first. A new bid must be strictly higher to win.",
 					name, when)
 			default:
-				k.Fail("not-the-highest", "%[3]s, sold lists %[2]v as the winner of %[1]q, but %[4]v bid more. Compare each bid "+
-					"with the current highest bid before you write it.", name,
+				k.Fail("not-the-highest", `%[3]s, the "sold" query returned %[2]v as the winner of %[1]q, but %[4]v bid more. `+
+					"Compare each new bid with the current highest bid before you write the new bid.", name,
 					Value(by), when, winner)
 			}
 			return
 		}
 		switch {
 		case len(answer) == 0:
-			k.Fail("nothing-sold", "%[2]s, sold returned %[1]v; expected %[3]v. Check that the data is written and that the "+
-				"query reads it.", Value(got),
+			k.Fail("nothing-sold", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. Check that the data is written `+
+				"and that the query reads it.", Value(got),
 				when, Value(want))
 		case h.comesLater(want):
-			k.Fail("extended", "%[2]s, sold returned %[1]v; expected %[3]v. The missing item appears later, because a "+
-				"duplicate record restarted its auction. Keep the original end time.", Value(got), when, Value(want))
+			k.Fail("extended", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The missing item appears later, `+
+				"because a duplicate record restarted its auction. Keep the original end time.", Value(got), when, Value(want))
 		case h.bidsElsewhere(want, answer) != "":
 			item := h.bidsElsewhere(want, answer)
-			k.Fail("bids-elsewhere", "%[2]s, sold returned %[1]v; expected %[3]v. The query reads all tasks, but the bids for "+
-				`%[4]q were processed on other tasks and never reached the task that stores %[5]q. Use HashBy("item") to `+
-				"partition the bids by item too.", Value(got), when, Value(want), item, item)
+			k.Fail("bids-elsewhere", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The query reads all tasks, but `+
+				"the bids for %[4]q were processed on other tasks and never reached the task that stores %[5]q. Use "+
+				`HashBy("item") to partition the bids by item too.`, Value(got), when, Value(want), item, item)
 		default:
-			k.Fail("some-tasks-only", "%[2]s, sold returned %[1]v; expected %[3]v. The items are spread over all tasks, but a "+
-				"query reads only the current task. Use AllPartition to read all of them.", Value(got), when, Value(want))
+			k.Fail("some-tasks-only", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The items are spread over all `+
+				"tasks, but a query reads only the current task. Use AllPartition to read all of "+
+				"them.", Value(got), when, Value(want))
 		}
 	})
 	return ok

@@ -68,7 +68,7 @@ func lastCounts(t *grade.T, n int) (ok bool) {
 			got[choice] = 0
 		}
 	}
-	t.Check("the latest vote counts, even after a crash", func(k *grade.C) {
+	t.Check("a voter's latest vote is the one that counts, even after a crash", func(k *grade.C) {
 		if ok = Equal(got, M{"soup": 0, "pizza": 1}); !ok {
 			k.Fail("first-vote-counts", "alice voted for soup and then for pizza. A machine crashed during her first vote, so "+
 				"that vote was retried after the second had been counted. $$counts is now permanently wrong: %v. When the "+
@@ -191,8 +191,8 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 		code, text = "old-choice-stays", "The voter's previous choice is still counted. Each person has one vote per poll, "+
 			"so store each person's choice and undo it when they vote again."
 	case p.stopped > 0:
-		code, text = "counted-halfway", "The first attempt made only some of its writes, and the retry counted on top of "+
-			"them. Put writes that belong together in one event, with no hop between them."
+		code, text = "counted-halfway", "The first attempt made only some of its writes, and the retry then added to those "+
+			"partial counts. Put writes that belong together in one event, with no hop between them."
 	}
 	p.t.Diagnose(code, "%s: %s", p.what, text)
 	p.t.Check("$$counts is correct"+p.name, func(k *grade.C) {
@@ -203,7 +203,7 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 // misplaced says what it means that somebody's polls are others.
 func (p *polls) misplaced(by string, got L, want Set) {
 	p.failed = true
-	code, text := "other-polls", "It should contain each poll in which the person voted, exactly once."
+	code, text := "other-polls", "The person's entry should list each poll in which they voted, and list it only once."
 	switch at, event, task := p.strayed("$$voters", by); {
 	case event != 0:
 		code = "voter-elsewhere"
@@ -212,8 +212,8 @@ func (p *polls) misplaced(by string, got L, want Set) {
 		p.t.DiagnoseAt(at, event, code, "%s: %s", p.what, text)
 	case len(got) < len(want) && p.stopped > 0:
 		code, text = "retry-stops-early", "The first attempt counted the vote but crashed before it updated $$voters. The "+
-			"retry found the vote already counted and stopped. A retry must skip the steps that are already done and still "+
-			"run the rest."
+			"retry found that the vote had already been counted, and stopped. A retry must skip the steps that are already "+
+			"done and still run the rest."
 	case len(got) > len(want):
 		code, text = "poll-twice", "A poll is listed more than once. A set has no duplicates: use SetSchema, and add "+
 			"elements with NoneElem."

@@ -94,7 +94,7 @@ func (l *links) wish(w wish) (ok bool) {
 		return false
 	}
 	ok = false
-	t.Check("the response says whether a code is taken", func(k *grade.C) {
+	t.Check("the response indicates whether a code is taken", func(k *grade.C) {
 		var answer any = ""
 		for _, a := range acks { // whatever the topology is called
 			answer = a
@@ -103,9 +103,9 @@ func (l *links) wish(w wish) (ok bool) {
 		case Equal(answer, w.answer):
 			ok = true
 		case answer == "":
-			k.Fail("not-told", "%s. The code already points to %s and correctly did not change. But the append returned "+
-				`nothing, so the client assumes that it got the code. Use AckReturn("taken") in a stream topology to report the `+
-				"conflict.", what, before)
+			k.Fail("not-told", "%s. The code already points to %s, and your module correctly left it unchanged. But the "+
+				`append returned nothing, so the client assumes that it got the code. Use AckReturn("taken") in a stream `+
+				"topology to report the conflict.", what, before)
 		case answer == "taken" && before == w.url:
 			k.Fail("owner-refused", "%s. This was a retry after a lost response, so the code already pointed to that URL, but "+
 				`the append returned "taken". Reject a request only if the existing URL is different.`, what)

@@ -195,9 +195,9 @@ func (c *chat) interrupted(n int) (ok bool) {
 			if got := grade.Field(c.ask("overview", who), "kitchen"); !Equal(got, "Tea?") {
 				ok = false
 				k.Fail("out-of-step", `"Tea?" was sent to the room "kitchen" and retried after a crash between two of its `+
-					"events. The overview for %s has %v for that room. If you copy the text to each member, a retry must copy it "+
-					"again, using the room's latest text at that time. Alternatively, store the text once and look it up in the "+
-					"query.", who, Value(got))
+					"events. The overview for %s has %v for that room. If you copy the text to each member, a retry must repeat "+
+					"the copy, using the text that is the room's latest at the time of the retry. Alternatively, store the text "+
+					"once and look it up in the query.", who, Value(got))
 				return
 			}
 		}
@@ -264,8 +264,9 @@ func (c *chat) holds() (ok bool) {
 				if last := rooms[room][3]; !Equal(grade.Field(got, room), last) {
 					ok = false
 					k.Fail("out-of-step", "%s. The latest text in %q is %v, but the overview for %s has %v. If you copy the text to "+
-						"each member, a retry must copy it again, using the room's latest text at that time. Alternatively, store the "+
-						"text once and look it up in the query.", what, room, Value(last), who, Value(grade.Field(got, room)))
+						"each member, a retry must repeat the copy, using the text that is the room's latest at the time of the "+
+						"retry. Alternatively, store the text once and look it up in the "+
+						"query.", what, room, Value(last), who, Value(grade.Field(got, room)))
 					return
 				}
 			}

@@ -162,8 +162,8 @@ func (s *shop) order(id, by string, amount int, answer string) (ok bool) {
 		case int(n) == before && !again:
 			k.Fail("not-taken", "%s. $$stock is still %d. A filled order must reduce the stock.", what, n)
 		default:
-			k.Equal(L{told, got}, L{answer, s.stock}, "%s. The append's result or the remaining stock is wrong; they are "+
-				"shown in that order.", what)
+			k.Equal(L{told, got}, L{answer, s.stock}, "%s. The append's result or the remaining stock is wrong. The values "+
+				"are shown as a pair: first the result, then the stock.", what)
 		}
 	})
 	return ok && s.has(by, what)
@@ -228,8 +228,8 @@ func (s *shop) interrupted(n int) (ok bool) {
 			ok = true
 		case Equal(left, 6):
 			k.Fail("order-lost", "%s. The stock was reduced, but the order is missing from alice's orders. The retry found "+
-				"the order already decided and stopped. A retry must skip the completed step and still continue to the "+
-				"customer.", what)
+				"that the order had already been decided, and stopped. A retry must skip the completed step but still add the "+
+				"order to the customer's orders.", what)
 		default:
 			k.Fail("decided-again", "%s. The stock is now %v, and alice's orders are %v. Write the stock and the decision in "+
 				"one event, with no hop between them.", what, Value(left), Value(L(orders)))

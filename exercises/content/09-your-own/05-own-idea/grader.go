@@ -77,18 +77,19 @@ func Grade(t *grade.T) {
 	h, happened, err := t.Histories(40, faults, Main)
 	t.Check("your module passes the simulated runs with faults", func(k *grade.C) {
 		var failed *TopologyError
-		switch what := "These faults are enough to reproduce it: " + h.Faults + "."; {
+		switch what := "These faults are enough to reproduce the failure: " + h.Faults + "."; {
 		case err == nil && happened == 0:
 			k.Fail("nothing-goes-wrong", "No faults occurred in 40 simulated runs, because there was too little activity to "+
 				"disrupt. In Main, append more records or launch the module with more tasks.")
 		case err == nil:
 		case errors.Is(err, ErrUnanswered) || errors.As(err, &failed):
-			k.Fail("gives-up", "Main gave up when a machine crashed before responding or a record had to be retried: %v. A "+
-				"client should handle these errors, as send and wait in the lesson do. %s To replay the run:%s", err, what,
+			k.Fail("gives-up", "Main gave up, either because a machine crashed before responding or because a record had to "+
+				"be retried: %v. A client should handle these errors; see the functions named send and wait in the lesson. %s "+
+				"To replay the run:%s", err, what,
 				again(h))
 		default:
 			if h.Faults == "" {
-				what = "No fault is needed to reproduce it: a different order of events is enough."
+				what = "No fault is needed to reproduce the error: a different order of events is enough."
 			}
 			k.Fail("breaks", "In the simulated run with seed %d, Main returned an error: %v. %s The panes show what happened. "+
 				"To replay the run:%s", h.Seed, err, what, again(h))

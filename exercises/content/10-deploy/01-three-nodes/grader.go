@@ -34,8 +34,8 @@ func Grade(t *grade.T) {
 				"enough to agree on a change.")
 		case 2:
 			k.Fail("one-alone", "You answered that two nodes can be down. The remaining node cannot tell whether the others "+
-				"crashed or it is partitioned from them. If both sides kept accepting changes, the cluster would split in two "+
-				"(split brain).")
+				"have crashed or the network has cut it off from them. If both sides kept accepting changes, the cluster would "+
+				"split in two (split brain).")
 		default:
 			k.Fail("no-such-number", "You answered %d, which is not possible in a cluster of three nodes.", MayBeGone)
 		}

@@ -23,7 +23,8 @@ func Grade(t *grade.T) {
 		}
 		if m.Tasks != 4 || m.Threads != 2 || len(m.Workers) != 2 {
 			k.Fail("other-numbers", "The app's task, thread and worker counts are %d, %d and %d; expected 4, 2 and 2. Without "+
-				"flags, a launch uses 4, 1 and 1. If the app has no data yet, destroy it and launch it again:%s%s",
+				"flags, a launch uses 4 tasks, 1 thread and 1 worker. If the app has no data yet, destroy it and launch it "+
+				"again:%s%s",
 				m.Tasks, m.Threads, len(m.Workers), destroy, launch)
 			return
 		}
@@ -38,8 +39,8 @@ func Grade(t *grade.T) {
 				Why: "The app is running. To finish, answer the question in your file by setting Fixed."},
 			{Name: "Tasks", Text: Tasks},
 			{Name: "Threads", Text: Threads, Code: "threads-change",
-				Why: "Threads only run the tasks. With more threads, each runs fewer tasks, and all data stays in the same " +
-					"partition."},
+				Why: "Threads only run the tasks. With more threads, each thread runs fewer tasks, and no data moves to a " +
+					"different partition."},
 			{Name: "Workers", Text: Workers, Code: "workers-change",
 				Why: "Workers are the processes that run the threads. A thread can move to another worker, along with the data " +
 					"of its tasks."},

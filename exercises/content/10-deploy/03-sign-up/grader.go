@@ -73,11 +73,11 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "Alice's location is Oslo. To finish, answer the question in your file by setting AppendReturns."},
 			{Name: "WhenSent", Text: WhenSent, Code: "not-when-sent",
-				Why: "If it returned that early, it could not report a rejected record, and your next command might read before " +
-					"the record was stored."},
+				Why: "If the append command returned that early, it could not report a rejected record, and your next command " +
+					"might read the profile before the record was stored."},
 			{Name: "WhenStored", Text: WhenStored, Code: "not-when-stored",
-				Why: "A program can request that with AppendAck. The command waits longer; otherwise you might read the old " +
-					"value."},
+				Why: "A program can request that behavior with AppendAck, but the append command waits longer. If it did not, " +
+					"your next command might read the old value."},
 			{Name: "WhenProcessed", Text: WhenProcessed},
 		})
 	})

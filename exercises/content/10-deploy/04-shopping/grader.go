@@ -61,8 +61,8 @@ func Grade(t *grade.T) {
 		case len(names) > 0:
 			k.Fail("other-name", `alice's lists are %v; expected a list named "Shopping".`, Value(L(names)))
 		default:
-			k.Fail("no-list", "alice has no lists on the cluster yet. Your program has to run to create one. Press x, or run "+
-				"this in a shell:\n  ramaworkshop run 10-deploy/shopping")
+			k.Fail("no-list", "alice has no lists on the cluster yet. Run your program to create one. Press x, or run this in "+
+				"a shell:\n  ramaworkshop run 10-deploy/shopping")
 		}
 	})
 }

@@ -17,10 +17,10 @@ func Grade(t *grade.T) {
 	t.Check("a worker went down and came back", func(k *grade.C) {
 		if w := d.away(); w != nil {
 			if there, waits := d.signsUp("bob", "carol"); there != "" && waits != "" {
-				k.Fail("one-waits", "The worker on %s is down, so its tasks are unavailable. %s was still able to sign up. %s "+
-					"belongs to one of the unavailable tasks, so an append for %s waits for the node. After you have started that "+
-					"append, restart the node and watch the append return:\n  ramaworkshop cluster start "+
-					"%s", w.Node, there, waits, waits, w.Node)
+				k.Fail("one-waits", "The worker on %s is down, so its tasks are unavailable. The user %s was still able to sign "+
+					"up. The user %s belongs to one of the unavailable tasks, so an append for %s waits until the node is back. "+
+					"After you have started that append, restart the node and watch the append return:\n  ramaworkshop cluster "+
+					"start %s", w.Node, there, waits, waits, w.Node)
 				return
 			}
 			k.Fail("still-gone", "The worker on %s is down, so its tasks are unavailable. Sign up bob and carol now, and then "+

@@ -43,8 +43,8 @@ func Grade(t *grade.T) {
 		}
 		if lost != "" {
 			k.Fail("no-city", "Some places on the cluster have no city. A migration function that you deployed earlier "+
-				"created them for users who had no location. A completed migration does not run again under the same name, so "+
-				"set their cities with these commands:%s", lost)
+				"created those places for users who had no location. A completed migration does not run again under the same "+
+				"name, so set the missing cities with these commands:%s", lost)
 			return
 		}
 		if places == 0 {
@@ -106,8 +106,8 @@ func migrates(t *grade.T) bool {
 // wrong says what is wrong with what the function has made of an old profile.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
-		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nIt receives every "+
-			"profile, including those that already have a place and those that have no location.", Value(old), err)
+		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+
+			"every profile, including those that already have a place and those that have no location.", Value(old), err)
 	}
 	for _, field := range []string{"name", "createdAtMillis", "registrationID"} {
 		if !Equal(grade.Field(made, field), old[field]) {

@@ -37,16 +37,16 @@ func Grade(t *grade.T) {
 		case task < 0:
 			ok = true
 		case failed != "":
-			k.Fail("update-failed", "The last update of Reads failed, and the old version is still running: "+
+			k.Fail("update-failed", "The last update of the module Reads failed, and the old version is still running: "+
 				"%s%s", failed, d.again(updateReads))
 		case done && task != busy(first):
-			k.Fail("no-such-key", "Reads has been updated, but its latest records now go to task %d. If the records do not "+
-				"have the field that the depot is partitioned by, the key is nil for all of them. Check that the field is "+
-				"spelled the same in your depot declaration and in the records.", task)
+			k.Fail("no-such-key", "The module Reads has been updated, but its latest records now go to task %d. The depot is "+
+				"partitioned by a field. If the records have no such field, the partitioning key is nil for all of them. Check "+
+				"that the field is spelled the same in your depot declaration and in the records.", task)
 		case done:
-			k.Fail("busy-after-update", "Reads has been updated, but most of its latest records are still on one task. If you "+
-				"have not run Main since the update, run it now:%s\nOtherwise, most records still have the same value for the "+
-				"depot's partitioning key.", readPaper)
+			k.Fail("busy-after-update", "The module Reads has been updated, but most of its latest records are still on one "+
+				"task. If you have not run Main since the update, run it now:%s\nIf you have already run it, the cause is that "+
+				"most records still have the same partitioning key.", readPaper)
 		default:
 			k.Fail("busy-task", "Nearly all of the latest records are on one task, a hot partition, while the other tasks are "+
 				"almost idle. Fix the depot's partitioning in your file, update the module, and run Main "+
@@ -78,7 +78,7 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 		case d.app == nil && d.Elsewhere != "":
 			k.Fail("commands-go-elsewhere", "%s is not on this folder's cluster. Your commands may have gone to a different "+
 				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder. In the shell where "+
-				"you run commands, unset it and launch the module again:\n  unset "+
+				"you run commands, unset the variable and launch the module again:\n  unset "+
 				"RAMAWORKSHOP_CLUSTER%s", name, d.Elsewhere, launch)
 		case d.app == nil:
 			k.Fail("not-launched", "The module %s is not on your cluster yet. To launch it, run:%s", name, launch)

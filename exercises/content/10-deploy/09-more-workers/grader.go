@@ -48,8 +48,8 @@ func Grade(t *grade.T) {
 			k.Fail("unanswered", "The app is running on all three nodes. To finish, answer the question in your file by "+
 				"setting MostThreads.")
 		case MostThreads > 4:
-			k.Fail("idle-threads", "You answered %d. A task always runs on a single thread, so that its events never overlap. "+
-				"With 4 tasks, a fifth thread would have no task.", MostThreads)
+			k.Fail("idle-threads", "You answered %d. A task always runs on a single thread, so that the task's events never "+
+				"overlap. With 4 tasks, a fifth thread would have no task to run.", MostThreads)
 		default:
 			k.Fail("threads-for-more", "You answered %d. With that many threads, at least one thread runs several tasks, so "+
 				"an additional thread could take over one of them.", MostThreads)
