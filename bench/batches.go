@@ -167,7 +167,7 @@ func twoPhase(ctx context.Context) (Figure, error) {
 	}
 	f.PeerValue, err = messages(ctx, sums(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum")))
 	if err == nil && f.Value > f.PeerValue/10 {
-		f.Failed = "sent more than a tenth as many messages as the baseline"
+		f.Failed = "the Batch sent more than 10% of the baseline's message count"
 	}
 	return f, err
 }

@@ -13,11 +13,12 @@ import (
 // growthOfRows are the benchmarks of growth of rows.
 var growthOfRows = benchmarks(
 	growth{
-		name: "queue", what: "elements/s through a 100-element queue, after N elements have passed through it",
+		name: "queue", what: "elements/s passing through a 100-element queue that has already handled N elements",
 		small: 1000, large: 100_000, keeps: 0.5, open: queue,
 	},
 	growth{
-		name: "clear", what: "10-row structures created and deleted per second, with N other rows uncommitted",
+		name: "clear", what: "subindexed maps/s created with 10 entries and then deleted, while another map has N " +
+			"uncommitted entries",
 		small: 1000, large: 50_000, keeps: 0.5, open: clearing,
 	},
 	growth{

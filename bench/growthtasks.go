@@ -16,9 +16,9 @@ var growthOfTasks = benchmarks(
 	appends("grow-topologies", "appends/s to one of N depots, each with its own topology", 5, 500, wide(0)),
 	appends("grow-tasks", "appends/s to one of N tasks on a single thread", 4, 4096, manyTasks),
 	appends("grow-modules", "appends/s to one of N running modules", 2, 200, manyModules),
-	appends("grow-in-flight", "appends/s while half of N earlier records are still in flight",
+	appends("grow-in-flight", "appends/s after N earlier appends, half of which are still being processed",
 		10, 5000, manyOpen),
-	appends("grow-failing", "appends/s after half of N earlier records have failed", 10, 5000, manyFailing),
+	appends("grow-failing", "appends/s after N earlier appends, half of which failed", 10, 5000, manyFailing),
 	growth{
 		name: "grow-backlog", what: "records/s processed from a backlog of N records", small: 100, large: 20_000,
 		keeps: 0.5, open: backlog,

@@ -124,8 +124,8 @@ func namesOf[T any](objects []T, name func(T) string) []string {
 
 // mirrorError sends a client to the module that has the object.
 func mirrorError(name, module string, m *task.Mirror) error {
-	return fmt.Errorf("%s is only a mirror in module %s (%w): use %s in module %s "+
-		"instead", name, module, ErrObjectNotFound,
+	return fmt.Errorf("%s in module %s is a mirror, which clients cannot use (%w): use the original, %s in module "+
+		"%s", name, module, ErrObjectNotFound,
 		m.Object, m.Module)
 }
 

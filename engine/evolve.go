@@ -77,18 +77,19 @@ func (n *numbers) deletable(del []string) error {
 		case !n.used[name] && !listed:
 			anew := ""
 			if strings.HasPrefix(name, "$$") {
-				anew = " (a renamed PState starts empty; a new topology with StartFrom: Beginning can rebuild it from a depot)"
+				anew = " (if you renamed the PState, it starts empty under the new name; a new topology with StartFrom: " +
+					"Beginning can rebuild the data from a depot)"
 			}
 			errs = append(errs, &UpdateError{Object: name, Was: "declared", Want: "missing", Do: fmt.Sprintf(
 				"its data would be deleted%s; declare it again, or list it in UpdateOptions{Delete: []string{%q}}", anew, name)})
 		case n.used[name] && listed:
-			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: "the module still declares it; remove " +
-				"it from the list, or remove its declaration"})
+			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: "the module still declares it; to " +
+				"keep it, remove it from the Delete list; to delete it, remove its declaration"})
 		}
 	}
 	for _, name := range del {
 		if !slices.Contains(known, name) {
-			do := "the module has no such depot or PState; remove it from the list"
+			do := "the module has no such depot or PState; remove the name from the Delete list"
 			if like := near.Name(name, known); like != "" {
 				do = fmt.Sprintf("the module has no such depot or PState; did you mean %s?", like)
 			}

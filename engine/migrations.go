@@ -110,9 +110,9 @@ func evolveDepot(d *depot.Definition, was *value.Map, finished bool) (*value.Map
 	if m == nil {
 		if id != "" && !finished {
 			return nil, &UpdateError{Object: d.Name, Was: fmt.Sprintf("being migrated (migration "+
-				"%q)", id), Do: "the migration has " +
-				"not finished; keep DepotMigration until Migrations reports that it is done. If its function fails or hangs, " +
-				"fix it and keep the same ID; a new ID restarts the migration"}
+				"%q)", id), Do: "the migration has not finished; keep DepotMigration in the module until Migrations reports that " +
+				"the migration is done. If the migration function fails or hangs, fix the function and keep the same migration " +
+				"ID, because a new ID restarts the migration"}
 		}
 		return out.Set("gen", gen), nil
 	}

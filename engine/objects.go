@@ -35,7 +35,8 @@ func (c *compiler) mirrors() {
 	}
 	for _, m := range c.m.Mirrors {
 		if m.Module == c.m.Name {
-			c.failf(m.At, "%s mirrors %s of the same module: use it directly instead", m.Name, m.Object)
+			c.failf(m.At, "%s mirrors %s, which is in the same module: remove the mirror and use the original "+
+				"directly", m.Name, m.Object)
 			continue
 		}
 		of := &task.Mirror{Module: m.Module, Object: m.Object}

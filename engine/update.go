@@ -126,7 +126,7 @@ func HeirOf(module string, old, now *task.Program) task.Heir {
 			name := old.PStates[i].Name
 			i, err := r.pstateAt(module, name)
 			if err == nil && r.prog.PStates[i].Private {
-				err = fmt.Errorf("%s: %w now that its module has been updated", name, ErrPrivate)
+				err = fmt.Errorf("%s: %w (a module update made it private)", name, ErrPrivate)
 			}
 			return i, err
 		},

@@ -213,7 +213,8 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	}
 	if e.Continues != "" {
 		if before = c.Find(e.Continues); before == nil {
-			flaw(fmt.Errorf("%s/exercise.md: cannot continue %s: no earlier exercise has that name", dir, e.Continues))
+			flaw(fmt.Errorf("%s/exercise.md: this exercise is declared as a continuation of %s, but no earlier exercise has "+
+				"that name", dir, e.Continues))
 		}
 	}
 	for _, f := range []struct {

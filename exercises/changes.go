@@ -33,8 +33,7 @@ func changed(solution, changes string) (string, error) {
 		i := find(old, from)
 		switch {
 		case i < 0:
-			return "", fmt.Errorf("hunk %d does not apply: the solution does not contain its lines, starting with "+
-				"%q", n+1, from[0])
+			return "", fmt.Errorf("hunk %d does not apply: its lines, starting with %q, are not in the solution", n+1, from[0])
 		case find(old[i+1:], from) >= 0:
 			return "", fmt.Errorf("hunk %d is ambiguous: its lines, starting with %q, occur more than once in the solution; "+
 				"add context lines, prefixed with a space", n+1, from[0])

@@ -99,7 +99,7 @@ func TestWrongAsChanges(t *testing.T) {
 	}
 	for diff, want := range map[string]string{
 		"@@\n-\tadd()\n":                      `wrong/minus.diff: hunk 1 is ambiguous: its lines, starting with "\tadd()", occur more than once`,
-		"@@\n-func a() {}\n@@\n-gone()\n":     `hunk 2 does not apply: the solution does not contain its lines, starting with "gone()"`,
+		"@@\n-func a() {}\n@@\n-gone()\n":     `hunk 2 does not apply: its lines, starting with "gone()", are not in the solution`,
 		"@@\n+func c() {}\n":                  "hunk 1 contains no line from the solution",
 		"@@\nfunc a() {}\n":                   `line "func a() {}" does not start with`,
 		"@@\n-func b() {\n@@\n-func a() {}\n": "hunk 2 is out of order",

@@ -59,7 +59,7 @@ var insteadDeployed = map[string]string{
 	"os": "a module has no access to the machines it runs on. If it needs data from files, arguments or the " +
 		"environment, append that data as records from a client (an ordinary Go program). Output from fmt goes to the " +
 		"worker's log. Instead of calling os.Exit, " + leavesOut,
-	"os/signal": `a module does not receive signals; stop it with "ramaworkshop destroy"`,
+	"os/signal": `a module does not receive signals; to stop a module and delete its data, use "ramaworkshop destroy"`,
 	"flag":      "a module has no command-line arguments; use constants, or append the values to a depot",
 	"net": "a module has no network access; fetch the data in a client (an ordinary Go program) and append it as " +
 		"records; to parse addresses, use net/url or net/netip",

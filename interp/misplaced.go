@@ -123,8 +123,8 @@ func (c *checker) misplaced(e types.Error) string {
 			"key", text,
 			to, text)
 	case isDSL(a.want, "Clause") && c.info.TypeOf(a.expr) != nil && isDSL(c.info.TypeOf(a.expr), "Expr"):
-		return fmt.Sprintf("%s is a statement, but %s expects branches; move the statement into a branch, as its last "+
-			"argument", text, to)
+		return fmt.Sprintf("%s is a statement, but %s expects branches; move the statement inside a branch, as that "+
+			"branch's last argument", text, to)
 	case isDSL(a.want, "Binding") && c.isVariable(a.expr):
 		return fmt.Sprintf("%s is a single variable, but %s expects a destructuring pattern here; write "+
 			"Keys(%s)", text, to, text)
@@ -169,7 +169,7 @@ func (c *checker) noMicrobatch(a argument, text string) string {
 	} else if t != nil && (isDSL(t, "Expr") || isDSL(t, "Stmt")) {
 		return fmt.Sprintf("%s; add %q before the first statement", said, name)
 	}
-	return fmt.Sprintf("%s; write %q instead, and start with Invoke(%[2]q).Out(%s), which emits each "+
+	return fmt.Sprintf("%s; write %q instead, and make the first statement Invoke(%[2]q).Out(%s), which emits each "+
 		"record", said, name, record)
 }
 
@@ -328,11 +328,11 @@ func (c *checker) noNavigator(a argument, text, to string) string {
 	switch {
 	case isDSL(t, "Expr") && writes && !ended:
 		fn, _, _ := strings.Cut(text, "(")
-		return fmt.Sprintf("%s is not a navigator; use TermVal(%s) to write its result, or Term(%s) to apply the function "+
-			"to the current value", text, text, fn)
+		return fmt.Sprintf("%s is not a navigator; use TermVal(%s) to store the result of the call, or Term(%s) to apply "+
+			"the function to the current value", text, text, fn)
 	case isDSL(t, "Expr"), isDSL(t, "Stmt"), isDSL(t, "IfStmt"), isDSL(t, "LoopStmt"):
 		return fmt.Sprintf("%s is a statement, but %s expects a navigator here; check for a missing closing parenthesis "+
-			"before it, or wrap the function in Term, View or Pred", text, to)
+			"before the statement. To call a function in a path, pass the function to Term, View or Pred", text, to)
 	case isList(t, "Nav"):
 		return fmt.Sprintf("%s is a whole path, but %s expects individual navigators; list the navigators one by one, or "+
 			"write %s... (with the three dots) and pass no other navigators", text, to, text)
@@ -345,8 +345,8 @@ func (c *checker) noNavigator(a argument, text, to string) string {
 		}
 		return fmt.Sprintf("%s is a function, but %s expects a navigator here; write %s(%s)", text, to, nav, text)
 	case writes && !ended:
-		return fmt.Sprintf("%s is a value, but %s expects a navigator here; use TermVal(%s) to write it, or Key(%s) to "+
-			"navigate to that key",
+		return fmt.Sprintf("%s is a value, but %s expects a navigator here; use TermVal(%s) to store the value, or Key(%s) "+
+			"to navigate to that key",
 			text, to, text, text)
 	}
 	return fmt.Sprintf("%s is a value, but %s expects a navigator here; use Key(%s) to navigate to that "+
@@ -466,7 +466,8 @@ func (c *checker) calledTooEarly(e types.Error) string {
 		}
 		if outer, ok := nodes[i+1].(*ast.CallExpr); ok && strings.HasPrefix(e.Msg, "not enough arguments") &&
 			slices.Contains([]string{"Term", "View", "Pred", "Transformed", "Filtered"}, c.text(outer.Fun)) {
-			return fmt.Sprintf("%s calls the function with the current value, so pass it without parentheses: %[1]s(%s)",
+			return fmt.Sprintf("%s calls your function with the current value, so pass the function without parentheses: "+
+				"%[1]s(%s)",
 				c.text(outer.Fun), fn)
 		}
 	}

@@ -32,8 +32,9 @@ func (c *checker) once(files []*ast.File) {
 				for _, a := range n.Args {
 					if call, ok := ast.Unparen(a).(*ast.CallExpr); ok && c.calledEarly(call) {
 						instead, _ := c.called(call)
-						c.add(call.Pos(), Type, fmt.Sprintf("Go calls %s only once, when the dataflow is defined, and passes the "+
-							"variable's name instead of its value; to call it in dataflow, write %s", c.text(call.Fun), instead))
+						c.add(call.Pos(), Type, fmt.Sprintf("Go calls %s only once, when the dataflow is defined, so the function "+
+							"receives the variable's name instead of its value; to call the function in dataflow, write "+
+							"%s", c.text(call.Fun), instead))
 					}
 				}
 			}

@@ -38,7 +38,7 @@ var typeRewrites = []rewrite{
 	rw(`((?:not enough|too many) return values)\n\thave (.*)\n\twant (.*)`,
 		"$1: have $2, want $3"),
 	rw(`(cannot use nil as .+)`, "$1: this type cannot be nil"),
-	rw(`(invalid recursive type .*)`, "$1: a value would contain itself; use a pointer"),
+	rw(`(invalid recursive type .*)`, "$1: a value of this type would contain itself; use a pointer"),
 	rw(`(.*) \((?:value|variable|constant .*|no value) of type .*\) is not used`,
 		"the value of $1 is not used; assign it, or remove it"),
 	rw(`(in call to .*, )?(cannot infer \w+).*`,

@@ -27,8 +27,9 @@ func whileLoading(o sandbox.Outcome, name string, size int, limit time.Duration)
 		return o
 	}
 	o.Pos = ""
-	o.Message = fmt.Sprintf(`%s is too large to interpret: loading its %s takes %s; pass --native to "run" or "check" `+
-		"to compile it, or generate large data in a loop at run time", name, bytesText(size), what)
+	o.Message = fmt.Sprintf(`%s is too large to interpret: loading %s of source code takes %s; pass --native to "run" `+
+		`or "check" to compile the program instead. If the code contains a lot of data, you can also generate that data `+
+		"in a loop at run time", name, bytesText(size), what)
 	return o
 }
 

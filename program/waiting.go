@@ -8,8 +8,8 @@ import (
 
 // until says when a call of the DSL returns that a program still waited for at its end.
 var until = map[string]string{
-	"rama.(*Cluster).WaitForMicrobatch": "it returns once the topology has processed that many records since its first " +
-		"launch, so check that enough records were appended",
+	"rama.(*Cluster).WaitForMicrobatch": "it returns once the topology has processed the requested number of records, " +
+		"counted from the topology's first launch, so check that enough records were appended",
 	"rama.(*Depot).Append": `it returns once every stream topology has processed the record; use "ramaworkshop step" to ` +
 		"see how far the record got",
 }

@@ -16,9 +16,9 @@ import (
 // records goes. Both are transforms with a path that the aggregator knows.
 
 func newAgg(a *agg.Agg, vs []any) *Expr {
-	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record: write it to a PState with "+
-		`%[1]s(...).Into("$$p") or Compound("$$p", M{"*key": %[1]s(...)}); only a Batch can bind an aggregator's result `+
-		"to a variable", a.Name)
+	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record: aggregate into a PState with "+
+		`%[1]s(...).Into("$$p") or Compound("$$p", M{"*key": %[1]s(...)}); an aggregator's result can be bound to a `+
+		"variable only in a Batch", a.Name)
 	if a.AtEnd {
 		reason = fmt.Sprintf("%s needs all rows to compute its result, so it can be used only in a Batch", a.Name)
 	}
@@ -212,8 +212,8 @@ func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 func Compound(pstate string, template any) *Expr {
 	way, leaves, err := compound(template, nil)
 	if err == nil && strings.HasPrefix(pstate, "*") {
-		err = fmt.Errorf("Compound writes to a PState, whose name must start with $$; to compute a value in a Batch, use "+
-			"CompoundOf(M{...}).Out(%q)", pstate)
+		err = fmt.Errorf("Compound writes to a PState, and a PState's name must start with $$; to compute a value in a "+
+			"Batch, use CompoundOf(M{...}).Out(%q)", pstate)
 	}
 	if err != nil {
 		return newExpr(dataflow.InvalidOp{Reason: err.Error()})

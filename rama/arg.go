@@ -103,8 +103,8 @@ func classArg(s Schema) any {
 	c := s.schema()
 	switch {
 	case c.Kind != pstate.ClassSchema:
-		return dataflow.Invalid{Reason: fmt.Sprintf("the schema %s cannot be used as an argument: a value can be tested "+
-			"only against a class, such as String or ClassOf(Item{})", s.Name())}
+		return dataflow.Invalid{Reason: fmt.Sprintf("the schema %s cannot be used as an argument: to test the type of a "+
+			"value, pass a class instead, such as String or ClassOf(Item{})", s.Name())}
 	case c.Record != nil:
 		return dataflow.Const{V: op.Class(c.Record.Name)}
 	case c.Class == value.KindNone:
@@ -193,7 +193,7 @@ func callee(fn any) (dataflow.Callee, error) {
 	switch f := fn.(type) {
 	case *Fn:
 		if f == nil || f.def == nil {
-			return nil, fmt.Errorf("this function is a closure and can be called only with Invoke in dataflow")
+			return nil, fmt.Errorf("this function is a closure and can be called only from dataflow code, with Invoke")
 		}
 		return f.def, nil
 	case *OpDef:
@@ -202,13 +202,13 @@ func callee(fn any) (dataflow.Callee, error) {
 		return f(nil).call.Op, nil
 	}
 	if name, ok := fn.(string); ok {
-		return nil, fmt.Errorf("expected a function, but got the string %q: write a Go or DSL function without quotes, or "+
-			"call a fragment variable with Invoke(%q)", name, "%"+strings.TrimLeft(name, "*%$"))
+		return nil, fmt.Errorf("expected a function, but got the string %q: for a Go or DSL function, remove the quotes; "+
+			"for a function held in a fragment variable, use Invoke(%q)", name, "%"+strings.TrimLeft(name, "*%$"))
 	}
 	r := reflect.ValueOf(fn)
 	if r.Kind() != reflect.Func {
-		return nil, fmt.Errorf("expected a function (a function from package ops without arguments, a RamaFn or a Go "+
-			"function), but got %s", describe(fn))
+		return nil, fmt.Errorf("expected a function (a RamaFn, a Go function, or a function from package ops written "+
+			"without parentheses), but got %s", describe(fn))
 	}
 	if t := r.Type(); t.NumOut() == 1 && t.Out(0) == exprType && !r.IsNil() {
 		in := make([]reflect.Value, t.NumIn())

@@ -182,7 +182,7 @@ func TestUnreadableRecords(t *testing.T) {
 		if module == "M" {
 			records++
 			_, err := c.Depot("M", "*in").Append(soon(t), "new")
-			if err == nil || !strings.Contains(err.Error(), "are stored, but are blocked until this record can") {
+			if err == nil || !strings.Contains(err.Error(), "are stored, but they will not be processed until this record becomes") {
 				t.Errorf("an append behind the hole: %v", err)
 			}
 		}

@@ -261,7 +261,7 @@ func TestMirrorsNeedTheirModule(t *testing.T) {
 		refused("did you mean $$people?", ErrObjectNotFound, func(s *Setup) { s.MirrorPState("$$p", "People", "$$peple") })
 		refused("did you mean *people?", ErrObjectNotFound, func(s *Setup) { s.MirrorDepot("*p", "People", "*peopl") })
 		refused("only topologies in that module", ErrPrivate, func(s *Setup) { s.MirrorPState("$$p", "People", "$$secret") })
-		refused("of the same module", nil, func(s *Setup) { s.MirrorPState("$$p", "M", "$$n") })
+		refused("which is in the same module", nil, func(s *Setup) { s.MirrorPState("$$p", "M", "$$n") })
 		refused("must be $$ followed by", nil, func(s *Setup) { s.MirrorPState("*p", "People", "$$people") })
 		refused("*p is declared twice", nil, func(s *Setup) {
 			s.DeclareDepot("*p", Random)

@@ -216,12 +216,12 @@ func TestSourceMistakes(t *testing.T) {
 		return func(s *StreamTopology) { o.Depot = "*in"; s.SourceWith(o, "*r") }
 	}
 	for want, define := range map[string]func(*StreamTopology){
-		"already has a source on *in: use SourceWith to give this one an ID": two(SourceOptions{}, SourceOptions{}),
-		`already has a source on *in with ID "a"`:                            two(SourceOptions{ID: "a"}, SourceOptions{ID: "a"}),
-		"NoRetry cannot be used":                                             two(SourceOptions{Retry: NoRetry}, SourceOptions{ID: "b"}),
-		"StartFrom must be Beginning, End, OffsetAgo or AfterTimestamp, ":    one(SourceOptions{StartFrom: "start"}),
-		"or AfterTimestamp, not All":                                         one(SourceOptions{StartFrom: All}),
-		`unknown OffsetAgo unit "weeks"`:                                     one(SourceOptions{StartFrom: OffsetAgo(1, "weeks")}),
+		"already has a source on *in: use SourceWith to give the additional source an ID": two(SourceOptions{}, SourceOptions{}),
+		`already has a source on *in with ID "a"`:                                         two(SourceOptions{ID: "a"}, SourceOptions{ID: "a"}),
+		"NoRetry cannot be used":                                                          two(SourceOptions{Retry: NoRetry}, SourceOptions{ID: "b"}),
+		"StartFrom must be Beginning, End, OffsetAgo or AfterTimestamp, ":                 one(SourceOptions{StartFrom: "start"}),
+		"or AfterTimestamp, not All":                                                      one(SourceOptions{StartFrom: All}),
+		`unknown OffsetAgo unit "weeks"`:                                                  one(SourceOptions{StartFrom: OffsetAgo(1, "weeks")}),
 		"the amount for OffsetAgo must not be negative, but got " +
 			"-1": one(SourceOptions{StartFrom: OffsetAgo(-1, "days")}),
 		"AckReturnAgg must be a function of two arguments: expected a function": one(SourceOptions{AckReturnAgg: 7}),

@@ -155,7 +155,7 @@ func TestOptionsOfTopologies(t *testing.T) {
 		`must be an integer of at least 1, not "x"`: func(s *Setup) {
 			s.SetOption("t", "topology.stream.max.executing.per.task", "x")
 		},
-		`applies to a stream topology, but the module has none named "*in"; available: t`: func(s *Setup) {
+		`applies to a stream topology, but the module has none with the name "*in"; available: t`: func(s *Setup) {
 			s.SetOption("*in", "topology.stream.max.executing.per.task", 1)
 		},
 		"must be true or false, not 1": func(s *Setup) {

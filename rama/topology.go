@@ -114,8 +114,8 @@ func (t *MicrobatchTopology) batch(at dataflow.Pos, o SourceOptions, frag string
 		(&Setup{t.m}).failf(at, "source on %s: %s", o.Depot, fmt.Sprintf(format, args...))
 	}
 	if !strings.HasPrefix(frag, "%") || !dataflow.IsVar(frag) {
-		fail("a microbatch source binds a whole batch of records, so it needs a fragment variable, which starts with %%; "+
-			"Invoke(%q).Out(...) then emits each record", "%"+strings.TrimLeft(frag, "*$%"))
+		fail("a microbatch source binds a whole batch of records, so it needs a fragment variable (a name that starts with "+
+			"%%); use Invoke(%q).Out(...) to emit each record of the batch", "%"+strings.TrimLeft(frag, "*$%"))
 		frag = "%" + strings.TrimLeft(frag, "*$%")
 	}
 	if o.Retry != (Retry{}) {

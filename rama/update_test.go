@@ -64,8 +64,8 @@ func TestUpdate(t *testing.T) {
 			}
 		}
 		second := version(in, n, counted(10))
-		refused(t, c, second, nil, "$$extra was declared but is now missing: its data would be deleted (a renamed PState "+
-			"starts empty; a new topology with StartFrom: Beginning can rebuild it from a depot); declare it again, or list "+
+		refused(t, c, second, nil, "$$extra was declared but is now missing: its data would be deleted (if you renamed the PState, it "+
+			"starts empty under the new name; a new topology with StartFrom: Beginning can rebuild the data from a depot); declare it again, or list "+
 			`it in UpdateOptions{Delete: []string{"$$extra"}}`, "*extra was declared")
 		refused(t, c, second, []string{"*extra", "$$extra", "$$n", "$$extr"},
 			"$$n was listed in Delete: the module still declares it", "$$extr was listed in Delete: the module has no such")

@@ -74,7 +74,7 @@ func (t telling) describe(e *journal.Entry) string {
 	case journal.Hop:
 		return t.hop(e)
 	case journal.Unchanged:
-		return "the path matches nothing to change in " + e.Object
+		return "no change: the path matches nothing in " + e.Object
 	case journal.AckReturn:
 		return "returns " + t.keys.show(e.New) + " to the client"
 	case journal.Commit:

@@ -94,8 +94,8 @@ func (m *model) goHome() {
 }
 
 // whatNext is for who has done the whole course.
-const whatNext = `Next, write your own module. Test it with "ramaworkshop run FILE.go --faults 'stop; lose'", and ` +
-	"see the project's docs/program.md to turn it into a program."
+const whatNext = `Next, write your own module. Test it with "ramaworkshop run FILE.go --faults 'stop; lose'". To ` +
+	"turn the module into a program, see the project's docs/program.md."
 
 // findAgain shows what was found in the chapters, as it was when one of it was opened.
 func (m *model) findAgain(word string, at int) {

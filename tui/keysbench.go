@@ -151,7 +151,7 @@ func fileKeys() []*action {
 			do: func(m *model) tea.Cmd {
 				e := m.bench.exercise
 				return m.change(func(f *workshop.Folder) error { return f.Redo(e) },
-					reloaded(e, "Restored the version from before the undo. Press u to undo again."))
+					reloaded(e, "Restored your file as it was before the undo. Press u to undo again."))
 			},
 		},
 		{

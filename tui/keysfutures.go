@@ -15,7 +15,7 @@ var faultChoices = []struct {
 	impossible string // why it cannot be at an entry
 }{
 	{task.Stop, "s", "crash and restart the machine at this entry; in-memory state is lost",
-		"A crash can only be injected after a durable write, and there is none here."},
+		"A crash must follow a durable write; this entry has none."},
 	{task.Lose, "l", "drop this message so that it never reaches its task", notAHop},
 	{task.Double, "t", "deliver this message twice", notAHop},
 	{task.Delay, "d", "delay this message so that later messages overtake it", notAHop},
@@ -27,7 +27,7 @@ const notAHop = "This entry is not a hop between tasks, so there is no message t
 func faultKeys() []*action {
 	out := []*action{{
 		id: "fault", keys: []string{"F"}, in: onStepper, short: "fault", rank: 10,
-		long: "inject a fault at this entry and compare the runs with and without it",
+		long: "inject a fault here, then compare the new run with the original run",
 		why:  func(m *model) string { return m.faultReason() },
 		do:   func(m *model) tea.Cmd { return m.openFaults() },
 	}}

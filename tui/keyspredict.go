@@ -41,7 +41,7 @@ func predictKeys() []*action {
 		},
 		step("on", "step", "step forward, but not past the next line of output", 4, 1, func(b *bench) string {
 			if b.travel.atEnd() {
-				return "The program now either prints or exits. Enter your prediction."
+				return "Predict the next line of output, or that the program exits."
 			}
 			return ""
 		}, "right"),

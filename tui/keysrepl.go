@@ -9,8 +9,8 @@ func replKeys() []*action {
 			return m.repl.press(tea.KeyPressMsg{Code: code, Mod: mod})
 		}}
 	}
-	complete := typed("complete", "complete a name and describe it; press again for the next "+
-		"completion", "tab", tea.KeyTab, 0)
+	complete := typed("complete", "complete a name and show its description; press again for the next "+
+		"match", "tab", tea.KeyTab, 0)
 	complete.short, complete.rank = "complete", 3
 	complete.why = func(m *model) string {
 		if m.repl.said.isRunning() {

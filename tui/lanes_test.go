@@ -116,7 +116,7 @@ func TestLoadIsTold(t *testing.T) {
 				}
 				return i % 1000, int64(i % 1000)
 			}),
-			`task 5 ran 8 times as many events as the other tasks on average: *country is "NO" in 80 of 10000 events`,
+			`task 5 ran 8 times as many events as the average of the other tasks: *country is "NO" in 80 of 10000 events`,
 		},
 		{
 			"global", 4, hops(40, "GlobalPartition", func(i int) (int, any) { return 0, nil }),

@@ -193,8 +193,8 @@ func (l *load) told(name func(at string) string) string {
 	}
 	s := shareOf(l.events[task], l.all) + " events ran on task " + itoa(task)
 	if n := l.events[task]; n*100 < l.all { // of very many tasks
-		s = "task " + itoa(task) + " ran " + itoa(n*(len(l.events)-1)/(l.all-n)) + " times as many events as the other " +
-			"tasks on average"
+		s = "task " + itoa(task) + " ran " + itoa(n*(len(l.events)-1)/(l.all-n)) + " times as many events as the average " +
+			"of the other tasks"
 	}
 	var w *route
 	for _, other := range l.routes {

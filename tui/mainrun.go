@@ -180,9 +180,9 @@ func (m *model) ranMain(msg ranMsg) {
 		m.tellSkip()
 		return
 	}
-	m.notice = "Main finished. Press x to rerun, o for the entries, or 1 for the task."
+	m.notice = "Main finished. Press x to rerun, o for journal entries, or 1 for the task."
 	if msg.stopped {
-		m.notice = "Main was stopped; this is the run so far. Press x to rerun, or o for the entries."
+		m.notice = "Main was stopped; this is the run so far. Press x to rerun, or o for the journal."
 	}
 	if b.predicts {
 		err := b.startPredict()

@@ -257,7 +257,8 @@ func (p *plain) solution([]string) error {
 		p.say("Your file is identical to the solution.")
 		return nil
 	}
-	p.say("Diff from your file to the solution. Lines with a minus are removed, and lines with a plus are added.")
+	p.say("Diff from your file to the solution. Lines with a minus are only in your file, and lines with a plus are " +
+		"only in the solution.")
 	for _, l := range diffLines(workshop.Diff(splitLines(string(text)), splitLines(string(e.Solution)))) {
 		fmt.Fprintln(p.out, spoken(l))
 	}
@@ -282,7 +283,7 @@ func (p *plain) undo([]string) error {
 func (p *plain) redo([]string) error {
 	if e := p.exercise(); e != nil {
 		p.change(func(f *workshop.Folder) error { return f.Redo(e) },
-			"Restored the version from before the undo. Type undo to reverse this.")
+			"Restored your file as it was before the undo. Type undo to reverse this.")
 	}
 	return nil
 }

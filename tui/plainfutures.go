@@ -149,7 +149,7 @@ func nextChance(r *Repeat, t *travel, kind task.FaultKind) string {
 		say, n = " Go back to entry ", r.next(0, kind)
 	}
 	if n == 0 {
-		return " No other entry in this run allows this fault."
+		return " This fault cannot be injected at any other entry in this run."
 	}
 	return say + itoa(n) + " (" + t.whole[n-1].Kind.String() + ")."
 }

@@ -42,7 +42,7 @@ func (p *plain) predicted(line string) error {
 	case isWord:
 		err := p.command(strings.Fields(word))
 		if p.predict != nil && p.travel.atEnd() {
-			p.say("The program now either prints or exits. Enter your prediction.")
+			p.say("Predict the next line of output, or that the program exits.")
 		}
 		return err
 	}

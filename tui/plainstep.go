@@ -68,7 +68,7 @@ func stepWords() []word {
 		{name: "future", run: true, does: "switch between the original run and the run with the fault",
 			do: (*plain).future},
 		{name: "pstates", run: true, does: "show the PStates at this entry", do: (*plain).pstates},
-		{name: "journal", args: "[N]", run: true, does: "list the last N entries up to this one (default 10)",
+		{name: "journal", args: "[N]", run: true, does: "list the last N entries up to the current entry (default 10)",
 			do: (*plain).journal},
 		{name: "output", run: true, does: "show the program's output", do: (*plain).output},
 	}

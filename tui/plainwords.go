@@ -200,7 +200,7 @@ func hintWords(all, seen int) string {
 	case all == 0:
 		return "This exercise has no hints. Type solution to see the solution."
 	case seen == 0:
-		return "Type hint for the first of " + plural(all, "hint") + "."
+		return "Type hint to see the first of " + plural(all, "hint") + "."
 	}
 	return itoa(seen) + " of " + plural(all, "hint") + " shown."
 }

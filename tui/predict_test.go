@@ -137,7 +137,7 @@ func TestPredictInWorkshop(t *testing.T) {
 	for range 9 {
 		h.press("right")
 	}
-	h.has("The program now either prints or exits. Enter your prediction.").press("left", "tab", "shift+tab", "shift+tab", "up")
+	h.has("Predict the next line of output, or that the program exits.").press("left", "tab", "shift+tab", "shift+tab", "up")
 	h.has("▸5 Journal", "1 of 1 correct")
 	if strings.Contains(h.text(), "b 1") {
 		t.Errorf("what is to be predicted can be seen:\n%s", h.text())

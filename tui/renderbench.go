@@ -180,7 +180,7 @@ func (m *model) strip(w int) []string {
 	if m.reading() {
 		how := "View it in panes 3 to 6. Step with → and ←."
 		if n := b.travel.launches; n > 1 {
-			how = "View it in panes 3 to 6. Step with → and ←, or cycle its " + itoa(n) + " launches with m."
+			how = "View it in panes 3 to 6. Step with → and ←, or switch among " + itoa(n) + " launches with m."
 		}
 		return []string{fit(" "+look.quiet.Render(m.recorded()), w), fit(" "+look.quiet.Render(how), w)}
 	}

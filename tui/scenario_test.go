@@ -154,7 +154,7 @@ func TestResetAndUndo(t *testing.T) {
 	if d.file(countsID) != later {
 		t.Errorf("the file is %q", d.file(countsID))
 	}
-	d.press("U").sees("Restored the version from before the undo.")
+	d.press("U").sees("Restored your file as it was before the undo.")
 	if d.file(countsID) != "package new\n" {
 		t.Errorf("what the undo replaced is lost: the file is %q", d.file(countsID))
 	}

@@ -202,8 +202,8 @@ func (f *Folder) course() error {
 	}
 	c, err := ReadCourse(source)
 	if errors.Is(err, fs.ErrNotExist) && !exists(source) {
-		return fmt.Errorf(`the course used by %s is no longer at %s: give its new location with "ramaworkshop course `+
-			`FOLDER %s"`, f.Dir, source, f.Dir)
+		return fmt.Errorf(`the course used by %s is no longer at %s: run "ramaworkshop course SOURCE %s", where SOURCE is `+
+			"the course's new location", f.Dir, source, f.Dir)
 	}
 	if err != nil {
 		return err

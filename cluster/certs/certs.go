@@ -45,7 +45,8 @@ func read(dir, name string) (tls.Certificate, error) {
 // denied adds advice to the error for a file that this process may not read.
 func denied(err error) error {
 	return fmt.Errorf("%w: the user that runs this process needs read access to the file and its directory. For the "+
-		"systemd service, set their group to ramaworkshop-tls and their modes to 0640 and 0750", err)
+		"systemd service, set the group of both to ramaworkshop-tls, the file's mode to 0640 and the directory's mode to "+
+		"0750", err)
 }
 
 // Node returns how a node with that folder is reached, and how it reaches others. If the directory has a usable

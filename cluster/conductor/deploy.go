@@ -205,7 +205,7 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 	next.Source = d.keepSource(u.Source)
 	d.number(next)
 	if m.State != Running {
-		d.end(u.Module, "the new workers could not start, and a later update replaced them")
+		d.end(u.Module, "the new workers could not start, and this operation was superseded by a later update")
 	}
 	m.State, m.Reason, m.Instances = Updating, "", append(m.Instances, next)
 	d.begin(u.Module, "update")
@@ -241,8 +241,8 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	}
 	for n, w := range next.Workers {
 		if w.State != Serving {
-			return 0, refuse(ErrBusy, "worker %d of %s on %s holds part of the data but is not running%s: retry when "+
-				`"ramaworkshop status %s" shows that it is running`, n, s.Module, w.Node, because(w.Reason), s.Module)
+			return 0, refuse(ErrBusy, "worker %d of %s on %s holds part of the module's data but is not running%s: retry when "+
+				`"ramaworkshop status %s" shows that the worker is running`, n, s.Module, w.Node, because(w.Reason), s.Module)
 		}
 	}
 	if err := d.place(s.Module, next, workers, s.Nodes); err != nil {

@@ -28,7 +28,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 		return nil, s, err
 	}
 	if m, err = less.Load(name, stdout); err == nil {
-		fmt.Fprintf(stdout, "Omitting command files that the module does not need: %s.\n", strings.Join(without, ", "))
+		fmt.Fprintf(stdout, "Omitting files of package main that the module does not need: "+
+			"%s.\n", strings.Join(without, ", "))
 	}
 	return m, less, err
 }

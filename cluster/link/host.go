@@ -248,8 +248,8 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *ending) {
 	switch {
 	case from != nil && hi.from.Incarnation < from.incarnation:
 		h.mu.Unlock()
-		return nil, &ending{ErrRefused, fmt.Sprintf("%s already knows a newer %s (incarnation %d, but got %d): the "+
-			"incarnation must increase with each start of a process", self, hi.from, from.incarnation, hi.from.Incarnation)}
+		return nil, &ending{ErrRefused, fmt.Sprintf("%s already knows a newer incarnation of %s (known: %d, received: %d): "+
+			"the incarnation must increase with each start of a process", self, hi.from, from.incarnation, hi.from.Incarnation)}
 	case from == nil || hi.from.Incarnation > from.incarnation:
 		before = from
 		from = &caller{incarnation: hi.from.Incarnation, links: map[uint64]*Link{}}

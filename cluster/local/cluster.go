@@ -85,8 +85,9 @@ func (c *Cluster) read() (*kept, error) {
 			"(%w)",
 			c.dir, err)
 	case k.Dir != c.dir:
-		return nil, fmt.Errorf(`%s was copied or moved from another cluster, %s. Run "ramaworkshop cluster down" to delete `+
-			`this copy, and then "ramaworkshop cluster up" to create a new cluster`, c.dir, k.Dir)
+		return nil, fmt.Errorf("%s was copied or moved from %s, and a local cluster works only in its original directory. "+
+			`Run "ramaworkshop cluster down" to delete this copy, and then "ramaworkshop cluster up" to create a new `+
+			"cluster", c.dir, k.Dir)
 	}
 	return k, nil
 }

@@ -237,7 +237,7 @@ func (n *Node) Vouch(_ context.Context, q *api.Founder) (api.Vouched, error) {
 	if err != nil || ok {
 		return api.Vouched{Free: ok}, err
 	}
-	return api.Vouched{Why: "the node has agreed to bootstrap with another node"}, nil
+	return api.Vouched{Why: "the node has already agreed to bootstrap a cluster with a different node"}, nil
 }
 
 func (n *Node) isAlive(id string) bool {

@@ -221,7 +221,7 @@ func (m *members) NotifyPingComplete(n *memberlist.Node, _ time.Duration, cluste
 	mine := m.tags[tagCluster]
 	foreign := mine != "" && len(cluster) > 0 && string(cluster) != mine
 	if foreign && !m.foreign[n.Name] {
-		m.log.Warn("node "+n.Name+" has failed: the node that now has its name and address belongs to another cluster",
+		m.log.Warn("node "+n.Name+" has failed: a node from another cluster now uses the same name and address",
 			"hint", "if the node's disk was replaced, restart the node with --join and an empty data directory")
 	}
 	m.foreign[n.Name] = foreign

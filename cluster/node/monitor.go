@@ -151,7 +151,7 @@ func (n *Node) monitor(ctx context.Context) {
 			failed = ""
 		case err.Error() != failed && ctx.Err() == nil:
 			failed = err.Error()
-			n.log.Warn("could not send metrics to the monitoring module; its series will have a gap", "reason", err)
+			n.log.Warn("could not send metrics to the monitoring module; the time series will have a gap", "reason", err)
 		}
 	}
 }

@@ -128,7 +128,8 @@ func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 	named := slices.IndexFunc(nodes, func(m member) bool { return m.Name == q.Name })
 	if named >= 0 && nodes[named].running() {
 		return api.Empty{}, &conductor.Refusal{Kind: conductor.ErrNodes.Kind, Text: fmt.Sprintf("node %s is running and "+
-			`would rejoin immediately. Move its workers with "ramaworkshop node drain %[1]s", stop it, and then remove it`,
+			`would rejoin immediately if it were removed. Move its workers with "ramaworkshop node drain %[1]s", stop the `+
+			"node, and then remove it",
 			q.Name)}
 	}
 	for _, v := range c.Members() {

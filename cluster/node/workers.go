@@ -164,8 +164,9 @@ func (f *following) set() {
 // prepareStore returns why a worker cannot use its directory. isNew says that it has no data yet.
 func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, worker int, isNew bool) error {
 	if !f.cfg.has(RoleSupervisor) {
-		return fmt.Errorf("%s is running without the supervisor role: restart it with that role, and move its workers with "+
-			`"ramaworkshop node drain %[1]s" before you remove the role`, f.cfg.Name)
+		return fmt.Errorf("%s is running without the supervisor role, so it cannot run the workers assigned to it: restart "+
+			`the node with that role. If you want to remove the role, first move the workers with "ramaworkshop node drain `+
+			`%[1]s"`, f.cfg.Name)
 	}
 	dir := f.folder.worker(i.Store, worker)
 	entries, err := os.ReadDir(dir)
@@ -190,8 +191,8 @@ func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, wor
 func (f *following) orphan(store uint64) error {
 	to, err := f.folder.orphan(store)
 	if err == nil {
-		f.log.Warn("moved the data of an unknown launch of a module to another directory; delete the data if you no longer "+
-			"need it", "to", to)
+		f.log.Warn("found the data of an unknown launch of a module and moved that data to another directory; delete it if "+
+			"you no longer need it", "to", to)
 	}
 	return err
 }

@@ -262,10 +262,10 @@ func barsOf(parts []float64, of string, write func(v float64) string) bars {
 	for some := range slices.Chunk(parts, each) {
 		b.Heights = append(b.Heights, barHeight*slices.Max(some)/parts[b.Full])
 	}
-	b.Says = fmt.Sprintf("%s (tasks 0 to %d). Task %d is the highest, with %s.", of, len(parts)-1, b.Full,
+	b.Says = fmt.Sprintf("%s (tasks 0 to %d). Task %d has the highest value: %s.", of, len(parts)-1, b.Full,
 		write(parts[b.Full]))
 	if each > 1 {
-		b.Says += fmt.Sprintf(" Each bar covers %d tasks and shows their highest value.", each)
+		b.Says += fmt.Sprintf(" Each bar covers %d tasks and shows the highest value among them.", each)
 	}
 	return b
 }

@@ -178,8 +178,8 @@ func isFunction(v any) bool {
 func takeFunction(n *path.Nav, called string, given []any) (err error) {
 	if n.Name == "SRangeDynamic" {
 		if len(given) != 2 {
-			return fmt.Errorf("%s takes two functions: the first receives the list, and the second receives the list and the "+
-				"start index", called)
+			return fmt.Errorf("%s takes two functions: the first computes the start index from the list, and the second "+
+				"computes the end index from the list and the start index", called)
 		}
 		if n.Fn, err = functionOf(called, given[0], 1); err == nil {
 			n.Fn2, err = functionOf(called, given[1], 2)

@@ -41,5 +41,6 @@ func Passed(m *engine.Module, depot string, record any) string {
 		return ""
 	}
 	return fmt.Sprintf("The record was stored, but no topology handles it. The topologies that read %s handle only "+
-		"these types: %s.\nWrite such a record as a Go literal: '%s{...}'", depot, strings.Join(types, ", "), types[0])
+		"these types: %s.\nTo append a record of one of these types, write it as a Go literal: "+
+		"'%s{...}'", depot, strings.Join(types, ", "), types[0])
 }

@@ -34,7 +34,7 @@ func TestPathMistakes(t *testing.T) {
 		`Key(Value(make(chan int)))`: "a chan cannot be used as a value",
 
 		// Texts that the shell has taken the quotes from.
-		"hello":                     `to select the value at that key, use 'Key("hello")'`,
+		"hello":                     `if you meant it as a key, write 'Key("hello")'`,
 		"alice smith":               `use 'Key("alice smith")'`,
 		"a.b@c.de":                  `use 'Key("a.b@c.de")'`,
 		id:                          "Key(" + id + ") to navigate to that key",

@@ -18,8 +18,8 @@ func Frees(held []task.Busy) string {
 			"the thread and keeps the data.")
 	}
 	if migrations {
-		out = append(out, "If a migration function never returns, fix it, keep the migration and its ID, and deploy an "+
-			"update. The migration then resumes where it stopped.")
+		out = append(out, "If a migration function never returns, fix the function and deploy an update. Do not remove the "+
+			"migration or change its ID. The migration then resumes where it stopped.")
 	}
 	return strings.Join(out, " ")
 }

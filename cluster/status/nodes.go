@@ -48,7 +48,7 @@ func (all Nodes) MissingConductors() []string {
 		voters++
 		why := map[string]string{
 			"failed": "its node is not responding", "left": "its node has stopped", "leaving": "its node is stopping",
-			"missing": "its node has not been seen since the node that answered this request started",
+			"missing": "the node that answered this request has had no contact with that conductor since starting",
 		}[n.State]
 		if n.State == "missing" && slices.ContainsFunc(all, func(o api.Node) bool {
 			return o.Name == n.Name && o.State == "alive"

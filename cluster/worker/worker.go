@@ -216,7 +216,8 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			"%d", i, w.cfg.Worker, w.cfg.Workers)
 	case hi.Sum != w.sum:
 		return nil, fmt.Errorf("module %s has different definitions in worker %d and worker %d, although the source is the "+
-			"same: declare its objects in a deterministic order, not in a loop over a Go map", w.module, i, w.cfg.Worker)
+			"same: declare the module's objects in a fixed order. Do not declare them in a loop over a Go map, because map "+
+			"iteration order is random", w.module, i, w.cfg.Worker)
 	}
 	return &caller{w, w.peers[i].conn}, nil
 }

@@ -89,12 +89,12 @@ func newAuthorCheck() *cobra.Command {
 	seeds := 200
 	cmd := &cobra.Command{
 		Use: "check COURSE [EXERCISE...]", Short: "Validate the exercises of a course",
-		Long: "Validate the exercises that you list, or all exercises of the course:\n\n  - Each start file must fail, and " +
-			"the grader must explain why it fails.\n  - The solution and any other correct answers must pass with every seed " +
-			"(each\n    seed selects a different simulated run). They must also pass when they are\n    compiled with Go " +
-			"instead of interpreted.\n  - Each wrong answer must produce the finding (the grader's diagnosis) that is\n    " +
-			"expected for that answer.\n\nThe course's text is checked for misspelled words, broken links, unknown " +
-			"names,\nand lines that are too wide for the screen.",
+		Long: "Validate the exercises that you list, or all exercises of the course:\n\n  - Each start file (the code that " +
+			"the learner begins with) must fail, and the\n    grader must explain why it fails.\n  - The solution and any " +
+			"other correct answers must pass with every seed (each\n    seed selects a different simulated run). They must " +
+			"also pass when they are\n    compiled with Go instead of interpreted.\n  - Each wrong answer must fail, and the " +
+			"grader must report the mistake that is\n    expected for that answer.\n\nThe course's text is checked for " +
+			"misspelled words, broken links, unknown names,\nand lines that are too wide for the screen.",
 		Args: cobra.MinimumNArgs(1), Example: "  ramaworkshop author check my-course",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			course, err := workshop.ReadDraft(args[0])
@@ -144,7 +144,7 @@ func newAuthorCheck() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().IntVar(&seeds, "seeds", seeds, "number of seeds to run each solution with")
+	cmd.Flags().IntVar(&seeds, "seeds", seeds, "number of seeds (simulated runs) for each solution")
 	return cmd
 }
 

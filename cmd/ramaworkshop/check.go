@@ -31,8 +31,8 @@ func newCheck(f *flags) *cobra.Command {
 			"command grades the exercise in the current directory.\nOutside an exercise's directory, it grades the next " +
 			"exercise that you have not\npassed.\n\nThe exit status is 0 if all graded exercises passed, 1 if any did not " +
 			"pass, 2\nfor a usage or environment error, and 3 if an exercise could not be graded.\n\nThe flags --solutions, " +
-			"--starts and --wrong are for exercise authors. They grade\nthe built-in solutions, start files and wrong " +
-			"answers instead of your files.",
+			"--starts and --wrong are for exercise authors. Instead of\nyour files, they grade the built-in solutions, the " +
+			"start files (the code that\nlearners begin with) and the sample wrong answers, respectively.",
 		Example:           "  ramaworkshop check\n  ramaworkshop check mend-the-counts\n  ramaworkshop check --all --json",
 		ValidArgsFunction: f.completeExercises,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -53,7 +53,7 @@ func newCheck(f *flags) *cobra.Command {
 	cmd.Flags().BoolVar(&c.solutions, "solutions", false, "verify that every reference solution passes")
 	cmd.Flags().BoolVar(&c.starts, "starts", false, "verify that no start file passes")
 	cmd.Flags().BoolVar(&c.wrong, "wrong", false, "verify that every wrong answer fails for the expected reason")
-	cmd.Flags().IntVar(&c.seeds, "seeds", 1, "number of seeds to run each file with")
+	cmd.Flags().IntVar(&c.seeds, "seeds", 1, "number of seeds (simulated runs) for each file")
 	return cmd
 }
 

@@ -59,8 +59,8 @@ node keeps its data. To restart it, use "ramaworkshop cluster start".`,
 			"Isolate a node and its workers from the other nodes. The isolated node keeps\nrunning, and commands and clients "+
 				"can still reach every node. To reconnect the\nnode, use \"ramaworkshop cluster heal\".",
 			(*local.Cluster).Partition,
-			"Partitioned %[1]s from the other nodes. It keeps running, and commands can still reach both sides.\n"+
-				"To reconnect it, run \"ramaworkshop cluster heal %[1]s\"."),
+			"Partitioned %[1]s from the other nodes. It keeps running, and commands can still reach every node.\nTo reconnect "+
+				`it, run "ramaworkshop cluster heal %[1]s".`),
 		f.toNode("heal", "Reconnect a partitioned node",
 			`Reconnect a node that was isolated with "ramaworkshop cluster partition".`,
 			(*local.Cluster).Heal,
@@ -150,8 +150,8 @@ func newClusterUp(f *flags) *cobra.Command {
 		Use: "up", Short: "Start the local cluster", Args: cobra.NoArgs,
 		Long: "Start the local cluster. If some of its nodes are already running, only the\nothers are started. Existing " +
 			"nodes keep their data. To add nodes, pass a larger\nnumber to --nodes.\n\nThe nodes keep running after you " +
-			"close the terminal. To stop them and keep their\ndata, use \"cluster stop\". To stop them and delete it, use " +
-			`"cluster down".`,
+			"close the terminal. To stop them and keep their\ndata, use \"cluster stop\". To stop them and delete their " +
+			"data, use\n\"cluster down\".",
 		Example: "  ramaworkshop cluster up --nodes 3",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("nodes") && count < 1 {

@@ -145,8 +145,8 @@ func printReadings(w io.Writer, all []deploy.Reading) error {
 		case !r.Gone:
 			begun = true
 		case r.Depot != "":
-			text = fmt.Sprintf("A source of topology %s on %s was removed. Any records that this source had not processed are "+
-				"skipped.", r.Topology, r.Depot)
+			text = fmt.Sprintf("A source of topology %s on %s was removed. Any records that the topology had not yet "+
+				"processed from this source are skipped.", r.Topology, r.Depot)
 		case r.Left == nil:
 			text = fmt.Sprintf("Topology %s was removed. Its workers did not report how many records were still unprocessed.",
 				r.Topology)
@@ -163,8 +163,9 @@ func printReadings(w io.Writer, all []deploy.Reading) error {
 	if !begun {
 		return nil
 	}
-	_, err := fmt.Fprintln(w, "Progress is tracked by topology name. "+
-		"To make a new topology process earlier records, set StartFrom on its source when you first deploy it.")
+	_, err := fmt.Fprintln(w, "Progress is tracked by topology name, so a renamed topology counts as new. To make a new "+
+		"topology process the records that are already in the depot, set StartFrom on its source when you first deploy "+
+		"the topology.")
 	return err
 }
 

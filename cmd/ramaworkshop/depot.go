@@ -40,7 +40,7 @@ func (all spans) Lacks() string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("could not get the offsets of %d of %s", n, many(len(all), "partition"))
+	return fmt.Sprintf("could not get the offsets for %d out of %s", n, many(len(all), "partition"))
 }
 
 // record is one in a depot.

@@ -45,8 +45,8 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 			fmt.Fprintf(w, "\n%s is blocked after %s:\n  %s\n", value.Escape(b.Topology),
 				many(b.Failed, "failed attempt"), hanging(b.Why))
 			if b.Blame == status.BlameRecord {
-				fmt.Fprintln(w, "To unblock it, deploy an update that handles the record or drops it with Filter: "+
-					"ramaworkshop deploy --action update --source ...")
+				fmt.Fprintln(w, "To unblock it, deploy an update that either handles the failing record or uses Filter to drop "+
+					"that record: ramaworkshop deploy --action update --source ...")
 			}
 		}
 	}
@@ -79,7 +79,8 @@ func printWaiting(w io.Writer, records []status.Failing, awaited string) {
 	fmt.Fprintln(w)
 	printLine(w, "Records waiting for %s: %d", awaited, len(records))
 	if slices.ContainsFunc(records, func(f status.Failing) bool { return f.GivenUp }) {
-		fmt.Fprintln(w, "These records are stored. Some have exceeded topology.max.retries; update the module to retry them.")
+		fmt.Fprintln(w, "These records are stored. Some have reached the retry limit (topology.max.retries); to retry "+
+			"those records, update the module.")
 		return
 	}
 	fmt.Fprintln(w, "These records are stored and will be retried automatically.")
@@ -124,10 +125,10 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	if !f.Skippable() {
 		return
 	}
-	advice, source := "To skip the first record, run", ""
+	advice, source := "To skip the first record in this list, run", ""
 	if f.Blame != status.BlameRecord {
-		advice = "The first record may not be the cause of the failure. If that record keeps failing and you do not need " +
-			"it, skip it with"
+		advice = "The first record in this list might not be the cause of the failure. If that record keeps failing and " +
+			"you do not need it, skip it with"
 	}
 	if f.Source != "" {
 		source = " --source " + shell.Quote(f.Source)

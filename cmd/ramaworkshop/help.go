@@ -15,8 +15,8 @@ import (
 func newHelp(f *flags) *cobra.Command {
 	return &cobra.Command{
 		Use: "help [COMMAND or TERM]", Short: "Show help for a command, or define a term",
-		Long: "Show help for a command. For a term of the course, show its glossary definition.\nFor a name in the DSL, " +
-			"show its Clojure and Java equivalents. Without an\nargument, list all commands.",
+		Long: "Show help for a command. If you give a term from the course, show its glossary\ndefinition. If you give a " +
+			"name from the DSL, show its Clojure and Java\nequivalents. Without an argument, list all commands.",
 		Example: "  ramaworkshop help deploy\n  ramaworkshop help depot\n  ramaworkshop help HashPartition",
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {

@@ -122,8 +122,8 @@ count as passed, and you can return to it at any time.`,
 			fmt.Fprintf(out, "Skipped %s. You can return to it at any time.\n", e.ID)
 			for _, later := range folder.Catalog.Exercises {
 				if folder.Given(later) == e {
-					fmt.Fprintf(out, "The exercise %s builds on it, so you will start from the reference solution of the skipped "+
-						"exercise.\n", later.ID)
+					fmt.Fprintf(out, "The exercise %s builds on the one that you skipped, so it will start from the skipped "+
+						"exercise's reference solution.\n", later.ID)
 				}
 			}
 			if next := folder.NextAfter(p, e); next != nil {

@@ -38,7 +38,7 @@ func newNames(f *flags) *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "names [WORD]", Short: "Look up the Clojure and Java names of the Go API",
-		Long: "Show what the course's terms and Go names are called in Rama's documentation and\nin Rama's Clojure and " +
+		Long: "For each course term and Go name, show the equivalent in Rama's documentation\nand in Rama's Clojure and " +
 			"Java APIs. With WORD, show only the entries whose Go,\nClojure or Java name contains WORD.",
 		Example:           "  ramaworkshop names\n  ramaworkshop names NoneElem\n  ramaworkshop names keypath --json",
 		Args:              cobra.MaximumNArgs(1),

@@ -56,9 +56,9 @@ func newNodeDrain() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "drain NAME", Short: "Move all workers off a node without downtime", Args: cobra.ExactArgs(1),
 		Long: "Move all workers off a node while their modules keep serving requests.\n\nEach module that has a worker on " +
-			"the node is copied to new workers on the other\nnodes, in the same way as by \"ramaworkshop scale\". The other " +
-			"nodes need enough\ndisk space for a second copy of the module's data.\n\nA drained node gets no new workers, " +
-			"even after a restart, until you run this\ncommand with --undo.",
+			"the node is copied to new workers on the other\nnodes. \"ramaworkshop scale\" copies a module in the same way. " +
+			"The other nodes\nneed enough disk space for a second copy of the module's data.\n\nA drained node gets no new " +
+			"workers until you run this command with --undo.\nRestarting the node does not undo the drain.",
 		Example: "  ramaworkshop node drain node3\n  ramaworkshop node drain --undo node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, w := cmd.Context(), cmd.OutOrStdout()
@@ -120,8 +120,8 @@ func newNodeRemove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "remove NAME", Short: "Remove a stopped or failed node from the cluster", Args: cobra.ExactArgs(1),
 		Long: "Remove a stopped or failed node from the cluster. The node is no longer listed\nand no longer counts toward " +
-			"the quorum. No data is deleted, and the node rejoins\nif you start it again.\n\nTo keep the modules on the node " +
-			"available, run \"ramaworkshop node drain\" before\nyou stop the node.",
+			"the quorum. No data is deleted, and the node rejoins\nif you start it again.\n\nIf modules have workers on the " +
+			"node, run \"ramaworkshop node drain\" before you\nstop the node, so that those modules stay available.",
 		Example: "  ramaworkshop node remove node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := r.dial()
@@ -146,7 +146,8 @@ func newNodeRemove() *cobra.Command {
 			w := cmd.OutOrStdout()
 			fmt.Fprintf(w, "Node %s was removed.\n", n.Name)
 			for _, m := range seen.State.ModulesOn(n.Name) {
-				fmt.Fprintf(w, "Module %s still has data on that node. Start the node again, or run: ramaworkshop destroy %[1]s\n",
+				fmt.Fprintf(w, "Module %s still has data on that node. To keep using the module, start the node again. To delete "+
+					"the module and all its data, run: ramaworkshop destroy %[1]s\n",
 					shell.Quote(m))
 			}
 			return nil
@@ -162,7 +163,7 @@ func newNodeRecover() *cobra.Command {
 		Use: "recover", Short: "Make a stopped node the only conductor after quorum loss", Args: cobra.NoArgs,
 		Long: "Make a stopped node the only conductor, after a majority of the conductors has\nbeen lost " +
 			"permanently.\n\nRun this command on only one of the surviving conductors. The command shows what\nmay be lost " +
-			"and asks for confirmation.\n\nRecovery loses any changes to the cluster that this node had not received. " +
+			"and asks for confirmation.\n\nAny change to the cluster's metadata that this node has not received is lost. " +
 			"If\nyou can restart a majority of the conductors, restart them instead.",
 		Example: "  ramaworkshop node recover --data /var/lib/ramaworkshop",
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
@@ -222,8 +223,8 @@ func printRecovery(w io.Writer, r *node.Recovery) {
 	}
 	fmt.Fprintf(w, ".\nThe cluster will continue from state version %d.\n", r.State.Version)
 	if r.Seen > r.State.Version {
-		fmt.Fprintf(w, "A newer version (%d) is known to have existed. If another conductor survived, consider recovering "+
-			"from that conductor instead.\n", r.Seen)
+		fmt.Fprintf(w, "This node knows that a newer version (%d) existed, but does not have that version. If another "+
+			"conductor survived, consider recovering from that conductor instead.\n", r.Seen)
 	}
 	if len(r.State.Log) > 0 {
 		o := r.State.Log[len(r.State.Log)-1]
@@ -246,5 +247,6 @@ func printRecovery(w io.Writer, r *node.Recovery) {
 			fmt.Fprintf(w, "    Module %s has no workers on other nodes.\n", shell.Quote(name))
 		}
 	}
-	fmt.Fprint(w, "\nIf the other conductors are still running behind a network partition, stop them first.\n")
+	fmt.Fprint(w, "\nIf the other conductors are unreachable but still running (a network partition), stop them before "+
+		"you continue.\n")
 }

@@ -48,7 +48,8 @@ func newRepl(f *flags) *cobra.Command {
 			near := "."
 			switch {
 			case len(args) == 1 && source != "":
-				return errors.New("specify either a file or --source, not both; --source loads all files in its directory")
+				return errors.New("specify either a file or --source, not both; to load several files, pass their directory to " +
+					"--source")
 			case len(args) == 1:
 				file, err := f.goFile(args[0])
 				if err != nil {

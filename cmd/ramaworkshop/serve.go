@@ -64,7 +64,7 @@ func newServe() *cobra.Command {
 		"restart a worker that has not responded for this long; a negative value disables the restart")
 	f.StringSliceVar(&c.Join, "join", nil, "comma-separated gossip (--bind) addresses of other nodes")
 	f.IntVar(&c.Expect, "bootstrap-expect", 1,
-		"number of conductors needed to bootstrap a new cluster; give each of them the same value")
+		"number of conductors needed to bootstrap a new cluster; use the same value on each of those conductors")
 	f.StringSliceVar(&c.Roles, "roles", []string{node.RoleConductor, node.RoleSupervisor},
 		"roles of the node: conductor (stores cluster metadata), supervisor (runs workers), or both")
 	f.StringVar(&c.Encrypt, "encrypt", "", "gossip encryption key, in base64 (default: the key in --tls-dir)")

@@ -23,8 +23,8 @@ func newToken() *cobra.Command {
 		Use: "token", Short: "Manage access tokens for browsers and HTTP clients",
 		Long: "Manage access tokens. If the nodes have certificates, browsers and HTTP clients\nmust authenticate with a " +
 			"token. Each token has one of these roles:\n\n  read    Can view the cluster and read the data of its modules.\n " +
-			" append  Can do everything that the read role can, and append records.\n  admin   Can do everything that the " +
-			"append role can, and pause topologies, skip\n          records, set options and fetch profiles.",
+			" append  Has the permissions of the read role, and can also append records.\n  admin   Has the permissions of " +
+			"the append role, and can also pause topologies,\n          skip records, set options and fetch profiles.",
 		Example: "  ramaworkshop token create --role read\n  ramaworkshop token list",
 	}
 	cmd.AddCommand(newTokenCreate(), newTokenList(), newTokenRevoke())
@@ -80,7 +80,7 @@ func newTokenCreate() *cobra.Command {
 	}
 	r.add(cmd)
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "", "read, append or admin; append includes read, and admin includes both (required)")
+	f.StringVar(&role, "role", "", "read, append or admin, from least to most access (required)")
 	f.StringVar(&c.Name, "name", "", `name to show in "token list" and in the history of operations`)
 	f.StringVar(&lasts, "for", "", "lifetime of the token, such as 30d or 12h (default: until revoked)")
 	f.BoolVar(&asJSON, "json", false, "print the output as JSON")

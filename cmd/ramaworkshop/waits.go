@@ -109,7 +109,7 @@ func (r *reach) away(n int, w conductor.Worker) string {
 	s += "."
 	switch w.State {
 	case conductor.Down:
-		s += " Its node keeps trying to restart it."
+		s += " The node keeps trying to restart the worker."
 	case conductor.Lost:
 		s += " To bring its node back, run " + r.bringBack(w.Node) + "."
 	}

@@ -90,7 +90,7 @@ func TestValues(t *testing.T) {
 		{"Sum", one(int64(1), int64(2)), "3"},
 		{"Sum", one(int64(1), 0.5), "1.5"},
 		{"Sum", one(int64(1), nil), "error: aggs.Sum takes numbers, but got nil; if the value can be missing, default it " +
-			"to 0 with NilToVal(0) in a path or Or(x, 0) in an expression"},
+			"to 0: use NilToVal(0) in a path, or use Or(x, 0) in an expression"},
 		{"Min", nil, "nil"},
 		{"Min", one(int64(3), int64(1), int64(2)), "1"},
 		{"Max", nil, "nil"},

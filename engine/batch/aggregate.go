@@ -83,7 +83,7 @@ func (b *body) whereTo(aggs []*Stmt, atOnce bool) (keys []string, own bool) {
 		}
 		if many != nil {
 			b.mistake(a, "%s and %s both emit multiple rows, and a Batch allows only one such aggregator: put each aggregator "+
-				"in its own SubBatch; the Batch then joins their rows on the variables they share", a.Text, many.Text)
+				"in its own SubBatch; the Batch then joins the results on their shared variables", a.Text, many.Text)
 		}
 		many = a
 	}

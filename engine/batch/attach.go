@@ -261,11 +261,11 @@ func (b *body) bind(s *Stmt, br *branch, has, binds []string) []string {
 			b.mistake(s, "%s is already bound outside the Batch and cannot be rebound inside it: use another name, such as %s",
 				v, b.another(v))
 		case slices.Contains(has, v):
-			b.mistake(s, "%s is already bound, and a Batch cannot rebind a variable because it joins sources by variable "+
-				"name: use another name, such as %s", v, b.another(v))
+			b.mistake(s, "%s is already bound and cannot be rebound, because a Batch joins sources by variable name: use "+
+				"another name, such as %s", v, b.another(v))
 		case nullable(v) && b.bound(v):
-			b.mistake(s, "%s is bound by two sources, but a ** variable can be nil and cannot be a join key: use %s to join "+
-				"on it, or use another name, such as %s", v, v[1:], b.another(v))
+			b.mistake(s, "%s is bound by two sources, but a ** variable can be nil and cannot be a join key: to join on this "+
+				"variable, rename it to %s; otherwise give it another name in one source, such as %s", v, v[1:], b.another(v))
 		}
 		br.open = br.open || nullable(v)
 		has = union(has, []string{v})

@@ -118,13 +118,13 @@ func (br *branch) keys() []string {
 func (b *body) keysElsewhere(s *Stmt, br *branch, have []string) bool {
 	keys := br.keys()
 	if len(keys) == 0 {
-		b.mistake(s, "%s needs %s, but the source that binds it has no join key: make that source also bind a variable "+
-			"that it shares with another source", s.Text, strings.Join(br.end.has, " "))
+		b.mistake(s, "%s needs %s from a source that has no join key: make that source also bind a variable that another "+
+			"source binds", s.Text, strings.Join(br.end.has, " "))
 		return false
 	}
 	if only := without(keys, have); len(only) > 0 {
-		b.mistake(s, "%s is bound only by the source of %s, so it can also be nil when the outer join finds no match: "+
-			"rename it to *%[1]s",
+		b.mistake(s, "%s is bound only by the source of %s, so all these variables can be nil when the outer join finds no "+
+			"match: rename the first variable to *%[1]s",
 			only[0], strings.Join(without(br.end.has, keys), " "))
 		return false
 	}

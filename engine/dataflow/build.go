@@ -351,7 +351,8 @@ func buildMulti(n *nMulti) step {
 // bindAll binds values to outputs; there may be more values than outputs.
 func (f *frame) bindAll(outs []binder, vs []any) error {
 	if len(outs) > len(vs) {
-		return fmt.Errorf("Out binds %s, but the emit has %s", plural(len(outs), "variable"), plural(len(vs), "value"))
+		return fmt.Errorf("Out binds %s, but the operation emitted "+
+			"%s", plural(len(outs), "variable"), plural(len(vs), "value"))
 	}
 	for i, b := range outs {
 		if err := f.bind(b, vs[i]); err != nil {

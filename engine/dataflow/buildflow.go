@@ -214,7 +214,8 @@ func (p *prog) buildLoop(n *nLoop, k step) step {
 	}
 }
 
-var errTwice = errors.New("Continue ran twice in one iteration of the loop; this is allowed only after a partitioner")
+var errTwice = errors.New("Continue ran twice in one iteration of the loop; it can run more than once only if a " +
+	"partitioner comes before it in that iteration")
 
 func buildContinue(n *nContinue) step {
 	args, l := buildAll(n.args), n.loop

@@ -257,8 +257,8 @@ func (c *checker) stmts(ss []Stmt) {
 
 func (c *checker) stmt(s Stmt) {
 	if c.out.ends && !startsAnew(s) {
-		c.failf(PosOf(s), "unreachable statement: execution never continues past a Continue, a Throw, a Loop without an "+
-			"Emit, or a conditional whose branches all end in one of these; move this statement earlier or remove it")
+		c.failf(PosOf(s), "unreachable statement: move it earlier or remove it; execution never continues past a Continue, "+
+			"a Throw, or a Loop that has no Emit, or past a conditional in which every branch ends with one of those three")
 		c.out.ends = false
 	}
 	switch s := s.(type) {

@@ -60,7 +60,7 @@ func (r *rowsOf) compoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 func (r *rowsOf) limit(s *Call, o LimitOp) []*batch.Stmt {
 	if by, ok := s.Args[0].(Const); ok && o.Sorted {
 		r.c.failf(s.At, "Sort must be a variable or an expression that uses variables, but %s is the same for every row: "+
-			`write Sort: "*v"`, describeConst(by))
+			`use a variable, as in Sort: "*v"`, describeConst(by))
 	}
 	b := &batch.Stmt{Kind: batch.Agg, Text: o.Name, Combines: true, Rows: true, Binds: o.Vars}
 	b.Needs, b.Local = r.reads(s.At, s.Args)
@@ -119,7 +119,8 @@ func (r *rowsOf) groupBy(s *GroupBy) []*batch.Stmt {
 			in, call = r.valueOf(a, o.Agg)
 		case LimitOp:
 			if i := slices.IndexFunc(o.Vars, func(v string) bool { return slices.Contains(b.Keys, v) }); i >= 0 {
-				r.c.failf(a.At, "%s is a GroupBy key, so every group already has it: remove it from Limit's variables", o.Vars[i])
+				r.c.failf(a.At, "%s is a GroupBy key, so it is already included in each group's result: remove it from Limit's "+
+					"variables", o.Vars[i])
 			}
 			in = r.limit(a, o)[0]
 			call = r.parts[in].calls[0]

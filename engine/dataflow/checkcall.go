@@ -101,7 +101,8 @@ func (c *checker) yield(a *Call) {
 // async checks the call of a Go function away from the task's thread.
 func (c *checker) async(a *Call, o AsyncOp, into []binder) {
 	if err := o.Fn.CheckArity(len(a.Args) + 1); err != nil {
-		c.failf(a.At, "%v", arityError("besides its context, the function passed to Async", len(o.Fn.in)-1, len(a.Args)))
+		c.failf(a.At, "%v", arityError("not counting its context parameter, the function passed to "+
+			"Async", len(o.Fn.in)-1, len(a.Args)))
 		return
 	}
 	if !c.names.Tasks() {

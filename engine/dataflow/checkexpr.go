@@ -36,7 +36,7 @@ func (c *checker) resolve(at Pos, a any) expr {
 			a.At = at
 		}
 		if len(a.Outs) > 0 || len(a.Streams) > 0 {
-			c.failf(a.At, "a nested call passes its value to the enclosing call: remove its Out or OutStream")
+			c.failf(a.At, "a nested call passes its value to the enclosing call: remove Out or OutStream from the nested call")
 		}
 		return c.nested(a)
 	case *Template:

@@ -74,7 +74,8 @@ func (c *checker) condStmt(s *Cond) {
 		before := len(c.out.nodes)
 		n.conds = append(n.conds, c.expr(at, k.Cond))
 		if len(c.out.nodes) > before {
-			c.failf(at, "a Case condition must emit exactly once: bind it with Out first")
+			c.failf(at, "a Case condition must emit exactly once: compute it in an earlier statement, bind the result with "+
+				"Out, and use that variable as the condition")
 		}
 		b, end := c.branch(k.Body, nil)
 		n.bodies, ends = append(n.bodies, b), append(ends, end)
@@ -209,7 +210,8 @@ func (c *checker) shadowIf(s *ShadowIf) {
 	before := len(c.out.nodes)
 	val := c.expr(s.At, s.Val)
 	if len(c.out.nodes) > before {
-		c.failf(s.At, "the value of ShadowIf must emit exactly once: bind it with Out first")
+		c.failf(s.At, "the value of ShadowIf must emit exactly once: compute it in an earlier statement, bind the result "+
+			"with Out, and pass that variable to ShadowIf")
 	}
 	slot := c.prog.newSlot(s.Var)
 	c.vars[s.Var] = slot

@@ -94,8 +94,8 @@ func misused(nav []path.Nav) error {
 				continue
 			}
 			name := calleeName(fn)
-			return fmt.Errorf("%s takes a value, but %s is a function: use Term(%[2]s) to update the current value with it, "+
-				"View(%[2]s) to read its result, or Pred(%[2]s) to filter by it", n.Name, name)
+			return fmt.Errorf("%s takes a value, but %s is a function: use Term(%[2]s) to update the current value, "+
+				"View(%[2]s) to read the function's result, or Pred(%[2]s) to filter values", n.Name, name)
 		}
 		for _, p := range n.Paths {
 			if err := misused(p); err != nil {

@@ -46,8 +46,8 @@ func (r *rowsOf) temp(a *Call, name string, size int) bool {
 	_, object := c.names.Object(name)
 	switch {
 	case c.handles == nil:
-		c.failf(a.At, "%s starts with $$, which saves the result for a later Batch, but only a microbatch topology's "+
-			"source can save results: bind the value to a variable that starts with * instead", name)
+		c.failf(a.At, "%s starts with $$, which saves the result for a later Batch, but results can be saved only in a "+
+			"microbatch topology, under a Source: use a variable name that starts with * instead", name)
 	case mine && (was != size || size == aValue):
 		c.failf(a.At, "%s is written twice in this Batch: that is allowed only if both statements materialize rows with "+
 			"the same number of values", name)

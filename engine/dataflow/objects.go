@@ -188,8 +188,8 @@ func (c *checker) appendTo(a *Call, o AppendOp, into []binder) {
 		return
 	case o.Level == FullAck && obj.Consumed:
 		c.failf(a.At, "this append to %s would deadlock: with FullAck, the append waits for this topology to process the "+
-			"record, while the topology waits for the append; use AppendAck, or append to a depot that only other topologies "+
-			"consume", obj.Name)
+			"record, but the topology is itself waiting for the append; use AppendAck, or append to a depot that only other "+
+			"topologies consume", obj.Name)
 		return
 	case len(outs) > 1:
 		c.failf(a.At, "DepotAppend emits one value, but Out binds %d", len(outs))
@@ -200,7 +200,8 @@ func (c *checker) appendTo(a *Call, o AppendOp, into []binder) {
 			c.add(&nEval{a.At, xConst{value.EmptyMap}, outs[0]})
 		}
 	case !c.names.Tasks():
-		c.failf(a.At, "an append that waits for an acknowledgment ends the current event, but %s, or use NoAck", c.noTasks())
+		c.failf(a.At, "an append that waits for an acknowledgment ends the current event, but %s, or append with NoAck, "+
+			"which does not wait", c.noTasks())
 		return
 	default:
 		c.prog.async = true
@@ -392,7 +393,7 @@ func (f *frame) hopOf(n *nHop, key any, to func(task int) error) error {
 	case PartDirect, PartCustom:
 		i, ok := key.(int64)
 		if !ok || i < 0 || i >= int64(parts) {
-			return fmt.Errorf("%sOf expects a partition number of %s from 0 to %d, but got %s",
+			return fmt.Errorf("%sOf expects a partition number, and the partitions of %s are numbered 0 to %d, but got %s",
 				n.kind, o.Name, parts-1, value.Brief(key))
 		}
 		return send(int(i))

@@ -141,7 +141,7 @@ func (c *checker) comesBack(at Pos, body []Stmt) {
 	}
 	if last != PartOrigin {
 		c.failf(at, "the last partitioner of a query must be OriginPartition(), which returns to the task where the query "+
-			"started: add it before the aggregators or the result")
+			"started: add it after the other partitioners and before any aggregators")
 	}
 }
 

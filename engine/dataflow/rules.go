@@ -65,7 +65,7 @@ func (c *checker) checkLast(d *Def, b *block) {
 			if isResult(after) {
 				what, fix = "emits twice in the same branch", "remove one Emit"
 				if _, ok := n.(*nIf); ok {
-					fix = "if only one of them should run, move this one into the Else, as in If(...).Else(Emit(...))"
+					fix = "if only one of the two Emits should run, move this Emit into the Else, as in If(...).Else(Emit(...))"
 				}
 			}
 			fn, op := d.kinds()

@@ -39,7 +39,7 @@ func (c *checker) slips(at Pos, arg any, outs []Bind) {
 func (c *checker) condition(at Pos, cond any) {
 	k, _ := cond.(Const)
 	if fn, ok := k.V.(Callee); ok && !c.dry {
-		Warnf(at, `%s is a function, so this condition is always true; call it, as in %[1]s("*x")`, calleeName(fn))
+		Warnf(at, `%s is a function, so this condition is always true; call the function, as in %[1]s("*x")`, calleeName(fn))
 	}
 }
 

@@ -62,7 +62,7 @@ func hint(name, wants string, got any) string {
 		case wants == comparables:
 			return "; if the value can be missing, supply a default with NilToVal in a path or Or in an expression"
 		case number:
-			return "; if the value can be missing, default it to 0 with NilToVal(0) in a path or Or(x, 0) in an expression"
+			return "; if the value can be missing, default it to 0: use NilToVal(0) in a path, or use Or(x, 0) in an expression"
 		case text:
 			return `; if the value can be missing, default it to an empty string with Or(x, "")`
 		}
@@ -102,8 +102,8 @@ func long(name, wants string, v any) (int64, error) {
 func element(name string, vs ...any) error {
 	for _, v := range vs {
 		if value.KindOf(v) == value.KindNone {
-			return fmt.Errorf("ops.%s got %s, which cannot be stored in a collection: pass it in a separate "+
-				"variable", name, shown(v))
+			return fmt.Errorf("ops.%s got %s, which cannot be stored in a collection: keep it in a variable of its own "+
+				"instead", name, shown(v))
 		}
 	}
 	return nil

@@ -24,8 +24,8 @@ func storedEnd(name string, s path.Struct, last bool) (v any, ok bool, err error
 			return false, nil
 		}
 		if _, deep := e.(path.Struct); deep {
-			return false, fmt.Errorf("ops.%s cannot return the Map entry at %s because it contains a stored structure: "+
-				"navigate to it with Key in the path", name, value.Brief(k))
+			return false, fmt.Errorf("ops.%s cannot return the Map entry at %s because its value is or contains a subindexed "+
+				"structure: navigate to the value with Key in the path", name, value.Brief(k))
 		}
 		v = value.NewList(k, e)
 		return false, nil

@@ -66,7 +66,8 @@ func compileEach(paths [][]Nav, next *chain) ([]*chain, error) {
 
 func buildIfPath(a at, n *Nav, next *chain) (*chain, error) {
 	if l := len(n.Paths); l != 2 && l != 3 {
-		return nil, a.errf("IfPath takes a condition, a then path and an optional else path, but got %d paths", l)
+		return nil, a.errf(`IfPath takes two or three paths (a condition, a "then" path and an optional "else" path), but `+
+			"got %d paths", l)
 	}
 	paths := n.Paths
 	if len(paths) == 2 {

@@ -93,7 +93,7 @@ func buildSelf(_ at, n *Nav, next *chain) (*chain, error) {
 func checkSelf(p []Nav, depth int) error {
 	for i := range p {
 		if p[i].Name == "Self" && (p[i].mark != nil || p[i].Up >= depth) {
-			return at{p, i}.errf("the self reference of a RecursivePath is used outside that RecursivePath")
+			return at{p, i}.errf("the self-reference of a RecursivePath can be used only inside that RecursivePath")
 		}
 		inner := depth
 		if p[i].Name == "RecursivePath" {

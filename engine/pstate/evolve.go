@@ -179,7 +179,8 @@ func (e *evolving) fixed(was, now *place, at []string, s step) {
 // wrap says which place to wrap in Migrated.
 func (e *evolving) wrap(s step, opts string) string {
 	if s.again != "" {
-		return fmt.Sprintf("migration %q was started with a different schema; give it a new ID", s.again)
+		return fmt.Sprintf("migration %q was started with a different schema; to migrate to this schema, use a new "+
+			"migration ID", s.again)
 	}
 	if s.legal == nil {
 		return "neither this schema nor any schema that contains it can be migrated; declare a new PState with a different " +

@@ -122,8 +122,8 @@ func (p *place) mayMigrate(g *Migration, at []string, in *place, around string) 
 		return no("MigrateToSubindexed requires a subindexed schema, but got %s: add Subindexed()", s)
 	}
 	if s.Subindexed && !g.Subindexed {
-		return no("a subindexed structure cannot be migrated as a whole: wrap the schema of its elements, or pass " +
-			"MigrateToSubindexed if it was a plain collection before")
+		return no("a subindexed structure cannot be migrated as a whole: wrap the schema of its elements in Migrated " +
+			"instead; to convert a plain collection to a subindexed one, pass MigrateToSubindexed")
 	}
 	if len(g.Add)+len(g.Remove) > 0 && s.Kind != FixedSchema {
 		return no("KeyAdditions and KeyRemovals apply only to FixedKeys, not to %s", s)
@@ -229,8 +229,9 @@ func (e *evolving) migrations(finished bool) {
 	for where, id := range e.running.ids {
 		if !done && ids[where] == "" {
 			e.errs = append(e.errs, &UpdateError{e.d.Name, where, fmt.Sprintf("being migrated (migration %q)", id), "",
-				"the migration has not finished; keep Migrated until Migrations reports that it is done. If its function fails " +
-					"or hangs, fix it and keep the same ID; a new ID restarts the migration"})
+				"the migration has not finished; keep Migrated in the schema until Migrations reports that the migration is " +
+					"done. If the migration function fails or hangs, fix the function and keep the same migration ID, because a " +
+					"new ID restarts the migration"})
 		}
 	}
 	if m := e.d.migration; m != nil {

@@ -377,7 +377,7 @@ func TestMigrationIDs(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if err := s.evolve(mapOf(long, migrated(class(value.KindDouble), "a", toText))); err == nil ||
-		!strings.Contains(err.Error(), `migration "a" was started with a different schema; give it a new ID`) {
+		!strings.Contains(err.Error(), `migration "a" was started with a different schema; to migrate to this schema, use a new migration ID`) {
 		t.Errorf("got %v", err)
 	}
 	calls = 0

@@ -141,7 +141,7 @@ func here(p dataflow.Place, task int, root Root) bool {
 func (h *host) Batch(at dataflow.Pos, b *dataflow.Block, outer []any, m *dataflow.Message) error {
 	if h.lead == nil {
 		return fmt.Errorf("a Batch must start on task %d, but this code is running on task %d: put the Batch before any "+
-			"statement that moves to another task, or after another Batch", h.root.Task, h.t.ID)
+			"statement that moves to another task, or put it directly after another Batch", h.root.Task, h.t.ID)
 	}
 	page := h.later(at, "Batch", m).page
 	page.Vals = []any{nil}

@@ -311,7 +311,7 @@ func eachOption(p *Program, target, name string, set func(o option, i int) error
 		}
 	}
 	if target != "" && !found {
-		return fmt.Errorf("%w: %s applies to a %s, but the module has none named %q; available: %s",
+		return fmt.Errorf("%w: %s applies to a %s, but the module has none with the name %q; available: %s",
 			ErrOption, name, kind, target, strings.Join(objects, ", "))
 	}
 	return nil

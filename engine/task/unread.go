@@ -25,7 +25,8 @@ func unreadOr(err error) error {
 // it, and is tried again; until then nothing behind it begins. Who waits for a record behind it is told.
 func (s *stream) unread(src *source, offset int64, err error) {
 	why := &Failure{Topology: s.prog.Name, Cause: CauseUnread, Text: fmt.Sprintf("cannot read the record at offset %d; "+
-		"later records in its partition are stored, but are blocked until this record can be read or is skipped: %v",
+		"later records in its partition are stored, but they will not be processed until this record becomes readable or "+
+		"is skipped: %v",
 		offset, err)}
 	f := s.failedAgain(src, offset, why)
 	src.hole = f

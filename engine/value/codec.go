@@ -198,7 +198,7 @@ func readExt(b []byte, depth int) (any, []byte, error) {
 		if es, ok := l.(*List); ok {
 			v = NewSet(es.flat...)
 		} else if err == nil {
-			err = fmt.Errorf("%w: a set is not encoded as a list", ErrCodec)
+			err = fmt.Errorf("%w: the elements of a set must be encoded as a list", ErrCodec)
 		}
 	case extRecord:
 		v, body, err = readRecord(body, depth)

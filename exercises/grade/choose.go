@@ -35,7 +35,7 @@ func (c *C) Choose(variable, answer string, choices []Choice) {
 		}
 		if o.Code != "" {
 			c.Fail("name-in-quotes", "%s is the string %q. To select the constant with that name, omit the quotes: %s = %s. "+
-				"However, that is not the correct answer. %s", variable, answer, variable, o.Name, o.Why)
+				"However, that constant is not the correct answer. %s", variable, answer, variable, o.Name, o.Why)
 		}
 		return
 	}

@@ -32,9 +32,9 @@ func (t *T) Spread(tasks int, pstates ...string) (held bool) {
 	t.Check("the data is spread across the tasks", func(c *C) {
 		for _, name := range pstates {
 			if w, ok := t.gathered(name, tasks); ok {
-				c.FailAt(w.At, w.Event, "on-one-task", "The results are correct, but all of %s is stored on task 0, which does "+
-					"the work of all %d tasks. Without the Global option, each task stores one partition of a PState, and "+
-					"HashPartition hops to the task that stores a key.", name, tasks)
+				c.FailAt(w.At, w.Event, "on-one-task", "The results are correct, but all of %s is stored on task 0, so that one "+
+					"task does work that %d tasks should share. If you declare a PState without the Global option, each task "+
+					"stores one partition of it. Use HashPartition to hop to the task that stores a given key.", name, tasks)
 				return
 			}
 		}
@@ -78,7 +78,7 @@ func (t *T) unkeyed(c *C) {
 				"such as *.", name)
 		}
 		c.FailAt("", e.ID, "hashes-nothing", "The results are correct, but all records in %s go to task %d. HashBy(%q) "+
-			"looks for a key that none of the records has, so it always hashes nil. %s", e.Object, e.Task, key, help)
+			"looks for a field that none of the records has, so it always hashes nil. %s", e.Object, e.Task, key, help)
 	})
 }
 

@@ -57,7 +57,7 @@ func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 		}
 		key := hashed(e)
 		if name := unsigned(e.New, key); name != "" {
-			t.DiagnoseAt("", e.ID, "sign-in-key", "All records in %s go to task %d. HashBy(%q) looks for a key that none of "+
+			t.DiagnoseAt("", e.ID, "sign-in-key", "All records in %s go to task %d. HashBy(%q) looks for a field that none of "+
 				"the records has, so it always hashes nil. Did you mean HashBy(%q)? HashBy takes a field name, and only "+
 				"dataflow variables have a prefix such as *.", e.Object, e.Task, key, name)
 			return true

@@ -88,11 +88,11 @@ func TestStored(t *testing.T) {
 	f(`["b" 2]`, in("marks", ops.Last)...)
 	f("nil", Path(Key("empty", "log"), View(ops.First))...)
 	f("nil", Path(Key("empty", "marks"), View(ops.Last))...)
-	f(`the Map entry at "r" because it contains a stored structure`, in("rooms", ops.First)...)
+	f(`the Map entry at "r" because its value is or contains a subindexed structure`, in("rooms", ops.First)...)
 
 	f(`"y"`, in("log", ops.Nth, 1)...)
 	f("index 3 is out of range: there are 3 elements", in("log", ops.Nth, 3)...)
-	f("ops.Nth cannot index a stored structure other than a List", in("tags", ops.Nth, 0)...)
+	f("ops.Nth cannot index a top-level or subindexed PState structure unless it is a List", in("tags", ops.Nth, 0)...)
 
 	f("true", in("log", ops.IsList)...)
 	f("true", in("tags", ops.IsSet)...)

@@ -26,8 +26,8 @@ func beyond(text string) string {
 	if !strings.Contains(text, "but found a UUID") {
 		return ""
 	}
-	return ". At the step that fails, the path has already navigated from the item to the item's ID. Use Selected to " +
-		"test the ID without leaving the item."
+	return ". At the step that fails, the path has already navigated from the item to the item's ID. Use Selected, " +
+		"which tests the ID while the path stays at the item."
 }
 
 // cameAgain reports whether the command is the registration that made its user, once more.
@@ -52,9 +52,9 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 		return "ack-for-new", fmt.Sprintf("%s created a new user, but the append returned a value. Return a value only if "+
 			"the user already exists.", r.what)
 	case got == nil && Equal(r.want.users[r.command.(CreateUser).Username].fields["name"], r.command.(CreateUser).Name):
-		return "another-of-that-name", fmt.Sprintf("After %s, the client got no error. This registration comes from a "+
-			"different person who happens to have the same name as the existing user. A registration is a retry only if its "+
-			"registrationID is the same.", r.what)
+		return "another-of-that-name", fmt.Sprintf("After %s, the client got no error, but it should have. This "+
+			"registration comes from a different person who happens to have the same name as the existing user. A "+
+			"registration is a retry only if its registrationID matches the one that created the user.", r.what)
 	case got == nil:
 		return "ack-missing", fmt.Sprintf("After %s, the client got no error, so it assumes that the registration "+
 			"succeeded. Use AckReturn to return the error.", r.what)
@@ -66,9 +66,10 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 // explain names the mistake that leaves a fault.
 func (r *run) explain(f fault) (code, text string) {
 	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" {
-		return "sharer-has-left", "is missing a list that bob owns. The first attempt made bob an owner. Then alice, who " +
-			"shared the list, left it, so the retry stopped at the check that alice is an owner. After the statement that " +
-			"may add an owner, check whether *toUsername is an owner of the list instead. If so, update that user's profile."
+		return "sharer-has-left", "is missing a list that bob owns. The first attempt made bob an owner but did not update " +
+			"his profile. Then alice, who had shared the list, removed herself as an owner, so the retry stopped at the " +
+			"check that she is an owner. The profile update must not depend on that check. After the statement that may add " +
+			"an owner, check whether *toUsername is an owner of the list. If so, update that user's profile."
 	}
 	switch f.kind {
 	case elsewhere:
@@ -114,9 +115,9 @@ func explainNoOwner(f fault) (code, text string) {
 	if f.pstate == "$$lists" {
 		return listReset()
 	}
-	return "not-an-owner", "contains a list that this user does not own. The list already existed: either someone else " +
-		"created it, or the user left it before their CreateList was delivered again. Check that the user is an owner " +
-		"before you hop to the profile."
+	return "not-an-owner", "contains a list that this user does not own. The list already existed when CreateList was " +
+		"processed. Either someone else created the list, or this CreateList is a duplicate that arrived after the user " +
+		"stopped being an owner. Check that the user is an owner before you hop to the profile."
 }
 
 func (r *run) explainElsewhere(f fault) (code, text string) {
@@ -151,7 +152,7 @@ func (r *run) explainMissing(f fault) (code, text string) {
 	switch {
 	case r.handler == "CreateUser" || r.handler == "CreateList":
 		return "nothing-written", "is missing: " + r.handler + " has not written anything. (If the handler contains a " +
-			"write, the write never ran, because an earlier statement did not emit. For example, a LocalSelect with Must " +
+			"write, then an earlier statement did not emit, so the write never ran. For example, a LocalSelect with Must " +
 			"does not emit if the key is missing.)"
 	case f.pstate == "$$profiles":
 		return "profile-removed", `has been deleted entirely. Remove only this one list from the profile's "lists".`
@@ -229,10 +230,10 @@ func (r *run) explainShared() (code, text string) {
 		return "something-else", "has more elements than expected."
 	}
 	if r.want.lists[r.names[c.ListID]] == nil {
-		return "missing-list-shared", "contains a list that does not exist. The profile of the user who shared the list " +
-			"still referred to it, which can happen while a list is being removed. The event then continued even though the " +
-			"list was missing. End the event if the list is missing: a LocalSelect with Must does not emit if the key is " +
-			"missing."
+		return "missing-list-shared", "contains a list that does not exist. While a list is being removed, a profile can " +
+			"still refer to it. Here, the profile of the user who sent ShareList still referred to the deleted list, and the " +
+			"handler continued as if the list existed. Stop if the list is missing: read it with a LocalSelect with Must, " +
+			"which does not emit for a missing key."
 	}
 	return "stranger-shares", "contains a list that was shared by a user who does not own it."
 }

@@ -26,8 +26,8 @@ func (r *run) explainItems(f fault) (code, text string) {
 	case len(got) == 0:
 		return "all-removed", "have all been deleted. Use Selected to delete only the item with the command's todoID."
 	case count(got, "<nil>") > 0:
-		return "nil-for-item", "contain nil in place of the item. Writing nil stores it like any other value. Use None to " +
-			"remove the element."
+		return "nil-for-item", "contain nil in place of the item. Writing nil does not delete anything, because nil is " +
+			"stored like any other value. Use None to remove the element."
 	case count(got, id) > count(want, id) && len(got) > len(want):
 		return "not-removed", "still include the item."
 	}
@@ -51,9 +51,9 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 			"content is allowed: two items are the same only if their IDs are equal."
 	case count(got, id) == 0 && len(got) == 1 && len(want) == 2:
 		return "only-first", fmt.Sprintf("do not include %q, although the first item was added. NotSelected continues only "+
-			"if its path visits nothing, but your path visits something whenever the list has any item. Your path should "+
-			`visit only items with the new item's ID: use Key("todoID") for the item's field, and then PredEq("*todoID") to `+
-			"compare it with the record's ID.", id)
+			"if the path inside it matches nothing, but your path matches whenever the list has any item. Make that path "+
+			`match only an item that has the new item's ID. Use Key("todoID") to navigate to each item's ID, and then `+
+			`PredEq("*todoID") to compare that ID with the one in the record.`, id)
 	case len(got) == 1 && len(want) > 1:
 		return "items-replaced", "have been replaced by the newest item. Use AfterElem to navigate to the position after " +
 			"the last element."
@@ -104,8 +104,8 @@ func (r *run) explainEdit(c EditTodo, f fault, got, want []string) (code, text s
 	case own && wrong == 1:
 		return "nothing-written", "do not show the edit: the item is unchanged."
 	case wrong > 1 && !own:
-		return "all-edited", "have all changed. Edit only the item with the command's todoID. Selected tests the ID " +
-			"without leaving the item."
+		return "all-edited", "have all changed. Edit only the item with the command's todoID. Use Selected, which tests " +
+			"the ID while the path stays at the item."
 	}
 	return "another-item", "show an edit to the wrong item. Find the item by its todoID."
 }
@@ -114,8 +114,8 @@ func (r *run) explainMove(c MoveTodo, got, want []string) (code, text string) {
 	id := r.idOf()
 	switch {
 	case count(got, id) > 1:
-		return "item-twice", "include the item twice. IndexedVals visits [index item] pairs, and changing the index moves " +
-			"the item."
+		return "item-twice", "include the item twice. To move the item instead of copying it, use IndexedVals, which " +
+			"visits [index item] pairs, and change the index in the item's pair."
 	case len(got) < len(want):
 		return "item-lost", "are missing an item."
 	case len(got) > len(want):

@@ -50,8 +50,8 @@ func look(t *grade.T) (d deployed, ok bool) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
 			k.Fail("commands-go-elsewhere", "%s is not on this folder's cluster. Your commands may have gone to a different "+
-				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder. In the shell where "+
-				"you run commands, unset the variable and launch the app again:\n  unset "+
+				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder's cluster. In the "+
+				"shell where you run commands, unset the variable and launch the app again:\n  unset "+
 				"RAMAWORKSHOP_CLUSTER%s", app, d.Elsewhere, launch)
 		case d.app == nil && len(d.Modules) == 0:
 			k.Fail("no-module", "Your cluster is running but has no modules yet. In your workshop folder, run:%s", launch)
@@ -185,8 +185,8 @@ func (d deployed) noUser(k *grade.C, name string) {
 		}
 	}
 	if about != nil {
-		k.Fail("not-signed-up", "%s has not signed up yet, so there was no profile for the record %v in *userDepot to "+
-			"change. Run this command to sign up, and then append that record again:%s", name, Value(about), command)
+		k.Fail("not-signed-up", "%s has not signed up yet and has no profile, so the record %v in *userDepot changed "+
+			"nothing. Run this command to sign up, and then append that record again:%s", name, Value(about), command)
 		return
 	}
 	if len(users) == 0 {
@@ -280,8 +280,8 @@ func (d deployed) keptAlice() bool {
 		}
 		if ok, _ := d.updated(); ok && signedUp {
 			k.Fail("profile-lost", "alice signed up, but her profile no longer has a name. An update keeps stored data, but a "+
-				"migration replaces each profile with the function's result, so any field that the function omits is lost. Fix "+
-				"your file, update the app, and then sign her up again:%s", signUp("alice"))
+				"migration replaces each profile with the value that your migration function returns, so any field that the "+
+				"function omits is lost. Fix your file, update the app, and then sign her up again:%s", signUp("alice"))
 			return
 		}
 		destroyed := false

@@ -33,15 +33,15 @@ func Grade(t *grade.T) {
 	}
 	for _, w := range t.Writes("$$visits") {
 		if len(w.Path) > 0 && w.Task != grade.TaskOf(w.Path[0], tasks) {
-			t.DiagnoseAt(w.At, w.Event, "no-hop", "Each visit is counted on the task where it was appended, but a client "+
-				`reads from the task that the visitor's name hashes to. Restore HashPartition("*name") in the topology.`)
+			t.DiagnoseAt(w.At, w.Event, "no-hop", "Your topology counts each visit on the task where it was appended, but a "+
+				`client reads from the task that the visitor's name hashes to. Restore HashPartition("*name") in the topology.`)
 		}
 	}
 	for _, n := range []string{"alice", "bob", "carol"} {
 		v, err := c.PState("Guestbook", "$$visits").SelectOne(ctx, Key(n))
 		t.NoError("the guestbook can be read", err)
 		t.Check(n+" is counted", func(k *grade.C) {
-			k.Equal(v, want[n], "Expected the number of times that %s was appended.", n)
+			k.Equal(v, want[n], "The count should equal the number of times that %s was appended.", n)
 		})
 	}
 	records := t.Records("*visits")
@@ -61,8 +61,9 @@ func Grade(t *grade.T) {
 		// An update tells which schema there was, if it was another one.
 		err := c.Update(ctx, asked)
 		if err != nil && strings.Contains(err.Error(), "$$visits") {
-			k.Fail("wide-schema", "The visits are counted, but the schema of $$visits accepts more than names and counts, so "+
-				"invalid writes would go unnoticed. The schema for a map from strings to integers is MapSchema(String, Long).")
+			k.Fail("wide-schema", "The visits are counted, but the schema of $$visits also accepts data other than names and "+
+				"counts, so invalid writes would go unnoticed. The schema for a map from strings to integers is "+
+				"MapSchema(String, Long).")
 		}
 	})
 }

@@ -152,8 +152,8 @@ func (r *run) miscounted(what, server string, got any, e change) {
 	switch {
 	case r.t.DiagnoseSign():
 	case counted != nil && !Equal(counted, e.server):
-		r.t.Diagnose("other-server", "%s, the count of %v was updated instead. Each server needs its own count. Use the "+
-			`variable that Source binds as the key: Key("*server").`, what, Value(counted))
+		r.t.Diagnose("other-server", "%s, your topology updated the count under the wrong key, %v. Each server needs its "+
+			`own count, so the key must be the variable that Source binds: Key("*server").`, what, Value(counted))
 	case event != 0:
 		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, the count was written on task %d, where the record was "+
 			"appended. Clients read a server's count from the task that the server's name hashes to. Move to that task first "+
@@ -189,14 +189,15 @@ func (r *run) explain(err error) {
 		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Connections".`},
 		{"can write to it", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
-			"different topology. A topology can have several sources, so use s.Source here too."},
+			"different topology. A topology can have several sources, so call s.Source for both depots on the topology that " +
+			"declares $$open."},
 		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
 		{"has no PState", "no-pstate", "The module has no PState named $$open. In the topology, declare a PState with " +
 			"exactly that name."},
 		{"has no keys", "text-without-keys", "HashBy looks up a key in each record, but these records are strings, which " +
 			"have no keys. Use Random, which accepts any record, and let the topology move to the right task."},
-		{"found a Long", "one-number", "$$open is a single number, but clients read a separate count for each server. " +
-			"Use a map: MapSchema(String, Long)."},
+		{"found a Long", "one-number", "Your module declares $$open as a single number, but clients read a separate count " +
+			"for each server. Use a map: MapSchema(String, Long)."},
 		{"got nil", "counts-from-nil", "A server's count is nil before its first record, and arithmetic on nil fails. Use " +
 			"NilToVal(0) to start from 0, as the Guestbook does."},
 	} {

@@ -44,13 +44,14 @@ func Grade(t *grade.T) {
 	for _, r := range records {
 		if n := number(r); n == 6 {
 			t.Check("{\"a\": 6} is found", func(k *grade.C) {
-				k.Equal(found[n], r.Task, "Expected the partition that the record was appended to.")
+				k.Equal(found[n], r.Task, "FindPartition should return the partition that the record was appended to.")
 			})
 		}
 	}
 	t.Check("all other records are found", func(k *grade.C) {
 		for _, r := range records {
-			k.Equal(found[number(r)], r.Task, `Expected the partition that {"a": %d} was appended to.`, number(r))
+			k.Equal(found[number(r)], r.Task, `FindPartition should return the partition that {"a": %d} was appended `+
+				"to.", number(r))
 		}
 	})
 	t.Check("a missing record is not found", func(k *grade.C) {
@@ -154,7 +155,7 @@ func diagnose(t *grade.T, records []grade.Record, partitions int, found map[int]
 			"records too. Loop over all of them; info.Partitions is the number of partitions.")
 	case lasts > 0 && firsts+others == 0:
 		t.Diagnose("last-record", "FindPartition misses the last record of each partition. End is the offset after the "+
-			"last record, and Read excludes its end offset, so read up to End.")
+			"last record, and Read stops before the end offset that you pass, so pass End itself.")
 	case firsts > 0 && lasts+others == 0:
 		t.Diagnose("first-record", "FindPartition misses the first record of each partition. Start is the offset of that "+
 			"record, and Read includes its start offset, so read from Start.")

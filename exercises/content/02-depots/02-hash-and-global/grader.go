@@ -61,7 +61,7 @@ func Grade(t *grade.T) {
 			}
 			id := grade.Field(r.Value, "id")
 			k.Equal(r.Task, grade.TaskOf(id, hashInfo.Partitions),
-				"Expected the partition that the ID %v hashes to.", id)
+				"The record should be in the partition that its ID, %v, hashes to.", id)
 		}
 	})
 	t.Check("records are spread over the partitions", func(k *grade.C) {
@@ -110,7 +110,7 @@ func diagnose(t *grade.T, records []grade.Record) {
 		t.Diagnose("missing-key", "Every record is in partition %d. %s uses a key that the records do not have, so it "+
 			`always hashes nil. The key is "id", in lower case.`, records[0].Task, by)
 	case byN:
-		t.Diagnose("other-key", `The depot hashes "n", which differs in every record, so records with the same ID end up `+
-			`in different partitions. Hash the key that those records share: "id".`)
+		t.Diagnose("other-key", `The depot hashes the key "n", whose value differs in every record, so records with the `+
+			`same ID end up in different partitions. Hash the key "id" instead.`)
 	}
 }

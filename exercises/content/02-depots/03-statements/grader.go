@@ -132,7 +132,8 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 			"partition, and order is preserved only within a partition. Which partitioner keeps an account's records together?"
 	case like != "":
 		return "same-amount", fmt.Sprintf("The statement is missing %v. It includes %s, which has the same account and "+
-			"amount but is a different transfer. Only the ID identifies a duplicate.", Value(missing), like)
+			"amount but is a different transfer. Two records are duplicates only if they have the same "+
+			"ID.", Value(missing), like)
 	case len(missing) > 0:
 		return "some-missing", fmt.Sprintf("It is missing %v. A partition's offsets range from Start up to, but not "+
 			"including, End.", Value(missing))
@@ -180,7 +181,8 @@ func (b *bank) spread() bool {
 				"partition.")
 		case len(used) == 1:
 			k.Fail("one-partition", "The statements are correct, but all records are in one partition, regardless of their "+
-				`account. Check that the depot hashes a key that the records have. The key is "account".`)
+				"account. Check that the depot's partitioner hashes a key that exists in the records. The key to use is "+
+				`"account".`)
 		}
 	})
 	return info.Partitions > 1 && len(used) > 1
@@ -204,8 +206,8 @@ func (b *bank) explain(err error) {
 		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Bank".`},
 		{"has no depot", "no-depot", "The module has no depot named *transfers. Declare it with setup.DeclareDepot."},
-		{"offset", "offset-not-there", "Statement reads offsets that are out of range. PartitionInfo returns the valid " +
-			"range for a partition."},
+		{"offset", "offset-not-there", "Statement reads from offsets that are outside the partition's range. PartitionInfo " +
+			"returns the valid range for a partition."},
 	} {
 		if err != nil && strings.Contains(err.Error(), m.part) {
 			b.t.Diagnose(m.code, "%s\nError: %v", m.text, err)

@@ -72,15 +72,15 @@ func Grade(t *grade.T) {
 		got, err := Everywhere(ctx, c.PState("StreamModule", "$$counts"), 1, "a")
 		k.NoError(err)
 		if !Equal(got, map[int]any{0: 1}) {
-			k.Fail("always-16-tasks", "With a single task, Everywhere returned %v, but there is exactly one count, on task 0. "+
-				"Take the number of tasks from the parameter named tasks.", got)
+			k.Fail("always-16-tasks", "With a single task, the function Everywhere returned %v, but there is exactly one "+
+				"count, on task 0. Take the number of tasks from the parameter named tasks.", got)
 		}
 	})
 	sum := strconv.Itoa(appends)
 	t.Check("Why is the correct explanation", func(k *grade.C) {
 		k.Choose("Why", Why, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "The variable Why is not set yet. Look at what Everywhere returns, then choose an explanation."},
+				Why: "The variable Why is not set yet. Look at what the function Everywhere returns, then choose an explanation."},
 			{Name: "Lost", Text: Lost, Code: "nothing-is-lost",
 				Why: "The counts that Everywhere returns add up " +
 					"to " + sum + ", the number of appends, so no increment was lost. A task " +
@@ -117,9 +117,9 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 	}
 	switch {
 	case errors.Is(err, ErrNotOne):
-		t.Diagnose("one-value-wanted", "Everywhere fails on a task that has no count for the key. On such a task, the "+
-			"navigator Must visits nothing, but SelectOne requires exactly one value. Use Select, which returns a list that "+
-			"may be empty.")
+		t.Diagnose("one-value-wanted", "The function Everywhere fails when it reads from a task that has no count for the "+
+			"key. On such a task, the navigator Must visits nothing, but SelectOne requires exactly one value. Use Select, "+
+			"which returns a list that may be empty.")
 	case err != nil:
 	case len(reads) == 0:
 		t.Diagnose("not-looked", "Everywhere does not read from any task yet. To see where the increments went, read the "+
@@ -131,9 +131,9 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 		t.Diagnose("routes-by-key", "Everywhere returns the same count for every task, because every select went to the "+
 			"task that the key hashes to. Use PKey to choose a different task.")
 	case len(asked) < tasks:
-		t.Diagnose("not-every-task", `Everywhere read from only %d of the %d tasks. HashingKeys("probe-", tasks) returns `+
-			"one key per task, in task order, so PKey(keys[i]) reads from task i. Any other key goes to whichever task it "+
-			"hashes to.", len(asked), tasks)
+		t.Diagnose("not-every-task", `The function Everywhere queried only %d of the %d tasks. HashingKeys("probe-", `+
+			"tasks) returns one key per task, in task order, so PKey(keys[i]) reads from task i. With any other key, the "+
+			"select goes to whichever task that key hashes to.", len(asked), tasks)
 	case lists > 0:
 		t.Diagnose("lists-not-counts", "Everywhere returns lists instead of counts. Select returns a list of all the "+
 			"values that the path visits, which here is one number or none. Take the count out of the list.")

@@ -73,8 +73,8 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 		return
 	case everyOnZero:
 		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "All keys are counted on task 0. The counts there are "+
-			"correct, but a client reads from the task that the key hashes to. (This would work with a Global PState, but "+
-			"one task would then do all the work.)")
+			"correct, but a client reads from the task that the key hashes to. (Counting on task 0 would work with a Global "+
+			"PState, but that one task would then do all the work.)")
 		return
 	}
 	ps := tripsOf(t, "*depot", "$$counts")
@@ -104,8 +104,8 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 		t.Diagnose("ack-before-counting", "Every count is on the correct task, but each append returns the previous count, "+
 			"because the count is read before the transform that increments it.")
 	case missing:
-		t.Diagnose("ack-of-k2", "Some appends do not return a count. After the hop to the task of *k2, LocalSelect looks "+
-			"for *k1 on a task that does not store *k1. Read the count of *k1 on the task where that count is written.")
+		t.Diagnose("ack-of-k2", "Some appends do not return a count. LocalSelect runs after the hop to the task of *k2, so "+
+			"it looks for the count of *k1 on the wrong task. Read the count of *k1 on the task where that count is written.")
 	}
 	last := ps[3] // its k1 is its k2
 	if len(last.writes) == 2 && Equal(acks[3], last.writes[1].New) {
@@ -152,11 +152,11 @@ func firstMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 			"and *k2 on the task of *k1.")
 	case Equal(way[len(way)-1], k2):
 		t.DiagnoseAt(w.At, w.Event, "k1-on-the-task-of-k2", "The partitioner before the first transform hops to the task "+
-			"of *k2, but that transform counts *k1.")
+			"of *k2, but that transform counts *k1, so it must run on the task of *k1.")
 	default:
 		t.DiagnoseAt(w.At, w.Event, "k1-anywhere", "The partitioner before the first transform does not hop to the task "+
-			"that *k1 hashes to, which is where clients read the count. Use HashPartition with a single variable: the key "+
-			"that is counted next.")
+			"that *k1 hashes to, which is where clients read the count. Pass a single variable to HashPartition: the key "+
+			"that the next transform counts.")
 	}
 	return true
 }
@@ -180,7 +180,7 @@ func secondMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 			"transform also runs on that task. The second transform needs its own partitioner.")
 	case Equal(way[len(way)-1], k1):
 		t.DiagnoseAt(w.At, w.Event, "twice-to-k1", "*k1 is now counted on the correct task, but the second partitioner "+
-			"hops to the task of *k1 again. The second transform counts *k2.")
+			"hops to the task of *k1 again. It must hop to the task of *k2, because the second transform counts *k2.")
 	default:
 		t.DiagnoseAt(w.At, w.Event, "k2-anywhere", "*k1 is now counted on the correct task, but the partitioner before the "+
 			"second transform does not hop to the task that *k2 hashes to, which is where clients read the count.")

@@ -132,18 +132,18 @@ func judgeNeighbours(t *grade.T, k *grade.C, counts *PState, want map[string]int
 		k.Fail("keys-in-one-list", "Neighbours returns a list nested inside another list. MapKeys visits each key "+
 			"separately, and Select already collects the keys into a list.")
 	case entries:
-		k.Fail("entries-not-keys", "Neighbours returns entries (keys with their counts) instead of only the keys. All "+
-			"visits a map's entries; use the navigator that visits its keys.")
+		k.Fail("entries-not-keys", "Neighbours returns entries (keys with their counts) instead of only the keys. The "+
+			"navigator All visits a map's entries; use the navigator that visits only the keys.")
 	case Equal(keys, vals):
 		k.Fail("counts-not-keys", "Neighbours returns the counts instead of the keys, because MapVals visits a map's values.")
 	case Equal(keys, others):
 		k.Fail("without-itself", "The result must include the given key itself, along with the other keys in its partition.")
 	case len(keys) == 1 && len(beside) > 1 && (Equal(keys[0], name) || Equal(keys[0], want[name])):
-		k.Fail("only-the-key", "Neighbours selects only the given key's own entry, but its partition contains %d "+
-			"keys.", len(beside))
+		k.Fail("only-the-key", "Neighbours selects only the given key's own entry, but it must return all %d keys in that "+
+			"key's partition.", len(beside))
 	case len(keys) == len(all) && len(reads) > 1:
 		k.Fail("all-partitions", "Neighbours returns the keys from all partitions. Return only those in the given key's "+
-			"partition. One select on that task is enough.")
+			"partition. One select, sent to the task that stores that partition, is enough.")
 	case len(reads) > 0 && reads[0].Task != grade.TaskOf(name, tasks):
 		k.Fail("another-partition", "For %q, Neighbours reads from task %d, but that key is stored on task %d. Pass the Go "+
 			"parameter named key to PKey, without quotes.", name, reads[0].Task, grade.TaskOf(name, tasks))
@@ -181,12 +181,13 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 		k.Fail("total-unanswered", "Total does not read any counts yet.")
 	case len(asked) == 1 && len(reads) > 1:
 		k.Fail("one-task-again", "Total ran %d selects, all on task %d. PKey routes a select to the task that its key "+
-			"hashes to, so each select needs a different key. HashingKeys generates them.", len(reads), reads[0].Task)
+			"hashes to, so each select needs a key that hashes to a different task. HashingKeys generates such "+
+			"keys.", len(reads), reads[0].Task)
 	case int(total) == inFirst && len(asked) == 1:
 		k.Fail("one-partition-total", "Total returned %d, which is the total for the first partition only. There are %d "+
 			"partitions.", total, tasks)
 	case len(asked) < tasks:
-		k.Fail("not-every-task", "Total read only %d of the %d partitions, some of them more than once. "+
+		k.Fail("not-every-task", "The function Total queried only %d of the %d partitions, some of them more than once. "+
 			`HashingKeys("probe-", tasks) returns one key for each partition.`, len(asked), tasks)
 	case int(total) == keys:
 		k.Fail("keys-not-increments", "Total returned %d, which is the number of keys. Add up their counts instead.", total)

@@ -69,8 +69,8 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 			"0, and its partitioner has no effect. Remove the Global option.")
 	case missing && strings.HasPrefix(by, "HashBy"):
 		t.DiagnoseAt("", rs[0].Event, "key-spelled-wrong", "Every record is appended on task %d. %s uses a key that the "+
-			`records do not have, so it always hashes nil. The key of the field K1 is "k1", in lower case and without a * `+
-			"prefix.", rs[0].Task, by)
+			`records do not have, so it always hashes nil. To partition by the field K1, use the key "k1", in lower case and `+
+			"without a * prefix.", rs[0].Task, by)
 	case byK2:
 		t.DiagnoseAt("", rs[0].Event, "depot-by-k2", "Records are appended on the task of their k2. They must be appended "+
 			"on the task of their k1, which is counted first.")
@@ -90,8 +90,8 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 			"of *k1. The count for *k2 belongs on the task that *k2 hashes to, regardless of how the depot is partitioned.")
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")) && len(hops) == 2*len(rs):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so "+
-			`HashPartition("*k1") hops to the task that they are already on. That costs a message and a commit and has no `+
-			"benefit. Remove it.")
+			`HashPartition("*k1") hops to the task that they are already on. That hop has no benefit, but it still costs a `+
+			`message and a commit. Remove HashPartition("*k1").`)
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records are now appended on the task of k1, so "+
 			`HashPartition("*k1") hops to the task that they are already on. Replace it with HashPartition("*k2"), so that `+

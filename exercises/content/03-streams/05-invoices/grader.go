@@ -97,7 +97,8 @@ func (m *market) spread() bool {
 	m.t.Check("the load is spread across the tasks", func(k *grade.C) {
 		if info.Partitions == 1 {
 			k.Fail("global-depot", "The invoice numbers are correct, but *orders is Global, so the orders of all shops queue "+
-				"up on task 0. Only orders for the same shop need to be on the same task, and a partitioning key ensures that.")
+				"up on task 0. Orders need to be on the same task only if they are for the same shop. A partitioning key on the "+
+				"depot can keep those orders together.")
 		}
 	})
 	return info.Partitions > 1
@@ -137,10 +138,10 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 			"it was incremented or on a task that does not store the shop's counter.", what)
 	case m.together():
 	case whole && m.written > 0 && int(n) > 2*all:
-		m.t.Diagnose("number-outside", "%s, the order got number %v, although it is only order %d since a fresh launch. "+
-			"The numbering continues from an earlier run, which suggests that your code keeps the counter in a Go variable. "+
-			"That variable is lost when the process exits and is not shared with other machines. Store a module's state in a "+
-			"PState.", what, got, all)
+		m.t.Diagnose("number-outside", "%s, the order got number %v, but the order count since the module was freshly "+
+			"launched is only %d. The numbering continues from an earlier run, which suggests that your code keeps the "+
+			"counter in a Go variable. That variable is lost when the process exits and is not shared with other machines. "+
+			"Store a module's state in a PState.", what, got, all)
 	case contains(before, got):
 		m.t.Diagnose("counted-apart", "%s, the order got number %v, the same as an earlier order from that shop. Each task "+
 			"has its own partition of a PState and counts separately, so a shop's orders must always be counted on the same "+
@@ -206,8 +207,8 @@ func (m *market) rushes() bool {
 			got := acks[topology]
 			if got != nil && contains(m.given[orders[i].shop], got) {
 				m.t.Diagnose("same-number-at-once", "Of 24 concurrent orders, two for the shop %s got the same number, %v. One "+
-					"order incremented the counter, but before it read the new value, another order incremented the counter again. "+
-					"Increment and read the counter in the same event, with no hop between the two statements.",
+					"order incremented the counter, and a second order incremented it again before the first order had read the "+
+					"new value. Increment and read the counter in the same event, with no hop between the two statements.",
 					orders[i].shop, got)
 			}
 		}

@@ -55,8 +55,8 @@ func Grade(t *grade.T) {
 			p := NewTestPState(without(refused))
 			defer p.Close()
 			if err := Build(p); err == nil {
-				k.Fail("error-dropped", "The grader used a schema that rejects the list at %q %q, but Build returned no error. "+
-					"Build must return the error from Transform.", refused.outer, refused.inner)
+				k.Fail("error-dropped", "The grader used a schema that rejects the list at the path Key(%q, %q), but Build "+
+					"returned no error. Build must return the error from Transform.", refused.outer, refused.inner)
 			}
 		}
 	})
@@ -118,8 +118,8 @@ func recognise(t *grade.T, got any) {
 	there, outer, inner := strayList(got)
 	switch {
 	case there.list != nil:
-		t.Diagnose("list-elsewhere", "The list %v is at %q %q, but it belongs at %q %q. Key takes the key of the outer map "+
-			"first.",
+		t.Diagnose("list-elsewhere", "The list %v is at Key(%q, %q), but it belongs at Key(%q, %q). The first argument of "+
+			"Key is the key in the outer map.",
 			Value(there.list), outer, inner, there.outer, there.inner)
 	case Equal(got, M{}):
 		t.Diagnose("nothing-written", "Build did not write anything. Start with one list, using a transform whose path "+

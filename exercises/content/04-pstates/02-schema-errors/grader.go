@@ -114,8 +114,8 @@ func explainField(f field, got any, err error) (code, why string) {
 	for _, k := range slices.SortedFunc(maps.Keys(f.before), Compare) {
 		v := f.before[k]
 		if now := grade.Field(got, k.(string)); now != nil && !Equal(now, v) {
-			return "another-field", fmt.Sprintf("The function wrote its argument to the field %q, overwriting that field's "+
-				"value.", k)
+			return "another-field", fmt.Sprintf("The function wrote its argument to the wrong field, %q, and overwrote that "+
+				"field's value.", k)
 		}
 		if !Equal(grade.Field(got, k.(string)), v) {
 			return "profile-replaced", "The profile's other fields were lost, because TermVal replaced the whole profile with " +
@@ -150,8 +150,8 @@ func nameStored(got any) (code, why string) {
 func ageRefused(e *SchemaError) (code, why string) {
 	switch e.Got[:8] {
 	case "a Double":
-		return "double-is-not-long", "A float64 is a Double even if it has no fractional part, but the schema requires a " +
-			"Long. Readers expect an integer."
+		return "double-is-not-long", "The age is written as a float64, which is stored as a Double even if it has no " +
+			"fractional part. The schema requires a Long, because readers expect an integer."
 	case "a String":
 		return "age-as-text", "The age is written as a string, but the schema requires a Long. Convert the float64 to a Go " +
 			"integer type."
@@ -170,7 +170,7 @@ func ageStored(got any) (code, why string) {
 func scoreRefused(e *SchemaError) (code, why string) {
 	if e.Want == "Long" {
 		return "score-wants-long", "The schema requires a Long for the score, but the function writes a Double. Readers " +
-			"expect a number between 0 and 1. Can a Long store such a number, or does it take a Double?"
+			"expect a number between 0 and 1. Can a Long store such a number, or should the schema require a Double?"
 	}
 	return "", "The schema rejected the score."
 }
@@ -207,8 +207,8 @@ func tagsStored(got any) (code, why string) {
 
 func cityRefused(e *SchemaError) (code, why string) {
 	if e.Got == `the key "city"` {
-		return "no-such-key", `FixedKeys lists every allowed key, and "city" is not listed. Readers expect a profile to ` +
-			"have a city."
+		return "no-such-key", `FixedKeys lists every allowed key, and "city" is not listed. Add it to the schema, because ` +
+			"readers expect a profile to have a city."
 	}
 	return "", "The schema rejected the city."
 }
@@ -229,8 +229,8 @@ func stillRefuses(k *grade.C, user, first string) {
 			"readers would never see the value.")
 	}
 	if accepts(Key(7, "name"), TermVal("Ada")) {
-		k.Fail("any-user", "The schema accepts the number 7 as a user. Users are strings, so the map's original key class "+
-			"was correct.")
+		k.Fail("any-user", "The schema accepts the number 7 as a user. Users are identified by strings, so restore the "+
+			"class that the schema originally required for the map's keys.")
 	}
 	for _, bad := range []L{{"name", 7}, {"age", "31"}, {"score", "high"}, {"tags", L{7}}, {"city", 7}} {
 		if accepts(Key(user, bad[0]), TermVal(bad[1])) {

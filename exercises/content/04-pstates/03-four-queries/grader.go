@@ -195,8 +195,9 @@ func (a answer) is(path ...Nav) bool {
 func leavesMistake(q query, a answer) (code, why string) {
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "All, All"):
-		return "all-of-entries", "On a map, All visits [key value] pairs, and the next All visits both the key and the " +
-			"value. The path therefore reaches a string where it needs a list. Use MapVals to visit only the values. Error: " +
+		return "all-of-entries", "On a map, the navigator All visits [key value] pairs, and a second All visits both the " +
+			"key and the value. The path therefore reaches a string (the key) where it needs a list. Use MapVals to visit " +
+			"only the values. Error: " +
 			a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "MapVals expects") && strings.Contains(a.err.Error(), "found a List"):
 		return "lists-have-no-keys", "The path applies MapVals to a list, but MapVals works only on maps. Use All to visit " +
@@ -204,11 +205,11 @@ func leavesMistake(q query, a answer) (code, why string) {
 	case a.is(MapVals, MapVals, First), a.is(MapVals, MapVals, Last):
 		return "one-of-each", "The path selects only one element of each list. Use All to visit every element."
 	case a.is(MapVals, All, All):
-		return "keys-among-them", "The path selects both keys and lists. On a map, All visits [key value] pairs, and the " +
-			"next All visits both parts of each pair. Use MapVals to visit only the values."
+		return "keys-among-them", "The path selects both keys and lists. On a map, the navigator All visits [key value] " +
+			"pairs, and a second All visits both parts of each pair. Use MapVals to visit only the values."
 	case a.is(MapVals, MapVals) && uses(q, "Subselect"):
 		return "one-list-each", "The elements are still grouped by list, because Subselect collects the results of its " +
-			"path into one list. Remove it to visit each element separately."
+			"path into one list. Remove Subselect to visit each element separately."
 	case a.is(MapVals, MapVals):
 		return "lists-not-leaves", "The path stops at the lists, so it selects each list as a single value. Add one more " +
 			"navigator to reach their elements."
@@ -240,11 +241,11 @@ func evenMistake(q query, a answer) (code, why string) {
 		return "answers-not-numbers", "The path selects true and false instead of numbers. View navigates to a function's " +
 			"result, whereas Pred keeps the current value if the function returns true."
 	case a.is(append(lists, Selected(All, even[0], even[1]))...):
-		return "lists-with-even", "The path selects the lists that contain an even number, because Selected tests a nested " +
-			"path without leaving the list. Navigate to the numbers themselves."
+		return "lists-with-even", "The path selects the lists that contain an even number, because Selected only tests " +
+			"each list and does not navigate into it. Navigate to the numbers themselves."
 	case a.is(append(lists, Subselect(All, even[0], even[1]))...):
 		return "even-in-lists", "The numbers are still grouped by list, because Subselect collects the results of its path " +
-			"into one list. Remove it to visit each number separately."
+			"into one list. Remove Subselect to visit each number separately."
 	case a.is(numbers...):
 		return "odd-ones-too", "The path selects all numbers. Add a filter that keeps only the even ones."
 	}
@@ -280,8 +281,9 @@ func longListsMistake(q query, a answer) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "out of range"):
-		return "nth-has-to-be-there", "Nth fails if the index does not exist, so it fails on shorter lists. Use Must, " +
-			"which visits an element only if it exists, or test the list's size. Error: " + a.err.Error()
+		return "nth-has-to-be-there", "Nth fails if the index does not exist, so it fails on lists that are too short. " +
+			"Either use the navigator Must, which visits an element only if it exists, or test the list's size. " +
+			"Error: " + a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "takes two numbers"):
 		return "list-is-no-number", "The path compares the list itself with a number, instead of comparing its size. " +
 			"View(ops.Count) navigates from a list to its size. Error: " + a.err.Error()
@@ -289,8 +291,8 @@ func longListsMistake(q query, a answer) (code, why string) {
 		return "sizes-not-lists", "The path selects sizes instead of lists, because View(ops.Count) navigates away from " +
 			"the list. Put the size test inside Selected, so that the path stays at the list."
 	case a.is(append(lists, Selected(View(ops.Count), PredGe(2)))...):
-		return "two-is-not-more", "The result includes lists with exactly two elements, but they must have more than two. " +
-			"PredGe(2) accepts 2, and PredGt(2) does not."
+		return "two-is-not-more", "The result includes lists with exactly two elements, but the path must select only " +
+			"lists with more than two. PredGe(2) accepts 2, and PredGt(2) does not."
 	case a.is(append(lists, Selected(View(ops.Count), PredEq(3)))...):
 		return "exactly-three", "The path selects only lists with exactly three elements. It must select longer lists too."
 	case a.is(lists...) && uses(q, "Key("):
@@ -299,7 +301,7 @@ func longListsMistake(q query, a answer) (code, why string) {
 			"visits only elements that exist."
 	case a.is(lists...) && uses(q, "Pred(ops.Count)"):
 		return "every-size-is-true", "The path selects every list. Pred keeps a value unless its function returns false or " +
-			"nil, so every size counts as true, even 0."
+			"nil. A function that returns the list's size therefore keeps every list, even if the size is 0."
 	case a.is(MapVals, Selected(View(ops.Count), PredGt(2))):
 		return "maps-not-lists", "The path selects the inner maps that have more than two keys. It goes down only one " +
 			"level, but the lists are two levels down."

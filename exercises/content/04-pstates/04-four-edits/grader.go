@@ -210,7 +210,7 @@ func threesMistake(a edited) (code, why string) {
 			"an element."
 	case a.made(MapVals, MapVals, Selected(All, PredEq(3)), None):
 		return "lists-removed", "Every list that contains a 3 was removed entirely, along with its key. Selected tests the " +
-			"elements but stays at the list, and None removes the current value. Navigate to the elements instead."
+			"elements but stays at the list, so None removes the whole list. Navigate to the elements instead."
 	case a.made(MapVals, MapVals, First, None), a.made(MapVals, MapVals, Last, None):
 		return "by-place", "The path removes an element from each list by position, regardless of the element's value. " +
 			"Visit all elements, and use a filter to match only the 3s."
@@ -298,14 +298,14 @@ func b1Mistake(a edited) (code, why string) {
 		return "none-is-no-value", "None is a terminal, not a value that you can write. Put it at the end of the path, " +
 			"without TermVal."
 	case a.made(MapVals, Key("b1"), TermVal(nil)):
-		return "nil-at-b1", `The key "b1" was set to nil, even in maps that did not have that key. Writing nil stores it ` +
-			"like any other value. Use None to remove the key."
+		return "nil-at-b1", `The key "b1" was set to nil, even in maps that did not have that key. A map stores nil like ` +
+			"any other value. Use None to remove the key."
 	case a.made(MapVals, Must("b1"), TermVal(nil)):
-		return "nil-where-b1-was", `The key "b1" still exists, with the value nil. Writing nil stores it like any other ` +
-			"value. Use None to remove the key."
+		return "nil-where-b1-was", `The key "b1" still exists, with the value nil. A map stores nil like any other value. ` +
+			"Use None to remove the key."
 	case a.made(MapVals, Selected(Must("b1")), None):
 		return "outer-keys-removed", `Every inner map that contains "b1" was removed entirely. Selected tests for the key ` +
-			`but stays at the map, and None removes the current value. Navigate to "b1" instead.`
+			`but stays at the map, so None removes the whole map. Navigate to "b1" instead.`
 	case a.made(MapVals, Must("b1"), All, None):
 		return "emptied-not-removed", `The lists at "b1" are now empty, but the key still exists. The navigator All visits ` +
 			"the list's elements, so None removes each element. Stop the path at the list."

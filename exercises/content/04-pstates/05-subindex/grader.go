@@ -272,16 +272,16 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 		left = left && unfollowed(int(r.t.Seed()), user, by)
 	}
 	if left {
-		return mistake{code: "events-turned", why: "The set contains only users who have unfollowed. The handlers for " +
-			"Follow and Unfollow are swapped."}
+		return mistake{code: "events-turned", why: "The set contains only users who have unfollowed. Your code handles a " +
+			"Follow as an Unfollow, and an Unfollow as a Follow."}
 	}
 	written := false
 	for _, w := range r.t.Writes("$$users") {
 		if len(w.Path) > 0 && grade.TaskOf(w.Path[0], tasks) != w.Task {
 			if w.Path[0] != "ada" && w.Path[0] != "bob" {
 				return mistake{"other-way-round", fmt.Sprintf("%v is stored as the user being followed, but is actually the "+
-					"follower. The write is also on another user's task. In a Follow record, *by is the follower and *user is the "+
-					"user being followed, so add *by to the followers of *user.", w.Path[0]), w.At, w.Event}
+					"follower. In addition, the write runs on the task of a different user. In a Follow record, *by is the "+
+					"follower and *user is the user being followed, so add *by to the followers of *user.", w.Path[0]), w.At, w.Event}
 			}
 			return mistake{"on-another-task", fmt.Sprintf("The followers of %v are written on task %d, but clients read them "+
 				"from task %d. The depot is partitioned by user, so every event already starts on the correct task and needs no "+
@@ -317,8 +317,8 @@ func (r *report) counts(e expected) {
 			m = mistake{code: "whole-set", why: "The path stops at the set. The set may be huge, so it should not be selected " +
 				"as a whole, and you need only its size. View navigates to the result of a function applied to the set."}
 		case len(got) == 0 && len(elems) == 0 && !strings.Contains(path, "All"):
-			m = mistake{code: "must-for-nobody", why: "For a user with no followers, the path visits nothing. Use Key, which " +
-				"visits nil in that case; the count of nil is 0."}
+			m = mistake{code: "must-for-nobody", why: "For a user with no followers, the path visits nothing, but the result " +
+				"must be 0. Use Key, which visits nil in that case; ops.Count returns 0 for nil."}
 		case Equal(got, elems):
 			m = mistake{code: "followers-not-count", why: "The path selects every follower, which leaves the counting to the " +
 				"client. The size is stored with the set, so View(ops.Count) takes only one read."}
@@ -327,7 +327,8 @@ func (r *report) counts(e expected) {
 				"the path " + path +
 				". Use the Go parameter named user, without quotes."}
 		case Equal(got, L{len(e.posts[user])}) && strings.Contains(path, "posts"):
-			m = mistake{code: "posts-counted", why: "The path counts the user's posts. The followers are in the other field."}
+			m = mistake{code: "posts-counted", why: "The path counts the user's posts instead of the followers. Navigate to " +
+				`the field "followers".`}
 		case Equal(got, L{2}) && !strings.Contains(path, "followers"):
 			m = mistake{code: "fields-counted", why: "The path counts the user's 2 fields, followers and posts. Navigate to " +
 				"the followers first."}
@@ -396,8 +397,8 @@ func (e expected) otherQuestion(q question, got []any) mistake {
 		return mistake{code: "one-earlier", why: "A post made just before the given time is missing. SortedMapRangeTo " +
 			"already excludes its bound, so do not subtract anything from the time."}
 	case Equal(got, last(q.time, 3)):
-		return mistake{code: "n-is-fixed", why: fmt.Sprintf("PostsBefore was called with n = %d, but the path selects up "+
-			"to 3 posts. Use the parameter n as the limit.", q.n)}
+		return mistake{code: "n-is-fixed", why: fmt.Sprintf("PostsBefore was called with n = %d, but the path uses a fixed "+
+			"limit of 3 posts. Use the parameter n as the limit.", q.n)}
 	}
 	return mistake{}
 }
@@ -423,7 +424,7 @@ func (r *report) postsMistake(e expected) mistake {
 		return mistake{code: "posts-unanswered", why: "PostsBefore still returns Path(Stay)."}
 	case err != nil && errors.Is(err, ErrUnroutable):
 		return mistake{code: "posts-unroutable", why: "A client's path must start with Key, so that the client knows which " +
-			"task to read from. The navigator Must cannot be used for routing."}
+			"task to read from. The client cannot determine the task from the navigator Must."}
 	case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), is(Stay):
 		return mistake{code: "whole-map", why: "The path stops at the map of all posts. That map may be huge, so it should " +
 			"not be selected as a whole. Use a range navigator to select part of the map."}
@@ -447,20 +448,23 @@ func (r *report) postsMistake(e expected) mistake {
 		return mistake{code: "no-limit", why: "The path selects all posts before the given time, because the range has no " +
 			"limit. Set Max in the range's options."}
 	case is(SortedMapRangeFrom(70, RangeOptions{Max: 3}), MapVals):
-		return mistake{code: "after-not-before", why: "The path selects posts at or after the given time. " +
-			"SortedMapRangeFrom starts at a key, whereas SortedMapRangeTo ends before a key."}
+		return mistake{code: "after-not-before", why: "The path selects posts at or after the given time, instead of " +
+			"before it. The range of SortedMapRangeFrom starts at a key, whereas the range of SortedMapRangeTo ends before a " +
+			"key."}
 	case is(SortedMapRangeFromStart(3), MapVals) && strings.Contains(path, "FromStart"):
 		return mistake{code: "from-the-start", why: "The path selects the user's earliest posts, regardless of the given " +
-			"time. SortedMapRangeFromStart counts from the start of the map and does not take a key."}
+			"time. SortedMapRangeFromStart takes entries from the start of the map and does not accept a key at which to stop."}
 	case is(SortedMapRange(0, 70, RangeOptions{Max: 3}), MapVals):
-		return mistake{code: "oldest-of-them", why: "The path selects the oldest posts before the given time, because " +
-			"SortedMapRange counts from the start of its range. To count backward from the end, use SortedMapRangeTo."}
+		return mistake{code: "oldest-of-them", why: "The path selects the oldest posts instead of the most recent ones " +
+			"before the given time, because SortedMapRange takes entries from the start of its range. To take entries from " +
+			"the end of the range, use SortedMapRangeTo."}
 	case is(SortedMapRangeToEnd(3), MapVals):
 		return mistake{code: "newest-of-all", why: "The path selects the user's latest posts, including those after the " +
-			"given time, because SortedMapRangeToEnd does not take a key. SortedMapRangeTo ends before a key."}
+			"given time, because SortedMapRangeToEnd does not accept a key at which to stop. Use SortedMapRangeTo, whose " +
+			"range ends before a given key."}
 	case err == nil && strings.Contains(path, "SortedMapRange(67, 70"):
-		return mistake{code: "n-is-no-time", why: "The range starts at time - n, but n is a number of posts, not a " +
-			"duration. That interval can contain any number of posts. Use Max to limit the number."}
+		return mistake{code: "n-is-no-time", why: "The range starts at the given time minus n, but n is a number of posts, " +
+			"not a duration. A range of that length can contain any number of posts. Use Max to limit the number of posts."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3}), View(ops.MapVals)):
 		return mistake{code: "texts-in-a-list", why: "The path selects all the texts as a single list. Use the navigator " +
 			"MapVals to visit each text separately."}

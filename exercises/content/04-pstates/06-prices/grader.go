@@ -48,7 +48,7 @@ type price struct {
 }
 
 func (p price) String() string {
-	return fmt.Sprintf("the shop %s set the price of %s to %d from day %d", p.shop, p.product, p.price, p.day)
+	return fmt.Sprintf("the shop %s set the price of %s to %d starting on day %d", p.shop, p.product, p.price, p.day)
 }
 
 // site is a run of the module, and the prices of each product and shop by day.
@@ -89,7 +89,7 @@ func (s *site) corrections() bool {
 		}
 		s.sets(now)
 		s.t.Pass(time.Second)
-		what := fmt.Sprintf("After %v (interrupted by a crash) and then corrected it to %d", old, now.price)
+		what := fmt.Sprintf("After %v (a crash interrupted that write) and then corrected the price to %d", old, now.price)
 		if !s.look(what, now) {
 			return false
 		}
@@ -129,8 +129,8 @@ func (s *site) spread() bool {
 	s.t.Check("the load is spread across the tasks", func(k *grade.C) {
 		if info.Partitions == 1 {
 			k.Fail("global-depot", "The results are correct, but *prices is Global, so the records for all products queue up "+
-				"on task 0. Only records for the same product and shop need to stay in order, and a partitioning key ensures "+
-				"that.")
+				"on task 0. Records need to stay in order only if they are for the same product and shop. A partitioning key on "+
+				"the depot can keep those records in order.")
 		}
 	})
 	return info.Partitions > 1
@@ -258,24 +258,25 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 			"put them in the same partition.")
 	case s.stops > 0 && !on:
 		d("old-price-again", "the old price is back, because the first record was retried after the correction. For the "+
-			"last write to win, the records after a failed record must be retried too. The source has an option for that.")
+			"last write to win, retrying a failed record must also retry the records that follow it. The source has an "+
+			"option for that.")
 	case len(got) > 0 && numbers(got[0]) > 0 && !Equal(got[0], want) && !isNumber(got[0]):
 		d("map-for-price", "the path selects a collection instead of the price inside it. Add one more navigator.")
 	case before && on && after:
 		d("no-history", "clients get this price for earlier days too. Old prices must be kept, so store a separate price "+
 			"for each day on which the shop set a price.")
 	case before:
-		d("later-prices", "clients get this price for day %d, before it takes effect. Does the path visit the entries up "+
-			"to the given day, or the entries from that day onward?", p.day-1)
+		d("later-prices", "clients get this price for day %d, before it takes effect. Check that the path visits the "+
+			"entries up to the given day, not the entries from that day onward.", p.day-1)
 	case !on && after:
-		d("day-itself", "clients get this price only from day %d, but it already applies on day %d. A range excludes its "+
-			"end unless you set an option to include it.", p.day+1, p.day)
+		d("day-itself", "clients get this price only from day %d onward, but they should already get it for day %d. A "+
+			"range excludes its end unless you set an option to include it.", p.day+1, p.day)
 	case on && !after:
 		d("only-that-day", "clients get this price only for day %d. A price applies until the next one takes effect, so "+
 			"select the last entry up to the given day.", p.day)
 	case len(got) > len(want):
-		d("older-prices-too", "a query for day %d returns every price up to that day. Only each shop's latest price "+
-			"applies. A range has an option that limits the number of entries.", day)
+		d("older-prices-too", "a query for day %d returns every price up to that day. It must return only the latest of "+
+			"those prices for each shop. A range has an option that limits the number of entries.", day)
 	case len(got) < len(want) && s.shopBelowDay(p):
 		d("day-before-shop", "a query for day %d is missing a shop's price. Your schema nests shops inside days, so the "+
 			"path picks a single day, the latest one, for all shops. It misses any shop that did not set a price on that "+

@@ -25,7 +25,7 @@ var hints = printingHints{
 	changed: "the program was changed. Restore it",
 	order: ". Trace the program by hand: at each Emit, switch to the caller, run all the statements after the call, and " +
 		"then resume after the Emit.",
-	few:     "After your last line is printed, is an operation still waiting to resume?",
+	few:     "After the last line in your prediction is printed, is an operation still waiting to resume?",
 	many:    "Count how many times the statement runs: once for each emit that reaches it.",
 	another: "Which emit leads to this line, and what are the values of the variables at that point?",
 }
@@ -36,8 +36,8 @@ var programA = printing{
 	predicted: PrintsA,
 	mistakes: []mispredicted{
 		{[]string{"waiting", "gone", "heard 1", "heard 2"}, "operation-first",
-			"Your prediction assumes that Knock finishes before its caller continues. In fact, each Emit runs the statements " +
-				"after the call before Knock moves to its next statement."},
+			"Your prediction assumes that Knock finishes before its caller continues. In fact, at each Emit, the caller runs " +
+				"the statements that follow the call. Only then does Knock move to its next statement."},
 		{[]string{"heard 1", "heard 2", "waiting", "gone"}, "emits-first",
 			"Your prediction assumes that Knock emits twice and then prints. Its statements run in order, so it prints " +
 				"between the two emits."},
@@ -45,8 +45,8 @@ var programA = printing{
 			"Your prediction treats Emit as a return. When the caller's statements have finished, Knock resumes after the " +
 				"Emit."},
 		{[]string{"heard 1", "waiting", "heard 2"}, "goes-on-after-the-last",
-			"An operation resumes even after its last emit, and runs its remaining statements. Only in a RamaFn does the emit " +
-				"have to come last."},
+			"An operation resumes even after its last emit, and runs its remaining statements. An emit has to be the last " +
+				"statement only in a RamaFn."},
 	},
 }
 
@@ -95,13 +95,13 @@ var programD = printing{
 		{[]string{"apples 0", "apples 1", "pears 0", "plums 0"}, "no-emit-no-line",
 			"ops.Range(0, 0) does not emit, so the statement after it does not run for the pears."},
 		{[]string{"apples 0", "apples 1"}, "no-emit-ends-nothing",
-			"You are right that the statement after ops.Range does not run for the pears. That does not stop Stock, which " +
-				"continues with its third emit."},
+			"You are right that the statement after ops.Range does not run for the pears. However, the operation Stock still " +
+				"resumes and continues with its third emit."},
 		{[]string{"apples 0", "apples 1", "apples 2", "pears 0", "plums 0", "plums 1"}, "stops-before",
 			"ops.Range(0, 2) emits 0 and 1. It excludes its upper bound."},
 		{[]string{"apples 2", "pears 0", "plums 1"}, "ranges-are-emits",
-			"Your prediction lists the values that Stock emits. ops.Range runs before the print, and emits once for each " +
-				"number from 0 up to, but not including, *n."},
+			"Your prediction lists the values that Stock emits. However, ops.Range runs between Stock and ops.Println, and it " +
+				"emits once for each number from 0 up to, but not including, the value of *n."},
 	},
 }
 
@@ -119,6 +119,6 @@ var programE = printing{
 			"Knock's second emit cannot happen before Knock's first Println. Knock runs that Println as soon as the caller " +
 				"has finished handling the first emit."},
 		{[]string{"open for bell", "open for 1", "waiting"}, "second-emit-too",
-			"Knock emits a second time, and each of its emits passes through Visit to the program."},
+			"Knock emits a second time. Each time Knock emits a value, the operation Visit emits that value to its own caller."},
 	},
 }

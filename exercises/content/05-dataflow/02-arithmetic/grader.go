@@ -79,12 +79,12 @@ var mistakes = []mistake{
 	{"minus-turned", "The result has the wrong sign. ops.Minus subtracts its second argument from its first, so " +
 		"ops.Minus(a, b) is a − b.",
 		func(x, y int) any { return -formulaOf(x, y) }},
-	{"parameters-turned", "x and y are swapped, so the function computes formula(y, x). In binds the arguments by " +
-		"position.",
+	{"parameters-turned", "x and y are swapped, so the function computes formula(y, x). In(...) binds the arguments by " +
+		"position, so list the variable for x first.",
 		func(x, y int) any { return formulaOf(y, x) }},
 	{"factors-added", "The two factors are added instead of multiplied.",
 		func(x, y int) any { return 10*x + 3*y + 2*x - 5*y }},
-	{"factors-turned", "The coefficients in the first factor are swapped. It should be 10x + 3y.",
+	{"factors-turned", "The coefficients in the first factor are swapped. That factor should be 10x + 3y.",
 		func(x, y int) any { return (3*x + 10*y) * (2*x - 5*y) }},
 	{"nested-too-deep", "The calls are nested incorrectly: ops.Times(10, ops.Plus(x, ...)) multiplies the whole sum by " +
 		"10. Nest the products inside the sum instead.",
@@ -95,13 +95,13 @@ var mistakes = []mistake{
 	{"a-double", "The result is numerically correct, but it is a Double instead of a Long, and 1 and 1.0 are different " +
 		"values. A literal such as 10.0, or a Go function that returns a float64, makes the result a Double.",
 		func(x, y int) any { return float64(formulaOf(x, y)) }},
-	{"second-turned", "The coefficients in the second factor are swapped. It should be 2x − 5y.",
+	{"second-turned", "The coefficients in the second factor are swapped. That factor should be 2x − 5y.",
 		func(x, y int) any { return (10*x + 3*y) * (5*x - 2*y) }},
 	{"first-part-twice", "The first factor is multiplied by itself. Multiply it by the second factor instead.",
 		func(x, y int) any { return (10*x + 3*y) * (10*x + 3*y) }},
 	{"second-part-twice", "The second factor is multiplied by itself. Multiply it by the first factor instead.",
 		func(x, y int) any { return (2*x - 5*y) * (2*x - 5*y) }},
-	{"x-for-y", "The first factor multiplies 3 by x instead of y. It should be 10x + 3y.",
+	{"x-for-y", "The first factor multiplies 3 by x instead of y. That factor should be 10x + 3y.",
 		func(x, y int) any { return (10*x + 3*x) * (2*x - 5*y) }},
 	{"plus-for-minus", "The second factor adds instead of subtracting. It should be 2x − 5y.",
 		func(x, y int) any { return (10*x + 3*y) * (2*x + 5*y) }},

@@ -218,8 +218,8 @@ func priceMistake(f function) mistake {
 			`the If tests the string "member", which is always true, instead of the variable "*member". Price needs two ` +
 			"branches, each with its own Emit."}
 	case f.emits(func(c call) any { return 20 - c.want.(int) }):
-		return mistake{code: "prices-turned", why: "The prices are swapped: members pay 12 and everyone else pays 8. The " +
-			"body of the If runs when the condition is true."}
+		return mistake{code: "prices-turned", why: "The prices are swapped: your code charges members 12 and everyone else " +
+			"8. The body of the If runs when the condition is true."}
 	}
 	return mistake{}
 }

@@ -39,8 +39,8 @@ var programA = printing{
 	predicted: PrintsA,
 	mistakes: []mispredicted{
 		{[]string{"5 is small", "found a large one", "50 is large"}, "rebound-in-one-branch",
-			"*size is rebound inside the If, but not in the Else branch, which is empty because the If has no Else. The new " +
-				"value is not bound in every branch, so after the If, *size has its original value."},
+			"*size is rebound inside the If, but a new value lasts beyond the If only when every branch rebinds the variable. " +
+				"This If has no Else, which is the same as an empty Else. So after the If, *size has its original value."},
 		{[]string{"5 is small", "found a small one", "50 is small"}, "rebound-inside",
 			"*size has its original value after the If. Inside the If, the statements after the Let see the new value."},
 		{[]string{"5 is small", "found a large one"}, "goes-on-behind",
@@ -57,8 +57,8 @@ var programB = printing{
 	mistakes: []mispredicted{
 		{[]string{"5 is cheap", "50 is fair", "500 is nil"}, "no-case-no-line",
 			"No Case matches 500 and there is no Default, so the statements after the Cond do not run. If they did, *word " +
-				"would have no value. (Execution does continue after an If whose condition is false, and after a Cond with an " +
-				"empty Default.)"},
+				"would have no value. (By contrast, execution continues after an If whose condition is false, and after a Cond " +
+				"with an empty Default.)"},
 		{[]string{"5 is cheap", "50 is fair", "500 is fair"}, "last-case-is-no-default",
 			"The last Case also has a condition, and 500 is not less than 100. Only a Default matches all remaining values."},
 		{[]string{"5 is cheap", "5 is fair", "50 is fair"}, "first-case-only",

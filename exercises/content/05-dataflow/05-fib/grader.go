@@ -110,7 +110,7 @@ var mistakes = []mistake{
 			return n * (n + 1) / 2
 		}},
 	{"two-is-1", "Fib emits 1 for n = 2, but fib(2) is 2, so all later results are shifted by one position. Only 0 and " +
-		`1 are base cases, but ops.Le("*n", 2) is also true for 2.`,
+		`1 should be base cases. A condition such as ops.Le("*n", 2) makes 2 a base case too.`,
 		func(n int) int {
 			if n < 2 {
 				return 1
@@ -186,12 +186,12 @@ func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 		}
 	}
 	if Equal(got[:4], L{1, 2, 3, 5}) {
-		t.Diagnose("one-early", "The results are shifted by one position. fib(0) and fib(1) are both base cases with the "+
-			`result 1, and fib(2) is the first computed value. ops.Lt("*n", 1) is true only for 0.`)
+		t.Diagnose("one-early", "The results are shifted by one position. Both fib(0) and fib(1) must be base cases with "+
+			`the result 1. A condition such as ops.Lt("*n", 1) makes only 0 a base case.`)
 	}
 	if Equal(got[:4], L{1, 1, 2, 3}) && !Equal(got[:5], L{1, 1, 2, 3, 5}) {
-		t.Diagnose("other-neighbours", "The results are correct only up to fib(3). Each result is the sum of the results "+
-			`for n − 1 and n − 2. To compute n − 2, use ops.Minus("*n", 2).`)
+		t.Diagnose("other-neighbours", "The results are correct only up to fib(3). Each result must be the sum of the "+
+			`results for n − 1 and n − 2. To compute n − 2, use ops.Minus("*n", 2).`)
 	}
 	if Equal(got[:6], L{1, 1, 2, 3, 5, 8}) {
 		t.Diagnose("only-the-first", "The first few results are correct, but later ones are not. Use the same rule for "+

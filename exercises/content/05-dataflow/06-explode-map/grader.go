@@ -131,13 +131,13 @@ func diagnose(t *grade.T, answers []answer) {
 	switch {
 	case strings.Contains(text, errEndless.Error()) && len(three.got) > 3 && Equal(three.got[:3], three.want):
 		t.Diagnose("never-empty", "After the last entry, ExplodeMap keeps emitting nil as both key and value, because the "+
-			"loop condition never becomes false. An empty list counts as true: when one entry is left, ops.Rest returns an "+
-			"empty list, whereas ops.Next returns nil. A string also counts as true, so check that the variable in the If "+
-			"has its * prefix.")
+			"loop condition never becomes false. If you use ops.Rest, use ops.Next instead: after the last entry, ops.Rest "+
+			"returns an empty list, which counts as true, whereas ops.Next returns nil. Also check that the variable in the "+
+			"If has its * prefix. Without the prefix, the name is a string, which counts as true.")
 	case strings.Contains(text, errEndless.Error()) && !Equal(three.got[1], three.got[0]):
 		t.Diagnose("other-entries", "ExplodeMap never stops emitting, and its second emit, %v, is not an entry of the map. "+
-			"Pass the remaining entries to Continue: apply ops.Next to the loop variable, including its * "+
-			"prefix.", Value(three.got[1]))
+			"Pass the remaining entries to Continue: apply ops.Next to the loop variable, and write the variable's name with "+
+			"its * prefix.", Value(three.got[1]))
 	case strings.Contains(text, errEndless.Error()):
 		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable. "+
 			"That value must have fewer entries than the current one.")
@@ -161,11 +161,12 @@ func diagnose(t *grade.T, answers []answer) {
 			"ops.Next only in the Continue.")
 	case all(answers, func(want L) L { return want[:max(0, len(want)-1)] }):
 		t.Diagnose("last-left-out", "The last entry is missing, because the loop emits an entry only if another entry "+
-			"follows it. Test whether any entry is left instead.")
+			"follows it. Instead, emit whenever at least one entry is left.")
 	case all(answers, turned):
 		t.Diagnose("value-first", "ExplodeMap emits the value before the key. An entry is a [key value] pair.")
 	case all(answers, backwards):
-		t.Diagnose("backwards", "ExplodeMap emits the entries in reverse order. ops.Seq returns them in key order.")
+		t.Diagnose("backwards", "ExplodeMap emits the entries in reverse order. Emit them in key order, as ops.Seq returns "+
+			"them.")
 	case all(answers, func(want L) L { return append(append(L{}, want...), L{nil, nil}) }):
 		t.Diagnose("one-too-many", "ExplodeMap emits one extra time at the end, with nil as both key and value, even for "+
 			"an empty map. Check that an entry is left before you call ops.First.")

@@ -190,22 +190,22 @@ func multiplesMistake(calls []call) mistake {
 	}
 	switch {
 	case strings.Contains(text, "emitted a second time"), strings.Contains(text, "finished without emitting"):
-		return mistake{"function-for-operation", "Multiples emits a function, and a function must emit exactly once. To " +
-			"emit any number of times, define an operation with LocalOp. Error: " + text}
+		return mistake{"function-for-operation", "Multiples emits a function, and a function must emit exactly once. An " +
+			"operation can emit any number of times, so make Multiples emit an operation, defined with LocalOp. Error: " + text}
 	case is(func(step, n int) L { return L{n} }):
 		return mistake{"multiples-unanswered", "The operation that Multiples emits still emits n unchanged."}
 	case is(func(step, n int) L { return multiples(0, n, 1) }):
 		return mistake{"without-step", "The operation emits the numbers from 0 to n − 1, but does not multiply them by " +
-			"step. The operation's body can use the variable *step of the enclosing function."}
+			"*step. The operation's body can use *step, because it captures the variables of the enclosing function."}
 	case is(func(step, n int) L { return multiples(0, step*n, 1) }):
 		return mistake{"every-number", "The operation emits every number below step·n, but there should be only n values. " +
-			"Iterate from 0 to n, and multiply each number by step."}
+			"Iterate from 0 to n − 1, and multiply each number by *step."}
 	case is(func(step, n int) L { return multiples(1, n+1, step) }), is(func(step, n int) L { return multiples(1, n, step) }):
-		return mistake{"without-zero", "The first value that the operation emits is 1·step, but the first multiple is " +
-			"0·step = 0."}
+		return mistake{"without-zero", "The first value that the operation emits is 1·step, but it should be 0·step, which " +
+			"is 0."}
 	case is(func(step, n int) L { return multiples(0, n+1, step) }):
-		return mistake{"one-too-many", "The operation emits n + 1 values instead of n. The last multiple is (n − 1)·step, " +
-			"and ops.Range already excludes its upper bound."}
+		return mistake{"one-too-many", "The operation emits n + 1 values instead of n. The last multiple should be (n − " +
+			"1)·step. ops.Range excludes its upper bound, so use *n as that bound."}
 	case is(func(step, n int) L { return L{multiples(0, n, step)} }):
 		return mistake{"one-list", "The operation emits all the multiples as a single list. Emit each one separately."}
 	case is(func(step, n int) L { return times(n, step*n) }), is(func(step, n int) L { return times(n, step) }),
@@ -261,7 +261,7 @@ func bothMistake(calls []call) mistake {
 			"in the variable %second."}
 	case is(func(x int) int { return x * 10 }):
 		return mistake{"second-only", "Only the function in the variable %second is called, directly on x. Call the " +
-			"function in %first on x, and pass the result to the function in %second."}
+			"function in the variable %first on x, and pass the result to the function in the variable %second."}
 	case is(func(x int) int { return x + 2 }):
 		return mistake{"first-twice", "The function in the variable %first is called twice, and the function in the " +
 			"variable %second is never called."}

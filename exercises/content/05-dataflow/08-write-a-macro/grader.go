@@ -111,13 +111,13 @@ func gradeSwap(t *grade.T) {
 		m = mistake{"swap-unanswered", "Swap leaves both variables unchanged."}
 	case contains(got, "a"), contains(got, "b"):
 		m = mistake{"parameter-in-quotes", `After Swap, a variable contains the string "a" or "b". The Go parameters a and ` +
-			"b hold the names of the variables, so use them without quotes."}
+			"b hold the names of the variables, so write a and b without quotes."}
 	case Equal(got, L{"r", n}) && (err2 != nil && strings.Contains(err2.Error(), "*left") || Equal(twice, L{1, 2, n})):
 		m = mistake{"always-left-and-right", "Swap always swaps *left and *right, regardless of its arguments. Use the Go " +
 			"parameters a and b, which hold the names of the variables to swap."}
 	case Equal(got, L{"r", "r"}), Equal(got, L{n, n}):
 		m = mistake{"no-third-place", "After Swap, both variables have the same value, because the first Let overwrote one " +
-			"of them. Save that value first."}
+			"of them. Before you overwrite a variable, save its value in a temporary variable."}
 	case len(changed) > 0:
 		m = mistake{"takes-a-name", "Swap swaps the values, but it also overwrites the caller's " +
 			"variable " + strings.Join(changed, ", ") +

@@ -41,7 +41,7 @@ func Grade(t *grade.T) {
 	without := countingTasksWithout(t)
 	for _, q := range []question{
 		{"everyone: delivered", EveryoneDelivered, everyone, 8, "all-is-every-task",
-			"AllPartition emits on each of the 8 tasks, so the statements after it run on each of them."},
+			"AllPartition emits on each of the 8 tasks, so the statements after it run on every task."},
 		{"everyone: counted", EveryoneCounted, everyoneCounted, 8, "global-gathers-nothing",
 			"8 events reach GlobalPartition, one from each task, and each continues separately on task 0. A partitioner only " +
 				"moves execution; it does not wait for other events or merge them."},

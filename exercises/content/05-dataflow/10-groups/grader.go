@@ -100,8 +100,8 @@ func (o *office) spreads() bool {
 	o.t.Check("the groups are spread across the tasks", func(k *grade.C) {
 		if len(tasks) == 1 {
 			k.FailAt(last.At, last.Event, "groups-on-one-task", "Messages are delivered correctly, but all groups are stored "+
-				"on task %d, and there are too many for one task. Use a PState that is not Global, and store each group on the "+
-				"task that its name hashes to.",
+				"on task %d, and there are too many groups for one task. Use a PState that is not Global, and store each group "+
+				"on the task that the group's name hashes to.",
 				last.Task)
 		}
 	})
@@ -264,8 +264,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 			return
 		case len(o.members[name]) > 0:
 			d(w, "group-as-person", "the message is in the inbox of %s, which is a group. Before you deliver to a recipient, "+
-				"check whether the recipient has members. Do that check on the task that would store those members. A member "+
-				"can itself be a group, at any depth.", name)
+				"check whether the recipient has members. Do that check on the task that the recipient's name hashes to. A "+
+				"member can itself be a group, at any depth.", name)
 			return
 		case w.Task != home:
 			d(w, "inbox-elsewhere", "the message for %s was written on task %d. Clients read an inbox from the task that the "+

@@ -152,12 +152,12 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 		case Equal(told, v.answer):
 			ok = true
 		case told == "":
-			k.Fail("not-told", "%s. The append returned nothing, so the reader assumes that they got the book. Use "+
+			k.Fail("not-told", "%s. The append returned nothing, so the borrower assumes that they got the book. Use "+
 				`AckReturn("lent") to report that the book is unavailable.`, what)
 		case hadIt:
-			k.Fail("reader-refused", "%s. The client was retrying because the first response was lost, but the client was "+
-				"told that someone else has the book. First run the statement that lends the book if it is available, and then "+
-				"check who has the book.", what)
+			k.Fail("reader-refused", "%s. This borrower already had the book, and their client resent the request because the "+
+				"first response was lost. Your module wrongly replied that someone else has the book. Run the statement that "+
+				"lends an available book first, and only then check who has the book.", what)
 		default:
 			k.Equal(told, v.answer, "%s. The append returned the wrong value.", what)
 		}
@@ -184,7 +184,7 @@ func (d *desk) rightReaders(what string) (ok bool) {
 			switch {
 			case event != 0:
 				k.FailAt(at, event, "reader-elsewhere", "%s. The books of %s were written on task %d, but clients look for a "+
-					"reader on the task that the name hashes to. A book and its reader can be on different tasks, so use "+
+					"reader on the task that the reader's name hashes to. A book and its reader can be on different tasks, so use "+
 					"HashPartition to hop to the reader's task.", what, reader, task)
 			case len(got) > len(want):
 				k.Fail("book-stays", "%s. In $$readers, %s has %v; expected %v. The set must not contain a book that the reader "+

@@ -46,8 +46,9 @@ func Grade(t *grade.T) {
 	t.Check("the topology named count is a microbatch topology", func(k *grade.C) {
 		if !batched {
 			k.Fail("still-a-stream", "All counts are exact, but the topology named count is still a stream topology. A stream "+
-				"topology is exact only if each record is handled in a single event, which forces one task to do all the work. "+
-				"A microbatch topology is exact across all tasks. Create one with topologies.Microbatch.")
+				"topology keeps these counts exact only if each record is handled in a single event, which forces one task to "+
+				"do all the work. A microbatch topology keeps them exact even when the work is spread across tasks. Create one "+
+				"with topologies.Microbatch.")
 		}
 	})
 	if batched {
@@ -171,9 +172,10 @@ func (r *radio) look(stopped bool) {
 			case stopped:
 				r.afterStop(int(n) > want)
 			case r.anew:
-				r.t.Diagnose("stays-in-go", "%q was played once on a new cluster, but a count is %v. All counts were correct on "+
-					"the previous cluster. A new cluster starts with empty PStates, but Go variables keep their values. They also "+
-					"keep their values when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
+				r.t.Diagnose("stays-in-go", "%q was played once on a new cluster, but one of the counts is %v. The grader had "+
+					"already run your module on another cluster, where all counts were correct, so your code probably keeps counts "+
+					"in a Go variable. A new cluster starts with empty PStates, but Go variables keep their values. Go variables "+
+					"are also not rolled back when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
 			default:
 				r.miscounted(pstate, key, int(n), want)
 			}
@@ -195,7 +197,7 @@ func (r *radio) kind() {
 		return
 	case !r.batched() && late:
 		code, text = "renamed", "The microbatch topology must still be named count. A topology is identified by its name: "+
-			"clients use the name to wait for it, and a module update uses the name to find its PStates."
+			"clients use the name to wait for the topology, and a module update uses the name to find the topology's PStates."
 	case r.batched() && !(r.late["$$songs"] && r.late["$$listeners"]):
 		code, text = "half-a-stream", "A stream topology still maintains one of the two counts. If a machine crashes after "+
 			"the count is committed but before the record is acknowledged, the play is counted again. Move both counts into "+
@@ -218,9 +220,10 @@ func (r *radio) afterStop(more bool) {
 			"topology, regardless of the statement order and the retry mode. A failed microbatch is rolled back completely, "+
 			"so its retry starts from the previous state.")
 	default:
-		r.t.Diagnose("dropped", "A play is missing from a count after a machine crashed between two of its events. Either "+
-			"the record was not retried (as with NoRetry), or data from the first attempt made the retry skip the count. A "+
-			"stream topology commits each event separately. A failed microbatch is rolled back completely and then retried.")
+		r.t.Diagnose("dropped", "A play is missing from a count after a machine crashed between two of the play's events. "+
+			"Either the record was not retried (as with NoRetry), or the retry found data from the first attempt and skipped "+
+			"the counting. A stream topology commits each event separately. Use a microbatch topology instead: a failed "+
+			"microbatch is rolled back completely and then retried.")
 	}
 }
 
@@ -308,9 +311,9 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 	}
 	for _, h := range r.t.Hops() {
 		if h.Event < invoke.Event && h.At != invoke.At {
-			r.t.DiagnoseAt(h.At, h.Event, "hop-before-invoke", "%q is counted on task %d, but clients read it from another "+
-				"task. The partitioner before Invoke has no effect, because Invoke always emits each record on the task that "+
-				"stores it. Put the per-play statements after Invoke.", key, w.Task)
+			r.t.DiagnoseAt(h.At, h.Event, "hop-before-invoke", "%q is counted on task %d, but clients read the count from "+
+				"another task. The partitioner before Invoke has no effect, because Invoke always emits each record on the task "+
+				"that stores the record. Put the per-play statements, including the partitioner, after Invoke.", key, w.Task)
 			return
 		}
 	}

@@ -169,7 +169,8 @@ func (o *office) look(what string, load []string, van, from, to int64) {
 		} else if w := o.laterTime(append(made, counted...)); w.Event > 0 && !o.again {
 			o.failed = true
 			k.FailAt(w.At, w.Event, "time-for-each-parcel", `"leftAtMillis" is written once per parcel, so it keeps changing `+
-				"until the last parcel is counted. A van leaves only once: write its departure time before Invoke.")
+				"until the last parcel is counted. A van leaves only once, so put the statement that writes its departure time "+
+				"before Invoke.")
 		}
 	})
 }
@@ -185,9 +186,9 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 			"ops.NowMillis().", at, now)
 		return
 	}
-	k.FailAt(place, event, "time-of-definition", `"leftAtMillis" is %d, but the van left at %d. A Go function such as `+
-		"NowMillis() is called only once, when the module is defined. Use ops.NowMillis(), which returns the current time "+
-		"whenever the statement runs.",
+	k.FailAt(place, event, "time-of-definition", `"leftAtMillis" is %d, but the van left at %d. A plain Go call, such `+
+		"as NowMillis() without the ops. prefix, runs only once, when the module is defined. Use ops.NowMillis(), which "+
+		"returns the current time whenever the statement runs.",
 		at, now)
 }
 
@@ -236,13 +237,13 @@ func (o *office) lost(id string, got any, van int64) {
 				"ID for the same parcels.", got, van)
 		case rs[len(rs)-1].Why == "Random":
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "The van for %q is written on task %d, but clients read "+
-				"it from task %d, which the ID hashes to. Invoke emits each parcel on the task that stores it. If the depot is "+
-				"partitioned with Random, that can be any task.",
+				"it from task %d, which the parcel's ID hashes to. Invoke emits each parcel on the task that stores the "+
+				"parcel's record. If the depot is partitioned with Random, that can be any task.",
 				id, w.Task, home)
 		default:
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "The van for %q is written on task %d, but clients read it from "+
-				"task %d, which the ID hashes to. Invoke emits each parcel on the parcel's task, and GlobalPartition then hops "+
-				"to task 0. Write to $$parcels before GlobalPartition.", id, w.Task, home)
+				"task %d, which the parcel's ID hashes to. Invoke emits each parcel on the parcel's task, and GlobalPartition "+
+				"then hops to task 0. Put the write to $$parcels before GlobalPartition.", id, w.Task, home)
 		}
 		return
 	}
@@ -268,8 +269,8 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 			"where it runs once per van.")
 	case len(made) > 1:
 		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "The van's entry was created %d times, and its "+
-			"parcel count was reset each time. This statement comes after Invoke, so it runs once per parcel. Statements "+
-			"before Invoke run once per microbatch, on task 0.", len(made))
+			"parcel count was reset each time. This statement runs once per parcel, because it comes after Invoke. Move the "+
+			"statement before Invoke, where statements run once per microbatch, on task 0.", len(made))
 	case int(n) > want && len(counted) == want:
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "another-step", `After the van's first parcel, "parcels" is %v `+
 			"instead of 1. Each parcel in this van must add 1: NilToVal(0), Term(ops.Inc).",
@@ -279,8 +280,8 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 			"acts as a nested loop: it emits every parcel again for each parcel. Use a single Invoke for both statements.",
 			want, len(counted))
 	case len(counted) == 0:
-		o.t.Diagnose("not-counted", `$$vans has no parcel count for this van; expected %d. The statement with Key("*van", `+
-			`"parcels") maintains the count, and it belongs after GlobalPartition.`, want)
+		o.t.Diagnose("not-counted", "$$vans has no parcel count for this van; expected %d. The count is maintained by the "+
+			`statement that uses Key("*van", "parcels"). Put that statement after GlobalPartition.`, want)
 	case o.invoked(counted[0]) && n > 1:
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "some-only", `The van has %d parcels, but "parcels" is %d. The `+
 			"counting statement must run for every parcel that Invoke emits.", want, n)

@@ -20,7 +20,7 @@ func Grade(t *grade.T) {
 	if err != nil && strings.Contains(err.Error(), "Compound template must be") {
 		t.Diagnose("no-aggregator", "Each leaf of a Compound template must be an aggregator, such as aggs.Count() or "+
 			`aggs.Sum("*cents"). M and L only navigate to a location. Given a plain value, Compound cannot tell whether to `+
-			"add it, count it or overwrite the existing value.")
+			"add that value, count it, or store it in place of the existing value.")
 	}
 	t.NoError("the module launches", err)
 	// The orders of one microbatch are counted in any order, those of the next one after them. So each customer orders
@@ -52,10 +52,10 @@ func ask(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The statistics are correct. Now answer the question by setting InAStream."},
 			{Name: "NotThere", Text: NotThere, Code: "not-in-a-stream",
-				Why: "An aggregator is shorthand for the end of a path, such as NilToVal(0), Term(ops.Inc). It works in stream " +
-					"topologies too."},
+				Why: "An aggregator is shorthand for the last steps of a path, such as NilToVal(0), Term(ops.Inc). Aggregators " +
+					"therefore work in stream topologies too."},
 			{Name: "ExactlyOnce", Text: ExactlyOnce, Code: "exact-by-itself",
-				Why: "An aggregator is only shorthand for the end of a path. If a stream topology retries an order, the " +
+				Why: "An aggregator is only shorthand for the last steps of a path. If a stream topology retries an order, the " +
 					"aggregator adds that order again. The exactly-once guarantee comes from the microbatch topology."},
 			{Name: "AtLeastOnce", Text: AtLeastOnce},
 		})
@@ -170,12 +170,13 @@ func (s *shop) read(pstate, key string) any {
 		}
 		if tooLate {
 			s.t.DiagnoseAt(w.At, w.Event, "on-task-0", "%q is written on task 0, but clients read it from task %d, which the "+
-				"key hashes to. The statements after GlobalPartition run on task 0, so put only the overall total there.",
+				"key hashes to. The statements after GlobalPartition run on task 0, so write only the overall total after "+
+				"GlobalPartition.",
 				key, home)
 		} else {
 			s.t.DiagnoseAt(w.At, w.Event, "on-another-task", "%q is written on task %d, but clients read it from task %d, "+
-				"which the key hashes to. Put each statement where its numbered comment is, so that it runs after the hop to "+
-				"its key's task.",
+				"which the key hashes to. Put each statement directly below its numbered comment, so that the statement runs "+
+				"after the HashPartition for its key.",
 				key, w.Task, home)
 		}
 	}
@@ -320,8 +321,8 @@ func (s *shop) fails(text string) {
 		{"expects SetSchema(String)", "list-not-set",
 			`"countries" must be a set, which contains each country once. aggs.VecAgg builds a list; use aggs.SetAgg instead.`},
 		{"ops.Plus takes numbers, but got nil", "nothing-to-add-to",
-			"The value is nil before the first order, and you cannot add to nil. A path needs NilToVal(0) first. An " +
-				"aggregator has a built-in initial value."},
+			"The value is nil before the first order, and you cannot add to nil. In a path, put NilToVal(0) before the " +
+				"addition. Or use an aggregator, which has a built-in initial value."},
 	} {
 		if strings.Contains(text, m.has) {
 			s.t.Diagnose(m.code, "%s", m.why)

@@ -68,8 +68,8 @@ func ask(t *grade.T) {
 				Why: "Every command is counted. Now answer the question by setting AfterThePause."},
 			{Name: "WhenTheyCame", Text: WhenTheyCame, Code: "time-of-the-command",
 				Why: "ops.NowMillis() returns the time at which a command is processed, which is after the pause. A command does " +
-					"not contain the time at which it was appended. To count by that time, the client would have to include a " +
-					"timestamp."},
+					"not contain the time at which it was appended. To count commands by the time of the append, the client would " +
+					"have to include a timestamp in each command."},
 			{Name: "WhenCounted", Text: WhenCounted},
 			{Name: "Nowhere", Text: Nowhere, Code: "lost-in-the-pause",
 				Why: "A depot keeps its records. After the pause, the analytics topology resumes where it stopped and processes " +
@@ -88,8 +88,8 @@ func (a *app) listens() bool {
 	a.t.Check("the analytics topology reads the list commands", func(k *grade.C) {
 		if err != nil {
 			k.Fail("not-a-microbatch", "The module no longer has a microbatch topology named analytics. A stream topology can "+
-				"count a command twice after a crash. It has lower latency, but that does not matter here, because no client "+
-				"waits for the counts.")
+				"count a command twice after a crash. The lower latency of a stream topology does not help here, because no "+
+				"client waits for the counts.")
 		} else if !listens {
 			k.Fail("other-depot", "The list commands are appended to *listDepot, but the analytics topology has no source for "+
 				"that depot.")
@@ -230,7 +230,7 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	case key < from || key > to:
 		a.t.DiagnoseAt(w.At, w.Event, "time-of-definition", "The commands are counted in minute %d, but they arrived in "+
 			"minute %d. A Go function such as NowMillis() is called only once, when the module is defined. Use "+
-			"ops.NowMillis(), which returns the current time whenever the statement runs.", key, to)
+			"ops.NowMillis() instead, which reads the clock each time the statement runs.", key, to)
 		return
 	}
 	for _, w := range ws {
@@ -272,8 +272,8 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 			a.t.Diagnose("another-step", "The count for %s should be %d, but it is %d. Each command must add 1 to the "+
 				"existing count. Use aggs.Count.", of, want[of], got[of])
 		case got[of] == 0:
-			a.t.Diagnose("a-type-missing", "%s was not counted; expected a count of %d. ops.TypeName returns the type of any "+
-				"command, including ones that are added to the app later.", of, want[of])
+			a.t.Diagnose("a-type-missing", "%s was not counted; expected a count of %d. Use ops.TypeName, which returns the "+
+				"type name of any command, even if that type is added to the app later.", of, want[of])
 		case most == 1:
 			a.t.Diagnose("not-added-up", "Every command type has a count of 1, because each write overwrites the existing "+
 				"count. Use aggs.Count to increment it.")
@@ -310,8 +310,8 @@ func (a *app) strayed(w grade.Write, home int) {
 	switch {
 	case last.Why == "GlobalPartition":
 		a.t.DiagnoseAt(w.At, w.Event, "on-task-0", "The count is written on task 0, but clients read it from task %d, "+
-			"which the minute hashes to. Either hop there with HashPartition, or declare $$telemetry as Global so that task "+
-			"0 stores all minutes.", home)
+			"which the minute hashes to. Either hop to the minute's task with HashPartition, or declare $$telemetry as "+
+			"Global so that task 0 stores all minutes.", home)
 	case last.Why == "HashPartition" && isText && strings.Contains("CreateList AddTodo EditTodo MoveTodo DeleteTodo "+
 		"RemoveList", key):
 		a.t.DiagnoseAt(w.At, w.Event, "hashed-by-type", "The count is written on task %d, which the command type hashes "+
@@ -328,7 +328,7 @@ func (a *app) strayed(w grade.Write, home int) {
 	case above.Event > 0:
 		a.t.DiagnoseAt(above.At, above.Event, "hop-before-invoke", "The count is written on task %d, where the command was "+
 			"appended, but clients read it from task %d. The hop before Invoke has no effect, because Invoke always emits "+
-			"each command on the task that stores it. Move the hop after Invoke.", w.Task, home)
+			"each command on the task that stores the command. Put the hop after Invoke instead.", w.Task, home)
 	default:
 		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "The count is written on task %d, which is the list's task, "+
 			"where the command was appended. Clients read the count from task %d, which the minute hashes to.", w.Task, home)

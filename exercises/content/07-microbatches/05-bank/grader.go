@@ -38,7 +38,7 @@ func Grade(t *grade.T) {
 			b.move(money{"alice", "bob", 250})
 			t.Pass(quiet)
 		})
-		if !b.right("A machine crashed between two events during a transfer of 250 cents from alice to bob") {
+		if !b.right("A machine crashed partway through a transfer of 250 cents from alice to bob") {
 			return
 		}
 	}
@@ -135,8 +135,8 @@ func (b *bank) right(what string) (ok bool) {
 			k.FailAt(at, event, "account-elsewhere", "%s. The balance for %s was written on task %d, but clients read it from "+
 				"the task that the account name hashes to. Hop there with HashPartition.", what, who, task)
 		case b.times > 1 || b.faults != "":
-			k.Fail("money-made-or-lost", "%s. The balances are now %v; expected %v. They add up to %d cents, and all accounts "+
-				"started at 0.",
+			k.Fail("money-made-or-lost", "%s. The balances are now %v; expected %v. Your balances add up to %d cents. All "+
+				"accounts started at 0, and a transfer must not change the sum.",
 				what, Value(got), Value(b.balances), sum)
 		case from == 0 && to == 0:
 			k.Fail("nothing-moved", "%s, but both balances are still 0.", what)
@@ -161,8 +161,8 @@ func (b *bank) right(what string) (ok bool) {
 		case Equal(moved, b.moved):
 			return
 		case Equal(moved, 0):
-			k.Fail("sum-missing", "%s, but $$moved is still 0. Its only partition is on task 0; hop there with "+
-				"GlobalPartition().", what)
+			k.Fail("sum-missing", "%s, but $$moved is still 0. The only partition of $$moved is on task 0; hop to that task "+
+				"with GlobalPartition().", what)
 		case Equal(moved, m.cents):
 			k.Fail("sum-replaced", "%s. $$moved is %v, the amount of this transfer alone. It must be the total of all "+
 				"transfers.", what,
@@ -171,8 +171,8 @@ func (b *bank) right(what string) (ok bool) {
 			k.Fail("sum-of-transfers", "%s. $$moved is %v, the number of transfers. It must be their total in cents.", what,
 				Value(moved))
 		default:
-			k.Fail("sum-off", "%s. $$moved is %v, but the transfers total %d cents. Like the balances, it must include each "+
-				"transfer exactly once.", what,
+			k.Fail("sum-off", "%s. $$moved is %v, but the transfers add up to %d cents. Like the balances, $$moved must "+
+				"include each transfer exactly once.", what,
 				Value(moved), b.moved)
 		}
 		ok = false

@@ -29,14 +29,14 @@ func Grade(t *grade.T) {
 	atTheCart := grade.Choice{Name: "AtTheCart", Text: AtTheCart}
 	onAnyTask := grade.Choice{Name: "OnAnyTask", Text: OnAnyTask, Code: "begins-without-a-hop",
 		Why: "That would be true if the query had to compute its destination first. But the query starts with " +
-			`HashPartition("*customer"), and *customer is a parameter. The client can therefore send the request directly to ` +
-			"the right task."}
+			`HashPartition("*customer"), and *customer is a parameter of the query. The client can therefore send the ` +
+			"request directly to the task that stores the cart."}
 	for customer, task := range s.begins() {
 		if task != grade.TaskOf(customer, s.tasks) { // as with Select in the place of the two statements
 			onAnyTask.Code = ""
 			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "That would be true if the query started with HashPartition "+
-				"or PathPartition. A Select chooses its task only when it runs, and by then the query has already started on an "+
-				"arbitrary task."
+				"or PathPartition. A Select chooses its task only when the Select runs, and by then the query has already "+
+				"started on an arbitrary task."
 		}
 	}
 	t.Check("the answer to QueryBegins is correct", func(k *grade.C) {
@@ -212,7 +212,7 @@ func (s *shop) refused(text string) {
 			"the aggregator.")
 	case strings.Contains(text, "cannot move to another task after"):
 		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows on one task, the task where the query "+
-			"started. Put OriginPartition() first and the aggregator after it.")
+			"started. Put the aggregator after OriginPartition().")
 	case strings.Contains(text, "aggregates all rows of the Batch"):
 		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
 			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+

@@ -47,7 +47,7 @@ func Grade(t *grade.T) {
 				Why: "The query is correct. Now answer the question by setting Travels."},
 			{Name: "AllSongs", Text: AllSongs, Code: "not-all-travel",
 				Why: "There is no need to send 16,000 songs. Only the top three songs on each task can be in the overall top " +
-					"three, so each task ranks its own songs before it sends any."},
+					"three, so each task ranks its own songs and sends only its top three."},
 			{Name: "ThreeOfEachTask", Text: ThreeOfEachTask},
 			{Name: "ThreeSongs", Text: ThreeSongs, Code: "three-of-which",
 				Why: "The overall top three are not known until the results from all tasks are combined. Each task knows only " +
@@ -186,8 +186,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		t.Diagnose(code, "The order is correct, but the list has length %d instead of 3. The first argument of "+
 			"aggs.TopMonotonic sets the length.", len(list))
 	case Equal(list, least[:min(len(list), len(least))]):
-		t.Diagnose("least-played", "The result contains the least played songs. Without the option Ascending, the highest "+
-			"counts come first.")
+		t.Diagnose("least-played", "The result contains the least played songs instead of the most played. Leave out the "+
+			"option Ascending, so that the highest counts come first.")
 	case len(list) == 3 && Equal(Set(list), Set(ranking[:3])):
 		t.Diagnose("another-order", "The songs are correct but in the wrong order. The most played song must come first.")
 	case len(list) > 3:

@@ -173,8 +173,8 @@ func (a *app) incomplete(got any, want M) {
 		switch {
 		case grade.Field(v, "name") == nil && Equal(id, a.id("gone")):
 			a.t.Diagnose("list-that-is-gone", "The result contains a list without a name. That list was deleted, but the "+
-				"profile still refers to it, which happens briefly between the two events of RemoveList. The Key navigator "+
-				"visits nil if the key does not exist; use Must instead to skip a missing list.")
+				"profile still refers to it. This state occurs briefly while a RemoveList command is being processed. The Key "+
+				"navigator visits nil if the key does not exist. To skip a missing list, use the Must navigator instead of Key.")
 			return
 		case want[id] == nil && a.isList(id):
 			a.t.Diagnose("of-somebody-else", "The result contains a list that is not in the user's profile. To emit only this "+
@@ -206,9 +206,9 @@ func (a *app) incomplete(got any, want M) {
 		}
 	}
 	if len(page) < len(want) {
-		a.t.Diagnose("nothing-open-not-there", "A list with no open items is missing. A select emits once per matching "+
-			"item, so if no item matches, the statements after the select do not run. Use Subselect, which emits a list even "+
-			"if the path visits nothing.")
+		a.t.Diagnose("nothing-open-not-there", "The result omits a list that has no open items. A select emits once per "+
+			"matching item, so if no item matches, the statements after the select do not run. Use Subselect, which collects "+
+			"the matching items and emits once even if there are none.")
 		return
 	}
 	open := func(list string) any { return grade.Field(page[a.id(list)], "open") }
@@ -227,7 +227,8 @@ func (a *app) incomplete(got any, want M) {
 		a.t.Diagnose("open-is-a-text", `"open" is the string %q, but it must be a number.`, text)
 	default:
 		a.t.Diagnose("open-is-another-number", `The list "To do" has two open items, but "open" is %v. Use Subselect to `+
-			`collect all items whose "completed" is false, followed by View(ops.Count) to count them.`, Value(open("home")))
+			`collect all items whose "completed" field is false. Then add View(ops.Count) after the Subselect to count `+
+			"them.", Value(open("home")))
 	}
 }
 
@@ -240,8 +241,8 @@ func (a *app) isList(id any) bool {
 func (a *app) elsewhere(user string, hops []grade.Hop) {
 	home := grade.TaskOf(user, a.tasks)
 	if hops[0].To != home {
-		a.t.Diagnose("not-at-the-profile", "The query looked for the profile of %q on task %d, but it is on task %d. Start "+
-			`with HashPartition("*username").`, user,
+		a.t.Diagnose("not-at-the-profile", "The query looked for the profile of %q on task %d, but the profile is on task "+
+			`%d. Start the query with HashPartition("*username").`, user,
 			hops[0].To, home)
 		return
 	}

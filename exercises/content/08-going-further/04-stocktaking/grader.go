@@ -58,11 +58,12 @@ func Grade(t *grade.T) {
 			k.Fail("half-answered", "Now answer the second question by setting RowsOptional.")
 		case RowsOptional < optional:
 			k.Fail("hats-stay", "You answered %d, but the join produces %d rows. The row for hats has no match in the second "+
-				"source, but an outer join keeps it and sets the ** variable to nil.", RowsOptional, optional)
+				"source, but an outer join keeps that row and sets the optional variable (the one that starts with **) to "+
+				"nil.", RowsOptional, optional)
 		default:
-			k.Fail("lamp-finds-nothing", "You answered %d, but the join produces %d rows. The ** variable makes only the "+
-				"second source optional, so unmatched rows of the first source are kept. The lamp row is in the second source "+
-				"and has no match in the first, so it is dropped.", RowsOptional, optional)
+			k.Fail("lamp-finds-nothing", "You answered %d, but the join produces %d rows. The variable that starts with ** "+
+				"makes only the second source optional, so only the first source keeps its unmatched rows. The lamp row is in "+
+				"the second source and has no match in the first, so it is dropped.", RowsOptional, optional)
 		}
 	})
 }
@@ -114,11 +115,12 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 			t.Diagnose("result-for-each-product", "The query emits one result per product, but it must return a single map. "+
 				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
 		case strings.Contains(err.Error(), "got a Map"):
-			t.Diagnose("customers-not-products", "The path is one step too short: All emits each customer with a map of their "+
-				"orders. To visit every customer and emit each product with its quantity, use MapVals followed by All.")
+			t.Diagnose("customers-not-products", "The path is one step too short: All emits each customer with a map of that "+
+				"customer's orders. Use MapVals followed by All: MapVals visits each customer's map, and All then emits each "+
+				"product with its quantity.")
 		case strings.Contains(err.Error(), "got nil"):
-			t.Diagnose("adds-nil", "If one source has no matching row, its variable is nil, and nil cannot be added. Use "+
-				"Or(%q, 0) to default to 0.", variable(err.Error()))
+			t.Diagnose("adds-nil", "If one source of the join has no matching row, that source's variable is nil, and you "+
+				"cannot add nil to a number. Use Or(%q, 0) to replace nil with 0.", variable(err.Error()))
 		}
 		t.NoError("the query report returns a result", err)
 		if Equal(got, now) {
@@ -155,7 +157,8 @@ func incomplete(t *grade.T, got any) {
 	case hats == nil && lamp == nil:
 		t.Diagnose("in-both-only", "The report contains only products that are both ordered and in stock. Hats (only "+
 			"ordered) and lamps (only in stock) have no match in the other source, so an inner join drops them. To keep "+
-			"them, use ** variables, which can be nil.")
+			"them, start the names of both quantity variables with **. Such a variable is nil when its source has no "+
+			"matching row.")
 	case lamp == nil:
 		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. A "+
 			"stock row without a matching order is dropped unless the variable for the ordered quantity also starts with **.")
@@ -177,8 +180,8 @@ func incomplete(t *grade.T, got any) {
 		t.Diagnose("one-order-only", "Two customers ordered soup, but the report has the quantity of only one of them. Use "+
 			"aggs.Sum to add them up.")
 	case grade.Field(hats, "inStock") == nil:
-		t.Diagnose("nil-in-stock", "Hats are not in stock, and the report has nil instead of 0. Or(x, 0) returns 0 if the "+
-			"variable x is nil.")
+		t.Diagnose("nil-in-stock", "Hats are not in stock, and the report shows their stock as nil instead of 0. Or(x, 0) "+
+			"returns 0 if the variable x is nil.")
 	}
 }
 
@@ -215,8 +218,8 @@ func refused(t *grade.T, text string) {
 	case strings.Contains(text, "is bound only by the source of"):
 		name := "*" + strings.TrimLeft(variable(text), "*")
 		t.Diagnose("in-one-source-only", "%s is bound in only one source, so it would be nil for rows that have no match "+
-			`there. If it is the join key, give it the same name in both sources: "*product". Otherwise, make it optional `+
-			"with two stars: *%s.", name, name)
+			`in that source. If this variable is the join key, give it the same name in both sources: "*product". Otherwise, `+
+			"make it optional by starting its name with two stars: *%s.", name, name)
 	case strings.Contains(text, "in common"):
 		t.Diagnose("nothing-in-common", "The two sources have no variable in common, so they cannot be joined. Give the "+
 			`join key the same name in both: "*product".`)

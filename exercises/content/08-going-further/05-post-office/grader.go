@@ -46,8 +46,9 @@ func Grade(t *grade.T) {
 			t.DiagnoseAt(w.At, w.Event, "refused-elsewhere", "The item %q was refused, but clients find nothing under its ID "+
 				"in $$refused. Your code wrote to the path %v on task %d.", i.id, Value(w.Path), w.Task)
 		} else if !Equal(why, i.why) && why == nil {
-			t.Diagnose("refused-forgotten", "The item %q was refused, but $$refused has no reason for it. No code is attached "+
-				`to the anchor <refused>. Attach it with Hook("<refused>").`, i.id)
+			t.Diagnose("refused-forgotten", "The item %q was refused, but $$refused has no entry with the reason. No "+
+				`statements are attached to the anchor <refused>. Add Hook("<refused>"), and write the reason after the `+
+				"Hook.", i.id)
 		}
 		t.Check("each refused item has the correct reason", func(k *grade.C) {
 			k.Equal(why, i.why, "The entry in $$refused for %q (%d grams) is wrong.", i.id, i.grams)
@@ -64,8 +65,8 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The prices and reasons are correct. Now answer the question by setting Refused."},
 			{Name: "Fails", Text: Fails, Code: "nobody-listens",
-				Why: "An unbound stream is not an error. An operation can have streams that a caller does not need, such as one " +
-					"for logging."},
+				Why: "Leaving a stream unbound is not an error. An operation can have streams that a caller does not need, such " +
+					"as a stream for logging."},
 			{Name: "Dropped", Text: Dropped},
 			{Name: "GetsAPrice", Text: GetsAPrice, Code: "another-way",
 				Why: "Unify merges only the anchors that you pass to it. For a refused item, Weigh emits only on the stream " +
@@ -104,19 +105,19 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 	switch {
 	case cents == nil && grams <= 500:
 		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices. The statements after a Hook run only for "+
-			"emits that reach its anchor. To write the price for both letters and parcels, put the write after a Unify of "+
-			"both branches.")
+			"items that reach the anchor passed to that Hook. To write the price for both letters and parcels, merge the two "+
+			"branches with Unify, and write the price after the Unify.")
 	case cents == nil:
 		t.Diagnose("parcels-do-not-arrive", "Letters have a price, but parcels do not. The write runs only for the anchors "+
 			"that you pass to Unify, so pass the anchors of both branches.")
 	case grams <= 500:
-		t.Diagnose("letter-price", "A letter costs 100 cents, regardless of its weight.")
+		t.Diagnose("letter-price", "A letter must cost 100 cents, regardless of its weight.")
 	case Equal(cents, grams*300):
-		t.Diagnose("grams-not-kilos", `The price is 300 cents per gram instead of per kilogram. The stream "parcel" emits `+
-			"the weight in kilograms, which is bound to *kilos.")
+		t.Diagnose("grams-not-kilos", `Your code charges 300 cents per gram instead of per kilogram. The stream "parcel" `+
+			"emits the weight in kilograms, which is bound to *kilos.")
 	case grams > 1000 && Equal(cents, 300):
-		t.Diagnose("weight-does-not-count", "This parcel weighs more than one kilogram but costs only 300 cents. Multiply "+
-			`by the weight: ops.Times("*kilos", 300).`)
+		t.Diagnose("weight-does-not-count", "This parcel weighs more than one kilogram, but your code charges only 300 "+
+			`cents. Multiply by the weight: ops.Times("*kilos", 300).`)
 	}
 }
 
@@ -129,11 +130,11 @@ func refused(t *grade.T, text string) {
 	name := before[strings.LastIndex(before, " ")+1:]
 	switch {
 	case name == "*kilos":
-		t.Diagnose("kilos-of-a-letter", "This statement is in the branch for letters, where *kilos is not bound. Put "+
-			`Hook("<parcel>") before it to attach it to the branch for parcels.`)
+		t.Diagnose("kilos-of-a-letter", "This statement is in the branch for letters, where *kilos is not bound. To move "+
+			`the statement to the branch for parcels, put Hook("<parcel>") before it.`)
 	case name == "*why":
 		t.Diagnose("refused-below-the-prices", "This statement continues the branch for prices, where *why is not bound. "+
-			`Put Hook("<refused>") before it to attach it to the branch for refused items.`)
+			`To move the statement to the branch for refused items, put Hook("<refused>") before it.`)
 	case strings.Contains(after, "not every branch that leads to the Unify"):
 		t.Diagnose("refused-has-no-price", "%s is not bound in every branch that Unify merges. A variable is in scope "+
 			"after Unify only if all branches bind it under the same name. Refused items have no price, so handle them in a "+

@@ -87,7 +87,7 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 		p.diagnose(got, want)
 	}
 	p.t.Check("fines", func(k *grade.C) {
-		k.Equal(got, want, "The numbers of fines for the eight cars (two per task) are wrong %s.", when)
+		k.Equal(got, want, "The number of fines is wrong for at least one of the eight cars (two per task) %s.", when)
 	})
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
@@ -133,8 +133,9 @@ func (p *parking) left(fines []int) bool {
 			}
 			switch {
 			case !in:
-				k.Fail("all-taken-out", "%q still has a valid ticket but is no longer in $$until, so it will never be fined. It "+
-					`was removed when another car on its task was fined. Use Key("*car") to remove only the fined car.`, car)
+				k.Fail("all-taken-out", "%q still has a valid ticket but is no longer in $$until, so it will never be fined. "+
+					`Your code removed this car when it fined another car on the same task. Use Key("*car") to remove only the `+
+					"fined car.", car)
 			case end == nil:
 				k.Fail("nil-is-there", "%q was fined but is still in $$until, with the value nil. Later ticks will fail when "+
 					"they compare that nil with the current time, so no other car on that task will be fined. TermVal(nil) stores "+
@@ -169,8 +170,8 @@ func (p *parking) diagnose(got, want []int) {
 	for _, w := range given {
 		if home := grade.TaskOf(car, tasks); w.Task != home {
 			p.t.DiagnoseAt(w.At, w.Event, "fine-elsewhere", "The fine for %q is written on task %d, but clients read it from "+
-				"task %d, which the car hashes to. The tick is already on the car's task when it reads the expiration time, so "+
-				"no hop is needed.", car, w.Task, home)
+				"task %d, which the car hashes to. Your code is already running on the car's task when it reads the expiration "+
+				"time, so no hop is needed.", car, w.Task, home)
 			return
 		}
 	}
@@ -262,8 +263,8 @@ func (p *parking) nobody() {
 		p.t.Diagnose("no-cars-taken", `Ticks reach all tasks but do not select any cars. LocalSelect("$$until", All) emits `+
 			`each car with its expiration time, and Elems("*car", "*until") destructures that pair.`)
 	default:
-		p.t.Diagnose("nobody-is-fined", "A ticket expired, but the car was not fined. The source for *tick does not select "+
-			"any cars yet.")
+		p.t.Diagnose("nobody-is-fined", "A ticket expired, but the car was not fined. The statements in the Source for "+
+			"*tick do not select any cars yet.")
 	}
 }
 

@@ -92,8 +92,8 @@ func ask(t *grade.T) {
 				Why: "A mirrored PState is read-only. Only its owner, the topology that declares it, can write to it."},
 			{Name: "AppendsToUsers", Text: AppendsToUsers},
 			{Name: "HasItsOwn", Text: HasItsOwn, Code: "no-copy",
-				Why: "A mirror is not a copy: every read is a request to the other module. The module Shop has no local copy to " +
-					"change, and none that could become stale."},
+				Why: "A mirror is not a copy: every read is a request to the other module. The module Shop therefore has no copy " +
+					"of the PState that it could update."},
 		})
 	})
 }
@@ -156,7 +156,8 @@ func refused(t *grade.T, why string) {
 	switch {
 	case strings.Contains(why, "start the path with Key"):
 		t.Diagnose("begins-without-key", "Select chooses the partition from the Key at the start of the path, so start the "+
-			`path with Key("*customer"). No other navigator works for this, not even Must.`)
+			`path with Key("*customer"). Select cannot choose a partition from any other navigator, not even from the Must `+
+			"navigator.")
 	case strings.Contains(why, "but no partition was selected"):
 		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. The module Users has 8 tasks and the "+
 			"module Shop has 4, so the current task does not identify a partition of the mirror. Use Select, which finds the "+

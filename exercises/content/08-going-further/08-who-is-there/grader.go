@@ -114,7 +114,8 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 			`proxy with c.PState("Chat", "$$members").Proxy.`)
 	case len(got) == 0 && followed:
 		t.Diagnose("tell-is-not-called", "The proxy received the changes, but the function named tell was never called. "+
-			"That function is a parameter of Follow. Call it with each message in the callback that you pass to Proxy.")
+			"That function is a parameter of Follow. In the callback that you pass to Proxy, call that function once for "+
+			"each message.")
 	case len(got) == 0:
 		t.Diagnose("another-room", "Members joined and left, but nothing was reported. Check which room the proxy watches: "+
 			"the room's name is in the Go parameter named room.")
@@ -136,7 +137,8 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 			`"setRemove" means that a member left.`)
 	case has("alice comes"):
 		t.Diagnose("tells-who-was-there", "Alice was reported as joining, but she was already in the room when Follow was "+
-			`called. The first callback delivers the current value, in a diff whose Kind is "resync".`)
+			`called. The first call of the callback delivers the current members, in a diff whose Kind is "resync". Do not `+
+			"report that diff as a change.")
 	case has("<nil> leaves"):
 		t.Diagnose("nil-leaves", "The diff's Value is the new value, which is nil after a removal. The name of the member "+
 			"who left is in the diff's Path.")

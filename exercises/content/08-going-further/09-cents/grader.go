@@ -112,9 +112,9 @@ func (s *shop) noLong(text string) {
 		return
 	}
 	if strings.HasSuffix(text, fmt.Sprint("a Double: ", later.Euros)) {
-		s.t.Diagnose("stores-euros", "A price that was set after the update was written to $$prices in euros. Using "+
-			"Migrated converts only existing data. New records still contain euros, so the source must convert them: "+
-			`Call(toCents, "*euros").Out("*cents").`)
+		s.t.Diagnose("stores-euros", "A price that was set after the update was written to $$prices in euros. The Migrated "+
+			"schema converts only existing data. New depot records still contain euros, so the topology must convert each "+
+			`new price: Call(toCents, "*euros").Out("*cents").`)
 		return
 	}
 	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long. Convert the result with int64(...).")
@@ -127,8 +127,8 @@ func (s *shop) fails(text string) {
 		return
 	}
 	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is already in cents. Until the migration finishes, "+
-		"toCents is called for every price that is read, including prices set after the update. It must check the type of "+
-		"its argument and return cents unchanged.")
+		"toCents is called for every price that is read, including prices set after the update. toCents must check the "+
+		"type of its argument. If the price is already in cents, return it unchanged.")
 }
 
 // wrong says why a price is another one than it should be.
@@ -146,11 +146,11 @@ func (s *shop) wrong(p Price, got any, want int) {
 			"accepts both types does not convert any values. Use Migrated(Long, ...).")
 	case int(n) > want && int(n)%(want*100) == 0:
 		s.t.Diagnose("made-new-twice", "toCents converted a price that was already in cents. Until the migration finishes, "+
-			"toCents is called for every price that is read, including prices set after the update. It must be idempotent "+
-			"and return cents unchanged.")
+			"toCents is called for every price that is read, including prices set after the update. toCents must be "+
+			"idempotent: if the price is already in cents, return it unchanged.")
 	case Equal(got, want-1):
-		s.t.Diagnose("cents-cut-off", "The price is one cent too low. As a float64, 19.99 is slightly less than its exact "+
-			"value, and int64(...) truncates the fraction. Apply math.Round first.")
+		s.t.Diagnose("cents-cut-off", "The price is one cent too low. The float64 for 19.99 is slightly less than 19.99, "+
+			"and int64(...) truncates the fraction. Apply math.Round before you convert to int64.")
 	case Equal(got, want+1):
 		s.t.Diagnose("a-cent-more", "The price is one cent too high. In floating point, 1.1 times 100 is slightly more "+
 			"than 110, and math.Ceil rounds that up. Use math.Round, which rounds to the nearest integer.")

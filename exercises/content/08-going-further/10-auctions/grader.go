@@ -107,9 +107,10 @@ func (h *hall) later(item string) (ok bool) {
 	h.t.Check("an auction ends relative to its start time", func(k *grade.C) {
 		if ok = Equal(got, M{item: "alice"}); !ok {
 			k.Fail("time-of-launch", "A 10-minute auction for %q started 3 hours after launch, and alice bid immediately. "+
-				`After the auction ended, the "sold" query returned %v instead of %v, because the module treated the auction as `+
-				"over before it started. NowMillis() is called only once, at launch, whereas ops.NowMillis() returns the "+
-				"current time whenever the statement runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
+				`After the auction ended, the "sold" query returned %v instead of %v, because the module computed an end time `+
+				"that was earlier than the start of the auction. NowMillis() is called only once, at launch, whereas "+
+				"ops.NowMillis() returns the current time whenever the statement "+
+				"runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
 		}
 	})
 	return ok
@@ -177,8 +178,9 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 				"and that the query reads it.", Value(got),
 				when, Value(want))
 		case h.comesLater(want):
-			k.Fail("extended", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The missing item appears later, `+
-				"because a duplicate record restarted its auction. Keep the original end time.", Value(got), when, Value(want))
+			k.Fail("extended", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The query returns the missing item `+
+				"too late, because a duplicate record restarted that item's auction. If an auction already exists, keep its "+
+				"original end time.", Value(got), when, Value(want))
 		case h.bidsElsewhere(want, answer) != "":
 			item := h.bidsElsewhere(want, answer)
 			k.Fail("bids-elsewhere", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The query reads all tasks, but `+
@@ -186,8 +188,7 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 				`HashBy("item") to partition the bids by item too.`, Value(got), when, Value(want), item, item)
 		default:
 			k.Fail("some-tasks-only", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The items are spread over all `+
-				"tasks, but a query reads only the current task. Use AllPartition to read all of "+
-				"them.", Value(got), when, Value(want))
+				"tasks, but your query reads only one task. Use AllPartition to read every task.", Value(got), when, Value(want))
 		}
 	})
 	return ok

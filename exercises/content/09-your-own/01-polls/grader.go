@@ -179,8 +179,8 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 	switch at, event, task := p.strayed("$$counts", poll); {
 	case event != 0:
 		code = "counted-elsewhere"
-		text = fmt.Sprintf("The count was written on task %d, but clients look for a poll on the task that its name hashes "+
-			"to. On which task does a record start, and where does it hop from there?", task)
+		text = fmt.Sprintf("The count was written on task %d, but clients look for a poll on the task that the poll's name "+
+			"hashes to. On which task does a record start, and where does it hop from there?", task)
 		p.t.DiagnoseAt(at, event, code, "%s: %s", p.what, text)
 	case n == 0 && choice == p.now.choice && want == 1:
 		code, text = "not-counted", "The vote was not counted."
@@ -189,7 +189,7 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 			"each person's choice and check it before you count."
 	case choice == p.before && int(n) > want:
 		code, text = "old-choice-stays", "The voter's previous choice is still counted. Each person has one vote per poll, "+
-			"so store each person's choice and undo it when they vote again."
+			"so store each person's choice. When they vote again, subtract 1 from the count for their previous choice."
 	case p.stopped > 0:
 		code, text = "counted-halfway", "The first attempt made only some of its writes, and the retry then added to those "+
 			"partial counts. Put writes that belong together in one event, with no hop between them."
@@ -207,8 +207,9 @@ func (p *polls) misplaced(by string, got L, want Set) {
 	switch at, event, task := p.strayed("$$voters", by); {
 	case event != 0:
 		code = "voter-elsewhere"
-		text = fmt.Sprintf("The entry was written on task %d, but clients look for a person on the task that the name "+
-			"hashes to. A poll and a voter can be on different tasks, so use HashPartition to hop to the voter's task.", task)
+		text = fmt.Sprintf("The entry was written on task %d, but clients look for a voter on the task that the voter's "+
+			"name hashes to. A poll and a voter can be on different tasks, so use HashPartition to hop to the voter's "+
+			"task.", task)
 		p.t.DiagnoseAt(at, event, code, "%s: %s", p.what, text)
 	case len(got) < len(want) && p.stopped > 0:
 		code, text = "retry-stops-early", "The first attempt counted the vote but crashed before it updated $$voters. The "+

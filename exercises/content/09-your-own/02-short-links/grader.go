@@ -79,8 +79,8 @@ func (l *links) wish(w wish) (ok bool) {
 		case Equal(got, l.urls[w.code]):
 			ok = true
 		case event != 0:
-			k.FailAt(at, event, "link-elsewhere", "%s. The link was written on task %d, but clients look for a code on the "+
-				"task that it hashes to.", what, task)
+			k.FailAt(at, event, "link-elsewhere", "%s. The link was written on task %d, but clients look for a link on the "+
+				"task that the link's code hashes to.", what, task)
 		case got == nil && before == "":
 			k.Fail("no-link", "%s, but $$links has no entry for %q.", what, w.code)
 		case Equal(got, w.url):
@@ -111,7 +111,7 @@ func (l *links) wish(w wish) (ok bool) {
 				`the append returned "taken". Reject a request only if the existing URL is different.`, what)
 		case answer == "taken":
 			k.Fail("all-refused", `%s, and the code was available. The link was created, but the append returned "taken". `+
-				"Read the existing link before you write.", what)
+				"Check whether the code is taken before you write the new link, not afterward.", what)
 		default:
 			k.Equal(answer, w.answer, "%s. The append returned the wrong value.", what)
 		}
@@ -157,8 +157,8 @@ func (l *links) follow(faults string, codes ...string) (ok bool) {
 			}
 			switch {
 			case event != 0:
-				k.FailAt(at, event, "click-elsewhere", "A click on %q was counted on task %d, but clients look for a code on the "+
-					"task that it hashes to.", code, task)
+				k.FailAt(at, event, "click-elsewhere", "A click on %q was counted on task %d, but clients look for the count on "+
+					"the task that the link's code hashes to.", code, task)
 			case got == nil:
 				k.Fail("no-clicks", "%q was clicked %d times, but $$clicks has no entry for it.", code, want)
 			case faults == "":

@@ -120,13 +120,13 @@ func (c *chat) says(room, id, text string) (ok bool) {
 			ok = true
 		case len(list) == 0:
 			k.Fail("room-is-silent", "%s, but the room query returned %v. Check that the message is written, and that the "+
-				"query reads on the same task.", what, Value(got))
+				"query reads from the task where the message was written.", what, Value(got))
 		case again && len(list) > len(want):
 			k.Fail("said-twice", "%s. This was a retry after a lost response, and the room now has the message twice. Records "+
 				"with the same ID are the same message.", what)
 		case len(list) < len(want) && slices.Contains(want[:len(want)-1], text):
-			k.Fail("same-text", "%s, but it is missing. An earlier message has the same text. Two different messages can have "+
-				"the same text, and the list must contain both.", what)
+			k.Fail("same-text", "%s, but it is missing from the room. An earlier message has the same text but a different "+
+				"ID. Messages with different IDs are different messages, so the room query must return both.", what)
 		case len(list) < len(want):
 			k.Fail("only-the-last", "%s, and the earlier messages disappeared. The room query returned %v; expected "+
 				"%v.", what, Value(got), Value(want))
@@ -195,8 +195,8 @@ func (c *chat) interrupted(n int) (ok bool) {
 			if got := grade.Field(c.ask("overview", who), "kitchen"); !Equal(got, "Tea?") {
 				ok = false
 				k.Fail("out-of-step", `"Tea?" was sent to the room "kitchen" and retried after a crash between two of its `+
-					"events. The overview for %s has %v for that room. If you copy the text to each member, a retry must repeat "+
-					"the copy, using the text that is the room's latest at the time of the retry. Alternatively, store the text "+
+					"events. The overview for %s has %v for that room. If your module copies the text to each member, a retry must "+
+					"repeat that step: it must read the room's latest text again and copy that text. Alternatively, store the text "+
 					"once and look it up in the query.", who, Value(got))
 				return
 			}
@@ -263,9 +263,9 @@ func (c *chat) holds() (ok bool) {
 			for _, room := range []string{"kitchen", "hall"} {
 				if last := rooms[room][3]; !Equal(grade.Field(got, room), last) {
 					ok = false
-					k.Fail("out-of-step", "%s. The latest text in %q is %v, but the overview for %s has %v. If you copy the text to "+
-						"each member, a retry must repeat the copy, using the text that is the room's latest at the time of the "+
-						"retry. Alternatively, store the text once and look it up in the "+
+					k.Fail("out-of-step", "%s. The latest text in %q is %v, but the overview for %s has %v. If your module copies "+
+						"the text to each member, a retry must repeat that step: it must read the room's latest text again and copy "+
+						"that text. Alternatively, store the text once and look it up in the "+
 						"query.", what, room, Value(last), who, Value(grade.Field(got, room)))
 					return
 				}

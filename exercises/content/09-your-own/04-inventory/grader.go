@@ -109,7 +109,7 @@ func (s *shop) arrive(id string, amount int) (ok bool) {
 			ok = true
 		case event != 0:
 			k.FailAt(at, event, "stock-elsewhere", "%s. The stock was written on task %d, but clients look for a product on "+
-				"the task that its name hashes to.", what, task)
+				"the task that the product's name hashes to.", what, task)
 		case got == nil:
 			k.Fail("no-stock", `%s, but $$stock has no entry for "tea".`, what)
 		case again:
@@ -150,8 +150,9 @@ func (s *shop) order(id, by string, amount int, answer string) (ok bool) {
 			k.Fail("taken-twice", "%s. This was a retry of an order that had already been filled, but it reduced the stock "+
 				"again. Store the decision for each order ID.", what)
 		case again && answer != "" && !Equal(told, answer):
-			k.Fail("changed-its-mind", "%s. This was a retry of an order that had been rejected before more tea arrived, but "+
-				"this time it was filled. A retry must get the same response, so store the IDs of rejected orders too.", what)
+			k.Fail("changed-its-mind", "%s. This was a retry of an order that had been rejected. More tea has arrived since "+
+				"then, and your module filled the order this time. A retry must get the same response as the first attempt, so "+
+				"store the IDs of rejected orders too.", what)
 		case answer == "" && told == "sold out":
 			k.Fail("refused-for-nothing", `%s. The append returned "sold out", although there was enough stock.`, what)
 		case answer != "" && told == "":
@@ -201,7 +202,7 @@ func (s *shop) has(by, what string) (ok bool) {
 			ok = true
 		case event != 0:
 			k.FailAt(at, event, "order-elsewhere", "%s. The order was written on task %d, but clients look for a customer on "+
-				"the task that the name hashes to. Use HashPartition to hop there.", what, task)
+				"the task that the customer's name hashes to. Use HashPartition to hop to the customer's task.", what, task)
 		case len(got) > len(want):
 			k.Fail("refused-is-there", "%s. $$orders has %v for %q, but only these orders were filled: "+
 				"%v.", what, Value(L(got)), by, Value(want))

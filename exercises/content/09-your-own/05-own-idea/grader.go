@@ -66,9 +66,9 @@ func Grade(t *grade.T) {
 	err = t.In(grade.History{Seed: seed, Forgets: true}, Main)
 	t.Check("Main detects missing data", func(k *grade.C) {
 		if ok = err != nil; !ok {
-			k.Fail("checks-nothing", "In this run, all writes to %v were discarded, but Main returned no error. Its checks "+
-				"would pass no matter what your module does. Read a value that should have been written, and return an error if "+
-				"it is wrong.", t.Written())
+			k.Fail("checks-nothing", "In this run, the grader deliberately discarded all writes to %v, but Main still "+
+				"returned no error. The checks in Main would therefore pass no matter what your module does. Read a value that "+
+				"should have been written, and return an error if the value is wrong.", t.Written())
 		}
 	})
 	if !ok {

@@ -33,9 +33,9 @@ func Grade(t *grade.T) {
 			k.Fail("none-may-be-gone", "You answered that all three nodes must be running. A majority of them, a quorum, is "+
 				"enough to agree on a change.")
 		case 2:
-			k.Fail("one-alone", "You answered that two nodes can be down. The remaining node cannot tell whether the others "+
-				"have crashed or the network has cut it off from them. If both sides kept accepting changes, the cluster would "+
-				"split in two (split brain).")
+			k.Fail("one-alone", "You answered that two nodes can be down. The remaining node cannot tell whether the other "+
+				"two have crashed or are still running but unreachable. If nodes on both sides of a network failure kept "+
+				"accepting changes, the cluster would split in two (split brain).")
 		default:
 			k.Fail("no-such-number", "You answered %d, which is not possible in a cluster of three nodes.", MayBeGone)
 		}

@@ -76,8 +76,8 @@ func Grade(t *grade.T) {
 				Why: "If the append command returned that early, it could not report a rejected record, and your next command " +
 					"might read the profile before the record was stored."},
 			{Name: "WhenStored", Text: WhenStored, Code: "not-when-stored",
-				Why: "A program can request that behavior with AppendAck, but the append command waits longer. If it did not, " +
-					"your next command might read the old value."},
+				Why: "A program can use AppendAck to wait only until the record is stored, but the append command waits longer. " +
+					"Otherwise, your next command might read the old value."},
 			{Name: "WhenProcessed", Text: WhenProcessed},
 		})
 	})

@@ -60,8 +60,8 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The app has recovered. To finish, answer the question in your file by setting Burnt."},
 			{Name: "Nothing", Text: Nothing, Code: "no-copies",
-				Why: "Another node could run the tasks, but where would it get their data? One append had to wait for the node " +
-					"because no other node had a copy."},
+				Why: "Another node could run the tasks, but where would it get their data? While the node was down, one append " +
+					"had to wait, because no other node had a copy of that data."},
 			{Name: "ItsTasks", Text: ItsTasks},
 			{Name: "Everything", Text: Everything, Code: "others-go-on",
 				Why: "While the node was down, one of the two users could still sign up, because the other tasks were unaffected."},

@@ -35,8 +35,8 @@ func Grade(t *grade.T) {
 				"%s%s", failed, d.again(update))
 		case !updated && greeted:
 			k.Fail("launched-anew", "The new handler is running, but you deployed it with a launch instead of an update. "+
-				"Deploying that way loses all existing data, which real users would not accept. Restore the old version, and "+
-				"then update it:%s%s%s%s", destroy, launch, signUp("alice"), update)
+				"Deploying that way loses all existing data, which would be unacceptable with real users. Restore the old "+
+				"version, and then update it:%s%s%s%s", destroy, launch, signUp("alice"), update)
 		case !updated:
 			k.Fail("not-updated", "Your file has the new handler, but the cluster is still running the old one. To update it, "+
 				"run:%s", update)

@@ -112,8 +112,8 @@ func wrong(old M, made any, err error) (code, why string) {
 	for _, field := range []string{"name", "createdAtMillis", "registrationID"} {
 		if !Equal(grade.Field(made, field), old[field]) {
 			return "fields-lost", fmt.Sprintf("For the profile %v, your migration function returned %v, which loses %q. The "+
-				"result replaces the whole profile, so change the location in the profile that the function receives, and "+
-				"return that profile.",
+				"returned value replaces the whole profile. Take the profile that the function receives, change only its "+
+				"location, and return that profile.",
 				Value(old), Value(made), field)
 		}
 	}
@@ -128,8 +128,8 @@ func wrong(old M, made any, err error) (code, why string) {
 	case M:
 		if !Equal(place, was) {
 			return "made-twice", fmt.Sprintf("Your migration function converted the location %[2]v, which is already a place, "+
-				"to %[1]v. The function also receives new profiles and must leave them unchanged. Convert the location only if "+
-				"it is a string.",
+				"to %[1]v. The function also receives profiles that are already in the new format, and it must leave them "+
+				"unchanged. Convert the location only if it is a string.",
 				Value(place), Value(was))
 		}
 	default:

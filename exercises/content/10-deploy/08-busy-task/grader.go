@@ -77,8 +77,8 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
 			k.Fail("commands-go-elsewhere", "%s is not on this folder's cluster. Your commands may have gone to a different "+
-				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder. In the shell where "+
-				"you run commands, unset the variable and launch the module again:\n  unset "+
+				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder's cluster. In the "+
+				"shell where you run commands, unset the variable and launch the module again:\n  unset "+
 				"RAMAWORKSHOP_CLUSTER%s", name, d.Elsewhere, launch)
 		case d.app == nil:
 			k.Fail("not-launched", "The module %s is not on your cluster yet. To launch it, run:%s", name, launch)

@@ -25,8 +25,8 @@ func Grade(t *grade.T) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
 			k.Fail("commands-go-elsewhere", "Your commands may have gone to a different cluster, because RAMAWORKSHOP_CLUSTER "+
-				"is set to %s and takes precedence over the folder. In the shell where you run commands, unset the variable and "+
-				"launch your module again:\n  unset RAMAWORKSHOP_CLUSTER%s",
+				"is set to %s and takes precedence over the workshop folder's cluster. In the shell where you run commands, "+
+				"unset the variable and launch your module again:\n  unset RAMAWORKSHOP_CLUSTER%s",
 				d.Elsewhere, launchOwn)
 		case d.app == nil:
 			k.Fail("no-own-module", "Your cluster has no modules other than those from the earlier exercises. Write your own "+
