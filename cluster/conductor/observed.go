@@ -31,10 +31,20 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 			}
 			w := &m.Now().Workers[r.Worker]
 			seen := Worker{Node: w.Node, State: r.State, Address: r.Address, Incarnation: r.Incarnation, Reason: r.Reason}
-			if r.Incarnation >= w.Incarnation && seen != *w {
+			if !r.precedes(*w) && seen != *w {
 				*w, used = seen, append(used, r)
 			}
 		}
 	}
 	return &next, used
+}
+
+// lifecycle orders the states of one process. Lost is not among them, because a lost worker can return.
+var lifecycle = []WorkerState{Starting, Prepared, Copied, Serving, Down, Ended}
+
+// precedes reports whether a report is older than a worker's committed state. That happens because reports remain in
+// use for a moment after a leader is elected.
+func (r Report) precedes(w Worker) bool {
+	return r.Incarnation < w.Incarnation ||
+		r.Incarnation == w.Incarnation && slices.Index(lifecycle, r.State) < slices.Index(lifecycle, w.State)
 }

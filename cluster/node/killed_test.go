@@ -59,7 +59,8 @@ func TestKilledUpdates(t *testing.T) {
 		m, err := c.Settled(ctx, "todo", a)
 		t.Log("the update ended with", err)
 		for version := uint64(0); m == nil || m.State != conductor.Running || !serves(m.Now()); {
-			seen, err := c.Newer(ctx, api.StateQuery{After: version})
+			// Not Newer: during an election the workers' states can change without a new version.
+			seen, err := c.State(ctx, api.StateQuery{After: version})
 			if err != nil {
 				t.Fatalf("it does not come back: %v: %+v", err, m.Now().Workers)
 			}

@@ -154,10 +154,8 @@ func TestAlone(t *testing.T) {
 	}
 	n = open(t, cfg)
 	c = dialed(t, n)
-	version := uint64(0)
 	suite.Eventually(t, "the module runs again", func() bool {
-		seen := must[*api.Seen](t)(c.Newer(t.Context(), api.StateQuery{After: version}))
-		version = seen.State.Version
+		seen := must[*api.Seen](t)(c.State(t.Context(), api.StateQuery{}))
 		now := seen.State.Modules["todo"].Now()
 		return now.Workers[0].State == conductor.Serving && now.Workers[1].State == conductor.Serving &&
 			now.Workers[0].Incarnation > m.Now().Workers[0].Incarnation

@@ -1,0 +1,29 @@
+package conductor
+
+import "testing"
+
+// A report from before an election must not replace what the new leader has committed since.
+func TestObservedIgnoresOlderReports(t *testing.T) {
+	for _, c := range []struct {
+		committed, reported WorkerState
+		incarnation         uint64 // of the report; the committed one is 2
+		want                WorkerState
+	}{
+		{Serving, Prepared, 2, Serving},
+		{Serving, Starting, 2, Serving},
+		{Down, Serving, 2, Down},
+		{Serving, Down, 1, Serving},
+		{Serving, Down, 2, Down},
+		{Serving, Starting, 3, Starting},
+		{Starting, Serving, 2, Serving},
+		{Lost, Serving, 2, Serving},
+	} {
+		s := &State{Modules: map[string]*Module{"m": {Name: "m", State: Running, Instances: []*Instance{
+			{Number: 1, Workers: []Worker{{Node: "a", State: c.committed, Incarnation: 2}}},
+		}}}}
+		seen, _ := s.Observed([]Report{{Module: "m", Instance: 1, State: c.reported, Incarnation: c.incarnation}}, nil)
+		if got := seen.Modules["m"].Now().Workers[0].State; got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}
