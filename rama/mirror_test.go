@@ -275,7 +275,7 @@ func TestMirrorsNeedTheirModule(t *testing.T) {
 			t.Errorf("got %v", err)
 		}
 		if _, err := c.PState("M", "$$friends").Select(t.Context(), Key("a")); !errors.Is(err, ErrObjectNotFound) ||
-			!strings.Contains(err.Error(), "use $$people in module People") {
+			!strings.Contains(err.Error(), "use the original, $$people in module People") {
 			t.Errorf("got %v", err)
 		}
 		if _, err := c.Depot("M", "*newPeople").Append(t.Context(), 1); !errors.Is(err, ErrObjectNotFound) {

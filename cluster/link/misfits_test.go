@@ -48,8 +48,8 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 		{append(hi, 1, 2), "worker received an invalid handshake from a client of w:1: 2 unexpected trailing bytes"},
 		{(&hello{from: Peer{"other", 3}, taken: progress{5, 4}}).encode(), "worker closed the link because of a protocol " +
 			"violation: invalid progress report (frame 5 received, frame 4 processed): the last frame acknowledged was 0, and the last frame sent was 0"},
-		{(&hello{from: Peer{"client", 0}}).encode(), "worker already knows a newer client (incarnation 1, but got 0): " +
-			"the incarnation must increase with each start of a process"},
+		{(&hello{from: Peer{"client", 0}}).encode(), "worker already knows a newer incarnation of client " +
+			"(known: 1, received: 0): the incarnation must increase with each start of a process"},
 		{(&hello{from: Peer{"client", 1}, number: 9, met: true, knew: 1}).encode(),
 			"worker abandoned the link to client after being disconnected for 30s"},
 	} {

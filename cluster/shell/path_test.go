@@ -35,8 +35,8 @@ func TestPathMistakes(t *testing.T) {
 
 		// Texts that the shell has taken the quotes from.
 		"hello":                     `if you meant it as a key, write 'Key("hello")'`,
-		"alice smith":               `use 'Key("alice smith")'`,
-		"a.b@c.de":                  `use 'Key("a.b@c.de")'`,
+		"alice smith":               `write 'Key("alice smith")'`,
+		"a.b@c.de":                  `write 'Key("a.b@c.de")'`,
 		id:                          "Key(" + id + ") to navigate to that key",
 		"5":                         "Key(5) to navigate to that key",
 		"Key(alice, name), MapVals": `as in 'Key("alice", "name"), MapVals'`,

@@ -333,7 +333,7 @@ func TestMigrationMistakes(t *testing.T) {
 		"nor any schema that contains it can be migrated": fixed(map[string]*schema{"a": m(class(value.KindLong))}),
 		"a top-level collection cannot be":                m(mapOf(str, long)),
 		"needs an ID":                                     mapOf(str, migrated(class(value.KindLong), "", id)),
-		`at each value → each element: the elements`:      mapOf(str, listOf(m(class(value.KindLong)))),
+		`at each value → each element: this collection`:   mapOf(str, listOf(m(class(value.KindLong)))),
 		"a subindexed structure cannot be":                mapOf(str, with(sub(setOf(long)), pstate.Migration{})),
 		"MigrateToSubindexed requires a":                  mapOf(str, with(class(value.KindLong), pstate.Migration{Subindexed: true})),
 		`KeyAdditions lists "b", which is not`:            mapOf(str, with(fixed(nil), pstate.Migration{Add: []string{"b"}})),
