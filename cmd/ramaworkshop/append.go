@@ -150,8 +150,9 @@ func failedAppend(err error, sent bool, module ...string) error {
 	case f.Stored == nil:
 		return &failure{errors.New(text), exitBroken, f}
 	case *f.Stored:
-		return &failure{fmt.Errorf("%s\nRun \"ramaworkshop status %s\" to see whether the record is being retried.", text,
-			shell.Quote(module[0])), exitNotYet, f}
+		text += fmt.Sprintf("\nRun \"ramaworkshop status %s\" to see whether the record is being retried.",
+			shell.Quote(module[0]))
+		return &failure{errors.New(text), exitNotYet, f}
 	}
 	return &failure{errors.New(text), exitUsage, f}
 }
