@@ -85,16 +85,13 @@ func (a *Agg) Finish(e *path.Env, acc any) (any, error) {
 	return a.finish(e, acc)
 }
 
-// Fold is the value of rows that each have one value.
-func (a *Agg) Fold(e *path.Env, rows []any) (any, error) {
-	acc, err := a.Start(e)
-	for i := 0; err == nil && i < len(rows); i++ {
-		acc, err = a.Step(e, acc, rows[i:i+1])
-	}
-	if err != nil {
-		return nil, err
-	}
-	return a.Finish(e, acc)
+// NeedsFinish reports whether Finish can change the value that Step and Combine return.
+func (a *Agg) NeedsFinish() bool { return a.finish != nil }
+
+// WithFinish returns a copy of the aggregator that uses f as its Finish.
+func (a Agg) WithFinish(f func(e *path.Env, acc any) (any, error)) *Agg {
+	a.finish = f
+	return &a
 }
 
 // Path leads from a place to what a row with these arguments changes there, and ends with the change. A place with
@@ -106,13 +103,18 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath is Path for what a Combiner has of several rows, instead of for one row.
+// PartPath is Path for a Combiner's result over several rows, instead of for one row. A Batch uses it once for each
+// location, so it stores the finished value.
 func (a *Agg) PartPath(part any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {
-			return args[0], nil
+			return a.Finish(e, args[0])
 		}
-		return a.combine(e, acc, args[0])
+		acc, err := a.combine(e, acc, args[0])
+		if err != nil {
+			return nil, err
+		}
+		return a.Finish(e, acc)
 	}, true)
 	return []path.Nav{{Name: "Term", Fn: f, Args: []any{part}}}
 }

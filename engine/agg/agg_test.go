@@ -121,7 +121,7 @@ func TestValues(t *testing.T) {
 		{"Merge", one(value.MapOf("a", int64(1)), l("a")), `error: aggs.Merge takes a Map, but got a List: ["a"]`},
 		{"top 2", nil, "[]"},
 		{"top 2", scores, `[["a" 9] ["d" 8]]`},
-		{"top 2 ascending", scores, `[["c" 1] ["b" 7]]`},
+		{"top 2 ascending", scores, `[["c" 1] ["a" 5]]`},
 		{"limit 2", nil, "[]"},
 		{"limit 2", [][]any{{int64(3), "x"}, {int64(1), "y"}, {int64(2), "z"}}, `[[3 "x"] [1 "y"]]`},
 		{"limit 2 sorted", [][]any{{int64(3), "x"}, {int64(1), "y"}, {int64(2), "z"}}, `[["y"] ["z"]]`},
@@ -202,16 +202,10 @@ func TestCombinersAreLawful(t *testing.T) {
 			a, e := named(name), &path.Env{}
 			rapid.Check(t, func(t *rapid.T) {
 				var rows [][]any
-				best := map[int64]int64{} // an element of a ranking moves only to the front
 				for range rapid.IntRange(0, 12).Draw(t, "rows") {
 					row := rowFor(t, name)
 					if strings.HasPrefix(name, "top") {
-						id, by := rapid.Int64Range(0, 4).Draw(t, "id"), rapid.Int64Range(0, 3).Draw(t, "more")
-						if strings.HasSuffix(name, "ascending") {
-							by = -by
-						}
-						best[id] += by
-						row = []any{value.NewList(id, best[id])}
+						row = []any{value.NewList(rapid.Int64Range(0, 4).Draw(t, "id"), row[0], rapid.Bool().Draw(t, "rest"))}
 					}
 					rows = append(rows, row)
 				}
@@ -219,7 +213,7 @@ func TestCombinersAreLawful(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if !slices.Contains(ordered, name) && !strings.HasPrefix(name, "top") {
+				if !slices.Contains(ordered, name) {
 					rows = rapid.Permutation(rows).Draw(t, "order")
 				}
 				var all any

@@ -114,11 +114,17 @@ func named(name string, f func(caller string, a, b any) (any, error)) func(a, b 
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
-// best takes one of two values, of which the first may be missing; the other has to fit all the same.
+// best takes one of two values, of which the first may be missing; the other has to fit all the same. Of a Long and
+// a Double with the same numeric value it takes the Long, in whichever order they come.
 func best(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {
 			a = b
+		}
+		if _, double := a.(float64); double {
+			if _, long := b.(int64); long {
+				a, b = b, a // f returns its first argument on a tie
+			}
 		}
 		return f(name, a, b)
 	}

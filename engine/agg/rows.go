@@ -1,7 +1,6 @@
 package agg
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -14,7 +13,7 @@ type Part func(e *path.Env, elem any) (any, error)
 // Ranking says which elements come first.
 type Ranking struct {
 	N int // how many are kept
-	// ID is an element's identity, of which the last to come is kept; nil: all are.
+	// ID is an element's identity. Of the elements with one identity, the best ranked is kept. If ID is nil, all are.
 	ID Part
 	// Sort is what they are sorted by, the greatest first; nil: themselves with Top, and with Limit nothing.
 	Sort Part
@@ -22,9 +21,8 @@ type Ranking struct {
 	Ascending bool
 }
 
-// Top keeps the first elements of a ranking in a List. Where it goes on, the List has up to 2N-1 elements in any order,
-// and several of one identity: it is put in order when it has grown to 2N, and at the end. So what an element is
-// sorted by may only move towards the front.
+// Top keeps the first N elements of a ranking in a List. Step and Combine let the List grow unsorted to 2N-1 elements,
+// which may share an identity; Finish sorts and prunes it. The finished List does not depend on the order of the rows.
 func Top(r Ranking) *Agg {
 	if r.Sort == nil {
 		r.Sort = func(_ *path.Env, elem any) (any, error) { return elem, nil }
@@ -77,12 +75,15 @@ func (r Ranking) agg(name string, elem func(args []any) any) *Agg {
 	}
 }
 
-// first returns the first elements in order.
+// first returns the first N elements in order, at most one for each identity.
 func (r Ranking) first(e *path.Env, l *value.List) (any, error) {
-	type ranked struct{ elem, by any }
-	var all []ranked
+	elems, err := r.sorted(e, l.Elems())
+	if err != nil {
+		return nil, err
+	}
+	out := make([]any, 0, min(r.N, len(elems)))
 	seen := value.EmptySet
-	for _, x := range slices.Backward(l.Elems()) {
+	for _, x := range elems {
 		if r.ID != nil {
 			id, err := r.ID(e, x)
 			if err != nil {
@@ -93,29 +94,41 @@ func (r Ranking) first(e *path.Env, l *value.List) (any, error) {
 			}
 			seen = seen.Add(id)
 		}
-		var by any
-		if r.Sort != nil {
-			var err error
-			if by, err = r.Sort(e, x); err != nil {
-				return nil, err
-			}
+		if len(out) < r.N {
+			out = append(out, x)
 		}
-		all = append(all, ranked{x, by})
-	}
-	slices.Reverse(all)
-	if r.Sort != nil {
-		slices.SortStableFunc(all, func(a, b ranked) int {
-			c := value.Compare(a.by, b.by)
-			if !r.Ascending {
-				c = -c
-			}
-			// Of equal ones it does not depend on their order which are kept.
-			return cmp.Or(c, value.Compare(a.elem, b.elem))
-		})
-	}
-	out := make([]any, min(r.N, len(all)))
-	for i := range out {
-		out[i] = all[i].elem
 	}
 	return value.NewList(out...), nil
+}
+
+// sorted returns the elements in ranking order. Elements with equal sort keys are ordered by their own values, so that
+// the order of arrival never decides.
+func (r Ranking) sorted(e *path.Env, elems []any) ([]any, error) {
+	if r.Sort == nil {
+		return elems, nil
+	}
+	type ranked struct{ elem, by any }
+	all := make([]ranked, len(elems))
+	for i, x := range elems {
+		by, err := r.Sort(e, x)
+		if err != nil {
+			return nil, err
+		}
+		all[i] = ranked{x, by}
+	}
+	slices.SortFunc(all, func(a, b ranked) int {
+		c := value.Compare(a.by, b.by)
+		if c == 0 {
+			return value.Compare(a.elem, b.elem)
+		}
+		if !r.Ascending {
+			c = -c
+		}
+		return c
+	})
+	out := make([]any, len(all))
+	for i, x := range all {
+		out[i] = x.elem
+	}
+	return out, nil
 }
