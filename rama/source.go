@@ -1,6 +1,7 @@
 package rama
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -21,8 +22,11 @@ type SourceOptions struct {
 	StartFrom any
 	// Retry is what happens after a failure: Individual, the default, AllAfter or NoRetry.
 	Retry Retry
-	// AckReturnAgg makes one value of those that AckReturn returned for a record: an operation, RamaFn or
-	// Go function of two values, which takes them in order of arrival. Without it the last one counts.
+	// AckReturnAgg combines the values that AckReturn returned for a record, in order of arrival. Without it, the
+	// last value is returned. It is one of:
+	//   - an aggregator of one argument or none, such as aggs.Sum, aggs.Count, a Combiner or an Accumulator;
+	//   - a call of an aggregator with one variable, which stands for each value: aggs.TopMonotonic(3, "*v");
+	//   - an operation, RamaFn or Go function of two values, which is not called if there is only one value.
 	AckReturnAgg any
 }
 
@@ -131,13 +135,52 @@ func (t declared) source(at dataflow.Pos, o SourceOptions, binding any, body []S
 		fail(fmt.Errorf("StartFrom must be Beginning, End, OffsetAgo or AfterTimestamp, not %s", describe(from)))
 	}
 	if o.AckReturnAgg != nil {
-		c, err := callee(o.AckReturnAgg)
-		if err == nil {
-			src.AckAgg, err = dataflow.GoFold(c)
-		}
-		if err != nil {
-			fail(fmt.Errorf("AckReturnAgg must be a function of two arguments: %w", err))
+		var err error
+		if src.AckAgg, err = ackAggregation(o.AckReturnAgg); err != nil {
+			fail(fmt.Errorf("AckReturnAgg must be an aggregator or a function of two arguments: %w", err))
 		}
 	}
 	t.s.Sources = append(t.s.Sources, src)
+}
+
+// ackAggregation compiles the option AckReturnAgg.
+func ackAggregation(v any) (func(vs []any) (any, error), error) {
+	if e := asCall(v); e != nil {
+		switch o := e.call.Op.(type) {
+		case dataflow.AggOp:
+			return dataflow.AggFold(o.Agg, e.call)
+		case dataflow.InvalidOp:
+			return nil, errors.New(o.Reason)
+		}
+	}
+	c, err := callee(v)
+	if err != nil {
+		return nil, err
+	}
+	if o, ok := c.(dataflow.AggOp); ok {
+		return nil, fmt.Errorf(`%s needs its arguments here: call it with "*v" in place of the returned value`, o.Name)
+	}
+	return dataflow.GoFold(c)
+}
+
+// asCall returns v if it is an expression. If v is a function of at most one parameter that builds an expression, such
+// as aggs.Sum, asCall calls it with a variable. Otherwise it returns nil.
+func asCall(v any) *Expr {
+	switch f := v.(type) {
+	case *Expr:
+		return f
+	case func() *Expr:
+		if f != nil {
+			return f()
+		}
+	case func(any) *Expr:
+		if f != nil {
+			return f("*value")
+		}
+	case func(...any) *Expr:
+		if f != nil {
+			return f("*value")
+		}
+	}
+	return nil
 }

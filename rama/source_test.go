@@ -3,12 +3,15 @@ package rama_test
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
@@ -162,6 +165,39 @@ func TestAckReturnAgg(t *testing.T) {
 	}
 }
 
+// An aggregator takes every returned value, also a single one, from whichever task returns it.
+func TestAckReturnAggregators(t *testing.T) {
+	cases := map[string]struct{ agg, ofOne, ofThree any }{
+		"sum":         {aggs.Sum, 4, 9},
+		"count":       {aggs.Count, 1, 3},
+		"avg":         {aggs.Avg, 4.0, 3.0},
+		"set":         {aggs.SetAgg, Set{4}, Set{1, 4}},
+		"combiner":    {aggs.Combiner(1, func(a, b int) int { return a * b }), 4, 16},
+		"accumulator": {aggs.Accumulator("", func(s string, _ int) string { return s + "x" }), "x", "xxx"},
+		"call":        {aggs.TopMonotonic(2, "*n", aggs.TopOptions{Ascending: true}), L{4}, L{1, 4}},
+		"wrapper":     {func(v any) *Expr { return aggs.MapAgg(v, ops.Inc(v)) }, M{4: 5}, M{1: 2, 4: 5}},
+	}
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", Random)
+		for _, name := range slices.Sorted(maps.Keys(cases)) {
+			topologies.Stream(name).SourceWith(SourceOptions{Depot: "*in", AckReturnAgg: cases[name].agg}, "*list",
+				ops.Explode("*list").Out("*v"), ShufflePartition(), AckReturn("*v"))
+		}
+	})
+	clusters(t, func(t *testing.T, c *Cluster) {
+		launched(t, c, m, 4)
+		none, one, three := append1(t, c, L{}), append1(t, c, L{4}), append1(t, c, L{4, 1, 4})
+		if len(none) > 0 {
+			t.Errorf("without a value: %v", none)
+		}
+		for name, want := range cases {
+			if !Equal(one[name], want.ofOne) || !Equal(three[name], want.ofThree) {
+				t.Errorf("%s: got %v and %v, want %v and %v", name, one[name], three[name], want.ofOne, want.ofThree)
+			}
+		}
+	})
+}
+
 // An aggregation that fails is the appender's error; the record is processed, and not again.
 func TestAckReturnAggFails(t *testing.T) {
 	c, sim := simulatedOn(t, 1)
@@ -224,9 +260,14 @@ func TestSourceMistakes(t *testing.T) {
 		`unknown OffsetAgo unit "weeks"`:                                                  one(SourceOptions{StartFrom: OffsetAgo(1, "weeks")}),
 		"the amount for OffsetAgo must not be negative, but got " +
 			"-1": one(SourceOptions{StartFrom: OffsetAgo(-1, "days")}),
-		"AckReturnAgg must be a function of two arguments: expected a function": one(SourceOptions{AckReturnAgg: 7}),
-		"AckReturnAgg must be a function of two arguments: ops.Inc takes":       one(SourceOptions{AckReturnAgg: ops.Inc}),
-		"AckReturnAgg must be a function of two arguments: ops.Range can emit":  one(SourceOptions{AckReturnAgg: ops.Range}),
+		"AckReturnAgg must be an aggregator or a function of two arguments: expected a " +
+			"function": one(SourceOptions{AckReturnAgg: 7}),
+		"function of two arguments: ops.Inc takes":      one(SourceOptions{AckReturnAgg: ops.Inc}),
+		"function of two arguments: ops.Range can emit": one(SourceOptions{AckReturnAgg: ops.Range}),
+		"aggs.MapAgg needs its arguments here":          one(SourceOptions{AckReturnAgg: aggs.MapAgg}),
+		"use the variables *k *v, but only one":         one(SourceOptions{AckReturnAgg: aggs.MapAgg("*k", "*v")}),
+		"the arguments of aggs.Sum use no variable":     one(SourceOptions{AckReturnAgg: aggs.Sum("v")}),
+		"aggs.SetRemove removes data from a PState":     one(SourceOptions{AckReturnAgg: aggs.SetRemove}),
 	} {
 		m := Module("M", func(setup *Setup, topologies *Topologies) {
 			setup.DeclareDepot("*in", Random)
