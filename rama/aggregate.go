@@ -179,8 +179,9 @@ func (e *Expr) wrong() bool {
 	return bad && e.agg == nil
 }
 
-// NewVal binds what is there, behind a Batch, at the place of the aggregator in Compound's template: what follows runs
-// once for each place that changed, with its keys.
+// NewVal binds the final value at an aggregator's location in a Compound template, inside a Batch. The statements that
+// follow run once for each updated location, with its keys bound. NewVal works with every aggregator that Compound
+// accepts. If several aggregators have a NewVal, one of them must lie under all the keys of the others.
 //
 //	Compound("$$counts", M{"*word": aggs.Count().NewVal("*count")})
 func (e *Expr) NewVal(v string) *Expr {
@@ -225,11 +226,11 @@ func Compound(pstate string, template any) *Expr {
 //
 //	CompoundOf(M{"*country": aggs.Sum("*cents")}).Out("*sales")
 func CompoundOf(template any) *Expr {
-	way, _, err := compound(template, nil)
+	way, leaves, err := compound(template, nil)
 	if err != nil {
 		return newExpr(dataflow.InvalidOp{Reason: err.Error()})
 	}
-	return newExpr(dataflow.CompoundOp{Path: way})
+	return newExpr(dataflow.CompoundOp{Path: way, Leaves: leaves})
 }
 
 // compound makes a path of a template, and lists its aggregators, each with its way from the top.

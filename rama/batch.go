@@ -21,7 +21,8 @@ func Batch(body ...Stmt) Stmt {
 }
 
 // Gen opens another source of rows in a Batch: what follows does not follow what is before it. A variable with ** is
-// nil in rows for which its source has none.
+// nil in rows for which its source has none. No further statement runs on such a source before the join, so name its
+// intermediate variables with *___, as in "*___entry": they are not join keys, and are also nil in those rows.
 //
 //	Batch(
 //		Invoke("%orders").Out("*user", "*cents"),

@@ -164,6 +164,7 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 func (b *body) goOn(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
+	b.branches = nil // an aggregator may keep a nullable variable, which is not a second binding
 	var has []string
 	for _, a := range aggs {
 		if a.Kind == GroupBy {
@@ -171,7 +172,7 @@ func (b *body) goOn(br *branch, total *Buffer, aggs []*Stmt) {
 		}
 		has = b.bind(a, out, has, a.Binds)
 	}
-	out.open = false
+	out.open, b.unground = false, nil
 	total.rows.has = has
 	for _, v := range without(br.end.has, has) {
 		b.lost[v] = "after " + b.agg.Text + ", only aggregator results and GroupBy keys are in scope"

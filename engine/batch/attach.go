@@ -27,7 +27,8 @@ type body struct {
 	final    *Stmt // the partitioner before the aggregators, or the last one of all
 	agg      *Stmt // the first aggregator, once it is passed
 	lost     map[string]string
-	told     bool // that nothing joins some rows
+	unground []string // the delayed variables that have become nullable
+	told     bool     // that nothing joins some rows
 	hops     int
 }
 
@@ -96,7 +97,10 @@ func (s *Stmt) opens() bool {
 
 // finalHop returns the last partitioner before the first aggregator, or before the end, when all branches can be one
 // there: when none is opened behind it. One with which another source begins is for that source only.
+//
+// A statement that suspends may bind a join key, so it hides the partitioner unless an aggregator requires one.
 func finalHop(ss []*Stmt, first int) *Stmt {
+	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
 	if first >= 0 {
 		ss = ss[:first]
 	}
@@ -109,7 +113,7 @@ func finalHop(ss []*Stmt, first int) *Stmt {
 				return nil
 			}
 			return s
-		case s.opens() || s.Moves:
+		case s.opens() || s.Moves || s.Suspends && !required:
 			return nil
 		}
 	}
@@ -228,7 +232,7 @@ func (b *body) add(br *branch, s *Stmt) {
 		b.name(st.Place, place{end: out, open: br.open})
 	}
 	br.end, b.now = n, br
-	if s.Moves || s.Kind == Source {
+	if s.Suspends || s.Kind == Source {
 		br.by = nil
 	}
 }
@@ -266,11 +270,35 @@ func (b *body) bind(s *Stmt, br *branch, has, binds []string) []string {
 		case nullable(v) && b.bound(v):
 			b.mistake(s, "%s is bound by two sources, but a ** variable can be nil and cannot be a join key: to join on this "+
 				"variable, rename it to %s; otherwise give it another name in one source, such as %s", v, v[1:], b.another(v))
+		case slices.Contains(b.unground, v) && b.bound(v):
+			b.sharedDelayed(s, v)
 		}
 		br.open = br.open || nullable(v)
 		has = union(has, []string{v})
 	}
+	if br.open {
+		b.undelay(s, br, has)
+	}
 	return has
+}
+
+// undelay makes the delayed variables of an open branch nullable.
+func (b *body) undelay(s *Stmt, br *branch, has []string) {
+	for _, v := range without(has, b.unground) {
+		if !delayed(v) {
+			continue
+		}
+		b.unground = append(b.unground, v)
+		if slices.ContainsFunc(b.branches, func(o *branch) bool { return o != br && slices.Contains(o.end.has, v) }) {
+			b.sharedDelayed(s, v)
+		}
+	}
+}
+
+// sharedDelayed reports a delayed variable that is nullable in one source and is also bound by another.
+func (b *body) sharedDelayed(s *Stmt, v string) {
+	b.mistake(s, "%s is bound by two sources, but in a source with a ** variable, a *___ variable can be nil and cannot "+
+		"be a join key: give it another name in one source, such as %s", v, b.another(v))
 }
 
 // bound reports whether a branch has a variable.

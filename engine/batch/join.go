@@ -111,7 +111,7 @@ func (b *body) apart(s *Stmt, some, others []string) {
 
 // keys are the variables by which the rows of an open branch are found.
 func (br *branch) keys() []string {
-	return slices.DeleteFunc(slices.Clone(br.end.has), nullable)
+	return slices.DeleteFunc(slices.Clone(br.end.has), func(v string) bool { return nullable(v) || delayed(v) })
 }
 
 // keysElsewhere reports whether others have the variables by which the rows of an open branch are found.
@@ -123,9 +123,13 @@ func (b *body) keysElsewhere(s *Stmt, br *branch, have []string) bool {
 		return false
 	}
 	if only := without(keys, have); len(only) > 0 {
+		v := only[0]
+		name := "*" + v
+		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].has, v) {
+			name = delayedPrefix + v[1:] // with **, no further statement could follow on this source
+		}
 		b.mistake(s, "%s is bound only by the source of %s, so all these variables can be nil when the outer join finds no "+
-			"match: rename the first variable to *%[1]s",
-			only[0], strings.Join(without(br.end.has, keys), " "))
+			"match: rename the first variable to %s", v, strings.Join(without(br.end.has, keys), " "), name)
 		return false
 	}
 	return true

@@ -52,6 +52,9 @@ type Stmt struct {
 	Needs, Binds []string
 	// Local says that it reads what the task has on which it runs, Moves that what follows may run on another one.
 	Local, Moves bool
+	// Suspends says that what follows may run in a later event. That is true of a statement that Moves, and also of one
+	// that yields or waits for a reply and then resumes on the same task.
+	Suspends bool
 	// Pure says that nobody can tell on which task it runs: it may run before a partitioner that stands before it, so that
 	// aggregators still follow that at once.
 	Pure bool
@@ -100,3 +103,9 @@ type Mistake struct {
 
 // nullable reports whether a variable may be nil for want of a row.
 func nullable(name string) bool { return strings.HasPrefix(name, "**") }
+
+// delayed reports whether a variable is a delayed unground variable. It is an ordinary variable until its branch binds
+// a nullable one, and from then on it is nullable itself.
+func delayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
+
+const delayedPrefix = "*___"

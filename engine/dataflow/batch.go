@@ -38,7 +38,10 @@ type (
 		Reason string
 	}
 	// CompoundOp makes one value of all rows of a Batch: each changes it as a transform with this path would.
-	CompoundOp struct{ Path []path.Nav }
+	CompoundOp struct {
+		Path   []path.Nav
+		Leaves []Leaf
+	}
 	// LimitOp emits the first rows of a Batch: the call's arguments are what they are sorted by, if Sorted, and the
 	// variables that they keep. Index is a variable for a row's place, "" for none.
 	LimitOp struct {

@@ -1,13 +1,11 @@
 package dataflow
 
 import (
+	"maps"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/agg"
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
-	"github.com/ramaworkshop/ramaworkshop/engine/op"
-	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -40,21 +38,6 @@ func (r *rowsOf) valueOf(s *Call, a *agg.Agg) (*batch.Stmt, rowCall) {
 	b := &batch.Stmt{Kind: batch.Agg, Text: a.Name, Binds: bindNames(s.Outs), Combines: a.Kind == agg.Combiner}
 	b.Needs, b.Local = r.reads(s.At, s.Args)
 	return b, rowCall{agg: a, args: s.Args, outs: s.Outs}
-}
-
-// compoundOf makes an aggregator of a path.
-func (r *rowsOf) compoundOf(s *Call, o CompoundOp) []*batch.Stmt {
-	p, args := r.c.compilePath(s.At, o.Path)
-	if p == nil {
-		return nil
-	}
-	f := &path.Func{Name: "CompoundOf", Call: func(e *path.Env, as []any) (any, error) {
-		return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: as[1:]}, as[0])
-	}}
-	call := *s
-	call.Args = args
-	start := func(*path.Env) (any, error) { return nil, nil }
-	return r.aggregator(&call, agg.Own(agg.Accumulator, len(args), true, start, f))
 }
 
 func (r *rowsOf) limit(s *Call, o LimitOp) []*batch.Stmt {
@@ -165,94 +148,15 @@ func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 	if len(b.Binds) != len(o.Vars) {
 		r.c.failf(s.At, "the SubBatch emits %s, but Out binds %d", plural(len(o.Vars), "value"), len(b.Binds))
 	}
-	known := r.known
-	r.known = r.outer
+	known, locals := r.known, r.locals
+	r.known, r.locals = r.outer, maps.Clone(locals)
 	b.Body = r.stmts(o.Body)
 	if b.Body == nil {
 		b.Body = []*batch.Stmt{}
 	}
-	r.known = known
+	r.known, r.locals = known, locals
+	for _, v := range b.Binds {
+		delete(r.locals, v)
+	}
 	return r.one(b, s)
 }
-
-// into is an aggregation into a PState: a statement of the planner for the leaves with the same keys.
-func (r *rowsOf) into(s *Call, o TransformOp) []*batch.Stmt {
-	name := "Into " + o.PState
-	if len(o.Leaves[0].Way) > 0 {
-		name = "Compound " + o.PState
-	}
-	var out []*batch.Stmt
-	if slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner }) {
-		b := &batch.Stmt{Kind: batch.Agg, Text: name}
-		p, live, _, _ := r.look(&Call{At: s.At, Op: TransformOp{PState: o.PState, Path: o.Path}})
-		b.Needs = r.needs(p, live)
-		to := &aggregated{at: s.At, op: o}
-		for _, v := range b.Needs {
-			if !r.isOuter(v) {
-				to.raw = append(to.raw, Var(v))
-			}
-		}
-		r.parts[b] = &rowPart{calls: []rowCall{{agg: allRows, args: to.raw}}, to: to}
-		out = append(out, b)
-		if r.newVals(o.Leaves) {
-			r.c.failf(s.At, "NewVal requires a combiner, but %s processes records one at a time: remove NewVal, and read the "+
-				"PState after the Batch", o.Leaves[0].Agg.Name)
-		}
-		return out
-	}
-	by, bound := map[string]*batch.Stmt{}, map[any]string{}
-	for _, l := range o.Leaves {
-		var keys []string
-		l.Way = slices.Clone(l.Way)
-		for i, nav := range l.Way {
-			nav.Args = slices.Clone(nav.Args)
-			for j, a := range nav.Args {
-				switch a := a.(type) {
-				case Var:
-					if !r.isOuter(string(a)) {
-						keys = union(keys, []string{string(a)})
-					}
-				case *Call, *Template:
-					if bound[a] == "" {
-						bound[a] = r.fresh("*key")
-						outs := []Bind{{Var: bound[a]}}
-						let := &Call{At: s.At, Op: Builtin{op.Get("Identity")}, Args: []any{a}, Outs: outs}
-						out = append(out, r.step(let)...)
-						r.known = append(r.known[:len(r.known):len(r.known)], bound[a])
-					}
-					nav.Args[j] = Var(bound[a])
-					keys = union(keys, []string{bound[a]})
-				}
-			}
-			l.Way[i] = nav
-		}
-		id := strings.Join(keys, " ")
-		b := by[id]
-		if b == nil {
-			b = &batch.Stmt{Kind: batch.Agg, Text: name, Keys: keys, Combines: true}
-			by[id] = b
-			r.parts[b] = &rowPart{to: &aggregated{at: s.At, op: o}}
-			out = append(out, b)
-		}
-		needs, local := r.reads(s.At, l.Args)
-		b.Needs, b.Local = union(b.Needs, needs), b.Local || local
-		part := r.parts[b]
-		part.calls = append(part.calls, rowCall{agg: l.Agg, args: l.Args})
-		part.to.leaves = append(part.to.leaves, l)
-		if l.NewVal != "" {
-			b.Rows = true
-			b.Binds = union(union(b.Binds, keys), []string{l.NewVal})
-		}
-	}
-	return out
-}
-
-func (r *rowsOf) newVals(ls []Leaf) bool {
-	return slices.ContainsFunc(ls, func(l Leaf) bool { return l.NewVal != "" })
-}
-
-// allRows keeps the rows as they are, for a statement that takes them one by one.
-var allRows = agg.Own(agg.Accumulator, -1, true, func(*path.Env) (any, error) { return value.EmptyList, nil },
-	&path.Func{Name: "rows", Call: func(_ *path.Env, as []any) (any, error) {
-		return as[0].(*value.List).Append(value.NewList(slices.Clone(as[1:])...)), nil
-	}})

@@ -26,6 +26,8 @@ type rowsOf struct {
 	// temps are what the Batch keeps for later ones, and last brings it there when all aggregators are done.
 	temps map[string]int
 	last  []Stmt
+	// locals are the fragment variables that are known to hold a LocalFn or LocalOp.
+	locals map[string]*prog
 }
 
 // rowPart is what stands behind a statement of the planner.
@@ -35,6 +37,8 @@ type rowPart struct {
 	to    *aggregated // nil where the values are bound
 	// away says that it is a partitioner to an object of another module, which may have to be asked for the partition.
 	away bool
+	// early says that it computes an operand for the aggregator after it, so it must precede all adjacent aggregators.
+	early bool
 }
 
 // rowCall is an aggregator with what it takes of a row.
@@ -47,12 +51,14 @@ type rowCall struct {
 }
 
 // aggregated is a statement that aggregates into a PState. It has the leaves with the same keys, one for each call;
-// or none, and takes each row, with the variables raw.
+// or none, and takes each row, with the variables raw. newVals are the leaves whose new values are read for each
+// combination of its keys.
 type aggregated struct {
-	at     Pos
-	op     TransformOp
-	leaves []Leaf
-	raw    []any
+	at      Pos
+	op      TransformOp
+	leaves  []Leaf
+	raw     []any
+	newVals []Leaf
 }
 
 func (c *checker) batch(s *Batch) {
@@ -65,7 +71,7 @@ func (c *checker) batch(s *Batch) {
 	r := &rowsOf{
 		c: c, outer: c.vars.names(), parts: map[*batch.Stmt]*rowPart{}, block: &Block{at: s.At}, temps: map[string]int{},
 	}
-	r.known = r.outer
+	r.known, r.locals = r.outer, c.localsInScope()
 	mistakes := len(c.errs)
 	body := r.stmts(s.Body)
 	body = append(body, r.stmts(r.last)...)
@@ -110,7 +116,11 @@ func (r *rowsOf) stmts(ss []Stmt) []*batch.Stmt {
 			for _, st := range b.Streams {
 				r.known = append(r.known, st.Binds...)
 			}
-			out = append(out, b)
+			i := len(out)
+			for r.parts[b].early && i > 0 && r.parts[out[i-1]].stmt == nil {
+				i--
+			}
+			out = slices.Insert(out, i, b)
 		}
 	}
 	return out
@@ -231,18 +241,19 @@ func (r *rowsOf) isOuter(name string) bool {
 // step is a statement that takes rows one by one.
 func (r *rowsOf) step(s Stmt) []*batch.Stmt {
 	p, live, vars, known := r.look(s)
-	b := &batch.Stmt{Needs: r.needs(p, live), Moves: p.async, Text: stmtName(s)}
+	b := &batch.Stmt{Needs: r.needs(p, live), Suspends: p.async, Moves: r.moves(p), Text: stmtName(s)}
 	b.Local, b.Pure = p.place()
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		if vars[name] >= known && name[0] != partitionSign {
 			b.Binds = append(b.Binds, name)
+			r.locals[name] = localIn(p.body, vars[name])
 		}
 	}
 	out := s
 	if call, ok := s.(*Call); ok {
 		switch o := call.Op.(type) {
 		case PartitionOp:
-			b.Kind, b.Moves, b.Local, b.Pure = batch.Hop, false, false, false
+			b.Kind, b.Suspends, b.Moves, b.Local, b.Pure = batch.Hop, false, false, false, false
 			b.Reach, b.By = reach(call, o)
 		case Frag:
 			if r.c.handles[o.Var] {

@@ -83,7 +83,7 @@ func (r *rowsOf) table(buf *batch.Buffer, t batch.Table) *table {
 			}
 		}
 		out.emits = out.emits || a.Kind == batch.GroupBy || part.to != nil && a.Rows
-		if part.to != nil && buf.Kind == batch.Total {
+		if part.to != nil && len(parts) > 0 && buf.Kind == batch.Total {
 			out.writes = append(out.writes, r.write(t.Keys, part.to, parts))
 		}
 	}
@@ -218,11 +218,9 @@ func (r *rowsOf) newValues(t batch.Table) (out []Stmt) {
 		if part.to == nil {
 			continue
 		}
-		for _, l := range part.to.leaves {
-			if l.NewVal != "" {
-				out = append(out, &Call{At: part.to.at, Op: SelectOp{PState: part.to.op.PState, Path: l.Way},
-					Outs: []Bind{{Var: l.NewVal}}})
-			}
+		for _, l := range part.to.newVals {
+			out = append(out, &Call{At: part.to.at, Op: SelectOp{PState: part.to.op.PState, Path: l.Way},
+				Outs: []Bind{{Var: l.NewVal}}})
 		}
 	}
 	return out

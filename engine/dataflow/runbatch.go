@@ -327,7 +327,7 @@ func (r *Rows) total(x *Exec, buf *buffer, outer []any, emit func(row []any) err
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	if many.keys == 0 { // then there is a group of no rows, too
+	if !many.emits { // a Limit without keys, which has a result even without rows
 		vals, err := of.One(e)
 		if err != nil {
 			return false, err

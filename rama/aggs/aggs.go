@@ -72,9 +72,12 @@ type TopOptions struct {
 	Ascending bool
 }
 
-// TopMonotonic is a List with the first n elements of a ranking. In a PState the List has up to 2n-1 elements in any
-// order, and several of one identity: who reads it sorts them. What an element is sorted by may only move towards the
-// front, as a growing score does.
+// TopMonotonic is a List of the first n elements of a ranking. Of several elements with the same ID, the best ranked is
+// kept, so an element's sort key should only move toward the front, as a growing score does. Elements with equal sort
+// keys are ordered by their own values, smallest first.
+//
+// A Batch produces a sorted List of at most n elements. Outside a Batch, or in a template that also has Remove or
+// SetRemove, the List holds up to 2n-1 elements in any order, which may share an ID: the reader must sort it.
 //
 //	aggs.TopMonotonic(10, L{"*player", "*score"}, aggs.TopOptions{ID: ops.First, Sort: ops.Last}).Into("$$top")
 func TopMonotonic(n, v any, o ...TopOptions) *rama.Expr {

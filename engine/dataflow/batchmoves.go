@@ -1,0 +1,57 @@
+package dataflow
+
+import "slices"
+
+// Many statements end the current event, but only some of them resume on another task. The planner needs to know which,
+// because rows must stay on their task between the final partitioner and the aggregators, and after the aggregators.
+
+// moves reports whether a statement, checked on its own as p, may resume on another task.
+func (r *rowsOf) moves(p *prog) bool {
+	seen := map[*prog]bool{}
+	var moves func(q *prog) bool
+	moves = func(q *prog) bool {
+		if !q.async || q.fn || seen[q] {
+			return false
+		}
+		seen[q] = true
+		return slices.ContainsFunc(blocksOf(q.body), func(n node) bool {
+			switch n := n.(type) {
+			case *nHop, *nBatch:
+				return true
+			case *nOpCall:
+				return moves(n.prog)
+			case *nFrag:
+				callee := localIn(q.body, n.slot)
+				if name := q.names[n.slot]; callee == nil && q == p && slices.Index(q.names, name) == n.slot {
+					callee = r.locals[name] // the variable was bound before the statement
+				}
+				return callee == nil || moves(callee)
+			}
+			return false
+		})
+	}
+	return moves(p)
+}
+
+// localIn returns the LocalFn or LocalOp that a block binds to a slot, or nil if there is none.
+func localIn(b *block, slot int) *prog {
+	for _, n := range blocksOf(b) {
+		if l, ok := n.(*nLocal); ok && l.slot == slot {
+			return l.prog
+		}
+	}
+	return nil
+}
+
+// localsInScope returns the LocalFns and LocalOps that the current block has bound so far, by variable.
+func (c *checker) localsInScope() map[string]*prog {
+	locals := map[string]*prog{}
+	for _, n := range c.out.nodes {
+		if l, ok := n.(*nLocal); ok {
+			if slot, bound := c.lookup(l.prog.name); bound && slot == l.slot {
+				locals[l.prog.name] = l.prog
+			}
+		}
+	}
+	return locals
+}

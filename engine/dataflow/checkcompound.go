@@ -1,0 +1,254 @@
+package dataflow
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/agg"
+	"github.com/ramaworkshop/ramaworkshop/engine/batch"
+	"github.com/ramaworkshop/ramaworkshop/engine/op"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// This file plans Into, Compound and CompoundOf inside a Batch.
+
+// into returns the planner's statements for an aggregation into a PState. Combiners with the same keys share a
+// statement, which writes each location once. If any leaf is not a combiner, the rows are applied one at a time.
+func (r *rowsOf) into(s *Call, o TransformOp) []*batch.Stmt {
+	name := "Into " + o.PState
+	if len(o.Leaves[0].Way) > 0 {
+		name = "Compound " + o.PState
+	}
+	r.isOuter(o.PState) // a temporary PState is a variable, which the write needs
+	inOrder := slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner })
+	if inOrder && !slices.ContainsFunc(o.Leaves, hasNewVal) && !needsFinish(o.Leaves) {
+		return []*batch.Stmt{r.rowByRow(s.At, name, o)}
+	}
+	operands := &operands{r: r, at: s.At}
+	leaves := operands.bindKeys(o.Leaves)
+	combined := leaves
+	var out []*batch.Stmt
+	if inOrder {
+		finish := needsFinish(leaves)
+		combined = nil
+		var ways [][]path.Nav
+		for _, l := range leaves {
+			if finish && l.Agg.NeedsFinish() {
+				combined = append(combined, l)
+				continue
+			}
+			if p, _, _, _ := r.look(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
+				l.Args = operands.bind(l.Args) // the write must be complete before NewVal reads
+			}
+			ways = append(ways, slices.Concat(l.Way, l.Agg.Path(l.Args)))
+		}
+		out = append(out, r.rowByRow(s.At, name, TransformOp{PState: o.PState, Path: Ways(ways)}))
+	}
+	byKeys := map[string]*batch.Stmt{}
+	stmtFor := func(keys []string) *batch.Stmt {
+		id := strings.Join(keys, " ")
+		if byKeys[id] == nil {
+			b := &batch.Stmt{Kind: batch.Agg, Text: name, Keys: keys, Combines: true}
+			r.parts[b] = &rowPart{to: &aggregated{at: s.At, op: o}}
+			byKeys[id], out = b, append(out, b)
+		}
+		return byKeys[id]
+	}
+	for _, l := range combined {
+		b := stmtFor(r.keysOf(l))
+		needs, local := r.reads(s.At, l.Args)
+		b.Needs, b.Local = union(b.Needs, needs), b.Local || local
+		part := r.parts[b]
+		part.calls = append(part.calls, rowCall{agg: l.Agg, args: l.Args})
+		part.to.leaves = append(part.to.leaves, l)
+	}
+	for _, l := range leaves {
+		if hasNewVal(l) {
+			b := stmtFor(r.deepestKeys(l, leaves))
+			b.Rows, b.Binds = true, union(union(b.Binds, b.Keys), []string{l.NewVal})
+			r.parts[b].to.newVals = append(r.parts[b].to.newVals, l)
+		}
+	}
+	return append(operands.stmts, out...)
+}
+
+func hasNewVal(l Leaf) bool { return l.NewVal != "" }
+
+// needsFinish reports whether some leaves of a template must be finished after the last row. They are not if the
+// template also removes values: a removal may hit any location, so all leaves must then take the rows in order.
+func needsFinish(leaves []Leaf) bool {
+	return slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.NeedsFinish() }) &&
+		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
+}
+
+// keysOf returns the row variables in a leaf's keys, which bindKeys has bound.
+func (r *rowsOf) keysOf(l Leaf) []string {
+	var keys []string
+	for _, nav := range l.Way {
+		for _, a := range nav.Args {
+			if v, ok := a.(Var); ok && !r.isOuter(string(v)) {
+				keys = union(keys, []string{string(v)})
+			}
+		}
+	}
+	return keys
+}
+
+// deepestKeys returns the keys for which a leaf's NewVal is emitted: its own, or those of a deeper leaf with a NewVal.
+func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
+	keys := r.keysOf(l)
+	for _, other := range leaves {
+		more := r.keysOf(other)
+		if hasNewVal(other) && len(more) > len(keys) && slices.Equal(more[:len(keys)], keys) {
+			keys = more
+		}
+	}
+	return keys
+}
+
+// rowByRow returns a statement that buffers the rows and then runs a transform for each of them.
+func (r *rowsOf) rowByRow(at Pos, name string, o TransformOp) *batch.Stmt {
+	b := &batch.Stmt{Kind: batch.Agg, Text: name}
+	p, live, _, _ := r.look(&Call{At: at, Op: TransformOp{PState: o.PState, Path: o.Path}})
+	b.Needs = r.needs(p, live)
+	to := &aggregated{at: at, op: o}
+	for _, v := range b.Needs {
+		if !r.isOuter(v) {
+			to.raw = append(to.raw, Var(v))
+		}
+	}
+	r.parts[b] = &rowPart{calls: []rowCall{{agg: allRows, args: to.raw}}, to: to}
+	return b
+}
+
+// allRows keeps the rows as they are, for a statement that takes them one by one.
+var allRows = agg.Own(agg.Accumulator, -1, true, func(*path.Env) (any, error) { return value.EmptyList, nil },
+	&path.Func{Name: "rows", Call: func(_ *path.Env, as []any) (any, error) {
+		return as[0].(*value.List).Append(value.NewList(slices.Clone(as[1:])...)), nil
+	}})
+
+// operands binds the expressions of a template to variables, so that each is evaluated once for each row.
+type operands struct {
+	r     *rowsOf
+	at    Pos
+	vars  map[any]Var
+	stmts []*batch.Stmt
+}
+
+// bind returns the arguments with a variable in place of each expression.
+func (o *operands) bind(args []any) []any {
+	args = slices.Clone(args)
+	for i, a := range args {
+		switch a.(type) {
+		case *Call, *Template:
+			if o.vars[a] == "" {
+				o.let(a)
+			}
+			args[i] = o.vars[a]
+		}
+	}
+	return args
+}
+
+func (o *operands) let(expr any) {
+	r, name := o.r, o.r.fresh("*key")
+	b := r.step(&Call{At: o.at, Op: Builtin{op.Get("Identity")}, Args: []any{expr}, Outs: []Bind{{Var: name}}})[0]
+	r.parts[b].early = true
+	r.known = append(slices.Clip(r.known), name)
+	if o.vars == nil {
+		o.vars = map[any]Var{}
+	}
+	o.vars[expr], o.stmts = Var(name), append(o.stmts, b)
+}
+
+// bindKeys returns the leaves with only constants and variables as their keys.
+func (o *operands) bindKeys(leaves []Leaf) []Leaf {
+	leaves = slices.Clone(leaves)
+	for i, l := range leaves {
+		way := slices.Clone(l.Way)
+		for j := range way {
+			way[j].Args = o.bind(way[j].Args)
+		}
+		leaves[i].Way = way
+	}
+	return leaves
+}
+
+// compoundOf makes an aggregator of a template.
+func (r *rowsOf) compoundOf(s *Call, o CompoundOp) []*batch.Stmt {
+	if needsFinish(o.Leaves) {
+		return r.finishedCompoundOf(s, o)
+	}
+	p, args := r.c.compilePath(s.At, o.Path)
+	if p == nil {
+		return nil
+	}
+	f := &path.Func{Name: "CompoundOf", Call: func(e *path.Env, as []any) (any, error) {
+		return transformWith(e, p, as[1:], as[0])
+	}}
+	call := *s
+	call.Args = args
+	start := func(*path.Env) (any, error) { return nil, nil }
+	return r.aggregator(&call, agg.Own(agg.Accumulator, len(args), true, start, f))
+}
+
+func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error) {
+	return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: args}, v)
+}
+
+// finishedCompoundOf is compoundOf for a template with leaves that must be finished. Its state is a List: the value,
+// then for each such leaf the Set of key combinations that the leaf has updated.
+func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
+	operands := &operands{r: r, at: s.At}
+	leaves := operands.bindKeys(o.Leaves)
+	var ways [][]path.Nav
+	for _, l := range leaves {
+		ways = append(ways, slices.Concat(l.Way, l.Agg.Path(l.Args)))
+	}
+	update, args := r.c.compilePath(s.At, Ways(ways))
+	if update == nil {
+		return nil
+	}
+	call := *s
+	call.Args = slices.Clone(args)
+	var finishers []*path.Compiled
+	empty := []any{nil}
+	for _, l := range leaves {
+		if !l.Agg.NeedsFinish() {
+			continue
+		}
+		f := &path.Func{Name: l.Agg.Name, Call: func(e *path.Env, as []any) (any, error) { return l.Agg.Finish(e, as[0]) }}
+		p, keys := r.c.compilePath(s.At, slices.Concat(l.Way, []path.Nav{{Name: "Term", Fn: f}}))
+		if p == nil {
+			return nil
+		}
+		finishers, empty = append(finishers, p), append(empty, value.EmptySet)
+		call.Args = append(call.Args, &Template{Kind: value.KindList, Items: keys})
+	}
+	start := func(*path.Env) (any, error) { return value.NewList(empty...), nil }
+	step := &path.Func{Name: "CompoundOf", Call: func(e *path.Env, as []any) (_ any, err error) {
+		state, row := slices.Clone(as[0].(*value.List).Elems()), as[1:]
+		if state[0], err = transformWith(e, update, row[:len(args)], state[0]); err != nil {
+			return nil, err
+		}
+		for i, keys := range row[len(args):] {
+			state[i+1] = state[i+1].(*value.Set).Add(keys)
+		}
+		return value.NewList(state...), nil
+	}}
+	finish := func(e *path.Env, acc any) (v any, err error) {
+		state := acc.(*value.List)
+		v = state.At(0)
+		for i, p := range finishers {
+			for keys := range state.At(i + 1).(*value.Set).All() {
+				if v, err = transformWith(e, p, keys.(*value.List).Elems(), v); err != nil {
+					return nil, err
+				}
+			}
+		}
+		return v, nil
+	}
+	a := agg.Own(agg.Accumulator, len(call.Args), true, start, step).WithFinish(finish)
+	return append(operands.stmts, r.aggregator(&call, a)...)
+}

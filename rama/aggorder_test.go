@@ -1,0 +1,236 @@
+package rama_test
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"maps"
+	"math"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// orderDependent lists the functions of package aggs whose result may depend on the order of the rows.
+var orderDependent = []string{"First", "Last", "VecAgg", "MapAgg", "Merge", "Combiner", "Accumulator"}
+
+// orderFreeCase is a use of an aggregator whose result must not depend on the order or the placement of the rows.
+type orderFreeCase struct {
+	values L                            // *v is drawn from these
+	forms  map[string]func(string) Stmt // query bodies that bind *result, given the name of the temporary PState
+}
+
+// scatter binds *k and *v for each of the query's rows, on the task that the row names.
+func scatter() Stmt {
+	return Do(ops.Explode("*rows").Out(Elems("*task", "*k", "*v")),
+		DirectPartition("*task"), ops.CurrentTaskID().Out("*here")) // the read keeps the planner from skipping the hop
+}
+
+// boundForms returns the ways to bind an aggregator's result.
+func boundForms(a func() *Expr) map[string]func(string) Stmt {
+	return map[string]func(string) Stmt{
+		"Out": func(string) Stmt { return Do(scatter(), OriginPartition(), a().Out("*result")) },
+		"GroupBy": func(string) Stmt {
+			return Do(SubBatch(Vars("*k", "*x"), scatter(), GroupBy("*k", a().Out("*x"))).Out("*k", "*x"),
+				OriginPartition(), aggs.MapAgg("*k", "*x").Out("*result"))
+		},
+	}
+}
+
+// allForms adds the ways to use an aggregator on a PState and in a template.
+func allForms(a func() *Expr) map[string]func(string) Stmt {
+	stored := func(write func(temp string) Stmt) func(string) Stmt {
+		return func(temp string) Stmt {
+			return Do(scatter(), OriginPartition(), write(temp), LocalSelect(temp, Stay).Out("*result"))
+		}
+	}
+	rows := aggs.Accumulator(0, ops.Inc)
+	forms := boundForms(a)
+	forms["Into"] = stored(func(temp string) Stmt { return a().Into(temp) })
+	forms["Compound"] = stored(func(temp string) Stmt { return Compound(temp, M{"*k": a()}) })
+	forms["Accumulator"] = stored(func(temp string) Stmt { return Compound(temp, M{"*k": L{a(), rows()}}) })
+	forms["CompoundOf"] = func(string) Stmt {
+		return Do(scatter(), OriginPartition(),
+			CompoundOf(M{ops.Inc("*k"): L{aggs.Count(), a()}, "all": a()}).Out("*result"))
+	}
+	return forms
+}
+
+func orderFreeCases() map[string][]orderFreeCase {
+	// The Doubles are exact in binary, so their sums are not rounded.
+	numbers := L{-3, 0, 1, 1.0, 2.5, 7, 7.0, -3.0}
+	bools, mixed := L{true, true, true, false}, L{nil, 1, 1.0, "a", L{1}}
+	var entries L // several scores for each ID, and several entries for each score
+	for i := range 36 {
+		entries = append(entries, L{i % 6, i, i / 12})
+	}
+	of := func(a func(any) *Expr, values L) orderFreeCase {
+		return orderFreeCase{values, allForms(func() *Expr { return a("*v") })}
+	}
+	top := func(o aggs.TopOptions) orderFreeCase {
+		return of(func(v any) *Expr { return aggs.TopMonotonic(3, v, o) }, entries)
+	}
+	limit := func(reverse bool) orderFreeCase {
+		return orderFreeCase{entries, map[string]func(string) Stmt{"sorted": func(string) Stmt {
+			o := aggs.LimitOptions{Sort: ops.Last("*v"), Reverse: reverse, Index: "*i"}
+			return Do(SubBatch(Vars("*i", "*v"), scatter(), GlobalPartition(), aggs.Limit(3, Vars("*v"), o)).Out("*i", "*v"),
+				OriginPartition(), aggs.MapAgg("*i", "*v").Out("*result"))
+		}}}
+	}
+	removal := func(template any) orderFreeCase {
+		return orderFreeCase{L{0, 1, 2, 3, 4, 5}, map[string]func(string) Stmt{"Compound": func(temp string) Stmt {
+			return Do(LocalTransform(temp, TermVal(M{0: Set{0, 1, 9}, 1: Set{2, 3, 9}, 2: Set{4, 5, 9}, 9: Set{9}})),
+				scatter(), OriginPartition(), Compound(temp, template), LocalSelect(temp, Stay).Out("*result"))
+		}}}
+	}
+	return map[string][]orderFreeCase{
+		"Count":    {{mixed, allForms(aggs.Count)}},
+		"Sum":      {of(aggs.Sum, numbers)},
+		"Avg":      {{numbers, boundForms(func() *Expr { return aggs.Avg("*v") })}},
+		"Min":      {of(aggs.Min, numbers), of(aggs.Min, L{"b", "a", "c"})},
+		"Max":      {of(aggs.Max, numbers), of(aggs.Max, L{1, 2.5, math.NaN()})},
+		"And":      {of(aggs.And, bools)}, // for Bools only
+		"Or":       {of(aggs.Or, L{false, false, false, true})},
+		"SetAgg":   {of(aggs.SetAgg, mixed)},
+		"MultiSet": {of(aggs.MultiSet, mixed)},
+		"TopMonotonic": {
+			top(aggs.TopOptions{}),
+			top(aggs.TopOptions{Sort: ops.Last}),
+			top(aggs.TopOptions{ID: ops.First, Sort: ops.Last}),
+			top(aggs.TopOptions{ID: ops.First, Sort: ops.Last, Ascending: true}),
+		},
+		"Limit":     {limit(false), limit(true)}, // with Sort only
+		"SetRemove": {removal(M{"*k": aggs.SetRemove("*v")})},
+		"Remove":    {removal(M{"*v": aggs.Remove()})},
+	}
+}
+
+func TestEveryAggregatorIsClassified(t *testing.T) {
+	files, err := filepath.Glob("aggs/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var declared []string
+	for _, name := range files {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range file.Decls {
+			if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && f.Name.IsExported() {
+				declared = append(declared, f.Name.Name)
+			}
+		}
+	}
+	classified := slices.AppendSeq(slices.Clone(orderDependent), maps.Keys(orderFreeCases()))
+	slices.Sort(declared)
+	slices.Sort(classified)
+	if !slices.Equal(declared, classified) {
+		t.Errorf("list each aggregator in either orderDependent or orderFreeCases\ndeclared:   %v\nclassified: %v",
+			declared, classified)
+	}
+}
+
+// An aggregator that does not depend on order gives the same result for any task count, placement and order of rows.
+func TestAggregatorsIgnorePartitioning(t *testing.T) {
+	values := map[string]L{} // by query
+	m := Module("M", func(_ *Setup, topologies *Topologies) {
+		cases := orderFreeCases()
+		for _, name := range slices.Sorted(maps.Keys(cases)) {
+			for i, c := range cases[name] {
+				for _, form := range slices.Sorted(maps.Keys(c.forms)) {
+					query := fmt.Sprintf("%s-%d-%s", name, i, form)
+					values[query] = c.values
+					topologies.Query(query, In("*rows"), "*result", c.forms[form]("$$"+query+"$$"))
+				}
+			}
+		}
+	})
+	taskCounts := suite.Size([]int{1, 2, 8}, []int{1, 2, 4, 8, 16})
+	byTasks := map[int]*Cluster{}
+	for _, tasks := range taskCounts {
+		c, _ := simulatedOn(t, uint64(tasks))
+		byTasks[tasks] = launched(t, c, m, tasks)
+	}
+	rng := rand.New(rand.NewPCG(1, 2))
+	for _, query := range slices.Sorted(maps.Keys(values)) {
+		for range suite.Size(2, 30) {
+			rows := make(L, 1+rng.IntN(30))
+			for i := range rows {
+				rows[i] = L{0, rng.IntN(3), values[query][rng.IntN(len(values[query]))]}
+			}
+			var want any
+			for _, tasks := range taskCounts {
+				rng.Shuffle(len(rows), func(i, j int) { rows[i], rows[j] = rows[j], rows[i] })
+				for _, row := range rows {
+					row.(L)[0] = rng.IntN(tasks)
+				}
+				got, err := byTasks[tasks].Query("M", query).Invoke(t.Context(), rows)
+				if tasks == 1 {
+					want = got
+				}
+				if err != nil || !Equal(got, want) {
+					t.Errorf("%s of %v: got %v (error: %v) on %d tasks, and %v on one", query, Value(rows), Value(got), err,
+						tasks, Value(want))
+					break
+				}
+			}
+		}
+	}
+}
+
+// feedOneMicrobatch appends records to the module M so that one microbatch takes them all. total is the number of
+// records that the topology has processed afterwards.
+func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
+	t.Helper()
+	ctx := t.Context()
+	err := c.PauseMicrobatch(ctx, "M", "mb")
+	for i := 0; err == nil && i < len(records); i++ {
+		_, err = c.Depot("M", "*in").Append(ctx, records[i], AppendAck)
+	}
+	if err == nil {
+		err = c.ResumeMicrobatch(ctx, "M", "mb")
+	}
+	if err == nil {
+		err = c.WaitForMicrobatch(ctx, "M", "mb", total)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// After each Batch, a stored ranking is sorted, pruned, and holds the best entry of each ID.
+func TestTopMonotonicIsExactAfterBatch(t *testing.T) {
+	clusters(t, func(t *testing.T, c *Cluster) {
+		top := func() *Expr { return aggs.TopMonotonic(3, "*e", aggs.TopOptions{ID: ops.First, Sort: ops.Last}) }
+		launched(t, c, batches(func(mb *MicrobatchTopology) {
+			mb.DeclarePState("$$top", List, Global)
+			mb.DeclarePState("$$nested", MapSchema(String, List), Global)
+		}, Batch(Invoke("%mb").Out("*e"), GlobalPartition(), top().Into("$$top"), Compound("$$nested", M{"k": top()}))), 4)
+		total := 0
+		for _, step := range []struct{ records, want L }{
+			{L{L{"a", 1}, L{"b", 4}}, L{L{"b", 4}, L{"a", 1}}},
+			{L{L{"a", 9}, L{"d", 4}, L{"a", 3}, L{"c", 4}}, L{L{"a", 9}, L{"b", 4}, L{"c", 4}}},
+			{L{L{"d", 5}}, L{L{"a", 9}, L{"d", 5}, L{"b", 4}}},
+		} {
+			total += len(step.records)
+			feedOneMicrobatch(t, c, total, step.records...)
+			for name, nav := range map[string]Nav{"$$top": Stay, "$$nested": Key("k")} {
+				if got, err := c.PState("M", name).SelectOne(t.Context(), nav); err != nil || !Equal(got, step.want) {
+					t.Errorf("%s after %v: got %v (error: %v), want %v", name, step.records, got, err, step.want)
+				}
+			}
+		}
+	})
+}
