@@ -71,9 +71,19 @@ func New(dir string) ([]string, error) {
 func isFree(dir string) error {
 	course, id := filepath.Dir(filepath.Dir(dir)), lessons.Name(filepath.Base(dir))
 	own := path.Join(filepath.Base(filepath.Dir(dir)), filepath.Base(dir)+".md") // a lesson that was written first
-	there, err := fs.Glob(os.DirFS(course), "*/*")
-	if err != nil {
+	files := os.DirFS(course)
+	chapters, err := lessons.ChapterDirs(files)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
+	}
+	var there []string
+	for _, chapter := range chapters {
+		dirs, err := lessons.ExerciseDirs(files, chapter)
+		if err != nil {
+			return err
+		}
+		texts, _ := fs.Glob(files, chapter+"/*.md") // fails only for a name that New rejects
+		there = append(append(there, dirs...), texts...)
 	}
 	for _, file := range there {
 		name, isText := strings.CutSuffix(path.Base(file), ".md")

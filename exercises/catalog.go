@@ -107,34 +107,28 @@ func Load(fsys fs.FS) (*Catalog, error) {
 // Draft reads exercises that somebody is writing: what is wrong in one of them is among its Flaws.
 func Draft(fsys fs.FS) (*Catalog, error) {
 	c := &Catalog{}
-	chapters, err := fs.ReadDir(fsys, ".")
+	chapters, err := lessons.ChapterDirs(fsys)
 	if err != nil {
 		return nil, err
 	}
 	for _, ch := range chapters {
-		if !ch.IsDir() || hidden(ch) {
-			continue
-		}
-		dirs, err := fs.ReadDir(fsys, ch.Name())
+		dirs, err := lessons.ExerciseDirs(fsys, ch)
 		if err != nil {
 			return nil, err
 		}
-		helpers, err := loadHelpers(fsys, ch.Name())
+		helpers, err := loadHelpers(fsys, ch)
 		if err != nil {
 			return nil, err
 		}
 		var before *Exercise
-		for _, d := range dirs {
-			if !d.IsDir() || hidden(d) {
-				continue
-			}
-			e := c.loadExercise(fsys, path.Join(ch.Name(), d.Name()), before)
+		for _, dir := range dirs {
+			e := c.loadExercise(fsys, dir, before)
 			if o := c.Find(e.ID); o != nil {
 				o.flaws = append(o.flaws, fmt.Errorf("%s: duplicate exercise name %s, also used by %s", e.Dir, e.ID, o.Dir))
 				continue
 			}
 			e.helpers = sync.OnceValue(func() []File { return needed(e.Grader, helpers) })
-			e.Chapter, before = lessons.Name(ch.Name()), e
+			e.Chapter, before = lessons.Name(ch), e
 			c.Exercises = append(c.Exercises, e)
 		}
 	}
@@ -166,24 +160,14 @@ func (c *Catalog) flaw(of func(e *Exercise) []error) error {
 	return nil
 }
 
-// hidden is a folder such as .git.
-func hidden(d fs.DirEntry) bool { return strings.HasPrefix(d.Name(), ".") }
-
 // loadHelpers reads the Go files of a chapter itself.
 func loadHelpers(fsys fs.FS, chapter string) ([]File, error) {
-	files, err := fs.Glob(fsys, path.Join(chapter, "*.go"))
-	if err != nil {
-		return nil, err
-	}
+	files, err := loadFiles(fsys, chapter, ".go")
 	var out []File
 	for _, f := range files {
-		b, err := fs.ReadFile(fsys, f)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, File{path.Base(f), trimTag(b)})
+		out = append(out, File{f.Name + ".go", f.Text})
 	}
-	return out, nil
+	return out, err
 }
 
 // loadExercise reads an exercise; before is the one before it in its chapter, nil for the first.
@@ -285,53 +269,58 @@ func loadWrong(fsys fs.FS, dir, solution string) (out []Wrong, errs []error) {
 func loadAnswers(fsys fs.FS, dir string) ([]Answer, error) { return loadFiles(fsys, dir, ".go") }
 
 func loadFiles(fsys fs.FS, dir, ext string) ([]Answer, error) {
-	files, err := fs.Glob(fsys, path.Join(dir, "*"+ext))
-	if err != nil {
+	files, err := fs.ReadDir(fsys, dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	var out []Answer
 	for _, f := range files {
-		b, err := fs.ReadFile(fsys, f)
+		name, ok := strings.CutSuffix(f.Name(), ext)
+		if !ok || f.IsDir() {
+			continue
+		}
+		b, err := fs.ReadFile(fsys, path.Join(dir, f.Name()))
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, Answer{strings.TrimSuffix(path.Base(f), ext), trimTag(b)})
+		out = append(out, Answer{name, trimTag(b)})
 	}
 	return out, nil
 }
 
 // readText takes exercise.md apart.
 func (e *Exercise) readText(text string) error {
-	text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))
-	first, _, _ := strings.Cut(text, "\n")
-	title, ok := strings.CutPrefix(first, "# ")
-	if e.Title = title; !ok {
-		e.Title = e.ID
+	d, err := lessons.ParseDocument(text)
+	e.Title = cmp.Or(d.Title, e.ID)
+	if ids := d.Directive("continues"); len(ids) > 0 {
+		e.Continues = ids[0]
 	}
-	if m := continuesComment.FindStringSubmatch(text); m != nil {
-		e.Continues = m[1]
-		text = continuesComment.ReplaceAllString(text, "")
+	var parts []string
+	from := 0
+	for _, at := range hintHeading.FindAllStringIndex(lessons.MaskCode(d.Text), -1) {
+		parts, from = append(parts, d.Text[from:at[0]]), at[1]
 	}
-	parts := strings.Split(text, "\n## Hint\n")
+	parts = append(parts, d.Text[from:])
 	e.Task = strings.TrimSpace(parts[0])
 	for _, h := range parts[1:] {
-		e.Hints = append(e.Hints, strings.TrimSpace(h))
+		if h = strings.TrimSpace(h); h != "" {
+			e.Hints = append(e.Hints, h)
+		}
 	}
-	if !ok {
-		return errors.New(`the first line must be the title, as in "# Title"`)
-	}
-	return nil
+	return err
 }
 
-var continuesComment = regexp.MustCompile(`<!--\s*continues:\s*(\S+)\s*-->\n\n?`)
+// hintHeading matches "## Hint" and variants such as "### hint 2". Text after a colon or dash belongs to the hint.
+var hintHeading = regexp.MustCompile(
+	`(?im)^ {0,3}#{2,6}[\t\p{Zs}]*hints?[\t\p{Zs}#\d]*(?:[:.]|[\t\p{Zs}][-–—]|$)`)
 
 // buildTag keeps Go's tools away from the exercises' files in the repository; a learner's copy
 // does not have it.
-const buildTag = "//go:build exercise\n"
+const buildTag = "//go:build exercise"
 
 func trimTag(b []byte) []byte {
 	s := strings.ReplaceAll(string(b), "\r\n", "\n")
-	if rest, ok := strings.CutPrefix(s, buildTag); ok {
+	if first, rest, ok := strings.Cut(s, "\n"); ok && strings.TrimSpace(first) == buildTag {
 		s = strings.TrimLeft(rest, "\n")
 	}
 	return []byte(s)

@@ -8,6 +8,7 @@ import (
 	"path"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/internal/spelling"
@@ -21,33 +22,16 @@ const WordsFile = "words.txt"
 // written wrongly, links and names that lead nowhere, and lines that are too wide, as wide finds them.
 func Proofread(files fs.FS, wide func(text string) []string) ([]string, error) {
 	p := &reading{files: files, names: map[string]bool{}}
-	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case name != "." && strings.HasPrefix(d.Name(), "."):
-			if d.IsDir() {
-				return fs.SkipDir
-			}
-			return nil
-		case d.IsDir():
-			p.names[lessons.Name(d.Name())] = true
-		case path.Ext(name) == ".md" && strings.Contains(name, "/"):
-			p.names[lessons.Name(strings.TrimSuffix(d.Name(), ".md"))] = true
-			b, err := fs.ReadFile(files, name)
-			p.texts = append(p.texts, courseText{name, strings.ReplaceAll(string(b), "\r\n", "\n")})
-			return err
-		}
-		return nil
-	})
-	if err != nil {
+	if err := p.read(); err != nil {
 		return nil, err
 	}
 	if err := p.learn(); err != nil {
 		return nil, err
 	}
 	for _, t := range p.texts {
+		p.encoding(t)
 		p.spelling(t)
+		t.text = blanked(t.text, lessons.Comments(t.text))
 		p.links(t)
 		p.fences(t)
 		for _, l := range wide(t.text) {
@@ -69,6 +53,39 @@ type reading struct {
 
 type courseText struct{ name, text string }
 
+// read loads the Markdown files of the chapters and exercises.
+func (p *reading) read() error {
+	chapters, err := lessons.ChapterDirs(p.files)
+	if err != nil {
+		return err
+	}
+	for _, chapter := range chapters {
+		dirs, err := lessons.ExerciseDirs(p.files, chapter)
+		if err != nil {
+			return err
+		}
+		for _, dir := range append([]string{chapter}, dirs...) {
+			p.names[lessons.Name(path.Base(dir))] = true
+			texts, err := loadFiles(p.files, dir, ".md")
+			if err != nil {
+				return err
+			}
+			for _, t := range texts {
+				p.names[lessons.Name(t.Name)] = true
+				p.texts = append(p.texts, courseText{path.Join(dir, t.Name+".md"), string(t.Text)})
+			}
+		}
+	}
+	return nil
+}
+
+// encoding reports a file that was saved in a legacy encoding, such as Windows-1252.
+func (p *reading) encoding(t courseText) {
+	if !utf8.ValidString(t.text) {
+		p.add(t, strings.IndexRune(t.text, utf8.RuneError), "this line is not valid UTF-8: save the file as UTF-8")
+	}
+}
+
 // add notes what is wrong at a place in a text.
 func (p *reading) add(t courseText, at int, format string, args ...any) {
 	line := strings.Count(t.text[:at], "\n") + 1
@@ -77,7 +94,7 @@ func (p *reading) add(t courseText, at int, format string, args ...any) {
 
 var (
 	fence    = regexp.MustCompile("(?m)^```")
-	noProse  = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`|<!--.*?-->|\\]\\([^)\n]*\\)|https?://\\S+")
+	noProse  = regexp.MustCompile("(?s)```.*?(?:```|$)|`[^`\n]*`|<!--.*?-->|\\]\\([^)\n]*\\)|https?://\\S+|&\\w+;")
 	linkTo   = regexp.MustCompile(`\[[^\]\n]*\]\(\s*([^)\s]+)[^)\n]*\)`)
 	typeThis = regexp.MustCompile(`ramaworkshop (?:lesson|hint|solution|reset|skip|check) ([a-z0-9]+(?:-[a-z0-9]+)*)`)
 )
@@ -111,9 +128,12 @@ func (p *reading) learn() error {
 }
 
 // prose is a text with spaces in place of what is none, so that places in it stay.
-func prose(text string) string {
+func prose(text string) string { return blanked(text, noProse.FindAllStringIndex(text, -1)) }
+
+// blanked overwrites ranges of a text with spaces, except for line breaks.
+func blanked(text string, ranges [][]int) string {
 	b := []byte(text)
-	for _, at := range noProse.FindAllStringIndex(text, -1) {
+	for _, at := range ranges {
 		for i := at[0]; i < at[1]; i++ {
 			if b[i] != '\n' {
 				b[i] = ' '

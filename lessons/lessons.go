@@ -65,20 +65,17 @@ func Load(fsys fs.FS) ([]*Chapter, error) {
 
 // Draft reads chapters that somebody is writing. The flaws are what is wrong in them, each with its place.
 func Draft(fsys fs.FS) (chapters []*Chapter, flaws []error, err error) {
-	dirs, err := fs.ReadDir(fsys, ".")
+	dirs, err := ChapterDirs(fsys)
 	if err != nil {
 		return nil, nil, err
 	}
 	seen := map[string]bool{}
-	for _, d := range dirs {
-		if !d.IsDir() || strings.HasPrefix(d.Name(), ".") {
-			continue
-		}
-		c, wrong := loadChapter(fsys, d.Name())
+	for _, dir := range dirs {
+		c, wrong := loadChapter(fsys, dir)
 		flaws = append(flaws, wrong...)
 		for _, l := range c.Lessons {
 			if seen[l.ID] {
-				flaws = append(flaws, fmt.Errorf("%s: duplicate lesson name %s", d.Name(), l.ID))
+				flaws = append(flaws, fmt.Errorf("%s: duplicate lesson name %s", dir, l.ID))
 			}
 			seen[l.ID] = true
 		}
@@ -89,15 +86,15 @@ func Draft(fsys fs.FS) (chapters []*Chapter, flaws []error, err error) {
 
 func loadChapter(fsys fs.FS, dir string) (c *Chapter, flaws []error) {
 	c = &Chapter{ID: Name(dir)}
-	var err error
-	c.Title, c.Intro, err = readTitled(fsys, path.Join(dir, "chapter.md"))
+	intro, err := readDocument(fsys, path.Join(dir, "chapter.md"))
+	c.Title, c.Intro = intro.Title, intro.Text
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf(`%s has no chapter.md: create one that starts with the chapter's title, as in "# Title"`, dir)
 	}
 	if err != nil {
 		flaws = append(flaws, err)
 	}
-	files, err := fs.ReadDir(fsys, dir)
+	files, err := ordered(fsys, dir)
 	if err != nil {
 		return c, append(flaws, err)
 	}
@@ -105,45 +102,32 @@ func loadChapter(fsys fs.FS, dir string) (c *Chapter, flaws []error) {
 		if f.IsDir() || f.Name() == "chapter.md" || path.Ext(f.Name()) != ".md" {
 			continue
 		}
-		l := &Lesson{ID: Name(strings.TrimSuffix(f.Name(), ".md")), Chapter: c.ID}
-		if l.Title, l.Text, err = readTitled(fsys, path.Join(dir, f.Name())); err != nil {
+		d, err := readDocument(fsys, path.Join(dir, f.Name()))
+		l := &Lesson{
+			ID: Name(strings.TrimSuffix(f.Name(), ".md")), Chapter: c.ID,
+			Title: d.Title, Text: d.Text, Exercises: d.Directive("exercises"),
+		}
+		if strings.EqualFold(f.Name(), "README.md") && len(l.Exercises) == 0 {
+			continue
+		}
+		if err != nil {
 			flaws = append(flaws, err)
 		}
-		l.Exercises, l.Text = takeExercises(l.Text)
 		c.Lessons = append(c.Lessons, l)
 	}
 	return c, flaws
 }
 
-// readTitled reads a Markdown file that begins with a heading.
-func readTitled(fsys fs.FS, name string) (title, text string, err error) {
+func readDocument(fsys fs.FS, name string) (Document, error) {
 	b, err := fs.ReadFile(fsys, name)
 	if err != nil {
-		return "", "", err
+		return Document{}, err
 	}
-	text = strings.TrimSpace(strings.ReplaceAll(string(b), "\r\n", "\n"))
-	first, _, _ := strings.Cut(text, "\n")
-	title, ok := strings.CutPrefix(first, "# ")
-	if !ok {
-		return "", text, fmt.Errorf(`%s: the first line must be the title, as in "# Title"`, name)
+	d, err := ParseDocument(string(b))
+	if err != nil {
+		err = fmt.Errorf("%s: %w", name, err)
 	}
-	return title, text, nil
-}
-
-var exercisesComment = regexp.MustCompile(`<!--\s*exercises:\s*(.*?)\s*-->\n?`)
-
-// takeExercises takes the comment that names the exercises out of a text.
-func takeExercises(text string) (ids []string, rest string) {
-	m := exercisesComment.FindStringSubmatch(text)
-	if m == nil {
-		return nil, text
-	}
-	for _, id := range strings.Split(m[1], ",") {
-		if id = strings.TrimSpace(id); id != "" {
-			ids = append(ids, id)
-		}
-	}
-	return ids, strings.TrimSpace(exercisesComment.ReplaceAllString(text, ""))
+	return d, err
 }
 
 var number = regexp.MustCompile(`^\d+-`)

@@ -131,6 +131,8 @@ func clean(s string) string {
 		switch {
 		case r == '\t':
 			b.WriteString("    ")
+		case unicode.Is(unicode.Z, r): // a no-break space, for example
+			b.WriteByte(' ')
 		case r == '\n' || unicode.IsPrint(r):
 			b.WriteRune(r)
 		}

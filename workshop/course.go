@@ -21,6 +21,7 @@ import (
 const (
 	courseFolder  = "course"
 	courseArchive = "course.zip"
+	archiveOrigin = "course-origin" // the path that the archive was copied from
 )
 
 // Course is what a learner can take.
@@ -85,18 +86,42 @@ func readSource(source string) (*Course, error) {
 		return nil, err
 	}
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
-	if err != nil {
+	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // nothing is extracted
 		return nil, fmt.Errorf("%s is neither a course directory nor a zip archive of one (%w)", source, err)
 	}
-	return readCourse(source, z)
+	for _, f := range z.File { // Windows PowerShell 5 writes backslashes
+		f.Name = strings.ReplaceAll(f.Name, `\`, "/")
+	}
+	files, err := fs.Sub(z, archiveRoot(authored{z}))
+	if err != nil {
+		return nil, fmt.Errorf("course %s: %w", source, err)
+	}
+	return readCourse(source, files)
+}
+
+// archiveRoot returns the directory of an archive that contains the chapters. An archive of a repository, for example,
+// has them one or two levels down, next to other files. If there is no single such directory, the result is ".".
+func archiveRoot(files fs.FS) string {
+	for depth := 1; depth <= 4; depth++ {
+		found, _ := fs.Glob(files, strings.Repeat("*/", depth)+"chapter.md")
+		for i, name := range found {
+			found[i] = path.Dir(path.Dir(name))
+		}
+		if roots := slices.Compact(found); len(roots) == 1 {
+			return roots[0]
+		} else if len(roots) > 1 {
+			break
+		}
+	}
+	return "."
 }
 
 func readCourse(source string, files fs.FS) (*Course, error) {
-	files = authored{files}
-	top, err := fs.ReadDir(files, ".")
+	top, err := fs.ReadDir(authored{files}, ".")
 	if err == nil && len(top) == 1 && top[0].IsDir() && !isChapter(files, top[0].Name()) { // the folder itself was packed
 		files, err = fs.Sub(files, top[0].Name())
 	}
+	files = authored{files}
 	c := &Course{Files: files}
 	if err == nil {
 		c.Chapters, c.Flaws, err = lessons.Draft(files)
@@ -140,7 +165,7 @@ func (a authored) ReadDir(name string) ([]fs.DirEntry, error) {
 func (a authored) ReadFile(name string) ([]byte, error) {
 	b, err := fs.ReadFile(a.FS, name)
 	switch path.Ext(name) {
-	case ".md", ".go", ".diff", ".sh":
+	case ".md", ".go", ".diff", ".sh", ".txt":
 		b = exercises.Text(b)
 	}
 	return b, err
@@ -148,12 +173,15 @@ func (a authored) ReadFile(name string) ([]byte, error) {
 
 // Take makes a workshop folder for a course, or gives one the course's newest state. The progress of a course is in its
 // own folder, apart from that of others.
-func Take(dir, source string) (*Folder, error) {
-	if _, err := ReadCourse(source); err != nil {
+func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
+
+// TakeMatching is Take with a choice of how closely the course must match the one in an existing folder.
+func TakeMatching(dir, source string, match Match) (*Folder, error) {
+	c, err := ReadCourse(source)
+	if err != nil {
 		return nil, err
 	}
-	source, err := filepath.Abs(source)
-	if err != nil {
+	if source, err = filepath.Abs(source); err != nil {
 		return nil, err
 	}
 	if dir, err = filepath.Abs(dir); err != nil {
@@ -168,14 +196,25 @@ func Take(dir, source string) (*Folder, error) {
 	} else if !exists(f.state(courseFolder)) && !exists(f.state(courseArchive)) {
 		return nil, fmt.Errorf("%s already contains the built-in course: choose another folder for this course", dir)
 	}
-	if !isNew && !exists(f.state(handedOutFile)) {
-		_, _ = Open(dir) // records the start files of the course as it was, if that can still be read
+	var notes []string
+	if !isNew && (!exists(f.state(handedOutFile)) || !exists(f.state(placesFile))) {
+		if old, err := Open(dir); err == nil { // records the course as it was, if that can still be read
+			notes = old.Notes
+		}
+	}
+	if !isNew {
+		if err := f.checkSameCourse(c, source, match); err != nil {
+			return nil, err
+		}
 	}
 	keep, drop, b := courseFolder, courseArchive, []byte(source)
 	if st, err := os.Stat(source); err == nil && !st.IsDir() {
 		keep, drop = courseArchive, courseFolder
 		if b, err = os.ReadFile(source); err != nil {
 			return nil, err
+		}
+		if err := f.Keep(archiveOrigin, []byte(source)); err != nil {
+			return nil, explain(dir, err)
 		}
 	}
 	if err := f.Keep(keep, b); err != nil {
@@ -186,7 +225,7 @@ func Take(dir, source string) (*Folder, error) {
 	}
 	f, err = Open(dir)
 	if err == nil {
-		f.Created = isNew
+		f.Created, f.Notes = isNew, append(notes, f.Notes...)
 	}
 	return f, err
 }

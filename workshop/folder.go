@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -171,11 +172,15 @@ func (f *Folder) fill() error {
 	if err := f.writeModule(); err != nil {
 		return err
 	}
-	if there, err := f.complete(); there || err != nil {
+	complete, err := f.complete()
+	if err != nil || complete && maps.Equal(f.recordedPlaces(), placesOf(f.Catalog)) {
 		return err
 	}
-	return f.locked(func() error {
+	err = f.locked(func() error {
 		if err := f.renumber(); err != nil {
+			return err
+		}
+		if err := f.relocate(); err != nil {
 			return err
 		}
 		for _, e := range f.Catalog.Exercises {
@@ -188,8 +193,12 @@ func (f *Folder) fill() error {
 				return err
 			}
 		}
-		return nil
+		return f.recordPlaces()
 	})
+	if complete && notWritable(err) { // a read-only folder can still be viewed
+		return nil
+	}
+	return err
 }
 
 // renumber gives the folders of chapters the numbers that they have now: when a chapter has come in between, what was

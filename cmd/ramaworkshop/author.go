@@ -19,11 +19,14 @@ import (
 )
 
 func newCourse(f *flags) *cobra.Command {
-	return &cobra.Command{
+	update := false
+	cmd := &cobra.Command{
 		Use: "course SOURCE [FOLDER]", Short: "Create a workshop folder for a custom course",
 		Long: "Create a workshop folder for a custom course. SOURCE is the course's directory,\nor a zip archive of that " +
 			"directory.\n\nFOLDER is the new workshop folder. Your progress in it is tracked separately\nfrom other workshop " +
-			"folders. FOLDER defaults to ~/ramaworkshop-NAME, where NAME\nis the base name of SOURCE.",
+			"folders. FOLDER defaults to ~/ramaworkshop-NAME, where NAME\nis the base name of SOURCE.\n\n" +
+			"If FOLDER already contains a version of the course, the course is updated and\n" +
+			"your work is kept. If it contains a different course, the command fails.",
 		Args:    cobra.RangeArgs(1, 2),
 		Example: "  ramaworkshop course my-course\n  ramaworkshop course ~/Downloads/queues.zip ~/queues",
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -31,7 +34,9 @@ func newCourse(f *flags) *cobra.Command {
 			if len(args) == 2 {
 				dir = args[1]
 			}
+			match := workshop.MatchOutline
 			if dir == "" {
+				match = workshop.MatchStarts // only the name of SOURCE connects it to the folder
 				usual, err := workshop.DefaultDir()
 				if err != nil {
 					return err
@@ -39,19 +44,29 @@ func newCourse(f *flags) *cobra.Command {
 				name := filepath.Base(filepath.Clean(args[0]))
 				dir = usual + "-" + strings.TrimSuffix(name, filepath.Ext(name))
 			}
-			folder, err := workshop.Take(dir, args[0])
+			if update {
+				match = workshop.MatchAny
+			}
+			folder, err := workshop.TakeMatching(dir, args[0], match)
+			if errors.As(err, new(*workshop.OtherCourseError)) {
+				return fmt.Errorf("%w\nTo install it separately, run: ramaworkshop course %s NEW-FOLDER\n"+
+					"If it is a new version of the same course, add --update to keep your progress", err, shellPath(args[0]))
+			}
 			if errors.Is(err, fs.ErrNotExist) {
 				return noCourse(args[0], err)
 			}
 			if err != nil {
 				return err
 			}
+			folder.Tell(func(note string) { fmt.Fprintln(cmd.ErrOrStderr(), note) })
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Installed the course in %s (%s, %s).\n"+
 				"To start it, run: ramaworkshop %s\n", folder.Dir,
 				many(len(folder.Chapters), "chapter"), many(len(folder.Catalog.Exercises), "exercise"), folder.Dir)
 			return err
 		},
 	}
+	cmd.Flags().BoolVar(&update, "update", false, "update the course in FOLDER even if most exercises differ")
+	return cmd
 }
 
 func newAuthor() *cobra.Command {
@@ -180,7 +195,7 @@ func noCourse(source string, err error) error {
 		}
 		return fmt.Errorf("%s is only part of the course %s; run: ramaworkshop author check %s", source, abs, shellPath(abs))
 	}
-	if !errors.Is(err, fs.ErrNotExist) {
+	if _, serr := os.Stat(source); serr == nil || !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	var folders []string

@@ -54,6 +54,7 @@ func (f *flags) course() (*workshop.Course, error) {
 	if err != nil {
 		return nil, err
 	}
+	folder.Tell(func(note string) { fmt.Fprintln(os.Stderr, note) }) // most notes are not repeated
 	return &workshop.Course{Catalog: folder.Catalog, Chapters: folder.Chapters}, nil
 }
 

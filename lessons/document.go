@@ -1,0 +1,114 @@
+package lessons
+
+import (
+	"errors"
+	"html"
+	"regexp"
+	"strings"
+	"sync"
+
+	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/ast"
+	gmtext "github.com/yuin/goldmark/text"
+)
+
+// Document is a Markdown file of a course.
+type Document struct {
+	Title string
+	// Text starts with the title as a heading, and has no HTML comments.
+	Text     string
+	comments []string
+}
+
+var (
+	markdownParser = sync.OnceValue(goldmark.DefaultParser)
+	htmlComment    = regexp.MustCompile(`(?s)<!--.*?-->`)
+	titleLine      = regexp.MustCompile(`^#[\t\p{Zs}]+(.+?)(?:[\t\p{Zs}]+#+)?$`)
+)
+
+// ParseDocument separates a Markdown file's title, text and comments. If the file has no title, it returns the rest
+// together with an error.
+func ParseDocument(text string) (Document, error) {
+	text = strings.ReplaceAll(text, "\r\n", "\n")
+	var d Document
+	kept, from := "", 0
+	for _, at := range Comments(text) {
+		d.comments = append(d.comments, text[at[0]+len("<!--"):at[1]-len("-->")])
+		kept += text[from:at[0]]
+		before, after := strings.TrimRight(kept, " \t"), strings.TrimLeft(text[at[1]:], " \t")
+		startsLine, endsLine := before == "" || strings.HasSuffix(before, "\n"), after == "" || after[0] == '\n'
+		switch {
+		case startsLine && endsLine:
+			kept, after = before, strings.TrimPrefix(after, "\n")
+			if strings.HasSuffix(kept, "\n\n") {
+				after = strings.TrimPrefix(after, "\n")
+			}
+		case endsLine:
+			kept = before
+		case !startsLine && before == kept: // the space after the comment is the only one between two words
+			after = text[at[1]:]
+		}
+		from = len(text) - len(after)
+	}
+	d.Text = strings.TrimSpace(kept + text[from:])
+	first, _, _ := strings.Cut(d.Text, "\n")
+	m := titleLine.FindStringSubmatch(strings.TrimSpace(first))
+	if m == nil {
+		return d, errors.New(`the first line must be the title, as in "# Title"`)
+	}
+	d.Title, d.Text = html.UnescapeString(m[1]), "# "+m[1]+d.Text[len(first):]
+	return d, nil
+}
+
+// Directive returns the comma-separated values of all comments of the form <!-- name: a, b -->.
+func (d Document) Directive(name string) []string {
+	var values []string
+	for _, c := range d.comments {
+		key, list, _ := strings.Cut(c, ":")
+		if strings.TrimSpace(key) != name {
+			continue
+		}
+		for v := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == ',' || r == '\n' }) {
+			if v = strings.TrimSpace(v); v != "" {
+				values = append(values, v)
+			}
+		}
+	}
+	return values
+}
+
+// Comments returns the start and end offsets of the HTML comments in a Markdown text.
+func Comments(text string) [][]int {
+	if !strings.Contains(text, "<!--") {
+		return nil
+	}
+	return htmlComment.FindAllStringIndex(MaskCode(text), -1)
+}
+
+// MaskCode overwrites the code blocks, code spans and escaped angle brackets of a Markdown text with letters, so that a
+// search finds no markup in them. Offsets and line breaks are unchanged.
+func MaskCode(text string) string {
+	masked := []byte(strings.ReplaceAll(text, `\<`, "xx"))
+	mask := func(s gmtext.Segment) {
+		for i := s.Start; i < s.Stop; i++ {
+			if masked[i] != '\n' {
+				masked[i] = 'x'
+			}
+		}
+	}
+	root := markdownParser().Parse(gmtext.NewReader([]byte(text)))
+	_ = ast.Walk(root, func(n ast.Node, _ bool) (ast.WalkStatus, error) { // the function never fails
+		switch n := n.(type) {
+		case *ast.FencedCodeBlock, *ast.CodeBlock:
+			for i := range n.Lines().Len() {
+				mask(n.Lines().At(i))
+			}
+		case *ast.Text:
+			if n.Parent().Kind() == ast.KindCodeSpan {
+				mask(n.Segment)
+			}
+		}
+		return ast.WalkContinue, nil
+	})
+	return string(masked)
+}

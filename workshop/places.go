@@ -1,0 +1,143 @@
+package workshop
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// places maps the ID of each exercise to the ID of its chapter. The folder records it, so that the learner's files can
+// follow an exercise when the author renames its chapter or moves it to another one.
+type places map[string]string
+
+const placesFile = "places.json"
+
+func placesOf(c *exercises.Catalog) places {
+	p := places{}
+	for _, e := range c.Exercises {
+		p[e.ID] = e.Chapter
+	}
+	return p
+}
+
+// recordedPlaces returns nil if the record is damaged or missing, as it is in folders from earlier releases.
+func (f *Folder) recordedPlaces() places {
+	var p places
+	if b, err := f.Kept(placesFile); err != nil || json.Unmarshal(b, &p) != nil {
+		return nil
+	}
+	return p
+}
+
+// recordPlaces updates the record.
+func (f *Folder) recordPlaces() error {
+	b, _ := json.Marshal(placesOf(f.Catalog)) // a map of strings
+	return writeChanged(f.state(placesFile), b)
+}
+
+// exerciseDirs finds the directories that hold a main.go in numbered chapter directories. It maps exercise IDs to the
+// names of those chapter directories, the one with the most recently saved file first.
+func (f *Folder) exerciseDirs() (map[string][]string, error) {
+	chapters, err := os.ReadDir(f.Dir)
+	found, saved := map[string][]string{}, map[[2]string]time.Time{}
+	for _, c := range chapters {
+		if lessons.Name(c.Name()) == c.Name() {
+			continue
+		}
+		entries, _ := os.ReadDir(filepath.Join(f.Dir, c.Name())) // may be a file, or not the workshop's to read
+		for _, e := range entries {
+			if st, err := os.Stat(filepath.Join(f.Dir, c.Name(), e.Name(), "main.go")); err == nil {
+				found[e.Name()] = append(found[e.Name()], c.Name())
+				saved[[2]string{c.Name(), e.Name()}] = st.ModTime()
+			}
+		}
+	}
+	for id, dirs := range found {
+		slices.SortStableFunc(dirs, func(a, b string) int { return saved[[2]string{b, id}].Compare(saved[[2]string{a, id}]) })
+	}
+	return found, err
+}
+
+// relocate moves the learner's files to the chapters that their exercises are in now. It never replaces a file: if an
+// exercise has files in two places, a note names the ones that are not graded.
+func (f *Folder) relocate() error {
+	found, err := f.exerciseDirs()
+	if err != nil {
+		return err
+	}
+	recorded, handed := f.recordedPlaces(), f.handedOut()
+	successors := map[string]string{}
+	for _, e := range f.Catalog.Exercises {
+		now := f.chapterDir(e.Chapter)
+		was, known := recorded[e.ID]
+		if was == e.Chapter && exists(f.File(e)) {
+			continue
+		}
+		for _, old := range found[e.ID] {
+			if old == now || known && lessons.Name(old) != was { // the latter is a copy that the learner made
+				continue
+			}
+			from := filepath.Join(f.Dir, old, e.ID)
+			if !exists(f.File(e)) {
+				if err := moveEntries(from, filepath.Dir(f.File(e))); err != nil {
+					return err
+				}
+				successors[old] = now
+				f.note(fmt.Sprintf("The course was reorganized, so your files were moved from %s to %s.", old, now))
+				continue
+			}
+			left, err := readProgram(filepath.Join(from, "main.go"))
+			if err != nil || handed.has(e, left) || left.equal(f.start(e)) {
+				continue
+			}
+			if own, err := f.program(e); err != nil || !own.equal(left) {
+				f.note(fmt.Sprintf("%s has another version of your work on %s. Only %s is graded, so copy what you need "+
+					"into that file.", filepath.Join(old, e.ID), e.ID, f.Rel(e)))
+			}
+		}
+	}
+	// The learner's other files in a renamed chapter, such as notes, follow its exercises.
+	for _, old := range slices.Sorted(maps.Keys(successors)) {
+		if slices.ContainsFunc(f.Chapters, func(c *lessons.Chapter) bool { return c.ID == lessons.Name(old) }) {
+			continue
+		}
+		if err := moveEntries(filepath.Join(f.Dir, old), filepath.Join(f.Dir, successors[old])); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// moveEntries moves the contents of one directory into another, except for names that exist there. If the target does
+// not exist, the move is atomic.
+func moveEntries(from, to string) error {
+	if !exists(to) {
+		if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
+			return err
+		}
+		return os.Rename(from, to)
+	}
+	entries, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+	left := 0
+	for _, e := range entries {
+		if target := filepath.Join(to, e.Name()); exists(target) {
+			left++
+		} else if err := os.Rename(filepath.Join(from, e.Name()), target); err != nil {
+			return err
+		}
+	}
+	if left > 0 {
+		return nil
+	}
+	return os.Remove(from)
+}
