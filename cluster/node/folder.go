@@ -67,6 +67,12 @@ var (
 	incarnationKey = storage.MetaKey("incarnation")
 )
 
+// HasData reports whether a node has used dir as its data directory.
+func HasData(dir string) bool {
+	entries, _ := os.ReadDir(filepath.Join(dir, "node")) // an unreadable directory is reported when it is opened
+	return len(entries) > 0
+}
+
 // openFolder opens or creates the folder of the node with that name. Without a name it opens that of any node.
 func openFolder(dir, name string) (*folder, error) {
 	dir, err := filepath.Abs(dir)

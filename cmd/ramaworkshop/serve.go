@@ -1,13 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -30,23 +28,23 @@ func newServe() *cobra.Command {
 		Example: "  ramaworkshop serve\n" +
 			"  ramaworkshop serve --name node2 --bind 127.0.0.1:0 --rpc 127.0.0.1:0 --http 127.0.0.1:0 --join 127.0.0.1:7946",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := settle(cmd, config); err != nil {
+			settings, err := settle(cmd, config)
+			if err != nil {
 				return err
 			}
 			log, err := newLog(cmd.ErrOrStderr(), logFormat, logLevel)
 			if err != nil {
 				return err
 			}
-			if c.Name == "" {
-				c.Name = hostname()
-			}
-			c.Data = cmp.Or(c.Data, filepath.Join("ramaworkshop-data", c.Name))
 			self, err := os.Executable()
 			if err != nil {
 				return err
 			}
 			c.Worker = []string{self, workerCommand}
 			c.Log, c.Version = log, version()
+			if err := settings.complete(&c); err != nil {
+				return err
+			}
 			return serve(cmd, c)
 		},
 	}

@@ -1,61 +1,100 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// settle gives the flags that were not given on the command line their values from the environment, or from a file
-// with lines such as "name = node1".
-func settle(cmd *cobra.Command, file string) error {
+// nodeSettings records where the flags of serve were set.
+type nodeSettings struct {
+	file   string // the configuration file; empty if there is none
+	values map[string]flagValue
+	// dataInFile reports whether the file specifies a data directory, even if that value is overridden.
+	dataInFile bool
+}
+
+// settable reports whether a flag can be set in the configuration file and in the environment.
+func settable(f *pflag.Flag) bool { return f.Name != "config" && f.Name != "help" }
+
+// settle sets the flags that were not given on the command line from the environment, or else from the configuration
+// file. It leaves --data to dataDir.
+func settle(cmd *cobra.Command, file string) (s nodeSettings, err error) {
 	flags := cmd.LocalNonPersistentFlags()
-	if file == "" {
-		file = os.Getenv(variable("config"))
+	if s.file, err = inputPath(cmp.Or(file, os.Getenv(variable("config"))), ""); err != nil {
+		return s, fmt.Errorf("--config: %w", err)
 	}
-	values := map[string]string{}
-	if file != "" {
-		var names []string
-		flags.VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-		b, err := os.ReadFile(file)
-		if err != nil {
-			return fmt.Errorf("--config: %w", err)
-		}
-		for n, line := range strings.Split(string(b), "\n") {
-			if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-				continue
-			}
-			name, value, ok := strings.Cut(line, "=")
-			name = strings.TrimSpace(name)
-			switch {
-			case !ok:
-				return fmt.Errorf("%s:%d: expected NAME = VALUE, such as name = node1", file, n+1)
-			case !slices.Contains(names, name) || name == "config" || name == "help":
-				return fmt.Errorf("%s:%d: unknown flag --%s%s", file, n+1, name, meant(name, names))
-			}
-			values[name] = strings.TrimSpace(value)
+	s.values = map[string]flagValue{}
+	if s.file != "" {
+		if s.values, err = readConfigFile(s.file, flags); err != nil {
+			return s, err
 		}
 	}
-	var err error
+	s.dataInFile = s.values["data"].raw != ""
 	flags.VisitAll(func(f *pflag.Flag) {
-		value, from := values[f.Name], file
-		if v, ok := os.LookupEnv(variable(f.Name)); ok {
-			value, from = v, variable(f.Name)
-		}
-		if f.Changed || value == "" || err != nil || f.Name == "config" || f.Name == "help" {
+		if err != nil || !settable(f) {
 			return
 		}
-		if bad := flags.Set(f.Name, value); bad != nil { // which quotes the value
-			err = fmt.Errorf("%s: cannot set --%s: %w", from, f.Name, bad)
+		v := s.values[f.Name]
+		if f.Changed {
+			v = flagValue{value: f.Value.String(), raw: f.Value.String(), from: "--" + f.Name}
+		} else if text, ok := os.LookupEnv(variable(f.Name)); ok {
+			v = flagValue{value: text, raw: text, from: variable(f.Name)}
+			if _, isList := f.Value.(pflag.SliceValue); isList {
+				v.value, v.err = configList(text)
+			}
+		}
+		s.values[f.Name] = v
+		if f.Changed || f.Name == "data" {
+			return
+		}
+		if v.err == nil && v.value != "" {
+			v.err = flags.Set(f.Name, v.value) // the error quotes the value
+		}
+		if v.err != nil {
+			err = fmt.Errorf("%s: cannot set --%s: %w", v.from, f.Name, v.err)
 		}
 	})
-	return err
+	return s, err
+}
+
+// complete resolves the name, lists and paths of a node's configuration.
+func (s nodeSettings) complete(c *node.Config) error {
+	c.Join, c.Roles = listItems(c.Join...), listItems(c.Roles...)
+	var err error
+	if c.TLSDir, err = inputPath(c.TLSDir, s.base("tls-dir")); err != nil {
+		return fmt.Errorf("%s: %w", s.values["tls-dir"].from, err)
+	}
+	unnamed := c.Name == ""
+	if unnamed {
+		c.Name = hostname()
+	}
+	var warning string
+	if c.Data, warning, err = s.dataDir(c.Name); err != nil {
+		return err
+	}
+	if warning != "" {
+		c.Log.Warn(warning)
+	}
+	if unnamed && s.values["data"].raw == "" && len(c.Join) == 0 {
+		return checkHostName(c.Name, c.Data)
+	}
+	return nil
+}
+
+// base returns the configuration file, unless the flag's value comes from the command line or the environment.
+func (s nodeSettings) base(flag string) string {
+	if v := s.values[flag]; v.inFile || v.raw == "" {
+		return s.file
+	}
+	return ""
 }
 
 func meant(name string, names []string) string {

@@ -1,0 +1,159 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+)
+
+// defaultDataParent holds the data directories of nodes that were started without --data.
+const defaultDataParent = "ramaworkshop-data"
+
+// expandHome replaces a leading ~ with the home directory. Shells do not expand it in files, nor in --flag=~/path.
+func expandHome(path string) (string, error) {
+	rest, ok := strings.CutPrefix(path, "~")
+	if !ok {
+		return path, nil
+	}
+	if rest != "" && !os.IsPathSeparator(rest[0]) {
+		return "", fmt.Errorf("cannot expand %q: only ~ and ~/ refer to a home directory; specify an absolute path", path)
+	}
+	home, err := os.UserHomeDir()
+	if err != nil {
+		return "", fmt.Errorf("cannot expand %q: %w; specify an absolute path", path, err)
+	}
+	return filepath.Join(home, rest), nil
+}
+
+// readings returns the absolute paths that a path can refer to. A relative path starts at the working directory or at
+// the directory of the configuration file, if there is one.
+func readings(path, configFile string) []string {
+	paths := []string{path}
+	if configFile != "" && !filepath.IsAbs(path) {
+		paths = append(paths, filepath.Join(filepath.Dir(configFile), path))
+	}
+	for i, p := range paths {
+		if abs, err := filepath.Abs(p); err == nil {
+			paths[i] = abs
+		}
+	}
+	return paths
+}
+
+func isSameDir(a, b string) bool {
+	x, errA := os.Stat(a)
+	y, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(x, y)
+}
+
+// inputPath resolves the path of a file or directory that must already exist.
+func inputPath(path, configFile string) (string, error) {
+	if _, err := os.Stat(path); err == nil || path == "" {
+		return path, nil
+	}
+	path, err := expandHome(path)
+	if err != nil {
+		return "", err
+	}
+	for _, p := range readings(path, configFile) {
+		if _, err := os.Stat(p); err == nil {
+			return p, nil
+		}
+	}
+	return path, nil
+}
+
+// dataDir selects the data directory of the node with the given name. A value can refer to several directories,
+// depending on the working directory and on the release that reads it. The one that has a node's data is selected, and
+// a new directory is accepted only if the value is unambiguous. The warning is not empty if the selected directory is
+// not the one that the value normally refers to.
+func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
+	v := s.values["data"]
+	from, base := cmp.Or(v.from, "--data"), s.base("data")
+	path, doubt := expandHome(v.value)
+	switch {
+	case v.err != nil:
+		doubt = v.err
+	case v.value == "" && v.raw != "":
+		doubt = errors.New("data has no value; specify a directory, or remove the line")
+	case v.value == "" && s.dataInFile && !v.inFile:
+		doubt = fmt.Errorf("the empty value overrides the data directory in %s; remove it, or specify a directory", s.file)
+	case !v.inFile && strings.IndexAny(v.value, `"'`) == 0:
+		doubt = fmt.Errorf("the path %s starts with a quote; remove the quotes", v.value)
+	case !v.inFile && strings.TrimSpace(v.value) != v.value:
+		doubt = fmt.Errorf("the path %q starts or ends with white space; remove it", v.value)
+	}
+	if v.raw == "" {
+		path = filepath.Join(defaultDataParent, name)
+	}
+	var usual []string
+	if path != "" {
+		usual = readings(path, base)
+	}
+	candidates := usual
+	if v.raw != "" {
+		candidates = slices.Concat(usual, readings(v.raw, base))
+	}
+	var found []string
+	for _, c := range candidates {
+		if node.HasData(c) && !slices.ContainsFunc(found, func(f string) bool { return isSameDir(f, c) }) {
+			found = append(found, c)
+		}
+	}
+	switch {
+	case len(found) > 1:
+		return "", "", fmt.Errorf("%s: the data directory is ambiguous, because both %q and %q contain a node's data; "+
+			"specify the one to use as an absolute path without a trailing comment, or move the other one away",
+			from, found[0], found[1])
+	case len(found) == 1 && doubt == nil && found[0] == usual[0]:
+		return found[0], "", nil
+	case len(found) == 1:
+		return found[0], fmt.Sprintf("%s: using the existing data directory %q; to remove this warning, specify its "+
+			"absolute path, in single quotes if it has special characters", from, found[0]), nil
+	case doubt != nil:
+		return "", "", fmt.Errorf("%s: %w", from, doubt)
+	case v.raw != "" && len(usual) > 1 && !isSameDir(".", filepath.Dir(base)):
+		return "", "", fmt.Errorf("%s: the relative path %q could mean %q or %q, and neither contains a node's data; "+
+			"specify an absolute path", from, path, usual[0], usual[1])
+	}
+	if other := misnamedData(usual[0]); other != "" {
+		return "", "", fmt.Errorf("%s: %q contains no node data, but %q does; rename that directory, or specify it in "+
+			"single quotes", from, usual[0], other)
+	}
+	return usual[0], "", nil
+}
+
+// misnamedData returns a data directory next to dir that has dir's name with quotes or a comment, or "" if there is
+// none. Earlier releases created such directories from a line that may have been edited since.
+func misnamedData(dir string) string {
+	entries, _ := os.ReadDir(filepath.Dir(dir)) // the parent need not exist
+	for _, e := range entries {
+		other := filepath.Join(filepath.Dir(dir), e.Name())
+		if name, err := configValue(e.Name()); err == nil && name == filepath.Base(dir) && node.HasData(other) {
+			return other
+		}
+	}
+	return ""
+}
+
+// checkHostName refuses to create the default data directory of a node that is named after its host, if data exists
+// under another name. Otherwise a node would start an empty cluster whenever the host name changes.
+func checkHostName(host, dir string) error {
+	if node.HasData(dir) {
+		return nil
+	}
+	entries, _ := os.ReadDir(filepath.Dir(dir)) // missing before the first start
+	for _, e := range entries {
+		if other := filepath.Join(filepath.Dir(dir), e.Name()); node.HasData(other) {
+			return fmt.Errorf("the host name is %s, but the existing data in %s belongs to another node name: add --name %s "+
+				"to use that data, or --name %s to start a new, empty node", host, other, e.Name(), host)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding/unicode"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+)
+
+// configured resolves the flags of serve in the working directory, without starting a node. The result lists the
+// name, the data directory, the join addresses and the log, or is the error. The working directory is shown as ".".
+func configured(t *testing.T, file, text string, args ...string) string {
+	t.Helper()
+	here, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("HOME", filepath.Join(here, "home"))
+	t.Setenv("USERPROFILE", filepath.Join(here, "home"))
+	cmd := newServe()
+	err = cmp.Or(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o644), cmd.ParseFlags(args))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var log bytes.Buffer
+	c := node.Config{Log: slog.New(slog.NewTextHandler(&log, nil))}
+	s, err := settle(cmd, file)
+	if err == nil {
+		c.Name, _ = cmd.Flags().GetString("name")
+		c.Join, _ = cmd.Flags().GetStringSlice("join")
+		err = s.complete(&c)
+	}
+	result := fmt.Sprintf("name=%s data=<%s> join=%q %s", c.Name, c.Data, c.Join, &log)
+	if err != nil {
+		result = "error: " + err.Error()
+	}
+	return filepath.ToSlash(strings.ReplaceAll(result, here, "."))
+}
+
+func TestConfigFileSyntax(t *testing.T) {
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String("data = grün\r\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const two = `join=["a:1" "b:2"]`
+	for text, want := range map[string]string{
+		"data = disk\t# it's fast":         "<./disk>",
+		"data\u00a0=\u00a0disk\u00a0# x":   "<./disk>",
+		`data = "my # disk" # comment`:     "<./my # disk>",
+		`data = '$disk'`:                   "<./$disk>",
+		"data = Ann's disk":                "<./Ann's disk>",
+		"data = ~/disk":                    "<./home/disk>",
+		`data = "~/disk"`:                  "<./home/disk>",
+		"\ufeffname = n\r\ndata = d\r\n":   "name=n data=<./d>",
+		"name = n\rdata = d\r":             "name=n data=<./d>",
+		"# gr\xfcn\nname = 'n'":            "name=n data=<./ramaworkshop-data/n>",
+		utf16:                              "<./grün>",
+		"data = d\ndata = \"d\"":           "<./d>",
+		"join = a:1 , b:2, # others":       two,
+		"join = a:1 b:2":                   two,
+		`join = "a:1, b:2"`:                two,
+		`join = ["a:1", 'b:2']`:            two,
+		"join = [::1]:1, [::1]:2":          `join=["[::1]:1" "[::1]:2"]`,
+		"join = # none yet":                "join=[]",
+		"\ndata = disk#1":                  `error: n.conf:2: "disk#1" is ambiguous`,
+		"data = disk ; fast":               `error: n.conf:1: "disk ; fast" is ambiguous`,
+		"data = disk // fast":              `error: n.conf:1: "disk // fast" is ambiguous`,
+		"data = disk name = n":             `error: n.conf:1: "disk name = n" is ambiguous`,
+		"data = “disk”":                    `error: n.conf:1: "“disk”" is ambiguous`,
+		"data = disk\u200b":                `error: n.conf:1: "disk\u200b" contains an invisible`,
+		"data = gr\xfcn":                   "error: n.conf:1: the value is not valid UTF-8",
+		`data = "disk`:                     "error: n.conf:1: the closing quote",
+		`data = "my" disk`:                 `error: n.conf:1: unexpected "disk"`,
+		"data = $HOME/disk":                "error: n.conf:1: variables are not expanded",
+		"data = ~ann/disk":                 "error: n.conf:1: cannot expand",
+		"data = # disk":                    "error: n.conf:1: data has no value",
+		"data = a\ndata = b":               "error: n.conf:2: data already has a different value at n.conf:1",
+		"join = a:1#b:2":                   "error: n.conf:1: cannot set --join",
+		"join = [a:1,":                     "error: n.conf:1: cannot set --join",
+		"; data = a":                       "error: n.conf:1: expected NAME = VALUE",
+		"na\u200bme = n":                   `error: n.conf:1: unknown flag --na\u200bme`,
+		"# old\rdata = disk\nname = n\n":   "error: n.conf:1: the line contains a carriage return",
+		"\xff\xfe\x00\x00d\x00\x00\x00=\n": "error: n.conf:1: the file is not UTF-8",
+	} {
+		t.Run("", func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			if got := configured(t, "n.conf", text); !strings.Contains(got, filepath.ToSlash(want)) {
+				t.Errorf("%q\ngot  %s\nwant %s", text, got, want)
+			}
+		})
+	}
+}
+
+// A node uses its existing data or refuses to start. It creates a directory only if no other one can be meant.
+func TestDataDirSelection(t *testing.T) {
+	const warned = `> join=[] time=`
+	for name, c := range map[string]struct {
+		file, text string
+		existing   []string
+		env        map[string]string
+		args       []string
+		want       string
+	}{
+		"comment added":            {text: "data = d # fast", existing: []string{"d"}, want: "<./d>"},
+		"comment in the name":      {text: "data = d # fast", existing: []string{"d # fast"}, want: "<./d # fast" + warned},
+		"comment removed":          {text: "data = d", existing: []string{"d # fast"}, want: "contains no node data, but"},
+		"quotes in the name":       {text: "data = 'd'", existing: []string{"'d'"}, want: "<./'d'" + warned},
+		"tilde in the name":        {text: "data = ~/d", existing: []string{"~/d"}, want: "<./~/d" + warned},
+		"variable in the name":     {text: "data = $HOME/d", existing: []string{"$HOME/d"}, want: "<./$HOME/d" + warned},
+		"both readings":            {text: "data = ~/d", existing: []string{"~/d", "home/d"}, want: "n.conf:1: the data directory is ambiguous"},
+		"in the working directory": {file: "etc/n.conf", text: "data = d", existing: []string{"d"}, want: "<./d>"},
+		"next to the file":         {file: "etc/n.conf", text: "data = d", existing: []string{"etc/d"}, want: "<./etc/d" + warned},
+		"in both places":           {file: "etc/n.conf", text: "data = d", existing: []string{"d", "etc/d"}, want: "is ambiguous"},
+		"in neither place":         {file: "etc/n.conf", text: "data = d", want: "etc/n.conf:1: the relative path"},
+		"default next to the file": {file: "etc/n.conf", text: "name = n", existing: []string{"etc/ramaworkshop-data/n"}, want: "<./etc/ramaworkshop-data/n" + warned},
+		"relative flag":            {file: "etc/n.conf", text: "data = a#b", args: []string{"--data=d"}, want: "<./d>"},
+		"tilde in a flag":          {args: []string{"--data=~/d", "--join=a:1, b:2"}, want: `<./home/d> join=["a:1" "b:2"]`},
+		"tilde in a variable":      {env: map[string]string{"DATA": "~/d", "JOIN": "a:1, b:2"}, want: `<./home/d> join=["a:1" "b:2"]`},
+		"empty variable":           {text: "data = d", existing: []string{"d"}, env: map[string]string{"DATA": ""}, want: "RAMAWORKSHOP_DATA: the empty value"},
+		"variable with CR":         {env: map[string]string{"DATA": "d\r"}, want: "ends with white space"},
+		"variable with quotes":     {env: map[string]string{"DATA": "'d'"}, want: "starts with a quote"},
+		"host renamed":             {existing: []string{"ramaworkshop-data/old_host"}, want: "add --name old_host"},
+		"second node":              {text: "name = n", existing: []string{"ramaworkshop-data/first"}, want: "<./ramaworkshop-data/n>"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			for _, dir := range c.existing {
+				store := filepath.Join(dir, "node")
+				if err := cmp.Or(os.MkdirAll(store, 0o755), os.WriteFile(filepath.Join(store, "LOCK"), nil, 0o644)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			for flag, value := range c.env {
+				t.Setenv(variable(flag), value)
+			}
+			if got := configured(t, cmp.Or(c.file, "n.conf"), c.text, c.args...); !strings.Contains(got, c.want) {
+				t.Errorf("got  %s\nwant %s", got, c.want)
+			}
+		})
+	}
+}
