@@ -4,13 +4,14 @@ import (
 	"errors"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Errors that programs tell apart. They come wrapped in a sentence that says what to do.
 var (
 	ErrUnroutable     = task.ErrUnroutable
-	ErrNotOne         = errors.New("expected exactly one value")
+	ErrNotOne         = pstate.ErrNotOne
 	ErrModuleNotFound = task.ErrModuleNotFound
 	ErrModuleExists   = errors.New("a module with this name is already running: use Update to replace it, or choose " +
 		"another name to run both")

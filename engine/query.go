@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -58,7 +59,21 @@ func (c *Cluster) Invoke(ctx context.Context, module, query string, args []any) 
 		return nil, r.prog.QueryBusy(i)
 	}
 	if err != nil {
-		return nil, err
+		return nil, queryError(err)
 	}
 	return v.(task.Answered).V, nil
 }
+
+// queryError makes the failure of a query match task.ErrUnanswered if any task that the query needed has crashed. A
+// crash of the task on which the query started returns that error, too.
+func queryError(err error) error {
+	var f *task.Failure
+	if errors.As(err, &f) && (f.Cause == task.CauseDied || f.Cause == task.CauseUnanswered) {
+		return interruptedQuery{err}
+	}
+	return err
+}
+
+type interruptedQuery struct{ error }
+
+func (e interruptedQuery) Unwrap() []error { return []error{e.error, task.ErrUnanswered} }

@@ -13,7 +13,7 @@ import (
 var (
 	// ErrUnroutable: a client's path does not begin with Key, and no PKey was given.
 	ErrUnroutable = engine.ErrUnroutable
-	// ErrNotOne: SelectOne found no value, or several.
+	// ErrNotOne: the path of SelectOne, SelectInto or Proxy visits no value, or several.
 	ErrNotOne = engine.ErrNotOne
 	// ErrModuleNotFound: no module of that name is running.
 	ErrModuleNotFound = engine.ErrModuleNotFound

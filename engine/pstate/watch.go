@@ -1,6 +1,7 @@
 package pstate
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -38,10 +39,21 @@ func (w *Watch) touch() {
 	}
 }
 
-// errNotOne says what a watched path has to visit.
-func errNotOne(c *path.Compiled, n int) error {
-	return fmt.Errorf("a watched path must visit exactly one value, but %s visits %d", path.String(c.Nav()), n)
+// ErrNotOne reports that a path visits no value or several values where exactly one is required.
+var ErrNotOne = errors.New("expected exactly one value")
+
+// notOneError is the ErrNotOne of a watched path.
+type notOneError struct {
+	path   *path.Compiled
+	visits int
 }
+
+func (e notOneError) Error() string {
+	return fmt.Sprintf("a watched path must visit exactly one value, but %s visits %d", path.String(e.path.Nav()),
+		e.visits)
+}
+
+func (notOneError) Unwrap() error { return ErrNotOne }
 
 // Watch begins to follow what a path visits, as committed.
 func (p *Partition) Watch(c *path.Compiled, e *path.Env, push func(d diff.Diff, err error)) (*Watch, error) {
@@ -127,7 +139,7 @@ func (p *Partition) watched(w *Watch, v View, e *path.Env) (val any, err error) 
 		return nil
 	})
 	if err == nil && n != 1 {
-		err = errNotOne(w.path, n)
+		err = notOneError{w.path, n}
 	}
 	return val, err
 }

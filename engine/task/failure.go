@@ -31,6 +31,13 @@ const (
 	CauseSchema Cause = "schema"
 	CausePath   Cause = "path"
 
+	// CauseNotOne is a watched path that does not visit exactly one value.
+	CauseNotOne Cause = "not one"
+
+	// CauseUnanswered is an event whose request, such as a nested query, got no response. The failure does not match
+	// ErrUnanswered, which would tell an appending client that its own record may not be stored.
+	CauseUnanswered Cause = "unanswered"
+
 	// CauseBatch is a record that fails with another one, with which it shared a streaming batch.
 	CauseBatch Cause = "batch"
 
@@ -63,6 +70,7 @@ func (f *Failure) Error() string {
 func (f *Failure) Is(target error) bool {
 	return f.Cause == CauseThrown && target == dataflow.ErrThrown ||
 		f.Cause == CausePanic && target == dataflow.ErrPanic ||
+		f.Cause == CauseNotOne && target == pstate.ErrNotOne ||
 		f.Cause == CauseThrottled && target == ErrThrottled ||
 		f.Cause == CauseTimeout && target == ErrTimeout ||
 		f.Cause == CauseDied && target == ErrCrashed
@@ -96,6 +104,10 @@ func failureOf(topology string, err error) *Failure {
 		f.Cause = CausePanic
 	case errors.As(err, &pe):
 		f.Cause = CausePath
+	case errors.Is(err, pstate.ErrNotOne):
+		f.Cause = CauseNotOne
+	case errors.Is(err, ErrUnanswered):
+		f.Cause = CauseUnanswered
 	}
 	return f
 }

@@ -166,7 +166,7 @@ func (q *query) keep(root Root, f *flow) {
 func (q *query) event(
 	from int, root Root, id uint64, cause int64, at dataflow.Pos, f func(x *dataflow.Exec, h *host) error,
 ) {
-	if from >= 0 && from != q.t.ID {
+	if from >= 0 { // including this task: a simulation can duplicate any hop
 		if q.last[from] == id {
 			return
 		}
@@ -246,7 +246,7 @@ func (q *query) done(d *Done) {
 	case d.Fail != nil:
 		q.answer(a, nil, d.Fail)
 	case a.threads[d.From] != 0 && a.threads[d.From] != d.Thread:
-		q.answer(a, nil, &Failure{Topology: q.Name, Text: fmt.Sprintf(
+		q.answer(a, nil, &Failure{Topology: q.Name, Cause: CauseDied, Text: fmt.Sprintf(
 			"the thread of task %d crashed while the query was running: retry the query", d.From)})
 	default:
 		a.threads[d.From] = d.Thread
