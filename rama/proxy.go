@@ -111,6 +111,9 @@ const maxEvents = 1024
 // its own: first with the value as it is, nil and a resync; last with the value twice and destroyed.
 // A change that is not one, as writing what was there, is not told. A panic in change is printed. When the path cannot
 // be followed ten times in two minutes, or no longer visits one value, the proxy ends.
+//
+// If the path does not visit exactly one value at the start, Proxy returns ErrNotOne. When the PState's task crashes
+// and restarts, the proxy continues with a resync.
 func (p *PState) Proxy(ctx context.Context, path []Nav, change func(new, old any, d Diff)) (*Proxy, error) {
 	if p.c.err != nil {
 		return nil, p.c.err

@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// SimTime is a clock that stands still but for Advance, to try out what takes time: ticks, retries,
-// timeouts, records of an hour ago.
+// SimTime is a clock that moves only when Advance is called. Use it to test ticks, stream retries, timeouts and code
+// that reads the time. Microbatch topologies do not wait for this clock: they process new records, and retry failed
+// microbatches, whenever the program calls the cluster.
 type SimTime struct{ t *runenv.Time }
 
 // StartSimTime gives the clusters that are made from now on, Run and NowMillis a clock that stands at 0. Such
@@ -19,8 +20,8 @@ func StartSimTime() *SimTime { return &SimTime{runenv.StartTime()} }
 // time: there is one tick for each period that passes.
 func (s *SimTime) Advance(d time.Duration) { s.t.Advance(d.Milliseconds()) }
 
-// Close ends it: NowMillis is the machine's time again, and so is that of clusters made later. In those
-// that were made meanwhile, time passes when nothing else is left to do. It may be called twice.
+// Close ends simulated time: NowMillis and ops.NowMillis return the system time again. Clusters that used the clock
+// remain simulations, in which timers fire when a call has nothing else to wait for. Close may be called twice.
 func (s *SimTime) Close() error {
 	s.t.Close()
 	return nil

@@ -25,14 +25,18 @@ func (a *aside) Send(m Message) {
 			refuse(m, ErrClosed)
 			return
 		}
-		th := a.threads[a.env.Program.ThreadOf(m.Dest())].th
-		m.run(th.tasks[m.Dest()])
-		for _, o := range th.answers { // between two turns there are no others
-			o.to.Answer(crossed(o.v, o.err))
-		}
-		clear(th.answers)
-		th.answers = th.answers[:0]
+		a.threads[a.env.Program.ThreadOf(m.Dest())].th.betweenTurns(m)
 	})
+}
+
+// betweenTurns runs a message that only reads, and delivers its answers, without a turn of the thread.
+func (th *Thread) betweenTurns(m Message) {
+	m.run(th.tasks[m.Dest()])
+	for _, o := range th.answers { // between two turns there are no others
+		o.to.Answer(crossed(o.v, o.err))
+	}
+	clear(th.answers)
+	th.answers = th.answers[:0]
 }
 
 // Busy returns nothing: who looks is answered when no turn runs.

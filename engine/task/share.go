@@ -132,8 +132,10 @@ func (s *share) has(id int64) (records int64, more bool) {
 	if s.far != nil && records > 0 { // of which some may have been trimmed before they came
 		rs, _ := s.far.Records(from, to)
 		records = int64(len(rs))
+		// A task that has stopped fetching resumes when the next attempt reports that these records are done.
+		more = !s.far.asking
 	}
-	return records, s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
+	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
 }
 
 // eachRecords is how many records an event has at most.

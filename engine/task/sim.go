@@ -31,8 +31,10 @@ type Sim struct {
 	ahead  int64        // of the time of day, which may be set
 	shown  atomic.Int64 // the time of day, for who does not hold mu
 	hold   bool         // no time passes but with Advance
+	wall   func() int64 // the source of the time of day after Release, nil before
 	groups []*simGroup
 	asyncs []simAsync
+	inCall int // how many Async functions are running
 	late   late
 	sent   uint64
 	had    Had
@@ -59,21 +61,6 @@ func NewSim(seed uint64) *Sim {
 	return s
 }
 
-// HoldAt makes the time of a simulation that has not begun the given one, from which only Advance moves it.
-func (s *Sim) HoldAt(millis int64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.hold = true
-	s.pass(millis)
-}
-
-// Release lets time pass again when nothing else is left to do.
-func (s *Sim) Release() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.hold = false
-}
-
 func (s *Sim) pass(to int64) {
 	s.now = to
 	s.shown.Store(to + s.ahead)
@@ -89,6 +76,7 @@ type simGroup struct {
 	stopped error         // the reason of Stop, nil after Retire
 	held    atomic.Bool   // for clients
 	door    doorstep
+	watches map[uint64]*simWatch // by ID
 }
 
 // simThread is a thread with one queue for each lane: what is on one arrives in order, what is on
@@ -132,7 +120,7 @@ func (s *Sim) NowMillis() int64 { return s.shown.Load() }
 func (s *Sim) Start(env *Env) (Group, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	g := &simGroup{sim: s, env: env, alone: map[lane]bool{}}
+	g := &simGroup{sim: s, env: env, alone: map[lane]bool{}, watches: map[uint64]*simWatch{}}
 	env.post = func(m Message) { // s.mu is held by whoever answers
 		if !g.over && !s.ended {
 			g.post(from(m), m)
@@ -141,6 +129,7 @@ func (s *Sim) Start(env *Env) (Group, error) {
 	if !s.Ordered {
 		env.Overtime = func() bool { return s.rng.IntN(4) == 0 } // no time passes in an event
 	}
+	s.readWall()
 	env.Began = s.now + s.ahead
 	threads, err := openThreads(env)
 	if err != nil {
@@ -157,9 +146,11 @@ func (s *Sim) Start(env *Env) (Group, error) {
 func (s *Sim) Wait(ctx context.Context, f *Future) (any, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	stalls := stallLimit{max: waitStalls}
 	for {
 		select {
 		case <-f.done:
+			s.catchUp(ctx, true)
 			if s.goesOn() && !s.hold && s.idle() { // for who asks again and again until something was tried again
 				s.advance()
 			}
@@ -179,7 +170,9 @@ func (s *Sim) Wait(ctx context.Context, f *Future) (any, error) {
 			runtime.Gosched()
 			s.mu.Lock()
 		case s.hold:
-			return nil, ErrHeld
+			if !s.skipWaits(&stalls, true) {
+				return nil, ErrHeld
+			}
 		case !s.advance():
 			return nil, ErrStuck
 		}
@@ -199,7 +192,8 @@ func (s *Sim) Advance(millis int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	end := s.now + millis
-	for !s.ended {
+	for caughtUp := true; !s.ended; {
+		caughtUp = caughtUp && s.catchUp(context.Background(), false)
 		if s.turn() {
 			continue
 		}
@@ -273,7 +267,8 @@ func (s *Sim) nextTimer() (at int64, ok bool) {
 // turn runs one turn of one thread; false when none has anything to do now.
 func (s *Sim) turn() bool {
 	s.shows()
-	s.arrive()
+	s.readWall()
+	s.arrive(s.now)
 	if n := len(s.asyncs); n > 0 && (s.Ordered || s.rng.IntN(2) == 0) {
 		s.callAway(s.rng.IntN(n))
 		return true
@@ -362,9 +357,11 @@ func (s *Sim) turn() bool {
 func (s *Sim) callAway(i int) {
 	a := s.asyncs[i]
 	s.asyncs = slices.Delete(s.asyncs, i, i+1)
+	s.inCall++
 	s.mu.Unlock()
 	v, err := a.m.Run(context.Background())
 	s.mu.Lock()
+	s.inCall--
 	a.m.tell(v, err)
 }
 
@@ -457,6 +454,6 @@ func (g *simGroup) Send(m Message) {
 	case g.sim.ended:
 		refuse(m, ErrClosed)
 	default:
-		g.post(client, m)
+		g.post(client, g.trackWatch(m))
 	}
 }

@@ -202,5 +202,6 @@ func (g *simGroup) begin(i int) error {
 		return err
 	}
 	g.threads[i] = g.inbox(th)
+	g.rewatch(th)
 	return nil
 }

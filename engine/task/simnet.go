@@ -212,10 +212,13 @@ func (s *Sim) delay(g *simGroup, l lane, m Message, late int64) bool {
 	return true
 }
 
-// arrive delivers what is due.
-func (s *Sim) arrive() {
-	for len(s.late.h) > 0 && s.late.h[0].at <= s.now {
+// arrive delivers the delayed messages that are due at or before the given time.
+func (s *Sim) arrive(until int64) {
+	for len(s.late.h) > 0 && s.late.h[0].at <= until {
 		l := heap.Pop(&s.late.h).(lateMessage)
+		if s.late.last[l.key] <= until {
+			delete(s.late.last, l.key)
+		}
 		l.key.g.deliver(l.key.lane, l.m)
 	}
 }

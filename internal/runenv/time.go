@@ -58,19 +58,22 @@ func (t *Time) NowMillis() int64 {
 	return t.now
 }
 
-// Close gives everything its own clock back. It may be called twice.
+// Close returns the program and the clock's simulations to the system clock. It may be called twice.
 func (t *Time) Close() {
 	t.mu.Lock()
 	sims := t.sims
 	t.ended, t.sims = true, nil
 	t.mu.Unlock()
 	for _, s := range sims {
-		s.Release()
+		s.Release(func() int64 { return time.Now().UnixMilli() })
 	}
 	mu.Lock()
 	defer mu.Unlock()
 	if current.Time == t {
 		current.Time = nil
+	}
+	if slices.Contains(sims, current.clock) {
+		current.clock = nil
 	}
 }
 

@@ -1,0 +1,152 @@
+package task
+
+import "context"
+
+// A program can hold the clock of a simulation and move it with Advance. Ticks, stream retries and timeouts follow that
+// clock. The runner of a microbatch topology does not: on a real cluster it continues by itself, whatever time the
+// program reads. When no thread has work, the simulation therefore skips the waits of its runners.
+
+// HoldAt sets the time of a simulation that has not started. From then on, only Advance moves the time.
+func (s *Sim) HoldAt(millis int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hold, s.wall, s.ahead = true, nil, 0
+	s.pass(millis)
+}
+
+// Release ends HoldAt. Timers fire again when nothing else is left to do, and the time of day is read from wall.
+func (s *Sim) Release(wall func() int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hold, s.wall = false, wall
+	s.readWall()
+}
+
+// readWall updates the time of day of a released simulation.
+func (s *Sim) readWall() {
+	if s.wall != nil {
+		s.ahead = s.wall() - s.now
+		s.pass(s.now)
+	}
+}
+
+// stallLimit limits how often waits are skipped while no microbatch commits, so that a topology that always fails
+// cannot block a call forever.
+type stallLimit struct {
+	max, used int
+	committed int64 // the total number of committed microbatches at the last skip
+}
+
+const (
+	// waitStalls is the limit for a call that has no answer yet.
+	waitStalls = 200
+	// catchUpStalls is the limit for catchUp. The next call continues where this one stopped.
+	catchUpStalls = 5
+)
+
+// catchUp lets the microbatch topologies of a held or released simulation process their backlog, so that a program
+// that polls a PState or a proxy sees the result. For recovering, see skipWaits. It returns false if it gave up
+// because the work did not end.
+func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
+	// An Async function can call the cluster. The call that started the function catches up later.
+	if !s.hold && s.wall == nil || s.inCall > 0 || len(s.microbatches()) == 0 {
+		return true
+	}
+	stalls := stallLimit{max: catchUpStalls}
+	for range lastTurns {
+		if s.ended || ctx.Err() != nil || !s.turn() && !s.skipWaits(&stalls, recovering) {
+			return true
+		}
+	}
+	return false
+}
+
+// skipWaits ends the waits of the microbatch topologies without moving the clock, and reports whether there were any.
+// It is called when no thread has work. With recovering, it also ends the waits that follow a failure: the delay of a
+// message, the backoff before a retry, and the timeout of an attempt that lost a message.
+func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
+	if recovering && len(s.late.h) > 0 {
+		s.arrive(s.late.h[0].at)
+		return true
+	}
+	all := s.microbatches()
+	var committed int64
+	for _, m := range all {
+		if m.runner != nil {
+			committed += m.runner.ID
+		}
+	}
+	if committed != stalls.committed {
+		stalls.committed, stalls.used = committed, 0
+	}
+	if stalls.used == stalls.max {
+		return false
+	}
+	stalls.used++
+	timeOut, skipped := recovering && s.mayHaveLostMessage(), false
+	for _, m := range all {
+		if m.fetchNow() {
+			skipped = true
+		}
+		if m.runner != nil && m.runner.skipWait(recovering, timeOut) {
+			skipped = true
+		}
+	}
+	return skipped
+}
+
+// mayHaveLostMessage reports whether a fault can explain an attempt that is still running although no thread has work.
+func (s *Sim) mayHaveLostMessage() bool {
+	if s.inCall > 0 || s.handing > 0 || len(s.strays) > 0 {
+		return false
+	}
+	return s.had != Had{} || s.Plan != nil && len(s.Plan.Happened()) > 0
+}
+
+// microbatches returns every task's part of every microbatch topology.
+func (s *Sim) microbatches() []*microbatch {
+	var out []*microbatch
+	for _, g := range s.groups {
+		for _, t := range g.threads {
+			for _, task := range t.th.tasks {
+				if task != nil {
+					out = append(out, task.batches...)
+				}
+			}
+		}
+	}
+	return out
+}
+
+// skipWait makes the runner's next timer due now, and reports whether it had one. retry allows that for the retry of
+// a failed microbatch, and timeOut for the timeout of a running attempt.
+func (r *runner) skipWait(retry, timeOut bool) bool {
+	th := r.m.t.th
+	switch {
+	case r.due != 0 && (retry || r.tries == 0):
+		th.timers.add(th.now, &lead{topology: r.m.index, at: r.due})
+	case r.step != resting && timeOut:
+		r.patience = th.now
+		th.timers.add(th.now, &lead{topology: r.m.index})
+	default:
+		return false
+	}
+	return true
+}
+
+// fetchNow resumes the fetches from mirrors that are waiting for a timer although they have room for more records. It
+// reports whether there were any.
+func (m *microbatch) fetchNow() (resumed bool) {
+	th := m.t.th
+	for i := range m.shares {
+		s := &m.shares[i]
+		if s.far == nil || s.far.asking || s.far.hole != nil {
+			continue
+		}
+		if s.far.forget(s.next(m.over)); len(s.far.kept) < m.t.options[s.Depot].MaxRecords {
+			th.timers.add(th.now, &pull{m.t.ID, m.index, i})
+			resumed = true
+		}
+	}
+	return resumed
+}

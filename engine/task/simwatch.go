@@ -1,0 +1,59 @@
+package task
+
+import (
+	"errors"
+	"maps"
+	"slices"
+)
+
+// simWatch is a client's watch in a simulation. Like the client of a real cluster, it hides a crash from the proxy and
+// registers the watch again when the thread has restarted.
+type simWatch struct {
+	g     *simGroup
+	watch Watch // its Feed is the simWatch
+	to    Reply
+	lost  bool // in a crash
+}
+
+// Answer implements Reply.
+func (w *simWatch) Answer(v any, err error) {
+	if errors.Is(err, ErrCrashed) {
+		w.lost = true
+		return
+	}
+	if err != nil {
+		delete(w.g.watches, w.watch.ID)
+	}
+	w.to.Answer(v, err)
+}
+
+// trackWatch records the start or the end of a watch. It returns the message to send in place of m.
+func (g *simGroup) trackWatch(m Message) Message {
+	switch m := m.(type) {
+	case *Watch:
+		w := &simWatch{g: g, watch: *m, to: m.Feed}
+		if old, ok := m.Feed.(*simWatch); ok { // from before a module update
+			w.to = old.to
+		}
+		w.watch.Feed = w
+		g.watches[m.ID] = w
+		return &w.watch
+	case *Unwatch:
+		if !m.Resync {
+			delete(g.watches, m.ID)
+		}
+	}
+	return m
+}
+
+// rewatch registers the watches that a restarted thread lost. It does so at once, because a program that only reads
+// its proxy gives the simulation no further turns.
+func (g *simGroup) rewatch(th *Thread) {
+	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
+		if w := g.watches[id]; w.lost && th.tasks[w.watch.Task] != nil {
+			w.lost = false
+			watch := w.watch // an update renumbers the thread's copy
+			th.betweenTurns(&watch)
+		}
+	}
+}
