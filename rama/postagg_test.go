@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -75,6 +77,37 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		}
 		if got, err := c.Query("M", "squares").Invoke(t.Context(), words); err != nil || !Equal(got, 9+4+1) {
 			t.Errorf("the query returned %v (error: %v)", got, err)
+		}
+	})
+}
+
+// Writes after a suspension are made exactly once, whatever fails.
+func TestSimSuspendAfterAggregator(t *testing.T) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+		ctx := t.Context()
+		launched(t, c, detourModule(Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), detour(),
+			LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))), nil), 2)
+		for range 8 {
+			if _, err := c.Depot("M", "*in").Append(ctx, "a", AppendAck); err != nil && !simtest.Unsure(err) {
+				t.Fatal(err)
+			}
+			sim.Advance(100)
+		}
+		sim.Calm()
+		stored := 0
+		for p := range 2 {
+			info, err := c.Depot("M", "*in").PartitionInfo(ctx, p)
+			if err != nil {
+				t.Fatal(err)
+			}
+			stored += int(info.End)
+		}
+		if err := c.WaitForMicrobatch(ctx, "M", "mb", stored); err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		got, err := c.PState("M", "$$counts").SelectOne(ctx, Key("a"), NilToVal(0))
+		if err != nil || !Equal(got, stored) {
+			t.Errorf("seed %d: counted %v of %d records (error: %v)", seed, got, stored, err)
 		}
 	})
 }
