@@ -206,8 +206,25 @@ func (c *compiler) source(out *compiled, owner int, src Source) {
 	}
 	out.sources = append(out.sources, task.Source{
 		Depot: depot, Object: c.num.object(object), At: src.At, Program: p,
-		ID: src.ID, Start: src.Start, Retry: src.Retry, AckAgg: src.AckAgg,
+		ID: src.ID, Start: src.Start, Retry: src.Retry, AckAgg: src.AckAgg, Types: c.handledTypes(src, depot),
 	})
+}
+
+// handledTypes returns task.Source.Types: the types of the branches, if the source starts with a SubSource on its
+// record that has no Default. A migration can change the type of a record as it is appended.
+func (c *compiler) handledTypes(src Source, depot int) []string {
+	if len(src.Body) == 0 || depot < 0 || c.prog.Depots[depot].Migration != nil {
+		return nil
+	}
+	sub, ok := src.Body[0].(*dataflow.SubSource)
+	if !ok || sub.HasDefault || sub.Val != any(dataflow.Var(src.In.Var)) {
+		return nil
+	}
+	var types []string
+	for _, k := range sub.Cases {
+		types = append(types, k.Type)
+	}
+	return types
 }
 
 // moduleNames is what a topology's dataflow can refer to.

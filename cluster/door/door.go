@@ -119,8 +119,9 @@ func (d *Door) Forget(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// Needs lets requests of programs through whose token has that role.
-func (d *Door) Needs(role conductor.Role, next http.Handler) http.Handler {
+// Needs lets requests of programs through whose token has that role. It answers the others with fail, which is
+// called like http.Error.
+func (d *Door) Needs(role conductor.Role, next http.Handler, fail func(http.ResponseWriter, string, int)) http.Handler {
 	if d == nil {
 		return next
 	}
@@ -130,7 +131,7 @@ func (d *Door) Needs(role conductor.Role, next http.Handler) http.Handler {
 			if code == http.StatusUnauthorized {
 				w.Header().Set("WWW-Authenticate", `Bearer realm="ramaworkshop"`)
 			}
-			http.Error(w, err.Error(), code)
+			fail(w, err.Error(), code)
 			return
 		}
 		next.ServeHTTP(w, r)

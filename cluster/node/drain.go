@@ -77,7 +77,7 @@ func (s *webServer) admit(next http.Handler) http.Handler {
 			w.WriteHeader(http.StatusServiceUnavailable)
 			_ = json.NewEncoder(w).Encode(client.FailedAppend(errShuttingDown, false)) // fails if the client is gone
 		default:
-			tell(w, errShuttingDown)
+			refuseRequest(w, r, errShuttingDown.Error(), http.StatusServiceUnavailable)
 		}
 	})
 }

@@ -101,6 +101,11 @@ func TestDrainAnswersEveryAppend(t *testing.T) {
 		ready != "503 this node is shutting down" {
 		t.Errorf("/readyz is %s, /healthz is %s", ready, live)
 	}
+	for _, path := range []string{"/api/modules", "/rest/M/query/q/invoke"} {
+		if got := fetch(c, "GET", url+path); got != `503 {"error":"this node is shutting down"}` {
+			t.Errorf("%s is %s", path, got)
+		}
+	}
 	if len(drained) > 0 {
 		t.Error("drain has not waited for the running appends")
 	}

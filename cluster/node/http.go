@@ -48,11 +48,11 @@ func (n *Node) serveHTTP(l net.Listener) {
 		}
 		tell(w, errors.Join(n.Err(), err))
 	})
-	mux.Handle("GET /metrics", d.Needs(conductor.Read, telemetry.Metrics(n.describe, n.measure)))
+	mux.Handle("GET /metrics", d.Needs(conductor.Read, telemetry.Metrics(n.describe, n.measure), http.Error))
 	modules := rest.New(n.cluster)
-	mux.Handle("/rest/", d.Needs(conductor.Read, modules))
-	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Needs(conductor.Append, modules))
-	mux.Handle("/api/", d.Needs(conductor.Read, rest.Cluster(n.cluster, n.peer)))
+	mux.Handle("/rest/", d.Needs(conductor.Read, modules, rest.Error))
+	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Needs(conductor.Append, modules, rest.Error))
+	mux.Handle("/api/", d.Needs(conductor.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
 	pages := page.New(page.Cluster{
 		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Door: d,
 	})
@@ -110,6 +110,15 @@ func tell(w http.ResponseWriter, err error) {
 	fmt.Fprintln(w, "ok")
 }
 
+// refuseRequest sends an error response: JSON for the routes that serve JSON, and plain text for the others.
+func refuseRequest(w http.ResponseWriter, r *http.Request, message string, status int) {
+	if strings.HasPrefix(r.URL.Path, "/rest/") || strings.HasPrefix(r.URL.Path, "/api/") {
+		rest.Error(w, message, status)
+		return
+	}
+	http.Error(w, message, status)
+}
+
 // onlyHere refuses pages of other sites, which somebody's browser may have open: their names can lead here, too.
 func (n *Node) onlyHere(next http.Handler) http.Handler {
 	scheme := "http://"
@@ -118,11 +127,11 @@ func (n *Node) onlyHere(next http.Handler) http.Handler {
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if why := n.misnamed(hostOf(r.Host)); why != "" {
-			http.Error(w, why, http.StatusForbidden)
+			refuseRequest(w, r, why, http.StatusForbidden)
 			return
 		}
 		if from := r.Header.Get("Origin"); from != "" && from != scheme+r.Host {
-			http.Error(w, "cross-origin requests are not allowed", http.StatusForbidden)
+			refuseRequest(w, r, "cross-origin requests are not allowed", http.StatusForbidden)
 			return
 		}
 		next.ServeHTTP(w, r)

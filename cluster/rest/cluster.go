@@ -3,7 +3,6 @@ package rest
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -41,12 +40,11 @@ func Cluster(
 				v, err = answer(a)
 			}
 			if err != nil {
-				http.Error(w, err.Error(), codeOf(err))
+				Error(w, err.Error(), codeOf(err))
 				return
 			}
-			w.Header().Set("Content-Type", "application/json")
 			w.Header().Set("Cache-Control", "no-store")
-			_ = json.NewEncoder(w).Encode(v) // who asked is gone
+			respond(w, http.StatusOK, v)
 		})
 	}
 	handle("modules", (*looking).modules)

@@ -111,7 +111,7 @@ func (a *looking) pstate() (any, error) {
 	}
 	for _, e := range g.Elems {
 		k, v := value.Unmarked(e.Key), value.Unmarked(e.Value) // Cut says it
-		out.Elements = append(out.Elements, Element{inJSON(k), inJSON(v), e.Cut})
+		out.Elements = append(out.Elements, Element{value.JSON(k), value.JSON(v), e.Cut})
 	}
 	out.More = g.More
 	return out, nil

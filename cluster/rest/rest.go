@@ -9,9 +9,9 @@
 // Where the nodes have certificates, a request needs a token (package door): one with the role append to append, and
 // else with the role read.
 //
-// A slash in the name of a module is %2F. What goes wrong is a sentence: with status 400 when the request is wrong, so
-// that it would be so again, and with 500 when a right one has failed. Of an append this is a Failed. Any other address
-// is answered with an Unknown.
+// A slash in the name of a module is %2F. An error is a JSON object with the field "error". Its status is 400 if the
+// request is invalid, so that it would fail again, and 500 if a valid request has failed. The error of an append is a
+// Failed. Any other address is answered with an Unknown.
 //
 // How the cluster is, in JSON:
 //
@@ -37,21 +37,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-)
-
-const (
-	// longest is how long a body may be, and patience how long one may take to come.
-	longest  = 128 << 20
-	patience = time.Minute
 )
 
 // New returns the handler. Open is asked for the cluster at each request.
@@ -60,27 +53,20 @@ func New(open func(ctx context.Context) (*client.Opened, error)) http.Handler {
 	handle := func(pattern string, answer func(r *request) (any, error), failed func(error) any) {
 		all.handle("/rest/{module}/"+pattern, func(w http.ResponseWriter, r *http.Request) {
 			v, err := ask(w, r, open, answer)
-			status := http.StatusOK
 			switch {
+			case err == nil:
+				respond(w, http.StatusOK, v)
 			case wrong(err):
-				http.Error(w, err.Error(), http.StatusBadRequest)
-				return
-			case err != nil && failed == nil:
-				http.Error(w, err.Error(), http.StatusInternalServerError)
-				return
-			case err != nil:
-				v, status = failed(err), http.StatusInternalServerError
+				respond(w, http.StatusBadRequest, failed(err))
+			default:
+				respond(w, http.StatusInternalServerError, failed(err))
 			}
-			w.Header().Set("Content-Type", "application/json")
-			w.Header().Set("X-Content-Type-Options", "nosniff")
-			w.WriteHeader(status)
-			_ = json.NewEncoder(w).Encode(v) // who asked is gone
 		})
 	}
 	handle("depot/{name}/append", appendTo, failedAppend)
-	handle("pstate/{name}/select", func(r *request) (any, error) { return selected(r) }, nil)
-	handle("pstate/{name}/selectOne", one, nil)
-	handle("query/{name}/invoke", invoke, nil)
+	handle("pstate/{name}/select", func(r *request) (any, error) { return selected(r) }, failedRead)
+	handle("pstate/{name}/selectOne", one, failedRead)
+	handle("query/{name}/invoke", invoke, failedRead)
 	return all.otherwise("/rest/")
 }
 
@@ -103,8 +89,6 @@ func (b *badRequest) Unwrap() error { return b.error }
 
 func badf(format string, args ...any) error { return &badRequest{fmt.Errorf(format, args...)} }
 
-var errTooLong = badf("the request body exceeds %d MB: send less data per request", longest>>20)
-
 // request is one, with what it names.
 type request struct {
 	ctx          context.Context
@@ -115,17 +99,9 @@ type request struct {
 
 func ask(w http.ResponseWriter, r *http.Request, open func(context.Context) (*client.Opened, error),
 	answer func(*request) (any, error)) (any, error) {
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(patience)) // a test's writer has none
-	if r.ContentLength > longest {
-		return nil, errTooLong
-	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, longest))
-	var long *http.MaxBytesError
-	switch {
-	case errors.As(err, &long):
-		return nil, errTooLong
-	case err != nil:
-		return nil, badf("the request body is incomplete: %w", err)
+	body, err := readBody(w, r, longest)
+	if err != nil {
+		return nil, err
 	}
 	c, err := open(r.Context())
 	if err != nil {
@@ -142,7 +118,11 @@ func appendTo(r *request) (any, error) {
 		Data     json.RawMessage `json:"data"`
 		AckLevel string          `json:"ackLevel"`
 	}
-	if err := json.Unmarshal(r.body, &sent); err != nil || sent.Data == nil {
+	err := json.Unmarshal(r.body, &sent)
+	if mistyped := (*json.UnmarshalTypeError)(nil); errors.As(err, &mistyped) && mistyped.Field != "" {
+		return nil, badf(`ackLevel must be "ack", "appendAck" or "none", but got a JSON %s`, mistyped.Value)
+	}
+	if err != nil || sent.Data == nil {
 		return nil, badf(`the request body must have the form {"data": "hello", "ackLevel": "ack"}, but got `+
 			"%s", shown(r.body))
 	}
@@ -155,6 +135,10 @@ func appendTo(r *request) (any, error) {
 		return nil, err
 	}
 	if _, err := r.c.DepotInfo(r.ctx, r.module, r.name); err != nil {
+		return nil, err
+	}
+	program, err := r.c.Program(r.module)
+	if err != nil {
 		return nil, err
 	}
 	p, err := r.c.Append(r.module, r.name, v, level)
@@ -170,9 +154,14 @@ func appendTo(r *request) (any, error) {
 		return nil, &unfinished{err}
 	}
 	returned := map[string]any{}
+	if types := program.Unhandled(r.name, v); types != nil {
+		returned["warning"] = fmt.Sprintf("no topology handles this record: the topologies that read %s handle only "+
+			"these types: %s. JSON cannot express them; use the append command or the Go client", r.name,
+			strings.Join(types, ", "))
+	}
 	acks, _ := a.(task.Acks)
 	for _, ack := range acks {
-		returned[ack.Topology] = inJSON(ack.V)
+		returned[ack.Topology] = value.JSON(ack.V)
 	}
 	return returned, nil
 }
@@ -185,7 +174,14 @@ func (u *unfinished) Unwrap() error { return u.error }
 // Failed is the answer to an append that went wrong.
 type Failed = client.Failed
 
-func failedAppend(err error) any { return client.FailedAppend(err, errors.As(err, new(*unfinished))) }
+func failedAppend(err error) any {
+	if wrong(err) {
+		return Failed{Error: err.Error(), Stored: new(bool)}
+	}
+	return client.FailedAppend(err, errors.As(err, new(*unfinished)))
+}
+
+func failedRead(err error) any { return problem{err.Error()} }
 
 func selected(r *request) ([]any, error) {
 	p, key, err := readPath(r.body)
@@ -195,7 +191,7 @@ func selected(r *request) ([]any, error) {
 	vs, err := r.c.Select(r.ctx, r.module, r.name, p, key)
 	out := make([]any, len(vs))
 	for i, v := range vs {
-		out[i] = inJSON(v)
+		out[i] = value.JSON(v)
 	}
 	return out, err
 }
@@ -224,7 +220,7 @@ func invoke(r *request) (any, error) {
 	if err != nil && r.misfits(args.Elems()) {
 		err = &badRequest{err}
 	}
-	return inJSON(v), err
+	return value.JSON(v), err
 }
 
 // misfits reports whether a query takes another number of arguments.

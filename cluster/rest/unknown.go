@@ -1,7 +1,6 @@
 package rest
 
 import (
-	"encoding/json"
 	"net/http"
 	"strings"
 )
@@ -42,10 +41,7 @@ func (k *known) otherwise(below string) http.Handler {
 			status = http.StatusMethodNotAllowed
 			w.Header().Set("Allow", k.method)
 		}
-		w.Header().Set("Content-Type", "application/json")
-		w.Header().Set("X-Content-Type-Options", "nosniff")
-		w.WriteHeader(status)
-		_ = json.NewEncoder(w).Encode(a) // who asked is gone
+		respond(w, status, a)
 	})
 	return k.mux
 }

@@ -1,8 +1,6 @@
 package rest
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"strconv"
 	"strings"
@@ -118,36 +116,6 @@ func meant(text string) (any, error) {
 	}
 	return nil, fmt.Errorf("%s: %s; to send it as a plain string, write %q", value.Cut(text, value.Quoted), why,
 		value.Cut(asText+text, value.Quoted))
-}
-
-// inJSON is a value as JSON, with a point in each Double: 1.0 is another key than 1.
-func inJSON(v any) any { return pointed(value.JSON(v)) }
-
-func pointed(v any) any {
-	switch v := v.(type) {
-	case float64:
-		return double(v)
-	case []any:
-		for i := range v {
-			v[i] = pointed(v[i])
-		}
-	case map[string]any:
-		for k := range v {
-			v[k] = pointed(v[k])
-		}
-	}
-	return v
-}
-
-type double float64
-
-// MarshalJSON implements json.Marshaler.
-func (d double) MarshalJSON() ([]byte, error) {
-	b, err := json.Marshal(float64(d))
-	if err == nil && !bytes.ContainsAny(b, ".e") {
-		b = append(b, ".0"...)
-	}
-	return b, err
 }
 
 // shown is the beginning of a body: as it is, when that can be read.

@@ -33,7 +33,7 @@ func TestValues(t *testing.T) {
 		v, err := read([]byte(c[0]))
 		got := ""
 		if err == nil {
-			b, err := json.Marshal(inJSON(v))
+			b, err := json.Marshal(value.JSON(v))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -15,10 +15,19 @@ import (
 // expression is how values begin that programs write and JSON has not: CreateUser{, Set{, NewUUID(.
 var expression = regexp.MustCompile(`^[\pL_][\pL\d_.]*[{(]`)
 
-// Value reads a value, which is typed as JSON, as a UUID, or as the programs of a module write it: JSON has no records.
-// source returns the source of the module, whose types it may have.
+// Value reads a value, which is typed as JSON, as a UUID, as value.Exact prints it, or as the programs of a module
+// write it: JSON has no records. source returns the source of the module, whose types it may have.
 func Value(text string, source func() (*deploy.Source, error)) (any, error) {
+	text = strings.TrimPrefix(text, "\ufeff") // the argument may be the contents of a file
 	plain := strings.TrimSpace(text)
+	if strings.HasPrefix(plain, value.ExactPrefix) {
+		v, err := value.ParseExact(plain)
+		if err != nil {
+			return nil, fmt.Errorf(`invalid value %s: %w; pass the "exact" field of a saved record unchanged`,
+				value.Cut(plain, value.Quoted), err)
+		}
+		return v, nil
+	}
 	if id, err := uuid.Parse(plain); err == nil && id.String() == plain {
 		return id, nil
 	}

@@ -3,10 +3,8 @@ package main
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -15,47 +13,29 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// passed says that no topology does anything with a record, "" when one may, or when it cannot be known. Only records
-// with fields are chosen by type, so for others the source is not read.
-func passed(ctx context.Context, c *client.Opened, module, depot string, record any) string {
-	switch record.(type) {
-	case *value.Map, *value.Record:
-	default:
+// unhandled returns a warning if no topology has a branch for a record, and "" otherwise.
+func unhandled(p *task.Program, depot string, record any) string {
+	types := p.Unhandled(depot, record)
+	if types == nil {
 		return ""
 	}
-	i, err := runs(ctx, c, module)
-	if err != nil {
-		return ""
-	}
-	var args deploy.Args
-	source, err := sourceOf(ctx, c, module)()
-	if err != nil || json.Unmarshal(i.Args, &args) != nil {
-		return ""
-	}
-	m, err := source.Load(args.Module, io.Discard)
-	if err != nil {
-		return ""
-	}
-	return shell.Passed(m, depot, record)
+	return fmt.Sprintf("The record was stored, but no topology handles it. The topologies that read %s handle only "+
+		"these types: %s.\nTo append a record of one of these types, write it as a Go literal: '%s{...}'",
+		depot, strings.Join(types, ", "), (&value.RecordType{Name: types[0]}).Short())
 }
 
 // processed says what has become of a record when its append is answered.
-func processed(c *client.Opened, module, depot string) (string, error) {
-	p, err := c.Program(module)
-	if err != nil {
-		return "", err
-	}
+func processed(p *task.Program, depot string) string {
 	reads := func(sources []task.Source) bool {
 		return slices.ContainsFunc(sources, func(s task.Source) bool { return p.Depots[s.Depot].Name == depot })
 	}
 	if slices.ContainsFunc(p.Streams, func(s task.Stream) bool { return reads(s.Sources) }) {
-		return "The record was stored and processed.", nil
+		return "The record was stored and processed."
 	}
 	var later []string
 	for _, m := range p.Microbatches {
@@ -64,16 +44,17 @@ func processed(c *client.Opened, module, depot string) (string, error) {
 		}
 	}
 	if len(later) == 0 {
-		return "The record was stored. No topology in the module reads this depot.", nil
+		return "The record was stored. No topology in the module reads this depot."
 	}
 	return fmt.Sprintf("The record was stored. It will be processed in an upcoming microbatch of %s.",
-		strings.Join(later, " and ")), nil
+		strings.Join(later, " and "))
 }
 
 func newAppend() *cobra.Command {
 	came := ""
 	var sent atomic.Bool
-	cmd := calling(&cobra.Command{
+	var cmd *cobra.Command
+	cmd = calling(&cobra.Command{
 		Use: "append MODULE '*DEPOT' JSON", Short: "Append a record to a depot",
 		Long: "Append a record to a depot, wait until the stream topologies have processed it,\nand print the values that " +
 			"the topologies return.\n\nWrite the record as JSON. If the record has a type that the module declares,\nwrite " +
@@ -92,7 +73,8 @@ func newAppend() *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
-		if came, err = processed(c, args[0], args[1]); err != nil {
+		program, err := c.Program(args[0])
+		if err != nil {
 			return nil, err
 		}
 		p, err := c.Append(args[0], args[1], v, task.FullAck)
@@ -100,10 +82,14 @@ func newAppend() *cobra.Command {
 			return nil, err
 		}
 		sent.Store(true)
-		came = cmp.Or(passed(ctx, c, args[0], args[1], v), came)
 		a, err := p.Wait(ctx)
 		if err != nil {
 			return nil, err
+		}
+		warning := unhandled(program, args[1], v)
+		came = cmp.Or(warning, processed(program, args[1]))
+		if asJSON, _ := cmd.Flags().GetBool("json"); asJSON && warning != "" {
+			fmt.Fprintln(cmd.ErrOrStderr(), warning)
 		}
 		returned := map[string]any{}
 		acks, _ := a.(task.Acks)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // offsets are those of a partition of a depot: End is behind the last.
@@ -47,6 +48,10 @@ func (all spans) Lacks() string {
 type record struct {
 	Offset int64   `json:"offset"`
 	Value  printed `json:"value"`
+	// Type is the name of the value's record type, if it has one.
+	Type string `json:"type,omitempty"`
+	// Exact is the value in a lossless form that the append command accepts.
+	Exact string `json:"exact,omitempty"`
 	// Error is why a migration does not make it.
 	Error string `json:"error,omitempty"`
 }
@@ -73,7 +78,17 @@ type reading func(each func(r record) error) error
 // MarshalJSON implements json.Marshaler.
 func (r reading) MarshalJSON() ([]byte, error) {
 	all := []record{}
-	if err := r(func(one record) error { all = append(all, one); return nil }); err != nil {
+	err := r(func(one record) error {
+		if one.Error == "" {
+			one.Exact = value.Exact(one.Value.v)
+		}
+		if typed, ok := one.Value.v.(*value.Record); ok {
+			one.Type = typed.TypeName()
+		}
+		all = append(all, one)
+		return nil
+	})
+	if err != nil {
 		return nil, err
 	}
 	return json.Marshal(all)
@@ -131,7 +146,7 @@ func partOf(ctx context.Context, c *client.Opened, module, depot string, partiti
 				if r.Why != "" {
 					p.fails++
 				}
-				if err := each(record{r.Offset, printed{r.Value}, r.Why}); err != nil {
+				if err := each(record{Offset: r.Offset, Value: printed{r.Value}, Error: r.Why}); err != nil {
 					return err
 				}
 			}

@@ -70,7 +70,7 @@ func TestMonitoring(t *testing.T) {
 		"/api/modules/Words":                      `^200 \{"name":"Words".*"objects":\[\{"name":"\*words"`,
 		"/api/modules/Word":                       `^404 .*did you mean`,
 		"/api/modules/Words/topologies/count":     `"kind":"stream".*"reads":\["\*words"\].*"records":3,.*"tasks":\[\{"task":0.*\{"task":1`,
-		"/api/modules/Words/topologies/x":         `^404 module Words has no topology x`,
+		"/api/modules/Words/topologies/x":         `^404 \{"error":"module Words has no topology x`,
 		"/api/modules/Words/depots/*words":        `^200 .*"partitions":\[\{"partition":0,"start":0,"end":\d`,
 		"/api/modules/Words/depots/$$counts":      `^404 `,
 		"/api/modules/Monitoring/depots/*hours":   `"tick":true,"partitions":\[\]`,

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"encoding/json"
 	"io"
 	"net/http"
 	"os"
@@ -70,7 +71,7 @@ func TestREST(t *testing.T) {
 	for _, q := range []struct {
 		path, body string
 		status     int
-		want       string // its beginning, and behind the dots what else is in it
+		want       string // the start of the body or of its error message, and after the dots what else the body contains
 	}{
 		{"depot/*notes/append", `{"data": {"who": "al", "what": "xs", "value": [1, 2, 3]}}`, 200, `{"keep":[1,2,3]}`},
 		{"depot/*notes/append", `{"data": {"who": "al", "what": "<b>", "value": 1.0}}`, 200, `{"keep":1.0}`},
@@ -97,17 +98,19 @@ func TestREST(t *testing.T) {
 
 		// What became of a record that failed.
 		{"depot/*notes/append", `{"data": {"who": 7, "what": "x"}}`, 500,
-			`{"error":"the record was stored, so retrying would create a duplicate: topology keep: ..."stored":true}`},
+			`the record was stored, so retrying would create a duplicate: topology keep: ..."stored":true}`},
 		{"depot/*astray/append", `{"data": 1}`, 500,
-			`{"error":"nothing was stored: the depot partitioner returned 4, but the result must be from 0 to 3","stored":false}`},
+			`nothing was stored: the depot partitioner returned 4, but the result must be from 0 to 3..."stored":false}`},
 
 		// The request is wrong, and would be so again.
 		{"depot/*notes/append", `{"data": 5}`, 400, `append to *notes: the depot partitions by the key "who"`},
 		{"depot/*closed/append", `{"data": 5}`, 400, `append to *closed: `},
 		{"depot/*note/append", `{"data": 5}`, 400, `module Notes has no depot *note; did you mean *notes?`},
-		{"depot/*notes/append", `hello`, 400, `the request body must have the form {"data": "hello", "ackLevel": "ack"}, but got hello`},
+		{"depot/*notes/append", `"hello"`, 400, `the request body must have the form {"data": "hello", "ackLevel": "ack"}, but got "hello"`},
+		{"depot/*notes/append", `hello`, 400, `the request body is not valid JSON: invalid character 'h'...line 1, column 1`},
+		{"depot/*notes/append", `{"data": 1, "ackLevel": 1}`, 400, `ackLevel must be ...but got a JSON number`},
 		{"depot/*notes/append", `{"data": "#__hello"}`, 400, `invalid value "#__hello": #__hello: #__ must be followed by`},
-		{"depot/*notes/append", "{\"data\": \"a\xff\"}", 400, `invalid value "\"a\xff\"": invalid UTF-8 at byte 2 (0xff)`},
+		{"depot/*notes/append", "{\"data\": \"a\xff\"}", 400, `the request body is not valid JSON: invalid UTF-8 at byte 11 (0xff), line 1, column 12`},
 		{"depot/*notes/append", `{"data": "` + strings.Repeat("x", 129<<20) + `"}`, 400, "the request body exceeds 128 MB"},
 		{"pstate/$$note/select", `["al"]`, 400, `module Notes has no PState $$note; did you mean $$notes?`},
 		{"pstate/$$own/select", `["al"]`, 400, `select from $$own: the PState is private`},
@@ -123,7 +126,15 @@ func TestREST(t *testing.T) {
 	} {
 		status, got := l.posts(at+"/rest/Notes/"+q.path, q.body, "")
 		begins, has, _ := strings.Cut(q.want, "...")
-		if status != q.status || !strings.HasPrefix(got, begins) || !strings.Contains(got, has) {
+		message := got
+		if status != http.StatusOK {
+			var failed struct{ Error string }
+			if err := json.Unmarshal([]byte(got), &failed); err != nil {
+				t.Errorf("%s of %.80s: the error is not JSON: %v", q.path, q.body, err)
+			}
+			message = failed.Error
+		}
+		if status != q.status || !strings.HasPrefix(message, begins) || !strings.Contains(got, has) {
 			t.Errorf("%s of %.80s is %d %s", q.path, q.body, status, got)
 		}
 	}
@@ -132,7 +143,7 @@ func TestREST(t *testing.T) {
 		t.Errorf("a module that is not there: %d %s", status, got)
 	}
 	status, got := l.posts(at+"/rest/Notes/depot/*notes/append", `{"data": 1}`, "https://example.org")
-	if status != 403 || !strings.Contains(got, "cross-origin requests") {
+	if status != 403 || !strings.Contains(got, `{"error":"cross-origin requests`) {
 		t.Errorf("from another site: %d %s", status, got)
 	}
 }

@@ -12,8 +12,9 @@ import (
 // A catalog is what clients and other modules know of a module that runs elsewhere: the names of its objects in the
 // order of their numbers, and what decides where a message goes. It has none of the module's code.
 
-// CatalogVersion is the latest that EncodeCatalog writes and DecodeCatalog reads. Version 1 has no schemas.
-const CatalogVersion = 2
+// CatalogVersion is the latest that EncodeCatalog writes and DecodeCatalog reads. Version 1 has no schemas, and
+// versions before 3 have no Source.Types.
+const CatalogVersion = 3
 
 // EncodeCatalog appends the catalog of a program for who reads catalogs up to a version, below 1 for the first.
 func EncodeCatalog(b []byte, p *Program, version int) []byte {
@@ -96,11 +97,11 @@ func (w *wire) catalog(p *Program, version int) {
 	})
 	each(w, &p.Streams, func(in *wire, s *Stream) {
 		in.text(&s.Name)
-		in.sources(&s.Sources)
+		in.sources(&s.Sources, version)
 	})
 	each(w, &p.Microbatches, func(in *wire, m *Microbatch) {
 		in.text(&m.Name)
-		in.sources(&m.Sources)
+		in.sources(&m.Sources, version)
 	})
 	each(w, &p.QueryMirrors, func(in *wire, m *QueryMirror) {
 		in.text(&m.Name)
@@ -140,9 +141,12 @@ func (w *wire) schema(s **pstate.Schema) { // nil for a mirror whose module was 
 	}
 }
 
-func (w *wire) sources(ss *[]Source) {
+func (w *wire) sources(ss *[]Source, version int) {
 	each(w, ss, func(in *wire, s *Source) {
 		in.below(&s.Depot, len(in.p.Depots))
 		in.text(&s.ID)
+		if version > 2 {
+			each(in, &s.Types, (*wire).text)
+		}
 	})
 }

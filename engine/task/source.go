@@ -20,6 +20,8 @@ type Source struct {
 	Retry   Retry
 	// AckAgg makes one value of those returned for a record, in order of arrival; nil means the last.
 	AckAgg func(vs []any) (any, error)
+	// Types are the full names of the only record types that the source handles. It is empty if any record may be.
+	Types []string
 }
 
 // Retry says what happens after a failure.

@@ -15,7 +15,7 @@ var ErrParse = errors.New("invalid value syntax")
 // Parse reads a value from what String prints of it, and refuses every other text. A record's type
 // has the name that is printed, which is without its package.
 func Parse(s string) (any, error) {
-	p := parser{s}
+	p := parser{rest: s}
 	v, ok := p.value(0)
 	if !ok || p.rest != "" || String(v) != s {
 		return nil, ErrParse
@@ -25,7 +25,10 @@ func Parse(s string) (any, error) {
 
 // parser reads values off the front of a text. What it takes that no value prints as, Parse finds
 // by printing the value again.
-type parser struct{ rest string }
+type parser struct {
+	rest  string
+	exact bool // names may be quoted, as in the output of Exact
+}
 
 // took drops a text from the front, if it is there.
 func (p *parser) took(s string) bool {
@@ -39,7 +42,11 @@ func (p *parser) value(depth int) (any, bool) {
 	case depth > decodeDepth:
 		return nil, false
 	case strings.HasPrefix(p.rest, `"`):
-		return p.quoted()
+		s, ok := p.quoted()
+		if ok && p.exact && p.took("{") {
+			return p.record(s, depth)
+		}
+		return s, ok
 	case p.took("["):
 		es, ok := p.values("]", depth)
 		return NewList(es...), ok
@@ -65,10 +72,10 @@ func (p *parser) value(depth int) (any, bool) {
 	return p.scalar()
 }
 
-func (p *parser) quoted() (any, bool) {
+func (p *parser) quoted() (string, bool) {
 	q, err := strconv.QuotedPrefix(p.rest)
 	if err != nil {
-		return nil, false
+		return "", false
 	}
 	p.rest = p.rest[len(q):]
 	s, err := strconv.Unquote(q)
@@ -135,16 +142,28 @@ func (p *parser) record(name string, depth int) (any, bool) {
 	var fields []string
 	var vals []any
 	ok := p.each(func() bool {
-		f, rest, ok := strings.Cut(p.rest, ": ")
+		f, ok := p.fieldName()
 		if !ok {
 			return false
 		}
-		p.rest = rest
 		v, ok := p.value(depth + 1)
 		fields, vals = append(fields, f), append(vals, v)
 		return ok
 	})
 	return NewRecord(RecordTypeOf(name, fields...), vals...), ok
+}
+
+// fieldName reads the name of a record's field and the colon after it.
+func (p *parser) fieldName() (string, bool) {
+	if p.exact && strings.HasPrefix(p.rest, `"`) {
+		name, ok := p.quoted()
+		return name, ok && p.took(": ")
+	}
+	name, rest, ok := strings.Cut(p.rest, ": ")
+	if ok {
+		p.rest = rest
+	}
+	return name, ok
 }
 
 func (p *parser) scalar() (any, bool) {
@@ -167,7 +186,7 @@ func (p *parser) scalar() (any, bool) {
 	if i, err := strconv.ParseInt(s, 10, 64); err == nil {
 		return i, true
 	}
-	if f, err := strconv.ParseFloat(s, 64); err == nil {
+	if f, err := strconv.ParseFloat(s, 64); err == nil && strings.ContainsAny(s, ".eIN") { // not an overflowing Long
 		return f, true
 	}
 	id, err := uuid.Parse(s)

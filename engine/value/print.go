@@ -48,7 +48,10 @@ func Cut(s string, most int) string {
 func Append(b []byte, v any) []byte { return appendUpTo(b, v, math.MaxInt) }
 
 // appendUpTo is Append, and may end where b is longer than most.
-func appendUpTo(b []byte, v any, most int) []byte {
+func appendUpTo(b []byte, v any, most int) []byte { return appendValue(b, v, most, false) }
+
+// appendValue implements appendUpTo and, if exact is set, Exact.
+func appendValue(b []byte, v any, most int, exact bool) []byte {
 	switch v := v.(type) {
 	case nil:
 		return append(b, "nil"...)
@@ -75,7 +78,7 @@ func appendUpTo(b []byte, v any, most int) []byte {
 			if i++; i > 1 {
 				b = append(b, ' ')
 			}
-			if b = appendUpTo(b, e, most); len(b) > most {
+			if b = appendValue(b, e, most, exact); len(b) > most {
 				return b
 			}
 		}
@@ -87,7 +90,7 @@ func appendUpTo(b []byte, v any, most int) []byte {
 			if i++; i > 1 {
 				b = append(b, ' ')
 			}
-			if b = appendUpTo(b, e, most); len(b) > most {
+			if b = appendValue(b, e, most, exact); len(b) > most {
 				return b
 			}
 		}
@@ -99,23 +102,27 @@ func appendUpTo(b []byte, v any, most int) []byte {
 			if i++; i > 1 {
 				b = append(b, ", "...)
 			}
-			b = append(appendUpTo(b, k, most), ": "...)
-			if b = appendUpTo(b, e, most); len(b) > most {
+			b = append(appendValue(b, k, most, exact), ": "...)
+			if b = appendValue(b, e, most, exact); len(b) > most {
 				return b
 			}
 		}
 		return append(b, '}')
 	case *Record:
-		if part, omitted, ok := AsShortened(v); ok {
+		if part, omitted, ok := AsShortened(v); ok && !exact {
 			return appendShortened(b, part, omitted, most)
 		}
-		b = append(append(b, v.t.Short()...), '{')
+		name := v.t.Name
+		if !exact {
+			name = v.t.Short()
+		}
+		b = append(appendName(b, name, exact), '{')
 		for i, f := range v.t.Fields {
 			if i > 0 {
 				b = append(b, ", "...)
 			}
-			b = append(append(b, f...), ": "...)
-			if b = appendUpTo(b, v.vals[i], most); len(b) > most {
+			b = append(appendName(b, f, exact), ": "...)
+			if b = appendValue(b, v.vals[i], most, exact); len(b) > most {
 				return b
 			}
 		}

@@ -1,0 +1,39 @@
+package task
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// Unhandled reports whether every topology that reads a depot ignores a record because it has no branch for the
+// record's type. If so, it returns the names of the types that do have a branch; otherwise it returns nil.
+func (p *Program) Unhandled(depot string, record any) []string {
+	var sources []Source
+	for _, s := range p.Streams {
+		sources = append(sources, s.Sources...)
+	}
+	for _, m := range p.Microbatches {
+		sources = append(sources, m.Sources...)
+	}
+	r, isRecord := record.(*value.Record)
+	var names []string
+	for _, s := range sources {
+		if p.Depots[s.Depot].Name != depot {
+			continue
+		}
+		if len(s.Types) == 0 || isRecord && slices.Contains(s.Types, r.Type().Name) {
+			return nil
+		}
+		for _, t := range s.Types {
+			name := (&value.RecordType{Name: t}).Short()
+			if isRecord && r.TypeName() == name { // only the package differs
+				name = t
+			}
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}

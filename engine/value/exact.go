@@ -1,0 +1,38 @@
+package value
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// ExactPrefix starts the result of Exact. Neither JSON nor a Go expression can start with it.
+const ExactPrefix = "exact:"
+
+// Exact prints a value so that ParseExact returns an equal one. After ExactPrefix the notation is that of String,
+// except that record types keep their package, and type and field names are quoted if necessary.
+//
+//	exact:bank.Deposit{account: "ann", amount: 20.0, tags: #{1 2}}
+func Exact(v any) string { return string(appendValue([]byte(ExactPrefix), v, math.MaxInt, true)) }
+
+// ParseExact reads what Exact prints.
+func ParseExact(s string) (any, error) {
+	p := parser{rest: s, exact: true}
+	if p.took(ExactPrefix) {
+		if v, ok := p.value(0); ok && p.rest == "" {
+			return v, nil
+		}
+	}
+	return nil, fmt.Errorf("%w at or before %s", ErrParse, position([]byte(s), len(s)-len(p.rest)))
+}
+
+// appendName appends the name of a record type or field. For Exact, it quotes all but the plainest names.
+func appendName(b []byte, name string, exact bool) []byte {
+	special := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '_' && r != '.' }
+	if exact && (name == "" || strings.ContainsFunc(name, special)) {
+		return strconv.AppendQuote(b, name)
+	}
+	return append(b, name...)
+}

@@ -1,0 +1,128 @@
+package value
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// CheckJSON returns an error unless b is exactly one JSON value whose strings are valid Unicode. The error names the
+// mistake and its line and column.
+func CheckJSON(b []byte) error {
+	if err := garbled(b); err != nil || json.Valid(b) {
+		return err
+	}
+	d := json.NewDecoder(bytes.NewReader(b))
+	err := d.Decode(new(json.RawMessage))
+	var syntax *json.SyntaxError
+	switch {
+	case errors.As(err, &syntax):
+		return syntaxError(b, max(0, int(syntax.Offset)-1), syntax.Error())
+	case err != nil: // io.EOF or io.ErrUnexpectedEOF
+		return fmt.Errorf("unexpected end of JSON input at %s", position(b, len(bytes.TrimRight(b, jsonSpace))))
+	}
+	rest := bytes.TrimLeftFunc(b[d.InputOffset():], unicode.IsSpace)
+	if len(rest) == 0 {
+		return nil
+	}
+	return fmt.Errorf("unexpected data after the JSON value: %s at %s; only one value is allowed",
+		Brief(string(bytes.TrimSpace(rest[:min(len(rest), 4*Quoted)]))), position(b, len(b)-len(rest)))
+}
+
+const jsonSpace = " \t\r\n"
+
+// position describes the place of b[i]. Lines and columns start at 1, and columns count characters.
+func position(b []byte, i int) string {
+	line := b[bytes.LastIndexByte(b[:i], '\n')+1 : i]
+	return fmt.Sprintf("line %d, column %d", 1+bytes.Count(b[:i], []byte("\n")), 1+utf8.RuneCount(line))
+}
+
+// syntaxError explains the message with which encoding/json rejected b[i].
+func syntaxError(b []byte, i int, message string) error {
+	at := func(i int, what, advice string) error {
+		return fmt.Errorf("%s at %s: %s", what, position(b, i), advice)
+	}
+	r, _ := utf8.DecodeRune(b[i:])
+	// encoding/json quotes only the first byte of a character.
+	message = strings.Replace(message, strconv.QuoteRune(rune(b[i])), strconv.QuoteRune(r), 1)
+	before := bytes.TrimRight(b[:i], jsonSpace)
+	start, word := wordAt(b, i)
+	switch {
+	case strings.HasSuffix(message, "exceeded max depth"):
+		return ErrTooDeep
+	case strings.HasSuffix(message, "in string literal"):
+		return at(i, message, "close the string, or write the character as an escape sequence")
+	case strings.Contains(message, " escape"):
+		return at(i, message, `write a backslash as \\`)
+	case r == '\'':
+		return at(i, "single quote", "JSON strings need double quotes")
+	case (r == ']' || r == '}') && bytes.HasSuffix(before, []byte(",")):
+		return at(len(before)-1, "trailing comma", "remove it")
+	case bytes.HasPrefix(b[i:], []byte("//")), bytes.HasPrefix(b[i:], []byte("/*")):
+		return at(i, "comment", "JSON does not allow comments")
+	case strings.HasSuffix(message, "object key string"):
+		return at(i, message, "keys need double quotes")
+	}
+	switch strings.ToLower(strings.TrimLeft(word, "+-")) {
+	case "nan", "inf", "infinity":
+		return at(start, "invalid number "+word, "JSON numbers must be finite")
+	case "true", "false", "null", "none", "nil", "undefined":
+		if !json.Valid([]byte(word)) {
+			return at(start, "invalid literal "+word, "JSON has only true, false and null")
+		}
+	}
+	return fmt.Errorf("%s at %s", message, position(b, i))
+}
+
+// wordAt returns the run of ASCII letters and signs that includes b[i] or ends just before it, and where it starts.
+func wordAt(b []byte, i int) (start int, word string) {
+	inWord := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || r == '+' || r == '-' }
+	start = len(bytes.TrimRightFunc(b[:i], inWord))
+	return start, string(b[start : len(b)-len(bytes.TrimLeftFunc(b[i:], inWord))])
+}
+
+// garbled finds the first thing in the texts of some JSON that is none, where encoding/json takes U+FFFD instead.
+func garbled(b []byte) error {
+	if utf8.Valid(b) && !bytes.Contains(b, []byte(`\u`)) {
+		return nil
+	}
+	for i := 0; i < len(b); {
+		switch c := b[i]; {
+		case c == '\\' && utf16.IsSurrogate(escaped(b[i:])):
+			const long = len(`\ud83d`)
+			if utf16.DecodeRune(escaped(b[i:]), escaped(b[min(i+long, len(b)):])) == unicode.ReplacementChar {
+				return fmt.Errorf("unpaired surrogate %s at byte %d, %s", b[i:i+long], i, position(b, i))
+			}
+			i += 2 * long
+		case c == '\\':
+			i += 2 // what is behind \u is read as other letters are
+		case c < utf8.RuneSelf:
+			i++
+		default:
+			r, n := utf8.DecodeRune(b[i:])
+			if r == utf8.RuneError && n == 1 {
+				return fmt.Errorf("invalid UTF-8 at byte %d (0x%x), %s", i, c, position(b, i))
+			}
+			i += n
+		}
+	}
+	return nil
+}
+
+// escaped reads the \uXXXX that b begins with; -1 without one.
+func escaped(b []byte) rune {
+	if len(b) < 6 || b[1] != 'u' || b[0] != '\\' {
+		return -1
+	}
+	n, err := strconv.ParseUint(string(b[2:6]), 16, 16)
+	if err != nil {
+		return -1
+	}
+	return rune(n)
+}
