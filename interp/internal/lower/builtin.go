@@ -119,7 +119,7 @@ func (f *fun) appendText(e *ast.CallExpr) string {
 		return fmt.Sprintf("append(%s, %s...)", s, f.appended(e.Args[1], t))
 	}
 	el := t.Underlying().(*types.Slice).Elem()
-	args := []string{s}
+	var args []string
 	for _, a := range e.Args[1:] {
 		v := f.fixed(f.to(a, el))
 		if types.IsInterface(el) {
@@ -127,7 +127,25 @@ func (f *fun) appendText(e *ast.CallExpr) string {
 		}
 		args = append(args, v)
 	}
-	return "append(" + strings.Join(args, ", ") + ")"
+	if len(args) == 1 && f.l.spreads(el) {
+		return fmt.Sprintf("append(%s, %s...)", s, f.slicedArgs(args, t))
+	}
+	return "append(" + s + ", " + joined(args) + ")"
+}
+
+// spreads reports whether the interpreter would append the elements of a single value of type t instead of the
+// value. It ignores the ellipsis and compares the names of the element types, which are equal for type T []T.
+func (l *lowerer) spreads(t types.Type) bool {
+	var el types.Type
+	switch u := t.Underlying().(type) {
+	case *types.Slice:
+		el = u.Elem()
+	case *types.Array:
+		el = u.Elem()
+	default:
+		return false
+	}
+	return TypeString(l.shape.Core(el)) == TypeString(l.shape.Core(t))
 }
 
 // appended is the slice that is spread behind another one of type t.
@@ -161,15 +179,15 @@ func (f *fun) makeValue(e *ast.CallExpr) val {
 	t := f.typ(e)
 	args := []string{f.l.spell(f.l.shape.Core(t))}
 	if c, ok := t.Underlying().(*types.Chan); ok {
-		args[0] = f.l.spell(types.NewChan(types.SendRecv, c.Elem()))
+		args[0] = f.l.spellChan(types.NewChan(types.SendRecv, c.Elem()))
 	}
 	for _, a := range e.Args[1:] {
 		args = append(args, f.atom(f.indexValue(a)))
 		f.risk()
 	}
 	v := f.temp("make(" + joined(args) + ")")
-	if c, ok := t.Underlying().(*types.Chan); ok && c.Dir() != types.SendRecv {
-		v = f.typed(v, c)
+	if f.isChan(t) && f.l.spell(t) != args[0] { // make has produced an unnamed, bidirectional channel
+		v = f.typed(v, t)
 	}
 	return val{s: v, k: atom}
 }

@@ -68,15 +68,10 @@ func (f *fun) toAny(v val, from, to types.Type, at ast.Node) val {
 }
 
 // vague types are those that variables of the text need not have to the letter: what points to an
-// interface of the program, or sends one, is written as if that were an any.
+// interface of the program is written as if that were an any.
 func (l *lowerer) vague(t types.Type) bool {
-	switch t := types.Unalias(t).(type) {
-	case *types.Pointer:
-		return l.shape.Disguised(t.Elem())
-	case *types.Chan:
-		return l.shape.Disguised(t.Elem())
-	}
-	return false
+	p, ok := types.Unalias(t).(*types.Pointer)
+	return ok && l.shape.Disguised(p.Elem())
 }
 
 // bulky values are copied when they become an interface; of others the compiler reads the
@@ -157,7 +152,8 @@ func (f *fun) conversion(e *ast.CallExpr) val {
 		f.risk()
 	}
 	if _, ok := ct.Underlying().(*types.Chan); ok {
-		return val{s: f.typed(f.atom(v), ct), k: atom}
+		// One named channel type cannot be assigned to another, but its underlying type can.
+		return val{s: f.typed(f.typed(f.atom(v), cf.Underlying()), ct), k: atom}
 	}
 	return val{s: f.l.spell(ct) + "(" + f.atom(v) + ")", k: cast}
 }

@@ -215,9 +215,7 @@ func (f *fun) receive(e *ast.UnaryExpr) string {
 
 // channel is e in a variable that the interpreter knows as a channel.
 func (f *fun) channel(e ast.Expr) string {
-	t := f.typ(e)
-	if u, ok := t.Underlying().(*types.Chan); ok {
-		return f.typed(f.operand(e), u)
-	}
-	return f.operand(e)
+	v, n := f.operand(e), f.name("t")
+	f.p("var %s %s = %s", n, f.l.spellChan(f.typ(e).Underlying().(*types.Chan)), v)
+	return n
 }

@@ -157,19 +157,27 @@ func (l *lowerer) spell(t types.Type) string {
 			return "any"
 		}
 	case *types.Chan:
-		elem := l.spell(t.Elem())
-		if _, ok := t.Elem().(*types.Chan); ok {
-			elem = l.token(t.Elem())
+		if !l.shape.Disguised(t.Elem()) {
+			return l.spellChan(t)
 		}
-		switch t.Dir() {
-		case types.SendOnly:
-			return "chan<- " + elem
-		case types.RecvOnly:
-			return "<-chan " + elem
-		}
-		return "chan " + elem
 	}
 	return l.token(c)
+}
+
+// spellChan writes a channel type with the keyword chan, which the interpreter needs for sending and receiving.
+// The result has no name, and its element type is any if the elements are interfaces of the program.
+func (l *lowerer) spellChan(t *types.Chan) string {
+	elem := l.spell(t.Elem())
+	if _, ok := l.shape.Core(t.Elem()).(*types.Chan); ok {
+		elem = l.token(l.shape.Core(t.Elem()))
+	}
+	switch t.Dir() {
+	case types.SendOnly:
+		return "chan<- " + elem
+	case types.RecvOnly:
+		return "<-chan " + elem
+	}
+	return "chan " + elem
 }
 
 // exact is spell where the interpreter compares types: an interface of a compiled package keeps its name, also when

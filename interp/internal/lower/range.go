@@ -285,7 +285,7 @@ func (f *fun) rangeInt(s *ast.RangeStmt, label string, t types.Type, limit func(
 }
 
 func (f *fun) rangeChan(s *ast.RangeStmt, label string, c *types.Chan) {
-	ch := f.typed(f.operand(s.X), c)
+	ch := f.channel(s.X)
 	e := f.loopVar(s, s.Key, c.Elem())
 	v, ok := f.name("t"), f.name("t")
 	f.inLoop(s, label, "for", func() {

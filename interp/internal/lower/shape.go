@@ -183,6 +183,9 @@ func TypeString(t types.Type) string {
 	case *types.Map:
 		return "map[" + TypeString(t.Key()) + "]" + TypeString(t.Elem())
 	case *types.Chan:
+		if c, ok := types.Unalias(t.Elem()).(*types.Chan); ok && t.Dir() == types.SendRecv && c.Dir() == types.RecvOnly {
+			return "chan (" + TypeString(c) + ")"
+		}
 		return []string{"chan ", "chan<- ", "<-chan "}[t.Dir()] + TypeString(t.Elem())
 	case *types.Signature:
 		return "func" + signatureString(t)

@@ -1,0 +1,30 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+)
+
+type Nest []Nest
+
+type Rows [][]Rows
+
+type Ring[T any] []Ring[T]
+
+type Item int
+
+func push[T any](xs []T, x T) []T { return append(xs, x) }
+
+func main() {
+	pair := Nest{nil, nil}
+	n := append(Nest{}, pair)
+	n = append(n, nil)
+	n = append(n, pair...)
+	n = append(n, pair, pair)
+	fmt.Println(n, append([]Nest{}, pair), push(n[:1:1], pair), slices.Insert(pair, 1, pair))
+	fmt.Println(append(Rows{}, []Rows{nil, nil}), append(Ring[int]{}, Ring[int]{nil, nil}))
+
+	type outer = Item
+	type Item []outer // has the same name as its element type
+	fmt.Println(append([]Item{}, Item{1, 2}))
+}
