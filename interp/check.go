@@ -118,11 +118,7 @@ func (c *checker) config() lower.Config {
 }
 
 // compiled reports whether a package has a value or type of that name that programs may use.
-// What reads the standard input of the process is not among them.
 func compiled(path, name string) bool {
-	if path == "fmt" && (name == "Scan" || name == "Scanf" || name == "Scanln") {
-		return false
-	}
 	p := symbols.Lookup(path)
 	return p != nil && p.Value(name).IsValid()
 }

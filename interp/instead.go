@@ -18,16 +18,15 @@ var instead = map[string]string{
 	"os/exec": "programs cannot start other processes; call a function instead",
 	"os/signal": "programs do not receive signals; the context passed to Main is canceled when the program should " +
 		"stop",
-	"io/fs":         noFiles,
 	"io/ioutil":     noFiles + "; ReadAll and Discard are in package io",
 	"embed":         noFiles,
-	"archive":       noFiles + "; use compress/gzip for compression",
+	"debug":         "programs have no access to executable files; use encoding/binary to parse binary data",
 	"path/filepath": noFiles + "; use package path to join and split paths",
 	"flag":          "programs have no command-line arguments; use constants instead",
 	"net": "programs have no network access; write a function that returns the data instead; to parse addresses, use " +
 		"net/url or net/netip",
 	"database/sql": "programs have no access to databases; store data in a PState or a map",
-	"log/slog":     "use package log for timestamped lines, or fmt for other output",
+	"crypto/tls":   "programs have no network access; use crypto/x509 to parse and verify certificates",
 	"log/syslog":   "use package log for timestamped lines, or fmt for other output",
 	"encoding/gob": "use encoding/json to encode and decode values",
 
@@ -63,6 +62,7 @@ var insteadDeployed = map[string]string{
 	"flag":      "a module has no command-line arguments; use constants, or append the values to a depot",
 	"net": "a module has no network access; fetch the data in a client (an ordinary Go program) and append it as " +
 		"records; to parse addresses, use net/url or net/netip",
+	"crypto/tls":   "a module has no network access; use crypto/x509 to parse and verify certificates",
 	"database/sql": "a module has no access to external databases; store its data in PStates",
 	"runtime": "a module has no access to the Go runtime, which it shares with its worker; use sync.WaitGroup or a " +
 		"channel to wait for goroutines, and time.Since to measure time",

@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/link"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/log"
+	"github.com/ramaworkshop/ramaworkshop/interp/internal/slog"
 )
 
 // LoadOptions are the surroundings of a program that runs.
@@ -72,6 +73,7 @@ func (c *Checked) load(o LoadOptions, s *Session) (*Program, error) {
 	p.linked = l
 	l.Host.Begin = p.trace.reset
 	log.Serve(log.Program{Stdout: l.Host.Stdout, Place: p.place, Exit: l.Host.Exit, Panic: l.Host.Panic})
+	slog.Reset()
 	if err := p.evaluate(); err != nil {
 		return nil, c.failed(err)
 	}

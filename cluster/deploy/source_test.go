@@ -9,6 +9,28 @@ import (
 	"time"
 )
 
+// A module can use the signature packages, and slog writes to the output that the worker provides.
+func TestSourceSignsAndLogs(t *testing.T) {
+	s := &Source{Files: []File{{Name: "signer.go", Text: `package signer
+
+import (
+	"crypto/ed25519"
+	"log/slog"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+var Signer = Module("Signer", func(setup *Setup, topologies *Topologies) {
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	slog.Info("signed", "bytes", len(ed25519.Sign(key, nil)))
+})
+`}}}
+	var out strings.Builder
+	if _, err := s.Load("Signer", &out); err != nil || !strings.Contains(out.String(), "INFO signed bytes=64\n") {
+		t.Errorf("got output %q and error %v", out.String(), err)
+	}
+}
+
 func TestReadFolder(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"a.go", "a_test.go", "_old.go", "notes.txt"} {

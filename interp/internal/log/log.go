@@ -35,6 +35,9 @@ func Serve(p Program) {
 	std.Store(New(p.Stdout, "", log.LstdFlags))
 }
 
+// Place returns the file and line of the statement that is running.
+func Place() (string, int) { return running.Load().Place() }
+
 // Logger is log.Logger.
 type Logger struct {
 	mu     sync.Mutex
@@ -61,7 +64,7 @@ func (l *Logger) Output(calldepth int, s string) error {
 		prefix, s = "", prefix+s
 	}
 	if l.flags&(log.Lshortfile|log.Llongfile) != 0 {
-		file, line := running.Load().Place()
+		file, line := Place()
 		if l.flags&log.Lshortfile != 0 {
 			file = path.Base(file)
 		}

@@ -126,10 +126,12 @@ func (f *fun) static(fn ast.Expr) (callee, bool) {
 	if f.l.sources[o.Pkg()] != nil {
 		return callee{name: f.l.function(o, args), obj: o, targs: args}, true
 	}
-	if src := f.l.overlayFunc(o); src != nil {
+	compiled := f.l.cfg.Compiled(pkgPath(o), o.Name())
+	// The source of a generic function may call the compiled instance of the same function.
+	if src := f.l.overlayFunc(o); src != nil && (!compiled || src.Pkg() != f.pkg.Types) {
 		return callee{name: f.l.function(src, args), obj: src, targs: args}, true
 	}
-	if o.Signature().TypeParams().Len() > 0 || !f.l.cfg.Compiled(pkgPath(o), o.Name()) {
+	if !compiled {
 		f.refuse(fn.Pos(), "%s.%s is not available in the interpreter", o.Pkg().Name(), o.Name())
 		return callee{name: "Missing", variadic: true}, true
 	}

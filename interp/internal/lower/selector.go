@@ -286,11 +286,18 @@ func (f *fun) methodCallee(recv string, t types.Type, m *types.Func) callee {
 			break
 		}
 		c.name, c.variadic, c.compiled = m.Name(), true, true
-		if c.path == "encoding/json" && m.Name() == "Decode" {
-			c.name, c.compiled = "JSONDecode", false
+		if name := hostMethods[m.FullName()]; name != "" {
+			c.name, c.compiled = name, false
 		}
 	}
 	return c
+}
+
+// hostMethods maps methods of compiled packages to the host functions that replace them.
+var hostMethods = map[string]string{
+	"(*encoding/json.Decoder).Decode":   "JSONDecode",
+	"(*crypto/x509.Certificate).Verify": "VerifyCertificate",
+	"(*mime/multipart.Reader).ReadForm": "ReadForm",
 }
 
 func pkgPath(o types.Object) string {

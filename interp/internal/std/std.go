@@ -19,6 +19,7 @@ import (
 )
 
 //go:embed cmp/*.go slices/*.go maps/*.go iter/*.go sync/*.go sync/atomic/*.go errors/*.go math/rand/v2/*.go unique/*.go hash/maphash/*.go
+//go:embed crypto/hkdf/*.go crypto/pbkdf2/*.go
 var files embed.FS
 
 var loaded = struct {
