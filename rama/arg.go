@@ -184,7 +184,7 @@ func sortedItems(m map[any]any) []any {
 var exprType = reflect.TypeFor[*Expr]()
 
 // callee turns what a program gave as a function into what dataflow calls: an operation of ops,
-// a RamaFn, a RamaOp, or a Go function.
+// a RamaFn, a RamaOp, a fragment variable, or a Go function.
 func callee(fn any) (dataflow.Callee, error) {
 	if s, ok := fn.(Schema); ok {
 		return nil, fmt.Errorf("%s is a class or schema, not a function: test a value's class with ops.IsA, or with "+
@@ -192,16 +192,21 @@ func callee(fn any) (dataflow.Callee, error) {
 	}
 	switch f := fn.(type) {
 	case *Fn:
-		if f == nil || f.def == nil {
-			return nil, fmt.Errorf("this function is a closure and can be called only from dataflow code, with Invoke")
+		if f != nil {
+			if c, ok := f.fragment().(dataflow.Callee); ok {
+				return c, nil
+			}
 		}
-		return f.def, nil
+		return nil, fmt.Errorf("this function is a closure and can be called only from dataflow code, with Invoke")
 	case *OpDef:
 		return f.callee, nil
 	case func(any) *Expr:
 		return f(nil).call.Op, nil
 	}
 	if name, ok := fn.(string); ok {
+		if dataflow.IsFragmentVar(name) {
+			return dataflow.Frag{Var: name}, nil
+		}
 		return nil, fmt.Errorf("expected a function, but got the string %q: for a Go or DSL function, remove the quotes; "+
 			"for a function held in a fragment variable, use Invoke(%q)", name, "%"+strings.TrimLeft(name, "*%$"))
 	}

@@ -3,6 +3,7 @@ package rama
 import (
 	"fmt"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -30,7 +31,7 @@ func (c CustomNav) custom() *path.Custom {
 				return fmt.Errorf("navigator %s does not define Select", c.Name)
 			}
 			perr := guard(func() error {
-				c.Select(value.ToGo(v), goValues(args), func(x any) {
+				c.Select(value.ToGo(v), customArgs(args), func(x any) {
 					if err == nil {
 						err = visitGo(x, next)
 					}
@@ -49,7 +50,7 @@ func (c CustomNav) custom() *path.Custom {
 				return nil, fmt.Errorf("navigator %s does not define Transform", c.Name)
 			}
 			perr := guard(func() error {
-				got := c.Transform(value.ToGo(v), goValues(args), func(x any) (any, bool) {
+				got := c.Transform(value.ToGo(v), customArgs(args), func(x any) (any, bool) {
 					if err != nil {
 						return x, false
 					}
@@ -74,6 +75,17 @@ func (c CustomNav) custom() *path.Custom {
 			return out, err
 		},
 	}
+}
+
+// customArgs converts a navigator's arguments to Go values. A function becomes a *Fn.
+func customArgs(args []any) []any {
+	out := goValues(args)
+	for i, a := range args {
+		if dataflow.IsFunction(a) {
+			out[i] = dataflow.ToGo(a)
+		}
+	}
+	return out
 }
 
 func visitGo(x any, next func(any) error) error {

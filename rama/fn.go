@@ -8,11 +8,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// Fn is a function of dataflow: it emits exactly once, as the last thing it does. A LocalFn
-// that a function emits is a *Fn in Go too.
-type Fn struct {
-	def     *dataflow.Def
-	closure *dataflow.Closure
+// Fn is a function of dataflow: it emits exactly once, as the last thing it does. A function that dataflow
+// emits to Go or passes to a Go function, such as a LocalFn, is a *Fn in Go too.
+type Fn struct{ callback dataflow.Callback }
+
+func init() {
+	dataflow.NewFn = func(c dataflow.Callback) any { return &Fn{c} }
+	dataflow.Outside = func() dataflow.Host { return outside() }
 }
 
 // OpDef is an operation of dataflow: it emits any number of times.
@@ -40,7 +42,7 @@ func define(name string, fn bool, in []any, body []Stmt) *dataflow.Def {
 //		Emit(ops.Times("*n", 2)),
 //	)
 func RamaFn(name string, in []any, body ...Stmt) *Fn {
-	return &Fn{def: define(name, true, in, body)}
+	return &Fn{dataflow.Callback{Fn: define(name, true, in, body)}}
 }
 
 // RamaOp defines an operation. It panics like RamaFn when the body is wrong.
@@ -80,12 +82,7 @@ func GoOp(name string, fn any) *OpDef {
 }
 
 // fragment is the function as a value of a fragment variable.
-func (f *Fn) fragment() any {
-	if f.closure != nil {
-		return f.closure
-	}
-	return f.def
-}
+func (f *Fn) fragment() any { return f.callback.Fn }
 
 // Invoke calls the function from Go and returns what it emits, nil when that is nothing.
 func (f *Fn) Invoke(vs ...any) (any, error) {
@@ -107,27 +104,18 @@ func (f *Fn) Invoke(vs ...any) (any, error) {
 			return nil, fmt.Errorf("argument %d: %w", i+1, err)
 		}
 	}
-	var v any
-	var err error
-	if f.closure != nil {
-		v, err = f.closure.Invoke(outside(), in)
-	} else {
-		v, err = f.def.Invoke(outside(), in)
-	}
+	v, err := f.callback.Invoke(in)
 	if err != nil {
 		return nil, err
 	}
-	switch c := v.(type) {
-	case *dataflow.Closure:
-		return &Fn{closure: c}, nil
-	case *dataflow.Def:
-		return &Fn{def: c}, nil
-	}
-	return value.ToGo(v), nil
+	return dataflow.ToGo(v), nil
 }
 
 // LocalFn defines a function that sees the variables around it, and binds it to a fragment
 // variable: LocalFn("%add", In("*v"), Emit(ops.Plus("*v", "*x"))).
+//
+// Call it with Invoke, use it in a path, as in Term("%add"), or pass it to a Go function. The Go function's
+// parameter can have type *Fn, any, or a function type such as func(int) int.
 func LocalFn(v string, in []any, body ...Stmt) Stmt { return local(v, true, in, body) }
 
 // LocalOp is LocalFn for an operation.

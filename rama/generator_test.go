@@ -39,40 +39,31 @@ type gen struct {
 
 // scope is what is bound at a place of a program.
 type scope struct {
-	vars  map[string]int  // with a number for each time that one is bound
-	bound map[string]bool // since the branch began
-	// open are variables whose value is left open: bound again on some of the ways to a Unify only.
-	open map[string]bool
+	vars map[string]bool
 	ends bool
-	// trail is what was bound at the places before, in this row.
-	trail []map[string]int
 }
 
-func (s *scope) clone() *scope {
-	return &scope{
-		maps.Clone(s.vars), maps.Clone(s.bound), maps.Clone(s.open), s.ends,
-		append([]map[string]int{}, s.trail...),
-	}
-}
+func newScope() *scope { return &scope{vars: map[string]bool{}} }
 
-// inner is the scope of a row inside: what is bound in it is bound since it began.
-func (s *scope) inner() *scope {
-	vars := map[string]int{}
-	maps.Copy(vars, s.vars)
-	return &scope{vars, map[string]bool{}, map[string]bool{}, false, []map[string]int{maps.Clone(vars)}}
-}
+func (s *scope) clone() *scope { return &scope{maps.Clone(s.vars), s.ends} }
+
+// inner returns the scope at the start of a nested block.
+func (s *scope) inner() *scope { return &scope{vars: maps.Clone(s.vars)} }
 
 func (g *gen) bind(s *scope, names ...string) {
 	for _, name := range names {
-		g.version++
-		s.vars[name] = g.version
-		s.bound[name] = true
-		delete(s.open, name)
+		s.vars[name] = true
 	}
 }
 
-// passes notes a place on the way.
-func (s *scope) passes() { s.trail = append(s.trail, maps.Clone(s.vars)) }
+// mergedScope returns the scope after several branches merge: the variables that all of them have.
+func mergedScope(branches []*scope) *scope {
+	out := branches[0].inner()
+	for _, b := range branches {
+		maps.DeleteFunc(out.vars, func(name string, _ bool) bool { return !b.vars[name] })
+	}
+	return out
+}
 
 func (s *scope) some(names []string) []string {
 	var out []string
@@ -106,6 +97,17 @@ func (in inside) says(g *gen) bool { return !g.module || in.state != "" }
 
 func (in inside) deeper() inside {
 	in.depth--
+	return in
+}
+
+// muted is for statements that can run any number of times inside code that must emit exactly once. They can use only
+// the anchors of named streams, because a chain at any other anchor would run after the emit.
+func (in inside) muted() inside {
+	spots := map[string]*scope{}
+	for _, name := range in.streams() {
+		spots[name] = in.spots[name]
+	}
+	in.once, in.mute, in.spots = false, true, spots
 	return in
 }
 
@@ -183,6 +185,11 @@ func (g *gen) num(in inside, s *scope) arg {
 		option[arg]{2, more && !in.one && len(s.some([]string{"%f"})) > 0, func() arg {
 			in.mayLeave()
 			return on(frag("%f"), num())
+		}},
+		option[arg]{2, more && s.vars["%f"], func() arg { return on(callback("%f"), num()) }},
+		// In a module the function may write to a PState, which is not allowed in a path.
+		option[arg]{3, !g.module && s.vars["%f"] && len(s.some(mapNames)) > 0, func() arg {
+			return on(viewed{g.among(s.some(mapNames)), "%f"})
 		}},
 	)
 }

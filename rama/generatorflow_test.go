@@ -185,58 +185,13 @@ func (g *gen) ways(in inside, s *scope) []stm {
 	return out
 }
 
-// unified is what is bound after a Unify. What a variable is that only some of the ways bind again is
-// left open: it is not used.
+// unified returns the scope after a Unify.
 func (g *gen) unified(spots map[string]*scope, names []string) *scope {
-	first := spots[names[0]]
-	out := &scope{map[string]int{}, map[string]bool{}, map[string]bool{}, false, nil}
-	fork := len(first.trail)
-	for _, name := range names[1:] {
-		n := 0
-		for n < min(fork, len(spots[name].trail)) && maps.Equal(first.trail[n], spots[name].trail[n]) {
-			n++
-		}
-		fork = min(fork, n)
+	var from []*scope
+	for _, name := range names {
+		from = append(from, spots[name])
 	}
-	before := first.trail[fork-1]
-	out.trail = append(out.trail, first.trail[:fork]...)
-	for name, v := range first.vars {
-		everywhere, same, again, bound, open := true, true, true, true, false
-		for _, n := range names {
-			w, ok := spots[n].vars[name]
-			everywhere = everywhere && ok
-			same = same && w == v
-			again = again && w != before[name]
-			bound = bound && spots[n].bound[name]
-			open = open || spots[n].open[name]
-		}
-		switch {
-		case !everywhere:
-		case same:
-			out.vars[name] = v
-		case again:
-			g.version++
-			out.vars[name] = g.version
-		default:
-			open = true
-		}
-		if bound {
-			out.bound[name] = true
-		}
-		if open {
-			out.open[name] = true
-			delete(out.vars, name)
-		}
-	}
-	for _, n := range names {
-		for name := range spots[n].open {
-			if _, ok := out.vars[name]; !ok {
-				out.open[name] = true
-			}
-		}
-	}
-	out.passes()
-	return out
+	return mergedScope(from)
 }
 
 // local draws a function or operation among statements; it is called where %f or %o is.
@@ -265,7 +220,7 @@ func (g *gen) def(name string) *def {
 	for i := range 1 + g.below(2) {
 		d.param(g, i)
 	}
-	s := (&scope{}).inner()
+	s := newScope()
 	g.body(d, in, s)
 	return d
 }
@@ -292,13 +247,7 @@ func (d *def) param(g *gen, i int) {
 
 // body draws the body of a definition.
 func (g *gen) body(d *def, in inside, s *scope) {
-	for _, p := range d.allIn() {
-		b := &flow{bound: map[string]bool{}}
-		b.bind(p)
-		for _, name := range slices.Sorted(maps.Keys(b.bound)) {
-			g.bind(s, name)
-		}
-	}
+	g.bind(s, patNames(d.allIn()...)...)
 	if d.state {
 		delete(s.vars, "$$p")
 	}

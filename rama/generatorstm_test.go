@@ -2,6 +2,7 @@ package rama_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -14,7 +15,7 @@ func (g *gen) program() []stm {
 		g.defs = append(g.defs, g.def(fmt.Sprint("f", len(g.defs))))
 	}
 	in := inside{depth: 3, spots: map[string]*scope{}}
-	s := (&scope{}).inner()
+	s := newScope()
 	if g.module {
 		in.state, in.home = "$$n", true
 		g.bind(s, "*a", "*l")
@@ -37,10 +38,18 @@ func (g *gen) look(in inside, s *scope) stm {
 	return l
 }
 
-// row draws statements in a row of its own.
+// row draws the statements of a branch. Later statements can use its anchors, and it sometimes uses earlier ones.
 func (g *gen) row(in inside, s *scope, n int) []stm {
-	in.spots = map[string]*scope{}
-	return g.stms(in, s, n)
+	outer := in.spots
+	if g.below(3) < 2 {
+		in.spots = map[string]*scope{}
+	}
+	body := g.stms(in, s, n)
+	if !s.ends && g.below(3) == 2 {
+		body = append(body, g.anchor(in, s))
+	}
+	maps.Copy(outer, in.spots)
+	return body
 }
 
 func (g *gen) stms(in inside, s *scope, n int) []stm {
@@ -75,17 +84,7 @@ func (g *gen) merge(s *scope, ends ...*scope) {
 	if s.ends = len(reach) == 0; s.ends {
 		return
 	}
-	for name := range reach[0].bound {
-		if !slices.ContainsFunc(reach, func(e *scope) bool { _, ok := e.vars[name]; return !ok || !e.bound[name] }) {
-			g.bind(s, name)
-		}
-	}
-	for _, e := range reach {
-		for name := range e.open {
-			delete(s.vars, name)
-			s.open[name] = true
-		}
-	}
+	*s = *mergedScope(reach)
 }
 
 // stm draws a statement, or two that belong together.
@@ -138,8 +137,7 @@ func (g *gen) stm(in inside, s *scope) []stm {
 		})},
 		option[[]stm]{1, g.module && in.def == nil, one(func() stm { return ack{g.num(in, s)} })},
 		option[[]stm]{3, in.once && len(in.streams()) > 0, one(func() stm {
-			name, sub := g.among(in.streams()), in.deeper()
-			sub.once, sub.mute = false, true
+			name, sub := g.among(in.streams()), in.deeper().muted()
 			return branch{name, g.stms(sub, in.spots[name].clone(), g.below(3))}
 		})},
 		option[[]stm]{6, hops, one(func() stm { return g.hop(in, s) })},
@@ -298,11 +296,9 @@ func (g *gen) invoke(in inside, s *scope) stm {
 
 // listen binds the stream "odd" of a call; what follows it has a place.
 func (g *gen) listen(in inside, s *scope, c *call) {
-	s.passes()
 	behind := s.clone()
 	l := listen{label: "odd", place: g.spot("stream")}
 	l.outs = g.numOuts(behind, g.below(2))
-	behind.passes()
 	c.streams = []listen{l}
 	in.spots[l.place] = behind
 }
@@ -326,7 +322,6 @@ func (in inside) streams() []string {
 
 func (g *gen) anchor(in inside, s *scope) stm {
 	name := g.spot("at")
-	s.passes()
 	in.spots[name] = s.clone()
 	return anchor(name)
 }
@@ -366,7 +361,7 @@ func (g *gen) shadow(in inside, s *scope) stm {
 func (g *gen) atomic(in inside, s *scope) stm {
 	sub := in.deeper()
 	if in.once {
-		sub.once, sub.mute = false, true
+		sub = sub.muted()
 	}
 	body, _ := g.branch(sub, s, 3)
 	return atomicRow{body}

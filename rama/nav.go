@@ -50,7 +50,9 @@ func plainNav(name string, vs ...any) Nav {
 func fnNav(name string, fn any, vs []any) Nav {
 	n := path.Nav{Name: name, Args: args(vs)}
 	c, err := callee(fn)
-	if err == nil {
+	if f, ok := c.(dataflow.Frag); ok {
+		n.Fn, n.Args = dataflow.IndirectFunc(f.Var), append(n.Args, dataflow.Var(f.Var))
+	} else if err == nil {
 		n.Fn, err = dataflow.PathFunc(c)
 	}
 	if err == nil {
@@ -246,6 +248,8 @@ func View(fn any, vs ...any) Nav { return fnNav("View", fn, vs) }
 // Term replaces the visited value by what fn, called with it and args, returns.
 //
 //	LocalTransform("$$counts", Key("*word"), NilToVal(0), Term(ops.Plus, "*n"))
+//
+// In Term and in every other navigator that takes a function, fn can be a fragment variable: Term("%f").
 func Term(fn any, vs ...any) Nav { return fnNav("Term", fn, vs) }
 
 // TermVal replaces the visited value by v.

@@ -42,7 +42,8 @@ type (
 	}
 )
 
-// callee is what a call calls: a builtin, lazy, *def, self, frag, goFn, goOp, pick, read or away.
+// callee is what a call calls: a builtin, lazy, *def, self, frag, goFn, goOp, pick, read, away,
+// callback or viewed.
 type callee interface {
 	expr(b *builder, vs []any) *Expr
 	text(vs []string) string

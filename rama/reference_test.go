@@ -3,6 +3,7 @@ package rama_test
 import (
 	"errors"
 	"maps"
+	"slices"
 	"strings"
 )
 
@@ -81,29 +82,60 @@ func (m *machine) settle() error {
 
 func done(env) error { return nil }
 
-// row runs statements, and then what follows them from where the last stands.
+// row runs the body of a topology, a definition or a loop, and then what follows its last statement.
 func (m *machine) row(ss []stm, e env, a around, then func(env) error) error {
-	first := &spot{}
+	first := newSpot(nil)
 	l := &layout{then: then, places: map[string]*spot{}, streams: map[*listen]*spot{}}
 	l.lay(ss, first).last = true
 	return m.from(first, l, e, a)
 }
 
-// spot is where statements begin: those up to where ways part, and the ways, in order.
+// spot is a node in the graph of a body: a sequence of statements with no branching in between. A conditional is a
+// spot with one arm per branch, followed by a merge, so an anchor in a branch is a spot like any other.
 type spot struct {
-	stms []stm
-	ways []*spot
-	last bool // its end is the end of the row
+	stms   []stm
+	choice stm     // the conditional that follows the statements, if any
+	arms   []*spot // its branches
+	ways   []*spot // what runs after the statements, in order
+	last   bool    // its end is the end of the body
+	ends   bool    // execution never reaches its end
+
+	above  *spot           // the nearest spot that lies on every path to this one
+	binds  map[string]bool // the variables that it binds
+	merges bool
 }
 
-// layout is the places of a row, by name, and those behind named streams; and what follows the row.
+func newSpot(above *spot) *spot { return &spot{above: above, binds: map[string]bool{}} }
+
+func (p *spot) bind(ps ...pat) {
+	for _, name := range patNames(ps...) {
+		p.binds[name] = true
+	}
+}
+
+// patNames returns the variables that patterns bind.
+func patNames(ps ...pat) []string {
+	var names []string
+	for _, p := range ps {
+		if p.name != "" {
+			names = append(names, p.name)
+		}
+		for _, k := range p.keys {
+			names = append(names, "*"+k)
+		}
+		names = append(names, patNames(p.elems...)...)
+	}
+	return names
+}
+
+// layout holds the anchors and named streams of a body, and what follows the body.
 type layout struct {
 	then    func(env) error
 	places  map[string]*spot
 	streams map[*listen]*spot
 }
 
-// lay puts statements into places, from p on, and returns where the last one stands.
+// lay adds statements to the graph, starting at p, and returns the spot of the last one.
 func (l *layout) lay(ss []stm, p *spot) *spot {
 	for _, s := range ss {
 		switch s := s.(type) {
@@ -116,39 +148,144 @@ func (l *layout) lay(ss []stm, p *spot) *spot {
 			p = way(l.places[string(s)])
 		case branch:
 			l.lay(s.body, way(l.places[s.place]))
+		case atomicRow:
+			body, rest := way(p), way(p)
+			l.lay(s.body, body)
+			p = rest
 		case unify:
-			p = &spot{}
+			var from []*spot
 			for _, name := range s {
-				from := l.places[name]
-				from.ways = append(from.ways, p)
+				from = append(from, l.places[name])
 			}
+			p = merged(from)
+		case ifElse:
+			p = l.conditional(s, p, [][]stm{s.then, s.els}, nil)
+		case cases:
+			p = l.conditional(s, p, s.rows(), nil)
+		case types:
+			p = l.conditional(s, p, s.rows(), onBinds)
 		case *call:
-			p.stms = append(p.stms, s)
-			for i := range s.streams {
-				behind := &spot{}
-				l.streams[&s.streams[i]] = behind
-				l.places[s.streams[i].place] = behind
+			if len(s.streams) > 0 {
+				before := p
+				p = way(p)
+				for i := range s.streams {
+					o, stream := &s.streams[i], newSpot(before)
+					stream.bind(o.outs...)
+					l.streams[o], l.places[o.place] = stream, stream
+				}
 			}
-		default:
 			p.stms = append(p.stms, s)
+			p.bind(s.outs...)
+		default:
+			p.add(s)
 		}
 	}
 	return p
 }
 
-// way adds a way on from a place.
+// add appends a statement that does not branch.
+func (p *spot) add(s stm) {
+	p.stms = append(p.stms, s)
+	switch s := s.(type) {
+	case loop:
+		p.bind(s.outs...)
+	case shadow:
+		p.binds[s.name] = true
+	case local:
+		p.binds[s.name] = true
+	case again, throw:
+		p.ends = true
+	}
+}
+
+// conditional ends p with a conditional and returns the spot where its branches merge. with lists the variable that
+// each branch binds at its start.
+func (l *layout) conditional(s stm, p *spot, rows [][]stm, with []pat) *spot {
+	p.choice = s
+	var ends []*spot
+	for i, row := range rows {
+		arm := newSpot(p)
+		if with != nil {
+			arm.bind(with[i])
+		}
+		p.arms = append(p.arms, arm)
+		if end := l.lay(row, arm); !end.ends {
+			ends = append(ends, end)
+		}
+	}
+	if len(ends) == 0 {
+		return &spot{ends: true}
+	}
+	return merged(ends)
+}
+
+// way adds a branch that runs after a spot.
 func way(from *spot) *spot {
-	p := &spot{}
+	p := newSpot(from)
 	from.ways = append(from.ways, p)
 	return p
 }
 
-// from runs what stands from a place on.
+// merged returns a spot that follows each of several spots. It has the variables from before their paths split, and
+// those that every path has bound since then.
+func merged(from []*spot) *spot {
+	split := from[0]
+	for slices.ContainsFunc(from, func(p *spot) bool { return p.bindsSince(split) == nil }) {
+		split = split.above
+	}
+	out := &spot{above: split, binds: from[0].bindsSince(split), merges: true}
+	for _, p := range from {
+		since := p.bindsSince(split)
+		maps.DeleteFunc(out.binds, func(name string, _ bool) bool { return !since[name] })
+		p.ways = append(p.ways, out)
+	}
+	return way(out)
+}
+
+// bindsSince returns the variables that are bound between the end of start and the end of p. It returns nil if some
+// path to p avoids start.
+func (p *spot) bindsSince(start *spot) map[string]bool {
+	names := map[string]bool{}
+	for ; p != start; p = p.above {
+		if p == nil {
+			return nil
+		}
+		maps.Copy(names, p.binds)
+	}
+	return names
+}
+
+// visited records the variables at the end of a spot. An env holds the latest record under historyKey.
+type visited struct {
+	spot   *spot
+	vars   env
+	before *visited
+}
+
+const historyKey = "history"
+
+// from runs a spot and everything after it.
 func (m *machine) from(p *spot, l *layout, e env, a around) error {
+	if p.merges {
+		v := e[historyKey].(*visited)
+		for v.spot != p.above {
+			v = v.before
+		}
+		after := v.vars.with(historyKey, v)
+		for name := range p.binds {
+			after[name] = e[name]
+		}
+		e = after
+	}
 	var run func(i int, e env) error
 	run = func(i int, e env) error {
 		if i < len(p.stms) {
 			return m.stm(p.stms[i], l, e, a, func(e env) error { return run(i+1, e) })
+		}
+		before, _ := e[historyKey].(*visited)
+		e = e.with(historyKey, &visited{p, e, before})
+		if p.choice != nil {
+			return m.choose(p.choice, e, a, func(arm int, e env) error { return m.from(p.arms[arm], l, e, a) })
 		}
 		if p.last {
 			if err := l.then(e); err != nil {
@@ -165,126 +302,8 @@ func (m *machine) from(p *spot, l *layout, e env, a around) error {
 	return run(0, e)
 }
 
-// branches runs one of several rows; what follows sees what every row binds that gets to its end. with
-// are the variables that each row has beforehand.
-func (m *machine) branches(all [][]stm, with []env, i int, e env, a around, then func(env) error) error {
-	if i < 0 {
-		return nil // no branch is taken
-	}
-	begin := e
-	for name, v := range with[i] {
-		begin = begin.with(name, v)
-	}
-	names, _ := common(all, with)
-	return m.row(all[i], begin, a, func(end env) error {
-		after := e
-		for name := range names {
-			after = after.with(name, end[name])
-		}
-		return then(after)
-	})
-}
-
-// common says what every row binds of those that get to their ends, and whether none does.
-func common(all [][]stm, with []env) (names map[string]bool, ends bool) {
-	for i, ss := range all {
-		f := &flow{bound: map[string]bool{}, at: map[string]map[string]bool{}}
-		for name := range with[i] {
-			f.bound[name] = true
-		}
-		switch f.row(ss); {
-		case f.ends:
-		case names == nil:
-			names = f.bound
-		default:
-			names = both(names, f.bound)
-		}
-	}
-	return names, names == nil
-}
-
-func both(a, b map[string]bool) map[string]bool {
-	out := map[string]bool{}
-	for name := range a {
-		if b[name] {
-			out[name] = true
-		}
-	}
-	return out
-}
-
-// flow finds which variables a row binds on the way to its end, and whether it never gets there.
-type flow struct {
-	bound map[string]bool
-	ends  bool
-	at    map[string]map[string]bool // by place
-}
-
-func (f *flow) bind(ps ...pat) {
-	for _, p := range ps {
-		if p.name != "" {
-			f.bound[p.name] = true
-		}
-		for _, k := range p.keys {
-			f.bound["*"+k] = true
-		}
-		f.bind(p.elems...)
-	}
-}
-
-func (f *flow) row(ss []stm) {
-	for _, s := range ss {
-		switch s := s.(type) {
-		case *call:
-			for _, o := range s.streams {
-				behind := &flow{bound: maps.Clone(f.bound)}
-				behind.bind(o.outs...)
-				f.at[o.place] = behind.bound
-			}
-			f.bind(s.outs...)
-		case loop:
-			f.bind(s.outs...)
-		case shadow:
-			f.bound[s.name] = true
-		case local:
-			f.bound[s.name] = true
-		case again, throw:
-			f.ends = true
-		case ifElse:
-			f.branches([][]stm{s.then, s.els}, make([]env, 2))
-		case cases:
-			all := s.rows()
-			f.branches(all, make([]env, len(all)))
-		case types:
-			f.branches(s.rows(), onBinds)
-		case do:
-			f.row(s.body)
-		case branch:
-			bound, ends := f.bound, f.ends
-			f.bound, f.ends = maps.Clone(f.at[s.place]), false
-			f.row(s.body)
-			f.bound, f.ends = bound, ends
-		case anchor:
-			f.at[string(s)] = maps.Clone(f.bound)
-		case hook:
-			f.bound, f.ends = maps.Clone(f.at[string(s)]), false
-		case unify:
-			f.bound, f.ends = f.at[s[0]], false
-			for _, name := range s {
-				f.bound = both(f.bound, f.at[name])
-			}
-		}
-	}
-}
-
-func (f *flow) branches(all [][]stm, with []env) {
-	names, ends := common(all, with)
-	maps.Copy(f.bound, names)
-	f.ends = ends
-}
-
 // onBinds is what the branches of types bind.
-var onBinds = []env{{"*r": nil}, {"*side": nil}, nil}
+var onBinds = []pat{{name: "*r"}, {name: "*side"}, {}}
 
 func (s cases) rows() [][]stm {
 	var all [][]stm

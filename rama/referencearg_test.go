@@ -74,10 +74,11 @@ func (m *machine) call(c *call, e env, a around, emitted, odd func(vs []any) err
 		case self:
 			return m.invoke(a.self, vs, emitted, odd)
 		case frag:
-			if g, ok := e[string(o)].(goFn); ok {
-				return m.goFn(g, vs, emitted)
-			}
-			return m.invoke(e[string(o)].(closure), vs, emitted, odd)
+			return m.frag(e[string(o)], vs, emitted, odd)
+		case callback:
+			return m.frag(e[string(o)], vs, emitted, nil)
+		case viewed:
+			return m.frag(e[o.fn], []any{keyed(e[o.name], "a")}, emitted, nil)
 		case goFn:
 			return m.goFn(o, vs, emitted)
 		case away:
@@ -94,6 +95,14 @@ func (m *machine) call(c *call, e env, a around, emitted, odd func(vs []any) err
 		}
 		return fmt.Errorf("%T cannot be called", c.op)
 	})
+}
+
+// frag calls the value of a fragment variable.
+func (m *machine) frag(fn any, vs []any, emitted, odd func(vs []any) error) error {
+	if g, ok := fn.(goFn); ok {
+		return m.goFn(g, vs, emitted)
+	}
+	return m.invoke(fn.(closure), vs, emitted, odd)
 }
 
 func (m *machine) builtin(o builtin, vs []any, emitted func(vs []any) error) error {

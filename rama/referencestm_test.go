@@ -52,25 +52,8 @@ func (m *machine) stm(s stm, l *layout, e env, a around, then func(env) error) e
 		return m.arg(s.val, e, a, func(v any) error { return then(e.with(s.name, v)) })
 	case local:
 		return then(e.with(s.name, closure{s.def, e}))
-	case ifElse:
-		return m.arg(s.cond, e, a, func(v any) error {
-			i := 0
-			if !value.Truthy(v) {
-				i = 1
-			}
-			return m.branches([][]stm{s.then, s.els}, make([]env, 2), i, e, a, then)
-		})
-	case cases:
-		return m.cases(s, e, a, then)
-	case types:
-		return m.arg(s.on, e, a, func(v any) error { return m.ofType(s, v, e, a, then) })
 	case loop:
 		return m.args(s.inits, e, a, func(vs []any) error { return m.turns(s, vs, e, a, then) })
-	case atomicRow:
-		if err := m.row(s.body, e, a, done); err != nil {
-			return err
-		}
-		return then(e)
 	case emit:
 		return m.args(s.args, e, a, func(vs []any) error {
 			to := a.emit
@@ -135,8 +118,39 @@ func (m *machine) targets(kind string, vs []any) []int {
 	return []int{0} // Shuffle goes anywhere
 }
 
-func (m *machine) cases(s cases, e env, a around, then func(env) error) error {
-	all := s.rows()
+// choose evaluates a conditional and calls take with the number of the branch to run, if there is one.
+func (m *machine) choose(s stm, e env, a around, take func(arm int, e env) error) error {
+	if err := m.step(); err != nil {
+		return err
+	}
+	switch s := s.(type) {
+	case ifElse:
+		return m.arg(s.cond, e, a, func(v any) error {
+			if value.Truthy(v) {
+				return take(0, e)
+			}
+			return take(1, e)
+		})
+	case cases:
+		return m.cases(s, e, a, take)
+	case types:
+		return m.arg(s.on, e, a, func(v any) error {
+			r, ok := v.(*value.Record)
+			switch {
+			case ok && r.Type().Short() == "Circle":
+				return take(0, e.with("*r", r.Get("r")))
+			case ok && r.Type().Short() == "Square":
+				return take(1, e.with("*side", r.Get("side")))
+			case s.hasDef:
+				return take(2, e)
+			}
+			return nil
+		})
+	}
+	return fmt.Errorf("%T is not a conditional", s)
+}
+
+func (m *machine) cases(s cases, e env, a around, take func(arm int, e env) error) error {
 	from := func(v any) error {
 		var try func(i int) error
 		try = func(i int) error {
@@ -144,12 +158,12 @@ func (m *machine) cases(s cases, e env, a around, then func(env) error) error {
 			case i < len(s.cases):
 				return m.arg(s.cases[i].when, e, a, func(when any) error {
 					if s.on == nil && value.Truthy(when) || s.on != nil && value.Equal(v, when) {
-						return m.branches(all, make([]env, len(all)), i, e, a, then)
+						return take(i, e)
 					}
 					return try(i + 1)
 				})
 			case s.hasDef:
-				return m.branches(all, make([]env, len(all)), i, e, a, then)
+				return take(i, e)
 			}
 			return nil
 		}
@@ -159,23 +173,6 @@ func (m *machine) cases(s cases, e env, a around, then func(env) error) error {
 		return from(nil)
 	}
 	return m.arg(s.on, e, a, from)
-}
-
-func (m *machine) ofType(s types, v any, e env, a around, then func(env) error) error {
-	i, with := 2, []env{{}, {}, {}}
-	if r, ok := v.(*value.Record); ok {
-		switch r.Type().Short() {
-		case "Circle":
-			i = 0
-		case "Square":
-			i = 1
-		}
-		with[0]["*r"], with[1]["*side"] = r.Get("r"), r.Get("side")
-	}
-	if i == 2 && !s.hasDef {
-		i = -1
-	}
-	return m.branches(s.rows(), with, i, e, a, then)
 }
 
 var errTwice = errors.New("Continue ran twice in one iteration of the loop")

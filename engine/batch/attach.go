@@ -348,6 +348,7 @@ func (b *body) hook(s *Stmt) {
 	if !ok {
 		return // who compiles the statements says so
 	}
+	b.leaveStep(p)
 	for _, br := range b.branches {
 		if br.end == p.end && len(br.wait) == 0 {
 			b.now = br
@@ -356,6 +357,14 @@ func (b *body) hook(s *Stmt) {
 	}
 	b.now = &branch{place: p}
 	b.branches = append(b.branches, b.now)
+}
+
+// leaveStep is called when rows continue from p. If p is an anchor inside a step and nothing follows that step, the
+// step's own output is dropped. Otherwise it would be joined with the rows from p.
+func (b *body) leaveStep(p place) {
+	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
+		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return br.end == n.From[0] && len(br.wait) == 0 })
+	}
 }
 
 // side runs statements from a place; their rows end there, unless a Unify goes on with them.
@@ -397,6 +406,7 @@ func (b *body) unify(s *Stmt) {
 			br.by = nil
 		}
 		n.From = append(n.From, p.end)
+		b.leaveStep(p)
 	}
 	for _, f := range n.From {
 		for _, v := range without(f.has, n.has) {

@@ -82,6 +82,8 @@ type Stmt struct {
 type Stream struct {
 	Place string
 	Binds []string
+	// Nested means that the stream is an anchor in a branch of the Step.
+	Nested bool
 }
 
 // Block is a batch block.

@@ -180,7 +180,7 @@ func (p *prog) simple(n node) step {
 
 // simpleBlock reports whether a block always reaches its end, once, in its event.
 func (p *prog) simpleBlock(b *block) bool {
-	if b.ends {
+	if b.ends || len(b.joins) > 0 {
 		return false
 	}
 	for _, n := range b.nodes {
@@ -318,10 +318,11 @@ func directCall(x expr) (call1, call2, []expr) {
 			return nil, x.op.Fn2, x.args
 		}
 	case xGo:
-		switch len(x.args) {
-		case 1:
+		switch {
+		case x.functions:
+		case len(x.args) == 1:
 			return x.fn.fast1, nil, x.args
-		case 2:
+		case len(x.args) == 2:
 			return nil, x.fn.fast2, x.args
 		}
 	}
@@ -333,7 +334,7 @@ func buildMulti(n *nMulti) step {
 	return func(f *frame) error {
 		vs, err := evalAll(f, args)
 		if err == nil && n.fn != nil {
-			vs, err = n.fn.call(vs)
+			vs, err = n.fn.callOn(f.x, vs)
 		} else if err == nil {
 			var ret *frame
 			if ret, err = f.x.callFn(n.prog, vs, f.s[:len(n.captured)]); err == nil {

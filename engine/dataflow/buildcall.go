@@ -70,7 +70,7 @@ func (f *frame) invoke(fragment any, vs []any, site *point) error {
 		if err := o.CheckArity(len(vs)); err != nil {
 			return err
 		}
-		return o.call(vs, func(stream string, out []any) error { return f.emitted(site, stream, out) })
+		return o.callOn(f.x, vs, func(stream string, out []any) error { return f.emitted(site, stream, out) })
 	}
 	p, captured, err := progOf(fragment)
 	if err != nil {
@@ -81,13 +81,13 @@ func (f *frame) invoke(fragment any, vs []any, site *point) error {
 			return err
 		}
 		if g.results == 1 {
-			v, err := g.call1(vs)
+			v, err := g.call1On(f.x, vs)
 			if err != nil {
 				return err
 			}
 			return f.emitted(site, "", []any{v})
 		}
-		out, err := g.call(vs)
+		out, err := g.callOn(f.x, vs)
 		if err != nil {
 			return err
 		}

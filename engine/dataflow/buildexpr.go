@@ -212,6 +212,7 @@ func buildOp2(fn func(a, b any) (any, error), x, y expr) eval {
 
 func buildGo(x xGo) eval {
 	switch {
+	case x.functions:
 	case len(x.args) == 1 && x.fn.fast1 != nil:
 		return buildOp1(x.fn.fast1, x.args[0])
 	case len(x.args) == 2 && x.fn.fast2 != nil:
@@ -223,7 +224,7 @@ func buildGo(x xGo) eval {
 		if err != nil {
 			return nil, err
 		}
-		return x.fn.call1(vs)
+		return x.fn.call1On(f.x, vs)
 	}
 }
 

@@ -63,7 +63,7 @@ func (p *prog) control(n node, k step) step {
 	case *nFork:
 		return p.buildFork(n)
 	case *nGoto:
-		return n.join.step
+		return buildGoto(n.join)
 	case *nFrag:
 		p.buildStreams(n.site)
 		return buildFrag(n, k)

@@ -62,6 +62,14 @@ func (p *prog) buildFork(n *nFork) step {
 	}
 }
 
+// buildGoto continues with a join. In an unordered block, the join may not have been built yet.
+func buildGoto(j *join) step {
+	if j.step != nil {
+		return j.step
+	}
+	return func(f *frame) error { return j.step(f) }
+}
+
 // buildAtomic runs what follows once, when the body has done what it does in this event.
 func (p *prog) buildAtomic(n *nAtomic, k step) step {
 	body := p.branchStep(n.body, nil)
@@ -87,7 +95,11 @@ func (g *GoFunc) callAway(ctx context.Context, args []any) (v any, err error) {
 			err = PanicError(r)
 		}
 	}()
-	vs, err := g.callWith(reflect.ValueOf(ctx), args)
+	var vs []any
+	err = withFunctions(nil, g, 1, args, func(args []any) (err error) {
+		vs, err = g.callWith(reflect.ValueOf(ctx), args)
+		return err
+	})
 	if err != nil || len(vs) == 0 {
 		return nil, err
 	}

@@ -26,6 +26,13 @@ type checker struct {
 	errs  []error
 	lost  map[string]string // variables that are bound no more, and why
 
+	anchors     map[string][]*anchor // all anchors so far, by name
+	anchorCount int
+	unifies     int          // the number of Unify statements so far
+	shadows     map[int]int  // for a slot that rebinds a variable, the slot of the previous binding
+	localOps    map[int]bool // the slots that are known to hold a LocalOp
+	inSingle    bool         // the current expression must emit exactly once
+
 	handles map[string]bool // the variables that stand for the records of a microbatch
 	temps   map[string]int  // what Batches keep for later ones: how many values a row has
 	dry     bool            // it only looks: nothing is told
@@ -170,8 +177,13 @@ func (c *checker) local(s *Local) {
 			"%"+strings.TrimLeft(s.Var, "*$"), s.Var)
 		return
 	}
-	slot := c.prog.newSlot(s.Var)
-	c.vars[s.Var] = slot
+	slot := c.declare(s.Var)
+	if !s.Def.Fn {
+		if c.localOps == nil {
+			c.localOps = map[int]bool{}
+		}
+		c.localOps[slot] = true
+	}
 	c.add(&nLocal{slot, p, p.captured})
 }
 
@@ -215,8 +227,7 @@ func (c *checker) bind(at Pos, b Bind) binder {
 				"*"+b.Var, b.Var)
 			return out
 		}
-		out.slot = c.prog.newSlot(b.Var)
-		c.vars[b.Var] = out.slot
+		out.slot = c.declare(b.Var)
 	}
 	for _, k := range b.Keys {
 		out.keys = append(out.keys, keyBinder{at, k.Key, c.bind(at, k.Bind)})

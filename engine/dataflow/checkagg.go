@@ -148,13 +148,13 @@ func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 	if len(b.Binds) != len(o.Vars) {
 		r.c.failf(s.At, "the SubBatch emits %s, but Out binds %d", plural(len(o.Vars), "value"), len(b.Binds))
 	}
-	known, locals := r.known, r.locals
-	r.known, r.locals = r.outer, maps.Clone(locals)
+	known, locals, anchors := r.known, r.locals, r.anchors
+	r.known, r.locals, r.anchors = r.outer, maps.Clone(locals), newBatchAnchors()
 	b.Body = r.stmts(o.Body)
 	if b.Body == nil {
 		b.Body = []*batch.Stmt{}
 	}
-	r.known, r.locals = known, locals
+	r.known, r.locals, r.anchors = known, locals, anchors
 	for _, v := range b.Binds {
 		delete(r.locals, v)
 	}

@@ -27,7 +27,8 @@ type rowsOf struct {
 	temps map[string]int
 	last  []Stmt
 	// locals are the fragment variables that are known to hold a LocalFn or LocalOp.
-	locals map[string]*prog
+	locals  map[string]*prog
+	anchors batchAnchors
 }
 
 // rowPart is what stands behind a statement of the planner.
@@ -71,7 +72,7 @@ func (c *checker) batch(s *Batch) {
 	r := &rowsOf{
 		c: c, outer: c.vars.names(), parts: map[*batch.Stmt]*rowPart{}, block: &Block{at: s.At}, temps: map[string]int{},
 	}
-	r.known, r.locals = r.outer, c.localsInScope()
+	r.known, r.locals, r.anchors = r.outer, c.localsInScope(), newBatchAnchors()
 	mistakes := len(c.errs)
 	body := r.stmts(s.Body)
 	body = append(body, r.stmts(r.last)...)
@@ -115,6 +116,7 @@ func (r *rowsOf) stmts(ss []Stmt) []*batch.Stmt {
 			r.known = append(r.known[:len(r.known):len(r.known)], b.Binds...)
 			for _, st := range b.Streams {
 				r.known = append(r.known, st.Binds...)
+				r.anchors.known[st.Place] = true
 			}
 			i := len(out)
 			for r.parts[b].early && i > 0 && r.parts[out[i-1]].stmt == nil {
@@ -131,12 +133,16 @@ func (r *rowsOf) planned(s Stmt) []*batch.Stmt {
 	case *Gen:
 		return r.one(&batch.Stmt{Kind: batch.Gen, Text: "Gen"}, s)
 	case *Anchor:
+		r.anchors.known[s.Name] = true
 		return r.one(&batch.Stmt{Kind: batch.Anchor, Text: "Anchor", Places: []string{s.Name}}, s)
 	case *Hook:
+		r.useAnchors(s.At, s.Name)
 		return r.one(&batch.Stmt{Kind: batch.Hook, Text: "Hook", Places: []string{s.Name}}, s)
 	case *Unify:
+		r.useAnchors(s.At, s.Names...)
 		return r.one(&batch.Stmt{Kind: batch.Unify, Text: "Unify", Places: s.Names}, s)
 	case *Branch:
+		r.useAnchors(s.At, s.Name)
 		body := r.stmts(s.Body)
 		return r.one(&batch.Stmt{Kind: batch.Branch, Text: "Branch", Places: []string{s.Name}, Body: body}, s)
 	case *GroupBy:
@@ -271,6 +277,7 @@ func (r *rowsOf) step(s Stmt) []*batch.Stmt {
 			out = &clone
 		}
 	}
+	r.noteNestedAnchors(s, b)
 	r.one(b, out)
 	r.parts[b].away = r.goesTo(s) != ""
 	return []*batch.Stmt{b}
@@ -324,6 +331,8 @@ func (p *prog) place() (local, pure bool) {
 			switch x := x.(type) {
 			case xSelect:
 				local = local || x.val == nil
+			case xSlot: // a function in a variable may read the task's PStates
+				local = local || IsFragmentVar(p.names[x.n])
 			case xGlobal:
 				local = true
 			case xOp:

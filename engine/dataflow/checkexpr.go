@@ -71,6 +71,15 @@ func (c *checker) exprs(at Pos, as []any) []expr {
 	return out
 }
 
+// single resolves arguments that must emit exactly once. In them, a fragment variable is called as a function.
+func (c *checker) single(at Pos, as ...any) []expr {
+	was := c.inSingle
+	c.inSingle = true
+	xs := c.exprs(at, as)
+	c.inSingle = was
+	return xs
+}
+
 // once returns an expression that can be read several times: what has to be worked out is
 // worked out here.
 func (c *checker) once(at Pos, x expr) expr {
@@ -129,7 +138,8 @@ func (c *checker) asExpr(a *Call) (x expr, ok bool) {
 			c.failf(a.At, "%v", err)
 			return xConst{nil}, true
 		}
-		return xGo{o, c.goExprs(a.At, a.Args)}, true
+		args := c.goExprs(a.At, a.Args)
+		return xGo{o, args, c.mayPassFunction(o, args)}, true
 	case *Def:
 		if !o.Fn || len(a.Streams) > 0 {
 			return nil, false
@@ -147,6 +157,12 @@ func (c *checker) asExpr(a *Call) (x expr, ok bool) {
 		}
 		c.checkSelf(a)
 		return xFn{c.self, c.exprs(a.At, a.Args), c.ownCaptured(c.self)}, true
+	case Frag:
+		slot, bound := c.lookup(o.Var)
+		if !c.inSingle || !bound || !IsFragmentVar(o.Var) || c.localOps[slot] || c.handles[o.Var] {
+			return nil, false
+		}
+		return c.asExpr(asFunctionCall(a))
 	case AndOp:
 		return c.lazy(a, func(xs []expr) expr { return xAnd{xs} })
 	case OrOp:
@@ -179,7 +195,7 @@ func (c *checker) asExpr(a *Call) (x expr, ok bool) {
 // expression.
 func (c *checker) lazy(a *Call, make func(xs []expr) expr) (expr, bool) {
 	before := len(c.out.nodes)
-	xs := c.exprs(a.At, a.Args)
+	xs := c.single(a.At, a.Args...)
 	if len(c.out.nodes) > before {
 		c.failf(a.At, "the arguments of And, Or and IfExpr must emit exactly once: use If, or bind the value with Out first")
 	}

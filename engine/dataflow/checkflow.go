@@ -1,9 +1,6 @@
 package dataflow
 
-import (
-	"maps"
-	"slices"
-)
+import "slices"
 
 // branch checks statements as a branch of its own and returns it with the scope at its end.
 func (c *checker) branch(ss []Stmt, before func()) (*block, scope) {
@@ -18,37 +15,26 @@ func (c *checker) branch(ss []Stmt, before func()) (*block, scope) {
 	return b, end
 }
 
-// unify makes the variables that every branch binds, and only those, visible after it: each
-// gets one slot that all branches fill at their ends. A branch that never ends does not count.
+// unify merges the branches of a conditional, given the scope at the end of each. A branch that never reaches its end
+// does not count.
 func (c *checker) unify(bs []*block, ends []scope) {
-	var reach []int
+	var reach []*block
+	var scopes []scope
 	for i, b := range bs {
 		if !b.ends {
-			reach = append(reach, i)
+			reach, scopes = append(reach, b.end()), append(scopes, ends[i])
 		}
 	}
 	if len(reach) == 0 {
 		c.out.ends = true
 		return
 	}
-	for _, name := range slices.Sorted(maps.Keys(ends[reach[0]])) {
-		bound := true
-		for _, i := range reach {
-			s, ok := ends[i][name]
-			was, before := c.vars[name]
-			bound = bound && ok && (!before || s != was)
-		}
-		if !bound {
-			c.lose(name, "only some of the preceding branches bind it; bind it in every branch, or before the conditional")
-			continue
-		}
-		slot := c.prog.newSlot(name)
-		for _, i := range reach {
-			end := bs[i].end()
-			end.nodes = append(end.nodes, &nMove{slot, ends[i][name]})
-		}
-		c.vars[name] = slot
+	vars, moves := c.merge(scopes, c.vars)
+	for i, end := range reach {
+		end.nodes = append(end.nodes, moves[i]...)
 	}
+	c.vars = vars
+	c.leave(scopes[0], "only some of the preceding branches bind it; bind it in every branch, or before the conditional")
 }
 
 func (c *checker) ifStmt(s *If) {
@@ -72,7 +58,7 @@ func (c *checker) condStmt(s *Cond) {
 			at = s.At
 		}
 		before := len(c.out.nodes)
-		n.conds = append(n.conds, c.expr(at, k.Cond))
+		n.conds = append(n.conds, c.single(at, k.Cond)[0])
 		if len(c.out.nodes) > before {
 			c.failf(at, "a Case condition must emit exactly once: compute it in an earlier statement, bind the result with "+
 				"Out, and use that variable as the condition")
@@ -132,7 +118,8 @@ func (c *checker) loop(s *Loop) {
 	}
 	n := &nLoop{at: s.At, id: c.prog.loops, inits: c.exprs(s.At, s.Inits)}
 	c.prog.loops++
-	emits := c.emits
+	emits, g := c.emits, c.graph
+	c.graph = nil // anchors do not cross the boundary of a loop
 	var inner scope
 	n.body, inner = c.branch(s.Body, func() {
 		vars := make([]Bind, len(s.Vars))
@@ -147,7 +134,7 @@ func (c *checker) loop(s *Loop) {
 		c.emits = emitTarget{loop: n, prog: emits.prog}
 		n.outs = make([]binder, len(s.Outs))
 	})
-	c.emits = emits
+	c.emits, c.graph = emits, g
 	c.leave(inner, "it is in scope only inside the Loop; emit its value and bind it with the loop's Out")
 	loopEmits := slices.ContainsFunc(blocksOf(n.body), func(x node) bool {
 		e, ok := x.(*nEmit)
@@ -208,13 +195,12 @@ func (c *checker) shadowIf(s *ShadowIf) {
 	cond := c.expr(s.At, &Call{At: s.At, Op: s.Pred, Args: []any{Var(s.Var)}})
 	old := c.slot(s.At, s.Var)
 	before := len(c.out.nodes)
-	val := c.expr(s.At, s.Val)
+	val := c.single(s.At, s.Val)[0]
 	if len(c.out.nodes) > before {
 		c.failf(s.At, "the value of ShadowIf must emit exactly once: compute it in an earlier statement, bind the result "+
 			"with Out, and pass that variable to ShadowIf")
 	}
-	slot := c.prog.newSlot(s.Var)
-	c.vars[s.Var] = slot
+	slot := c.declare(s.Var)
 	c.add(&nEval{s.At, xIf{cond, val, xSlot{old}}, binder{slot: slot}})
 	c.traced(s.At, []Bind{{Var: s.Var}})
 }

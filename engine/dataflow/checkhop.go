@@ -48,7 +48,7 @@ func (c *checker) way(a *Call, o PartitionOp) *nHop {
 		n.n = c.prog.newSlot("")
 		name := "*tasks (of the module)"
 		c.vars[name] = n.n
-		n.fn = c.expr(a.At, &Call{At: a.At, Op: o.Fn, Args: append([]any{Var(name)}, a.Args...)})
+		n.fn = c.expr(a.At, asFunctionCall(&Call{At: a.At, Op: o.Fn, Args: append([]any{Var(name)}, a.Args...)}))
 		delete(c.vars, name)
 	}
 	if to.Name != "" {

@@ -273,6 +273,7 @@ func (x *Exec) run(h Host, at Pos, f func() error) (err error) {
 type Closure struct {
 	prog     *prog
 	captured []any
+	detached bool // it runs away from its task, in the path of a mirror's select
 }
 
 // String prints the closure.

@@ -127,7 +127,7 @@ func (p *prog) plans(b *block) []Plan {
 				out = append(out, p.planOf(n))
 			}
 		case *nGoto:
-			if n.join.n > 0 {
+			if n.join.n > 0 || n.join.branch {
 				out = append(out, p.planOf(n))
 			}
 		default:

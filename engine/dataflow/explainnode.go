@@ -110,7 +110,7 @@ func (p *prog) planOf(n node) Plan {
 		out.Text = "Atomic"
 		out.Kids = p.plans(n.body)
 	case *nFork:
-		out.Text = "fork"
+		out.Text = "fork at " + n.name
 		for i, b := range n.children {
 			out.Kids = append(out.Kids, Plan{Text: fmt.Sprintf("branch %d", i+1), Kids: p.plans(b)})
 		}
@@ -143,6 +143,9 @@ func (p *prog) planOf(n node) Plan {
 		}
 	case *nGoto:
 		out.Text = fmt.Sprintf("continues at unified %d", n.join.n)
+		if n.join.branch {
+			out.Text, out.At = "continues at the end of the branch", n.join.at
+		}
 	case *nHop:
 		out.Text = p.hopText(n)
 		out.Note = "ends the event; carries " + p.named(n.point.live)
@@ -184,7 +187,7 @@ func (p *prog) planCall(out *Plan, name string, args []expr, site *point) {
 // branches adds those of the blocks that are there.
 func (p *prog) branches(kids []Plan, names []string, bs []*block) []Plan {
 	for i, b := range bs {
-		if b != nil && len(b.nodes) > 0 {
+		if b != nil && len(b.nodes)+len(b.joins) > 0 {
 			kids = append(kids, Plan{Text: names[i], Kids: p.plans(b)})
 		}
 	}
@@ -277,6 +280,9 @@ func (p *prog) expr(x expr) string {
 	case xGlobal:
 		return x.o.Name
 	case xOp:
+		if x.op == invokeOp {
+			return call("Invoke "+p.expr(x.args[0]), p.exprs(x.args[1:]))
+		}
 		return call("ops."+x.op.Name, p.exprs(x.args))
 	case xGo:
 		return call(x.fn.Name, p.exprs(x.args))

@@ -152,7 +152,7 @@ func param[A any](name string, i int) func(v any) (A, error) {
 	var fits any
 	switch any((*A)(nil)).(type) {
 	case *any:
-		fits = func(v any) (any, bool) { return value.ToGo(v), true }
+		fits = func(v any) (any, bool) { return ToGo(v), true }
 	case *int:
 		fits = func(v any) (int, bool) {
 			n, ok := v.(int64)

@@ -84,7 +84,7 @@ func buildGoOp(n *nGoOp, k step) step {
 	return func(f *frame) error {
 		vs, err := evalAll(f, args)
 		if err == nil {
-			err = n.op.call(vs, func(stream string, out []any) error { return f.emitted(site, stream, out) })
+			err = n.op.callOn(f.x, vs, func(stream string, out []any) error { return f.emitted(site, stream, out) })
 		}
 		return failAt(n.at, err)
 	}

@@ -23,6 +23,8 @@ type (
 	xGo struct {
 		fn   *GoFunc
 		args []expr
+		// functions reports that an argument may be a function, which rules out the fast paths.
+		functions bool
 	}
 	xFn struct {
 		prog *prog
@@ -225,6 +227,7 @@ type (
 	// nFork runs its children one after the other; nothing follows it in its block.
 	nFork struct {
 		at       Pos
+		name     string // of its anchor
 		children []*block
 	}
 	// nGoto goes on with a join.
@@ -248,6 +251,11 @@ type block struct {
 	ends  bool
 	joins []*join // in the order in which they can be gone to
 	exit  *join   // the last of them
+	// foreign marks a chain that is attached to an anchor of another block than the one it was written in.
+	foreign bool
+	// unordered marks a body in which a branch uses an anchor from outside that branch. An nGoto in such a body can
+	// lead to a join that is nested in another node, so the passes may reach the nGoto before the join.
+	unordered bool
 }
 
 // end is the block at whose end what follows b runs.
@@ -264,6 +272,9 @@ type join struct {
 	body *block
 	live bitset
 	step step
+	// branch marks the exit of a branch, and at is the statement that the branch belongs to.
+	branch bool
+	at     Pos
 }
 
 // point is a place where a frame may be left and resumed: after a partitioner, or after a

@@ -333,12 +333,15 @@ func buildMirror(n *nMirror, k step) step {
 func filled(p *path.Compiled, vs []any) (*path.Compiled, error) {
 	nav, err := path.MapArgs(p.Nav(), func(a any) (any, error) {
 		if h, ok := a.(path.Hole); ok {
-			return vs[h.N], nil
+			return detach(vs[h.N]), nil
 		}
 		return a, nil
 	})
 	if err != nil {
 		return nil, err
+	}
+	if hasFunction(vs) {
+		nav = path.BindArgs(nav, IsFunction)
 	}
 	return path.Compile(nav)
 }

@@ -20,9 +20,12 @@ func PathFunc(c Callee) (*path.Func, error) {
 		}
 		return builtinFunc(c.Op), nil
 	case *GoFunc:
-		f := &path.Func{Name: c.Name, Call: func(_ *path.Env, as []any) (any, error) {
+		f := &path.Func{Name: c.Name, Call: func(e *path.Env, as []any) (any, error) {
 			if err := c.CheckArity(len(as)); err != nil {
 				return nil, err
+			}
+			if x, ok := e.Host.(*Exec); ok && hasFunction(as) {
+				return x.inPath(func() (any, error) { return c.call1On(x, as) })
 			}
 			return c.call1(as)
 		}}
@@ -57,6 +60,9 @@ func PathFunc(c Callee) (*path.Func, error) {
 		}}, nil
 	}
 	switch o := c.(type) {
+	case Frag:
+		return nil, fmt.Errorf("the fragment variable %s cannot be used here because this function is chosen when the "+
+			"module is defined: use a function from package ops, a RamaFn or a Go function", o.Var)
 	case InvalidOp:
 		return nil, errors.New(o.Reason)
 	case AggOp:
@@ -64,6 +70,19 @@ func PathFunc(c Callee) (*path.Func, error) {
 	}
 	return nil, fmt.Errorf("%s cannot be called in a path: use a function from package ops, a RamaFn or a Go "+
 		"function", calleeName(c))
+}
+
+// IndirectFunc returns a path function that calls the function in a fragment variable. The navigator must have that
+// variable as its last argument.
+func IndirectFunc(name string) *path.Func {
+	return &path.Func{Name: name, Indirect: true, Call: func(e *path.Env, as []any) (any, error) {
+		x, ok := e.Host.(*Exec)
+		if !ok {
+			return nil, fmt.Errorf("%s cannot run here", name)
+		}
+		last := len(as) - 1
+		return x.inPath(func() (any, error) { return x.apply1(as[last], as[:last]) })
+	}}
 }
 
 // Used makes a function say where it is used when it fails at a place of its own, or panics: where at says, else where

@@ -40,6 +40,30 @@ func (p *prog) plan() {
 
 // liveBlock returns what is live before a block, given what is live after it.
 func liveBlock(b *block, after bitset) bitset {
+	live := livePass(b, after)
+	for known := 0; b.unordered; live = livePass(b, after) {
+		n := liveAtJoins(b)
+		if n == known {
+			break
+		}
+		known = n
+	}
+	return live
+}
+
+// liveAtJoins counts the slots that the joins in a block need. The count grows with each pass until all are known.
+func liveAtJoins(b *block) int {
+	count := 0
+	for _, n := range blocksOf(b) {
+		if g, ok := n.(*nGoto); ok {
+			count += len(g.join.live.list())
+		}
+	}
+	return count
+}
+
+// livePass is one backward pass of liveBlock.
+func livePass(b *block, after bitset) bitset {
 	none := make(bitset, len(after))
 	for i := len(b.joins) - 1; i >= 0; i-- {
 		j := b.joins[i]
@@ -98,7 +122,8 @@ func liveNode(n node, live bitset) bitset {
 		}
 		use(live, n.args...)
 	case *nGoto:
-		return n.join.live.clone()
+		clear(live)
+		copy(live, n.join.live)
 	case *nYield:
 		n.point.live = live.list()
 	case *nAsync:

@@ -330,7 +330,7 @@ func (w *pieceWriter) node(n *batch.Node) {
 		w.out = append(w.out, &Unify{At: Pos(n.Stmt.At), Names: names})
 		return
 	case batch.Out:
-		w.places[n] = w.parts[n.Stmt].stmt.(*Call).Streams[n.Stream].Anchor
+		w.places[n] = w.streamAnchor(n)
 		return
 	}
 	if from := w.from(n); from != w.at || from.Kind == batch.Out {

@@ -1,6 +1,9 @@
 package dataflow
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // checkFn checks what makes a function of a body: that it emits exactly once, as the last
 // thing it does, in its own event.
@@ -42,19 +45,17 @@ func mayEmit(b *block) bool {
 func (c *checker) checkLast(d *Def, b *block) {
 	for i, n := range b.nodes {
 		inner := inside(n)
-		emits := isResult(n)
-		for _, x := range inner {
-			emits = emits || mayEmit(x)
-		}
-		if !emits {
+		if !isResult(n) && !slices.ContainsFunc(inner, mayEmit) {
 			continue
 		}
 		for _, x := range inner {
 			c.checkLast(d, x)
 		}
-		rest := b.nodes[i+1:]
+		var rest []node
 		if fork, ok := n.(*nFork); ok {
 			rest = afterEmit(fork)
+		} else if emitsItself(n) {
+			rest = b.nodes[i+1:]
 		}
 		for _, after := range rest {
 			switch after.(type) {
@@ -77,6 +78,17 @@ func (c *checker) checkLast(d *Def, b *block) {
 	for _, j := range b.joins {
 		c.checkLast(d, j.body)
 	}
+}
+
+// emitsItself reports whether a function may emit in a node. It ignores chains that other blocks attached to the
+// node's anchors, because the statements after the node do not follow those chains.
+func emitsItself(n node) bool {
+	var inBlock func(b *block) bool
+	inBlock = func(b *block) bool {
+		return !b.foreign && (slices.ContainsFunc(b.nodes, emitsItself) ||
+			slices.ContainsFunc(b.joins, func(j *join) bool { return inBlock(j.body) }))
+	}
+	return isResult(n) || slices.ContainsFunc(inside(n), inBlock)
 }
 
 // isResult reports whether a node is the emit of a function.
@@ -236,7 +248,8 @@ func freeNames(d *Def) []string {
 			names = append(names, name)
 		}
 	}
-	callee := func(o Callee) {
+	var callee func(o Callee)
+	callee = func(o Callee) {
 		switch o := o.(type) {
 		case Frag:
 			mention(o.Var)
@@ -255,6 +268,7 @@ func freeNames(d *Def) []string {
 		case PartitionOp:
 			mention(o.PState)
 			mention(o.Of)
+			callee(o.Fn)
 			eachPathArg(o.Path, arg)
 		}
 	}

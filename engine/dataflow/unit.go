@@ -1,9 +1,6 @@
 package dataflow
 
-import (
-	"errors"
-	"strings"
-)
+import "strings"
 
 // NewUnit returns a unit without programs.
 func NewUnit() *Unit { return &Unit{ids: map[*prog]int{}, blockIDs: map[*Block]int{}} }
@@ -88,36 +85,6 @@ func (s *Source) Run(x *Exec, h Host, record any) error {
 		x.release(f)
 		return nil
 	})
-}
-
-// Invoke runs a function from Go and returns what it emits.
-func (d *Def) Invoke(h Host, args []any) (any, error) {
-	p, err := compileDef(d, false)
-	if err != nil {
-		return nil, err
-	}
-	return (&Closure{prog: p}).Invoke(h, args)
-}
-
-// Invoke runs a closure of a function from Go and returns what it emits.
-func (c *Closure) Invoke(h Host, args []any) (any, error) {
-	p := c.prog
-	if len(p.in) != len(args) {
-		return nil, arityError(p.name, len(p.in), len(args))
-	}
-	if !p.fn {
-		return nil, errors.New(p.name + " is an operation and can be called only from dataflow")
-	}
-	var v any
-	x := NewExec()
-	err := x.run(h, p.at, func() error {
-		f, err := x.callFn(p, args, c.captured)
-		if err == nil {
-			v = f.ret
-		}
-		return err
-	})
-	return v, err
 }
 
 // Run compiles statements and runs them at once, outside of any module.

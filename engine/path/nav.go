@@ -53,6 +53,9 @@ type Func struct {
 	Call1 func(e *Env, v any) (any, error)
 	// Stored says that the function can look at a Struct itself; others get it as a value.
 	Stored bool
+	// Indirect means that the function is known only when the path runs. It is the navigator's last argument, and
+	// Call receives it last.
+	Indirect bool
 	// Joins, of a Term's function whose argument is a collection, puts what is in that to a stored one, so that
 	// neither is written as a whole; nothing else comes of the function.
 	Joins func(s Struct, part any) error
@@ -88,12 +91,17 @@ func (n Nav) print(b *strings.Builder) {
 		b.WriteString(s)
 		sep = ", "
 	}
+	args := n.Args
 	for _, f := range []*Func{fn, n.Fn2} {
-		if f != nil {
-			item(f.Name)
+		if f == nil {
+			continue
+		}
+		item(f.Name)
+		if f.Indirect && len(args) > 0 {
+			args = args[:len(args)-1]
 		}
 	}
-	for _, a := range n.Args {
+	for _, a := range args {
 		item(argString(a))
 	}
 	if s := n.rangeOptions(); s != "" {

@@ -69,7 +69,7 @@ func init() {
 		"IndexNav":           {1, 1, false, noPath, false, ofList(buildIndexNav)},
 		"IndexedVals":        {0, 1, false, noPath, false, ofList(buildIndexedVals)},
 		"SRange":             {2, 2, false, noPath, false, ofList(buildSRange)},
-		"SRangeDynamic":      {0, 0, true, noPath, false, ofList(buildSRangeDynamic)},
+		"SRangeDynamic":      {0, 2, true, noPath, false, ofList(buildSRangeIndirect)},
 		"Beginning":          {0, 0, false, noPath, false, ofList(buildEdge(false))},
 		"End":                {0, 0, false, noPath, false, ofList(buildEdge(true))},
 		"NoneToVal":          {1, 1, false, noPath, false, buildNoneToVal},

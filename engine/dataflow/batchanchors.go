@@ -1,0 +1,78 @@
+package dataflow
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/batch"
+)
+
+// The planner treats a conditional as a single step. An anchor in one of its branches becomes an output stream of that
+// step, but only when a later statement of the Batch uses the anchor.
+
+// batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
+type batchAnchors struct {
+	known  map[string]bool // to the planner
+	nested map[string][]nestedAnchor
+}
+
+// nestedAnchor is an anchor inside a step, with the variables that the step has bound at that point.
+type nestedAnchor struct {
+	step  *batch.Stmt
+	binds []string
+}
+
+func newBatchAnchors() batchAnchors {
+	return batchAnchors{map[string]bool{}, map[string][]nestedAnchor{}}
+}
+
+// noteNestedAnchors records the anchors in the branches of s, which the planner knows as step.
+func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
+	switch s.(type) {
+	case *If, *Cond, *SubSource, *Atomic:
+	default:
+		return
+	}
+	c := r.looker()
+	known := len(c.prog.names)
+	top := c.body(c.out, []Stmt{s})
+	for _, name := range slices.Sorted(maps.Keys(c.anchors)) {
+		for _, a := range c.anchors[name] {
+			if a.graph.root.top != top {
+				continue // it is inside a Loop
+			}
+			binds := slices.DeleteFunc(a.vars.names(), func(v string) bool {
+				return a.vars[v] < known || v[0] == partitionSign
+			})
+			r.anchors.nested[name] = append(r.anchors.nested[name], nestedAnchor{step, binds})
+		}
+	}
+}
+
+// useAnchors makes sure that the planner knows the anchors that a statement refers to.
+func (r *rowsOf) useAnchors(at Pos, names ...string) {
+	for _, name := range names {
+		nested := r.anchors.nested[name]
+		switch {
+		case r.anchors.known[name]:
+		case len(nested) == 0:
+			r.c.failf(at, "anchor %s is not defined before this statement: define it earlier in the same Batch with "+
+				"Anchor(%q) or OutStream", name, name)
+		case len(nested) > 1:
+			r.c.ambiguousAnchor(at, name, len(nested))
+		default:
+			a := nested[0]
+			a.step.Streams = append(a.step.Streams, batch.Stream{Place: name, Binds: a.binds, Nested: true})
+			r.known = append(slices.Clip(r.known), a.binds...)
+			r.anchors.known[name] = true
+		}
+	}
+}
+
+// streamAnchor returns the anchor that an Out node has in the statement that its piece runs.
+func (w *pieceWriter) streamAnchor(n *batch.Node) string {
+	if st := n.Stmt.Streams[n.Stream]; st.Nested {
+		return st.Place
+	}
+	return w.parts[n.Stmt].stmt.(*Call).Streams[n.Stream].Anchor
+}

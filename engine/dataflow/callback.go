@@ -1,0 +1,268 @@
+package dataflow
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// This file passes function values to Go functions.
+
+// Package rama sets these variables.
+var (
+	// NewFn wraps a Callback in the type that programs use for functions.
+	NewFn = func(c Callback) any { return c }
+	// Outside returns the host for code that runs outside any event.
+	Outside = func() Host { return nil }
+)
+
+// Callback is a function value that Go code can call.
+type Callback struct {
+	Fn   any
+	from *goFrame // the call that received it as an argument, or nil
+}
+
+// goFrame is a call of a Go function that has received functions as arguments. Until the call returns, those functions
+// run as part of the caller's event.
+type goFrame struct {
+	mu    sync.Mutex // the Go function can keep a callback and call it from any goroutine
+	host  Host       // nil outside an event, and after the call has returned
+	stack int
+	err   error // the first failure of a callback that has no error result
+}
+
+// goCallStack is the estimated stack size, in bytes, of a Go function that calls back into dataflow.
+const goCallStack = 32 << 10
+
+// ToGo is value.ToGo for a value that may be a function. Such a function has no access to the current event.
+func ToGo(v any) any {
+	if IsFunction(v) {
+		return NewFn(Callback{Fn: v})
+	}
+	return value.ToGo(v)
+}
+
+// Invoke calls the function and returns its first result.
+func (c Callback) Invoke(args []any) (any, error) {
+	v, _, err := c.call(args)
+	return v, err
+}
+
+func (c Callback) call(args []any) (first any, rest []any, err error) {
+	if c.Fn == nil {
+		return nil, nil, errors.New("the *Fn does not hold a function: pass a LocalFn or a RamaFn")
+	}
+	var h Host
+	stack := 0
+	if c.from != nil {
+		c.from.mu.Lock()
+		h, stack = c.from.host, c.from.stack
+		c.from.mu.Unlock()
+	}
+	var at Pos
+	switch f := c.Fn.(type) {
+	case *Def:
+		at = f.At
+	case *Closure:
+		if at = f.prog.at; !f.prog.fn {
+			return nil, nil, errors.New(f.prog.name + " is an operation and can be called only from dataflow")
+		}
+	}
+	switch {
+	case c.from == nil:
+		h = Outside()
+	case h == nil:
+		h = detachedHost{Outside()}
+	}
+	x := NewExec()
+	err = x.run(h, at, func() (err error) {
+		x.stack = stack
+		first, rest, err = x.apply(c.Fn, args)
+		return err
+	})
+	return first, rest, err
+}
+
+// mayPassFunction reports whether a function may be among the arguments of a Go function's parameters of type any.
+// Variables that start with * are assumed to hold data, so that such calls keep their fast paths.
+func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
+	var may func(x expr) bool
+	may = func(x expr) bool {
+		switch x := x.(type) {
+		case xConst:
+			return IsFunction(x.v)
+		case xSlot:
+			return !strings.HasPrefix(c.prog.names[x.n], "*")
+		case xFn:
+			return true
+		case xOp:
+			return x.op == invokeOp || x.op.Name == "Identity" && may(x.args[0])
+		case xAnd, xOr, xIf:
+			return slices.ContainsFunc(partsOf(x), may)
+		}
+		return false
+	}
+	for i, x := range args {
+		if g.paramType(i).Kind() == reflect.Interface && may(x) {
+			return true
+		}
+	}
+	return false
+}
+
+// paramType returns the type of the parameter that receives argument i.
+func (g *GoFunc) paramType(i int) reflect.Type {
+	if i < len(g.in) {
+		return g.in[i]
+	}
+	return g.variadic
+}
+
+// callOn is call for arguments that may include functions, which then run in the current event of x.
+func (g *GoFunc) callOn(x *Exec, args []any) (out []any, err error) {
+	if !hasFunction(args) {
+		return g.call(args)
+	}
+	err = withFunctions(x, g, 0, args, func(args []any) (err error) {
+		out, err = g.call(args)
+		return err
+	})
+	return out, err
+}
+
+// call1On is callOn that returns only the first result.
+func (g *GoFunc) call1On(x *Exec, args []any) (any, error) {
+	if !hasFunction(args) {
+		return g.call1(args)
+	}
+	return x.apply1(g, args)
+}
+
+// callOn is call for arguments that may include functions.
+func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) error) error {
+	if !hasFunction(args) {
+		return o.call(args, emit)
+	}
+	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
+}
+
+// withFunctions converts the functions in args to the types of g's parameters, and passes the result to call. The first
+// skip parameters of g are not in args. x is nil if g runs outside an event.
+func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
+	from := &goFrame{}
+	if x != nil {
+		from.host, from.stack = x.host, x.stack+goCallStack
+	}
+	args = slices.Clone(args)
+	for i, a := range args {
+		if !IsFunction(a) {
+			continue
+		}
+		if args[i], err = (Callback{a, from}).toType(g.paramType(i + skip)); err != nil {
+			return fmt.Errorf("argument %d of %s: %w", i+1, g.Name, err)
+		}
+	}
+	defer func() {
+		from.mu.Lock()
+		defer from.mu.Unlock()
+		if from.host = nil; from.err != nil {
+			_ = recover() // the panic with which the callback stopped the Go function
+			err = from.err
+		}
+	}()
+	return call(args)
+}
+
+// toType converts the callback to a value for a parameter of type t.
+func (c Callback) toType(t reflect.Type) (any, error) {
+	if t.Kind() != reflect.Func {
+		if fn := NewFn(c); reflect.TypeOf(fn).AssignableTo(t) {
+			return fn, nil
+		}
+		return nil, fmt.Errorf("cannot convert %s to Go type %s: a parameter that receives a function must have type "+
+			"*Fn, any, or a function type", describeFunction(c.Fn), t)
+	}
+	if g, ok := c.Fn.(*GoFunc); ok && g.fn.Type().ConvertibleTo(t) {
+		return g.fn.Convert(t).Interface(), nil
+	}
+	return reflect.MakeFunc(t, func(in []reflect.Value) []reflect.Value { return c.callAs(t, in) }).Interface(), nil
+}
+
+func describeFunction(fn any) string {
+	if g, ok := fn.(*GoFunc); ok {
+		return g.Name
+	}
+	return value.Describe(fn)
+}
+
+// callAs implements a Go function of type t. If the callback fails and t has no error result, callAs panics, and
+// withFunctions returns the error.
+func (c Callback) callAs(t reflect.Type, in []reflect.Value) []reflect.Value {
+	out := make([]reflect.Value, t.NumOut())
+	for i := range out {
+		out[i] = reflect.New(t.Out(i)).Elem()
+	}
+	results := out
+	if n := len(out); n > 0 && t.Out(n-1) == errType {
+		results = out[:n-1]
+	}
+	if t.IsVariadic() {
+		last := in[len(in)-1]
+		in = slices.Clone(in[:len(in)-1])
+		for i := range last.Len() {
+			in = append(in, last.Index(i))
+		}
+	}
+	err := c.callInto(in, results)
+	switch {
+	case err == nil:
+	case len(results) < len(out):
+		out[len(results)].Set(reflect.ValueOf(err))
+	default:
+		c.from.mu.Lock()
+		if c.from.err == nil {
+			c.from.err = err
+		}
+		c.from.mu.Unlock()
+		panic(err)
+	}
+	return out
+}
+
+// callInto calls the function with Go values and stores its results in out.
+func (c Callback) callInto(in, out []reflect.Value) error {
+	args := make([]any, len(in))
+	for i, v := range in {
+		var err error
+		if args[i], err = value.From(v.Interface()); err != nil {
+			return fmt.Errorf("argument %d of %s: %w", i+1, describeFunction(c.Fn), err)
+		}
+	}
+	first, rest, err := c.call(args)
+	if err != nil {
+		return err
+	}
+	vs := append([]any{first}, rest...)
+	if len(vs) < len(out) {
+		return fmt.Errorf("%s returns %s, but the Go function type has %s", describeFunction(c.Fn),
+			plural(len(vs), "value"), plural(len(out), "result"))
+	}
+	for i, dst := range out {
+		v := vs[i]
+		if IsFunction(v) {
+			v, err = Callback{v, c.from}.toType(dst.Type())
+		}
+		if err == nil {
+			err = value.Into(v, dst.Addr().Interface())
+		}
+		if err != nil {
+			return fmt.Errorf("result %d of %s: %w", i+1, describeFunction(c.Fn), err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,35 @@
+package dataflow
+
+import "testing"
+
+func TestExplainAnchorsInBranches(t *testing.T) {
+	emit := func(v string) Stmt { return &Call{Op: EmitOp{}, Args: []any{Const{V: v}}} }
+	d := &Def{Name: "split", In: []Bind{{Var: "*x"}}, Body: []Stmt{
+		&If{At: "a.go:2", Cond: Var("*x"), Then: []Stmt{&Anchor{Name: "<yes>"}}, Else: []Stmt{&Anchor{Name: "<no>"}}},
+		emit("after"),
+		&Unify{Names: []string{"<yes>", "<no>"}},
+		emit("both"),
+	}}
+	const want = `operation split(*x)
+│  1 slot: *x
+├─ If *x  a.go:2
+│  ├─ then
+│  │  └─ fork at <yes>
+│  │     ├─ branch 1
+│  │     │  └─ continues at the end of the branch  a.go:2
+│  │     └─ branch 2
+│  │        └─ continues at unified 1
+│  └─ else
+│     └─ fork at <no>
+│        ├─ branch 1
+│        │  └─ continues at the end of the branch  a.go:2
+│        └─ branch 2
+│           └─ continues at unified 1
+├─ Emit("after")
+└─ unified 1: runs for each incoming emit
+   └─ Emit("both")
+`
+	if plan, err := d.Explain(); err != nil || plan.String() != want {
+		t.Errorf("got\n%s%v\nwant\n%s", plan, err, want)
+	}
+}
