@@ -90,11 +90,24 @@ func (o *Opened) Destroy(ctx context.Context, module string) error {
 	if err == nil {
 		_, err = o.Node().Settled(ctx, module, done)
 	}
-	if errors.Is(err, conductor.ErrNotFound) {
+	return destroyError(err)
+}
+
+// destroyError makes a conductor's refusal match the error that an in-process cluster returns in the same situation.
+func destroyError(err error) error {
+	switch {
+	case errors.Is(err, conductor.ErrNotFound):
 		return noModule{err}
+	case errors.Is(err, conductor.ErrNeeded):
+		return moduleInUse{err}
 	}
 	return err
 }
+
+// moduleInUse makes an error match engine.ErrInUse without repeating that error's text.
+type moduleInUse struct{ error }
+
+func (m moduleInUse) Unwrap() []error { return []error{m.error, engine.ErrInUse} }
 
 // SetOption implements engine.Client: the tasks hear of it at once, and workers that start later from the cluster.
 func (o *Opened) SetOption(ctx context.Context, module, target, name string, v any) error {
