@@ -46,17 +46,18 @@ func (h *histories) run(ctx context.Context) (note string, err error) {
 			return "", ctx.Err()
 		}
 		if err != nil {
-			happened = h.shorten(ctx, seed, happened)
+			happened = task.ReproducingFaults(h.shorten(ctx, seed, happened), faults)
 			nth := fmt.Sprintf("Simulated run %d of %d", h.Past.Done+1, h.Histories)
 			if _, _, same := h.one(ctx, seed, happened, h.stdout); same != nil {
-				return nth + " failed. Reproduce it with " + again(seed, words(happened), len(happened) > 0), same
+				return nth + " failed. Reproduce it with " + again(seed, task.FaultWords(happened), len(happened) > 0), same
 			}
 			return nth + " failed, but passed when it was repeated, so the program is not deterministic. A seed reproduces a " +
 				"run only if a single goroutine uses the cluster.", err
 		}
 		h.Past.add(faults, happened, plan)
 		if found := h.fails.All(runenv.HinderedWait); len(found) > 0 && h.Past.Again == "" {
-			h.Past.Hindered, h.Past.Again = shortMistakes(found), again(seed, words(happened), len(happened) > 0)
+			happened = task.ReproducingFaults(happened, faults)
+			h.Past.Hindered, h.Past.Again = shortMistakes(found), again(seed, task.FaultWords(happened), len(happened) > 0)
 		}
 		if err := sendAs(h.link, framePast, h.Past); err != nil {
 			return "", err
@@ -123,7 +124,10 @@ func (r runRequest) faults() ([]task.Fault, error) {
 func wentWrong(plan *task.Plan, faults []task.Fault) string {
 	happened := plan.Happened()
 	s := "Faults injected: " + words(happened) + "."
-	if once := plan.TakenOnce(); len(once) > 0 {
+	if once := plan.TakenOnce(); len(once) > 1 {
+		s += fmt.Sprintf("\n%d duplicate messages were discarded: microbatch and query topologies deduplicate messages.",
+			len(once))
+	} else if len(once) == 1 {
 		s += fmt.Sprintf("\nThe duplicate message from %q was discarded: microbatch and query topologies deduplicate "+
 			"messages.", words(once))
 	}
@@ -171,9 +175,10 @@ func (h *histories) shorten(ctx context.Context, seed uint64, faults []task.Faul
 	})
 }
 
+// words describes faults in a sentence. A long list is truncated, so a command needs task.FaultWords instead.
 func words(faults []task.Fault) string {
 	if len(faults) == 0 {
 		return "none"
 	}
-	return task.FaultWords(faults)
+	return task.FaultSummary(faults)
 }

@@ -115,7 +115,12 @@ func (p *Plan) Missed(faults []Fault) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var errs []error
-	for _, f := range p.missed(faults) {
+	missed := p.missed(faults)
+	for i, f := range missed {
+		if i == maxListedFaults && len(missed) > i+1 {
+			errs = append(errs, fmt.Errorf("%d more faults were not injected", len(missed)-i))
+			break
+		}
 		if f.Task >= p.tasks && p.tasks > 0 {
 			errs = append(errs, fmt.Errorf("fault %q was not injected: the highest task number is %d", f, p.tasks-1))
 			continue

@@ -79,6 +79,26 @@ func instead(text string, rest []string) string {
 	return "use " + faultWords
 }
 
+// maxListedFaults is how many faults a message lists. A long run can inject thousands.
+const maxListedFaults = 8
+
+// FaultSummary lists the first few faults, followed by the number of the others.
+func FaultSummary(faults []Fault) string {
+	if len(faults) <= maxListedFaults {
+		return FaultWords(faults)
+	}
+	return fmt.Sprintf("%s and %d more", FaultWords(faults[:maxListedFaults]), len(faults)-maxListedFaults)
+}
+
+// ReproducingFaults chooses the faults for a command that reproduces a run. Such a list cannot be truncated. If the
+// run needs too many faults to list, the result is the requested faults, which give the same run with the same seed.
+func ReproducingFaults(needed, requested []Fault) []Fault {
+	if len(needed) > max(maxListedFaults, len(requested)) {
+		return requested
+	}
+	return needed
+}
+
 // FaultWords is faults in the words that ParseFaults reads.
 func FaultWords(faults []Fault) string {
 	var out []string

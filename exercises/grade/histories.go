@@ -99,7 +99,7 @@ func (t *T) Histories(
 			_, err := t.history(h, with, false, program)
 			return err != nil && t.ctx.Err() == nil
 		})
-		h.Faults = task.FaultWords(fs)
+		h.Faults = task.FaultWords(task.ReproducingFaults(fs, wrong))
 		return h, happened, t.In(h, program)
 	}
 	return History{}, happened, nil
