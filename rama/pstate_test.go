@@ -198,7 +198,6 @@ func TestSchemaMistakes(t *testing.T) {
 		"nil: use a class":                          MapSchema(String, FixedKeys{"a": ListSchema(nil)}),
 		"nest it under a key":                       ListSchema(Long),
 		"remove Subindexed from":                    MapSchema(Long, Long).Subindexed(),
-		"subindexed too: add Subindexed()":          MapSchema(Long, MapSchema(Long, SetSchema(Long).Subindexed())),
 		"the key schema of a map must be a class":   MapSchema(ListSchema(Long), Long),
 		"the element schema of a set must be a":     MapSchema(Long, SetSchema(ListSchema(Long))),
 		"WithoutSize applies only to subindexed st": MapSchema(Long, SetSchema(Long).WithoutSize()),

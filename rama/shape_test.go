@@ -85,7 +85,7 @@ func (d drawer) shape(depth int, deep bool) *shape {
 	}
 	switch s.kind {
 	case mapKind, listKind:
-		s.elem = d.shape(depth-1, s.indexed)
+		s.elem = d.shape(depth-1, deep)
 	case setKind:
 		s.elem = aLeaf
 	case fixedKind:

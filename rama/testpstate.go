@@ -50,7 +50,7 @@ func (s testState) Select(p *path.Compiled, e *path.Env, visit func(v any) error
 	if s.t.err != nil {
 		return s.t.err
 	}
-	return s.t.p.Select(pstate.Pending, p, e, visit)
+	return s.t.p.SelectLocal(pstate.Pending, p, e, visit)
 }
 
 func (s testState) SelectOne(p *path.Compiled, e *path.Env) (any, error) {

@@ -103,6 +103,10 @@ func Migrated(to Schema, id string, fn any, opts ...Option) Schema {
 		}
 		g := &pstate.Migration{ID: id}
 		g.Fn, g.Err = migrationFunc(fn)
+		if c, err := callee(fn); err == nil {
+			b, builtin := c.(dataflow.Builtin)
+			g.Identity = builtin && b.Name == "Identity"
+		}
 		for _, o := range opts {
 			switch o := o.(type) {
 			case toSubindexed:

@@ -225,6 +225,11 @@ func (f *frame) takeApart(b binder, v any) error {
 			if s, ok := k.key.(string); ok {
 				e = value.Asked(c, string(k.at), s)
 			}
+		case path.Struct:
+			var err error
+			if e, err = op.Get("Get").Fn2(c, k.key); err != nil {
+				return err
+			}
 		default:
 			return fmt.Errorf("destructuring by key requires a Map or a record, but got %s: %s",
 				value.Describe(v), value.Brief(v))

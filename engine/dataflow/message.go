@@ -1,6 +1,7 @@
 package dataflow
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -68,6 +69,36 @@ func (m *Message) Vars() (names []string, vals []any) {
 		}
 	}
 	return names, vals
+}
+
+// CheckPortable returns an error if a variable in the message cannot leave its task.
+func (m *Message) CheckPortable() error {
+	for _, s := range m.frames {
+		for i, v := range s.vals {
+			if err := checkSlot(v); err != nil {
+				name := cmp.Or(s.point.prog.names[s.point.live[i]], "of an expression")
+				return fmt.Errorf("the value %s is used after this statement, which can move to another task, but %w", name, err)
+			}
+		}
+	}
+	return nil
+}
+
+// CheckSlots is Message.CheckPortable for the values of variables.
+func CheckSlots(vals []any) error {
+	for _, v := range vals {
+		if err := checkSlot(v); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func checkSlot(v any) error {
+	if c, ok := v.(*Closure); ok {
+		return CheckSlots(c.captured)
+	}
+	return value.CheckPortable(v)
 }
 
 // At returns the statement that sent the message.
@@ -233,6 +264,9 @@ func (u *Unit) appendSlot(b []byte, v any) ([]byte, error) {
 			return nil, err
 		}
 	default:
+		if err := value.CheckPortable(v); err != nil {
+			return nil, err
+		}
 		if value.KindOf(v) == value.KindNone {
 			return nil, fmt.Errorf("%s cannot be sent to another task", value.Describe(v))
 		}

@@ -247,6 +247,9 @@ func buildResult(n *nResult) step {
 			err = fmt.Errorf("a query must return a data value, but got %s", value.Describe(v))
 		}
 		if err == nil {
+			err = value.CheckPortable(v)
+		}
+		if err == nil {
 			err = f.x.host.Result(n.at, v)
 		}
 		return failAt(n.at, err)

@@ -71,7 +71,7 @@ func printable(v any) any {
 	if value.KindOf(v) == value.KindNone {
 		return value.String(v)
 	}
-	return v
+	return value.Recordable(v)
 }
 
 // Entries returns what was recorded so far, unless a sink took it. The entries must not be changed.

@@ -20,6 +20,12 @@ func init() {
 		}),
 		looking(fn1("Count", func(a any) (any, error) { return anyErr(count("Count", a)) })),
 		looking(fn1("IsEmpty", func(a any) (any, error) {
+			if s, ok := a.(path.Struct); ok {
+				if t, ok := s.(path.Tracker); ok && !t.TracksLen() {
+					_, some, err := storedEnd(s, false)
+					return !some, err
+				}
+			}
 			n, err := count("IsEmpty", a)
 			return n == 0, err
 		})),
@@ -257,9 +263,7 @@ func dissoc(c, k any) (any, error) {
 }
 
 func selectKeys(c, keys any) (any, error) {
-	switch c.(type) {
-	case nil, *value.Map, *value.Record:
-	default:
+	if !mapLike(c) {
 		return nil, misfit("SelectKeys", anyMap, c)
 	}
 	ks, err := listOrSet("SelectKeys", keys)
@@ -268,18 +272,26 @@ func selectKeys(c, keys any) (any, error) {
 	}
 	es := make([]value.Entry, 0, len(ks))
 	for _, k := range ks {
-		if v, ok, _ := find("SelectKeys", c, k); ok {
+		v, ok, err := find("SelectKeys", c, k)
+		if err != nil {
+			return nil, err
+		}
+		if ok {
 			es = append(es, value.Entry{K: k, V: v})
 		}
 	}
 	return value.NewMap(es...), nil
 }
 
+// mapLike reports whether a is a map, plain or stored, a record or nil.
+func mapLike(a any) bool {
+	k := kindOf(a)
+	return k == value.KindNil || k == value.KindMap || k == value.KindRecord
+}
+
 // half returns the keys or the values of a map or record.
 func half(name string, a any, i int) (any, error) {
-	switch a.(type) {
-	case nil, *value.Map, *value.Record:
-	default:
+	if !mapLike(a) {
 		return nil, misfit(name, anyMap, a)
 	}
 	es, err := Elems(name, a)

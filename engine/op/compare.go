@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -60,6 +61,13 @@ func twoLongs(a, b any) (x, y int64, ok bool) {
 }
 
 func equal(name string, a, b any, want bool) (any, error) {
+	if x, y, ok := twoLongs(a, b); ok {
+		return (x == y) == want, nil
+	}
+	if value.ReferenceIn(a) != nil || value.ReferenceIn(b) != nil {
+		is, err := path.Equal(a, b)
+		return is == want, err
+	}
 	is := value.Equal(a, b)
 	if is && value.KindOf(a) == value.KindNone {
 		return nil, comparableValues(name, a, b)

@@ -82,7 +82,15 @@ func explodeMap(as []any, emit func(a, b any) error) error {
 			}
 		}
 	default:
-		return misfit("ExplodeMap", anyMap, c)
+		if kindOf(c) != value.KindMap {
+			return misfit("ExplodeMap", anyMap, c)
+		}
+		pairs, err := Elems("ExplodeMap", c)
+		for i := 0; i < len(pairs) && err == nil; i++ {
+			pair := pairs[i].(*value.List)
+			err = emit(pair.At(0), pair.At(1))
+		}
+		return err
 	}
 	return nil
 }

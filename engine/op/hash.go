@@ -35,6 +35,9 @@ func init() {
 
 // hashable refuses what has no hash: a function, also inside of collections.
 func hashable(name string, a any) error {
+	if r := value.ReferenceIn(a); r != nil {
+		return misfit(name, "a data value", r)
+	}
 	if !isValue(a) {
 		return fmt.Errorf("ops.%s takes a data value, but got a function, which cannot be hashed", name)
 	}

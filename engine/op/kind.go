@@ -30,7 +30,7 @@ func init() {
 			if r, ok := a.(*value.Record); ok {
 				return r.TypeName(), nil
 			}
-			if k := value.KindOf(a); k != value.KindNone {
+			if k := kindOf(a); k != value.KindNone {
 				return k.String(), nil
 			}
 			return "function", nil

@@ -38,6 +38,9 @@ func shown(v any) string {
 	case value.KindNil:
 		return "nil"
 	case value.KindNone:
+		if _, ok := v.(value.Reference); ok {
+			return value.Describe(v)
+		}
 		if _, ok := v.(path.Struct); ok {
 			return "a stored structure"
 		}
@@ -57,6 +60,8 @@ func hint(name, wants string, got any) string {
 	number := strings.Contains(wants, "number") || strings.Contains(wants, "Long")
 	text := strings.Contains(wants, "a String") || strings.Contains(wants, "Strings")
 	switch v := got.(type) {
+	case value.Reference:
+		return "; select the elements that you need with LocalSelect"
 	case nil:
 		switch {
 		case wants == comparables:
@@ -101,7 +106,7 @@ func long(name, wants string, v any) (int64, error) {
 // element refuses what cannot stand in a collection.
 func element(name string, vs ...any) error {
 	for _, v := range vs {
-		if value.KindOf(v) == value.KindNone {
+		if kindOf(v) == value.KindNone {
 			return fmt.Errorf("ops.%s got %s, which cannot be stored in a collection: keep it in a variable of its own "+
 				"instead", name, shown(v))
 		}

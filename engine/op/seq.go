@@ -3,6 +3,7 @@ package op
 import (
 	"fmt"
 	"iter"
+	"math"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -16,7 +17,7 @@ func init() {
 		looking(fn2("Nth", nth)),
 		looking(fn1("First", func(a any) (any, error) {
 			if s, ok := a.(path.Struct); ok {
-				v, _, err := storedEnd("First", s, false)
+				v, _, err := storedEnd(s, false)
 				return v, err
 			}
 			v, _, err := elemAt("First", a, 0)
@@ -61,7 +62,10 @@ func init() {
 }
 
 // all iterates over the elements of a collection, as Elems lists them.
-func all(name string, a any) (iter.Seq[any], error) {
+func all(name string, a any) (iter.Seq[any], error) { return atLeast(name, a, math.MaxInt) }
+
+// atLeast is all for a caller that needs only the first n elements: of a stored structure, it reads no more.
+func atLeast(name string, a any, n int) (iter.Seq[any], error) {
 	switch c := a.(type) {
 	case nil:
 		return func(func(any) bool) {}, nil
@@ -93,6 +97,9 @@ func all(name string, a any) (iter.Seq[any], error) {
 				}
 			}
 		}, nil
+	case path.Struct:
+		es, err := storedElems(c, n)
+		return slices.Values(es), err
 	}
 	return nil, misfit(name, anyColl, a)
 }
@@ -116,7 +123,7 @@ func FirstElems(name string, a any, n int) ([]any, error) {
 	if l, ok := a.(*value.List); ok {
 		return l.Slice(0, min(n, l.Len())).Elems(), nil
 	}
-	seq, err := all(name, a)
+	seq, err := atLeast(name, a, n)
 	if err != nil {
 		return nil, err
 	}
@@ -132,8 +139,8 @@ func FirstElems(name string, a any, n int) ([]any, error) {
 
 // listOrSet returns the elements of a List or Set.
 func listOrSet(name string, a any) ([]any, error) {
-	switch a.(type) {
-	case nil, *value.List, *value.Set:
+	switch kindOf(a) {
+	case value.KindNil, value.KindList, value.KindSet:
 		return Elems(name, a)
 	}
 	return nil, misfit(name, "a List or Set, or nil", a)
@@ -153,7 +160,7 @@ func elemAt(name string, a any, i int) (v any, ok bool, err error) {
 // walkTo is elemAt for what has to be gone through. It stands alone because what its loop changes
 // lives on the heap.
 func walkTo(name string, a any, i int) (v any, ok bool, err error) {
-	seq, err := all(name, a)
+	seq, err := atLeast(name, a, i+1)
 	if err != nil {
 		return nil, false, err
 	}
@@ -193,7 +200,7 @@ func nth(a, i any) (any, error) {
 func last(a any) (any, error) {
 	switch c := a.(type) {
 	case path.Struct:
-		v, _, err := storedEnd("Last", c, true)
+		v, _, err := storedEnd(c, true)
 		return v, err
 	case *value.List:
 		if c.Len() > 0 {
@@ -299,7 +306,7 @@ func between(name string, a any, from, to int) (any, error) {
 		head := byteIndex(c, from)
 		return c[head : head+byteIndex(c[head:], to-from)], nil
 	}
-	seq, err := all(name, a)
+	seq, err := atLeast(name, a, to)
 	if err != nil {
 		return nil, err
 	}

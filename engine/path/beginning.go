@@ -12,7 +12,7 @@ type Tracker interface {
 func Beginning(v any, left *int) (any, error) {
 	s, stored := v.(Struct)
 	if !stored {
-		return value.Beginning(v, left), nil
+		return value.Beginning(value.Recordable(v), left), nil
 	}
 	*left--
 	if there, err := s.Present(); err != nil || !there {

@@ -61,7 +61,7 @@ func (e *Env) with(v any) []any { return append(e.collected[:len(e.collected):le
 
 func buildVal(a at, _ *Nav, next *chain) (*chain, error) {
 	return collecting(next, func(e *Env, v any) ([]any, error) {
-		v, err := plainOf(v)
+		v, err := result(e, v)
 		return e.with(v), a.wrap(err)
 	}), nil
 }

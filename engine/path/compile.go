@@ -19,6 +19,8 @@ type Env struct {
 	At string
 	// Steps are told which places the path's navigators visit; nil where nobody wants to know.
 	Steps *Steps
+	// Portable means that the results of a select leave the task, so they cannot contain a value.Reference.
+	Portable bool
 
 	visit     func(v any) error
 	collected []any
@@ -34,7 +36,7 @@ type Env struct {
 type Compiled struct {
 	nav     []Nav
 	chain   *chain
-	handed  func(v any) (any, error)
+	handed  handing
 	watched atomic.Pointer[chain] // nil until somebody wants to know the steps
 }
 
@@ -112,10 +114,13 @@ func Compile(p []Nav) (*Compiled, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Compiled{nav: p, chain: ch, handed: plainOf}, nil
+	return &Compiled{nav: p, chain: ch, handed: result}, nil
 }
 
-func compile(p []Nav) (*chain, error) { return compileFor(p, plainOf) }
+// handing converts a visited value for the caller of a select.
+type handing func(e *Env, v any) (any, error)
+
+func compile(p []Nav) (*chain, error) { return compileFor(p, result) }
 
 // finds are the navigators that visit only what is there already, which nests no deeper than before.
 var finds = []string{
@@ -124,12 +129,12 @@ var finds = []string{
 }
 
 // nested is of, and refuses values that a path has made too deep.
-func nested(p []Nav, of func(v any) (any, error)) func(v any) (any, error) {
+func nested(p []Nav, of handing) handing {
 	if !slices.ContainsFunc(p, func(n Nav) bool { return !slices.Contains(finds, n.Name) }) {
 		return of
 	}
-	return func(v any) (any, error) {
-		v, err := of(v)
+	return func(e *Env, v any) (any, error) {
+		v, err := of(e, v)
 		if err != nil {
 			return nil, err
 		}
@@ -138,22 +143,22 @@ func nested(p []Nav, of func(v any) (any, error)) func(v any) (any, error) {
 }
 
 // compileFor compiles a path that ends with what is handed on of each visited value.
-func compileFor(p []Nav, handed func(v any) (any, error)) (*chain, error) {
+func compileFor(p []Nav, handed handing) (*chain, error) {
 	return compileTo(p, ending(p, handed))
 }
 
 // ending is what comes behind the last navigator.
-func ending(p []Nav, handed func(v any) (any, error)) *chain {
+func ending(p []Nav, handed handing) *chain {
 	of := nested(p, handed)
 	return &chain{
 		sel: func(e *Env, v any) error {
-			v, err := of(v)
+			v, err := of(e, v)
 			if err != nil {
 				return err
 			}
 			return e.visit(e.visited(v))
 		},
-		get: func(_ *Env, v any) (any, error) { return of(v) },
+		get: of,
 		xf: func(_ *Env, v any) (any, bool, error) {
 			return nil, false, &Error{Brief(p), "", ErrNoTerminal}
 		},
@@ -163,7 +168,7 @@ func ending(p []Nav, handed func(v any) (any, error)) *chain {
 // Places returns a path that visits the same places, each as nil: where it leads counts, and not what is
 // there, which may be no single value.
 func (c *Compiled) Places() *Compiled {
-	handed := func(any) (any, error) { return nil, nil }
+	handed := func(*Env, any) (any, error) { return nil, nil }
 	ch, err := compileFor(c.nav, handed)
 	if err != nil {
 		return c // it was compiled before

@@ -16,14 +16,14 @@ func buildCustom(a at, n *Nav, next *chain) (*chain, error) {
 	c, args := n.Fn.Custom, argsOf(n.Args)
 	return &chain{
 		sel: func(e *Env, v any) error {
-			v, err := plainOf(v)
+			v, err := Portable(v)
 			if err == nil {
 				err = c.Select(e, v, evalAll(e, args), func(x any) error { return next.sel(e, x) })
 			}
 			return a.wrap(err)
 		},
 		xf: func(e *Env, v any) (any, bool, error) {
-			plain, err := plainOf(v)
+			plain, err := Portable(v)
 			if err != nil {
 				return nil, false, a.err(err)
 			}

@@ -109,14 +109,14 @@ func (d *draft) Present() (bool, error) { return true, nil }
 
 // Value implements Struct.
 func (d *draft) Value() (any, error) {
-	if d.base != nil {
+	if d.base != nil && !declaredPlain(d.base) {
 		if v, err := d.base.Value(); err != nil || d.elems.Len() == 0 {
 			return v, err
 		}
 	}
 	var es []value.Entry
 	err := d.Scan(Bounds{}, false, func(k, v any) (bool, error) {
-		v, err := plainOf(v)
+		v, err := Portable(v)
 		es = append(es, value.Entry{K: k, V: v})
 		return true, err
 	})
@@ -290,12 +290,20 @@ func (d *draft) Clear() error {
 // keep makes the changes to what the draft begins with.
 func (d *draft) keep() error {
 	var without []any
+	var with []value.Entry
 	for k, v := range d.elems.All() {
 		if v == gone {
 			without = append(without, k)
 			continue
 		}
-		if err := keepAt(d.base, k, v); err != nil {
+		v, err := relocated(d.base, k, v)
+		if err != nil {
+			return err
+		}
+		with = append(with, value.Entry{K: k, V: v})
+	}
+	for _, e := range with {
+		if err := keepAt(d.base, e.K, e.V); err != nil {
 			return err
 		}
 	}
@@ -344,31 +352,7 @@ func (d *draft) dealtTo(v any) (any, error) {
 	if place, ok := v.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(v)
 	}
-	return contents(d)
-}
-
-// contents returns v as a plain value, with all structures inside it.
-func contents(v any) (any, error) {
-	s, ok := v.(Struct)
-	if !ok {
-		return v, nil
-	}
-	var keys, elems []any
-	var entries []value.Entry
-	err := s.Scan(Bounds{}, false, func(k, v any) (bool, error) {
-		v, err := contents(v)
-		keys, elems, entries = append(keys, k), append(elems, v), append(entries, value.Entry{K: k, V: v})
-		return true, err
-	})
-	switch {
-	case err != nil:
-		return nil, err
-	case s.Shape() == ShapeSet:
-		return value.NewSet(keys...), nil
-	case s.Shape() == ShapeList:
-		return value.NewList(elems...), nil
-	}
-	return value.NewMap(entries...), nil
+	return Contents(d)
 }
 
 // Is implements Struct.

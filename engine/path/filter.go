@@ -29,7 +29,7 @@ func filter(next *chain, pass func(e *Env, v any) (bool, error)) *chain {
 // call calls the navigator's function with v and then the navigator's arguments.
 func caller(a at, n *Nav) func(e *Env, v any) (any, error) {
 	fn, args := n.Fn, argsOf(n.Args)
-	shown := plainOf
+	shown := argument
 	if fn.Stored {
 		shown = nilIfAbsent
 	}
@@ -68,11 +68,8 @@ func buildPred(a at, n *Nav, next *chain) (*chain, error) {
 func buildPredEq(a at, n *Nav, next *chain) (*chain, error) {
 	want := argOf(n.Args[0])
 	return filter(next, func(e *Env, v any) (bool, error) {
-		if s, ok := v.(Struct); ok {
-			ok, err := equalStored(s, want.of(e))
-			return ok, a.wrap(err)
-		}
-		return value.Equal(v, want.of(e)), nil
+		ok, err := Equal(v, want.of(e))
+		return ok, a.wrap(err)
 	}), nil
 }
 

@@ -33,9 +33,17 @@ func putList(a at, v any, old, vs []any) (any, error) {
 	if !ok {
 		return value.NewList(vs...), nil
 	}
+	return v, a.wrap(putStoredList(s, old, vs))
+}
+
+func putStoredList(s Struct, old, vs []any) error {
+	vs, err := relocatedAll(s, 0, vs)
+	if err != nil {
+		return err
+	}
 	for i := len(old) - 1; i >= len(vs); i-- {
 		if err := s.Delete(int64(i)); err != nil {
-			return nil, a.err(err)
+			return err
 		}
 	}
 	for i, x := range vs {
@@ -47,10 +55,10 @@ func putList(a at, v any, old, vs []any) (any, error) {
 			err = keepAt(s, int64(i), x)
 		}
 		if err != nil {
-			return nil, a.err(err)
+			return err
 		}
 	}
-	return v, nil
+	return nil
 }
 
 // buildIndexNav visits an index; another one in its place moves the element.

@@ -32,7 +32,7 @@ func buildSRangeDynamic(a at, n *Nav, next *chain) (*chain, error) {
 		if l, err = nilIfAbsent(l); err == nil && isStored(l) && !f.Stored {
 			var vs []any
 			if vs, err = listOf(a, l); err == nil {
-				l, err = plainOf(listFrom(vs...))
+				l, err = Portable(listFrom(vs...))
 			}
 		}
 		if l == nil {
@@ -144,7 +144,7 @@ func splice(a at, v any, i int, old, mid []any, make bool) (any, bool, error) {
 		if !make {
 			return v, false, nil
 		}
-		l2, err := plainOf(listFrom(mid...))
+		l2, err := Portable(listFrom(mid...))
 		return l2, true, a.wrap(err)
 	case *value.List:
 		return l.Splice(i, i+len(old), mid...), true, nil
@@ -154,6 +154,9 @@ func splice(a at, v any, i int, old, mid []any, make bool) (any, bool, error) {
 
 func spliceStored(s Struct, i int, old, mid []any) error {
 	n, err := s.Len()
+	if err == nil {
+		mid, err = relocatedAll(s, i, mid)
+	}
 	if err != nil {
 		return err
 	}
@@ -166,6 +169,8 @@ func spliceStored(s Struct, i int, old, mid []any) error {
 				return nil
 			}
 		} else if x, _, err = s.Get(int64(k - more)); err != nil {
+			return err
+		} else if x, err = relocated(s, int64(k), x); err != nil {
 			return err
 		}
 		return keepAt(s, int64(k), x)

@@ -381,6 +381,10 @@ func allStruct(a at, e *Env, s Struct, next *chain) (any, bool, error) {
 		x := kv.V
 		if !list {
 			x = kv.K
+		} else if shift != 0 && isStored(x) { // the structure has moved with its element
+			if x, _, err = s.Get(kv.K.(int64) + shift); err != nil {
+				return nil, false, a.err(err)
+			}
 		}
 		nx, hit, err := next.xf(e, x)
 		if err != nil {

@@ -71,13 +71,13 @@ func (b Bounds) belowHi(k any) bool {
 	return c < 0 || c == 0 && !b.HiOpen
 }
 
-// plainOf returns what functions and comparisons see of a visited value.
-func plainOf(v any) (any, error) {
-	switch v := v.(type) {
-	case nil, int64, string, float64, bool, *value.Map, *value.List, *value.Set, *value.Record:
-		return v, nil // they are most, and cheaper to tell than an interface
-	case Struct:
-		return v.Value()
+// Portable returns a visited value as data, or an error if it is or contains a subindexed structure.
+func Portable(v any) (any, error) {
+	if s, ok := v.(Struct); ok {
+		return s.Value()
+	}
+	if r := value.ReferenceIn(v); r != nil {
+		return nil, r.Unreadable()
 	}
 	return v, nil
 }

@@ -18,9 +18,9 @@ func buildTerm(a at, n *Nav, _ *chain) (*chain, error) {
 		if s, ok := v.(Struct); ok && n.Fn.Joins != nil {
 			return s, true, a.wrap(n.Fn.Joins(s, argOf(n.Args[0]).of(e)))
 		}
-		if s, ok := v.(Struct); ok {
+		if isStored(v) {
 			var err error
-			if v, err = s.Value(); err != nil {
+			if v, err = argument(v); err != nil {
 				return nil, false, a.err(err)
 			}
 		}

@@ -97,6 +97,9 @@ func insertStored(a at, s Struct, i int64, elem any) error {
 	for j := int64(n); j > i; j-- {
 		v, _, err := s.Get(j - 1)
 		if err == nil {
+			v, err = relocated(s, j, v)
+		}
+		if err == nil {
 			err = s.Put(j, v)
 		}
 		if err != nil {

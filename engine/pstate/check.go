@@ -131,6 +131,9 @@ func (s *Schema) checkKey(k any) error {
 
 // checkDepth refuses what could be written but not read again.
 func checkDepth(v any) error {
+	if err := value.CheckPortable(v); err != nil {
+		return err
+	}
 	if !value.TooDeep(v) {
 		return nil
 	}

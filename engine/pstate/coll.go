@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// coll is a structure whose elements have rows of their own: the top of a PState, or a
-// subindexed map, set or list.
+// coll is a structure whose elements have rows of their own: the top of a PState, a
+// subindexed map, set or list, or a plain map or list that contains a subindexed structure.
 type coll struct {
 	p    *Partition
 	pl   *place
@@ -43,17 +43,7 @@ func appendNames(at []any, names []string) []any {
 }
 
 // Shape implements path.Struct.
-func (c *coll) Shape() path.Shape {
-	switch c.pl.s.Kind {
-	case SetSchema:
-		return path.ShapeSet
-	case ListSchema:
-		return path.ShapeList
-	case FixedSchema:
-		return path.ShapeFields
-	}
-	return path.ShapeMap
-}
+func (c *coll) Shape() path.Shape { return c.pl.shape() }
 
 // rowKey is the key of an element's row.
 func (c *coll) rowKey(buf []byte, k any) []byte {
@@ -83,29 +73,27 @@ func (c *coll) Present() (bool, error) {
 	return ok, err
 }
 
-// Value implements path.Struct: only a top without subindexed structures can be read as one
-// value.
-func (c *coll) Value() (any, error) {
-	if !c.top() {
-		if ok, err := c.Present(); err != nil || !ok {
-			return nil, err
-		}
-		return nil, c.whole("subindexed " + kindName(c.pl.s.Kind))
+// Value implements path.Struct.
+func (c *coll) Value() (any, error) { return c.p.valueOf(c, c.pl, c.where()) }
+
+// valueOf returns the structure s at a place as one value, unless it is or contains a subindexed one.
+func (p *Partition) valueOf(s path.Struct, pl *place, at []any) (any, error) {
+	if ok, err := s.Present(); err != nil || !ok {
+		return nil, err
 	}
-	if c.pl.deep() {
-		return nil, c.whole("structure that contains subindexed collections")
+	if pl.s.Subindexed || pl.node == 0 && pl.deep() {
+		return nil, p.unreadable(pl, at)
 	}
-	var es []value.Entry
-	err := c.Scan(path.Bounds{}, false, func(k, v any) (bool, error) {
-		es = append(es, value.Entry{K: k, V: v})
-		return true, nil
-	})
-	return value.NewMap(es...), err
+	return path.Gather(s, path.Portable)
 }
 
-func (c *coll) whole(what string) error {
+func (p *Partition) unreadable(pl *place, at []any) error {
+	what := "structure that contains subindexed collections"
+	if pl.s.Subindexed {
+		what = "subindexed " + kindName(pl.s.Kind)
+	}
 	return fmt.Errorf("a %s cannot be read as one value (%s in %s): navigate into it with Key, All, MapVals, Submap or "+
-		"a range", what, keysString(c.where()), c.p.name)
+		"a range", what, keysString(at), p.name)
 }
 
 func keysString(at []any) string {
@@ -145,7 +133,7 @@ func (c *coll) Get(k any) (any, bool, error) {
 
 // child is the structure at an element.
 func (c *coll) child(q *place, k any, key []byte) path.Struct {
-	if q.s.Subindexed {
+	if q.indexed() {
 		in := &coll{p: c.p, pl: q, view: c.view, up: c, elem: k}
 		in.key = append(in.buf[:0], key...)
 		return in
@@ -164,8 +152,8 @@ func (c *coll) Has(k any) (bool, error) {
 
 // Put implements path.Struct.
 func (c *coll) Put(k, v any) error {
-	if stays(c, k, v) {
-		return nil
+	if done, err := putBack(c, k, v); done || err != nil {
+		return err
 	}
 	q, err := c.check(k, v)
 	if err == nil && c.pl.s.Kind == ListSchema {
@@ -330,6 +318,9 @@ func (c *coll) deleteIndex(k any) error {
 	}
 	for ; i < int64(n)-1; i++ {
 		v, _, err := c.Get(i + 1)
+		if err == nil && !c.pl.s.Subindexed { // the structures in a plain list are copied to their new index
+			v, err = path.Contents(v)
+		}
 		if err == nil {
 			err = c.Put(i, v)
 		}

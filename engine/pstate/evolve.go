@@ -22,6 +22,7 @@ func (d *Definition) Evolve(stored *value.Map, finished bool) (Evolution, error)
 	if err != nil {
 		return Evolution{}, fmt.Errorf("%s: %w", d.Name, err)
 	}
+	was.findBelow()
 	e := &evolving{d: d, running: readMigration(at(stored, "migration"))}
 	if global, _ := at(stored, "global").(bool); global != d.Global {
 		words := map[bool]string{true: "global", false: "partitioned"}
@@ -84,9 +85,13 @@ func (e *evolving) compare(was, now *place, at []string, s step) {
 		e.fail(at, a, b, "the top-level type of a PState cannot be changed; declare a new PState with a different name")
 	case a.Subindexed && !b.Subindexed:
 		e.fail(at, a, b, staysSubindexed(a, b))
-	case b.Subindexed && !a.Subindexed && !now.legal:
+	case was.indexed() && !now.indexed() && a.Kind == b.Kind:
+		e.staysIndexed(was, now, at, s)
+	case now.indexed() && !was.indexed() && !b.Subindexed:
+		e.fail(at, a, b, e.becomesIndexed(now, s))
+	case b.Subindexed && !was.indexed() && !now.legal:
 		e.fail(at, a, b, "an existing fixed key cannot become subindexed; add a new key instead")
-	case b.Subindexed && !a.Subindexed:
+	case b.Subindexed && !was.indexed():
 		do := e.wrap(s, ", MigrateToSubindexed")
 		if s.again == "" {
 			do = fmt.Sprintf(`wrap %s in Migrated(schema, "id", ops.Identity, MigrateToSubindexed); to convert the elements `+
@@ -122,6 +127,24 @@ func staysSubindexed(was, now *Schema) string {
 		return "a subindexed structure must stay subindexed; declare a new key or PState instead"
 	}
 	return "a subindexed structure must stay subindexed; add Subindexed() back to its schema"
+}
+
+// staysIndexed reports a plain collection whose elements no longer contain a subindexed structure.
+func (e *evolving) staysIndexed(was, now *place, at []string, s step) {
+	before := len(e.errs)
+	if e.inside(was, now, at, s); len(e.errs) == before {
+		e.fail(at, was.s, now.s, "this collection is stored element by element because it contained a subindexed "+
+			"structure; add Subindexed() to its schema")
+	}
+}
+
+// becomesIndexed says what to do about a plain collection that gets its first subindexed structure.
+func (e *evolving) becomesIndexed(now *place, s step) string {
+	const why = "a collection that contains a subindexed structure is stored element by element; "
+	if !now.legal {
+		return why + "an existing fixed key cannot change how it is stored, so add a new key instead"
+	}
+	return why + e.wrap(s, ", MigrateToSubindexed")
 }
 
 // schemaAt names the schema of a place that locate has printed.

@@ -64,11 +64,15 @@ func (f *fields) Value() (any, error) {
 		return nil, err
 	}
 	for _, d := range f.pl.s.Fields {
-		if f.pl.fields[d.Key].deep() {
-			return nil, fmt.Errorf("the value %s in %s cannot be read as one value because its key %q is subindexed: select "+
-				"the parts you need with Submap or Key",
-				keysString(f.where()), f.c.p.name, d.Key)
+		if !f.pl.fields[d.Key].deep() {
+			continue
 		}
+		why := "is subindexed"
+		if !d.Schema.Subindexed {
+			why = "contains a subindexed structure"
+		}
+		return nil, fmt.Errorf("the value %s in %s cannot be read as one value because its key %q %s: select the parts "+
+			"you need with Submap or Key", keysString(f.where()), f.c.p.name, d.Key, why)
 	}
 	return nil, nil
 }
@@ -90,7 +94,7 @@ func (f *fields) Get(k any) (any, bool, error) {
 
 // child is the structure at a fixed key.
 func (f *fields) child(q *place) path.Struct {
-	if q.s.Subindexed {
+	if q.indexed() {
 		return &coll{p: f.c.p, pl: q, view: f.c.view, key: f.key, up: f.c, elem: f.elem}
 	}
 	return &fields{c: f.c, pl: q, key: f.key, elem: f.elem}
@@ -101,8 +105,11 @@ func (f *fields) Has(k any) (bool, error) {
 	name, _ := k.(string)
 	if q := f.pl.fields[name]; q == nil {
 		return false, nil
-	} else if q.s.Subindexed {
-		return f.child(q).Present()
+	} else if q.indexed() {
+		// A plain collection that is nil has an entry in the row instead.
+		if ok, err := f.child(q).Present(); ok || err != nil || q.s.Subindexed {
+			return ok, err
+		}
 	}
 	_, part, _, err := f.row()
 	return part.Has(k), err
@@ -110,8 +117,8 @@ func (f *fields) Has(k any) (bool, error) {
 
 // Put implements path.Struct.
 func (f *fields) Put(k, v any) error {
-	if stays(f, k, v) {
-		return nil
+	if done, err := putBack(f, k, v); done || err != nil {
+		return err
 	}
 	name, _ := k.(string)
 	q := f.pl.fields[name]
@@ -135,13 +142,17 @@ func (f *fields) Put(k, v any) error {
 		if err := f.c.p.clearBelow(q, f.key); err != nil {
 			return err
 		}
+		inRow := q.inRow(v)
 		v = f.c.p.storeParts(f.c, q, f.elem, f.key, v)
-		if q.s.Subindexed {
+		if !inRow {
 			return f.ensure()
 		}
 	}
 	return f.update(func(m *value.Map) *value.Map { return m.Set(k, v) })
 }
+
+// inRow reports whether the fixed key at the place has an entry in its row when it holds v.
+func (p *place) inRow(v any) bool { return !p.indexed() || v == nil && !p.s.Subindexed }
 
 // update changes the part of the row that f is.
 func (f *fields) update(change func(m *value.Map) *value.Map) error {

@@ -3,6 +3,8 @@ package pstate
 import (
 	"fmt"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
 // place is a position in a schema. Every structure that is stored element by element has a
@@ -30,7 +32,7 @@ func layout(s *Schema) (*place, error) {
 	walk = func(s *Schema, top bool, in ...string) *place {
 		p := &place{s: s, node: -1, in: in}
 		stored := top && s.Kind != ClassSchema
-		if stored || s.Subindexed {
+		if stored || s.indexed() {
 			p.node = n
 			n++
 		}
@@ -54,7 +56,8 @@ func layout(s *Schema) (*place, error) {
 	p.legal = s.Kind == ClassSchema
 	p.findBelow()
 	if n > maxNodes {
-		return nil, fmt.Errorf("the schema has %d subindexed structures, but the limit is %d", n-1, maxNodes-1)
+		return nil, fmt.Errorf("the schema has %d subindexed structures, counting the collections that contain one, but "+
+			"the limit is %d", n-1, maxNodes-1)
 	}
 	return p, nil
 }
@@ -62,7 +65,7 @@ func layout(s *Schema) (*place, error) {
 // findBelow finds the structures below each place.
 func (p *place) findBelow() {
 	p.below = nil
-	if p.s.Subindexed {
+	if p.indexed() {
 		p.below = append(p.below, p.node)
 	}
 	if p.elem != nil {
@@ -75,6 +78,22 @@ func (p *place) findBelow() {
 			p.below = append(p.below, q.below...)
 		}
 	}
+}
+
+// indexed reports whether the place is a collection below the top whose elements have rows of their own.
+func (p *place) indexed() bool { return p.node > 0 }
+
+// shape returns how the structure at the place is navigated.
+func (p *place) shape() path.Shape {
+	switch p.s.Kind {
+	case SetSchema:
+		return path.ShapeSet
+	case ListSchema:
+		return path.ShapeList
+	case FixedSchema:
+		return path.ShapeFields
+	}
+	return path.ShapeMap
 }
 
 // deep reports whether there is a structure with rows of its own at or below the place.

@@ -16,6 +16,8 @@ type Migration struct {
 	Fn func(v any) (any, error)
 	// Subindexed says that a plain collection becomes a subindexed one.
 	Subindexed bool
+	// Identity means that Fn is known to return its argument.
+	Identity bool
 	// Err is what is wrong with it, found where it was made.
 	Err error
 	// Add and Remove are the fixed keys that are new, and those that are gone.
@@ -118,12 +120,17 @@ func (p *place) mayMigrate(g *Migration, at []string, in *place, around string) 
 			"with a function that takes and returns the whole value", around)
 	}
 	s := p.s
-	if g.Subindexed && !s.Subindexed {
+	if g.Subindexed && !p.indexed() {
 		return no("MigrateToSubindexed requires a subindexed schema, but got %s: add Subindexed()", s)
 	}
 	if s.Subindexed && !g.Subindexed {
 		return no("a subindexed structure cannot be migrated as a whole: wrap the schema of its elements in Migrated " +
 			"instead; to convert a plain collection to a subindexed one, pass MigrateToSubindexed")
+	}
+	if p.indexed() && !g.Subindexed {
+		return no("a collection that contains a subindexed structure cannot be migrated as a whole: wrap the schema of " +
+			"its elements in Migrated instead; to subindex a structure inside an existing collection, pass " +
+			"MigrateToSubindexed")
 	}
 	if len(g.Add)+len(g.Remove) > 0 && s.Kind != FixedSchema {
 		return no("KeyAdditions and KeyRemovals apply only to FixedKeys, not to %s", s)
@@ -150,14 +157,20 @@ func (e *evolving) migrated(was, now *place, at []string, s step) {
 		e.fail(at, a, b, "the top-level type of a PState cannot be changed; declare a new PState with a different name")
 	case a.Subindexed && !b.Subindexed:
 		e.fail(at, a, b, staysSubindexed(a, b))
-	case a.Subindexed && a.Kind != b.Kind:
+	case was.indexed() && !now.indexed():
+		e.fail(at, a, b, "a collection that contains a subindexed structure cannot be converted to one value; add "+
+			"Subindexed() to its schema and migrate its elements instead")
+	case was.indexed() && !a.Subindexed && !g.Identity && e.running.ids[locate(at)] == "":
+		e.fail(at, a, b, "this collection is already stored element by element, so the migration function would never "+
+			"run; wrap the schema of its elements in Migrated instead")
+	case was.indexed() && a.Kind != b.Kind:
 		e.fail(at, a, b, "the type of a subindexed structure cannot be changed; declare a new key or PState instead")
-	case a.Subindexed:
+	case was.indexed():
 		if a.NoSize && !b.NoSize {
 			e.fail(at, a, b, "size tracking cannot be turned on for existing data; keep WithoutSize")
 		}
 		e.inside(was, now, at, s)
-	case b.Subindexed:
+	case now.indexed():
 		// fn makes a plain collection, which is stored element by element.
 	case (was.deep() || now.deep()) && !fixed:
 		e.fail(at, a, b, "a value that contains subindexed structures must remain FixedKeys; declare a new PState instead")
@@ -173,7 +186,7 @@ func (e *evolving) migrated(was, now *place, at []string, s step) {
 			e.errs = append(e.errs, &UpdateError{e.d.Name, locate(next), "absent", f.Schema.String(),
 				fmt.Sprintf("a migration must list the keys that it adds: add KeyAdditions(%q)", f.Key)})
 		case p == nil || !p.deep() && !q.deep():
-		case p.s.Subindexed != q.s.Subindexed:
+		case p.indexed() != q.indexed():
 			e.fail(next, p.s, q.s, "an existing fixed key cannot change between plain and subindexed; add a new key instead")
 		default:
 			e.compare(p, q, next, step{})

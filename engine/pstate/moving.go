@@ -135,7 +135,7 @@ func (p *place) remake(v any, runs *atomic.Pointer[Migration]) (out any, err err
 			return nil, err
 		}
 	}
-	if p.mig == nil || !p.s.Subindexed || p.elem.mig == nil {
+	if p.mig == nil || !p.indexed() || p.elem.mig == nil {
 		return out, nil
 	}
 	switch c := out.(type) {
@@ -164,7 +164,7 @@ func (p *place) remake(v any, runs *atomic.Pointer[Migration]) (out any, err err
 func (p *place) noStructures(v any) error {
 	m, _ := v.(*value.Map)
 	for k, f := range p.fields {
-		if _, ok := m.Get(k); ok && f.deep() {
+		if e, ok := m.Get(k); ok && f.deep() && !(e == nil && f.inRow(e)) {
 			return fmt.Errorf("the migration function returned a value for the subindexed key %q: omit that key", k)
 		}
 	}
@@ -269,11 +269,11 @@ func (p *Partition) migrateRow(part *part, key string, v any) error {
 		at, left = append(at, left[0]), left[1:]
 	}
 	out, err := p.moved(q, v, func() []any { return at })
-	if err != nil || value.Equal(v, out) && !q.s.Subindexed {
+	if err != nil || value.Equal(v, out) && !q.indexed() {
 		return err
 	}
 	p.rowMoved(at, v, out, part.in.s.Kind)
-	if !q.s.Subindexed {
+	if !q.indexed() {
 		p.rows.put([]byte(key), out)
 		return nil
 	}
@@ -322,7 +322,7 @@ func (c *coll) elemMoved(q *place, k, v any, key []byte) (any, error) {
 			return nil, nil
 		}
 		return c.p.moved(q, v, at)
-	case !q.s.Subindexed || v == nil:
+	case !q.indexed() || v == nil:
 		return c.child(q, k, key), nil
 	}
 	out, err := c.p.moved(q, v, at)

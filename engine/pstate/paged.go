@@ -61,6 +61,12 @@ var errStopped = errors.New("the select was canceled")
 
 // SelectPaged prepares a select; e belongs to it until Close.
 func (p *Partition) SelectPaged(g *Pager, v View, c *path.Compiled, e *path.Env) *Paged {
+	e.Portable = true
+	return p.SelectPagedLocal(g, v, c, e)
+}
+
+// SelectPagedLocal is to SelectPaged what SelectLocal is to Select.
+func (p *Partition) SelectPagedLocal(g *Pager, v View, c *path.Compiled, e *path.Env) *Paged {
 	s := &Paged{pager: g, run: g.take()}
 	v = p.as(v)
 	q := p.view()
@@ -80,7 +86,7 @@ func (p *Partition) SelectPaged(g *Pager, v View, c *path.Compiled, e *path.Env)
 			}
 			return nil
 		}
-		s.err = q.Select(v, c, e, func(x any) error {
+		s.err = q.SelectLocal(v, c, e, func(x any) error {
 			s.page = append(s.page, x)
 			return q.tick()
 		})
@@ -122,7 +128,7 @@ func (s *Paged) Close() {
 
 // view returns a partition to read the same rows through.
 func (p *Partition) view() *Partition {
-	q := &Partition{name: p.name, def: p.def, db: p.db, rows: p.rows, mig: p.mig}
+	q := &Partition{name: p.name, def: p.def, db: p.db, rows: p.rows, mig: p.mig, shown: p.shown, source: p}
 	for v := range q.tops {
 		q.tops[v] = &coll{p: q, pl: p.def.top, view: v == 1}
 	}

@@ -32,9 +32,6 @@ type Definition struct {
 // Prepare checks the definition and lays it out; it has to be called before Open.
 func (d *Definition) Prepare() error {
 	err := d.Schema.Validate()
-	if err == nil {
-		err = d.Schema.validateNested(true)
-	}
 	if err == nil && d.Initial != nil {
 		if d.Schema.Kind != ClassSchema {
 			err = errors.New("only a PState with a class schema can have an initial value; a map always starts empty")
@@ -86,6 +83,7 @@ type Partition struct {
 	runs    atomic.Pointer[Migration] // the one whose function runs
 	doing   edit                      // while a transform runs
 	shown   bool                      // everybody sees what waits
+	source  *Partition                // of a view, the partition that it reads
 	tick    func() error              // of a Paged, called for each row and value on its way
 	// Keys that are looked up and written; nothing keeps them.
 	key, putKey []byte
@@ -149,8 +147,15 @@ func (p *Partition) root(v View) (any, error) {
 	return val, err
 }
 
-// Select calls visit for each value that the path visits.
+// Select calls visit for each value that the path visits. It is for readers outside the task: a value that is or
+// contains a subindexed structure is an error.
 func (p *Partition) Select(v View, c *path.Compiled, e *path.Env, visit func(any) error) error {
+	e.Portable = true
+	return p.SelectLocal(v, c, e, visit)
+}
+
+// SelectLocal is Select for code on the task, which gets a value.Reference for a subindexed structure.
+func (p *Partition) SelectLocal(v View, c *path.Compiled, e *path.Env, visit func(any) error) error {
 	root, err := p.root(v)
 	if err != nil {
 		return err
@@ -158,7 +163,7 @@ func (p *Partition) Select(v View, c *path.Compiled, e *path.Env, visit func(any
 	return c.Select(e, root, visit)
 }
 
-// SelectOne returns the value that a path visits which visits exactly one place.
+// SelectOne is SelectLocal for a path that visits exactly one place.
 func (p *Partition) SelectOne(v View, c *path.Compiled, e *path.Env) (any, error) {
 	root, err := p.root(v)
 	if err != nil {
@@ -209,6 +214,11 @@ func (p *Partition) transform(c *path.Compiled, e *path.Env) error {
 
 // replace makes v the whole partition.
 func (p *Partition) replace(v any) error {
+	if value.ReferenceIn(v) != nil {
+		if done, err := path.Refill(p.tops[1], v); done {
+			return err
+		}
+	}
 	if err := p.def.Schema.check(v); err != nil {
 		return err
 	}
@@ -291,7 +301,7 @@ func (p *Partition) Reads() Reads { return p.rows.reads }
 // structure that does not exist, as in a new element, has none.
 func (p *Partition) clearBelow(q *place, key []byte) error {
 	switch {
-	case q.s.Subindexed:
+	case q.indexed():
 		_, ok, err := p.rows.get(append([]byte{inSizes, byte(q.node)}, key...), Pending)
 		if err != nil || !ok {
 			return err
@@ -337,7 +347,7 @@ func (p *Partition) storeParts(c *coll, q *place, elem any, key []byte, v any) a
 				continue
 			}
 			rest := p.storeParts(c, f, elem, key, fv)
-			if m = m.Delete(name); !f.s.Subindexed {
+			if m = m.Delete(name); f.inRow(fv) {
 				m = m.Set(name, rest)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // spot is where a structure is stored.
@@ -30,13 +31,20 @@ func (f *fields) Is(s path.Struct) bool { return f.spot().holds(s) }
 // Is implements path.Struct.
 func (u *unmoved) Is(s path.Struct) bool { return u.spot().holds(s) }
 
-// stays reports whether v is the structure that s has at k: to put it there changes nothing.
-func stays(s path.Struct, k, v any) bool {
-	in, ok := v.(path.Struct)
-	if !ok {
-		return false
+// putBack writes v to the element k of s if v is, or contains references to, the structures that are there already.
+// Those keep their rows. done is false for any other value.
+func putBack(s path.Struct, k, v any) (done bool, err error) {
+	in, isStruct := v.(path.Struct)
+	if !isStruct && value.ReferenceIn(v) == nil {
+		return false, nil
 	}
 	was, _, err := s.Get(k)
 	old, ok := was.(path.Struct)
-	return err == nil && ok && old.Is(in)
+	switch {
+	case err != nil || !ok:
+		return false, err
+	case isStruct:
+		return old.Is(in), nil
+	}
+	return path.Refill(old, v)
 }

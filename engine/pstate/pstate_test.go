@@ -284,7 +284,6 @@ func TestDefinitionMistakes(t *testing.T) {
 	for want, s := range map[string]*schema{
 		"nest it under a key":    setOf(long),
 		"remove Subindexed from": sub(mapOf(str, long)),
-		"must be subindexed too": mapOf(str, mapOf(str, sub(mapOf(str, long)))),
 		"must be a class":        mapOf(mapOf(str, long), long),
 	} {
 		d := &pstate.Definition{Name: "$$p", Schema: s}

@@ -160,6 +160,10 @@ func (s *Schema) deep() bool {
 	return false
 }
 
+// indexed reports whether a collection below the top is stored element by element. Besides the subindexed ones, these
+// are the plain maps and lists that contain a subindexed structure: the keys of its rows include their keys.
+func (s *Schema) indexed() bool { return s.Subindexed || s.Elem != nil && s.Elem.deep() }
+
 // Validate returns what is wrong with a PState's schema.
 func (s *Schema) Validate() error {
 	if s == nil {
@@ -195,21 +199,6 @@ func (s *Schema) validate() error {
 	}
 	for _, inner := range s.inner() {
 		if err := inner.validate(); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// validateNested refuses subindexed structures inside plain ones, whose elements have no
-// place of their own to hang them on.
-func (s *Schema) validateNested(top bool) error {
-	plain := !top && !s.Subindexed && s.Kind != FixedSchema && s.Kind != ClassSchema
-	if plain && s.Elem.deep() {
-		return fmt.Errorf("%s contains a subindexed structure, so it must be subindexed too: add Subindexed()", s)
-	}
-	for _, inner := range s.inner() {
-		if err := inner.validateNested(false); err != nil {
 			return err
 		}
 	}

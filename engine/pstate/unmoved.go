@@ -18,7 +18,7 @@ type unmoved struct {
 }
 
 // Shape implements path.Struct.
-func (u *unmoved) Shape() path.Shape { return (&coll{pl: u.q}).Shape() }
+func (u *unmoved) Shape() path.Shape { return u.q.shape() }
 
 // Present implements path.Struct.
 func (u *unmoved) Present() (bool, error) {
@@ -29,12 +29,7 @@ func (u *unmoved) Present() (bool, error) {
 }
 
 // Value implements path.Struct.
-func (u *unmoved) Value() (any, error) {
-	if ok, err := u.Present(); err != nil || !ok {
-		return nil, err
-	}
-	return nil, (&coll{p: u.c.p, pl: u.q, up: u.c, elem: u.k}).whole("subindexed " + kindName(u.q.s.Kind))
-}
+func (u *unmoved) Value() (any, error) { return u.c.p.valueOf(u, u.q, u.at) }
 
 // Get implements path.Struct.
 func (u *unmoved) Get(k any) (any, bool, error) {

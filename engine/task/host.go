@@ -101,7 +101,7 @@ func (h *host) Select(
 	if h.th.env.Journal.TellsSteps() {
 		defer h.reading(e)()
 	}
-	return p.Select(v, c, e, visit)
+	return p.SelectLocal(v, c, e, visit)
 }
 
 // SelectOne implements dataflow.Host.
@@ -172,6 +172,11 @@ func (h *host) Shuffle() int { return h.th.rng.IntN(h.NumTasks()) }
 
 // Hop implements dataflow.Host: the message leaves when the batch is durable.
 func (h *host) Hop(at dataflow.Pos, task int, why dataflow.Why, m *dataflow.Message) error {
+	if why.Kind != dataflow.PartYield {
+		if err := m.CheckPortable(); err != nil {
+			return err
+		}
+	}
 	id := h.th.newID()
 	h.xor ^= id
 	hop := &Hop{Task: task, Done: Done{Root: h.root, From: h.t.ID}, ID: id, Frames: m}
@@ -198,6 +203,9 @@ func (h *host) hopped(at dataflow.Pos, why string, key any, to int, id uint64, m
 
 // AckReturn implements dataflow.Host.
 func (h *host) AckReturn(at dataflow.Pos, v any) error {
+	if err := value.CheckPortable(v); err != nil {
+		return fmt.Errorf("the value passed to AckReturn: %w", err)
+	}
 	if value.KindOf(v) == value.KindNone {
 		return fmt.Errorf("AckReturn requires a data value, but got %s", value.Describe(v))
 	}

@@ -143,6 +143,9 @@ func (h *host) Batch(at dataflow.Pos, b *dataflow.Block, outer []any, m *dataflo
 		return fmt.Errorf("a Batch must start on task %d, but this code is running on task %d: put the Batch before any "+
 			"statement that moves to another task, or put it directly after another Batch", h.root.Task, h.t.ID)
 	}
+	if err := dataflow.CheckSlots(outer); err != nil {
+		return fmt.Errorf("the variables that a Batch uses are sent to every task, but %w", err)
+	}
 	page := h.later(at, "Batch", m).page
 	page.Vals = []any{nil}
 	lead := h.lead
@@ -152,6 +155,9 @@ func (h *host) Batch(at dataflow.Pos, b *dataflow.Block, outer []any, m *dataflo
 
 // Put implements dataflow.Host: rows for another task leave together at the end of the turn.
 func (h *host) Put(b *dataflow.Block, put, task int, row []any) error {
+	if err := dataflow.CheckSlots(row); err != nil {
+		return fmt.Errorf("the rows of a partitioner, an aggregator or a join can move to another task, but %w", err)
+	}
 	if task < 0 || task == h.t.ID {
 		return h.rowsOf(b).Put(h.th.exec, put, row)
 	}

@@ -114,6 +114,9 @@ func (h *host) PartitionOf(o dataflow.Object, key any) (partition int, known boo
 func (h *host) HopToKey(
 	at dataflow.Pos, o dataflow.Object, why dataflow.Why, m *dataflow.Message, found func(partition int),
 ) error {
+	if err := m.CheckPortable(); err != nil {
+		return err
+	}
 	id := h.th.newID()
 	h.xor ^= id
 	hop := &Hop{Done: Done{Root: h.root, From: h.t.ID}, ID: id, Frames: m}
@@ -199,6 +202,9 @@ func (h *host) SelectMirror(
 	at dataflow.Pos, o dataflow.Object, partition int, p *path.Compiled, m *dataflow.Message,
 ) error {
 	of := h.th.env.Program.PStates[o.Ref].Mirror
+	if _, err := path.MapArgs(p.Nav(), func(a any) (any, error) { return a, value.CheckPortable(a) }); err != nil {
+		return fmt.Errorf("the path of the mirror %s: %w", o.Name, err)
+	}
 	var rest *path.Compiled
 	if peer, _, err := h.th.env.peer(of.Module); err == nil { // else the question is answered with that
 		if p, rest, err = peer.Divide(p); err != nil {

@@ -111,7 +111,7 @@ func (h *host) SelectPaged(
 	if err != nil {
 		return err
 	}
-	return h.nextPage(at, p.SelectPaged(&h.th.reads.pager, v, c, e), m)
+	return h.nextPage(at, p.SelectPagedLocal(&h.th.reads.pager, v, c, e), m)
 }
 
 // nextPage reads a page and sends it to this task, to the statements that follow the select.

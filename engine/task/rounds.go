@@ -236,6 +236,9 @@ func (m *microbatch) progress(over int64) Progressed {
 
 // Records implements dataflow.Host: an event goes on on each task that may have some.
 func (h *host) Records(at dataflow.Pos, of dataflow.Handle, m *dataflow.Message) error {
+	if err := m.CheckPortable(); err != nil {
+		return err
+	}
 	p := h.th.env.Program
 	d := p.Depots[p.Microbatches[h.p.index-len(p.Streams)].Sources[of.Source].Depot]
 	tasks := p.Partitions(d.Global || d.Every > 0)

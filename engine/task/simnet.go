@@ -114,6 +114,9 @@ func (r lostAnswer) Answer(any, error) { r.to.Answer(nil, ErrLost) }
 
 // through returns a message as it is when it has gone through the codec.
 func (g *simGroup) through(m Message, reply Reply) (Message, error) {
+	if kept := withReferences(m); kept != nil {
+		return kept, nil
+	}
 	var local []*path.Func // functions that cannot travel stay with the message
 	b, err := EncodeMessage(nil, g.env.Program, m, func(f *path.Func) (string, error) {
 		if unitFunc(f.Name) != nil {

@@ -70,6 +70,9 @@ func Describe(v any) string {
 	case KindNil:
 		return "nil"
 	case KindNone:
+		if r, ok := v.(Reference); ok {
+			return "a reference to the " + r.Target()
+		}
 		if s, ok := v.(fmt.Stringer); ok && strings.HasPrefix(s.String(), "$$") {
 			return "the PState " + s.String()
 		} else if ok {

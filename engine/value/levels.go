@@ -36,6 +36,9 @@ func levelsOf(v any) int {
 			return v.s.levels()
 		}
 		return 1
+	case nil, int64, string, float64, bool: // spares them the test for an interface
+	case Reference:
+		return referenceLevels
 	}
 	return 0
 }
@@ -56,12 +59,15 @@ func TooDeep(v any) bool {
 // Nested returns v, which was just made, or ErrTooDeep. It costs nothing that grows with v, but where so much was
 // taken out of v that its levels have to be counted again.
 func Nested(v any) (any, error) {
-	if levelsOf(v) <= madeDepth {
+	if levelsOf(v)&^referenceLevels <= madeDepth {
 		return v, nil
 	}
 	levels := exactLevels(v, map[any]int{})
 	if levels > madeDepth {
 		return nil, ErrTooDeep
+	}
+	if ReferenceIn(v) != nil {
+		levels += referenceLevels
 	}
 	switch v := v.(type) {
 	case *List:

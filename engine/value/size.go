@@ -10,9 +10,12 @@ const MaxSize = 128 << 20
 var ErrTooLarge = fmt.Errorf("the value exceeds the size limit of %d MB: split it into parts, or store it elsewhere "+
 	"and send a reference", MaxSize>>20)
 
-// CheckSent refuses what may not be sent: values that nest too deeply, or have more than MaxSize bytes, roughly as
-// they are stored. It counts no further.
+// CheckSent refuses what may not be sent: values that contain a Reference, nest too deeply, or have more than MaxSize
+// bytes, roughly as they are stored. It counts no further.
 func CheckSent(v any) error {
+	if err := CheckPortable(v); err != nil {
+		return err
+	}
 	if TooDeep(v) {
 		return ErrTooDeep
 	}

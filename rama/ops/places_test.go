@@ -88,7 +88,7 @@ func TestStored(t *testing.T) {
 	f(`["b" 2]`, in("marks", ops.Last)...)
 	f("nil", Path(Key("empty", "log"), View(ops.First))...)
 	f("nil", Path(Key("empty", "marks"), View(ops.Last))...)
-	f(`the Map entry at "r" because its value is or contains a subindexed structure`, in("rooms", ops.First)...)
+	f(`a subindexed map cannot be read as one value (at ["a" "rooms" "r"]`, in("rooms", ops.First)...)
 
 	f(`"y"`, in("log", ops.Nth, 1)...)
 	f("index 3 is out of range: there are 3 elements", in("log", ops.Nth, 3)...)

@@ -1,0 +1,228 @@
+package path
+
+import "github.com/ramaworkshop/ramaworkshop/engine/value"
+
+// A Declared is a Struct that knows how its schema declares it.
+type Declared interface {
+	// Subindexed reports whether the structure has no form as one value. It is false for a structure that is stored
+	// element by element only because it contains a subindexed one.
+	Subindexed() bool
+	// Reference returns a read-only Struct for the same location that stays valid after the path has run.
+	Reference() value.Reference
+}
+
+func subindexed(s Struct) bool {
+	d, ok := s.(Declared)
+	return ok && d.Subindexed()
+}
+
+// declaredPlain reports whether s has to behave like a plain value although it is stored element by element.
+func declaredPlain(s Struct) bool {
+	d, ok := s.(Declared)
+	return ok && !d.Subindexed()
+}
+
+// refers reports whether v is a Struct or contains a reference to one.
+func refers(v any) bool { return isStored(v) || value.ReferenceIn(v) != nil }
+
+// AsValue returns what a variable gets for a visited value: nil for a Struct that does not exist, a value.Reference
+// for a subindexed one, and for any other Struct a plain collection with references to the subindexed ones inside.
+func AsValue(v any) (any, error) {
+	s, ok := v.(Struct)
+	if !ok {
+		return v, nil
+	}
+	if d, ok := s.(*draft); ok && subindexed(d.base) {
+		if d.elems.Len() > 0 {
+			return d.Value() // an error: the changes have no location to refer to
+		}
+		s = d.base
+	}
+	if !subindexed(s) {
+		return Gather(s, AsValue)
+	}
+	if there, err := s.Present(); err != nil || !there {
+		return nil, err
+	}
+	return s.(Declared).Reference(), nil
+}
+
+// argument returns what a function gets that cannot look at a Struct itself.
+func argument(v any) (any, error) {
+	switch v.(type) {
+	case nil, int64, string, float64, bool, *value.Map, *value.List, *value.Set, *value.Record:
+		return v, nil
+	}
+	v, err := AsValue(v)
+	if r, ok := v.(value.Reference); ok {
+		return nil, r.Unreadable()
+	}
+	return v, err
+}
+
+// result returns what a select hands to its caller for a visited value.
+func result(e *Env, v any) (any, error) {
+	switch v.(type) {
+	case nil, int64, string, float64, bool:
+		return v, nil
+	case *value.Map, *value.List, *value.Set, *value.Record:
+		if !e.Portable {
+			return v, nil
+		}
+	}
+	if e.Portable {
+		return Portable(v)
+	}
+	return AsValue(v)
+}
+
+// Gather reads s into a plain collection, with each element converted by of. It returns nil if s does not exist.
+func Gather(s Struct, of func(elem any) (any, error)) (any, error) {
+	if there, err := s.Present(); err != nil || !there {
+		return nil, err
+	}
+	shape := s.Shape()
+	var vs []any
+	err := s.Scan(Bounds{}, false, func(k, v any) (bool, error) {
+		v, err := of(v)
+		if shape != ShapeList {
+			vs = append(vs, k)
+		}
+		if shape != ShapeSet {
+			vs = append(vs, v)
+		}
+		return err == nil, err
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case shape == ShapeSet:
+		return value.NewSet(vs...), nil
+	case shape == ShapeList:
+		return value.NewList(vs...), nil
+	}
+	return value.MapOf(vs...), nil
+}
+
+// Contents returns v as a plain value, with the elements of all structures in it. The result may be very large.
+func Contents(v any) (out any, err error) {
+	if s, ok := v.(Struct); ok {
+		return Gather(s, Contents)
+	}
+	out = value.ReplaceReferences(v, func(r value.Reference) (in any) {
+		if err == nil {
+			in, err = Contents(r)
+		}
+		return in
+	})
+	return out, err
+}
+
+// Equal is value.Equal for values that may be or contain Structs, which it compares by their elements.
+func Equal(a, b any) (equal bool, err error) {
+	switch b.(type) {
+	case int64, string, float64, bool:
+		return value.Equal(a, b), nil
+	}
+	if refers(b) {
+		a, b = b, a
+	}
+	switch {
+	case !refers(a):
+		return value.Equal(a, b), nil
+	case same(a, b):
+		return true, nil
+	}
+	if b, err = Contents(b); err != nil {
+		return false, err
+	}
+	if s, ok := a.(Struct); ok {
+		return equalStored(s, b)
+	}
+	if value.KindOf(a) != value.KindOf(b) {
+		return false, nil
+	}
+	a, err = Contents(a)
+	return err == nil && value.Equal(a, b), err
+}
+
+// Refill makes the elements of v, a plain collection with references, the elements of s. A structure that v refers to
+// at its own location keeps its rows. ok is false if v is of another kind than s.
+func Refill(s Struct, v any) (ok bool, err error) {
+	if value.KindOf(v) != kinds[s.Shape()] || s.Shape() == ShapeSet {
+		return false, nil
+	}
+	var keys, elems []any
+	err = s.Scan(Bounds{}, false, func(k, e any) (bool, error) {
+		keys, elems = append(keys, k), append(elems, e)
+		return true, nil
+	})
+	if err != nil {
+		return true, err
+	}
+	m, isMap := v.(*value.Map)
+	if !isMap {
+		return true, putStoredList(s, elems, v.(*value.List).Elems())
+	}
+	for _, k := range keys {
+		if err == nil && !m.Has(k) {
+			err = s.Delete(k)
+		}
+	}
+	for k, e := range m.All() {
+		if err == nil {
+			err = s.Put(k, e)
+		}
+	}
+	return true, err
+}
+
+// relocated returns what to put at the index i of the stored list s so that it has the element x there. The elements
+// of a plain list can change their index, which copies the structures in them; a subindexed list refuses that.
+func relocated(s Struct, i, x any) (any, error) {
+	if !declaredPlain(s) || s.Shape() != ShapeList {
+		return x, nil
+	}
+	if ok, err := restsAt(s, i, x); ok || err != nil {
+		return x, err
+	}
+	return Contents(x)
+}
+
+// relocatedAll is relocated for the elements from an index on. It reads them all before the caller overwrites any.
+func relocatedAll(s Struct, from int, xs []any) ([]any, error) {
+	if !declaredPlain(s) {
+		return xs, nil
+	}
+	out := make([]any, len(xs))
+	for i, x := range xs {
+		var err error
+		if out[i], err = relocated(s, int64(from+i), x); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+// restsAt reports whether every structure in x is where it would be if x were the element k of s.
+func restsAt(s Struct, k, x any) (bool, error) {
+	if !refers(x) {
+		return true, nil
+	}
+	was, _, err := s.Get(k)
+	place, ok := was.(Struct)
+	if err != nil || !ok {
+		return false, err
+	}
+	switch x := x.(type) {
+	case *draft:
+		return x.base != nil && place.Is(x.base), nil
+	case Struct:
+		return place.Is(x), nil
+	}
+	err = each(at{}, x, false, anyColl, func(k, e any) (more bool, err error) {
+		ok, err = restsAt(place, k, e)
+		return ok, err
+	})
+	return ok, err
+}

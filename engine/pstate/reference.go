@@ -1,0 +1,166 @@
+package pstate
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// reference is a read-only view of the structure at a location of a partition. It looks the structure up for every
+// read, so it sees later writes and outlives the select that created it, including the snapshot of a paged select.
+type reference struct {
+	p    *Partition
+	view View
+	at   []any // the keys that lead to the structure
+	loc  spot
+}
+
+var (
+	_ path.Struct     = (*reference)(nil)
+	_ path.Declared   = (*reference)(nil)
+	_ value.Reference = (*reference)(nil)
+)
+
+// refer returns a reference to a structure that was found through p with the view v.
+func (p *Partition) refer(v View, at []any, loc spot) *reference {
+	if p.shown { // the reader may not see pending writes once these are settled
+		v = Committed
+	}
+	if p.source != nil {
+		p = p.source
+	}
+	return &reference{p, v, at, loc}
+}
+
+// subindexed reports whether the structure at the place has no form as one value.
+func (p *place) subindexed() bool {
+	return p.s.Subindexed || p.node == 0 && p.s.Kind == MapSchema && p.deep()
+}
+
+// Subindexed implements path.Declared.
+func (c *coll) Subindexed() bool { return c.pl.subindexed() }
+
+// Subindexed implements path.Declared.
+func (u *unmoved) Subindexed() bool { return u.q.subindexed() }
+
+// Subindexed implements path.Declared.
+func (r *reference) Subindexed() bool { return r.loc.pl.subindexed() }
+
+// Reference implements path.Declared.
+func (c *coll) Reference() value.Reference { return c.p.refer(c.view, c.where(), c.spot()) }
+
+// Reference implements path.Declared.
+func (u *unmoved) Reference() value.Reference { return u.c.p.refer(u.c.view, u.at, u.spot()) }
+
+// Reference implements path.Declared.
+func (r *reference) Reference() value.Reference { return r }
+
+func (r *reference) spot() spot { return r.loc }
+
+// Target implements value.Reference.
+func (r *reference) Target() string {
+	if len(r.at) == 0 {
+		return "top-level map of " + r.p.name
+	}
+	return fmt.Sprintf("subindexed %s %s in %s", kindName(r.loc.pl.s.Kind), keysString(r.at), r.p.name)
+}
+
+// String prints the reference without reading the structure.
+func (r *reference) String() string { return "<" + r.Target() + ">" }
+
+// Location implements value.Reference.
+func (r *reference) Location() *value.List { return value.NewList(r.p.name).Append(r.at...) }
+
+// Unreadable implements value.Reference.
+func (r *reference) Unreadable() error { return r.p.unreadable(r.loc.pl, r.at) }
+
+// resolve returns the structure as it is now.
+func (r *reference) resolve() (path.Struct, error) {
+	s := path.Struct(r.p.tops[r.p.as(r.view).index()])
+	for _, k := range r.at {
+		v, _, err := s.Get(k)
+		if err != nil {
+			return nil, err
+		}
+		var ok bool
+		if s, ok = v.(path.Struct); !ok {
+			return nil, fmt.Errorf("the %s is being migrated: select it again", r.Target())
+		}
+	}
+	return s, nil
+}
+
+// elem keeps the structures inside r read-only.
+func (r *reference) elem(k, v any) any {
+	if in, ok := v.(interface{ spot() spot }); ok {
+		return &reference{r.p, r.view, append(slices.Clip(r.at), k), in.spot()}
+	}
+	return v
+}
+
+// Shape implements path.Struct.
+func (r *reference) Shape() path.Shape { return r.loc.pl.shape() }
+
+// Is implements path.Struct.
+func (r *reference) Is(s path.Struct) bool { return r.loc.holds(s) }
+
+// readThrough applies a method of path.Struct to the structure that r refers to.
+func readThrough[T any](r *reference, read func(path.Struct) (T, error)) (out T, err error) {
+	s, err := r.resolve()
+	if err != nil {
+		return out, err
+	}
+	return read(s)
+}
+
+// Present implements path.Struct.
+func (r *reference) Present() (bool, error) { return readThrough(r, path.Struct.Present) }
+
+// Value implements path.Struct.
+func (r *reference) Value() (any, error) { return readThrough(r, path.Struct.Value) }
+
+// Len implements path.Struct.
+func (r *reference) Len() (int, error) { return readThrough(r, path.Struct.Len) }
+
+// Has implements path.Struct.
+func (r *reference) Has(k any) (bool, error) {
+	return readThrough(r, func(s path.Struct) (bool, error) { return s.Has(k) })
+}
+
+// Get implements path.Struct.
+func (r *reference) Get(k any) (any, bool, error) {
+	s, err := r.resolve()
+	if err != nil {
+		return nil, false, err
+	}
+	v, ok, err := s.Get(k)
+	return r.elem(k, v), ok, err
+}
+
+// Scan implements path.Struct.
+func (r *reference) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool, error)) error {
+	s, err := r.resolve()
+	if err != nil {
+		return err
+	}
+	return s.Scan(b, backward, func(k, v any) (bool, error) { return visit(k, r.elem(k, v)) })
+}
+
+// TracksLen implements path.Tracker.
+func (r *reference) TracksLen() bool { return r.loc.pl.node != 0 && !r.loc.pl.s.NoSize }
+
+// Put implements path.Struct.
+func (r *reference) Put(_, _ any) error { return r.readOnly() }
+
+// Delete implements path.Struct.
+func (r *reference) Delete(any) error { return r.readOnly() }
+
+// Clear implements path.Struct.
+func (r *reference) Clear() error { return r.readOnly() }
+
+func (r *reference) readOnly() error {
+	return fmt.Errorf("the structure %s in %s cannot be changed through a reference: use LocalTransform with a path "+
+		"from the top of the PState", keysString(r.at), r.p.name)
+}

@@ -1,0 +1,95 @@
+package value
+
+import "fmt"
+
+// A Reference stands for a subindexed structure of a PState in a variable, alone or inside a collection. It is not
+// data: it is valid only on the task that has the structure, and it cannot be encoded.
+type Reference interface {
+	fmt.Stringer
+	// Target describes the structure: `subindexed set at ["a"] in $$p`.
+	Target() string
+	// Location returns the name of the PState, followed by the keys that lead to the structure.
+	Location() *List
+	// Unreadable returns the error for code that needs the whole structure as one value. It reads nothing.
+	Unreadable() error
+}
+
+// referenceLevels is the nesting depth that a Reference counts as. Every collection keeps an upper bound of its depth,
+// so a value without references is recognized in constant time.
+const referenceLevels = 1 << 20
+
+// ReferenceIn returns the first Reference in v, which may be v itself, or nil if there is none.
+func ReferenceIn(v any) Reference {
+	if levelsOf(v) < referenceLevels {
+		return nil
+	}
+	return firstReference(v)
+}
+
+func firstReference(v any) (r Reference) {
+	absent := func(e any) bool {
+		r = ReferenceIn(e)
+		return r == nil
+	}
+	switch v := v.(type) {
+	case Reference:
+		return v
+	case *List:
+		v.All()(absent)
+	case *Set:
+		v.All()(absent)
+	case *Map:
+		v.All()(func(k, e any) bool { return absent(k) && absent(e) })
+	case *Record:
+		for i := 0; i < len(v.vals) && r == nil; i++ {
+			absent(v.vals[i])
+		}
+	}
+	return r
+}
+
+// CheckPortable returns an error if v cannot be sent or stored because it is or contains a Reference.
+func CheckPortable(v any) error {
+	if r := ReferenceIn(v); r != nil {
+		return fmt.Errorf("a reference to the %s cannot be sent or stored: select the elements that you need, for "+
+			"example with Subselect(All), and use those instead", r.Target())
+	}
+	return nil
+}
+
+// ReplaceReferences returns v with each Reference replaced by the result of f.
+func ReplaceReferences(v any, f func(r Reference) any) any {
+	if levelsOf(v) < referenceLevels {
+		return v
+	}
+	replaced := func(es []any) []any {
+		out := make([]any, len(es))
+		for i, e := range es {
+			out[i] = ReplaceReferences(e, f)
+		}
+		return out
+	}
+	var es []any
+	switch v := v.(type) {
+	case Reference:
+		return f(v)
+	case *List:
+		return NewList(replaced(v.Elems())...)
+	case *Set:
+		for e := range v.All() {
+			es = append(es, e)
+		}
+		return NewSet(replaced(es)...)
+	case *Map:
+		for k, e := range v.All() {
+			es = append(es, k, e)
+		}
+		return MapOf(replaced(es)...)
+	case *Record:
+		return NewRecord(v.Type(), replaced(v.vals)...)
+	}
+	return v
+}
+
+// Recordable returns v with each Reference replaced by its printed form, so that v can be encoded.
+func Recordable(v any) any { return ReplaceReferences(v, func(r Reference) any { return r.String() }) }

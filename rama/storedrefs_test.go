@@ -1,0 +1,161 @@
+package rama_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// withReferences launches a module with a depot for each body. Each body runs on freshly written PStates, with a
+// subindexed set in *set, a subindexed map in *map, and the value that contains both in *user.
+func withReferences(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (any, error)) {
+	t.Helper()
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*out", Random)
+		s := topologies.Stream("t")
+		set := SetSchema(Long).Subindexed()
+		s.DeclarePState("$$users", MapSchema(String, FixedKeys{
+			"name": String, "tags": set, "posts": MapSchema(Long, set).Subindexed(),
+		}))
+		s.DeclarePState("$$sets", MapSchema(Long, set))
+		s.DeclarePState("$$any", MapSchema(Long, Object))
+		for i, body := range bodies {
+			depot := fmt.Sprint("*in", i)
+			setup.DeclareDepot(depot, Random)
+			s.SourceWith(SourceOptions{Depot: depot, Retry: NoRetry}, "*r",
+				LocalTransform("$$users", Key("a"),
+					TermVal(M{"name": "Ann", "tags": Set{1, 2, 3}, "posts": M{1: Set{10}, 2: Set{20, 21}}})),
+				LocalTransform("$$sets", TermVal(M{1: Set{5}, 2: Set{6, 7}, 3: Set{}})),
+				LocalSelect("$$users", Key("a")).Out("*user"),
+				LocalSelect("$$users", Key("a", "tags")).Out("*set"),
+				LocalSelect("$$users", Key("a", "posts")).Out("*map"),
+				body)
+		}
+		topologies.Query("echo", In("*v"), "*v", OriginPartition())
+		topologies.Query("whole", In(), "*all", OriginPartition(), LocalSelect("$$sets", Subselect(Stay)).Out("*all"))
+	})
+	if err := c.Launch(t.Context(), m, Launch{Tasks: 2, Threads: 2}); err != nil {
+		t.Fatal(err)
+	}
+	return func(i int) (any, error) {
+		acks, err := c.Depot("M", fmt.Sprint("*in", i)).Append(t.Context(), 0)
+		return acks["t"], err
+	}
+}
+
+func TestReferencesInVariables(t *testing.T) {
+	page := LocalSelect("$$sets", SortedMapRangeFromStart(2)).Out("*page")
+	cases := []struct {
+		body Stmt
+		want any
+	}{
+		{AckReturn(L{ops.Count("*set"), ops.Contains("*set", 2), ops.Last("*set"), ops.IsSet("*set")}), L{3, true, 3, true}},
+		{AckReturn(L{ops.Take("*set", 2), ops.ToList("*set"), ops.MapKeys("*map")}), L{L{1, 2}, L{1, 2, 3}, L{1, 2}}},
+		{AckReturn(L{ops.Eq("*set", Set{1, 2, 3}), ops.Eq("*set", nil), ops.Eq("*set", "*map")}), L{true, false, false}},
+		{AckReturn(ops.Str("*set")), `<subindexed set at ["a" "tags"] in $$users>`},
+		{AckReturn(L{ops.Count(ops.Get("*map", 2)), ops.Get("*map", 9)}), L{2, nil}},
+		{AckReturn(LocalSelect("*set", SortedSetRangeFrom(2))), Set{2, 3}},
+		{AckReturn(LocalSelect("*user", Subselect(Key("posts"), MapVals, All))), L{10, 20, 21}},
+		{AckReturn(LocalSelect("$$users", Key("nobody", "tags"))), nil},
+		{AckReturn(ops.Count(LocalSelect("$$sets", Stay))), 3},
+		{Do(Let("*user").Out(Keys("*name", "*tags")), AckReturn(L{"*name", ops.Count("*tags")})), L{"Ann", 3}},
+		{Do(page, AckReturn(L{ops.Count("*page"), ops.First(ops.Last("*page"))})), L{2, 2}},
+		{Do(page, ops.ExplodeMap("*page").Out("*k", "*v"), ops.Explode("*v").Out("*x"), AckReturn(L{"*k", "*x"})), L{2, 7}},
+		{Do(ops.ExplodeMap("*map").Out("*k", "*v"), AckReturn(L{"*k", ops.Count("*v")})), L{2, 2}},
+		{Do(LocalSelect("$$sets", All).Out(Elems("*k", "*v")), AckReturn(L{"*k", ops.IsEmpty("*v")})), L{3, true}},
+		{Do(LocalSelect("$$users", Stay).Out(Keys("*a")), AckReturn(ops.Get("*a", "name"))), "Ann"},
+		// A reference sees later writes; the plain values around it do not.
+		{Do(LocalTransform("$$users", Key("a"), TermVal(M{"name": "Bo", "tags": Set{4}})),
+			AckReturn(L{ops.Get("*user", "name"), ops.ToList("*set"), ops.Count("*map")})), L{"Ann", L{4}, 0}},
+		// A value can be written back to the location that it came from.
+		{Do(LocalTransform("$$users", Key("a"), TermVal(ops.Assoc(ops.Dissoc("*user", "posts"), "name", "Bo"))),
+			AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.Count("*set"), ops.Count("*map")})), L{"Bo", 3, 0}},
+		// What is left of a value after its references are removed is data.
+		{Do(ops.Dissoc(ops.Dissoc("*user", "tags"), "posts").Out("*rest"), GlobalPartition(), AckReturn("*rest")),
+			M{"name": "Ann"}},
+		// Statements that resume on the same task keep references.
+		{Do(DepotAppend("*out", 1), YieldIfOvertime(), AckReturn(ops.Count("*set"))), 3},
+		{Do(LocalSelect("$$sets", Key(2)).AllowYield().Out("*v"), AckReturn(L{ops.Count("*v"), ops.Count("*set")})), L{2, 3}},
+	}
+	var bodies []Stmt
+	for _, c := range cases {
+		bodies = append(bodies, c.body)
+	}
+	clusters(t, func(t *testing.T, c *Cluster) {
+		run := withReferences(t, c, bodies)
+		for i, c := range cases {
+			if got, err := run(i); err != nil || !Equal(got, c.want) {
+				t.Errorf("case %d: got %v, %v, want %v", i, got, err, c.want)
+			}
+		}
+	})
+}
+
+func TestReferencesCannotLeaveTheirTask(t *testing.T) {
+	const local = `a reference to the subindexed set at ["a" "tags"] in $$users cannot be sent or stored`
+	cases := []struct {
+		body Stmt
+		want string
+	}{
+		{Do(GlobalPartition(), AckReturn(ops.Count("*set"))), "the value *set is used after this statement"},
+		{Do(Let(L{M{"s": "*set"}}).Out("*v"), HashPartition(1), AckReturn(ops.Count("*v"))), local},
+		{AckReturn("*set"), local},
+		{Call(func(tags []int64) int { return len(tags) }, "*set"), "a reference to the subindexed set"},
+		{AckReturn(L{"*set"}), local},
+		{DepotAppend("*out", L{"*set"}), local},
+		{InvokeQuery("echo", L{"*set"}), local},
+		{InvokeQuery("whole"), "a reference to the top-level map of $$sets cannot be sent"},
+		{LocalTransform("$$any", Key(1), TermVal(L{"*set"})), local},
+		{LocalTransform("$$sets", Key(1), TermVal("*set")), "cannot be moved"},
+		{LocalTransform("$$users", Key("b"), TermVal("*user")), "cannot be moved"},
+		{LocalSelect("*user", Transformed(Key("tags"), NoneElem, TermVal(9))).Out("*v"), "through a reference"},
+	}
+	var bodies []Stmt
+	for _, c := range cases {
+		bodies = append(bodies, c.body)
+	}
+	clusters(t, func(t *testing.T, c *Cluster) {
+		run := withReferences(t, c, bodies)
+		for i, c := range cases {
+			if got, err := run(i); !strings.Contains(fmt.Sprint(err), c.want) {
+				t.Errorf("case %d: got %v, %v, want %q", i, got, err, c.want)
+			}
+		}
+	})
+}
+
+// The references from a select of several pages read the live PState, not the select's snapshot.
+func TestReferencesInMicrobatch(t *testing.T) {
+	const keys = 300
+	sets := M{}
+	for i := range keys {
+		sets[i] = Set{1}
+	}
+	clusters(t, func(t *testing.T, c *Cluster) {
+		m := batches(func(mb *MicrobatchTopology) {
+			mb.DeclarePState("$$sets", MapSchema(Long, SetSchema(Long).Subindexed()))
+			mb.DeclarePState("$$total", MapSchema(String, Long), Global)
+		},
+			Invoke("%mb").Out("*r"),
+			LocalTransform("$$sets", TermVal(sets)),
+			LocalSelect("$$sets", All).AllowYield().Out(Elems("*k", "*set")),
+			LocalTransform("$$sets", Key("*k"), NoneElem, TermVal(2)),
+			ops.Explode("*set").Out("*x"),
+			GlobalPartition(),
+			Compound("$$total", M{"sum": aggs.Sum("*x")}))
+		if err := c.Launch(t.Context(), m, Launch{Tasks: 2}); err != nil {
+			t.Fatal(err)
+		}
+		append1(t, c, 0)
+		if err := c.WaitForMicrobatch(t.Context(), "M", "mb", 1); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := c.PState("M", "$$total").SelectOne(t.Context(), Key("sum")); err != nil || !Equal(got, 3*keys) {
+			t.Errorf("got %v, %v", got, err)
+		}
+	})
+}
