@@ -393,7 +393,8 @@ func (c *checker) traced(at Pos, bs []Bind) {
 
 func (c *checker) traceBinds(n *nTrace, bs []Bind) {
 	for _, b := range bs {
-		if s, ok := c.vars[b.Var]; ok && !strings.Contains(b.Var, "__") { // GenVar's are nobody's business
+		generated := strings.Contains(strings.TrimPrefix(b.Var, "*___"), "__") // by GenVar; *___v is the program's own
+		if s, ok := c.vars[b.Var]; ok && !generated {
 			n.names, n.slots = append(n.names, b.Var), append(n.slots, s)
 		}
 		for _, k := range b.Keys {

@@ -1,0 +1,18 @@
+package dataflow
+
+import (
+	"slices"
+	"testing"
+)
+
+// The journal shows delayed unground variables, but not the names that GenVar generates.
+func TestTracedVariables(t *testing.T) {
+	c := &checker{prog: &prog{}, vars: scope{}}
+	binds := []Bind{{Var: "*v"}, {Var: "*___entry"}, {Var: "*sum__7"}, {Var: "*___entry__8"}}
+	c.bindAll("", binds)
+	n := &nTrace{}
+	c.traceBinds(n, binds)
+	if want := []string{"*v", "*___entry"}; !slices.Equal(n.names, want) {
+		t.Errorf("got %v, want %v", n.names, want)
+	}
+}
