@@ -101,6 +101,7 @@ func load(l *sandbox.Link, c *interp.Checked, own ownFiles, stdout io.Writer) (*
 		return nil, err
 	}
 	l.Still(func() string { return stillAt(own) })
+	runenv.CollectWarnings()
 	for _, w := range mistakes(c.Warnings()) {
 		if own.has(w.At) {
 			dataflow.Warnf(dataflow.Pos(w.At), "%s", w.Text)

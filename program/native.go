@@ -31,6 +31,8 @@ import (
 )
 
 func main() { %[1]s.Compiled(func(ctx context.Context) error { %[2]s }) }
+
+func %[1]sRegister(pointers ...interface{}) int { %[1]s.RegisterTypes(pointers...); return 0 }
 `
 
 // RunNative runs a Go file like Run, with the Go compiler instead of the interpreter, and records
@@ -136,6 +138,7 @@ func asMain(name string, text []byte, beside []exercises.File) (*mainPackage, []
 	all := append([]exercises.File{{Name: name, Text: text}}, beside...)
 	p := &mainPackage{name: name, files: map[string][]byte{}, main: otherMain(all)}
 	isMain, hasMain := false, false
+	types := map[string][]string{} // by file
 	for _, file := range all {
 		fset := token.NewFileSet()
 		f, err := parser.ParseFile(fset, file.Name, file.Text, parser.SkipObjectResolution)
@@ -156,6 +159,7 @@ func asMain(name string, text []byte, beside []exercises.File) (*mainPackage, []
 			file.Name = ownFile // the go command leaves some names out
 		}
 		p.files[file.Name] = slices.Concat(text[:from], []byte("main"), text[to:])
+		types[file.Name] = declaredTypes(f)
 	}
 	call := "return Main(ctx)"
 	switch {
@@ -174,7 +178,33 @@ func asMain(name string, text []byte, beside []exercises.File) (*mainPackage, []
 		runs += "_"
 	}
 	p.files[p.harness] = fmt.Appendf(nil, nativeMain, runs, call)
+	for file, names := range types { // in the file itself, which a build constraint may exclude
+		for _, name := range names {
+			p.files[file] = fmt.Appendf(p.files[file], "\nvar _ = %sRegister((*%s)(nil))", runs, name)
+		}
+	}
 	return p, nil
+}
+
+// declaredTypes returns the names of a file's package-level struct, slice, array and map types, except generic ones.
+func declaredTypes(f *ast.File) []string {
+	var out []string
+	for _, d := range f.Decls {
+		g, ok := d.(*ast.GenDecl)
+		if !ok || g.Tok != token.TYPE {
+			continue
+		}
+		for _, s := range g.Specs {
+			t := s.(*ast.TypeSpec)
+			switch t.Type.(type) {
+			case *ast.StructType, *ast.ArrayType, *ast.MapType:
+				if t.TypeParams == nil && t.Name.Name != "_" {
+					out = append(out, t.Name.Name)
+				}
+			}
+		}
+	}
+	return out
 }
 
 // otherMain is a name for the main of some files that none of them has. It is as long, so that no place changes.

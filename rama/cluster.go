@@ -348,13 +348,15 @@ type PState struct {
 	c            *Cluster
 	module, name string
 	pkey         any
+	pkeyErr      error // of the conversion of pkey
 	keyed        bool
 }
 
 // PKey returns a handle that looks on the task of this key, whatever the path.
 func (p *PState) PKey(k any) *PState {
 	q := *p
-	q.pkey, q.keyed = k, true
+	q.pkey, q.pkeyErr = value.From(k)
+	q.keyed = true
 	return &q
 }
 
@@ -364,10 +366,10 @@ func (p *PState) pathAndKey(ns []Nav) (c *path.Compiled, pkey *any, err error) {
 		return nil, nil, fmt.Errorf("select from %s: %w", p.name, err)
 	}
 	if p.keyed {
-		k, err := value.From(p.pkey)
-		if err != nil {
-			return nil, nil, fmt.Errorf("select from %s: PKey: %w", p.name, err)
+		if p.pkeyErr != nil {
+			return nil, nil, fmt.Errorf("select from %s: PKey: %w", p.name, p.pkeyErr)
 		}
+		k := p.pkey
 		pkey = &k
 	}
 	return c, pkey, nil

@@ -50,7 +50,7 @@ func fieldsInto(t reflect.Type, n int) []func(v any) (any, error) {
 	types := value.FieldTypes(t)
 	for i := range out {
 		out[i] = func(v any) (any, error) { return v, nil }
-		if len(types) == n {
+		if i < len(types) {
 			out[i] = value.Through(types[i])
 		}
 	}

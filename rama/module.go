@@ -119,7 +119,10 @@ func noOption(o any, of string) string {
 
 type globalOption struct{}
 type privateOption struct{}
-type initialOption struct{ v any }
+type initialOption struct {
+	v   any
+	err error // of the conversion
+}
 type keyPartitionerOption struct{ fn func(n int, key any) int }
 
 // String names the option in errors.
@@ -138,7 +141,10 @@ var (
 // InitialValue is what every partition of a PState of a class starts with.
 //
 //	s.DeclarePState("$$total", Long, Global, InitialValue(0))
-func InitialValue(v any) Option { return initialOption{v} }
+func InitialValue(v any) Option {
+	c, err := value.From(v)
+	return initialOption{c, err}
+}
 
 // KeyPartitioner says which of n partitions of a PState has a key. Select, PathPartition and
 // clients go by it; HashPartition does not.

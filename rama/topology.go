@@ -80,11 +80,10 @@ func (t declared) pstate(name string, s Schema, opts []Option) {
 		case privateOption:
 			p.Private = true
 		case initialOption:
-			v, err := value.From(o.v)
-			if err != nil {
-				fail("invalid initial value for %s: %v", name, err)
+			if o.err != nil {
+				fail("invalid initial value for %s: %v", name, o.err)
 			}
-			p.Initial = v
+			p.Initial = o.v
 		case keyPartitionerOption:
 			fn := o.fn
 			p.KeyPartitioner = func(n int, key any) int { return fn(n, value.ToGo(key)) }

@@ -218,7 +218,7 @@ func (c Callback) callAs(t reflect.Type, in []reflect.Value) []reflect.Value {
 			in = append(in, last.Index(i))
 		}
 	}
-	err := c.callInto(in, results)
+	err := c.callInto(t, in, results)
 	switch {
 	case err == nil:
 	case len(results) < len(out):
@@ -235,7 +235,7 @@ func (c Callback) callAs(t reflect.Type, in []reflect.Value) []reflect.Value {
 }
 
 // callInto calls the function with Go values and stores its results in out.
-func (c Callback) callInto(in, out []reflect.Value) error {
+func (c Callback) callInto(t reflect.Type, in, out []reflect.Value) error {
 	args := make([]any, len(in))
 	for i, v := range in {
 		var err error
@@ -258,7 +258,7 @@ func (c Callback) callInto(in, out []reflect.Value) error {
 			v, err = Callback{v, c.from}.toType(dst.Type())
 		}
 		if err == nil {
-			err = value.Into(v, dst.Addr().Interface())
+			err = value.IntoResult(v, dst, t, i)
 		}
 		if err != nil {
 			return fmt.Errorf("result %d of %s: %w", i+1, describeFunction(c.Fn), err)

@@ -92,11 +92,7 @@ func (g *GoFunc) callWith(first reflect.Value, args []any) ([]any, error) {
 
 func (g *GoFunc) apply(in []reflect.Value, args []any) ([]any, error) {
 	for i, a := range args {
-		t := g.variadic
-		if len(in) < len(g.in) {
-			t = g.in[len(in)]
-		}
-		v, err := value.ToType(a, t)
+		v, err := value.ToParam(a, g.fn.Type(), len(in))
 		if err != nil {
 			return nil, fmt.Errorf("argument %d of %s: %w", i+1, g.Name, err)
 		}

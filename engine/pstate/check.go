@@ -41,7 +41,8 @@ func describe(v any) string {
 // under puts the keys at, which lead to where a check was made, in front of the path of its error.
 func under(err error, at ...any) error {
 	if e, ok := err.(*SchemaError); ok {
-		e.Path = append(slices.Clip(at), e.Path...)
+		keys := value.Detach(value.NewList(at...)).(*value.List).Elems() // the error may reach a program
+		e.Path = append(slices.Clip(keys), e.Path...)
 	}
 	return err
 }

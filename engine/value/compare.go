@@ -3,6 +3,7 @@ package value
 import (
 	"bytes"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/google/uuid"
@@ -16,7 +17,8 @@ func rank(k Kind) int {
 	return int(k)
 }
 
-// Compare orders two values: negative, zero or positive. Zero means Equal.
+// Compare orders two values: negative, zero or positive. Zero means that they are the same key. That implies Equal,
+// except for records that differ only in a BinaryField that follows other fields.
 func Compare(a, b any) int {
 	switch x := a.(type) {
 	case string:
@@ -73,9 +75,20 @@ func Equal(a, b any) bool {
 		return ok && x == y
 	case nil:
 		return b == nil
+	case *List:
+		y, ok := b.(*List)
+		return ok && (x == y || x.Len() == y.Len() && slices.EqualFunc(x.Elems(), y.Elems(), Equal))
+	case *Map:
+		y, ok := b.(*Map)
+		return ok && (x == y || x.Len() == y.Len() && slices.EqualFunc(x.entries(), y.entries(), equalEntry))
+	case *Record:
+		y, ok := b.(*Record)
+		return ok && (x == y || x.Type() == y.Type() && slices.EqualFunc(x.vals, y.vals, Equal))
 	}
 	return Compare(a, b) == 0
 }
+
+func equalEntry(x, y Entry) bool { return Compare(x.K, y.K) == 0 && Equal(x.V, y.V) }
 
 // CompareNumbers orders two numbers by number alone, so that 1 and 1.0 tie. ok is false when
 // one of them is no number.
@@ -209,8 +222,8 @@ func compareRecords(x, y *Record) int {
 	if c := strings.Compare(x.t.Name, y.t.Name); c != 0 {
 		return c
 	}
-	n := min(len(x.vals), len(y.vals))
-	for i := range n {
+	nx, ny := len(x.vals)-x.t.unkeyed, len(y.vals)-y.t.unkeyed
+	for i := range min(nx, ny) {
 		if x.t.RecordType != y.t.RecordType {
 			if c := strings.Compare(x.t.Fields[i], y.t.Fields[i]); c != 0 {
 				return c
@@ -220,5 +233,8 @@ func compareRecords(x, y *Record) int {
 			return c
 		}
 	}
-	return len(x.vals) - len(y.vals)
+	if nx == ny && x.t.unkeyed > 0 && !slices.EqualFunc(x.vals[nx:], y.vals[ny:], Equal) {
+		warnUnkeyed(x.t.RecordType)
+	}
+	return nx - ny
 }

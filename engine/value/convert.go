@@ -4,10 +4,6 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"strings"
-	"sync"
-	"time"
-	"unicode"
 
 	"github.com/google/uuid"
 )
@@ -38,6 +34,7 @@ func within(step string, err error) error {
 // Double; slices, arrays, maps and SetLit become collections; a struct becomes a record of
 // its exported fields; a pointer stands for what it points to. A nil slice or map is empty,
 // a nil pointer nil; of a Lit what it holds. What cannot be a value is a *ConvertError.
+// The result shares no []byte with v.
 func From(v any) (any, error) {
 	switch v := v.(type) {
 	case nil, bool, int64, float64, string, uuid.UUID:
@@ -45,7 +42,7 @@ func From(v any) (any, error) {
 	case int:
 		return int64(v), nil
 	}
-	out, err := fromAny(v, 0)
+	out, err := fromAny(v, walk{})
 	if err != nil {
 		return nil, err
 	}
@@ -81,10 +78,31 @@ func plain(v any) any {
 	return v
 }
 
-func fromAny(v any, depth int) (any, error) {
+// walk is the state of a conversion by From.
+type walk struct {
+	depth int
+	// lost, if not nil, is set when an unexported field is dropped, instead of a warning being issued: an enclosing
+	// struct can preserve the field with its MarshalBinary method.
+	lost *bool
+}
+
+func (w walk) deeper() walk { return walk{w.depth + 1, w.lost} }
+
+func fromAny(v any, w walk) (any, error) {
 	switch v := v.(type) {
-	case nil, bool, int64, float64, string, uuid.UUID, *List, *Set, *Map, *Record:
-		return plain(v), nil
+	case nil, bool, int64, float64, string, uuid.UUID:
+		return v, nil
+	case *List, *Set, *Map:
+		return Detach(plain(v)), nil
+	case *Record:
+		if v == nil || !v.t.bytes {
+			return plain(v), nil
+		}
+		vals, err := fromSlice(v.vals, w)
+		if err != nil {
+			return nil, err
+		}
+		return NewRecord(v.Type(), vals...), nil
 	case int:
 		return int64(v), nil
 	case []byte:
@@ -94,38 +112,43 @@ func fromAny(v any, depth int) (any, error) {
 		for l, ok := in.(Lit); ok; l, ok = in.(Lit) {
 			in = l.V
 		}
-		return fromAny(in, depth)
+		return fromAny(in, w)
 	case SetLit:
-		es, err := fromSlice(v, depth)
+		es, err := fromSlice(v, w)
 		return NewSet(es...), err
 	case []any:
-		es, err := fromSlice(v, depth)
+		es, err := fromSlice(v, w)
 		return NewList(es...), err
 	}
-	return fromReflect(reflect.ValueOf(v), depth)
+	r := reflect.ValueOf(v)
+	out, err := fromReflect(r, w)
+	if err != nil {
+		return binaryInstead(r, err)
+	}
+	return out, nil
 }
 
-func fromSlice(vs []any, depth int) ([]any, error) {
-	if depth >= MaxDepth {
+func fromSlice(vs []any, w walk) ([]any, error) {
+	if w.depth >= MaxDepth {
 		return nil, tooDeep()
 	}
 	es := make([]any, len(vs))
 	for i, e := range vs {
 		var err error
-		if es[i], err = fromAny(e, depth+1); err != nil {
+		if es[i], err = fromAny(e, w.deeper()); err != nil {
 			return nil, within(fmt.Sprintf("[%d]", i), err)
 		}
 	}
 	return es, nil
 }
 
-func tooDeep() error {
-	return &ConvertError{"", fmt.Sprintf(
-		"nested more than %d levels deep; check for a pointer or slice that refers to itself", MaxDepth)}
-}
+var tooDeepReason = fmt.Sprintf(
+	"nested more than %d levels deep; check for a pointer or slice that refers to itself", MaxDepth)
 
-func fromReflect(r reflect.Value, depth int) (any, error) {
-	if depth >= MaxDepth {
+func tooDeep() error { return &ConvertError{"", tooDeepReason} }
+
+func fromReflect(r reflect.Value, w walk) (any, error) {
+	if w.depth >= MaxDepth {
 		return nil, tooDeep()
 	}
 	switch r.Kind() {
@@ -146,18 +169,18 @@ func fromReflect(r reflect.Value, depth int) (any, error) {
 		if r.IsNil() {
 			return nil, nil
 		}
-		return fromAny(r.Elem().Interface(), depth)
+		return fromAny(r.Elem().Interface(), w)
 	case reflect.Pointer:
 		if r.IsNil() {
 			return nil, nil
 		}
-		return fromElem(r.Elem(), depth+1)
+		return fromElem(r.Elem(), w.deeper())
 	case reflect.Slice, reflect.Array:
-		return fromReflectSlice(r, depth)
+		return fromReflectSlice(r, w)
 	case reflect.Map:
-		return fromReflectMap(r, depth)
+		return fromReflectMap(r, w)
 	case reflect.Struct:
-		return fromStruct(r, depth)
+		return fromStruct(r, w)
 	case reflect.Complex64, reflect.Complex128:
 		return nil, &ConvertError{"", fmt.Sprintf("a %s cannot be used as a value: store real(x) and imag(x) as "+
 			"Doubles", r.Kind())}
@@ -168,40 +191,46 @@ func fromReflect(r reflect.Value, depth int) (any, error) {
 
 // fromElem converts a part of a Go value; through Interface where that is possible, so that
 // our own types are met in it.
-func fromElem(r reflect.Value, depth int) (any, error) {
+func fromElem(r reflect.Value, w walk) (any, error) {
 	if r.CanInterface() {
-		return fromAny(r.Interface(), depth)
+		return fromAny(r.Interface(), w)
 	}
-	return fromReflect(r, depth)
+	return fromReflect(r, w)
 }
 
-func fromReflectSlice(r reflect.Value, depth int) (any, error) {
+func fromReflectSlice(r reflect.Value, w walk) (any, error) {
 	if r.Type() == reflect.TypeFor[uuid.UUID]() {
 		return r.Interface(), nil
 	}
 	if r.Type().Elem().Kind() == reflect.Uint8 {
 		b := make([]byte, r.Len())
-		reflect.Copy(reflect.ValueOf(b), r)
+		if r.Type().Elem() == reflect.TypeFor[byte]() {
+			reflect.Copy(reflect.ValueOf(b), r)
+			return b, nil
+		}
+		for i := range b { // reflect.Copy needs identical element types
+			b[i] = byte(r.Index(i).Uint())
+		}
 		return b, nil
 	}
 	es := make([]any, r.Len())
 	for i := range es {
 		var err error
-		if es[i], err = fromElem(r.Index(i), depth+1); err != nil {
+		if es[i], err = fromElem(r.Index(i), w.deeper()); err != nil {
 			return nil, within(fmt.Sprintf("[%d]", i), err)
 		}
 	}
 	return NewList(es...), nil
 }
 
-func fromReflectMap(r reflect.Value, depth int) (any, error) {
+func fromReflectMap(r reflect.Value, w walk) (any, error) {
 	es := make([]Entry, 0, r.Len())
 	for it := r.MapRange(); it.Next(); {
-		k, err := fromElem(it.Key(), depth+1)
+		k, err := fromElem(it.Key(), w.deeper())
 		if err != nil {
 			return nil, within(fmt.Sprintf("[key of type %s]", it.Key().Type()), err)
 		}
-		v, err := fromElem(it.Value(), depth+1)
+		v, err := fromElem(it.Value(), w.deeper())
 		if err != nil {
 			return nil, within("["+Brief(k)+"]", err)
 		}
@@ -210,129 +239,20 @@ func fromReflectMap(r reflect.Value, depth int) (any, error) {
 	m := NewMap(es...)
 	if m.Len() < len(es) { // Go's maps have no order: which of them stayed would be chance
 		return nil, &ConvertError{"", fmt.Sprintf("several keys of a %s convert to the same value %s: keep only one of them",
-			r.Type(), Brief(doubled(r, depth)))}
+			r.Type(), Brief(doubled(r, w)))}
 	}
 	return m, nil
 }
 
 // doubled returns a value that several keys of a Go map are.
-func doubled(r reflect.Value, depth int) any {
+func doubled(r reflect.Value, w walk) any {
 	seen := EmptySet
 	for _, k := range r.MapKeys() {
-		v, _ := fromElem(k, depth+1)
+		v, _ := fromElem(k, w.deeper())
 		if seen.Has(v) {
 			return v
 		}
 		seen = seen.Add(v)
 	}
 	return nil
-}
-
-func fromStruct(r reflect.Value, depth int) (any, error) {
-	p := planOf(r.Type())
-	switch {
-	case r.Type() == reflect.TypeFor[time.Time]():
-		return nil, &ConvertError{"", "a time.Time cannot be used as a value: store t.UnixMilli() as a Long, and convert " +
-			"it back with time.UnixMilli(n)"}
-	case p.refused != "":
-		return nil, &ConvertError{"", p.refused}
-	case p.hidden:
-		return nil, &ConvertError{"", fmt.Sprintf("%s has no exported fields, so none of its data would be stored: start "+
-			"the field names with a capital letter", p.record.One())}
-	}
-	vals := make([]any, len(p.index))
-	for i, f := range p.index {
-		var err error
-		if vals[i], err = fromElem(r.Field(f), depth+1); err != nil {
-			return nil, within("."+p.record.Fields[i], err)
-		}
-	}
-	return NewRecord(p.record, vals...), nil
-}
-
-// structPlan is how a struct type becomes a record; field i of the record is field index[i].
-type structPlan struct {
-	record *RecordType
-	index  []int
-	hidden bool // it has fields, and all are unexported
-	// refused says why it is no value, although it is a struct.
-	refused string
-}
-
-var structPlans sync.Map // reflect.Type → *structPlan
-
-// Refuse says why structs of a type are no values.
-func Refuse(t reflect.Type, why string) {
-	p := *planOf(t)
-	p.refused = why
-	structPlans.Store(t, &p)
-}
-
-func planOf(t reflect.Type) *structPlan {
-	if p, ok := structPlans.Load(t); ok {
-		return p.(*structPlan)
-	}
-	name := t.String()
-	if t.Name() == "" {
-		name = "struct"
-	}
-	var fields []string
-	p := &structPlan{}
-	for i := range t.NumField() {
-		f := t.Field(i)
-		key := f.Tag.Get("rama")
-		if !f.IsExported() || key == "-" {
-			continue
-		}
-		if key == "" {
-			key = FieldKey(f.Name)
-		}
-		fields = append(fields, key)
-		p.index = append(p.index, i)
-	}
-	p.hidden = t.NumField() > 0
-	for i := range t.NumField() {
-		_, interpreted := t.Field(i).Tag.Lookup(hiddenTag)
-		p.hidden = p.hidden && (interpreted || !t.Field(i).IsExported())
-	}
-	p.record = RecordTypeOf(name, fields...)
-	got, _ := structPlans.LoadOrStore(t, p)
-	return got.(*structPlan)
-}
-
-// hiddenTag marks an unexported field of an interpreted type, whose fields all are exported.
-const hiddenTag = "ramahidden"
-
-// RecordTypeFor returns the record type that structs of type t become; ok is false when t,
-// or what it points to, is no struct.
-func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
-	if t = pointee(t); t == nil || t.Kind() != reflect.Struct {
-		return nil, false
-	}
-	return planOf(t).record, true
-}
-
-// pointee returns what a type points to in the end, nil where that is only itself: type P *P.
-func pointee(t reflect.Type) reflect.Type {
-	for range MaxDepth {
-		if t == nil || t.Kind() != reflect.Pointer {
-			return t
-		}
-		t = t.Elem()
-	}
-	return nil
-}
-
-// FieldKey returns the key of a struct's field: its name with the leading run of capitals
-// lowered, TodoID → todoID, ID → id, URLPath → urlPath.
-func FieldKey(name string) string {
-	rs := []rune(name)
-	n := 0
-	for n < len(rs) && unicode.IsUpper(rs[n]) {
-		n++
-	}
-	if n > 1 && n < len(rs) && unicode.IsLower(rs[n]) {
-		n--
-	}
-	return strings.ToLower(string(rs[:n])) + string(rs[n:])
 }

@@ -7,7 +7,8 @@
 //
 // Everything is immutable: a []byte must not be written to after it became a value, and the
 // collections return changed copies that share what did not change. From converts whatever a
-// Go program hands over, ToGo and To convert back.
+// Go program hands over, ToGo and Into convert back. Both directions copy every []byte, so that a
+// program cannot change a value that the engine holds.
 //
 // There is one total order over all values (Compare): nil < booleans < numbers < strings <
 // bytes < UUIDs < lists < sets < maps < records. Numbers are ordered by their number and then

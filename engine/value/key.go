@@ -51,7 +51,10 @@ const (
 )
 
 // AppendKey appends the ordered encoding of v.
-func AppendKey(b []byte, v any) []byte {
+func AppendKey(b []byte, v any) []byte { return appendKey(b, v, true) }
+
+// appendKey is AppendKey. If warn is true, it warns of a BinaryField that the encoding omits.
+func appendKey(b []byte, v any, warn bool) []byte {
 	switch v := v.(type) {
 	case nil:
 		return append(b, keyNil)
@@ -74,25 +77,28 @@ func AppendKey(b []byte, v any) []byte {
 	case *List:
 		b = append(b, keyList)
 		for e := range v.All() {
-			b = AppendKey(b, e)
+			b = appendKey(b, e, warn)
 		}
 		return append(b, keyEnd)
 	case *Set:
 		b = append(b, keySet)
 		for _, e := range v.elems() {
-			b = AppendKey(b, e.K)
+			b = appendKey(b, e.K, warn)
 		}
 		return append(b, keyEnd)
 	case *Map:
 		b = append(b, keyMap)
 		for _, e := range v.entries() {
-			b = AppendKey(AppendKey(b, e.K), e.V)
+			b = appendKey(appendKey(b, e.K, warn), e.V, warn)
 		}
 		return append(b, keyEnd)
 	case *Record:
 		b = appendEscaped(append(b, keyRecord), v.t.Name)
-		for i, f := range v.t.Fields {
-			b = AppendKey(appendEscaped(append(b, keyString), f), v.vals[i])
+		if warn && v.t.unkeyed > 0 {
+			warnUnkeyed(v.t.RecordType)
+		}
+		for i, f := range v.t.Fields[:len(v.t.Fields)-v.t.unkeyed] {
+			b = appendKey(appendEscaped(append(b, keyString), f), v.vals[i], warn)
 		}
 		return append(b, keyEnd)
 	}
@@ -285,7 +291,7 @@ func readRecordKey(b []byte, depth int) (any, []byte, error) {
 // hash equally; it depends on nothing else and changes only with the storage format.
 func Hash(v any) uint64 {
 	var buf [128]byte
-	return xxhash.Sum64(AppendKey(buf[:0], v))
+	return xxhash.Sum64(appendKey(buf[:0], v, false))
 }
 
 // TaskOf returns the partition of n that v belongs to.

@@ -72,15 +72,15 @@ func Nested(v any) (any, error) {
 	switch v := v.(type) {
 	case *List:
 		if t := v.tree(); t != nil {
-			return treeList(t, levels), nil
+			return treeList(t, levels).holding(v.holdsBytes()), nil
 		}
-		return flatList(v.flat, levels), nil
+		return flatList(v.flat, levels).holding(v.holdsBytes()), nil
 	case *Set:
 		return &Set{v.s.with(levels)}, nil
 	case *Map:
 		return &Map{v.s.with(levels)}, nil
 	case *Record:
-		return &Record{v.t.more(levels), v.vals}, nil
+		return &Record{v.t.more(levels).holding(v.t.bytes), v.vals}, nil
 	}
 	return v, nil
 }

@@ -20,6 +20,7 @@ type List struct {
 type listMore struct {
 	tree   *immutable.List[any] // nil: the array holds the elements
 	levels int                  // at most so many collections nest, this one included
+	bytes  bool                 // see holdsBytes
 }
 
 // flatLists are the listMores of arrays, by levels.
@@ -41,7 +42,19 @@ func flatList(es []any, levels int) *List {
 	return &List{es, &listMore{levels: levels}}
 }
 
-func treeList(t *immutable.List[any], levels int) *List { return &List{more: &listMore{t, levels}} }
+func treeList(t *immutable.List[any], levels int) *List {
+	return &List{more: &listMore{tree: t, levels: levels}}
+}
+
+func (l *List) holdsBytes() bool { return l != nil && l.more != nil && l.more.bytes }
+
+// holding records that l, which was just created, holds Bytes if bytes is true.
+func (l *List) holding(bytes bool) *List {
+	if bytes {
+		l.more = &listMore{l.tree(), l.levels(), true}
+	}
+	return l
+}
 
 // tree returns the tree that holds the elements, nil when the array does.
 func (l *List) tree() *immutable.List[any] {
@@ -65,7 +78,9 @@ var EmptyList = &List{}
 const listFlatMax = 32
 
 // NewList makes a list of elements, which it takes over.
-func NewList(elems ...any) *List { return flatList(elems, levelsAround(1, elems)) }
+func NewList(elems ...any) *List {
+	return flatList(elems, levelsAround(1, elems)).holding(anyHoldsBytes(elems))
+}
 
 // Len returns the number of elements.
 func (l *List) Len() int {
@@ -88,13 +103,13 @@ func (l *List) At(i int) any {
 
 // Set returns the list with v as element i, which must be in range.
 func (l *List) Set(i int, v any) *List {
-	levels := max(l.levels(), 1+levelsOf(v))
+	levels, bytes := max(l.levels(), 1+levelsOf(v)), l.holdsBytes() || holdsBytes(v)
 	if t := l.large(); t != nil {
-		return treeList(t.Set(i, v), levels)
+		return treeList(t.Set(i, v), levels).holding(bytes)
 	}
 	es := slices.Clone(l.flat)
 	es[i] = v
-	return flatList(es, levels)
+	return flatList(es, levels).holding(bytes)
 }
 
 // Append returns the list with vs at its end.
@@ -105,20 +120,20 @@ func (l *List) Append(vs ...any) *List {
 	case len(vs) == 0:
 		return l
 	}
-	levels := levelsAround(l.levels(), vs)
+	levels, bytes := levelsAround(l.levels(), vs), l.holdsBytes() || anyHoldsBytes(vs)
 	if t := l.large(); t != nil {
 		for _, v := range vs {
 			t = t.Append(v)
 		}
-		return treeList(t, levels)
+		return treeList(t, levels).holding(bytes)
 	}
-	return flatList(slices.Concat(l.flat, vs), levels)
+	return flatList(slices.Concat(l.flat, vs), levels).holding(bytes)
 }
 
 // Prepend returns the list with v as its first element.
 func (l *List) Prepend(v any) *List {
 	if t := l.large(); t != nil {
-		return treeList(t.Prepend(v), max(l.levels(), 1+levelsOf(v)))
+		return treeList(t.Prepend(v), max(l.levels(), 1+levelsOf(v))).holding(l.holdsBytes() || holdsBytes(v))
 	}
 	return l.Splice(0, 0, v)
 }
@@ -143,7 +158,7 @@ func (l *List) Splice(from, to int, vs ...any) *List {
 	es := l.Elems()
 	out := make([]any, 0, len(es)-(to-from)+len(vs))
 	out = append(append(append(out, es[:from]...), vs...), es[to:]...)
-	return flatList(out, levelsAround(l.levels(), vs))
+	return flatList(out, levelsAround(l.levels(), vs)).holding(l.holdsBytes() || anyHoldsBytes(vs))
 }
 
 // Slice returns the elements from ≤ i < to as a list.
@@ -152,9 +167,9 @@ func (l *List) Slice(from, to int) *List {
 		return EmptyList
 	}
 	if t := l.tree(); t != nil {
-		return treeList(t.Slice(from, to), l.levels())
+		return treeList(t.Slice(from, to), l.levels()).holding(l.holdsBytes())
 	}
-	return flatList(l.flat[from:to:to], l.levels())
+	return flatList(l.flat[from:to:to], l.levels()).holding(l.holdsBytes())
 }
 
 // large returns the list as a tree when a change should share structure.

@@ -15,12 +15,19 @@ type RecordType struct {
 
 	head  []byte        // the encoded name and fields, a prefix of every encoded record
 	flats [4]recordMore // those of records of this type in which few collections nest
+
+	// binary reports whether the last field is BinaryField.
+	binary bool
+	// unkeyed is the number of trailing fields that are not part of the record's identity as a key: 1 if BinaryField
+	// follows other fields, and 0 otherwise. Earlier releases stored such keys without it, and they must still be found.
+	unkeyed int
 }
 
 // recordMore is what a record knows besides its fields; see listMore.
 type recordMore struct {
 	*RecordType
 	levels int
+	bytes  bool // see holdsBytes
 }
 
 // more returns the recordMore of a record in which at most so many collections nest.
@@ -28,7 +35,15 @@ func (t *RecordType) more(levels int) *recordMore {
 	if levels < len(t.flats) {
 		return &t.flats[levels]
 	}
-	return &recordMore{t, levels}
+	return &recordMore{RecordType: t, levels: levels}
+}
+
+// holding returns m, marked as holding Bytes if bytes is true.
+func (m *recordMore) holding(bytes bool) *recordMore {
+	if bytes {
+		return &recordMore{m.RecordType, m.levels, true}
+	}
+	return m
 }
 
 var recordTypes sync.Map // string(head) → *RecordType
@@ -41,7 +56,11 @@ func RecordTypeOf(name string, fields ...string) *RecordType {
 	}
 	t := &RecordType{Name: name, Fields: slices.Clone(fields), head: head}
 	for i := range t.flats {
-		t.flats[i] = recordMore{t, i}
+		t.flats[i] = recordMore{RecordType: t, levels: i}
+	}
+	t.binary = len(fields) > 0 && fields[len(fields)-1] == BinaryField
+	if t.binary && len(fields) > 1 {
+		t.unkeyed = 1
 	}
 	got, _ := recordTypes.LoadOrStore(string(head), t)
 	return got.(*RecordType)
@@ -77,7 +96,7 @@ type Record struct {
 
 // NewRecord makes a record; vals are its fields in order, and are taken over.
 func NewRecord(t *RecordType, vals ...any) *Record {
-	return &Record{t.more(levelsAround(1, vals)), vals}
+	return &Record{t.more(levelsAround(1, vals)).holding(anyHoldsBytes(vals)), vals}
 }
 
 // Type returns the record's type.
@@ -110,6 +129,12 @@ func Asked(r *Record, at, field string) any {
 
 // Field returns the value of a field, and whether there is such a field.
 func (r *Record) Field(field string) (any, bool) {
+	v, ok := r.field(field)
+	return copyBytes(v), ok
+}
+
+// field is Field without the copy.
+func (r *Record) field(field string) (any, bool) {
 	if i := r.t.Index(field); i >= 0 {
 		return r.vals[i], true
 	}
@@ -117,13 +142,15 @@ func (r *Record) Field(field string) (any, bool) {
 }
 
 // At returns the value of the i-th field.
-func (r *Record) At(i int) any { return r.vals[i] }
+func (r *Record) At(i int) any { return copyBytes(r.vals[i]) }
 
 // SetAt returns the record with v as its i-th field.
 func (r *Record) SetAt(i int, v any) *Record {
 	vals := slices.Clone(r.vals)
-	vals[i] = v
-	return &Record{r.t.more(max(r.t.levels, 1+levelsOf(v))), vals}
+	vals[i] = copyBytes(v)
+	// A program may pass any Go value. The mark makes From visit the field and convert it.
+	bytes := r.t.bytes || holdsBytes(v) || KindOf(v) == KindNone
+	return &Record{r.t.more(max(r.t.levels, 1+levelsOf(v))).holding(bytes), vals}
 }
 
 // Map returns the record's fields as a map.

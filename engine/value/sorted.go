@@ -27,6 +27,7 @@ type sorted struct {
 type sortedMore struct {
 	tree   *immutable.SortedMap[any, any] // nil: the array holds the entries
 	levels int
+	bytes  bool // see holdsBytes
 }
 
 var flatSorted = func() (out [MaxDepth + 1]sortedMore) {
@@ -48,16 +49,27 @@ func flatOf(es []Entry, levels int) sorted {
 }
 
 func treeOf(t *immutable.SortedMap[any, any], levels int) sorted {
-	return sorted{more: &sortedMore{t, levels}}
+	return sorted{more: &sortedMore{tree: t, levels: levels}}
+}
+
+func (s *sorted) holdsBytes() bool { return s.more != nil && s.more.bytes }
+
+// holding returns s, marked as holding Bytes if bytes is true.
+func holding(s sorted, bytes bool) sorted {
+	if bytes {
+		s.more = &sortedMore{s.tree(), s.levels(), true}
+	}
+	return s
 }
 
 // sortedOf makes a sorted map of entries, which it takes over.
 func sortedOf(es []Entry) sorted {
-	levels := 1
+	levels, bytes := 1, false
 	for _, e := range es {
 		levels = max(levels, 1+levelsOf(e.K), 1+levelsOf(e.V))
+		bytes = bytes || holdsBytes(e.K) || holdsBytes(e.V)
 	}
-	return flatOf(sortEntries(es), levels)
+	return holding(flatOf(sortEntries(es), levels), bytes)
 }
 
 // tree returns the tree that holds the entries, nil when the array does.
@@ -71,9 +83,9 @@ func (s *sorted) tree() *immutable.SortedMap[any, any] {
 // with returns s with another number of levels.
 func (s *sorted) with(levels int) sorted {
 	if t := s.tree(); t != nil {
-		return treeOf(t, levels)
+		return holding(treeOf(t, levels), s.holdsBytes())
 	}
-	return flatOf(s.flat, levels)
+	return holding(flatOf(s.flat, levels), s.holdsBytes())
 }
 
 func (s *sorted) levels() int {
@@ -125,23 +137,24 @@ func (s *sorted) get(k any) (any, bool) {
 
 func (s *sorted) set(k, v any) sorted {
 	levels := max(s.levels(), 1+levelsOf(k), 1+levelsOf(v))
+	bytes := s.holdsBytes() || holdsBytes(k) || holdsBytes(v)
 	if t := s.tree(); t != nil {
-		return treeOf(t.Set(k, v), levels)
+		return holding(treeOf(t.Set(k, v), levels), bytes)
 	}
 	i, ok := find(s.flat, k)
 	if len(s.flat) > flatMax {
-		return treeOf(s.grown().Set(k, v), levels)
+		return holding(treeOf(s.grown().Set(k, v), levels), bytes)
 	}
 	if ok {
 		es := slices.Clone(s.flat)
 		es[i] = Entry{es[i].K, v}
-		return flatOf(es, levels)
+		return holding(flatOf(es, levels), bytes)
 	}
 	es := make([]Entry, len(s.flat)+1)
 	copy(es, s.flat[:i])
 	es[i] = Entry{k, v}
 	copy(es[i+1:], s.flat[i:])
-	return flatOf(es, levels)
+	return holding(flatOf(es, levels), bytes)
 }
 
 // grown returns the array's entries as a tree.
@@ -160,21 +173,21 @@ func (s *sorted) delete(k any) (out sorted, same bool) {
 			return *s, true
 		}
 		if t.Len() <= flatMax/2 {
-			flat := flatOf(s.entries(), s.levels())
+			flat := holding(flatOf(s.entries(), s.levels()), s.holdsBytes())
 			return flat.delete(k)
 		}
-		return treeOf(t.Delete(k), s.levels()), false
+		return holding(treeOf(t.Delete(k), s.levels()), s.holdsBytes()), false
 	}
 	i, ok := find(s.flat, k)
 	if !ok {
 		return *s, true
 	}
 	if len(s.flat) > flatMax {
-		return treeOf(s.grown().Delete(k), s.levels()), false
+		return holding(treeOf(s.grown().Delete(k), s.levels()), s.holdsBytes()), false
 	}
 	es := make([]Entry, 0, len(s.flat)-1)
 	es = append(append(es, s.flat[:i]...), s.flat[i+1:]...)
-	return flatOf(es, s.levels()), false
+	return holding(flatOf(es, s.levels()), s.holdsBytes()), false
 }
 
 // entries returns all entries in order; the slice may be the collection's own and must not

@@ -11,13 +11,16 @@ import (
 // ToGo converts a value to what Go programs handle best: a list to []any, a map to
 // map[any]any, a set to SetLit, with their contents converted too. A map with keys that Go
 // cannot hash stays a *Map, a record stays a *Record. Everything else is itself.
+// The result shares no []byte with v.
 func ToGo(v any) any { return toGo(v, ToGo) }
 
 // toGo is ToGo with another way for what is in v.
 func toGo(v any, inner func(v any) any) any {
 	switch v := v.(type) {
-	case []byte:
-		return append([]byte{}, v...)
+	case []byte, *Record:
+		return Detach(v)
+	case ownedBytes:
+		return []byte(v)
 	case *List:
 		out := make([]any, 0, v.Len())
 		for e := range v.All() {
@@ -34,7 +37,7 @@ func toGo(v any, inner func(v any) any) any {
 		out := make(map[any]any, v.Len())
 		for k, e := range v.All() {
 			if !hashable(k) {
-				return v
+				return Detach(v)
 			}
 			out[k] = inner(e)
 		}
@@ -93,7 +96,7 @@ func Into(v any, dst any) error {
 	if r.Kind() != reflect.Pointer || r.IsNil() {
 		return &ConvertError{"", fmt.Sprintf("the destination must be a non-nil pointer, but got %T", dst)}
 	}
-	return store(r.Elem(), v)
+	return storePart(r.Elem(), v, r.Type(), 0)
 }
 
 // ToType converts v to a Go type, as the parameter of a function asks for it.
@@ -103,6 +106,34 @@ func ToType(v any, t reflect.Type) (reflect.Value, error) {
 	return out, err
 }
 
+// ToParam converts v to the type of argument i of a function of type fn, which may be variadic.
+func ToParam(v any, fn reflect.Type, i int) (reflect.Value, error) {
+	if last := fn.NumIn() - 1; i >= last && fn.IsVariadic() {
+		return toPart(v, fn.In(last).Elem(), fn.In(last), 0)
+	}
+	return toPart(v, fn.In(i), fn, i)
+}
+
+// IntoResult stores v in dst, which is result i of a function of type fn.
+func IntoResult(v any, dst reflect.Value, fn reflect.Type, i int) error {
+	return storePart(dst, v, fn, fn.NumIn()+i)
+}
+
+// toPart converts v to type t, which is part i of type owner. See DeclareInterfaces for the numbering of parts.
+func toPart(v any, t, owner reflect.Type, i int) (reflect.Value, error) {
+	out := reflect.New(t).Elem()
+	err := storePart(out, v, owner, i)
+	return out, err
+}
+
+// storePart stores v in dst, whose type is part i of type owner.
+func storePart(dst reflect.Value, v any, owner reflect.Type, i int) error {
+	if dst.Kind() == reflect.Interface {
+		return storeInterface(dst, v, declaredInterface(owner, i))
+	}
+	return store(dst, v)
+}
+
 func misfit(v any, t reflect.Type) error {
 	return &ConvertError{"", fmt.Sprintf("cannot convert %s to Go type %s", Describe(v), t)}
 }
@@ -110,11 +141,16 @@ func misfit(v any, t reflect.Type) error {
 func store(dst reflect.Value, v any) error {
 	t := dst.Type()
 	if t.Kind() == reflect.Interface {
-		return storeInterface(dst, v)
+		return storeInterface(dst, v, nil)
 	}
 	if v != nil && reflect.TypeOf(v) == t {
-		dst.Set(reflect.ValueOf(v))
+		dst.Set(reflect.ValueOf(Detach(v)))
 		return nil
+	}
+	if r, ok := v.(*Record); ok && r.t.binary && t.Kind() != reflect.Pointer {
+		if done, err := storeBinary(dst, r); done {
+			return err
+		}
 	}
 	switch t.Kind() {
 	case reflect.Pointer:
@@ -143,19 +179,6 @@ func store(dst reflect.Value, v any) error {
 	return misfit(v, t)
 }
 
-func storeInterface(dst reflect.Value, v any) error {
-	g := ToGo(v)
-	if g == nil {
-		dst.SetZero()
-		return nil
-	}
-	if !reflect.TypeOf(g).AssignableTo(dst.Type()) {
-		return misfit(v, dst.Type())
-	}
-	dst.Set(reflect.ValueOf(g))
-	return nil
-}
-
 func storePointer(dst reflect.Value, v any) error {
 	if v == nil {
 		dst.SetZero()
@@ -165,7 +188,7 @@ func storePointer(dst reflect.Value, v any) error {
 		return misfit(v, dst.Type())
 	}
 	p := reflect.New(dst.Type().Elem())
-	if err := store(p.Elem(), v); err != nil {
+	if err := storePart(p.Elem(), v, dst.Type(), 0); err != nil {
 		return err
 	}
 	dst.Set(p)
@@ -206,6 +229,11 @@ func storeSlice(dst reflect.Value, v any) error {
 	case nil:
 		dst.SetZero()
 		return nil
+	case ownedBytes:
+		if t.Elem().Kind() == reflect.Uint8 {
+			dst.SetBytes(c)
+			return nil
+		}
 	case []byte:
 		if t.Elem().Kind() == reflect.Uint8 {
 			dst.SetBytes(append([]byte{}, c...))
@@ -226,7 +254,7 @@ func storeSlice(dst reflect.Value, v any) error {
 func storeElems(dst reflect.Value, es []any) error {
 	out := reflect.MakeSlice(dst.Type(), len(es), len(es))
 	for i, e := range es {
-		if err := store(out.Index(i), e); err != nil {
+		if err := storePart(out.Index(i), e, dst.Type(), 0); err != nil {
 			return within(fmt.Sprintf("[%d]", i), err)
 		}
 	}
@@ -239,12 +267,16 @@ func storeArray(dst reflect.Value, v any) error {
 		dst.Set(reflect.ValueOf(u).Convert(dst.Type()))
 		return nil
 	}
+	if b, ok := v.([]byte); ok && len(b) == dst.Len() && dst.Type().Elem().Kind() == reflect.Uint8 {
+		copy(dst.Bytes(), b)
+		return nil
+	}
 	l, ok := v.(*List)
 	if !ok || l.Len() != dst.Len() {
 		return misfit(v, dst.Type())
 	}
 	for i := range dst.Len() {
-		if err := store(dst.Index(i), l.At(i)); err != nil {
+		if err := storePart(dst.Index(i), l.At(i), dst.Type(), 0); err != nil {
 			return within(fmt.Sprintf("[%d]", i), err)
 		}
 	}
@@ -266,13 +298,13 @@ func storeMap(dst reflect.Value, v any) error {
 	t := dst.Type()
 	out := reflect.MakeMapWithSize(t, m.Len())
 	for k, e := range m.All() {
-		if !hashable(k) {
+		rk, err := toPart(k, t.Key(), t, 0)
+		if !hashable(k) && !isKey(rk) {
 			return &ConvertError{"", fmt.Sprintf("%s cannot be used as a Go map key", Describe(k))}
 		}
-		rk, err := ToType(k, t.Key())
 		if err == nil {
 			var re reflect.Value
-			if re, err = ToType(e, t.Elem()); err == nil {
+			if re, err = toPart(e, t.Elem(), t, 1); err == nil {
 				out.SetMapIndex(rk, re)
 			}
 		}
@@ -284,6 +316,14 @@ func storeMap(dst reflect.Value, v any) error {
 	return nil
 }
 
+// isKey reports whether Bytes, a collection or a record became a Go value that a map compares by its contents.
+func isKey(k reflect.Value) bool {
+	if k.Kind() == reflect.Interface {
+		k = k.Elem()
+	}
+	return (k.Kind() == reflect.Struct || k.Kind() == reflect.Array) && k.Comparable()
+}
+
 // storeStruct fills the fields that have a counterpart; the others keep what they hold.
 func storeStruct(dst reflect.Value, v any) error {
 	p := planOf(dst.Type())
@@ -293,7 +333,7 @@ func storeStruct(dst reflect.Value, v any) error {
 		var ok bool
 		switch c := v.(type) {
 		case *Record:
-			e, ok = c.Field(key)
+			e, ok = c.field(key)
 		case *Map:
 			e, ok = c.Get(key)
 		default:
@@ -302,7 +342,7 @@ func storeStruct(dst reflect.Value, v any) error {
 		if !ok {
 			continue
 		}
-		if err := store(dst.Field(f), e); err != nil {
+		if err := storePart(dst.Field(f), e, dst.Type(), f); err != nil {
 			return within("."+key, err)
 		}
 	}

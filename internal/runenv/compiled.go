@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // lastWords is the variable that KeepLastWords returns.
@@ -33,6 +35,13 @@ func Compiled(main func(ctx context.Context) error) {
 	}
 }
 
+// RegisterTypes registers the types that the given pointers point to, as the interpreter registers a program's types.
+func RegisterTypes(pointers ...any) {
+	for _, p := range pointers {
+		value.Register(reflect.TypeOf(p).Elem())
+	}
+}
+
 func compiled(main func(ctx context.Context) error) (err error) {
 	ctx := context.Background()
 	limit, file, ok := strings.Cut(os.Getenv(lastWords), " ")
@@ -46,6 +55,7 @@ func compiled(main func(ctx context.Context) error) (err error) {
 	if err != nil {
 		return err
 	}
+	CollectWarnings()
 	k := &keeper{file: file}
 	env := Get()
 	env.Opened = k.opened

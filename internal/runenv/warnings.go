@@ -2,6 +2,7 @@ package runenv
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -26,9 +27,24 @@ var warned struct {
 	lacks []lack
 	// full says that nothing more is kept: records are asked often.
 	full atomic.Bool
+	// collected reports whether the process shows the result of Warnings to the user.
+	collected atomic.Bool
 }
 
-func init() { dataflow.Warn, value.Lacks = warn, lacks }
+func init() { dataflow.Warn, value.Lacks, value.Warn = warn, lacks, warnOfLoss }
+
+// warnOfLoss reports that data is dropped. In a process that does not collect warnings, such as a worker or a program
+// that uses rama as a library, it writes to standard error.
+func warnOfLoss(text string) {
+	if warned.collected.Load() {
+		warn(dataflow.Mistake{Text: text})
+		return
+	}
+	fmt.Fprintln(os.Stderr, "warning:", text)
+}
+
+// CollectWarnings declares that the caller shows the result of Warnings to the user.
+func CollectWarnings() { warned.collected.Store(true) }
 
 func warn(m dataflow.Mistake) {
 	if warned.full.Load() {
@@ -74,8 +90,10 @@ func Warnings() []dataflow.Mistake {
 	return slices.Clone(warned.list)
 }
 
-// ForgetWarnings is for who runs several programs in one process.
+// ForgetWarnings is for who runs several programs in one process. It implies CollectWarnings.
 func ForgetWarnings() {
+	CollectWarnings()
+	value.ForgetWarnings()
 	warned.Lock()
 	defer warned.Unlock()
 	warned.list, warned.lacks = nil, nil

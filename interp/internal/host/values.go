@@ -55,6 +55,11 @@ func sendable(v any, t reflect.Type) reflect.Value {
 	return reflect.ValueOf(v)
 }
 
+// Variadic returns a function of a variadic type that calls fn, whose last parameter is a slice.
+func (h *Host) Variadic(fn any, typ int) any {
+	return reflect.MakeFunc(h.program.Types[typ], reflect.ValueOf(fn).Call).Interface()
+}
+
 // Clear is the builtin function.
 func Clear(x any) {
 	if v := reflect.ValueOf(x); v.Kind() != reflect.Map || !v.IsNil() {

@@ -237,6 +237,7 @@ func (l *linker) functions() {
 		"Max": host.Max, "Complex": host.Complex, "Real": host.Real, "Imag": host.Imag,
 		"Exhausted": h.Exhausted,
 		"Stopped":   h.Stopped, "Text": h.Text, "JSONDecode": h.JSONDecode, "NilReceiver": h.NilReceiver,
+		"Variadic":          h.Variadic,
 		"VerifyCertificate": host.VerifyCertificate, "ReadForm": host.ReadForm,
 	} {
 		l.vals[name] = reflect.ValueOf(f)

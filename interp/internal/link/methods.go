@@ -27,6 +27,9 @@ func (l *linker) receivers() []host.Table {
 
 // methodsOfAll gives the program's types their methods.
 func (l *linker) methodsOfAll() error {
+	if l.declareTypes(); l.err != nil {
+		return l.err
+	}
 	no := map[reflect.Type]int{}
 	for i, t := range l.unit.Tables {
 		no[l.rtype(t.Type)] = i
@@ -75,10 +78,8 @@ func hides(t types.Type) bool {
 	return false
 }
 
-// interfacesIn are the program's interfaces among the fields of a struct, or as the keys and elements of a
-// list or map; nil when there are none.
-func (l *linker) interfacesIn(t types.Type) []host.Interface {
-	var parts []types.Type
+// partsOf returns the types of a struct's fields, of a map's key and element, or of a list's element.
+func partsOf(t types.Type) (parts []types.Type) {
 	switch t := t.(type) {
 	case *types.Struct:
 		for f := range t.Fields() {
@@ -91,6 +92,13 @@ func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	case *types.Map:
 		parts = append(parts, t.Key(), t.Elem())
 	}
+	return parts
+}
+
+// interfacesIn are the program's interfaces among the fields of a struct, or as the keys and elements of a
+// list or map; nil when there are none.
+func (l *linker) interfacesIn(t types.Type) []host.Interface {
+	parts := partsOf(t)
 	out := make([]host.Interface, len(parts))
 	found := false
 	for i, p := range parts {

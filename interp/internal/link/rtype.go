@@ -234,7 +234,10 @@ func (b *builder) layout(t types.Type, named bool) (l layout) {
 func (b *builder) tag(t *types.Struct, i int) reflect.StructTag {
 	tag := t.Tag(i)
 	if f := t.Field(i); !f.Exported() {
-		hidden := fmt.Sprintf("rama:\"-\" ramahidden:%q", f.Name())
+		hidden := fmt.Sprintf("ramahidden:%q", f.Name())
+		if reflect.StructTag(tag).Get("rama") == "-" {
+			hidden = `rama:"-" ` + hidden
+		}
 		if f.Embedded() && isStruct(f.Type()) { // encoding/json looks into it
 			tag = joined(tag, hidden)
 		} else {

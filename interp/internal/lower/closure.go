@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -56,12 +57,22 @@ func (f *fun) literalHeader(params []param, sig *types.Signature) string {
 	var s []string
 	for i, p := range params {
 		t := f.l.exact(p.typ)
-		if sig.Variadic() && i == len(params)-1 {
+		if sig.Variadic() && i == len(params)-1 && !f.l.variadicInterface(sig) {
 			t = "..." + f.l.exact(p.typ.Underlying().(*types.Slice).Elem())
 		}
 		s = append(s, p.name+" "+t)
 	}
 	return strings.Join(s, ", ")
+}
+
+// variadicInterface reports whether a function is variadic in an interface of the program. The interpreter would take
+// its last parameter for a []any, so such a literal declares a slice instead, and the host makes it variadic.
+func (l *lowerer) variadicInterface(sig *types.Signature) bool {
+	if !sig.Variadic() {
+		return false
+	}
+	s, ok := sig.Params().At(sig.Params().Len() - 1).Type().Underlying().(*types.Slice)
+	return ok && l.shape.Disguised(s.Elem())
 }
 
 // maker writes a function that declares fn, of the given type, and returns it; the result is
@@ -98,7 +109,12 @@ func (f *fun) maker(at ast.Node, sig *types.Signature, free []*types.Var, extra 
 	g.open("func %s(%s) %s {", name, head, f.l.token(f.l.shape.Core(sig)))
 	g.unwrap(params)
 	write(g)
-	g.p("return fn")
+	fn := "fn"
+	if f.l.variadicInterface(sig) {
+		fn = g.temp(fmt.Sprintf("Variadic(fn, %d)", f.l.typeIndex(sig)))
+		fn = g.temp(fn + ".(" + f.l.token(sig) + ")")
+	}
+	g.p("return %s", fn)
 	g.shut()
 	f.l.write(g)
 	return name + "(" + strings.Join(args, ", ") + ")"

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/types/typeutil"
@@ -89,12 +90,31 @@ func (x *interfaces) adapt(from, to types.Type, f *fun, at ast.Node) {
 // write produces the text of all of it. Writing one function can ask for another, so it goes
 // on until nothing new turns up.
 func (x *interfaces) write() string {
+	x.noteRecordTypes()
 	for {
 		x.l.drain()
 		before := x.size()
 		text := x.text()
 		if len(x.l.jobs) == 0 && x.size() == before {
 			return text
+		}
+	}
+}
+
+// noteRecordTypes notes the package-level structs with methods in a program that uses the DSL. A stored record can put
+// one into an interface, even if the program never mentions the type.
+func (x *interfaces) noteRecordTypes() {
+	pkg := x.l.main.Types
+	if !slices.ContainsFunc(pkg.Imports(), func(p *types.Package) bool { return x.l.isDSL(p.Path()) }) {
+		return
+	}
+	for _, name := range pkg.Scope().Names() {
+		o, ok := pkg.Scope().Lookup(name).(*types.TypeName)
+		if !ok || o.IsAlias() || generic(o.Type()) {
+			continue
+		}
+		if _, ok := o.Type().Underlying().(*types.Struct); ok && x.ours(types.NewPointer(o.Type())) {
+			x.l.typeIndex(o.Type())
 		}
 	}
 }

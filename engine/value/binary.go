@@ -1,0 +1,183 @@
+package value
+
+import (
+	"bytes"
+	"encoding"
+	"errors"
+	"fmt"
+	"reflect"
+)
+
+// BinaryField is the key under which a record holds the result of its Go type's MarshalBinary method. It is the last
+// field, and it is present only if the other fields cannot represent the Go value.
+const BinaryField = "@binary"
+
+var (
+	marshalerType   = reflect.TypeFor[encoding.BinaryMarshaler]()
+	unmarshalerType = reflect.TypeFor[encoding.BinaryUnmarshaler]()
+)
+
+// hasBinaryMethods reports whether t has MarshalBinary and UnmarshalBinary, with value or pointer receivers.
+func hasBinaryMethods(t reflect.Type) bool {
+	p := reflect.PointerTo(t)
+	return p.Implements(marshalerType) && p.Implements(unmarshalerType)
+}
+
+// fromMarshaler converts a struct that has binary methods to a record of its exported fields. It adds BinaryField if
+// those fields do not hold all of the struct's data.
+func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
+	var incomplete []int
+	vals := make([]any, len(p.index), len(p.index)+1)
+	for i, f := range p.index {
+		var lost bool
+		var err error
+		if vals[i], err = fromElem(r.Field(f), walk{w.depth + 1, &lost}); err != nil {
+			return nil, within("."+p.record.Fields[i], err)
+		}
+		if lost {
+			incomplete = append(incomplete, f)
+		}
+	}
+	for _, f := range p.unexported {
+		if !r.Field(f).IsZero() {
+			incomplete = append(incomplete, f)
+		}
+	}
+	if len(incomplete) == 0 {
+		return NewRecord(p.record, vals...), nil
+	}
+	only := -1
+	if len(incomplete) == 1 {
+		only = incomplete[0]
+	}
+	data, ok, err := marshal(r, only)
+	switch {
+	case err != nil:
+		return nil, err
+	case ok:
+		return NewRecord(p.withBinary, append(vals, data)...), nil
+	case w.lost != nil:
+		*w.lost = true
+		return NewRecord(p.record, vals...), nil
+	}
+	return fromFields(r, p, w) // for its warnings
+}
+
+// binaryInstead converts a Go value whose ordinary conversion failed to a record that has only BinaryField. It returns
+// failure if the value's type has no binary methods.
+func binaryInstead(r reflect.Value, failure error) (any, error) {
+	t := r.Type()
+	var e *ConvertError
+	if t.Name() == "" || !hasBinaryMethods(t) || errors.As(failure, &e) && e.Reason == tooDeepReason {
+		return nil, failure
+	}
+	only := -1
+	if t.Kind() == reflect.Struct {
+		if planOf(t).refused != "" {
+			return nil, failure
+		}
+		if t.NumField() == 1 {
+			only = 0
+		}
+	}
+	data, ok, err := marshal(r, only)
+	if err != nil {
+		return nil, err
+	}
+	if !ok {
+		return nil, failure
+	}
+	Register(t)
+	return NewRecord(RecordTypeOf(recordName(t), BinaryField), data), nil
+}
+
+// marshal calls MarshalBinary on a copy of r.
+//
+// A method that is promoted from an embedded field encodes only that field, so ok is false for such a method, unless
+// the embedded field has the index only: the one field that needs encoding. Reflection does not reveal whether a method
+// is promoted. It counts as promoted if the embedded field is nil or has the same encoding as the whole struct.
+func marshal(r reflect.Value, only int) (data []byte, ok bool, err error) {
+	t := r.Type()
+	p := reflect.New(t)
+	p.Elem().Set(r)
+	var embedded []encoding.BinaryMarshaler
+	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
+		f := t.Field(i)
+		if !f.Anonymous {
+			continue
+		}
+		// NewAt gives access to an embedded field of an unexported type.
+		part := reflect.NewAt(f.Type, p.Elem().Field(i).Addr().UnsafePointer())
+		if k := f.Type.Kind(); k == reflect.Pointer || k == reflect.Interface {
+			if part = part.Elem(); part.IsNil() && f.Type.Implements(marshalerType) {
+				return nil, false, nil
+			}
+		} else if i == only {
+			continue
+		}
+		if m, ok := part.Interface().(encoding.BinaryMarshaler); ok {
+			embedded = append(embedded, m)
+		}
+	}
+	if data, err = p.Interface().(encoding.BinaryMarshaler).MarshalBinary(); err != nil {
+		return nil, false, &ConvertError{"", fmt.Sprintf("MarshalBinary of type %s failed: %v", t, err)}
+	}
+	data = append([]byte{}, data...)
+	for _, m := range embedded {
+		if own, err := m.MarshalBinary(); err == nil && bytes.Equal(own, data) {
+			return nil, false, nil
+		}
+	}
+	return data, true, nil
+}
+
+// storeBinary restores dst from a record's BinaryField. done is false if dst must be filled from the other fields.
+func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
+	t := dst.Type()
+	if !reflect.PointerTo(t).Implements(unmarshalerType) {
+		if len(r.vals) > 1 || t.Kind() != reflect.Struct {
+			return false, nil
+		}
+		return true, &ConvertError{"", fmt.Sprintf("cannot convert %s to Go type %s: the record was encoded by "+
+			"MarshalBinary, and the type has no UnmarshalBinary method", Describe(r), t)}
+	}
+	last := r.At(len(r.vals) - 1) // a copy, which the method may keep
+	data, ok := last.([]byte)
+	if !ok {
+		return true, within("."+BinaryField, misfit(last, reflect.TypeFor[[]byte]()))
+	}
+	p := reflect.New(t)
+	if t.Kind() == reflect.Map { // the method may have a value receiver
+		p.Elem().Set(reflect.MakeMap(t))
+	}
+	if err := p.Interface().(encoding.BinaryUnmarshaler).UnmarshalBinary(data); err != nil {
+		return true, &ConvertError{"", fmt.Sprintf("UnmarshalBinary of type %s failed: %v", t, err)}
+	}
+	if t.Kind() == reflect.Struct {
+		if err := storeChanged(p.Elem(), r); err != nil {
+			return true, err
+		}
+	}
+	dst.Set(p.Elem())
+	return true, nil
+}
+
+// storeChanged sets the exported fields of dst that differ from the record's. A path may have changed a field after the
+// record was encoded, and MarshalBinary need not encode every field.
+func storeChanged(dst reflect.Value, r *Record) error {
+	p := planOf(dst.Type())
+	for i, f := range p.index {
+		key := p.record.Fields[i]
+		want, ok := r.field(key)
+		if !ok {
+			continue
+		}
+		if have, err := fromElem(dst.Field(f), walk{lost: new(bool)}); err == nil && Equal(have, want) {
+			continue
+		}
+		if err := storePart(dst.Field(f), want, dst.Type(), f); err != nil {
+			return within("."+key, err)
+		}
+	}
+	return nil
+}

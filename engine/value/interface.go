@@ -1,0 +1,162 @@
+package value
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+)
+
+// registered maps the type name of a record to the Go types of that name, the most recent first.
+var registered = struct {
+	sync.RWMutex
+	types map[string][]reflect.Type
+}{types: map[string][]reflect.Type{}}
+
+// Register makes a named Go type known, so that its records can be stored in an interface that the type implements.
+// Converting a struct in either direction registers its type.
+func Register(t reflect.Type) {
+	name := t.String()
+	if t.Name() == "" || slices.Contains(registeredTypes(name), t) {
+		return
+	}
+	registered.Lock()
+	defer registered.Unlock()
+	registered.types[name] = append([]reflect.Type{t}, registered.types[name]...)
+}
+
+func registeredTypes(name string) []reflect.Type {
+	registered.RLock()
+	defer registered.RUnlock()
+	return registered.types[name]
+}
+
+// Interface describes an interface with methods that an interpreted program declares. Reflection sees it as any.
+type Interface struct {
+	Name string
+	// ImplementedBy reports whether a compiled type implements it.
+	ImplementedBy func(t reflect.Type) bool
+	// Types are the program's types that implement it: T, or *T if only the pointer does.
+	Types []reflect.Type
+}
+
+var declared sync.Map // reflect.Type → []*Interface
+
+// DeclareInterfaces says which parts of type t are interfaces of an interpreted program; the other parts are nil. The
+// parts are a struct's fields, a function's parameters followed by its results, a map's key and element, or the element
+// of another type.
+//
+// The programs of a session share types, and may each have only some of the declarations. The implementations that were
+// declared earlier therefore remain, with lower priority.
+func DeclareInterfaces(t reflect.Type, parts []*Interface) {
+	parts = slices.Clone(parts)
+	for i, p := range parts {
+		if old := declaredInterface(t, i); p != nil && old != nil {
+			earlier := slices.DeleteFunc(slices.Clone(old.Types), func(t reflect.Type) bool {
+				return slices.Contains(p.Types, t)
+			})
+			parts[i] = &Interface{p.Name, p.ImplementedBy, slices.Concat(p.Types, earlier)}
+		}
+	}
+	declared.Store(t, parts)
+}
+
+// declaredInterface returns the interpreted interface that part i of type t is, or nil.
+func declaredInterface(t reflect.Type, i int) *Interface {
+	if parts, ok := declared.Load(t); ok {
+		return parts.([]*Interface)[i]
+	}
+	return nil
+}
+
+// accepts reports whether the interface may hold g, a result of ToGo.
+func (in *Interface) accepts(g any) bool {
+	t := reflect.TypeOf(g)
+	if slices.Contains(in.Types, t) || slices.Contains(in.Types, named(t)) { // a task global
+		return true
+	}
+	if _, isRecord := g.(*Record); !isRecord {
+		// The value may come from an implementation that is not a struct, whose type is not stored.
+		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return named(i).Kind() != reflect.Struct }) {
+			return true
+		}
+	}
+	return in.ImplementedBy(t)
+}
+
+// storeInterface stores v in an interface, which is in if the program is interpreted. If the interface has methods, a
+// record becomes a value of its Go type again. In an empty interface it remains a *Record.
+func storeInterface(dst reflect.Value, v any, in *Interface) error {
+	if v == nil {
+		dst.SetZero()
+		return nil
+	}
+	t := dst.Type()
+	r, isRecord := v.(*Record)
+	if isRecord && (in != nil || t.NumMethod() > 0) {
+		if impl := implementation(r.Type(), t, in); impl != nil {
+			g, err := ToType(r, impl)
+			if err == nil {
+				dst.Set(g)
+			}
+			return err
+		}
+	}
+	g := ToGo(v)
+	if in == nil && reflect.TypeOf(g).AssignableTo(t) || in != nil && in.accepts(g) {
+		dst.Set(reflect.ValueOf(g))
+		return nil
+	}
+	name := t.String()
+	if in != nil {
+		name = in.Name
+	}
+	reason := fmt.Sprintf("cannot convert %s to Go type %s", Describe(v), name)
+	switch {
+	case !isRecord:
+	case len(registeredTypes(r.t.Name)) > 0:
+		reason += fmt.Sprintf(": type %s does not implement the interface", r.t.Name)
+	default:
+		reason += fmt.Sprintf(": no Go type %s is known; declare it, and in a compiled program register it with "+
+			"ClassOf(%s{})", r.t.Name, r.TypeName())
+	}
+	return &ConvertError{"", reason}
+}
+
+// implementation returns the Go type in which an interface holds records of type rt, or nil. Of several types with the
+// same name, it prefers one that has the record's fields.
+func implementation(rt *RecordType, iface reflect.Type, in *Interface) reflect.Type {
+	var found []reflect.Type
+	if in != nil {
+		for _, t := range in.Types {
+			if named(t).String() == rt.Name {
+				found = append(found, t)
+			}
+		}
+	} else {
+		for _, t := range registeredTypes(rt.Name) {
+			if t.Implements(iface) {
+				found = append(found, t)
+			} else if p := reflect.PointerTo(t); p.Implements(iface) {
+				found = append(found, p)
+			}
+		}
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	for _, t := range found {
+		if s := named(t); s.Kind() == reflect.Struct && (planOf(s).record == rt || planOf(s).withBinary == rt) {
+			return t
+		}
+	}
+	return found[0]
+}
+
+// named returns T for a type T or *T.
+func named(t reflect.Type) reflect.Type {
+	if t.Kind() == reflect.Pointer {
+		return t.Elem()
+	}
+	return t
+}

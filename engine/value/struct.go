@@ -1,0 +1,151 @@
+package value
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+	"unicode"
+)
+
+func fromStruct(r reflect.Value, w walk) (any, error) {
+	p := planOf(r.Type())
+	switch {
+	case p.refused != "":
+		return nil, &ConvertError{"", p.refused}
+	case p.hidden:
+		return nil, &ConvertError{"", p.hiddenReason}
+	case p.withBinary != nil:
+		return fromMarshaler(r, p, w)
+	}
+	return fromFields(r, p, w)
+}
+
+// fromFields converts a struct to a record of its exported fields, and reports the data that this drops.
+func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
+	vals := make([]any, len(p.index))
+	for i, f := range p.index {
+		var err error
+		if vals[i], err = fromElem(r.Field(f), w.deeper()); err != nil {
+			return nil, within("."+p.record.Fields[i], err)
+		}
+	}
+	switch {
+	case !slices.ContainsFunc(p.unexported, func(f int) bool { return !r.Field(f).IsZero() }):
+	case w.lost != nil:
+		*w.lost = true
+	default:
+		warnUnexported(r.Type(), p)
+	}
+	return NewRecord(p.record, vals...), nil
+}
+
+// structPlan is how a struct type becomes a record; field i of the record is field index[i].
+type structPlan struct {
+	record *RecordType
+	index  []int
+	// unexported lists the unexported fields, except those named _ or tagged `rama:"-"`.
+	unexported []int
+	// withBinary is record with BinaryField added. It is nil unless the type has MarshalBinary and UnmarshalBinary.
+	withBinary *RecordType
+	// hidden reports whether the struct has fields and all are unexported. hiddenReason is the error for that case.
+	hidden       bool
+	hiddenReason string
+	// refused says why it is no value, although it is a struct.
+	refused string
+}
+
+var structPlans sync.Map // reflect.Type → *structPlan
+
+func init() {
+	Refuse(reflect.TypeFor[time.Time](), "a time.Time cannot be used as a value: store t.UnixMilli() as a Long, and "+
+		"convert it back with time.UnixMilli(n)")
+}
+
+// Refuse says why structs of a type are no values.
+func Refuse(t reflect.Type, why string) {
+	p := *planOf(t)
+	p.refused = why
+	structPlans.Store(t, &p)
+}
+
+func planOf(t reflect.Type) *structPlan {
+	if p, ok := structPlans.Load(t); ok {
+		return p.(*structPlan)
+	}
+	var fields []string
+	p := &structPlan{hidden: t.NumField() > 0}
+	for i := range t.NumField() {
+		f := t.Field(i)
+		_, interpreted := f.Tag.Lookup(hiddenTag)
+		exported := f.IsExported() && !interpreted
+		p.hidden = p.hidden && !exported
+		switch key := f.Tag.Get("rama"); {
+		case key == "-" || f.Name == "_":
+		case !exported:
+			p.unexported = append(p.unexported, i)
+		case key == "":
+			fields, p.index = append(fields, FieldKey(f.Name)), append(p.index, i)
+		default:
+			fields, p.index = append(fields, key), append(p.index, i)
+		}
+	}
+	p.record = RecordTypeOf(recordName(t), fields...)
+	if hasBinaryMethods(t) {
+		p.withBinary = RecordTypeOf(p.record.Name, append(fields, BinaryField)...)
+	}
+	if p.hidden {
+		p.hiddenReason = fmt.Sprintf("%s has no exported fields, so none of its data would be stored: start the field "+
+			"names with a capital letter, or give the type MarshalBinary and UnmarshalBinary methods", p.record.One())
+	}
+	Register(t)
+	got, _ := structPlans.LoadOrStore(t, p)
+	return got.(*structPlan)
+}
+
+// recordName returns the type name of the records that values of type t become.
+func recordName(t reflect.Type) string {
+	if t.Name() == "" {
+		return "struct"
+	}
+	return t.String()
+}
+
+// hiddenTag marks an unexported field of an interpreted type, whose fields all are exported.
+const hiddenTag = "ramahidden"
+
+// RecordTypeFor returns the record type that structs of type t become; ok is false when t,
+// or what it points to, is no struct.
+func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
+	if t = pointee(t); t == nil || t.Kind() != reflect.Struct {
+		return nil, false
+	}
+	return planOf(t).record, true
+}
+
+// pointee returns what a type points to in the end, nil where that is only itself: type P *P.
+func pointee(t reflect.Type) reflect.Type {
+	for range MaxDepth {
+		if t == nil || t.Kind() != reflect.Pointer {
+			return t
+		}
+		t = t.Elem()
+	}
+	return nil
+}
+
+// FieldKey returns the key of a struct's field: its name with the leading run of capitals
+// lowered, TodoID → todoID, ID → id, URLPath → urlPath.
+func FieldKey(name string) string {
+	rs := []rune(name)
+	n := 0
+	for n < len(rs) && unicode.IsUpper(rs[n]) {
+		n++
+	}
+	if n > 1 && n < len(rs) && unicode.IsLower(rs[n]) {
+		n--
+	}
+	return strings.ToLower(string(rs[:n])) + string(rs[n:])
+}

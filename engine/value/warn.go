@@ -1,0 +1,48 @@
+package value
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"sync"
+)
+
+// Warn receives warnings about data that is dropped, each once per type. It may be nil.
+var Warn func(text string)
+
+var warned sync.Map // *structPlan or *RecordType → nil
+
+// ForgetWarnings allows every warning to be issued again.
+func ForgetWarnings() { warned.Clear() }
+
+// firstWarning reports whether a warning about a type is due.
+func firstWarning(about any) bool {
+	if _, ok := warned.Load(about); ok || Warn == nil {
+		return false
+	}
+	_, ok := warned.LoadOrStore(about, nil)
+	return !ok
+}
+
+func warnUnexported(t reflect.Type, p *structPlan) {
+	if !firstWarning(p) {
+		return
+	}
+	names := make([]string, len(p.unexported))
+	for i, f := range p.unexported {
+		names[i] = t.Field(f).Name
+	}
+	methods := "give the type its own MarshalBinary and UnmarshalBinary methods"
+	if ptr := reflect.PointerTo(t); ptr.Implements(marshalerType) && !ptr.Implements(unmarshalerType) {
+		methods = "add an UnmarshalBinary method to go with MarshalBinary"
+	}
+	Warn(fmt.Sprintf("the unexported fields of type %s (%s) are dropped when it becomes a record: export them, %s, or "+
+		"tag them `rama:\"-\"` to drop them without a warning", p.record.Short(), strings.Join(names, ", "), methods))
+}
+
+func warnUnkeyed(t *RecordType) {
+	if firstWarning(t) {
+		Warn(fmt.Sprintf("records of type %s are ordered and used as keys or set elements by their exported "+
+			"fields only: export every field that must distinguish two keys", t.Short()))
+	}
+}

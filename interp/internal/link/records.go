@@ -1,0 +1,82 @@
+package link
+
+import (
+	"go/types"
+	"reflect"
+
+	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
+)
+
+// declareTypes gives the engine what it needs to store a record in an interface: the program's types, and where the
+// program's interfaces occur in them. Reflection sees those interfaces as any.
+func (l *linker) declareTypes() {
+	var concrete []*types.Named
+	for _, n := range l.unit.Named {
+		if !types.IsInterface(n) && n.TypeParams().Len() == n.TypeArgs().Len() {
+			concrete = append(concrete, n)
+			value.Register(l.rtype(n))
+		}
+	}
+	var described typeutil.Map // interface → *value.Interface
+	for _, o := range l.own {
+		parts := convertedParts(l.shape.Core(o.core.Underlying()))
+		interfaces, found := make([]*value.Interface, len(parts)), false
+		for i, p := range parts {
+			if !l.shape.Disguised(p) || p.Underlying().(*types.Interface).Empty() {
+				continue
+			}
+			if described.At(p) == nil {
+				described.Set(p, l.describeInterface(p, concrete))
+			}
+			interfaces[i], found = described.At(p).(*value.Interface), true
+		}
+		if found {
+			value.DeclareInterfaces(o.made.Reflect, interfaces)
+		}
+	}
+}
+
+// convertedParts returns the parts of a type in the order that value.DeclareInterfaces expects.
+func convertedParts(t types.Type) []types.Type {
+	switch t := t.(type) {
+	case *types.Pointer:
+		return []types.Type{t.Elem()}
+	case *types.Signature:
+		var parts []types.Type
+		for _, vars := range []*types.Tuple{t.Params(), t.Results()} {
+			for v := range vars.Variables() {
+				parts = append(parts, v.Type())
+			}
+		}
+		return parts
+	}
+	return partsOf(t)
+}
+
+// describeInterface describes interface t, given the program's other named types.
+func (l *linker) describeInterface(t types.Type, concrete []*types.Named) *value.Interface {
+	iface := t.Underlying().(*types.Interface)
+	var methods []string
+	for m := range iface.Methods() {
+		methods = append(methods, m.Name())
+	}
+	in := &value.Interface{Name: lower.TypeString(t), ImplementedBy: func(r reflect.Type) bool {
+		for _, name := range methods {
+			if _, ok := r.MethodByName(name); !ok {
+				return false
+			}
+		}
+		return true
+	}}
+	for _, n := range concrete {
+		if types.Implements(n, iface) {
+			in.Types = append(in.Types, l.rtype(n))
+		} else if types.Implements(types.NewPointer(n), iface) {
+			in.Types = append(in.Types, reflect.PointerTo(l.rtype(n)))
+		}
+	}
+	return in
+}

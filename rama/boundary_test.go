@@ -1,0 +1,168 @@
+package rama_test
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+type attachment struct {
+	Data  []byte
+	Parts [][]byte
+}
+
+// Every function below changes the bytes that it receives, and the client changes what it sent and what it read.
+func TestBytesAreNotShared(t *testing.T) {
+	spoil := func(b []byte) bool { b[0]++; return true }
+	spoilRecord := func(r *Record) bool {
+		return spoil(r.Get("data").([]byte)) && spoil(r.Get("parts").(interface{ At(int) any }).At(0).([]byte))
+	}
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*d", HashBy(func(r *Record) bool { return spoilRecord(r) }))
+		s := topologies.Stream("s")
+		s.DeclarePState("$$p", MapSchema(String, Object))
+		s.Source("*d", "*a",
+			LocalTransform("$$p", Key("k"), TermVal("*a")),
+			LocalSelect("$$p", Key("k"), Pred(spoilRecord), Key("data"), Pred(spoil), View(spoil)),
+			Let("*a").Out(Keys("*data")),
+			Call(spoil, "*data"),
+			Call(func(v any) bool { return spoilRecord(v.(*Record)) }, "*a"),
+			GoOp("op", func(emit Emitter, b []byte) { spoil(b); emit("") }).Call("*data"),
+			AckReturn("*a"))
+	})
+	c, ctx := NewCluster(), t.Context()
+	defer c.Close()
+	if err := c.Launch(ctx, m, Launch{Tasks: 1}); err != nil {
+		t.Fatal(err)
+	}
+	sent := Value(attachment{[]byte{1}, [][]byte{{2}}}).(*Record)
+	acks, err := c.Depot("M", "*d").Append(ctx, sent)
+	if err != nil {
+		t.Fatal(err)
+	}
+	spoilRecord(sent)
+	spoilRecord(acks["s"].(*Record))
+	p := c.PState("M", "$$p")
+	for range 2 {
+		var data []byte
+		got, err := p.SelectOne(ctx, Key("k"))
+		if err := errors.Join(err, p.SelectInto(ctx, &data, Key("k"), Key("data"))); err != nil {
+			t.Fatal(err)
+		}
+		if !Equal(got, attachment{[]byte{1}, [][]byte{{2}}}) {
+			t.Fatalf("got %v", got)
+		}
+		spoil(data)
+		spoilRecord(got.(*Record))
+	}
+}
+
+// bitset has a field that only its binary methods preserve.
+type bitset struct {
+	Name string
+	bits []byte
+}
+
+func (b bitset) MarshalBinary() ([]byte, error)     { return b.bits, nil }
+func (b *bitset) UnmarshalBinary(data []byte) error { b.bits = data; return nil }
+
+func TestChangesInPlaceAreAppliedOnce(t *testing.T) {
+	var calls atomic.Int64
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*d", Random)
+		mb := topologies.Microbatch("mb")
+		mb.DeclarePState("$$raw", MapSchema(String, Bytes))
+		mb.DeclarePState("$$sets", MapSchema(String, ClassOf(bitset{})))
+		mb.Source("*d", "%mb", Invoke("%mb").Out("*k"), HashPartition("*k"),
+			LocalTransform("$$raw", Key("*k"), NilToVal([]byte{0}), Term(func(b []byte) []byte { b[0]++; return b })),
+			LocalTransform("$$sets", Key("*k"), NilToVal(bitset{"n", []byte{0}}),
+				Term(func(b *bitset) *bitset { b.bits[0]++; return b })),
+			Call(func() error {
+				if calls.Add(1) == 2 {
+					return errors.New("retry")
+				}
+				return nil
+			}))
+	})
+	c, ctx := NewCluster(), t.Context()
+	defer c.Close()
+	if err := c.Launch(ctx, m, Launch{Tasks: 2}); err != nil {
+		t.Fatal(err)
+	}
+	for i, k := range []string{"a", "a", "b"} {
+		_, err := c.Depot("M", "*d").Append(ctx, k)
+		if err := errors.Join(err, c.WaitForMicrobatch(ctx, "M", "mb", i+1)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for k, want := range map[string][]byte{"a": {2}, "b": {1}} {
+		var raw []byte
+		var set bitset
+		err := errors.Join(
+			c.PState("M", "$$raw").SelectInto(ctx, &raw, Key(k)), c.PState("M", "$$sets").SelectInto(ctx, &set, Key(k)))
+		if err != nil || !bytes.Equal(raw, want) || !bytes.Equal(set.bits, want) {
+			t.Errorf("%s: got %v and %+v, %v; want %v", k, raw, set, err, want)
+		}
+	}
+}
+
+// A task global belongs to the program, so it is not copied even if it is a []byte.
+func TestTaskGlobalBytesAreShared(t *testing.T) {
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*d", Random)
+		setup.DeclareTaskGlobal("*buffer", func(int) any { return []byte{0} })
+		topologies.Stream("s").Source("*d", "*v",
+			Call(func(b []byte) { b[0]++ }, "*buffer"),
+			AckReturn(Call(func(b any) int { return int(b.([]byte)[0]) }, "*buffer")))
+	})
+	c := NewCluster()
+	defer c.Close()
+	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
+		t.Fatal(err)
+	}
+	if acks, err := c.Depot("M", "*d").Append(t.Context(), 1); err != nil || acks["s"] != int64(1) {
+		t.Errorf("got %v, %v", acks, err)
+	}
+}
+
+type edit interface{ apply(text string) string }
+type insertion struct{ Text string }
+type undoable struct{ Edits []edit }
+
+func (i insertion) apply(text string) string { return text + i.Text }
+
+func (u *undoable) apply(text string) string {
+	for _, e := range slices.Backward(u.Edits) {
+		text = e.apply(text)
+	}
+	return text
+}
+
+func TestRecordAsInterfaceAfterHopAndStorage(t *testing.T) {
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*d", Random)
+		s := topologies.Stream("s")
+		s.DeclarePState("$$edits", MapSchema(String, Object))
+		s.Source("*d", "*e", HashPartition("k"), LocalTransform("$$edits", Key("k"), TermVal("*e")))
+		topologies.Query("apply", In("*text"), "*out",
+			Select("$$edits", Key("k")).Out("*e"),
+			ops.Identity(Call(edit.apply, "*e", "*text")).Out("*out"),
+			OriginPartition())
+	})
+	c, ctx := NewCluster(), t.Context()
+	defer c.Close()
+	if err := c.Launch(ctx, m, Launch{Tasks: 4}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.Depot("M", "*d").Append(ctx, &undoable{[]edit{insertion{"a"}, insertion{"b"}}}); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := c.Query("M", "apply").Invoke(ctx, ">"); err != nil || got != ">ba" {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
