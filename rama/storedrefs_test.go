@@ -68,6 +68,13 @@ func TestReferencesInVariables(t *testing.T) {
 		{Do(ops.ExplodeMap("*map").Out("*k", "*v"), AckReturn(L{"*k", ops.Count("*v")})), L{2, 2}},
 		{Do(LocalSelect("$$sets", All).Out(Elems("*k", "*v")), AckReturn(L{"*k", ops.IsEmpty("*v")})), L{3, true}},
 		{Do(LocalSelect("$$users", Stay).Out(Keys("*a")), AckReturn(ops.Get("*a", "name"))), "Ann"},
+		{AckReturn(ops.Count(Set{"*set", "*map", ops.Get("*user", "tags")})), 2},
+		// A Go function can pass references on.
+		{Do(page, AckReturn(ops.Count(Call(func(m map[int64]any) any { return m[2] }, "*page")))), 2},
+		{Do(LocalTransform("$$users", Key("a"), Term(func(user map[string]any) any {
+			user["name"] = "Bo"
+			return user
+		})), AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.ToList("*set")})), L{"Bo", L{1, 2, 3}}},
 		// A reference sees later writes; the plain values around it do not.
 		{Do(LocalTransform("$$users", Key("a"), TermVal(M{"name": "Bo", "tags": Set{4}})),
 			AckReturn(L{ops.Get("*user", "name"), ops.ToList("*set"), ops.Count("*map")})), L{"Ann", L{4}, 0}},

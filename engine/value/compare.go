@@ -60,6 +60,10 @@ func Compare(a, b any) int {
 		return compareMaps(x, b.(*Map))
 	case *Record:
 		return compareRecords(x, b.(*Record))
+	case Reference:
+		if y, ok := b.(Reference); ok {
+			return compareLists(x.Location(), y.Location())
+		}
 	}
 	return 0
 }

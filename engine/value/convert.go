@@ -113,6 +113,8 @@ func fromAny(v any, w walk) (any, error) {
 			in = l.V
 		}
 		return fromAny(in, w)
+	case Reference:
+		return v, nil
 	case SetLit:
 		es, err := fromSlice(v, w)
 		return NewSet(es...), err
