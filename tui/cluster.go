@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
 
@@ -163,6 +164,9 @@ func watchNode(
 		}
 		once, end := context.WithTimeout(ctx, nodeSilent)
 		now.Nodes, err = node.Nodes(once)
+		if err == nil && now.State != nil && !slices.ContainsFunc(now.Nodes, func(n api.Node) bool { return n.Leader }) {
+			now.State = observed(once, node, now.State)
+		}
 		end()
 		if err != nil {
 			return err
@@ -174,4 +178,14 @@ func watchNode(
 			told = now
 		}
 	}
+}
+
+// observed returns the node's current view of a state, or the state itself if nothing differs. Without a leader,
+// workers stop and restart while the version stays the same, so waiting for a newer version would miss them.
+func observed(ctx context.Context, node *api.Client, state *conductor.State) *conductor.State {
+	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
+	if err != nil || seen.State.Version != state.Version || reflect.DeepEqual(seen.State, state) {
+		return state
+	}
+	return seen.State
 }

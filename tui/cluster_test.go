@@ -7,6 +7,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 // fakeCluster is a cluster that is as a test says.
@@ -401,6 +403,50 @@ func TestWatchNode(t *testing.T) {
 	<-served
 	if err := <-ended; !errors.Is(err, api.ErrUnreachable) {
 		t.Errorf("the node is gone, and the watch ends with: %v", err)
+	}
+}
+
+// leaderlessNode is a node of a cluster without a leader: its state changes, but the version does not.
+type leaderlessNode struct {
+	fakeNode
+	state atomic.Pointer[conductor.State]
+}
+
+func (n *leaderlessNode) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) {
+	if q.After > 0 {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	return &api.Seen{State: n.state.Load()}, nil
+}
+
+func TestWatchNodeWithoutLeader(t *testing.T) {
+	t.Parallel()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	before := newFakeCluster().now
+	after := nextSight(before, 1, worker(0, conductor.Lost, 1, "its node is unavailable"))
+	before.State.Version, after.State.Version = 7, 7
+	node := &leaderlessNode{fakeNode: fakeNode{nodes: []api.Node{{Name: "node1", State: "alive"}}}}
+	node.state.Store(before.State)
+	server := grpc.NewServer()
+	api.Register(server, node, func(context.Context, string) error { return nil })
+	go func() { _ = server.Serve(l) }()
+	defer server.Stop()
+
+	ctx, cancel := context.WithTimeout(t.Context(), suite.Patience)
+	defer cancel()
+	lost := false
+	err = watchNode(ctx, l.Addr().String(), nil, func(s ClusterSight) {
+		node.state.Store(after.State)
+		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == conductor.Lost; lost {
+			cancel()
+		}
+	})
+	if !lost {
+		t.Errorf("the lost worker was never shown: %v", err)
 	}
 }
 
