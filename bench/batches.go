@@ -167,7 +167,7 @@ func twoPhase(ctx context.Context) (Figure, error) {
 	}
 	f.PeerValue, err = messages(ctx, sums(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum")))
 	if err == nil && f.Value > f.PeerValue/10 {
-		f.Failed = "the Batch sent more than 10% of the baseline's message count"
+		f.Failed = "the Batch sent too many messages: the limit is 10% of the baseline"
 	}
 	return f, err
 }
@@ -213,8 +213,8 @@ func messages(ctx context.Context, m *ModuleDef) (float64, error) {
 
 // growthOfGroups is a Batch with many groups: ten times as many cost ten times the time.
 var growthOfGroups = benchmarks(growth{
-	name: "groups", what: "groups/s created by a Batch from N rows, one group per " +
-		"row", small: 20_000, large: 200_000, keeps: 0.6,
+	name: "groups", what: "groups/s created by a Batch that puts each of N rows in its own " +
+		"group", small: 20_000, large: 200_000, keeps: 0.6,
 	open: func(ctx context.Context, size int) (func() error, int, func(), error) {
 		c := NewCluster()
 		m := sums(Batch(SubBatch(Vars("*i", "*n"),

@@ -17,7 +17,7 @@ var growthOfRows = benchmarks(
 		small: 1000, large: 100_000, keeps: 0.5, open: queue,
 	},
 	growth{
-		name: "clear", what: "subindexed maps/s created with 10 entries and then deleted, while another map has N " +
+		name: "clear", what: "subindexed maps created and deleted per second (10 entries each), while another map has N " +
 			"uncommitted entries",
 		small: 1000, large: 50_000, keeps: 0.5, open: clearing,
 	},

@@ -12,7 +12,8 @@ import (
 // growthOfTasks are the benchmarks of growth of tasks: an append that is processed to its end, and what there
 // is beside it.
 var growthOfTasks = benchmarks(
-	appends("grow-declared", "appends/s to one of N depots, each with its own PState, in one topology", 5, 1000, wide(1)),
+	appends("grow-declared", "appends/s to one of N depots, where a single topology writes to a separate PState for "+
+		"each depot", 5, 1000, wide(1)),
 	appends("grow-topologies", "appends/s to one of N depots, each with its own topology", 5, 500, wide(0)),
 	appends("grow-tasks", "appends/s to one of N tasks on a single thread", 4, 4096, manyTasks),
 	appends("grow-modules", "appends/s to one of N running modules", 2, 200, manyModules),

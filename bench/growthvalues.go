@@ -30,8 +30,8 @@ var growthOfValues = benchmarks(
 	ofPath("growth-srange", "selects/s of a 10-element range from a list of N "+
 		"elements", 1, 0.5, nav("SRange", int64(500), int64(510))),
 	growth{
-		name: "growth-indexed-vals", what: "elements/s reordered by an IndexedVals transform that swaps adjacent pairs in " +
-			"a list of N elements", small: 1000, large: 50_000, keeps: 0.3,
+		name: "growth-indexed-vals", what: "elements/s reordered in a list of N elements, using IndexedVals to swap " +
+			"adjacent pairs", small: 1000, large: 50_000, keeps: 0.3,
 		open: func(_ context.Context, size int) (func() error, int, func(), error) {
 			swap := &path.Func{Name: "swap", Call1: func(_ *path.Env, v any) (any, error) {
 				p := v.(*value.List)

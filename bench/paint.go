@@ -32,7 +32,7 @@ func firstPaint(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "first-paint", Unit: "ms", AtMost: 300,
 		What: "First Contentful Paint of the slowest web UI page (port 8888), in headless Chromium with the cache disabled",
-		Peer: "the same bytes from a static in-memory server",
+		Peer: "the same page, served from memory by a static server",
 	}
 	path := findBrowser()
 	if path == "" {

@@ -222,7 +222,7 @@ func counter(context.Context) (Figure, error) {
 func subindexed(context.Context) (Figure, error) {
 	f := Figure{
 		Name: "subindexed", What: "operations/s on a subindexed set of 1,000,000 elements (worst ratio among: add and " +
-			"remove, size, first 10, last 10, range of 100)",
+			"remove, get size, read first 10, read last 10, read a range of 100)",
 		Peer: "the same operation on 1,000 elements", AtLeast: 0.8, Unit: "/s",
 	}
 	long := &pstate.Schema{Class: value.KindLong}

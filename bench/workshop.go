@@ -23,7 +23,7 @@ const measuredExercise = "mend-the-counts"
 // beside what the Go compiler needs for the same file.
 func saveVerdict(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "save-verdict", What: "median time from saving a stream exercise to its verdict, in watch mode",
+		Name: "save-verdict", What: "median time in watch mode from saving a stream exercise until it is graded",
 		Unit: "ms", AtMost: 150,
 	}
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")

@@ -51,7 +51,7 @@ func (c *compiler) failf(at dataflow.Pos, format string, args ...any) {
 func (c *compiler) name(at dataflow.Pos, what, sigil, name string, seen map[string]bool) string {
 	meant := name
 	if strings.TrimLeft(name, "*$%") == "" {
-		c.failf(at, "a %s needs a name after its prefix, such as %q", what, sigil+"name")
+		c.failf(at, "the name of a %s cannot be only a prefix: use a name such as %q", what, sigil+"name")
 	} else if !strings.HasPrefix(name, sigil) {
 		meant = sigil + strings.TrimLeft(name, "*$%")
 		c.failf(at, "a %s name must start with %s: write %q", what, sigil, meant)
@@ -184,7 +184,7 @@ func (c *compiler) source(out *compiled, owner int, src Source) {
 			c.failf(src.At, "topology %s already has a source on %s with ID %q", out.Name, src.Depot, src.ID)
 		case o.Retry == task.NoRetry || src.Retry == task.NoRetry:
 			c.failf(src.At, "NoRetry cannot be used when a topology has several sources on the same depot: one source would "+
-				"process records that another skips")
+				"process records that another source skips")
 		}
 	}
 	if depot >= 0 && c.prog.Depots[depot].Mirror != nil {
@@ -237,8 +237,8 @@ type moduleNames struct {
 func (n moduleNames) PState(name string) (dataflow.Ref, bool, error) {
 	for i, p := range n.c.prog.PStates {
 		if p.Name == name && p.Mirror != nil {
-			return 0, false, fmt.Errorf("%s mirrors a PState of module %s and is read-only: it can be used only by passing "+
-				"its name directly to Select or LocalSelect", name, p.Mirror.Module)
+			return 0, false, fmt.Errorf("%s mirrors a PState of module %s and is read-only: to read the mirror, pass its name "+
+				"directly to Select or LocalSelect", name, p.Mirror.Module)
 		}
 		if p.Name == name {
 			return dataflow.Ref(i), p.Owner == n.owner, nil

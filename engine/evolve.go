@@ -84,7 +84,7 @@ func (n *numbers) deletable(del []string) error {
 				"its data would be deleted%s; declare it again, or list it in UpdateOptions{Delete: []string{%q}}", anew, name)})
 		case n.used[name] && listed:
 			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: "the module still declares it; to " +
-				"keep it, remove it from the Delete list; to delete it, remove its declaration"})
+				"keep the object, remove its name from the Delete list; to delete the object, remove its declaration"})
 		}
 	}
 	for _, name := range del {

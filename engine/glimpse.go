@@ -17,7 +17,7 @@ func (c *Cluster) Glimpse(ctx context.Context, module, name string, partition, m
 	}
 	if r.prog.PStates[i].Schema == nil { // with which the messages came that ask for this
 		return pstate.Glimpse{}, fmt.Errorf("inspect %s: the workers of module %s run an older release that does not "+
-			"support this: restart their nodes with this release", name, module)
+			"support inspection: restart their nodes with the release that you are using", name, module)
 	}
 	f := task.NewFuture()
 	r.group.Send(&task.Glimpse{Task: partition, PState: i, Most: most, Room: room, Reply: f})

@@ -50,7 +50,7 @@ func (c *Cluster) WaitForMicrobatch(ctx context.Context, module, topology string
 	if !errors.As(err, new(*task.Failure)) && c.isPaused(ctx, module, topology) {
 		err = pausedError{module, topology, err}
 	}
-	return fmt.Errorf("wait for %s to reach a processed count of %d: %w", topology, records, err)
+	return fmt.Errorf("wait for %s to process a total of %d records: %w", topology, records, err)
 }
 
 // pausedError is why a wait for a paused topology ended without its answer.

@@ -90,8 +90,8 @@ func isFree(dir string) error {
 		if file == own || !isText && path.Ext(name) != "" || lessons.Name(name) != id {
 			continue
 		}
-		return fmt.Errorf("%s already uses the name %s: choose another name, because names must be unique within a course, "+
-			"regardless of their number prefix", filepath.Join(course, filepath.FromSlash(file)), id)
+		return fmt.Errorf("%s already uses the name %s: choose another name. Names must be unique within a course, even if "+
+			"their number prefixes differ", filepath.Join(course, filepath.FromSlash(file)), id)
 	}
 	return nil
 }

@@ -197,8 +197,8 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	}
 	if e.Continues != "" {
 		if before = c.Find(e.Continues); before == nil {
-			flaw(fmt.Errorf("%s/exercise.md: this exercise is declared as a continuation of %s, but no earlier exercise has "+
-				"that name", dir, e.Continues))
+			flaw(fmt.Errorf("%s/exercise.md: this exercise continues exercise %s, but no earlier exercise has that "+
+				"name", dir, e.Continues))
 		}
 	}
 	for _, f := range []struct {
@@ -243,7 +243,7 @@ func loadWrong(fsys fs.FS, dir, solution string) (out []Wrong, errs []error) {
 			first, rest, _ := strings.Cut(string(a.Text), "\n")
 			code, ok := strings.CutPrefix(first, kind.comment+" finding: ")
 			if !ok {
-				errs = append(errs, fmt.Errorf(`%s: the first line must specify the expected finding, as in "%s finding: `+
+				errs = append(errs, fmt.Errorf(`%s: the first line must specify the expected finding code, as in "%s finding: `+
 					`CODE"`, name, kind.comment))
 				continue
 			}

@@ -50,8 +50,8 @@ type ToolError struct{ Output string }
 func (e *ToolError) Error() string {
 	advice := "Fix this problem, or omit --native"
 	if _, err := os.UserHomeDir(); err != nil {
-		advice = "The go command needs a home directory for its build cache and modules. Set HOME, or set GOCACHE and " +
-			"GOMODCACHE, or omit --native"
+		advice = "The go command needs a home directory for its build cache and modules. Set HOME, or set both GOCACHE and " +
+			"GOMODCACHE. Alternatively, omit --native"
 	}
 	return "the go command failed before it could compile the " +
 		"program:\n" + strings.TrimSpace(e.Output) + "\n" + advice + "."

@@ -189,7 +189,7 @@ func TestProof(t *testing.T) {
 			"start: a start file must compile: "},
 		"a wrong answer passes": {judge{"solution": passed, "subtracts": passed}, nil, "wrong/minus: a wrong answer must get"},
 		"another finding": {judge{"solution": passed, "subtracts": notYet("adds-twice")}, nil,
-			"wrong/minus: expected only the finding subtracts, but got [adds-twice]"},
+			"wrong/minus: this wrong answer must produce exactly one finding code, subtracts, but the grader reported [adds-twice]"},
 		"a finding twice": {judge{"solution": passed, "subtracts": notYet("subtracts")}, second,
 			"wrong/other: the finding subtracts is already used by wrong/minus"},
 	} {

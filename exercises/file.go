@@ -23,8 +23,8 @@ func (e *TooLargeError) Error() string {
 	if e.Size <= MaxFile {
 		has = fmt.Sprintf("more than %d MB", MaxFile>>20)
 	}
-	return fmt.Sprintf("%s is %s, but the size limit for a program is %d MB: remove embedded data and unused code; to "+
-		"get a large data set, generate it in a loop at run time", e.Path, has, MaxFile>>20)
+	return fmt.Sprintf("file %s is %s, but the size limit for a program is %d MB: remove embedded data and unused code. "+
+		"If you need a large data set, generate it at run time", e.Path, has, MaxFile>>20)
 }
 
 // ReadFile reads a learner's file as Text. What is too large is refused before it is read.

@@ -85,7 +85,8 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 			}
 			err := try(e, "wrong/"+w.Name, w.Text, func(v *Verdict) string {
 				if other := taken[w.Finding]; other != "" {
-					return fmt.Sprintf("the finding %s is already used by wrong/%s", w.Finding, other)
+					return fmt.Sprintf("each wrong answer must have its own finding code, but code %s is already used by "+
+						"wrong/%s", w.Finding, other)
 				}
 				taken[w.Finding] = w.Name
 				return hasFinding(v, w.Finding)
@@ -125,7 +126,7 @@ func isExplained(e *Exercise) func(v *Verdict) string {
 				return ""
 			}
 		}
-		return "no finding explains why the start file does not pass"
+		return "the start file does not pass, but the grader gives no message that explains why"
 	}
 }
 
@@ -149,7 +150,7 @@ func hasFinding(v *Verdict, code string) string {
 		}
 	}
 	if len(codes) != 1 || codes[0] != code {
-		return fmt.Sprintf("expected only the finding %s, but got [%s]",
+		return fmt.Sprintf("this wrong answer must produce exactly one finding code, %s, but the grader reported [%s]",
 			code, strings.Join(codes, " "))
 	}
 	return ""

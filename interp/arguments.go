@@ -68,7 +68,7 @@ func inArguments(text []byte, e *scanner.Error) string {
 		return ""
 	case strings.HasPrefix(strings.TrimSpace(rest), "."):
 		next, _, _ := strings.Cut(strings.TrimSpace(rest), "(")
-		return fmt.Sprintf("a line cannot start with a dot; move %s, or just the dot, to the end of this line", next)
+		return fmt.Sprintf("a line cannot start with a dot; move %s to the end of this line, or move just the dot", next)
 	case !lineEndsList(text, e.Pos.Offset):
 		return "missing comma at the end of this line; the list continues on the next line"
 	}

@@ -18,8 +18,8 @@ var operations = map[token.Token]string{
 	token.GEQ: "ops.Ge", token.LAND: "And", token.LOR: "Or", token.NOT: "ops.Not",
 }
 
-const workedOut = "Go evaluates this only once, when the dataflow is defined and its variables have no values yet; " +
-	"write "
+const workedOut = "Go evaluates this only once, when the dataflow is defined. At that point, dataflow variables have " +
+	"no values; write "
 
 // inDataflow reports whether an expression is a variable of dataflow or one of its expressions.
 func (c *checker) inDataflow(x ast.Expr) bool {

@@ -102,8 +102,8 @@ var failures = []rewrite{
 	rw(`interface conversion: .+ is nil, not (.+)|interface conversion: interface is nil, not (.+)`,
 		"type assertion failed: the value is nil, not $1$2; to check the type first, use v, ok := x.($1$2)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is (?:main\.)?(.+), not .+ \(types from different scopes\)`,
-		"type assertion failed: the value has a different type that is also named $1; that type was declared in another "+
-			"scope, or the value was created before methods were added to the type; create the value again"),
+		"type assertion failed: the value has a different type that is also named $1. Either that type was declared in "+
+			"another scope, or you added methods to the type after you created the value. Create the value again"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is int64, not int$`,
 		"type assertion failed: the value is int64, not int; a Long is an int64 in Go, so use x.(int64)"),
 	rw(`interface conversion: (?:interface \{\}|[\w.]+) is (.+), not (.+)`,

@@ -289,7 +289,7 @@ func (c *checker) recordOf(name string, pos token.Pos) string {
 	if t := c.typeOf(name, pos); t == nil || !isStruct(t) || !c.importedAt(pos, DSL) {
 		return ""
 	}
-	return "; Rama passes a record to Go as a *Record, whose As method copies it into a struct"
+	return "; Rama passes a record to Go as a *Record; call Record.As to copy it into a struct"
 }
 
 // inConversion reports whether a place is in a conversion to a whole number.

@@ -55,8 +55,8 @@ const noFiles = "programs have no file access; keep the contents in a string and
 
 // insteadDeployed has what instead says otherwise of a module for a cluster.
 var insteadDeployed = map[string]string{
-	"os": "a module has no access to the machines it runs on. If it needs data from files, arguments or the " +
-		"environment, append that data as records from a client (an ordinary Go program). Output from fmt goes to the " +
+	"os": "a module has no access to the machines it runs on. To give a module data from files, arguments or the " +
+		"environment, append the data as records from a client (an ordinary Go program). Output from fmt goes to the " +
 		"worker's log. Instead of calling os.Exit, " + leavesOut,
 	"os/signal": `a module does not receive signals; to stop a module and delete its data, use "ramaworkshop destroy"`,
 	"flag":      "a module has no command-line arguments; use constants, or append the values to a depot",
@@ -66,7 +66,7 @@ var insteadDeployed = map[string]string{
 	"database/sql": "a module has no access to external databases; store its data in PStates",
 	"runtime": "a module has no access to the Go runtime, which it shares with its worker; use sync.WaitGroup or a " +
 		"channel to wait for goroutines, and time.Since to measure time",
-	"testing": "tests are not deployed; put them in files whose names end in _test.go, which --source skips",
+	"testing": "tests are not deployed; put them in files whose names end in _test.go, because --source skips those files",
 }
 
 // leavesOut is what a module does in the place of os.Exit.
@@ -97,8 +97,8 @@ func importSentence(p string, deployed bool) string {
 	}
 	own := "a program is a single package; put the code in the same file"
 	if deployed {
-		own = "a module is a single package; put your other files in its folder, give them the same package clause, and " +
-			"pass --source FOLDER"
+		own = "a module is a single package; put all of its files in one folder, give them the same package name, and pass " +
+			"--source FOLDER"
 	}
 	switch {
 	case strings.HasPrefix(p, ".") || strings.HasPrefix(p, "/"):

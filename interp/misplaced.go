@@ -162,15 +162,15 @@ func (c *checker) noMicrobatch(a argument, text string) string {
 		}
 		return true
 	})
-	said := "a microbatch source runs once for the whole microbatch, so this argument must be a variable that " +
-		"represents all of the microbatch's records"
+	said := "a microbatch source runs once for the whole microbatch, so this argument must be a single variable for the " +
+		"entire batch of records"
 	if t := c.info.TypeOf(a.expr); t != nil && isDSL(t, "Binding") {
 		record = text
 	} else if t != nil && (isDSL(t, "Expr") || isDSL(t, "Stmt")) {
 		return fmt.Sprintf("%s; add %q before the first statement", said, name)
 	}
-	return fmt.Sprintf("%s; write %q instead, and make the first statement Invoke(%[2]q).Out(%s), which emits each "+
-		"record", said, name, record)
+	return fmt.Sprintf("%s; write %q instead. Then, to emit each record, add Invoke(%[2]q).Out(%s) as the first "+
+		"statement", said, name, record)
 }
 
 // turned tells of the first two arguments of a call of the DSL that fit in the other order, at the first.
@@ -270,7 +270,8 @@ func (c *checker) noStatement(e ast.Expr, text, to string) string {
 		return ""
 	}
 	if instead, ok := c.called(e); ok && !isDSL(t, "") {
-		return fmt.Sprintf("Go calls %s only once, when the dataflow is defined; to call it in dataflow, write %s",
+		return fmt.Sprintf("Go calls %s only once, when the dataflow is defined; to call the function each time the "+
+			"dataflow runs, write %s",
 			text[:max(strings.IndexByte(text, '('), 0)], instead)
 	}
 	isFunc := isFunction(t)
@@ -280,8 +281,8 @@ func (c *checker) noStatement(e ast.Expr, text, to string) string {
 			"early", text,
 			to)
 	case isDSL(t, "Binding"):
-		return fmt.Sprintf("%s is a binding, but %s expects a statement here; a binding belongs in In or Out, or directly "+
-			"after the first argument of Source or On", text, to)
+		return fmt.Sprintf("%s is a binding, but %s expects a statement here; put the binding inside In or Out, or make it "+
+			"the second argument of Source or On", text, to)
 	case isDSL(t, "DepotPartitioner"):
 		return fmt.Sprintf("%s is a depot partitioner for DeclareDepot, but %s expects a statement here; to move to the "+
 			`task for a value, use HashPartition("*v")`, text, to)
@@ -334,8 +335,8 @@ func (c *checker) noNavigator(a argument, text, to string) string {
 		return fmt.Sprintf("%s is a statement, but %s expects a navigator here; check for a missing closing parenthesis "+
 			"before the statement. To call a function in a path, pass the function to Term, View or Pred", text, to)
 	case isList(t, "Nav"):
-		return fmt.Sprintf("%s is a whole path, but %s expects individual navigators; list the navigators one by one, or "+
-			"write %s... (with the three dots) and pass no other navigators", text, to, text)
+		return fmt.Sprintf("%s is a whole path, but %s expects individual navigators; list the navigators one by one. If "+
+			"the path is the only navigator argument, you can instead expand it with three dots: %s...", text, to, text)
 	case isFunc || isDSL(t, "Fn"):
 		nav := "View"
 		if writes {

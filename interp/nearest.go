@@ -108,7 +108,8 @@ func (c *checker) member(e types.Error) string {
 	if m[2] == "Out" || m[2] == "OutStream" {
 		if x := c.before(e.Pos); x != nil {
 			if instead, ok := c.called(x); ok {
-				return fmt.Sprintf("Go calls %s only once, when the dataflow is defined; to call it in dataflow, write %s.%s(...)",
+				return fmt.Sprintf("Go calls %s only once, when the dataflow is defined; to call the function each time the "+
+					"dataflow runs, write %s.%s(...)",
 					c.text(x.(*ast.CallExpr).Fun), instead, m[2])
 			}
 		}

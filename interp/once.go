@@ -33,7 +33,7 @@ func (c *checker) once(files []*ast.File) {
 					if call, ok := ast.Unparen(a).(*ast.CallExpr); ok && c.calledEarly(call) {
 						instead, _ := c.called(call)
 						c.add(call.Pos(), Type, fmt.Sprintf("Go calls %s only once, when the dataflow is defined, so the function "+
-							"receives the variable's name instead of its value; to call the function in dataflow, write "+
+							"receives the variable's name instead of its value; to call the function each time the dataflow runs, write "+
 							"%s", c.text(call.Fun), instead))
 					}
 				}
@@ -87,8 +87,8 @@ func (c *checker) idle(files []*ast.File) (out []Problem) {
 			if ok && made && c.ofDSL(call.Fun) {
 				at := c.fset.Position(stmt.Pos())
 				out = append(out, Problem{File: at.Filename, Line: at.Line, Col: at.Column, Kind: Type, Message: fmt.Sprintf(
-					"%s has no effect here: it builds a dataflow statement that is never used; to run it in a topology, pass it as "+
-						"an argument to Source", c.text(call.Fun))})
+					"%s has no effect here: it builds a dataflow statement that is never used; to run the statement in a topology, "+
+						"pass it as an argument to Source", c.text(call.Fun))})
 			}
 			return true
 		})

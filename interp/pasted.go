@@ -119,8 +119,8 @@ func unsaved(text []byte) (at int, sentence string) {
 	case n == 0 || bytes.IndexByte(left, 0) >= 0:
 		return 0, ""
 	case len(left) == 0:
-		return 0, "the file contains only NUL characters, which can happen after a crash during a save; its contents are " +
-			"lost, but your editor may have a backup"
+		return 0, "the file contains only NUL characters, which can happen after a crash during a save; the file's " +
+			"contents are lost, but your editor may have a backup"
 	}
 	return len(left), fmt.Sprintf("the file ends with %s, which can happen after a crash during a save; delete every "+
 		"NUL and check that the end of your code is intact", many(n, "NUL character"))

@@ -23,7 +23,7 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 	opened := declarationsOf(files)
 	if hides(opened) && !s.named {
 		return r, []Problem{{File: files[0].Name, Line: 1, Col: 1, Kind: Type, Message: "the file now declares a name that " +
-			"the DSL also declares; restart the prompt to load the file"}}, nil
+			"the DSL also declares; restart the Go prompt so that it can load the file"}}, nil
 	}
 	news, changed := s.differ(opened, &r)
 	before, was := s.defs, s.opened

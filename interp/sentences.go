@@ -55,7 +55,7 @@ var typeRewrites = []rewrite{
 		"this file is in package $1, but the previous file is in package $2; all files of a program must be in the same "+
 			"package"),
 	rw(`(initialization cycle: (\w+) refers to itself)`,
-		"$1; for recursion, a dataflow function must call Self(...) instead of its own name"),
+		"$1; to call itself, a dataflow function must use Self(...) instead of its own name"),
 	rw(`too many arguments in conversion to rama\.Set`,
 		`Set is a type: write Set{...} to create a set; to bind a variable, use Out, as in Let(1).Out("*x")`),
 	rw(`label (.+) declared and not used`, "label $1 is declared and not used; remove it"),

@@ -118,7 +118,7 @@ func TestHindered(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					again := strings.HasSuffix(out.Note, "was still failing at the end. Reproduce it with --seed 1")
+					again := strings.HasSuffix(out.Note, "was still failing at the end of at least one run. Reproduce the failure with --seed 1")
 					switch {
 					case c.want == "" && len(out.Hindered) > 0:
 						return fmt.Errorf("nothing fails: %v", out.Hindered)

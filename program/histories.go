@@ -89,8 +89,9 @@ func (p *past) add(faults, happened []task.Fault, plan *task.Plan) {
 func (p *past) sentence(faults []task.Fault, plan *task.Plan) string {
 	s := fmt.Sprintf("All %d simulated runs passed, with %s injected.", p.Done, faultCount(p.Faults))
 	if p.Again != "" {
-		s = fmt.Sprintf("The program returned no error in %d simulated runs, with %s injected, but a topology was still "+
-			"failing at the end. Reproduce it with %s", p.Done, faultCount(p.Faults), p.Again)
+		s = fmt.Sprintf("The program returned no error in %d simulated runs, with %s injected. However, a topology was "+
+			"still failing at the end of at least one run. Reproduce the failure with "+
+			"%s", p.Done, faultCount(p.Faults), p.Again)
 	}
 	never := slices.DeleteFunc(slices.Clone(faults), func(f task.Fault) bool { return slices.Contains(p.Happened, f) })
 	if plan != nil {

@@ -119,7 +119,8 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 		end.Message = whatItWaitsFor(end)
 	}
 	if end.Kind == sandbox.Deadline && strings.Contains(string(text), "OpenCluster(") {
-		end.Message += `. A call to a cluster also blocks while a worker it needs is down; check with "ramaworkshop modules"`
+		end.Message += ". A call to a cluster can also block because a worker is down; check the workers with " +
+			`"ramaworkshop modules"`
 	}
 	if o.Histories > 1 {
 		done, does := max(r.past.Done, req.Past.Done), "failed"

@@ -8,10 +8,10 @@ import (
 
 // until says when a call of the DSL returns that a program still waited for at its end.
 var until = map[string]string{
-	"rama.(*Cluster).WaitForMicrobatch": "it returns once the topology has processed the requested number of records, " +
-		"counted from the topology's first launch, so check that enough records were appended",
-	"rama.(*Depot).Append": `it returns once every stream topology has processed the record; use "ramaworkshop step" to ` +
-		"see how far the record got",
+	"rama.(*Cluster).WaitForMicrobatch": "that call waits until the topology has processed the requested number of " +
+		"records in total. Check that the program appends enough records, because otherwise the call never returns",
+	"rama.(*Depot).Append": `that call waits until every stream topology has processed the record; use "ramaworkshop ` +
+		`step" to see how far the record got`,
 }
 
 // whatItWaitsFor goes on the sentence about a program that did not end.

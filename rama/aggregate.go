@@ -16,9 +16,9 @@ import (
 // records goes. Both are transforms with a path that the aggregator knows.
 
 func newAgg(a *agg.Agg, vs []any) *Expr {
-	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record: aggregate into a PState with "+
-		`%[1]s(...).Into("$$p") or Compound("$$p", M{"*key": %[1]s(...)}); an aggregator's result can be bound to a `+
-		"variable only in a Batch", a.Name)
+	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record. To aggregate into a PState, use "+
+		`%[1]s(...).Into("$$p") or Compound("$$p", M{"*key": %[1]s(...)}). To bind the result to a variable instead, use `+
+		"the aggregator in a Batch", a.Name)
 	if a.AtEnd {
 		reason = fmt.Sprintf("%s needs all rows to compute its result, so it can be used only in a Batch", a.Name)
 	}
@@ -201,7 +201,7 @@ func (e *Expr) leaf(way []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	}
 	if e.agg.AtEnd {
 		return nil, nil, fmt.Errorf("%s needs all rows to compute its result and cannot update a PState incrementally: use "+
-			`it in a Batch and bind the result with Out("*v")`, e.agg.Name)
+			`this aggregator in a Batch and bind the result with Out("*v")`, e.agg.Name)
 	}
 	return e.agg.Path(args), []dataflow.Leaf{{Way: way, Agg: e.agg, Args: args, NewVal: e.newVal}}, nil
 }

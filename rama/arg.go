@@ -57,8 +57,8 @@ func argIn(v any, depth int) any {
 	case Nav:
 		return dataflow.Invalid{Reason: navAsValue(v.nav())}
 	case []Nav:
-		return dataflow.Invalid{Reason: "a path cannot be used as an argument here: pass paths only to selects, transforms " +
-			"and MultiPath"}
+		return dataflow.Invalid{Reason: "a path cannot be used as an argument here: pass paths only to select statements, " +
+			"transform statements and MultiPath"}
 	case Stmt:
 		return dataflow.Invalid{Reason: "a statement has no value and cannot be used as an argument: move the inner " +
 			`statement before the outer one, bind its output with .Out("*v"), and pass "*v"`}

@@ -79,11 +79,11 @@ func TestClusterOptions(t *testing.T) {
 	clock := StartSimTime()
 	defer clock.Close()
 	for want, o := range map[string]any{
-		"StartSimTime is not a cluster option: call it before NewCluster":         clock,
-		"Global is not a cluster option; the options are OnDisk, Seed and Faults": Global,
-		`"data" is not a cluster option`:                                          "data",
-		"a Go chan int is not a cluster option":                                   make(chan int),
-		"nil is not a cluster option":                                             nil,
+		"StartSimTime is not a cluster option: to use the simulated clock, call StartSimTime before NewCluster": clock,
+		"Global is not a cluster option; the options are OnDisk, Seed and Faults":                               Global,
+		`"data" is not a cluster option`:        "data",
+		"a Go chan int is not a cluster option": make(chan int),
+		"nil is not a cluster option":           nil,
 	} {
 		if _, err := NewCluster(o).Modules(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q, got %v", want, err)

@@ -92,8 +92,8 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 			return &Cluster{err: fmt.Errorf("new cluster: %s is not a cluster option; the options are OnDisk, Seed and Faults",
 				optionName(o))}
 		case *SimTime:
-			return &Cluster{err: errors.New("new cluster: StartSimTime is not a cluster option: call it before NewCluster, " +
-				"and the cluster will use the simulated clock")}
+			return &Cluster{err: errors.New("new cluster: StartSimTime is not a cluster option: to use the simulated clock, " +
+				"call StartSimTime before NewCluster")}
 		}
 	}
 	if wrong != nil {
@@ -168,8 +168,8 @@ func (c *Cluster) Close() error {
 		return nil
 	}
 	held := time.AfterFunc(closeTold, func() {
-		fmt.Fprintln(runenv.Stdout, "Cluster.Close is blocked: a Go function in dataflow or an OnClose function has not "+
-			"returned")
+		fmt.Fprintln(runenv.Stdout, "Cluster.Close is blocked: it is waiting for an OnClose function, or for a Go function "+
+			"called from dataflow")
 	})
 	defer held.Stop()
 	sim, _ := c.sched.(*task.Sim)

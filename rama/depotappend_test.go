@@ -256,7 +256,7 @@ func TestPartitionersOfAnObject(t *testing.T) {
 			t.Errorf("all: task 3 was visited %d times", now-was)
 		}
 		_, err := c.Depot("M", "*in").Append(t.Context(), M{"how": "direct of one", "v": 1})
-		if err == nil || !strings.Contains(err.Error(), "DirectPartitionOf expects a partition number, and the partitions of *one are numbered 0 to 0") {
+		if err == nil || !strings.Contains(err.Error(), "DirectPartitionOf expects a partition number of *one (0 to 0)") {
 			t.Errorf("got %v", err)
 		}
 	})

@@ -64,7 +64,7 @@ func TestFaults(t *testing.T) {
 		"lose hop 1, hop 2":          "invalid fault",
 		"stop task 99":               "10 10",
 		"lose hop 3000":              `fault "lose hop 3000" was not injected: there were 10 hops`,
-		"Stop Task 9 after  write 1": `fault "stop task 9 after write 1" was not injected: the highest task number is 3`,
+		"Stop Task 9 after  write 1": `fault "stop task 9 after write 1" was not injected: its task does not exist (the highest task number is 3)`,
 		" ; ":                        "no fault specified",
 	} {
 		from, to, err := transferred(t, 1, words)

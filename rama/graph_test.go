@@ -135,7 +135,7 @@ func TestGraphMistakes(t *testing.T) {
 	}
 	for want, define := range map[string]func(){
 		"must take an Emitter as its first": func() { GoOp("f", func(i int) {}) },
-		"emit results through its Emitter":  func() { GoOp("f", func(e Emitter) int { return 1 }) },
+		"use the Emitter to emit results":   func() { GoOp("f", func(e Emitter) int { return 1 }) },
 		"has a statement after its emit": func() {
 			RamaFn("f", In("*x"), Anchor("<a>"), Emit(1), Hook("<a>"), ops.Println("*x"))
 		},

@@ -94,7 +94,7 @@ func TestMicrobatchPause(t *testing.T) {
 		over, end := context.WithCancel(ctx)
 		end()
 		err = c.WaitForMicrobatch(over, "M", "mb", 10)
-		if want := `wait for mb to reach a processed count of 10: the topology is paused: resume it with ResumeMicrobatch(ctx, "M", ` +
+		if want := `wait for mb to process a total of 10 records: the topology is paused: resume it with ResumeMicrobatch(ctx, "M", ` +
 			`"mb")`; err == nil ||
 			err.Error() != want || !errors.Is(err, context.Canceled) {
 			t.Errorf("waiting for a paused topology ends with %v", err)

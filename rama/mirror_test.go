@@ -301,7 +301,7 @@ func TestMirrorMistakes(t *testing.T) {
 		"was selected: call HashPartitionOf(\"$$friends\", key)": LocalSelect("$$friends", Key("a")).Out("*x"),
 		"was selected: call HashPartitionOf(\"*newPeople\"":      DepotAppend("*newPeople", 1),
 		"is read-only":                     LocalTransform("$$friends", Key("a"), TermVal(nil)),
-		"only by passing its name":         op.Call("$$friends"),
+		"pass its name directly to Select": op.Call("$$friends"),
 		"a LocalFn must emit in the event": LocalFn("%f", In(), LocalSelect("$$total").Out("*x"), Emit("*x")),
 		"not every":                        Do(If("*r", HashPartitionOf("$$friends", "*r")), LocalSelect("$$friends", Key("a")).Out("*x")),
 	} {

@@ -205,9 +205,9 @@ func TestUngroundVariables(t *testing.T) {
 			Out("*n"), L{"*n"}, `#{[nil] [2]}`},
 		"not delayed": {Do(items(), stock("*e", "**n")), L{"**n"}, "rename the first variable to *___e"},
 		"bound in both sources": {Do(items(), Let(1).Out("*___e"), stock("*___e", "**n")), L{"**n"},
-			"*___e is bound by two sources"},
+			"*___e is bound by two inputs"},
 		"bound by a later source": {Do(items(), stock("*___e", "**n"), stock("*___e", "**m")), L{"**n"},
-			"*___e is bound by two sources"},
+			"*___e is bound by two inputs"},
 	} {
 		var got string
 		err := Run(Batch(tc.body, aggs.SetAgg(tc.row).Out("*rows"),

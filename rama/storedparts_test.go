@@ -45,7 +45,7 @@ func TestTransformsOfStoredParts(t *testing.T) {
 		s.set(TermVal(M{"a": Set{1}, "b": Set{2}, "c": Set{3}}))
 		s.set(c.path...)
 		s.get(c.want, MultiPath(Path(MapKeys), Path(MapVals, All)))
-		s.fails("cannot be moved", MapKeys, TermVal("y"))
+		s.fails("is a reference to a top-level or subindexed structure", MapKeys, TermVal("y"))
 	}
 }
 

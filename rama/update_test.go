@@ -317,7 +317,7 @@ func TestSchemaChanges(t *testing.T) {
 			MapSchema(String, FixedKeys{"s": MapSchema(Long, Long).Subindexed()}),
 			`each value → "s" → each value) was Object but is now Long: stored values may not match the new schema; wrap the ` +
 				`schema of each value → "s" → each value`},
-		{FixedKeys{"a": Object}, FixedKeys{"a": Long}, "nor any schema that contains it can be migrated"},
+		{FixedKeys{"a": Object}, FixedKeys{"a": Long}, "cannot be migrated, and neither can its enclosing schemas"},
 		{FixedKeys{"a": Long, "b": Long}, FixedKeys{"a": Long}, "a top-level key of a PState cannot be removed"},
 	} {
 		dir := t.TempDir()

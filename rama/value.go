@@ -11,8 +11,8 @@ import (
 // Parts of dataflow are no values, though they are structs.
 func init() {
 	value.Refuse(reflect.TypeFor[Expr](), "a dataflow expression cannot be used in a value such as the result of MapOf "+
-		"or Lit, because Go builds that value before the dataflow runs: put the expression in M{...} or L{...}, and pass "+
-		"that collection to a statement")
+		"or Lit, because Go builds that value before the dataflow runs. Use M{...} or L{...} instead, and pass that "+
+		"collection to a statement")
 	value.Refuse(reflect.TypeFor[navigator](), "a navigator is not a value and can be used only in a path")
 	value.Refuse(reflect.TypeFor[Clause](), "a branch is not a value and can be used only in Cond, Switch or SubSource")
 	value.Refuse(reflect.TypeFor[Binding](), "a binding is not a value and can be used only in In or Out")

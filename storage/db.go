@@ -137,7 +137,7 @@ func begins(disk vfs.FS, dir string) error {
 		return nil
 	}
 	return fmt.Errorf("the directory contains data (such as %s), but its %smanifest.* file is missing: restore all "+
-		"files of the directory, including empty ones, from the same backup; nothing was changed", data, markers)
+		"files of the directory, including empty ones, from the same backup; the directory was not modified", data, markers)
 }
 
 func explainOpen(err error) error {

@@ -70,7 +70,7 @@ func changes(was, now ClusterSight, fell map[workerKey]bool) []clusterNews {
 				switch {
 				case w.State == conductor.Lost && before.State != w.State:
 					fell[key] = true
-					add(true, "%s was on lost node %s; its tasks are unavailable", who, w.Node)
+					add(true, "%s is unavailable because node %s was lost", who, w.Node)
 				case w.State == conductor.Serving && fell[key]:
 					delete(fell, key)
 					add(false, "%s restarted", who)

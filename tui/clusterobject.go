@@ -235,7 +235,7 @@ func (p *ClusterPartition) fails(w int) []string {
 			text = fmt.Sprintf("#%d failed in %s and will not be retried", r.Offset, r.Topology)
 		}
 		if r.Why != nil && r.Why.Cause == task.CauseDied && !r.GivenUp {
-			text = fmt.Sprintf("#%d is waiting in %s for a lost worker", r.Offset, r.Topology)
+			text = fmt.Sprintf("#%d in %s is waiting: a worker was lost", r.Offset, r.Topology)
 		} else if r.Why != nil {
 			text += ": " + r.Why.Text
 		}

@@ -190,7 +190,7 @@ func TestPlainFutures(t *testing.T) {
 	}, "fault", "step", "fault", "fault explode", "future", "write", "fault lose", "step", "fault", "fault lose", "future", "future", "quit")
 	rest := out
 	for _, want := range []string{
-		"Try entry 2 (append).", "no durable write to crash after", `Unknown fault "explode"`, "There is no other run to switch to.",
+		"Try entry 2 (append).", "no durable write at this entry", `Unknown fault "explode"`, "There is no other run to switch to.",
 		"This entry is not a hop between tasks", "fault stop: ", "fault lose: ", "If hop 1 is lost", "was retried", "only one run:", "--faults 'lose hop 1'",
 		"This is the run with hop 1 lost.", "This is the run without the fault.",
 	} {

@@ -15,7 +15,7 @@ var faultChoices = []struct {
 	impossible string // why it cannot be at an entry
 }{
 	{task.Stop, "s", "crash and restart the machine at this entry; in-memory state is lost",
-		"This entry has no durable write to crash after."},
+		"Cannot crash here: no durable write at this entry."},
 	{task.Lose, "l", "drop this message so that it never reaches its task", notAHop},
 	{task.Double, "t", "deliver this message twice", notAHop},
 	{task.Delay, "d", "delay this message so that later messages overtake it", notAHop},

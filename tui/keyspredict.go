@@ -41,7 +41,7 @@ func predictKeys() []*action {
 		},
 		step("on", "step", "step forward, but not past the next line of output", 4, 1, func(b *bench) string {
 			if b.travel.atEnd() {
-				return "Predict the next line of output, or that the program exits."
+				return "Predict the next line, or press ctrl+n if there is none."
 			}
 			return ""
 		}, "right"),

@@ -91,7 +91,7 @@ func (r *ranMsg) of(text []byte, beside []exercises.File) bool {
 func (m *model) mainReason() string {
 	switch {
 	case !m.hasMain():
-		return "This file has no Main to run. The file is graded when you save it. To run it with x, add " +
+		return "This file has no Main to run. The file is graded when you save it. To use the x key, add " +
 			"a " + mainSignature + "."
 	case m.set.runMain == nil:
 		return "Main cannot be run from here. In a shell, run: ramaworkshop run " + m.set.env.tilde(m.bench.file)

@@ -60,7 +60,7 @@ func runPlain(ctx context.Context, t terminal, p *plain) error {
 		for _, n := range p.progress.notes {
 			p.say("%s", n)
 		}
-		p.say("Type next to open %s. Other commands: list, help, quit.",
+		p.say(`Type "next" to open %s. Other commands: list, help, quit.`,
 			p.named(p.course.next(p.progress)))
 	})
 }
@@ -81,7 +81,7 @@ func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) err
 		})
 	}
 	return p.loop(ctx, t, func() {
-		p.say("%s: recorded %s. Type step to step through the run. Other commands: journal, help, quit.", o.Title,
+		p.say(`%s: recorded %s. Type "step" to step through the run. Other commands: journal, help, quit.`, o.Title,
 			entriesCount(len(o.Entries)))
 		if o.Note != "" {
 			p.say("%s", o.Note)

@@ -59,7 +59,7 @@ func TestPlainPass(t *testing.T) {
 	}
 	got := transcript(t, f, env, "open "+countsID, "check", "solution", "next", "reset", "open "+countsID, "reset", "undo")
 	for _, want := range []string{
-		"Exercise complete: 8 of 8 checks passed. Type next to continue.", "Your file is identical to the solution.",
+		`Exercise complete: 8 of 8 checks passed. Type "next" to continue.`, "Your file is identical to the solution.",
 		"Ask the right task", "No exercise is open.", "Restored the start file.", "Reset undone: your file is restored",
 	} {
 		if !strings.Contains(got, want) {

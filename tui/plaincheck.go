@@ -81,7 +81,7 @@ func (p *plain) verdict(a *attempt) {
 	}
 	switch a.verdict.Status {
 	case grade.Passed:
-		p.say("Exercise complete: %s. Type next to continue.", a.holding())
+		p.say(`Exercise complete: %s. Type "next" to continue.`, a.holding())
 		return
 	case grade.CouldNotJudge:
 		p.say("Your file could not be graded. This is not your fault and does not count against you. %s", a.verdict.Reason)
@@ -227,7 +227,7 @@ func (p *plain) hint([]string) error {
 		p.say("Hint %d of %d.", n, len(e.Hints))
 		p.text(text)
 		if n == len(e.Hints) {
-			p.say("No more hints. Type solution to see the solution.")
+			p.say(`No more hints. Type "solution" to see the solution.`)
 		}
 	}
 	return nil
@@ -241,7 +241,8 @@ func (p *plain) solution([]string) error {
 	left := len(e.Hints) - p.progress.hints[e.ID]
 	if left > 0 && !p.hinted && p.progress.status[e.ID] != workshop.Passed {
 		p.hinted = true
-		p.say("You have %s left. Type hint for the next one, or solution again to see the solution.", plural(left, "hint"))
+		p.say(`You have %s left. Type "hint" for the next hint, or type "solution" again to see the `+
+			"solution.", plural(left, "hint"))
 		return nil
 	}
 	text, err := p.shop.f.Read(e)
@@ -267,7 +268,7 @@ func (p *plain) solution([]string) error {
 
 func (p *plain) reset([]string) error {
 	if e := p.exercise(); e != nil {
-		p.change(func(f *workshop.Folder) error { return f.Reset(e) }, resetSays(p.shop.f, e, "Type undo"))
+		p.change(func(f *workshop.Folder) error { return f.Reset(e) }, resetSays(p.shop.f, e, `Type "undo"`))
 	}
 	return nil
 }
@@ -275,7 +276,7 @@ func (p *plain) reset([]string) error {
 func (p *plain) undo([]string) error {
 	if e := p.exercise(); e != nil {
 		p.change(func(f *workshop.Folder) error { return f.Undo(e) },
-			"Reset undone: your file is restored. Type redo to reverse this.")
+			`Reset undone: your file is restored. Type "redo" to reset it again.`)
 	}
 	return nil
 }
@@ -283,7 +284,7 @@ func (p *plain) undo([]string) error {
 func (p *plain) redo([]string) error {
 	if e := p.exercise(); e != nil {
 		p.change(func(f *workshop.Folder) error { return f.Redo(e) },
-			"Restored your file as it was before the undo. Type undo to reverse this.")
+			`Restored your file as it was before the undo. Type "undo" to undo again.`)
 	}
 	return nil
 }
@@ -293,10 +294,10 @@ func (p *plain) skip([]string) error {
 	switch {
 	case e == nil:
 	case p.progress.status[e.ID] == workshop.Passed:
-		p.say("You have already passed this exercise. Type next to continue.")
+		p.say(`You have already passed this exercise. Type "next" to continue.`)
 	default:
 		p.change(func(f *workshop.Folder) error { return f.Skip(e) },
-			"Skipped. You can return to it later. Type next to continue.")
+			`Skipped. You can return to this exercise later. Type "next" to continue.`)
 	}
 	return nil
 }

@@ -24,10 +24,10 @@ func (p *plain) skipRecord(args []string) error {
 	case m == nil || len(m.Failing) == 0:
 		return p.failing(nil)
 	case n < 1 || n > len(m.Failing):
-		p.say("There is no failing record number %d. Type failing to list them.", n)
+		p.say(`There is no failing record number %d. Type "failing" to list the failing records.`, n)
 		return nil
 	case p.again == nil:
-		p.say("Records cannot be skipped in this run. Type run to run Main, then skip the record in that run.")
+		p.say(`Records cannot be skipped in this run. Type "run" to run Main, then skip the record in the new run.`)
 		return nil
 	}
 	w := m.Failing[n-1].Work

@@ -13,7 +13,7 @@ const mostSpoken = 8
 func (p *plain) fault(args []string) error {
 	switch {
 	case p.repeat == nil:
-		p.say("Faults cannot be injected into this run. Type run to run Main, then inject the fault in that run.")
+		p.say(`Faults cannot be injected into this run. Type "run" to run Main, then inject the fault into the new run.`)
 		return nil
 	case p.repeat.Chances == nil && !p.inOrder():
 		return nil
@@ -41,7 +41,7 @@ func (p *plain) fault(args []string) error {
 		p.tellFutures(both)
 		return nil
 	}
-	p.say("Unknown fault %q. Use stop, lose, double or delay.", args[0])
+	p.say(`Unknown fault %q. Use "stop", "lose", "double" or "delay".`, args[0])
 	return nil
 }
 
@@ -98,7 +98,8 @@ func (p *plain) tellFutures(f *futures) {
 		if at.path != "" {
 			where += " at " + at.path
 		}
-		p.say("Final state of %s on task %d: %s in the original run, %s %s.", where, at.task, orNothing(at.of[wasSide]),
+		p.say("Final state of %s on task %d: %s in the original run, and %s in the new run "+
+			"(%s).", where, at.task, orNothing(at.of[wasSide]),
 			orNothing(at.of[isSide]), f.head())
 	}
 	p.say("Entries that occur in only one run:")
@@ -120,7 +121,7 @@ func (p *plain) tellFutures(f *futures) {
 	case told > mostSpoken:
 		p.say("  and %d more.", told-mostSpoken)
 	}
-	p.say("Type future to step through the run %s. To reproduce: %s", f.head(), f.command)
+	p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, f.head(), f.command)
 }
 
 func orNothing(s string) string {
@@ -133,7 +134,7 @@ func orNothing(s string) string {
 // future goes through the other of two futures, from where they part.
 func (p *plain) future([]string) error {
 	if p.futures == nil {
-		p.say("There is no other run to switch to. Type fault to inject a fault first.")
+		p.say(`There is no other run to switch to. Type "fault" to inject a fault first.`)
 		return nil
 	}
 	p.side = 1 - p.side

@@ -23,7 +23,7 @@ func (p *plain) startPredict([]string) error {
 	p.predict = pr
 	p.say(`Predict the output one line at a time. If there is no more output, type "nothing more".`)
 	p.say("Spaces, commas and quotes are ignored. Prefix stepper commands with a slash: /step, /back,")
-	p.say("/pstates, /help. Type /quit to stop predicting.")
+	p.say(`/pstates, /help. Type "/quit" to stop predicting.`)
 	p.say("What is printed next?")
 	return nil
 }
@@ -42,7 +42,7 @@ func (p *plain) predicted(line string) error {
 	case isWord:
 		err := p.command(strings.Fields(word))
 		if p.predict != nil && p.travel.atEnd() {
-			p.say("Predict the next line of output, or that the program exits.")
+			p.say(`Predict the next line of output, or type "nothing more".`)
 		}
 		return err
 	}

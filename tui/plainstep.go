@@ -101,7 +101,7 @@ func (p *plain) here() {
 // nothing says why there is no run to go through.
 func (p *plain) nothing() string {
 	if p.attempt == nil || p.attempt.status() == "" {
-		return "No run recorded yet. Open an exercise and type check."
+		return `No run recorded yet. Open an exercise and type "check".`
 	}
 	return nothingRan(p.attempt)
 }
@@ -209,7 +209,7 @@ func (p *plain) runMain([]string) error {
 	case e == nil:
 		return nil
 	case !p.hasMain(e):
-		p.say("This file has no Main to run. Type check to grade it, or add a %s.", mainSignature)
+		p.say(`This file has no Main to run. Type "check" to grade the file, or add a %s.`, mainSignature)
 		return nil
 	case p.set.runMain == nil:
 		p.say("Main cannot be run from here. In a shell, run: ramaworkshop run %s", p.shop.f.File(e))

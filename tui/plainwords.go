@@ -30,7 +30,7 @@ func courseWords() []word {
 		{name: "next", course: true, does: "go to the next lesson or exercise", do: (*plain).next},
 		{name: "open", args: "ID", course: true, does: "open a lesson or an exercise", do: (*plain).open},
 		{name: "lesson", args: "[ID]", course: true, does: "read a lesson", do: (*plain).lesson},
-		{name: "task", course: true, does: "show the task and the path of its file", do: (*plain).task},
+		{name: "task", course: true, does: "show the exercise's instructions and file path", do: (*plain).task},
 		{name: "check", course: true, does: "grade the file", do: (*plain).check},
 		{name: "run", course: true, does: "run the file's Main and show its output", do: (*plain).runMain},
 		{name: "watch", course: true, does: "grade the file on every save, until you press enter", do: (*plain).watch},
@@ -59,7 +59,7 @@ func (p *plain) command(fields []string) error {
 		}
 		return w.do(p, fields[1:])
 	}
-	p.say("Unknown command %q. Type help to list the commands.", fields[0])
+	p.say(`Unknown command %q. Type "help" to list the commands.`, fields[0])
 	return nil
 }
 
@@ -98,7 +98,7 @@ func (p *plain) next([]string) error {
 	if p.item >= 0 {
 		e := p.course.items[p.item].exercise
 		if e != nil && !settled(p.progress.status[e.ID]) {
-			p.say(`You have not passed "%s" yet. Type check to grade it, or skip to return to it later.`, e.Title)
+			p.say(`You have not passed "%s" yet. Type "check" to grade it, or type "skip" to leave it for later.`, e.Title)
 			return nil
 		}
 		if i = p.course.after(p.item, p.progress); i < 0 {
@@ -118,10 +118,10 @@ func (p *plain) open(args []string) error {
 				return nil
 			}
 		}
-		p.say("No lesson or exercise has the ID %q. Type list to see the IDs.", id)
+		p.say(`No lesson or exercise has the ID %q. Type "list" to see the IDs.`, id)
 		return nil
 	}
-	p.say("Type open followed by an ID. Type list to see the IDs.")
+	p.say(`Type "open" followed by an ID. Type "list" to see the IDs.`)
 	return nil
 }
 
@@ -129,7 +129,7 @@ func (p *plain) lesson(args []string) error {
 	if len(args) > 0 {
 		i := p.course.find("lesson:" + args[0])
 		if i < 0 {
-			p.say("No lesson has the ID %q. Type list to see the IDs.", args[0])
+			p.say(`No lesson has the ID %q. Type "list" to see the IDs.`, args[0])
 			return nil
 		}
 		p.show(i)
@@ -137,7 +137,7 @@ func (p *plain) lesson(args []string) error {
 	}
 	l := p.course.lessonOf(p.item)
 	if l == nil {
-		p.say("Type lesson followed by an ID. Type list to see the IDs.")
+		p.say(`Type "lesson" followed by an ID. Type "list" to see the IDs.`)
 		return nil
 	}
 	p.text(l.Text)
@@ -158,7 +158,7 @@ func (p *plain) show(i int) {
 	}
 	p.text(it.lesson.Text)
 	if n := p.course.after(i, p.progress); n >= 0 {
-		p.say("End of the lesson. Type next to open %s%s", p.named(n), ended(p.named(n)))
+		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), ended(p.named(n)))
 	} else {
 		p.say("End of the last lesson.")
 	}
@@ -180,7 +180,7 @@ func (p *plain) exercise() *exercises.Exercise {
 			return e
 		}
 	}
-	p.say("No exercise is open. Type next, or type open followed by an ID.")
+	p.say(`No exercise is open. Type "next", or type "open" followed by an ID.`)
 	return nil
 }
 
@@ -191,16 +191,16 @@ func (p *plain) task([]string) error {
 	}
 	p.text(inFolder(e.Task, p.shop.f.Dir, p.set.env))
 	p.say("File: %s", p.shop.f.File(e))
-	p.say("Edit and save it, then type check. %s", hintWords(len(e.Hints), p.progress.hints[e.ID]))
+	p.say(`Edit and save the file, then type "check". %s`, hintWords(len(e.Hints), p.progress.hints[e.ID]))
 	return nil
 }
 
 func hintWords(all, seen int) string {
 	switch {
 	case all == 0:
-		return "This exercise has no hints. Type solution to see the solution."
+		return `This exercise has no hints. Type "solution" to see the solution.`
 	case seen == 0:
-		return "Type hint to see the first of " + plural(all, "hint") + "."
+		return `Type "hint" to see the first of ` + plural(all, "hint") + "."
 	}
 	return itoa(seen) + " of " + plural(all, "hint") + " shown."
 }

@@ -137,7 +137,7 @@ func TestPredictInWorkshop(t *testing.T) {
 	for range 9 {
 		h.press("right")
 	}
-	h.has("Predict the next line of output, or that the program exits.").press("left", "tab", "shift+tab", "shift+tab", "up")
+	h.has("Predict the next line, or press ctrl+n if there is none.").press("left", "tab", "shift+tab", "shift+tab", "up")
 	h.has("▸5 Journal", "1 of 1 correct")
 	if strings.Contains(h.text(), "b 1") {
 		t.Errorf("what is to be predicted can be seen:\n%s", h.text())

@@ -149,7 +149,7 @@ func TestPlainWhereNothingElseWorks(t *testing.T) {
 		if err := Run(t.Context(), o); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if s := out.String(); strings.Contains(s, "\x1b") || !strings.Contains(s, "Type next to open") {
+		if s := out.String(); strings.Contains(s, "\x1b") || !strings.Contains(s, `Type "next" to open`) {
 			t.Errorf("%s: got %q", name, s)
 		}
 	}

@@ -163,8 +163,8 @@ const (
 
 // legend is the glyphs that stand without their word, for the help.
 var legend = []sign{
-	{hereGlyph, "the selection, or the current entry's location", look.current},
-	{wasGlyph, "the current entry's location, if another row is selected", look.current},
+	{hereGlyph, "the selected row, or where the current journal entry happened", look.current},
+	{wasGlyph, "where the current entry happened, if a different row is selected", look.current},
 	{"└▶", "a hop to this task", look.arrow},
 	{stayGlyph, "a hop to the same task", look.arrow},
 	{comesGlyph, "a record appended by a client", look.arrow},

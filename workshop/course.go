@@ -87,7 +87,7 @@ func readSource(source string) (*Course, error) {
 	}
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // nothing is extracted
-		return nil, fmt.Errorf("%s is neither a course directory nor a zip archive of one (%w)", source, err)
+		return nil, fmt.Errorf("%s is not a course directory or a zip archive of a course (%w)", source, err)
 	}
 	for _, f := range z.File { // Windows PowerShell 5 writes backslashes
 		f.Name = strings.ReplaceAll(f.Name, `\`, "/")
@@ -241,8 +241,8 @@ func (f *Folder) course() error {
 	}
 	c, err := ReadCourse(source)
 	if errors.Is(err, fs.ErrNotExist) && !exists(source) {
-		return fmt.Errorf(`the course used by %s is no longer at %s: run "ramaworkshop course SOURCE %s", where SOURCE is `+
-			"the course's new location", f.Dir, source, f.Dir)
+		return fmt.Errorf(`the folder %s uses a course that is no longer at %s: run "ramaworkshop course SOURCE %s", where `+
+			"SOURCE is the course's new location", f.Dir, source, f.Dir)
 	}
 	if err != nil {
 		return err

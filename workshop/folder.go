@@ -113,8 +113,8 @@ func explain(dir string, err error) error {
 	case isFull(err):
 		err = fmt.Errorf("the disk that contains %s is full: free some space and try again; nothing was lost (%w)", dir, err)
 	case errors.Is(err, fs.ErrNotExist) && !exists(filepath.Join(dir, ".ramaworkshop")):
-		err = fmt.Errorf("the folder %s no longer exists: if you moved it, restart ramaworkshop in its new location "+
-			"(%w)", dir, err)
+		err = fmt.Errorf("the folder %s no longer exists: if you moved it, restart ramaworkshop in the folder's new "+
+			"location (%w)", dir, err)
 	default:
 		return err
 	}

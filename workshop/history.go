@@ -118,7 +118,7 @@ func (f *Folder) Undo(e *exercises.Exercise) error {
 	return f.exchange(e, func(r *Record, now string) (program, error) {
 		p, err := f.step(e, now, &r.Undo, &r.Redo)
 		if errors.Is(err, ErrNothingToUndo) {
-			err = fmt.Errorf("%w: your file for %s has no reset to reverse", err, e.ID)
+			err = fmt.Errorf("%w: you have not reset your file for exercise %s, or have already undone the reset", err, e.ID)
 		}
 		return p, err
 	})
@@ -129,7 +129,7 @@ func (f *Folder) Redo(e *exercises.Exercise) error {
 	return f.exchange(e, func(r *Record, now string) (program, error) {
 		p, err := f.step(e, now, &r.Redo, &r.Undo)
 		if errors.Is(err, ErrNothingToUndo) {
-			err = fmt.Errorf("%w: your file for %s has no undo to reverse", nothingToRedo{}, e.ID)
+			err = fmt.Errorf("%w: you have not undone a reset of your file for exercise %s", nothingToRedo{}, e.ID)
 		}
 		return p, err
 	})

@@ -54,7 +54,7 @@ func (f *Folder) lock() (unlock func(), err error) {
 		return l.unlock, l.err
 	case <-wait.C:
 		close(late)
-		return nil, fmt.Errorf("timed out waiting for another ramaworkshop process that is changing %s: stop that process, "+
-			"or resume it with fg if it was suspended with ctrl+z", f.Dir)
+		return nil, fmt.Errorf("timed out waiting for another ramaworkshop process that is changing %s: stop that process. "+
+			`If you suspended it with ctrl+z, you can resume it with "fg" instead`, f.Dir)
 	}
 }

@@ -78,7 +78,7 @@ func (f *Folder) readProgress() (*Progress, error) {
 	case err != nil:
 		return nil, damaged{err}
 	case read.Version > progressVersion:
-		return nil, fmt.Errorf("%s was written by a newer version of ramaworkshop: use that version", path)
+		return nil, fmt.Errorf("%s was written by a newer version of ramaworkshop: use the newer version", path)
 	}
 	for id, r := range read.Exercises {
 		if r != nil {

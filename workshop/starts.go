@@ -82,9 +82,9 @@ func (f *Folder) refreshLocked() error {
 		known[e.ID] = append(slices.DeleteFunc(known[e.ID], func(d string) bool { return d == now }), now)
 	}
 	if len(edited) > 0 {
-		f.note(fmt.Sprintf("The course has a new start file for %s. Your edits were kept. To switch to the new file, run "+
-			`"ramaworkshop reset %s". Afterward, the "undo" command restores your `+
-			"version.", strings.Join(edited, ", "), edited[0]))
+		f.note(fmt.Sprintf("The course has a new start file for %s. Your edited file was not changed. To replace it with "+
+			`the new start file, run "ramaworkshop reset %s". You can reverse the reset with the "undo" `+
+			"command.", strings.Join(edited, ", "), edited[0]))
 	}
 	b, _ := json.Marshal(known) // of plain fields
 	return f.Keep(handedOutFile, b)

@@ -271,8 +271,9 @@ func (c *Client) Settled(
 		}
 		if w := m.Stuck(); w != nil {
 			if tried[w.Incarnation] = true; len(tried) == mostTries {
-				return m, fmt.Errorf("%s: a worker on %s keeps failing to start: %s\nThe previous workers have stopped, so no "+
-					"records are being processed. Fix the problem and update %[1]s; its data is kept", module, w.Node, w.Reason)
+				return m, fmt.Errorf("module %s: a worker on node %s keeps failing to start: %s\nThe previous workers have "+
+					"stopped, so no records are being processed. Fix the problem and update %[1]s. The module's data is "+
+					"kept", module, w.Node, w.Reason)
 			}
 		}
 		for _, tell := range seen {

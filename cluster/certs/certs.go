@@ -45,8 +45,8 @@ func read(dir, name string) (tls.Certificate, error) {
 // denied adds advice to the error for a file that this process may not read.
 func denied(err error) error {
 	return fmt.Errorf("%w: the user that runs this process needs read access to the file and its directory. For the "+
-		"systemd service, set the group of both to ramaworkshop-tls, the file's mode to 0640 and the directory's mode to "+
-		"0750", err)
+		"systemd service, assign the file and the directory to the group ramaworkshop-tls. Then set the file's mode to "+
+		"0640 and the directory's mode to 0750", err)
 }
 
 // Node returns how a node with that folder is reached, and how it reaches others. If the directory has a usable
@@ -118,7 +118,7 @@ func load(dir, name string, now time.Time) (pair tls.Certificate, pool *x509.Cer
 	}
 	if err != nil {
 		return pair, nil, fmt.Errorf("%w: --tls-dir must be the directory that contains the cluster's certificates. For a "+
-			`new cluster, create them once for all nodes with "ramaworkshop tls init --tls-dir %s"`, err, dir)
+			`new cluster, run "ramaworkshop tls init --tls-dir %s" once to create the certificates for all nodes`, err, dir)
 	}
 	if pool = x509.NewCertPool(); !pool.AppendCertsFromPEM(b) {
 		return pair, nil, fmt.Errorf("%s in %s is not a valid certificate", authority+".pem", dir)
@@ -156,8 +156,8 @@ func Gossip(dir, given string) ([]byte, error) {
 			return nil, denied(err)
 		}
 		if err != nil {
-			return nil, fmt.Errorf(`%w: every node needs the gossip key that "ramaworkshop tls init" created. Copy the file, `+
-				"or pass the key with --encrypt", err)
+			return nil, fmt.Errorf(`%w: every node needs the gossip key that "ramaworkshop tls init" created. Copy the key `+
+				"file to this node, or pass the key with --encrypt", err)
 		}
 		given = strings.TrimSpace(string(b))
 	}

@@ -104,8 +104,8 @@ func (s *signer) renewAuthority() error {
 		return err
 	}
 	if err != nil {
-		return fmt.Errorf("%w; the certificate authority is needed to sign certificates: run this command on the "+
-			"certificate directory that contains ca-key.pem", err)
+		return fmt.Errorf("%w; the certificate authority is needed to sign certificates: set --tls-dir to the directory "+
+			"that contains ca-key.pem", err)
 	}
 	key, ok := pair.PrivateKey.(*ecdsa.PrivateKey)
 	if !ok {
@@ -117,8 +117,8 @@ func (s *signer) renewAuthority() error {
 	}
 	// The operator has supplied this authority, and renews it.
 	if s.now.After(s.ca.NotAfter) {
-		return fmt.Errorf("%s expired on %s. ramaworkshop did not create this certificate authority and cannot renew it: "+
-			"replace the file with a renewed certificate for %q", filepath.Join(s.dir, authority+".pem"),
+		return fmt.Errorf("%s expired on %s. This certificate authority was not created by ramaworkshop, so ramaworkshop "+
+			"cannot renew it. Replace the file with a renewed certificate for %q", filepath.Join(s.dir, authority+".pem"),
 			s.ca.NotAfter.Format(time.DateOnly), s.ca.Subject)
 	}
 	return nil

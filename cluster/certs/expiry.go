@@ -45,8 +45,8 @@ func expiries(dir string, names ...string) (out []Expiry) {
 	return out
 }
 
-const howToRenew = `run "ramaworkshop tls init" on the directory that contains ca-key.pem, copy the new files to the ` +
-	"nodes and clients, and restart them"
+const howToRenew = `run "ramaworkshop tls init" on the directory that contains ca-key.pem. Then copy the new files ` +
+	"to each node and client, and restart each one"
 
 func (e Expiry) describe(dir string, now time.Time) string {
 	verb := "expires"

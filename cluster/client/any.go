@@ -166,7 +166,7 @@ func (a *anyNode) route(
 		switch failures++; {
 		case n.lasts.Err() != nil && failures <= len(tried): // the limit is for nodes that answer probes only
 		case len(tried) > 1 && a.outage() != nil:
-			return status.Errorf(codes.Unavailable, "all other known nodes are unreachable too (tried %s)",
+			return status.Errorf(codes.Unavailable, "all other known nodes are also unreachable (tried %s)",
 				strings.Join(tried, ", "))
 		default:
 			return err

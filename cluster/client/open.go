@@ -142,7 +142,8 @@ func (o *Opened) Skip(
 	if err := o.Cluster.Skip(ctx, module, topology, depot, source, partition, offset); err != nil {
 		return err
 	}
-	o.note(ctx, module, fmt.Sprintf("skip record %d of partition %d of %s in %s", offset, partition, depot, topology))
+	o.note(ctx, module, fmt.Sprintf("skip record %d in partition %d of depot %s for topology "+
+		"%s", offset, partition, depot, topology))
 	return nil
 }
 

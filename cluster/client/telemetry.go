@@ -60,7 +60,8 @@ func (c *Cluster) Profile(
 	a, ok := v.(task.Answered)
 	profile, is := a.V.([]byte)
 	if err != nil || !ok || !is {
-		return nil, fmt.Errorf("worker %d of %s runs an earlier release that does not support profiling", worker, module)
+		return nil, fmt.Errorf("worker %d of module %s runs an earlier release that does not support "+
+			"profiling", worker, module)
 	}
 	return profile, nil
 }

@@ -64,12 +64,12 @@ func (m *module) unavailable(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)
 	}
-	return fmt.Errorf(`module %s: %s for %v; run "ramaworkshop status %[1]s" for details`, m.name, symptom, patience)
+	return fmt.Errorf(`module %s: %s (waited %v); run "ramaworkshop status %[1]s" for details`, m.name, symptom, patience)
 }
 
 // unserved is the error of a message that no worker has had.
 func (m *module) unserved(msg task.Message) error {
-	err := m.unavailable(fmt.Sprintf("the worker for task %d has been unavailable", msg.Dest()))
+	err := m.unavailable(fmt.Sprintf("the worker for task %d is unavailable", msg.Dest()))
 	if _, ok := msg.(*task.Await); ok {
 		return fmt.Errorf("%w, but it may not have been processed: %w", task.ErrStored, err)
 	} else if task.Stores(msg) {

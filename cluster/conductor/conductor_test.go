@@ -161,7 +161,7 @@ func TestLeadersAreLost(t *testing.T) {
 	}
 	for range 3 {
 		from := next.Load()
-		suite.Eventually(t, "the clients go on", func() bool { return next.Load() > from+20 })
+		suite.Eventually(t, "the clients make progress", func() bool { return next.Load() > from+20 })
 		var leader *testNode
 		suite.Eventually(t, "somebody leads", func() bool {
 			for _, n := range nodes {
@@ -173,7 +173,7 @@ func TestLeadersAreLost(t *testing.T) {
 		})
 		leader.Conductor.Close() // as if its node were gone: clients go on with the others
 		from = next.Load()
-		suite.Eventually(t, "the others go on", func() bool { return next.Load() > from+20 })
+		suite.Eventually(t, "the other clients make progress", func() bool { return next.Load() > from+20 })
 		mu.Lock()
 		leader.close()
 		leader.open()

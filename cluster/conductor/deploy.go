@@ -144,8 +144,8 @@ func checkSource(source []byte) error {
 func (i *Instance) present(module string) error {
 	for n, w := range i.Workers {
 		if w.State == Lost {
-			return refuse(ErrNodes, "the data of worker %d of %s is on node %s, which is unavailable: bring that node back "+
-				"first", n, module,
+			return refuse(ErrNodes, "the data of worker %d of module %s is on node %s, which is unavailable: bring that node "+
+				"back first", n, module,
 				w.Node)
 		}
 	}
@@ -205,7 +205,7 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 	next.Source = d.keepSource(u.Source)
 	d.number(next)
 	if m.State != Running {
-		d.end(u.Module, "the new workers could not start, and this operation was superseded by a later update")
+		d.end(u.Module, "this operation's workers could not start, and the operation was superseded by a later update")
 	}
 	m.State, m.Reason, m.Instances = Updating, "", append(m.Instances, next)
 	d.begin(u.Module, "update")
@@ -241,8 +241,9 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	}
 	for n, w := range next.Workers {
 		if w.State != Serving {
-			return 0, refuse(ErrBusy, "worker %d of %s on %s holds part of the module's data but is not running%s: retry when "+
-				`"ramaworkshop status %s" shows that the worker is running`, n, s.Module, w.Node, because(w.Reason), s.Module)
+			return 0, refuse(ErrBusy, "worker %d of module %s on node %s holds part of the module's data but is not "+
+				`running%s: retry when "ramaworkshop status %s" shows that the worker is `+
+				"running", n, s.Module, w.Node, because(w.Reason), s.Module)
 		}
 	}
 	if err := d.place(s.Module, next, workers, s.Nodes); err != nil {
@@ -265,7 +266,8 @@ func (d *draft) successor(module string, mends bool) (*Module, *Instance, error)
 		return nil, nil, refuse(ErrNotFound, "%s is not running because its launch failed (%s): launch it again", module,
 			m.Reason)
 	case m.State != Running && (!mends || m.Stuck() == nil):
-		return nil, nil, refuse(ErrBusy, `%s is %s: wait for that operation to finish (see "ramaworkshop status %s")`,
+		return nil, nil, refuse(ErrBusy, "module %s is busy (%s): wait for the current operation to finish (see "+
+			`"ramaworkshop status %s")`,
 			module, m.State, module)
 	}
 	return m, m.Now().clone(), nil
@@ -308,7 +310,8 @@ func (x *Destroy) apply(d *draft) (uint64, error) {
 	for _, name := range slices.Sorted(maps.Keys(d.Modules)) {
 		for _, i := range d.Modules[name].Instances {
 			if name != x.Module && slices.Contains(i.Needs, x.Module) {
-				return 0, refuse(ErrNeeded, "%s depends on %s: destroy %s first, or update it to remove the dependency", name,
+				return 0, refuse(ErrNeeded, "module %s depends on module %s: destroy %s first, or update it to remove the "+
+					"dependency", name,
 					x.Module, name)
 			}
 		}

@@ -31,12 +31,13 @@ func (r *Report) apply(d *draft) (uint64, error) {
 	}
 	at := slices.IndexFunc(m.Instances, func(i *Instance) bool { return i.Number == r.Instance })
 	if at < 0 || r.Worker < 0 || r.Worker >= len(m.Instances[at].Workers) {
-		return 0, refuse(ErrNotFound, "%s no longer has worker %d of instance %d", r.Module, r.Worker, r.Instance)
+		return 0, refuse(ErrNotFound, "module %s no longer has worker %d of instance %d", r.Module, r.Worker, r.Instance)
 	}
 	i := m.Instances[at]
 	w := &i.Workers[r.Worker]
 	if r.Incarnation < w.Incarnation {
-		return 0, refuse(ErrVersion, "outdated report: worker %d of %s has since restarted", r.Worker, r.Module)
+		return 0, refuse(ErrVersion, "outdated report: worker %d of module %s has restarted since the report was "+
+			"sent", r.Worker, r.Module)
 	}
 	if r.State == Serving && (w.State != Serving || r.Incarnation != w.Incarnation) {
 		for g := range i.Groups {
@@ -186,8 +187,8 @@ func (k *Keep) apply(d *draft) (uint64, error) {
 		return 0, err
 	}
 	if m.Kept.Version != k.Version {
-		return 0, refuse(ErrVersion, "the stored metadata of %s is at version %d, not %d: read it "+
-			"again", k.Module, m.Kept.Version,
+		return 0, refuse(ErrVersion, "the stored metadata of module %s is at version %d, but the request expected version "+
+			"%d: read the metadata again", k.Module, m.Kept.Version,
 			k.Version)
 	}
 	m.Kept = Kept{k.Version + 1, k.Bytes}

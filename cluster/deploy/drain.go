@@ -23,8 +23,8 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 		return err
 	}
 	if len(seen.State.ModulesOn(n.Name)) > 0 && !slices.ContainsFunc(others, func(o string) bool { return o != n.Name }) {
-		return fmt.Errorf(`no other node can take the workers of %s: add a node with "ramaworkshop serve --join", or undo `+
-			`another node's drain with "ramaworkshop node drain --undo NAME"`, n.Name)
+		return fmt.Errorf(`no other node can take the workers from node %s: add a node with "ramaworkshop serve --join", `+
+			`or undo another node's drain with "ramaworkshop node drain --undo NAME"`, n.Name)
 	}
 	if err := c.Mark(ctx, n.Name, direct, true); err != nil {
 		return err
@@ -37,7 +37,7 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 		m, err := c.scale(ctx, name, Launched{}, n.Name)
 		if ctx.Err() != nil {
 			if c.Stdout != nil {
-				fmt.Fprintf(c.Stdout, "The drain of %s is incomplete: repeat the command to move the remaining modules.\n", n.Name)
+				fmt.Fprintf(c.Stdout, "Node %s is only partly drained: repeat the command to move the remaining modules.\n", n.Name)
 			}
 			return err
 		}
@@ -48,8 +48,8 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 		moved(m)
 	}
 	if len(errs) > 0 {
-		return fmt.Errorf("%w\n%s accepts no new workers. Repeat the command to move its remaining "+
-			"workers", errors.Join(errs...),
+		return fmt.Errorf("%w\nNode %s accepts no new workers, but some of its workers have not been moved. Repeat the "+
+			"command to move them", errors.Join(errs...),
 			n.Name)
 	}
 	return nil
@@ -70,6 +70,6 @@ func (c *Cluster) Mark(ctx context.Context, name string, direct *api.Client, dra
 			return err
 		}
 	}
-	return fmt.Errorf("the drain status of %s was changed, but the change did not reach the other nodes within %v: "+
+	return fmt.Errorf("the drain status of node %s was changed, but the change did not reach the other nodes within %v: "+
 		`check "ramaworkshop nodes" and repeat the command`, name, spreads)
 }

@@ -28,7 +28,7 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 		return nil, s, err
 	}
 	if m, err = less.Load(name, stdout); err == nil {
-		fmt.Fprintf(stdout, "Omitting files of package main that the module does not need: "+
+		fmt.Fprintf(stdout, "Omitting these files of package main because the module does not need them: "+
 			"%s.\n", strings.Join(without, ", "))
 	}
 	return m, less, err

@@ -80,7 +80,7 @@ func (p *process) run(ctx context.Context, out io.Writer) error {
 		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
 	if p.spec.Before != nil && p.args.After == nil { // it would not find in the copy what is there
-		return errors.New("the scale request lacks the module's metadata: retry the command")
+		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
 	source, err := Unpack(p.spec.Source)
 	if err != nil {

@@ -15,7 +15,7 @@ func TestWorkerFails(t *testing.T) {
 	for line, want := range map[string]string{
 		"{": "unexpected end of JSON", `{"args": {}, "source": "e30="}`: "no Go files to run",
 		`{"args": 1}`: "cannot decode the module's deployment arguments",
-		`{"args": {}, "before": {"instance": 1}}`: "the scale request lacks the module's metadata",
+		`{"args": {}, "before": {"instance": 1}}`: "the request to scale the module does not include the module's metadata",
 	} {
 		var out strings.Builder
 		err := deploy.Work(t.Context(), strings.NewReader(line+"\n"), &out, io.Discard)

@@ -127,8 +127,8 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	case why := <-crashed:
 		return nil, why
 	case <-time.After(defining): // the process ends soon, and with it what still runs
-		return nil, fmt.Errorf("loading the module timed out after %v: check for an infinite loop in an init function, a "+
-			"package variable's initializer or the module's function", defining)
+		return nil, fmt.Errorf("loading the module timed out after %v: check for an infinite loop in an init function, in "+
+			"a package variable's initializer, or in the function that defines the module", defining)
 	}
 }
 

@@ -135,8 +135,8 @@ func (l *Link) join(h head, part []byte) ([]byte, error) {
 	}
 	if h.offset != at || len(part) == 0 || h.total > Longest || at+uint64(len(part)) > h.total ||
 		at > 0 && h.total != uint64(cap(l.long)) {
-		return nil, fmt.Errorf("frame %d contains %d bytes at offset %d of a %d-byte message, but %d of %d bytes were "+
-			"received before it", h.number,
+		return nil, fmt.Errorf("frame %d contains %d bytes at offset %d of a %d-byte message, but the previous frames "+
+			"delivered %d bytes of a %d-byte message", h.number,
 			len(part), h.offset, h.total, at, cap(l.long))
 	}
 	// The lock is free meanwhile: this takes longer than Send may.

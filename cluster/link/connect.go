@@ -85,7 +85,7 @@ func (l *Link) greet(c Conn) error {
 	case hi.want != "" && w.from.ID != hi.want:
 		return &ending{ErrWrongPeer, fmt.Sprintf("the process at %s is %s, not %s", l.addr, w.from, hi.want)}
 	case hi.met && w.from != l.Peer():
-		return &ending{ErrRestarted, fmt.Sprintf("%s has restarted: it is now %s, incarnation %d", l.name(), w.from,
+		return &ending{ErrRestarted, fmt.Sprintf("%s has restarted as process %s (incarnation %d)", l.name(), w.from,
 			w.from.Incarnation)}
 	}
 	if _, no := l.attach(c, hi.attempt, w.taken, w.from); no != nil {

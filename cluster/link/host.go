@@ -248,8 +248,9 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *ending) {
 	switch {
 	case from != nil && hi.from.Incarnation < from.incarnation:
 		h.mu.Unlock()
-		return nil, &ending{ErrRefused, fmt.Sprintf("%s already knows a newer incarnation of %s (known: %d, received: %d): "+
-			"the incarnation must increase with each start of a process", self, hi.from, from.incarnation, hi.from.Incarnation)}
+		return nil, &ending{ErrRefused, fmt.Sprintf("%s has already seen a newer incarnation of process %s (known: %d, "+
+			"received: %d): a process must use a higher incarnation number each time it "+
+			"starts", self, hi.from, from.incarnation, hi.from.Incarnation)}
 	case from == nil || hi.from.Incarnation > from.incarnation:
 		before = from
 		from = &caller{incarnation: hi.from.Incarnation, links: map[uint64]*Link{}}

@@ -44,7 +44,7 @@ func (i *inbox) fits(number uint64, size int) error {
 		return fmt.Errorf("received frame %d, but expected frame %d", number, i.accepted+1)
 	}
 	if i.bytes+size > window+2*frameSize {
-		return fmt.Errorf("received frame %d with %d bytes still unprocessed, but the window is %d "+
+		return fmt.Errorf("received frame %d while %d bytes were still unprocessed, but the flow control window is only %d "+
 			"bytes", number, i.bytes, window)
 	}
 	return nil

@@ -48,8 +48,8 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 		{append(hi, 1, 2), "worker received an invalid handshake from a client of w:1: 2 unexpected trailing bytes"},
 		{(&hello{from: Peer{"other", 3}, taken: progress{5, 4}}).encode(), "worker closed the link because of a protocol " +
 			"violation: invalid progress report (frame 5 received, frame 4 processed): the last frame acknowledged was 0, and the last frame sent was 0"},
-		{(&hello{from: Peer{"client", 0}}).encode(), "worker already knows a newer incarnation of client " +
-			"(known: 1, received: 0): the incarnation must increase with each start of a process"},
+		{(&hello{from: Peer{"client", 0}}).encode(), "worker has already seen a newer incarnation of process client " +
+			"(known: 1, received: 0): a process must use a higher incarnation number each time it starts"},
 		{(&hello{from: Peer{"client", 1}, number: 9, met: true, knew: 1}).encode(),
 			"worker abandoned the link to client after being disconnected for 30s"},
 	} {
@@ -120,13 +120,13 @@ func TestFramesThatDoNotFit(t *testing.T) {
 			"invalid acknowledgment of frame 18446744073709551615: the last frame acknowledged was 0, and the last frame sent was 0"},
 		{[][]byte{numbers(kindMessages, 0, 2)}, "received frame 2, but expected frame 1"},
 		{[][]byte{messages, messages}, "received frame 1, but expected frame 2"},
-		{[][]byte{part(1, 10, 0, 0)}, "frame 1 contains 0 bytes at offset 0 of a 10-byte message, but 0 of 0 bytes were received before it"},
-		{[][]byte{part(1, 10, 0, 11)}, "frame 1 contains 11 bytes at offset 0 of a 10-byte message, but 0 of 0 bytes were received before it"},
-		{[][]byte{part(1, 10, 5, 5)}, "frame 1 contains 5 bytes at offset 5 of a 10-byte message, but 0 of 0 bytes were received before it"},
+		{[][]byte{part(1, 10, 0, 0)}, "frame 1 contains 0 bytes at offset 0 of a 10-byte message, but the previous frames delivered 0 bytes of a 0-byte message"},
+		{[][]byte{part(1, 10, 0, 11)}, "frame 1 contains 11 bytes at offset 0 of a 10-byte message, but the previous frames delivered 0 bytes of a 0-byte message"},
+		{[][]byte{part(1, 10, 5, 5)}, "frame 1 contains 5 bytes at offset 5 of a 10-byte message, but the previous frames delivered 0 bytes of a 0-byte message"},
 		{[][]byte{part(1, Longest+1, 0, 5)},
-			"frame 1 contains 5 bytes at offset 0 of a 268435457-byte message, but 0 of 0 bytes were received before it"},
+			"frame 1 contains 5 bytes at offset 0 of a 268435457-byte message, but the previous frames delivered 0 bytes of a 0-byte message"},
 		{[][]byte{part(1, 10, 0, 5), part(2, 11, 5, 5)},
-			"frame 2 contains 5 bytes at offset 5 of a 11-byte message, but 5 of 10 bytes were received before it"},
+			"frame 2 contains 5 bytes at offset 5 of a 11-byte message, but the previous frames delivered 5 bytes of a 10-byte message"},
 		{[][]byte{part(1, 10, 0, 5), append(numbers(kindMessages, 0, 2), 0)},
 			"frame 2 contains whole messages, but the previous message is incomplete after 5 bytes"},
 	} {
@@ -175,7 +175,7 @@ func TestTooMuchAtOnce(t *testing.T) {
 		close(busy)
 		synctest.Wait()
 		is(t, w.at.why(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+
-			"received frame 18 with 8912947 bytes still unprocessed, but the window is 8388608 bytes")
+			"received frame 18 while 8912947 bytes were still unprocessed, but the flow control window is only 8388608 bytes")
 		if len(w.at.got) != 17 {
 			t.Errorf("%d messages were taken", len(w.at.got))
 		}

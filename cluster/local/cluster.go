@@ -81,8 +81,8 @@ func (c *Cluster) read() (*kept, error) {
 	}
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf(`cannot read the local cluster in %s: run "ramaworkshop cluster down" to stop and delete it `+
-			"(%w)",
+		return nil, fmt.Errorf(`cannot read the local cluster in %s: run "ramaworkshop cluster down" to stop and delete `+
+			"the cluster (%w)",
 			c.dir, err)
 	case k.Dir != c.dir:
 		return nil, fmt.Errorf("%s was copied or moved from %s, and a local cluster works only in its original directory. "+

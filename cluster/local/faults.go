@@ -109,8 +109,8 @@ func (c *Cluster) Heal(ctx context.Context, name string) error {
 }
 
 func errEnded(n *Node) error {
-	return fmt.Errorf(`%s is not running: restart it with its data by running "ramaworkshop cluster start `+
-		`%s"`, n.Name, n.Name)
+	return fmt.Errorf(`%s is not running: run "ramaworkshop cluster start %s" to restart it with its existing `+
+		"data", n.Name, n.Name)
 }
 
 // tell sends a signal to the processes of a node. The node gets it first, so that it starts no more of them.

@@ -47,8 +47,9 @@ func freeFrom(first, count int, udp bool, taken map[string]bool) (string, error)
 			return a, nil
 		}
 	}
-	return "", fmt.Errorf("all ports from %d to %d on 127.0.0.1 are in use: stop the programs that use them, such as "+
-		`the local clusters of other folders ("ramaworkshop cluster down --dir FOLDER")`, first, first+count-1)
+	return "", fmt.Errorf("all ports from %d to %d on 127.0.0.1 are in use: stop the programs that use them. To stop a "+
+		`local cluster in another folder and delete its data, run "ramaworkshop cluster down --dir `+
+		`FOLDER"`, first, first+count-1)
 }
 
 func isFree(address string, udp bool) bool {

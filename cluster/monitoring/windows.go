@@ -67,7 +67,8 @@ func stored(ctx context.Context, c engine.Client, key telemetry.Key, w Window) (
 	width := w.Width().Milliseconds()
 	points, _ := v.(*value.List)
 	if points == nil {
-		return nil, fmt.Errorf("module %s is not the monitoring module of this release: %w", Module, ErrNone)
+		return nil, fmt.Errorf("module %s is not the monitoring module that comes with this release of ramaworkshop: "+
+			"%w", Module, ErrNone)
 	}
 	for _, p := range points.Elems() {
 		numbers, _ := p.(*value.List)

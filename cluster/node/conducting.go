@@ -186,7 +186,7 @@ func (t *tending) found(ctx context.Context, c *conductor.Conductor) {
 		if !t.waited && time.Since(t.waits) > 5*time.Second {
 			t.waited = true
 			t.log.Warn("waiting to bootstrap or join a cluster", "conductors found", len(all), "needed", t.cfg.Expect,
-				"hint", "all conductors that bootstrap a cluster must have the same --bootstrap-expect; to bootstrap a "+
+				"hint", "all conductors that bootstrap a cluster must have the same --bootstrap-expect value; to bootstrap a "+
 					"single-node cluster, omit --join")
 		}
 		return
@@ -237,7 +237,7 @@ func (n *Node) Vouch(_ context.Context, q *api.Founder) (api.Vouched, error) {
 	if err != nil || ok {
 		return api.Vouched{Free: ok}, err
 	}
-	return api.Vouched{Why: "the node has already agreed to bootstrap a cluster with a different node"}, nil
+	return api.Vouched{Why: "the node is already bootstrapping a cluster with a different node"}, nil
 }
 
 func (n *Node) isAlive(id string) bool {

@@ -126,9 +126,10 @@ func (c *Config) check() error {
 		}
 	}
 	if open != "" && c.TLSDir == "" {
-		errs = append(errs, fmt.Errorf("%s is reachable from other machines and requires certificates, because anyone who "+
-			`can connect to a node can run programs on it. Create the certificates and a gossip key once with "ramaworkshop `+
-			`tls init --tls-dir tls", copy that directory to each node, and start the nodes with --tls-dir tls`, open))
+		errs = append(errs, fmt.Errorf("%s is reachable from other machines and requires certificates. Without "+
+			`certificates, anyone who can connect to a node can run programs on it. Run "ramaworkshop tls init --tls-dir `+
+			`tls" once to create the certificates and a gossip key. Then copy the tls directory to each node, and start the `+
+			"nodes with --tls-dir tls", open))
 	}
 	if len(errs) == 0 {
 		errs = append(errs, c.checkAdvertised(), c.checkPorts())

@@ -97,8 +97,8 @@ func openFolder(dir, name string) (*folder, error) {
 		err = f.change(func(*identity) {})
 	default:
 		if err = json.Unmarshal(b, &f.is); err == nil && name != "" && f.is.Name != name {
-			err = fmt.Errorf("the data directory %s belongs to node %s: use --name %s, or specify a different directory for "+
-				"%s with --data", dir, f.is.Name, f.is.Name, name)
+			err = fmt.Errorf("the data directory %s belongs to node %s: use --name %s, or use --data to give node %s its own "+
+				"directory", dir, f.is.Name, f.is.Name, name)
 		}
 	}
 	if err == nil {

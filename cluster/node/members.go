@@ -238,8 +238,8 @@ func (m *members) refuse(name string, tags map[string]string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if mine, theirs := m.tags[tagCluster], tags[tagCluster]; mine != "" && theirs != "" && mine != theirs {
-		return &refusal{fmt.Sprintf("%s belongs to another cluster and cannot join %s: to change clusters, start it with "+
-			"an empty data directory (--data)", m.name, name)}
+		return &refusal{fmt.Sprintf("%s belongs to another cluster and cannot join %s: to move the joining node to a "+
+			"different cluster, start it with an empty data directory (--data)", m.name, name)}
 	}
 	if mine, theirs := m.tags[tagFormat], tags[tagFormat]; mine != theirs {
 		return &refusal{fmt.Sprintf("%s runs ramaworkshop %s and %s runs %s. These releases are incompatible: run the same "+

@@ -395,7 +395,7 @@ func TestForeignStore(t *testing.T) {
 	if lines := must[[]byte](t)(os.ReadFile(filepath.Join(m.folder.worker(2, 0), "lines"))); string(lines) != "other by worker 0\n" {
 		t.Errorf("a launch has the data %q", lines)
 	}
-	if !m.logged("the data of an unknown launch") {
+	if !m.logged("unrecognized module data") {
 		t.Error("the foreign data was not reported")
 	}
 	suite.Eventually(t, "the launch is logged", func() bool { return m.logged(`"operation finished" node=n1 operation=launch by=ann module=other`) })

@@ -297,7 +297,7 @@ func TestAllAtOnce(t *testing.T) {
 			cfg.Join, cfg.Bind, cfg.RPC = nil, "127.0.0.1:0", "127.0.0.1:0"
 			nodes[i] = open(t, cfg)
 		}
-		suite.Eventually(t, "the module runs again, and all conduct", func() bool {
+		suite.Eventually(t, "the module is running again, and every node is a conductor", func() bool {
 			at := leader(t, nodes)
 			m := nodes[at].conductor().State().Modules["todo"]
 			return m != nil && m.Now().Workers[0].State == conductor.Serving && len(nodes[at].conductor().Members()) == 3
@@ -358,7 +358,7 @@ func TestFounding(t *testing.T) {
 			n.stop()
 		}
 	})
-	suite.Eventually(t, "all conduct", func() bool { return len(nodes[leader(t, nodes)].conductor().Members()) == 5 })
+	suite.Eventually(t, "every node is a conductor", func() bool { return len(nodes[leader(t, nodes)].conductor().Members()) == 5 })
 	suite.Eventually(t, "all belong to one cluster", func() bool {
 		ids := map[string]bool{}
 		for _, n := range nodes {

@@ -27,8 +27,8 @@ type Recovery struct {
 // PlanRecovery locks a data directory and reads what a recovery would do. It changes nothing. Close must be called.
 func PlanRecovery(dir string) (*Recovery, error) {
 	if _, err := os.Stat(filepath.Join(dir, "node")); err != nil && !errors.Is(err, os.ErrPermission) {
-		return nil, fmt.Errorf(`%s is not a node's data directory: it has no "node" subdirectory. Specify the directory `+
-			`that "ramaworkshop serve" uses as --data`, dir)
+		return nil, fmt.Errorf(`%s is not a node's data directory: it has no "node" subdirectory. Specify the same `+
+			`directory as for "ramaworkshop serve --data"`, dir)
 	}
 	f, err := openFolder(dir, "")
 	if errors.As(err, new(*inUse)) {
@@ -53,8 +53,8 @@ func (r *Recovery) read() error {
 		return err
 	}
 	if r.State.Cluster == "" {
-		return fmt.Errorf("node %s has no copy of the cluster state because it has never been a voter: run this command on "+
-			"a surviving conductor or on a backup of one", r.Name)
+		return fmt.Errorf("node %s has no copy of the cluster state because it has never been a voting conductor: run this "+
+			"command on a surviving conductor or on a conductor's backup", r.Name)
 	}
 	for _, v := range p.Voters {
 		if v.ID != r.folder.who().ID {

@@ -134,7 +134,7 @@ func TestMissingData(t *testing.T) {
 			t.Fatal(err)
 		}
 		n = open(t, cfg)
-		suite.Eventually(t, "it is told", func() bool {
+		suite.Eventually(t, "the reason is logged", func() bool {
 			m := n.conductor().State().Modules["todo"]
 			return m != nil && strings.Contains(m.Now().Workers[0].Reason, "restore the directory")
 		})

@@ -88,8 +88,8 @@ func (t *tending) catchUp(ctx context.Context) {
 	}
 	if time.Since(t.waits) > grace && err.Error() != t.held && t.ctx.Err() == nil {
 		t.held = err.Error()
-		t.log.Warn("this data directory may be an old copy, so the node will not vote until it has checked with the other "+
-			"nodes",
+		t.log.Warn("this data directory may be an old copy, so the node will not vote until it has compared its state with "+
+			"that of the other nodes",
 			"reason", err, "hint", "start the other nodes; if they are permanently lost, stop this node and run "+
 				`"ramaworkshop node recover --data `+t.folder.dir+"\"")
 	}
@@ -145,14 +145,15 @@ func (t *tending) replaceLog(ctx context.Context) error {
 		if err := t.copyLog(source); err != nil {
 			return fmt.Errorf("cannot copy the Raft log from node %s: %w", source.Name, err)
 		}
-		t.log.Info("this data directory was a copy; its Raft log was replaced with that of node " + source.Name)
+		t.log.Info("this data directory was a copy, so its Raft log was replaced with the log from node " + source.Name)
 	}
 	if err := conductor.Abstain(t.folder.db, term); err != nil || leads {
 		return err
 	}
 	s, err := conductor.Replay(t.folder.db)
 	if err == nil && s.Version < version {
-		err = fmt.Errorf("another node has seen version %d of the cluster state, but the conductors' logs end at version %d",
+		err = fmt.Errorf("another node has seen version %d of the cluster state, but the newest version in the conductors' "+
+			"logs is version %d",
 			version, s.Version)
 	}
 	return err
@@ -172,7 +173,7 @@ func (t *tending) followRecovery() error {
 		return nil
 	}
 	if c := t.conductor(); c != nil && len(c.Members()) > 0 {
-		t.log.Warn("the cluster was recovered on another node; discarding the local Raft log and rejoining")
+		t.log.Warn("the cluster was recovered on another node; discarding this node's Raft log and rejoining the cluster")
 	}
 	t.closeConductor()
 	if err := conductor.Import(t.folder.db, nil); err != nil {

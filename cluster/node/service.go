@@ -140,7 +140,7 @@ func (n *Node) Worker(_ context.Context, q *api.WorkerQuery) (*api.Worker, error
 	}
 	var err error
 	if out.Log, err = supervisor.Lines(n.logOf(q.Module, q.Worker), q.Find, min(max(q.Lines, 0), mostLines)); err != nil {
-		out.NoLog = fmt.Sprintf("worker %d of %s has no log on %s: %v", q.Worker, q.Module, n.cfg.Name, err)
+		out.NoLog = fmt.Sprintf("worker %d of module %s has no log on node %s: %v", q.Worker, q.Module, n.cfg.Name, err)
 	}
 	return out, nil
 }
@@ -162,7 +162,7 @@ func (n *Node) Profile(ctx context.Context, q *api.ProfileQuery) ([]byte, error)
 func (n *Node) Log(_ context.Context, q *api.LogQuery) (string, error) {
 	text, err := supervisor.ReadLog(n.logOf(q.Module, q.Worker), min(max(q.Bytes, 0), api.MaxMessage/8))
 	if err != nil {
-		return "", fmt.Errorf("worker %d of %s has no log on %s: %w", q.Worker, q.Module, n.cfg.Name, err)
+		return "", fmt.Errorf("worker %d of module %s has no log on node %s: %w", q.Worker, q.Module, n.cfg.Name, err)
 	}
 	return text, nil
 }

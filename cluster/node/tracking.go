@@ -187,7 +187,7 @@ func (t *tracking) survey(ctx context.Context) {
 	})
 	if !t.warned && began.Sub(t.led) > grace && t.folder.who().Cluster != "" && !t.leaves.Load() && ctx.Err() == nil {
 		t.warned = true
-		t.log.Warn("there is no leader: the cluster cannot be changed, but workers keep running, using the last known "+
+		t.log.Warn("there is no leader: the cluster cannot be changed, but workers keep running with the last known "+
 			"cluster state",
 			"hint", `start a majority of the conductors; if they are permanently lost, see "ramaworkshop node recover --help"`)
 	}

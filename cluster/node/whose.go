@@ -75,7 +75,7 @@ func (n *Node) isOurs(ctx context.Context) error {
 	case cluster != who.Cluster && (who.Cluster != "" || !slices.ContainsFunc(n.members.all(), met)):
 		return fmt.Errorf("%s and the calling node belong to different clusters", n.cfg.Name)
 	case header(epochHeader) != epochTag(who.Epoch):
-		return fmt.Errorf("the cluster was recovered, and either %s or the calling node has not rejoined it yet",
+		return fmt.Errorf("either node %s or the calling node has not rejoined the cluster since the cluster was recovered",
 			n.cfg.Name)
 	}
 	return nil

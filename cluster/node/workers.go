@@ -150,9 +150,9 @@ func (f *following) set() {
 				return
 			}
 			if _, again := f.started[k]; !again && w.Incarnation&counterMask > f.folder.opened {
-				f.log.Warn("starting a worker from an old copy of its data: records appended since the copy was made are "+
-					"missing, and if the module has several workers, its microbatch topologies may stall or process records "+
-					"twice", "module", m.Name,
+				f.log.Warn("starting a worker from an old copy of its data: records that were appended after the copy was made "+
+					"are missing. If the module has several workers, the module's microbatch topologies may stall or process "+
+					"records twice", "module", m.Name,
 					"worker", number, "hint", "restore all nodes from the same backup, or destroy the module and launch it again")
 			}
 		}
@@ -164,9 +164,9 @@ func (f *following) set() {
 // prepareStore returns why a worker cannot use its directory. isNew says that it has no data yet.
 func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, worker int, isNew bool) error {
 	if !f.cfg.has(RoleSupervisor) {
-		return fmt.Errorf("%s is running without the supervisor role, so it cannot run the workers assigned to it: restart "+
-			`the node with that role. If you want to remove the role, first move the workers with "ramaworkshop node drain `+
-			`%[1]s"`, f.cfg.Name)
+		return fmt.Errorf("node %s is running without the supervisor role, so it cannot run the workers assigned to it: "+
+			`restart the node with that role. If you want to remove the role, first move the workers with "ramaworkshop node `+
+			`drain %[1]s"`, f.cfg.Name)
 	}
 	dir := f.folder.worker(i.Store, worker)
 	entries, err := os.ReadDir(dir)
@@ -191,8 +191,8 @@ func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, wor
 func (f *following) orphan(store uint64) error {
 	to, err := f.folder.orphan(store)
 	if err == nil {
-		f.log.Warn("found the data of an unknown launch of a module and moved that data to another directory; delete it if "+
-			"you no longer need it", "to", to)
+		f.log.Warn("moved unrecognized module data to a separate directory; delete that directory if you do not need the "+
+			"data", "to", to)
 	}
 	return err
 }

@@ -46,7 +46,7 @@ func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) 
 	at := s.At(key)
 	switch {
 	case at == nil:
-		return nil, nil, fmt.Errorf("key %s not found: the schema lists the valid keys", show(longestShown, key))
+		return nil, nil, fmt.Errorf("key %s not found: see the schema for the valid keys", show(longestShown, key))
 	case at.Nested():
 		return nil, nil, errors.New(`the value at this key contains nested structures of unbounded size: use "ramaworkshop ` +
 			`select" to read them`)

@@ -168,7 +168,7 @@ func (a *asked) wayOf(c *client.Opened, module string, of trace.Record, told []t
 		}
 		if s.Kind == trace.Hop && s.Other == nil && !led[s.ID] && whole && w.More == 0 {
 			lost[s.ID] = true
-			if row.Bad = "no event has resulted from this hop"; goesOn {
+			if row.Bad = "this hop has not triggered an event"; goesOn {
 				row.Bad += " yet"
 			}
 		}

@@ -36,7 +36,7 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 		err = path.CheckNesting(nav[i])
 	}
 	if w := writes(nav); err == nil && w != "" {
-		err = fmt.Errorf(`%s modifies data, but a select is read-only: use this navigator only inside the "transformed" `+
+		err = fmt.Errorf(`%s modifies data, but a select is read-only: use this navigator only inside a "transformed" `+
 			"navigator", w)
 	}
 	var p *path.Compiled
@@ -178,8 +178,8 @@ func isFunction(v any) bool {
 func takeFunction(n *path.Nav, called string, given []any) (err error) {
 	if n.Name == "SRangeDynamic" {
 		if len(given) != 2 {
-			return fmt.Errorf("%s takes two functions: the first computes the start index from the list, and the second "+
-				"computes the end index from the list and the start index", called)
+			return fmt.Errorf("%s takes two functions. The first receives the list and returns the start index. The second "+
+				"receives the list and the start index, and returns the end index", called)
 		}
 		if n.Fn, err = functionOf(called, given[0], 1); err == nil {
 			n.Fn2, err = functionOf(called, given[1], 2)
@@ -214,7 +214,8 @@ func functionOf(called string, v any, takes int) (*path.Func, error) {
 	}
 	if takes >= 0 {
 		if err := o.CheckArity(takes); err != nil {
-			return nil, fmt.Errorf("%s: %w (the visited value is passed as the first argument)", called, err)
+			return nil, fmt.Errorf("%s: %w (the path passes its current value to the function as the first "+
+				"argument)", called, err)
 		}
 	}
 	return dataflow.PathFunc(dataflow.Builtin{Op: o})

@@ -71,7 +71,7 @@ func TestReadPath(t *testing.T) {
 		`["a", ["withPageSize", 3]]`:             `a number and a path`,
 		`["a", ["pred"]]`:                        `pred takes a function, as in ["pred", "#__fcount"]`,
 		`["a", ["filterPred", "odd?"]]`:          `filterPred takes a function, such as "#__fcount", but got "odd?"`,
-		`["a", ["filterPred", "#__f<"]]`:         `ops.Lt takes 2 arguments, but got 1 (the visited value is passed as the first argument)`,
+		`["a", ["filterPred", "#__f<"]]`:         `ops.Lt takes 2 arguments, but got 1 (the path passes its current value to the function as the first argument)`,
 		`["a", ["view", "#__fexplode"]]`:         `ops.Explode can emit any number of times`,
 		`["a", "#__fevne?"]`:                     `unknown function "evne?": expected the Go, Clojure or Java name of a function in package ops; did you mean "even?"?`,
 		`["a", ["view", "#__fx; os.Exit(1)"]]`:   `unknown function "x; os.Exit(1)"`,

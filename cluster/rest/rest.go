@@ -199,7 +199,7 @@ func selected(r *request) ([]any, error) {
 func one(r *request) (any, error) {
 	vs, err := selected(r)
 	if err == nil && len(vs) != 1 {
-		err = fmt.Errorf("selectOne requires exactly one value, but the path visits %d: use select instead", len(vs))
+		err = fmt.Errorf("selectOne requires exactly one value, but the path visits %d values: use select instead", len(vs))
 	}
 	if err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ func (a *looking) series() (any, error) {
 	topology, depot := a.r.FormValue("topology"), a.r.FormValue("depot")
 	switch {
 	case module == "" && node == "":
-		return nil, badf("the module or node parameter is required, as in ?module=Words&window=day")
+		return nil, badf(`the URL must include either the "module" or the "node" parameter, as in ?module=Words&window=day`)
 	case module == "":
 		nodes, err := a.c.Node().Nodes(a.ctx)
 		if err == nil && !slices.ContainsFunc(nodes, func(n api.Node) bool { return n.Name == node }) {

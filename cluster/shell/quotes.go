@@ -52,8 +52,8 @@ func unquoted(what, text string, problems []interp.Problem, outside func(key str
 		}
 		text = before + key + rest[len(name):]
 	}
-	return fmt.Errorf("%s: a string is missing its double quotes. The shell removes them unless you put the whole "+
-		"argument in single quotes, as in %s", what, Quote(text))
+	return fmt.Errorf("%s: a string is missing its double quotes. The shell removes double quotes unless you put the "+
+		"whole argument in single quotes, as in %s", what, Quote(text))
 }
 
 // opened is how many brackets are open at the end of a text without quotes.

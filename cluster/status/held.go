@@ -19,7 +19,7 @@ func Frees(held []task.Busy) string {
 	}
 	if migrations {
 		out = append(out, "If a migration function never returns, fix the function and deploy an update. Do not remove the "+
-			"migration or change its ID. The migration then resumes where it stopped.")
+			"migration or change its ID. After the update, the migration resumes where it stopped.")
 	}
 	return strings.Join(out, " ")
 }

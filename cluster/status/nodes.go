@@ -48,12 +48,12 @@ func (all Nodes) MissingConductors() []string {
 		voters++
 		why := map[string]string{
 			"failed": "its node is not responding", "left": "its node has stopped", "leaving": "its node is stopping",
-			"missing": "the node that answered this request has had no contact with that conductor since starting",
+			"missing": "the node that you queried has not heard from this conductor since starting up",
 		}[n.State]
 		if n.State == "missing" && slices.ContainsFunc(all, func(o api.Node) bool {
 			return o.Name == n.Name && o.State == "alive"
 		}) {
-			why = "its node is running with a new data directory and cannot vote until a leader adds it"
+			why = "its node is running with a new data directory and cannot vote until a leader adds the node as a voter"
 		}
 		if why != "" {
 			out = append(out, fmt.Sprintf("Conductor %s is missing: %s.", n.Name, why))

@@ -114,7 +114,7 @@ func TestMissingConductors(t *testing.T) {
 	a, b := node("a", "alive", true), node("b", "alive", true)
 	for want, nodes := range map[string]Nodes{
 		"^$": {a, b, node("c", "failed", false), node("d", "left", false)},
-		"^Conductor c is missing: the node that answered this request has had no contact": {a, b, {Name: "c", State: "missing", Voter: true}},
+		"^Conductor c is missing: the node that you queried has not heard from this conductor": {a, b, {Name: "c", State: "missing", Voter: true}},
 		"^Conductor c is missing: its node is running with a new data directory.*2 of 3 voters are alive, and a quorum requires 2.*node remove": {
 			a, b, node("c", "alive", false), {Name: "c", State: "missing", Voter: true},
 		},

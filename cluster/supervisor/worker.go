@@ -259,7 +259,7 @@ func (w *worker) remark() string {
 	case w.ends == 1:
 		return "restarted after an unexpected exit: " + w.fault
 	}
-	return fmt.Sprintf("restarted after %d unexpected exits, most recently: %s", w.ends, w.fault)
+	return fmt.Sprintf("restarted after %d unexpected exits; cause of the last exit: %s", w.ends, w.fault)
 }
 
 // command gives a process its orders as they come.

@@ -46,7 +46,8 @@ var (
 	hasLeader      = desc("cluster_has_leader", "Whether this node knows of a cluster leader.")
 	isLeader       = desc("node_is_leader", "Whether this node is the leader of the cluster.")
 	liveNodes      = desc("cluster_live_nodes", "Nodes that this node sees as alive, including itself.")
-	workerRestarts = desc("worker_restarts_total", "Restarts of the worker after a crash or a freeze.", ofWorker...)
+	workerRestarts = desc("worker_restarts_total", "Restarts of the worker after it crashed or stopped "+
+		"responding.", ofWorker...)
 )
 
 // Describe implements prometheus.Collector. It describes nothing, which makes the collector an unchecked one.
@@ -83,13 +84,12 @@ var (
 	workerRuns   = desc("worker_uptime_seconds", "Time since the worker process started.", ofWorker...)
 	workerMemory = desc("worker_memory_bytes", "Resident memory of the worker process.", ofWorker...)
 	workerDisk   = desc("worker_disk_bytes", "Disk space used by the worker's data.", ofWorker...)
-	workerTurns  = desc("worker_turn_seconds", "Time that a task thread spent running dataflow code, per turn (one "+
-		"group of events).", ofWorker...)
-	workerStores = desc("worker_store_seconds", "Time taken to store the writes of one turn (one group of events) of a "+
-		"task thread.", ofWorker...)
-	threadLate = desc("thread_stuck", "Whether the task thread is blocked in a long-running turn (one group of "+
-		"events).", ofThread...)
-	threadRan = desc("thread_run_seconds_total", "Total time that the task thread spent running dataflow "+
+	workerTurns  = desc("worker_turn_seconds", "Time that a task thread spent running dataflow code for one group of "+
+		"events.", ofWorker...)
+	workerStores = desc("worker_store_seconds", "Time that a task thread took to store the writes from one group of "+
+		"events.", ofWorker...)
+	threadLate = desc("thread_stuck", "Whether the task thread is blocked by a long-running group of events.", ofThread...)
+	threadRan  = desc("thread_run_seconds_total", "Total time that the task thread spent running dataflow "+
 		"code.", ofThread...)
 	threadStored = desc("thread_store_seconds_total", "Total time that the task thread spent waiting for "+
 		"storage.", ofThread...)

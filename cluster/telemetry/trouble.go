@@ -144,7 +144,7 @@ func Blocked(t task.Tally) bool { return t.Late && !t.Storing && t.For >= endles
 func held(t task.Tally) string {
 	what := fmt.Sprintf("an event has been running for more than %v", answers)
 	if t.For >= endless {
-		what = fmt.Sprintf("a Go function has not returned for %v", t.For.Round(time.Second))
+		what = fmt.Sprintf("a Go function has been running for %v", t.For.Round(time.Second))
 	}
 	where := fmt.Sprint("thread ", t.Thread)
 	if t.Doing != nil { // workers of an earlier release do not tell it

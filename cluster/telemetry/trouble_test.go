@@ -27,7 +27,7 @@ func TestTroubles(t *testing.T) {
 				w.Threads[i].Turns = 100
 			}
 		},
-		"worker 0: a Go function has not returned for 45s and is blocking its task thread (task 1, topology count)": func(w *Worker) {
+		"worker 0: a Go function has been running for 45s and is blocking its task thread (task 1, topology count)": func(w *Worker) {
 			w.Threads[1].Late, w.Threads[1].For, w.Threads[1].Doing = true, 45*time.Second, &task.Busy{Task: 1, Topology: "count"}
 		},
 		"worker 0: an event has been running for more than 1s and is blocking its task thread (thread 2)": func(w *Worker) {

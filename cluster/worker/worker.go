@@ -212,12 +212,12 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 	i := *hi.Worker
 	switch {
 	case i < 0 || i >= len(w.peers) || w.peers[i] == nil:
-		return nil, fmt.Errorf("unexpected connection from worker %d: this is worker %d of "+
-			"%d", i, w.cfg.Worker, w.cfg.Workers)
+		return nil, fmt.Errorf("unexpected connection from worker %d to worker %d (number of workers in the module: "+
+			"%d)", i, w.cfg.Worker, w.cfg.Workers)
 	case hi.Sum != w.sum:
-		return nil, fmt.Errorf("module %s has different definitions in worker %d and worker %d, although the source is the "+
-			"same: declare the module's objects in a fixed order. Do not declare them in a loop over a Go map, because map "+
-			"iteration order is random", w.module, i, w.cfg.Worker)
+		return nil, fmt.Errorf("module %s has different definitions in worker %d and worker %d, although the source code "+
+			"is the same. Declare the module's objects in a fixed order. For example, do not declare them in a loop over a "+
+			"Go map, because map iteration order is random", w.module, i, w.cfg.Worker)
 	}
 	return &caller{w, w.peers[i].conn}, nil
 }

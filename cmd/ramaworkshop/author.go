@@ -106,10 +106,10 @@ func newAuthorCheck() *cobra.Command {
 		Use: "check COURSE [EXERCISE...]", Short: "Validate the exercises of a course",
 		Long: "Validate the exercises that you list, or all exercises of the course:\n\n  - Each start file (the code that " +
 			"the learner begins with) must fail, and the\n    grader must explain why it fails.\n  - The solution and any " +
-			"other correct answers must pass with every seed (each\n    seed selects a different simulated run). They must " +
-			"also pass when they are\n    compiled with Go instead of interpreted.\n  - Each wrong answer must fail, and the " +
-			"grader must report the mistake that is\n    expected for that answer.\n\nThe course's text is checked for " +
-			"misspelled words, broken links, unknown names,\nand lines that are too wide for the screen.",
+			"other correct answers must pass with every seed (each\n    seed selects a different simulated run). The same " +
+			"answers must also pass\n    when they are compiled with Go instead of interpreted.\n  - Each sample wrong " +
+			"answer must fail for the expected reason.\n\nThe course's text is checked for misspelled words, broken links, " +
+			"unknown names,\nand lines that are too wide for the screen.",
 		Args: cobra.MinimumNArgs(1), Example: "  ramaworkshop author check my-course",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			course, err := workshop.ReadDraft(args[0])
@@ -193,7 +193,8 @@ func noCourse(source string, err error) error {
 			return fmt.Errorf("%w\nSpecify the course first: ramaworkshop author check %s EXERCISE",
 				notIn(course.Catalog, id), shellPath(abs))
 		}
-		return fmt.Errorf("%s is only part of the course %s; run: ramaworkshop author check %s", source, abs, shellPath(abs))
+		return fmt.Errorf("%s is inside the course directory %s; to check the whole course, run: ramaworkshop author check "+
+			"%s", source, abs, shellPath(abs))
 	}
 	if _, serr := os.Stat(source); serr == nil || !errors.Is(err, fs.ErrNotExist) {
 		return err

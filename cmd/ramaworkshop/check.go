@@ -28,11 +28,11 @@ func newCheck(f *flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "check [ID...]", Short: "Grade your exercises",
 		Long: "Grade exercises in the workshop folder. Specify each exercise by ID or by path.\nWithout arguments, the " +
-			"command grades the exercise in the current directory.\nOutside an exercise's directory, it grades the next " +
-			"exercise that you have not\npassed.\n\nThe exit status is 0 if all graded exercises passed, 1 if any did not " +
-			"pass, 2\nfor a usage or environment error, and 3 if an exercise could not be graded.\n\nThe flags --solutions, " +
-			"--starts and --wrong are for exercise authors. Instead of\nyour files, they grade the built-in solutions, the " +
-			"start files (the code that\nlearners begin with) and the sample wrong answers, respectively.",
+			"command grades the exercise in the current directory.\nIf there is none, it grades the next exercise that you " +
+			"have not passed.\n\nThe exit status is 0 if all graded exercises passed, 1 if any did not pass, 2\nfor a usage " +
+			"or environment error, and 3 if an exercise could not be graded.\n\nThree flags let exercise authors grade an " +
+			"exercise's built-in files:\n\n  --solutions  grades the reference solutions\n  --starts     grades the start " +
+			"files (the code that learners begin with)\n  --wrong      grades the sample wrong answers",
 		Example:           "  ramaworkshop check\n  ramaworkshop check mend-the-counts\n  ramaworkshop check --all --json",
 		ValidArgsFunction: f.completeExercises,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -64,10 +64,10 @@ func (c *checkFlags) ofCatalog() bool { return c.solutions || c.starts || c.wron
 func (c *checkFlags) fit(args []string) error {
 	switch {
 	case c.all && len(args) > 0:
-		return fmt.Errorf("--all cannot be combined with exercise arguments, but got %q", args)
+		return fmt.Errorf("--all cannot be combined with exercise arguments: remove either --all or %q", args)
 	case c.all && c.ofCatalog():
-		return errors.New("--all cannot be combined with --solutions, --starts or --wrong, " +
-			"which check all exercises by default")
+		return errors.New("--all cannot be combined with --solutions, --starts or --wrong: omit --all, because those flags " +
+			"already check all exercises")
 	}
 	return nil
 }

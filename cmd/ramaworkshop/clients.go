@@ -42,7 +42,7 @@ func calling[A any](cmd *cobra.Command, least, most int,
 			for _, a := range append(cmd.Flags().Args(), "-"+none.GetSpecifiedShortnames()) {
 				typed += " " + shell.Quote(a)
 			}
-			return fmt.Errorf("put -- before the arguments to pass a negative number: %s", typed)
+			return fmt.Errorf("put -- before the arguments so that a negative number is not read as a flag: %s", typed)
 		}
 		return cmd.Parent().FlagErrorFunc()(cmd, err)
 	})
@@ -167,9 +167,9 @@ func newSelect() *cobra.Command {
 	cmd = calling(&cobra.Command{
 		Use: "select MODULE '$$PSTATE' PATH", Short: "Read values from a PState",
 		Long: "Read from a PState, and print the values that PATH selects, one per line.\n\nWrite PATH as you would in Go, " +
-			"with commas between the navigators. Write UUIDs\nwithout quotes.\n\nThe path must start with Key, because that " +
-			"key determines which partition is\nread. If you choose the partition with --pkey, the path can start with " +
-			"any\nnavigator.",
+			"with commas between the navigators. Write UUIDs\nwithout quotes.\n\nThe path must start with the Key navigator, " +
+			"because the key determines which\npartition is read. If you choose the partition with --pkey instead, the path " +
+			"can\nstart with any navigator.",
 		Example: "  ramaworkshop select Words '$$counts' 'Key(\"hello\")'\n" +
 			"  ramaworkshop select Users '$$users' 'Key(\"alice\"), MapVals'\n" +
 			"  ramaworkshop select Words '$$counts' 'Subselect(All)' --pkey '\"hello\"'",

@@ -64,7 +64,7 @@ node keeps its data. To restart it, use "ramaworkshop cluster start".`,
 		f.toNode("heal", "Reconnect a partitioned node",
 			`Reconnect a node that was isolated with "ramaworkshop cluster partition".`,
 			(*local.Cluster).Heal,
-			"Reconnected %[1]s. The other nodes will detect it in a few seconds."),
+			"Reconnected %[1]s. The other nodes will see it again in a few seconds."),
 		newClusterLogs(f),
 	)
 	return cmd
@@ -173,7 +173,7 @@ func newClusterUp(f *flags) *cobra.Command {
 			case len(began) == 0:
 				fmt.Fprintf(w, "The cluster in %s is already running.\n", c.Folder())
 			case len(began) < len(nodes):
-				fmt.Fprintf(w, "The cluster in %s is running. Started %s.\n", c.Folder(), strings.Join(began, ", "))
+				fmt.Fprintf(w, "The cluster in %s is running. Nodes started: %s.\n", c.Folder(), strings.Join(began, ", "))
 			default:
 				fmt.Fprintf(w, "The cluster in %s is running.\n", c.Folder())
 			}

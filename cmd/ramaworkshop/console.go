@@ -46,7 +46,7 @@ func openConsole(ctx context.Context, file string, say func(tui.Said)) (tui.Cons
 	name := filepath.Base(file)
 	if c.session == nil {
 		c.tell(a)
-		c.note(name + " has an error. Its declarations will be loaded when you fix it and save.")
+		c.note(name + " has an error. Its declarations will be loaded when you fix the error and save the file.")
 		o.Files = nil
 		if c.session, a, err = program.NewSession(ctx, o); err != nil {
 			return nil, nil, err
@@ -87,7 +87,7 @@ func (c *console) hello(file string, cluster bool) {
 	case cluster && module != "":
 		c.note("Then launch the module with " + launch)
 	case module != "":
-		c.note("c is an in-process cluster. Launch the module with " + launch)
+		c.note("The variable c is an in-process cluster. Launch the module with " + launch)
 	}
 }
 

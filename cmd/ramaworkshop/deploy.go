@@ -80,7 +80,7 @@ func newDeploy(f *flags) *cobra.Command {
 	fs.StringVar(&action, "action", "", "launch or update (required)")
 	fs.StringVar(&source, "source", "", "Go file or package directory that defines the module")
 	fs.StringVar(&module, "module", "", "Go variable that holds the module (default: the only module in the source)")
-	fs.StringVar(&system, "system-module", "", "built-in module to deploy instead of --source: monitoring")
+	fs.StringVar(&system, "system-module", "", `name of a built-in module to deploy; only "monitoring" is available`)
 	fs.IntVar(&l.Tasks, "tasks", 4, "number of tasks; must be a power of two, and cannot be changed later")
 	fs.IntVar(&l.Threads, "threads", 1, "total number of task threads")
 	fs.IntVar(&l.Workers, "workers", 1, "number of worker processes")
@@ -139,14 +139,14 @@ func deployed(w io.Writer, m status.Row) error {
 func printReadings(w io.Writer, all []deploy.Reading) error {
 	begun := false
 	for _, r := range all {
-		text := fmt.Sprintf("Topology %s will process only the records that are appended to %s from now on.",
+		text := fmt.Sprintf("Topology %s will skip the existing records in depot %s and process only new ones.",
 			r.Topology, r.Depot)
 		switch {
 		case !r.Gone:
 			begun = true
 		case r.Depot != "":
-			text = fmt.Sprintf("A source of topology %s on %s was removed. Any records that the topology had not yet "+
-				"processed from this source are skipped.", r.Topology, r.Depot)
+			text = fmt.Sprintf("The update removed a subscription of topology %s to depot %s. Records that the subscription "+
+				"had not processed are skipped.", r.Topology, r.Depot)
 		case r.Left == nil:
 			text = fmt.Sprintf("Topology %s was removed. Its workers did not report how many records were still unprocessed.",
 				r.Topology)
@@ -163,9 +163,9 @@ func printReadings(w io.Writer, all []deploy.Reading) error {
 	if !begun {
 		return nil
 	}
-	_, err := fmt.Fprintln(w, "Progress is tracked by topology name, so a renamed topology counts as new. To make a new "+
-		"topology process the records that are already in the depot, set StartFrom on its source when you first deploy "+
-		"the topology.")
+	_, err := fmt.Fprintln(w, "Progress is tracked by topology name, so a renamed topology is treated as a new "+
+		"topology. To make a new topology process the depot's existing records, set StartFrom on the topology's source "+
+		"before you first deploy the topology.")
 	return err
 }
 

@@ -41,7 +41,7 @@ func (all spans) Lacks() string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("could not get the offsets for %d out of %s", n, many(len(all), "partition"))
+	return fmt.Sprintf("could not get the offsets of some partitions (%d out of %s)", n, many(len(all), "partition"))
 }
 
 // record is one in a depot.
@@ -68,8 +68,8 @@ func (p *part) Lacks() string {
 	if p.fails == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the migration failed for %s in this range; "+
-		"fix the migration function and update the module", many(p.fails, "record"))
+	return fmt.Sprintf("the migration failed for %s in this offset range; fix the migration function and update the "+
+		"module", many(p.fails, "record"))
 }
 
 // reading calls a function for each record.

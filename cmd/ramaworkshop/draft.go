@@ -58,11 +58,13 @@ func (d *draft) whole(ids []string) (whole []string) {
 		}
 		solution, grader := program.CodeMistakes(e)
 		for _, m := range solution {
-			d.loose(fmt.Sprintf("%s: %s; %s is skipped until this is fixed", d.place(e, "solution.go", m.At), m.Text, e.ID))
+			d.loose(fmt.Sprintf("%s: %s; exercise %s is skipped until this error is "+
+				"fixed", d.place(e, "solution.go", m.At), m.Text, e.ID))
 		}
 		for _, m := range grader {
 			name, _, _ := strings.Cut(m.At, ":")
-			d.loose(fmt.Sprintf("%s: %s; %s cannot be graded until this is fixed", d.place(e, name, m.At), m.Text, e.ID))
+			d.loose(fmt.Sprintf("%s: %s; exercise %s cannot be graded until this error is "+
+				"fixed", d.place(e, name, m.At), m.Text, e.ID))
 		}
 		if len(solution) > 0 {
 			d.breaks(e)

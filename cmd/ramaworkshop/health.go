@@ -40,13 +40,13 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 		case b.Failed == 0:
 		case b.Blame == status.BlameWorker:
 			fmt.Fprintln(w)
-			printLine(w, "%s is waiting for %s, and will then resume automatically.", b.Topology, h.Awaited())
+			printLine(w, "Topology %s is waiting for %s. The topology will resume automatically.", b.Topology, h.Awaited())
 		default:
 			fmt.Fprintf(w, "\n%s is blocked after %s:\n  %s\n", value.Escape(b.Topology),
 				many(b.Failed, "failed attempt"), hanging(b.Why))
 			if b.Blame == status.BlameRecord {
-				fmt.Fprintln(w, "To unblock it, deploy an update that either handles the failing record or uses Filter to drop "+
-					"that record: ramaworkshop deploy --action update --source ...")
+				fmt.Fprintln(w, "To unblock the topology, change its code to handle the failing record or to drop the record "+
+					"with Filter. Then run: ramaworkshop deploy --action update --source ...")
 			}
 		}
 	}
@@ -66,8 +66,8 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 		fmt.Fprintf(w, "  %s  %s\n", value.Escape(m.Object), state)
 	}
 	if stopped {
-		fmt.Fprintln(w, "To resume a stopped migration, fix its function, keep its ID, and deploy an update: "+
-			"ramaworkshop deploy --action update --source ...")
+		fmt.Fprintln(w, "To resume a stopped migration, fix the migration function without changing the migration's ID. "+
+			"Then run: ramaworkshop deploy --action update --source ...")
 	}
 }
 

@@ -15,8 +15,9 @@ import (
 func newHelp(f *flags) *cobra.Command {
 	return &cobra.Command{
 		Use: "help [COMMAND or TERM]", Short: "Show help for a command, or define a term",
-		Long: "Show help for a command. If you give a term from the course, show its glossary\ndefinition. If you give a " +
-			"name from the DSL, show its Clojure and Java\nequivalents. Without an argument, list all commands.",
+		Long: "Show help for a command. If you give a term from the course, this command shows\nthe term's definition. If " +
+			"you give a name from the DSL, it shows the Clojure and\nJava equivalents. Without an argument, it lists all " +
+			"commands.",
 		Example: "  ramaworkshop help deploy\n  ramaworkshop help depot\n  ramaworkshop help HashPartition",
 		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {

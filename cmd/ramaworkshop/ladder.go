@@ -34,7 +34,7 @@ is repeated.`,
 func newSolution(f *flags) *cobra.Command {
 	return onExercise(f, "solution", "Show the solution as a diff against your file",
 		"Show the reference solution as a diff against your file. Your file is not\nchanged. If the exercise uses a "+
-			"cluster, also show the commands to run.",
+			"cluster, the output also lists the commands that\nsolve the exercise.",
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			mine, err := folder.Read(e)
 			if err != nil {
@@ -91,7 +91,7 @@ func newUndo(f *flags) *cobra.Command {
 }
 
 func newRedo(f *flags) *cobra.Command {
-	return onExercise(f, "redo", "Reverse the last undo of an exercise",
+	return onExercise(f, "redo", `Reverse the last "undo" command for an exercise`,
 		"Restore your file to what it was before the last undo.",
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			if err := folder.Redo(e); err != nil {
@@ -122,8 +122,8 @@ count as passed, and you can return to it at any time.`,
 			fmt.Fprintf(out, "Skipped %s. You can return to it at any time.\n", e.ID)
 			for _, later := range folder.Catalog.Exercises {
 				if folder.Given(later) == e {
-					fmt.Fprintf(out, "The exercise %s builds on the one that you skipped, so it will start from the skipped "+
-						"exercise's reference solution.\n", later.ID)
+					fmt.Fprintf(out, "Exercise %s builds on the one that you skipped. Its starting code will be the reference "+
+						"solution of the skipped exercise.\n", later.ID)
 				}
 			}
 			if next := folder.NextAfter(p, e); next != nil {

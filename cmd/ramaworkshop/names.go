@@ -38,8 +38,9 @@ func newNames(f *flags) *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "names [WORD]", Short: "Look up the Clojure and Java names of the Go API",
-		Long: "For each course term and Go name, show the equivalent in Rama's documentation\nand in Rama's Clojure and " +
-			"Java APIs. With WORD, show only the entries whose Go,\nClojure or Java name contains WORD.",
+		Long: "List the course's terms and Go names, with their equivalents in Rama's\ndocumentation and in Rama's Clojure " +
+			"and Java APIs. If you give WORD, the output\nincludes only the entries whose Go, Clojure or Java name contains " +
+			"WORD.",
 		Example:           "  ramaworkshop names\n  ramaworkshop names NoneElem\n  ramaworkshop names keypath --json",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeNames,

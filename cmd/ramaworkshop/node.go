@@ -55,10 +55,10 @@ func newNodeDrain() *cobra.Command {
 	undo := false
 	cmd := &cobra.Command{
 		Use: "drain NAME", Short: "Move all workers off a node without downtime", Args: cobra.ExactArgs(1),
-		Long: "Move all workers off a node while their modules keep serving requests.\n\nEach module that has a worker on " +
-			"the node is copied to new workers on the other\nnodes. \"ramaworkshop scale\" copies a module in the same way. " +
-			"The other nodes\nneed enough disk space for a second copy of the module's data.\n\nA drained node gets no new " +
-			"workers until you run this command with --undo.\nRestarting the node does not undo the drain.",
+		Long: "Move all workers off a node. The affected modules keep serving requests.\n\nEach affected module is copied " +
+			"to new workers on the other nodes, as with\n\"ramaworkshop scale\". The other nodes need enough disk space for " +
+			"a second copy\nof the module's data.\n\nA drained node gets no new workers until you run this command with " +
+			"--undo.\nRestarting the node does not undo the drain.",
 		Example: "  ramaworkshop node drain node3\n  ramaworkshop node drain --undo node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, w := cmd.Context(), cmd.OutOrStdout()
@@ -146,8 +146,8 @@ func newNodeRemove() *cobra.Command {
 			w := cmd.OutOrStdout()
 			fmt.Fprintf(w, "Node %s was removed.\n", n.Name)
 			for _, m := range seen.State.ModulesOn(n.Name) {
-				fmt.Fprintf(w, "Module %s still has data on that node. To keep using the module, start the node again. To delete "+
-					"the module and all its data, run: ramaworkshop destroy %[1]s\n",
+				fmt.Fprintf(w, "Module %s still has data on the removed node. To keep using the module, start the node again. To "+
+					"delete the module and all its data, run: ramaworkshop destroy %[1]s\n",
 					shell.Quote(m))
 			}
 			return nil
@@ -177,7 +177,7 @@ func newNodeRecover() *cobra.Command {
 			defer func() { err = errors.Join(err, plan.Close()) }()
 			w := cmd.OutOrStdout()
 			printRecovery(w, plan)
-			if !yes && !confirmed(cmd, "Type yes to recover: ") {
+			if !yes && !confirmed(cmd, `Type "yes" to recover: `) {
 				return errors.New("recovery canceled; nothing was changed. To skip the confirmation, add --yes")
 			}
 			by := ""
@@ -221,14 +221,14 @@ func printRecovery(w io.Writer, r *node.Recovery) {
 	if len(r.Dropped) > 0 {
 		fmt.Fprintf(w, " and remove %s from the voters", strings.Join(r.Dropped, ", "))
 	}
-	fmt.Fprintf(w, ".\nThe cluster will continue from state version %d.\n", r.State.Version)
+	fmt.Fprintf(w, ".\nThe cluster will continue from version %d of its metadata.\n", r.State.Version)
 	if r.Seen > r.State.Version {
-		fmt.Fprintf(w, "This node knows that a newer version (%d) existed, but does not have that version. If another "+
-			"conductor survived, consider recovering from that conductor instead.\n", r.Seen)
+		fmt.Fprintf(w, "This node is missing a newer version of the metadata (version %d). If another conductor survived, "+
+			"consider running this command on that conductor instead.\n", r.Seen)
 	}
 	if len(r.State.Log) > 0 {
 		o := r.State.Log[len(r.State.Log)-1]
-		fmt.Fprintf(w, "The last operation in this node's state is %q, at %s.\n", strings.TrimSpace(o.What+" "+o.Module),
+		fmt.Fprintf(w, "The last operation that this node recorded is %q, at %s.\n", strings.TrimSpace(o.What+" "+o.Module),
 			o.At.Local().Format(time.DateTime))
 	}
 	fmt.Fprint(w, "\nWhat may be lost:\n  - Launches, updates, scaling operations, options and tokens that this node "+

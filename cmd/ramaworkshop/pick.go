@@ -155,7 +155,7 @@ ID is the ID or path of an exercise. You can omit it in an exercise's directory.
 				}
 			}
 			if e == nil {
-				return fmt.Errorf("%q requires ID unless you run it in an exercise's directory\nExample: %s",
+				return fmt.Errorf("%q requires an exercise ID unless you run the command in an exercise's directory\nExample: %s",
 					cmd.CommandPath(), strings.TrimSpace(cmd.Example))
 			}
 			f.sayWhere(cmd, folder)

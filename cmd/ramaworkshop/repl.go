@@ -28,11 +28,11 @@ func newRepl(f *flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "repl [FILE.go]", Short: "Start an interactive prompt for Go and the DSL",
 		Long: "Start an interactive prompt (a REPL) that evaluates Go and the DSL: expressions,\npaths, dataflow code and " +
-			"modules. With FILE.go or --source, the declarations of\nthat file or package are in scope. Packages do not need " +
-			"to be imported.\n\nTwo variables are predefined: ctx is a context, and c is a cluster. By default,\nc connects " +
-			"to the workshop folder's cluster. If that cluster is not running, c\nis an in-process cluster.\n\nEnter " +
-			"\"step\" to step through the events that your last call ran on the tasks.\nPress Ctrl+C to interrupt running " +
-			"code, and Ctrl+D to exit.",
+			"modules. If you give FILE.go or --source, you can use\nthe declarations of that file or package. Packages do " +
+			"not need to be imported.\n\nTwo variables are predefined: ctx is a context, and c is a cluster. By default,\nc " +
+			"connects to the workshop folder's cluster. If that cluster is not running, c\nis an in-process " +
+			"cluster.\n\nAfter you append a record or run a query, enter \"step\" to view the resulting\nevents one at a " +
+			"time.\nPress Ctrl+C to interrupt running code, and Ctrl+D to exit.",
 		Example: "  ramaworkshop repl\n" +
 			"  ramaworkshop repl main.go\n" +
 			"  ramaworkshop repl --source ~/shop\n" +
@@ -82,7 +82,7 @@ func newRepl(f *flags) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load")
 	cmd.Flags().StringVar(&cluster, "cluster", "",
-		"address of the node that the variable c connects to (default: RAMAWORKSHOP_CLUSTER, or the workshop folder's "+
+		"node address for the predefined cluster variable c (default: RAMAWORKSHOP_CLUSTER, or the workshop folder's "+
 			"cluster)")
 	return cmd
 }
@@ -180,7 +180,8 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		return err
 	}
 	defer back()
-	fmt.Fprintln(r.out, "Tab completes, Ctrl+C interrupts, Ctrl+D exits.\nEnter \"step\" to step through the last call.")
+	fmt.Fprintln(r.out, "Press Tab to complete a name, Ctrl+C to interrupt, or Ctrl+D to exit.\nEnter \"step\" to step "+
+		"through the last call.")
 	last := ""
 	for {
 		text, err := p.Read(ctx)

@@ -12,7 +12,7 @@ import (
 // At the prompt ctrl+c ends what runs, and nothing else; ctrl+d ends the prompt, and a signal does.
 func TestPromptKeys(t *testing.T) {
 	t.Parallel()
-	w := openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D exits")
+	w := openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D to exit")
 	w.press("x := 20 + 1\r").sees("> x := 20 + 1").press("x * 2\r").sees("42")
 	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").sees("running").press("\x03").sees("Stopped.")
 	w.press("x * 3\r").sees("63")
@@ -22,7 +22,7 @@ func TestPromptKeys(t *testing.T) {
 	w.press("x\r").sees("x is not declared")
 	w.press("ops.IsE\t").sees("IsEven tells whether a Long is even.").press("\x03\x04").over(0)
 
-	w = openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D exits").press("6 * 7\r").sees("42")
+	w = openWindow(t, "ramaworkshop", "repl").sees("Ctrl+D to exit").press("6 * 7\r").sees("42")
 	if err := w.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func TestPromptAndItsFile(t *testing.T) {
 		}
 	}
 	write("func By() int { return 2 }")
-	w := openWindow(t, "ramaworkshop", "repl", file).sees("Ctrl+D exits").press("By() * 100\r").sees("200")
+	w := openWindow(t, "ramaworkshop", "repl", file).sees("Ctrl+D to exit").press("By() * 100\r").sees("200")
 	write("func By() int { return 3 }")
 	w.press("By() * 100\r").sees("Reloaded from own.go: By.").sees("300")
 	write("func By() int { return no }")

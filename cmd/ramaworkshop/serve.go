@@ -60,7 +60,7 @@ func newServe() *cobra.Command {
 	f.StringVar(&c.WorkerPorts, "worker-ports", "", "port range for workers, such as 20000-20099 (default: any free port)")
 	f.DurationVar(&c.WorkerTimeout, "worker-timeout", 30*time.Second,
 		"restart a worker that has not responded for this long; a negative value disables the restart")
-	f.StringSliceVar(&c.Join, "join", nil, "comma-separated gossip (--bind) addresses of other nodes")
+	f.StringSliceVar(&c.Join, "join", nil, "gossip addresses of other nodes (their --bind values), separated by commas")
 	f.IntVar(&c.Expect, "bootstrap-expect", 1,
 		"number of conductors needed to bootstrap a new cluster; use the same value on each of those conductors")
 	f.StringSliceVar(&c.Roles, "roles", []string{node.RoleConductor, node.RoleSupervisor},

@@ -55,7 +55,7 @@ func newStep(f *flags) *cobra.Command {
 		},
 	}
 	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "stop the program after this duration")
-	cmd.Flags().BoolVar(&predict, "predict", false, "ask you to predict each output before showing it")
+	cmd.Flags().BoolVar(&predict, "predict", false, "prompt for a prediction before showing each line of output")
 	cmd.Flags().BoolVar(&noMotion, "no-motion", false, "disable animations")
 	return cmd
 }

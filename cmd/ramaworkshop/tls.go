@@ -23,8 +23,8 @@ func newTLS() *cobra.Command {
 		Use: "init", Short: "Generate or renew the certificates of a cluster", Args: cobra.NoArgs,
 		Long: "Create a directory that contains a certificate authority, certificates for nodes\nand clients, and the key " +
 			"that encrypts gossip between nodes.\n\nIf the directory already has a certificate authority, the command renews " +
-			"all\ncertificates, including the authority's own. The previous certificates remain\nvalid until they expire, so " +
-			"you can switch to the new ones by restarting the\nnodes one at a time.",
+			"all\ncertificates, including the authority's certificate. The previous certificates\nremain valid until they " +
+			"expire. You can therefore restart the nodes one at a\ntime to switch to the new certificates.",
 		Example: "  ramaworkshop tls init --tls-dir tls\n  ramaworkshop tls init --host 10.0.0.1,10.0.0.2,nodes.example.org",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			renewed, err := certs.Create(dir, hosts...)

@@ -70,7 +70,8 @@ func newTokenCreate() *cobra.Command {
 				return printJSON(cmd.OutOrStdout(), made)
 			}
 			w := cmd.ErrOrStderr()
-			fmt.Fprintf(w, "Created token %s with the role %s, valid until %s. It will not be shown again:\n",
+			fmt.Fprintf(w, "Created token %s with the role %s, valid until %s. Copy the token now, because it will not be "+
+				"shown again:\n",
 				made.Called(), made.Role, ends(made.Token, "revoked"))
 			if _, err = fmt.Fprintln(cmd.OutOrStdout(), made.Text); err == nil && security == nil {
 				fmt.Fprintln(w, "The nodes have no certificates, so they accept local requests without a token.")
@@ -80,7 +81,7 @@ func newTokenCreate() *cobra.Command {
 	}
 	r.add(cmd)
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "", "read, append or admin, from least to most access (required)")
+	f.StringVar(&role, "role", "", "role of the token: read, append or admin (required)")
 	f.StringVar(&c.Name, "name", "", `name to show in "token list" and in the history of operations`)
 	f.StringVar(&lasts, "for", "", "lifetime of the token, such as 30d or 12h (default: until revoked)")
 	f.BoolVar(&asJSON, "json", false, "print the output as JSON")

@@ -24,8 +24,8 @@ type pausing struct {
 func newPause() *cobra.Command {
 	return pauser(&cobra.Command{
 		Use: "pause-topology MODULE TOPOLOGY", Short: "Pause a microbatch topology",
-		Long: `Pause a microbatch topology after its current microbatch. New records wait in
-their depots until you run "ramaworkshop resume-topology".`,
+		Long: "Pause a microbatch topology when its current microbatch finishes. New records\nwait in their depots until " +
+			`you run "ramaworkshop resume-topology".`,
 		Example: "  ramaworkshop pause-topology TodoAppModule analytics",
 	}, true)
 }
@@ -115,9 +115,8 @@ func newSkipRecord() *cobra.Command {
 	cmd := calling(&cobra.Command{
 		Use:   "skip-record MODULE TOPOLOGY '*DEPOT' PARTITION OFFSET",
 		Short: "Skip a failing record in a stream topology",
-		Long: `Stop retrying a failing record in a stream topology. The record stays in the
-depot and counts as processed. To list the failing records, run
-"ramaworkshop status MODULE".`,
+		Long: "Stop retrying a failing record in a stream topology. The record stays in the\ndepot, and the topology " +
+			"treats it as processed. To list the failing records, run\n\"ramaworkshop status MODULE\".",
 		Example: "  ramaworkshop skip-record Words count '*words' 2 17",
 	}, 5, 5, func(ctx context.Context, c *client.Opened, args []string) (s skipped, err error) {
 		s = skipped{Module: args[0], Topology: args[1], Depot: args[2], Source: source}

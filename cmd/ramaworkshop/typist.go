@@ -31,10 +31,9 @@ const (
 	exitWord = "exit"
 	// helpWord tells what a prompt does, or with a word behind it, what that means.
 	helpWord   = "help"
-	promptHelp = "Enter Go or DSL code. " +
-		"The value of an expression is printed, and packages do not need to be imported.\n" +
-		"c is a cluster, and ctx is a context.\n" +
-		"Enter \"help WORD\" to look up a term or a name, such as: help HashPartition"
+	promptHelp = "Enter Go or DSL code. The value of an expression is printed.\nPackages do not need to be " +
+		"imported.\nThe variable c is a cluster, and ctx is a context.\nEnter \"help WORD\" to look up a term or a name, " +
+		`as in "help HashPartition".`
 )
 
 // unknownWord says that the course does not tell of a word.
@@ -68,7 +67,8 @@ func (t *typist) reread(ctx context.Context) (*program.Answer, error) {
 	var said []string
 	switch {
 	case len(a.Mistakes) > 0:
-		said = append(said, name+" was saved with an error. Its previous declarations are still in effect.")
+		said = append(said, name+" was saved with an error. The declarations from the last version that loaded are still "+
+			"in effect.")
 	case len(a.Changed) > 0:
 		said = append(said, "Reloaded from "+name+": "+strings.Join(a.Changed, ", ")+".")
 	}

@@ -91,8 +91,8 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 		for _, i := range m.Instances {
 			for n, w := range i.Workers {
 				if w.State != conductor.Ended && w.State != conductor.Lost {
-					out = append(out, fmt.Sprintf("Waiting for worker %d on %s to stop, "+
-						"or for its node to be marked as failed.", n, w.Node))
+					out = append(out, fmt.Sprintf("Waiting for worker %d on %s to stop, or for that node to be marked as "+
+						"failed.", n, w.Node))
 				}
 			}
 		}
@@ -111,7 +111,7 @@ func (r *reach) away(n int, w conductor.Worker) string {
 	case conductor.Down:
 		s += " The node keeps trying to restart the worker."
 	case conductor.Lost:
-		s += " To bring its node back, run " + r.bringBack(w.Node) + "."
+		s += " To restart the worker's node, run " + r.bringBack(w.Node) + "."
 	}
 	return s
 }
@@ -150,7 +150,7 @@ func (r *reach) sayAway(cmd *cobra.Command) func(m *conductor.Module) {
 				continue
 			}
 			said[key] = true
-			fmt.Fprintf(cmd.ErrOrStderr(), "%s is %s and is waiting for a worker. %s\n", m.Name, m.State, r.away(n, w))
+			fmt.Fprintf(cmd.ErrOrStderr(), "Module %s (state: %s) is waiting for a worker. %s\n", m.Name, m.State, r.away(n, w))
 		}
 	}
 }

@@ -66,7 +66,7 @@ func TestDeploySaysWhyItWaits(t *testing.T) {
 			t.Fatal("the workers before the update do not end")
 		}
 		l.sees("Killed node3", "cluster", "kill", "node3")
-		const why = "on node3 is lost: its node is unavailable. To bring its node back, run \"ramaworkshop cluster start node3 --dir "
+		const why = "on node3 is lost: its node is unavailable. To restart the worker's node, run \"ramaworkshop cluster start node3 --dir "
 		if !eventually(func() bool { return shown.has(why) || shown.has(done) }) {
 			t.Fatalf("it prints %q", <-shown.text)
 		}

@@ -200,7 +200,8 @@ var shapes = map[path.Shape]string{path.ShapeMap: "a Map", path.ShapeSet: "a Set
 // takes returns an error when a stored structure is not of the shape that the elements of a part fit in.
 func takes(s path.Struct, shape path.Shape) error {
 	if s.Shape() != shape {
-		return fmt.Errorf("cannot add the elements of %s to the stored collection, which has a different type", shapes[shape])
+		return fmt.Errorf("cannot add the elements of %s to the stored collection: the two collections have different "+
+			"types", shapes[shape])
 	}
 	return nil
 }

@@ -83,7 +83,8 @@ func (b *body) whereTo(aggs []*Stmt, atOnce bool) (keys []string, own bool) {
 		}
 		if many != nil {
 			b.mistake(a, "%s and %s both emit multiple rows, and a Batch allows only one such aggregator: put each aggregator "+
-				"in its own SubBatch; the Batch then joins the results on their shared variables", a.Text, many.Text)
+				"in its own SubBatch. The outer Batch then joins the two results on the variables that they "+
+				"share", a.Text, many.Text)
 		}
 		many = a
 	}
@@ -101,7 +102,7 @@ func (b *body) whereTo(aggs []*Stmt, atOnce bool) (keys []string, own bool) {
 		b.mistake(other, "%s needs a partitioner before it: add HashPartition(%q) to send each row to the task that owns "+
 			"its key", other.Text, other.Keys[0])
 	default:
-		b.mistake(other, "%s needs a partitioner between the last source and the aggregators: add GlobalPartition() for a "+
+		b.mistake(other, "%s needs a partitioner between the last input and the aggregators: add GlobalPartition() for a "+
 			"single result over all rows, or HashPartition(...) for one result per task", other.Text)
 	}
 	return nil, false

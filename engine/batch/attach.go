@@ -159,7 +159,7 @@ func (b *body) allowedBehind(s *Stmt) bool {
 	case s.Kind == Hop || s.Moves:
 		why = "move to another task"
 	case s.Kind == Gen || s.Kind == Source:
-		why = "open a source"
+		why = "start an input"
 	case s.aggregates():
 		why = "aggregate again"
 	default:
@@ -176,7 +176,7 @@ func (b *body) source(s *Stmt) {
 		b.branch()
 	}
 	for _, v := range without(s.Needs, b.outer) {
-		b.unbound(s, v, "a source can use only variables that were bound before the Batch")
+		b.unbound(s, v, "an input can use only variables that were bound before the Batch")
 	}
 	br := b.now
 	if s.Body == nil {
@@ -265,11 +265,12 @@ func (b *body) bind(s *Stmt, br *branch, has, binds []string) []string {
 			b.mistake(s, "%s is already bound outside the Batch and cannot be rebound inside it: use another name, such as %s",
 				v, b.another(v))
 		case slices.Contains(has, v):
-			b.mistake(s, "%s is already bound and cannot be rebound, because a Batch joins sources by variable name: use "+
+			b.mistake(s, "%s is already bound and cannot be rebound, because a Batch joins its inputs by variable name: use "+
 				"another name, such as %s", v, b.another(v))
 		case nullable(v) && b.bound(v):
-			b.mistake(s, "%s is bound by two sources, but a ** variable can be nil and cannot be a join key: to join on this "+
-				"variable, rename it to %s; otherwise give it another name in one source, such as %s", v, v[1:], b.another(v))
+			b.mistake(s, "%s is bound by two inputs, but a ** variable can be nil, so it cannot be a join key. To join on "+
+				"this variable, rename it to %s. Otherwise, give it a different name in one of the inputs, such as "+
+				"%s", v, v[1:], b.another(v))
 		case slices.Contains(b.unground, v) && b.bound(v):
 			b.sharedDelayed(s, v)
 		}
@@ -297,8 +298,8 @@ func (b *body) undelay(s *Stmt, br *branch, has []string) {
 
 // sharedDelayed reports a delayed variable that is nullable in one source and is also bound by another.
 func (b *body) sharedDelayed(s *Stmt, v string) {
-	b.mistake(s, "%s is bound by two sources, but in a source with a ** variable, a *___ variable can be nil and cannot "+
-		"be a join key: give it another name in one source, such as %s", v, b.another(v))
+	b.mistake(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
+		"it a different name in one of the inputs, such as %s", v, b.another(v))
 }
 
 // bound reports whether a branch has a variable.

@@ -104,8 +104,8 @@ func (b *body) apart(s *Stmt, some, others []string) {
 		return
 	}
 	b.told = true
-	b.mistake(s, "%s needs to join two sources (one binds %s, the other %s), but they have no variable in common: bind "+
-		"the join key to the same name in both",
+	b.mistake(s, "%s needs to join two inputs, but they have no variable in common. One input binds %s, and the other "+
+		"binds %s. Use the same variable name for the join key in both inputs",
 		s.Text, strings.Join(some, " "), strings.Join(others, " "))
 }
 
@@ -118,8 +118,8 @@ func (br *branch) keys() []string {
 func (b *body) keysElsewhere(s *Stmt, br *branch, have []string) bool {
 	keys := br.keys()
 	if len(keys) == 0 {
-		b.mistake(s, "%s needs %s from a source that has no join key: make that source also bind a variable that another "+
-			"source binds", s.Text, strings.Join(br.end.has, " "))
+		b.mistake(s, "%s needs %s from an input that has no join key. To create a join key, bind the same variable in that "+
+			"input and in another input. The variable's name must start with a single *", s.Text, strings.Join(br.end.has, " "))
 		return false
 	}
 	if only := without(keys, have); len(only) > 0 {
@@ -128,8 +128,8 @@ func (b *body) keysElsewhere(s *Stmt, br *branch, have []string) bool {
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].has, v) {
 			name = delayedPrefix + v[1:] // with **, no further statement could follow on this source
 		}
-		b.mistake(s, "%s is bound only by the source of %s, so all these variables can be nil when the outer join finds no "+
-			"match: rename the first variable to %s", v, strings.Join(without(br.end.has, keys), " "), name)
+		b.mistake(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
+			"rename %[1]s to %[3]s", v, strings.Join(without(br.end.has, keys), " "), name)
 		return false
 	}
 	return true
@@ -139,8 +139,8 @@ func (b *body) keysElsewhere(s *Stmt, br *branch, have []string) bool {
 func (b *body) joinOpen(s *Stmt) bool {
 	first := b.branches[0]
 	if len(b.branches) == 1 {
-		b.mistake(s, "%s starts with **, which marks an outer join, but there is no other source to join before %s: use "+
-			"%s, or add the other source first with Gen()", openVar(first), s.Text, openVar(first)[1:])
+		b.mistake(s, "%s starts with **, which marks an outer join, but there is no other input to join before %s: rename "+
+			"the variable to %s, or use Gen() to add another input first", openVar(first), s.Text, openVar(first)[1:])
 		first.open = false
 		return false
 	}

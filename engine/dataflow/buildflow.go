@@ -214,8 +214,8 @@ func (p *prog) buildLoop(n *nLoop, k step) step {
 	}
 }
 
-var errTwice = errors.New("Continue ran twice in one iteration of the loop; it can run more than once only if a " +
-	"partitioner comes before it in that iteration")
+var errTwice = errors.New("Continue ran twice in one iteration of the loop; this is allowed only if the iteration " +
+	"runs a partitioner before Continue")
 
 func buildContinue(n *nContinue) step {
 	args, l := buildAll(n.args), n.loop

@@ -268,8 +268,9 @@ func (c *checker) stmts(ss []Stmt) {
 
 func (c *checker) stmt(s Stmt) {
 	if c.out.ends && !startsAnew(s) {
-		c.failf(PosOf(s), "unreachable statement: move it earlier or remove it; execution never continues past a Continue, "+
-			"a Throw, or a Loop that has no Emit, or past a conditional in which every branch ends with one of those three")
+		c.failf(PosOf(s), "unreachable statement: move it earlier or remove it. Execution never continues past a Continue, "+
+			"a Throw, or a Loop that has no Emit. It also never continues past a conditional whose branches all end with one "+
+			"of those statements")
 		c.out.ends = false
 	}
 	switch s := s.(type) {

@@ -108,8 +108,9 @@ func (r *rowsOf) groupBy(s *GroupBy) []*batch.Stmt {
 			in = r.limit(a, o)[0]
 			call = r.parts[in].calls[0]
 		default:
-			r.c.failf(s.At, `GroupBy can contain only aggregators, such as aggs.Count().Out("*n"): put per-row statements `+
-				"before the GroupBy, and put statements that use the results after it; to write to a PState by key, use Compound")
+			r.c.failf(s.At, `GroupBy can contain only aggregators, such as aggs.Count().Out("*n"). If a statement processes `+
+				"each row, put it before the GroupBy. If it uses the results, put it after the GroupBy. To write to a PState by "+
+				"key, use Compound")
 			continue
 		}
 		b.Needs, b.Binds = union(b.Needs, in.Needs), append(b.Binds, in.Binds...)

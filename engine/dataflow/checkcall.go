@@ -57,8 +57,8 @@ func (c *checker) call(a *Call) {
 		return
 	case AckReturnOp:
 		if !c.names.Acks() {
-			c.failf(a.At, "AckReturn can be used only in the body of a stream topology: to return a value from a function or "+
-				"operation, emit the value and let the topology pass it to AckReturn")
+			c.failf(a.At, "AckReturn can be used only in the body of a stream topology: emit the value from this function or "+
+				"operation instead, and call AckReturn in the topology")
 		}
 		c.add(&nAckReturn{a.At, c.expr(a.At, a.Args[0])})
 		return
@@ -91,7 +91,7 @@ func (c *checker) noTasks() string {
 // yield checks a place where other events may run.
 func (c *checker) yield(a *Call) {
 	if !c.names.Tasks() {
-		c.failf(a.At, "YieldIfOvertime may end the current event, but %s", c.noTasks())
+		c.failf(a.At, "YieldIfOvertime may end the current event, which is not allowed here; %s", c.noTasks())
 		return
 	}
 	c.prog.async = true
@@ -106,7 +106,7 @@ func (c *checker) async(a *Call, o AsyncOp, into []binder) {
 		return
 	}
 	if !c.names.Tasks() {
-		c.failf(a.At, "Async ends the current event, but %s", c.noTasks())
+		c.failf(a.At, "Async ends the current event, which is not allowed here; %s", c.noTasks())
 		return
 	}
 	args := c.goExprs(a.At, a.Args)
@@ -359,7 +359,8 @@ func (c *checker) paged(n *nPaged, val expr, out binder) {
 	case val != nil:
 		c.failf(n.at, "AllowYield applies only to a select on a PState, not on a value in a variable")
 	case !c.names.Tasks():
-		c.failf(n.at, "a select with AllowYield ends the current event, but %s, or remove AllowYield", c.noTasks())
+		c.failf(n.at, "a select with AllowYield ends the current event, which is not allowed here; %s. Alternatively, "+
+			"remove AllowYield", c.noTasks())
 	default:
 		c.prog.async = true
 		n.site = c.prog.newPoint(n.at, []binder{out})

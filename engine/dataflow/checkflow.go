@@ -135,7 +135,8 @@ func (c *checker) loop(s *Loop) {
 		n.outs = make([]binder, len(s.Outs))
 	})
 	c.emits, c.graph = emits, g
-	c.leave(inner, "it is in scope only inside the Loop; emit its value and bind it with the loop's Out")
+	c.leave(inner, "it is in scope only inside the Loop; to use its value after the Loop, emit the value and bind it "+
+		"with the loop's Out")
 	loopEmits := slices.ContainsFunc(blocksOf(n.body), func(x node) bool {
 		e, ok := x.(*nEmit)
 		return ok && e.loop == n

@@ -297,8 +297,8 @@ func (c *checker) streams(a *Call, site *point, vars scope) {
 			at = a.At
 		}
 		if site.stream(s.Label) != nil {
-			c.failf(at, "output stream %s is bound twice: bind it once; to use the stream in several branches, hook each "+
-				"branch to the stream's anchor", s.Label)
+			c.failf(at, "output stream %s is bound twice: bind it only once. To use the stream in several branches, attach "+
+				"each branch to the stream's anchor", s.Label)
 			continue
 		}
 		c.vars, c.out = vars.clone(), &block{}

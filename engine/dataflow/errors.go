@@ -19,8 +19,8 @@ func (e *UnboundVarError) Error() string {
 	case e.Why != "":
 		s += ": " + e.Why
 	case e.Nearest != "" && strings.TrimLeft(e.Nearest, "*") == strings.TrimLeft(e.Name, "*"):
-		s += fmt.Sprintf(", but %s is: the asterisks are part of the name, so use the same spelling in both places (two "+
-			"asterisks if the value can be nil)", e.Nearest)
+		s += fmt.Sprintf("; did you mean %s? Use the same spelling in both places, because the asterisks are part of the "+
+			"name (two asterisks if the value can be nil)", e.Nearest)
 	case e.Nearest != "":
 		s += fmt.Sprintf("; did you mean %s?", e.Nearest)
 	case strings.HasPrefix(e.Name, "$$"):

@@ -80,32 +80,33 @@ func (p *prog) planOf(n node) Plan {
 		p.planCall(&out, n.op.Name, n.args, n.site)
 	case *nEmitter:
 		out.Text = p.bound(n.outs, call("ops."+n.op.Name, p.exprs(n.args)))
-		out.Note = "the rest runs for each emit"
+		out.Note = "later statements run for each emit"
 	case *nSelect:
 		on := p.target(n.on)
 		if n.val != nil {
 			on = p.expr(n.val)
 		}
 		out.Text = p.bound([]binder{n.out}, call("LocalSelect", append([]string{on}, p.path(n.path, n.args)...)))
-		out.Note = "the rest runs for each value"
+		out.Note = "later statements run for each value"
 	case *nPaged:
 		out.Text = p.bound(n.site.outs, call("LocalSelect", append([]string{p.target(n.on)}, p.path(n.path, n.args)...)))
-		out.Note = "ends the event; the rest runs page by page and needs " + p.named(n.site.live)
+		out.Note = "ends the event; results are read in pages; later statements need " + p.named(n.site.live)
 	case *nAsync:
 		out.Text = p.bound(n.site.outs, call("Async "+n.fn.Name, p.exprs(n.args)))
-		out.Note = "ends the event; the rest needs " + p.named(n.site.live)
+		out.Note = "ends the event; later statements need " + p.named(n.site.live)
 	case *nAppend:
 		out.Text = call("DepotAppend", []string{n.object.Name, p.expr(n.x)})
 		if n.site != nil {
 			out.Text = p.bound(n.site.outs, out.Text)
-			out.Note = "ends the event; the rest needs " + p.named(n.site.live)
+			out.Note = "ends the event; later statements need " + p.named(n.site.live)
 		}
 	case *nMirror:
 		out.Text = p.bound(n.site.outs, call("LocalSelect", append([]string{n.object.Name}, p.path(n.path, n.args)...)))
-		out.Note = "reads from module " + n.object.Mirror + " and ends the event; the rest needs " + p.named(n.site.live)
+		out.Note = "reads from module " + n.object.Mirror + " and ends the event; later statements " +
+			"need " + p.named(n.site.live)
 	case *nYield:
 		out.Text = "YieldIfOvertime()"
-		out.Note = "may end the event; the rest needs " + p.named(n.point.live)
+		out.Note = "may end the event; later statements need " + p.named(n.point.live)
 	case *nAtomic:
 		out.Text = "Atomic"
 		out.Kids = p.plans(n.body)
@@ -131,7 +132,7 @@ func (p *prog) planOf(n node) Plan {
 		}
 	case *nQuery:
 		out.Text = p.bound(n.site.outs, call("InvokeQuery "+n.object.Name, p.exprs(n.args)))
-		out.Note = "ends the event; the rest needs " + p.named(n.site.live)
+		out.Note = "ends the event; later statements need " + p.named(n.site.live)
 	case *nTemp:
 		out.Text = n.name + " is a temporary PState, empty at the start of each microbatch"
 	case *nResult:
@@ -178,7 +179,7 @@ func (p *prog) hopText(n *nHop) string {
 // planCall explains the call of an operation, and what follows its named streams.
 func (p *prog) planCall(out *Plan, name string, args []expr, site *point) {
 	out.Text = p.bound(site.outs, call(name, p.exprs(args)))
-	out.Note = "the rest runs for each emit; an emit from another task carries " + p.named(site.live)
+	out.Note = "later statements run for each emit; an emit from another task carries " + p.named(site.live)
 	for _, s := range site.streams {
 		out.Kids = append(out.Kids, Plan{Text: p.bound(s.outs, "stream "+s.label), Kids: p.plans(s.body)})
 	}

@@ -30,8 +30,8 @@ func NewGoOp(name string, fn any) (*GoOp, error) {
 			"...)", name)
 	}
 	if g.results > 0 {
-		return nil, fmt.Errorf("the Go function of %s must return nothing or an error: emit results through its "+
-			"Emitter", name)
+		return nil, fmt.Errorf("the Go function of %s must have no return value, or return only an error: use the Emitter "+
+			"to emit results", name)
 	}
 	g.Name = name
 	return &GoOp{name, g}, nil
@@ -45,8 +45,8 @@ func (o *GoOp) CheckArity(n int) error {
 	return nil
 }
 
-var errLateEmit = errors.New("the Emitter was called after its function returned: emit only while the function is " +
-	"running")
+var errLateEmit = errors.New("the Emitter was called after the Go function that received it had returned: emit only " +
+	"while that function is running")
 
 // call runs the function; emit is called for each of its emits, with values.
 func (o *GoOp) call(args []any, emit func(stream string, vals []any) error) error {

@@ -15,7 +15,7 @@ func (h Handle) String() string { return "<the microbatch's records of " + h.Dep
 // each goes on with the records of a handle, after a call without arguments.
 func (f *frame) each(h Handle, args int, site *point) error {
 	if args > 0 {
-		return fmt.Errorf("the fragment variable that emits the records of %s takes no arguments", h.Depot)
+		return fmt.Errorf("this fragment variable emits the records of %s and must be invoked without arguments", h.Depot)
 	}
 	m, err := f.capture(site)
 	if err != nil {

@@ -46,11 +46,11 @@ func (r *rowsOf) temp(a *Call, name string, size int) bool {
 	_, object := c.names.Object(name)
 	switch {
 	case c.handles == nil:
-		c.failf(a.At, "%s starts with $$, which saves the result for a later Batch, but results can be saved only in a "+
-			"microbatch topology, under a Source: use a variable name that starts with * instead", name)
+		c.failf(a.At, "%s starts with $$, which saves the result for a later Batch. Saving is allowed only under a Source "+
+			"of a microbatch topology. Use a variable name that starts with * instead", name)
 	case mine && (was != size || size == aValue):
-		c.failf(a.At, "%s is written twice in this Batch: that is allowed only if both statements materialize rows with "+
-			"the same number of values", name)
+		c.failf(a.At, "%s is written twice in this Batch: both statements must then use Materialize with the same number "+
+			"of variables", name)
 	case mine:
 		return true
 	case known || object:
@@ -110,7 +110,7 @@ func (r *rowsOf) materialized(a *Call, name string) []*batch.Stmt {
 	case size == aValue:
 		r.c.failf(a.At, "%s holds a single value, not rows: read it with LocalSelect(%q, ...)", name, name)
 	case len(a.Args) > 0:
-		r.c.failf(a.At, "%s is a source of rows and takes no arguments", name)
+		r.c.failf(a.At, "%s holds saved rows, so invoking it takes no arguments", name)
 	case len(a.Outs) != size:
 		r.c.failf(a.At, "each row of %s has %s, but Out binds %d", name, plural(size, "value"), len(a.Outs))
 	default:

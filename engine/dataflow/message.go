@@ -185,7 +185,7 @@ func (u *Unit) EncodeMessage(b []byte, m *Message) ([]byte, error) {
 	for _, s := range m.frames {
 		id, ok := u.ids[s.point.prog]
 		if !ok {
-			return nil, fmt.Errorf("%s is not a program of this module", s.point.prog.name)
+			return nil, fmt.Errorf("the dataflow code %s does not belong to this module", s.point.prog.name)
 		}
 		b = binary.AppendUvarint(b, uint64(id))
 		b = binary.AppendUvarint(b, uint64(s.point.id))
@@ -274,7 +274,8 @@ func (u *Unit) appendSlot(b []byte, v any) ([]byte, error) {
 	}
 	id, ok := u.ids[p]
 	if !ok {
-		return nil, fmt.Errorf("%s is not known on other tasks: refer to it directly in the topology", p.name)
+		return nil, fmt.Errorf("the function or operation %s cannot be sent to another task: call it directly in the "+
+			"topology", p.name)
 	}
 	b = binary.AppendUvarint(append(b, slotClosure), uint64(id))
 	for _, c := range captured {

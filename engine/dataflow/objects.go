@@ -152,7 +152,7 @@ func (c *checker) mirrorSelect(a *Call, o SelectOp, obj Object, into []binder) {
 			`Out(Elems("*a", "*b"))`, len(outs))
 		return
 	case !c.names.Tasks():
-		c.failf(a.At, "reading the mirror %s ends the current event, but %s", obj.Name, c.noTasks())
+		c.failf(a.At, "reading the mirror %s ends the current event, which is not allowed here; %s", obj.Name, c.noTasks())
 		return
 	}
 	c.prog.async = true
@@ -187,9 +187,8 @@ func (c *checker) appendTo(a *Call, o AppendOp, into []binder) {
 		c.failf(a.At, "cannot append to %s: it is a tick depot", obj.Name)
 		return
 	case o.Level == FullAck && obj.Consumed:
-		c.failf(a.At, "this append to %s would deadlock: with FullAck, the append waits for this topology to process the "+
-			"record, but the topology is itself waiting for the append; use AppendAck, or append to a depot that only other "+
-			"topologies consume", obj.Name)
+		c.failf(a.At, "this append to %s would deadlock: with FullAck, the topology would wait for itself to process the "+
+			"appended record; use AppendAck, or append to a depot that this topology does not consume", obj.Name)
 		return
 	case len(outs) > 1:
 		c.failf(a.At, "DepotAppend emits one value, but Out binds %d", len(outs))
@@ -200,8 +199,8 @@ func (c *checker) appendTo(a *Call, o AppendOp, into []binder) {
 			c.add(&nEval{a.At, xConst{value.EmptyMap}, outs[0]})
 		}
 	case !c.names.Tasks():
-		c.failf(a.At, "an append that waits for an acknowledgment ends the current event, but %s, or append with NoAck, "+
-			"which does not wait", c.noTasks())
+		c.failf(a.At, "an append that waits for an acknowledgment ends the current event, which is not allowed here; %s. "+
+			"Alternatively, append with NoAck, which does not wait", c.noTasks())
 		return
 	default:
 		c.prog.async = true
@@ -347,7 +346,7 @@ func filled(p *path.Compiled, vs []any) (*path.Compiled, error) {
 }
 
 // errNotKnown is that of a partitioner whose partition only another module knows.
-var errNotKnown = errors.New("only the other module can determine the partition")
+var errNotKnown = errors.New("only the module that owns the mirrored object can determine the partition")
 
 // hopToKey goes to a partition that only another module knows.
 func (f *frame) hopToKey(n *nHop, key any) error {
@@ -396,7 +395,7 @@ func (f *frame) hopOf(n *nHop, key any, to func(task int) error) error {
 	case PartDirect, PartCustom:
 		i, ok := key.(int64)
 		if !ok || i < 0 || i >= int64(parts) {
-			return fmt.Errorf("%sOf expects a partition number, and the partitions of %s are numbered 0 to %d, but got %s",
+			return fmt.Errorf("%sOf expects a partition number of %s (0 to %d), but got %s",
 				n.kind, o.Name, parts-1, value.Brief(key))
 		}
 		return send(int(i))

@@ -221,7 +221,7 @@ func (c *checker) query(a *Call, o QueryOp, into []binder) {
 	obj, ok := c.names.Object(o.Name)
 	switch {
 	case !c.names.Tasks():
-		c.failf(a.At, "InvokeQuery ends the current event, but %s", c.noTasks())
+		c.failf(a.At, "InvokeQuery ends the current event, which is not allowed here; %s", c.noTasks())
 		return
 	case !ok || obj.Kind != QueryObject:
 		c.failf(a.At, "unknown query topology %s: declare it with topologies.Query, or mirror it from another module",

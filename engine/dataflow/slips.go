@@ -135,7 +135,7 @@ func (w *slipWalk) inside(at Pos, v any, of string, depth int) {
 		case !bound || !isVar(v):
 		case of == "":
 			Warnf(at, "the map contains the literal string %q, not the variable's value: use M{...}, which evaluates "+
-				"variables, or ops.Assoc for entries that M cannot hold", v)
+				"variables, or add the entry with ops.Assoc", v)
 		default:
 			Warnf(at, "%s contains the literal string %q, not the variable's value: use Make(%s{}, M{...}) to build a record "+
 				"from variables", of, v, of)

@@ -106,7 +106,7 @@ func (d Diff) check() error {
 	case s.noValue && d.Value != nil:
 		return fmt.Errorf("%s must not have a value", d.Kind)
 	case d.Kind == KindSetAdd && !value.Equal(d.Value, last):
-		return fmt.Errorf("%s adds an element that differs from the last key of its path", d.Kind)
+		return fmt.Errorf("invalid %s diff: the added element must equal the last key in the path", d.Kind)
 	}
 	return nil
 }

@@ -80,8 +80,8 @@ func (r *Room) Note() string {
 	if r.cut == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The journal reached its limit of %d MB of values; %d later large values were truncated and are "+
-		"marked as such.",
+	return fmt.Sprintf("The journal reached its limit of %d MB of values. After that, %d large values were truncated. "+
+		"Each truncated value is marked.",
 		MaxValues>>20, r.cut)
 }
 

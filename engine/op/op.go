@@ -100,7 +100,7 @@ func (o *Op) Call(as []any) (any, error) {
 	if o.Here != nil {
 		return nil, fmt.Errorf("ops.%s requires a task, but this code is not running on one", o.Name)
 	}
-	return nil, fmt.Errorf("ops.%s does not emit exactly once, so it cannot be called here", o.Name)
+	return nil, fmt.Errorf("ops.%s cannot be called here: only operations that emit exactly once are allowed", o.Name)
 }
 
 // Get returns the operation of that name, nil when there is none.

@@ -187,8 +187,8 @@ func nth(a, i any) (any, error) {
 	}
 	if s, ok := a.(path.Struct); ok {
 		if s.Shape() != path.ShapeList {
-			return nil, fmt.Errorf("ops.Nth cannot index a top-level or subindexed PState structure unless it is a List: " +
-				"navigate to the elements with All or a range in the path")
+			return nil, fmt.Errorf("ops.Nth cannot index this PState structure, because it is not a List: navigate to its " +
+				"elements with All or a range in the path")
 		}
 		v, _, err := storedGet(s, n)
 		return v, err

@@ -78,7 +78,8 @@ func buildIfPath(a at, n *Nav, next *chain) (*chain, error) {
 
 func buildCondPath(a at, n *Nav, next *chain) (*chain, error) {
 	if len(n.Paths)%2 != 0 {
-		return nil, a.errf("CondPath takes pairs of a condition and a path, but got an odd number of arguments (%d)",
+		return nil, a.errf("CondPath takes pairs of arguments (a condition, then a path), but got an odd number of "+
+			"arguments (%d)",
 			len(n.Paths))
 	}
 	return condChain(n.Paths, next)

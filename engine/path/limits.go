@@ -18,8 +18,8 @@ const MaxNesting = 300
 // mostQuoted is how many characters errors quote of a path.
 const mostQuoted = 300
 
-var errEndless = fmt.Errorf("more than %d navigator steps to reach one value: check for infinite recursion (Key "+
-	"keeps navigating when a key is missing, whereas Must stops)", MaxWay)
+var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
+	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
 // customLength is what a navigator of the program's own counts for: it calls what follows, and may be
 // interpreted.

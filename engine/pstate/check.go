@@ -191,8 +191,8 @@ func (c *coll) check(k, v any) (*place, error) {
 // takes compares a value with the schema of its place; where returns the keys that lead there.
 func (p *Partition) takes(pl *place, v any, where func() []any) error {
 	if _, ok := v.(path.Struct); ok {
-		return fmt.Errorf("cannot write a %s here (%s): the value refers to a top-level or subindexed structure in a "+
-			"PState, and such a structure cannot be moved; select its elements and write those instead",
+		return fmt.Errorf("cannot write a %s here (%s): the value is a reference to a top-level or subindexed structure in "+
+			"a PState. Select the structure's elements and write those instead",
 			kindName(pl.s.Kind), keysString(where()))
 	}
 	if !pl.s.quick(v) && p.onlyEdited(pl.s, v, where()) {

@@ -206,8 +206,8 @@ func (e *evolving) wrap(s step, opts string) string {
 			"migration ID", s.again)
 	}
 	if s.legal == nil {
-		return "neither this schema nor any schema that contains it can be migrated; declare a new PState with a different " +
-			"name"
+		return "this schema cannot be migrated, and neither can its enclosing schemas; declare a new PState with a " +
+			"different name"
 	}
 	return fmt.Sprintf(`wrap %s in Migrated(schema, "id", fn%s), where fn converts an old value; if a value is already `+
 		"converted, fn must return it unchanged", schemaAt(s.name), opts)

@@ -107,17 +107,18 @@ func (p *place) mayMigrate(g *Migration, at []string, in *place, around string) 
 		return no("a migration needs an ID to distinguish it from later migrations")
 	case p.legal:
 	case len(at) == 0:
-		return no("a top-level collection cannot be migrated as a whole: wrap the schema of its values instead")
+		return no("a top-level collection cannot be migrated as a whole: wrap the schema of its values in Migrated instead")
 	case in.node >= 0 && in.s.Kind == SetSchema:
 		return no("set elements cannot be migrated: declare a new set instead")
 	case around == "":
-		return no("neither this schema nor any schema that contains it can be migrated: declare a new key or PState instead")
+		return no("this schema cannot be migrated, and neither can its enclosing schemas: declare a new key or PState " +
+			"instead")
 	case last[0] == '"':
-		return no("a fixed key cannot be migrated on its own: wrap %s instead, with a function that takes and returns the "+
-			"whole value", around)
+		return no("a fixed key cannot be migrated on its own: wrap %s in Migrated instead, and pass a function that takes "+
+			"and returns the whole value", around)
 	default:
-		return no("this collection is not subindexed, so its elements cannot be migrated individually: wrap %s instead, "+
-			"with a function that takes and returns the whole value", around)
+		return no("this collection is not subindexed, so its elements cannot be migrated individually: wrap %s in Migrated "+
+			"instead, and pass a function that takes and returns the whole value", around)
 	}
 	s := p.s
 	if g.Subindexed && !p.indexed() {
@@ -173,7 +174,8 @@ func (e *evolving) migrated(was, now *place, at []string, s step) {
 	case now.indexed():
 		// fn makes a plain collection, which is stored element by element.
 	case (was.deep() || now.deep()) && !fixed:
-		e.fail(at, a, b, "a value that contains subindexed structures must remain FixedKeys; declare a new PState instead")
+		e.fail(at, a, b, "a FixedKeys schema that contains subindexed structures cannot be migrated to or from another "+
+			"type; declare a new PState instead")
 	}
 	if !fixed {
 		return

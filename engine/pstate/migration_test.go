@@ -330,14 +330,14 @@ func TestMigrationMistakes(t *testing.T) {
 			"a": mapOf(str, fixed(map[string]*schema{"b": m(class(value.KindLong))}))})),
 		`wrap the schema of each value → "s" → each value instead`: mapOf(str, fixed(map[string]*schema{
 			"s": sub(mapOf(str, fixed(map[string]*schema{"b": m(class(value.KindLong))})))})),
-		"nor any schema that contains it can be migrated": fixed(map[string]*schema{"a": m(class(value.KindLong))}),
-		"a top-level collection cannot be":                m(mapOf(str, long)),
-		"needs an ID":                                     mapOf(str, migrated(class(value.KindLong), "", id)),
-		`at each value → each element: this collection`:   mapOf(str, listOf(m(class(value.KindLong)))),
-		"a subindexed structure cannot be":                mapOf(str, with(sub(setOf(long)), pstate.Migration{})),
-		"MigrateToSubindexed requires a":                  mapOf(str, with(class(value.KindLong), pstate.Migration{Subindexed: true})),
-		`KeyAdditions lists "b", which is not`:            mapOf(str, with(fixed(nil), pstate.Migration{Add: []string{"b"}})),
-		"KeyAdditions and KeyRemovals apply only to":      mapOf(str, with(class(value.KindLong), pstate.Migration{Remove: []string{"b"}})),
+		"cannot be migrated, and neither can its enclosing schemas": fixed(map[string]*schema{"a": m(class(value.KindLong))}),
+		"a top-level collection cannot be":                          m(mapOf(str, long)),
+		"needs an ID":                                               mapOf(str, migrated(class(value.KindLong), "", id)),
+		`at each value → each element: this collection`:             mapOf(str, listOf(m(class(value.KindLong)))),
+		"a subindexed structure cannot be":                          mapOf(str, with(sub(setOf(long)), pstate.Migration{})),
+		"MigrateToSubindexed requires a":                            mapOf(str, with(class(value.KindLong), pstate.Migration{Subindexed: true})),
+		`KeyAdditions lists "b", which is not`:                      mapOf(str, with(fixed(nil), pstate.Migration{Add: []string{"b"}})),
+		"KeyAdditions and KeyRemovals apply only to":                mapOf(str, with(class(value.KindLong), pstate.Migration{Remove: []string{"b"}})),
 	} {
 		d := &pstate.Definition{Name: "$$p", Schema: s}
 		if err := d.Prepare(); err == nil || !strings.Contains(err.Error(), want) {

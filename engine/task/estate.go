@@ -131,8 +131,8 @@ func (s *stream) bequeath(e *Estate) {
 			e.owe(w)
 			continue
 		}
-		w.reply.Answer(nil, &Failure{Topology: s.prog.Name, Text: "a module update interrupted processing of the record, " +
-			"and it is not retried because its source uses NoRetry"})
+		w.reply.Answer(nil, &Failure{Topology: s.prog.Name, Text: "a module update interrupted processing of the record; " +
+			"the record will not be retried, because its source uses NoRetry"})
 		w.reply, w.closed = nil, true
 	}
 	for i := range s.sources {

@@ -151,7 +151,8 @@ func (t *Task) mirrored(depot int) (partitions []int, err error) {
 func (t *Task) farStart(src *Source, partition int) (int64, error) {
 	launch := t.th.env.Offsets[src.Depot]
 	if partition >= len(launch) {
-		return 0, fmt.Errorf("the offsets of %s were not recorded at launch", t.th.env.Program.Depots[src.Depot].Name)
+		return 0, fmt.Errorf("the offsets of depot %s were not recorded when the module was "+
+			"launched", t.th.env.Program.Depots[src.Depot].Name)
 	}
 	switch at := launch[partition]; src.Start.From {
 	case FromBeginning:

@@ -82,7 +82,7 @@ func (t *Task) globalFailed(g TaskGlobal, what string, err error) {
 	if err == nil {
 		return
 	}
-	text := fmt.Sprintf("%s of task global %s failed on task %d: %v", what, g.Name, t.ID, err)
+	text := fmt.Sprintf("method %s of task global %s failed on task %d: %v", what, g.Name, t.ID, err)
 	t.journal(journal.Entry{Kind: journal.Error, Object: g.Name, Text: text})
 	t.th.env.Print(text + "\n")
 }

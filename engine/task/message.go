@@ -296,4 +296,5 @@ func (m *Replay) fields(w *wire) {
 }
 
 // errNoPartition is the answer to who asks a task for a global object that is elsewhere.
-var errNoPartition = errors.New("this task has no partition of the object: it is global and stored only on task 0")
+var errNoPartition = errors.New("this task has no partition of the object: the object is global and stored only on " +
+	"task 0")

@@ -316,8 +316,8 @@ func (m *microbatch) fits() error {
 	if n <= MostChanged {
 		return nil
 	}
-	return fmt.Errorf("the microbatch changed more than %d PState rows on task %d, and changes are held in memory until "+
-		"it commits: lower the depot option depot.microbatch.max.records, or change fewer rows per "+
+	return fmt.Errorf("the microbatch changed more than %d PState rows on task %d, which is too many to hold in memory "+
+		"until the commit: lower the depot option depot.microbatch.max.records, or change fewer rows per "+
 		"record", MostChanged, m.t.ID)
 }
 

@@ -6,8 +6,8 @@ var optionHelp = map[string]string{
 	"topology.stream.timeout.seconds":        "timeout for one attempt to process a record",
 	"topology.max.retries":                   "maximum retries of a failed record (-1: no limit)",
 	"topology.query.timeout.millis":          "timeout for a query",
-	"topology.microbatch.poll.new.data.frequency.millis": "how long an idle topology waits for more records after one " +
-		"arrives, before it starts a microbatch",
+	"topology.microbatch.poll.new.data.frequency.millis": "delay before an idle topology starts a microbatch when a " +
+		"record arrives",
 	"topology.microbatch.empty.sleep.time.millis": "how long an idle topology waits before it runs a microbatch " +
 		"with no records",
 	"topology.microbatch.force.delay.millis":    "minimum time between the starts of two microbatches",

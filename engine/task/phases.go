@@ -84,7 +84,7 @@ func (m *microbatch) abandon() {
 	}
 	if len(m.wrote) > 0 {
 		m.t.journal(journal.Entry{Kind: journal.Discard, Topology: m.Name, Names: m.wroteNames(),
-			Text: "the attempt was rolled back; the next attempt starts from the previous state"})
+			Text: "the attempt was rolled back; the next attempt starts from the state before this microbatch"})
 	}
 	for _, ref := range m.wrote {
 		m.t.pstates[ref].Abort()

@@ -122,7 +122,8 @@ func (p *Plan) Missed(faults []Fault) error {
 			break
 		}
 		if f.Task >= p.tasks && p.tasks > 0 {
-			errs = append(errs, fmt.Errorf("fault %q was not injected: the highest task number is %d", f, p.tasks-1))
+			errs = append(errs, fmt.Errorf("fault %q was not injected: its task does not exist (the highest task number is "+
+				"%d)", f, p.tasks-1))
 			continue
 		}
 		n, what, were := p.hops, "hop", "was"

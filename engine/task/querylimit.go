@@ -35,7 +35,7 @@ func (p *Program) QueryLimit(query int) time.Duration {
 // QueryBusy is the failure of a query whose thread has not answered in time.
 func (p *Program) QueryBusy(query int) error {
 	q := p.query(query)
-	f := &Failure{Topology: q.Name, Cause: CauseTimeout, Text: fmt.Sprintf("%s, and its task thread is still busy: "+
+	f := &Failure{Topology: q.Name, Cause: CauseTimeout, Text: fmt.Sprintf("%s. The query's task thread is still busy: "+
 		"check for a slow Go function in dataflow", tookLonger(p.QueryLimit(query)))}
 	if q.Program != nil {
 		f.At = string(q.Program.At())

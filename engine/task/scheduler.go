@@ -38,8 +38,8 @@ type Group interface {
 // Errors of a scheduler.
 var (
 	ErrClosed = errors.New("the cluster is closed")
-	ErrStuck  = errors.New("the cluster is idle, but the call has not completed: the call may be waiting for a later " +
-		"step in your code, which cannot run until the call returns")
+	ErrStuck  = errors.New("the cluster is idle, but the call has not completed: check whether the call depends on a " +
+		"later step in your code")
 	ErrHeld = errors.New("the call cannot complete while simulated time is stopped: call Advance on the SimTime before " +
 		"waiting")
 )

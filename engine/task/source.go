@@ -337,5 +337,5 @@ func (s *stream) expect() {
 // earlier is why a record fails with another one, which stands before it in its partition.
 func (s *stream) earlier(offset int64, f *Failure) *Failure {
 	return &Failure{Topology: s.prog.Name, At: f.At, Text: fmt.Sprintf("an earlier record in the partition (offset %d) "+
-		"failed, so all later records are retried with it (retry mode AllAfter): %s", offset, f.Text)}
+		"failed, and retry mode AllAfter also retries every record after the failed one: %s", offset, f.Text)}
 }

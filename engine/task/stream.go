@@ -278,8 +278,8 @@ func (s *stream) settle(storageErr error) {
 
 // besides is why the other records of a batch fail when one does.
 func (s *stream) besides(f *Failure) *Failure {
-	return &Failure{Topology: s.prog.Name, At: f.At, Cause: CauseBatch, Text: fmt.Sprintf("another record in the same "+
-		"batch failed here, so all writes of the batch were rolled back: %s", f.Text)}
+	return &Failure{Topology: s.prog.Name, At: f.At, Cause: CauseBatch, Text: fmt.Sprintf("this statement failed on "+
+		"another record in the same batch, so all writes of the batch were rolled back: %s", f.Text)}
 }
 
 // report takes what an event of a tree reports. A tree that is complete makes progress, which
@@ -352,7 +352,8 @@ func (s *stream) lostOne(src *source, offset int64, why *Failure) {
 	if why.Cause == CauseTimeout { // a machine stopped, or a message was lost: the program is not to blame
 		return
 	}
-	dataflow.Warnf(dataflow.Pos(why.At), "this statement failed on input from %s and will not be retried: %s",
+	dataflow.Warnf(dataflow.Pos(why.At), "this statement failed on a record from %s, and the record will not be "+
+		"retried: %s",
 		s.t.th.env.Program.Depots[src.Depot].Name, why.Text)
 }
 

@@ -34,8 +34,8 @@ func (c *C) Choose(variable, answer string, choices []Choice) {
 			continue
 		}
 		if o.Code != "" {
-			c.Fail("name-in-quotes", "%s is the string %q. To select the constant with that name, omit the quotes: %s = %s. "+
-				"However, that constant is not the correct answer. %s", variable, answer, variable, o.Name, o.Why)
+			c.Fail("name-in-quotes", "%s is the string %q, but it must be a constant, written without quotes: %s = %s. The "+
+				"answer that you chose is also wrong. %s", variable, answer, variable, o.Name, o.Why)
 		}
 		return
 	}

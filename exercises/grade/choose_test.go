@@ -18,7 +18,7 @@ func TestChoose(t *testing.T) {
 		{" elsewhere ", "", ""},
 		{"", "unanswered", "Choose."},
 		{"increments are lost", "nothing-is-lost", "Add them up."},
-		{"Lost", "name-in-quotes", "Why = Lost. However, that constant is not the correct answer. Add them up."},
+		{"Lost", "name-in-quotes", "Why = Lost. The answer that you chose is also wrong. Add them up."},
 		{"NotAnswered", "name-in-quotes", "Choose."},
 		{"late", "no-choice", "without quotes: Lost or Elsewhere."},
 	} {

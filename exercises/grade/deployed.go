@@ -82,7 +82,8 @@ func (t *T) Deployed() *Deployed {
 // lookAt returns the cluster of a folder, or what is wrong with it.
 func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 	if folder == "" {
-		return nil, "no-folder", "This exercise requires the cluster of a workshop folder, but no workshop folder is in use."
+		return nil, "no-folder", "This exercise runs on your workshop folder's cluster, but you are not using a workshop " +
+			"folder."
 	}
 	named := os.Getenv("RAMAWORKSHOP_CLUSTER")
 	at, err := local.At(folder)

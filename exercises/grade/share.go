@@ -17,7 +17,8 @@ func (t *T) Shares(tasks int, pstates ...string) (held bool) {
 		for _, name := range pstates {
 			if w, ok := t.everywhere(name, tasks); ok {
 				c.FailAt(w.At, w.Event, "on-every-task", "The results are correct, but this value is written on all %d tasks, "+
-					"although clients read it from only one. After AllPartition, every later statement runs on every task.", tasks)
+					"although clients read it from only one task. Every statement that follows AllPartition runs on every "+
+					"task.", tasks)
 			}
 		}
 		held = c.check.Status == Passed
@@ -32,9 +33,9 @@ func (t *T) Spread(tasks int, pstates ...string) (held bool) {
 	t.Check("the data is spread across the tasks", func(c *C) {
 		for _, name := range pstates {
 			if w, ok := t.gathered(name, tasks); ok {
-				c.FailAt(w.At, w.Event, "on-one-task", "The results are correct, but all of %s is stored on task 0, so that one "+
-					"task does work that %d tasks should share. If you declare a PState without the Global option, each task "+
-					"stores one partition of it. Use HashPartition to hop to the task that stores a given key.", name, tasks)
+				c.FailAt(w.At, w.Event, "on-one-task", "The results are correct, but all of %s is stored on task 0. That task "+
+					"does work that %d tasks should share. If you declare a PState without the Global option, each task stores one "+
+					"partition of the PState. Use HashPartition to hop to the task that stores a given key.", name, tasks)
 				return
 			}
 		}

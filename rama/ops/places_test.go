@@ -92,7 +92,7 @@ func TestStored(t *testing.T) {
 
 	f(`"y"`, in("log", ops.Nth, 1)...)
 	f("index 3 is out of range: there are 3 elements", in("log", ops.Nth, 3)...)
-	f("ops.Nth cannot index a top-level or subindexed PState structure unless it is a List", in("tags", ops.Nth, 0)...)
+	f("ops.Nth cannot index this PState structure, because it is not a List", in("tags", ops.Nth, 0)...)
 
 	f("true", in("log", ops.IsList)...)
 	f("true", in("tags", ops.IsSet)...)

@@ -54,11 +54,11 @@ func (p printing) judge(printed []string, hints printingHints) (code, why string
 	predicted := trimmed(p.predicted)
 	if !same(printed, p.original) {
 		return "program-changed", "The output differs from the original, so " + hints.changed +
-			" so that your prediction can be checked. Once you have passed the exercise, it stays passed and you can change " +
-			"anything you like."
+			" so that your prediction can be checked. After you pass the exercise, you can change anything without losing " +
+			"your progress."
 	}
 	if len(predicted) == 0 {
-		return "unanswered", "You have not made a prediction yet. In the variable for this program's prediction, list the " +
+		return "unanswered", "You have not made a prediction yet. In the prediction variable for this program, list the " +
 			"lines that the program prints, in order."
 	}
 	if same(predicted, printed) {

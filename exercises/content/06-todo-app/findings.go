@@ -26,8 +26,8 @@ func beyond(text string) string {
 	if !strings.Contains(text, "but found a UUID") {
 		return ""
 	}
-	return ". At the step that fails, the path has already navigated from the item to the item's ID. Use Selected, " +
-		"which tests the ID while the path stays at the item."
+	return ". Your path navigates to the item's ID, so the next step is applied to the ID instead of the item. Use " +
+		"Selected, which tests the ID while the path stays at the item."
 }
 
 // cameAgain reports whether the command is the registration that made its user, once more.
@@ -37,24 +37,25 @@ func (r *run) cameAgain() bool {
 }
 
 func registeredOver() (code, text string) {
-	return "registered-over", "has changed. A retry of the registration that created this user wrote the profile again, " +
-		"which would undo any edits made since. If the profile already exists, write nothing."
+	return "registered-over", "has changed. The user's registration was retried, and the retry wrote the profile again. " +
+		"That write would undo any edits to the profile. If the profile already exists, write nothing."
 }
 
 // wrongAck explains the answer to a CreateUser; known says that there was such a user.
 func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 	switch {
 	case want == nil && known:
-		return "registration-refused", fmt.Sprintf("%s was a retry of the registration that created this user, sent "+
-			"because the first response was lost. The client got an error saying that its own username is taken. Store the "+
-			"registrationID in the profile, and return the error only for a different registrationID.", r.what)
+		return "registration-refused", fmt.Sprintf("%s was a retry of the registration that created this user. The client "+
+			"resent the registration because the first response was lost. Your module wrongly replied that the username is "+
+			"taken. Store the registrationID in the profile. Return the error only if the command's registrationID differs "+
+			"from the stored one.", r.what)
 	case want == nil:
 		return "ack-for-new", fmt.Sprintf("%s created a new user, but the append returned a value. Return a value only if "+
 			"the user already exists.", r.what)
 	case got == nil && Equal(r.want.users[r.command.(CreateUser).Username].fields["name"], r.command.(CreateUser).Name):
-		return "another-of-that-name", fmt.Sprintf("After %s, the client got no error, but it should have. This "+
-			"registration comes from a different person who happens to have the same name as the existing user. A "+
-			"registration is a retry only if its registrationID matches the one that created the user.", r.what)
+		return "another-of-that-name", fmt.Sprintf("After %s, the client should have received an error, but got none. This "+
+			"registration comes from a different person with the same name as the existing user. A registration is a retry "+
+			"only if it has the same registrationID as the original registration.", r.what)
 	case got == nil:
 		return "ack-missing", fmt.Sprintf("After %s, the client got no error, so it assumes that the registration "+
 			"succeeded. Use AckReturn to return the error.", r.what)
@@ -66,10 +67,10 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 // explain names the mistake that leaves a fault.
 func (r *run) explain(f fault) (code, text string) {
 	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" {
-		return "sharer-has-left", "is missing a list that bob owns. The first attempt made bob an owner but did not update " +
-			"his profile. Then alice, who had shared the list, removed herself as an owner, so the retry stopped at the " +
-			"check that she is an owner. The profile update must not depend on that check. After the statement that may add " +
-			"an owner, check whether *toUsername is an owner of the list. If so, update that user's profile."
+		return "sharer-has-left", "is missing a list that bob owns. When alice shared the list, the first attempt made bob " +
+			"an owner but did not update his profile. Then alice removed herself as an owner. The retry checked whether " +
+			"alice is an owner and stopped. The profile update must not depend on that check. After the statement that adds " +
+			"the new owner, check whether *toUsername is an owner of the list. If so, update that user's profile."
 	}
 	switch f.kind {
 	case elsewhere:
@@ -107,7 +108,8 @@ func (r *run) explain(f fault) (code, text string) {
 
 func listReset() (code, text string) {
 	return "list-reset", "has changed. The list was created a second time, which overwrote its contents. A command can " +
-		"be delivered twice, so use Pred(ops.IsNil) to write only if the list does not exist yet."
+		"be delivered twice, so write the list only if it does not exist yet. To check that, add Pred(ops.IsNil) to the " +
+		"path."
 }
 
 // explainNoOwner is for a CreateList of a list that is there, and does not have the user as an owner.
@@ -117,13 +119,14 @@ func explainNoOwner(f fault) (code, text string) {
 	}
 	return "not-an-owner", "contains a list that this user does not own. The list already existed when CreateList was " +
 		"processed. Either someone else created the list, or this CreateList is a duplicate that arrived after the user " +
-		"stopped being an owner. Check that the user is an owner before you hop to the profile."
+		"stopped being an owner. Before you hop to the profile's task, check that the user is an owner."
 }
 
 func (r *run) explainElsewhere(f fault) (code, text string) {
 	if f.pstate == "$$lists" {
 		return "list-elsewhere", fmt.Sprintf("is in the wrong partition. The list's ID hashes to task %d, so clients and "+
-			"other commands look for the list there. Which task is the event on when it writes?", r.home(f.pstate, f.key))
+			"other commands look for the list there. Check which task your code is running on when it writes the "+
+			"list.", r.home(f.pstate, f.key))
 	}
 	text = fmt.Sprintf("is in the wrong partition. The username hashes to task %d, so clients and other commands look "+
 		"for the profile there. ", r.home(f.pstate, f.key))
@@ -138,14 +141,14 @@ func (r *run) explainElsewhere(f fault) (code, text string) {
 func (r *run) explainSurplus(f fault) (code, text string) {
 	switch {
 	case f.pstate == "$$profiles":
-		return "ghost-user", "exists, but that user was never created. If a key is missing, a write through the navigator " +
-			"Key creates it. The navigator Must continues only if the key exists."
+		return "ghost-user", "exists, but that user was never created. A write through the Key navigator creates the key " +
+			"if it is missing. Use the Must navigator instead, which continues only if the key exists."
 	case r.handler == "RemoveList":
 		return "empty-list-stays", "still exists but has no owners, so no one will ever remove it. Delete the list when " +
 			"its last owner leaves."
 	}
-	return "ghost-list", "exists, but that list was never created. If a key is missing, a write through the navigator " +
-		"Key creates it. The navigator Must continues only if the key exists."
+	return "ghost-list", "exists, but that list was never created. A write through the Key navigator creates the key if " +
+		"it is missing. Use the Must navigator instead, which continues only if the key exists."
 }
 
 func (r *run) explainMissing(f fault) (code, text string) {
@@ -160,7 +163,8 @@ func (r *run) explainMissing(f fault) (code, text string) {
 		return "deleted-for-others", "has been deleted, but other users still own it. Delete a list only when its last " +
 			"owner leaves: remove this owner, and then count the remaining owners."
 	}
-	return "list-removed", "has been deleted, with all of its items. None removes the value that the path visits."
+	return "list-removed", "has been deleted, with all of its items. None removes the value at the end of the path, so " +
+		"the path must not end at the list."
 }
 
 func (r *run) explainUser(f fault) (code, text string) {
@@ -180,8 +184,8 @@ func (r *run) explainUser(f fault) (code, text string) {
 		return "nothing-written", "does not have the new value. If the user exists, set the field whether or not it " +
 			"already has a value."
 	case Equal(f.got, c.Value):
-		return "another-field", fmt.Sprintf("has changed, but the command edits %q. The field name is in the variable "+
-			"*field, which you can pass to Key.", c.Field)
+		return "another-field", fmt.Sprintf("has changed, but the command edits the field %q. The field name is in the "+
+			"variable *field, which you can pass to Key.", c.Field)
 	}
 	return "profile-replaced", "is missing, because the whole profile was replaced by one with a single field. Navigate " +
 		"to the field, and replace only its value."
@@ -200,14 +204,14 @@ func (r *run) explainList(f fault) (code, text string) {
 	case r.handler == "RemoveList" && f.field == "owners":
 		return "others-removed", "has lost other owners too. Remove only the user who sent the command."
 	case r.handler == "RemoveList" && len(got) < len(want):
-		return "lists-removed", "has lost other lists too. Use SetElem to navigate to the one list to remove."
+		return "lists-removed", "has lost other lists too. Use SetElem to navigate to the list that you want to remove."
 	case (r.way == interrupted2 || r.way == interrupted3) && f.field == "lists":
 		return "retry-stops-early", "is inconsistent with the list. The first attempt changed the list but crashed before " +
-			"it reached the profile. The retry found the list already changed and stopped. A retry must skip the steps that " +
-			"are already done and still run the rest."
+			"it updated the profile. The retry stopped because the list had already changed. A retry must skip the completed " +
+			"steps and run the remaining steps."
 	case r.handler == "RemoveList":
-		return "still-in-profile", "still contains the list, although the user has left it. Update the profile too; it is " +
-			"on a different task from the list."
+		return "still-in-profile", "still contains the list, although the user is no longer an owner. Update the profile " +
+			"too. The profile is on a different task from the list."
 	case f.field == "owners" && len(got) > len(want):
 		return "stranger-shares", "has a new owner, added by a user who does not own the list. On the list's task, add an " +
 			`owner only if *username is in the list's "owners".`
@@ -230,12 +234,13 @@ func (r *run) explainShared() (code, text string) {
 		return "something-else", "has more elements than expected."
 	}
 	if r.want.lists[r.names[c.ListID]] == nil {
-		return "missing-list-shared", "contains a list that does not exist. While a list is being removed, a profile can " +
-			"still refer to it. Here, the profile of the user who sent ShareList still referred to the deleted list, and the " +
-			"handler continued as if the list existed. Stop if the list is missing: read it with a LocalSelect with Must, " +
-			"which does not emit for a missing key."
+		return "missing-list-shared", "contains a list that does not exist. The list had been deleted, but it was still in " +
+			"the profile of the user who sent ShareList. That can happen while a list is being removed. Your handler " +
+			"continued as if the list existed, but it must stop if the list is missing. Use Must in the LocalSelect that " +
+			"reads the list, because Must does not emit for a missing key."
 	}
-	return "stranger-shares", "contains a list that was shared by a user who does not own it."
+	return "stranger-shares", "contains a list that should not have been shared. The user who sent ShareList does not " +
+		"own the list."
 }
 
 // missesOld reports whether owners lack the one who shares, who is one of them.

@@ -31,7 +31,7 @@ func (r *run) explainItems(f fault) (code, text string) {
 	case count(got, id) > count(want, id) && len(got) > len(want):
 		return "not-removed", "still include the item."
 	}
-	return "another-item", "are missing an item that the command does not refer to. Delete only the item with the " +
+	return "another-item", "are missing an item that should not have been deleted. Delete only the item with the " +
 		"command's todoID."
 }
 
@@ -40,20 +40,20 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 	switch {
 	case count(got, id) > 1:
 		return "todo-twice", fmt.Sprintf("include %q twice, so the handler is not idempotent. A client resends a command "+
-			"if it gets no response, and the topology retries a record that fails. The item's ID is the same each time, so "+
-			"use NotSelected to add the item only if no item has that ID.", id)
+			"if it gets no response, and the topology retries a failed record. The item's ID is the same in every attempt. "+
+			"Use NotSelected to add the item only if no existing item has that ID.", id)
 	case count(got, id) == 0 && len(got) == len(want):
-		return "another-id", "include an item whose ID is not the one in the record. An ID generated in the handler " +
-			"differs on every attempt, so the client does not know it, and a retry adds another item. Use the ID that the " +
+		return "another-id", "include an item whose ID is not the one in the record. If the handler generates the ID, the " +
+			"client does not know that ID. Each retry also generates a new ID and adds another item. Use the ID that the " +
 			"client generated."
 	case count(got, id) == 0 && len(got) == len(want)-1 && r.hasContent(f.got, c.Content):
 		return "same-content", "do not include the new item, which has the same content as an existing one. Duplicate " +
 			"content is allowed: two items are the same only if their IDs are equal."
 	case count(got, id) == 0 && len(got) == 1 && len(want) == 2:
 		return "only-first", fmt.Sprintf("do not include %q, although the first item was added. NotSelected continues only "+
-			"if the path inside it matches nothing, but your path matches whenever the list has any item. Make that path "+
-			`match only an item that has the new item's ID. Use Key("todoID") to navigate to each item's ID, and then `+
-			`PredEq("*todoID") to compare that ID with the one in the record.`, id)
+			"if the path inside it matches nothing. Your inner path matches every item, so nothing is added once the list "+
+			`has an item. Make the inner path match only an item with the new item's ID. Use Key("todoID") to navigate to `+
+			`each item's ID, and then PredEq("*todoID") to compare that ID with the one in the record.`, id)
 	case len(got) == 1 && len(want) > 1:
 		return "items-replaced", "have been replaced by the newest item. Use AfterElem to navigate to the position after " +
 			"the last element."
@@ -99,8 +99,8 @@ func (r *run) explainEdit(c EditTodo, f fault, got, want []string) (code, text s
 	}
 	switch {
 	case wrongField != "":
-		return "another-field", fmt.Sprintf("include an item whose %q has changed, but the command edits %q. The field "+
-			"name is in the variable *field.", wrongField, c.Field)
+		return "another-field", fmt.Sprintf("include an item whose field %q has changed, but the command edits the field "+
+			"%q. The field name is in the variable *field.", wrongField, c.Field)
 	case own && wrong == 1:
 		return "nothing-written", "do not show the edit: the item is unchanged."
 	case wrong > 1 && !own:
@@ -115,23 +115,24 @@ func (r *run) explainMove(c MoveTodo, got, want []string) (code, text string) {
 	switch {
 	case count(got, id) > 1:
 		return "item-twice", "include the item twice. To move the item instead of copying it, use IndexedVals, which " +
-			"visits [index item] pairs, and change the index in the item's pair."
+			"visits each item as an [index item] pair. Find the item's pair, and set its index to the new position."
 	case len(got) < len(want):
 		return "item-lost", "are missing an item."
 	case len(got) > len(want):
 		return "item-made", "include an extra item."
 	case c.Index < 0:
-		return "below-the-first", "have changed, but the index is negative, so nothing should happen. Check the lower " +
-			"bound as well as the upper bound."
+		return "below-the-first", "have changed, but the index is negative, so the handler should ignore this command. " +
+			"Check the index against the lower bound as well as the upper bound."
 	case c.Index == len(want):
 		return "index-at-size", fmt.Sprintf("have changed, but the index is out of range. The list has length %d, so the "+
 			"last valid index is %d.", len(want), len(want)-1)
 	case c.Index > len(want):
-		return "out-of-bounds", fmt.Sprintf("have changed, but the list has length %d, so index %d is out of range and "+
-			"nothing should happen. IndexedVals changes an out-of-range index to the nearest valid one, so the handler must "+
-			"check the index first. Filter continues only if its argument is true.", len(want), c.Index)
+		return "out-of-bounds", fmt.Sprintf("have changed, but the list has length %d, so index %d is out of range. The "+
+			"handler should ignore this command. IndexedVals replaces an out-of-range index with the nearest valid one, so "+
+			"check the index first. Use Filter, which continues only if its argument is true.", len(want), c.Index)
 	case count(want, id) == 0:
-		return "another-item", "have changed, but the item to move is not in the list, so nothing should happen."
+		return "another-item", "have changed, but the item to move is not in the list, so the handler should ignore this " +
+			"command."
 	case len(got) > c.Index && got[c.Index] != id:
 		return "not-moved", fmt.Sprintf("do not have the moved item at index %d.", c.Index)
 	}

@@ -10,8 +10,8 @@ import (
 
 // notDropped is the finding of a count that is right until a microbatch fails.
 const notDropped = "A count is wrong after a microbatch failed and was retried. A failure rolls back the topology's " +
-	"own PStates, but not Go variables or the PStates of other topologies. If a count depends on anything that is not " +
-	"rolled back, it loses the exactly-once guarantee."
+	"own PStates. It does not roll back Go variables or the PStates of other topologies. A count that depends on such " +
+	"a variable or PState loses the exactly-once guarantee."
 
 // invokedInside is the first hop of an Invoke that stands below another one, in the microbatches behind an event of the
 // journal. An Invoke goes to each task once, and one below it for each record.

@@ -49,9 +49,9 @@ func look(t *grade.T) (d deployed, ok bool) {
 	t.Check("the app is deployed", func(k *grade.C) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
-			k.Fail("commands-go-elsewhere", "%s is not on this folder's cluster. Your commands may have gone to a different "+
-				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder's cluster. In the "+
-				"shell where you run commands, unset the variable and launch the app again:\n  unset "+
+			k.Fail("commands-go-elsewhere", "%s is not on the workshop folder's cluster. Your commands may have gone to a "+
+				"different cluster, because RAMAWORKSHOP_CLUSTER is set to %s. That variable overrides the folder's cluster. In "+
+				"the shell where you run commands, unset the variable and launch the app again:\n  unset "+
 				"RAMAWORKSHOP_CLUSTER%s", app, d.Elsewhere, launch)
 		case d.app == nil && len(d.Modules) == 0:
 			k.Fail("no-module", "Your cluster is running but has no modules yet. In your workshop folder, run:%s", launch)
@@ -62,7 +62,8 @@ func look(t *grade.T) (d deployed, ok bool) {
 		case d.app.State == "failed":
 			k.Fail("launch-failed", "The launch of %s failed: %s%s", app, d.app.Reason, d.again(launch))
 		case d.app.State != "running":
-			k.Fail("not-ready", "%s is currently %s. Wait a moment, and then check again.", app, d.app.State)
+			k.Fail("not-ready", "Module %s is not running (its state is %s). Wait a moment, and then check "+
+				"again.", app, d.app.State)
 		default:
 			ok = true
 		}
@@ -154,9 +155,9 @@ func (d deployed) noUser(k *grade.C, name string) {
 	for _, r := range append(users, lists...) {
 		_, isMap := r.(map[any]any)
 		if who := cmp.Or(grade.Field(r, "username"), grade.Field(r, "Username")); isMap && (who == nil || who == name) {
-			k.Fail("a-map", "One of the app's depots contains the record %v, which is a map, because JSON has no struct "+
-				"types. The app handles only records of its own types and ignores all others. Write the record as a Go struct "+
-				"literal:%s", Value(r), command)
+			k.Fail("a-map", "One of the app's depots contains the record %v, which is a map. A record written in JSON becomes "+
+				"a map, because JSON has no struct types. The app ignores any record that is not one of its own struct types. "+
+				"Write the record as a Go struct literal:%s", Value(r), command)
 			return
 		}
 	}
@@ -185,8 +186,8 @@ func (d deployed) noUser(k *grade.C, name string) {
 		}
 	}
 	if about != nil {
-		k.Fail("not-signed-up", "%s has not signed up yet and has no profile, so the record %v in *userDepot changed "+
-			"nothing. Run this command to sign up, and then append that record again:%s", name, Value(about), command)
+		k.Fail("not-signed-up", "The user %s has not signed up yet and has no profile, so the record %v in *userDepot had "+
+			"no effect. Sign up the user with this command, and then append that record again:%s", name, Value(about), command)
 		return
 	}
 	if len(users) == 0 {
@@ -279,9 +280,9 @@ func (d deployed) keptAlice() bool {
 			signedUp = signedUp || isA(r, "CreateUser") && grade.Field(r, "username") == "alice"
 		}
 		if ok, _ := d.updated(); ok && signedUp {
-			k.Fail("profile-lost", "alice signed up, but her profile no longer has a name. An update keeps stored data, but a "+
-				"migration replaces each profile with the value that your migration function returns, so any field that the "+
-				"function omits is lost. Fix your file, update the app, and then sign her up again:%s", signUp("alice"))
+			k.Fail("profile-lost", "alice signed up, but her profile no longer has a name. A migration replaces each profile "+
+				"with the value that your migration function returns. Any field that the function omits is lost. Fix your file, "+
+				"update the app, and then sign her up again:%s", signUp("alice"))
 			return
 		}
 		destroyed := false
@@ -290,7 +291,7 @@ func (d deployed) keptAlice() bool {
 		}
 		if destroyed {
 			k.Fail("data-gone", "alice's profile no longer exists. Destroying a module deletes all of its data, whereas an "+
-				"update would have kept it. Start over:%s%s%s", destroy, launch, signUp("alice"))
+				"update keeps the data. Start over:%s%s%s", destroy, launch, signUp("alice"))
 			return
 		}
 		d.noUser(k, "alice")

@@ -82,7 +82,7 @@ func uncommonAt(t *abiType, size uintptr) *abiUncommon {
 
 func unknownVersion() error {
 	return fmt.Errorf("this executable was built with %s, whose type layout the interpreter does not support; rebuild "+
-		"it with Go 1.26 or 1.27, for example with GOTOOLCHAIN=go1.26.0 go install", runtime.Version())
+		"the executable with Go 1.26 or 1.27, for example with GOTOOLCHAIN=go1.26.0 go install", runtime.Version())
 }
 
 // Fits returns an error when types cannot be made in this process. It comes before New.

@@ -54,8 +54,8 @@ func Grade(t *grade.T) {
 	})
 	t.Check("the thread of task 6", func(k *grade.C) {
 		predicted(k, ThreadOfTask6, thread, "thread-is-modulo",
-			"Task i is assigned to thread i modulo the number of threads, and 6 modulo 4 is 2. A thread does not get "+
-				"consecutive tasks: thread 0 runs tasks 0 and 4.")
+			"Task i is assigned to thread (i modulo the number of threads). For task 6, that is 6 modulo 4 = 2. A thread does "+
+				"not get consecutive tasks: thread 0 runs tasks 0 and 4.")
 	})
 	t.Check("tasks per thread", func(k *grade.C) {
 		predicted(k, TasksOfAThread, len(perThread[0]), "tasks-per-thread",

@@ -33,8 +33,9 @@ func Grade(t *grade.T) {
 	}
 	for _, w := range t.Writes("$$visits") {
 		if len(w.Path) > 0 && w.Task != grade.TaskOf(w.Path[0], tasks) {
-			t.DiagnoseAt(w.At, w.Event, "no-hop", "Your topology counts each visit on the task where it was appended, but a "+
-				`client reads from the task that the visitor's name hashes to. Restore HashPartition("*name") in the topology.`)
+			t.DiagnoseAt(w.At, w.Event, "no-hop", "Your topology counts each visit on the task where the visit was appended. "+
+				"However, clients use the hash of the visitor's name to choose which task to read from. Restore "+
+				`HashPartition("*name") in the topology.`)
 		}
 	}
 	for _, n := range []string{"alice", "bob", "carol"} {
@@ -49,20 +50,20 @@ func Grade(t *grade.T) {
 		info, err := visits.Info(ctx)
 		k.NoError(err)
 		if info.Partitions == 1 {
-			k.Fail("global-depot", "*visits is declared Global, so it has a single partition, on task 0. Remove that option, "+
-				"because a guestbook can grow large.")
+			k.Fail("global-depot", "*visits is declared Global, so it has a single partition, on task 0. Remove the Global "+
+				"option, because a guestbook can grow too large for one partition.")
 		}
 		if len(records) > 0 && records[0].Key != nil {
-			k.Fail("hashed-depot", "*visits uses hash partitioning, but this exercise requires Random. The next chapter "+
-				"covers HashBy.")
+			k.Fail("hashed-depot", "Your depot *visits uses hash partitioning, but this exercise requires Random. The next "+
+				"chapter covers HashBy.")
 		}
 	})
 	t.Check("$$visits is a map from strings to integers", func(k *grade.C) {
 		// An update tells which schema there was, if it was another one.
 		err := c.Update(ctx, asked)
 		if err != nil && strings.Contains(err.Error(), "$$visits") {
-			k.Fail("wide-schema", "The visits are counted, but the schema of $$visits also accepts data other than names and "+
-				"counts, so invalid writes would go unnoticed. The schema for a map from strings to integers is "+
+			k.Fail("wide-schema", "The visits are counted, but the schema of $$visits is too permissive. It accepts more than "+
+				"names and counts, so invalid writes would go unnoticed. The schema for a map from strings to integers is "+
 				"MapSchema(String, Long).")
 		}
 	})
@@ -86,8 +87,8 @@ func explainVisit(t *grade.T, err error) {
 		t.Diagnose("global-pstate", "$$visits is declared Global, so its only partition is on task 0, but visits are "+
 			"counted on every task. Remove the Global option.")
 	case strings.Contains(err.Error(), "partitions by the key"):
-		t.Diagnose("hashed-by-a-key", "*visits is partitioned by a key in each record, but a visit is a plain string, "+
-			"which has no keys. This exercise requires the partitioner Random.")
+		t.Diagnose("hashed-by-a-key", "Your partitioner for *visits looks up a key in each record, but a visit is a plain "+
+			"string and has no keys. This exercise requires the partitioner Random.")
 	}
 }
 

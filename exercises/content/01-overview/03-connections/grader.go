@@ -112,7 +112,7 @@ func (r *run) together() {
 		r.t.NoError("connections can be appended", err)
 	}
 	r.t.Slow(0)
-	r.look("After 9 opens and 3 closes were appended concurrently", change{})
+	r.look("After 9 connections were opened and 3 were closed concurrently", change{})
 }
 
 // look holds all counts against what has happened.
@@ -155,9 +155,9 @@ func (r *run) miscounted(what, server string, got any, e change) {
 		r.t.Diagnose("other-server", "%s, your topology updated the count under the wrong key, %v. Each server needs its "+
 			`own count, so the key must be the variable that Source binds: Key("*server").`, what, Value(counted))
 	case event != 0:
-		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, the count was written on task %d, where the record was "+
-			"appended. Clients read a server's count from the task that the server's name hashes to. Move to that task first "+
-			"with HashPartition, as the Guestbook does.", what, task)
+		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, your topology wrote the count on task %d, where the record was "+
+			"appended. However, clients use the hash of the server's name to choose which task to read from. Use "+
+			"HashPartition to move to the server's task before you write, as the Guestbook module does.", what, task)
 	case e.depot == "*opened" && int(n) == want-1:
 		r.t.Diagnose("not-counted", "%s, the count did not change. Add a Source for *opened that writes to $$open.", what)
 	case e.depot == "*closed" && int(n) == want+1:
@@ -189,8 +189,8 @@ func (r *run) explain(err error) {
 		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Connections".`},
 		{"can write to it", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
-			"different topology. A topology can have several sources, so call s.Source for both depots on the topology that " +
-			"declares $$open."},
+			"different topology. A topology can have several sources. In the topology that declares $$open, call s.Source " +
+			"once for each of the two depots."},
 		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
 		{"has no PState", "no-pstate", "The module has no PState named $$open. In the topology, declare a PState with " +
 			"exactly that name."},

@@ -60,10 +60,10 @@ func Grade(t *grade.T) {
 			record    M
 			code, why string
 		}{
-			{M{"a": "6"}, "compares-texts", `The number 6 and the string "6" print the same but are different values. ` +
-				"Equal(x, y) distinguishes them."},
-			{M{"a": 6, "b": 1}, "compares-a-part", `{"a": 6} is a different record: all keys and values must match. Equal(x, ` +
-				"y) compares entire records."},
+			{M{"a": "6"}, "compares-texts", `The number 6 and the string "6" look the same when printed, but they are ` +
+				"different values. Equal(x, y) distinguishes them."},
+			{M{"a": 6, "b": 1}, "compares-a-part", `{"a": 6} is a different record: two records are equal only if all their ` +
+				"keys and values match. Equal(x, y) compares entire records."},
 		} {
 			p, err := FindPartition(ctx, depot, like.record)
 			k.NoError(err)
@@ -154,11 +154,11 @@ func diagnose(t *grade.T, records []grade.Record, partitions int, found map[int]
 		t.Diagnose("one-partition", "FindPartition finds records only in partition 0, but the other partitions contain "+
 			"records too. Loop over all of them; info.Partitions is the number of partitions.")
 	case lasts > 0 && firsts+others == 0:
-		t.Diagnose("last-record", "FindPartition misses the last record of each partition. End is the offset after the "+
-			"last record, and Read stops before the end offset that you pass, so pass End itself.")
+		t.Diagnose("last-record", "FindPartition misses the last record of each partition. Read stops before the end "+
+			"offset that you pass. The partition's End is already one past the last record, so pass End unchanged.")
 	case firsts > 0 && lasts+others == 0:
-		t.Diagnose("first-record", "FindPartition misses the first record of each partition. Start is the offset of that "+
-			"record, and Read includes its start offset, so read from Start.")
+		t.Diagnose("first-record", "FindPartition misses the first record of each partition. Read includes the start "+
+			"offset that you pass. The partition's Start is the offset of the first record, so pass Start unchanged.")
 	case len(without) > 0 && complete(records, found, in):
 		t.Diagnose("some-partitions", "FindPartition finds nothing in partition %s. This depot has %d partitions, numbered "+
 			"from 0, and other depots may have more. Use info.Partitions to get the number of "+

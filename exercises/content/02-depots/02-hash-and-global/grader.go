@@ -61,7 +61,7 @@ func Grade(t *grade.T) {
 			}
 			id := grade.Field(r.Value, "id")
 			k.Equal(r.Task, grade.TaskOf(id, hashInfo.Partitions),
-				"The record should be in the partition that its ID, %v, hashes to.", id)
+				"The record's ID is %v. The hash of this ID should determine the record's partition.", id)
 		}
 	})
 	t.Check("records are spread over the partitions", func(k *grade.C) {
@@ -99,18 +99,18 @@ func diagnose(t *grade.T, records []grade.Record) {
 	}
 	switch {
 	case by == "Random":
-		t.Diagnose("same-id-scattered", "The depot's partitioner is Random, so a record's partition does not depend on its "+
-			"ID. Use HashBy with the name of the key to hash.")
+		t.Diagnose("same-id-scattered", "Your depot's partitioner is Random, so a record's partition does not depend on "+
+			"its ID. Use HashBy with the name of the key to hash.")
 	case by == "PartitionBy":
 	case strings.Contains(by, "\"*"):
-		t.Diagnose("sign-in-key", "Every record is in partition %d. %s looks up a key that starts with *, and the records "+
-			"have no such key. The * prefix is for dataflow variables, not for record keys. The key is "+
+		t.Diagnose("sign-in-key", "Your depot puts every record in partition %d. %s looks up a key that starts with *, and "+
+			"the records have no such key. The * prefix is for dataflow variables, not for record keys. The key is "+
 			`"id".`, records[0].Task, by)
 	case missing:
-		t.Diagnose("missing-key", "Every record is in partition %d. %s uses a key that the records do not have, so it "+
-			`always hashes nil. The key is "id", in lower case.`, records[0].Task, by)
+		t.Diagnose("missing-key", "Your depot puts every record in partition %d. %s uses a key that the records do not "+
+			`have, so it always hashes nil. The key is "id", in lower case.`, records[0].Task, by)
 	case byN:
-		t.Diagnose("other-key", `The depot hashes the key "n", whose value differs in every record, so records with the `+
-			`same ID end up in different partitions. Hash the key "id" instead.`)
+		t.Diagnose("other-key", `Your depot hashes the key "n", which has a different value in every record. As a result, `+
+			`records with the same ID end up in different partitions. Hash the key "id" instead.`)
 	}
 }

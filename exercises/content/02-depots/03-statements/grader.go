@@ -97,12 +97,12 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	times := map[string]int{}
 	for _, r := range got {
 		if grade.Field(r, "id") == nil {
-			return "no-records", fmt.Sprintf("It contains %v, which is not a record. Return each record as Read returns it, "+
-				"with its ID, account and amount.", shown(r))
+			return "no-records", fmt.Sprintf("The bank statement contains %v, which is not a record. Return each record as "+
+				"Read returns it, with its ID, account and amount.", shown(r))
 		}
 		if of := grade.Field(r, "account"); of != nil && !Equal(of, account) {
-			return "others-too", fmt.Sprintf("It includes a transfer for %v. A partition holds the records of many "+
-				"accounts.", of)
+			return "others-too", fmt.Sprintf("Your bank statement includes a transfer for another account, %v. A partition "+
+				"holds the records of many accounts.", of)
 		}
 		times[fmt.Sprint(grade.Field(r, "id"))]++
 	}
@@ -119,24 +119,25 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	r := b.t.Records("*transfers")[0]
 	switch {
 	case len(got) == 0:
-		return "empty-statement", "It is empty. The account's records can be in any partition, not only in partition 0."
+		return "empty-statement", "Your bank statement is empty. The account's records can be in any partition, not only " +
+			"in partition 0."
 	case twice != "":
-		return "transfer-twice", fmt.Sprintf("It lists %s twice, because the client got no acknowledgment and retried the "+
-			"append. Use the ID to detect duplicates.", twice)
+		return "transfer-twice", fmt.Sprintf("The bank statement lists %s twice, because the client got no acknowledgment "+
+			"and retried the append. Use the ID to detect duplicates.", twice)
 	case len(missing) == 0 && len(got) == len(want) && strings.HasPrefix(r.Why, "HashBy"):
-		return "hashed-by-another", fmt.Sprintf("It has all the transfers, but in the wrong order. The depot hashes a key "+
-			"other than the account (here, the value %v), so an account's transfers are spread over several partitions. "+
+		return "hashed-by-another", fmt.Sprintf("The bank statement has all the transfers, but in the wrong order. The "+
+			"depot hashes the value %v instead of the account, so an account's transfers are spread over several partitions. "+
 			"Order is preserved only within a partition.", Value(r.Key))
 	case len(missing) == 0 && len(got) == len(want):
-		return "order-lost", "It has all the transfers, but in the wrong order. The depot can put each record in any " +
-			"partition, and order is preserved only within a partition. Which partitioner keeps an account's records together?"
+		return "order-lost", "The bank statement has all the transfers, but in the wrong order. Your depot can put each " +
+			"record in any partition, and order is preserved only within a partition. Which partitioner keeps an account's " +
+			"records together?"
 	case like != "":
-		return "same-amount", fmt.Sprintf("The statement is missing %v. It includes %s, which has the same account and "+
-			"amount but is a different transfer. Two records are duplicates only if they have the same "+
-			"ID.", Value(missing), like)
+		return "same-amount", fmt.Sprintf("The bank statement is missing %v. Transfer %s has the same account and amount, "+
+			"but it is a different transfer. Two records are duplicates only if they have the same ID.", Value(missing), like)
 	case len(missing) > 0:
-		return "some-missing", fmt.Sprintf("It is missing %v. A partition's offsets range from Start up to, but not "+
-			"including, End.", Value(missing))
+		return "some-missing", fmt.Sprintf("The bank statement is missing %v. A partition's offsets range from Start up "+
+			"to, but not including, End.", Value(missing))
 	}
 	return "", ""
 }
@@ -206,8 +207,8 @@ func (b *bank) explain(err error) {
 		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Bank".`},
 		{"has no depot", "no-depot", "The module has no depot named *transfers. Declare it with setup.DeclareDepot."},
-		{"offset", "offset-not-there", "Statement reads from offsets that are outside the partition's range. PartitionInfo " +
-			"returns the valid range for a partition."},
+		{"offset", "offset-not-there", "The function Statement reads from offsets that are outside the partition's range. " +
+			"PartitionInfo returns the valid range for a partition."},
 	} {
 		if err != nil && strings.Contains(err.Error(), m.part) {
 			b.t.Diagnose(m.code, "%s\nError: %v", m.text, err)

@@ -57,11 +57,11 @@ func Grade(t *grade.T) {
 			diagnose(t, key, got, err, t.Reads("$$counts")[before:])
 		}
 		t.NoError("Everywhere returns no error", err)
-		t.Check("Everywhere finds the counts on all tasks", func(k *grade.C) {
+		t.Check("the function Everywhere finds the counts on all tasks", func(k *grade.C) {
 			k.Equal(got, actual, "Expected each task's count for %q.", key)
 		})
 	}
-	t.Check("Everywhere works with a different number of tasks", func(k *grade.C) {
+	t.Check("the function Everywhere works with a different number of tasks", func(k *grade.C) {
 		if !right {
 			return
 		}
@@ -86,8 +86,8 @@ func Grade(t *grade.T) {
 					"to " + sum + ", the number of appends, so no increment was lost. A task " +
 					"runs one event at a time."},
 			{Name: "Late", Text: Late, Code: "nothing-is-late",
-				Why: "Append waits until the record has been processed, so all writes have finished before the client reads. " +
-					"Look at where the counts are written."},
+				Why: "Each call to Append waits until the record has been processed, so all writes have finished before the " +
+					"client reads. Look at where the counts are written."},
 			{Name: "InOtherPlaces", Text: InOtherPlaces},
 			{Name: "Twice", Text: Twice, Code: "nothing-is-twice",
 				Why: "The counts that Everywhere returns add up " +
@@ -122,26 +122,27 @@ func diagnose(t *grade.T, key string, got map[int]any, err error, reads []grade.
 			"which returns a list that may be empty.")
 	case err != nil:
 	case len(reads) == 0:
-		t.Diagnose("not-looked", "Everywhere does not read from any task yet. To see where the increments went, read the "+
-			"count from every task, as the exercise describes.")
+		t.Diagnose("not-looked", "The function Everywhere does not read from any task yet. To see where the increments "+
+			"went, read the count from every task, as the exercise describes.")
 	case !strings.Contains(reads[0].Path, strconv.Quote(key)):
-		t.Diagnose("another-key", "Everywhere was called with the key %q, but its path %s does not contain that key. Use "+
-			"the Go parameter named key, without quotes.", key, reads[0].Path)
+		t.Diagnose("another-key", "The function Everywhere was called with the key %q, but the path %s does not contain "+
+			"that key. Use the Go parameter named key, without quotes.", key, reads[0].Path)
 	case len(asked) == 1 && len(reads) > 1:
-		t.Diagnose("routes-by-key", "Everywhere returns the same count for every task, because every select went to the "+
-			"task that the key hashes to. Use PKey to choose a different task.")
+		t.Diagnose("routes-by-key", "The function Everywhere returns the same count for every task, because every select "+
+			"was sent to the same task. By default, the hash of the key determines the task. Use PKey to choose a different "+
+			"task.")
 	case len(asked) < tasks:
-		t.Diagnose("not-every-task", `The function Everywhere queried only %d of the %d tasks. HashingKeys("probe-", `+
-			"tasks) returns one key per task, in task order, so PKey(keys[i]) reads from task i. With any other key, the "+
-			"select goes to whichever task that key hashes to.", len(asked), tasks)
+		t.Diagnose("not-every-task", "The function Everywhere queried only %d of the %d tasks. To reach every task, use "+
+			`the keys from HashingKeys("probe-", tasks). It returns one key per task, in task order, so PKey(keys[i]) sends `+
+			"a select to task i.", len(asked), tasks)
 	case lists > 0:
-		t.Diagnose("lists-not-counts", "Everywhere returns lists instead of counts. Select returns a list of all the "+
-			"values that the path visits, which here is one number or none. Take the count out of the list.")
+		t.Diagnose("lists-not-counts", "The function Everywhere returns lists instead of counts. Select always returns a "+
+			"list. Here, the list either contains one count or is empty. Take the count out of the list.")
 	case nils > 0:
-		t.Diagnose("nil-is-no-count", "Everywhere returns nil for %d tasks that have no count. The navigator Key visits "+
-			"nil if the key is missing, whereas the navigator Must visits only keys that exist.", nils)
+		t.Diagnose("nil-is-no-count", "The function Everywhere returns nil for %d tasks that have no count. The navigator "+
+			"Key visits nil if the key is missing, whereas the navigator Must visits only keys that exist.", nils)
 	case zeros > 0:
-		t.Diagnose("zero-is-no-count", "Everywhere returns 0 for %d tasks that have no count, but it must omit those "+
-			"tasks. The navigator Must visits only keys that exist.", zeros)
+		t.Diagnose("zero-is-no-count", "The function Everywhere returns 0 for %d tasks that have no count, but it must "+
+			"omit those tasks. The navigator Must visits only keys that exist.", zeros)
 	}
 }

@@ -33,7 +33,7 @@ func Grade(t *grade.T) {
 		v, err := counts.SelectOne(ctx, Key(key))
 		t.NoError("the counts can be read", err)
 		t.Check("the count of "+key, func(k *grade.C) {
-			k.Equal(v, want[key], "Expected the number of times that %q was appended as k1 or k2.", key)
+			k.Equal(v, want[key], "The count must equal the number of times that %q was appended as k1 or k2.", key)
 		})
 	}
 	t.Check("each append returns the correct count", func(k *grade.C) {
@@ -42,7 +42,7 @@ func Grade(t *grade.T) {
 				"incremented and before k2 is incremented.")
 		}
 	})
-	t.Check("every count is on the task of its key", func(k *grade.C) {
+	t.Check("every count is on the task that its key hashes to", func(k *grade.C) {
 		for _, w := range t.Writes("$$counts") {
 			k.Equal(w.Task, grade.TaskOf(w.Path[0], tasks), "%v was counted on the wrong task, where clients will not find "+
 				"it.", w.Path[0])
@@ -63,18 +63,19 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 	}
 	switch {
 	case len(ws) > 4*len(acks):
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "counted-on-every-task", "Each record is counted %d times, because the "+
-			"statements after AllPartition run on every task. Each key must be counted on only one task.", len(ws)/len(acks)/2)
+		t.DiagnoseAt(ws[0].At, ws[0].Event, "counted-on-every-task", "Your topology counts each record %d times, because "+
+			"the statements after AllPartition run on every task. Each key must be counted on only one "+
+			"task.", len(ws)/len(acks)/2)
 		return
 	case everyOnZero && isGlobal(t, counts):
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "global-pstate", "$$counts is Global, so clients find every count on task 0, "+
-			"but that one task does all the work. Each count belongs on the task that its key hashes to. Remove the Global "+
-			"option, and hop to the key's task before each transform.")
+		t.DiagnoseAt(ws[0].At, ws[0].Event, "global-pstate", "$$counts is Global, so every count is on task 0. Clients "+
+			"find the counts, but task 0 does all the work. Remove the Global option. Before each transform, hop to the task "+
+			"that the key hashes to.")
 		return
 	case everyOnZero:
-		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "All keys are counted on task 0. The counts there are "+
-			"correct, but a client reads from the task that the key hashes to. (Counting on task 0 would work with a Global "+
-			"PState, but that one task would then do all the work.)")
+		t.DiagnoseAt(ws[0].At, ws[0].Event, "all-on-task-0", "Your topology counts all keys on task 0. The counts are "+
+			"correct, but clients use the hash of a key to choose which task to read from. Making the PState Global would "+
+			"send clients to task 0, but that task would do all the work.")
 		return
 	}
 	ps := tripsOf(t, "*depot", "$$counts")
@@ -87,7 +88,7 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 		}
 	}
 	if _, ok := ps[0].counted(grade.Field(ps[0].record.Value, "k2")); !ok {
-		t.Diagnose("k2-not-counted", "*k2 is no longer counted. Keep both transforms, one for each key.")
+		t.Diagnose("k2-not-counted", "Your topology no longer counts *k2. Keep both transforms, one for each key.")
 		return
 	}
 	all, early, missing := true, true, false
@@ -105,13 +106,13 @@ func diagnose(t *grade.T, counts *PState, acks, wantAcks []any) {
 			"because the count is read before the transform that increments it.")
 	case missing:
 		t.Diagnose("ack-of-k2", "Some appends do not return a count. LocalSelect runs after the hop to the task of *k2, so "+
-			"it looks for the count of *k1 on the wrong task. Read the count of *k1 on the task where that count is written.")
+			"it looks for the count of *k1 on the wrong task. Read the count of *k1 before that hop.")
 	}
 	last := ps[3] // its k1 is its k2
 	if len(last.writes) == 2 && Equal(acks[3], last.writes[1].New) {
 		t.DiagnoseAt(last.writes[1].At, last.writes[1].Event, "k2-counted-first", "Every count is on the correct task, but "+
-			"*k2 is incremented before *k1 is read. If a record's k1 and k2 are equal, the returned count therefore includes "+
-			"both increments. Restore the original order of the transforms.")
+			"your code increments the count of *k2 before it reads the count of *k1. If a record's k1 and k2 are equal, the "+
+			"returned count includes both increments. Restore the original order of the transforms.")
 	}
 }
 
@@ -139,24 +140,23 @@ func firstMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 	second, _ := p.counted(k2)
 	switch {
 	case len(way) == 0 && hopsBy(p, k1):
-		t.DiagnoseAt(w.At, w.Event, "hops-too-late", "The partitioner for *k1 comes after the first transform, so that "+
+		t.DiagnoseAt(w.At, w.Event, "hops-too-late", "Your partitioner for *k1 comes after the first transform, so that "+
 			"transform runs on the task where the record was appended. A partitioner affects only the statements after it.")
 	case len(way) == 0:
-		t.DiagnoseAt(w.At, w.Event, "k1-where-it-landed", "The first transform runs on the task where the record was "+
+		t.DiagnoseAt(w.At, w.Event, "k1-where-it-landed", "Your first transform runs on the task where the record was "+
 			"appended, because no partitioner for *k1 precedes it. Clients read the count from the task that the key hashes "+
 			"to.")
 	case Equal(way[len(way)-1], k2) && contains(way, k1):
 		bothBefore(t, w, "*k1 is counted on the task of *k2")
 	case Equal(way[len(way)-1], k2) && second.Task == grade.TaskOf(k1, tasks):
-		t.DiagnoseAt(w.At, w.Event, "keys-swapped", "The two partitioners are swapped: *k1 is counted on the task of *k2, "+
-			"and *k2 on the task of *k1.")
+		t.DiagnoseAt(w.At, w.Event, "keys-swapped", "The two partitioners are swapped: your code counts *k1 on the task of "+
+			"*k2, and *k2 on the task of *k1.")
 	case Equal(way[len(way)-1], k2):
-		t.DiagnoseAt(w.At, w.Event, "k1-on-the-task-of-k2", "The partitioner before the first transform hops to the task "+
-			"of *k2, but that transform counts *k1, so it must run on the task of *k1.")
+		t.DiagnoseAt(w.At, w.Event, "k1-on-the-task-of-k2", "Your partitioner before the first transform hops to the task "+
+			"of *k2. The first transform counts *k1, so it must run on the task of *k1.")
 	default:
-		t.DiagnoseAt(w.At, w.Event, "k1-anywhere", "The partitioner before the first transform does not hop to the task "+
-			"that *k1 hashes to, which is where clients read the count. Pass a single variable to HashPartition: the key "+
-			"that the next transform counts.")
+		t.DiagnoseAt(w.At, w.Event, "k1-anywhere", "Your partitioner before the first transform hops to the wrong task. "+
+			"Clients read the count from the task that *k1 hashes to. Pass only *k1 to that HashPartition.")
 	}
 	return true
 }
@@ -183,15 +183,15 @@ func secondMisplaced(t *grade.T, p trip, k1, k2 any) bool {
 			"hops to the task of *k1 again. It must hop to the task of *k2, because the second transform counts *k2.")
 	default:
 		t.DiagnoseAt(w.At, w.Event, "k2-anywhere", "*k1 is now counted on the correct task, but the partitioner before the "+
-			"second transform does not hop to the task that *k2 hashes to, which is where clients read the count.")
+			"second transform hops to the wrong task. Clients read the count of *k2 from the task that *k2 hashes to.")
 	}
 	return true
 }
 
 func bothBefore(t *grade.T, w grade.Write, where string) {
-	t.DiagnoseAt(w.At, w.Event, "both-at-once", "Both partitioners come before the first transform. The code runs on "+
-		"one task at a time, and the last partitioner chooses that task, so %s. Put each partitioner directly before the "+
-		"statements that must run on its task.", where)
+	t.DiagnoseAt(w.At, w.Event, "both-at-once", "In your code, both partitioners come before the first transform. Only "+
+		"the last partitioner determines where the transforms run. The result is wrong: %s. Put each partitioner directly "+
+		"before the transform that needs it.", where)
 }
 
 // hopsBy reports whether a trip goes on to the task of a key.

@@ -36,7 +36,7 @@ func Grade(t *grade.T) {
 				"parameter named key, without quotes.", reads[0].Path)
 		}
 		k.NoError(err)
-		k.Equal(v, want["alice"], "Expected the number of times that alice was seen.")
+		k.Equal(v, want["alice"], `The count must equal the number of times that the key "alice" was seen.`)
 		v, _, err = countOf(t, counts, "nobody")
 		if errors.Is(err, ErrNotOne) {
 			k.Fail("must-visits-nothing", "For a key that was never seen, the path visits nothing, but SelectOne requires "+
@@ -70,8 +70,8 @@ func Grade(t *grade.T) {
 		total, err := Total(ctx, counts, tasks)
 		k.NoError(err)
 		if total == before {
-			k.Fail("always-the-same", "Total returned %d both before and after another record was appended. Compute the total "+
-				"from the stored counts.", total)
+			k.Fail("always-the-same", "The function Total returned %d both before and after another record was appended. "+
+				"Compute the total from the stored counts.", total)
 		}
 		k.Equal(total, before+2, "Appending one more record must increase the total by 2.")
 		k.Equal(elsewhere(t, k), 16, "Expected two increments for each of 8 records, on a cluster with 16 tasks.")
@@ -90,8 +90,8 @@ func elsewhere(t *grade.T, k *grade.C) int64 {
 	total, err := Total(t.Context(), c.PState("StreamModule", "$$counts"), more)
 	k.NoError(err)
 	if total != 2*int64(len(names)) {
-		k.Fail("always-4-tasks", "With %d tasks, Total returned %d, but there were %d increments. Take the number of tasks "+
-			"from the parameter named tasks.", more, total, 2*len(names))
+		k.Fail("always-4-tasks", "With %d tasks, the function Total returned %d, but there were %d increments. Take the "+
+			"number of tasks from the parameter named tasks.", more, total, 2*len(names))
 	}
 	return total
 }
@@ -178,22 +178,23 @@ func judgeTotal(t *grade.T, k *grade.C, counts *PState, want map[string]int) {
 	switch {
 	case int(total) == sum:
 	case len(reads) == 0:
-		k.Fail("total-unanswered", "Total does not read any counts yet.")
+		k.Fail("total-unanswered", "The function Total does not read any counts yet.")
 	case len(asked) == 1 && len(reads) > 1:
-		k.Fail("one-task-again", "Total ran %d selects, all on task %d. PKey routes a select to the task that its key "+
-			"hashes to, so each select needs a key that hashes to a different task. HashingKeys generates such "+
-			"keys.", len(reads), reads[0].Task)
+		k.Fail("one-task-again", "The function Total sent all %d selects to task %d. With PKey(k), the hash of k "+
+			"determines the task. To reach every task, pass a different key to PKey for each select. HashingKeys returns one "+
+			"key per task.", len(reads), reads[0].Task)
 	case int(total) == inFirst && len(asked) == 1:
-		k.Fail("one-partition-total", "Total returned %d, which is the total for the first partition only. There are %d "+
-			"partitions.", total, tasks)
+		k.Fail("one-partition-total", "The function Total returned %d, which is the total for the first partition only. "+
+			"There are %d partitions.", total, tasks)
 	case len(asked) < tasks:
 		k.Fail("not-every-task", "The function Total queried only %d of the %d partitions, some of them more than once. "+
 			`HashingKeys("probe-", tasks) returns one key for each partition.`, len(asked), tasks)
 	case int(total) == keys:
-		k.Fail("keys-not-increments", "Total returned %d, which is the number of keys. Add up their counts instead.", total)
+		k.Fail("keys-not-increments", "The function Total returned %d, which is the number of keys. Add up the counts of "+
+			"those keys instead.", total)
 	case total == 0:
-		k.Fail("long-is-int64", "Total reads the counts but returns 0. A count is a Long, which is an int64 in Go, so the "+
-			"type assertion v.(int) fails and yields 0.")
+		k.Fail("long-is-int64", "The function Total reads the counts but returns 0. A count is a Long, which is an int64 "+
+			"in Go, so the type assertion v.(int) fails and yields 0.")
 	}
 	k.Equal(total, sum, "Expected two increments for each of the 20 records.")
 }

@@ -35,7 +35,7 @@ func Grade(t *grade.T) {
 		v, err := counts.SelectOne(ctx, Key(key))
 		t.NoError("the counts can be read", err)
 		t.Check("the count of "+key, func(k *grade.C) {
-			k.Equal(v, want[key], "Expected the number of times that %q was appended as k1 or k2.", key)
+			k.Equal(v, want[key], "The count must equal the number of times that %q was appended as k1 or k2.", key)
 		})
 	}
 	t.Check("each append returns the correct count", func(k *grade.C) {
@@ -44,11 +44,12 @@ func Grade(t *grade.T) {
 	t.Check("records are appended on the task of their k1", func(k *grade.C) {
 		for _, r := range t.Records("*depot") {
 			k.Equal(r.Task, grade.TaskOf(grade.Field(r.Value, "k1"), tasks),
-				"Expected the task that %v hashes to.", grade.Field(r.Value, "k1"))
+				"The record must be appended on the task that the key %v hashes to.", grade.Field(r.Value, "k1"))
 		}
 	})
 	t.Check("one hop per record", func(k *grade.C) {
-		k.Equal(len(t.Hops()), appends, "Expected one hop, to the task of k2, for each of the %d records.", appends)
+		k.Equal(len(t.Hops()), appends, "Each of the %d records must cause exactly one hop: the hop to the task of "+
+			"k2.", appends)
 	})
 }
 
@@ -68,16 +69,16 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 		t.DiagnoseAt("", rs[0].Event, "global-depot", "The depot is declared Global, so it has a single partition, on task "+
 			"0, and its partitioner has no effect. Remove the Global option.")
 	case missing && strings.HasPrefix(by, "HashBy"):
-		t.DiagnoseAt("", rs[0].Event, "key-spelled-wrong", "Every record is appended on task %d. %s uses a key that the "+
-			`records do not have, so it always hashes nil. To partition by the field K1, use the key "k1", in lower case and `+
-			"without a * prefix.", rs[0].Task, by)
+		t.DiagnoseAt("", rs[0].Event, "key-spelled-wrong", "Your depot puts every record on task %d. The partitioner %s "+
+			"uses a key that the records do not have, so it always hashes nil. To partition by the field K1, use the key "+
+			`"k1", in lower case and without a * prefix.`, rs[0].Task, by)
 	case byK2:
-		t.DiagnoseAt("", rs[0].Event, "depot-by-k2", "Records are appended on the task of their k2. They must be appended "+
-			"on the task of their k1, which is counted first.")
+		t.DiagnoseAt("", rs[0].Event, "depot-by-k2", "Your depot puts records on the task of their k2. It must put them on "+
+			"the task of their k1, because the topology counts k1 first.")
 	case !byK1 && len(hops) == len(rs) && Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "other-hop-removed", "The depot's partitioner is still %s, and you removed "+
-			`HashPartition("*k2"). That hop is still needed. Once records are appended on the task of their k1, you can `+
-			`remove HashPartition("*k1") instead.`, by)
+			`HashPartition("*k2"). Restore HashPartition("*k2"), because the topology still needs it. Partition the depot by `+
+			`the hash of k1, and then remove HashPartition("*k1").`, by)
 	case !byK1 && len(hops) <= len(rs):
 		at, event := misplaced(t, "k1")
 		t.DiagnoseAt(at, event, "record-lands-anywhere", "You removed the first hop, but the depot's partitioner is %s. "+
@@ -86,23 +87,23 @@ func diagnose(t *grade.T, depot *Depot, acks []any) {
 	case !byK1:
 	case len(hops) == 0:
 		at, event := misplaced(t, "k2")
-		t.DiagnoseAt(at, event, "second-hop-missing", "The topology no longer hops at all, so *k2 is counted on the task "+
+		t.DiagnoseAt(at, event, "second-hop-missing", "Your topology no longer hops at all, so *k2 is counted on the task "+
 			"of *k1. The count for *k2 belongs on the task that *k2 hashes to, regardless of how the depot is partitioned.")
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")) && len(hops) == 2*len(rs):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "hop-to-itself", "Records are now appended on the task of k1, so "+
-			`HashPartition("*k1") hops to the task that they are already on. That hop has no benefit, but it still costs a `+
+			`HashPartition("*k1") hops from that task to the same task. That hop has no benefit, but it still costs a `+
 			`message and a commit. Remove HashPartition("*k1").`)
 	case Equal(hops[0].Key, grade.Field(rs[0].Value, "k1")):
 		t.DiagnoseAt(hops[0].At, hops[0].Event, "wrong-hop-kept", "Records are now appended on the task of k1, so "+
-			`HashPartition("*k1") hops to the task that they are already on. Replace it with HashPartition("*k2"), so that `+
-			"*k2 is counted on its own task.")
+			`HashPartition("*k1") hops from that task to the same task. Replace it with HashPartition("*k2"), so that *k2 is `+
+			"counted on the task that *k2 hashes to.")
 	case !Equal(hops[0].Key, grade.Field(rs[0].Value, "k2")):
 		at, event := misplaced(t, "k2")
 		t.DiagnoseAt(at, event, "hop-elsewhere", "Records are now appended on the task of k1, but the partitioner before "+
-			"the second transform does not hop to the task that *k2 hashes to, which is where clients read the count.")
+			"the second transform hops to the wrong task. Clients read the count of *k2 from the task that *k2 hashes to.")
 	case acks[0] == nil:
 		t.Diagnose("no-ack", "The counts are on the correct tasks, but appends no longer return a count. Keep the "+
-			"AckReturn, on the task of *k1.")
+			"AckReturn, and run it on the task of *k1.")
 	}
 }
 

@@ -97,8 +97,8 @@ func (m *market) spread() bool {
 	m.t.Check("the load is spread across the tasks", func(k *grade.C) {
 		if info.Partitions == 1 {
 			k.Fail("global-depot", "The invoice numbers are correct, but *orders is Global, so the orders of all shops queue "+
-				"up on task 0. Orders need to be on the same task only if they are for the same shop. A partitioning key on the "+
-				"depot can keep those orders together.")
+				"up on task 0. Only orders for the same shop need to be on the same task. Give the depot a partitioning key "+
+				"that keeps each shop's orders together.")
 		}
 	})
 	return info.Partitions > 1
@@ -134,14 +134,14 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 			"client that appended the record.", what)
 	case m.t.DiagnoseSign():
 	case got == nil:
-		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the append returned nil. The number was read either before "+
-			"it was incremented or on a task that does not store the shop's counter.", what)
+		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the append returned nil. Either your code reads the shop's "+
+			"counter before incrementing it, or it reads the counter on the wrong task.", what)
 	case m.together():
 	case whole && m.written > 0 && int(n) > 2*all:
-		m.t.Diagnose("number-outside", "%s, the order got number %v, but the order count since the module was freshly "+
-			"launched is only %d. The numbering continues from an earlier run, which suggests that your code keeps the "+
-			"counter in a Go variable. That variable is lost when the process exits and is not shared with other machines. "+
-			"Store a module's state in a PState.", what, got, all)
+		m.t.Diagnose("number-outside", "%s, the order got number %v, but the number of orders since the module was "+
+			"launched is only %d. The numbering continues from an earlier run, so your code probably keeps the counter in a "+
+			"Go variable. A Go variable is not shared with other machines, and it is lost when the process exits. Store the "+
+			"counter in a PState.", what, got, all)
 	case contains(before, got):
 		m.t.Diagnose("counted-apart", "%s, the order got number %v, the same as an earlier order from that shop. Each task "+
 			"has its own partition of a PState and counts separately, so a shop's orders must always be counted on the same "+
@@ -150,8 +150,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 		m.t.Diagnose("one-counter", "%s, the order got number %v, which is the total number of orders across all shops. "+
 			"Each shop needs its own sequence of numbers.", what, got)
 	case Equal(got, m.least[o.customer]):
-		m.t.Diagnose("customer-for-shop", "%s, the order got number %v, which is the number of orders that %s has placed "+
-			"across all shops. Invoices must be numbered per shop.", what, got, o.customer)
+		m.t.Diagnose("customer-for-shop", "%s, the order got number %v, which is the number of orders that customer %s has "+
+			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
 		if m.failed { // there is no single right one then
@@ -169,8 +169,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 func (m *market) together() bool {
 	for _, w := range m.t.Writes("$$orders")[m.written:] {
 		if len(w.Path) == 1 && Equal(w.Path[0], "north") {
-			m.t.DiagnoseAt(w.At, w.Event, "counted-together", "Shops and customers are both counted in $$orders, so a shop "+
-				`and a customer with the same name (here, "carol") share one counter. Count shops in a separate PState.`)
+			m.t.DiagnoseAt(w.At, w.Event, "counted-together", "Your code counts both shops and customers in $$orders, so a "+
+				`shop and a customer with the same name (here, "carol") share one counter. Count shops in a separate PState.`)
 			return true
 		}
 	}
@@ -206,9 +206,9 @@ func (m *market) rushes() bool {
 		for _, topology := range slices.Sorted(maps.Keys(acks)) {
 			got := acks[topology]
 			if got != nil && contains(m.given[orders[i].shop], got) {
-				m.t.Diagnose("same-number-at-once", "Of 24 concurrent orders, two for the shop %s got the same number, %v. One "+
-					"order incremented the counter, and a second order incremented it again before the first order had read the "+
-					"new value. Increment and read the counter in the same event, with no hop between the two statements.",
+				m.t.Diagnose("same-number-at-once", "When 24 orders were placed concurrently, two orders for the shop %s got the "+
+					"same number, %v. Both orders incremented the counter before either one read it. Increment and read the "+
+					"counter in the same event, with no hop between the two statements.",
 					orders[i].shop, got)
 			}
 		}
@@ -255,9 +255,9 @@ func (m *market) miscounted(what, customer string, got any) {
 	switch {
 	case m.t.DiagnoseSign(), m.together():
 	case event != 0:
-		m.t.DiagnoseAt(at, event, "customer-elsewhere", "%s, the count for %s was written on task %d. Clients read a "+
-			"customer's count from the task that the customer's name hashes to, which can differ from the shop's task. How "+
-			"can the topology move to that task?", what, customer, task)
+		m.t.DiagnoseAt(at, event, "customer-elsewhere", "%s, the count for customer %s was written on task %d. Clients "+
+			"read a customer's count from the task that the customer's name hashes to. That task can differ from the shop's "+
+			"task. How can the topology move to the customer's task?", what, customer, task)
 	case m.stops > 0 && int(n) < want:
 		m.t.Diagnose("order-lost", "%s, an order from %s was not counted. Its processing was interrupted and never "+
 			"retried. With the default options, a source retries a failed record.", what, customer)

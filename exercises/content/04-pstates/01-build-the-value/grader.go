@@ -50,7 +50,7 @@ func Grade(t *grade.T) {
 	if !Equal(got, want) {
 		return
 	}
-	t.Check("Build returns the error of a rejected write", func(k *grade.C) {
+	t.Check("Build returns the error when a write is rejected", func(k *grade.C) {
 		for _, refused := range places {
 			p := NewTestPState(without(refused))
 			defer p.Close()
@@ -83,7 +83,7 @@ func without(refused place) Schema {
 func builtOn(t *grade.T, before any) (any, error) {
 	p := t.TestPState(Tree)
 	defer p.Close()
-	t.NoError("a PState with the schema Tree can be written", p.Transform(TermVal(before)))
+	t.NoError("the grader can write to a PState with the schema Tree", p.Transform(TermVal(before)))
 	if err := Build(p); err != nil {
 		return nil, err
 	}
@@ -100,8 +100,8 @@ func explainRefusal(t *grade.T, err error) {
 	}
 	switch {
 	case len(se.Path) == 1:
-		t.Diagnose("one-key-only", "The schema rejected the write at %v, where it expects a map. The lists are one level "+
-			"deeper, so the path to a list needs two keys.", Value(se.Path))
+		t.Diagnose("one-key-only", "The schema rejected the write at %v, because the value at that path must be a map. The "+
+			"lists are one level deeper, so the path to a list needs two keys.", Value(se.Path))
 	case len(se.Path) == 2:
 		t.Diagnose("not-a-list", "The schema rejected the write at %v: it expected a list but got %s. In Go, write a list "+
 			"as L{9, 3, 6}.", Value(se.Path), se.Got)
@@ -125,17 +125,17 @@ func recognise(t *grade.T, got any) {
 		t.Diagnose("nothing-written", "Build did not write anything. Start with one list, using a transform whose path "+
 			"navigates to that list's location.")
 	case Equal(lists["a1"], L{L{9, 3, 6}}):
-		t.Diagnose("list-in-list", `The list at "a0" "a1" is nested inside another list, because it was written as a `+
-			"single element. Pass the list itself to TermVal.")
+		t.Diagnose("list-in-list", `Your list at Key("a0", "a1") is nested inside another list, because it was written as `+
+			"a single element. Pass the list itself to TermVal.")
 	case lists["a1"] == nil && lists["b1"] != nil:
-		t.Diagnose("second-replaces-first", `The map at "a0" contains "b1" but not "a1". TermVal at "a0" replaces the `+
+		t.Diagnose("second-replaces-first", `Your map at "a0" contains "b1" but not "a1". TermVal at "a0" replaces the `+
 			"whole map, so the second write overwrote the first.")
 	case lists["a1"] != nil && (lists["b1"] == nil || lists["c1"] == nil):
 		t.Diagnose("lists-missing", "Some lists are missing: %sEach list needs its own transform. Use Key in the path, "+
 			"because the navigator Must visits only keys that already exist.", absentLists(a0, b0))
 	case holdsSame(lists["a1"], L{9, 3, 6}) && !Equal(lists["a1"], L{9, 3, 6}):
-		t.Diagnose("other-order", `The list at "a0" "a1" has the correct elements in the wrong order. A list keeps its `+
-			"elements in the order in which you write them.")
+		t.Diagnose("other-order", `The list at Key("a0", "a1") has the correct elements in the wrong order. A list keeps `+
+			"its elements in the order in which you write them.")
 	default:
 		otherElements(t, lists)
 	}
@@ -186,7 +186,7 @@ func otherElements(t *grade.T, lists M) {
 					why = " A value in quotes is a string, not a number."
 				}
 			case float64:
-				why = " A number with a decimal point is a Double, and 8.0 and 8 are different values."
+				why = " A number with a decimal point is a Double, so 8.0 is a different value from 8."
 			}
 		}
 		t.Diagnose("other-elements", "The list at %q %q is %v; expected "+

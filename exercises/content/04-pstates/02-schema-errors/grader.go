@@ -61,8 +61,9 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "AfterRefusal is not set yet. Consider both writes in the transform, then choose an answer."},
 			{Name: "NameOnly", Text: NameOnly, Code: "half-written",
-				Why: "You answered that the new name is stored. The name is valid and comes before the age, but a transform is " +
-					"atomic: if any part is rejected, nothing is written. Readers never see a partial transform."},
+				Why: "You answered that the new name is stored. The name is valid, and the transform sets it before the age. " +
+					"However, a transform is atomic: if any part is rejected, nothing is written. Readers never see a partial " +
+					"transform."},
 			{Name: "AsBefore", Text: AsBefore},
 			{Name: "Gone", Text: Gone, Code: "profile-removed",
 				Why: "You answered that the profile is removed. When a transform is rejected, only its own writes are rolled " +
@@ -114,7 +115,7 @@ func explainField(f field, got any, err error) (code, why string) {
 	for _, k := range slices.SortedFunc(maps.Keys(f.before), Compare) {
 		v := f.before[k]
 		if now := grade.Field(got, k.(string)); now != nil && !Equal(now, v) {
-			return "another-field", fmt.Sprintf("The function wrote its argument to the wrong field, %q, and overwrote that "+
+			return "another-field", fmt.Sprintf("Your function wrote its argument to the wrong field (%q) and overwrote that "+
 				"field's value.", k)
 		}
 		if !Equal(grade.Field(got, k.(string)), v) {
@@ -133,7 +134,7 @@ func explainField(f field, got any, err error) (code, why string) {
 
 func nameRefused(e *SchemaError) (code, why string) {
 	if e.Got == `the key "Name"` {
-		return "name-misspelled", `The function writes the key "Name", but the schema has "name", and keys are ` +
+		return "name-misspelled", `Your function writes the key "Name", but the schema has "name", and keys are ` +
 			`case-sensitive. Readers look for "name".`
 	}
 	return "", "The schema rejected the name."
@@ -141,8 +142,8 @@ func nameRefused(e *SchemaError) (code, why string) {
 
 func nameStored(got any) (code, why string) {
 	if grade.Field(got, "Name") != nil {
-		return "two-spellings", `The name is stored under "Name", which the schema now allows. Readers look for "name" and ` +
-			"will not find it. Fix the write instead of the schema."
+		return "two-spellings", `Your code stores the name under "Name", which your schema now allows. Readers look for ` +
+			`"name" and will not find it. Fix the write instead of the schema.`
 	}
 	return "", ""
 }
@@ -150,19 +151,19 @@ func nameStored(got any) (code, why string) {
 func ageRefused(e *SchemaError) (code, why string) {
 	switch e.Got[:8] {
 	case "a Double":
-		return "double-is-not-long", "The age is written as a float64, which is stored as a Double even if it has no " +
-			"fractional part. The schema requires a Long, because readers expect an integer."
+		return "double-is-not-long", "Your function writes the age as a float64, which is stored as a Double even if it " +
+			"has no fractional part. The schema requires a Long, because readers expect an integer."
 	case "a String":
-		return "age-as-text", "The age is written as a string, but the schema requires a Long. Convert the float64 to a Go " +
-			"integer type."
+		return "age-as-text", "Your function writes the age as a string, but the schema requires a Long. Convert the " +
+			"float64 to a Go integer type."
 	}
 	return "", "The schema rejected the age."
 }
 
 func ageStored(got any) (code, why string) {
 	if _, ok := grade.Field(got, "age").(float64); ok {
-		return "age-as-double", "The age is stored as a Double, which the schema now allows. Readers expect an integer, " +
-			"and 31.0 is a different value from 31: PredEq(31) does not match 31.0. The original schema was correct."
+		return "age-as-double", "Your code stores the age as a Double, which your schema now allows. Readers expect an " +
+			"integer. For example, PredEq(31) does not match the Double 31.0. The original schema was correct."
 	}
 	return "", ""
 }
@@ -177,15 +178,15 @@ func scoreRefused(e *SchemaError) (code, why string) {
 
 func scoreStored(got any) (code, why string) {
 	if _, ok := grade.Field(got, "score").(int64); ok {
-		return "score-cut", "The score is truncated to an integer, which avoids the error but loses the fractional part. " +
-			"The original function was correct; the schema has the wrong class."
+		return "score-cut", "Your function truncates the score to an integer, which avoids the error but loses the " +
+			"fractional part. The original function was correct; the schema has the wrong class."
 	}
 	return "", ""
 }
 
 func tagsRefused(e *SchemaError) (code, why string) {
 	if e.Want == "ListSchema(String)" {
-		return "string-is-not-list", "The function writes a single string, but the schema requires a list of strings. You " +
+		return "string-is-not-list", "Your function writes a single string, but the schema requires a list of strings. You " +
 			"can write a []string directly."
 	}
 	return "", "The schema rejected the tags."
@@ -194,11 +195,11 @@ func tagsRefused(e *SchemaError) (code, why string) {
 func tagsStored(got any) (code, why string) {
 	switch v := grade.Field(got, "tags").(type) {
 	case string:
-		return "tags-as-text", "The tags are stored as a single string, which the schema now allows. Readers expect a " +
-			"list, so every reader would have to split the string. The original schema was correct."
+		return "tags-as-text", "Your code stores the tags as a single string, which your schema now allows. Readers expect " +
+			"a list, so every reader would have to split the string. The original schema was correct."
 	case []any:
 		if len(v) == 1 {
-			return "one-tag", "The list has a single element that contains all the tags. The schema cannot detect this " +
+			return "one-tag", "Your list has a single element that contains all the tags. The schema cannot detect this " +
 				"mistake. Store each tag as a separate element."
 		}
 	}
@@ -221,21 +222,21 @@ func stillRefuses(k *grade.C, user, first string) {
 		return p.Transform(ns...) == nil
 	}
 	if accepts(Key(user, "nmae"), TermVal("Ada")) {
-		k.Fail("any-key", `The schema accepts the misspelled key "nmae". Profiles can now have any key, so typos would go `+
+		k.Fail("any-key", `Your schema accepts the misspelled key "nmae". Profiles can now have any key, so typos would go `+
 			"unnoticed. Use FixedKeys to list the allowed keys.")
 	}
 	if first != "two-spellings" && accepts(Key(user, "Name"), TermVal("Ada")) {
-		k.Fail("spare-key", `The schema accepts the key "Name" in addition to "name". A write to "Name" would succeed, but `+
-			"readers would never see the value.")
+		k.Fail("spare-key", `Your schema accepts the key "Name" in addition to "name". A write to "Name" would succeed, `+
+			"but readers would never see the value.")
 	}
 	if accepts(Key(7, "name"), TermVal("Ada")) {
-		k.Fail("any-user", "The schema accepts the number 7 as a user. Users are identified by strings, so restore the "+
-			"class that the schema originally required for the map's keys.")
+		k.Fail("any-user", "Your schema accepts the number 7 as a user's key, but users are identified by strings. Change "+
+			"the class of the map's keys back to String.")
 	}
 	for _, bad := range []L{{"name", 7}, {"age", "31"}, {"score", "high"}, {"tags", L{7}}, {"city", 7}} {
 		if accepts(Key(user, bad[0]), TermVal(bad[1])) {
-			k.Fail("refuses-nothing", "The schema accepts the invalid value %v for %q. With a class as general as Object, bad "+
-				"data is not detected until someone reads it.", Value(bad[1]), bad[0])
+			k.Fail("refuses-nothing", "Your schema accepts the invalid value %v for %q. With a class as general as Object, "+
+				"bad data is not detected until someone reads it.", Value(bad[1]), bad[0])
 		}
 	}
 }

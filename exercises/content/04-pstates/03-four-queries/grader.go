@@ -100,9 +100,8 @@ func explainQuery(q query, shown, other answer) (code, why string) {
 		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
 			"Check whether it hard-codes keys or indexes that only the example has."
 	case uses(q, "Key(\""):
-		return "names-keys", "The path hard-codes a key, so it visits only that key. It must " +
-			"select " + q.asked + ", whatever the " +
-			"maps' keys are. MapVals visits all values of a map."
+		return "names-keys", "Your path hard-codes a key, so it visits only that key. It must " +
+			"select " + q.asked + ", regardless of which keys the maps have. MapVals visits all values of a map."
 	case a.err != nil:
 		return "select-fails", "The select failed: " + a.err.Error()
 	default:
@@ -200,18 +199,18 @@ func leavesMistake(q query, a answer) (code, why string) {
 			"only the values. Error: " +
 			a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "MapVals expects") && strings.Contains(a.err.Error(), "found a List"):
-		return "lists-have-no-keys", "The path applies MapVals to a list, but MapVals works only on maps. Use All to visit " +
-			"the elements of a list. Error: " + a.err.Error()
+		return "lists-have-no-keys", "Your path applies MapVals to a list, but MapVals works only on maps. Use All to " +
+			"visit the elements of a list. Error: " + a.err.Error()
 	case a.is(MapVals, MapVals, First), a.is(MapVals, MapVals, Last):
-		return "one-of-each", "The path selects only one element of each list. Use All to visit every element."
+		return "one-of-each", "Your path selects only one element of each list. Use All to visit every element."
 	case a.is(MapVals, All, All):
-		return "keys-among-them", "The path selects both keys and lists. On a map, the navigator All visits [key value] " +
+		return "keys-among-them", "Your path selects both keys and lists. On a map, the navigator All visits [key value] " +
 			"pairs, and a second All visits both parts of each pair. Use MapVals to visit only the values."
 	case a.is(MapVals, MapVals) && uses(q, "Subselect"):
 		return "one-list-each", "The elements are still grouped by list, because Subselect collects the results of its " +
 			"path into one list. Remove Subselect to visit each element separately."
 	case a.is(MapVals, MapVals):
-		return "lists-not-leaves", "The path stops at the lists, so it selects each list as a single value. Add one more " +
+		return "lists-not-leaves", "Your path stops at the lists, so it selects each list as a single value. Add one more " +
 			"navigator to reach their elements."
 	}
 	return "", ""
@@ -224,30 +223,30 @@ func evenMistake(q query, a answer) (code, why string) {
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "ops.IsEven takes"):
 		if filters := strings.Split(fmt.Sprint(q.path), "Pred("); len(filters) > 2 {
-			return "filter-too-late", "ops.IsEven received a string, which causes an error rather than a false result. " +
-				"Navigators run from left to right, so put your other filter before ops.IsEven. Error: " +
+			return "filter-too-late", "ops.IsEven received a string and failed, because it accepts only numbers. Navigators " +
+				"run from left to right, so put your other filter before ops.IsEven. Error: " +
 				a.err.Error()
 		}
-		return "strings-are-not-even", "ops.IsEven received a string, which causes an error rather than a false result, so " +
-			"the whole select fails. Filter out everything except numbers first. Error: " + a.err.Error()
+		return "strings-are-not-even", "ops.IsEven received a string and failed, because it accepts only numbers. Before " +
+			"ops.IsEven, add a filter that keeps only numbers. Error: " + a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "is int64, not"),
 		a.err == nil && len(a.got) == 0 && len(a.want) > 0 && uses(q, "Pred("):
 		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so the type assertions v.(int) and " +
 			"v.(float64) always fail. isNumber checks for int64."
 	case a.err == nil && Equal(a.got, evenOrNegative(a.tree)):
-		return "negative-odd", "The result includes negative odd numbers. In Go, -3 % 2 is -1, not 1. ops.IsEven handles " +
+		return "negative-odd", "Your result includes negative odd numbers. In Go, -3 % 2 is -1, not 1. ops.IsEven handles " +
 			"negative numbers correctly."
 	case a.is(append(numbers, View(ops.IsEven))...):
-		return "answers-not-numbers", "The path selects true and false instead of numbers. View navigates to a function's " +
+		return "answers-not-numbers", "Your path selects true and false instead of numbers. View navigates to a function's " +
 			"result, whereas Pred keeps the current value if the function returns true."
 	case a.is(append(lists, Selected(All, even[0], even[1]))...):
-		return "lists-with-even", "The path selects the lists that contain an even number, because Selected only tests " +
-			"each list and does not navigate into it. Navigate to the numbers themselves."
+		return "lists-with-even", "Your path selects whole lists instead of the even numbers in them. Selected tests each " +
+			"list, but the path stays at the list. Navigate to the numbers themselves."
 	case a.is(append(lists, Subselect(All, even[0], even[1]))...):
 		return "even-in-lists", "The numbers are still grouped by list, because Subselect collects the results of its path " +
 			"into one list. Remove Subselect to visit each number separately."
 	case a.is(numbers...):
-		return "odd-ones-too", "The path selects all numbers. Add a filter that keeps only the even ones."
+		return "odd-ones-too", "Your path selects all numbers. Add a filter that keeps only the even ones."
 	}
 	return "", ""
 }
@@ -259,19 +258,19 @@ func innerKeysMistake(q query, a answer) (code, why string) {
 	}
 	switch {
 	case strings.Contains(text, "MapKeys expects") && strings.Contains(text, "found a List"):
-		return "one-level-deep", "The path goes one level too deep and applies MapKeys to lists, which have no keys. The " +
+		return "one-level-deep", "Your path goes one level too deep and applies MapKeys to lists, which have no keys. The " +
 			"first MapVals already reaches the inner maps. Error: " + text
 	case strings.Contains(text, "found a String"):
 		return "through-the-keys", "MapKeys navigates to the keys, which are strings, so the path cannot go any deeper. To " +
 			"reach the data nested in a map, navigate to its values. Error: " + text
 	case a.is(MapKeys):
-		return "outer-keys", "The path selects the keys of the outer map. Navigate to its values first; those are the " +
-			"inner maps."
+		return "outer-keys", "Your path selects the keys of the outer map. Navigate to the outer map's values first; those " +
+			"values are the inner maps."
 	case a.is(MapVals, All):
-		return "entries-not-keys", "The path selects [key list] pairs, because All visits the entries of a map. Use " +
+		return "entries-not-keys", "Your path selects [key list] pairs, because All visits the entries of a map. Use " +
 			"MapKeys to visit the keys."
 	case a.is(MapVals, Subselect(MapKeys)), a.is(MapVals, View(ops.MapKeys)):
-		return "keys-in-lists", "The path selects one list of keys per map. Use the navigator MapKeys directly to visit " +
+		return "keys-in-lists", "Your path selects one list of keys per map. Use the navigator MapKeys directly to visit " +
 			"each key separately."
 	}
 	return "", ""
@@ -281,29 +280,28 @@ func longListsMistake(q query, a answer) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "out of range"):
-		return "nth-has-to-be-there", "Nth fails if the index does not exist, so it fails on lists that are too short. " +
-			"Either use the navigator Must, which visits an element only if it exists, or test the list's size. " +
-			"Error: " + a.err.Error()
+		return "nth-has-to-be-there", "Nth fails on lists that are too short to have the given index. Either test the " +
+			"list's size or use the navigator Must, which visits an element only if it exists. Error: " + a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "takes two numbers"):
-		return "list-is-no-number", "The path compares the list itself with a number, instead of comparing its size. " +
+		return "list-is-no-number", "Your path compares the list itself with a number, instead of comparing its size. " +
 			"View(ops.Count) navigates from a list to its size. Error: " + a.err.Error()
 	case a.is(append(lists, View(ops.Count), PredGt(2))...):
-		return "sizes-not-lists", "The path selects sizes instead of lists, because View(ops.Count) navigates away from " +
+		return "sizes-not-lists", "Your path selects sizes instead of lists, because View(ops.Count) navigates away from " +
 			"the list. Put the size test inside Selected, so that the path stays at the list."
 	case a.is(append(lists, Selected(View(ops.Count), PredGe(2)))...):
-		return "two-is-not-more", "The result includes lists with exactly two elements, but the path must select only " +
+		return "two-is-not-more", "Your result includes lists with exactly two elements, but the path must select only " +
 			"lists with more than two. PredGe(2) accepts 2, and PredGt(2) does not."
 	case a.is(append(lists, Selected(View(ops.Count), PredEq(3)))...):
-		return "exactly-three", "The path selects only lists with exactly three elements. It must select longer lists too."
+		return "exactly-three", "Your path selects only lists with exactly three elements. It must select longer lists too."
 	case a.is(lists...) && uses(q, "Key("):
-		return "key-always-visits", "The path selects every list. Selected checks only whether its nested path visits " +
-			"anything, and Key(2) always visits something: if the element is missing, it visits nil. The navigator Must " +
+		return "key-always-visits", "Your path selects every list. Selected keeps a list if the inner path visits any " +
+			"value, even nil. Key(2) visits nil when a list has no element at index 2. Use the navigator Must instead, which " +
 			"visits only elements that exist."
 	case a.is(lists...) && uses(q, "Pred(ops.Count)"):
-		return "every-size-is-true", "The path selects every list. Pred keeps a value unless its function returns false or " +
-			"nil. A function that returns the list's size therefore keeps every list, even if the size is 0."
+		return "every-size-is-true", "Your path selects every list. Pred keeps a value unless its function returns false " +
+			"or nil. A function that returns the list's size therefore keeps every list, even if the size is 0."
 	case a.is(MapVals, Selected(View(ops.Count), PredGt(2))):
-		return "maps-not-lists", "The path selects the inner maps that have more than two keys. It goes down only one " +
+		return "maps-not-lists", "Your path selects the inner maps that have more than two keys. It goes down only one " +
 			"level, but the lists are two levels down."
 	}
 	return "", ""

@@ -105,8 +105,8 @@ func explainEdit(e edit, shown, other edited) (code, why string) {
 		return "", ""
 	}
 	if a.path == "[Stay]" || a.path == "[]" {
-		return "unanswered", "The path is still Path(Stay). It needs navigators that lead to the values to change, and a " +
-			"terminal that says what to write."
+		return "unanswered", "The path is still Path(Stay). Add navigators to reach the values that you want to change. " +
+			"Then end the path with a terminal, such as TermVal."
 	}
 	code, why = e.known(a)
 	switch {
@@ -201,18 +201,18 @@ func threesMistake(a edited) (code, why string) {
 	threes := Path(MapVals, MapVals, All, PredEq(3))
 	switch {
 	case strings.Contains(a.path, `PredEq("3")`):
-		return "three-in-quotes", `The path matches the string "3". To match the number 3, remove the quotes.`
+		return "three-in-quotes", `Your path matches the string "3". To match the number 3, remove the quotes.`
 	case Equal(a.got, a.tree) && strings.Contains(a.path, "Pred("):
-		return "three-is-int64", "No 3 passes the filter. A Long is an int64 in Go, and == on an interface value also " +
-			"compares types, so v == 3 matches only an int. Use PredEq(3), which compares values as the engine does."
+		return "three-is-int64", "No 3 passes the filter. Each stored number is an int64 in Go, but the comparison v == 3 " +
+			"is true only if v is an int. Use PredEq(3), which matches the stored number 3."
 	case a.made(append(threes, TermVal(nil))...):
-		return "nil-for-three", "Each 3 was replaced with nil, so the lists still have the same length. Use None to remove " +
-			"an element."
+		return "nil-for-three", "Your path replaced each 3 with nil, so the lists still have the same length. Use None to " +
+			"remove an element."
 	case a.made(MapVals, MapVals, Selected(All, PredEq(3)), None):
-		return "lists-removed", "Every list that contains a 3 was removed entirely, along with its key. Selected tests the " +
-			"elements but stays at the list, so None removes the whole list. Navigate to the elements instead."
+		return "lists-removed", "Your path removed every list that contains a 3, along with its key. Selected tests the " +
+			"elements, but the path stays at the list, so None removes the whole list. Navigate to the elements instead."
 	case a.made(MapVals, MapVals, First, None), a.made(MapVals, MapVals, Last, None):
-		return "by-place", "The path removes an element from each list by position, regardless of the element's value. " +
+		return "by-place", "Your path removes an element from each list by position, regardless of the element's value. " +
 			"Visit all elements, and use a filter to match only the 3s."
 	case a.made(MapVals, MapVals, All, None):
 		return "all-removed", "The lists are empty, because the path visits and removes every element. Add a filter that " +
@@ -225,19 +225,19 @@ func zMistake(a edited) (code, why string) {
 	list := Key("b0", "c1")
 	switch {
 	case a.says("out of range"), a.made(list, Key(2), TermVal("z")):
-		return "counted-elements", "The path uses a fixed index, which works only for a list of the same length as the " +
-			"example. AfterElem visits the position after the last element of a list of any length."
+		return "counted-elements", "Your path uses a fixed index, which works only if the list has the same length as the " +
+			"list in the example. AfterElem visits the position after the last element, regardless of the list's length."
 	case a.made(list, Last, TermVal("z")):
 		return "z-for-last", `"z" replaced the last element, because Last visits an existing element. AfterElem visits the ` +
 			"position after it."
 	case a.made(MapVals, Key("c1"), AfterElem, TermVal("z")):
-		return "every-c1", `"z" was appended at "c1" in every inner map, which also created "c1" in maps that did not have ` +
-			`it. Append only to the list at "b0" "c1".`
+		return "every-c1", `"z" was appended at "c1" in every inner map. The transform even created "c1" in maps that did ` +
+			`not have that key. Append only to the list at Key("b0", "c1").`
 	case a.says("but got a String: \"z\""):
-		return "string-for-list", `The path stops at the list, so TermVal tries to replace the list with "z", which the ` +
+		return "string-for-list", `Your path stops at the list, so TermVal tries to replace the list with "z", which the ` +
 			"schema rejects. Navigate to the position after the last element. Error: " + a.err.Error()
 	case a.says("but got a List: [\"z\"]"):
-		return "top-level-c1", `The path uses "c1" as a key of the outer map. That key does not exist, so the transform ` +
+		return "top-level-c1", `Your path uses "c1" as a key of the outer map. That key does not exist, so the transform ` +
 			`creates a list where the schema requires a map. The list that you want is in the map at "b0". ` +
 			"Error: " + a.err.Error()
 	case a.says("AfterElem expects"):
@@ -250,7 +250,7 @@ func zMistake(a edited) (code, why string) {
 		return "list-replaced", `The list now contains only "z", because TermVal replaced the whole list. Navigate to the ` +
 			"position after its last element."
 	case a.made(list, AfterElem, TermVal(L{"z"})):
-		return "list-as-element", `The path appended a nested list that contains "z". Pass the element itself to TermVal.`
+		return "list-as-element", `Your path appended a nested list that contains "z". Pass the element itself to TermVal.`
 	case a.made(list, BeforeElem, TermVal("z")):
 		return "at-the-front", `"z" was prepended instead of appended. BeforeElem visits the position before the first ` +
 			"element, and AfterElem the position after the last."
@@ -262,13 +262,13 @@ func bangMistake(a edited) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
 	case a.says("out of range"):
-		return "counted-in-each", "The path uses the same index in every list, but the lists have different lengths. " +
-			"AfterElem visits the position after the last element of a list of any length. Error: " + a.err.Error()
+		return "counted-in-each", "Your path uses the same index in every list, but the lists have different lengths. " +
+			"AfterElem visits the position after the last element, regardless of the list's length. Error: " + a.err.Error()
 	case a.made(append(lists, BeforeElem, TermVal("!"))...):
 		return "bang-in-front", `"!" was prepended instead of appended. BeforeElem visits the position before the first ` +
 			"element, and AfterElem the position after the last."
 	case a.made(append(lists, AfterElem, TermVal(L{"!"}))...):
-		return "bang-in-a-list", `The path appended the nested list ["!"] to each list, instead of the string "!". Pass ` +
+		return "bang-in-a-list", `Your path appended the nested list ["!"] to each list, instead of the string "!". Pass ` +
 			"the element itself to TermVal."
 	case a.says("AfterElem expects") && a.says("found a Map"):
 		return "maps-not-lists", "AfterElem was applied to a map. A single MapVals reaches only the inner maps, and the " +
@@ -283,8 +283,8 @@ func bangMistake(a edited) (code, why string) {
 		return "lists-replaced", `Each list now contains only "!", because TermVal replaced the whole list. Navigate to ` +
 			"the position after the last element."
 	case a.made(append(lists, All, TermVal("!"))...):
-		return "elements-replaced", `Every element was replaced with "!". The navigator All visits the existing elements, ` +
-			"and TermVal replaces each visited value."
+		return "elements-replaced", `Your path replaced every element with "!". The navigator All visits the existing ` +
+			"elements, and TermVal replaces each visited value."
 	}
 	return "", ""
 }
@@ -292,8 +292,8 @@ func bangMistake(a edited) (code, why string) {
 func b1Mistake(a edited) (code, why string) {
 	switch {
 	case a.made(MapVals, MapVals, Key("b1"), None) && strings.Contains(a.path, "MapVals MapVals"):
-		return "below-the-lists", `The path goes one level too deep and looks for "b1" inside the lists. The first MapVals ` +
-			"already reaches the inner maps, which contain that key."
+		return "below-the-lists", `Your path goes one level too deep and looks for "b1" inside the lists. The first ` +
+			"MapVals already reaches the inner maps, which contain that key."
 	case a.says("None is a terminal, not a value"):
 		return "none-is-no-value", "None is a terminal, not a value that you can write. Put it at the end of the path, " +
 			"without TermVal."
@@ -304,8 +304,8 @@ func b1Mistake(a edited) (code, why string) {
 		return "nil-where-b1-was", `The key "b1" still exists, with the value nil. A map stores nil like any other value. ` +
 			"Use None to remove the key."
 	case a.made(MapVals, Selected(Must("b1")), None):
-		return "outer-keys-removed", `Every inner map that contains "b1" was removed entirely. Selected tests for the key ` +
-			`but stays at the map, so None removes the whole map. Navigate to "b1" instead.`
+		return "outer-keys-removed", `Your path removed every inner map that contains "b1". Selected tests for the key, ` +
+			`but the path stays at the map, so None removes the whole map. Navigate to "b1" instead.`
 	case a.made(MapVals, Must("b1"), All, None):
 		return "emptied-not-removed", `The lists at "b1" are now empty, but the key still exists. The navigator All visits ` +
 			"the list's elements, so None removes each element. Stop the path at the list."

@@ -185,10 +185,10 @@ func explainEvent(t *grade.T, event any, err error) {
 		t.Diagnose("set-is-no-list", "The followers are a set, but AfterElem works only on lists. Use NoneElem to add an "+
 			"element to a set. Error: %s", text)
 	case strings.Contains(text, "found a stored Set"), follow && (strings.Contains(text, "Key expects") || strings.Contains(text, "but got a Map")):
-		t.Diagnose("set-has-no-keys", "The path looks up a key in the followers, but a set has elements, not keys. Use "+
+		t.Diagnose("set-has-no-keys", "Your path looks up a key in the followers, but a set has elements, not keys. Use "+
 			"NoneElem for a new element and SetElem for an existing one. Error: %s", text)
 	case !follow && strings.Contains(text, "got nil"):
-		t.Diagnose("nil-in-a-set", "The path reaches the correct element, but TermVal replaces it with nil, which a set "+
+		t.Diagnose("nil-in-a-set", "Your path reaches the correct element, but TermVal replaces it with nil, which a set "+
 			"cannot contain. Use None to remove the element. Error: %s", text)
 	}
 }
@@ -215,16 +215,17 @@ func (r *report) wholeWrite() mistake {
 	for _, w := range r.t.Writes("$$users") {
 		switch {
 		case len(w.Path) == 2 && w.Path[1] == "followers" && w.New == nil:
-			return mistake{"everyone-removed", "An Unfollow removes all followers, because None is applied to the whole set. " +
-				"Use SetElem to navigate to the one follower first.", w.At, w.Event}
+			return mistake{"everyone-removed", "Your Unfollow handler removes all followers, because None is applied to the " +
+				"whole set. Before None, use SetElem to navigate to the follower that you want to remove.", w.At, w.Event}
 		case len(w.Path) == 2 && w.Path[1] == "followers":
 			large, followers = w, true
 			plain = plain || keeps(w.Old, w.New)
 		case len(w.Path) == 2 && w.Path[1] == "posts":
 			large, posts = w, true
 		case len(w.Path) == 1 && w.New == nil:
-			return mistake{"user-removed", "An Unfollow removes the user and all of their data, because None is applied to " +
-				"the user. Navigate to the followers and then to the element.", w.At, w.Event}
+			return mistake{"user-removed", "Your Unfollow handler removes the user and all of their data, because None is " +
+				"applied to the user. Navigate to the set of followers, and then to the follower that you want to " +
+				"remove.", w.At, w.Event}
 		case len(w.Path) == 1:
 			large = w
 			followers = followers || grade.Field(w.New, "followers") != nil
@@ -235,17 +236,19 @@ func (r *report) wholeWrite() mistake {
 	whole := fmt.Sprintf("The last such write stored %v.", Value(large.New))
 	switch {
 	case followers && !plain:
-		return mistake{"followers-replaced", "Each write replaces the whole set, so it contains only the most recent " +
-			"follower. Use NoneElem to add one element to the existing set.", large.At, large.Event}
+		return mistake{"followers-replaced", "In your code, each write replaces the whole set, so the set contains only " +
+			"the most recent follower. Use NoneElem to add one element to the existing set.", large.At, large.Event}
 	case followers && posts:
 		return mistake{"nothing-subindexed", "Nothing is subindexed, so each event reads and rewrites all of the user's " +
 			"data as a single value. " + whole, large.At, large.Event}
 	case followers:
 		return mistake{"followers-not-subindexed", "Posts are now written individually, but the set of followers is not " +
-			"subindexed, so each Follow reads and rewrites the whole set. " + whole, large.At, large.Event}
+			"subindexed. For each Follow record, the topology reads and rewrites the whole " +
+			"set. " + whole, large.At, large.Event}
 	case posts:
-		return mistake{"posts-not-subindexed", "Each Post reads and rewrites all of the user's posts, because they are " +
-			"stored as a single value. If you subindex them, each post is written separately. " + whole, large.At, large.Event}
+		return mistake{"posts-not-subindexed", "For each Post record, your topology reads and rewrites all of the user's " +
+			"posts, because they are stored as a single value. If you subindex the map of posts, each post is written " +
+			"separately. " + whole, large.At, large.Event}
 	}
 	return mistake{}
 }
@@ -272,16 +275,16 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 		left = left && unfollowed(int(r.t.Seed()), user, by)
 	}
 	if left {
-		return mistake{code: "events-turned", why: "The set contains only users who have unfollowed. Your code handles a " +
-			"Follow as an Unfollow, and an Unfollow as a Follow."}
+		return mistake{code: "events-turned", why: "Your set contains only users who have unfollowed. The two handlers are " +
+			"swapped: your code removes the follower for a Follow record and adds the follower for an Unfollow record."}
 	}
 	written := false
 	for _, w := range r.t.Writes("$$users") {
 		if len(w.Path) > 0 && grade.TaskOf(w.Path[0], tasks) != w.Task {
 			if w.Path[0] != "ada" && w.Path[0] != "bob" {
 				return mistake{"other-way-round", fmt.Sprintf("%v is stored as the user being followed, but is actually the "+
-					"follower. In addition, the write runs on the task of a different user. In a Follow record, *by is the "+
-					"follower and *user is the user being followed, so add *by to the followers of *user.", w.Path[0]), w.At, w.Event}
+					"follower. As a result, the data is also on the wrong task. In a Follow record, *by is the follower and *user "+
+					"is the user being followed. Add *by to the followers of *user.", w.Path[0]), w.At, w.Event}
 			}
 			return mistake{"on-another-task", fmt.Sprintf("The followers of %v are written on task %d, but clients read them "+
 				"from task %d. The depot is partitioned by user, so every event already starts on the correct task and needs no "+
@@ -291,8 +294,8 @@ func (r *report) followers(user string, got []any, want Set) mistake {
 	}
 	switch {
 	case !written:
-		return mistake{code: "nobody-added", why: "The handler for Follow does not add any followers. To add an element to " +
-			"a set, use NoneElem followed by TermVal. SetElem visits only elements that are already in the set."}
+		return mistake{code: "nobody-added", why: "Your handler for Follow does not add any followers. To add an element " +
+			"to a set, use NoneElem followed by TermVal. SetElem visits only elements that are already in the set."}
 	case len(got) > len(want):
 		return mistake{code: "still-follows", why: "Users who have unfollowed are still in the set, because Unfollow does " +
 			`not remove anyone. SetElem("*by") navigates to an element of a set, and None removes it.`}
@@ -314,23 +317,23 @@ func (r *report) counts(e expected) {
 			m = mistake{code: "count-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 				"task to read from."}
 		case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), Equal(got, L{nil}):
-			m = mistake{code: "whole-set", why: "The path stops at the set. The set may be huge, so it should not be selected " +
-				"as a whole, and you need only its size. View navigates to the result of a function applied to the set."}
+			m = mistake{code: "whole-set", why: "Your path stops at the set. The set may be huge, so do not select all of it. " +
+				"You need only its size. Use View, which calls a function on the set and navigates to the result."}
 		case len(got) == 0 && len(elems) == 0 && !strings.Contains(path, "All"):
 			m = mistake{code: "must-for-nobody", why: "For a user with no followers, the path visits nothing, but the result " +
-				"must be 0. Use Key, which visits nil in that case; ops.Count returns 0 for nil."}
+				"must be 0. Use the navigator Key, which visits nil if the set is missing. ops.Count returns 0 for nil."}
 		case Equal(got, elems):
-			m = mistake{code: "followers-not-count", why: "The path selects every follower, which leaves the counting to the " +
-				"client. The size is stored with the set, so View(ops.Count) takes only one read."}
+			m = mistake{code: "followers-not-count", why: "Your path selects every follower, so the client would have to " +
+				"count them. The size is stored with the set, so View(ops.Count) takes only one read."}
 		case !strings.Contains(path, strconv.Quote(user)):
 			m = mistake{code: "another-user", why: "FollowerCount was called with " + strconv.Quote(user) + ", but it returned " +
 				"the path " + path +
 				". Use the Go parameter named user, without quotes."}
 		case Equal(got, L{len(e.posts[user])}) && strings.Contains(path, "posts"):
-			m = mistake{code: "posts-counted", why: "The path counts the user's posts instead of the followers. Navigate to " +
+			m = mistake{code: "posts-counted", why: "Your path counts the user's posts instead of the followers. Navigate to " +
 				`the field "followers".`}
 		case Equal(got, L{2}) && !strings.Contains(path, "followers"):
-			m = mistake{code: "fields-counted", why: "The path counts the user's 2 fields, followers and posts. Navigate to " +
+			m = mistake{code: "fields-counted", why: "Your path counts the user's 2 fields, followers and posts. Navigate to " +
 				"the followers first."}
 		}
 		r.equal("FollowerCount for "+user, got, L{len(e.followers[user])}, err, m)
@@ -395,7 +398,7 @@ func (e expected) otherQuestion(q question, got []any) mistake {
 	case len(got) == 0 || Equal(got, last(q.time, q.n)):
 	case Equal(got, last(q.time-1, q.n)):
 		return mistake{code: "one-earlier", why: "A post made just before the given time is missing. SortedMapRangeTo " +
-			"already excludes its bound, so do not subtract anything from the time."}
+			"already excludes the time that you pass to it, so do not subtract anything from that time."}
 	case Equal(got, last(q.time, 3)):
 		return mistake{code: "n-is-fixed", why: fmt.Sprintf("PostsBefore was called with n = %d, but the path uses a fixed "+
 			"limit of 3 posts. Use the parameter n as the limit.", q.n)}
@@ -424,54 +427,55 @@ func (r *report) postsMistake(e expected) mistake {
 		return mistake{code: "posts-unanswered", why: "PostsBefore still returns Path(Stay)."}
 	case err != nil && errors.Is(err, ErrUnroutable):
 		return mistake{code: "posts-unroutable", why: "A client's path must start with Key, so that the client knows which " +
-			"task to read from. The client cannot determine the task from the navigator Must."}
+			"task to read from. If the path starts with the navigator Must, the client cannot determine the task."}
 	case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), is(Stay):
-		return mistake{code: "whole-map", why: "The path stops at the map of all posts. That map may be huge, so it should " +
-			"not be selected as a whole. Use a range navigator to select part of the map."}
+		return mistake{code: "whole-map", why: "Your path stops at the map of all posts. That map may be huge, so it " +
+			"should not be selected as a whole. Use a range navigator to select part of the map."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 4}), MapVals):
-		return mistake{code: "one-more", why: "The path selects one post too many. Max is the maximum number of entries in " +
-			"the range."}
+		return mistake{code: "one-more", why: "Your path selects one post too many. The option Max sets the maximum number " +
+			"of entries in the range."}
 	case is(last3):
-		return mistake{code: "range-is-a-map", why: "The path selects a single map (with times as keys and texts as " +
+		return mistake{code: "range-is-a-map", why: "Your path selects a single map (with times as keys and texts as " +
 			"values), because a range navigator visits the whole range as one map. Add one more navigator to reach the map's " +
 			"values."}
 	case is(last3, All):
-		return mistake{code: "entries-not-texts", why: "The path selects [time text] pairs, because All visits the entries " +
-			"of a map. Select only the map's values."}
+		return mistake{code: "entries-not-texts", why: "Your path selects [time text] pairs, because All visits the " +
+			"entries of a map. Select only the map's values."}
 	case is(last3, MapKeys):
-		return mistake{code: "times-not-texts", why: "The path selects the times of the correct posts, because MapKeys " +
+		return mistake{code: "times-not-texts", why: "Your path selects the times of the correct posts, because MapKeys " +
 			"visits keys. The text of each post is a value of the map, not a key."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3, IncludeEnd: true}), MapVals):
-		return mistake{code: "end-included", why: "The result includes the post made at exactly the given time, because " +
+		return mistake{code: "end-included", why: "Your result includes the post made at exactly the given time, because " +
 			"IncludeEnd makes the end of the range inclusive. By default, the end is exclusive."}
 	case is(SortedMapRangeTo(70), MapVals), is(SortedMapRange(0, 70), MapVals):
-		return mistake{code: "no-limit", why: "The path selects all posts before the given time, because the range has no " +
+		return mistake{code: "no-limit", why: "Your path selects all posts before the given time, because the range has no " +
 			"limit. Set Max in the range's options."}
 	case is(SortedMapRangeFrom(70, RangeOptions{Max: 3}), MapVals):
-		return mistake{code: "after-not-before", why: "The path selects posts at or after the given time, instead of " +
-			"before it. The range of SortedMapRangeFrom starts at a key, whereas the range of SortedMapRangeTo ends before a " +
-			"key."}
+		return mistake{code: "after-not-before", why: "Your path selects posts made at or after the given time, but it " +
+			"must select posts made before that time. SortedMapRangeFrom starts at the given key. SortedMapRangeTo ends " +
+			"before the given key."}
 	case is(SortedMapRangeFromStart(3), MapVals) && strings.Contains(path, "FromStart"):
-		return mistake{code: "from-the-start", why: "The path selects the user's earliest posts, regardless of the given " +
+		return mistake{code: "from-the-start", why: "Your path selects the user's earliest posts, regardless of the given " +
 			"time. SortedMapRangeFromStart takes entries from the start of the map and does not accept a key at which to stop."}
 	case is(SortedMapRange(0, 70, RangeOptions{Max: 3}), MapVals):
-		return mistake{code: "oldest-of-them", why: "The path selects the oldest posts instead of the most recent ones " +
+		return mistake{code: "oldest-of-them", why: "Your path selects the oldest posts instead of the most recent ones " +
 			"before the given time, because SortedMapRange takes entries from the start of its range. To take entries from " +
 			"the end of the range, use SortedMapRangeTo."}
 	case is(SortedMapRangeToEnd(3), MapVals):
-		return mistake{code: "newest-of-all", why: "The path selects the user's latest posts, including those after the " +
+		return mistake{code: "newest-of-all", why: "Your path selects the user's latest posts, including those after the " +
 			"given time, because SortedMapRangeToEnd does not accept a key at which to stop. Use SortedMapRangeTo, whose " +
 			"range ends before a given key."}
 	case err == nil && strings.Contains(path, "SortedMapRange(67, 70"):
-		return mistake{code: "n-is-no-time", why: "The range starts at the given time minus n, but n is a number of posts, " +
-			"not a duration. A range of that length can contain any number of posts. Use Max to limit the number of posts."}
+		return mistake{code: "n-is-no-time", why: "Your range starts n time units before the given time, but n is a number " +
+			"of posts, not a duration. A time range can contain any number of posts. Use the option Max to limit the number " +
+			"of posts."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 3}), View(ops.MapVals)):
-		return mistake{code: "texts-in-a-list", why: "The path selects all the texts as a single list. Use the navigator " +
+		return mistake{code: "texts-in-a-list", why: "Your path selects all the texts as a single list. Use the navigator " +
 			"MapVals to visit each text separately."}
 	}
 	if err == nil && strings.Contains(path, "SortedMapRangeTo(") && !strings.Contains(path, "70") {
-		return mistake{code: "time-is-fixed", why: "PostsBefore was called with the time 70, but it returned the " +
-			"path " + path + ". Use the Go parameter named time."}
+		return mistake{code: "time-is-fixed", why: "PostsBefore was called with the time 70, but that time does not appear " +
+			"in the returned path " + path + ". Use the Go parameter named time."}
 	}
 	return mistake{}
 }

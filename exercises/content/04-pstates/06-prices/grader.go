@@ -113,9 +113,9 @@ func (s *site) many() bool {
 	}
 	s.t.Check("each write stores only one price", func(k *grade.C) {
 		if large.Event != 0 {
-			k.FailAt(large.At, large.Event, "rewrites-all", "The results are correct, but storing one price read and rewrote "+
-				"a value with %d numbers: the shop's entire price history. Which level of the schema can grow without bound? "+
-				"Subindex it.",
+			k.FailAt(large.At, large.Event, "rewrites-all", "The results are correct, but to store one price, the topology "+
+				"read and rewrote the shop's entire price history (%d numbers). Which level of the schema can grow without "+
+				"bound? Subindex that level.",
 				numbers(large.New))
 		}
 	})
@@ -129,8 +129,8 @@ func (s *site) spread() bool {
 	s.t.Check("the load is spread across the tasks", func(k *grade.C) {
 		if info.Partitions == 1 {
 			k.Fail("global-depot", "The results are correct, but *prices is Global, so the records for all products queue up "+
-				"on task 0. Records need to stay in order only if they are for the same product and shop. A partitioning key on "+
-				"the depot can keep those records in order.")
+				"on task 0. Only records for the same product and shop need to stay in order. Give the depot a partitioning key "+
+				"that keeps those records in one partition.")
 		}
 	})
 	return info.Partitions > 1
@@ -203,7 +203,7 @@ func (s *site) look(what string, p price) bool {
 
 func (s *site) name() string {
 	if s.stops > 0 {
-		return "the last price for a day wins, after a crash"
+		return "the last price appended for a day wins, even after a crash"
 	}
 	return "the correct prices are returned for each day"
 }
@@ -253,24 +253,25 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
 	case s.stops > 0 && !on && len(landed) > 1:
-		d("no-order", "the old price is back. The first record was retried after the correction, because the two were in "+
-			"different partitions, and there is no ordering across partitions. If records must stay in order, the depot must "+
-			"put them in the same partition.")
+		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+
+			"processed. The two records were in different partitions, and there is no ordering across partitions. If records "+
+			"must stay in order, the depot must put them in the same partition.")
 	case s.stops > 0 && !on:
-		d("old-price-again", "the old price is back, because the first record was retried after the correction. For the "+
-			"last write to win, retrying a failed record must also retry the records that follow it. The source has an "+
-			"option for that.")
+		d("old-price-again", "the old price is back. The record with the old price was retried after the correction had "+
+			"been processed. To keep the corrected price, the source must retry the failed record and all the records after "+
+			"it. Set the source's Retry option.")
 	case len(got) > 0 && numbers(got[0]) > 0 && !Equal(got[0], want) && !isNumber(got[0]):
 		d("map-for-price", "the path selects a collection instead of the price inside it. Add one more navigator.")
 	case before && on && after:
 		d("no-history", "clients get this price for earlier days too. Old prices must be kept, so store a separate price "+
 			"for each day on which the shop set a price.")
 	case before:
-		d("later-prices", "clients get this price for day %d, before it takes effect. Check that the path visits the "+
-			"entries up to the given day, not the entries from that day onward.", p.day-1)
+		d("later-prices", "clients get this price for day %d, before the price takes effect. The path must visit the "+
+			"entries up to the given day. Check whether it starts at that day instead.", p.day-1)
 	case !on && after:
-		d("day-itself", "clients get this price only from day %d onward, but they should already get it for day %d. A "+
-			"range excludes its end unless you set an option to include it.", p.day+1, p.day)
+		d("day-itself", "clients get this price only from day %d onward, but they should already get it for day %d. By "+
+			"default, a range excludes its upper bound. Set the range option that makes the upper bound "+
+			"inclusive.", p.day+1, p.day)
 	case on && !after:
 		d("only-that-day", "clients get this price only for day %d. A price applies until the next one takes effect, so "+
 			"select the last entry up to the given day.", p.day)
@@ -279,8 +280,8 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 			"those prices for each shop. A range has an option that limits the number of entries.", day)
 	case len(got) < len(want) && s.shopBelowDay(p):
 		d("day-before-shop", "a query for day %d is missing a shop's price. Your schema nests shops inside days, so the "+
-			"path picks a single day, the latest one, for all shops. It misses any shop that did not set a price on that "+
-			"day. Nest days inside shops, so that each shop has its own latest day.", day)
+			"path picks the same day for all shops. A shop that did not set a price on that day is left out. Nest days "+
+			"inside shops, so that the path can pick the latest day for each shop.", day)
 	case len(got) < len(want):
 		d("shops-mixed", "a query for day %d is missing a shop's price. Check whether different shops overwrite the same "+
 			"location. The schema needs a level for the shop.", day)
@@ -322,8 +323,8 @@ func (s *site) explain(err error) {
 			"exactly that name."},
 		{"has no depot", "no-depot", "The module has no depot named *prices. Declare it with setup.DeclareDepot."},
 		{"the schema expects", "schema-refuses", "The data does not match the schema. Days and prices are integers."},
-		{"cannot be read as one value", "whole-range", "The path stops at a subindexed collection, which may be huge and cannot be " +
-			"selected as a whole. Navigate to the last entry up to the given day, and then to its price."},
+		{"cannot be read as one value", "whole-range", "Your path stops at a subindexed collection, which may be huge and " +
+			"cannot be selected as a whole. Navigate to the last entry up to the given day, and then to its price."},
 		{"cannot determine which task", "no-task", "A client's path must start with Key, so that the client knows which " +
 			"task to read from."},
 	} {

@@ -25,8 +25,8 @@ var hints = printingHints{
 	changed: "the program was changed. Restore it",
 	order: ". Trace the program by hand: at each Emit, switch to the caller, run all the statements after the call, and " +
 		"then resume after the Emit.",
-	few:     "After the last line in your prediction is printed, is an operation still waiting to resume?",
-	many:    "Count how many times the statement runs: once for each emit that reaches it.",
+	few:     "After the last line of your prediction, is any operation still waiting to resume?",
+	many:    "Count how many times the statement runs. A statement runs each time the previous statement emits.",
 	another: "Which emit leads to this line, and what are the values of the variables at that point?",
 }
 
@@ -45,7 +45,7 @@ var programA = printing{
 			"Your prediction treats Emit as a return. When the caller's statements have finished, Knock resumes after the " +
 				"Emit."},
 		{[]string{"heard 1", "waiting", "heard 2"}, "goes-on-after-the-last",
-			"An operation resumes even after its last emit, and runs its remaining statements. An emit has to be the last " +
+			"An operation resumes even after its last emit, and runs its remaining statements. Emit has to be the last " +
 				"statement only in a RamaFn."},
 	},
 }
@@ -82,8 +82,8 @@ var programC = printing{
 			"Your prediction assumes that the two calls take turns. In fact, each time the first call emits, the second call " +
 				"runs from the beginning and emits twice."},
 		{[]string{"one heads", "one tails", "two heads", "two tails", "two heads", "two tails"}, "all-ones-first",
-			"The second call does emit four times in total, but it does not wait for both emits of the first call. Each time " +
-				"the first call emits, the later statements run immediately."},
+			"The second call does emit four times in total, but it starts before the first call has finished. Each time the " +
+				"first call emits, the later statements run immediately."},
 	},
 }
 
@@ -93,15 +93,15 @@ var programD = printing{
 	predicted: PrintsD,
 	mistakes: []mispredicted{
 		{[]string{"apples 0", "apples 1", "pears 0", "plums 0"}, "no-emit-no-line",
-			"ops.Range(0, 0) does not emit, so the statement after it does not run for the pears."},
+			`When Stock emits "pears" and 0, ops.Range(0, 0) does not emit, so the statement after ops.Range does not run.`},
 		{[]string{"apples 0", "apples 1"}, "no-emit-ends-nothing",
-			"You are right that the statement after ops.Range does not run for the pears. However, the operation Stock still " +
-				"resumes and continues with its third emit."},
+			`You are right that nothing is printed for "pears". However, the operation Stock still resumes and continues with ` +
+				"its third emit."},
 		{[]string{"apples 0", "apples 1", "apples 2", "pears 0", "plums 0", "plums 1"}, "stops-before",
 			"ops.Range(0, 2) emits 0 and 1. It excludes its upper bound."},
 		{[]string{"apples 2", "pears 0", "plums 1"}, "ranges-are-emits",
-			"Your prediction lists the values that Stock emits. However, ops.Range runs between Stock and ops.Println, and it " +
-				"emits once for each number from 0 up to, but not including, the value of *n."},
+			"Your prediction lists the values that Stock emits. However, ops.Range runs between Stock and ops.Println, and " +
+				"ops.Println prints the numbers that ops.Range emits. For example, ops.Range(0, 2) emits 0 and then 1."},
 	},
 }
 
@@ -111,13 +111,13 @@ var programE = printing{
 	predicted: PrintsE,
 	mistakes: []mispredicted{
 		{[]string{"open for bell", "waiting", "gone", "open for 1", "open for 2"}, "inner-one-first",
-			"Your prediction assumes that Visit waits for Knock to finish. In fact, each time Knock emits, Visit continues " +
-				"and reaches its own Emit, which runs the rest of the program. All of that happens before Knock resumes."},
+			"Your prediction assumes that Visit waits for Knock to finish. In fact, each time Knock emits, Visit emits too, " +
+				"and Visit's caller runs its remaining statements. Only then does Knock resume."},
 		{[]string{"open for bell"}, "bell-is-no-return",
 			`Visit does not end at its first emit. After the caller has handled "bell", Visit resumes and calls Knock.`},
 		{[]string{"open for bell", "open for 1", "open for 2", "waiting", "gone"}, "emits-pass-by",
-			"Knock's second emit cannot happen before Knock's first Println. Knock runs that Println as soon as the caller " +
-				"has finished handling the first emit."},
+			`The line "waiting" comes earlier than you predicted. Knock prints it as soon as the caller has handled the ` +
+				"first emit, before the second emit."},
 		{[]string{"open for bell", "open for 1", "waiting"}, "second-emit-too",
 			"Knock emits a second time. Each time Knock emits a value, the operation Visit emits that value to its own caller."},
 	},

@@ -36,8 +36,8 @@ func ofDoubles(t *grade.T, k *grade.C) {
 	if failed == nil && Equal(got[0], -147.0) {
 		return
 	}
-	k.Fail("go-function", "The function works for Longs but not for 1.5, because it computes the result in a Go "+
-		"function whose parameters have a fixed type. Write the formula in dataflow: ops.Plus, ops.Minus and ops.Times "+
+	k.Fail("go-function", "The function works for Longs but not for 1.5. Your code computes the result in a Go "+
+		"function, whose parameters have a fixed type. Write the formula in dataflow: ops.Plus, ops.Minus and ops.Times "+
 		"accept any kind of number.")
 }
 
@@ -82,7 +82,7 @@ var mistakes = []mistake{
 	{"parameters-turned", "x and y are swapped, so the function computes formula(y, x). In(...) binds the arguments by " +
 		"position, so list the variable for x first.",
 		func(x, y int) any { return formulaOf(y, x) }},
-	{"factors-added", "The two factors are added instead of multiplied.",
+	{"factors-added", "Your function adds the two factors instead of multiplying them.",
 		func(x, y int) any { return 10*x + 3*y + 2*x - 5*y }},
 	{"factors-turned", "The coefficients in the first factor are swapped. That factor should be 10x + 3y.",
 		func(x, y int) any { return (3*x + 10*y) * (2*x - 5*y) }},
@@ -97,13 +97,13 @@ var mistakes = []mistake{
 		func(x, y int) any { return float64(formulaOf(x, y)) }},
 	{"second-turned", "The coefficients in the second factor are swapped. That factor should be 2x − 5y.",
 		func(x, y int) any { return (10*x + 3*y) * (5*x - 2*y) }},
-	{"first-part-twice", "The first factor is multiplied by itself. Multiply it by the second factor instead.",
+	{"first-part-twice", "Your function multiplies the first factor by itself. Multiply it by the second factor instead.",
 		func(x, y int) any { return (10*x + 3*y) * (10*x + 3*y) }},
-	{"second-part-twice", "The second factor is multiplied by itself. Multiply it by the first factor instead.",
+	{"second-part-twice", "Your function multiplies the second factor by itself. Multiply it by the first factor instead.",
 		func(x, y int) any { return (2*x - 5*y) * (2*x - 5*y) }},
-	{"x-for-y", "The first factor multiplies 3 by x instead of y. That factor should be 10x + 3y.",
+	{"x-for-y", "The first factor contains 3x where it should contain 3y. That factor should be 10x + 3y.",
 		func(x, y int) any { return (10*x + 3*x) * (2*x - 5*y) }},
-	{"plus-for-minus", "The second factor adds instead of subtracting. It should be 2x − 5y.",
+	{"plus-for-minus", "Your second factor adds instead of subtracting. It should be 2x − 5y.",
 		func(x, y int) any { return (10*x + 3*y) * (2*x + 5*y) }},
 }
 
@@ -129,7 +129,7 @@ func diagnose(t *grade.T, inputs [][]int, got []any, failed error) {
 		}
 	}
 	if text, ok := got[0].(string); ok {
-		t.Diagnose("emits-a-text", `The function emits the string %q, regardless of x and y. Did you mean "*%s"? A `+
+		t.Diagnose("emits-a-text", `Your function emits the string %q, regardless of x and y. Did you mean "*%s"? A `+
 			"variable name needs its * prefix.", text, text)
 		return
 	}
@@ -137,11 +137,11 @@ func diagnose(t *grade.T, inputs [][]int, got []any, failed error) {
 	second := func(x, y int) any { return 2*x - 5*y }
 	switch {
 	case matches(first) && emitsTwo():
-		t.Diagnose("two-values", "The function emits the two factors as separate values of one emit. A caller that binds "+
-			"one variable gets only the first value (in Rama itself, binding fewer variables than there are values is an "+
-			"error). Multiply the factors and emit the product.")
+		t.Diagnose("two-values", "Your function emits the two factors as separate values instead of their product. A "+
+			"caller that binds one variable gets only the first factor. In Rama itself, such a call is an error. Multiply "+
+			"the factors and emit the product.")
 	case matches(first), matches(second):
-		t.Diagnose("one-part", "The function emits only one of the two factors. Emit their product.")
+		t.Diagnose("one-part", "Your function emits only one of the two factors. Emit their product.")
 	case Equal(got[0], formulaOf(1, 2)) && Equal(got[1], formulaOf(10, 3)):
 		t.Diagnose("only-the-shown", "The function is correct for the two examples but not for other inputs. Compute the "+
 			"result from x and y.")

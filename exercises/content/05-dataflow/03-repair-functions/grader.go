@@ -157,9 +157,9 @@ func (f function) mistake() mistake {
 	for _, c := range f.calls {
 		switch {
 		case c.err != nil && strings.Contains(c.err.Error(), "finished without emitting"):
-			return mistake{"a-way-without", fmt.Sprintf("For the arguments %v, %s finishes without emitting. This could not "+
-				"be detected when the function was defined, so the call fails at run time. Every branch of a function must end "+
-				"with an emit.",
+			return mistake{"a-way-without", fmt.Sprintf("For the arguments %v, the function %s finishes without emitting. "+
+				"This mistake could not be detected when the function was defined, so the call fails at run time. Every branch "+
+				"of a function must end with an emit.",
 				Value(c.args), f.name), placeOf(c.err)}
 		case c.err != nil:
 			return mistake{"call-fails", fmt.Sprintf("The call with the arguments %v failed: "+
@@ -194,8 +194,7 @@ func areaMistake(f function) mistake {
 			"to Emit."}
 	case f.emits(func(c call) any { return c.args[0] }):
 		return mistake{code: "emits-a-parameter", why: "Area emits its first argument instead of the product. An Emit with " +
-			"two variables emits two values, and this caller binds only the first value (in Rama itself, binding fewer " +
-			"variables than there are values is an error)."}
+			"two variables emits two values, and the caller binds only the first one. In Rama itself, such a call is an error."}
 	case f.emits(func(c call) any { return sum(c.args) }):
 		return mistake{code: "area-added", why: "Area emits the sum of the width and height instead of their product."}
 	case f.emits(func(call) any { return "area" }):
@@ -214,9 +213,9 @@ func priceMistake(f function) mistake {
 		return mistake{code: "price-in-quotes", why: `Price emits the string "8" or "12". To emit a number, remove the ` +
 			"quotes."}
 	case f.emits(func(call) any { return 8 }):
-		return mistake{code: "everyone-pays-8", why: "Price always emits 8. Either it no longer checks for membership, or " +
-			`the If tests the string "member", which is always true, instead of the variable "*member". Price needs two ` +
-			"branches, each with its own Emit."}
+		return mistake{code: "everyone-pays-8", why: "Price always emits 8. Either Price no longer checks for membership, " +
+			`or its If tests the string "member" instead of the variable "*member". A string always counts as true. Price ` +
+			"needs two branches, each with its own Emit."}
 	case f.emits(func(c call) any { return 20 - c.want.(int) }):
 		return mistake{code: "prices-turned", why: "The prices are swapped: your code charges members 12 and everyone else " +
 			"8. The body of the If runs when the condition is true."}

@@ -39,8 +39,9 @@ var programA = printing{
 	predicted: PrintsA,
 	mistakes: []mispredicted{
 		{[]string{"5 is small", "found a large one", "50 is large"}, "rebound-in-one-branch",
-			"*size is rebound inside the If, but a new value lasts beyond the If only when every branch rebinds the variable. " +
-				"This If has no Else, which is the same as an empty Else. So after the If, *size has its original value."},
+			"*size is rebound inside the If, but the new value is visible after the If only when every branch rebinds the " +
+				"variable. This If has no Else, so *size is not rebound when the condition is false. After the If, *size " +
+				"therefore always has its original value."},
 		{[]string{"5 is small", "found a small one", "50 is small"}, "rebound-inside",
 			"*size has its original value after the If. Inside the If, the statements after the Let see the new value."},
 		{[]string{"5 is small", "found a large one"}, "goes-on-behind",
@@ -56,9 +57,9 @@ var programB = printing{
 	predicted: PrintsB,
 	mistakes: []mispredicted{
 		{[]string{"5 is cheap", "50 is fair", "500 is nil"}, "no-case-no-line",
-			"No Case matches 500 and there is no Default, so the statements after the Cond do not run. If they did, *word " +
-				"would have no value. (By contrast, execution continues after an If whose condition is false, and after a Cond " +
-				"with an empty Default.)"},
+			"No Case matches 500 and there is no Default, so the statements after the Cond do not run. If they ran, *word " +
+				"would have no value. Unlike an If, a Cond stops execution when no condition is true. An empty Default would " +
+				"let execution continue."},
 		{[]string{"5 is cheap", "50 is fair", "500 is fair"}, "last-case-is-no-default",
 			"The last Case also has a condition, and 500 is not less than 100. Only a Default matches all remaining values."},
 		{[]string{"5 is cheap", "5 is fair", "50 is fair"}, "first-case-only",
@@ -96,7 +97,8 @@ var programD = printing{
 		{[]string{"2 0", "3 odd"}, "each-emit-goes-on",
 			"ops.Range(0, 2) emits twice, and each emit runs the rest of the branch and the statement after the If."},
 		{[]string{"2 0", "2 1"}, "filter-stops-one",
-			"A Filter stops execution only for the current emit. The next record is processed from the beginning."},
+			"A Filter stops execution only for the current emit, so it does not affect later records. For the next record, " +
+				"the program starts again at its first statement."},
 	},
 }
 
@@ -108,8 +110,8 @@ var programE = printing{
 		{[]string{"false a default", "false a default", "true 0"}, "false-is-not-nil",
 			"Both nil and false count as false, but ops.IsNil matches only nil, so ShadowIf leaves false unchanged."},
 		{[]string{"true a default", "false false", "true 0"}, "shadowed-below",
-			"The If runs before the ShadowIf, so the If sees nil, which counts as false. Rebinding a variable does not affect " +
-				"earlier statements."},
+			"The If runs before the ShadowIf, so *v is still nil when the If tests it, and nil counts as false. Rebinding a " +
+				"variable does not affect earlier statements."},
 		{[]string{"false a default", "false false", "false 0"}, "zero-is-true",
 			"Only nil and false count as false. 0 counts as true, and so do the empty string and the empty list."},
 		{[]string{"false nil", "false false", "true 0"}, "shadowif-rebinds",

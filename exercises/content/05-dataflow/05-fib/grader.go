@@ -93,8 +93,8 @@ var mistakes = []mistake{
 			}
 			return a
 		}},
-	{"twice-the-same", "Each result is twice the previous one, because both recursive calls use n − 1. The second call " +
-		"must use n − 2.",
+	{"twice-the-same", "Each of your results is twice the previous one, because both recursive calls use n − 1. The " +
+		"second call must use n − 2.",
 		func(n int) int {
 			out := 1
 			for ; n > 1; n-- {
@@ -110,7 +110,7 @@ var mistakes = []mistake{
 			return n * (n + 1) / 2
 		}},
 	{"two-is-1", "Fib emits 1 for n = 2, but fib(2) is 2, so all later results are shifted by one position. Only 0 and " +
-		`1 should be base cases. A condition such as ops.Le("*n", 2) makes 2 a base case too.`,
+		`1 should be base cases. A condition such as ops.Le("*n", 2) wrongly makes 2 a base case too.`,
 		func(n int) int {
 			if n < 2 {
 				return 1
@@ -126,7 +126,7 @@ var mistakes = []mistake{
 			return 2*n - 3
 		}},
 	{"always-1", "Fib emits 1 for every input. Either it emits fib(n − 1) without adding fib(n − 2), or it multiplies " +
-		"the two instead of adding them.",
+		"those two results instead of adding them.",
 		func(n int) int { return 1 }},
 }
 

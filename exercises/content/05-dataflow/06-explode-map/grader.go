@@ -131,19 +131,19 @@ func diagnose(t *grade.T, answers []answer) {
 	switch {
 	case strings.Contains(text, errEndless.Error()) && len(three.got) > 3 && Equal(three.got[:3], three.want):
 		t.Diagnose("never-empty", "After the last entry, ExplodeMap keeps emitting nil as both key and value, because the "+
-			"loop condition never becomes false. If you use ops.Rest, use ops.Next instead: after the last entry, ops.Rest "+
-			"returns an empty list, which counts as true, whereas ops.Next returns nil. Also check that the variable in the "+
+			"loop condition never becomes false. If you use ops.Rest, replace it with ops.Next. After the last entry, "+
+			"ops.Rest returns an empty list, which counts as true; ops.Next returns nil. Also check that the variable in the "+
 			"If has its * prefix. Without the prefix, the name is a string, which counts as true.")
 	case strings.Contains(text, errEndless.Error()) && !Equal(three.got[1], three.got[0]):
-		t.Diagnose("other-entries", "ExplodeMap never stops emitting, and its second emit, %v, is not an entry of the map. "+
-			"Pass the remaining entries to Continue: apply ops.Next to the loop variable, and write the variable's name with "+
-			"its * prefix.", Value(three.got[1]))
+		t.Diagnose("other-entries", "ExplodeMap never stops emitting, and its second emit (%v) is not an entry of the map. "+
+			"Pass the remaining entries to Continue. To get them, apply ops.Next to the loop variable. Check that the "+
+			"variable's name has its * prefix.", Value(three.got[1]))
 	case strings.Contains(text, errEndless.Error()):
-		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable. "+
-			"That value must have fewer entries than the current one.")
+		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable, "+
+			"so pass only the remaining entries to Continue.")
 	case strings.Contains(text, "Continue ran twice"):
 		t.Diagnose("two-continues", "Continue runs more than once in one iteration, because a statement before it emits "+
-			"several times. The loop itself should iterate over the entries, one per iteration. Error: %s", text)
+			"several times. Each iteration of the loop should handle only one entry. Error: %s", text)
 	case failed != nil:
 	case all(answers, func(L) L { return L{} }) && strings.Contains(t.Printed(), "not yet:"):
 		t.Diagnose("unanswered", "ExplodeMap still only prints the map and does not emit.")
@@ -161,7 +161,7 @@ func diagnose(t *grade.T, answers []answer) {
 			"ops.Next only in the Continue.")
 	case all(answers, func(want L) L { return want[:max(0, len(want)-1)] }):
 		t.Diagnose("last-left-out", "The last entry is missing, because the loop emits an entry only if another entry "+
-			"follows it. Instead, emit whenever at least one entry is left.")
+			"follows it. Emit the current entry even if it is the last one.")
 	case all(answers, turned):
 		t.Diagnose("value-first", "ExplodeMap emits the value before the key. An entry is a [key value] pair.")
 	case all(answers, backwards):
@@ -169,13 +169,13 @@ func diagnose(t *grade.T, answers []answer) {
 			"them.")
 	case all(answers, func(want L) L { return append(append(L{}, want...), L{nil, nil}) }):
 		t.Diagnose("one-too-many", "ExplodeMap emits one extra time at the end, with nil as both key and value, even for "+
-			"an empty map. Check that an entry is left before you call ops.First.")
+			"an empty map. Before you call ops.First, check that at least one entry remains.")
 	case Equal(answers[3].got, L{L{nil, nil}}):
 		t.Diagnose("empty-emits", "For an empty map, ExplodeMap emits nil as both key and value, because ops.First returns "+
-			"nil if there are no entries. Check that an entry is left before you call ops.First.")
+			"nil if there are no entries. Before you call ops.First, check that at least one entry remains.")
 	case all(answers, twice):
-		t.Diagnose("each-twice", "ExplodeMap emits each entry twice. One Emit inside the loop and one after it are enough "+
-			"to pass each entry to the caller.")
+		t.Diagnose("each-twice", "ExplodeMap emits each entry twice. It needs only two Emit statements: one inside the "+
+			"loop and one after the loop.")
 	}
 }
 

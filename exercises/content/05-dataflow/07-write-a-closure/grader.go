@@ -107,7 +107,7 @@ func tell(t *grade.T, name string, calls []call, m mistake) {
 			case c.err != nil:
 				k.Fail("call-fails", "The call failed: %v", c.err)
 			default:
-				k.Fail("other-value", "The closure that %s emits produces the wrong result.", name)
+				k.Fail("other-value", "%s emits a closure that returns the wrong result.", name)
 			}
 			switch {
 			case c.err != nil:
@@ -150,28 +150,28 @@ func lineMistake(calls []call) mistake {
 		return mistake{"emits-a-value", "Line emits a plain value, but its caller expects a function that it can call. " +
 			`Emit the function itself, "%line", instead of its result.`}
 	case strings.Contains(text, "%line takes"):
-		return mistake{"asks-again", "The function that Line emits must take only x. The function does not need a and b as " +
-			"parameters, because it captures them from Line. Error: " + text}
+		return mistake{"asks-again", "The function that Line emits must take only one parameter, x. It does not need " +
+			"parameters for *a and *b, because it captures those variables from Line. Error: " + text}
 	case signMissing(text) != "":
 		return mistake{"text-is-no-variable", signMissing(text)}
 	case is(func(a, b, x int) int { return x }):
-		return mistake{"line-unanswered", "The function that Line emits still emits x unchanged."}
+		return mistake{"line-unanswered", "Line emits a function, but that function still emits x unchanged."}
 	case is(func(a, b, x int) int { return b*x + a }):
 		return mistake{"a-and-b-turned", "*a and *b are swapped. The function must compute a·x + b."}
 	case is(func(a, b, x int) int { return a * x }):
-		return mistake{"without-b", "The function computes a·x and does not add b. Both *a and *b are in scope in its body."}
+		return mistake{"without-b", "Your function computes a·x and does not add b. Both *a and *b are in scope in its body."}
 	case is(func(a, b, x int) int { return x*x + b }):
-		return mistake{"parameter-hides", "The function computes x·x + b. Its parameter has the same name as a parameter " +
-			"of Line and shadows it inside the body. Rename the inner parameter."}
+		return mistake{"parameter-hides", "Your function computes x·x + b. The inner function's parameter shadows a " +
+			"parameter of Line, because both have the same name. Rename the inner function's parameter."}
 	case is(func(a, b, x int) int { return a*x - b }):
-		return mistake{"b-taken-off", "The function computes a·x − b. Add b instead of subtracting it."}
+		return mistake{"b-taken-off", "Your function computes a·x − b. Add b instead of subtracting it."}
 	case is(func(a, b, x int) int { return a + x + b }):
-		return mistake{"all-added", "The function computes a + x + b. Multiply x by a before you add b."}
+		return mistake{"all-added", "Your function computes a + x + b. Multiply x by a before you add b."}
 	case is(func(a, b, x int) int { return 2*x + 1 }):
-		return mistake{"always-one-line", "The function always computes 2·x + 1, regardless of Line's arguments. Use *a " +
+		return mistake{"always-one-line", "Your function always computes 2·x + 1, regardless of Line's arguments. Use *a " +
 			"and *b."}
 	case is(func(a, b, x int) int { return a * (x + b) }):
-		return mistake{"nested-too-deep", "The function computes a·(x + b). Nest the product inside the sum instead."}
+		return mistake{"nested-too-deep", "Your function computes a·(x + b). Nest the product inside the sum instead."}
 	}
 	return mistake{}
 }
@@ -190,30 +190,31 @@ func multiplesMistake(calls []call) mistake {
 	}
 	switch {
 	case strings.Contains(text, "emitted a second time"), strings.Contains(text, "finished without emitting"):
-		return mistake{"function-for-operation", "Multiples emits a function, and a function must emit exactly once. An " +
-			"operation can emit any number of times, so make Multiples emit an operation, defined with LocalOp. Error: " + text}
+		return mistake{"function-for-operation", "Multiples emits a function, but a function must emit exactly once. Make " +
+			"Multiples emit an operation instead, because an operation can emit any number of times. Define the operation " +
+			"with LocalOp. Error: " + text}
 	case is(func(step, n int) L { return L{n} }):
-		return mistake{"multiples-unanswered", "The operation that Multiples emits still emits n unchanged."}
+		return mistake{"multiples-unanswered", "Multiples emits an operation, but that operation still emits n unchanged."}
 	case is(func(step, n int) L { return multiples(0, n, 1) }):
-		return mistake{"without-step", "The operation emits the numbers from 0 to n − 1, but does not multiply them by " +
-			"*step. The operation's body can use *step, because it captures the variables of the enclosing function."}
+		return mistake{"without-step", "Your operation emits the numbers from 0 to n − 1, but does not multiply them by " +
+			"*step. The operation can use *step, because a closure captures the variables of the enclosing function."}
 	case is(func(step, n int) L { return multiples(0, step*n, 1) }):
-		return mistake{"every-number", "The operation emits every number below step·n, but there should be only n values. " +
+		return mistake{"every-number", "Your operation emits every number below step·n, but it should emit only n values. " +
 			"Iterate from 0 to n − 1, and multiply each number by *step."}
 	case is(func(step, n int) L { return multiples(1, n+1, step) }), is(func(step, n int) L { return multiples(1, n, step) }):
 		return mistake{"without-zero", "The first value that the operation emits is 1·step, but it should be 0·step, which " +
 			"is 0."}
 	case is(func(step, n int) L { return multiples(0, n+1, step) }):
-		return mistake{"one-too-many", "The operation emits n + 1 values instead of n. The last multiple should be (n − " +
+		return mistake{"one-too-many", "Your operation emits n + 1 values instead of n. The last multiple should be (n − " +
 			"1)·step. ops.Range excludes its upper bound, so use *n as that bound."}
 	case is(func(step, n int) L { return L{multiples(0, n, step)} }):
-		return mistake{"one-list", "The operation emits all the multiples as a single list. Emit each one separately."}
+		return mistake{"one-list", "Your operation emits all the multiples as a single list. Emit each one separately."}
 	case is(func(step, n int) L { return times(n, step*n) }), is(func(step, n int) L { return times(n, step) }),
 		is(func(step, n int) L { return times(n, n) }):
-		return mistake{"same-each-time", "The operation emits the correct number of times, but always the same value. In " +
-			"the Emit, use the variable that ops.Range binds, which has a different value each time."}
+		return mistake{"same-each-time", "Your operation emits the correct number of times, but it always emits the same " +
+			"value. ops.Range binds its output variable to a different number each time, so use that variable in the Emit."}
 	case is(func(step, n int) L { return multiples(0, 3, step) }):
-		return mistake{"always-three", "The operation always emits three multiples. Use *n for the number of multiples."}
+		return mistake{"always-three", "Your operation always emits three multiples. Use *n for the number of multiples."}
 	case is(func(step, n int) L {
 		out := L{}
 		for i := 0; i < n; i++ {
@@ -221,10 +222,10 @@ func multiplesMistake(calls []call) mistake {
 		}
 		return out
 	}):
-		return mistake{"step-added", "The operation emits step, step + 1 and so on. Multiply each number by *step instead " +
+		return mistake{"step-added", "Your operation emits step, step + 1 and so on. Multiply each number by *step instead " +
 			"of adding *step."}
 	case is(func(step, n int) L { return L{step * n} }):
-		return mistake{"one-product", "The operation emits a single value, step·n. It must emit 0·step, 1·step and so on, " +
+		return mistake{"one-product", "Your operation emits a single value, step·n. It must emit 0·step, 1·step and so on, " +
 			"up to (n − 1)·step."}
 	}
 	return mistake{}
@@ -248,23 +249,23 @@ func bothMistake(calls []call) mistake {
 	case signMissing(text) != "":
 		return mistake{"text-is-no-variable", signMissing(text)}
 	case strings.Contains(text, "takes numbers, but got"), strings.Contains(text, "arithmetic on"):
-		return mistake{"function-for-value", `One of the functions received a function where it expects a number. "%first" ` +
-			`is the function itself, and Invoke("%first", "*x") is the result of calling it with *x. Error: ` + text}
+		return mistake{"function-for-value", "One of the functions expects a number, but its argument was a function. " +
+			`"%first" is the function itself. To get the function's result for *x, use Invoke("%first", "*x"). Error: ` + text}
 	case is(func(x int) int { return x }):
-		return mistake{"both-unanswered", "The function that Both emits still emits x unchanged."}
+		return mistake{"both-unanswered", "The function Both emits a closure, but that closure still emits x unchanged."}
 	case is(func(x int) int { return x*10 + 1 }):
 		return mistake{"second-first", "The functions are applied in the wrong order. When one Invoke is nested inside " +
 			"another, the inner one runs before the outer one. The inner Invoke must therefore call the function in the " +
 			"variable %first."}
 	case is(func(x int) int { return x + 1 }):
-		return mistake{"first-only", "Only the function in the variable %first is called. Pass its result to the function " +
-			"in the variable %second."}
+		return mistake{"first-only", "Your closure calls only the function in the variable %first. Pass its result to the " +
+			"function in the variable %second."}
 	case is(func(x int) int { return x * 10 }):
-		return mistake{"second-only", "Only the function in the variable %second is called, directly on x. Call the " +
-			"function in the variable %first on x, and pass the result to the function in the variable %second."}
+		return mistake{"second-only", "Your closure calls only the function in the variable %second. Pass x to the " +
+			"function in the variable %first, and then pass the result to the function in the variable %second."}
 	case is(func(x int) int { return x + 2 }):
-		return mistake{"first-twice", "The function in the variable %first is called twice, and the function in the " +
-			"variable %second is never called."}
+		return mistake{"first-twice", "Your closure calls the function in the variable %first twice, and never calls the " +
+			"function in the variable %second."}
 	}
 	return mistake{}
 }

@@ -110,14 +110,14 @@ func gradeSwap(t *grade.T) {
 	case Equal(got, L{n, "r"}):
 		m = mistake{"swap-unanswered", "Swap leaves both variables unchanged."}
 	case contains(got, "a"), contains(got, "b"):
-		m = mistake{"parameter-in-quotes", `After Swap, a variable contains the string "a" or "b". The Go parameters a and ` +
-			"b hold the names of the variables, so write a and b without quotes."}
+		m = mistake{"parameter-in-quotes", `After Swap, a variable contains the string "a" or "b". The Go parameters named ` +
+			"a and b hold the names of the variables to swap. Use those parameters without quotes."}
 	case Equal(got, L{"r", n}) && (err2 != nil && strings.Contains(err2.Error(), "*left") || Equal(twice, L{1, 2, n})):
 		m = mistake{"always-left-and-right", "Swap always swaps *left and *right, regardless of its arguments. Use the Go " +
-			"parameters a and b, which hold the names of the variables to swap."}
+			"parameters named a and b, which hold the names of the variables to swap."}
 	case Equal(got, L{"r", "r"}), Equal(got, L{n, n}):
-		m = mistake{"no-third-place", "After Swap, both variables have the same value, because the first Let overwrote one " +
-			"of them. Before you overwrite a variable, save its value in a temporary variable."}
+		m = mistake{"no-third-place", "After your Swap, both variables have the same value, because the first Let " +
+			"overwrote one of them. Before you overwrite a variable, save its value in a temporary variable."}
 	case len(changed) > 0:
 		m = mistake{"takes-a-name", "Swap swaps the values, but it also overwrites the caller's " +
 			"variable " + strings.Join(changed, ", ") +
@@ -134,8 +134,8 @@ func gradeSwap(t *grade.T) {
 			k.Equal(got, L{"r", n}, "*left and *right have the wrong values after Swap.")
 		}
 		if err == nil && err2 == nil {
-			k.Equal(twice, L{2, n, 1}, "Three variables have the wrong values after swapping the first two and then the last "+
-				"two.")
+			k.Equal(twice, L{2, n, 1}, "The grader swapped the first two of three variables, and then the last two. The "+
+				"resulting values are wrong.")
 		}
 	})
 }
@@ -197,9 +197,9 @@ func gradeAverage(t *grade.T) {
 	}
 	t.Check("Average evaluates its list only once", func(k *grade.C) {
 		if calls > 1 {
-			k.Fail("worked-out-twice", "The list is evaluated %d times. A macro inserts its argument at every place that uses "+
-				"the argument. If the argument is a call and is used twice, the call runs twice. Bind the argument to a "+
-				"variable first.", calls)
+			k.Fail("worked-out-twice", "Your macro evaluates the list %d times. A macro copies its argument into every place "+
+				"where the argument is used. So if the argument is a call and the macro uses it twice, the call runs twice. "+
+				"Bind the argument to a variable first, and then use that variable.", calls)
 		}
 	})
 }
@@ -221,8 +221,8 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 	switch {
 	case errors.Is(err, errInGo):
 		return mistake{"computed-in-go", "Given " + tr.name + ", Average panics. A macro runs once, when the program is " +
-			`defined, and there are no numbers yet at that point: "*list" is only a name. Compute the average in the ` +
-			"statements that the macro returns, which run for each record. (" + err.Error() + ")"}
+			`defined. At that point, "*list" is only a name and has no numbers yet. Compute the average in the statements ` +
+			"that the macro returns, because those statements run for each record. (" + err.Error() + ")"}
 	case err != nil && strings.Contains(err.Error(), "*answer is not bound"):
 		return mistake{"binds-another", "Average does not bind the caller's output variable. The caller passes the name of " +
 			"that variable in the Go parameter named out, so use Out(out)."}
@@ -230,8 +230,8 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 		err != nil && strings.Contains(err.Error(), "but got a String"),
 		err != nil && strings.Contains(err.Error(), fmt.Sprint(mine)):
 		return mistake{"name-for-value", "Given " + tr.name + ", Average uses a string or one of the caller's variables " +
-			"instead of its argument. The argument is in the Go parameter named list, so write list, without quotes, " +
-			"wherever you need its value. Error: " + err.Error()}
+			"instead of its argument. To refer to the argument, use the Go parameter named list, without quotes. " +
+			"Error: " + err.Error()}
 	case err != nil:
 		return mistake{"average-fails", "A program that calls Average with " + tr.name + " failed: " + err.Error()}
 	case Equal(got, L{0}):
@@ -240,8 +240,8 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 		return mistake{"average-takes-a-name", "The average is correct, but Average also overwrites the caller's variable " +
 			strings.Join(changed, ", ") + ". Use GenVar to generate a unique name."}
 	case len(got) == 0:
-		return mistake{"goes-nowhere", "The statements after Average do not run, because one of its statements does not " +
-			"emit."}
+		return mistake{"goes-nowhere", "The statements after Average did not run, because a statement in your macro does " +
+			"not emit."}
 	}
 	f, isDouble := tr.want.(float64)
 	if isDouble && Equal(got, L{int(f)}) {

@@ -46,17 +46,17 @@ func Grade(t *grade.T) {
 			"8 events reach GlobalPartition, one from each task, and each continues separately on task 0. A partitioner only " +
 				"moves execution; it does not wait for other events or merge them."},
 		{"some, 3: delivered", SomeDelivered, some, 3, "loop-emits-each-turn",
-			"The loop emits when *i is 3, 2 and 1, and the statements after it run once for each emit. When *i is 0, it " +
-				"neither emits nor continues."},
+			"The loop emits when *i is 3, 2 and 1, and the statements after the loop run once for each emit. When *i is 0, " +
+				"the loop ends without emitting."},
 		{"some, 3: counted", SomeCounted, someCounted, 3, "each-emit-is-counted",
-			"Each emit of the loop runs all the remaining statements: the notice is delivered on the current task and then " +
-				"counted on task 0."},
+			"Each time the loop emits, all the statements after the loop run: the notice is delivered on the current task and " +
+				"then counted on task 0."},
 		{"some, 0: delivered", NoneDelivered, none, 0, "no-emit-nothing-below",
 			"With N = 0, the loop ends in its first iteration without emitting, so the statements after it do not run."},
 		{"some, 0: counted", NoneCounted, noneCounted, 0, "nothing-to-count",
 			`The loop does not emit, so none of the statements after it run, including the one that prints "counted".`},
 		{"alice: delivered", AliceDelivered, alice, 1, "hash-is-one-task",
-			`"alice" matches no Case, so the Default runs. HashPartition emits once, on the task that the name hashes to.`},
+			`No Case matches "alice", so the Default runs. HashPartition emits once, on the task that the name hashes to.`},
 		{"alice: counted", AliceCounted, aliceCounted, 1, "one-hop-more",
 			"The notice is delivered once. Execution then hops to task 0, where it is counted once."},
 		{"tasks that count", CountingTasks, tasks, 1, "counts-on-task-0",
@@ -69,8 +69,7 @@ func Grade(t *grade.T) {
 			switch {
 			case q.actual != q.original:
 				k.Fail("program-changed", "The program was changed and now behaves differently. Restore it so that your "+
-					"predictions can be checked. Once you have passed the exercise, it stays passed and you can change anything "+
-					"you like.")
+					"predictions can be checked. After you pass the exercise, you can change anything without losing your progress.")
 			case q.predicted == -1:
 				k.Fail("unanswered", "You have not made a prediction yet. Replace the -1.")
 			case q.predicted != q.actual:

@@ -204,8 +204,9 @@ func (o *office) look(what, text string) bool {
 		for _, w := range o.t.Writes("$$inbox")[o.written:] {
 			if len(w.Path) > 0 && len(o.members[fmt.Sprint(w.Path[0])]) > 0 {
 				right = false
-				k.FailAt(w.At, w.Event, "groups-too", "%s, every recipient has the message, but it is also in the inbox of %v, "+
-					"which is a group. Deliver only to people: a name refers to a person if it has no members.", what, w.Path[0])
+				k.FailAt(w.At, w.Event, "groups-too", "%s, every recipient has the message. But the message is also in the inbox "+
+					"of %v, which is a group. Deliver only to people. Any recipient that has no members is a "+
+					"person.", what, w.Path[0])
 			}
 		}
 	})
@@ -257,9 +258,9 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		home := grade.TaskOf(name, o.tasks)
 		switch {
 		case len(o.members[name]) > 0 && o.landed(name) >= 0:
-			d(w, "members-elsewhere", "the message is in the inbox of %s, which is a group. The group's members were stored "+
-				"on the tasks where their records were appended, including task %d. Store the members on the task that the "+
-				"group's name hashes to (task %d), because that is where they are looked up.", name,
+			d(w, "members-elsewhere", "the message is in the inbox of %s, which is a group. Your code stored a member of this "+
+				"group on task %d, where the member's record was appended. But the members are looked up on task %d, because "+
+				"the group's name hashes to that task. Store the members on the group's task.", name,
 				o.landed(name), home)
 			return
 		case len(o.members[name]) > 0:
@@ -292,25 +293,25 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	switch {
 	case stranger != "" && o.written > 0:
 		d(last, "members-outside", "%s has the message %q but is not in any group that the message was sent to. This "+
-			"person was a member in an earlier run on a different cluster, which suggests that your code keeps the members "+
-			"in a Go variable. That variable is lost when the process exits and is not shared with other machines. Store a "+
-			"module's state in a PState.", person, stranger)
+			"person was a member only in an earlier run on a different cluster, so your code probably keeps the members in a "+
+			"Go variable. A Go variable is lost when the process exits, and other machines cannot read it. Store the members "+
+			"in a PState.", person, stranger)
 	case stranger != "":
 		d(last, "not-a-member", "%s has the message %q but is not in any group that the message was sent "+
 			"to.", person, stranger)
 	case replaced:
 		d(last, "mails-replaced", "%s has only the most recent message. Earlier messages must be kept.", person)
 	case o.stops > 0 && len(got) < len(want):
-		d(last, "mail-lost", "%s did not receive the message. The delivery was interrupted and never retried. With the "+
-			"default options, a source retries a failed record.", person)
+		d(last, "mail-lost", "%s did not receive the message. The delivery was interrupted and never retried. Keep the "+
+			"source's default options, so that a failed record is retried.", person)
 	case len(writes) == 0:
 		d(last, "not-delivered", "nothing was written to $$inbox.")
 	case len(got) > len(want):
 		d(last, "mail-twice", "%s has a duplicate message, delivered either through several groups or by a retry. Make the "+
 			"write idempotent: adding a message that is already in the inbox must change nothing.", person)
 	default:
-		d(last, "left-out", "%s did not receive the message. Check that every member appended to *members is stored in its "+
-			"group, and that the message is forwarded to each member.",
+		d(last, "left-out", "%s did not receive the message. Check that your code stores every member that is appended to "+
+			"*members. Also check that it forwards the message to each member of the group.",
 			person)
 	}
 }

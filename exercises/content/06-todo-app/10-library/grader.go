@@ -122,8 +122,8 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 		case Equal(got, want) || got == nil && want == "":
 			ok = true
 		case event != 0:
-			k.FailAt(at, event, "book-elsewhere", "%s. The book was written on task %d, but clients look for a book on the "+
-				"task that its title hashes to.", what, task)
+			k.FailAt(at, event, "book-elsewhere", "%s. The book's entry was written on task %d, but clients read the entry "+
+				"from the task that the book's title hashes to.", what, task)
 		case got == nil && borrows && had == "":
 			k.Fail("not-lent", "%s. $$books has no entry for %q.", what, book)
 		case borrows && had != "":
@@ -152,12 +152,12 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 		case Equal(told, v.answer):
 			ok = true
 		case told == "":
-			k.Fail("not-told", "%s. The append returned nothing, so the borrower assumes that they got the book. Use "+
-				`AckReturn("lent") to report that the book is unavailable.`, what)
+			k.Fail("not-told", "%s. The append returned nothing, so the client assumes that the book was borrowed "+
+				`successfully. Use AckReturn("lent") to report that the book is unavailable.`, what)
 		case hadIt:
-			k.Fail("reader-refused", "%s. This borrower already had the book, and their client resent the request because the "+
-				"first response was lost. Your module wrongly replied that someone else has the book. Run the statement that "+
-				"lends an available book first, and only then check who has the book.", what)
+			k.Fail("reader-refused", "%s. This borrower already had the book. The client resent the request because the first "+
+				"response was lost, and your module wrongly replied that someone else has the book. Lend the book if it is "+
+				"available, and only then check who has it.", what)
 		default:
 			k.Equal(told, v.answer, "%s. The append returned the wrong value.", what)
 		}
@@ -183,12 +183,12 @@ func (d *desk) rightReaders(what string) (ok bool) {
 			at, event, task := d.strayed("$$readers", reader)
 			switch {
 			case event != 0:
-				k.FailAt(at, event, "reader-elsewhere", "%s. The books of %s were written on task %d, but clients look for a "+
-					"reader on the task that the reader's name hashes to. A book and its reader can be on different tasks, so use "+
-					"HashPartition to hop to the reader's task.", what, reader, task)
+				k.FailAt(at, event, "reader-elsewhere", "%s. The set of books for %s was written on task %d, but clients read "+
+					"the set from the task that the reader's name hashes to. A book and its reader can be on different tasks, so "+
+					"use HashPartition to hop to the reader's task.", what, reader, task)
 			case len(got) > len(want):
-				k.Fail("book-stays", "%s. In $$readers, %s has %v; expected %v. The set must not contain a book that the reader "+
-					"has returned or never borrowed.", what, reader, Value(L(got)), Value(want))
+				k.Fail("book-stays", "%s. In $$readers, %s has %v; expected %v. The set must contain only the books that the "+
+					"reader currently has.", what, reader, Value(L(got)), Value(want))
 			default:
 				k.Fail("book-missing", "%s. In $$readers, %s has %v; expected %v.", what, reader, Value(L(got)), Value(want))
 			}
@@ -216,16 +216,16 @@ func (d *desk) interrupted(n int, command any) bool {
 		case borrows && who == "carol" && len(books) == 1 || !borrows && who == nil && len(books) == 0:
 			ok = true
 		case borrows && who == "carol":
-			k.Fail("borrow-half-done", "%s. $$books says that carol has the book, but it is missing from her set in "+
-				"$$readers. The first attempt lent the book, and the retry found it already lent and stopped. A retry must skip "+
-				"the completed step and still update the reader's set.", what)
+			k.Fail("borrow-half-done", "%s. $$books says that carol has the book, but the book is missing from her set in "+
+				"$$readers. The first attempt lent the book. The retry stopped because the book was already lent. A retry must "+
+				"still update the reader's set.", what)
 		case !borrows && who == nil:
-			k.Fail("return-half-done", "%s. $$books says that no one has the book, but it is still in carol's set in "+
-				"$$readers. The retry found the book already returned and stopped. A retry must still update the reader's "+
+			k.Fail("return-half-done", "%s. $$books says that no one has the book, but the book is still in carol's set in "+
+				"$$readers. The retry stopped because the book was already returned. A retry must still update the reader's "+
 				"set.", what)
 		default:
-			k.Fail("half-done", "%s. $$books has %v as the reader, and in $$readers carol has "+
-				"%v.", what, Value(who), Value(L(books)))
+			k.Fail("half-done", "%s. According to $$books, the book is lent to %v. According to $$readers, "+
+				"carol has borrowed %v.", what, Value(who), Value(L(books)))
 		}
 	})
 	return ok
@@ -257,9 +257,9 @@ func (d *desk) hurried() (ok bool) {
 			}
 			if ok = has == (who == v.reader); !ok {
 				k.Fail("overtaken", "%s borrowed %q and returned it immediately. No faults occurred, yet the PStates are "+
-					"permanently inconsistent: $$books says %s, but in $$readers %s has %v. The two commands raced with each "+
-					"other. Send both along the same route: first to the book's task, which decides who has the book, and then to "+
-					"the reader's task.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
+					"permanently inconsistent. For this book, $$books says %s. But in $$readers, the reader %s has the books %v. "+
+					"The two commands raced with each other. Make both commands visit the tasks in the same order: first the "+
+					"book's task, and then the reader's task.", v.reader, v.book, says, v.reader, Value(L(d.booksOf(v.reader))))
 				return
 			}
 		}

@@ -46,9 +46,9 @@ func Grade(t *grade.T) {
 	t.Check("the topology named count is a microbatch topology", func(k *grade.C) {
 		if !batched {
 			k.Fail("still-a-stream", "All counts are exact, but the topology named count is still a stream topology. A stream "+
-				"topology keeps these counts exact only if each record is handled in a single event, which forces one task to "+
-				"do all the work. A microbatch topology keeps them exact even when the work is spread across tasks. Create one "+
-				"with topologies.Microbatch.")
+				"topology keeps these counts exact only if each record is handled in a single event. Using a single event "+
+				"forces one task to do all the work. A microbatch topology keeps the counts exact even when the work is spread "+
+				"across tasks. Create a microbatch topology with topologies.Microbatch.")
 		}
 	})
 	if batched {
@@ -63,8 +63,8 @@ func ask(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "Both counts are exact. Now answer the question by setting Mails."},
 			{Name: "Once", Text: Once, Code: "mail-once",
-				Why: "The exactly-once guarantee covers only the topology's PStates, where the writes of a failed attempt are " +
-					"rolled back. An email that has been sent cannot be rolled back."},
+				Why: "The exactly-once guarantee covers only the topology's PStates. When an attempt fails, its PState writes " +
+					"are rolled back. An email that has been sent cannot be rolled back."},
 			{Name: "OnceOrMore", Text: OnceOrMore},
 			{Name: "Never", Text: Never, Code: "mail-never",
 				Why: "The failed attempt's PState writes are rolled back, but the email is still sent at least once: either the " +
@@ -172,10 +172,10 @@ func (r *radio) look(stopped bool) {
 			case stopped:
 				r.afterStop(int(n) > want)
 			case r.anew:
-				r.t.Diagnose("stays-in-go", "%q was played once on a new cluster, but one of the counts is %v. The grader had "+
-					"already run your module on another cluster, where all counts were correct, so your code probably keeps counts "+
-					"in a Go variable. A new cluster starts with empty PStates, but Go variables keep their values. Go variables "+
-					"are also not rolled back when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
+				r.t.Diagnose("stays-in-go", "The song %q was played once on a new cluster, but one of the counts is %v. Your "+
+					"code probably keeps counts in a Go variable. The grader first ran your module on another cluster, where all "+
+					"counts were correct. A new cluster starts with empty PStates, but Go variables keep their values. Go "+
+					"variables are also not rolled back when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
 			default:
 				r.miscounted(pstate, key, int(n), want)
 			}
@@ -215,10 +215,10 @@ func (r *radio) afterStop(more bool) {
 	case r.batched():
 		r.t.Diagnose("not-dropped", "%s", notDropped)
 	case more:
-		r.t.Diagnose("counted-again", "A play was counted twice after a machine crashed between two of its events. The "+
-			"first event was already committed, and the retry started from the beginning. This can happen in any stream "+
-			"topology, regardless of the statement order and the retry mode. A failed microbatch is rolled back completely, "+
-			"so its retry starts from the previous state.")
+		r.t.Diagnose("counted-again", "A play was counted twice after a machine crashed between two of the play's events. "+
+			"The first event was already committed, and the retry started from the beginning. In a stream topology, no "+
+			"statement order or retry mode keeps both counts exact. Use a microbatch topology instead: a failed microbatch "+
+			"is rolled back completely before it is retried.")
 	default:
 		r.t.Diagnose("dropped", "A play is missing from a count after a machine crashed between two of the play's events. "+
 			"Either the record was not retried (as with NoRetry), or the retry found data from the first attempt and skipped "+
@@ -250,7 +250,7 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 	}
 	if at, event := invokedInside(r.t, 0, r.loads); event > 0 {
 		r.t.DiagnoseAt(at, event, "invoked-inside", "The count for %[2]q in %[3]s should be %[1]d, but it is %[4]d. The "+
-			"statements after Invoke run once per play, so a second Invoke acts as a nested loop over all plays. Use a "+
+			"statements after Invoke run once per play, so a second Invoke emits all the plays again for each play. Use a "+
 			`single Invoke: Out(Keys("*song", "*listener")) binds both variables.`, want, key, pstate, got)
 		return
 	}
@@ -258,14 +258,15 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 		before, _ := w.Old.(int64)
 		after, _ := w.New.(int64)
 		if got < want && before > 1 && after <= before {
-			r.t.DiagnoseAt(w.At, w.Event, "replaced", "%q had %d plays in %s, and later plays overwrote that count with %d. "+
-				"Add new plays to the existing count: NilToVal(0), Term(ops.Plus, ...).", key, before, pstate,
+			r.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for %q was %d in %s, but your code overwrote that count with "+
+				"%d when more plays arrived. Add new plays to the existing count: NilToVal(0), Term(ops.Plus, "+
+				"...).", key, before, pstate,
 				after)
 			return
 		}
 		if got < want && w.Old != nil && after <= before || got == 1 {
-			r.t.DiagnoseAt(w.At, w.Event, "not-added-up", "Expected %d plays of %q, but %s has %d. Later plays are not added "+
-				"to the existing count. End the path with NilToVal(0), Term(ops.Inc).", want, key, pstate, got)
+			r.t.DiagnoseAt(w.At, w.Event, "not-added-up", "Expected %d plays of %q, but %s has %d. Your code does not add new "+
+				"plays to the existing count. End the path with NilToVal(0), Term(ops.Inc).", want, key, pstate, got)
 			return
 		}
 	}
@@ -311,20 +312,22 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 	}
 	for _, h := range r.t.Hops() {
 		if h.Event < invoke.Event && h.At != invoke.At {
-			r.t.DiagnoseAt(h.At, h.Event, "hop-before-invoke", "%q is counted on task %d, but clients read the count from "+
-				"another task. The partitioner before Invoke has no effect, because Invoke always emits each record on the task "+
-				"that stores the record. Put the per-play statements, including the partitioner, after Invoke.", key, w.Task)
+			r.t.DiagnoseAt(h.At, h.Event, "hop-before-invoke", "Your code counts the key %q on task %d, but clients read the "+
+				"count from another task. The partitioner before Invoke has no effect, because Invoke always emits each record "+
+				"on the task that stores the record. Put the per-play statements, including the partitioner, after "+
+				"Invoke.", key, w.Task)
 			return
 		}
 	}
 	if pstate == "$$listeners" {
-		r.t.DiagnoseAt(w.At, w.Event, "listener-elsewhere", "%q is counted on task %d, the song's task, but clients read "+
-			`it from the listener's task. Hop there with HashPartition("*listener").`, key, w.Task)
+		r.t.DiagnoseAt(w.At, w.Event, "listener-elsewhere", "Your code counts the listener %q on task %d, which is the "+
+			"song's task. But clients read this count from the listener's task. Hop to the listener's task with "+
+			`HashPartition("*listener").`, key, w.Task)
 		return
 	}
-	r.t.DiagnoseAt(w.At, w.Event, "where-they-landed", "%q is counted on task %d, where the record was appended, but "+
-		"clients read it from the task that the key hashes to. A microbatch topology must also write each count on its "+
-		"key's task, so keep both partitioners.",
+	r.t.DiagnoseAt(w.At, w.Event, "where-they-landed", "Your code counts the key %q on task %d, where the record was "+
+		"appended. But clients read each count from the task for its key. A microbatch topology needs partitioners just "+
+		"as a stream topology does, so keep both partitioners.",
 		key, w.Task)
 }
 
@@ -343,8 +346,9 @@ func (r *radio) refused(err error) {
 		r.t.Diagnose("answers-nobody", "A microbatch topology cannot use AckReturn. The append returns as soon as the "+
 			"record is stored, and the microbatch runs later, so no client is waiting for a response.")
 	case strings.Contains(text, "only the topology that declares"):
-		r.t.Diagnose("both-write", "The module has both the old stream topology and the new microbatch topology. Only a "+
-			"PState's owner can write to it. Remove the stream topology, and declare the PStates in the microbatch topology.")
+		r.t.Diagnose("both-write", "The module has both the old stream topology and the new microbatch topology. Only the "+
+			"topology that declares a PState can write to it. Remove the stream topology, and declare the PStates in the "+
+			"microbatch topology.")
 	case strings.Contains(text, "*song is not bound"):
 		r.t.Diagnose("not-invoked", "*song is not bound. A microbatch source runs once per microbatch, and the variable "+
 			`%%plays represents all records in that microbatch. Use Invoke("%%plays").Out(Keys("*song", "*listener")) to `+

@@ -54,7 +54,7 @@ func ask(t *grade.T, leavesEmpty bool) {
 	if leavesEmpty {
 		noVan.Code = "no-empty-van"
 		noVan.Why = "If no record arrives for a minute, the topology runs an empty microbatch. The statements before " +
-			"Invoke still run, and in your module they create an entry for a van."
+			"Invoke still run. In your module, those statements create an entry for a van."
 	}
 	t.Check("the answer to WithoutParcels is correct", func(k *grade.C) {
 		k.Choose("WithoutParcels", WithoutParcels, []grade.Choice{
@@ -83,8 +83,8 @@ func launch(t *grade.T) *office {
 	o := &office{t: t, c: t.Cluster()}
 	err := o.c.Launch(t.Context(), Parcels, Launch{Tasks: tasks, Threads: 2})
 	if err != nil && strings.Contains(err.Error(), "*id is not bound") {
-		t.Diagnose("above-invoke", "*id is not bound before Invoke, because the statements before Invoke run once per van "+
-			"and have no access to the parcels. Invoke emits each parcel and binds its ID, so put the per-parcel statements "+
+		t.Diagnose("above-invoke", "*id is not bound before Invoke. The statements before Invoke run once per van and have "+
+			"no access to the parcels. Invoke emits each parcel and binds the parcel's ID, so put the per-parcel statements "+
 			"after Invoke.")
 	}
 	t.NoError("the module launches", err)
@@ -168,9 +168,9 @@ func (o *office) look(what string, load []string, van, from, to int64) {
 			o.anotherTime(k, at, from, made)
 		} else if w := o.laterTime(append(made, counted...)); w.Event > 0 && !o.again {
 			o.failed = true
-			k.FailAt(w.At, w.Event, "time-for-each-parcel", `"leftAtMillis" is written once per parcel, so it keeps changing `+
-				"until the last parcel is counted. A van leaves only once, so put the statement that writes its departure time "+
-				"before Invoke.")
+			k.FailAt(w.At, w.Event, "time-for-each-parcel", `Your code writes "leftAtMillis" once per parcel, so its value `+
+				"keeps changing until the last parcel is counted. A van leaves only once, so put the statement that writes its "+
+				"departure time before Invoke.")
 		}
 	})
 }
@@ -236,14 +236,15 @@ func (o *office) lost(id string, got any, van int64) {
 				"counter gives a different number after a retry or a restart. ops.CurrentMicrobatchID always returns the same "+
 				"ID for the same parcels.", got, van)
 		case rs[len(rs)-1].Why == "Random":
-			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "The van for %q is written on task %d, but clients read "+
-				"it from task %d, which the parcel's ID hashes to. Invoke emits each parcel on the task that stores the "+
-				"parcel's record. If the depot is partitioned with Random, that can be any task.",
+			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "Your code writes the $$parcels entry for parcel %q on "+
+				"task %d, but clients read it from task %d, the task for that parcel's ID. Invoke emits each parcel on the task "+
+				"that stores the parcel's record. If the depot is partitioned with Random, the record can be stored on any task.",
 				id, w.Task, home)
 		default:
-			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "The van for %q is written on task %d, but clients read it from "+
-				"task %d, which the parcel's ID hashes to. Invoke emits each parcel on the parcel's task, and GlobalPartition "+
-				"then hops to task 0. Put the write to $$parcels before GlobalPartition.", id, w.Task, home)
+			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "Your code writes the $$parcels entry for parcel %q on task %d, "+
+				"but clients read it from task %d, the task for that parcel's ID. Invoke emits each parcel on the parcel's "+
+				"task, and GlobalPartition then hops to task 0. Put the write to $$parcels before "+
+				"GlobalPartition.", id, w.Task, home)
 		}
 		return
 	}
@@ -253,9 +254,9 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	n, _ := parcels.(int64)
 	all, _ := o.t.Partitions("Parcels", "$$vans")[0].(map[any]any)
 	if left == nil && parcels == nil && len(made) > 0 && len(all) > 0 {
-		o.t.DiagnoseAt(made[0].At, made[0].Event, "not-global", "$$vans is no longer Global. The van is written on task 0, "+
-			"but clients read it from the task that the van's number hashes to. Per-microbatch statements run on task 0, so "+
-			"keep $$vans Global: a Global PState has its only partition on task 0.")
+		o.t.DiagnoseAt(made[0].At, made[0].Event, "not-global", "$$vans is no longer Global. The van's entry is written on "+
+			"task 0, because the statements before Invoke run there. But clients now read the entry from the task for the "+
+			"van's number. Keep $$vans Global, so that its only partition is on task 0.")
 		return
 	}
 	if o.again {
@@ -265,19 +266,20 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	inside, event := invokedInside(o.t, o.begun, 1)
 	switch {
 	case left == nil:
-		o.t.Diagnose("no-van", "The van has no departure time. Put the statement that creates its entry before Invoke, "+
-			"where it runs once per van.")
+		o.t.Diagnose("no-van", "The van has no departure time. Put the statement that creates the van's entry before "+
+			"Invoke, so that the statement runs once per van.")
 	case len(made) > 1:
 		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "The van's entry was created %d times, and its "+
-			"parcel count was reset each time. This statement runs once per parcel, because it comes after Invoke. Move the "+
-			"statement before Invoke, where statements run once per microbatch, on task 0.", len(made))
+			"parcel count was reset each time. The statement that creates the entry runs once per parcel, because it comes "+
+			"after Invoke. Move the statement before Invoke, so that it runs once per microbatch, on task 0.", len(made))
 	case int(n) > want && len(counted) == want:
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "another-step", `After the van's first parcel, "parcels" is %v `+
 			"instead of 1. Each parcel in this van must add 1: NilToVal(0), Term(ops.Inc).",
 			grade.Field(counted[0].New, "parcels"))
 	case int(n) > want && event > 0:
 		o.t.DiagnoseAt(inside, event, "invoked-inside", "%d parcels were counted a total of %d times. The second Invoke "+
-			"acts as a nested loop: it emits every parcel again for each parcel. Use a single Invoke for both statements.",
+			"acts as a nested loop: each time the first Invoke emits a parcel, the second one emits all the parcels again. "+
+			"Use a single Invoke, and put both per-parcel statements after it.",
 			want, len(counted))
 	case len(counted) == 0:
 		o.t.Diagnose("not-counted", "$$vans has no parcel count for this van; expected %d. The count is maintained by the "+
@@ -290,7 +292,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 			"parcel must add 1 to the existing count: end the path with NilToVal(0), Term(ops.Inc).", want, n)
 	case len(counted) == 1:
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "counts-vans", "The van has %d parcels, but only one was counted. "+
-			"The counting statement runs once per van instead of once per parcel, because it comes before Invoke.", want)
+			"Your counting statement runs once per van instead of once per parcel, because it comes before Invoke.", want)
 	}
 }
 
@@ -317,12 +319,12 @@ func (o *office) fails(err error) {
 			invoked = true
 		case !invoked:
 			o.t.DiagnoseAt(h.At, h.Event, "invoke-goes-back", "$$vans is Global, so it must be written on task 0. The "+
-				"partitioner before Invoke has no effect: the statements before Invoke already run on task 0, and Invoke then "+
-				"emits each parcel on the parcel's own task.")
+				"partitioner before Invoke has no effect. The statements before Invoke already run on task 0, and Invoke then "+
+				"emits each parcel on the task that stores the parcel's record.")
 			return
 		case h.Why == "HashPartition" && Equal(h.Key, o.van):
 			o.t.DiagnoseAt(h.At, h.Event, "hashed-to-a-van", "$$vans is Global, so its only partition is on task 0, "+
-				"regardless of which task the van's number hashes to. Use GlobalPartition instead of HashPartition.")
+				"regardless of the van's number. Use GlobalPartition instead of HashPartition.")
 			return
 		}
 	}

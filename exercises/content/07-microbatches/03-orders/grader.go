@@ -19,8 +19,8 @@ func Grade(t *grade.T) {
 	err := s.c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2})
 	if err != nil && strings.Contains(err.Error(), "Compound template must be") {
 		t.Diagnose("no-aggregator", "Each leaf of a Compound template must be an aggregator, such as aggs.Count() or "+
-			`aggs.Sum("*cents"). M and L only navigate to a location. Given a plain value, Compound cannot tell whether to `+
-			"add that value, count it, or store it in place of the existing value.")
+			`aggs.Sum("*cents"). M and L only navigate to a location. A plain value is not enough, because Compound cannot `+
+			"tell whether to add it, count it or store it.")
 	}
 	t.NoError("the module launches", err)
 	// The orders of one microbatch are counted in any order, those of the next one after them. So each customer orders
@@ -142,8 +142,8 @@ func (s *shop) diagnose() {
 	if s.again {
 		s.t.Diagnose("not-dropped", "%s", notDropped)
 	} else if at, event := invokedInside(s.t, s.begun, 1); event > 0 {
-		s.t.DiagnoseAt(at, event, "invoked-inside", "Orders are counted more than once. The statements after Invoke run "+
-			"once per order, so this second Invoke acts as a nested loop over all orders.")
+		s.t.DiagnoseAt(at, event, "invoked-inside", "Your code counts orders more than once. The statements after Invoke "+
+			"run once per order, so this second Invoke acts as a nested loop over all orders.")
 	}
 }
 
@@ -169,14 +169,14 @@ func (s *shop) read(pstate, key string) any {
 			continue
 		}
 		if tooLate {
-			s.t.DiagnoseAt(w.At, w.Event, "on-task-0", "%q is written on task 0, but clients read it from task %d, which the "+
-				"key hashes to. The statements after GlobalPartition run on task 0, so write only the overall total after "+
-				"GlobalPartition.",
+			s.t.DiagnoseAt(w.At, w.Event, "on-task-0", "Your code writes the entry for %q on task 0, but clients read it from "+
+				"task %d, the task for that key. The statements after GlobalPartition run on task 0, so only the write of the "+
+				"overall total belongs after GlobalPartition.",
 				key, home)
 		} else {
-			s.t.DiagnoseAt(w.At, w.Event, "on-another-task", "%q is written on task %d, but clients read it from task %d, "+
-				"which the key hashes to. Put each statement directly below its numbered comment, so that the statement runs "+
-				"after the HashPartition for its key.",
+			s.t.DiagnoseAt(w.At, w.Event, "on-another-task", "Your code writes the entry for %q on task %d, but clients read "+
+				"it from task %d, the task for that key. Put each statement directly below its numbered comment, so that the "+
+				"statement runs after the correct HashPartition.",
 				key, w.Task, home)
 		}
 	}
@@ -205,8 +205,8 @@ func (s *shop) ofCountries() bool {
 			s.t.Diagnose("countries-missing", `$$countries has no entry for %q. Use Compound("$$countries", M{...}) to `+
 				"navigate to the country and update its two numbers.", country)
 		case Equal(got, L{want[1], want[0]}):
-			s.t.Diagnose("positions-swapped", "The two numbers are correct but swapped. The order count comes first, then the "+
-				"total in cents.")
+			s.t.Diagnose("positions-swapped", "The two numbers are correct but swapped. The order count must come first, then "+
+				"the total in cents.")
 		case Equal(got, L{want[0]}):
 			s.t.Diagnose("one-number", "The list for %q contains only the order count. Add a second aggregator to the same L "+
 				"for the total in cents.", country)
@@ -214,11 +214,11 @@ func (s *shop) ofCountries() bool {
 			s.t.Diagnose("both-at-0", "The list has only one number, because the order count and the cents are both added to "+
 				"position 0. Put both aggregators in a single L, one after the other.")
 		case Equal(got, L{want[0], want[0]}):
-			s.t.Diagnose("counted-not-added", "The second number is the order count again. aggs.Count counts records and "+
-				`ignores their values. Use aggs.Sum("*cents") for the total.`)
+			s.t.Diagnose("counted-not-added", "Your second number is also the order count, but it should be the total in "+
+				`cents. aggs.Count counts records and ignores their values. Use aggs.Sum("*cents") for the total.`)
 		case len(numbers) == 2 && want[0] > 1 && Equal(numbers[0], want[0]) && s.ofOne(numbers[1]):
-			s.t.Diagnose("one-order", "%q has %d orders, but the second number is the amount of only one of them. Use "+
-				`aggs.Sum("*cents") to add them up.`, country, want[0])
+			s.t.Diagnose("one-order", "The country %q has %d orders, but the second number in its list is the amount of just "+
+				`one order. Use aggs.Sum("*cents") to add up all the amounts.`, country, want[0])
 		}
 		return s.check("countries", got, want, "The entry for %q should have an order count of %d and a total of %d "+
 			"cents.", country, want[0], want[1])
@@ -241,20 +241,21 @@ func (s *shop) ofCustomers() bool {
 		largest := grade.Field(got, "largest")
 		switch {
 		case got == nil:
-			s.t.Diagnose("customers-missing", "$$customers has no entry for %q. In the template, map the customer to an M "+
-				"with three keys, each with an aggregator.", name)
+			s.t.Diagnose("customers-missing", "$$customers has no entry for %q. In the template, use the customer as a key "+
+				"and an M as the value. That M needs three keys, each with an aggregator.", name)
 		case c.orders > 1 && Equal(grade.Field(got, "orders"), 1):
-			s.t.Diagnose("replaced", `%q has placed %d orders, but "orders" is 1. Each order must add 1 to the existing `+
-				"count. Use aggs.Count.", name, c.orders)
+			s.t.Diagnose("replaced", `The customer %q has placed %d orders, but "orders" is 1. Each order must add 1 to the `+
+				"existing count. Use aggs.Count.", name, c.orders)
 		case Equal(largest, c.sum) && c.orders > 1:
-			s.t.Diagnose("sum-not-largest", `"largest" is the sum of all orders by %q. Use aggs.Max to keep the largest `+
-				"order.", name)
+			s.t.Diagnose("sum-not-largest", `Your code sets "largest" to the sum of all orders from customer %q. Use aggs.Max `+
+				"to keep the amount of the largest order.", name)
 		case largest != nil && !Equal(largest, c.largest) && Equal(largest, c.first):
-			s.t.Diagnose("first-not-largest", `"largest" is the first order by %q, but a later order was larger. Use `+
-				"aggs.Max, which keeps the largest value regardless of when it arrives.", name)
+			s.t.Diagnose("first-not-largest", `Your code sets "largest" to the amount of the first order from customer %q, `+
+				"but a later order was larger. Use aggs.Max, which keeps the largest value regardless of when it arrives.", name)
 		case largest != nil && !Equal(largest, c.largest) && Equal(largest, c.last):
-			s.t.Diagnose("last-not-largest", `"largest" is the most recent order by %q, but an earlier order was larger. Use `+
-				"aggs.Max, which keeps the largest value regardless of when it arrives.", name)
+			s.t.Diagnose("last-not-largest", `Your code sets "largest" to the amount of the most recent order from customer `+
+				"%q, but an earlier order was larger. Use aggs.Max, which keeps the largest value regardless of when it "+
+				"arrives.", name)
 		case largest != nil && !Equal(largest, c.largest):
 			s.t.Diagnose("not-largest", `"largest" is %v for %q, but that customer's largest order is %d cents. Use `+
 				`aggs.Max("*cents"), which keeps the largest value regardless of when it arrives.`, largest, name, c.largest)
@@ -294,8 +295,8 @@ func (s *shop) ofAll() {
 	switch {
 	case Equal(got, s.cents):
 	case got == nil:
-		s.t.Diagnose("cents-missing", "$$cents is empty. It holds a single value with no key, so apply an aggregator to it "+
-			"with Into.")
+		s.t.Diagnose("cents-missing", "$$cents is empty. This PState holds a single value with no key, so use Into to "+
+			"write an aggregator's result to it.")
 	case s.latest < s.cents && Equal(got, s.latest):
 		s.t.Diagnose("latest-only", "$$cents contains only the total of the latest microbatch, without the earlier orders. "+
 			"Add each microbatch's total to the existing value.")
@@ -313,11 +314,11 @@ func (s *shop) ofAll() {
 func (s *shop) fails(text string) {
 	for _, m := range []struct{ has, code, why string }{
 		{"Nth expects a List", "one-too-deep",
-			"The template starts with L, but $$countries is a map. A template must have the same shape as the schema: an M " +
-				"for the country, containing an L for the two numbers."},
+			"Your template starts with L, but $$countries is a map. A template must have the same shape as the schema. Use an " +
+				"M whose key is the country. Its value must be an L that contains the two aggregators."},
 		{"expects ListSchema(Long)", "not-a-list",
-			"Each country maps to a list of two numbers, not a single number. Use an L in the template, with one aggregator " +
-				"for each number."},
+			"Each country must map to a list of two numbers, not a single number. Use an L in the template, with one " +
+				"aggregator for each number."},
 		{"expects SetSchema(String)", "list-not-set",
 			`"countries" must be a set, which contains each country once. aggs.VecAgg builds a list; use aggs.SetAgg instead.`},
 		{"ops.Plus takes numbers, but got nil", "nothing-to-add-to",

@@ -67,9 +67,9 @@ func ask(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "Every command is counted. Now answer the question by setting AfterThePause."},
 			{Name: "WhenTheyCame", Text: WhenTheyCame, Code: "time-of-the-command",
-				Why: "ops.NowMillis() returns the time at which a command is processed, which is after the pause. A command does " +
-					"not contain the time at which it was appended. To count commands by the time of the append, the client would " +
-					"have to include a timestamp in each command."},
+				Why: "ops.NowMillis() returns the time at which a command is processed. These commands are processed after the " +
+					"pause. A command does not contain the time at which it was appended. To count commands by the time of the " +
+					"append, the client would have to include a timestamp in each command."},
 			{Name: "WhenCounted", Text: WhenCounted},
 			{Name: "Nowhere", Text: Nowhere, Code: "lost-in-the-pause",
 				Why: "A depot keeps its records. After the pause, the analytics topology resumes where it stopped and processes " +
@@ -215,21 +215,21 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	w := ws[0]
 	switch key, _ := w.Path[0].(int64); {
 	case key > 1_000_000_000_000:
-		a.t.DiagnoseAt(w.At, w.Event, "each-millisecond", "The commands are counted under the key %d, which is a time in "+
-			"milliseconds, so almost every command gets its own count. Divide by 60,000 to get the minute.", key)
+		a.t.DiagnoseAt(w.At, w.Event, "each-millisecond", "Your code counts the commands under the key %d, which is a time "+
+			"in milliseconds, so almost every command gets its own count. Divide by 60,000 to get the minute.", key)
 		return
 	case key < from/2 || key > 2*to:
-		a.t.DiagnoseAt(w.At, w.Event, "another-unit", "The commands are counted under the key %d, but the current minute "+
-			"is %d. A minute is 60,000 milliseconds.", key, to)
+		a.t.DiagnoseAt(w.At, w.Event, "another-unit", "Your code counts the commands under the key %d, but the current "+
+			"minute is %d. A minute is 60,000 milliseconds.", key, to)
 		return
 	case key == from-1 || key == to+1:
-		a.t.DiagnoseAt(w.At, w.Event, "next-minute", "The commands are counted in minute %d, but they arrived in minute "+
-			"%d. Divide the time by 60,000 and discard the remainder. Do not round up or add an offset.",
+		a.t.DiagnoseAt(w.At, w.Event, "next-minute", "Your code counts the commands in minute %d, but they arrived in "+
+			"minute %d. Divide the time by 60,000 and discard the remainder. Do not round up or add an offset.",
 			key, to)
 		return
 	case key < from || key > to:
-		a.t.DiagnoseAt(w.At, w.Event, "time-of-definition", "The commands are counted in minute %d, but they arrived in "+
-			"minute %d. A Go function such as NowMillis() is called only once, when the module is defined. Use "+
+		a.t.DiagnoseAt(w.At, w.Event, "time-of-definition", "Your code counts the commands in minute %d, but they arrived "+
+			"in minute %d. A Go function such as NowMillis() is called only once, when the module is defined. Use "+
 			"ops.NowMillis() instead, which reads the clock each time the statement runs.", key, to)
 		return
 	}
@@ -244,16 +244,16 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		return
 	}
 	if at, event := invokedInside(a.t, a.begun, 1); event > 0 {
-		a.t.DiagnoseAt(at, event, "invoked-inside", "Commands are counted more than once. This second Invoke acts as a "+
-			"nested loop: it emits every command again for each command.")
+		a.t.DiagnoseAt(at, event, "invoked-inside", "Your code counts commands more than once. This second Invoke acts as "+
+			"a nested loop: each time the first Invoke emits a command, the second Invoke emits all the commands again.")
 		return
 	}
 	for _, w := range ws {
 		for _, of := range sorted(want) {
 			before, _ := grade.Field(w.Old, of).(int64)
 			if after, _ := grade.Field(w.New, of).(int64); before > 1 && after < before {
-				a.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for %s in this minute was %d, and later commands overwrote "+
-					"it with %d. Add new commands to the existing count.", of, before, after)
+				a.t.DiagnoseAt(w.At, w.Event, "replaced", "The count for command type %s in this minute was %d, and later "+
+					"commands overwrote it with %d. Increment the existing count instead of replacing it.", of, before, after)
 				return
 			}
 		}
@@ -265,17 +265,17 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 	for _, of := range sorted(want) {
 		switch {
 		case got["nil"] > 0:
-			a.t.Diagnose("taken-apart", "The commands are counted under the key nil instead of their type. Keys extracts a "+
-				`field from each command, but no command has the field that you requested. Use Out("*command") to bind the `+
-				"whole command.")
+			a.t.Diagnose("taken-apart", "Your code counts the commands under the key nil instead of their type. Keys(...) "+
+				`extracts a field from each command, but no command has the field that you requested. Use Out("*command") to `+
+				"bind the whole command.")
 		case got[of] > want[of]:
 			a.t.Diagnose("another-step", "The count for %s should be %d, but it is %d. Each command must add 1 to the "+
 				"existing count. Use aggs.Count.", of, want[of], got[of])
 		case got[of] == 0:
-			a.t.Diagnose("a-type-missing", "%s was not counted; expected a count of %d. Use ops.TypeName, which returns the "+
-				"type name of any command, even if that type is added to the app later.", of, want[of])
+			a.t.Diagnose("a-type-missing", "The command type %s was not counted; expected a count of %d. Use ops.TypeName, "+
+				"which returns the type name of any command, even if that type is added to the app later.", of, want[of])
 		case most == 1:
-			a.t.Diagnose("not-added-up", "Every command type has a count of 1, because each write overwrites the existing "+
+			a.t.Diagnose("not-added-up", "Every command type has a count of 1, because your code overwrites the existing "+
 				"count. Use aggs.Count to increment it.")
 		}
 	}
@@ -309,29 +309,29 @@ func (a *app) strayed(w grade.Write, home int) {
 	hashed, isNumber := last.Key.(int64)
 	switch {
 	case last.Why == "GlobalPartition":
-		a.t.DiagnoseAt(w.At, w.Event, "on-task-0", "The count is written on task 0, but clients read it from task %d, "+
-			"which the minute hashes to. Either hop to the minute's task with HashPartition, or declare $$telemetry as "+
+		a.t.DiagnoseAt(w.At, w.Event, "on-task-0", "Your code writes the count on task 0, but clients read it from task "+
+			"%d, the task for that minute. Either hop to the minute's task with HashPartition, or declare $$telemetry as "+
 			"Global so that task 0 stores all minutes.", home)
 	case last.Why == "HashPartition" && isText && strings.Contains("CreateList AddTodo EditTodo MoveTodo DeleteTodo "+
 		"RemoveList", key):
-		a.t.DiagnoseAt(w.At, w.Event, "hashed-by-type", "The count is written on task %d, which the command type hashes "+
-			"to, but clients read it from task %d. The top-level key of $$telemetry is the minute, so partition by the "+
-			"minute.", w.Task, home)
+		a.t.DiagnoseAt(w.At, w.Event, "hashed-by-type", "Your code writes the count on task %d, the task for the command "+
+			"type, but clients read the count from task %d. The top-level key of $$telemetry is the minute, so partition by "+
+			"the minute.", w.Task, home)
 	case last.Why == "HashPartition" && isNumber && a.slow:
 		a.t.DiagnoseAt(last.At, last.Event, "minute-turned", "The minute changed during a hop. The command hopped to the "+
-			"task for minute %d but was counted in minute %v, which clients read from task %d. Each call of ops.NowMillis() "+
-			`reads the clock again. Compute the minute once, bind it with Out("*minute"), and use that variable for both the `+
-			"hop and the key.", hashed, w.Path[0], home)
+			"task for minute %d but was counted in minute %v. Clients read this count from task %d. Each call of "+
+			`ops.NowMillis() reads the clock again, so compute the minute only once. Bind the minute with Out("*minute"), `+
+			"and use that variable for both the hop and the key.", hashed, w.Path[0], home)
 	case last.Why == "HashPartition":
 		a.t.DiagnoseAt(last.At, last.Event, "hashed-by-another", "This hop goes to task %d, but clients read the count "+
-			"from task %d, which the minute hashes to. Pass the minute to HashPartition.", w.Task, home)
+			"from task %d, the task for that minute. Pass the minute to HashPartition.", w.Task, home)
 	case above.Event > 0:
-		a.t.DiagnoseAt(above.At, above.Event, "hop-before-invoke", "The count is written on task %d, where the command was "+
-			"appended, but clients read it from task %d. The hop before Invoke has no effect, because Invoke always emits "+
-			"each command on the task that stores the command. Put the hop after Invoke instead.", w.Task, home)
+		a.t.DiagnoseAt(above.At, above.Event, "hop-before-invoke", "Your code writes the count on task %d, where the "+
+			"command was appended, but clients read it from task %d. The hop before Invoke has no effect, because Invoke "+
+			"always emits each command on the task that stores the command. Put the hop after Invoke instead.", w.Task, home)
 	default:
-		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "The count is written on task %d, which is the list's task, "+
-			"where the command was appended. Clients read the count from task %d, which the minute hashes to.", w.Task, home)
+		a.t.DiagnoseAt(w.At, w.Event, "counted-at-the-list", "Your code writes the count on task %d, where the command was "+
+			"appended. But clients read the count from task %d, the task for that minute.", w.Task, home)
 	}
 }
 
@@ -342,10 +342,10 @@ func (a *app) fails(text string) {
 			"The minute must be an integer (a Long), but ops.Div returns a Double if there is a remainder. Use ops.Quot, " +
 				"which discards the remainder."},
 		{"a key of class Long at the top level, but got a String", "keys-swapped",
-			"The keys in the template are swapped. The top-level key of $$telemetry is the minute, and the types are nested " +
-				"under it."},
+			"The keys in your template are swapped. The top-level key of $$telemetry must be the minute, and the types must " +
+				"be nested under it."},
 		{"expects MapSchema(String, Long)", "no-types",
-			"Each minute has a map from type to count, not a single number. Nest another M in the template."},
+			"Each minute must have a map from command type to count, not a single number. Nest another M in the template."},
 		{"a key of class String", "whole-command",
 			"The keys under each minute must be type names, but this key is something else, such as the whole command. " +
 				`ops.TypeName("*command") returns the name of the type.`},

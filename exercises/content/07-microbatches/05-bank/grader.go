@@ -133,7 +133,7 @@ func (b *bank) right(what string) (ok bool) {
 			ok = true
 		case event != 0:
 			k.FailAt(at, event, "account-elsewhere", "%s. The balance for %s was written on task %d, but clients read it from "+
-				"the task that the account name hashes to. Hop there with HashPartition.", what, who, task)
+				"the account's task. Hop to that task by passing the account name to HashPartition.", what, who, task)
 		case b.times > 1 || b.faults != "":
 			k.Fail("money-made-or-lost", "%s. The balances are now %v; expected %v. Your balances add up to %d cents. All "+
 				"accounts started at 0, and a transfer must not change the sum.",
@@ -164,11 +164,12 @@ func (b *bank) right(what string) (ok bool) {
 			k.Fail("sum-missing", "%s, but $$moved is still 0. The only partition of $$moved is on task 0; hop to that task "+
 				"with GlobalPartition().", what)
 		case Equal(moved, m.cents):
-			k.Fail("sum-replaced", "%s. $$moved is %v, the amount of this transfer alone. It must be the total of all "+
+			k.Fail("sum-replaced", "%s. $$moved is %v, the amount of this transfer alone. $$moved must be the total of all "+
 				"transfers.", what,
 				Value(moved))
 		case Equal(moved, b.times):
-			k.Fail("sum-of-transfers", "%s. $$moved is %v, the number of transfers. It must be their total in cents.", what,
+			k.Fail("sum-of-transfers", "%s. $$moved is %v, the number of transfers. $$moved must be the total of all "+
+				"transfers in cents.", what,
 				Value(moved))
 		default:
 			k.Fail("sum-off", "%s. $$moved is %v, but the transfers add up to %d cents. Like the balances, $$moved must "+

@@ -28,15 +28,14 @@ func Grade(t *grade.T) {
 	}
 	atTheCart := grade.Choice{Name: "AtTheCart", Text: AtTheCart}
 	onAnyTask := grade.Choice{Name: "OnAnyTask", Text: OnAnyTask, Code: "begins-without-a-hop",
-		Why: "That would be true if the query had to compute its destination first. But the query starts with " +
-			`HashPartition("*customer"), and *customer is a parameter of the query. The client can therefore send the ` +
-			"request directly to the task that stores the cart."}
+		Why: `The query does not start on an arbitrary task. Its first statement is HashPartition("*customer"), and ` +
+			"*customer is a parameter of the query. The client can therefore send the request directly to the cart's task."}
 	for customer, task := range s.begins() {
 		if task != grade.TaskOf(customer, s.tasks) { // as with Select in the place of the two statements
 			onAnyTask.Code = ""
-			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "That would be true if the query started with HashPartition "+
-				"or PathPartition. A Select chooses its task only when the Select runs, and by then the query has already "+
-				"started on an arbitrary task."
+			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "The query would start on the cart's task only if its first "+
+				"statement were HashPartition or PathPartition. A Select chooses its task only when the Select runs, and by "+
+				"then the query has already started on an arbitrary task."
 		}
 	}
 	t.Check("the answer to QueryBegins is correct", func(k *grade.C) {
@@ -77,13 +76,13 @@ func (s *shop) right() bool {
 		switch {
 		case err == nil:
 		case strings.Contains(err.Error(), "destructuring by key requires a Map"):
-			s.t.Diagnose("pairs", `All emits each cart entry as a [name item] pair, and a pair has no "cents" key. Use `+
-				"MapVals to emit only the item.")
+			s.t.Diagnose("pairs", `The All navigator emits each cart entry as a [name item] pair, and a pair has no "cents" `+
+				"key. Use MapVals to emit only the item.")
 		case strings.Contains(err.Error(), "got nil"):
-			s.t.Diagnose("whole-cart", `The path selects the whole cart, which is a map of items and has no "cents" key. Add `+
+			s.t.Diagnose("whole-cart", `Your path selects the whole cart, which is a map of items and has no "cents" key. Add `+
 				`MapVals after Key("*customer") to visit each item.`)
 		case severalResults(err):
-			s.t.Diagnose("result-for-each", "The query emits one result per item, but it must return a single result. Use an "+
+			s.t.Diagnose("result-for-each", "Your query emits one result per item, but it must return a single result. Use an "+
 				"aggregator to combine all rows into one value.")
 		}
 		s.t.NoError("the query named total returns a result", err)
@@ -105,7 +104,7 @@ func (s *shop) right() bool {
 			s.elsewhere(customer)
 		}
 		s.t.Check("each cart has the correct total", func(k *grade.C) {
-			k.Equal(got, want, "The total for %q is wrong when the module runs %s.",
+			k.Equal(got, want, "Your query returned the wrong total for customer %q. The grader ran the module %s.",
 				customer, onTasks(s.tasks))
 		})
 		return false
@@ -116,9 +115,9 @@ func (s *shop) right() bool {
 	}
 	s.t.Check("the query reads only the cart's task", func(k *grade.C) {
 		if everywhere {
-			k.Fail("asks-everybody", "The totals are correct, but AllPartition reads every task even though only one stores "+
-				`the cart. With 1,000 tasks, each query would make 999 useless reads. Use HashPartition("*customer") to go `+
-				"directly to the cart's task.")
+			k.Fail("asks-everybody", "The totals are correct, but AllPartition reads every task even though only one task "+
+				`stores the cart. With 1,000 tasks, each query would make 999 useless reads. Use HashPartition("*customer") to `+
+				"go directly to the cart's task.")
 		}
 	})
 	return !everywhere
@@ -157,20 +156,22 @@ func (s *shop) miscounted(customer string, got any) {
 		got       int
 		code, why string
 	}{
-		{0, "nothing-added", "The total is 0 for a cart that is not empty. Emit each item with LocalSelect, and add up the " +
-			"costs with an aggregator after OriginPartition."},
-		{all, "all-carts", "The result is the total of all carts on the task, because the path visits every customer. Use " +
-			`Key("*customer") to select only the requested cart.`},
-		{count, "counts-things", "The result is the number of distinct items in the cart instead of their cost. Use " +
+		{0, "nothing-added", "Your query returns 0 for a cart that is not empty. Emit each item with LocalSelect, and add " +
+			"up the costs with an aggregator after OriginPartition."},
+		{all, "all-carts", "Your query returns the total of all carts on the task, because the path visits every customer. " +
+			`Use Key("*customer") to select only the requested cart.`},
+		{count, "counts-things", "Your query returns the number of distinct items in the cart instead of their cost. Use " +
 			"aggs.Sum to add up the costs."},
-		{cents, "one-of-each", "The result is the sum of the prices and ignores the quantities. The cost of an item is " +
-			`ops.Times("*cents", "*amount"), which you can pass to aggs.Sum.`},
-		{amounts, "adds-amounts", "The result is the sum of the quantities instead of the cost of the items."},
-		{cents * amounts, "sum-times-sum", "The result is the sum of all prices multiplied by the sum of all quantities. " +
-			`Multiply each item's price by its own quantity with ops.Times("*cents", "*amount"), and pass that to aggs.Sum.`},
-		{once, "equal-prices", "Two items in this cart cost the same, and only one of them was included. A set, or a map " +
-			"keyed by price, merges equal values. Use aggs.Sum, which adds up all rows."},
-		{largest, "one-thing", "The result is the cost of only one item. Use aggs.Sum to add up all of them."},
+		{cents, "one-of-each", "Your query returns the sum of the prices and ignores the quantities. The cost of an item " +
+			`is ops.Times("*cents", "*amount"), which you can pass to aggs.Sum.`},
+		{amounts, "adds-amounts", "Your query returns the sum of the quantities instead of the cost of the items."},
+		{cents * amounts, "sum-times-sum", "Your query returns the sum of all prices multiplied by the sum of all " +
+			`quantities. Multiply each item's price by its own quantity with ops.Times("*cents", "*amount"), and pass that ` +
+			"to aggs.Sum."},
+		{once, "equal-prices", "Two items in this cart have the same cost, and the total includes only one of them. " +
+			"Collecting the costs in a set or as map keys removes duplicates. Use aggs.Sum, which adds up all rows."},
+		{largest, "one-thing", "Your query returns the cost of only one item. Use aggs.Sum to add up the costs of all " +
+			"items."},
 	} {
 		if Equal(got, m.got) {
 			s.t.Diagnose(m.code, "%s", m.why)
@@ -189,18 +190,18 @@ func (s *shop) elsewhere(customer string) {
 	}
 	switch {
 	case same && begun[customer] == 0:
-		s.t.Diagnose("on-task-0", "The query reads task 0, but the cart for %q is on task %d, which the name hashes to. "+
-			"Only a Global PState is stored entirely on task 0.", customer, home)
+		s.t.Diagnose("on-task-0", "Your query reads task 0, but the cart for customer %q is on task %d. Only a Global "+
+			"PState is stored entirely on task 0.", customer, home)
 	case same && begun[customer] == grade.TaskOf("customer", s.tasks):
-		s.t.Diagnose("no-sign", "The query reads task %d for every customer, because it hashes the literal string "+
+		s.t.Diagnose("no-sign", "Your query reads task %d for every customer, because it hashes the literal string "+
 			`"customer". A variable name starts with *: write "*customer".`, begun[customer])
 	case same:
-		s.t.Diagnose("one-task-for-all", "The query reads task %d for every customer, but the cart for %q is on task %d. "+
+		s.t.Diagnose("one-task-for-all", "Your query reads task %d for every customer, but the cart for %q is on task %d. "+
 			`Use HashPartition("*customer") to hop to the requested customer's task.`, begun[customer], customer, home)
 	default:
 		s.t.Diagnose("begins-anywhere", "The query read task %d, but the cart for %q is on task %d. LocalSelect reads only "+
-			"the current task, and a query without a leading partitioner starts on an arbitrary task. Hop to the cart's task "+
-			"first.", begun[customer], customer, home)
+			"the current task. Unless a query begins with a partitioner, it starts on an arbitrary task. Hop to the cart's "+
+			"task first.", begun[customer], customer, home)
 	}
 }
 
@@ -211,14 +212,14 @@ func (s *shop) refused(text string) {
 		s.t.Diagnose("line-left", `*total is bound twice. Remove Let(0).Out("*total"), which was only a placeholder for `+
 			"the aggregator.")
 	case strings.Contains(text, "cannot move to another task after"):
-		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows on one task, the task where the query "+
-			"started. Put the aggregator after OriginPartition().")
+		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows to be on the task where the query started. "+
+			"Put the aggregator after OriginPartition().")
 	case strings.Contains(text, "aggregates all rows of the Batch"):
 		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
 			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+
 			"expression in aggs.Sum.")
 	case strings.Contains(text, "the last partitioner of a query must be OriginPartition"):
 		s.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(), which returns to the "+
-			"task where the query started. Put the aggregator after it.")
+			"task where the query started. Put the aggregator after OriginPartition().")
 	}
 }

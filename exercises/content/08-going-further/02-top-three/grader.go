@@ -46,12 +46,12 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The query is correct. Now answer the question by setting Travels."},
 			{Name: "AllSongs", Text: AllSongs, Code: "not-all-travel",
-				Why: "There is no need to send 16,000 songs. Only the top three songs on each task can be in the overall top " +
-					"three, so each task ranks its own songs and sends only its top three."},
+				Why: "There is no need to send 16,000 songs. A song can be in the overall top three only if it is in the top " +
+					"three on its own task. Each task therefore sends only its top three."},
 			{Name: "ThreeOfEachTask", Text: ThreeOfEachTask},
 			{Name: "ThreeSongs", Text: ThreeSongs, Code: "three-of-which",
 				Why: "The overall top three are not known until the results from all tasks are combined. Each task knows only " +
-					"its own songs, and any of its top three could be in the overall top three."},
+					"its own songs, and any of its three most played songs could be in the overall top three."},
 		})
 	})
 }
@@ -96,7 +96,7 @@ func (r *radio) right() bool {
 		var err error
 		got, err = r.c.Query("Radio", "top").Invoke(t.Context())
 		if severalResults(err) {
-			t.Diagnose("result-for-each-song", "The query emits one result per song, but it must return a single list. "+
+			t.Diagnose("result-for-each-song", "Your query emits one result per song, but it must return a single list. "+
 				"aggs.Limit only limits the number of rows; aggs.TopMonotonic builds a list.")
 		}
 		t.NoError("the query named top returns a result", err)
@@ -127,13 +127,13 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	list, isList := got.([]any)
 	if !isList || len(list) == 0 {
 		if _, isMap := got.(map[any]any); isMap {
-			t.Diagnose("map-without-order", "The result is a map, which cannot represent a ranking. Use aggs.TopMonotonic to "+
-				"build a sorted list.")
+			t.Diagnose("map-without-order", "Your query returns a map, which cannot represent a ranking. Use "+
+				"aggs.TopMonotonic to build a sorted list.")
 		} else if _, isNumber := got.(int64); isNumber {
-			t.Diagnose("one-number", "The result is a single number instead of three songs. Use aggs.TopMonotonic to build a "+
-				"list of the top songs.")
+			t.Diagnose("one-number", "Your query returns a single number instead of three songs. Use aggs.TopMonotonic to "+
+				"build a list of the top songs.")
 		} else {
-			t.Diagnose("nothing-ranked", "The result contains no songs. Emit the songs on every task, and then keep the top "+
+			t.Diagnose("nothing-ranked", "Your result contains no songs. Emit the songs on every task, and then keep the top "+
 				"three with an aggregator.")
 		}
 		return
@@ -144,11 +144,11 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		pair, _ := e.([]any)
 		switch e.(type) {
 		case string:
-			t.Diagnose("names-only", "The result contains song names without their play counts. Each element must be a list "+
+			t.Diagnose("names-only", "Your result contains song names without their play counts. Each element must be a list "+
 				`of both: L{"*song", "*plays"}.`)
 			return
 		case int64:
-			t.Diagnose("numbers-only", "The result contains play counts without the song names. Each element must be a list "+
+			t.Diagnose("numbers-only", "Your result contains play counts without the song names. Each element must be a list "+
 				`of both: L{"*song", "*plays"}.`)
 			return
 		}
@@ -157,12 +157,13 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		}
 		song, isText := pair[0].(string)
 		if !isText {
-			t.Diagnose("swapped", `Each element has the play count before the song. Swap them: L{"*song", "*plays"}.`)
+			t.Diagnose("swapped", `Each element of your result has the play count before the song. Swap them: L{"*song", `+
+				`"*plays"}.`)
 			return
 		}
 		if song == "song" {
-			t.Diagnose("no-sign", `Every element contains the literal string "song". A variable name starts with *: write `+
-				`"*song".`)
+			t.Diagnose("no-sign", `Every element of your result contains the literal string "song". A variable name starts `+
+				`with *: write "*song".`)
 			return
 		}
 		home[grade.TaskOf(song, tasks)] = true
@@ -173,28 +174,28 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	slices.Reverse(least)
 	switch {
 	case !everywhere && len(home) == 1 && on0:
-		t.Diagnose("task-0-only", "The result contains only songs from task 0. $$songs is not Global: each song is stored "+
-			"on the task that it hashes to. Use AllPartition to read every task.")
+		t.Diagnose("task-0-only", "Your result contains only songs from task 0. $$songs is not Global, so the songs are "+
+			"spread over all tasks. Use AllPartition to read every task.")
 	case !everywhere && len(home) == 1:
-		t.Diagnose("one-task", "The result contains only songs from one task, and that task can differ between "+
+		t.Diagnose("one-task", "Your result contains only songs from one task, and that task can differ between "+
 			"invocations. LocalSelect reads only the current task. Use AllPartition to run the LocalSelect on every task.")
 	case Equal(list, ranking[:min(len(list), len(ranking))]):
 		code := "too-many"
 		if len(list) < 3 {
 			code = "too-few"
 		}
-		t.Diagnose(code, "The order is correct, but the list has length %d instead of 3. The first argument of "+
+		t.Diagnose(code, "The songs are sorted correctly, but the list has length %d instead of 3. The first argument of "+
 			"aggs.TopMonotonic sets the length.", len(list))
 	case Equal(list, least[:min(len(list), len(least))]):
-		t.Diagnose("least-played", "The result contains the least played songs instead of the most played. Leave out the "+
+		t.Diagnose("least-played", "Your result contains the least played songs instead of the most played. Leave out the "+
 			"option Ascending, so that the highest counts come first.")
 	case len(list) == 3 && Equal(Set(list), Set(ranking[:3])):
 		t.Diagnose("another-order", "The songs are correct but in the wrong order. The most played song must come first.")
 	case len(list) > 3:
-		t.Diagnose("all-songs", "The result contains %d songs, and they are not sorted by play count. Use "+
+		t.Diagnose("all-songs", "Your result contains %d songs, and they are not sorted by play count. Use "+
 			"aggs.TopMonotonic to sort them and keep only the top three.", len(list))
 	case Equal(names, L{"Waterloo", "Lola", "Jolene"}): // the last ones of the alphabet
-		t.Diagnose("no-sort", "The songs are sorted by name instead of by play count. Set the Sort option of "+
+		t.Diagnose("no-sort", "Your query sorts the songs by name instead of by play count. Set the Sort option of "+
 			`aggs.TopMonotonic to a function that returns an element's sort key. For L{"*song", "*plays"}, ops.Last returns `+
 			"the play count.")
 	default:

@@ -135,8 +135,8 @@ func (a *app) page(user string, want any) bool {
 	before := len(a.t.Hops())
 	got, err := a.c.Query(module, "myLists").Invoke(a.t.Context(), user)
 	if severalResults(err) {
-		a.t.Diagnose("result-for-each-list", "The query emits one result per list, but it must return a single result. Use "+
-			"an aggregator to combine all rows into one value: aggs.MapAgg builds a map.")
+		a.t.Diagnose("result-for-each-list", "Your query emits one result per list, but it must return a single result. "+
+			"Use an aggregator to combine all rows into one value: aggs.MapAgg builds a map.")
 	}
 	a.t.NoError("the query myLists returns a result", err)
 	if Equal(got, want) || want == nil && Equal(got, M{}) {
@@ -150,7 +150,8 @@ func (a *app) page(user string, want any) bool {
 		a.elsewhere(user, a.t.Hops()[before:])
 	}
 	a.t.Check("each user's lists are correct", func(k *grade.C) {
-		k.Equal(got, want, "The home page for %q is wrong when the module runs %s.", user, onTasks(a.tasks))
+		k.Equal(got, want, "Your query returned the wrong home page for user %q. The grader ran the module "+
+			"%s.", user, onTasks(a.tasks))
 	})
 	return false
 }
@@ -164,7 +165,7 @@ func (a *app) incomplete(got any, want M) {
 		return
 	}
 	if len(page) == 0 {
-		a.t.Diagnose("no-lists", "The result contains no lists. $$profiles stores a user's list IDs, and $$lists stores "+
+		a.t.Diagnose("no-lists", "Your result contains no lists. $$profiles stores a user's list IDs, and $$lists stores "+
 			"each list's details.")
 		return
 	}
@@ -172,13 +173,13 @@ func (a *app) incomplete(got any, want M) {
 		v := page[id]
 		switch {
 		case grade.Field(v, "name") == nil && Equal(id, a.id("gone")):
-			a.t.Diagnose("list-that-is-gone", "The result contains a list without a name. That list was deleted, but the "+
-				"profile still refers to it. This state occurs briefly while a RemoveList command is being processed. The Key "+
-				"navigator visits nil if the key does not exist. To skip a missing list, use the Must navigator instead of Key.")
+			a.t.Diagnose("list-that-is-gone", "Your result contains a list without a name. That list was deleted, but the "+
+				"profile still refers to it. That happens briefly while a RemoveList command is being processed. For a deleted "+
+				"list, the Key navigator selects nil. To skip such a list, use the Must navigator instead of Key.")
 			return
 		case want[id] == nil && a.isList(id):
-			a.t.Diagnose("of-somebody-else", "The result contains a list that is not in the user's profile. To emit only this "+
-				`user's list IDs, select from $$profiles with this path: Key("*username", "lists"), All.`)
+			a.t.Diagnose("of-somebody-else", "Your result contains a list that is not in the user's profile. To emit only "+
+				`this user's list IDs, select from $$profiles with this path: Key("*username", "lists"), All.`)
 			return
 		case want[id] == nil:
 			a.t.Diagnose("not-by-id", "The map must be keyed by list ID. Two lists can have the same name, so a map keyed by "+
@@ -200,14 +201,14 @@ func (a *app) incomplete(got any, want M) {
 	}
 	for _, name := range []string{"trip", "home"} {
 		if id := a.id(name); want[id] != nil && page[id] == nil {
-			a.t.Diagnose("not-all-lists", "The result contains only %d of the %d lists in the profile. Use All after the key "+
-				`"lists" to emit every list ID.`, len(page), len(want))
+			a.t.Diagnose("not-all-lists", "Your result contains only %d of the %d lists in the profile. To emit every list "+
+				`ID, add the All navigator after the key "lists".`, len(page), len(want))
 			return
 		}
 	}
 	if len(page) < len(want) {
-		a.t.Diagnose("nothing-open-not-there", "The result omits a list that has no open items. A select emits once per "+
-			"matching item, so if no item matches, the statements after the select do not run. Use Subselect, which collects "+
+		a.t.Diagnose("nothing-open-not-there", "Your result omits a list that has no open items. A select emits once per "+
+			"matching item. If no item matches, the statements after the select do not run. Use Subselect, which collects "+
 			"the matching items and emits once even if there are none.")
 		return
 	}
@@ -219,10 +220,11 @@ func (a *app) incomplete(got any, want M) {
 	switch { // at home are three items, one of them done; for the trip two
 	case Equal(open("home"), 2) && Equal(open("trip"), 2) && Equal(open("work"), 0):
 	case Equal(open("home"), 3) && Equal(open("trip"), 2):
-		a.t.Diagnose("counts-all-items", `"open" counts all items, including completed ones. Add PredEq(false) after `+
-			`Key("completed") to keep only the open items.`)
+		a.t.Diagnose("counts-all-items", `In your result, "open" counts all items, including completed ones. Add `+
+			`PredEq(false) after Key("completed") to keep only the open items.`)
 	case Equal(open("home"), 1) && Equal(open("trip"), 0):
-		a.t.Diagnose("counts-done-items", `"open" counts the completed items. An item is open if "completed" is false.`)
+		a.t.Diagnose("counts-done-items", `In your result, "open" counts the completed items instead of the open items. An `+
+			`item is open if "completed" is false.`)
 	case isText:
 		a.t.Diagnose("open-is-a-text", `"open" is the string %q, but it must be a number.`, text)
 	default:
@@ -248,11 +250,11 @@ func (a *app) elsewhere(user string, hops []grade.Hop) {
 	}
 	for _, h := range hops[1:] {
 		if strings.HasSuffix(h.Why, "Partition") && h.Why != "OriginPartition" && !a.isList(h.Key) {
-			a.t.DiagnoseAt(h.At, h.Event, "lists-elsewhere", "The query looked for a list on task %d, but each list is on the "+
-				`task that its ID hashes to. Hop there with HashPartition("*listID").`, h.To)
+			a.t.DiagnoseAt(h.At, h.Event, "lists-elsewhere", "The query looked for a list on task %d, but the list is on "+
+				`another task. Lists are partitioned by ID, so hop to the list's task with HashPartition("*listID").`, h.To)
 			return
 		}
 	}
-	a.t.Diagnose("not-at-the-lists", "The query stays on task %d, which stores the profile of %q. But each list is on "+
-		"the task that its ID hashes to, so you need a hop between the two selects.", home, user)
+	a.t.Diagnose("not-at-the-lists", "Your query stays on task %d, which stores the profile of %q. But lists are "+
+		"partitioned by list ID, so hop to each list's task before you read that list.", home, user)
 }

@@ -45,10 +45,11 @@ func Grade(t *grade.T) {
 			k.Fail("unanswered", "The report is correct. Now answer the two questions by setting Rows and RowsOptional.")
 		case 1:
 			k.Fail("each-pair-is-a-row", "You answered 1, but the join produces %d rows. Soup appears twice in the first "+
-				"source, and each of those rows matches the soup row in the second source.", rows)
+				"input, and each of those rows matches the soup row in the second input.", rows)
 		default:
-			k.Fail("only-what-is-in-both", "You answered %d, but the join produces %d rows, one for each pair of rows with "+
-				`the same product. The rows for "hats" and "lamp" have no match, so they are dropped.`, Rows, rows)
+			k.Fail("only-what-is-in-both", "You answered %d, but the join produces %d rows. Each row of the first input is "+
+				`paired with every row of the second input that has the same product. The rows for "hats" and "lamp" have no `+
+				"match, so they are dropped.", Rows, rows)
 		}
 	})
 	t.Check("the answer to RowsOptional is correct", func(k *grade.C) {
@@ -58,12 +59,11 @@ func Grade(t *grade.T) {
 			k.Fail("half-answered", "Now answer the second question by setting RowsOptional.")
 		case RowsOptional < optional:
 			k.Fail("hats-stay", "You answered %d, but the join produces %d rows. The row for hats has no match in the second "+
-				"source, but an outer join keeps that row and sets the optional variable (the one that starts with **) to "+
-				"nil.", RowsOptional, optional)
+				"input, but an outer join keeps that row. In that row, the optional (**) variable is nil.", RowsOptional, optional)
 		default:
-			k.Fail("lamp-finds-nothing", "You answered %d, but the join produces %d rows. The variable that starts with ** "+
-				"makes only the second source optional, so only the first source keeps its unmatched rows. The lamp row is in "+
-				"the second source and has no match in the first, so it is dropped.", RowsOptional, optional)
+			k.Fail("lamp-finds-nothing", "You answered %d, but the join produces %d rows. Only the second input has an "+
+				"optional (**) variable, so the join keeps unmatched rows only from the first input. The lamp row comes from "+
+				"the second input and has no match, so it is dropped.", RowsOptional, optional)
 		}
 	})
 }
@@ -112,14 +112,14 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 		switch {
 		case err == nil:
 		case severalResults(err):
-			t.Diagnose("result-for-each-product", "The query emits one result per product, but it must return a single map. "+
+			t.Diagnose("result-for-each-product", "Your query emits one result per product, but it must return a single map. "+
 				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
 		case strings.Contains(err.Error(), "got a Map"):
-			t.Diagnose("customers-not-products", "The path is one step too short: All emits each customer with a map of that "+
-				"customer's orders. Use MapVals followed by All: MapVals visits each customer's map, and All then emits each "+
-				"product with its quantity.")
+			t.Diagnose("customers-not-products", "The path is one step too short: the All navigator emits each customer with "+
+				"a map of that customer's orders. Use two steps: MapVals and then All. MapVals visits each customer's map, and "+
+				"the All navigator then emits each product with its quantity.")
 		case strings.Contains(err.Error(), "got nil"):
-			t.Diagnose("adds-nil", "If one source of the join has no matching row, that source's variable is nil, and you "+
+			t.Diagnose("adds-nil", "If one input of the join has no matching row, that input's variable is nil, and you "+
 				"cannot add nil to a number. Use Or(%q, 0) to replace nil with 0.", variable(err.Error()))
 		}
 		t.NoError("the query report returns a result", err)
@@ -135,7 +135,8 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 			ofOneTask(t, got)
 		}
 		t.Check("the report is correct", func(k *grade.C) {
-			k.Equal(got, now, "The report does not match the orders and the stock when the module runs %s.", onTasks(tasks))
+			k.Equal(got, now, "Your report does not match the orders and the stock. The grader ran the module "+
+				"%s.", onTasks(tasks))
 		})
 		return false
 	}
@@ -152,33 +153,35 @@ func incomplete(t *grade.T, got any) {
 	_, hasStock := entry["inStock"]
 	switch {
 	case soup == nil:
-		t.Diagnose("nothing-there", "The report does not even contain soup, which is both ordered and in stock. Use each "+
-			"of the two PStates as a source of rows, with Gen() between them.")
+		t.Diagnose("nothing-there", "The report does not even contain soup, which is both ordered and in stock. Select "+
+			"from both PStates, and put Gen() between the two selects so that each PState is a separate input of the join.")
 	case hats == nil && lamp == nil:
-		t.Diagnose("in-both-only", "The report contains only products that are both ordered and in stock. Hats (only "+
-			"ordered) and lamps (only in stock) have no match in the other source, so an inner join drops them. To keep "+
-			"them, start the names of both quantity variables with **. Such a variable is nil when its source has no "+
+		t.Diagnose("in-both-only", "Your report contains only products that are both ordered and in stock. Hats (only "+
+			"ordered) and lamps (only in stock) have no match in the other input of the join, so an inner join drops them. "+
+			"To keep them, start the names of both quantity variables with **. Such a variable is nil when its input has no "+
 			"matching row.")
 	case lamp == nil:
-		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. A "+
-			"stock row without a matching order is dropped unless the variable for the ordered quantity also starts with **.")
+		t.Diagnose("not-ordered-missing", "Lamps are in stock but not ordered, and they are missing from the report. Your "+
+			"join drops a stock row that has no matching order. To keep such rows, add the ** prefix to the variable that "+
+			"holds the ordered quantity.")
 	case hats == nil:
-		t.Diagnose("not-in-stock-missing", "Hats are ordered but not in stock, and they are missing from the report. An "+
-			"order without a matching stock row is dropped unless the variable for the stock quantity also starts with **.")
+		t.Diagnose("not-in-stock-missing", "Hats are ordered but not in stock, and they are missing from the report. Your "+
+			"join drops an order that has no matching stock row. To keep such orders, add the ** prefix to the variable that "+
+			"holds the stock quantity.")
 	case !hasOrdered || !hasStock:
 		t.Diagnose("other-keys", `Each product must have the keys "ordered" and "inStock", but the entry for hats is %v.`,
 			Value(hats))
 	case Equal(ordered, 10) && Equal(inStock, 6):
 		t.Diagnose("swapped", "The two numbers are swapped. Soup should have 6 ordered and 10 in stock.")
 	case Equal(grade.Field(lamp, "ordered"), 1):
-		t.Diagnose("counts-orders", `"ordered" counts rows, so it is 1 even for lamps, which nobody ordered. Use aggs.Sum `+
-			"to add up the quantities.")
+		t.Diagnose("counts-orders", `In your report, "ordered" counts rows instead of adding up quantities, so it is 1 `+
+			"even for lamps, which nobody ordered. Use aggs.Sum to add up the quantities.")
 	case Equal(inStock, 20):
 		t.Diagnose("stock-for-each-order", "The stock of soup is 10, but the report has 20. Two customers ordered soup, so "+
 			"the join has two rows that each contain the same stock of 10. Use aggs.Last to keep just one of those values.")
 	case Equal(ordered, 2) || Equal(ordered, 4):
-		t.Diagnose("one-order-only", "Two customers ordered soup, but the report has the quantity of only one of them. Use "+
-			"aggs.Sum to add them up.")
+		t.Diagnose("one-order-only", "Two customers ordered soup, but the report has only one customer's quantity. Use "+
+			"aggs.Sum to add up the quantities.")
 	case grade.Field(hats, "inStock") == nil:
 		t.Diagnose("nil-in-stock", "Hats are not in stock, and the report shows their stock as nil instead of 0. Or(x, 0) "+
 			"returns 0 if the variable x is nil.")
@@ -199,12 +202,12 @@ func ofOneTask(t *grade.T, got any) {
 				"again.", product, n)
 			return
 		}
-		t.Diagnose("orders-of-one-task", "Some orders for %q are missing. The source for the orders reads only one task, "+
-			"but customers are spread over all tasks. Start it with AllPartition().", product)
+		t.Diagnose("orders-of-one-task", "Some orders for %q are missing. Your query reads the orders from only one task, "+
+			"but customers are spread over all tasks. Put AllPartition() before the select that reads the orders.", product)
 		return
 	}
-	t.Diagnose("stock-of-one-task", "The report has all the orders but only part of the stock. Gen() returns to the "+
-		"task where the query started, so the second source needs its own AllPartition().")
+	t.Diagnose("stock-of-one-task", "Your report has all the orders but only part of the stock. Gen() returns to the "+
+		"task where the query started, so the second input of the join needs its own AllPartition().")
 }
 
 // refused says why the module is refused.
@@ -213,16 +216,16 @@ func refused(t *grade.T, text string) {
 	case strings.Contains(text, "*report is already bound"):
 		t.Diagnose("line-left", `*report is bound twice. Remove Let(M{}).Out("*report"), which was only a placeholder.`)
 	case strings.Contains(text, "*product is already bound"):
-		t.Diagnose("no-gen", "*product is bound twice in the same source. Put Gen() between the two selects to make the "+
-			"second PState a separate source. The two sources are then joined on *product.")
-	case strings.Contains(text, "is bound only by the source of"):
+		t.Diagnose("no-gen", "*product is bound twice in the same input of the join. Put Gen() between the two selects to "+
+			"make the second PState a separate input. The two inputs are then joined on *product.")
+	case strings.Contains(text, "is bound only by the input that binds"):
 		name := "*" + strings.TrimLeft(variable(text), "*")
-		t.Diagnose("in-one-source-only", "%s is bound in only one source, so it would be nil for rows that have no match "+
-			`in that source. If this variable is the join key, give it the same name in both sources: "*product". Otherwise, `+
-			"make it optional by starting its name with two stars: *%s.", name, name)
+		t.Diagnose("in-one-source-only", "The variable %s is bound in only one input of the join, so it would be nil for "+
+			`rows that have no match in that input. If this variable is the join key, name it "*product" in both inputs. `+
+			"Otherwise, make the variable optional by starting its name with two stars: *%s.", name, name)
 	case strings.Contains(text, "in common"):
-		t.Diagnose("nothing-in-common", "The two sources have no variable in common, so they cannot be joined. Give the "+
-			`join key the same name in both: "*product".`)
+		t.Diagnose("nothing-in-common", "The two inputs of the join have no variable in common. Give the join key the same "+
+			`name in both: "*product".`)
 	case strings.Contains(text, "aggregates all rows of the Batch"):
 		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a per-row value or "+
 			`inside another aggregator. To nest aggregators in a map, use a template: CompoundOf(M{"*product": `+
@@ -234,11 +237,11 @@ func refused(t *grade.T, text string) {
 		name := strings.TrimLeft(variable(text), "*")
 		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+
 			"two different variables, and only one is bound. Write **%[1]s in both places, because the variable is nil when "+
-			"its source has no matching row.", name)
+			"its input of the join has no matching row.", name)
 	case strings.Contains(text, "is not bound here"):
-		t.Diagnose("aggregates-once", "%s is not in scope here. A batch has only one aggregation phase: every aggregator "+
-			"reads the joined rows, and none can use the result of another aggregator or of GroupBy. Use CompoundOf to build "+
-			"the whole report in one step.", variable(text))
+		t.Diagnose("aggregates-once", "The variable %s is not in scope here. A batch has only one aggregation phase, in "+
+			"which every aggregator reads the joined rows. An aggregator therefore cannot use a result that GroupBy or "+
+			"another aggregator produces. Use CompoundOf to build the whole report in one step.", variable(text))
 	}
 }
 

@@ -65,12 +65,12 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The prices and reasons are correct. Now answer the question by setting Refused."},
 			{Name: "Fails", Text: Fails, Code: "nobody-listens",
-				Why: "Leaving a stream unbound is not an error. An operation can have streams that a caller does not need, such " +
-					"as a stream for logging."},
+				Why: "Leaving an output stream unbound is not an error. A caller can ignore any output stream that it does not " +
+					"need, such as a stream for logging."},
 			{Name: "Dropped", Text: Dropped},
 			{Name: "GetsAPrice", Text: GetsAPrice, Code: "another-way",
-				Why: "Unify merges only the anchors that you pass to it. For a refused item, Weigh emits only on the stream " +
-					`"refused".`},
+				Why: "Unify merges only the anchors that you pass to it. Weigh emits a refused item only on the stream " +
+					`"refused", so that item never reaches Unify.`},
 		})
 	})
 }
@@ -83,9 +83,9 @@ func writtenOnce(t *grade.T) bool {
 		for _, w := range writes {
 			if w.At != writes[0].At {
 				once = false
-				k.FailAt(w.At, w.Event, "written-twice", "The prices are correct, but the branches for letters and parcels each "+
-					"have their own statement that writes to $$prices. In each branch, just bind the price and add an Anchor. "+
-					"Merge the two anchors with Unify, and write the price once, after the Unify.")
+				k.FailAt(w.At, w.Event, "written-twice", "The prices are correct, but your code writes to $$prices in two "+
+					"places: the branch for letters and the branch for parcels. In each branch, just bind the price and add an "+
+					"Anchor. Merge the two anchors with Unify, and write the price once, after the Unify.")
 				return
 			}
 		}
@@ -97,8 +97,9 @@ func writtenOnce(t *grade.T) bool {
 func mispriced(t *grade.T, id string, grams int, cents any) {
 	for _, w := range t.Writes("$$prices") {
 		if home := grade.TaskOf(id, tasks); cents == nil && Equal(w.Path[0], id) && w.Task != home {
-			t.DiagnoseAt(w.At, w.Event, "price-elsewhere", "The price for %q is written on task %d, but clients read it from "+
-				"task %d, which its ID hashes to. The record already starts on that task, so no hop is needed.", id, w.Task, home)
+			t.DiagnoseAt(w.At, w.Event, "price-elsewhere", "Your code writes the price for %q on task %d, but clients read it "+
+				"from task %d, the task for that item's ID. Processing already starts on the correct task, so no hop is "+
+				"needed.", id, w.Task, home)
 			return
 		}
 	}
@@ -108,8 +109,8 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 			"items that reach the anchor passed to that Hook. To write the price for both letters and parcels, merge the two "+
 			"branches with Unify, and write the price after the Unify.")
 	case cents == nil:
-		t.Diagnose("parcels-do-not-arrive", "Letters have a price, but parcels do not. The write runs only for the anchors "+
-			"that you pass to Unify, so pass the anchors of both branches.")
+		t.Diagnose("parcels-do-not-arrive", "Your code writes a price for letters, but not for parcels. The write runs "+
+			"only for the anchors that you pass to Unify, so pass the anchors of both branches.")
 	case grams <= 500:
 		t.Diagnose("letter-price", "A letter must cost 100 cents, regardless of its weight.")
 	case Equal(cents, grams*300):
@@ -133,15 +134,15 @@ func refused(t *grade.T, text string) {
 		t.Diagnose("kilos-of-a-letter", "This statement is in the branch for letters, where *kilos is not bound. To move "+
 			`the statement to the branch for parcels, put Hook("<parcel>") before it.`)
 	case name == "*why":
-		t.Diagnose("refused-below-the-prices", "This statement continues the branch for prices, where *why is not bound. "+
-			`To move the statement to the branch for refused items, put Hook("<refused>") before it.`)
+		t.Diagnose("refused-below-the-prices", "This statement is in the branch that handles prices, where *why is not "+
+			`bound. To move the statement to the branch for refused items, put Hook("<refused>") before it.`)
 	case strings.Contains(after, "not every branch that leads to the Unify"):
-		t.Diagnose("refused-has-no-price", "%s is not bound in every branch that Unify merges. A variable is in scope "+
-			"after Unify only if all branches bind it under the same name. Refused items have no price, so handle them in a "+
-			`separate branch that starts with Hook("<refused>").`, name)
+		t.Diagnose("refused-has-no-price", "The variable %s is bound in only some of the branches that Unify merges. A "+
+			"variable is in scope after Unify only if all branches bind it under the same name. Refused items have no price, "+
+			`so handle them in a separate branch that starts with Hook("<refused>").`, name)
 	default:
-		t.Diagnose("meet-too-early", "%s is not bound at this point. Unify and Hook continue from the anchors that you "+
-			"pass to them, but the anchors <letter> and <parcel> come before the statements that bind the price. Add a new "+
-			"Anchor after each of those statements, and pass the new anchors to Unify.", name)
+		t.Diagnose("meet-too-early", "The variable %s is not bound at this point. After Unify or Hook, you can use only "+
+			"variables that were bound before the anchors. The anchors <letter> and <parcel> come before the statements that "+
+			"bind the price. Add a new Anchor after each of those statements, and pass the new anchors to Unify.", name)
 	}
 }

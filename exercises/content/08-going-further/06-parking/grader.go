@@ -87,7 +87,8 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 		p.diagnose(got, want)
 	}
 	p.t.Check("fines", func(k *grade.C) {
-		k.Equal(got, want, "The number of fines is wrong for at least one of the eight cars (two per task) %s.", when)
+		k.Equal(got, want, "The number of fines is wrong for at least one of the eight cars (two per task). Time of the "+
+			"check: %s.", when)
 	})
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
@@ -98,14 +99,14 @@ func (p *parking) later() (ok bool) {
 	p.park(60)
 	early := p.fines(10 * time.Minute)[0]
 	late := p.fines(55 * time.Minute)[0]
-	p.t.Check("a ticket expires relative to its purchase time", func(k *grade.C) {
+	p.t.Check("a ticket's duration is measured from its purchase time", func(k *grade.C) {
 		if ok = early == 0 && late == 1; ok {
 			return
 		}
 		k.Fail("time-of-launch", "A 60-minute ticket was bought for %q three hours after launch. The car had %s after 10 "+
-			"minutes and %s after 65 minutes; expected none and then 1. Check how the expiration time in $$until is "+
-			"computed. NowMillis() is called only once, at launch, whereas ops.NowMillis() returns the current time whenever "+
-			"the statement runs.", cars[0], many(early), many(late))
+			"minutes and %s after 65 minutes. It should have no fines after 10 minutes and 1 fine after 65 minutes. Check "+
+			"how the expiration time in $$until is computed. NowMillis() is called only once, at launch, whereas "+
+			"ops.NowMillis() returns the current time whenever the statement runs.", cars[0], many(early), many(late))
 	})
 	return ok
 }
@@ -133,16 +134,16 @@ func (p *parking) left(fines []int) bool {
 			}
 			switch {
 			case !in:
-				k.Fail("all-taken-out", "%q still has a valid ticket but is no longer in $$until, so it will never be fined. "+
-					`Your code removed this car when it fined another car on the same task. Use Key("*car") to remove only the `+
-					"fined car.", car)
+				k.Fail("all-taken-out", "The car %q still has a valid ticket but is no longer in $$until, so it will never be "+
+					`fined. Your code removed this car while fining another car on the same task. Use Key("*car") to remove only `+
+					"the car that was fined.", car)
 			case end == nil:
-				k.Fail("nil-is-there", "%q was fined but is still in $$until, with the value nil. Later ticks will fail when "+
-					"they compare that nil with the current time, so no other car on that task will be fined. TermVal(nil) stores "+
-					"nil; use None to remove the entry.", car)
+				k.Fail("nil-is-there", "The car %q was fined but is still in $$until, with the value nil. Later ticks will fail "+
+					"when they compare that nil with the current time, so no other car on that task will be fined. TermVal(nil) "+
+					"stores nil; use None to remove the entry.", car)
 			default:
-				k.Fail("still-there", "%q was fined but is still in $$until with a new expiration time, so it will be fined "+
-					"again. Use None to remove the entry.", car)
+				k.Fail("still-there", "The car %q was fined but is still in $$until with a new expiration time, so it will be "+
+					"fined again. Use None to remove the entry.", car)
 			}
 			return
 		}
@@ -169,9 +170,9 @@ func (p *parking) diagnose(got, want []int) {
 	}
 	for _, w := range given {
 		if home := grade.TaskOf(car, tasks); w.Task != home {
-			p.t.DiagnoseAt(w.At, w.Event, "fine-elsewhere", "The fine for %q is written on task %d, but clients read it from "+
-				"task %d, which the car hashes to. Your code is already running on the car's task when it reads the expiration "+
-				"time, so no hop is needed.", car, w.Task, home)
+			p.t.DiagnoseAt(w.At, w.Event, "fine-elsewhere", "Your code writes the fine for %q on task %d, but clients read it "+
+				"from task %d, the car's task. Your code already reads the expiration time on the car's task, so no hop is "+
+				"needed.", car, w.Task, home)
 			return
 		}
 	}
@@ -181,30 +182,30 @@ func (p *parking) diagnose(got, want []int) {
 		late.park(0, 1_000_000)
 		switch fines := late.fines(2 * time.Minute); {
 		case fines[0] == 0:
-			p.t.Diagnose("fines-who-has-paid", "The comparison is reversed: cars with valid tickets are fined, and cars with "+
-				"expired tickets are not. ops.Lt(a, b) is true if a is less than b.")
+			p.t.Diagnose("fines-who-has-paid", "The comparison is reversed: your code fines cars with valid tickets instead "+
+				"of cars with expired tickets. ops.Lt(a, b) is true if a is less than b.")
 		case fines[1] == 0:
-			p.t.Diagnose("fined-before-the-end", "Cars are fined shortly before their tickets expire. $$until stores the "+
-				"exact expiration time, so compare it with ops.NowMillis() without adding an offset.")
+			p.t.Diagnose("fined-before-the-end", "Your code fines cars shortly before their tickets expire. $$until stores "+
+				"the exact expiration time, so compare it with ops.NowMillis() without adding an offset.")
 		default:
-			p.t.Diagnose("fined-too-early", "Every car is fined, including those with valid tickets. Use Filter to keep only "+
-				"the cars whose expiration time is earlier than ops.NowMillis().")
+			p.t.Diagnose("fined-too-early", "Your code fines every car, including those with valid tickets. Use Filter to "+
+				"keep only the cars whose expiration time is earlier than ops.NowMillis().")
 		}
 	case got[first] > want[first] && want[first] == 0:
-		p.t.DiagnoseAt(given[0].At, given[0].Event, "fined-who-may-stand", "%q was fined although its ticket is still "+
-			"valid. A fine is due only when ops.NowMillis() is later than the expiration time in $$until.", car)
+		p.t.DiagnoseAt(given[0].At, given[0].Event, "fined-who-may-stand", "The car %q was fined although its ticket is "+
+			"still valid. A fine is due only when ops.NowMillis() is later than the expiration time in $$until.", car)
 	case got[first] > want[first] && len(given) <= want[first]:
-		p.t.DiagnoseAt(given[0].At, given[0].Event, "another-step", "%q was fined once, but its count in $$fines is %d. "+
-			"Each fine must add 1: NilToVal(0), Term(ops.Inc).", car, got[first])
+		p.t.DiagnoseAt(given[0].At, given[0].Event, "another-step", "The car %q was fined once, but its count in $$fines "+
+			"is %d. Each fine must add 1: NilToVal(0), Term(ops.Inc).", car, got[first])
 	case got[first] > want[first]:
-		p.t.Diagnose("fined-every-minute", "A car with an expired ticket is fined every minute instead of once. Remove it "+
-			"from $$until when you fine it.")
+		p.t.Diagnose("fined-every-minute", "Your code fines a car with an expired ticket every minute instead of once. "+
+			"When you fine a car, remove its entry from $$until.")
 	case got[0] > 0 && got[1] == 0 && p.everywhere(0) == 0:
 		p.t.Diagnose("cars-on-task-0", "A car on task 0 was fined, but cars on other tasks were not. A tick starts on task "+
 			"0, and LocalSelect reads only the current task. Use AllPartition() to send the tick to all tasks.")
 	case first == 0 && got[0] == 1 && want[0] == 2:
-		p.t.Diagnose("second-fine", "A second ticket for %q expired, but its count in $$fines is still 1. Each fine must "+
-			"add 1 to the existing count: NilToVal(0), Term(ops.Inc).", cars[0])
+		p.t.Diagnose("second-fine", "A second ticket for %q expired, but the car's count in $$fines is still 1. Each fine "+
+			"must add 1 to the existing count: NilToVal(0), Term(ops.Inc).", cars[0])
 	case removed:
 		p.t.Diagnose("removed-without-a-fine", "The car was removed from $$until but was not fined. Increment its count in "+
 			"$$fines.")
@@ -221,11 +222,11 @@ func (p *parking) nobody() {
 	before := len(p.t.Hops())
 	if p.fines(2 * time.Hour)[0] > 0 {
 		if p.everywhere(before) < 60*tasks {
-			p.t.Diagnose("ticks-too-seldom", "Cars are fined long after their tickets expire. Keep the interval of *tick at "+
-				"one minute.")
+			p.t.Diagnose("ticks-too-seldom", "Your code fines cars long after their tickets expire. Keep the interval of "+
+				"*tick at one minute.")
 		} else {
-			p.t.Diagnose("fined-late", "Cars are fined too late. $$until stores the exact expiration time, so compare it with "+
-				"ops.NowMillis() without subtracting an offset.")
+			p.t.Diagnose("fined-late", "Your code fines cars too late. $$until stores the exact expiration time, so compare "+
+				"it with ops.NowMillis() without subtracting an offset.")
 		}
 		return
 	}
@@ -253,8 +254,8 @@ func (p *parking) nobody() {
 	}
 	switch {
 	case one:
-		p.t.Diagnose("tick-fails", "The tick fails at the first car with an expired ticket, so its writes to $$fines and "+
-			"$$until are rolled back. Ticks are not retried, and the next tick fails at the same car.")
+		p.t.Diagnose("tick-fails", "Your tick handler fails at the first car with an expired ticket, so its writes to "+
+			"$$fines and $$until are rolled back. Ticks are not retried, and the next tick fails at the same car.")
 	case len(seen) > 0:
 		p.t.Diagnose("none-goes-on", "Each tick selects the cars, but no car is ever fined. Use Filter to keep the cars "+
 			"whose expiration time, in milliseconds, is earlier than ops.NowMillis(). Increment the count in $$fines after "+

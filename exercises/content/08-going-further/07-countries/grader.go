@@ -89,7 +89,7 @@ func ask(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The sales are correct. Now answer the question by setting Moves."},
 			{Name: "Writes", Text: Writes, Code: "one-writer",
-				Why: "A mirrored PState is read-only. Only its owner, the topology that declares it, can write to it."},
+				Why: "A mirrored PState is read-only. Only the topology that declares the original PState can write to it."},
 			{Name: "AppendsToUsers", Text: AppendsToUsers},
 			{Name: "HasItsOwn", Text: HasItsOwn, Code: "no-copy",
 				Why: "A mirror is not a copy: every read is a request to the other module. The module Shop therefore has no copy " +
@@ -110,15 +110,15 @@ func diagnose(t *grade.T, country string, got any) {
 		}
 		for _, h := range t.Hops() {
 			if h.Why == "HashPartition" && homes[text(h.Key)] != "" {
-				t.DiagnoseAt(w.At, w.Event, "by-customer", "The sales for %s are written on task %d, the customer's task, but "+
-					"clients read them from the task that the country hashes to.",
+				t.DiagnoseAt(w.At, w.Event, "by-customer", "Your code writes the sales for %s on task %d, the customer's task, "+
+					"but clients read them from the country's task.",
 					country, w.Task)
 				return
 			}
 		}
-		t.DiagnoseAt(w.At, w.Event, "where-the-mirror-stands", "The sales for %s are written on task %d, but clients read "+
-			"them from task %d, which the country hashes to. After reading the mirror, the event can be on any task of the "+
-			`module Shop. Hop to the country's task with HashPartition("*country").`, country, w.Task, home)
+		t.DiagnoseAt(w.At, w.Event, "where-the-mirror-stands", "Your code writes the sales for %s on task %d, but clients "+
+			"read them from task %d, the country's task. After your code reads the mirror, it may be running on any task of "+
+			`the module Shop. Hop to the country's task with HashPartition("*country").`, country, w.Task, home)
 		return
 	}
 	mirrored := false
@@ -135,14 +135,15 @@ func diagnose(t *grade.T, country string, got any) {
 	case len(t.Writes("$$sales")) == 0:
 		t.Diagnose("no-sales", "Nothing was written to $$sales.")
 	case !mirrored:
-		t.Diagnose("own-and-empty", "Shop never reads a country from the module Users. A PState that Shop declares is a "+
-			"separate, empty PState, even if it has the same name. Use setup.MirrorPState to refer to another module's PState.")
+		t.Diagnose("own-and-empty", "Your module Shop never reads a country from the module Users. If Shop declares a "+
+			"PState with the same name as one in Users, Shop gets a separate, empty PState. Use setup.MirrorPState to refer "+
+			"to another module's PState.")
 	case Equal(got, count):
 		t.Diagnose("counts-orders", "$$sales contains the number of orders from %s instead of their total in cents. Use "+
 			`Term(ops.Plus, "*cents").`, country)
 	case Equal(got, last):
-		t.Diagnose("last-order", "$$sales contains only the amount of the last order from %s. It must include the earlier "+
-			"orders too.", country)
+		t.Diagnose("last-order", "$$sales contains only the amount of the last order from %s. The total must include the "+
+			"earlier orders too.", country)
 	}
 }
 
@@ -155,18 +156,17 @@ func text(v any) string {
 func refused(t *grade.T, why string) {
 	switch {
 	case strings.Contains(why, "start the path with Key"):
-		t.Diagnose("begins-without-key", "Select chooses the partition from the Key at the start of the path, so start the "+
-			`path with Key("*customer"). Select cannot choose a partition from any other navigator, not even from the Must `+
-			"navigator.")
+		t.Diagnose("begins-without-key", "Select uses the Key navigator at the start of the path to choose the partition, "+
+			`so start the path with Key("*customer"). No other navigator works for this purpose, not even the Must navigator.`)
 	case strings.Contains(why, "but no partition was selected"):
 		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. The module Users has 8 tasks and the "+
-			"module Shop has 4, so the current task does not identify a partition of the mirror. Use Select, which finds the "+
-			"partition from the key.")
+			"module Shop has 4, so the current task does not identify a partition of the mirror. Use Select, which uses the "+
+			"key to find the partition.")
 	case strings.Contains(why, "no such module"):
 		t.Diagnose("another-module", "No module with that name exists. The second argument of MirrorPState is the module "+
 			`name, "Users", and the third is the name of the PState in that module.`)
 	case strings.Contains(why, "$$") && strings.Contains(why, "is not bound"):
-		t.Diagnose("not-named", "Shop has no PState with that name. To use another module's PState, first declare a mirror "+
-			"with setup.MirrorPState.")
+		t.Diagnose("not-named", "The module Shop has no PState with that name. To use another module's PState, first "+
+			"declare a mirror with setup.MirrorPState.")
 	}
 }

@@ -49,8 +49,8 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	}
 	t.NoError("Follow returns without an error", err)
 	if p != nil && !p.Active() {
-		t.Diagnose("closed-at-once", "The proxy is already closed when Follow returns, so it reports no changes. Leave it "+
-			"open; the caller of Follow closes it.")
+		t.Diagnose("closed-at-once", "The proxy is already closed when the function Follow returns, so no changes are "+
+			"reported. Leave the proxy open: the caller of Follow will close it.")
 	}
 	do(Change{Room: room, Comes: "bob"}, Change{Room: "the hall", Comes: "dave"},
 		Change{Room: room, Comes: "carol", Leaves: "alice"},
@@ -83,9 +83,9 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	if !Equal(got, want) {
 		diagnose(t, got, want, p != nil, followed)
 	}
-	t.Check("each join and leave is reported", func(k *grade.C) {
-		k.Equal(got, want, "The messages do not match what happened in %q after Follow was called: bob joined, carol "+
-			"replaced alice, bob left and rejoined, and one last member joined.", room)
+	t.Check("every member who joins or leaves is reported", func(k *grade.C) {
+		k.Equal(got, want, "The messages do not match what happened in the room %q after Follow was called. First bob "+
+			"joined, and then carol replaced alice. Next, bob left and rejoined. Finally, one more member joined.", room)
 	})
 	return Equal(got, want)
 }
@@ -114,14 +114,14 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 			`proxy with c.PState("Chat", "$$members").Proxy.`)
 	case len(got) == 0 && followed:
 		t.Diagnose("tell-is-not-called", "The proxy received the changes, but the function named tell was never called. "+
-			"That function is a parameter of Follow. In the callback that you pass to Proxy, call that function once for "+
+			"That function is a parameter of Follow. In the callback that you pass to Proxy, call tell(message) once for "+
 			"each message.")
 	case len(got) == 0:
 		t.Diagnose("another-room", "Members joined and left, but nothing was reported. Check which room the proxy watches: "+
 			"the room's name is in the Go parameter named room.")
 	case letters(got) == letters(want) && len(got) < len(want):
-		t.Diagnose("two-in-one-text", "Alice left and Carol joined in the same commit, and both changes were reported in "+
-			"one message. Call the function named tell once for each change.")
+		t.Diagnose("two-in-one-text", "Alice left and Carol joined in the same commit, and your code reported both changes "+
+			"in one message. Call the function named tell once for each change.")
 	case letters(got) == letters(want) && len(got) == len(want):
 		i := 0
 		for i < len(got)-1 && got[i] == want[i] {
@@ -131,10 +131,10 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 			"fmt.Sprint adds no space between strings, and fmt.Sprintln adds a newline.", got[i], want[i])
 	case strings.Contains(all, "[bob]"):
 		t.Diagnose("path-is-a-list", "The diff's Path is a list, so it is printed with brackets. Use its first element, "+
-			"Path[0], which is the member who joined or left.")
+			"Path[0], which is the name of the member who joined or left.")
 	case has("the last one leaves"):
-		t.Diagnose("the-wrong-way-round", `Joins and leaves are swapped. "setAdd" means that a member joined, and `+
-			`"setRemove" means that a member left.`)
+		t.Diagnose("the-wrong-way-round", "The messages are swapped: your code reports that a member left when the member "+
+			`joined, or the reverse. "setAdd" means that a member joined, and "setRemove" means that a member left.`)
 	case has("alice comes"):
 		t.Diagnose("tells-who-was-there", "Alice was reported as joining, but she was already in the room when Follow was "+
 			`called. The first call of the callback delivers the current members, in a diff whose Kind is "resync". Do not `+
@@ -145,7 +145,7 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	case !has("bob comes") && !strings.Contains(all, "erin"):
 		t.Diagnose("other-text", `Expected the message "bob comes" when Bob joined, but the first message was %q.`, got[0])
 	case !has("bob comes"): // erin is there all the time
-		t.Diagnose("tells-everybody", "The messages report the whole value instead of what changed. Use the callback's "+
+		t.Diagnose("tells-everybody", "Your messages report the whole value instead of what changed. Use the callback's "+
 			`Diff argument: its Kind is "setAdd" or "setRemove", and its Path contains the member.`)
 	case !has("bob leaves") && len(got) >= len(want):
 		for _, text := range got {

@@ -35,8 +35,8 @@ func Grade(t *grade.T) {
 	t.NoError("prices can be read", err)
 	t.Check("the module Before is unchanged", func(k *grade.C) {
 		if !Equal(got, 2.5) {
-			k.Fail("before-changed", "The module Before is the version that is already running, and it must keep storing "+
-				"euros. Undo your changes to it, and change only the module After.")
+			k.Fail("before-changed", "The module named Before is the version that is already running, and it must keep "+
+				"storing euros. Undo your changes to that module, and change only the module named After.")
 		}
 	})
 	if !Equal(got, 2.5) {
@@ -64,8 +64,8 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "The prices are correct. Now answer the question by setting ClientsWait."},
 			{Name: "UntilAllDone", Text: UntilAllDone, Code: "nobody-waits",
-				Why: "The rewrite runs in the background, and clients do not wait for it. A price that has not been rewritten " +
-					"yet is converted by toCents when it is read."},
+				Why: "The migration rewrites the stored prices in the background, and clients do not wait for it. If a client " +
+					"reads a price that has not been rewritten yet, toCents converts that price during the read."},
 			{Name: "NotForPrices", Text: NotForPrices},
 		})
 	})
@@ -95,7 +95,8 @@ func (s *shop) right(when string) bool {
 			s.wrong(p, got, want)
 		}
 		s.t.Check("prices are in cents", func(k *grade.C) {
-			k.Equal(got, want, "The price of %s is %v euros, but clients read the wrong value %s.", p.Product, p.Euros, when)
+			k.Equal(got, want, "The price of product %s is %v euros, but clients did not get the correct price in cents "+
+				"(checked %s).", p.Product, p.Euros, when)
 		})
 		if !Equal(got, want) {
 			return false
@@ -137,13 +138,14 @@ func (s *shop) wrong(p Price, got any, want int) {
 	n, _ := got.(int64)
 	switch {
 	case got == nil:
-		s.t.Diagnose("gives-nil", "The price is now nil. The value that toCents returns replaces the stored price.")
+		s.t.Diagnose("gives-nil", "The price is now nil. The result of toCents replaces the stored price, so toCents must "+
+			"return the price in cents.")
 	case euros && p == later:
-		s.t.Diagnose("still-euros", "The prices are still in euros. In the module After, change the value type of $$prices "+
-			"to Long, and use Migrated to specify how to convert old prices.")
+		s.t.Diagnose("still-euros", "The prices are still in euros. In the module named After, change the value type of "+
+			"$$prices to Long. Use Migrated to specify how to convert old prices.")
 	case euros:
-		s.t.Diagnose("new-ones-only", "New prices are in cents, but existing prices are still in euros. A schema that "+
-			"accepts both types does not convert any values. Use Migrated(Long, ...).")
+		s.t.Diagnose("new-ones-only", "Your module stores new prices in cents, but has not converted the existing prices "+
+			"from euros. A schema that accepts both types does not convert any values. Use Migrated(Long, ...).")
 	case int(n) > want && int(n)%(want*100) == 0:
 		s.t.Diagnose("made-new-twice", "toCents converted a price that was already in cents. Until the migration finishes, "+
 			"toCents is called for every price that is read, including prices set after the update. toCents must be "+
@@ -155,7 +157,8 @@ func (s *shop) wrong(p Price, got any, want int) {
 		s.t.Diagnose("a-cent-more", "The price is one cent too high. In floating point, 1.1 times 100 is slightly more "+
 			"than 110, and math.Ceil rounds that up. Use math.Round, which rounds to the nearest integer.")
 	case Equal(got, (want+50)/100*100):
-		s.t.Diagnose("whole-euros", "The price was rounded to whole euros. Multiply by 100 first, and then apply math.Round.")
+		s.t.Diagnose("whole-euros", "Your code rounded the price to whole euros. Multiply by 100 first, and then apply "+
+			"math.Round.")
 	}
 }
 
@@ -163,8 +166,9 @@ func (s *shop) wrong(p Price, got any, want int) {
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "but is now missing"):
-		t.Diagnose("another-pstate", "The module After no longer declares $$prices. A PState is identified by its name, so "+
-			"a new name creates a new, empty PState. Keep the name, and use Migrated to convert the contents.")
+		t.Diagnose("another-pstate", "The module named After no longer declares $$prices. A PState is identified by its "+
+			"name, so a new name creates a new, empty PState. Keep the name $$prices, and use Migrated to convert the "+
+			"contents.")
 	case strings.Contains(text, "stored values may not match"):
 		t.Diagnose("does-not-fit", "The stored prices are Doubles, which do not match the new schema. Replace Long with "+
 			`Migrated(Long, "cents", toCents) to specify how to convert them.`)

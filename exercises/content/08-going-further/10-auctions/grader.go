@@ -104,13 +104,12 @@ func (h *hall) later(item string) (ok bool) {
 	h.t.Pass(8 * time.Minute)
 	got, err := h.c.Query("Auctions", "sold").Invoke(h.t.Context())
 	h.t.NoError("the query named sold returns a result", err)
-	h.t.Check("an auction ends relative to its start time", func(k *grade.C) {
+	h.t.Check("an auction's duration is measured from its start time", func(k *grade.C) {
 		if ok = Equal(got, M{item: "alice"}); !ok {
 			k.Fail("time-of-launch", "A 10-minute auction for %q started 3 hours after launch, and alice bid immediately. "+
-				`After the auction ended, the "sold" query returned %v instead of %v, because the module computed an end time `+
-				"that was earlier than the start of the auction. NowMillis() is called only once, at launch, whereas "+
-				"ops.NowMillis() returns the current time whenever the statement "+
-				"runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
+				`After the auction ended, the "sold" query returned %v instead of %v. Your module computed an end time that was `+
+				"earlier than the start of the auction. NowMillis() is called only once, at launch. Use ops.NowMillis(), which "+
+				"returns the current time whenever the statement runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
 		}
 	})
 	return ok
@@ -178,14 +177,14 @@ func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
 				"and that the query reads it.", Value(got),
 				when, Value(want))
 		case h.comesLater(want):
-			k.Fail("extended", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The query returns the missing item `+
-				"too late, because a duplicate record restarted that item's auction. If an auction already exists, keep its "+
+			k.Fail("extended", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. An item is missing because a `+
+				"duplicate record restarted its auction, so the auction ends too late. If an auction already exists, keep its "+
 				"original end time.", Value(got), when, Value(want))
 		case h.bidsElsewhere(want, answer) != "":
 			item := h.bidsElsewhere(want, answer)
 			k.Fail("bids-elsewhere", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The query reads all tasks, but `+
-				"the bids for %[4]q were processed on other tasks and never reached the task that stores %[5]q. Use "+
-				`HashBy("item") to partition the bids by item too.`, Value(got), when, Value(want), item, item)
+				`the bids for %[4]q never reached the task that stores %[5]q. Use HashBy("item") to partition the bids by item `+
+				"too.", Value(got), when, Value(want), item, item)
 		default:
 			k.Fail("some-tasks-only", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The items are spread over all `+
 				"tasks, but your query reads only one task. Use AllPartition to read every task.", Value(got), when, Value(want))

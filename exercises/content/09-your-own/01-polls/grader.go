@@ -68,10 +68,10 @@ func lastCounts(t *grade.T, n int) (ok bool) {
 			got[choice] = 0
 		}
 	}
-	t.Check("a voter's latest vote is the one that counts, even after a crash", func(k *grade.C) {
+	t.Check("only a voter's latest vote is counted, even after a crash", func(k *grade.C) {
 		if ok = Equal(got, M{"soup": 0, "pizza": 1}); !ok {
 			k.Fail("first-vote-counts", "alice voted for soup and then for pizza. A machine crashed during her first vote, so "+
-				"that vote was retried after the second had been counted. $$counts is now permanently wrong: %v. When the "+
+				"that vote was retried after her second vote had been counted. $$counts is now permanently wrong: %v. When the "+
 				"source retries a vote, it must also retry the votes after it:\n  s.SourceWith(SourceOptions{Depot: \"*votes\", "+
 				"Retry: AllAfter}, ...\nAllAfter preserves order only within a partition, so all votes in a poll must go to the "+
 				"same partition.", Value(got))
@@ -111,7 +111,7 @@ func (p *polls) vote(v vote) {
 	}
 	if p.stopped > 0 && p.t.Interrupted(p.stopped, deliver) {
 		p.t.Pass(time.Second)
-		p.what += " (retried after a crash between two of its events)"
+		p.what += " (the vote was retried after a crash partway through processing)"
 		p.look()
 		return
 	} else if p.stopped == 0 {
@@ -179,8 +179,8 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 	switch at, event, task := p.strayed("$$counts", poll); {
 	case event != 0:
 		code = "counted-elsewhere"
-		text = fmt.Sprintf("The count was written on task %d, but clients look for a poll on the task that the poll's name "+
-			"hashes to. On which task does a record start, and where does it hop from there?", task)
+		text = fmt.Sprintf("The count was written on task %d, but clients look for a poll on the task for the poll's name. "+
+			"Check the depot's partitioning and every hop before the write.", task)
 		p.t.DiagnoseAt(at, event, code, "%s: %s", p.what, text)
 	case n == 0 && choice == p.now.choice && want == 1:
 		code, text = "not-counted", "The vote was not counted."
@@ -188,33 +188,32 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 		code, text = "counted-again", "The same vote was counted twice. Repeating a choice should change nothing, so store "+
 			"each person's choice and check it before you count."
 	case choice == p.before && int(n) > want:
-		code, text = "old-choice-stays", "The voter's previous choice is still counted. Each person has one vote per poll, "+
-			"so store each person's choice. When they vote again, subtract 1 from the count for their previous choice."
+		code, text = "old-choice-stays", "Your code still counts the voter's previous choice. Each person has one vote per "+
+			"poll, so store each person's choice. When they vote again, subtract 1 from the count for their previous choice."
 	case p.stopped > 0:
 		code, text = "counted-halfway", "The first attempt made only some of its writes, and the retry then added to those "+
-			"partial counts. Put writes that belong together in one event, with no hop between them."
+			"partial counts. Make all related writes in one event, with no hop between them."
 	}
 	p.t.Diagnose(code, "%s: %s", p.what, text)
 	p.t.Check("$$counts is correct"+p.name, func(k *grade.C) {
-		k.Equal(got, want, "%s, %q has the wrong number of votes in %q. %s", p.what, choice, poll, text)
+		k.Equal(got, want, "%s, the choice %q has the wrong number of votes in the poll %q. %s", p.what, choice, poll, text)
 	})
 }
 
 // misplaced says what it means that somebody's polls are others.
 func (p *polls) misplaced(by string, got L, want Set) {
 	p.failed = true
-	code, text := "other-polls", "The person's entry should list each poll in which they voted, and list it only once."
+	code, text := "other-polls", "The voter's entry should list every poll that they voted in, with no duplicates."
 	switch at, event, task := p.strayed("$$voters", by); {
 	case event != 0:
 		code = "voter-elsewhere"
-		text = fmt.Sprintf("The entry was written on task %d, but clients look for a voter on the task that the voter's "+
-			"name hashes to. A poll and a voter can be on different tasks, so use HashPartition to hop to the voter's "+
-			"task.", task)
+		text = fmt.Sprintf("The entry was written on task %d, but clients look for a voter on the task for the voter's "+
+			"name. A poll and a voter can be on different tasks, so use HashPartition to hop to the voter's task.", task)
 		p.t.DiagnoseAt(at, event, code, "%s: %s", p.what, text)
 	case len(got) < len(want) && p.stopped > 0:
 		code, text = "retry-stops-early", "The first attempt counted the vote but crashed before it updated $$voters. The "+
-			"retry found that the vote had already been counted, and stopped. A retry must skip the steps that are already "+
-			"done and still run the rest."
+			"retry stopped because the vote had already been counted. A retry must skip the completed steps and still run "+
+			"the remaining steps."
 	case len(got) > len(want):
 		code, text = "poll-twice", "A poll is listed more than once. A set has no duplicates: use SetSchema, and add "+
 			"elements with NoneElem."

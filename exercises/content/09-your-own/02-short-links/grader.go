@@ -74,18 +74,19 @@ func (l *links) wish(w wish) (ok bool) {
 	got := l.read("$$links", w.code)
 	at, event, task := l.strayed("$$links", w.code)
 	what := fmt.Sprintf("A client requested the code %q for %s", w.code, w.url)
-	t.Check("a code keeps the first URL requested for it", func(k *grade.C) {
+	t.Check("a short code always points to its first URL", func(k *grade.C) {
 		switch {
 		case Equal(got, l.urls[w.code]):
 			ok = true
 		case event != 0:
 			k.FailAt(at, event, "link-elsewhere", "%s. The link was written on task %d, but clients look for a link on the "+
-				"task that the link's code hashes to.", what, task)
+				"task for its short code.", what, task)
 		case got == nil && before == "":
 			k.Fail("no-link", "%s, but $$links has no entry for %q.", what, w.code)
 		case Equal(got, w.url):
-			k.Fail("link-taken-over", "%s, and the request overwrote the existing link to %s. Anyone who published that link "+
-				"now sends people to the wrong site. Check for an existing link before you write.", what, before)
+			k.Fail("link-taken-over", "%s, and the request overwrote the existing link, which pointed to %s. Anyone who "+
+				"published that link now sends people to the wrong site. Check for an existing link before you "+
+				"write.", what, before)
 		default:
 			k.Equal(got, l.urls[w.code], "%s. $$links has the wrong value for %q.", what, w.code)
 		}
@@ -94,7 +95,7 @@ func (l *links) wish(w wish) (ok bool) {
 		return false
 	}
 	ok = false
-	t.Check("the response indicates whether a code is taken", func(k *grade.C) {
+	t.Check("the response indicates whether a short code is taken", func(k *grade.C) {
 		var answer any = ""
 		for _, a := range acks { // whatever the topology is called
 			answer = a
@@ -103,15 +104,16 @@ func (l *links) wish(w wish) (ok bool) {
 		case Equal(answer, w.answer):
 			ok = true
 		case answer == "":
-			k.Fail("not-told", "%s. The code already points to %s, and your module correctly left it unchanged. But the "+
-				`append returned nothing, so the client assumes that it got the code. Use AckReturn("taken") in a stream `+
-				"topology to report the conflict.", what, before)
+			k.Fail("not-told", "%s. That short code already points to %s, and your module correctly left the link unchanged. "+
+				`But the append returned nothing, so the client assumes that its request succeeded. Use AckReturn("taken") in a `+
+				"stream topology to report the conflict.", what, before)
 		case answer == "taken" && before == w.url:
-			k.Fail("owner-refused", "%s. This was a retry after a lost response, so the code already pointed to that URL, but "+
-				`the append returned "taken". Reject a request only if the existing URL is different.`, what)
+			k.Fail("owner-refused", "%s. The client was retrying after a lost response, so that short code already pointed to "+
+				`the same URL. Your module wrongly responded with "taken". Reject a request only if the existing URL is `+
+				"different.", what)
 		case answer == "taken":
-			k.Fail("all-refused", `%s, and the code was available. The link was created, but the append returned "taken". `+
-				"Check whether the code is taken before you write the new link, not afterward.", what)
+			k.Fail("all-refused", "%s, and that short code was not in use. Your module created the link but responded with "+
+				`"taken". Check whether the short code is taken before you write the new link, not afterward.`, what)
 		default:
 			k.Equal(answer, w.answer, "%s. The append returned the wrong value.", what)
 		}
@@ -157,19 +159,19 @@ func (l *links) follow(faults string, codes ...string) (ok bool) {
 			}
 			switch {
 			case event != 0:
-				k.FailAt(at, event, "click-elsewhere", "A click on %q was counted on task %d, but clients look for the count on "+
-					"the task that the link's code hashes to.", code, task)
+				k.FailAt(at, event, "click-elsewhere", "A click on the short code %q was counted on task %d, but clients look "+
+					"for the count on the task for that short code.", code, task)
 			case got == nil:
-				k.Fail("no-clicks", "%q was clicked %d times, but $$clicks has no entry for it.", code, want)
+				k.Fail("no-clicks", "The link %q was clicked %d times, but $$clicks has no entry for it.", code, want)
 			case faults == "":
-				k.Fail("miscounted", "%q was clicked %d times, but $$clicks has %v. Count every click, including repeated clicks "+
-					"on the same link.", code, want, Value(got))
+				k.Fail("miscounted", "The link %q was clicked %d times, but $$clicks has %v. Count every click, including "+
+					"repeated clicks on the same link.", code, want, Value(got))
 			case int(n) > want:
-				k.Fail("clicks-twice", "%s. %q was clicked %d times, but advertisers are charged for %d clicks. A stream "+
-					"topology retries a record from the beginning unless it gets confirmation that processing finished. For "+
+				k.Fail("clicks-twice", "%s. The link %q was clicked %d times, but advertisers are charged for %d clicks. A "+
+					"stream topology retries a record from the beginning unless it gets confirmation that processing finished. For "+
 					"exactly-once processing, use a microbatch topology.", what, code, want, n)
 			default:
-				k.Fail("clicks-lost", "%s. %q was clicked %d times, but $$clicks has %d.", what, code, want, n)
+				k.Fail("clicks-lost", "%s. The link %q was clicked %d times, but $$clicks has %d.", what, code, want, n)
 			}
 			return
 		}

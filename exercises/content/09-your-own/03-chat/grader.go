@@ -149,7 +149,7 @@ func (c *chat) overview(who, what string) (ok bool) {
 		}
 	}
 	seen, _ := got.(map[any]any)
-	c.t.Check("the overview query returns the latest text of each joined room", func(k *grade.C) {
+	c.t.Check("the overview query returns the latest text in each room that a user has joined", func(k *grade.C) {
 		if ok = Equal(got, want) || len(want) == 0 && (got == nil || Equal(got, M{})); ok {
 			return
 		}
@@ -158,7 +158,8 @@ func (c *chat) overview(who, what string) (ok bool) {
 			name, _ := room.(string)
 			switch {
 			case !slices.Contains(c.rooms[who], name):
-				k.Fail("listens-in", "%s. The overview for %s includes %q, which they have not joined.", what, who, name)
+				k.Fail("listens-in", "%s. The overview for %s includes the room %q, which that user has not "+
+					"joined.", what, who, name)
 				return
 			case len(c.said[name]) == 0:
 				k.Fail("empty-room", "%s. The room %q has no messages, but the overview includes it with the value %v. Omit "+
@@ -194,10 +195,10 @@ func (c *chat) interrupted(n int) (ok bool) {
 		for _, who := range people {
 			if got := grade.Field(c.ask("overview", who), "kitchen"); !Equal(got, "Tea?") {
 				ok = false
-				k.Fail("out-of-step", `"Tea?" was sent to the room "kitchen" and retried after a crash between two of its `+
-					"events. The overview for %s has %v for that room. If your module copies the text to each member, a retry must "+
-					"repeat that step: it must read the room's latest text again and copy that text. Alternatively, store the text "+
-					"once and look it up in the query.", who, Value(got))
+				k.Fail("out-of-step", `"Tea?" was sent to the room "kitchen". A machine crashed partway through processing the `+
+					"message, so the message was retried. The overview for %s now has %v for that room. If your module copies the "+
+					"text to each member, a retry must read the room's latest text and copy it again. Alternatively, store the "+
+					"text once and look it up in the query.", who, Value(got))
 				return
 			}
 		}
@@ -264,9 +265,8 @@ func (c *chat) holds() (ok bool) {
 				if last := rooms[room][3]; !Equal(grade.Field(got, room), last) {
 					ok = false
 					k.Fail("out-of-step", "%s. The latest text in %q is %v, but the overview for %s has %v. If your module copies "+
-						"the text to each member, a retry must repeat that step: it must read the room's latest text again and copy "+
-						"that text. Alternatively, store the text once and look it up in the "+
-						"query.", what, room, Value(last), who, Value(grade.Field(got, room)))
+						"the text to each member, a retry must read the room's latest text and copy it again. Alternatively, store "+
+						"the text once and look it up in the query.", what, room, Value(last), who, Value(grade.Field(got, room)))
 					return
 				}
 			}

@@ -109,12 +109,12 @@ func (s *shop) arrive(id string, amount int) (ok bool) {
 			ok = true
 		case event != 0:
 			k.FailAt(at, event, "stock-elsewhere", "%s. The stock was written on task %d, but clients look for a product on "+
-				"the task that the product's name hashes to.", what, task)
+				"the task for the product's name.", what, task)
 		case got == nil:
 			k.Fail("no-stock", `%s, but $$stock has no entry for "tea".`, what)
 		case again:
 			k.Fail("arrived-twice", "%s. This record was a duplicate, but $$stock now has %v, which is more than the shop "+
-				"really has. Store the IDs of arrivals so that you can skip duplicates.", what, Value(got))
+				"really has. Store the ID of each arrival record so that you can skip duplicates.", what, Value(got))
 		default:
 			k.Equal(got, s.stock, "%s. $$stock has the wrong amount.", what)
 		}
@@ -144,11 +144,11 @@ func (s *shop) order(id, by string, amount int, answer string) (ok bool) {
 		case Equal(got, s.stock) && Equal(told, answer):
 			ok = true
 		case n < 0:
-			k.Fail("sold-too-much", "%s. $$stock is now %d, so the shop has sold more than it had. Check the stock in the "+
-				"same event that reduces it.", what, n)
+			k.Fail("sold-too-much", "%s. $$stock is now %d, so the shop has sold more than it had. Check the stock and reduce "+
+				"it in the same event.", what, n)
 		case again && answer == "" && int(n) < s.stock:
-			k.Fail("taken-twice", "%s. This was a retry of an order that had already been filled, but it reduced the stock "+
-				"again. Store the decision for each order ID.", what)
+			k.Fail("taken-twice", "%s. This was a retry of an order that had already been filled, but your module reduced the "+
+				"stock again. For each order ID, store whether the order was filled or rejected.", what)
 		case again && answer != "" && !Equal(told, answer):
 			k.Fail("changed-its-mind", "%s. This was a retry of an order that had been rejected. More tea has arrived since "+
 				"then, and your module filled the order this time. A retry must get the same response as the first attempt, so "+
@@ -163,8 +163,8 @@ func (s *shop) order(id, by string, amount int, answer string) (ok bool) {
 		case int(n) == before && !again:
 			k.Fail("not-taken", "%s. $$stock is still %d. A filled order must reduce the stock.", what, n)
 		default:
-			k.Equal(L{told, got}, L{answer, s.stock}, "%s. The append's result or the remaining stock is wrong. The values "+
-				"are shown as a pair: first the result, then the stock.", what)
+			k.Equal(L{told, got}, L{answer, s.stock}, "%s. The append's result or the remaining stock is wrong. Each pair "+
+				"shows the append's result first, and then the stock.", what)
 		}
 	})
 	return ok && s.has(by, what)
@@ -186,7 +186,7 @@ func (s *shop) neverCameIn() (ok bool) {
 			what = "The append failed, and every retry of the order will fail too: " + err.Error()
 		}
 		k.Fail("never-came-in", `alice ordered 2 units of tea before any tea had arrived. The response should be "sold `+
-			"out\", as for any product that is out of stock. %s\nFor a product that was never written, $$stock has nil "+
+			"out\", as for any product that is out of stock. %s\nIf $$stock has no entry for a product, a select returns nil "+
 			"instead of 0. Use NilToVal(0) in the select's path to treat nil as 0.", what)
 	})
 	return ok
@@ -202,12 +202,12 @@ func (s *shop) has(by, what string) (ok bool) {
 			ok = true
 		case event != 0:
 			k.FailAt(at, event, "order-elsewhere", "%s. The order was written on task %d, but clients look for a customer on "+
-				"the task that the customer's name hashes to. Use HashPartition to hop to the customer's task.", what, task)
+				"the task for the customer's name. Use HashPartition to hop to the customer's task.", what, task)
 		case len(got) > len(want):
-			k.Fail("refused-is-there", "%s. $$orders has %v for %q, but only these orders were filled: "+
+			k.Fail("refused-is-there", "%s. $$orders lists %v for the customer %q, but only these orders were filled: "+
 				"%v.", what, Value(L(got)), by, Value(want))
 		default:
-			k.Fail("order-missing", "%s. $$orders has %v for %q, but these orders were filled: "+
+			k.Fail("order-missing", "%s. $$orders lists %v for the customer %q, but these orders were filled: "+
 				"%v.", what, Value(L(got)), by, Value(want))
 		}
 	})
@@ -221,19 +221,20 @@ func (s *shop) interrupted(n int) (ok bool) {
 		s.t.Pass(quiet)
 	})
 	left, orders := s.left(), s.filled("alice")
-	what := "alice ordered 4 of the 10 units of tea in stock, and the order was retried after a crash between two of " +
-		"its events"
+	what := "alice ordered 4 of the 10 units of tea in stock, and her order was retried after a crash partway through " +
+		"processing"
 	s.t.Check("an order is filled once, even after a crash", func(k *grade.C) {
 		switch {
 		case Equal(left, 6) && Equal(orders, L{"o1"}):
 			ok = true
 		case Equal(left, 6):
-			k.Fail("order-lost", "%s. The stock was reduced, but the order is missing from alice's orders. The retry found "+
-				"that the order had already been decided, and stopped. A retry must skip the completed step but still add the "+
-				"order to the customer's orders.", what)
+			k.Fail("order-lost", "%s. The stock was reduced, but the order is missing from alice's orders. The retry stopped "+
+				"because the order had already been accepted. A retry must not reduce the stock again, but it must still add "+
+				"the order to the customer's orders.", what)
 		default:
-			k.Fail("decided-again", "%s. The stock is now %v, and alice's orders are %v. Write the stock and the decision in "+
-				"one event, with no hop between them.", what, Value(left), Value(L(orders)))
+			k.Fail("decided-again", "%s. The stock is now %v, and alice's orders are %v. Update the stock and record whether "+
+				"the order was filled. Make both writes in one event, with no hop between "+
+				"them.", what, Value(left), Value(L(orders)))
 		}
 	})
 	return ok

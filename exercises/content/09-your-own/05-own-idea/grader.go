@@ -67,8 +67,8 @@ func Grade(t *grade.T) {
 	t.Check("Main detects missing data", func(k *grade.C) {
 		if ok = err != nil; !ok {
 			k.Fail("checks-nothing", "In this run, the grader deliberately discarded all writes to %v, but Main still "+
-				"returned no error. The checks in Main would therefore pass no matter what your module does. Read a value that "+
-				"should have been written, and return an error if the value is wrong.", t.Written())
+				"returned no error. This means that Main does not check what your module writes. Read a value that should have "+
+				"been written, and return an error if the value is wrong.", t.Written())
 		}
 	})
 	if !ok {
@@ -83,9 +83,9 @@ func Grade(t *grade.T) {
 				"disrupt. In Main, append more records or launch the module with more tasks.")
 		case err == nil:
 		case errors.Is(err, ErrUnanswered) || errors.As(err, &failed):
-			k.Fail("gives-up", "Main gave up, either because a machine crashed before responding or because a record had to "+
-				"be retried: %v. A client should handle these errors; see the functions named send and wait in the lesson. %s "+
-				"To replay the run:%s", err, what,
+			k.Fail("gives-up", "The function Main stopped with this error: %v. Either a machine crashed before responding, or "+
+				`a record had to be retried. A client should handle both cases, as the lesson's "send" and "wait" functions do. `+
+				"%s To replay the run:%s", err, what,
 				again(h))
 		default:
 			if h.Faults == "" {

@@ -30,8 +30,8 @@ func Grade(t *grade.T) {
 		case -1:
 			k.Fail("unanswered", "The nodes are running. To finish, answer the question in your file by setting MayBeGone.")
 		case 0:
-			k.Fail("none-may-be-gone", "You answered that all three nodes must be running. A majority of them, a quorum, is "+
-				"enough to agree on a change.")
+			k.Fail("none-may-be-gone", "You answered that all three nodes must be running. However, only a majority of the "+
+				"nodes (a quorum) must agree on a change.")
 		case 2:
 			k.Fail("one-alone", "You answered that two nodes can be down. The remaining node cannot tell whether the other "+
 				"two have crashed or are still running but unreachable. If nodes on both sides of a network failure kept "+

@@ -39,11 +39,11 @@ func Grade(t *grade.T) {
 				Why: "The app is running. To finish, answer the question in your file by setting Fixed."},
 			{Name: "Tasks", Text: Tasks},
 			{Name: "Threads", Text: Threads, Code: "threads-change",
-				Why: "Threads only run the tasks, so the number of threads can be changed. With more threads, each thread runs " +
+				Why: "The number of threads can be changed, because threads only run tasks. With more threads, each thread runs " +
 					"fewer tasks, and no data moves to a different partition."},
 			{Name: "Workers", Text: Workers, Code: "workers-change",
 				Why: "Workers are the processes that run the threads. The number of workers can be changed, because a thread can " +
-					"move to another worker and take its tasks' data with it."},
+					"move to another worker. When a thread moves, its tasks and their data move with it."},
 		})
 	})
 }

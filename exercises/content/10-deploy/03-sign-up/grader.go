@@ -33,8 +33,8 @@ func Grade(t *grade.T) {
 			for _, r := range d.records("*userDepot") {
 				if f := grade.Field(r, "field"); f != nil && f != "location" {
 					k.Fail("other-field", `*userDepot contains the record %v, which edits the field %q instead of "location". If `+
-						"the profile schema has no such field, the record fails and is retried indefinitely. To see how to skip it, "+
-						"run:\n  ramaworkshop status TodoAppModule", Value(r), fmt.Sprint(f))
+						"the profile schema has no such field, the record fails and is retried indefinitely. To see how to skip the "+
+						"record, run:\n  ramaworkshop status TodoAppModule", Value(r), fmt.Sprint(f))
 					return
 				}
 			}
@@ -47,8 +47,8 @@ func Grade(t *grade.T) {
 						`exactly "alice".`, Value(r), who)
 					return
 				}
-				k.Fail("too-early", "alice has signed up, but her profile has no location. The record %v was appended to "+
-					"*userDepot before her profile existed, so it changed nothing. Append it again.", Value(r))
+				k.Fail("too-early", "alice has signed up, but her profile has no location. The record %v changed nothing, "+
+					"because it was appended to *userDepot before her profile existed. Append the record again.", Value(r))
 				return
 			}
 			for _, r := range d.records("*listDepot") {
@@ -73,11 +73,11 @@ func Grade(t *grade.T) {
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
 				Why: "Alice's location is Oslo. To finish, answer the question in your file by setting AppendReturns."},
 			{Name: "WhenSent", Text: WhenSent, Code: "not-when-sent",
-				Why: "If the append command returned that early, it could not report a rejected record, and your next command " +
-					"might read the profile before the record was stored."},
+				Why: "If the append command returned as soon as the record was sent, it could not report a rejected record. Your " +
+					"next command might also read the profile before the record was stored."},
 			{Name: "WhenStored", Text: WhenStored, Code: "not-when-stored",
 				Why: "A program can use AppendAck to wait only until the record is stored, but the append command waits longer. " +
-					"Otherwise, your next command might read the old value."},
+					"If the append command returned before the record was processed, your next command might read the old value."},
 			{Name: "WhenProcessed", Text: WhenProcessed},
 		})
 	})

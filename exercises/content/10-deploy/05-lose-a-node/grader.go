@@ -18,9 +18,9 @@ func Grade(t *grade.T) {
 		if w := d.away(); w != nil {
 			if there, waits := d.signsUp("bob", "carol"); there != "" && waits != "" {
 				k.Fail("one-waits", "The worker on %s is down, so its tasks are unavailable. The user %s was still able to sign "+
-					"up. The user %s belongs to one of the unavailable tasks, so an append for %s waits until the node is back. "+
-					"After you have started that append, restart the node and watch the append return:\n  ramaworkshop cluster "+
-					"start %s", w.Node, there, waits, waits, w.Node)
+					"up. The user %s is assigned to an unavailable task, so an append for %s will wait until the node is back. Try "+
+					"to sign up that user now. While the append is waiting, restart the node with this command, and watch the "+
+					"append finish:\n  ramaworkshop cluster start %s", w.Node, there, waits, waits, w.Node)
 				return
 			}
 			k.Fail("still-gone", "The worker on %s is down, so its tasks are unavailable. Sign up bob and carol now, and then "+
@@ -33,8 +33,8 @@ func Grade(t *grade.T) {
 		}
 		for _, n := range d.Nodes {
 			if !n.Runs {
-				k.Fail("no-worker-there", "%s is down, but the app is unaffected because it had no worker on that node. Its "+
-					"workers are on %s. Kill one of those nodes.", n.Name, d.where())
+				k.Fail("no-worker-there", "%s is down, but the app is unaffected because it had no worker on that node. The "+
+					"app's workers are on %s. Kill one of those nodes.", n.Name, d.where())
 				return
 			}
 		}
@@ -55,12 +55,12 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	t.Check("you know what is lost with a node's disk", func(k *grade.C) {
+	t.Check("you know what is lost if a node's disk is destroyed", func(k *grade.C) {
 		k.Choose("Burnt", Burnt, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
-				Why: "The app has recovered. To finish, answer the question in your file by setting Burnt."},
+				Why: "The app has recovered. To finish, answer the question in your file by setting the variable named Burnt."},
 			{Name: "Nothing", Text: Nothing, Code: "no-copies",
-				Why: "Another node could run the tasks, but where would it get their data? While the node was down, one append " +
+				Why: "Another node could run the tasks, but it would not have their data. While the node was down, one append " +
 					"had to wait, because no other node had a copy of that data."},
 			{Name: "ItsTasks", Text: ItsTasks},
 			{Name: "Everything", Text: Everything, Code: "others-go-on",

@@ -42,9 +42,9 @@ func Grade(t *grade.T) {
 				"run:%s", update)
 		case greeted:
 		case there:
-			k.Fail("old-handler", "dave has no location, so he was signed up by the old handler. Either he signed up before "+
-				"the update, or the update used the source in a different directory. Deploy the new version, and then sign up "+
-				"another user:%s%s", update,
+			k.Fail("old-handler", "dave has no location, so the old handler processed his sign-up. Either he signed up before "+
+				"the update, or the update deployed source code from a different directory. Deploy the new version, and then "+
+				"sign up another user:%s%s", update,
 				signUp("erin"))
 		default:
 			k.Fail("nobody-new", "The update is complete. Now sign up a new user:%s", signUp("dave"))

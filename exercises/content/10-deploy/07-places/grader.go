@@ -30,8 +30,8 @@ func Grade(t *grade.T) {
 				k.Fail("update-failed", "The last update failed, and the old version is still running: %s%s", failed,
 					d.again(update))
 			case isText:
-				k.Fail("not-updated", "On the cluster, the location of %s is still the string %q. Update the app; if the update "+
-					"is rejected, the command reports why:%s",
+				k.Fail("not-updated", "On the cluster, the location of %s is still the string %q. Update the app with this "+
+					"command, which reports the reason if the update is rejected:%s",
 					u.name, text, update)
 			case u.place != nil:
 				places++
@@ -42,9 +42,9 @@ func Grade(t *grade.T) {
 			}
 		}
 		if lost != "" {
-			k.Fail("no-city", "Some places on the cluster have no city. A migration function that you deployed earlier "+
-				"created those places for users who had no location. A completed migration does not run again under the same "+
-				"name, so set the missing cities with these commands:%s", lost)
+			k.Fail("no-city", "Some places on the cluster have no city. An earlier version of your migration function created "+
+				"those places for users who had no location. That migration has finished and will not run again unless you "+
+				"rename it. Set the missing cities with these commands:%s", lost)
 			return
 		}
 		if places == 0 {
@@ -111,9 +111,9 @@ func wrong(old M, made any, err error) (code, why string) {
 	}
 	for _, field := range []string{"name", "createdAtMillis", "registrationID"} {
 		if !Equal(grade.Field(made, field), old[field]) {
-			return "fields-lost", fmt.Sprintf("For the profile %v, your migration function returned %v, which loses %q. The "+
-				"returned value replaces the whole profile. Take the profile that the function receives, change only its "+
-				"location, and return that profile.",
+			return "fields-lost", fmt.Sprintf("For the profile %v, your migration function returned %v, so the field %q is "+
+				"lost. The returned value replaces the whole profile. Take the profile that the function receives, change only "+
+				"its location, and return that profile.",
 				Value(old), Value(made), field)
 		}
 	}
@@ -127,9 +127,9 @@ func wrong(old M, made any, err error) (code, why string) {
 		}
 	case M:
 		if !Equal(place, was) {
-			return "made-twice", fmt.Sprintf("Your migration function converted the location %[2]v, which is already a place, "+
-				"to %[1]v. The function also receives profiles that are already in the new format, and it must leave them "+
-				"unchanged. Convert the location only if it is a string.",
+			return "made-twice", fmt.Sprintf("The location %[2]v was already a place, but your migration function converted "+
+				"it to %[1]v. The function must not change profiles that are already in the new format. Convert the location "+
+				"only if it is a string.",
 				Value(place), Value(was))
 		}
 	default:

@@ -48,8 +48,8 @@ func Grade(t *grade.T) {
 				"task. If you have not run Main since the update, run it now:%s\nIf you have already run it, the cause is that "+
 				"most records still have the same partitioning key.", readPaper)
 		default:
-			k.Fail("busy-task", "Nearly all of the latest records are on one task, a hot partition, while the other tasks are "+
-				"almost idle. Fix the depot's partitioning in your file, update the module, and run Main "+
+			k.Fail("busy-task", "Nearly all of the latest records are on one task, while the other tasks are almost idle. "+
+				"This is called a hot partition. Fix the depot's partitioning in your file, update the module, and run Main "+
 				"again:%s%s", updateReads, readPaper)
 		}
 	})
@@ -62,7 +62,7 @@ func Grade(t *grade.T) {
 		case was:
 		case -1:
 			k.Fail("unanswered", "The load is now spread across all tasks. To finish, answer the question in your file by "+
-				"setting Busiest.")
+				"setting the variable named Busiest.")
 		default:
 			k.Fail("other-task", "You answered task %d. In the web UI, the page for *reads has one bar per task. Look for the "+
 				"bar that stands out.", Busiest)
@@ -76,16 +76,17 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 	d.t.Check(name+" is running", func(k *grade.C) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
-			k.Fail("commands-go-elsewhere", "%s is not on this folder's cluster. Your commands may have gone to a different "+
-				"cluster, because RAMAWORKSHOP_CLUSTER is set to %s and takes precedence over the folder's cluster. In the "+
-				"shell where you run commands, unset the variable and launch the module again:\n  unset "+
+			k.Fail("commands-go-elsewhere", "%s is not on the workshop folder's cluster. Your commands may have gone to a "+
+				"different cluster, because RAMAWORKSHOP_CLUSTER is set to %s. That variable overrides the folder's cluster. In "+
+				"the shell where you run commands, unset the variable and launch the module again:\n  unset "+
 				"RAMAWORKSHOP_CLUSTER%s", name, d.Elsewhere, launch)
 		case d.app == nil:
 			k.Fail("not-launched", "The module %s is not on your cluster yet. To launch it, run:%s", name, launch)
 		case d.app.State == "failed":
 			k.Fail("launch-failed", "The launch of %s failed: %s%s", name, d.app.Reason, d.again(launch))
 		case d.app.State != "running":
-			k.Fail("not-ready", "%s is currently %s. Wait a moment, and then check again.", name, d.app.State)
+			k.Fail("not-ready", "Module %s is not running (its state is %s). Wait a moment, and then check "+
+				"again.", name, d.app.State)
 		case d.away() != nil:
 			k.Fail("worker-away", "A worker of %s on %s is not running. To restart the stopped nodes, "+
 				"run:%s", name, d.away().Node, up)

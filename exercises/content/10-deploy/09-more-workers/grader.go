@@ -51,8 +51,8 @@ func Grade(t *grade.T) {
 			k.Fail("idle-threads", "You answered %d. A task always runs on a single thread, so that the task's events never "+
 				"overlap. With 4 tasks, a fifth thread would have no task to run.", MostThreads)
 		default:
-			k.Fail("threads-for-more", "You answered %d, but the app can use more threads than that. With your number, at "+
-				"least one thread runs several tasks, so an additional thread could take over one of those tasks.", MostThreads)
+			k.Fail("threads-for-more", "You answered %d, but the app can use more threads than that. With so few threads, at "+
+				"least one thread runs several tasks. An additional thread could take over one of those tasks.", MostThreads)
 		}
 	})
 }

@@ -25,7 +25,7 @@ func Grade(t *grade.T) {
 		switch {
 		case d.app == nil && d.Elsewhere != "":
 			k.Fail("commands-go-elsewhere", "Your commands may have gone to a different cluster, because RAMAWORKSHOP_CLUSTER "+
-				"is set to %s and takes precedence over the workshop folder's cluster. In the shell where you run commands, "+
+				"is set to %s. That variable overrides the workshop folder's cluster. In the shell where you run commands, "+
 				"unset the variable and launch your module again:\n  unset RAMAWORKSHOP_CLUSTER%s",
 				d.Elsewhere, launchOwn)
 		case d.app == nil:
@@ -34,7 +34,8 @@ func Grade(t *grade.T) {
 		case d.app.State == "failed":
 			k.Fail("launch-failed", "The launch of %s failed: %s%s", d.app.Name, d.app.Reason, d.again(launchOwn))
 		case d.app.State != "running":
-			k.Fail("not-ready", "%s is currently %s. Wait a moment, and then check again.", d.app.Name, d.app.State)
+			k.Fail("not-ready", "Module %s is not running (its state is %s). Wait a moment, and then check "+
+				"again.", d.app.Name, d.app.State)
 		case d.away() != nil:
 			k.Fail("worker-away", "A worker on %s is not running. To restart the stopped nodes, run:%s", d.away().Node, up)
 		case len(d.app.Workers) < 2:
@@ -55,8 +56,9 @@ func Grade(t *grade.T) {
 			k.Fail("update-failed", "The last update of %s failed, and the old version is still running: "+
 				"%s%s", d.app.Name, failed, d.again(update))
 		case !done:
-			k.Fail("not-updated", "%s has data, but it has not been updated since its launch. Change something in your file, "+
-				"and deploy it with this command, which keeps all data:%s", d.app.Name, update)
+			k.Fail("not-updated", "%s has data, but you have not deployed an update since you launched the module. Change "+
+				"something in your file, and then deploy the update with this command, which keeps all "+
+				"data:%s", d.app.Name, update)
 		}
 	})
 }
@@ -159,9 +161,9 @@ func (d deployed) isUsed() (ok bool) {
 				"%s", d.app.Name, depots,
 				d.toAppend(depots))
 		case !kept:
-			k.Fail("nothing-kept", "%s has records in its depots, but its PStates %v are all empty. Check that a source "+
-				"accepts these records and writes to a PState. To see whether processing fails, run:\n  ramaworkshop status "+
-				"%s", d.app.Name, pstates, d.app.Name)
+			k.Fail("nothing-kept", "Module %s has records in its depots, but its PStates %v are all empty. Check that a "+
+				"topology reads these records and writes to a PState. To see whether processing fails, run:\n  ramaworkshop "+
+				"status %s", d.app.Name, pstates, d.app.Name)
 		default:
 			ok = true
 		}

@@ -60,13 +60,13 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// 3. Two sources are joined on "*product". The first has the rows soup, soup and hats. The second has the
+// 3. Two inputs are joined on "*product". The first has the rows soup, soup and hats. The second has the
 // rows soup and lamp.
 var (
 	// How many rows does the join produce?
 	Rows = 2
 
-	// How many rows does it produce if the second source also binds an optional (**) variable?
+	// How many rows does it produce if the second input also binds an optional (**) variable?
 	RowsOptional = 3
 )
 
