@@ -21,6 +21,9 @@ var (
 	seed      = flag.Uint64("seed", 1, "the seed of the first of them")
 )
 
+// generators maps the first letter of a program's name to the function that generates the program.
+var generators = map[string]func(string, uint64) string{"p": progen.Program, "m": progen.Methods, "n": progen.Named}
+
 // TestGenerated runs random programs that are stored with what the compiler's print.
 func TestGenerated(t *testing.T) {
 	for _, name := range programs(t, "testdata/generated") {
@@ -42,7 +45,7 @@ func TestGeneratedNative(t *testing.T) {
 	var names []string
 	for i := range *generated {
 		s := *seed + uint64(i)
-		for kind, program := range map[string]func(string, uint64) string{"p": progen.Program, "m": progen.Methods} {
+		for kind, program := range generators {
 			name := fmt.Sprint(kind, s)
 			text, err := format.Source([]byte(program(name, s)))
 			if err != nil {

@@ -139,6 +139,9 @@ func (b *builder) special(t types.Type) bool {
 
 // describe makes a type with a description of its own.
 func (b *builder) describe(t types.Type, l layout) reflect.Type {
+	if r := b.done.At(t); r != nil { // laying out a recursive struct or array can create the type itself
+		return r.(reflect.Type)
+	}
 	if m := b.earlier(t); m != nil {
 		return m.Reflect
 	}

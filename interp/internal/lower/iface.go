@@ -238,7 +238,7 @@ func dispatched(sig *types.Signature) *types.Signature {
 // holds asks whether the x of a dispatcher is a t.
 func (x *interfaces) holds(f *fun, t types.Type) (string, func() string) {
 	in := x.l.shape.Core(t)
-	if loose(in) {
+	if x.l.loose(in) {
 		ok := f.temp(fmt.Sprintf("Is(x, %d)", x.l.typeIndex(in)))
 		return ok, func() string { return f.temp("x.(" + x.l.spell(t) + ")") }
 	}

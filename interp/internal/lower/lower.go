@@ -79,6 +79,8 @@ type lowerer struct {
 	recovering bool // some function of the program calls recover
 	indirect   bool // and one that does may be a value: see host.Deferred
 	ifaces     *interfaces
+
+	namedPointers, unnamedStructs bool // see findAssignableTypes
 }
 
 // Lower translates a program that has passed the type checker.
@@ -107,6 +109,7 @@ func newLowerer(p *Package, cfg Config) *lowerer {
 		}
 	}
 	l.indirect = l.recovering && l.recoversIndirectly()
+	l.findAssignableTypes()
 	return l
 }
 

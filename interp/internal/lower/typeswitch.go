@@ -26,7 +26,7 @@ func (f *fun) typeTest(x string, from, t types.Type, at ast.Node) (string, func(
 	if types.IsInterface(t) {
 		return f.interfaceTest(x, t)
 	}
-	if in := f.l.shape.Core(t); loose(in) {
+	if in := f.l.shape.Core(t); f.l.loose(in) {
 		ok := f.temp(fmt.Sprintf("Is(%s, %d)", x, f.l.typeIndex(in)))
 		return ok, func() string { return f.temp(x + ".(" + f.l.spell(t) + ")") }
 	}
@@ -36,18 +36,41 @@ func (f *fun) typeTest(x string, from, t types.Type, at ast.Node) (string, func(
 }
 
 // loose types are those to which the interpreter also counts others that could be assigned.
-func loose(core types.Type) bool {
+func (l *lowerer) loose(core types.Type) bool {
 	switch u := core.Underlying().(type) {
 	case *types.Basic:
 		return false
 	case *types.Struct:
 		_, named := core.(*types.Named)
-		return !named || u.NumFields() == 0 // the first field of a named one has a mark
+		return !named || u.NumFields() == 0 || l.unnamedStructs
 	case *types.Pointer:
 		_, named := core.(*types.Named)
-		return named || types.IsInterface(u.Elem())
+		return named || types.IsInterface(u.Elem()) || l.namedPointers
 	}
 	return true
+}
+
+// findAssignableTypes records whether the program has types that are assignable to a named struct type or to
+// an unnamed pointer type. Most programs have none, and their assertions to those types need no exact test.
+func (l *lowerer) findAssignableTypes() {
+	if l.cfg.Ran != nil { // values of earlier programs may be of any type
+		l.namedPointers, l.unnamedStructs = true, true
+		return
+	}
+	var declared ast.Expr
+	for _, file := range l.main.Files {
+		for n := range ast.Preorder(file) {
+			switch n := n.(type) {
+			case *ast.TypeSpec:
+				if !n.Assign.IsValid() {
+					declared = n.Type
+					l.namedPointers = l.namedPointers || isPointer(l.main.Info.TypeOf(n.Type))
+				}
+			case *ast.StructType:
+				l.unnamedStructs = l.unnamedStructs || n != declared && n.Fields.NumFields() > 0
+			}
+		}
+	}
 }
 
 func (f *fun) interfaceTest(x string, t types.Type) (string, func() string) {
