@@ -11,7 +11,7 @@ func wholeAction() *action {
 	return &action{
 		id: "whole", keys: []string{"enter"}, in: onPartitions | onPStates | onJournal | onCluster,
 		short: "open", rank: 4,
-		long: "show the full contents of the selected partition, value or entry",
+		long: "on a partition, value or journal entry: show its full contents",
 		why: func(m *model) string {
 			if _, of := m.whole(); of == nil {
 				return "Nothing to open here."

@@ -14,7 +14,7 @@ var faultChoices = []struct {
 	key, does  string
 	impossible string // why it cannot be at an entry
 }{
-	{task.Stop, "s", "crash and restart the machine at this entry; in-memory state is lost",
+	{task.Stop, "s", "simulate a crash and restart at this entry; in-memory state is lost",
 		"Cannot crash here: no durable write at this entry."},
 	{task.Lose, "l", "drop this message so that it never reaches its task", notAHop},
 	{task.Double, "t", "deliver this message twice", notAHop},
@@ -27,7 +27,7 @@ const notAHop = "This entry is not a hop between tasks, so there is no message t
 func faultKeys() []*action {
 	out := []*action{{
 		id: "fault", keys: []string{"F"}, in: onStepper, short: "fault", rank: 10,
-		long: "inject a fault here, then compare the new run with the original run",
+		long: "inject a fault at this journal entry, then compare the two runs",
 		why:  func(m *model) string { return m.faultReason() },
 		do:   func(m *model) tea.Cmd { return m.openFaults() },
 	}}

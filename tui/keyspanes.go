@@ -36,7 +36,7 @@ func paneKeys() []*action {
 		},
 		{
 			id: "verdict.go", keys: []string{"enter"}, in: onVerdict, short: "jump", rank: 4,
-			long: "jump to the journal entry or source line of the selected check",
+			long: "in the Verdict pane: jump to the journal entry or source line of a check",
 			why:  func(m *model) string { return m.checkReason() },
 			do:   func(m *model) tea.Cmd { m.showCheck(); return nil },
 		},
@@ -171,7 +171,7 @@ func stepperKeys() []*action {
 		},
 		{
 			id: "predict", keys: []string{"w"}, in: onStepper, short: "predict", rank: 9,
-			long: "predict the output, one line at a time",
+			long: "start a quiz: you predict each line of output",
 			why:  func(m *model) string { return m.predictReason() },
 			do:   func(m *model) tea.Cmd { return m.startPredict() },
 		},

@@ -169,7 +169,7 @@ func overlayKeys() []*action {
 func inputKeys() []*action {
 	return []*action{
 		{
-			id: "palette.do", keys: []string{"enter"}, in: onPalette, short: "run", rank: 1, long: "run the selected command",
+			id: "palette.do", keys: []string{"enter"}, in: onPalette, short: "run", rank: 1, long: "in the command palette, run the selected command",
 			do: func(m *model) tea.Cmd {
 				as := m.palette.actions(m)
 				m.palette.open = false
@@ -180,11 +180,11 @@ func inputKeys() []*action {
 			},
 		},
 		{
-			id: "palette.up", keys: []string{"up", "ctrl+p"}, in: onPalette, long: "select the previous item",
+			id: "palette.up", keys: []string{"up", "ctrl+p"}, in: onPalette, long: "select the previous command",
 			do: func(m *model) tea.Cmd { m.palette.cursor--; return nil },
 		},
 		{
-			id: "palette.down", keys: []string{"down", "ctrl+n"}, in: onPalette, long: "select the next item",
+			id: "palette.down", keys: []string{"down", "ctrl+n"}, in: onPalette, long: "select the next command",
 			do: func(m *model) tea.Cmd { m.palette.cursor++; return nil },
 		},
 		{
@@ -194,15 +194,15 @@ func inputKeys() []*action {
 		},
 		{
 			id: "filter.keep", keys: []string{"enter"}, in: onFilter, short: "apply", rank: 1,
-			long: "apply the filter",
+			long: "while filtering, apply the filter",
 			do:   func(m *model) tea.Cmd { m.keepFilter(); return nil },
 		},
 		{
-			id: "filter.up", keys: []string{"up"}, in: onFilter, long: "select the previous item",
+			id: "filter.up", keys: []string{"up"}, in: onFilter, long: "while filtering, select the previous match",
 			do: func(m *model) tea.Cmd { m.move(-1); return nil },
 		},
 		{
-			id: "filter.down", keys: []string{"down"}, in: onFilter, long: "select the next item",
+			id: "filter.down", keys: []string{"down"}, in: onFilter, long: "while filtering, select the next match",
 			do: func(m *model) tea.Cmd { m.move(1); return nil },
 		},
 		{

@@ -24,9 +24,9 @@ func newCourse(f *flags) *cobra.Command {
 		Use: "course SOURCE [FOLDER]", Short: "Create a workshop folder for a custom course",
 		Long: "Create a workshop folder for a custom course. SOURCE is the course's directory,\nor a zip archive of that " +
 			"directory.\n\nFOLDER is the new workshop folder. Your progress in it is tracked separately\nfrom other workshop " +
-			"folders. FOLDER defaults to ~/ramaworkshop-NAME, where NAME\nis the base name of SOURCE.\n\n" +
-			"If FOLDER already contains a version of the course, the course is updated and\n" +
-			"your work is kept. If it contains a different course, the command fails.",
+			"folders. FOLDER defaults to ~/ramaworkshop-NAME, where NAME\nis the base name of SOURCE.\n\nIf FOLDER already " +
+			"contains a version of the course, the course is updated and\nyour work is kept. If most exercises differ, the " +
+			"command treats SOURCE as a\ndifferent course and fails. Use --update to update the course anyway.",
 		Args:    cobra.RangeArgs(1, 2),
 		Example: "  ramaworkshop course my-course\n  ramaworkshop course ~/Downloads/queues.zip ~/queues",
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -30,13 +30,12 @@ func newRun(f *flags) *cobra.Command {
 		Use: "run FILE.go", Short: "Run a Go program on an in-process engine", Args: cobra.ExactArgs(1),
 		Long: "Run a Go file on an in-process engine. The file must declare\nfunc Main(ctx context.Context) error, or func " +
 			"main() in package main.\n\nBy default the program uses the real clock and real threads. The following " +
-			"flags\nrun the program in a simulation instead:\n\n  --faults  Injects faults: \"stop\" crashes a machine, and " +
-			"\"lose\", \"double\" and\n            \"delay\" affect a message between tasks. Without --seed or --seeds,\n    " +
-			"        events run in the same order as in \"ramaworkshop step\", so you can\n            reproduce a fault " +
-			"that you injected in the stepper with the F key.\n  --seed    Selects one simulated run. The same seed " +
-			"reproduces the same run,\n            provided that only one goroutine uses the cluster.\n  --seeds   Tries " +
-			"many seeds until Main returns an error or panics, and then\n            reports the faults that are needed to " +
-			"reproduce the failure.",
+			"flags\nrun the program in a simulation instead:\n\n  --faults  Injects faults. \"stop\" crashes a machine. " +
+			"\"lose\" drops a message\n            between tasks, \"double\" duplicates it, and \"delay\" delays it.\n  " +
+			"--seed    Selects one simulated run. The same seed reproduces the same run,\n            provided that only one " +
+			"goroutine uses the cluster.\n  --seeds   Tries many seeds until Main returns an error or panics, and then\n     " +
+			"       reports the faults that are needed to reproduce the failure.\n\nWith --faults alone, events run in the " +
+			"same order as in \"ramaworkshop step\".\nYou can therefore reproduce a fault that you injected in the stepper.",
 		Example: "  ramaworkshop run main.go\n" +
 			"  ramaworkshop run main.go --journal run.jsonl\n" +
 			"  ramaworkshop run main.go --faults 'stop task 3 after write 2; lose hop 5'\n" +

@@ -6,20 +6,19 @@ var optionHelp = map[string]string{
 	"topology.stream.timeout.seconds":        "timeout for one attempt to process a record",
 	"topology.max.retries":                   "maximum retries of a failed record (-1: no limit)",
 	"topology.query.timeout.millis":          "timeout for a query",
-	"topology.microbatch.poll.new.data.frequency.millis": "delay before an idle topology starts a microbatch when a " +
-		"record arrives",
+	"topology.microbatch.poll.new.data.frequency.millis": "delay between the first record reaching an idle topology and " +
+		"the start of a microbatch",
 	"topology.microbatch.empty.sleep.time.millis": "how long an idle topology waits before it runs a microbatch " +
 		"with no records",
 	"topology.microbatch.force.delay.millis":    "minimum time between the starts of two microbatches",
 	"topology.microbatch.phase.timeout.seconds": "time without progress before a microbatch attempt fails",
 	"depot.microbatch.max.records": "maximum number of records that one microbatch reads from " +
 		"each partition",
-	"depot.trace.one.in": "sampling rate for traces: N traces one record in every N (0: " +
-		"no tracing)",
+	"depot.trace.one.in": "trace one of every N records (0: no tracing)",
 	"depot.max.pending.streaming.per.partition": "maximum number of appends per partition that can wait for " +
 		"processing to start; further appends are throttled",
-	"depot.ack.failure.on.any.streaming.failure": "whether an append fails when the first attempt to process " +
-		"its record fails (false: wait for a retry)",
+	"depot.ack.failure.on.any.streaming.failure": "true: an append fails if the first attempt to process its record " +
+		"fails; false: it waits for a retry",
 	"depot.max.entries.per.partition": "records to keep per partition (0: keep all)",
 	"depot.excess.proportion": "extra records to keep when trimming, as a fraction of depot.max.entries.per.partition " +
 		"(0.2: 20% more)",
