@@ -11,6 +11,7 @@ func (b *body) aggregate(aggs []*Stmt) {
 		b.allowedBehind(aggs[0])
 		return
 	}
+	b.resume(neededBy(aggs, nil))
 	br := b.one(aggs[0])
 	for _, a := range aggs {
 		for _, v := range a.Binds {
@@ -165,7 +166,7 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 func (b *body) goOn(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
-	b.branches = nil // an aggregator may keep a nullable variable, which is not a second binding
+	b.branches, b.left = nil, nil // an aggregator may keep a nullable variable, which is not a second binding
 	var has []string
 	for _, a := range aggs {
 		if a.Kind == GroupBy {

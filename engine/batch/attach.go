@@ -22,7 +22,8 @@ type body struct {
 	*planner
 	start    *Node
 	branches []*branch
-	now      *branch // where the statement before went
+	left     []*branch // the branches that a Hook or a Unify has left
+	now      *branch   // where the statement before went
 	places   map[string]place
 	final    *Stmt // the partitioner before the aggregators, or the last one of all
 	agg      *Stmt // the first aggregator, once it is passed
@@ -73,7 +74,8 @@ func (b *body) branch() *branch {
 	return b.now
 }
 
-func (b *body) all(ss []*Stmt) {
+// all plans the statements of a block. outs are the output variables of a SubBatch.
+func (b *body) all(ss []*Stmt, outs ...string) {
 	first := slices.IndexFunc(ss, (*Stmt).aggregates)
 	b.final = finalHop(ss, first)
 	for i := 0; i < len(ss); i++ {
@@ -83,6 +85,9 @@ func (b *body) all(ss []*Stmt) {
 			b.aggregate(ss[first:i])
 			i--
 			continue
+		}
+		if ss[i] == b.final { // this is the last opportunity for a join
+			b.resume(neededBy(ss[i:], outs))
 		}
 		b.stmt(ss[i])
 	}
@@ -185,7 +190,7 @@ func (b *body) source(s *Stmt) {
 	}
 	b.settle(br)
 	in := b.newBody(br.end)
-	in.all(s.Body)
+	in.all(s.Body, s.Outs...)
 	out := in.result(s)
 	n := b.node(&Node{Kind: Return, Stmt: s, From: []*Node{out.end}})
 	n.has = b.bind(s, br, nil, s.Binds)
@@ -210,6 +215,7 @@ func renamed(vars, outs, binds []string) []string {
 
 // result is the one branch that a SubBatch ends with.
 func (b *body) result(s *Stmt) *branch {
+	b.resume(s.Outs)
 	br := b.one(s)
 	for _, v := range without(s.Outs, union(br.end.has, b.outer)) {
 		b.unbound(s, v, b.lost[v])
@@ -290,7 +296,7 @@ func (b *body) undelay(s *Stmt, br *branch, has []string) {
 			continue
 		}
 		b.unground = append(b.unground, v)
-		if slices.ContainsFunc(b.branches, func(o *branch) bool { return o != br && slices.Contains(o.end.has, v) }) {
+		if slices.ContainsFunc(b.everyBranch(), func(o *branch) bool { return o != br && slices.Contains(o.end.has, v) }) {
 			b.sharedDelayed(s, v)
 		}
 	}
@@ -304,7 +310,7 @@ func (b *body) sharedDelayed(s *Stmt, v string) {
 
 // bound reports whether a branch has a variable.
 func (b *body) bound(v string) bool {
-	return slices.ContainsFunc(b.branches, func(br *branch) bool { return slices.Contains(br.end.has, v) })
+	return slices.ContainsFunc(b.everyBranch(), func(br *branch) bool { return slices.Contains(br.end.has, v) })
 }
 
 // another is a name like v that is free.
@@ -320,7 +326,7 @@ func (b *body) another(v string) string {
 // unbound is the mistake of a variable that is not bound; why says what has become of it.
 func (b *body) unbound(s *Stmt, v, why string) {
 	names := slices.Clone(b.outer)
-	for _, br := range b.branches {
+	for _, br := range b.everyBranch() {
 		names = union(names, br.end.has)
 	}
 	slices.Sort(names)
@@ -343,28 +349,29 @@ func (b *body) name(name string, p place) {
 	}
 }
 
-// hook goes on from a place: with the branch that ends there, or with another one.
+// hook continues from a place, and leaves the other branches of the same input.
 func (b *body) hook(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {
 		return // who compiles the statements says so
 	}
 	b.leaveStep(p)
-	for _, br := range b.branches {
-		if br.end == p.end && len(br.wait) == 0 {
-			b.now = br
-			return
-		}
+	endsHere := func(br *branch) bool { return br.end == p.end && len(br.wait) == 0 }
+	if i := slices.IndexFunc(b.branches, endsHere); i >= 0 {
+		b.now = b.branches[i]
+	} else {
+		b.now = &branch{place: p}
 	}
-	b.now = &branch{place: p}
+	b.drop(endsHere)
+	b.leaveSiblings(p.end)
 	b.branches = append(b.branches, b.now)
 }
 
 // leaveStep is called when rows continue from p. If p is an anchor inside a step and nothing follows that step, the
-// step's own output is dropped. Otherwise it would be joined with the rows from p.
+// step's own output is dropped, so the variables that the step binds after the anchor are out of scope.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
-		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return br.end == n.From[0] && len(br.wait) == 0 })
+		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.wait) == 0 })
 	}
 }
 
@@ -374,9 +381,9 @@ func (b *body) side(s *Stmt) {
 	if !ok {
 		return
 	}
-	branches, now := b.branches, b.now
+	branches, left, now := b.branches, b.left, b.now
 	b.now = &branch{place: p}
-	b.branches = []*branch{b.now}
+	b.branches, b.left = []*branch{b.now}, nil
 	for _, in := range s.Body {
 		if in.aggregates() || in.Kind == Gen || in.Kind == Source {
 			b.mistake(in, "%s is not allowed inside a Branch: move it to the top level of the Batch", in.Text)
@@ -387,7 +394,7 @@ func (b *body) side(s *Stmt) {
 	for _, br := range b.branches {
 		b.settle(br)
 	}
-	b.branches, b.now = branches, now
+	b.branches, b.left, b.now = branches, left, now
 }
 
 // unify goes on from several places, with what is bound at every one of them.
@@ -413,11 +420,12 @@ func (b *body) unify(s *Stmt) {
 		for _, v := range without(f.has, n.has) {
 			b.lost[v] = "not every branch that leads to the Unify binds it"
 		}
-		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return br.end == f })
+		b.drop(func(br *branch) bool { return br.end == f })
 	}
 	br.open = slices.ContainsFunc(n.has, nullable) && slices.ContainsFunc(s.Places, func(name string) bool {
 		return b.places[name].open
 	})
 	br.end = b.node(n)
+	b.leaveSiblings(n)
 	b.branches, b.now = append(b.branches, br), br
 }

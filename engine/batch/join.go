@@ -10,6 +10,7 @@ import (
 // it is written.
 func (b *body) branchFor(s *Stmt) *branch {
 	needs := b.needs(s, s.Needs)
+	b.resume(needs)
 	for {
 		if br := b.having(needs); br != nil {
 			return br

@@ -14,6 +14,7 @@ import (
 type batchAnchors struct {
 	known  map[string]bool // to the planner
 	nested map[string][]nestedAnchor
+	outer  *batchAnchors // of the block that contains a SubBatch
 }
 
 // nestedAnchor is an anchor inside a step, with the variables that the step has bound at that point.
@@ -22,8 +23,25 @@ type nestedAnchor struct {
 	binds []string
 }
 
-func newBatchAnchors() batchAnchors {
-	return batchAnchors{map[string]bool{}, map[string][]nestedAnchor{}}
+func newBatchAnchors(outer *batchAnchors) batchAnchors {
+	return batchAnchors{map[string]bool{}, map[string][]nestedAnchor{}, outer}
+}
+
+func (a *batchAnchors) defines(name string) bool { return a.known[name] || len(a.nested[name]) > 0 }
+
+// definedOutside reports whether an anchor is defined in the code around the current Batch or SubBatch.
+func (r *rowsOf) definedOutside(name string) bool {
+	for a := r.anchors.outer; a != nil; a = a.outer {
+		if a.defines(name) {
+			return true
+		}
+	}
+	return len(r.c.anchors[name]) > 0
+}
+
+func (c *checker) anchorOutsideBatch(at Pos, name string) {
+	c.failf(at, "anchor %s cannot be used here because anchors do not cross the boundary of a Batch or a SubBatch: "+
+		"define the anchor in the block that uses it", name)
 }
 
 // noteNestedAnchors records the anchors in the branches of s, which the planner knows as step.
@@ -55,6 +73,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 		nested := r.anchors.nested[name]
 		switch {
 		case r.anchors.known[name]:
+		case len(nested) == 0 && r.definedOutside(name):
+			r.c.anchorOutsideBatch(at, name)
 		case len(nested) == 0:
 			r.c.failf(at, "anchor %s is not defined before this statement: define it earlier in the same Batch with "+
 				"Anchor(%q) or OutStream", name, name)

@@ -44,6 +44,8 @@ type checker struct {
 	outer *checker
 	// self is what Self calls.
 	self *prog
+	// inBatch is set while one statement of a Batch is checked on its own.
+	inBatch *rowsOf
 }
 
 // emitTarget is what an Emit emits from.

@@ -150,7 +150,7 @@ func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 		r.c.failf(s.At, "the SubBatch emits %s, but Out binds %d", plural(len(o.Vars), "value"), len(b.Binds))
 	}
 	known, locals, anchors := r.known, r.locals, r.anchors
-	r.known, r.locals, r.anchors = r.outer, maps.Clone(locals), newBatchAnchors()
+	r.known, r.locals, r.anchors = r.outer, maps.Clone(locals), newBatchAnchors(&anchors)
 	b.Body = r.stmts(o.Body)
 	if b.Body == nil {
 		b.Body = []*batch.Stmt{}

@@ -72,7 +72,7 @@ func (c *checker) batch(s *Batch) {
 	r := &rowsOf{
 		c: c, outer: c.vars.names(), parts: map[*batch.Stmt]*rowPart{}, block: &Block{at: s.At}, temps: map[string]int{},
 	}
-	r.known, r.locals, r.anchors = r.outer, c.localsInScope(), newBatchAnchors()
+	r.known, r.locals, r.anchors = r.outer, c.localsInScope(), newBatchAnchors(nil)
 	mistakes := len(c.errs)
 	body := r.stmts(s.Body)
 	body = append(body, r.stmts(r.last)...)
@@ -195,7 +195,7 @@ func (r *rowsOf) one(b *batch.Stmt, s Stmt) []*batch.Stmt {
 func (r *rowsOf) looker() *checker {
 	c := &checker{
 		names: r.c.names, prog: &prog{ofBlock: true, at: r.block.at}, vars: scope{}, out: &block{}, handles: r.c.handles,
-		dry: true, depth: r.c.depth,
+		dry: true, depth: r.c.depth, inBatch: r,
 	}
 	for _, v := range r.known {
 		if _, ok := c.vars[v]; !ok {

@@ -141,6 +141,12 @@ func (c *checker) missingAnchor(at Pos, name string) {
 	case len(c.anchors[name]) > 0:
 		c.failf(at, "anchor %s cannot be used here because anchors do not cross the boundary of a Loop: pass values into "+
 			"the loop with In, and out of it with Emit", name)
+	case c.inBatch != nil && c.inBatch.anchors.defines(name):
+		c.failf(at, "anchor %s cannot be used here because, inside a Batch, a conditional or other nested block cannot "+
+			"use an anchor from outside that block: attach to the anchor at the top level of the Batch, and use Filter "+
+			"to select rows", name)
+	case c.inBatch != nil && c.inBatch.definedOutside(name):
+		c.anchorOutsideBatch(at, name)
 	case like != "":
 		c.failf(at, "anchor %s is not defined before this statement; did you mean %s?", name, like)
 	case len(names) == 0:

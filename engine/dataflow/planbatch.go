@@ -243,7 +243,9 @@ func inRows(nodes []*batch.Node) []*batch.Node {
 	follow = func(n *batch.Node) {
 		out = append(out, n)
 		for _, k := range nodes {
-			waits := slices.ContainsFunc(k.From, func(f *batch.Node) bool { return !slices.Contains(out, f) })
+			waits := slices.ContainsFunc(k.From, func(f *batch.Node) bool {
+				return slices.Contains(nodes, f) && !slices.Contains(out, f)
+			})
 			if slices.Contains(k.From, n) && !waits && !slices.Contains(out, k) {
 				follow(k)
 			}
@@ -325,7 +327,9 @@ func (w *pieceWriter) node(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			names = append(names, w.places[f])
+			if slices.Contains(w.nodes, f) { // the others reach this Unify in their own pieces
+				names = append(names, w.places[f])
+			}
 		}
 		w.out = append(w.out, &Unify{At: Pos(n.Stmt.At), Names: names})
 		return
