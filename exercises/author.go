@@ -67,6 +67,12 @@ func New(dir string) ([]string, error) {
 	return wrote, nil
 }
 
+// HasTemplateStart reports whether the start file is still the one that New wrote.
+func (e *Exercise) HasTemplateStart() bool {
+	text, err := skeleton.ReadFile("skeleton/start.go.txt")
+	return err == nil && string(trimTag(text)) == string(e.Start)
+}
+
 // isFree says when a lesson or an exercise of the course has the name already: the number in front only orders them.
 func isFree(dir string) error {
 	course, id := filepath.Dir(filepath.Dir(dir)), lessons.Name(filepath.Base(dir))

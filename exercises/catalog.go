@@ -139,7 +139,8 @@ func Draft(fsys fs.FS) (*Catalog, error) {
 // is checked.
 func (e *Exercise) Flaws() []error { return e.flaws }
 
-// Unread says which wrong answers cannot be read. Where the solution is half written, that need not be their fault.
+// Unread returns the errors of the wrong and right answers that cannot be read. Learners do not need those answers.
+// The cause may be an unfinished solution.
 func (e *Exercise) Unread() []error {
 	if e.wrong == nil {
 		return nil
@@ -218,13 +219,15 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	}
 	commands, _ := read("solution.sh")
 	e.Commands = strings.TrimSpace(string(Text(commands)))
-	var err error
-	e.Right, err = loadAnswers(fsys, path.Join(dir, "right"))
-	flaw(err)
+	var rightErr error
+	e.Right, rightErr = loadAnswers(fsys, path.Join(dir, "right"))
 	e.wrong = sync.OnceValues(func() ([]Wrong, []error) {
 		wrong, errs := loadWrong(fsys, path.Join(dir, "wrong"), string(e.Solution))
 		if len(wrong) > 0 && wrong[0].Commands != "" && e.Commands == "" {
 			errs = append(errs, fmt.Errorf("%s: wrong/ contains shell scripts, but solution.sh is missing", dir))
+		}
+		if rightErr != nil {
+			errs = append(errs, rightErr)
 		}
 		return wrong, errs
 	})

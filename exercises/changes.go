@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // changed makes a wrong answer of the solution. The changes are written as diff -u does it: after a line that begins
@@ -30,11 +31,17 @@ func changed(solution, changes string) (string, error) {
 		if len(from) == 0 {
 			return "", fmt.Errorf("hunk %d contains no line from the solution: add a context line, prefixed with a space", n+1)
 		}
-		i := find(old, from)
+		lines := old
+		if find(old, from) < 0 { // editors add and remove trailing white space
+			if f, t, err := sides(trimLineEnds(strings.TrimRight(c, " \t\n"))); err == nil && len(f) > 0 {
+				lines, from, to = strings.Split(trimLineEnds(solution), "\n"), f, t
+			}
+		}
+		i := find(lines, from)
 		switch {
 		case i < 0:
 			return "", fmt.Errorf("hunk %d does not apply: its lines, starting with %q, are not in the solution", n+1, from[0])
-		case find(old[i+1:], from) >= 0:
+		case find(lines[i+1:], from) >= 0:
 			return "", fmt.Errorf("hunk %d is ambiguous: its lines, starting with %q, occur more than once in the solution; "+
 				"add context lines, prefixed with a space", n+1, from[0])
 		case i < at:
@@ -44,6 +51,15 @@ func changed(solution, changes string) (string, error) {
 		at = i + len(from)
 	}
 	return strings.Join(append(out, old[at:]...), "\n"), nil
+}
+
+// trimLineEnds removes the white space at the end of each line.
+func trimLineEnds(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		lines[i] = strings.TrimRightFunc(line, unicode.IsSpace)
+	}
+	return strings.Join(lines, "\n")
 }
 
 // find returns where some lines stand among others, -1 where they do not.
@@ -61,7 +77,7 @@ func sides(change string) (from, to []string, err error) {
 	_, change, _ = strings.Cut(change, "\n")
 	for line := range strings.SplitSeq(change, "\n") {
 		sign, text := " ", ""
-		if line != "" { // an editor may take the space of an empty line away
+		if strings.TrimSpace(line) != "" || strings.HasPrefix(line, " ") { // an empty line may have lost its space
 			sign, text = line[:1], line[1:]
 		}
 		switch sign {

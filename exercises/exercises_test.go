@@ -87,6 +87,7 @@ func TestWrongAsChanges(t *testing.T) {
 	for name, diff := range map[string]string{
 		"as diff prints it": "--- solution.go\n+++ wrong.go\n@@ -1,8 +1,6 @@ package main\n package main\n \n-func a() {}\n-\n" +
 			" func b() {\n-\tadd()\n+\tsubtract()\n \tadd()\n }\n+\n+var c int\n",
+		"with trailing white space": "@@ \n-func a() {} \n- \n func b() {\t\n-\tadd()  \n+\tsubtract()\n@@\n } \n+\n+var c int\n\t\n\n\n",
 		"in parts, without spaces at the ends of lines": "@@\n-func a() {}\n-\n@@\n func b() {\n-\tadd()\n+\tsubtract()\n@@\n }\n" +
 			"+\n+var c int\n\n",
 	} {

@@ -61,14 +61,14 @@ func ReadDraft(source string) (*Course, error) {
 	return c, nil
 }
 
-// flaw is the first thing that is wrong in a course.
+// flaw returns the first error that affects learners. Errors in wrong and right answers do not.
 func (c *Course) flaw(source string) error {
-	err := c.Catalog.Flaw()
-	if len(c.Flaws) > 0 {
-		err = c.Flaws[0]
+	flaws := slices.Clone(c.Flaws)
+	for _, e := range c.Catalog.Exercises {
+		flaws = append(flaws, e.Flaws()...)
 	}
-	if err != nil {
-		return fmt.Errorf("course %s: %w", source, err)
+	if len(flaws) > 0 {
+		return fmt.Errorf("course %s: %w", source, flaws[0])
 	}
 	return nil
 }
@@ -92,6 +92,8 @@ func readSource(source string) (*Course, error) {
 	for _, f := range z.File { // Windows PowerShell 5 writes backslashes
 		f.Name = strings.ReplaceAll(f.Name, `\`, "/")
 	}
+	// archive/zip accepts names that start with "./" or "/", but not an entry for the root itself.
+	z.File = slices.DeleteFunc(z.File, func(f *zip.File) bool { return path.Clean("/"+f.Name) == "/" })
 	files, err := fs.Sub(z, archiveRoot(authored{z}))
 	if err != nil {
 		return nil, fmt.Errorf("course %s: %w", source, err)

@@ -14,8 +14,9 @@ import (
 type Match int
 
 const (
-	// MatchStarts requires that most of the folder's exercises are in the course with the same start file. For an
-	// archive at the same path as before, it is MatchOutline.
+	// MatchStarts requires that most of the folder's exercises are in the course with the same start file. If that
+	// is the unedited template, they must also be in the same chapter. For an archive at the same path as before, it is
+	// MatchOutline.
 	MatchStarts Match = iota
 	// MatchOutline requires that most of the folder's exercises are in the course with the same start file or in the
 	// same chapter.
@@ -64,8 +65,12 @@ func (f *Folder) checkSameCourse(c *Course, source string, match Match) error {
 	handed, same := f.handedOut(), 0
 	for _, e := range c.Catalog.Exercises {
 		chapter, ok := before[e.ID]
-		inPlace := chapter == e.Chapter && (match == MatchOutline || samePath)
-		if ok && (inPlace || slices.Contains(handed[e.ID], digest(e.Start))) {
+		sameChapter, sameStart := chapter == e.Chapter, slices.Contains(handed[e.ID], digest(e.Start))
+		matches := sameStart && (sameChapter || !e.HasTemplateStart())
+		if match == MatchOutline || samePath {
+			matches = sameStart || sameChapter
+		}
+		if ok && matches {
 			same++
 		}
 	}

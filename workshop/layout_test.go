@@ -46,6 +46,10 @@ func zipCourse(t *testing.T, archive, dir, prefix, separator string) {
 	z := zip.NewWriter(&b)
 	_, err := z.Create("Thumbs.db")
 	succeeds(t, err)
+	if prefix != "" {
+		_, err = z.Create(strings.ReplaceAll(prefix, "/", separator))
+		succeeds(t, err)
+	}
 	succeeds(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || name == "." {
 			return err
@@ -78,7 +82,7 @@ func TestCourseLayout(t *testing.T) {
 	_, err := exercises.New(filepath.Join(dir, "10-last", "2-e"))
 	succeeds(t, err)
 	sources := map[string]string{"directory": dir}
-	for _, prefix := range []string{"", "course [v2]/", "repo-main/course/"} {
+	for _, prefix := range []string{"", "./", "/", "./course/", "course [v2]/", "repo-main/course/"} {
 		for _, separator := range []string{"/", `\`} {
 			sources[prefix+separator] = filepath.Join(t.TempDir(), "course.zip")
 			zipCourse(t, sources[prefix+separator], dir, prefix, separator)
@@ -100,6 +104,17 @@ func TestCourseLayout(t *testing.T) {
 		if want := "2 [a b c d e] [a b c d e] 1"; got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
+	}
+}
+
+func TestBrokenAnswersDoNotBlockLearners(t *testing.T) {
+	dir := courseWith(t, "01-x/01-a")
+	putFile(t, dir, "01-x/01-a/wrong/stale.diff", "# finding: x\n@@\n-gone()\n")
+	putFile(t, dir, "01-x/01-a/right", "not a directory")
+	f, err := workshop.Take(t.TempDir(), dir)
+	succeeds(t, err)
+	if errs := first(f).Unread(); len(errs) == 0 || !strings.Contains(errs[0].Error(), "hunk 1 does not apply") {
+		t.Errorf("the errors for the author are %v", errs)
 	}
 }
 
@@ -170,6 +185,7 @@ func TestOtherCourseIsRefused(t *testing.T) {
 	for name, c := range map[string]struct {
 		paths               []string
 		newStarts, samePath bool
+		ownStarts           bool // both courses have the same start files, which are not the template
 		match               workshop.Match
 		refused             bool
 	}{
@@ -178,16 +194,27 @@ func TestOtherCourseIsRefused(t *testing.T) {
 		"only the same IDs":       {paths: []string{"01-x/01-a", "01-x/02-b"}, newStarts: true, refused: true},
 		"new start files":         {paths: []string{"01-x/01-a", "01-x/02-b"}, newStarts: true, samePath: true},
 		"folder named":            {paths: []string{"01-x/01-a", "01-x/02-b"}, newStarts: true, match: workshop.MatchOutline},
-		"renamed and extended":    {paths: []string{"01-y/01-a", "01-y/02-b", "02-z/01-c"}},
+		"renamed and extended":    {paths: []string{"01-y/01-a", "01-y/02-b", "02-z/01-c"}, ownStarts: true},
+		"only the template":       {paths: []string{"01-y/01-a", "01-y/02-b"}, refused: true},
+		"template and chapter":    {paths: []string{"01-x/01-a", "01-x/02-b"}},
 		"forced":                  {paths: []string{"01-y/01-a"}, newStarts: true, match: workshop.MatchAny},
 	} {
 		t.Run(name, func(t *testing.T) {
 			archive := filepath.Join(t.TempDir(), "course.zip")
-			zipCourse(t, archive, courseWith(t, "01-x/01-a", "01-x/02-b"), "", "/")
+			create := func(paths ...string) string {
+				dir := courseWith(t, paths...)
+				for _, p := range paths {
+					if c.ownStarts {
+						putFile(t, dir, p+"/start.go", "package main // edited\n")
+					}
+				}
+				return dir
+			}
+			zipCourse(t, archive, create("01-x/01-a", "01-x/02-b"), "", "/")
 			f, err := workshop.Take(t.TempDir(), archive)
 			succeeds(t, err)
 			write(t, f, first(f), "mine")
-			next := courseWith(t, c.paths...)
+			next := create(c.paths...)
 			for _, p := range c.paths {
 				if c.newStarts {
 					putFile(t, next, p+"/start.go", "package main\n")

@@ -55,6 +55,7 @@ func (n *Node) serveHTTP(l net.Listener) {
 	mux.Handle("/api/", d.Needs(conductor.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
 	pages := page.New(page.Cluster{
 		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Door: d,
+		NotFound: rest.NotFound(),
 	})
 	s := newWebServer(l)
 	mux.Handle("/", pages)

@@ -105,6 +105,9 @@ func TestTokens(t *testing.T) {
 		{"append", "POST", "/rest/M/depot/*d/append", "400 Bad Request"},
 		{"append", "POST", "/modules/M/options", "403 Forbidden <!doctype html>"},
 		{"admin", "POST", "/modules/M/options", "404 Not Found <!doctype html>"}, // there is no M
+		{"append", "POST", "/M/depot/*d/append", `404 Not Found {"error":"unknown route POST /M/depot/*d/append; the routes of modules start with /rest/","requests":["POST /rest/MODULE/depot/*DEPOT/append"`},
+		{"admin", "DELETE", "/M", `404 Not Found {"error":"unknown route DELETE /M;`},
+		{"admin", "GET", "/M", "404 Not Found <!doctype html>"},
 		{"admin", "GET", "/api/modules", "200 OK []"},
 	} {
 		if got := ask(f.who, f.method, f.path); !strings.HasPrefix(got, f.want) {

@@ -25,6 +25,9 @@ import (
 
 // Cluster is what the pages ask.
 type Cluster struct {
+	// NotFound, if not nil, handles requests other than GET and HEAD that match no route.
+	NotFound http.Handler
+
 	// Node is the name of the node that answers.
 	Node  string
 	State func(ctx context.Context, q *api.StateQuery) (*api.Seen, error)
@@ -131,6 +134,9 @@ func New(c Cluster) http.Handler {
 	mux.HandleFunc("POST /sign-in", c.signIn)
 	mux.HandleFunc("POST /sign-out", c.signOut)
 	mux.Handle("GET /assets/", kept(http.FileServerFS(files)))
+	if c.NotFound != nil {
+		mux.Handle("/", c.NotFound)
+	}
 	return http.NewCrossOriginProtection().Handler(guarded(mux))
 }
 

@@ -43,5 +43,17 @@ func (k *known) otherwise(below string) http.Handler {
 		}
 		respond(w, status, a)
 	})
-	return k.mux
+	return k
+}
+
+// ServeHTTP implements http.Handler.
+func (k *known) ServeHTTP(w http.ResponseWriter, r *http.Request) { k.mux.ServeHTTP(w, r) }
+
+// NotFound returns a handler that responds with status 404 and the list of the routes under /rest.
+func NotFound() http.Handler {
+	routes := New(nil).(*known).all
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		message := "unknown route " + r.Method + " " + r.URL.EscapedPath() + "; the routes of modules start with /rest/"
+		respond(w, http.StatusNotFound, Unknown{message, routes})
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"unicode"
 
 	"github.com/google/uuid"
 
@@ -12,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// expression is how values begin that programs write and JSON has not: CreateUser{, Set{, NewUUID(.
-var expression = regexp.MustCompile(`^[\pL_][\pL\d_.]*[{(]`)
+// expression is how values begin that programs write and JSON has not: CreateUser{, Set{, NewUUID(, []byte{.
+var expression = regexp.MustCompile(`^(\[(\d*|\.{3})\]|map\[[\w.]+\])*[\pL_][\pL\d_.]*[{(]`)
 
 // Value reads a value, which is typed as JSON, as a UUID, as value.Exact prints it, or as the programs of a module
 // write it: JSON has no records. source returns the source of the module, whose types it may have.
@@ -70,7 +71,8 @@ func noJSON(text string, err error) error {
 	switch {
 	case text == "":
 		return fmt.Errorf("the value is empty; to pass an empty string from a shell, write %s", `'""'`)
-	case strings.Contains(text, `"`), json.Valid([]byte(text)):
+	case strings.Contains(text, `"`), json.Valid([]byte(text)),
+		text[0] == '[' && !strings.Contains(text, ":") && !strings.ContainsFunc(text, unicode.IsLetter): // has no strings
 		return fmt.Errorf("invalid value %s: %w", short, err)
 	case strings.ContainsAny(text[:1], "{["):
 		return fmt.Errorf(`%s is not valid JSON (%w): %s, as in '{"name": "Alice"}'`, short, err, quotes)

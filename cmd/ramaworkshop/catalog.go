@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -27,6 +28,17 @@ type provedFile struct {
 func checkCatalog(
 	ctx context.Context, w io.Writer, g exercises.Grader, c *checkFlags, all *exercises.Catalog, ids []string,
 ) error {
+	if c.wrong && c.place == nil { // author check reports these itself
+		var unread []error
+		for _, e := range all.Exercises {
+			if len(ids) == 0 || slices.Contains(ids, e.ID) {
+				unread = append(unread, e.Unread()...)
+			}
+		}
+		if err := errors.Join(unread...); err != nil {
+			return err
+		}
+	}
 	report := provedReport{1, []provedFile{}}
 	p := exercises.Proof{
 		Solutions: c.solutions, Starts: c.starts, Wrong: c.wrong, IDs: ids, Options: c.options(),

@@ -57,6 +57,9 @@ func readConfigFile(file string, flags *pflag.FlagSet) (map[string]flagValue, er
 		switch {
 		case !ok || name == "" || strings.ContainsAny(name, "#;/"):
 			return nil, fmt.Errorf("%s: expected NAME = VALUE, such as name = node1, or a comment that starts with #", from)
+		case name[0] == '-':
+			return nil, fmt.Errorf("%s: %q starts with a dash; in this file, write flags without their leading dashes, such "+
+				"as name = node1", from, name)
 		case !slices.Contains(names, name):
 			visible := strings.Trim(fmt.Sprintf("%+q", name), `"`)
 			return nil, fmt.Errorf("%s: unknown flag --%s%s", from, visible, meant(name, names))

@@ -46,6 +46,53 @@ func readings(path, configFile string) []string {
 	return paths
 }
 
+// linkedReadings returns the paths that a relative path refers to from the targets of a configuration file that is a
+// symbolic link.
+func linkedReadings(path, configFile string) (paths []string) {
+	if path == "" || filepath.IsAbs(path) {
+		return nil
+	}
+	for range 40 { // the file has been read, so the links form no cycle unless they have changed since
+		target, err := os.Readlink(configFile)
+		if err != nil {
+			break
+		}
+		dir, err := filepath.EvalSymlinks(filepath.Dir(configFile))
+		if err != nil {
+			break
+		}
+		if configFile = target; !filepath.IsAbs(target) {
+			configFile = filepath.Join(dir, target)
+		}
+		paths = append(paths, readings(path, configFile)[1])
+	}
+	return paths
+}
+
+// withData returns the distinct directories among dirs that contain a node's data.
+func withData(dirs []string) (found []string) {
+	for _, dir := range dirs {
+		if node.HasData(dir) && !slices.ContainsFunc(found, func(f string) bool { return isSameDir(f, dir) }) {
+			found = append(found, dir)
+		}
+	}
+	return found
+}
+
+// otherReading returns the first path that is not the same location as paths[0], or "". The paths need not exist.
+func otherReading(paths []string) string {
+	for _, p := range paths {
+		a, b := paths[0], p
+		for a != b && !isSameDir(a, b) {
+			if filepath.Base(a) != filepath.Base(b) || filepath.Dir(a) == a {
+				return p
+			}
+			a, b = filepath.Dir(a), filepath.Dir(b)
+		}
+	}
+	return ""
+}
+
 func isSameDir(a, b string) bool {
 	x, errA := os.Stat(a)
 	y, errB := os.Stat(b)
@@ -61,7 +108,7 @@ func inputPath(path, configFile string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for _, p := range readings(path, configFile) {
+	for _, p := range slices.Concat(readings(path, configFile), linkedReadings(path, configFile)) {
 		if _, err := os.Stat(p); err == nil {
 			return p, nil
 		}
@@ -71,8 +118,8 @@ func inputPath(path, configFile string) (string, error) {
 
 // dataDir selects the data directory of the node with the given name. A value can refer to several directories,
 // depending on the working directory and on the release that reads it. The one that has a node's data is selected, and
-// a new directory is accepted only if the value is unambiguous. The warning is not empty if the selected directory is
-// not the one that the value normally refers to.
+// a new directory is accepted only if the value is unambiguous. The warning is not empty if the value is ambiguous,
+// or if the selected directory is not the one that it normally refers to.
 func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	v := s.values["data"]
 	from, base := cmp.Or(v.from, "--data"), s.base("data")
@@ -80,10 +127,12 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	switch {
 	case v.err != nil:
 		doubt = v.err
-	case v.value == "" && v.raw != "":
+	case v.value == "" && v.inFile:
 		doubt = errors.New("data has no value; specify a directory, or remove the line")
 	case v.value == "" && s.dataInFile && !v.inFile:
 		doubt = fmt.Errorf("the empty value overrides the data directory in %s; remove it, or specify a directory", s.file)
+	case v.value == "" && v.from != "":
+		doubt = errors.New("the value is empty; specify a directory, or remove the setting")
 	case !v.inFile && strings.IndexAny(v.value, `"'`) == 0:
 		doubt = fmt.Errorf("the path %s starts with a quote; remove the quotes", v.value)
 	case !v.inFile && strings.TrimSpace(v.value) != v.value:
@@ -100,27 +149,30 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	if v.raw != "" {
 		candidates = slices.Concat(usual, readings(v.raw, base))
 	}
-	var found []string
-	for _, c := range candidates {
-		if node.HasData(c) && !slices.ContainsFunc(found, func(f string) bool { return isSameDir(f, c) }) {
-			found = append(found, c)
-		}
+	linked := linkedReadings(path, base)
+	found := withData(candidates)
+	if len(found) == 0 { // data at a link's target must not stop a node that has its own
+		found = withData(slices.Concat(linked, linkedReadings(v.raw, base)))
 	}
+	second := otherReading(slices.Concat(usual, linked))
 	switch {
 	case len(found) > 1:
 		return "", "", fmt.Errorf("%s: the data directory is ambiguous, because both %q and %q contain a node's data; "+
 			"specify the one to use as an absolute path without a trailing comment, or move the other one away",
 			from, found[0], found[1])
-	case len(found) == 1 && doubt == nil && found[0] == usual[0]:
+	case len(found) == 1 && doubt == nil && found[0] == usual[0] && second == "":
 		return found[0], "", nil
 	case len(found) == 1:
 		return found[0], fmt.Sprintf("%s: using the existing data directory %q; to remove this warning, specify its "+
 			"absolute path, in single quotes if it has special characters", from, found[0]), nil
 	case doubt != nil:
 		return "", "", fmt.Errorf("%s: %w", from, doubt)
-	case v.raw != "" && len(usual) > 1 && !isSameDir(".", filepath.Dir(base)):
+	case second != "" && v.raw == "":
+		return "", "", fmt.Errorf("%s: the default data directory could be %q or %q, and neither contains a node's data; "+
+			"set data to an absolute path", base, usual[0], second)
+	case second != "":
 		return "", "", fmt.Errorf("%s: the relative path %q could mean %q or %q, and neither contains a node's data; "+
-			"specify an absolute path", from, path, usual[0], usual[1])
+			"specify an absolute path", from, path, usual[0], second)
 	}
 	if other := misnamedData(usual[0]); other != "" {
 		return "", "", fmt.Errorf("%s: %q contains no node data, but %q does; rename that directory, or specify it in "+

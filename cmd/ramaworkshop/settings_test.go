@@ -82,6 +82,8 @@ func TestConfigFileSyntax(t *testing.T) {
 		"data = $HOME/disk":                "error: n.conf:1: variables are not expanded",
 		"data = ~ann/disk":                 "error: n.conf:1: cannot expand",
 		"data = # disk":                    "error: n.conf:1: data has no value",
+		"data =":                           "error: n.conf:1: data has no value",
+		"--data=~/d":                       `error: n.conf:1: "--data" starts with a dash`,
 		"data = a\ndata = b":               "error: n.conf:2: data already has a different value at n.conf:1",
 		"join = a:1#b:2":                   "error: n.conf:1: cannot set --join",
 		"join = [a:1,":                     "error: n.conf:1: cannot set --join",
@@ -104,6 +106,7 @@ func TestDataDirSelection(t *testing.T) {
 	const warned = `> join=[] time=`
 	for name, c := range map[string]struct {
 		file, text string
+		link       string // the target of n.conf, if it is a symbolic link
 		existing   []string
 		env        map[string]string
 		args       []string
@@ -121,6 +124,16 @@ func TestDataDirSelection(t *testing.T) {
 		"in both places":           {file: "etc/n.conf", text: "data = d", existing: []string{"d", "etc/d"}, want: "is ambiguous"},
 		"in neither place":         {file: "etc/n.conf", text: "data = d", want: "etc/n.conf:1: the relative path"},
 		"default next to the file": {file: "etc/n.conf", text: "name = n", existing: []string{"etc/ramaworkshop-data/n"}, want: "<./etc/ramaworkshop-data/n" + warned},
+		"default in neither place": {file: "etc/n.conf", text: "name = n", want: "etc/n.conf: the default data directory could be"},
+		"default already in use":   {file: "etc/n.conf", text: "name = n", existing: []string{"ramaworkshop-data/n"}, want: "<./ramaworkshop-data/n" + warned},
+		"absolute path":            {file: "etc/n.conf", text: "data = ~/d", want: "<./home/d>"},
+		"empty line in use":        {text: "name = n\ndata =", existing: []string{"ramaworkshop-data/n"}, want: "<./ramaworkshop-data/n" + warned},
+		"empty flag":               {args: []string{"--data="}, want: "--data: the value is empty"},
+		"link, default":            {link: "e/n.conf", text: "name = n", existing: []string{"e/ramaworkshop-data/n"}, want: "<./e/ramaworkshop-data/n" + warned},
+		"link, relative":           {link: "e/n.conf", text: "data = d", existing: []string{"e/d"}, want: "<./e/d" + warned},
+		"link, no data":            {link: "e/n.conf", text: "data = d", want: "n.conf:1: the relative path"},
+		"link, own data":           {link: "e/n.conf", text: "data = d", existing: []string{"d", "e/d"}, want: "<./d" + warned},
+		"link in one directory":    {link: "real.conf", text: "data = d", want: "<./d>"},
 		"relative flag":            {file: "etc/n.conf", text: "data = a#b", args: []string{"--data=d"}, want: "<./d>"},
 		"tilde in a flag":          {args: []string{"--data=~/d", "--join=a:1, b:2"}, want: `<./home/d> join=["a:1" "b:2"]`},
 		"tilde in a variable":      {env: map[string]string{"DATA": "~/d", "JOIN": "a:1, b:2"}, want: `<./home/d> join=["a:1" "b:2"]`},
@@ -136,6 +149,11 @@ func TestDataDirSelection(t *testing.T) {
 				store := filepath.Join(dir, "node")
 				if err := cmp.Or(os.MkdirAll(store, 0o755), os.WriteFile(filepath.Join(store, "LOCK"), nil, 0o644)); err != nil {
 					t.Fatal(err)
+				}
+			}
+			if c.link != "" {
+				if err := cmp.Or(os.MkdirAll(filepath.Dir(c.link), 0o755), os.Symlink(c.link, "n.conf")); err != nil {
+					t.Skipf("cannot create a symbolic link: %v", err)
 				}
 			}
 			for flag, value := range c.env {

@@ -76,28 +76,41 @@ func TestJSONKeysThatPrintAlike(t *testing.T) {
 
 func TestCheckJSON(t *testing.T) {
 	for text, want := range map[string]string{
-		"{\r\n  \"é\": NaN\r\n}":   "invalid number NaN at line 2, column 8",
-		`[1, -Infinity]`:           "invalid number -Infinity at line 1, column 5",
-		`[nan]`:                    "invalid number nan at line 1, column 2",
-		`[True]`:                   "invalid literal True at line 1, column 2",
-		`{"a": None}`:              "invalid literal None at line 1, column 7",
-		`[1 true]`:                 "'t' after array element at line 1, column 4",
-		"[1,\n]":                   "trailing comma at line 1, column 3",
-		`{"a": 1, }`:               "trailing comma at line 1, column 8",
-		`{'a': 1}`:                 "single quote at line 1, column 2",
-		`{nan: 1}`:                 "at line 1, column 2: keys need double quotes",
-		"[1, // one\n2]":           "comment at line 1, column 5",
-		`[“a”]`:                    "invalid character '“' looking for beginning of value at line 1, column 2",
-		"[1,\u00a02]":              `invalid character '\u00a0'`,
-		"[\"nan\n\"]":              `'\n' in string literal at line 1, column 6`,
-		`"it\'s"`:                  "in string escape code at line 1, column 5",
-		"{}\n{}\n":                 `after the JSON value: "{}" at line 2, column 1`,
-		"{\n\"a\": [1,\n":          "unexpected end of JSON input at line 2, column 9",
-		`[tru`:                     "unexpected end of JSON input at line 1, column 5",
-		strings.Repeat("[", 20000): "nested at most 1000 levels deep",
+		"{\r\n  \"é\": NaN\r\n}":          "invalid number NaN at line 2, column 8",
+		`[1, -Infinity]`:                  "invalid number -Infinity at line 1, column 5",
+		`{"a":1,"a":2}`:                   `duplicate key "a" at line 1, column 8`,
+		`[{"a":{"b":1},"\u0061":2}]`:      `duplicate key "a" at line 1, column 15`,
+		"{\"x\":{\"\":1,\n\"\":1}}\u00a0": `duplicate key "" at line 2, column 1`,
+		`[nan]`:                           "invalid number nan at line 1, column 2",
+		`[True]`:                          "invalid literal True at line 1, column 2",
+		`{"a": None}`:                     "invalid literal None at line 1, column 7",
+		`[1 true]`:                        "'t' after array element at line 1, column 4",
+		"[1,\n]":                          "trailing comma at line 1, column 3",
+		`{"a": 1, }`:                      "trailing comma at line 1, column 8",
+		`{'a': 1}`:                        "single quote at line 1, column 2",
+		`{nan: 1}`:                        "at line 1, column 2: keys need double quotes",
+		"[1, // one\n2]":                  "comment at line 1, column 5",
+		`[“a”]`:                           "invalid character '“' looking for beginning of value at line 1, column 2",
+		"[1,\u00a02]":                     `invalid character '\u00a0'`,
+		"[\"nan\n\"]":                     `'\n' in string literal at line 1, column 6`,
+		`"it\'s"`:                         "in string escape code at line 1, column 5",
+		"{}\n{}\n":                        `after the JSON value: "{}" at line 2, column 1`,
+		"{\n\"a\": [1,\n":                 "unexpected end of JSON input at line 2, column 9",
+		`[tru`:                            "unexpected end of JSON input at line 1, column 5",
+		strings.Repeat("[", 20000):        "nested at most 1000 levels deep",
 	} {
 		if err := value.CheckJSON([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: got %v, want %s", text, err, want)
+		}
+	}
+}
+
+func TestKeysThatAreNotDuplicates(t *testing.T) {
+	for _, text := range []string{
+		`[{"a":1},{"a":2}]`, `{"a":{"a":1,"b":2},"b":"a"}`, `{"a":"\",\"a\":}","a\\":{},"A":["a","a"]}`,
+	} {
+		if err := value.CheckJSON([]byte(text)); err != nil {
+			t.Errorf("%s: %v", text, err)
 		}
 	}
 }

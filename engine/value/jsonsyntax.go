@@ -2,9 +2,11 @@ package value
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -12,11 +14,14 @@ import (
 	"unicode/utf8"
 )
 
-// CheckJSON returns an error unless b is exactly one JSON value whose strings are valid Unicode. The error names the
-// mistake and its line and column.
+// CheckJSON returns an error unless b is exactly one JSON value whose strings are valid Unicode and whose objects have
+// no duplicate keys. The error names the mistake and its line and column.
 func CheckJSON(b []byte) error {
-	if err := garbled(b); err != nil || json.Valid(b) {
+	if err := garbled(b); err != nil {
 		return err
+	}
+	if json.Valid(b) {
+		return duplicateKey(b)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	err := d.Decode(new(json.RawMessage))
@@ -29,13 +34,61 @@ func CheckJSON(b []byte) error {
 	}
 	rest := bytes.TrimLeftFunc(b[d.InputOffset():], unicode.IsSpace)
 	if len(rest) == 0 {
-		return nil
+		return duplicateKey(b)
 	}
 	return fmt.Errorf("unexpected data after the JSON value: %s at %s; only one value is allowed",
 		Brief(string(bytes.TrimSpace(rest[:min(len(rest), 4*Quoted)]))), position(b, len(b)-len(rest)))
 }
 
 const jsonSpace = " \t\r\n"
+
+// duplicateKey returns an error if an object in the valid JSON b has a key twice. encoding/json would keep only the
+// last value.
+func duplicateKey(b []byte) error {
+	type key struct {
+		text []byte
+		at   int
+	}
+	keys := make([]key, 0, 16)  // of the objects that are open
+	starts := make([]int, 0, 8) // the index in keys at which each of those objects starts
+	var last key                // the most recent string, with its quotes
+	for i := 0; i < len(b); i++ {
+		switch b[i] {
+		case '"':
+			at := i
+			for i++; b[i] != '"'; i++ {
+				if b[i] == '\\' {
+					i++
+				}
+			}
+			last = key{b[at : i+1], at}
+		case ':':
+			text := last.text[1 : len(last.text)-1]
+			if bytes.IndexByte(text, '\\') >= 0 {
+				var s string
+				if err := json.Unmarshal(last.text, &s); err != nil {
+					return err
+				}
+				text = []byte(s)
+			}
+			keys = append(keys, key{text, last.at})
+		case '{':
+			starts = append(starts, len(keys))
+		case '}':
+			start := starts[len(starts)-1]
+			own := keys[start:]
+			slices.SortFunc(own, func(x, y key) int { return cmp.Or(bytes.Compare(x.text, y.text), x.at-y.at) })
+			for j := 1; j < len(own); j++ {
+				if bytes.Equal(own[j-1].text, own[j].text) {
+					return fmt.Errorf("duplicate key %s at %s: a key can appear only once in an object",
+						Brief(string(own[j].text)), position(b, own[j].at))
+				}
+			}
+			keys, starts = keys[:start], starts[:len(starts)-1]
+		}
+	}
+	return nil
+}
 
 // position describes the place of b[i]. Lines and columns start at 1, and columns count characters.
 func position(b []byte, i int) string {
