@@ -310,7 +310,7 @@ func (l *Launch) check() error {
 		return fmt.Errorf("%w: %d threads for %d tasks; the number of threads must be from 1 to the number of tasks",
 			ErrParallelism, l.Threads, l.Tasks)
 	case l.Workers < 1 || l.Workers > l.Threads:
-		return fmt.Errorf("%w: %d workers for %d threads; the number of workers must be from 1 to the number of threads",
+		return fmt.Errorf("%w: the number of workers (%d) must be from 1 to the number of threads (%d)",
 			ErrParallelism, l.Workers, l.Threads)
 	}
 	return nil

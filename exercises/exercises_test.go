@@ -192,7 +192,7 @@ func TestProof(t *testing.T) {
 		"another finding": {judge{"solution": passed, "subtracts": notYet("adds-twice")}, nil,
 			"wrong/minus: this wrong answer must produce exactly one finding code, subtracts, but the grader reported [adds-twice]"},
 		"a finding twice": {judge{"solution": passed, "subtracts": notYet("subtracts")}, second,
-			"wrong/other: the finding subtracts is already used by wrong/minus"},
+			"wrong/other: each wrong answer must have its own finding code, but code subtracts is already used by wrong/minus"},
 	} {
 		catalog, err := exercises.Load(folder(c.changes))
 		if err != nil {

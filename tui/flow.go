@@ -299,6 +299,7 @@ func (m *model) take(e *exercises.Exercise, a *attempt) {
 		if m.scope()&onBench == 0 { // where keys go elsewhere
 			m.notice = "✓ passed. Press esc to close this view. " + m.goOn()
 		}
+	case a.untouched && m.notice != "": // after a reset, the notice explains how to undo it
 	case b.focus != verdictPane && b.focus != taskPane:
 		m.notice = statusSign(a.status()).glyph + " " + statusSign(a.status()).word + ". Press 2 for the verdict."
 	}

@@ -169,7 +169,8 @@ func overlayKeys() []*action {
 func inputKeys() []*action {
 	return []*action{
 		{
-			id: "palette.do", keys: []string{"enter"}, in: onPalette, short: "run", rank: 1, long: "in the command palette, run the selected command",
+			id: "palette.do", keys: []string{"enter"}, in: onPalette, short: "run", rank: 1,
+			long: "in the command palette, run the selected command",
 			do: func(m *model) tea.Cmd {
 				as := m.palette.actions(m)
 				m.palette.open = false

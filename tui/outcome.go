@@ -54,7 +54,7 @@ func (f *futures) tell() []string {
 		}
 		also(when(f.fault) + said)
 		also(record)
-		also(f.tellEnds("As a result,", "Even so,"))
+		also(f.tellEnds("When the run ends,", "Even so,"))
 		return out
 	}
 	also(f.tellEnds(when(f.fault), when(f.fault)))

@@ -74,7 +74,7 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 	}{
 		{false, task.Fault{Kind: task.Lose, Task: task.AnyTask, N: 1}, []string{
 			"If hop 1 is lost, the program fails because an append returned an error.",
-			"The append of *words #0 of task", "As a result, $$counts › \"word",
+			"The append of *words #0 of task", "When the run ends, $$counts › \"word",
 		}},
 		{true, task.Fault{Kind: task.Double, Task: task.AnyTask, N: 2}, []string{
 			"If hop 2 is duplicated, every PState ends up the same as in the original run.",

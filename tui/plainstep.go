@@ -65,7 +65,7 @@ func stepWords() []word {
 			does: "rerun the program and skip failing record number N (default 1)", do: (*plain).skipRecord},
 		{name: "fault", args: "[stop, lose, double or delay]", run: true,
 			does: "inject a fault at this entry and compare the two runs", do: (*plain).fault},
-		{name: "future", run: true, does: "switch between the original run and the run with the fault",
+		{name: "future", run: true, does: "switch between the runs with and without the injected fault",
 			do: (*plain).future},
 		{name: "pstates", run: true, does: "show the PStates at this entry", do: (*plain).pstates},
 		{name: "journal", args: "[N]", run: true, does: "list the last N entries up to the current entry (default 10)",

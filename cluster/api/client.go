@@ -119,11 +119,20 @@ func patiently[A any](ctx context.Context, ask func(ctx context.Context) (A, err
 		}
 		select {
 		case <-ctx.Done():
-			return a, fmt.Errorf("%w (%w)", err, context.Cause(ctx))
+			if cause := context.Cause(ctx); cause != context.DeadlineExceeded {
+				return a, fmt.Errorf("%w (%w)", err, cause)
+			}
+			return a, fmt.Errorf("%w (%w)", err, timedOut{})
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
+
+// timedOut is context.DeadlineExceeded with a message for operators.
+type timedOut struct{}
+
+func (timedOut) Error() string { return "timed out" }
+func (timedOut) Unwrap() error { return context.DeadlineExceeded }
 
 // Newer waits for a state after that version.
 func (c *Client) Newer(ctx context.Context, q StateQuery) (*Seen, error) {

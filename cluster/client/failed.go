@@ -29,7 +29,7 @@ func FailedAppend(err error, sent bool) Failed {
 	case !known:
 		return Failed{"the record may or may not have been stored, so retrying can create a duplicate: " + err.Error(), nil}
 	case stored:
-		return Failed{said(task.ErrStored, ", so retrying would create a duplicate"), &stored}
+		return Failed{said(task.ErrStored, ", so retrying would create a duplicate; processing failed"), &stored}
 	}
 	return Failed{said(task.ErrNotStored, ""), &stored}
 }

@@ -170,7 +170,7 @@ func TestAddressOfAnotherWorker(t *testing.T) {
 // An append that never found its module says that nothing was stored, and names the nodes if none answers.
 func TestAppendWithoutWorkers(t *testing.T) {
 	for want, outage := range map[string]error{
-		`nothing was stored: module Shop: none of its workers has responded for 30s; run "ramaworkshop status Shop"`: nil,
+		`nothing was stored: module Shop: none of its workers has responded (waited 30s); run "ramaworkshop status Shop" for details`: nil,
 		"nothing was stored: module Shop: cannot locate its workers: cannot reach a node (tried a:1, b:1)": (&anyNode{
 			tried: []string{"a:1", "b:1"},
 		}).outage(),

@@ -52,7 +52,7 @@ func TestWaitsNoLonger(t *testing.T) {
 	for i, want := range []struct{ kept, known bool }{{false, true}, {false, false}, {true, true}} {
 		err := answered(t, fs[i])
 		if kept, known := task.Kept(err); kept != want.kept || known != want.known ||
-			!strings.Contains(err.Error(), "module Shop: the worker for task 3 has been unavailable for 30s") {
+			!strings.Contains(err.Error(), "module Shop: the worker for task 3 is unavailable (waited 30s)") {
 			t.Errorf("%d: stored %v, known %v: %v", i, kept, known, err)
 		}
 	}

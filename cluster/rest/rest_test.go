@@ -28,7 +28,7 @@ func TestFailedAppend(t *testing.T) {
 		{&unfinished{fmt.Errorf("%w: the disk is full", task.ErrNotStored)},
 			`{"error":"nothing was stored: the disk is full","stored":false}`},
 		{&unfinished{&task.Failure{Topology: "t", Text: "oh"}},
-			`{"error":"the record was stored, so retrying would create a duplicate: topology t: oh","stored":true}`},
+			`{"error":"the record was stored, so retrying would create a duplicate; processing failed: topology t: oh","stored":true}`},
 		{&unfinished{fmt.Errorf("%w, but the disk is full", task.ErrStored)},
 			`{"error":"the record was stored, but the disk is full","stored":true}`},
 		{&unfinished{storage.ErrUnsure}, `{"error":"the record may or may not have been stored, so retrying can create a ` +

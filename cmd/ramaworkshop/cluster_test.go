@@ -143,7 +143,7 @@ func TestClusterUpDown(t *testing.T) {
 		t.Fatal(err)
 	}
 	exited(t, before[1])
-	l.sees("Started node2, node3.", "cluster", "up", "--nodes", "3")
+	l.sees("Nodes started: node2, node3.", "cluster", "up", "--nodes", "3")
 	now := l.pids()
 	if len(now) != 3 || now[0] != before[0] || now[1] == before[1] || slices.Contains(now, 0) {
 		t.Errorf("the processes were %v and are %v", before, now)
@@ -311,7 +311,7 @@ func TestClusterFaults(t *testing.T) {
 	pids := l.pids()
 
 	// A node whose folder is no folder says so. It takes the usual ports, which no other parallel test does.
-	l.sees("Started node2.", "cluster", "up", "--nodes", "2")
+	l.sees("Nodes started: node2.", "cluster", "up", "--nodes", "2")
 	l.sees("Killed node2", "cluster", "kill", "node2")
 	data := filepath.Join(l.dir, ".cluster", "node2")
 	if err := os.RemoveAll(data); err != nil {

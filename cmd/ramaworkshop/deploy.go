@@ -50,6 +50,7 @@ func newDeploy(f *flags) *cobra.Command {
 					return err
 				}
 				defer opened.Close()
+				defer sayIfNoLeader(cmd, opened.Node())()
 				c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
 				var m *conductor.Module
 				var readings []deploy.Reading

@@ -113,7 +113,7 @@ func TestRecoverQuorum(t *testing.T) {
 	l.sees("Started node1", "cluster", "start", "node1")
 	l.hasVoters("node1")
 	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)
-	l.sees("Started node2, node3.", "cluster", "up")
+	l.sees("Nodes started: node2, node3.", "cluster", "up")
 	l.hasVoters("node1", "node2", "node3")
 	l.sees("3 workers", "scale", "--module", "Words", "--workers", "3")
 	l.sees("2\n", "select", "Words", "$$counts", `Key("a")`)

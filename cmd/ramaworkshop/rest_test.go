@@ -98,7 +98,7 @@ func TestREST(t *testing.T) {
 
 		// What became of a record that failed.
 		{"depot/*notes/append", `{"data": {"who": 7, "what": "x"}}`, 500,
-			`the record was stored, so retrying would create a duplicate: topology keep: ..."stored":true}`},
+			`the record was stored, so retrying would create a duplicate; processing failed: topology keep: ..."stored":true}`},
 		{"depot/*astray/append", `{"data": 1}`, 500,
 			`nothing was stored: the depot partitioner returned 4, but the result must be from 0 to 3..."stored":false}`},
 

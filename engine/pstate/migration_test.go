@@ -326,7 +326,7 @@ func TestMigrationMistakes(t *testing.T) {
 		"individually: wrap the schema of each val": mapOf(str, mapOf(str, m(class(value.KindLong)))),
 		"set elements cannot be migrated":           mapOf(str, sub(setOf(m(class(value.KindLong))))),
 		// The first answer names the place that may be wrapped, however deep the one is that was.
-		"on its own: wrap the schema of each value instead": mapOf(str, fixed(map[string]*schema{
+		"on its own: wrap the schema of each value in Migrated instead": mapOf(str, fixed(map[string]*schema{
 			"a": mapOf(str, fixed(map[string]*schema{"b": m(class(value.KindLong))}))})),
 		`wrap the schema of each value → "s" → each value instead`: mapOf(str, fixed(map[string]*schema{
 			"s": sub(mapOf(str, fixed(map[string]*schema{"b": m(class(value.KindLong))})))})),

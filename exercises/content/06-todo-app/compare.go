@@ -247,7 +247,7 @@ func (r *run) inTime(key string, v any) fault {
 	f := fault{field: "createdAtMillis", got: at}
 	first := r.created[key]
 	if millis, ok := at.(int64); !ok || millis < 1_000_000_000_000 {
-		f.kind, f.want = noTime, "the current time in milliseconds"
+		f.kind, f.want = noTime, "<the current time in milliseconds>"
 	} else if first != nil && first != at {
 		f.kind, f.want = otherTime, first
 	}
