@@ -166,7 +166,7 @@ func TestDepotAppendMistakes(t *testing.T) {
 		"did you mean *other?":                          DepotAppend("*othr", 1),
 		"requires a depot, but $$n is a PState":         DepotAppend("$$n", 1),
 		"*cache is a task global and has no partitions": DepotAppend("*cache", 1),
-		"ends the current event, but a LocalFn must emit": LocalFn("%f", In("*x"),
+		"ends the current event, which is not allowed here; a LocalFn must emit": LocalFn("%f", In("*x"),
 			DepotAppend("*other", "*x"), Emit("*x")),
 		"Global is not a valid option for DepotAppend": DepotAppend("*in", 1, Global),
 		"*in is a depot, not a variable":               Let("*in").Out("*x"),

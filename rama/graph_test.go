@@ -141,7 +141,7 @@ func TestGraphMistakes(t *testing.T) {
 		},
 		"emits twice in the same branch": func() { RamaFn("f", In("*x"), Anchor("<a>"), Emit(1), Hook("<a>"), Emit(2)) },
 		"pass the PState as a parameter": func() { RamaOp("f", In("*x"), LocalSelect("$$p", Key("*x")).Out("*v"), Emit("*v")) },
-		"ends the current event, but a RamaFn": func() {
+		"ends the current event, which is not allowed here; a RamaFn": func() {
 			RamaFn("f", In("$$p"), LocalSelect("$$p", All).AllowYield().Out("*x"), Emit("*x"))
 		},
 	} {

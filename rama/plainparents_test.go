@@ -32,7 +32,7 @@ func TestSubindexedInPlainMap(t *testing.T) {
 	s.set(Key("a"), Term(ops.Assoc, "z", M{"r": Set{4}}))
 	s.set(Key("a"), Term(ops.Dissoc, "x"))
 	s.get(L{2, 3, 4}, Key("a"), MapVals, MapVals, All)
-	s.fails("cannot be moved", Key("a"), MapKey("y"), TermVal("w"))
+	s.fails("is a reference to a top-level or subindexed structure", Key("a"), MapKey("y"), TermVal("w"))
 
 	// Removed elements never reappear, and a map without structures is an ordinary value.
 	s.set(Key("a"), None)

@@ -203,7 +203,7 @@ func TestUngroundVariables(t *testing.T) {
 		"inner join": {Do(items(), stock("*___e", "*n")), L{"*___e"}, `#{[["pen" 2]]}`},
 		"kept by Limit": {SubBatch(Vars("**n"), items(), stock("*___e", "**n"), aggs.Limit(5, Vars("**n", "*___e"))).
 			Out("*n"), L{"*n"}, `#{[nil] [2]}`},
-		"not delayed": {Do(items(), stock("*e", "**n")), L{"**n"}, "rename the first variable to *___e"},
+		"not delayed": {Do(items(), stock("*e", "**n")), L{"**n"}, "rename *e to *___e"},
 		"bound in both sources": {Do(items(), Let(1).Out("*___e"), stock("*___e", "**n")), L{"**n"},
 			"*___e is bound by two inputs"},
 		"bound by a later source": {Do(items(), stock("*___e", "**n"), stock("*___e", "**m")), L{"**n"},

@@ -117,8 +117,8 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 		{InvokeQuery("echo", L{"*set"}), local},
 		{InvokeQuery("whole"), "a reference to the top-level map of $$sets cannot be sent"},
 		{LocalTransform("$$any", Key(1), TermVal(L{"*set"})), local},
-		{LocalTransform("$$sets", Key(1), TermVal("*set")), "cannot be moved"},
-		{LocalTransform("$$users", Key("b"), TermVal("*user")), "cannot be moved"},
+		{LocalTransform("$$sets", Key(1), TermVal("*set")), "is a reference to a top-level or subindexed structure"},
+		{LocalTransform("$$users", Key("b"), TermVal("*user")), "is a reference to a top-level or subindexed structure"},
 		{LocalSelect("*user", Transformed(Key("tags"), NoneElem, TermVal(9))).Out("*v"), "through a reference"},
 	}
 	var bodies []Stmt
