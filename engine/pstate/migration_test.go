@@ -328,7 +328,7 @@ func TestMigrationMistakes(t *testing.T) {
 		// The first answer names the place that may be wrapped, however deep the one is that was.
 		"on its own: wrap the schema of each value in Migrated instead": mapOf(str, fixed(map[string]*schema{
 			"a": mapOf(str, fixed(map[string]*schema{"b": m(class(value.KindLong))}))})),
-		`wrap the schema of each value → "s" → each value instead`: mapOf(str, fixed(map[string]*schema{
+		`wrap the schema of each value → "s" → each value in Migrated instead`: mapOf(str, fixed(map[string]*schema{
 			"s": sub(mapOf(str, fixed(map[string]*schema{"b": m(class(value.KindLong))})))})),
 		"cannot be migrated, and neither can its enclosing schemas": fixed(map[string]*schema{"a": m(class(value.KindLong))}),
 		"a top-level collection cannot be":                          m(mapOf(str, long)),
