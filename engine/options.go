@@ -64,7 +64,7 @@ func loadOptions(db *storage.DB, module string) ([]Option, error) {
 		return nil, fmt.Errorf("cannot read the stored options of module %s: %v", module, err)
 	}
 	var out []Option
-	for _, e := range l.Elems() {
+	for _, e := range value.ElemsOf(l) {
 		if e, ok := e.(*value.List); ok && e.Len() == 3 {
 			target, _ := e.At(0).(string)
 			name, _ := e.At(1).(string)

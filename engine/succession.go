@@ -130,7 +130,7 @@ func (c *Cluster) succeeds(
 		return nil, nil, err
 	}
 	done := func(_ *task.Program, object int, _ *value.Map, _ int64, on bool) (bool, error) {
-		for _, o := range ended.Elems() {
+		for _, o := range value.ElemsOf(ended) {
 			on = on && o != int64(object)
 		}
 		return !on, nil

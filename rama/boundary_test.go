@@ -2,8 +2,11 @@ package rama_test
 
 import (
 	"bytes"
+	"crypto/rsa"
 	"errors"
+	"math/big"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -164,5 +167,38 @@ func TestRecordAsInterfaceAfterHopAndStorage(t *testing.T) {
 	}
 	if got, err := c.Query("M", "apply").Invoke(ctx, ">"); err != nil || got != ">ba" {
 		t.Errorf("got %v, %v", got, err)
+	}
+}
+
+func TestRecordInternalsAreNotShared(t *testing.T) {
+	type playlist struct {
+		Title string
+		Songs []string
+	}
+	r := Value(playlist{"mix", []string{"a", "b"}}).(*Record)
+	r.Get("songs").(interface{ Elems() []any }).Elems()[0] = "changed"
+	typ := r.Type()
+	name, fields := typ.Name, slices.Clone(typ.Fields)
+	defer func() { typ.Name, typ.Fields = name, fields }()
+	typ.Name = "changed"
+	slices.Sort(typ.Fields)
+
+	if got, want := r.String(), `playlist{title: "mix", songs: ["a" "b"]}`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if got, err := SelectIn(playlist{Title: "new"}, Key("title")); err != nil || !Equal(got, L{"new"}) {
+		t.Errorf("another record of the type: got %v, %v", got, err)
+	}
+	if Value(playlist{}).(*Record).Type() != typ {
+		t.Error("two records of one type have different types")
+	}
+}
+
+func TestImportedTypeWithoutExportedFields(t *testing.T) {
+	_, err := SelectIn(rsa.PublicKey{N: big.NewInt(77), E: 3}, Stay)
+	for _, want := range []string{".n: type big.Int has no exported fields", "convert the value to a string"} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	}
 }

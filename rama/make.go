@@ -22,17 +22,17 @@ func Make(example any, fields M) *Expr {
 	if !ok {
 		return bad("the first argument of Make must be a struct, but got " + value.Describe(v))
 	}
-	into := fieldsInto(reflect.TypeOf(example), len(r.Type().Fields))
-	op := dataflow.MakeOp{Type: r.Type()}
-	for i := range r.Type().Fields {
+	into := fieldsInto(reflect.TypeOf(example), len(value.TypeOf(r).Fields))
+	op := dataflow.MakeOp{Type: value.TypeOf(r)}
+	for i := range value.TypeOf(r).Fields {
 		op.Rest = append(op.Rest, r.At(i))
 	}
 	var vs []any
 	for kv := range slices.Chunk(sortedItems(fields), 2) {
 		name, _ := kv[0].(string)
-		i := r.Type().Index(name)
+		i := value.TypeOf(r).Index(name)
 		if i < 0 {
-			return bad(noField(r.Type(), kv[0]))
+			return bad(noField(value.TypeOf(r), kv[0]))
 		}
 		op.Fields, op.Into = append(op.Fields, i), append(op.Into, into[i])
 		vs = append(vs, kv[1])
@@ -47,13 +47,10 @@ func fieldsInto(t reflect.Type, n int) []func(v any) (any, error) {
 		t = t.Elem()
 	}
 	out := make([]func(v any) (any, error), n)
-	types := value.FieldTypes(t)
 	for i := range out {
 		out[i] = func(v any) (any, error) { return v, nil }
-		if i < len(types) {
-			out[i] = value.Through(types[i])
-		}
 	}
+	copy(out, value.FieldConverters(t))
 	return out
 }
 

@@ -43,3 +43,50 @@ func TestTestPStateAsArgument(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// A function has the same limits with a TestPState as with a module's PState.
+func TestTestPStateInFunctions(t *testing.T) {
+	p := NewTestPState(MapSchema(String, Long))
+	defer p.Close()
+	run := func(body, use Stmt) error {
+		return Run(RamaFn("f", In("$$p"), LocalFn("%f", In("*v"), body, Emit(1)), use, Emit(1)).Call(p))
+	}
+	write := func() Stmt { return LocalTransform("$$p", Key("z"), TermVal(9)) }
+	read := func() Stmt { return LocalSelect("$$p", Key("z")).Out("*z") }
+	term := func() Stmt { return LocalTransform("$$p", Key("a"), Term("%f")) }
+	callback := func(_ any, f func(int) int) int { return f(1) }
+	for name, err := range map[string]error{
+		"Term":     run(write(), term()),
+		"View":     run(write(), LocalSelect("$$p", Key("a"), View("%f")).Out("*r")),
+		"clear":    run(LocalClear("$$p"), term()),
+		"callback": run(write(), LocalSelect("$$p", Key("a"), View(callback, "%f")).Out("*r")),
+	} {
+		if err == nil || !strings.Contains(err.Error(), "cannot write to a PState") {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+	var kept *Fn
+	if err := run(read(), Call(func(f *Fn) any { kept = f; return nil }, "%f")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := kept.Invoke(1); err == nil || !strings.Contains(err.Error(), "runs outside its event") {
+		t.Errorf("a call after the event: got %v", err)
+	}
+	if got, err := p.Select(All); err != nil || len(got) != 0 {
+		t.Errorf("after the refused writes: got %v, %v", got, err)
+	}
+
+	direct := func() error { return p.Transform(Key("go"), TermVal(2)) }
+	for name, err := range map[string]error{
+		"read in a path":       run(read(), term()),
+		"write outside a path": run(write(), Invoke("%f", 1)),
+		"write from Go":        run(Call(direct), LocalSelect("$$p", Key("a"), View("%f")).Out("*r")),
+	} {
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	if got, err := p.Select(All); err != nil || !Equal(got, L{L{"a", 1}, L{"go", 2}, L{"z", 9}}) {
+		t.Errorf("got %v, %v", got, err)
+	}
+}

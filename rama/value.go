@@ -58,7 +58,7 @@ func Value(v any) any {
 // MapOf makes a map from keys and values in turn, for keys that a Go map cannot hold.
 func MapOf(kvs ...any) any {
 	vs := Value(L(kvs)).(*value.List)
-	return value.MapOf(vs.Elems()...)
+	return value.MapOf(value.ElemsOf(vs)...)
 }
 
 // TypeName names the kind of a value, and of a record its type: "Long", "CreateUser".

@@ -70,7 +70,7 @@ func stored(ctx context.Context, c engine.Client, key telemetry.Key, w Window) (
 		return nil, fmt.Errorf("module %s is not the monitoring module that comes with this release of ramaworkshop: "+
 			"%w", Module, ErrNone)
 	}
-	for _, p := range points.Elems() {
+	for _, p := range value.ElemsOf(points) {
 		numbers, _ := p.(*value.List)
 		if numbers == nil || numbers.Len() == 0 {
 			continue

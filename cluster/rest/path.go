@@ -20,7 +20,7 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 	if !ok {
 		return nil, nil, badf(`the request body must be a path, such as ["alice", ["must", "age"]], but got %s`, shown(b))
 	}
-	steps := l.Elems()
+	steps := value.ElemsOf(l)
 	var key *any
 	if len(steps) > 0 {
 		if first, ok := steps[0].(*value.List); ok && first.Len() == 2 && first.At(0) == "pkey" {
@@ -84,7 +84,7 @@ func navs(steps []any) ([]path.Nav, error) {
 // called like, it may be several, or none.
 func step(v any) ([]path.Nav, error) {
 	if l, ok := v.(*value.List); ok {
-		return navigator(l.Elems())
+		return navigator(value.ElemsOf(l))
 	}
 	if isFunction(v) {
 		n := path.Nav{Name: "Pred"}
@@ -99,7 +99,7 @@ func single(n path.Nav, err error) ([]path.Nav, error) { return []path.Nav{n}, e
 // inner reads a path that a navigator takes: a list of steps, or a single one that is no list.
 func inner(v any) ([]path.Nav, error) {
 	if l, ok := v.(*value.List); ok {
-		return navs(l.Elems())
+		return navs(value.ElemsOf(l))
 	}
 	return step(v)
 }
@@ -161,7 +161,7 @@ func take(n *path.Nav, called string, given []any) (err error) {
 		}
 	case len(given) == 1 && (n.Name == "Submap" || n.Name == "Subset"): // Clojure has one collection of them
 		if l, ok := given[0].(*value.List); ok {
-			given = l.Elems()
+			given = value.ElemsOf(l)
 		}
 	}
 	n.Args, err = specials(given)

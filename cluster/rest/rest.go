@@ -216,8 +216,8 @@ func invoke(r *request) (any, error) {
 	if !ok {
 		return nil, badf(`the request body must be a list of arguments, such as ["hello", 3], but got %s`, shown(r.body))
 	}
-	v, err = r.c.Invoke(r.ctx, r.module, r.name, args.Elems())
-	if err != nil && r.misfits(args.Elems()) {
+	v, err = r.c.Invoke(r.ctx, r.module, r.name, value.ElemsOf(args))
+	if err != nil && r.misfits(value.ElemsOf(args)) {
 		err = &badRequest{err}
 	}
 	return value.JSON(v), err

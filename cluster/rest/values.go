@@ -27,7 +27,7 @@ func special(v any) (any, error) {
 	case string:
 		return meant(v)
 	case *value.List:
-		out, err := specials(v.Elems())
+		out, err := specials(value.ElemsOf(v))
 		return value.NewList(out...), err
 	case *value.Map:
 		var out []any

@@ -46,7 +46,7 @@ var vecAgg = &Agg{
 	Name: "aggs.VecAgg", Args: 1, Grows: true, start: always(value.EmptyList),
 	step: lists(func(l *value.List, args []any) (any, error) { return l.Append(args[0]), nil }),
 	combine: two(lists(func(l *value.List, part []any) (any, error) {
-		return l.Append(part[0].(*value.List).Elems()...), nil
+		return l.Append(value.ElemsOf(part[0].(*value.List))...), nil
 	})),
 	way: func(args []any) []path.Nav { return []path.Nav{{Name: "AfterElem"}, {Name: "TermVal", Args: args}} },
 	join: func(s path.Struct, part any) error {

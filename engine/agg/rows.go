@@ -45,7 +45,7 @@ func Limit(n int, sorted, reverse bool) *Agg {
 			if err != nil {
 				return nil, err
 			}
-			rows := slices.Clone(l.(*value.List).Elems())
+			rows := slices.Clone(value.ElemsOf(l.(*value.List)))
 			for i, row := range rows {
 				row := row.(*value.List)
 				rows[i] = row.Slice(1, row.Len())
@@ -70,14 +70,14 @@ func (r Ranking) agg(name string, elem func(args []any) any) *Agg {
 	return &Agg{
 		Name: name, Args: 1, start: always(value.EmptyList),
 		step:    func(e *path.Env, acc any, args []any) (any, error) { return with(e, acc, elem(args)) },
-		combine: func(e *path.Env, a, b any) (any, error) { return with(e, a, b.(*value.List).Elems()...) },
+		combine: func(e *path.Env, a, b any) (any, error) { return with(e, a, value.ElemsOf(b.(*value.List))...) },
 		finish:  func(e *path.Env, acc any) (any, error) { return r.first(e, acc.(*value.List)) },
 	}
 }
 
 // first returns the first N elements in order, at most one for each identity.
 func (r Ranking) first(e *path.Env, l *value.List) (any, error) {
-	elems, err := r.sorted(e, l.Elems())
+	elems, err := r.sorted(e, value.ElemsOf(l))
 	if err != nil {
 		return nil, err
 	}

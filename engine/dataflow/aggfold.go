@@ -36,7 +36,7 @@ func AggFold(a *agg.Agg, call *Call) (func(vs []any) (any, error), error) {
 		for i := 0; err == nil && i < len(vs); i++ {
 			var args any
 			if args, err = argsOf.Call(e, vs[i:i+1]); err == nil {
-				acc, err = a.Step(e, acc, args.(*value.List).Elems())
+				acc, err = a.Step(e, acc, value.ElemsOf(args.(*value.List)))
 			}
 		}
 		if err != nil {

@@ -149,3 +149,18 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 // These two methods cannot return an error. The caller recovers the panic and reports it.
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
+
+// stateAccess returns the error with which h refuses to read or write a PState, or nil. It applies the same limits to a
+// State, such as a test PState, whose reads and writes do not pass through the host.
+func stateAccess(h Host, write bool) error {
+	switch h := h.(type) {
+	case detachedHost:
+		return errDetached
+	case readOnlyHost:
+		if write {
+			return errWriteInPath
+		}
+		return stateAccess(h.Host, false)
+	}
+	return nil
+}

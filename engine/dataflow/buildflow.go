@@ -158,7 +158,7 @@ func (p *prog) buildTypes(n *nTypes, k step) step {
 			return failAt(n.at, err)
 		}
 		if r, ok := v.(*value.Record); ok {
-			if body, ok := bodies[r.Type().Name]; ok {
+			if body, ok := bodies[value.TypeOf(r).Name]; ok {
 				return body(f)
 			}
 		}

@@ -228,7 +228,7 @@ func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	}
 	start := func(*path.Env) (any, error) { return value.NewList(empty...), nil }
 	step := &path.Func{Name: "CompoundOf", Call: func(e *path.Env, as []any) (_ any, err error) {
-		state, row := slices.Clone(as[0].(*value.List).Elems()), as[1:]
+		state, row := slices.Clone(value.ElemsOf(as[0].(*value.List))), as[1:]
 		if state[0], err = transformWith(e, update, row[:len(args)], state[0]); err != nil {
 			return nil, err
 		}
@@ -242,7 +242,7 @@ func (r *rowsOf) finishedCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 		v = state.At(0)
 		for i, p := range finishers {
 			for keys := range state.At(i + 1).(*value.Set).All() {
-				if v, err = transformWith(e, p, keys.(*value.List).Elems(), v); err != nil {
+				if v, err = transformWith(e, p, value.ElemsOf(keys.(*value.List)), v); err != nil {
 					return nil, err
 				}
 			}

@@ -146,7 +146,7 @@ func (w *slipWalk) inside(at Pos, v any, of string, depth int) {
 			w.inside(at, x, "", depth+1)
 		}
 	case *value.Record:
-		for i := range v.Type().Fields {
+		for i := range value.TypeOf(v).Fields {
 			if depth < 4 {
 				w.inside(at, v.At(i), v.TypeName(), depth+1)
 			}

@@ -99,7 +99,7 @@ func (f *frame) at(t target) (Ref, State, error) {
 	case PState:
 		return s.Ref, nil, nil
 	case State:
-		return 0, s, nil
+		return 0, s, stateAccess(f.x.host, false)
 	case Temp:
 		return 0, f.x.host.Temp(s.ID), nil
 	}
@@ -110,7 +110,10 @@ func (f *frame) at(t target) (Ref, State, error) {
 // toWrite is at for a target that is written.
 func (f *frame) toWrite(t target) (Ref, State, error) {
 	ref, s, err := f.at(t)
-	if t.slot >= 0 && err == nil && s == nil {
+	if err == nil && s != nil {
+		return ref, s, stateAccess(f.x.host, true)
+	}
+	if t.slot >= 0 && err == nil {
 		if p := f.s[t.slot].(PState); !p.Writable {
 			err = errors.New(onlyOwner(p.Name))
 		}

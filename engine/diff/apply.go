@@ -186,7 +186,7 @@ func fieldOf(r *value.Record, k any) int {
 	if !ok {
 		return -1
 	}
-	return r.Type().Index(name)
+	return value.TypeOf(r).Index(name)
 }
 
 // change does what the diff does to the collection around the change.
@@ -251,7 +251,7 @@ func (s step) inList(l *value.List, k any) (any, error) {
 		}
 		vs := []any{s.Value}
 		if s.n > 1 {
-			vs = s.Value.(*value.List).Elems()
+			vs = value.ElemsOf(s.Value.(*value.List))
 		}
 		return inserted(l, i, vs), nil
 	case KindIndexRemove:
@@ -287,7 +287,7 @@ func inserted(l *value.List, i int, vs []any) *value.List {
 // moved takes an element out of a list and puts it back in.
 func moved(l *value.List, from, to int) *value.List {
 	x := l.At(from)
-	es := l.Elems()
+	es := value.ElemsOf(l)
 	out := make([]any, 0, len(es))
 	out = append(append(out, es[:from]...), es[from+1:]...)
 	out = append(out, nil)

@@ -85,8 +85,8 @@ func (w *walker) inside(replaced Kind, old, new any, hs []hint) (ok bool) {
 		}
 	case *value.Record:
 		var y *value.Record
-		if y, ok = new.(*value.Record); ok && x.Type() == y.Type() {
-			coarse = w.entries(mapGuide(hs), fields(x, y), len(x.Type().Fields))
+		if y, ok = new.(*value.Record); ok && value.TypeOf(x) == value.TypeOf(y) {
+			coarse = w.entries(mapGuide(hs), fields(x, y), len(value.TypeOf(x).Fields))
 		} else {
 			ok = false
 		}
@@ -167,7 +167,7 @@ func (w *walker) maps(g guide, x, y *value.Map) (coarse bool) {
 // fields returns the changes of a record.
 func fields(x, y *value.Record) []change {
 	var cs []change
-	for i, f := range x.Type().Fields {
+	for i, f := range value.TypeOf(x).Fields {
 		if !same(x.At(i), y.At(i)) {
 			cs = append(cs, change{f, x.At(i), y.At(i), true, true})
 		}

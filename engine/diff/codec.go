@@ -39,7 +39,7 @@ func Decode(v any) (Diff, error) {
 		return decodeMulti(rest)
 	}
 	d := Diff{Kind: Kind(kind), Value: l.At(2)}
-	d.Path = append(d.Path, rest.Elems()...)
+	d.Path = append(d.Path, value.ElemsOf(rest)...)
 	if err := d.check(); err != nil {
 		return Diff{}, fmt.Errorf("%w: %w", ErrCodec, err)
 	}

@@ -5,7 +5,7 @@ import "github.com/ramaworkshop/ramaworkshop/engine/value"
 // lists tells the changes of a list. A change that is none of those that can be told is coarse.
 func (w *walker) lists(g guide, old, new *value.List) (coarse bool) {
 	n, m := old.Len(), new.Len()
-	olds, news := old.Elems(), new.Elems()
+	olds, news := value.ElemsOf(old), value.ElemsOf(new)
 	switch {
 	case n == m:
 		return w.sameLength(g, old, new)
@@ -54,7 +54,7 @@ func (w *walker) tellRemoved(gone []int) {
 
 // removed finds which elements of a list a path removed: the one that it leads to, or, when it leads to all, any.
 func removed(g guide, old, new *value.List) (gone []int, ok bool) {
-	olds, left := old.Elems(), new.Elems()
+	olds, left := value.ElemsOf(old), value.ElemsOf(new)
 	for _, i := range g.removes {
 		rest := len(left) - i
 		if len(olds)-len(left) == 1 && common(olds, left, i, false) == i && common(olds, left, rest, true) == rest {
@@ -80,8 +80,8 @@ func removed(g guide, old, new *value.List) (gone []int, ok bool) {
 // sameLength tells the changes between two lists of the same length: elements that moved, or changed where they are.
 func (w *walker) sameLength(g guide, old, new *value.List) (coarse bool) {
 	var at []int
-	news := new.Elems()
-	for i, x := range old.Elems() {
+	news := value.ElemsOf(new)
+	for i, x := range value.ElemsOf(old) {
 		if !equal(x, news[i]) {
 			at = append(at, i)
 		}

@@ -27,13 +27,13 @@ func equal(a, b any) bool {
 		return ok && x.Len() == y.Len() && equalEntries(elements(x), elements(y))
 	case *value.List:
 		y, ok := b.(*value.List)
-		return ok && x.Len() == y.Len() && common(x.Elems(), y.Elems(), x.Len(), false) == x.Len()
+		return ok && x.Len() == y.Len() && common(value.ElemsOf(x), value.ElemsOf(y), x.Len(), false) == x.Len()
 	case *value.Record:
 		y, ok := b.(*value.Record)
-		if !ok || x.Type() != y.Type() {
+		if !ok || value.TypeOf(x) != value.TypeOf(y) {
 			return ok && value.Equal(x, y)
 		}
-		for i := range x.Type().Fields {
+		for i := range value.TypeOf(x).Fields {
 			if !equal(x.At(i), y.At(i)) {
 				return false
 			}

@@ -94,7 +94,7 @@ func weigh(v any, most int) int {
 	case []byte:
 		return w + len(v)
 	case *value.Record:
-		for i := range v.Type().Fields {
+		for i := range value.TypeOf(v).Fields {
 			if w += weigh(v.At(i), most-w); w > most {
 				return w
 			}
@@ -165,11 +165,11 @@ func cut(v any, kept *int) any {
 			return fmt.Sprintf("… (%d bytes)", len(v))
 		}
 	case *value.Record:
-		vals := make([]any, len(v.Type().Fields))
+		vals := make([]any, len(value.TypeOf(v).Fields))
 		for i := range vals {
 			vals[i] = cut(v.At(i), kept)
 		}
-		return value.NewRecord(v.Type(), vals...)
+		return value.NewRecord(value.TypeOf(v), vals...)
 	case *value.List, *value.Set, *value.Map:
 		return cutCollection(v, kept)
 	}

@@ -166,7 +166,7 @@ func flatten(out, es []any, depth int) ([]any, error) {
 			continue
 		}
 		var err error
-		if out, err = flatten(out, l.Elems(), depth+1); err != nil {
+		if out, err = flatten(out, value.ElemsOf(l), depth+1); err != nil {
 			return nil, err
 		}
 	}

@@ -97,7 +97,7 @@ func count(name string, a any) (int64, error) {
 	case *value.Map:
 		return int64(c.Len()), nil
 	case *value.Record:
-		return int64(len(c.Type().Fields)), nil
+		return int64(len(value.TypeOf(c).Fields)), nil
 	case string:
 		return int64(utf8.RuneCountInString(c)), nil
 	case []byte:
@@ -120,7 +120,7 @@ func contains(c, v any) (any, error) {
 		return x.Has(v), nil
 	case *value.Record:
 		f, _ := v.(string)
-		return x.Type().Index(f) >= 0, nil
+		return value.TypeOf(x).Index(f) >= 0, nil
 	case *value.List:
 		for e := range x.All() {
 			if value.Equal(e, v) {
@@ -181,7 +181,7 @@ func keyPath(name string, keys any) ([]any, error) {
 		if ks.Len() > value.MaxDepth {
 			return nil, fmt.Errorf("ops.%s takes at most %d keys, but got %d", name, value.MaxDepth, ks.Len())
 		}
-		return ks.Elems(), nil
+		return value.ElemsOf(ks), nil
 	}
 	return nil, misfit(name, "a List of keys", keys)
 }
@@ -217,10 +217,10 @@ func assoc(name string, c, k, v any) (any, error) {
 		return c.Set(k, v), nil
 	case *value.Record:
 		f, _ := k.(string)
-		i := c.Type().Index(f)
+		i := value.TypeOf(c).Index(f)
 		if i < 0 {
 			return nil, fmt.Errorf("ops.%s: %s has no field %s; its fields are %s",
-				name, c.TypeName(), value.Brief(k), strings.Join(c.Type().Fields, ", "))
+				name, c.TypeName(), value.Brief(k), strings.Join(value.TypeOf(c).Fields, ", "))
 		}
 		return c.SetAt(i, v), nil
 	case *value.List:

@@ -76,7 +76,7 @@ func explodeMap(as []any, emit func(a, b any) error) error {
 			}
 		}
 	case *value.Record:
-		for i, f := range c.Type().Fields {
+		for i, f := range value.TypeOf(c).Fields {
 			if err := emit(f, c.At(i)); err != nil {
 				return err
 			}

@@ -48,7 +48,7 @@ func isValue(v any) bool {
 	no := func(e any) bool { return !isValue(e) }
 	switch c := v.(type) {
 	case *value.List:
-		return !slices.ContainsFunc(c.Elems(), no)
+		return !slices.ContainsFunc(value.ElemsOf(c), no)
 	case *value.Set:
 		for e := range c.All() {
 			if no(e) {
@@ -62,7 +62,7 @@ func isValue(v any) bool {
 			}
 		}
 	case *value.Record:
-		for i := range c.Type().Fields {
+		for i := range value.TypeOf(c).Fields {
 			if no(c.At(i)) {
 				return false
 			}

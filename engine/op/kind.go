@@ -88,7 +88,7 @@ func isOf(class string, v any) bool {
 	case class == ObjectClass:
 		return true
 	case k == value.KindRecord:
-		return class == v.(*value.Record).Type().Name
+		return class == value.TypeOf(v.(*value.Record)).Name
 	}
 	return class == k.String()
 }
@@ -98,7 +98,7 @@ var errNoClass = errors.New("ops.IsA takes a class and a value, but neither argu
 
 func className(v any) (string, bool) {
 	r, ok := v.(*value.Record)
-	if !ok || r.Type() != classType {
+	if !ok || value.TypeOf(r) != classType {
 		return "", false
 	}
 	name, ok := r.At(0).(string)
@@ -110,5 +110,5 @@ func exampleName(v any) (string, bool) {
 	if !ok {
 		return "", false
 	}
-	return r.Type().Name, true
+	return value.TypeOf(r).Name, true
 }

@@ -83,7 +83,7 @@ func atLeast(name string, a any, n int) (iter.Seq[any], error) {
 		}, nil
 	case *value.Record:
 		return func(yield func(any) bool) {
-			for i, f := range c.Type().Fields {
+			for i, f := range value.TypeOf(c).Fields {
 				if !yield(value.NewList(f, c.At(i))) {
 					return
 				}
@@ -108,7 +108,7 @@ func atLeast(name string, a any, n int) (iter.Seq[any], error) {
 // of a string its characters, of nil none. The slice must not be written to.
 func Elems(name string, a any) ([]any, error) {
 	if l, ok := a.(*value.List); ok {
-		return l.Elems(), nil
+		return value.ElemsOf(l), nil
 	}
 	seq, err := all(name, a)
 	if err != nil || a == nil {
@@ -121,7 +121,7 @@ func Elems(name string, a any) ([]any, error) {
 // FirstElems returns up to n of the elements that Elems returns.
 func FirstElems(name string, a any, n int) ([]any, error) {
 	if l, ok := a.(*value.List); ok {
-		return l.Slice(0, min(n, l.Len())).Elems(), nil
+		return value.ElemsOf(l.Slice(0, min(n, l.Len()))), nil
 	}
 	seq, err := atLeast(name, a, n)
 	if err != nil {

@@ -93,7 +93,7 @@ func decodeNav(v any, fn func(name string) (*Func, error)) (n Nav, err error) {
 		return n, ErrCodec
 	}
 	n.Up = int(up)
-	n.Args = args.Elems()
+	n.Args = value.ElemsOf(args)
 	n.Range.Max = opts.At(0)
 	n.Range.ExcludeStart, _ = opts.At(1).(bool)
 	n.Range.IncludeEnd, _ = opts.At(2).(bool)

@@ -88,7 +88,7 @@ func entriesIn(v any) (m *value.Map, ok bool) {
 func elemsIn(v any) (vs []any, ok bool) {
 	switch v := v.(type) {
 	case *value.List:
-		return v.Elems(), true
+		return value.ElemsOf(v), true
 	case *draft:
 		if v.shape != ShapeList || v.base != nil {
 			return nil, false

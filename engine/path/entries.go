@@ -35,7 +35,7 @@ func buildMapVals(a at, _ *Nav, next *chain) (*chain, error) {
 			case *value.Record:
 				var out any = c
 				hits := false
-				for i, f := range c.Type().Fields {
+				for i, f := range value.TypeOf(c).Fields {
 					nx, hit, err := next.xf(e, c.At(i))
 					if err == nil && hit {
 						hits = true

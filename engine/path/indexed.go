@@ -14,7 +14,7 @@ func listOf(a at, v any) ([]any, error) {
 		return nil, nil
 	}
 	if l, ok := v.(*value.List); ok {
-		return l.Elems(), nil
+		return value.ElemsOf(l), nil
 	}
 	if !isList(v) {
 		return nil, a.misfit(v, listLike)

@@ -213,7 +213,7 @@ func putElem(a at, l *value.List, k any, had bool, nc any) (any, error) {
 
 func putField(a at, r *value.Record, k, nc any) (any, error) {
 	f, _ := k.(string)
-	i := r.Type().Index(f)
+	i := value.TypeOf(r).Index(f)
 	if i < 0 {
 		return nil, a.errf("%s has no field %s", r.TypeName(), value.Brief(k))
 	}

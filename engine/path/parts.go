@@ -121,7 +121,7 @@ func slice(a at, v any, i, j int64) ([]any, error) {
 		return nil, nil
 	}
 	if l, ok := v.(*value.List); ok {
-		return l.Slice(int(i), int(j)).Elems(), nil
+		return value.ElemsOf(l.Slice(int(i), int(j))), nil
 	}
 	vs := make([]any, 0, j-i)
 	err := v.(Struct).Scan(Bounds{Lo: i, Hi: j, HasLo: true, HasHi: true, HiOpen: true}, false,

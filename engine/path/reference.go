@@ -162,7 +162,7 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	}
 	m, isMap := v.(*value.Map)
 	if !isMap {
-		return true, putStoredList(s, elems, v.(*value.List).Elems())
+		return true, putStoredList(s, elems, value.ElemsOf(v.(*value.List)))
 	}
 	for _, k := range keys {
 		if err == nil && !m.Has(k) {

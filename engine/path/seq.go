@@ -195,7 +195,7 @@ func each(
 			c.All()(step)
 		}
 	case *value.Record:
-		for i, f := range c.Type().Fields {
+		for i, f := range value.TypeOf(c).Fields {
 			if !step(f, c.At(i)) {
 				break
 			}
@@ -343,7 +343,7 @@ func allMap(a at, e *Env, m *value.Map, next *chain) (any, bool, error) {
 func allRecord(a at, e *Env, r *value.Record, next *chain) (any, bool, error) {
 	var out any = r
 	hits := false
-	for i, f := range r.Type().Fields {
+	for i, f := range value.TypeOf(r).Fields {
 		np, hit, err := next.xf(e, value.NewList(f, r.At(i)))
 		if err != nil {
 			return nil, false, err

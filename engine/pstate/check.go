@@ -41,7 +41,7 @@ func describe(v any) string {
 // under puts the keys at, which lead to where a check was made, in front of the path of its error.
 func under(err error, at ...any) error {
 	if e, ok := err.(*SchemaError); ok {
-		keys := value.Detach(value.NewList(at...)).(*value.List).Elems() // the error may reach a program
+		keys := value.ElemsOf(value.Detach(value.NewList(at...)).(*value.List)) // the error may reach a program
 		e.Path = append(slices.Clip(keys), e.Path...)
 	}
 	return err
@@ -116,7 +116,7 @@ func (s *Schema) check(v any) error {
 func (s *Schema) classTakes(v any) bool {
 	if s.Record != nil {
 		r, ok := v.(*value.Record)
-		return ok && r.Type().Name == s.Record.Name
+		return ok && value.TypeOf(r).Name == s.Record.Name
 	}
 	k := value.KindOf(v)
 	return k != value.KindNone && (s.Class == value.KindNone || s.Class == k)

@@ -22,7 +22,7 @@ func (p *Program) Unhandled(depot string, record any) []string {
 		if p.Depots[s.Depot].Name != depot {
 			continue
 		}
-		if len(s.Types) == 0 || isRecord && slices.Contains(s.Types, r.Type().Name) {
+		if len(s.Types) == 0 || isRecord && slices.Contains(s.Types, value.TypeOf(r).Name) {
 			return nil
 		}
 		for _, t := range s.Types {

@@ -33,7 +33,7 @@ func Shortened(part any, omitted int) any {
 // AsShortened returns the arguments of Shortened if v is its result.
 func AsShortened(v any) (part any, omitted int, ok bool) {
 	r, ok := v.(*Record)
-	if !ok || r.Type() != shortened {
+	if !ok || TypeOf(r) != shortened {
 		return nil, 0, false
 	}
 	n, ok := r.At(1).(int64)
@@ -64,10 +64,10 @@ func Unmarked(v any) any {
 		}
 		return NewMap(es...)
 	case *Record:
-		for i := range v.Type().Fields {
+		for i := range TypeOf(v).Fields {
 			vals = append(vals, Unmarked(v.At(i)))
 		}
-		return NewRecord(v.Type(), vals...)
+		return NewRecord(TypeOf(v), vals...)
 	}
 	return v
 }
@@ -123,11 +123,11 @@ func Beginning(v any, left *int) any {
 		}
 		return Shortened(e.Map(), v.Len()-e.Len())
 	case *Record:
-		vals := make([]any, len(v.Type().Fields))
+		vals := make([]any, len(TypeOf(v).Fields))
 		for i := range vals {
 			vals[i] = Beginning(v.At(i), left)
 		}
-		return NewRecord(v.Type(), vals...)
+		return NewRecord(TypeOf(v), vals...)
 	}
 	return v
 }

@@ -341,9 +341,9 @@ func TestUnexportedFieldWarning(t *testing.T) {
 	}{
 		{partial{A: 1}, ""},
 		{tagged{1, 2}, ""},
-		{[]partial{{1, 2}, {3, 4}}, "the unexported fields of type partial (b) are dropped"},
+		{[]partial{{1, 2}, {3, 4}}, "the unexported fields of type value_test.partial (b) are dropped"},
 		{marshalOnly{1, 2}, "add an UnmarshalBinary method"},
-		{promoted{note: "n"}, "type promoted (embedsFilter, note)"},
+		{promoted{note: "n"}, "type value_test.promoted (embedsFilter, note)"},
 	} {
 		warnings := collectWarnings(t)
 		converted(t, c.v)

@@ -81,13 +81,13 @@ func Equal(a, b any) bool {
 		return b == nil
 	case *List:
 		y, ok := b.(*List)
-		return ok && (x == y || x.Len() == y.Len() && slices.EqualFunc(x.Elems(), y.Elems(), Equal))
+		return ok && (x == y || x.Len() == y.Len() && slices.EqualFunc(ElemsOf(x), ElemsOf(y), Equal))
 	case *Map:
 		y, ok := b.(*Map)
 		return ok && (x == y || x.Len() == y.Len() && slices.EqualFunc(x.entries(), y.entries(), equalEntry))
 	case *Record:
 		y, ok := b.(*Record)
-		return ok && (x == y || x.Type() == y.Type() && slices.EqualFunc(x.vals, y.vals, Equal))
+		return ok && (x == y || TypeOf(x) == TypeOf(y) && slices.EqualFunc(x.vals, y.vals, Equal))
 	}
 	return Compare(a, b) == 0
 }

@@ -102,7 +102,7 @@ func fromAny(v any, w walk) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		return NewRecord(v.Type(), vals...), nil
+		return NewRecord(TypeOf(v), vals...), nil
 	case int:
 		return int64(v), nil
 	case []byte:

@@ -11,7 +11,7 @@ func Detach(v any) any {
 	}
 	switch v := v.(type) {
 	case *List:
-		return NewList(detachAll(v.Elems())...)
+		return NewList(detachAll(ElemsOf(v))...)
 	case *Set:
 		return &Set{v.s.detach()}
 	case *Map:

@@ -94,7 +94,7 @@ func storeInterface(dst reflect.Value, v any, in *Interface) error {
 	t := dst.Type()
 	r, isRecord := v.(*Record)
 	if isRecord && (in != nil || t.NumMethod() > 0) {
-		if impl := implementation(r.Type(), t, in); impl != nil {
+		if impl := implementation(TypeOf(r), t, in); impl != nil {
 			g, err := ToType(r, impl)
 			if err == nil {
 				dst.Set(g)

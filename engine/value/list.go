@@ -147,15 +147,15 @@ func (l *List) Splice(from, to int, vs ...any) *List {
 	switch n := l.Len(); {
 	case n <= listFlatMax:
 	case (n-to+len(vs))*treeCost < n:
-		return l.Slice(0, from).Append(vs...).Append(l.Slice(to, n).Elems()...)
+		return l.Slice(0, from).Append(vs...).Append(ElemsOf(l.Slice(to, n))...)
 	case (from+len(vs))*treeCost < n:
-		out, head := l.Slice(to, n), slices.Concat(l.Slice(0, from).Elems(), vs)
+		out, head := l.Slice(to, n), slices.Concat(ElemsOf(l.Slice(0, from)), vs)
 		for _, v := range slices.Backward(head) {
 			out = out.Prepend(v)
 		}
 		return out
 	}
-	es := l.Elems()
+	es := ElemsOf(l)
 	out := make([]any, 0, len(es)-(to-from)+len(vs))
 	out = append(append(append(out, es[:from]...), vs...), es[to:]...)
 	return flatList(out, levelsAround(l.levels(), vs)).holding(l.holdsBytes() || anyHoldsBytes(vs))
@@ -185,8 +185,17 @@ func (l *List) large() *immutable.List[any] {
 	return immutable.NewList(l.flat...)
 }
 
-// Elems returns all elements; the slice may be the list's own and must not be written to.
+// Elems returns a copy of the elements. A program can call the methods of a List, so none of them returns the list's
+// own array. The engine uses ElemsOf.
 func (l *List) Elems() []any {
+	if l != nil && l.tree() == nil {
+		return slices.Clone(l.flat)
+	}
+	return ElemsOf(l)
+}
+
+// ElemsOf returns all elements; the slice may be the list's own and must not be written to.
+func ElemsOf(l *List) []any {
 	switch {
 	case l == nil:
 		return nil

@@ -16,6 +16,8 @@ type RecordType struct {
 	head  []byte        // the encoded name and fields, a prefix of every encoded record
 	flats [4]recordMore // those of records of this type in which few collections nest
 
+	// public is the copy that Record.Type returns.
+	public *RecordType
 	// binary reports whether the last field is BinaryField.
 	binary bool
 	// unkeyed is the number of trailing fields that are not part of the record's identity as a key: 1 if BinaryField
@@ -62,6 +64,9 @@ func RecordTypeOf(name string, fields ...string) *RecordType {
 	if t.binary && len(fields) > 1 {
 		t.unkeyed = 1
 	}
+	public := *t
+	public.Fields = slices.Clone(fields)
+	t.public = &public
 	got, _ := recordTypes.LoadOrStore(string(head), t)
 	return got.(*RecordType)
 }
@@ -99,8 +104,13 @@ func NewRecord(t *RecordType, vals ...any) *Record {
 	return &Record{t.more(levelsAround(1, vals)).holding(anyHoldsBytes(vals)), vals}
 }
 
-// Type returns the record's type.
-func (r *Record) Type() *RecordType { return r.t.RecordType }
+// Type describes the record's type. Records of one type return the same pointer. The engine does not read the result,
+// so changing it affects no record.
+func (r *Record) Type() *RecordType { return r.t.public }
+
+// TypeOf returns the interned type of a record, which must not be changed. It is not a method, because a program can
+// call the methods of a Record.
+func TypeOf(r *Record) *RecordType { return r.t.RecordType }
 
 // TypeName returns the name of the record's type without its package.
 func (r *Record) TypeName() string { return r.t.Short() }

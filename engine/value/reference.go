@@ -74,7 +74,7 @@ func ReplaceReferences(v any, f func(r Reference) any) any {
 	case Reference:
 		return f(v)
 	case *List:
-		return NewList(replaced(v.Elems())...)
+		return NewList(replaced(ElemsOf(v))...)
 	case *Set:
 		for e := range v.All() {
 			es = append(es, e)
@@ -86,7 +86,7 @@ func ReplaceReferences(v any, f func(r Reference) any) any {
 		}
 		return MapOf(replaced(es)...)
 	case *Record:
-		return NewRecord(v.Type(), replaced(v.vals)...)
+		return NewRecord(TypeOf(v), replaced(v.vals)...)
 	}
 	return v
 }

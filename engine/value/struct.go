@@ -97,12 +97,26 @@ func planOf(t reflect.Type) *structPlan {
 		p.withBinary = RecordTypeOf(p.record.Name, append(fields, BinaryField)...)
 	}
 	if p.hidden {
-		p.hiddenReason = fmt.Sprintf("%s has no exported fields, so none of its data would be stored: start the field "+
-			"names with a capital letter, or give the type MarshalBinary and UnmarshalBinary methods", p.record.One())
+		p.hiddenReason = fmt.Sprintf("type %s has no exported fields, so none of its data would be stored: %s",
+			p.record.Name, advice(p.record, "start the field names with a capital letter, or give the type "+
+				"MarshalBinary and UnmarshalBinary methods"))
 	}
 	Register(t)
 	got, _ := structPlans.LoadOrStore(t, p)
 	return got.(*structPlan)
+}
+
+// imported reports whether a struct type is declared outside package main, so that the user may be unable to change it.
+func imported(t *RecordType) bool {
+	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
+}
+
+// advice returns change, which says how to change a struct type, preceded by an alternative if the type is imported.
+func advice(t *RecordType, change string) string {
+	if !imported(t) {
+		return change
+	}
+	return "convert the value to a string, a []byte or a struct of your own first. If you can change the type, " + change
 }
 
 // recordName returns the type name of the records that values of type t become.

@@ -2,21 +2,23 @@ package value
 
 import "reflect"
 
-// FieldTypes returns the Go types of the fields of the record that structs of type t become.
-func FieldTypes(t reflect.Type) []reflect.Type {
-	p := planOf(t)
-	out := make([]reflect.Type, len(p.index))
-	for i, f := range p.index {
-		out[i] = t.Field(f).Type
+// FieldConverters returns a function for each field of the record that structs of type t become. The function returns
+// what a value becomes when that field holds it: a Long in a float64 is a Double, and what does not fit is an error.
+func FieldConverters(t reflect.Type) (out []func(v any) (any, error)) {
+	if t.Kind() != reflect.Struct {
+		return nil
+	}
+	for _, f := range planOf(t).index {
+		out = append(out, throughField(t, f))
 	}
 	return out
 }
 
-// Through returns what a value becomes when a Go variable of type t holds it in between: a Long in a
-// float64 is a Double, and what does not fit is an error.
-func Through(t reflect.Type) func(v any) (any, error) {
+// throughField returns the converter for field i of a struct type.
+func throughField(owner reflect.Type, i int) func(v any) (any, error) {
+	t := owner.Field(i).Type
 	slow := func(v any) (any, error) {
-		g, err := ToType(v, t)
+		g, err := toPart(v, t, owner, i)
 		if err != nil {
 			return nil, err
 		}

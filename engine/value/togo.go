@@ -240,7 +240,7 @@ func storeSlice(dst reflect.Value, v any) error {
 			return nil
 		}
 	case *List:
-		return storeElems(dst, c.Elems())
+		return storeElems(dst, ElemsOf(c))
 	case *Set:
 		es := make([]any, 0, c.Len())
 		for e := range c.All() {

@@ -36,8 +36,13 @@ func warnUnexported(t reflect.Type, p *structPlan) {
 	if ptr := reflect.PointerTo(t); ptr.Implements(marshalerType) && !ptr.Implements(unmarshalerType) {
 		methods = "add an UnmarshalBinary method to go with MarshalBinary"
 	}
-	Warn(fmt.Sprintf("the unexported fields of type %s (%s) are dropped when it becomes a record: export them, %s, or "+
-		"tag them `rama:\"-\"` to drop them without a warning", p.record.Short(), strings.Join(names, ", "), methods))
+	name := p.record.Short()
+	if imported(p.record) {
+		name = p.record.Name
+	}
+	change := "export them, " + methods + ", or tag them `rama:\"-\"` to drop them without a warning"
+	Warn(fmt.Sprintf("the unexported fields of type %s (%s) are dropped when it becomes a record: %s",
+		name, strings.Join(names, ", "), advice(p.record, change)))
 }
 
 func warnUnkeyed(t *RecordType) {
