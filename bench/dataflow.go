@@ -154,7 +154,7 @@ func goFunction(context.Context) (Figure, error) {
 // emits measures an emit of an operation, and what it allocates.
 func emits(context.Context) (Figure, error) {
 	f := Figure{
-		Name: "emit", What: "one emit from a loop inside an operation, followed by two bindings and an addition", Unit: "ns",
+		Name: "emit", What: "time per value that an operation emits, including two bindings and an addition", Unit: "ns",
 	}
 	const n = 1_000_000
 	again := RamaOp("again", In("*n"), Loop(In("*i", 0), Emit("*i"),

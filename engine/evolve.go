@@ -83,8 +83,8 @@ func (n *numbers) deletable(del []string) error {
 			errs = append(errs, &UpdateError{Object: name, Was: "declared", Want: "missing", Do: fmt.Sprintf(
 				"its data would be deleted%s; declare it again, or list it in UpdateOptions{Delete: []string{%q}}", anew, name)})
 		case n.used[name] && listed:
-			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: "the module still declares it; to " +
-				"keep the object, remove its name from the Delete list; to delete the object, remove its declaration"})
+			errs = append(errs, &UpdateError{Object: name, Was: "listed in Delete", Do: "the module still declares it. Either " +
+				"remove the declaration, or take the name off the Delete list"})
 		}
 	}
 	for _, name := range del {

@@ -38,6 +38,12 @@ func (e *CompileError) of(beside []File) []dataflow.Mistake {
 			missing = append(missing, m)
 		}
 	}
+	// As in the interpreter: the declarations that are still missing will probably use the imports.
+	if len(missing) > 0 {
+		own = slices.DeleteFunc(own, func(m dataflow.Mistake) bool {
+			return strings.HasSuffix(m.Text, " imported and not used")
+		})
+	}
 	if len(own) > 0 {
 		return own
 	}

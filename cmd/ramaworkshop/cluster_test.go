@@ -339,7 +339,7 @@ func TestClusterLostWorker(t *testing.T) {
 		"--workers", "2")
 	l.sees("0          0      0\n1          0      0\n", "depot", "Words", "*words")
 	l.sees("Killed node2", "cluster", "kill", "node2")
-	l.sees("!1          -      -  the worker did not respond within 5s\nramaworkshop: could not get the offsets for 1 out of 2 partitions",
+	l.sees("!1          -      -  the worker did not respond within 5s\nramaworkshop: could not get the offsets of some partitions (1 out of 2 partitions)",
 		"depot", "Words", "*words")
 	l.sees(`!"end": 0,`+"\n"+`    "silent": "the worker did not respond`, "depot", "Words", "*words", "--json")
 	l.sees("*words    Random", "status", "Words")

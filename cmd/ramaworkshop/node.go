@@ -160,10 +160,11 @@ func newNodeRemove() *cobra.Command {
 func newNodeRecover() *cobra.Command {
 	dir, yes := "", false
 	cmd := &cobra.Command{
-		Use: "recover", Short: "Make a stopped node the only conductor after quorum loss", Args: cobra.NoArgs,
-		Long: "Make a stopped node the only conductor, after a majority of the conductors has\nbeen lost " +
-			"permanently.\n\nRun this command on only one of the surviving conductors. The command shows what\nmay be lost " +
-			"and asks for confirmation.\n\nAny change to the cluster's metadata that this node has not received is lost. " +
+		Use: "recover", Short: "Recover a lost quorum from one surviving conductor", Args: cobra.NoArgs,
+		Long: "Recover the cluster after a majority of the conductors has been lost\npermanently.\n\n" +
+			"Choose one surviving conductor, stop it, and run this command on its machine.\nThat node becomes the only " +
+			"conductor. The command shows what may be lost and\nasks for confirmation.\n\n" +
+			"Any change to the cluster's metadata that this node has not received is lost. " +
 			"If\nyou can restart a majority of the conductors, restart them instead.",
 		Example: "  ramaworkshop node recover --data /var/lib/ramaworkshop",
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {

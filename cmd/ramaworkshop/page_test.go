@@ -160,7 +160,7 @@ func TestPages(t *testing.T) {
 	}
 	// A number is no page: the first page leads to the record that fails.
 	l.sees("!the record is being retried", "append", "Visits <b>", "*visits", "5")
-	leads := `topologies/count">count of Visits &lt;b&gt;</a>: 1 record is failing`
+	leads := `topologies/count">Topology count of Visits &lt;b&gt;</a>: 1 record is failing`
 	for late := time.Now().Add(waitLimit); ; time.Sleep(200 * time.Millisecond) {
 		_, body := get("/")
 		if strings.Contains(body, leads) {

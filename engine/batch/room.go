@@ -101,5 +101,5 @@ func decoded(b []byte) ([]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return v.(*value.List).Elems(), nil
+	return value.ElemsOf(v.(*value.List)), nil
 }

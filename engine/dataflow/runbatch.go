@@ -222,7 +222,7 @@ func (r *Rows) Put(x *Exec, put int, row []any) error {
 		return g.Put(e, row)
 	}
 	n := len(row) - 1
-	return g.Combine(e, row[:n], row[n].(*value.List).Elems())
+	return g.Combine(e, row[:n], value.ElemsOf(row[n].(*value.List)))
 }
 
 // atOnce is how many groups, or rows with the same keys, an event goes over at most.
@@ -379,8 +379,8 @@ func (t *table) limited(row, vals []any, emit func(row []any) error) error {
 		}
 	}
 	row = append(row[:len(row):len(row)], before...)
-	for i, kept := range vals[t.rows].(*value.List).Elems() {
-		next := append(row[:len(row):len(row)], kept.(*value.List).Elems()...)
+	for i, kept := range value.ElemsOf(vals[t.rows].(*value.List)) {
+		next := append(row[:len(row):len(row)], value.ElemsOf(kept.(*value.List))...)
 		if t.index {
 			next = append(next, int64(i))
 		}
@@ -395,7 +395,7 @@ func (t *table) limited(row, vals []any, emit func(row []any) error) error {
 func (w *write) run(x *Exec, keys, parts, outer []any) error {
 	if w.raw {
 		for row := range parts[w.parts[0]].(*value.List).All() {
-			if err := x.row(w.prog, outer, row.(*value.List).Elems()); err != nil {
+			if err := x.row(w.prog, outer, value.ElemsOf(row.(*value.List))); err != nil {
 				return err
 			}
 		}
