@@ -118,8 +118,8 @@ func inputPath(path, configFile string) (string, error) {
 
 // dataDir selects the data directory of the node with the given name. A value can refer to several directories,
 // depending on the working directory and on the release that reads it. The one that has a node's data is selected, and
-// a new directory is accepted only if the value is unambiguous. The warning is not empty if the value is ambiguous,
-// or if the selected directory is not the one that it normally refers to.
+// a new directory is accepted only if the value is unambiguous or unset. The warning is not empty if the value is
+// ambiguous, or if the selected directory is not the one that it normally refers to.
 func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	v := s.values["data"]
 	from, base := cmp.Or(v.from, "--data"), s.base("data")
@@ -131,8 +131,6 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 		doubt = errors.New("data has no value; specify a directory, or remove the line")
 	case v.value == "" && s.dataInFile && !v.inFile:
 		doubt = fmt.Errorf("the empty value overrides the data directory in %s; remove it, or specify a directory", s.file)
-	case v.value == "" && v.from != "":
-		doubt = errors.New("the value is empty; specify a directory, or remove the setting")
 	case !v.inFile && strings.IndexAny(v.value, `"'`) == 0:
 		doubt = fmt.Errorf("the path %s starts with a quote; remove the quotes", v.value)
 	case !v.inFile && strings.TrimSpace(v.value) != v.value:
@@ -167,9 +165,10 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 			"absolute path, in single quotes if it has special characters", from, found[0]), nil
 	case doubt != nil:
 		return "", "", fmt.Errorf("%s: %w", from, doubt)
-	case second != "" && v.raw == "":
-		return "", "", fmt.Errorf("%s: the default data directory could be %q or %q, and neither contains a node's data; "+
-			"set data to an absolute path", base, usual[0], second)
+	case second != "" && v.raw == "": // a file that does not mention data is valid, so this is not an error
+		return usual[0], fmt.Sprintf("%s does not set data, so a new, empty data directory is created in the working "+
+			"directory: %q; set data to an absolute path, or the node will not find it if it starts elsewhere", base,
+			usual[0]), nil
 	case second != "":
 		return "", "", fmt.Errorf("%s: the relative path %q could mean %q or %q, and neither contains a node's data; "+
 			"specify an absolute path", from, path, usual[0], second)
