@@ -115,8 +115,8 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 			t.Diagnose("result-for-each-product", "Your query emits one result per product, but it must return a single map. "+
 				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
 		case strings.Contains(err.Error(), "got a Map"):
-			t.Diagnose("customers-not-products", "The path is one step too short: the All navigator emits each customer with "+
-				"a map of that customer's orders. Use two steps: MapVals and then All. MapVals visits each customer's map, and "+
+			t.Diagnose("customers-not-products", "Your path is one step too short: All emits one pair per customer, which "+
+				"holds the name and the map of orders. Use two steps: MapVals and then All. MapVals visits each customer's map, and "+
 				"the All navigator then emits each product with its quantity.")
 		case strings.Contains(err.Error(), "got nil"):
 			t.Diagnose("adds-nil", "If one input of the join has no matching row, that input's variable is nil, and you "+
