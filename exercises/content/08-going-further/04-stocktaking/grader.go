@@ -237,7 +237,7 @@ func refused(t *grade.T, text string) {
 		name := strings.TrimLeft(variable(text), "*")
 		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+
 			"two different variables, and only one is bound. Write **%[1]s in both places, because the variable is nil when "+
-			"its input of the join has no matching row.", name)
+			"the join finds no matching row.", name)
 	case strings.Contains(text, "is not bound here"):
 		t.Diagnose("aggregates-once", "The variable %s is not in scope here. A batch has only one aggregation phase, in "+
 			"which every aggregator reads the joined rows. An aggregator therefore cannot use a result that GroupBy or "+
