@@ -105,8 +105,8 @@ func (p *parking) later() (ok bool) {
 		}
 		k.Fail("time-of-launch", "A 60-minute ticket was bought for %q three hours after launch. The car had %s after 10 "+
 			"minutes and %s after 65 minutes. It should have no fines after 10 minutes and 1 fine after 65 minutes. Check "+
-			"how the expiration time in $$until is computed. NowMillis() is called only once, at launch, whereas "+
-			"ops.NowMillis() returns the current time whenever the statement runs.", cars[0], many(early), many(late))
+			"how the expiration time in $$until is computed. To get the current time, use ops.NowMillis(). Without the ops "+
+			"prefix, the function is called only once, at launch.", cars[0], many(early), many(late))
 	})
 	return ok
 }
@@ -236,8 +236,8 @@ func (p *parking) nobody() {
 	binds := len(p.t.Binds())
 	if late.fines(2 * time.Minute)[0] > 0 {
 		p.t.Diagnose("time-stands-still", "Ticks reach all tasks, but no car is ever fined. Check what you compare the "+
-			"expiration time with. NowMillis() is called only once, at launch, whereas ops.NowMillis() returns the current "+
-			"time whenever the statement runs.")
+			"expiration time with. To get the current time, use ops.NowMillis(). Without the ops prefix, the function is "+
+			"called only once, at launch.")
 		return
 	}
 	seen := map[any]bool{}

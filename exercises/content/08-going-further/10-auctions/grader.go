@@ -108,8 +108,8 @@ func (h *hall) later(item string) (ok bool) {
 		if ok = Equal(got, M{item: "alice"}); !ok {
 			k.Fail("time-of-launch", "A 10-minute auction for %q started 3 hours after launch, and alice bid immediately. "+
 				`After the auction ended, the "sold" query returned %v instead of %v. Your module computed an end time that was `+
-				"earlier than the start of the auction. NowMillis() is called only once, at launch. Use ops.NowMillis(), which "+
-				"returns the current time whenever the statement runs.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
+				"earlier than the start of the auction. To get the current time, use ops.NowMillis(). Without the ops prefix, "+
+				"the function is called only once, at launch.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
 		}
 	})
 	return ok

@@ -76,8 +76,8 @@ func Grade(t *grade.T) {
 				Why: "If the append command returned as soon as the record was sent, it could not report a rejected record. Your " +
 					"next command might also read the profile before the record was stored."},
 			{Name: "WhenStored", Text: WhenStored, Code: "not-when-stored",
-				Why: "A program can use AppendAck to wait only until the record is stored, but the append command waits longer. " +
-					"If the append command returned before the record was processed, your next command might read the old value."},
+				Why: `"ramaworkshop append" waits until the record is processed, not just stored. Otherwise, your next command ` +
+					"might read the old value. (A Go program can choose the shorter wait with AppendAck.)"},
 			{Name: "WhenProcessed", Text: WhenProcessed},
 		})
 	})
