@@ -88,3 +88,17 @@ func (f *Found) apply(d *draft) (uint64, error) {
 	}
 	return 0, nil
 }
+
+// A recovery skips this many versions and instance numbers, which the lost conductors may have handed out.
+const skippedVersions, skippedInstances = 1_000_000, 1000
+
+// Recovery is the Action that restores a cluster from the state of one node after its quorum is lost. It is applied
+// offline and is never in the Raft log.
+type Recovery struct{ Node string }
+
+func (r Recovery) apply(d *draft) (uint64, error) {
+	d.Last += skippedInstances
+	d.Version += skippedVersions
+	d.did("", "recover the cluster from node "+r.Node)
+	return 0, nil
+}

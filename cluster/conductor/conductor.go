@@ -260,28 +260,6 @@ func (c *Conductor) wait(ctx context.Context, f raft.Future) error {
 	}
 }
 
-// Progress is how far a conductor is.
-type Progress struct {
-	// ID is that of its node, and Voters is the configuration that it has. Earlier releases report neither.
-	ID     string   `json:"id,omitempty"`
-	Voters []Member `json:"voters,omitempty"`
-	// Member: it is one of those that keep the state.
-	Member bool `json:"member"`
-	Leads  bool `json:"leads"`
-	// Members is how many there are.
-	Members int `json:"members"`
-	// Entries is how many entries of the common log it has, Applied how many of them are in its state, and Version that of
-	// the state.
-	Entries uint64 `json:"entries"`
-	Applied uint64 `json:"applied"`
-	Version uint64 `json:"version"`
-	// StateIndex is the log index of the last command in the state of that Version, 0 if it is unknown. Conductors with
-	// the same StateIndex must have the same Version.
-	StateIndex uint64 `json:"state_index,omitempty"`
-	// Silent is how long it has not heard of the leader.
-	Silent time.Duration `json:"silent"`
-}
-
 // Progress returns how far this conductor is.
 func (c *Conductor) Progress() Progress {
 	p := Progress{ID: c.cfg.ID, Leads: c.Leads(), Applied: c.raft.AppliedIndex(), Voters: c.Members()}

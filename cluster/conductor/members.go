@@ -10,18 +10,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Member is a voter of the Raft configuration.
-type Member struct {
-	ID      string `json:"id"`
-	Address string `json:"address"`
-	// Name is the node's name. It is empty in configurations that earlier releases wrote.
-	Name string `json:"name,omitempty"`
-}
-
 // raftAddress is what Raft takes for the member's address: NAME/ID@HOST:PORT. Raft refuses a configuration with
 // duplicate addresses, and identifies votes and connections by address. With the ID in it, none of that depends on
 // which node has which HOST:PORT at the moment.
-func (m Member) raftAddress() raft.ServerAddress {
+func raftAddress(m Member) raft.ServerAddress {
 	return raft.ServerAddress(m.Name + "/" + m.ID + "@" + m.Address)
 }
 
@@ -37,7 +29,7 @@ func memberAt(id raft.ServerID, address raft.ServerAddress) Member {
 
 func configurationOf(members ...Member) (conf raft.Configuration) {
 	for _, m := range members {
-		conf.Servers = append(conf.Servers, raft.Server{ID: raft.ServerID(m.ID), Address: m.raftAddress()})
+		conf.Servers = append(conf.Servers, raft.Server{ID: raft.ServerID(m.ID), Address: raftAddress(m)})
 	}
 	return conf
 }
@@ -73,7 +65,7 @@ func (c *Conductor) Bootstrap(members []Member) error {
 
 // Add adds a member, or changes its address. Only the leader can.
 func (c *Conductor) Add(ctx context.Context, m Member) error {
-	return c.wait(ctx, c.raft.AddVoter(raft.ServerID(m.ID), m.raftAddress(), 0, patience(ctx)))
+	return c.wait(ctx, c.raft.AddVoter(raft.ServerID(m.ID), raftAddress(m), 0, patience(ctx)))
 }
 
 // Remove removes a member, which may be the leader itself. Only the leader can.
@@ -83,7 +75,7 @@ func (c *Conductor) Remove(ctx context.Context, id string) error {
 
 // HandOver transfers leadership to another member.
 func (c *Conductor) HandOver(ctx context.Context, to Member) error {
-	return c.wait(ctx, c.raft.LeadershipTransferToServer(raft.ServerID(to.ID), to.raftAddress()))
+	return c.wait(ctx, c.raft.LeadershipTransferToServer(raft.ServerID(to.ID), raftAddress(to)))
 }
 
 // resolver gives Raft the current address of a member.
@@ -102,7 +94,7 @@ func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 			m.Address = all[i].Address
 		}
 	}
-	return m.raftAddress(), nil
+	return raftAddress(m), nil
 }
 
 type layer struct{ Streams }

@@ -16,21 +16,6 @@ import (
 
 // The functions of this file work on the Raft state in a store. Those that write require that no Conductor uses it.
 
-// Position describes the Raft state in a store.
-type Position struct {
-	// Term is the current term. LastTerm and LastIndex are those of the last log entry.
-	Term      uint64 `json:"term"`
-	LastTerm  uint64 `json:"last_term"`
-	LastIndex uint64 `json:"last_index"`
-	// Voters is the latest configuration in the log.
-	Voters []Member `json:"voters"`
-}
-
-// Behind reports whether the other log is more up to date, by Raft's rule.
-func (p Position) Behind(o Position) bool {
-	return p.LastTerm < o.LastTerm || p.LastTerm == o.LastTerm && p.LastIndex < o.LastIndex
-}
-
 // The keys of Raft's stable store.
 var currentTerm, voteTerm, voteCandidate = []byte("CurrentTerm"), []byte("LastVoteTerm"), []byte("LastVoteCand")
 
@@ -45,12 +30,12 @@ func PositionOf(db *storage.DB) (p Position, err error) {
 	if len(term) == 8 {
 		p.Term = binary.BigEndian.Uint64(term)
 	}
-	meta, err := readMeta(now)
+	snap, err := readMeta(now)
 	if err != nil {
 		return p, err
 	}
-	if meta != nil {
-		p.LastTerm, p.LastIndex, p.Voters = meta.Term, meta.Index, membersOf(meta.Configuration)
+	if snap != nil {
+		p.LastTerm, p.LastIndex, p.Voters = snap.Term, snap.Index, membersOf(snap.Configuration)
 	}
 	it, err := now.Iter(logKey(p.LastIndex+1), storage.After(logPrefix))
 	if err != nil {
@@ -129,20 +114,20 @@ func Replay(db *storage.DB) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	meta, err := readMeta(db)
+	snap, err := readMeta(db)
 	if err != nil {
 		return nil, err
 	}
 	m, from := offline(), uint64(1)
-	if meta != nil {
-		_, r, err := snapshots{db: db}.Open(meta.ID)
+	if snap != nil {
+		_, r, err := snapshots{db: db}.Open(snap.ID)
 		if err == nil {
 			err = m.Restore(r)
 		}
 		if err != nil {
 			return nil, err
 		}
-		from = meta.Index + 1
+		from = snap.Index + 1
 	}
 	for i := from; i <= p.LastIndex; i++ {
 		var entry raft.Log
@@ -163,14 +148,11 @@ func offline() *machine {
 	return m
 }
 
-// A recovery skips this many versions and instance numbers, which the lost conductors may have handed out.
-const skippedVersions, skippedInstances = 1_000_000, 1000
-
 // Recover makes a member the only voter, with the state that Replay returns.
 func Recover(db *storage.DB, self Member, by string, at time.Time) error {
 	rc := raft.DefaultConfig()
 	rc.LocalID, rc.Logger = raft.ServerID(self.ID), libraryLog(slog.New(slog.DiscardHandler))
-	fsm := recovering{offline(), Command{By: by, At: at, Do: recovery{self.Name}}}
+	fsm := recovering{offline(), Command{By: by, At: at, Do: Recovery{Node: self.Name}}}
 	return raft.RecoverCluster(rc, fsm, logStore{db}, votes{db: db}, newSnapshots(db), nil, configurationOf(self))
 }
 
@@ -183,14 +165,4 @@ type recovering struct {
 func (r recovering) Snapshot() (raft.FSMSnapshot, error) {
 	s, _, err := r.state.Apply(r.last)
 	return snapshot{s}, errors.Join(r.err, err)
-}
-
-// recovery is the Action of Recover. It is never in the log.
-type recovery struct{ node string }
-
-func (r recovery) apply(d *draft) (uint64, error) {
-	d.Last += skippedInstances
-	d.Version += skippedVersions
-	d.did("", "recover the cluster from node "+r.node)
-	return 0, nil
 }

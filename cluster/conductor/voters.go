@@ -1,0 +1,48 @@
+package conductor
+
+import "time"
+
+// Member is a voter of the Raft configuration.
+type Member struct {
+	ID      string `json:"id"`
+	Address string `json:"address"`
+	// Name is the node's name. It is empty in configurations that earlier releases wrote.
+	Name string `json:"name,omitempty"`
+}
+
+// Position describes the Raft state in a store.
+type Position struct {
+	// Term is the current term. LastTerm and LastIndex are those of the last log entry.
+	Term      uint64 `json:"term"`
+	LastTerm  uint64 `json:"last_term"`
+	LastIndex uint64 `json:"last_index"`
+	// Voters is the latest configuration in the log.
+	Voters []Member `json:"voters"`
+}
+
+// Behind reports whether the other log is more up to date, by Raft's rule.
+func (p Position) Behind(o Position) bool {
+	return p.LastTerm < o.LastTerm || p.LastTerm == o.LastTerm && p.LastIndex < o.LastIndex
+}
+
+// Progress is how far a conductor is.
+type Progress struct {
+	// ID is that of its node, and Voters is the configuration that it has. Earlier releases report neither.
+	ID     string   `json:"id,omitempty"`
+	Voters []Member `json:"voters,omitempty"`
+	// Member: it is one of those that keep the state.
+	Member bool `json:"member"`
+	Leads  bool `json:"leads"`
+	// Members is how many there are.
+	Members int `json:"members"`
+	// Entries is how many entries of the common log it has, Applied how many of them are in its state, and Version that of
+	// the state.
+	Entries uint64 `json:"entries"`
+	Applied uint64 `json:"applied"`
+	Version uint64 `json:"version"`
+	// StateIndex is the log index of the last command in the state of that Version, 0 if it is unknown. Conductors with
+	// the same StateIndex must have the same Version.
+	StateIndex uint64 `json:"state_index,omitempty"`
+	// Silent is how long it has not heard of the leader.
+	Silent time.Duration `json:"silent"`
+}
