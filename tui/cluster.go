@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
@@ -32,7 +32,7 @@ type ClusterSight struct {
 	At    time.Time
 	Nodes []api.Node
 	// State is nil when the cluster does not answer; Gone says why then.
-	State *conductor.State
+	State *meta.State
 	Gone  error
 	// Health is what the workers of each module tell, nil before they did.
 	Health map[string]status.Health
@@ -134,7 +134,7 @@ func watchNode(
 	defer asking.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	states, failed := make(chan *conductor.State), make(chan error, 1)
+	states, failed := make(chan *meta.State), make(chan error, 1)
 	asking.Go(func() {
 		for q := (api.StateQuery{Log: true}); ; {
 			seen, err := node.Newer(ctx, q)
@@ -182,7 +182,7 @@ func watchNode(
 
 // observed returns the node's current view of a state, or the state itself if nothing differs. Without a leader,
 // workers stop and restart while the version stays the same, so waiting for a newer version would miss them.
-func observed(ctx context.Context, node *api.Client, state *conductor.State) *conductor.State {
+func observed(ctx context.Context, node *api.Client, state *meta.State) *meta.State {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != state.Version || reflect.DeepEqual(seen.State, state) {
 		return state

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -33,22 +33,22 @@ type fakeCluster struct {
 
 func newFakeCluster() *fakeCluster {
 	f := &fakeCluster{here: true, changed: make(chan struct{})}
-	f.now = ClusterSight{At: clock(0), State: &conductor.State{Cluster: "one", Version: 1}, Nodes: []api.Node{
+	f.now = ClusterSight{At: clock(0), State: &meta.State{Cluster: "one", Version: 1}, Nodes: []api.Node{
 		{Name: "node1", State: "alive", Leader: true, Workers: 1}, {Name: "node2", State: "alive", Workers: 1},
 		{Name: "node3", State: "alive"},
 	}}
 	ended := clock(0).Add(216 * time.Millisecond)
-	f.now.State.Log = []conductor.Operation{
+	f.now.State.Log = []meta.Operation{
 		{Number: 1, At: clock(0), By: "ann", What: "launch", Module: "Words", Ended: &ended},
 	}
-	f.now.State.Modules = map[string]*conductor.Module{"Words": {
-		Name: "Words", State: conductor.Running, Instances: []*conductor.Instance{{
+	f.now.State.Modules = map[string]*meta.Module{"Words": {
+		Name: "Words", State: meta.Running, Instances: []*meta.Instance{{
 			Number: 1, Tasks: 8, Threads: 3,
-			Workers: []conductor.Worker{
-				{Node: "node1", State: conductor.Serving, Incarnation: 1},
-				{Node: "node2", State: conductor.Serving, Incarnation: 1},
+			Workers: []meta.Worker{
+				{Node: "node1", State: meta.Serving, Incarnation: 1},
+				{Node: "node2", State: meta.Serving, Incarnation: 1},
 			},
-			Groups: []conductor.Group{{Leader: 0}, {Leader: 1}, {Leader: 0}},
+			Groups: []meta.Group{{Leader: 0}, {Leader: 1}, {Leader: 0}},
 		}},
 	}}
 	return f
@@ -151,7 +151,7 @@ func (f *fakeCluster) watched() int {
 }
 
 // set changes the cluster, s seconds after the beginning. What was seen before stays as it was.
-func (f *fakeCluster) set(s int, change func(now *ClusterSight, words *conductor.Module)) {
+func (f *fakeCluster) set(s int, change func(now *ClusterSight, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.now = nextSight(f.now, s, change)
@@ -160,25 +160,25 @@ func (f *fakeCluster) set(s int, change func(now *ClusterSight, words *conductor
 }
 
 // nextSight is a sight with a change, of which nothing is shared that the change may touch.
-func nextSight(was ClusterSight, s int, change func(now *ClusterSight, words *conductor.Module)) ClusterSight {
+func nextSight(was ClusterSight, s int, change func(now *ClusterSight, words *meta.Module)) ClusterSight {
 	now := ClusterSight{At: clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
 	words := *was.State.Modules["Words"]
 	words.Instances = nil
 	for _, i := range was.State.Modules["Words"].Instances {
 		c := *i
-		c.Workers = append([]conductor.Worker{}, i.Workers...)
+		c.Workers = append([]meta.Worker{}, i.Workers...)
 		words.Instances = append(words.Instances, &c)
 	}
 	state := *was.State
 	state.Version++
-	state.Modules = map[string]*conductor.Module{"Words": &words}
+	state.Modules = map[string]*meta.Module{"Words": &words}
 	now.State = &state
 	change(&now, &words)
 	return now
 }
 
-func worker(n int, state conductor.WorkerState, incarnation uint64, reason string) func(*ClusterSight, *conductor.Module) {
-	return func(_ *ClusterSight, words *conductor.Module) {
+func worker(n int, state meta.WorkerState, incarnation uint64, reason string) func(*ClusterSight, *meta.Module) {
+	return func(_ *ClusterSight, words *meta.Module) {
 		w := &words.Instances[0].Workers[n]
 		w.State, w.Incarnation, w.Reason = state, incarnation, reason
 	}
@@ -203,19 +203,19 @@ func TestCluster(t *testing.T) {
 			t.Parallel()
 			d, f := withCluster(t, w, h)
 			d.press("7").sees("worker 1").golden(name("cluster"))
-			f.set(5, worker(1, conductor.Down, 1, "signal: killed"))
+			f.set(5, worker(1, meta.Down, 1, "signal: killed"))
 			d.sees("no leader for thread 1", "09:00:05 ✗").golden(name("cluster-down"))
-			f.set(6, worker(1, conductor.Starting, 2, "signal: killed"))
-			f.set(7, worker(1, conductor.Serving, 2, ""))
+			f.set(6, worker(1, meta.Starting, 2, "signal: killed"))
+			f.set(7, worker(1, meta.Serving, 2, ""))
 			d.sees("09:00:07").misses("no leader for")
-			f.set(9, func(now *ClusterSight, words *conductor.Module) {
+			f.set(9, func(now *ClusterSight, words *meta.Module) {
 				now.Nodes[0] = api.Node{Name: "node1", State: "failed"}
 				now.Nodes[1].Leader = true
-				worker(0, conductor.Lost, 1, "its node is unavailable")(now, words)
+				worker(0, meta.Lost, 1, "its node is unavailable")(now, words)
 			})
 			d.sees("node2 is now the leader", "no leader for thread 0").golden(name("cluster-lost"))
 			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
-			f.set(12, func(now *ClusterSight, _ *conductor.Module) { *now = ClusterSight{At: clock(12), Gone: errNoCluster} })
+			f.set(12, func(now *ClusterSight, _ *meta.Module) { *now = ClusterSight{At: clock(12), Gone: errNoCluster} })
 			d.sees("The cluster no longer exists.", "ramaworkshop cluster up").golden(name("cluster-gone"))
 		})
 	}
@@ -226,7 +226,7 @@ func TestLostWorkerIsSeen(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])
-		add := func(now *ClusterSight, _ *conductor.Module) {
+		add := func(now *ClusterSight, _ *meta.Module) {
 			for i, name := range []string{"Accounts", "Bids", "Clicks", "Drafts"} {
 				m := newFakeCluster().now.State.Modules["Words"]
 				m.Name, m.Instances[0].Number = name, uint64(i+2)
@@ -235,11 +235,11 @@ func TestLostWorkerIsSeen(t *testing.T) {
 		}
 		f.set(1, add)
 		d.press("7").sees("Accounts is running")
-		f.set(5, func(now *ClusterSight, words *conductor.Module) {
+		f.set(5, func(now *ClusterSight, words *meta.Module) {
 			add(now, words)
 			now.Nodes[1].State = "failed"
-			worker(1, conductor.Lost, 1, "its node is unavailable")(now, words)
-			now.State.Modules["Drafts"].Instances[0].Workers[1].State = conductor.Lost
+			worker(1, meta.Lost, 1, "its node is unavailable")(now, words)
+			now.State.Modules["Drafts"].Instances[0].Workers[1].State = meta.Lost
 		})
 		d.sees("Drafts is degraded", "worker 1  node2  lost").settle()
 		if n := strings.Count(d.screen(), "✗ worker 1  node2  lost"); n != 2 {
@@ -295,7 +295,7 @@ func TestClusterCostsNothing(t *testing.T) {
 	d.press("1").sees("▸1 Task")
 	watched(0)
 	// What happened meanwhile did not happen just now.
-	f.set(5, worker(1, conductor.Serving, 7, ""))
+	f.set(5, worker(1, meta.Serving, 7, ""))
 	d.press("7").sees("worker 1").settle().misses("exited", "connecting")
 	watched(1)
 	d.press("esc").sees("exercises passed")
@@ -319,22 +319,22 @@ func TestClusterComes(t *testing.T) {
 func TestClusterChanges(t *testing.T) {
 	for _, c := range []struct {
 		name  string
-		steps []func(*ClusterSight, *conductor.Module)
+		steps []func(*ClusterSight, *meta.Module)
 		want  string
 	}{
-		{"nothing", []func(*ClusterSight, *conductor.Module){worker(0, conductor.Serving, 1, "")}, ""},
-		{"a worker that is back at once", []func(*ClusterSight, *conductor.Module){worker(0, conductor.Serving, 2, "")},
+		{"nothing", []func(*ClusterSight, *meta.Module){worker(0, meta.Serving, 1, "")}, ""},
+		{"a worker that is back at once", []func(*ClusterSight, *meta.Module){worker(0, meta.Serving, 2, "")},
 			"!worker 0 of Words on node1 exited: restarting|worker 0 of Words restarted"},
-		{"a worker that does not come up", []func(*ClusterSight, *conductor.Module){
-			worker(0, conductor.Down, 1, "no disk"), worker(0, conductor.Starting, 2, "no disk"),
-			worker(0, conductor.Down, 2, "still none"), worker(0, conductor.Serving, 3, "")},
+		{"a worker that does not come up", []func(*ClusterSight, *meta.Module){
+			worker(0, meta.Down, 1, "no disk"), worker(0, meta.Starting, 2, "no disk"),
+			worker(0, meta.Down, 2, "still none"), worker(0, meta.Serving, 3, "")},
 			"!worker 0 of Words on node1 exited: no disk|!worker 0 of Words on node1 exited: still none|worker 0 of Words restarted"},
-		{"a node that comes, leaves and is forgotten", []func(*ClusterSight, *conductor.Module){
-			func(s *ClusterSight, _ *conductor.Module) {
+		{"a node that comes, leaves and is forgotten", []func(*ClusterSight, *meta.Module){
+			func(s *ClusterSight, _ *meta.Module) {
 				s.Nodes = append(s.Nodes, api.Node{Name: "node4", State: "alive"})
 			},
-			func(s *ClusterSight, _ *conductor.Module) { s.Nodes[3].State = "left" },
-			func(s *ClusterSight, _ *conductor.Module) { s.Nodes = s.Nodes[:3] }},
+			func(s *ClusterSight, _ *meta.Module) { s.Nodes[3].State = "left" },
+			func(s *ClusterSight, _ *meta.Module) { s.Nodes = s.Nodes[:3] }},
 			"node4 joined|node4 left the cluster"},
 	} {
 		was, fell, got := newFakeCluster().now, map[workerKey]bool{}, []string{}
@@ -357,7 +357,7 @@ func TestClusterChanges(t *testing.T) {
 // fakeNode answers as a node of a cluster.
 type fakeNode struct {
 	api.Service
-	states chan *conductor.State
+	states chan *meta.State
 	nodes  []api.Node
 }
 
@@ -379,7 +379,7 @@ func TestWatchNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := &fakeNode{states: make(chan *conductor.State), nodes: newFakeCluster().now.Nodes}
+	node := &fakeNode{states: make(chan *meta.State), nodes: newFakeCluster().now.Nodes}
 	server := grpc.NewServer()
 	api.Register(server, node, func(context.Context, string) error { return nil })
 	served := make(chan struct{})
@@ -390,7 +390,7 @@ func TestWatchNode(t *testing.T) {
 		ended <- watchNode(t.Context(), l.Addr().String(), healths, func(s ClusterSight) { sights <- s })
 	}()
 	for version := uint64(1); version <= 3; version++ {
-		node.states <- &conductor.State{Version: version}
+		node.states <- &meta.State{Version: version}
 		if s := <-sights; s.State.Version != version || len(s.Nodes) != 3 {
 			t.Errorf("after version %d it sees %+v", version, s)
 		}
@@ -409,7 +409,7 @@ func TestWatchNode(t *testing.T) {
 // leaderlessNode is a node of a cluster without a leader: its state changes, but the version does not.
 type leaderlessNode struct {
 	fakeNode
-	state atomic.Pointer[conductor.State]
+	state atomic.Pointer[meta.State]
 }
 
 func (n *leaderlessNode) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) {
@@ -427,7 +427,7 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := newFakeCluster().now
-	after := nextSight(before, 1, worker(0, conductor.Lost, 1, "its node is unavailable"))
+	after := nextSight(before, 1, worker(0, meta.Lost, 1, "its node is unavailable"))
 	before.State.Version, after.State.Version = 7, 7
 	node := &leaderlessNode{fakeNode: fakeNode{nodes: []api.Node{{Name: "node1", State: "alive"}}}}
 	node.state.Store(before.State)
@@ -441,7 +441,7 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	lost := false
 	err = watchNode(ctx, l.Addr().String(), nil, func(s ClusterSight) {
 		node.state.Store(after.State)
-		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == conductor.Lost; lost {
+		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == meta.Lost; lost {
 			cancel()
 		}
 	})

@@ -7,7 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -42,7 +42,7 @@ func askWorkers(ctx context.Context, address string, tell func(map[string]status
 		}
 		all, silent := map[string]status.Health{}, false
 		for name, m := range seen.State.Modules {
-			if m.State == conductor.Failed || m.State == conductor.Destroying || m.State == conductor.Launching {
+			if m.State == meta.Failed || m.State == meta.Destroying || m.State == meta.Launching {
 				continue
 			}
 			if ctx.Err() != nil {
@@ -69,7 +69,7 @@ func askWorkers(ctx context.Context, address string, tell func(map[string]status
 func escaped(s string) string { return clean(value.EscapeLines(s)) }
 
 // ails are what is wrong with the topologies and the data of a module, a sentence each.
-func ails(m *conductor.Module, h status.Health) []string {
+func ails(m *meta.Module, h status.Health) []string {
 	var out []string
 	add := func(format string, args ...any) { out = append(out, escaped(fmt.Sprintf(format, args...))) }
 	waiting, failing := status.Waiting(h.Failing)
@@ -106,11 +106,11 @@ func ails(m *conductor.Module, h status.Health) []string {
 	for _, b := range h.Busy {
 		add("a Go function is blocking its task thread: %v", b)
 	}
-	if h.Silent != "" && m.State == conductor.Running && allRun(m) {
+	if h.Silent != "" && m.State == meta.Running && allRun(m) {
 		add("topology status is unknown: %s", h.Silent)
 	}
 	for _, w := range h.Missing {
-		if w.State == conductor.Serving && !w.Unavailable { // why others do not run is said beside them
+		if w.State == meta.Serving && !w.Unavailable { // why others do not run is said beside them
 			add("%v", w)
 		}
 	}
@@ -129,7 +129,7 @@ func moving(h status.Health) []string {
 }
 
 // healthRows draw what is wrong with a module, and the command that says more; most is how many lines each has.
-func healthRows(m *conductor.Module, h status.Health, w, most int) []string {
+func healthRows(m *meta.Module, h status.Health, w, most int) []string {
 	var rows []string
 	for _, s := range moving(h) {
 		rows = append(rows, indent(wrap(s, w-2), look.wanting.Render(workGlyph)+" ")...)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
@@ -19,7 +19,7 @@ func TestClusterShowsTrouble(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])
 		d.press("7").sees("worker 1").misses("✗", "ramaworkshop status")
-		f.set(2, func(now *ClusterSight, _ *conductor.Module) {
+		f.set(2, func(now *ClusterSight, _ *meta.Module) {
 			now.Page = "http://127.0.0.1:8888"
 			now.Health = map[string]status.Health{"Words": {
 				Failing: []status.Failing{
@@ -51,14 +51,14 @@ func TestAils(t *testing.T) {
 		"1 record waiting for worker 1 on node2; sum is waiting for worker 1 on node2": {
 			Failing:      []status.Failing{{Topology: "count", Blame: status.BlameWorker}},
 			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Blame: status.BlameWorker}},
-			Missing:      []status.Missing{{Worker: 1, Node: "node2", State: conductor.Lost}},
+			Missing:      []status.Missing{{Worker: 1, Node: "node2", State: meta.Lost}},
 		},
 		`sum is blocked after 1 failed attempt: \x1b[2J\x9b`: {
 			Microbatches: []status.Microbatch{{Topology: "sum", Failed: 1, Why: "\x1b[2J\x9b"}},
 		},
 		"sum is paused": {Microbatches: []status.Microbatch{{Topology: "sum", Paused: true}}},
 		"worker 1 on node2 has given no answer in 2s": {Missing: []status.Missing{
-			{Worker: 1, Node: "node2", State: conductor.Serving, Why: "has given no answer in 2s"}, {State: conductor.Lost},
+			{Worker: 1, Node: "node2", State: meta.Serving, Why: "has given no answer in 2s"}, {State: meta.Lost},
 		}},
 		"topology status is unknown: no answer in 2s": {Silent: "no answer in 2s"},
 	} {
@@ -66,7 +66,7 @@ func TestAils(t *testing.T) {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}
-	words.Instances[0].Workers[0].State = conductor.Down
+	words.Instances[0].Workers[0].State = meta.Down
 	if got := ails(words, status.Health{Silent: "no answer"}); got != nil {
 		t.Errorf("that a worker is down is said already, and again: %q", got)
 	}
@@ -81,7 +81,7 @@ func TestWorkersAreNotCut(t *testing.T) {
 		f.now.State.Modules[name] = m
 	}
 	w := f.now.State.Modules["Words"].Instances[0]
-	w.Workers = append(w.Workers, conductor.Worker{Node: "node3", State: conductor.Serving})
+	w.Workers = append(w.Workers, meta.Worker{Node: "node3", State: meta.Serving})
 	w.Groups[2].Leader = 2
 	for range 9 {
 		f.now.State.Log = append(f.now.State.Log, f.now.State.Log[0])
@@ -103,7 +103,7 @@ func TestWorkersAreNotCut(t *testing.T) {
 
 // The pane does not call a module or a worker running unless it is known to be.
 func TestClusterConditions(t *testing.T) {
-	shows := func(change func(s *ClusterSight, m *conductor.Module), wants ...string) {
+	shows := func(change func(s *ClusterSight, m *meta.Module), wants ...string) {
 		t.Helper()
 		s := newFakeCluster().now
 		change(&s, s.State.Modules["Words"])
@@ -114,12 +114,12 @@ func TestClusterConditions(t *testing.T) {
 			}
 		}
 	}
-	shows(func(_ *ClusterSight, m *conductor.Module) { m.Now().Workers[1].Reason = supervisor.Unresponsive },
+	shows(func(_ *ClusterSight, m *meta.Module) { m.Now().Workers[1].Reason = supervisor.Unresponsive },
 		"Words is degraded", "✗ worker 1  node2  not responding  hosts thread")
-	shows(func(s *ClusterSight, _ *conductor.Module) {
-		s.Health = map[string]status.Health{"Words": {Missing: []status.Missing{{Worker: 1, State: conductor.Serving}}}}
+	shows(func(s *ClusterSight, _ *meta.Module) {
+		s.Health = map[string]status.Health{"Words": {Missing: []status.Missing{{Worker: 1, State: meta.Serving}}}}
 	}, "Words is in an unknown state", "worker 0  node1  running", "worker 1  node2  unknown")
-	shows(func(s *ClusterSight, m *conductor.Module) {
+	shows(func(s *ClusterSight, m *meta.Module) {
 		m.Name = "Wo\nrds\x1b"
 		for i := range s.Nodes {
 			s.Nodes[i].Leader = false

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // clusterNews is a line of what happened to a cluster.
@@ -62,16 +62,16 @@ func changes(was, now ClusterSight, fell map[workerKey]bool) []clusterNews {
 				}
 				key, who := workerKey{i.Number, n}, fmt.Sprintf("worker %d of %s", n, m.Name)
 				// A worker is started again so soon that it may not be seen to be down.
-				again := w.Incarnation != before.Incarnation && before.State == conductor.Serving
-				if ended := again || w.State == conductor.Down && before.State != w.State; ended {
+				again := w.Incarnation != before.Incarnation && before.State == meta.Serving
+				if ended := again || w.State == meta.Down && before.State != w.State; ended {
 					fell[key] = true
 					add(true, "%s on %s exited: %s", who, w.Node, cmp.Or(w.Reason, before.Reason, "restarting"))
 				}
 				switch {
-				case w.State == conductor.Lost && before.State != w.State:
+				case w.State == meta.Lost && before.State != w.State:
 					fell[key] = true
 					add(true, "%s is unavailable because node %s was lost", who, w.Node)
-				case w.State == conductor.Serving && fell[key]:
+				case w.State == meta.Serving && fell[key]:
 					delete(fell, key)
 					add(false, "%s restarted", who)
 				}
@@ -88,7 +88,7 @@ func nodeBecame(state string) string {
 }
 
 // workerOf is a worker as it was, nil when it was not there.
-func workerOf(s *conductor.State, module string, instance uint64, worker int) *conductor.Worker {
+func workerOf(s *meta.State, module string, instance uint64, worker int) *meta.Worker {
 	if s == nil || s.Modules[module] == nil {
 		return nil
 	}
@@ -101,7 +101,7 @@ func workerOf(s *conductor.State, module string, instance uint64, worker int) *c
 }
 
 // operations are what people did to a cluster, as news.
-func operations(s *conductor.State) []clusterNews {
+func operations(s *meta.State) []clusterNews {
 	var out []clusterNews
 	for _, o := range s.Log {
 		n := clusterNews{at: o.At, bad: o.Failed != ""}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -132,18 +132,18 @@ func newsLines(n clusterNews, w int) []string {
 	return indent(wrap(n.text, w-width(lead+at)), look.quiet.Render(at)+style.Render(lead))
 }
 
-const workerRuns = status.Condition(conductor.Serving)
+const workerRuns = status.Condition(meta.Serving)
 
 var workerSigns = map[status.Condition]sign{
-	status.Unknown:                       {"?", "", look.wanting},
-	status.NotResponding:                 {"✗", "", look.trouble},
-	workerRuns:                           {"●", "", look.good},
-	status.Condition(conductor.Starting): {workGlyph, "", look.wanting},
-	status.Condition(conductor.Prepared): {workGlyph, "", look.wanting},
-	status.Condition(conductor.Copied):   {workGlyph, "", look.wanting},
-	status.Condition(conductor.Down):     {"✗", "", look.trouble},
-	status.Condition(conductor.Lost):     {"✗", "", look.trouble},
-	status.Condition(conductor.Ended):    {"○", "", look.quiet},
+	status.Unknown:                  {"?", "", look.wanting},
+	status.NotResponding:            {"✗", "", look.trouble},
+	workerRuns:                      {"●", "", look.good},
+	status.Condition(meta.Starting): {workGlyph, "", look.wanting},
+	status.Condition(meta.Prepared): {workGlyph, "", look.wanting},
+	status.Condition(meta.Copied):   {workGlyph, "", look.wanting},
+	status.Condition(meta.Down):     {"✗", "", look.trouble},
+	status.Condition(meta.Lost):     {"✗", "", look.trouble},
+	status.Condition(meta.Ended):    {"○", "", look.quiet},
 }
 
 // Which workers are listed; the others are counted.
@@ -232,7 +232,7 @@ func nodeRow(n api.Node, notes string, names int) string {
 }
 
 // whichOf says which one of two instances this is.
-func whichOf(m *conductor.Module, i *conductor.Instance) string {
+func whichOf(m *meta.Module, i *meta.Instance) string {
 	does := "serving"
 	switch {
 	case i.Leaving:
@@ -244,7 +244,7 @@ func whichOf(m *conductor.Module, i *conductor.Instance) string {
 }
 
 // workerRows draw a worker with the threads that it leads: behind it where there is room, else below.
-func workerRows(i *conductor.Instance, n int, c status.Condition, names, w int) []string {
+func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []string {
 	worker := i.Workers[n]
 	s := workerSigns[c]
 	row := s.style.Render(s.glyph) + " worker " + itoa(n) + "  " + fit(value.Escape(worker.Node), names) + "  " +
@@ -258,7 +258,7 @@ func workerRows(i *conductor.Instance, n int, c status.Condition, names, w int) 
 	rows := []string{cut(row, w)}
 	if len(has) > 0 {
 		leads := "leads "
-		if worker.State != conductor.Serving {
+		if worker.State != meta.Serving {
 			leads = "no leader for "
 		} else if c != workerRuns {
 			leads = "hosts "
@@ -293,7 +293,7 @@ func wrapParts(parts []string, w int) []string {
 }
 
 // tasksOf names the tasks of a thread, the first and the last of many.
-func tasksOf(i *conductor.Instance, thread int) string {
+func tasksOf(i *meta.Instance, thread int) string {
 	const most = 6
 	var tasks []string
 	for t := thread; t < i.Tasks; t += i.Threads {
@@ -309,8 +309,8 @@ func tasksOf(i *conductor.Instance, thread int) string {
 }
 
 // modulesOf are the modules of a cluster by name. Those that need a look come first: a pane may have no room for all.
-func modulesOf(s *conductor.State) []*conductor.Module {
-	var out, well []*conductor.Module
+func modulesOf(s *meta.State) []*meta.Module {
+	var out, well []*meta.Module
 	for _, name := range slices.Sorted(maps.Keys(s.Modules)) {
 		if m := s.Modules[name]; m.Reason == "" && allRun(m) {
 			well = append(well, m)
@@ -322,19 +322,19 @@ func modulesOf(s *conductor.State) []*conductor.Module {
 }
 
 // ailingFirst are the modules with those before the others whose workers tell that something is wrong.
-func ailingFirst(s *ClusterSight) []*conductor.Module {
+func ailingFirst(s *ClusterSight) []*meta.Module {
 	modules := modulesOf(s.State)
-	slices.SortStableFunc(modules, func(a, b *conductor.Module) int {
+	slices.SortStableFunc(modules, func(a, b *meta.Module) int {
 		return min(1, len(ails(b, s.Health[b.Name]))) - min(1, len(ails(a, s.Health[a.Name])))
 	})
 	return modules
 }
 
 // allRun reports whether all workers of a module run that should.
-func allRun(m *conductor.Module) bool {
-	return every(m.Instances, func(i *conductor.Instance) bool {
-		return every(i.Workers, func(w conductor.Worker) bool {
-			return status.Available(w) || w.State == conductor.Ended
+func allRun(m *meta.Module) bool {
+	return every(m.Instances, func(i *meta.Instance) bool {
+		return every(i.Workers, func(w meta.Worker) bool {
+			return status.Available(w) || w.State == meta.Ended
 		})
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // gradings is how often something was graded.
@@ -29,16 +29,16 @@ func TestGradedWithCluster(t *testing.T) {
 		d.settle()
 	}
 	graded(1)
-	f.set(5, worker(1, conductor.Down, 1, "signal: killed"))
+	f.set(5, worker(1, meta.Down, 1, "signal: killed"))
 	graded(2)
-	f.set(6, worker(1, conductor.Serving, 2, ""))
+	f.set(6, worker(1, meta.Serving, 2, ""))
 	graded(3)
 	d.press("s", "s").sees("Run these commands in a second terminal", "  ramaworkshop cluster up --nodes 3").press("q")
 	d.press("esc").sees("exercises passed")
-	f.set(7, worker(1, conductor.Down, 2, "signal: killed"))
+	f.set(7, worker(1, meta.Down, 2, "signal: killed"))
 	d.open(countsID)
 	graded(4)
-	f.set(8, worker(1, conductor.Serving, 3, ""))
+	f.set(8, worker(1, meta.Serving, 3, ""))
 	graded(4)
 	d.press("esc").sees("exercises passed")
 	d.press("esc").open("three-nodes") // as the cluster is now

@@ -11,8 +11,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
@@ -130,9 +130,9 @@ func (p *pulse) ask(ctx context.Context, address string, b *strings.Builder) (er
 }
 
 // records writes how many records the depots of a module have.
-func records(ctx context.Context, c *client.Opened, m *conductor.Module, b *strings.Builder) error {
-	down := func(w conductor.Worker) bool { return !status.Available(w) }
-	if i := m.Now(); m.State != conductor.Running || i == nil || slices.ContainsFunc(i.Workers, down) {
+func records(ctx context.Context, c *client.Opened, m *meta.Module, b *strings.Builder) error {
+	down := func(w meta.Worker) bool { return !status.Available(w) }
+	if i := m.Now(); m.State != meta.Running || i == nil || slices.ContainsFunc(i.Workers, down) {
 		return errNotAll
 	}
 	program, err := c.Program(m.Name)

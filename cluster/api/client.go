@@ -18,8 +18,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // Client asks one node. Its methods may be called from any goroutine.
@@ -185,8 +185,8 @@ func (c *Client) Worker(ctx context.Context, q WorkerQuery) (*Worker, error) {
 }
 
 // Conducts returns how far the node that is asked is as a conductor.
-func (c *Client) Conducts(ctx context.Context) (conductor.Progress, error) {
-	return call[conductor.Progress](ctx, c, "Conducts", &ConductsQuery{})
+func (c *Client) Conducts(ctx context.Context) (meta.Progress, error) {
+	return call[meta.Progress](ctx, c, "Conducts", &ConductsQuery{})
 }
 
 // Profile returns a profile of the process of the node that is asked.
@@ -225,8 +225,8 @@ func (c *Client) RemoveNow(ctx context.Context, q Removal) error {
 }
 
 // Order lets the leader apply a command, once.
-func (c *Client) Order(ctx context.Context, q Order) (conductor.Answer, error) {
-	return call[conductor.Answer](ctx, c, "Do", &q)
+func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
+	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
 type byKey struct{}
@@ -235,16 +235,16 @@ type byKey struct{}
 func As(ctx context.Context, who string) context.Context { return context.WithValue(ctx, byKey{}, who) }
 
 // Do changes the cluster. While nobody leads, it waits; what was refused is a *conductor.Refusal.
-func (c *Client) Do(ctx context.Context, a conductor.Action) (conductor.Answer, error) {
+func (c *Client) Do(ctx context.Context, a meta.Action) (meta.Answer, error) {
 	by, ok := ctx.Value(byKey{}).(string)
 	if !ok {
 		by = c.By
 	}
-	cmd, err := conductor.Command{ID: uuid.NewString(), By: by, At: time.Now(), Do: a}.Encode()
+	cmd, err := meta.Command{ID: uuid.NewString(), By: by, At: time.Now(), Do: a}.Encode()
 	if err != nil {
-		return conductor.Answer{}, err
+		return meta.Answer{}, err
 	}
-	return patiently(ctx, func(ctx context.Context) (conductor.Answer, error) {
+	return patiently(ctx, func(ctx context.Context) (meta.Answer, error) {
 		return c.Order(ctx, Order{Command: cmd})
 	})
 }
@@ -256,8 +256,8 @@ const mostTries = 5
 // nil when it is gone. The error says why it failed, or that it is stuck. Those of seen that are not nil are told how
 // the module is until then, whenever that changes.
 func (c *Client) Settled(
-	ctx context.Context, module string, a conductor.Answer, seen ...func(m *conductor.Module),
-) (*conductor.Module, error) {
+	ctx context.Context, module string, a meta.Answer, seen ...func(m *meta.Module),
+) (*meta.Module, error) {
 	q := StateQuery{After: a.Version - 1, Log: true}
 	tried := map[uint64]bool{}
 	for {

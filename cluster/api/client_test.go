@@ -18,7 +18,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -33,15 +33,15 @@ func (o *odd) State(context.Context, *StateQuery) (*Seen, error) {
 	if o.asked++; o.asked < 3 {
 		return nil, errors.New("no conductor leads")
 	}
-	return &Seen{State: &conductor.State{Version: 7}}, nil
+	return &Seen{State: &meta.State{Version: 7}}, nil
 }
 
-func (o *odd) Do(_ context.Context, q *Order) (conductor.Answer, error) {
-	cmd, err := conductor.DecodeCommand(q.Command)
+func (o *odd) Do(_ context.Context, q *Order) (meta.Answer, error) {
+	cmd, err := meta.DecodeCommand(q.Command)
 	if err != nil {
-		return conductor.Answer{}, err
+		return meta.Answer{}, err
 	}
-	_, a, err := (&conductor.State{}).Apply(cmd)
+	_, a, err := (&meta.State{}).Apply(cmd)
 	return a, err
 }
 
@@ -87,7 +87,7 @@ func TestAnswers(t *testing.T) {
 	if seen, err := c.State(t.Context(), StateQuery{}); err != nil || seen.State.Version != 7 {
 		t.Errorf("a state that comes later: %+v, %v", seen, err)
 	}
-	if _, err := c.Do(t.Context(), &conductor.Destroy{Module: "x"}); !errors.Is(err, conductor.ErrNotFound) {
+	if _, err := c.Do(t.Context(), &meta.Destroy{Module: "x"}); !errors.Is(err, meta.ErrNotFound) {
 		t.Errorf("a refusal: %v", err)
 	}
 	if names, err := c.Supervisors(t.Context()); err != nil || len(names) != 1 || names[0] != "a" {

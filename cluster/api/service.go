@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/status"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // Service is what a node answers.
@@ -23,7 +23,7 @@ type Service interface {
 	// Nodes returns the nodes, by name.
 	Nodes(ctx context.Context, q *NodesQuery) ([]Node, error)
 	// Do lets the leader apply a command.
-	Do(ctx context.Context, q *Order) (conductor.Answer, error)
+	Do(ctx context.Context, q *Order) (meta.Answer, error)
 	// Source returns a source of a module.
 	Source(ctx context.Context, q *SourceQuery) ([]byte, error)
 	// Log returns the end of the log of a worker on this node.
@@ -31,7 +31,7 @@ type Service interface {
 	// Worker returns what this node has of a worker that runs on it.
 	Worker(ctx context.Context, q *WorkerQuery) (*Worker, error)
 	// Conducts returns how far this node is as a conductor.
-	Conducts(ctx context.Context, q *ConductsQuery) (conductor.Progress, error)
+	Conducts(ctx context.Context, q *ConductsQuery) (meta.Progress, error)
 	// Profile returns a profile of this node's process.
 	Profile(ctx context.Context, q *ProfileQuery) ([]byte, error)
 	// Vouch is asked by a node that wants to found a cluster with this one.
@@ -72,7 +72,7 @@ const ObservedBits = 24
 
 // Seen is the State as a node sees it, without sources.
 type Seen struct {
-	State *conductor.State `json:"state"`
+	State *meta.State `json:"state"`
 	// Leader is the name of the node that leads the conductors, "" when there is none: then nothing changes.
 	Leader string `json:"leader,omitempty"`
 	// Observed is not 0 if the workers in State differ from the committed version, because they have restarted or
@@ -198,12 +198,12 @@ type SurveyQuery struct {
 type Surveyed struct {
 	ID string `json:"id"`
 	// Version is that of the newest state that the node has seen.
-	Version uint64             `json:"version"`
-	State   *conductor.State   `json:"state,omitempty"`
-	Workers []conductor.Report `json:"workers,omitempty"`
+	Version uint64        `json:"version"`
+	State   *meta.State   `json:"state,omitempty"`
+	Workers []meta.Report `json:"workers,omitempty"`
 	// Position and Leads are set on request. Leads means that a quorum has just confirmed the node as leader.
-	Position conductor.Position `json:"position,omitzero"`
-	Leads    bool               `json:"leads,omitempty"`
+	Position meta.Position `json:"position,omitzero"`
+	Leads    bool          `json:"leads,omitempty"`
 }
 
 const service = "ramaworkshop.Node"
@@ -227,8 +227,8 @@ type guarded struct {
 
 // answer is what travels back. Refusals keep their kind, and are no faults of the connection.
 type answer[A any] struct {
-	Value   A                  `json:"value"`
-	Refused *conductor.Refusal `json:"refused,omitempty"`
+	Value   A             `json:"value"`
+	Refused *meta.Refusal `json:"refused,omitempty"`
 }
 
 func method[Q, A any](name string, call func(Service, context.Context, *Q) (A, error)) grpc.MethodDesc {
@@ -243,7 +243,7 @@ func method[Q, A any](name string, call func(Service, context.Context, *Q) (A, e
 			return nil, status.Error(codes.PermissionDenied, err.Error())
 		}
 		v, err := call(g.Service, ctx, q)
-		var refused *conductor.Refusal
+		var refused *meta.Refusal
 		switch {
 		case err == nil:
 			return &answer[A]{Value: v}, nil

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -63,7 +63,7 @@ func (n *fakeNode) stall(ctx context.Context) error {
 }
 
 func (n *fakeNode) State(ctx context.Context, _ *api.StateQuery) (*api.Seen, error) {
-	s := &conductor.State{Cluster: "ours", Version: 1}
+	s := &meta.State{Cluster: "ours", Version: 1}
 	if n.foreign.Load() {
 		s.Cluster = "theirs"
 	}
@@ -80,12 +80,12 @@ func (n *fakeNode) Nodes(ctx context.Context, _ *api.NodesQuery) ([]api.Node, er
 	return slices.Clone(n.of.nodes), err
 }
 
-func (n *fakeNode) Do(ctx context.Context, q *api.Order) (conductor.Answer, error) {
+func (n *fakeNode) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	n.commands <- string(q.Command)
 	if n.stallsOnCommand.Load() {
 		n.stalled.Store(true)
 	}
-	return conductor.Answer{}, n.stall(ctx)
+	return meta.Answer{}, n.stall(ctx)
 }
 
 // opened returns a client that knows all nodes, and considers a node stalled after the given time.
@@ -130,7 +130,7 @@ func TestFollowsNodesThatMove(t *testing.T) {
 		c.known(o)
 	}
 	for _, node := range []*api.Client{early, o.Node()} {
-		if _, err := node.Do(t.Context(), &conductor.Note{Module: "Shop"}); err != nil {
+		if _, err := node.Do(t.Context(), &meta.Note{Module: "Shop"}); err != nil {
 			t.Error("after all nodes have moved:", err)
 		}
 	}
@@ -161,7 +161,7 @@ func TestFailsOverFromAStalledNode(t *testing.T) {
 			<-n2.commands
 		}
 		n1.answers(o.Node())
-		if _, err := o.Node().Do(t.Context(), &conductor.Note{Module: "Shop"}); err != nil {
+		if _, err := o.Node().Do(t.Context(), &meta.Note{Module: "Shop"}); err != nil {
 			t.Fatal(err)
 		}
 	}

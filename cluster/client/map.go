@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
@@ -32,7 +32,7 @@ func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, 
 		if err != nil {
 			return nil, noModule{err}
 		}
-		if m.State == conductor.Failed || m.State == conductor.Destroying {
+		if m.State == meta.Failed || m.State == meta.Destroying {
 			return nil, noModule{errors.New(strings.TrimSuffix(
 				fmt.Sprintf("module %s is not running (state: %s): %s", module, m.State, m.Reason), ": "))}
 		}
@@ -48,7 +48,7 @@ type noModule struct{ error }
 func (n noModule) Unwrap() []error { return []error{n.error, engine.ErrModuleNotFound} }
 
 // placeOf is nil while no worker serves.
-func placeOf(m *conductor.Module, version uint64) *Place {
+func placeOf(m *meta.Module, version uint64) *Place {
 	i := m.Now()
 	if i == nil || i.Leaving {
 		return nil
@@ -57,7 +57,7 @@ func placeOf(m *conductor.Module, version uint64) *Place {
 	some := false
 	for _, w := range i.Workers {
 		var at Worker
-		if w.State == conductor.Serving {
+		if w.State == meta.Serving {
 			at = Worker{Address: w.Address, Incarnation: w.Incarnation}
 			some = true
 		}
@@ -78,6 +78,6 @@ func (n Nodes) Modules(ctx context.Context) ([]string, error) {
 	names := slices.Sorted(maps.Keys(seen.State.Modules))
 	return slices.DeleteFunc(names, func(name string) bool {
 		m := seen.State.Modules[name]
-		return m.State == conductor.Failed || m.State == conductor.Destroying || m.State == conductor.Launching
+		return m.State == meta.Failed || m.State == meta.Destroying || m.State == meta.Launching
 	}), nil
 }

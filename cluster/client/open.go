@@ -14,8 +14,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -86,7 +86,7 @@ func (o *Opened) Update(_ context.Context, m *engine.Module, _ []string) error {
 
 // Destroy implements engine.Client.
 func (o *Opened) Destroy(ctx context.Context, module string) error {
-	done, err := o.Node().Do(ctx, &conductor.Destroy{Module: module})
+	done, err := o.Node().Do(ctx, &meta.Destroy{Module: module})
 	if err == nil {
 		_, err = o.Node().Settled(ctx, module, done)
 	}
@@ -96,9 +96,9 @@ func (o *Opened) Destroy(ctx context.Context, module string) error {
 // destroyError makes a conductor's refusal match the error that an in-process cluster returns in the same situation.
 func destroyError(err error) error {
 	switch {
-	case errors.Is(err, conductor.ErrNotFound):
+	case errors.Is(err, meta.ErrNotFound):
 		return noModule{err}
-	case errors.Is(err, conductor.ErrNeeded):
+	case errors.Is(err, meta.ErrNeeded):
 		return moduleInUse{err}
 	}
 	return err
@@ -118,7 +118,7 @@ func (o *Opened) SetOption(ctx context.Context, module, target, name string, v a
 	if err != nil {
 		return err
 	}
-	_, err = o.Node().Do(ctx, &conductor.SetOption{Module: module, Target: target, Name: name, Value: b})
+	_, err = o.Node().Do(ctx, &meta.SetOption{Module: module, Target: target, Name: name, Value: b})
 	return err
 }
 
@@ -149,7 +149,7 @@ func (o *Opened) Skip(
 
 // note tells the cluster's log of something that is done already, whether or not anybody leads the cluster now.
 func (o *Opened) note(ctx context.Context, module, what string) {
-	_, _ = o.Node().Do(ctx, &conductor.Note{Module: module, What: what})
+	_, _ = o.Node().Do(ctx, &meta.Note{Module: module, What: what})
 }
 
 // Node returns a client for questions about the whole cluster. Its calls go to the node that was opened while that
@@ -174,7 +174,7 @@ func (o *Opened) Busy(ctx context.Context, module string) ([]task.Busy, error) {
 
 // Telemetry asks workers what they have counted: those of the modules that serve in a state, and that which names.
 func (o *Opened) Telemetry(
-	ctx context.Context, s *conductor.State, which func(m *conductor.Module, w conductor.Worker) bool,
+	ctx context.Context, s *meta.State, which func(m *meta.Module, w meta.Worker) bool,
 ) []telemetry.Worker {
 	return o.modules.Telemetry(ctx, s, which)
 }

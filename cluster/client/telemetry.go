@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -69,7 +69,7 @@ func (c *Cluster) Profile(
 // Telemetry asks workers what they have counted: those of the modules that serve in a state, and that which names. The
 // answers are in the order of modules and workers; one without Threads has not answered.
 func (c *Cluster) Telemetry(
-	ctx context.Context, s *conductor.State, which func(m *conductor.Module, w conductor.Worker) bool,
+	ctx context.Context, s *meta.State, which func(m *meta.Module, w meta.Worker) bool,
 ) []telemetry.Worker {
 	out := []telemetry.Worker{}
 	var places []*Place
@@ -82,7 +82,7 @@ func (c *Cluster) Telemetry(
 		place := &Place{Instance: i.Number}
 		for _, w := range i.Workers {
 			at := Worker{Incarnation: w.Incarnation}
-			if w.State == conductor.Serving {
+			if w.State == meta.Serving {
 				at.Address = w.Address
 			}
 			place.Workers = append(place.Workers, at)

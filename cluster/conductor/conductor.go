@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -22,7 +23,7 @@ type Streams interface {
 	net.Listener
 	// Dial connects to a member. It must fail, or return a connection that does, if a node with another ID has the
 	// address: Raft's requests do not name their recipient, so that node would vote in the member's place.
-	Dial(to Member, timeout time.Duration) (net.Conn, error)
+	Dial(to meta.Member, timeout time.Duration) (net.Conn, error)
 }
 
 // Config of a Conductor.
@@ -55,7 +56,7 @@ type Conductor struct {
 	barrier atomic.Uint64 // the last term in which this conductor, as leader, has applied all earlier entries
 
 	mu      sync.Mutex
-	state   *State
+	state   *meta.State
 	index   uint64        // of the last command in state; 0 after a snapshot
 	changed chan struct{} // closed with the next change
 	err     error         // why it cannot go on
@@ -74,7 +75,7 @@ var (
 func Open(cfg Config) (*Conductor, error) {
 	cfg.Election = cmp.Or(cfg.Election, 500*time.Millisecond)
 	c := &Conductor{
-		cfg: cfg, state: &State{}, changed: make(chan struct{}), done: make(chan struct{}), opened: make(chan struct{}),
+		cfg: cfg, state: &meta.State{}, changed: make(chan struct{}), done: make(chan struct{}), opened: make(chan struct{}),
 		silent: make(chan struct{}),
 	}
 	defer close(c.opened)
@@ -168,14 +169,14 @@ func (c *Conductor) Err() error {
 }
 
 // State returns what this conductor knows now. Others may know more: see Fresh.
-func (c *Conductor) State() *State {
+func (c *Conductor) State() *meta.State {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.state
 }
 
 // Newer returns the first state after that version which this conductor learns of.
-func (c *Conductor) Newer(ctx context.Context, version uint64) (*State, error) {
+func (c *Conductor) Newer(ctx context.Context, version uint64) (*meta.State, error) {
 	for {
 		c.mu.Lock()
 		s, changed, err := c.state, c.changed, c.err
@@ -195,7 +196,7 @@ func (c *Conductor) Newer(ctx context.Context, version uint64) (*State, error) {
 
 // Fresh returns a state that includes every acknowledged command. Only the leader can. The first call of a term writes
 // a barrier to the log; later ones only confirm the leadership with a round of heartbeats.
-func (c *Conductor) Fresh(ctx context.Context) (*State, error) {
+func (c *Conductor) Fresh(ctx context.Context) (*meta.State, error) {
 	term := c.raft.CurrentTerm()
 	var confirm raft.Future
 	if c.barrier.Load() == term {
@@ -214,19 +215,19 @@ func (c *Conductor) Fresh(ctx context.Context) (*State, error) {
 }
 
 // Apply changes the state; only the leader can. After ErrUnsure the same command may be sent again, also to others.
-func (c *Conductor) Apply(ctx context.Context, cmd Command) (Answer, error) {
+func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, error) {
 	b, err := cmd.Encode()
 	if err != nil {
-		return Answer{}, err
+		return meta.Answer{}, err
 	}
 	f := c.raft.Apply(b, patience(ctx))
 	if err := c.wait(ctx, f); err != nil {
-		return Answer{}, err
+		return meta.Answer{}, err
 	}
 	c.raft.Barrier(0) // with the next entry the others learn at once that this one counts
 	r, ok := f.Response().(result)
 	if !ok {
-		return Answer{}, fmt.Errorf("%w: %w", ErrUnsure, c.Err())
+		return meta.Answer{}, fmt.Errorf("%w: %w", ErrUnsure, c.Err())
 	}
 	return r.answer, r.err
 }
@@ -261,14 +262,14 @@ func (c *Conductor) wait(ctx context.Context, f raft.Future) error {
 }
 
 // Progress returns how far this conductor is.
-func (c *Conductor) Progress() Progress {
-	p := Progress{ID: c.cfg.ID, Leads: c.Leads(), Applied: c.raft.AppliedIndex(), Voters: c.Members()}
+func (c *Conductor) Progress() meta.Progress {
+	p := meta.Progress{ID: c.cfg.ID, Leads: c.Leads(), Applied: c.raft.AppliedIndex(), Voters: c.Members()}
 	c.mu.Lock()
 	p.Version, p.StateIndex = c.state.Version, c.index
 	c.mu.Unlock()
 	p.Entries = c.raft.LastIndex() // after what is applied, lest it seem less
 	p.Members = len(p.Voters)
-	p.Member = slices.ContainsFunc(p.Voters, func(m Member) bool { return m.ID == c.cfg.ID })
+	p.Member = slices.ContainsFunc(p.Voters, func(m meta.Member) bool { return m.ID == c.cfg.ID })
 	if heard := c.raft.LastContact(); !p.Leads && !heard.IsZero() {
 		p.Silent = time.Since(heard)
 	}

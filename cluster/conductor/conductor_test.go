@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 	"go.uber.org/goleak"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -28,14 +29,14 @@ func TestMain(m *testing.M) {
 // tcp are Streams over plain TCP.
 type tcp struct{ net.Listener }
 
-func (tcp) Dial(to Member, timeout time.Duration) (net.Conn, error) {
+func (tcp) Dial(to meta.Member, timeout time.Duration) (net.Conn, error) {
 	return net.DialTimeout("tcp", to.Address, timeout)
 }
 
 // testNode is a conductor with its disk, on a port of 127.0.0.1 that it keeps.
 type testNode struct {
 	*Conductor
-	Member
+	meta.Member
 	t    *testing.T
 	dir  string
 	db   *storage.DB
@@ -43,7 +44,7 @@ type testNode struct {
 }
 
 func newNode(t *testing.T, id string) *testNode {
-	n := &testNode{t: t, dir: t.TempDir(), Member: Member{ID: id}}
+	n := &testNode{t: t, dir: t.TempDir(), Member: meta.Member{ID: id}}
 	n.open()
 	t.Cleanup(n.close)
 	return n
@@ -87,15 +88,15 @@ func (n *testNode) close() {
 
 func threeNodes(t *testing.T) []*testNode {
 	nodes := []*testNode{newNode(t, "a"), newNode(t, "b"), newNode(t, "c")}
-	if err := nodes[1].Bootstrap([]Member{nodes[0].Member, nodes[1].Member, nodes[2].Member}); err != nil {
+	if err := nodes[1].Bootstrap([]meta.Member{nodes[0].Member, nodes[1].Member, nodes[2].Member}); err != nil {
 		t.Fatal(err)
 	}
 	return nodes
 }
 
 // do sends a command to whoever leads until it is known what came of it.
-func do(t *testing.T, nodes []*testNode, a Action) (Answer, error) {
-	cmd := Command{ID: uuid.NewString(), By: "test", At: time.Now(), Do: a}
+func do(t *testing.T, nodes []*testNode, a meta.Action) (meta.Answer, error) {
+	cmd := meta.Command{ID: uuid.NewString(), By: "test", At: time.Now(), Do: a}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	for {
@@ -106,14 +107,14 @@ func do(t *testing.T, nodes []*testNode, a Action) (Answer, error) {
 			}
 		}
 		if ctx.Err() != nil {
-			return Answer{}, ctx.Err()
+			return meta.Answer{}, ctx.Err()
 		}
 		time.Sleep(5 * time.Millisecond)
 	}
 }
 
-func launched(n int) *Launch {
-	return &Launch{Module: fmt.Sprintf("m%d", n), Source: []byte("source"), Tasks: 1, Nodes: []string{"x"}}
+func launched(n int) *meta.Launch {
+	return &meta.Launch{Module: fmt.Sprintf("m%d", n), Source: []byte("source"), Tasks: 1, Nodes: []string{"x"}}
 }
 
 func same(t *testing.T, nodes []*testNode) {
@@ -192,7 +193,7 @@ func TestLeadersAreLost(t *testing.T) {
 func TestSnapshots(t *testing.T) {
 	nodes := []*testNode{newNode(t, "a")}
 	a := nodes[0]
-	if err := a.Bootstrap([]Member{a.Member}); err != nil {
+	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {
 		t.Fatal(err)
 	}
 	big := launched(0)
@@ -201,7 +202,7 @@ func TestSnapshots(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n := range 1200 { // more than are left behind a snapshot
-		a.raft.Apply(encoded(t, Command{Do: &SetOption{Module: "m0", Name: "o", Value: fmt.Append(nil, n)}}), 0)
+		a.raft.Apply(encoded(t, meta.Command{Do: &meta.SetOption{Module: "m0", Name: "o", Value: fmt.Append(nil, n)}}), 0)
 	}
 	if _, err := do(t, nodes, launched(1)); err != nil {
 		t.Fatal(err)
@@ -210,7 +211,7 @@ func TestSnapshots(t *testing.T) {
 		if err := a.raft.Snapshot().Error(); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := do(t, nodes, &SetOption{Module: "m1", Name: "o", Value: []byte("1")}); err != nil {
+		if _, err := do(t, nodes, &meta.SetOption{Module: "m1", Name: "o", Value: []byte("1")}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -234,7 +235,7 @@ func TestSnapshots(t *testing.T) {
 	}
 	nodes = append(nodes, b)
 	same(t, nodes)
-	if got := b.State().Source(Hash(big.Source)); !bytes.Equal(got, big.Source) {
+	if got := b.State().Source(meta.Hash(big.Source)); !bytes.Equal(got, big.Source) {
 		t.Errorf("the source came as %d bytes", len(got))
 	}
 	if err := a.HandOver(t.Context(), b.Member); err != nil {
@@ -249,7 +250,7 @@ func TestSnapshots(t *testing.T) {
 	}
 }
 
-func encoded(t *testing.T, c Command) []byte {
+func encoded(t *testing.T, c meta.Command) []byte {
 	b, err := c.Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -282,16 +283,16 @@ func TestFullDisk(t *testing.T) {
 // A command of a newer version stops a conductor before it, instead of letting it do something else.
 func TestNewerCommand(t *testing.T) {
 	a := newNode(t, "a")
-	if err := a.Bootstrap([]Member{a.Member}); err != nil {
+	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := do(t, []*testNode{a}, launched(1)); err != nil {
 		t.Fatal(err)
 	}
-	newer := bytes.Replace(encoded(t, Command{Do: launched(2)}), []byte(`"format":1`), []byte(`"format":99`), 1)
+	newer := bytes.Replace(encoded(t, meta.Command{Do: launched(2)}), []byte(`"format":1`), []byte(`"format":99`), 1)
 	a.raft.Apply(newer, 0)
-	a.raft.Apply(encoded(t, Command{Do: launched(3)}), 0)
-	suite.Eventually(t, "it says why it has stopped", func() bool { return errors.Is(a.Err(), ErrFormat) })
+	a.raft.Apply(encoded(t, meta.Command{Do: launched(3)}), 0)
+	suite.Eventually(t, "it says why it has stopped", func() bool { return errors.Is(a.Err(), meta.ErrFormat) })
 	if s := a.State(); s.Version != 1 {
 		t.Errorf("it went on to version %d", s.Version)
 	}

@@ -5,13 +5,15 @@ import (
 	"io"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // machine is the Conductor as raft sees it: what its log is applied to.
 type machine Conductor
 
 type result struct {
-	answer Answer
+	answer meta.Answer
 	err    error
 }
 
@@ -24,7 +26,7 @@ func (m *machine) Apply(entry *raft.Log) any {
 	if stopped {
 		return nil
 	}
-	cmd, err := DecodeCommand(entry.Data)
+	cmd, err := meta.DecodeCommand(entry.Data)
 	if err != nil {
 		m.stop(err)
 		return nil
@@ -43,7 +45,7 @@ func (m *machine) stop(why error) {
 }
 
 // show makes a state the present one.
-func (m *machine) show(s *State, index uint64) {
+func (m *machine) show(s *meta.State, index uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.index = index; s == m.state {
@@ -68,7 +70,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 	if err != nil {
 		return err
 	}
-	s, err := DecodeState(b)
+	s, err := meta.DecodeState(b)
 	if err != nil {
 		m.stop(err)
 		return err
@@ -77,7 +79,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 	return nil
 }
 
-type snapshot struct{ state *State }
+type snapshot struct{ state *meta.State }
 
 func (s snapshot) Persist(sink raft.SnapshotSink) error {
 	b, err := s.state.Encode()

@@ -8,33 +8,35 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // raftAddress is what Raft takes for the member's address: NAME/ID@HOST:PORT. Raft refuses a configuration with
 // duplicate addresses, and identifies votes and connections by address. With the ID in it, none of that depends on
 // which node has which HOST:PORT at the moment.
-func raftAddress(m Member) raft.ServerAddress {
+func raftAddress(m meta.Member) raft.ServerAddress {
 	return raft.ServerAddress(m.Name + "/" + m.ID + "@" + m.Address)
 }
 
 // memberAt parses a raftAddress, or the plain HOST:PORT of earlier releases.
-func memberAt(id raft.ServerID, address raft.ServerAddress) Member {
+func memberAt(id raft.ServerID, address raft.ServerAddress) meta.Member {
 	who, hostPort, ok := strings.Cut(string(address), "@")
 	if !ok {
-		return Member{ID: string(id), Address: who}
+		return meta.Member{ID: string(id), Address: who}
 	}
 	name, named, _ := strings.Cut(who, "/")
-	return Member{ID: named, Address: hostPort, Name: name}
+	return meta.Member{ID: named, Address: hostPort, Name: name}
 }
 
-func configurationOf(members ...Member) (conf raft.Configuration) {
+func configurationOf(members ...meta.Member) (conf raft.Configuration) {
 	for _, m := range members {
 		conf.Servers = append(conf.Servers, raft.Server{ID: raft.ServerID(m.ID), Address: raftAddress(m)})
 	}
 	return conf
 }
 
-func membersOf(conf raft.Configuration) (out []Member) {
+func membersOf(conf raft.Configuration) (out []meta.Member) {
 	for _, s := range conf.Servers {
 		out = append(out, memberAt(s.ID, s.Address))
 	}
@@ -43,14 +45,16 @@ func membersOf(conf raft.Configuration) (out []Member) {
 
 // Members returns the voters of the latest configuration that this conductor has, which may be out of date. There are
 // none until it is bootstrapped or added.
-func (c *Conductor) Members() []Member { return membersOf(c.raft.GetConfiguration().Configuration()) }
+func (c *Conductor) Members() []meta.Member {
+	return membersOf(c.raft.GetConfiguration().Configuration())
+}
 
 // Leader returns the leader, or the zero Member if this conductor has not heard from one within an election timeout.
-func (c *Conductor) Leader() Member {
+func (c *Conductor) Leader() meta.Member {
 	address, id := c.raft.LeaderWithID()
 	// After the process was paused, Raft names the old leader until its timer fires.
 	if string(id) != c.cfg.ID && time.Since(c.raft.LastContact()) > 2*c.cfg.Election {
-		return Member{}
+		return meta.Member{}
 	}
 	return memberAt(id, address)
 }
@@ -59,12 +63,12 @@ func (c *Conductor) Leader() Member {
 func (c *Conductor) Leads() bool { return c.raft.State() == raft.Leader }
 
 // Bootstrap makes a cluster of these members, of which only one may do so.
-func (c *Conductor) Bootstrap(members []Member) error {
+func (c *Conductor) Bootstrap(members []meta.Member) error {
 	return c.raft.BootstrapCluster(configurationOf(members...)).Error()
 }
 
 // Add adds a member, or changes its address. Only the leader can.
-func (c *Conductor) Add(ctx context.Context, m Member) error {
+func (c *Conductor) Add(ctx context.Context, m meta.Member) error {
 	return c.wait(ctx, c.raft.AddVoter(raft.ServerID(m.ID), raftAddress(m), 0, patience(ctx)))
 }
 
@@ -74,7 +78,7 @@ func (c *Conductor) Remove(ctx context.Context, id string) error {
 }
 
 // HandOver transfers leadership to another member.
-func (c *Conductor) HandOver(ctx context.Context, to Member) error {
+func (c *Conductor) HandOver(ctx context.Context, to meta.Member) error {
 	return c.wait(ctx, c.raft.LeadershipTransferToServer(raft.ServerID(to.ID), raftAddress(to)))
 }
 
@@ -84,13 +88,13 @@ type resolver struct{ c *Conductor }
 // ServerAddr implements raft.ServerAddressProvider. It never fails, because Raft would then dial the stored address,
 // which has no ID if an earlier release wrote it.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
-	m := Member{ID: string(id)}
+	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {
 		m.Address = r.c.cfg.AddressOf(m.ID)
 	}
 	if <-r.c.opened; m.Address == "" && r.c.raft != nil {
 		all := r.c.Members()
-		if i := slices.IndexFunc(all, func(v Member) bool { return v.ID == m.ID }); i >= 0 {
+		if i := slices.IndexFunc(all, func(v meta.Member) bool { return v.ID == m.ID }); i >= 0 {
 			m.Address = all[i].Address
 		}
 	}

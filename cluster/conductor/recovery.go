@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -20,7 +21,7 @@ import (
 var currentTerm, voteTerm, voteCandidate = []byte("CurrentTerm"), []byte("LastVoteTerm"), []byte("LastVoteCand")
 
 // PositionOf reads the Position of a store.
-func PositionOf(db *storage.DB) (p Position, err error) {
+func PositionOf(db *storage.DB) (p meta.Position, err error) {
 	now := db.Snapshot()
 	defer now.Close()
 	term, _, err := now.Get(nil, voteKey(currentTerm))
@@ -109,7 +110,7 @@ func Abstain(db *storage.DB, term uint64) error {
 }
 
 // Replay returns the state that Recover would start from: the result of all entries in the store, committed or not.
-func Replay(db *storage.DB) (*State, error) {
+func Replay(db *storage.DB) (*meta.State, error) {
 	p, err := PositionOf(db)
 	if err != nil {
 		return nil, err
@@ -143,23 +144,23 @@ func Replay(db *storage.DB) (*State, error) {
 
 // offline returns a state machine without Raft.
 func offline() *machine {
-	m := &machine{state: &State{}, changed: make(chan struct{}), opened: make(chan struct{})}
+	m := &machine{state: &meta.State{}, changed: make(chan struct{}), opened: make(chan struct{})}
 	close(m.opened)
 	return m
 }
 
 // Recover makes a member the only voter, with the state that Replay returns.
-func Recover(db *storage.DB, self Member, by string, at time.Time) error {
+func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	rc := raft.DefaultConfig()
 	rc.LocalID, rc.Logger = raft.ServerID(self.ID), libraryLog(slog.New(slog.DiscardHandler))
-	fsm := recovering{offline(), Command{By: by, At: at, Do: Recovery{Node: self.Name}}}
+	fsm := recovering{offline(), meta.Command{By: by, At: at, Do: meta.Recovery{Node: self.Name}}}
 	return raft.RecoverCluster(rc, fsm, logStore{db}, votes{db: db}, newSnapshots(db), nil, configurationOf(self))
 }
 
 // recovering is a state machine that applies one more command before its snapshot.
 type recovering struct {
 	*machine
-	last Command
+	last meta.Command
 }
 
 func (r recovering) Snapshot() (raft.FSMSnapshot, error) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
@@ -20,7 +20,7 @@ type Cluster struct {
 	// Stdout takes what a source prints while it is looked at.
 	Stdout io.Writer
 	// Seen, if it is there, is told how a module is while it is waited for, whenever that changes.
-	Seen func(m *conductor.Module)
+	Seen func(m *meta.Module)
 }
 
 // Launched says how a module is to run.
@@ -29,7 +29,7 @@ type Launched struct {
 }
 
 // Launch checks a module, ships its source, and waits until it runs. name is that of its variable.
-func (c *Cluster) Launch(ctx context.Context, s *Source, name string, l Launched) (*conductor.Module, error) {
+func (c *Cluster) Launch(ctx context.Context, s *Source, name string, l Launched) (*meta.Module, error) {
 	m, s, err := s.LoadNeeded(name, c.Stdout)
 	if err != nil {
 		return nil, err
@@ -45,7 +45,7 @@ func (c *Cluster) Launch(ctx context.Context, s *Source, name string, l Launched
 	if err != nil {
 		return nil, err
 	}
-	return c.do(ctx, m.Name, &conductor.Launch{
+	return c.do(ctx, m.Name, &meta.Launch{
 		Module: m.Name, Source: s.Pack(), Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication,
 		Args: args, Needs: needs(m), Nodes: nodes,
 	})
@@ -55,7 +55,7 @@ func (c *Cluster) Launch(ctx context.Context, s *Source, name string, l Launched
 // PStates whose data is deleted. It also returns which topologies and sources are gone with it, or new.
 func (c *Cluster) Update(
 	ctx context.Context, s *Source, name string, del []string,
-) (*conductor.Module, []Reading, error) {
+) (*meta.Module, []Reading, error) {
 	m, s, err := s.LoadNeeded(name, c.Stdout)
 	if err != nil {
 		return nil, nil, err
@@ -85,7 +85,7 @@ func (c *Cluster) Update(
 	if err != nil {
 		return nil, nil, err
 	}
-	update := &conductor.Update{Module: m.Name, Source: s.Pack(), Args: args, Needs: needs(m)}
+	update := &meta.Update{Module: m.Name, Source: s.Pack(), Args: args, Needs: needs(m)}
 	if !m.Migrates() { // else the module before could not read what is migrated
 		var back Args
 		if err := json.Unmarshal(i.Args, &back); err != nil {
@@ -96,9 +96,9 @@ func (c *Cluster) Update(
 			return nil, nil, err
 		}
 	}
-	var action conductor.Action = update
+	var action meta.Action = update
 	if now.Stuck() != nil {
-		action = &conductor.Mend{Update: *update}
+		action = &meta.Mend{Update: *update}
 	}
 	left := func() map[string]int64 { return nil }
 	if ends(changes) {
@@ -106,7 +106,7 @@ func (c *Cluster) Update(
 	}
 	done, err := c.do(ctx, m.Name, action)
 	was := left()
-	if err != nil && done != nil && done.State == conductor.Running {
+	if err != nil && done != nil && done.State == meta.Running {
 		err = fmt.Errorf("%w\nThe previous version is still running, and its data is intact. Fix the problem or retry the "+
 			"update", err)
 	}
@@ -114,18 +114,18 @@ func (c *Cluster) Update(
 }
 
 // Scale lets a module run with other threads and workers, and waits until it does. What is 0 stays as it is.
-func (c *Cluster) Scale(ctx context.Context, module string, l Launched) (*conductor.Module, error) {
+func (c *Cluster) Scale(ctx context.Context, module string, l Launched) (*meta.Module, error) {
 	return c.scale(ctx, module, l, "")
 }
 
 // scale is Scale without the node named avoid.
-func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid string) (*conductor.Module, error) {
+func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid string) (*meta.Module, error) {
 	m, err := c.whole(ctx, module)
 	if err != nil {
 		return nil, err
 	}
-	scale := &conductor.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
-	if now := m.Now(); now != nil && m.State == conductor.Running && now.Serves() { // else it is refused
+	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
+	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() { // else it is refused
 		var args Args
 		if err := json.Unmarshal(now.Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)
@@ -154,7 +154,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 const recovery = 10 * time.Second
 
 // whole returns a module when all of its workers run, or as it is after a while.
-func (c *Cluster) whole(ctx context.Context, module string) (*conductor.Module, error) {
+func (c *Cluster) whole(ctx context.Context, module string) (*meta.Module, error) {
 	soon, cancel := context.WithTimeout(ctx, recovery)
 	defer cancel()
 	q := api.StateQuery{Fresh: true}
@@ -164,11 +164,11 @@ func (c *Cluster) whole(ctx context.Context, module string) (*conductor.Module, 
 			return nil, err
 		}
 		m, err := seen.State.Module(module)
-		now := (*conductor.Instance)(nil)
+		now := (*meta.Instance)(nil)
 		if err == nil {
 			now = m.Now()
 		}
-		if now == nil || m.State != conductor.Running || now.Serves() || soon.Err() != nil {
+		if now == nil || m.State != meta.Running || now.Serves() || soon.Err() != nil {
 			return m, err
 		}
 		if _, err := c.Node().Newer(soon, api.StateQuery{After: seen.State.Version}); err != nil && ctx.Err() != nil {
@@ -178,7 +178,7 @@ func (c *Cluster) whole(ctx context.Context, module string) (*conductor.Module, 
 }
 
 // do gives a command, and waits until it is done.
-func (c *Cluster) do(ctx context.Context, module string, a conductor.Action) (*conductor.Module, error) {
+func (c *Cluster) do(ctx context.Context, module string, a meta.Action) (*meta.Module, error) {
 	done, err := c.Node().Do(ctx, a)
 	if err != nil {
 		return nil, err

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // Drain marks a node so that it gets no new workers, and moves its workers to other nodes by scaling their modules,
 // one after the other. moved is called for each. A drain that has failed can be repeated.
-func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, moved func(*conductor.Module)) error {
+func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, moved func(*meta.Module)) error {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // An update has to fit what the workers keep of the module. They are asked for it, and one of them also leaves it with
@@ -30,21 +30,21 @@ func (p *process) leave(ctx context.Context, kept []byte) error {
 			if m == nil || bytes.Equal(m.Kept.Bytes, now) {
 				return nil
 			}
-			_, err = p.node.Do(ctx, &conductor.Keep{Module: m.Name, Version: m.Kept.Version, Bytes: now})
+			_, err = p.node.Do(ctx, &meta.Keep{Module: m.Name, Version: m.Kept.Version, Bytes: now})
 		}
 		if err == nil {
 			return nil
 		}
 		// Retry after a concurrent change, and for as long as there is no leader.
 		timedOut := api.Later(err) || errors.Is(err, context.DeadlineExceeded)
-		if ctx.Err() != nil || !timedOut && !errors.Is(err, conductor.ErrVersion) {
+		if ctx.Err() != nil || !timedOut && !errors.Is(err, meta.ErrVersion) {
 			return fmt.Errorf("cannot save the module's metadata to the conductors: %w", err)
 		}
 	}
 }
 
 // kept is what an update of a module has to fit.
-func (c *Cluster) kept(ctx context.Context, m *conductor.Module) ([]byte, error) {
+func (c *Cluster) kept(ctx context.Context, m *meta.Module) ([]byte, error) {
 	if m.Stuck() != nil && !m.Now().Served() { // the data is still as the update before had to fit it
 		var args Args
 		if err := json.Unmarshal(m.Now().Args, &args); err != nil {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
@@ -26,14 +26,14 @@ const counted = 100 * time.Millisecond
 
 // left counts what the topologies of a module have not processed, again and again until it is called: the workers end
 // meanwhile, and the last that each has told counts. It returns nil where one of them has told nothing.
-func (c *Cluster) left(ctx context.Context, s *conductor.State, module string) func() map[string]int64 {
+func (c *Cluster) left(ctx context.Context, s *meta.State, module string) func() map[string]int64 {
 	ctx, cancel := context.WithCancel(ctx)
 	over := make(chan struct{})
 	told := make([]map[string]int64, len(s.Modules[module].Now().Workers))
 	ask := func() {
 		ctx, cancel := context.WithTimeout(ctx, status.Answers)
 		defer cancel()
-		of := func(m *conductor.Module, _ conductor.Worker) bool { return m.Name == module }
+		of := func(m *meta.Module, _ meta.Worker) bool { return m.Name == module }
 		for _, w := range c.Telemetry(ctx, s, of) {
 			if w.Threads == nil {
 				continue

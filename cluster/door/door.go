@@ -9,13 +9,13 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // New makes a token. The cluster is told the hash, and only who needs the token gets its text.
 func New() (text, hash string) {
 	text = prefix + rand.Text()
-	return text, conductor.Hash([]byte(text))
+	return text, meta.Hash([]byte(text))
 }
 
 // prefix lets people, and programs that look for secrets, see what a token is.
@@ -24,7 +24,7 @@ const prefix = "rama_"
 // Named is what to call a token that somebody has given by its id, its name, or its text, which nobody else is to see.
 func Named(given string) string {
 	if strings.HasPrefix(given, prefix) {
-		return conductor.IDOf(conductor.Hash([]byte(given)))
+		return meta.IDOf(meta.Hash([]byte(given)))
 	}
 	return given
 }
@@ -32,7 +32,7 @@ func Named(given string) string {
 // Door knows the tokens of a cluster. The methods of a nil Door let everybody in.
 type Door struct {
 	// Tokens returns those that count, by the hash of their text.
-	Tokens func(ctx context.Context) (map[string]conductor.Token, error)
+	Tokens func(ctx context.Context) (map[string]meta.Token, error)
 	// Cluster returns its id: a browser may know two clusters on one machine, and does not tell cookies apart by port.
 	Cluster func() string
 }
@@ -51,13 +51,13 @@ func refuse(code int, format string, args ...any) error {
 }
 
 // Check returns the token of a request, when its role is enough; else the error is a *Refusal.
-func (d *Door) Check(r *http.Request, needs conductor.Role) (conductor.Token, error) {
+func (d *Door) Check(r *http.Request, needs meta.Role) (meta.Token, error) {
 	if d == nil {
-		return conductor.Token{Role: conductor.Admin}, nil
+		return meta.Token{Role: meta.Admin}, nil
 	}
 	text := d.brought(r)
 	if text == "" {
-		return conductor.Token{}, refuse(http.StatusUnauthorized, "this request requires a token with the %s "+
+		return meta.Token{}, refuse(http.StatusUnauthorized, "this request requires a token with the %s "+
 			"role%s", needs, how(needs))
 	}
 	t, err := d.Known(r.Context(), text)
@@ -69,18 +69,18 @@ func (d *Door) Check(r *http.Request, needs conductor.Role) (conductor.Token, er
 	return t, err
 }
 
-func how(role conductor.Role) string {
+func how(role meta.Role) string {
 	return fmt.Sprintf(`. Create one with "ramaworkshop token create --role %s". Programs send it in the header `+
 		`"Authorization: Bearer TOKEN"`, role)
 }
 
 // Known returns the token with this text.
-func (d *Door) Known(ctx context.Context, text string) (conductor.Token, error) {
+func (d *Door) Known(ctx context.Context, text string) (meta.Token, error) {
 	all, err := d.Tokens(ctx)
 	if err != nil {
-		return conductor.Token{}, refuse(http.StatusServiceUnavailable, "cannot verify the token right now: %v", err)
+		return meta.Token{}, refuse(http.StatusServiceUnavailable, "cannot verify the token right now: %v", err)
 	}
-	t, ok := all[conductor.Hash([]byte(strings.TrimSpace(text)))]
+	t, ok := all[meta.Hash([]byte(strings.TrimSpace(text)))]
 	if !ok {
 		return t, refuse(http.StatusUnauthorized, "the token is not valid: it was revoked, has expired, or belongs to "+
 			"another cluster")
@@ -121,7 +121,7 @@ func (d *Door) Forget(w http.ResponseWriter, r *http.Request) {
 
 // Needs lets requests of programs through whose token has that role. It answers the others with fail, which is
 // called like http.Error.
-func (d *Door) Needs(role conductor.Role, next http.Handler, fail func(http.ResponseWriter, string, int)) http.Handler {
+func (d *Door) Needs(role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int)) http.Handler {
 	if d == nil {
 		return next
 	}

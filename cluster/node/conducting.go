@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 const (
@@ -197,7 +198,7 @@ func (t *tending) found(ctx context.Context, c *conductor.Conductor) {
 	if founders[0].ID != me.ID {
 		return
 	}
-	var members []conductor.Member
+	var members []meta.Member
 	for _, f := range founders {
 		v, err := t.ask(ctx, f, &me)
 		if err != nil || !v.Free {
@@ -254,7 +255,7 @@ func (t *tending) lead(ctx context.Context, c *conductor.Conductor) error {
 	}
 	state := c.State()
 	if state.Cluster == "" {
-		return t.apply(ctx, &conductor.Found{Cluster: uuid.NewString()})
+		return t.apply(ctx, &meta.Found{Cluster: uuid.NewString()})
 	}
 	nodes := t.members.all()
 	if err := t.lose(ctx, state, nodes); err != nil {
@@ -266,17 +267,17 @@ func (t *tending) lead(ctx context.Context, c *conductor.Conductor) error {
 	return t.changeVoters(ctx, c, nodes)
 }
 
-func (t *tending) apply(ctx context.Context, a conductor.Action) error {
+func (t *tending) apply(ctx context.Context, a meta.Action) error {
 	c := t.conductor()
 	if c == nil {
 		return errEnded
 	}
-	_, err := c.Apply(ctx, conductor.Command{By: t.cfg.Name, At: time.Now(), Do: a})
+	_, err := c.Apply(ctx, meta.Command{By: t.cfg.Name, At: time.Now(), Do: a})
 	return err
 }
 
 // lose says which nodes are gone, and their workers with them.
-func (t *tending) lose(ctx context.Context, state *conductor.State, nodes []member) error {
+func (t *tending) lose(ctx context.Context, state *meta.State, nodes []member) error {
 	for name, works := range state.Hosts() {
 		if !works {
 			continue
@@ -286,7 +287,7 @@ func (t *tending) lose(ctx context.Context, state *conductor.State, nodes []memb
 			continue
 		}
 		t.log.Warn("the workers of node " + name + " are unavailable until the node returns")
-		if err := t.apply(ctx, &conductor.Gone{Node: name}); err != nil {
+		if err := t.apply(ctx, &meta.Gone{Node: name}); err != nil {
 			return err
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -148,10 +148,10 @@ func (h *history) write(limit time.Duration) (acknowledged bool) {
 			continue
 		}
 		h.written++
-		hash := conductor.Hash(fmt.Append(nil, h.written))
+		hash := meta.Hash(fmt.Append(nil, h.written))
 		c := dialed(h.T, m.Node)
 		writers.Go(func() {
-			if _, err := c.Do(ctx, &conductor.CreateToken{Hash: hash, Role: conductor.Read}); err != nil {
+			if _, err := c.Do(ctx, &meta.CreateToken{Hash: hash, Role: meta.Read}); err != nil {
 				return
 			}
 			seen, err := c.State(ctx, api.StateQuery{Fresh: true, Tokens: true})
@@ -169,7 +169,7 @@ func (h *history) write(limit time.Duration) (acknowledged bool) {
 }
 
 // complete checks that a fresh state has the first acknowledged commands.
-func (h *history) complete(m *machine, s *conductor.State, first int) {
+func (h *history) complete(m *machine, s *meta.State, first int) {
 	for i, hash := range h.acknowledged[:first] {
 		if _, ok := s.Tokens[hash]; !ok {
 			h.Errorf("%s has lost acknowledged command %d in version %d", m.cfg.Name, i, s.Version)
@@ -185,7 +185,7 @@ func (h *history) compare() {
 		}
 		c := m.conductor()
 		s, p := c.State(), c.Progress()
-		state := conductor.Hash(must[[]byte](h.T)(s.Encode()))
+		state := meta.Hash(must[[]byte](h.T)(s.Encode()))
 		if was, ok := h.states[s.Version]; ok && was != state {
 			h.Errorf("%s has another state with version %d", m.cfg.Name, s.Version)
 		}

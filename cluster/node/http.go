@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/door"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/page"
 	"github.com/ramaworkshop/ramaworkshop/cluster/rest"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
@@ -48,11 +48,11 @@ func (n *Node) serveHTTP(l net.Listener) {
 		}
 		tell(w, errors.Join(n.Err(), err))
 	})
-	mux.Handle("GET /metrics", d.Needs(conductor.Read, telemetry.Metrics(n.describe, n.measure), http.Error))
+	mux.Handle("GET /metrics", d.Needs(meta.Read, telemetry.Metrics(n.describe, n.measure), http.Error))
 	modules := rest.New(n.cluster)
-	mux.Handle("/rest/", d.Needs(conductor.Read, modules, rest.Error))
-	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Needs(conductor.Append, modules, rest.Error))
-	mux.Handle("/api/", d.Needs(conductor.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
+	mux.Handle("/rest/", d.Needs(meta.Read, modules, rest.Error))
+	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Needs(meta.Append, modules, rest.Error))
+	mux.Handle("/api/", d.Needs(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
 	pages := page.New(page.Cluster{
 		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Door: d,
 		NotFound: rest.NotFound(),

@@ -18,8 +18,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/door"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -47,10 +47,10 @@ func trusting(t *testing.T, dir string) *http.Client {
 }
 
 // made is the text of a new token.
-func made(t *testing.T, c *api.Client, role conductor.Role) string {
+func made(t *testing.T, c *api.Client, role meta.Role) string {
 	t.Helper()
 	text, hash := door.New()
-	must[conductor.Answer](t)(c.Do(t.Context(), &conductor.CreateToken{Hash: hash, Name: string(role), Role: role}))
+	must[meta.Answer](t)(c.Do(t.Context(), &meta.CreateToken{Hash: hash, Name: string(role), Role: role}))
 	return text
 }
 
@@ -70,7 +70,7 @@ func TestTokens(t *testing.T) {
 	n, c := guarded(t, "127.0.0.1:0")
 	node := dialed(t, n)
 	tokens := map[string]string{"": "", "wrong": "rama_x"}
-	for _, role := range conductor.Roles {
+	for _, role := range meta.Roles {
 		tokens[string(role)] = made(t, node, role)
 	}
 	ask := func(who, method, path string) string {
@@ -114,7 +114,7 @@ func TestTokens(t *testing.T) {
 			t.Errorf("%s %s for %q is %.300s", f.method, f.path, f.who, got)
 		}
 	}
-	must[conductor.Answer](t)(node.Do(t.Context(), &conductor.RevokeToken{Token: "read"}))
+	must[meta.Answer](t)(node.Do(t.Context(), &meta.RevokeToken{Token: "read"}))
 	if got := ask("read", "GET", "/metrics"); !strings.HasPrefix(got, "401") {
 		t.Errorf("with a token that was revoked: %.300s", got)
 	}
@@ -129,7 +129,7 @@ func TestSignIn(t *testing.T) {
 	if !strings.HasPrefix(n.HTTP(), "https://127.0.0.1:") {
 		t.Fatal(n.HTTP())
 	}
-	token := made(t, dialed(t, n), conductor.Read)
+	token := made(t, dialed(t, n), meta.Read)
 	send := func(path string, form url.Values) string {
 		t.Helper()
 		r := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), "POST", n.HTTP()+path,
@@ -172,10 +172,10 @@ func TestSignIn(t *testing.T) {
 func TestTokensEnd(t *testing.T) {
 	n, _ := guarded(t, "127.0.0.1:0")
 	_, hash := door.New()
-	create := &conductor.CreateToken{Hash: hash, Role: conductor.Read, For: time.Hour}
+	create := &meta.CreateToken{Hash: hash, Role: meta.Read, For: time.Hour}
 	wrong := time.Unix(0, 0) // the clock of who asks for it does not count
-	order := must[[]byte](t)(conductor.Command{ID: "x", By: "ann", At: wrong, Do: create}.Encode())
-	must[conductor.Answer](t)(dialed(t, n).Order(t.Context(), api.Order{Command: order}))
+	order := must[[]byte](t)(meta.Command{ID: "x", By: "ann", At: wrong, Do: create}.Encode())
+	must[meta.Answer](t)(dialed(t, n).Order(t.Context(), api.Order{Command: order}))
 	tokens := func() int { return len(n.conductor().State().Tokens) }
 	time.Sleep(2 * lookAgain)
 	if tokens() != 1 {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -129,7 +129,7 @@ func TestAdvertise(t *testing.T) {
 	n := open(t, c)
 	local := must[*api.Client](t)(api.Dial(n.local, nil))
 	defer local.Close()
-	m := must[*conductor.Module](t)(settled(t, local, "todo", launched("todo")))
+	m := must[*meta.Module](t)(settled(t, local, "todo", launched("todo")))
 	for _, address := range []string{n.Address(), n.Gossip(), m.Now().Workers[0].Address} {
 		if host, _, _ := net.SplitHostPort(address); host != c.Advertise {
 			t.Errorf("it advertises %s", address)

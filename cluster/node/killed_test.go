@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 var (
@@ -29,14 +29,14 @@ func TestKilledUpdates(t *testing.T) {
 	nodes := three(t, nil)
 	leader(t, nodes)
 	c := dialed(t, nodes[0])
-	launch := &conductor.Launch{Module: "todo", Source: []byte("one"), Tasks: 8, Threads: 3, Workers: 3,
+	launch := &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 8, Threads: 3, Workers: 3,
 		Nodes: []string{"node1", "node2", "node3"}}
 	if _, err := settled(t, c, "todo", launch); err != nil {
 		t.Fatal(err)
 	}
 	for range *kills {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
-		a, err := c.Do(ctx, &conductor.Update{Module: "todo", Source: []byte("two")})
+		a, err := c.Do(ctx, &meta.Update{Module: "todo", Source: []byte("two")})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -58,7 +58,7 @@ func TestKilledUpdates(t *testing.T) {
 		}
 		m, err := c.Settled(ctx, "todo", a)
 		t.Log("the update ended with", err)
-		for version := uint64(0); m == nil || m.State != conductor.Running || !serves(m.Now()); {
+		for version := uint64(0); m == nil || m.State != meta.Running || !serves(m.Now()); {
 			// Not Newer: during an election the workers' states can change without a new version.
 			seen, err := c.State(ctx, api.StateQuery{After: version})
 			if err != nil {
@@ -78,9 +78,9 @@ func TestKilledUpdates(t *testing.T) {
 	}
 }
 
-func serves(i *conductor.Instance) bool {
+func serves(i *meta.Instance) bool {
 	for _, w := range i.Workers {
-		if w.State != conductor.Serving {
+		if w.State != meta.Serving {
 			return false
 		}
 	}

@@ -20,8 +20,8 @@ import (
 	"github.com/hashicorp/memberlist"
 	"github.com/hashicorp/serf/serf"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // member is a node as gossip tells of it.
@@ -91,7 +91,7 @@ func flagTag(set bool) string {
 func openMembers(c *Config, who identity, rpc string, key []byte) (*members, error) {
 	m := &members{id: who.ID, name: who.Name, events: make(chan serf.Event, 256), log: c.Log, tags: map[string]string{
 		tagID: who.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","), tagCluster: who.Cluster, tagVersion: c.Version,
-		tagFormat: strconv.Itoa(conductor.Format), tagEpoch: epochTag(who.Epoch), tagDrained: flagTag(who.Drained),
+		tagFormat: strconv.Itoa(meta.Format), tagEpoch: epochTag(who.Epoch), tagDrained: flagTag(who.Drained),
 	}}
 	m.foreign = map[string]bool{}
 	host, port, err := net.SplitHostPort(c.Bind)

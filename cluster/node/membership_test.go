@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -167,13 +167,13 @@ func (r rack) whole() (leader *machine) {
 }
 
 // launch runs a module with a worker on each of the machines.
-func (m *machine) launch(module string, on ...*machine) *conductor.Module {
+func (m *machine) launch(module string, on ...*machine) *meta.Module {
 	m.t.Helper()
-	l := &conductor.Launch{Module: module, Source: []byte(module), Tasks: 4, Threads: len(on), Workers: len(on)}
+	l := &meta.Launch{Module: module, Source: []byte(module), Tasks: 4, Threads: len(on), Workers: len(on)}
 	for _, o := range on {
 		l.Nodes = append(l.Nodes, o.cfg.Name)
 	}
-	return must[*conductor.Module](m.t)(settled(m.t, dialed(m.t, m.Node), module, l))
+	return must[*meta.Module](m.t)(settled(m.t, dialed(m.t, m.Node), module, l))
 }
 
 // sees waits until the state that the node answers with satisfies a condition.
@@ -283,9 +283,9 @@ func TestRestoredNodeWaits(t *testing.T) {
 func TestRemovedConductorFollows(t *testing.T) {
 	r := newRack(t, 3)
 	c := dialed(t, r[0].Node)
-	must[conductor.Answer](t)(c.Do(t.Context(), &conductor.CreateToken{Hash: conductor.Hash(nil), Name: "old", Role: "read"}))
+	must[meta.Answer](t)(c.Do(t.Context(), &meta.CreateToken{Hash: meta.Hash(nil), Name: "old", Role: "read"}))
 	r[2].sees("there is a token", func(s *api.Seen) bool { return len(s.State.Tokens) == 1 })
-	if err := c.Remove(t.Context(), "n3"); !errors.Is(err, conductor.ErrNodes) {
+	if err := c.Remove(t.Context(), "n3"); !errors.Is(err, meta.ErrNodes) {
 		t.Error("a running node was removed:", err)
 	}
 	r[2].off.Store(true)
@@ -299,7 +299,7 @@ func TestRemovedConductorFollows(t *testing.T) {
 		r.start(r.add(t, 1))
 	}
 	suite.Eventually(t, "there are five voters", func() bool { return len(r[0].conductor().Members()) == 5 })
-	must[conductor.Answer](t)(c.Do(t.Context(), &conductor.RevokeToken{Token: "old"}))
+	must[meta.Answer](t)(c.Do(t.Context(), &meta.RevokeToken{Token: "old"}))
 	r[2].off.Store(false)
 	suite.Eventually(t, "it refuses the token", func() bool {
 		tokens, err := r[2].tokens(t.Context())
@@ -322,7 +322,7 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 	r[0].sees("the data is missing", func(s *api.Seen) bool {
 		return strings.Contains(s.State.Modules["words"].Now().Workers[2].Reason, "restore the directory")
 	})
-	if m, err := settled(t, dialed(t, r[0].Node), "words", &conductor.Destroy{Module: "words"}); m != nil || err != nil {
+	if m, err := settled(t, dialed(t, r[0].Node), "words", &meta.Destroy{Module: "words"}); m != nil || err != nil {
 		t.Fatal(m, err)
 	}
 	r[0].launch("words", r...)
@@ -340,8 +340,8 @@ func TestLostQuorum(t *testing.T) {
 	r.start(r[0])
 	restarted := func(s *api.Seen) bool {
 		now := s.State.Modules["words"].Now().Workers
-		ok := s.Leader == "" && now[0].State == conductor.Serving && now[0].Incarnation > before.Incarnation &&
-			now[1].State == conductor.Lost
+		ok := s.Leader == "" && now[0].State == meta.Serving && now[0].Incarnation > before.Incarnation &&
+			now[1].State == meta.Lost
 		if ok {
 			before = now[0]
 		}

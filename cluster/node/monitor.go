@@ -7,7 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
@@ -61,7 +61,7 @@ func (n *Node) measure(ctx context.Context) []telemetry.Worker {
 	if err != nil {
 		return nil
 	}
-	return c.Telemetry(ctx, s, func(_ *conductor.Module, w conductor.Worker) bool { return w.Node == n.cfg.Name })
+	return c.Telemetry(ctx, s, func(_ *meta.Module, w meta.Worker) bool { return w.Node == n.cfg.Name })
 }
 
 // describe returns the node's own metrics. It needs no leader.
@@ -98,12 +98,12 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 
 // ofThose makes each worker one of those that run: a module has done in a time what these have, and not also what
 // others would have that are away.
-func ofThose(s *conductor.State, ws []telemetry.Worker) []telemetry.Worker {
+func ofThose(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	for i := range ws {
 		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {
 			ws[i].Workers = 0
 			for _, w := range m.Now().Workers {
-				if w.State == conductor.Serving {
+				if w.State == meta.Serving {
 					ws[i].Workers++
 				}
 			}
@@ -134,7 +134,7 @@ func (n *Node) monitor(ctx context.Context) {
 			continue
 		}
 		m := s.Modules[monitoring.Module]
-		if m == nil || m.Now() == nil || !m.Now().Serves() && !feed.Begun() || m.State == conductor.Destroying {
+		if m == nil || m.Now() == nil || !m.Now().Serves() && !feed.Begun() || m.State == meta.Destroying {
 			feed = begin
 			continue
 		}

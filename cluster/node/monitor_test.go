@@ -3,15 +3,15 @@ package node
 import (
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // What a module has while a worker is away is what the others have, also in its series.
 func TestOfThose(t *testing.T) {
-	in := &conductor.Instance{Workers: []conductor.Worker{{State: conductor.Serving}, {State: conductor.Lost}, {State: conductor.Serving}}}
-	s := &conductor.State{Modules: map[string]*conductor.Module{"M": {Instances: []*conductor.Instance{in}}}}
+	in := &meta.Instance{Workers: []meta.Worker{{State: meta.Serving}, {State: meta.Lost}, {State: meta.Serving}}}
+	s := &meta.State{Modules: map[string]*meta.Module{"M": {Instances: []*meta.Instance{in}}}}
 	w := telemetry.Worker{Module: "M", Workers: 3, Up: 10_000_000_000, Memory: 30 << 10, Threads: []task.Tally{{}}}
 	other := w
 	other.Worker = 2

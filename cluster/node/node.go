@@ -19,6 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
@@ -41,14 +42,14 @@ type Node struct {
 	switching  sync.Mutex
 
 	views    views
-	observed atomic.Pointer[[]conductor.Report] // how its workers are
-	leaves   atomic.Bool                        // the node is ending: others change the conductors
+	observed atomic.Pointer[[]meta.Report] // how its workers are
+	leaves   atomic.Bool                   // the node is ending: others change the conductors
 	workers  *supervisor.Supervisor
 	secure   *tls.Config // how it reaches others; nil without certificates
 	web      *tls.Config // how browsers reach it; nil where that is without TLS
 	asks     asClient
-	stopHTTP func()                          // drains the HTTP server; nil without one
-	known    atomic.Pointer[conductor.State] // the last that its workers have followed
+	stopHTTP func()                     // drains the HTTP server; nil without one
+	known    atomic.Pointer[meta.State] // the last that its workers have followed
 
 	ctx    context.Context // of everything that runs in the background
 	cancel context.CancelCauseFunc
@@ -136,7 +137,7 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.views.update(func(v *view) { v.state, v.resumed = saved, saved != nil })
-	n.observed.Store(new([]conductor.Report))
+	n.observed.Store(new([]meta.Report))
 	was := n.folder.who()
 	cfg.Bind = again(cfg.Bind, was.Bind)
 	if listener == nil {

@@ -24,7 +24,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
@@ -112,11 +112,11 @@ func must[A any](t *testing.T) func(A, error) A {
 	}
 }
 
-func settled(t *testing.T, c *api.Client, module string, a conductor.Action) (*conductor.Module, error) {
+func settled(t *testing.T, c *api.Client, module string, a meta.Action) (*meta.Module, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	return c.Settled(ctx, module, must[conductor.Answer](t)(c.Do(ctx, a)))
+	return c.Settled(ctx, module, must[meta.Answer](t)(c.Do(ctx, a)))
 }
 
 // One node alone is a cluster: a module is launched, updated and destroyed, and is there again after a restart.
@@ -125,23 +125,23 @@ func TestAlone(t *testing.T) {
 	cfg := config(t, "node1")
 	n := open(t, cfg)
 	c := dialed(t, n)
-	launch := &conductor.Launch{Module: "todo", Source: []byte("one"), Tasks: 4, Threads: 2, Workers: 2,
+	launch := &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 4, Threads: 2, Workers: 2,
 		Nodes: []string{"node1"}}
 	m, err := settled(t, c, "todo", launch)
-	if err != nil || m.State != conductor.Running || m.Now().Workers[1].Address == "" {
+	if err != nil || m.State != meta.Running || m.Now().Workers[1].Address == "" {
 		t.Fatalf("%+v, %v", m, err)
 	}
-	if _, err := c.Do(t.Context(), launch); !errors.Is(err, conductor.ErrExists) {
+	if _, err := c.Do(t.Context(), launch); !errors.Is(err, meta.ErrExists) {
 		t.Error("launched twice:", err)
 	}
-	if m, err = settled(t, c, "todo", &conductor.Update{Module: "todo", Source: []byte("two")}); err != nil {
+	if m, err = settled(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("two")}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err = settled(t, c, "todo", &conductor.Update{Module: "todo", Source: []byte("bad")}); err == nil ||
+	if _, err = settled(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("bad")}); err == nil ||
 		!strings.Contains(err.Error(), "main.go:1: bad") {
 		t.Error("a bad update ended with", err)
 	}
-	if _, err = settled(t, c, "words", &conductor.Launch{Module: "words", Source: []byte("bad"), Tasks: 1,
+	if _, err = settled(t, c, "words", &meta.Launch{Module: "words", Source: []byte("bad"), Tasks: 1,
 		Nodes: []string{"node1"}}); err == nil || !strings.Contains(err.Error(), "main.go:1: bad") {
 		t.Error("a bad launch ended with", err)
 	}
@@ -157,7 +157,7 @@ func TestAlone(t *testing.T) {
 	suite.Eventually(t, "the module runs again", func() bool {
 		seen := must[*api.Seen](t)(c.State(t.Context(), api.StateQuery{}))
 		now := seen.State.Modules["todo"].Now()
-		return now.Workers[0].State == conductor.Serving && now.Workers[1].State == conductor.Serving &&
+		return now.Workers[0].State == meta.Serving && now.Workers[1].State == meta.Serving &&
 			now.Workers[0].Incarnation > m.Now().Workers[0].Incarnation
 	})
 	lines := must[[]byte](t)(os.ReadFile(filepath.Join(n.folder.worker(1, 1), "lines")))
@@ -167,7 +167,7 @@ func TestAlone(t *testing.T) {
 	if text := must[string](t)(c.Log(t.Context(), api.LogQuery{Module: "todo", Bytes: 1000})); !strings.Contains(text, "ready") {
 		t.Errorf("the log is %q", text)
 	}
-	if _, err := settled(t, c, "todo", &conductor.Destroy{Module: "todo"}); err != nil {
+	if _, err := settled(t, c, "todo", &meta.Destroy{Module: "todo"}); err != nil {
 		t.Fatal(err)
 	}
 	suite.Eventually(t, "the data is gone", func() bool {
@@ -209,7 +209,7 @@ func TestThree(t *testing.T) {
 	nodes := three(t, nil)
 	at := leader(t, nodes)
 	c := dialed(t, nodes[(at+1)%3])
-	m, err := settled(t, c, "todo", &conductor.Launch{Module: "todo", Source: []byte("one"), Tasks: 8, Threads: 3, Workers: 3,
+	m, err := settled(t, c, "todo", &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 8, Threads: 3, Workers: 3,
 		Nodes: []string{"node1", "node2", "node3"}})
 	if err != nil {
 		t.Fatal(err)
@@ -217,23 +217,23 @@ func TestThree(t *testing.T) {
 
 	killed := nodes[at]
 	killed.stop()
-	worker := slices.IndexFunc(m.Now().Workers, func(w conductor.Worker) bool { return w.Node == killed.cfg.Name })
-	state := func() conductor.WorkerState {
+	worker := slices.IndexFunc(m.Now().Workers, func(w meta.Worker) bool { return w.Node == killed.cfg.Name })
+	state := func() meta.WorkerState {
 		return must[*api.Seen](t)(c.State(t.Context(), api.StateQuery{})).State.Modules["todo"].Now().Workers[worker].State
 	}
-	suite.Eventually(t, "its worker is lost", func() bool { return state() == conductor.Lost })
-	if _, err := c.Do(t.Context(), &conductor.SetOption{Module: "todo", Name: "o", Value: []byte("1")}); err != nil {
+	suite.Eventually(t, "its worker is lost", func() bool { return state() == meta.Lost })
+	if _, err := c.Do(t.Context(), &meta.SetOption{Module: "todo", Name: "o", Value: []byte("1")}); err != nil {
 		t.Error("the others do not go on:", err)
 	}
 	cfg := killed.cfg
 	cfg.Join, cfg.Bind, cfg.RPC = nil, "", "" // at other addresses, where it finds the others by itself
 	nodes[at] = open(t, cfg)
-	suite.Eventually(t, "its worker is back", func() bool { return state() == conductor.Serving })
+	suite.Eventually(t, "its worker is back", func() bool { return state() == meta.Serving })
 
 	if err := nodes[(at+2)%3].Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.Do(t.Context(), &conductor.SetOption{Module: "todo", Name: "o", Value: []byte("2")}); err != nil {
+	if _, err := c.Do(t.Context(), &meta.SetOption{Module: "todo", Name: "o", Value: []byte("2")}); err != nil {
 		t.Error("two of three have no quorum:", err)
 	}
 }
@@ -268,8 +268,8 @@ func must2[A any](a A, err error) A {
 	return a
 }
 
-func launched(module string) *conductor.Launch {
-	return &conductor.Launch{Module: module, Source: []byte("one"), Tasks: 1, Nodes: []string{"node1"}}
+func launched(module string) *meta.Launch {
+	return &meta.Launch{Module: module, Source: []byte("one"), Tasks: 1, Nodes: []string{"node1"}}
 }
 
 // All nodes end at once, as when the power fails, and come back without being told where the others are. Then all of
@@ -300,7 +300,7 @@ func TestAllAtOnce(t *testing.T) {
 		suite.Eventually(t, "the module is running again, and every node is a conductor", func() bool {
 			at := leader(t, nodes)
 			m := nodes[at].conductor().State().Modules["todo"]
-			return m != nil && m.Now().Workers[0].State == conductor.Serving && len(nodes[at].conductor().Members()) == 3
+			return m != nil && m.Now().Workers[0].State == meta.Serving && len(nodes[at].conductor().Members()) == 3
 		})
 	}
 }
@@ -314,7 +314,7 @@ func TestReplaced(t *testing.T) {
 	gone := nodes[(at+1)%3]
 	gone.stop()
 	is := func(n *Node) bool {
-		return slices.ContainsFunc(nodes[leader(t, nodes)].conductor().Members(), func(m conductor.Member) bool {
+		return slices.ContainsFunc(nodes[leader(t, nodes)].conductor().Members(), func(m meta.Member) bool {
 			return m.ID == n.folder.who().ID
 		})
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 var errEnded = errors.New("this node has shut down")
@@ -53,7 +53,7 @@ func elsewhere[A any](ctx context.Context, n *Node, hops int, long time.Duration
 		if err == nil {
 			return answer, nil
 		}
-		var refused *conductor.Refusal
+		var refused *meta.Refusal
 		if errors.As(err, &refused) {
 			return answer, err
 		}

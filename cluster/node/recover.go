@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // Recovery makes a stopped node the only conductor of its cluster, after a quorum was lost permanently.
@@ -16,7 +17,7 @@ type Recovery struct {
 	Name    string
 	Dropped []string
 	// State is what the cluster will continue with.
-	State *conductor.State
+	State *meta.State
 	// Seen is the newest version of the state that the node knows of. It is higher than that of State if the node's log
 	// was behind.
 	Seen uint64
@@ -72,7 +73,7 @@ func (r *Recovery) read() error {
 func (r *Recovery) Apply(by string) error {
 	f, now := r.folder, time.Now()
 	who := f.who()
-	self := conductor.Member{ID: who.ID, Address: who.RPC, Name: who.Name}
+	self := meta.Member{ID: who.ID, Address: who.RPC, Name: who.Name}
 	if err := conductor.Recover(f.db, self, by, now); err != nil {
 		return fmt.Errorf("recover %s: %w", f.dir, err)
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
@@ -29,7 +29,7 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 		return nil, err
 	}
 	seen := &api.Seen{Leader: v.leader.Name}
-	var short conductor.State
+	var short meta.State
 	switch {
 	case q.Fresh || q.Hops > 0: // other nodes keep what they get, so it has to be committed
 		short = *v.state
@@ -49,24 +49,24 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 }
 
 // Do implements api.Service.
-func (n *Node) Do(ctx context.Context, q *api.Order) (conductor.Answer, error) {
+func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	if c := n.conductor(); c != nil && c.Leads() {
-		cmd, err := conductor.DecodeCommand(q.Command)
+		cmd, err := meta.DecodeCommand(q.Command)
 		if err != nil {
-			return conductor.Answer{}, err
+			return meta.Answer{}, err
 		}
 		return c.Apply(ctx, n.stamped(cmd))
 	}
-	return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (conductor.Answer, error) {
+	return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
 		return p.Order(ctx, api.Order{Command: q.Command, Hops: q.Hops + 1})
 	})
 }
 
 // do gives a command of this node.
-func (n *Node) do(ctx context.Context, a conductor.Action) (conductor.Answer, error) {
-	b, err := conductor.Command{By: n.cfg.Name, At: time.Now(), Do: a}.Encode()
+func (n *Node) do(ctx context.Context, a meta.Action) (meta.Answer, error) {
+	b, err := meta.Command{By: n.cfg.Name, At: time.Now(), Do: a}.Encode()
 	if err != nil {
-		return conductor.Answer{}, err
+		return meta.Answer{}, err
 	}
 	return n.Do(ctx, &api.Order{Command: b})
 }
@@ -94,7 +94,7 @@ func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 		for _, m := range v.shown.Modules {
 			for _, i := range m.Instances {
 				for _, w := range i.Workers {
-					if w.State == conductor.Serving {
+					if w.State == meta.Serving {
 						workers[w.Node]++
 					}
 				}
@@ -111,7 +111,7 @@ func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 		out = append(out, api.Node{
 			Name: m.Name, Address: m.RPC, State: m.State, Roles: m.Roles, Workers: workers[m.Name],
 			Leader: m.ID == v.leader.ID && v.ready(), Version: m.Version, Drained: m.Drained,
-			Voter: slices.ContainsFunc(voters, func(v conductor.Member) bool { return v.ID == m.ID }),
+			Voter: slices.ContainsFunc(voters, func(v meta.Member) bool { return v.ID == m.ID }),
 		})
 	}
 	for _, v := range voters {
@@ -146,11 +146,11 @@ func (n *Node) Worker(_ context.Context, q *api.WorkerQuery) (*api.Worker, error
 }
 
 // Conducts implements api.Service.
-func (n *Node) Conducts(context.Context, *api.ConductsQuery) (conductor.Progress, error) {
+func (n *Node) Conducts(context.Context, *api.ConductsQuery) (meta.Progress, error) {
 	if c := n.conductor(); c != nil {
 		return c.Progress(), nil
 	}
-	return conductor.Progress{ID: n.folder.who().ID}, nil
+	return meta.Progress{ID: n.folder.who().ID}, nil
 }
 
 // Profile implements api.Service.

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -115,7 +115,7 @@ var stateKey, sourcePrefix = storage.MetaKey("last state"), storage.MetaKey("las
 func sourceKey(hash string) []byte { return storage.MetaKey("last source " + hash) }
 
 // saveState stores a state without its logs and tokens; nil deletes the stored one.
-func (f *folder) saveState(s *conductor.State) error {
+func (f *folder) saveState(s *meta.State) error {
 	if s == nil {
 		return f.put(stateKey, nil)
 	}
@@ -129,7 +129,7 @@ func (f *folder) saveState(s *conductor.State) error {
 }
 
 // savedState returns the stored state, or nil.
-func (f *folder) savedState() (s *conductor.State, err error) {
+func (f *folder) savedState() (s *meta.State, err error) {
 	b, ok, err := f.db.Get(nil, stateKey)
 	if ok && err == nil {
 		err = json.Unmarshal(b, &s)

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // streams carry what conductors say to each other over the gRPC port of their nodes: a stream for each connection, with
@@ -44,7 +45,7 @@ func (n *Node) registerStreams() {
 }
 
 // openStream opens a stream that only the node with the member's ID accepts.
-func (n *Node) openStream(ctx context.Context, to conductor.Member, d *grpc.StreamDesc) (grpc.ClientStream, error) {
+func (n *Node) openStream(ctx context.Context, to meta.Member, d *grpc.StreamDesc) (grpc.ClientStream, error) {
 	peer, err := n.peer(to.Address)
 	if err != nil {
 		return nil, err
@@ -96,7 +97,7 @@ func (n *Node) serveRaft(stream grpc.ServerStream) error {
 }
 
 // Dial implements conductor.Streams.
-func (s *streams) Dial(to conductor.Member, timeout time.Duration) (net.Conn, error) {
+func (s *streams) Dial(to meta.Member, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	late := time.AfterFunc(timeout, cancel)
 	stream, err := s.node.openStream(ctx, to, &raftStream)

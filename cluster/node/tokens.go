@@ -5,12 +5,12 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // tokens returns the valid tokens, also while there is no leader. A node that has not heard from a leader since it
 // started accepts none, because it may have missed a revocation.
-func (n *Node) tokens(ctx context.Context) (map[string]conductor.Token, error) {
+func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	if v, _ := n.view(); !v.confirmed {
 		if err := n.refresh(ctx, 0); err != nil {
 			return nil, err
@@ -24,26 +24,26 @@ func (n *Node) tokens(ctx context.Context) (map[string]conductor.Token, error) {
 }
 
 // stamped adds to a command what the leader decides: the time of a token, and the ID of a new store.
-func (n *Node) stamped(c conductor.Command) conductor.Command {
+func (n *Node) stamped(c meta.Command) meta.Command {
 	switch do := c.Do.(type) {
-	case *conductor.CreateToken:
+	case *meta.CreateToken:
 		c.At = n.clock.now()
-	case *conductor.Launch:
+	case *meta.Launch:
 		do.StoreID = uuid.NewString()
-	case *conductor.Scale:
+	case *meta.Scale:
 		do.StoreID = uuid.NewString()
 	}
 	return c
 }
 
 // expire ends the tokens whose time is over. It is done once, for all nodes: no clock brings them back.
-func (t *tending) expire(ctx context.Context, state *conductor.State) error {
+func (t *tending) expire(ctx context.Context, state *meta.State) error {
 	now := t.clock.now()
 	for _, token := range state.Tokens {
 		if token.Until == nil || now.Before(*token.Until) {
 			continue
 		}
-		if err := t.apply(ctx, &conductor.RevokeToken{Token: token.ID, Over: true}); err != nil {
+		if err := t.apply(ctx, &meta.RevokeToken{Token: token.ID, Over: true}); err != nil {
 			return err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 const (
@@ -114,13 +115,13 @@ func (t *tracking) followRemote(ctx context.Context) bool {
 }
 
 // findLeader returns the node that says it leads, or the zero member. The last leader is asked first.
-func (t *tracking) findLeader(ctx context.Context, last string) (member, conductor.Progress) {
+func (t *tracking) findLeader(ctx context.Context, last string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return !m.conducts() })
-	ask := func(c *api.Client, ctx context.Context, m member) (conductor.Progress, error) {
+	ask := func(c *api.Client, ctx context.Context, m member) (meta.Progress, error) {
 		if last != "" && m.ID != last && !sleep(ctx, round) {
-			return conductor.Progress{}, ctx.Err()
+			return meta.Progress{}, ctx.Err()
 		}
 		return c.Conducts(ctx)
 	}
@@ -129,12 +130,12 @@ func (t *tracking) findLeader(ctx context.Context, last string) (member, conduct
 			return m, p
 		}
 	}
-	return member{}, conductor.Progress{}
+	return member{}, meta.Progress{}
 }
 
 // heard records that there was a leader at some time.
-func (t *tracking) heard(at time.Time, leader conductor.Member, voters []conductor.Member) *view {
-	if i := slices.IndexFunc(voters, func(v conductor.Member) bool { return v.ID == leader.ID }); i >= 0 {
+func (t *tracking) heard(at time.Time, leader meta.Member, voters []meta.Member) *view {
+	if i := slices.IndexFunc(voters, func(v meta.Member) bool { return v.ID == leader.ID }); i >= 0 {
 		leader.Name = voters[i].Name
 	}
 	leader.Name = nameOf(leader, t.members.all())
@@ -157,10 +158,10 @@ func (t *tracking) heard(at time.Time, leader conductor.Member, voters []conduct
 func (t *tracking) survey(ctx context.Context) {
 	began := time.Now()
 	t.unled = began
-	t.views.update(func(v *view) { v.leader = conductor.Member{} })
+	t.views.update(func(v *view) { v.leader = meta.Member{} })
 	was, _ := t.view()
 	reports := slices.Clone(*t.observed.Load())
-	var states []*conductor.State
+	var states []*meta.State
 	answered := map[string]bool{t.cfg.Name: true}
 	ask := func(c *api.Client, ctx context.Context, _ member) (*api.Surveyed, error) {
 		return c.Survey(ctx, api.SurveyQuery{After: was.version()})
@@ -199,7 +200,7 @@ func (t *tracking) survey(ctx context.Context) {
 }
 
 // down returns the nodes with workers that have not answered and are not alive according to gossip.
-func (t *tracking) down(s *conductor.State, answered map[string]bool) (names []string) {
+func (t *tracking) down(s *meta.State, answered map[string]bool) (names []string) {
 	if s == nil {
 		return nil
 	}

@@ -8,29 +8,29 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // view is what a node knows of the cluster at one moment. All answers, tokens and workers follow it, and never the
 // local conductor directly: that may be behind, or may have been removed without knowing it.
 type view struct {
 	// state is the newest committed state that the node has seen, nil if there is none. Its version never decreases.
-	state *conductor.State
+	state *meta.State
 	// confirmed is set once a leader has confirmed a state since the node started.
 	confirmed bool
 	// resumed is set if the node started with the state that its workers had last followed.
 	resumed bool
 	// checked is when the node last asked the leader, or without one all other nodes, for a newer state.
 	checked time.Time
-	leader  conductor.Member // zero if there is none
-	voters  []conductor.Member
+	leader  meta.Member // zero if there is none
+	voters  []meta.Member
 
 	// Without a leader, reports say how the workers of the reachable nodes are, and lost are the nodes that are down.
-	reports []conductor.Report
+	reports []meta.Report
 	lost    []string
 	// placed is state with the reports, for finding workers; shown also has the lost nodes, whose workers a client may
 	// still reach. digest identifies the difference between state and placed, and is 0 if there is none.
-	placed, shown *conductor.State
+	placed, shown *meta.State
 	digest        uint32
 }
 
@@ -47,7 +47,7 @@ func (v *view) version() uint64 {
 }
 
 // learn takes over a committed state unless it is older.
-func (v *view) learn(s *conductor.State) {
+func (v *view) learn(s *meta.State) {
 	// The stored state has no log of operations, so the same version replaces it.
 	if v.state == nil || s.Version > v.state.Version || s.Version == v.state.Version && len(s.Log) > len(v.state.Log) {
 		v.state = s
@@ -79,7 +79,7 @@ func (vs *views) update(change func(*view)) {
 	change(&v)
 	v.placed, v.shown, v.digest = v.state, v.state, 0
 	if v.state != nil && len(v.reports)+len(v.lost) > 0 {
-		var used []conductor.Report
+		var used []meta.Report
 		v.placed, used = v.state.Observed(v.reports, nil)
 		v.shown, _ = v.state.Observed(v.reports, v.lost)
 		if len(used) > 0 {
@@ -126,13 +126,13 @@ func (n *Node) await(ctx context.Context, timeout time.Duration, wanted func(*vi
 // refresh brings the view up to date with every acknowledged command, which takes a leader.
 func (n *Node) refresh(ctx context.Context, hops int) (err error) {
 	began := time.Now()
-	var s *conductor.State
-	var leader conductor.Member
+	var s *meta.State
+	var leader meta.Member
 	if c := n.conductor(); c != nil && c.Leads() {
 		s, err = c.Fresh(ctx)
 		leader = n.self()
 	} else {
-		s, err = elsewhere(ctx, n, hops, patience, func(ctx context.Context, p *api.Client) (*conductor.State, error) {
+		s, err = elsewhere(ctx, n, hops, patience, func(ctx context.Context, p *api.Client) (*meta.State, error) {
 			seen, err := p.StateNow(ctx, api.StateQuery{Fresh: true, Log: true, Tokens: true, Hops: hops + 1})
 			if err != nil {
 				return nil, err
@@ -159,6 +159,6 @@ func (n *Node) refresh(ctx context.Context, hops int) (err error) {
 }
 
 // self is this node as a voter.
-func (n *Node) self() conductor.Member {
-	return conductor.Member{ID: n.folder.who().ID, Address: n.address, Name: n.cfg.Name}
+func (n *Node) self() meta.Member {
+	return meta.Member{ID: n.folder.who().ID, Address: n.address, Name: n.cfg.Name}
 }

@@ -9,15 +9,16 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // voter is the node as a member of the Raft configuration.
-func (m member) voter() conductor.Member {
-	return conductor.Member{ID: m.ID, Address: m.RPC, Name: m.Name}
+func (m member) voter() meta.Member {
+	return meta.Member{ID: m.ID, Address: m.RPC, Name: m.Name}
 }
 
 // nameOf is the name of a voter. Earlier releases stored none, so the last resort is the beginning of its ID.
-func nameOf(v conductor.Member, nodes []member) string {
+func nameOf(v meta.Member, nodes []member) string {
 	if i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID }); i >= 0 {
 		return nodes[i].Name
 	}
@@ -41,7 +42,7 @@ func (t *tending) changeVoters(ctx context.Context, c *conductor.Conductor, node
 	}
 	for _, m := range nodes {
 		voters := c.Members()
-		is := slices.ContainsFunc(voters, func(v conductor.Member) bool { return v.ID == m.ID })
+		is := slices.ContainsFunc(voters, func(v meta.Member) bool { return v.ID == m.ID })
 		if is || !m.conducts() || !m.alive() || m.Epoch != t.folder.who().Epoch || len(voters) >= mostConductors {
 			continue
 		}
@@ -59,7 +60,7 @@ func (t *tending) changeVoters(ctx context.Context, c *conductor.Conductor, node
 
 // obsolete returns why a voter is to be removed, or "". A node that was stopped or has crashed stays a voter, because
 // it usually returns.
-func (t *tending) obsolete(v conductor.Member, nodes []member) string {
+func (t *tending) obsolete(v meta.Member, nodes []member) string {
 	if v.ID == t.folder.who().ID {
 		return ""
 	}
@@ -127,7 +128,7 @@ func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 	nodes := n.members.all()
 	named := slices.IndexFunc(nodes, func(m member) bool { return m.Name == q.Name })
 	if named >= 0 && nodes[named].running() {
-		return api.Empty{}, &conductor.Refusal{Kind: conductor.ErrNodes.Kind, Text: fmt.Sprintf("node %s is running and "+
+		return api.Empty{}, &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: fmt.Sprintf("node %s is running and "+
 			`would rejoin immediately if it were removed. Move its workers with "ramaworkshop node drain %[1]s", stop the `+
 			"node, and then remove it",
 			q.Name)}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
@@ -63,7 +63,7 @@ func (n *Node) follow(ctx context.Context) {
 
 type following struct {
 	*Node
-	state   *conductor.State
+	state   *meta.State
 	led     bool                       // there is a leader
 	told    map[supervisor.Key]report  // what was reported last
 	bare    map[supervisor.Key]string  // why a worker cannot start here
@@ -72,19 +72,19 @@ type following struct {
 	here    map[supervisor.Key]bool
 	stores  map[uint64]bool
 	sources map[string]bool
-	cleaned *conductor.State // for which all else was removed
+	cleaned *meta.State // for which all else was removed
 }
 
 // started is the data that a worker was started with.
 type started struct{ dir, storeID string }
 
 type report struct {
-	conductor.Report
+	meta.Report
 	version uint64 // of the state with it
 }
 
 // each calls do for the workers of this node.
-func (f *following) each(do func(m *conductor.Module, i *conductor.Instance, number int, w conductor.Worker)) {
+func (f *following) each(do func(m *meta.Module, i *meta.Instance, number int, w meta.Worker)) {
 	for _, m := range f.state.Modules {
 		for _, i := range m.Instances {
 			for number, w := range i.Workers {
@@ -101,7 +101,7 @@ func (f *following) set() {
 	var wants []supervisor.Want
 	f.bare, f.here = map[supervisor.Key]string{}, map[supervisor.Key]bool{}
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
-	f.each(func(_ *conductor.Module, i *conductor.Instance, number int, w conductor.Worker) {
+	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Worker) {
 		k := supervisor.Key{Instance: i.Number, Worker: number}
 		was := f.started[k].storeID // two recoveries can give one number to different launches
 		f.here[k] = was == "" || i.StoreID == "" || was == i.StoreID
@@ -117,12 +117,12 @@ func (f *following) set() {
 			busy[was.dir] = true
 		}
 	}
-	f.each(func(m *conductor.Module, i *conductor.Instance, number int, w conductor.Worker) {
+	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Worker) {
 		k := supervisor.Key{Instance: i.Number, Worker: number}
 		dir := f.folder.worker(i.Store, number)
-		moves := m.State == conductor.Scaling && i == m.Next()
+		moves := m.State == meta.Scaling && i == m.Next()
 		st, runs := running[k]
-		runs = runs && (st.State != conductor.Ended || i.Leaving) // else it is needed again
+		runs = runs && (st.State != meta.Ended || i.Leaving) // else it is needed again
 		if _, replaced := f.started[k]; replaced && !f.here[k] || !runs && busy[dir] {
 			return
 		}
@@ -134,7 +134,7 @@ func (f *following) set() {
 				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster,
 			},
 			Log: f.logOf(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,
-			End: m.State == conductor.Destroying,
+			End: m.State == meta.Destroying,
 		}
 		if moves {
 			now := m.Now()
@@ -162,7 +162,7 @@ func (f *following) set() {
 }
 
 // prepareStore returns why a worker cannot use its directory. isNew says that it has no data yet.
-func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, worker int, isNew bool) error {
+func (f *following) prepareStore(m *meta.Module, i *meta.Instance, worker int, isNew bool) error {
 	if !f.cfg.has(RoleSupervisor) {
 		return fmt.Errorf("node %s is running without the supervisor role, so it cannot run the workers assigned to it: "+
 			`restart the node with that role. If you want to remove the role, first move the workers with "ramaworkshop node `+
@@ -170,7 +170,7 @@ func (f *following) prepareStore(m *conductor.Module, i *conductor.Instance, wor
 	}
 	dir := f.folder.worker(i.Store, worker)
 	entries, err := os.ReadDir(dir)
-	empty := err == nil && len(entries) == 0 && m.State != conductor.Launching // as at the beginning of a copy
+	empty := err == nil && len(entries) == 0 && m.State != meta.Launching // as at the beginning of a copy
 	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("the worker's data is missing from %s: restore the directory, or destroy the module", dir)
 	}
@@ -241,28 +241,28 @@ func (f *following) clean() {
 
 // report says how the workers are where the state differs. It returns false when that has to be retried.
 func (f *following) report(ctx context.Context) (done bool) {
-	var all, due []conductor.Report
+	var all, due []meta.Report
 	status := f.workers.Status()
-	f.each(func(m *conductor.Module, i *conductor.Instance, number int, w conductor.Worker) {
+	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Worker) {
 		k := supervisor.Key{Instance: i.Number, Worker: number}
 		st, runs := status[k]
 		if why := f.bare[k]; why != "" {
-			st = supervisor.Status{State: conductor.Down, Reason: why, Incarnation: w.Incarnation}
+			st = supervisor.Status{State: meta.Down, Reason: why, Incarnation: w.Incarnation}
 			if i.Leaving { // a worker that cannot start has nothing to finish
-				st.State = conductor.Ended
+				st.State = meta.Ended
 			}
 		} else if !runs {
 			return
 		}
-		r := conductor.Report{
+		r := meta.Report{
 			Module: m.Name, Instance: i.Number, Worker: number, Incarnation: max(st.Incarnation, w.Incarnation),
 			State: st.State, Address: f.cfg.advertised(st.Address), Reason: st.Reason, Refuses: st.Refuses,
 		}
 		all = append(all, r)
-		starts := st.State == conductor.Starting
+		starts := st.State == meta.Starting
 		same := st.State == w.State && r.Address == w.Address && (starts || st.Incarnation == w.Incarnation) &&
-			(st.State != conductor.Serving && f.bare[k] == "" || st.Reason == w.Reason)
-		if !same && (!starts || w.State != conductor.Down) { // which says why it starts again
+			(st.State != meta.Serving && f.bare[k] == "" || st.Reason == w.Reason)
+		if !same && (!starts || w.State != meta.Down) { // which says why it starts again
 			due = append(due, r)
 		}
 	})
@@ -277,7 +277,7 @@ func (f *following) report(ctx context.Context) (done bool) {
 			continue
 		}
 		a, err := f.do(ctx, &r)
-		var refused *conductor.Refusal
+		var refused *meta.Refusal
 		switch {
 		case err == nil:
 			f.told[k] = report{r, a.Version}

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
 )
 
 // Charts mark what was done to their module in their window, the latest first, where it belongs.
 func TestMarks(t *testing.T) {
 	now := time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)
-	s := &conductor.State{Modules: map[string]*conductor.Module{"Shop": {}}}
+	s := &meta.State{Modules: map[string]*meta.Module{"Shop": {}}}
 	for _, o := range []struct {
 		module, what string
 		ago          time.Duration
@@ -21,7 +21,7 @@ func TestMarks(t *testing.T) {
 		{"Shop", "launch", 2 * time.Hour}, {"Shop", "update", 30 * time.Minute}, {"Words", "update", 20 * time.Minute},
 		{"", "create a token", time.Minute}, {"Shop", "destroy", 0}, {"Shop", "by a clock that is fast", -time.Minute},
 	} {
-		s.Log = append(s.Log, conductor.Operation{Module: o.module, What: o.what, At: now.Add(-o.ago)})
+		s.Log = append(s.Log, meta.Operation{Module: o.module, What: o.what, At: now.Add(-o.ago)})
 	}
 	a := &asked{seen: &api.Seen{State: s}}
 	for module, want := range map[string]string{"Shop": "destroy 600, update 300, ", "Words": "update 400, ", "": ""} {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
@@ -55,7 +55,7 @@ type modulesBody struct {
 
 // operation is one of the log; There says whether its module is there, so that a link leads somewhere.
 type operation struct {
-	conductor.Operation
+	meta.Operation
 	There bool
 }
 
@@ -101,7 +101,7 @@ func (a *asked) modules() (string, any, error) {
 
 // evidence is what the workers that were asked show about a module. The first rendering of a page waits too briefly
 // for silence to mean anything, and then counts as not having asked.
-func (a *asked) evidence(m *conductor.Module, asked []worker) status.Evidence {
+func (a *asked) evidence(m *meta.Module, asked []worker) status.Evidence {
 	e := status.Evidence{NoLeader: a.seen.Leader == ""}
 	if m.Now() == nil {
 		return e
@@ -121,7 +121,7 @@ func (a *asked) evidence(m *conductor.Module, asked []worker) status.Evidence {
 }
 
 // latest are the last operations, the last one first.
-func (a *asked) latest(log []conductor.Operation, n int) []operation {
+func (a *asked) latest(log []meta.Operation, n int) []operation {
 	var out []operation
 	for _, o := range slices.Backward(log[max(0, len(log)-n):]) {
 		out = append(out, operation{o, a.seen.State.Modules[o.Module] != nil})

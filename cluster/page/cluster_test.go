@@ -13,7 +13,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -31,12 +31,12 @@ func contains(t *testing.T, page string, wants ...string) {
 
 // The first page reports a missing leader, a missing conductor and a frozen worker.
 func TestFirstPageReportsFaults(t *testing.T) {
-	module := func(name, reason string) *conductor.Module {
-		return &conductor.Module{Name: name, State: conductor.Running, Instances: []*conductor.Instance{{
-			Workers: []conductor.Worker{{Node: "a", State: conductor.Serving}, {Node: "b", State: conductor.Serving, Reason: reason}},
+	module := func(name, reason string) *meta.Module {
+		return &meta.Module{Name: name, State: meta.Running, Instances: []*meta.Instance{{
+			Workers: []meta.Worker{{Node: "a", State: meta.Serving}, {Node: "b", State: meta.Serving, Reason: reason}},
 		}}}
 	}
-	seen := &api.Seen{State: &conductor.State{Modules: map[string]*conductor.Module{
+	seen := &api.Seen{State: &meta.State{Modules: map[string]*meta.Module{
 		"Bank": module("Bank", supervisor.Unresponsive), "Words": module("Words", ""),
 	}}}
 	silent := errors.New("no answer")

@@ -13,7 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -85,7 +85,7 @@ func objectLink(module, kind, name string) string {
 
 // blamed leads to the log of the worker because of which something has failed, "" where none is to blame.
 func blamed(module, why string) string {
-	n, node, ok := conductor.Blamed(why)
+	n, node, ok := meta.Blamed(why)
 	if !ok {
 		return ""
 	}

@@ -11,23 +11,23 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // large is a cluster of 100 nodes with 1,000 modules, whose workers do not answer.
 func large() http.Handler {
-	s := &conductor.State{Cluster: "large", Modules: map[string]*conductor.Module{}}
+	s := &meta.State{Cluster: "large", Modules: map[string]*meta.Module{}}
 	for i := range 1000 {
-		in := &conductor.Instance{Number: uint64(i + 1), Tasks: 64, Threads: 8}
+		in := &meta.Instance{Number: uint64(i + 1), Tasks: 64, Threads: 8}
 		for w := range 4 {
-			in.Workers = append(in.Workers, conductor.Worker{Node: fmt.Sprint("node", (i+w)%100+1), State: conductor.Serving})
+			in.Workers = append(in.Workers, meta.Worker{Node: fmt.Sprint("node", (i+w)%100+1), State: meta.Serving})
 		}
 		name := fmt.Sprintf("Module%04d", i)
-		s.Modules[name] = &conductor.Module{Name: name, State: conductor.Running, Instances: []*conductor.Instance{in}}
+		s.Modules[name] = &meta.Module{Name: name, State: meta.Running, Instances: []*meta.Instance{in}}
 		at := time.Date(2026, 12, 24, 0, 0, i, 0, time.UTC)
-		s.Log = append(s.Log, conductor.Operation{Number: uint64(i + 1), At: at, By: "ann", What: "launch", Module: name, Ended: &at})
+		s.Log = append(s.Log, meta.Operation{Number: uint64(i + 1), At: at, By: "ann", What: "launch", Module: name, Ended: &at})
 	}
-	s.Log = append(s.Log, conductor.Operation{Number: 1001, By: "ann", What: "destroy", Module: "Gone"})
+	s.Log = append(s.Log, meta.Operation{Number: 1001, By: "ann", What: "destroy", Module: "Gone"})
 	var nodes []api.Node
 	for i := range 100 {
 		nodes = append(nodes, api.Node{Name: fmt.Sprint("node", i+1), Address: "127.0.0.1:1", State: "alive",

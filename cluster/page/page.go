@@ -17,8 +17,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/door"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
@@ -75,21 +75,21 @@ type view struct {
 	Alive, Nodes int
 	Module       string // that it is about, "" for none
 	// Who is the token that the browser keeps, nil where none is needed.
-	Who *conductor.Token
+	Who *meta.Token
 	// Still: it answers a form, and asking for its address again would give something else.
 	Still bool
 	Body  any
 }
 
 // Changes reports whether who looks may change things.
-func (v view) Changes() bool { return v.Who == nil || v.Who.Role == conductor.Admin }
+func (v view) Changes() bool { return v.Who == nil || v.Who.Role == meta.Admin }
 
 // asked is a request for a page.
 type asked struct {
 	Cluster
 	ctx   context.Context
 	r     *http.Request
-	token conductor.Token
+	token meta.Token
 	seen  *api.Seen
 	nodes status.Nodes
 }
@@ -196,7 +196,7 @@ func (c Cluster) show(
 	defer cancel()
 	a := &asked{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
-	if !a.enter(w, &v, conductor.Read) {
+	if !a.enter(w, &v, meta.Read) {
 		return
 	}
 	switch name {
@@ -219,7 +219,7 @@ func (c Cluster) show(
 
 func codeOf(err error) int {
 	switch {
-	case errors.Is(err, conductor.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound), errors.Is(err, errNoPage),
+	case errors.Is(err, meta.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound), errors.Is(err, errNoPage),
 		errors.Is(err, engine.ErrObjectNotFound):
 		return http.StatusNotFound
 	case errors.Is(err, errNotSo):
@@ -269,7 +269,7 @@ func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *asked) 
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(10 * time.Second)) // a test's writer has none
 	a := &asked{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
-	if !a.enter(w, &v, conductor.Admin) {
+	if !a.enter(w, &v, meta.Admin) {
 		return
 	}
 	err := r.ParseForm()

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
@@ -30,7 +30,7 @@ func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	a := &asked{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "nodes", Module: r.PathValue("module")}
-	if !a.enter(w, &v, conductor.Admin) {
+	if !a.enter(w, &v, meta.Admin) {
 		return
 	}
 	b, name, err := a.profiled(&v)

@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/door"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // enter lets a request on whose token has a role, and notes which it is. Who has none is asked for one, at the address
 // of the page, so that the page is there as soon as the browser has a token, from whatever tab.
-func (a *asked) enter(w http.ResponseWriter, v *view, needs conductor.Role) bool {
+func (a *asked) enter(w http.ResponseWriter, v *view, needs meta.Role) bool {
 	if a.Door == nil {
 		return true
 	}

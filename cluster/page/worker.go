@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
@@ -20,7 +20,7 @@ type worker struct {
 	Module   string
 	Instance uint64
 	Nth      int
-	conductor.Worker
+	meta.Worker
 	Condition status.Condition
 	// Told has no threads while the worker is silent.
 	Told telemetry.Worker
@@ -46,7 +46,7 @@ func (a *asked) workersOf(which func(w worker) bool) []worker {
 }
 
 // workerOf is a worker that has not been asked yet.
-func (a *asked) workerOf(module string, in *conductor.Instance, n int) worker {
+func (a *asked) workerOf(module string, in *meta.Instance, n int) worker {
 	c := status.Evidence{NoLeader: a.seen.Leader == ""}.Worker(n, in.Workers[n])
 	return worker{Module: module, Instance: in.Number, Nth: n, Worker: in.Workers[n], Condition: c}
 }
@@ -65,7 +65,7 @@ func (a *asked) tell(ws []worker) error {
 	for _, w := range ws {
 		shown[key{w.Node, w.Incarnation}] = true
 	}
-	told := c.Telemetry(a.ctx, a.seen.State, func(_ *conductor.Module, w conductor.Worker) bool {
+	told := c.Telemetry(a.ctx, a.seen.State, func(_ *meta.Module, w meta.Worker) bool {
 		return shown[key{w.Node, w.Incarnation}] && status.Available(w)
 	})
 	for i := range ws {
@@ -190,7 +190,7 @@ func (a *asked) logOf(w worker) logBody {
 
 // log shows the log of a worker on a node that the address names: the module may not have it any more, or may be gone.
 func (a *asked) log() (string, any, error) {
-	w := worker{Module: a.r.PathValue("module"), Worker: conductor.Worker{Node: a.r.FormValue("node")}}
+	w := worker{Module: a.r.PathValue("module"), Worker: meta.Worker{Node: a.r.FormValue("node")}}
 	var err error
 	if w.Nth, err = strconv.Atoi(a.r.PathValue("worker")); err != nil || w.Nth < 0 {
 		return "", nil, fmt.Errorf("%w: the worker number must be a non-negative integer", errNoPage)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
@@ -64,7 +64,7 @@ func codeOf(err error) int {
 	switch {
 	case errors.As(err, new(*badRequest)):
 		return http.StatusBadRequest
-	case errors.Is(err, conductor.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound),
+	case errors.Is(err, meta.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound),
 		errors.Is(err, engine.ErrObjectNotFound), errors.Is(err, monitoring.ErrNone):
 		return http.StatusNotFound
 	}
@@ -103,8 +103,8 @@ func (a *looking) program() (*task.Program, error) {
 	if err != nil {
 		return nil, err
 	}
-	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, func(w conductor.Worker) bool {
-		return w.State == conductor.Serving
+	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, func(w meta.Worker) bool {
+		return w.State == meta.Serving
 	}) {
 		return nil, fmt.Errorf("module %s is %s and has no running workers; %s", m.Name, m.State, cmp.Or(m.Reason,
 			`run "ramaworkshop status" for details`))
@@ -123,10 +123,10 @@ func (a *looking) told(module, node string) ([]Worker, error) {
 			return nil, err
 		}
 	}
-	var at []conductor.Worker
+	var at []meta.Worker
 	ctx, cancel := context.WithTimeout(a.ctx, status.Answers)
 	defer cancel()
-	ws := a.c.Telemetry(ctx, seen.State, func(m *conductor.Module, w conductor.Worker) bool {
+	ws := a.c.Telemetry(ctx, seen.State, func(m *meta.Module, w meta.Worker) bool {
 		is := (module == "" || m.Name == module) && (node == "" || w.Node == node)
 		if is {
 			at = append(at, w)
@@ -142,9 +142,9 @@ func (a *looking) told(module, node string) ([]Worker, error) {
 
 // Worker is a worker, with the node on which it runs. One that does not answer has no threads.
 type Worker struct {
-	Node   string                `json:"node"`
-	State  conductor.WorkerState `json:"state"`
-	Reason string                `json:"reason,omitempty"`
+	Node   string           `json:"node"`
+	State  meta.WorkerState `json:"state"`
+	Reason string           `json:"reason,omitempty"`
 	telemetry.Worker
 }
 
@@ -270,7 +270,7 @@ func (a *looking) operations() (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := []conductor.Operation{}
+	out := []meta.Operation{}
 	for _, o := range seen.State.Log {
 		if m := a.r.FormValue("module"); m == "" || o.Module == m {
 			out = append(out, o)

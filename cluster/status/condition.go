@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
@@ -27,14 +27,14 @@ const (
 const NoLeader = "The cluster has no leader, so the state shown may be out of date. Electing a leader requires a " +
 	"majority of the conductors."
 
-func serves(w conductor.Worker) bool { return w.State == conductor.Serving }
+func serves(w meta.Worker) bool { return w.State == meta.Serving }
 
-func frozen(w conductor.Worker) bool {
+func frozen(w meta.Worker) bool {
 	return serves(w) && strings.HasPrefix(w.Reason, supervisor.Unresponsive)
 }
 
 // Available reports whether the cluster expects a worker to answer.
-func Available(w conductor.Worker) bool { return serves(w) && !frozen(w) }
+func Available(w meta.Worker) bool { return serves(w) && !frozen(w) }
 
 // Evidence is what is known about the workers of a module besides their recorded state.
 type Evidence struct {
@@ -48,7 +48,7 @@ type Evidence struct {
 }
 
 // Evidence returns what the answers of the workers of m show. A nil Health means that they were not asked.
-func (h *Health) Evidence(m *conductor.Module, noLeader bool) Evidence {
+func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 	e := Evidence{NoLeader: noLeader, Asked: h != nil}
 	if h == nil || m.Now() == nil {
 		return e
@@ -64,7 +64,7 @@ func (h *Health) Evidence(m *conductor.Module, noLeader bool) Evidence {
 }
 
 // Worker returns the condition of worker n of a module's current instance.
-func (e Evidence) Worker(n int, w conductor.Worker) Condition {
+func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	switch {
 	case frozen(w):
 		return NotResponding
@@ -75,7 +75,7 @@ func (e Evidence) Worker(n int, w conductor.Worker) Condition {
 }
 
 // WorkerOf is Worker for any instance of m.
-func (e Evidence) WorkerOf(m *conductor.Module, i *conductor.Instance, n int) Condition {
+func (e Evidence) WorkerOf(m *meta.Module, i *meta.Instance, n int) Condition {
 	if i != m.Now() {
 		e = Evidence{NoLeader: e.NoLeader}
 	}
@@ -84,9 +84,9 @@ func (e Evidence) WorkerOf(m *conductor.Module, i *conductor.Instance, n int) Co
 
 // Row is a module in a list.
 type Row struct {
-	Name   string                `json:"name"`
-	State  conductor.ModuleState `json:"state"`
-	Reason string                `json:"reason,omitempty"`
+	Name   string           `json:"name"`
+	State  meta.ModuleState `json:"state"`
+	Reason string           `json:"reason,omitempty"`
 	// Condition is State, except that a running module may be degraded, down or unknown. Detail names the workers that
 	// are not simply running.
 	Condition Condition `json:"condition"`
@@ -108,7 +108,7 @@ type Row struct {
 }
 
 // Down is the state of a module that would run if any of its workers did.
-const Down conductor.ModuleState = "down"
+const Down meta.ModuleState = "down"
 
 // Away is the number of workers that are not running.
 func (r Row) Away() int { return r.Down - r.Back }
@@ -129,10 +129,10 @@ func (r Row) Summary() string {
 }
 
 // RowOf returns the row of a module from the state of a cluster that has a leader.
-func RowOf(m *conductor.Module) Row { return Evidence{}.Row(m) }
+func RowOf(m *meta.Module) Row { return Evidence{}.Row(m) }
 
 // Row returns the row of a module.
-func (e Evidence) Row(m *conductor.Module) Row {
+func (e Evidence) Row(m *meta.Module) Row {
 	r := Row{
 		Name: m.Name, State: m.State, Reason: m.Reason, Condition: Condition(m.State), NoLeader: e.NoLeader,
 		WorkerConditions: []Condition{},
@@ -160,8 +160,8 @@ func (e Evidence) Row(m *conductor.Module) Row {
 			}
 		}
 		// Workers start and stop by design while a module is launched, updated, scaled or destroyed.
-		failed := c == NotResponding || w.State == conductor.Lost || w.State == conductor.Down
-		if failed || m.State == conductor.Running && (!serves(w) || c == Unknown && e.Asked) {
+		failed := c == NotResponding || w.State == meta.Lost || w.State == meta.Down
+		if failed || m.State == meta.Running && (!serves(w) || c == Unknown && e.Asked) {
 			faults = append(faults, named(n, w)+" "+predicate(c))
 		}
 	}
@@ -169,7 +169,7 @@ func (e Evidence) Row(m *conductor.Module) Row {
 		faults = append(faults, "a task thread is blocked")
 	}
 	r.Detail = firstOf(append(faults, restarts...))
-	if m.State != conductor.Running {
+	if m.State != meta.Running {
 		return r
 	}
 	if r.Away() == r.Workers {
@@ -186,13 +186,13 @@ func (e Evidence) Row(m *conductor.Module) Row {
 	return r
 }
 
-func named(n int, w conductor.Worker) string { return fmt.Sprintf("worker %d on %s", n, w.Node) }
+func named(n int, w meta.Worker) string { return fmt.Sprintf("worker %d on %s", n, w.Node) }
 
 func predicate(c Condition) string {
 	switch c {
 	case Unknown:
 		return "did not respond"
-	case Condition(conductor.Ended):
+	case Condition(meta.Ended):
 		return "has stopped"
 	}
 	return "is " + string(c)
@@ -209,8 +209,8 @@ func firstOf(all []string) string {
 }
 
 // Awaited names the workers of a running module that its records wait for, or returns "" if there are none.
-func (e Evidence) Awaited(m *conductor.Module) string {
-	if m.State != conductor.Running || m.Now() == nil {
+func (e Evidence) Awaited(m *meta.Module) string {
+	if m.State != meta.Running || m.Now() == nil {
 		return ""
 	}
 	var all []string

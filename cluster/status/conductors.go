@@ -7,15 +7,15 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // Conductor is a node that keeps, or may keep, what the cluster knows of itself.
 type Conductor struct {
 	api.Node
 	// Progress is how far it is, nil while it has not told that, and Silent why not.
-	Progress *conductor.Progress `json:"progress,omitempty"`
-	Silent   string              `json:"silent,omitempty"`
+	Progress *meta.Progress `json:"progress,omitempty"`
+	Silent   string         `json:"silent,omitempty"`
 	// Behind is how many entries of the common log it does not have yet that another one has.
 	Behind uint64 `json:"behind"`
 	// DivergesFrom names the conductors that have applied the same log entry and have another state, which is a fault.
@@ -63,7 +63,7 @@ func Conductors(ctx context.Context, nodes []api.Node, dial func(address string)
 	return out
 }
 
-func diverge(p, q *conductor.Progress) bool {
+func diverge(p, q *meta.Progress) bool {
 	return p != nil && q != nil && p.StateIndex != 0 && p.StateIndex == q.StateIndex && p.Version != q.Version
 }
 
@@ -89,7 +89,7 @@ func (c *Conductor) ask(ctx context.Context, dial func(address string) (*api.Cli
 	}
 	client, err := dial(c.Address)
 	if err == nil {
-		var p conductor.Progress
+		var p meta.Progress
 		if p, err = client.Conducts(ctx); err == nil {
 			c.Progress = &p
 		}

@@ -10,16 +10,16 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // keeper is a node that only tells how far it is.
 type keeper struct {
 	api.Service
-	conductor.Progress
+	meta.Progress
 }
 
-func (k *keeper) Conducts(context.Context, *api.ConductsQuery) (conductor.Progress, error) {
+func (k *keeper) Conducts(context.Context, *api.ConductsQuery) (meta.Progress, error) {
 	return k.Progress, nil
 }
 
@@ -43,16 +43,16 @@ func (k *keeper) serve(t *testing.T) string {
 // Each conductor is held against the one that has most of the log; those that do not tell hold nobody up.
 func TestConductors(t *testing.T) {
 	var nodes []api.Node
-	add := func(state string, p conductor.Progress) {
+	add := func(state string, p meta.Progress) {
 		nodes = append(nodes, api.Node{
 			Name: fmt.Sprint("node", len(nodes)+1), Address: (&keeper{Progress: p}).serve(t), State: state, Roles: []string{"conductor"},
 		})
 	}
-	add("alive", conductor.Progress{Member: true, Leads: true, Members: 3, Entries: 90, Applied: 90, StateIndex: 88, Version: 51})
-	add("alive", conductor.Progress{Member: true, Entries: 70, Applied: 65, StateIndex: 60, Version: 34})
-	add("alive", conductor.Progress{Member: true, Entries: 90, Version: 7}) // an earlier release
-	add("alive", conductor.Progress{})                                      // it waits to be needed
-	add("failed", conductor.Progress{Member: true, Entries: 99, Applied: 99})
+	add("alive", meta.Progress{Member: true, Leads: true, Members: 3, Entries: 90, Applied: 90, StateIndex: 88, Version: 51})
+	add("alive", meta.Progress{Member: true, Entries: 70, Applied: 65, StateIndex: 60, Version: 34})
+	add("alive", meta.Progress{Member: true, Entries: 90, Version: 7}) // an earlier release
+	add("alive", meta.Progress{})                                      // it waits to be needed
+	add("failed", meta.Progress{Member: true, Entries: 99, Applied: 99})
 	nodes = append(nodes, api.Node{Name: "worker", Address: "nowhere", State: "alive", Roles: []string{"supervisor"}})
 	dial := func(address string) (*api.Client, error) {
 		c, err := api.Dial(address, nil)
@@ -73,7 +73,7 @@ func TestConductors(t *testing.T) {
 	if s := Divergence(got); s != "" {
 		t.Errorf("conductors that only lag are reported: %s", s)
 	}
-	add("alive", conductor.Progress{Member: true, Entries: 90, Applied: 90, StateIndex: 88, Version: 34})
+	add("alive", meta.Progress{Member: true, Entries: 90, Applied: 90, StateIndex: 88, Version: 34})
 	got = Conductors(t.Context(), nodes, dial)
 	if s := Divergence(got); !strings.Contains(s, ": node1 has version 51 at entry 88, node7 has version 34 at entry 88.") ||
 		fmt.Sprint(got[0].DivergesFrom, got[1].DivergesFrom) != "[node7] []" {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -34,10 +34,10 @@ type Health struct {
 
 // Missing is a worker that has not told how its tasks are.
 type Missing struct {
-	Worker int                   `json:"worker"`
-	Node   string                `json:"node"`
-	State  conductor.WorkerState `json:"state"`
-	Why    string                `json:"why"`
+	Worker int              `json:"worker"`
+	Node   string           `json:"node"`
+	State  meta.WorkerState `json:"state"`
+	Why    string           `json:"why"`
 	// Unavailable means that the cluster knows it to be stopped or frozen, so it was not asked.
 	Unavailable bool `json:"unavailable,omitempty"`
 	// Partial means that it has answered for some of its tasks.
@@ -87,7 +87,7 @@ type Migration struct {
 const Answers = 2 * time.Second
 
 // HealthOf asks the workers of a module that run, as long as the context lasts, and no longer than Answers.
-func HealthOf(ctx context.Context, c *client.Opened, m *conductor.Module) Health {
+func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, Available) {
 		return silent("no worker is available")
 	}
@@ -106,7 +106,7 @@ func HealthOf(ctx context.Context, c *client.Opened, m *conductor.Module) Health
 }
 
 // attribute finds the workers that are blocked, and what each failure is to be blamed on.
-func (h *Health) attribute(in *conductor.Instance) {
+func (h *Health) attribute(in *meta.Instance) {
 	h.blocked = map[int]bool{}
 	for _, b := range h.Busy {
 		h.blocked[b.Task%in.Threads%len(in.Workers)] = true
@@ -125,7 +125,7 @@ func (h *Health) attribute(in *conductor.Instance) {
 const collects = 50 * time.Millisecond
 
 // healthIn asks the workers as long as there is time.
-func healthIn(ctx context.Context, c *client.Opened, m *conductor.Module, began time.Time) Health {
+func healthIn(ctx context.Context, c *client.Opened, m *meta.Module, began time.Time) Health {
 	told := make(chan Health, 1)
 	go func() {
 		h := silent("")
@@ -159,7 +159,7 @@ func silent(why string) Health {
 	}
 }
 
-func (h *Health) ask(ctx context.Context, c *client.Opened, m *conductor.Module, began time.Time) error {
+func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, began time.Time) error {
 	p, err := c.Program(m.Name)
 	if err != nil {
 		return err
@@ -248,7 +248,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *conductor.Module,
 }
 
 // missing are the workers that do not run, and those with tasks that have not answered.
-func missing(p *task.Program, workers []conductor.Worker, late map[int]bool, began time.Time) []Missing {
+func missing(p *task.Program, workers []meta.Worker, late map[int]bool, began time.Time) []Missing {
 	silent, all := make([][]string, len(workers)), make([]int, len(workers))
 	for t := range p.Tasks {
 		w := p.ThreadOf(t) % len(workers)

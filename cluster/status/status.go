@@ -10,7 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // Rows returns the rows of all modules, by name.
@@ -24,8 +24,8 @@ func Rows(seen *api.Seen) []Row {
 
 // Ready says that nobody can use a module, because none of its workers runs; with "" that it is so with all modules.
 // Where none is to run yet, nothing is missing. Whoever may ask learns no name, nor whether there is such a module.
-func Ready(s *conductor.State, module string) error {
-	idle := func(m *conductor.Module) bool {
+func Ready(s *meta.State, module string) error {
+	idle := func(m *meta.Module) bool {
 		return m == nil || m.Now() == nil || !slices.ContainsFunc(m.Now().Workers, Available)
 	}
 	if module != "" {
@@ -37,7 +37,7 @@ func Ready(s *conductor.State, module string) error {
 	down := false
 	for _, m := range s.Modules {
 		switch {
-		case m.State == conductor.Failed, m.State == conductor.Launching, m.State == conductor.Destroying:
+		case m.State == meta.Failed, m.State == meta.Launching, m.State == meta.Destroying:
 		case !idle(m):
 			return nil
 		default:
@@ -53,10 +53,10 @@ func Ready(s *conductor.State, module string) error {
 // Module is all that is to be known of a module.
 type Module struct {
 	Row
-	Instances  []*conductor.Instance `json:"instances"`
-	Options    []conductor.Option    `json:"options"`
-	Operations []conductor.Operation `json:"operations"` // the latest last
-	Topologies []Topology            `json:"topologies"`
+	Instances  []*meta.Instance `json:"instances"`
+	Options    []meta.Option    `json:"options"`
+	Operations []meta.Operation `json:"operations"` // the latest last
+	Topologies []Topology       `json:"topologies"`
 	Health
 }
 
@@ -76,13 +76,13 @@ func Known(seen *api.Seen, name string) Module {
 }
 
 // Ask completes what is known of a module with the answers of its workers.
-func (m *Module) Ask(ctx context.Context, c *client.Opened, recorded *conductor.Module) {
+func (m *Module) Ask(ctx context.Context, c *client.Opened, recorded *meta.Module) {
 	m.Health = HealthOf(ctx, c, recorded)
 	m.Row = m.Evidence(recorded, m.NoLeader).Row(recorded)
 }
 
 // WorkerCondition returns the condition of worker n of one of the module's instances.
-func (m Module) WorkerCondition(i *conductor.Instance, n int) Condition {
+func (m Module) WorkerCondition(i *meta.Instance, n int) Condition {
 	if i.Number == m.Instance {
 		return m.WorkerConditions[n]
 	}

@@ -8,24 +8,24 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // worker is one in a state, with the reason for that.
-func worker(state conductor.WorkerState, why string) conductor.Worker {
-	return conductor.Worker{Node: "node1", State: state, Reason: why}
+func worker(state meta.WorkerState, why string) meta.Worker {
+	return meta.Worker{Node: "node1", State: state, Reason: why}
 }
 
 // The condition of a module follows from its workers. The JSON field "state" keeps its values.
 func TestCondition(t *testing.T) {
-	runs, lost, back := worker(conductor.Serving, ""), worker(conductor.Lost, "gone"), worker(conductor.Serving, "crashed")
-	frozen, starts := worker(conductor.Serving, supervisor.Unresponsive+" for 5s"), worker(conductor.Starting, "")
-	type workers = []conductor.Worker
-	const running = conductor.Running
+	runs, lost, back := worker(meta.Serving, ""), worker(meta.Lost, "gone"), worker(meta.Serving, "crashed")
+	frozen, starts := worker(meta.Serving, supervisor.Unresponsive+" for 5s"), worker(meta.Starting, "")
+	type workers = []meta.Worker
+	const running = meta.Running
 	for _, c := range []struct {
-		state   conductor.ModuleState
+		state   meta.ModuleState
 		workers workers
 		known   Evidence
 		want    string
@@ -40,8 +40,8 @@ func TestCondition(t *testing.T) {
 		{running, workers{back}, Evidence{}, "running, 0 of 1 [running]: is running; worker 0 on node1 has restarted"},
 		{running, workers{back, lost, runs}, Evidence{}, "running, 1 of 2 [running lost running]: is degraded: worker 1 " +
 			"on node1 is lost, worker 0 on node1 has restarted"},
-		{conductor.Updating, workers{lost}, Evidence{}, "updating, 1 of 1 [lost]: is updating; worker 0 on node1 is lost"},
-		{conductor.Launching, workers{starts}, Evidence{}, "launching, 1 of 1 [starting]: is launching"},
+		{meta.Updating, workers{lost}, Evidence{}, "updating, 1 of 1 [lost]: is updating; worker 0 on node1 is lost"},
+		{meta.Launching, workers{starts}, Evidence{}, "launching, 1 of 1 [starting]: is launching"},
 		{running, workers{runs, frozen}, Evidence{}, "running, 0 of 0 [running not responding]: is degraded: worker 1 on " +
 			"node1 is not responding"},
 		{running, workers{frozen}, Evidence{}, "running, 0 of 0 [not responding]: is down: worker 0 on node1 is not responding"},
@@ -55,7 +55,7 @@ func TestCondition(t *testing.T) {
 		{running, workers{runs}, Evidence{Asked: true, Blocked: true}, "running, 0 of 0 [running]: is degraded: a task " +
 			"thread is blocked"},
 	} {
-		r := c.known.Row(&conductor.Module{State: c.state, Instances: []*conductor.Instance{{Workers: c.workers}}})
+		r := c.known.Row(&meta.Module{State: c.state, Instances: []*meta.Instance{{Workers: c.workers}}})
 		got := fmt.Sprintf("%s, %d of %d %v: %s", r.State, r.Away(), r.Down, r.WorkerConditions, r.Summary())
 		if got != c.want || r.NoLeader != c.known.NoLeader {
 			t.Errorf("%v: %s, want %s", c.workers, got, c.want)
@@ -65,9 +65,9 @@ func TestCondition(t *testing.T) {
 
 // Records wait for workers that are lost, frozen or silent, and not for those that have restarted.
 func TestAwaited(t *testing.T) {
-	m := &conductor.Module{State: conductor.Running, Instances: []*conductor.Instance{{Workers: []conductor.Worker{
-		worker(conductor.Serving, "crashed"), worker(conductor.Lost, ""), worker(conductor.Serving, supervisor.Unresponsive),
-		worker(conductor.Serving, ""),
+	m := &meta.Module{State: meta.Running, Instances: []*meta.Instance{{Workers: []meta.Worker{
+		worker(meta.Serving, "crashed"), worker(meta.Lost, ""), worker(meta.Serving, supervisor.Unresponsive),
+		worker(meta.Serving, ""),
 	}}}}
 	const want = "worker 1 on node1, worker 2 on node1, worker 3 on node1"
 	if got := (Evidence{Asked: true, Silent: []int{3}}).Awaited(m); got != want {
@@ -77,8 +77,8 @@ func TestAwaited(t *testing.T) {
 
 // A failure is blamed on a record only if its kind shows that; a silent worker explains timeouts.
 func TestBlame(t *testing.T) {
-	runs := worker(conductor.Serving, "")
-	in := &conductor.Instance{Threads: 4, Workers: []conductor.Worker{runs, runs}}
+	runs := worker(meta.Serving, "")
+	in := &meta.Instance{Threads: 4, Workers: []meta.Worker{runs, runs}}
 	silent, blocked := []Missing{{Worker: 1, Node: "node1"}}, []task.Busy{{Task: 7}}
 	for _, c := range []struct {
 		failure task.Failure
@@ -99,7 +99,7 @@ func TestBlame(t *testing.T) {
 				f.Skippable() != (f.Blame == BlameRecord || f.Blame == BlameUnknown) {
 				t.Errorf("%+v in situation %d: %+v, want %s", c.failure, i, f, c.want[i])
 			}
-			e := h.Evidence(&conductor.Module{Instances: []*conductor.Instance{in}}, false)
+			e := h.Evidence(&meta.Module{Instances: []*meta.Instance{in}}, false)
 			if (len(e.Silent) == 1) != (i == 1) || e.Blocked != (i == 2) || (h.Awaited() == "worker 1 on node1") != (i == 1) {
 				t.Errorf("situation %d: %+v, waiting for %s", i, e, h.Awaited())
 			}
@@ -137,8 +137,8 @@ func TestMissingConductors(t *testing.T) {
 // Of workers that run, those tasks are missing that have not answered; of others all.
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
-	serving := worker(conductor.Serving, "")
-	got := missing(p, []conductor.Worker{serving, worker(conductor.Lost, "its node is unavailable"), serving, serving},
+	serving := worker(meta.Serving, "")
+	got := missing(p, []meta.Worker{serving, worker(meta.Lost, "its node is unavailable"), serving, serving},
 		map[int]bool{0: true, 3: true, 7: true}, time.Now().Add(-2*time.Second))
 	want := "[worker 0 on node1 sent no response within 2s for task 0 worker 1 on node1 is lost (its node is unavailable) " +
 		"worker 3 on node1 sent no response within 2s]"
@@ -149,29 +149,29 @@ func TestMissing(t *testing.T) {
 
 // A module is ready while any of its workers runs, and a cluster while any module is, or none is to run.
 func TestReady(t *testing.T) {
-	runs, lost := worker(conductor.Serving, ""), worker(conductor.Lost, "gone")
-	s := &conductor.State{Modules: map[string]*conductor.Module{}}
+	runs, lost := worker(meta.Serving, ""), worker(meta.Lost, "gone")
+	s := &meta.State{Modules: map[string]*meta.Module{}}
 	want := func(module, want string) {
 		t.Helper()
 		if got := fmt.Sprint(Ready(s, module)); !strings.HasPrefix(got, want) {
 			t.Errorf("%q is ready: %s, want %s", module, got, want)
 		}
 	}
-	add := func(name string, state conductor.ModuleState, workers ...conductor.Worker) {
-		s.Modules[name] = &conductor.Module{Name: name, State: state, Instances: []*conductor.Instance{{Workers: workers}}}
+	add := func(name string, state meta.ModuleState, workers ...meta.Worker) {
+		s.Modules[name] = &meta.Module{Name: name, State: state, Instances: []*meta.Instance{{Workers: workers}}}
 	}
 	want("", "<nil>")
-	add("New", conductor.Launching, worker(conductor.Starting, ""))
+	add("New", meta.Launching, worker(meta.Starting, ""))
 	want("", "<nil>")
 	want("New", `module "New" has no running workers`)
-	add("Words", conductor.Running, lost, lost)
+	add("Words", meta.Running, lost, lost)
 	want("", "no module has a running worker")
 	want("Words", `module "Words" has no running workers`)
-	add("Shop", conductor.Running, lost, runs)
+	add("Shop", meta.Running, lost, runs)
 	want("", "<nil>")
 	want("Shop", "<nil>")
 	want("Words", `module "Words" has no running workers`)
-	add("Frozen", conductor.Running, worker(conductor.Serving, supervisor.Unresponsive))
+	add("Frozen", meta.Running, worker(meta.Serving, supervisor.Unresponsive))
 	want("Frozen", `module "Frozen" has no running workers`)
 	want("Wrods", `module "Wrods" has no running workers`)
 }

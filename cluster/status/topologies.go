@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
@@ -20,12 +20,12 @@ type Topology struct {
 }
 
 // topologiesOf asks the workers of a module that run; without any of them there is no topology.
-func topologiesOf(ctx context.Context, c *client.Opened, s *conductor.State, module string) []Topology {
+func topologiesOf(ctx context.Context, c *client.Opened, s *meta.State, module string) []Topology {
 	ctx, cancel := context.WithTimeout(ctx, Answers)
 	defer cancel()
 	out := []Topology{}
 	answered := 0
-	asked := func(m *conductor.Module, w conductor.Worker) bool { return m.Name == module && Available(w) }
+	asked := func(m *meta.Module, w meta.Worker) bool { return m.Name == module && Available(w) }
 	for _, w := range c.Telemetry(ctx, s, asked) {
 		if w.Threads == nil {
 			continue

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // suspectAfter is how many probes in a row a process misses before it is reported as unresponsive.
@@ -77,7 +77,7 @@ func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (ki
 
 func (w *worker) setUnresponsive(is bool) {
 	w.set(func(s *Status) {
-		if w.unresponsive = is; s.State == conductor.Serving {
+		if w.unresponsive = is; s.State == meta.Serving {
 			s.Reason = w.remark()
 		}
 	})

@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // answerPings is the main function of a worker that takes part in heartbeats. It is ready after the first probe.
@@ -57,13 +57,13 @@ func TestFrozenWorkerIsRestarted(t *testing.T) {
 	nodeLog := logToFile(t, s)
 	w := want(dir, 1, "heartbeat")
 	s.Set([]Want{w})
-	first := until(t, s, 1, "it runs", is(conductor.Serving))
+	first := until(t, s, 1, "it runs", is(meta.Serving))
 	if group, err := syscall.Getpgid(first.PID); err != nil || group != first.PID {
 		t.Errorf("process %d is in group %d, want its own: %v", first.PID, group, err)
 	}
 	syscall.Kill(first.PID, syscall.SIGSTOP)
 	second := until(t, s, 1, "it has restarted", func(st Status) bool {
-		return st.State == conductor.Serving && st.PID != first.PID && !strings.HasPrefix(st.Reason, Unresponsive)
+		return st.State == meta.Serving && st.PID != first.PID && !strings.HasPrefix(st.Reason, Unresponsive)
 	})
 	if alive(first.PID) || second.Restarts <= first.Restarts ||
 		second.Reason != "restarted: the process did not respond for 2s and was killed" {
@@ -125,7 +125,7 @@ func TestProbes(t *testing.T) {
 					s.cfg.FreezeLimit = c.limit
 				}
 				w, beat := newWorker(s, Want{}), newHeartbeat()
-				w.status.State = conductor.Serving
+				w.status.State = meta.Serving
 				s.workers = map[Key]*worker{{}: w}
 				ended, kill := make(chan struct{}), make(chan struct{})
 				defer close(ended)

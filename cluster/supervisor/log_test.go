@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // untimed checks that each line of a log begins with a time, and returns the lines without it.
@@ -60,7 +60,7 @@ func TestWarningsReachTheNode(t *testing.T) {
 	nodeLog := logToFile(t, s)
 	w := want(dir, 1, "warnings")
 	s.Set([]Want{w})
-	st := until(t, s, 1, "it runs", is(conductor.Serving))
+	st := until(t, s, 1, "it runs", is(meta.Serving))
 	if text := untimed(t, readFile(t, w.Log)); strings.Count(text, "WARN record") != 3*warningsPerMinute ||
 		!strings.Contains(text, "WARN record 0 \\x1b[2J\n") {
 		t.Errorf("the worker's log is:\n%s", text)
@@ -70,7 +70,7 @@ func TestWarningsReachTheNode(t *testing.T) {
 		t.Errorf("the node's log is:\n%s", text)
 	}
 	syscall.Kill(st.PID, syscall.SIGKILL)
-	if st = until(t, s, 1, "it is down", is(conductor.Down)); st.Reason != "signal: killed" {
+	if st = until(t, s, 1, "it is down", is(meta.Down)); st.Reason != "signal: killed" {
 		t.Errorf("the reason is %q", st.Reason)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // Spec is what a worker is told.
@@ -69,7 +69,7 @@ type Key struct {
 
 // Status is how a worker is.
 type Status struct {
-	State       conductor.WorkerState
+	State       meta.WorkerState
 	Incarnation uint64
 	Address     string
 	Reason      string // of Down, and of an end that was none of its own; of Serving, why it was down a moment ago

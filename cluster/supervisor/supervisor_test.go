@@ -18,7 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 const asWorker, asNode = "SUPERVISOR_TEST_WORKER", "SUPERVISOR_TEST_NODE"
@@ -96,7 +96,7 @@ func node(dir string) {
 	s.Set([]Want{want(dir, 1, "")})
 	for {
 		for _, st := range s.Status() {
-			if st.State == conductor.Serving {
+			if st.State == meta.Serving {
 				fmt.Println(st.PID)
 				select {}
 			}
@@ -148,7 +148,7 @@ func until(t *testing.T, s *Supervisor, instance uint64, what string, ok func(St
 	}
 }
 
-func is(state conductor.WorkerState) func(Status) bool {
+func is(state meta.WorkerState) func(Status) bool {
 	return func(st Status) bool { return st.State == state }
 }
 
@@ -157,13 +157,13 @@ func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 func TestKilledWorkerStartsAgain(t *testing.T) {
 	s, dir := supervised(t)
 	s.Set([]Want{want(dir, 1, "")})
-	first := until(t, s, 1, "it runs", is(conductor.Serving))
+	first := until(t, s, 1, "it runs", is(meta.Serving))
 	if first.Address != "127.0.0.1:1" || !alive(first.PID) {
 		t.Errorf("it is %+v", first)
 	}
 	syscall.Kill(first.PID, syscall.SIGKILL)
 	second := until(t, s, 1, "it runs again", func(st Status) bool {
-		return st.State == conductor.Serving && st.PID != first.PID
+		return st.State == meta.Serving && st.PID != first.PID
 	})
 	if second.Incarnation <= first.Incarnation || second.Address == first.Address ||
 		second.Reason != "restarted after an unexpected exit: signal: killed" {
@@ -172,7 +172,7 @@ func TestKilledWorkerStartsAgain(t *testing.T) {
 	if first.Restarts != 0 || second.Restarts != 1 {
 		t.Errorf("restarts: %d before the crash and %d after it, want 0 and 1", first.Restarts, second.Restarts)
 	}
-	until(t, s, 1, "it has run for long", func(st Status) bool { return st.State == conductor.Serving && st.Reason == "" })
+	until(t, s, 1, "it has run for long", func(st Status) bool { return st.State == meta.Serving && st.Reason == "" })
 	s.Set(nil)
 	until(t, s, 1, "it is gone", is("gone"))
 	if alive(second.PID) {
@@ -189,7 +189,7 @@ func TestReasons(t *testing.T) {
 	} {
 		i := uint64(n + 1)
 		s.Set([]Want{want(dir, i, f.args)})
-		if st := until(t, s, i, "it is down", is(conductor.Down)); !strings.Contains(st.Reason, f.reason) {
+		if st := until(t, s, i, "it is down", is(meta.Down)); !strings.Contains(st.Reason, f.reason) {
 			t.Errorf("%s: the reason is %q", f.args, st.Reason)
 		}
 		until(t, s, i, "it was tried again, and again", func(st Status) bool { return st.Incarnation > uint64(3*n+3) })
@@ -203,7 +203,7 @@ func TestReasons(t *testing.T) {
 	defer s.Close()
 	s.cfg.Command = []string{filepath.Join(dir, "nothing")}
 	s.Set([]Want{want(dir, 9, "")})
-	if st := until(t, s, 9, "it is down", is(conductor.Down)); !strings.Contains(st.Reason, "cannot start the process") {
+	if st := until(t, s, 9, "it is down", is(meta.Down)); !strings.Contains(st.Reason, "cannot start the process") {
 		t.Errorf("the reason is %q", st.Reason)
 	}
 }
@@ -213,14 +213,14 @@ func TestLeave(t *testing.T) {
 	wants := []Want{want(dir, 1, ""), want(dir, 2, "deaf")}
 	s.Set(wants)
 	for i := range uint64(2) {
-		until(t, s, i+1, "it runs", is(conductor.Serving))
+		until(t, s, i+1, "it runs", is(meta.Serving))
 	}
 	for i := range wants {
 		wants[i].Leave = true
 	}
 	s.Set(wants)
 	for i := range uint64(2) { // the second does not listen, and is ended
-		until(t, s, i+1, "it has ended", is(conductor.Ended))
+		until(t, s, i+1, "it has ended", is(meta.Ended))
 	}
 	if text, err := ReadLog(filepath.Join(dir, "1.log"), 1<<20); err != nil || !strings.Contains(text, "told to leave") {
 		t.Errorf("its log is %q, %v", text, err)
@@ -233,15 +233,15 @@ func TestNeededAgain(t *testing.T) {
 	w := want(dir, 1, "source")
 	w.Spec.Source = []byte("package m")
 	s.Set([]Want{w})
-	until(t, s, 1, "it runs", is(conductor.Serving))
+	until(t, s, 1, "it runs", is(meta.Serving))
 	w.Spec.Source = nil
 	w.Leave = true
 	s.Set([]Want{w})
-	until(t, s, 1, "it has ended", is(conductor.Ended))
+	until(t, s, 1, "it has ended", is(meta.Ended))
 	w.Leave = false
 	for range 2 {
 		s.Set([]Want{w})
-		until(t, s, 1, "it runs again", is(conductor.Serving))
+		until(t, s, 1, "it runs again", is(meta.Serving))
 	}
 }
 
@@ -250,12 +250,12 @@ func TestEnd(t *testing.T) {
 	s.cfg.Patience = time.Hour
 	w := want(dir, 1, "deaf")
 	s.Set([]Want{w})
-	until(t, s, 1, "it runs", is(conductor.Serving))
+	until(t, s, 1, "it runs", is(meta.Serving))
 	w.Leave = true
 	s.Set([]Want{w})
 	w.End = true
 	s.Set([]Want{w})
-	until(t, s, 1, "it has ended", is(conductor.Ended))
+	until(t, s, 1, "it has ended", is(meta.Ended))
 }
 
 func TestSuccessor(t *testing.T) {
@@ -263,13 +263,13 @@ func TestSuccessor(t *testing.T) {
 	w := want(dir, 1, "prepared")
 	w.Spec.Successor = true
 	s.Set([]Want{w})
-	first := until(t, s, 1, "it is prepared", is(conductor.Prepared))
+	first := until(t, s, 1, "it is prepared", is(meta.Prepared))
 	w.Run = true
 	s.Set([]Want{w})
-	until(t, s, 1, "it runs", is(conductor.Serving))
+	until(t, s, 1, "it runs", is(meta.Serving))
 	syscall.Kill(first.PID, syscall.SIGKILL)
 	until(t, s, 1, "it runs again without waiting", func(st Status) bool {
-		return st.State == conductor.Serving && st.PID != first.PID
+		return st.State == meta.Serving && st.PID != first.PID
 	})
 }
 
@@ -277,7 +277,7 @@ func TestSuccessor(t *testing.T) {
 func TestLongLine(t *testing.T) {
 	s, dir := supervised(t)
 	s.Set([]Want{want(dir, 1, "long")})
-	if st := until(t, s, 1, "it runs", is(conductor.Serving)); st.Address != "127.0.0.1:1" {
+	if st := until(t, s, 1, "it runs", is(meta.Serving)); st.Address != "127.0.0.1:1" {
 		t.Errorf("it is %+v", st)
 	}
 }
@@ -285,7 +285,7 @@ func TestLongLine(t *testing.T) {
 func TestLogsAreBounded(t *testing.T) {
 	s, dir := supervised(t)
 	s.Set([]Want{want(dir, 1, "chatter")})
-	until(t, s, 1, "it runs", is(conductor.Serving))
+	until(t, s, 1, "it runs", is(meta.Serving))
 	for _, name := range []string{"1.log", "1.log.1"} {
 		if st, err := os.Stat(filepath.Join(dir, name)); err != nil || st.Size() > 20_200 {
 			t.Errorf("%s: %v, %v", name, st, err)

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // worker is one worker, through all its processes.
@@ -44,7 +44,7 @@ type worker struct {
 
 func newWorker(s *Supervisor, w Want) *worker {
 	return &worker{
-		s: s, want: w, status: Status{State: conductor.Starting},
+		s: s, want: w, status: Status{State: meta.Starting},
 		mayRun: make(chan struct{}), alone: make(chan struct{}), leave: make(chan struct{}), hurry: make(chan struct{}),
 		kill: make(chan struct{}), warnings: RateLimit{PerMinute: warningsPerMinute},
 	}
@@ -104,7 +104,7 @@ func (w *worker) run() {
 		}
 		w.set(func(s *Status) {
 			w.ends, w.fault = w.ends+1, reason
-			s.State, s.Reason, s.Refuses, s.Address, s.PID = conductor.Down, reason, w.refuses, "", 0
+			s.State, s.Reason, s.Refuses, s.Address, s.PID = meta.Down, reason, w.refuses, "", 0
 		})
 		select {
 		case <-w.leave:
@@ -124,7 +124,7 @@ func (w *worker) logger() *slog.Logger {
 func (w *worker) gone() {
 	w.set(func(s *Status) {
 		w.over = true
-		s.State, s.Reason, s.Address, s.PID = conductor.Ended, w.why, "", 0
+		s.State, s.Reason, s.Address, s.PID = meta.Ended, w.why, "", 0
 		if given(w.kill) {
 			delete(w.s.workers, Key{w.want.Spec.Instance, w.want.Spec.Worker})
 		}
@@ -152,7 +152,7 @@ func (w *worker) once(log *logFile) (reason string) {
 	}
 	w.set(func(s *Status) {
 		w.unresponsive = false
-		*s = Status{State: conductor.Starting, Incarnation: spec.Incarnation, Reason: s.Reason, Restarts: s.Restarts}
+		*s = Status{State: meta.Starting, Incarnation: spec.Incarnation, Reason: s.Reason, Restarts: s.Restarts}
 	})
 	log.note("starting incarnation %d", spec.Incarnation)
 
@@ -238,7 +238,7 @@ func (w *worker) lasts(ended <-chan struct{}) {
 	case <-time.After(w.s.cfg.LongestPause):
 	}
 	w.set(func(s *Status) {
-		if w.ends = 0; s.State == conductor.Serving {
+		if w.ends = 0; s.State == meta.Serving {
 			s.Reason = w.remark()
 		}
 	})
@@ -333,11 +333,11 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 		case ready:
 		case word == "ready" && rest != "":
 			ready = true
-			w.set(func(s *Status) { s.State, s.Address, s.Reason = conductor.Serving, rest, w.remark() })
+			w.set(func(s *Status) { s.State, s.Address, s.Reason = meta.Serving, rest, w.remark() })
 		case word == "prepared" && rest == "":
-			w.set(func(s *Status) { s.State, s.Reason = conductor.Prepared, "" })
+			w.set(func(s *Status) { s.State, s.Reason = meta.Prepared, "" })
 		case word == "copied" && rest == "":
-			w.set(func(s *Status) { s.State = conductor.Copied })
+			w.set(func(s *Status) { s.State = meta.Copied })
 		}
 		log.Write(line)
 		if part = long; err != nil && !long {

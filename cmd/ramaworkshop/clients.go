@@ -14,8 +14,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -116,7 +116,7 @@ func depotOf(c *client.Opened, module, name string) error {
 }
 
 // runs is what the cluster says of how a module runs.
-func runs(ctx context.Context, c *client.Opened, module string) (*conductor.Instance, error) {
+func runs(ctx context.Context, c *client.Opened, module string) (*meta.Instance, error) {
 	seen, err := c.Node().State(ctx, api.StateQuery{})
 	if err != nil {
 		return nil, err

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -52,7 +52,7 @@ func newDeploy(f *flags) *cobra.Command {
 				defer opened.Close()
 				defer sayIfNoLeader(cmd, opened.Node())()
 				c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
-				var m *conductor.Module
+				var m *meta.Module
 				var readings []deploy.Reading
 				if action == "launch" {
 					m, err = c.Launch(cmd.Context(), src, module, l)

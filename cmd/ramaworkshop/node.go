@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 )
@@ -94,7 +94,7 @@ func newNodeDrain() *cobra.Command {
 				return err
 			}
 			defer sayIfNoLeader(cmd, opened.Node())()
-			err = c.Drain(ctx, n, direct, func(m *conductor.Module) {
+			err = c.Drain(ctx, n, direct, func(m *meta.Module) {
 				var on []string
 				for _, worker := range m.Now().Workers {
 					on = append(on, worker.Node)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
@@ -26,15 +26,15 @@ func matchesAll(t *testing.T, text string, patterns ...string) {
 }
 
 // bankWith is a cluster with a module whose second worker is given.
-func bankWith(leader string, w conductor.Worker) *api.Seen {
-	return &api.Seen{Leader: leader, State: &conductor.State{Modules: map[string]*conductor.Module{"Bank": {
-		Name: "Bank", State: conductor.Running,
-		Instances: []*conductor.Instance{{Workers: []conductor.Worker{{Node: "n1", State: conductor.Serving}, w}}},
+func bankWith(leader string, w meta.Worker) *api.Seen {
+	return &api.Seen{Leader: leader, State: &meta.State{Modules: map[string]*meta.Module{"Bank": {
+		Name: "Bank", State: meta.Running,
+		Instances: []*meta.Instance{{Workers: []meta.Worker{{Node: "n1", State: meta.Serving}, w}}},
 	}}}}
 }
 
 func TestPrintWithoutLeader(t *testing.T) {
-	seen := bankWith("", conductor.Worker{Node: "n2", State: conductor.Lost})
+	seen := bankWith("", meta.Worker{Node: "n2", State: meta.Lost})
 	const first = `^The cluster has no leader, so the state shown may be out of date`
 	var modules, module, nodes strings.Builder
 	for _, err := range []error{
@@ -52,7 +52,7 @@ func TestPrintWithoutLeader(t *testing.T) {
 
 // Records waiting for a frozen worker are not to be skipped or filtered out; a bad record among them still is.
 func TestPrintFrozenWorker(t *testing.T) {
-	m := status.Known(bankWith("n1", conductor.Worker{Node: "n2", State: conductor.Serving, Reason: supervisor.Unresponsive}), "Bank")
+	m := status.Known(bankWith("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive}), "Bank")
 	m.Missing = []status.Missing{{Worker: 1, Node: "n2", Why: "is not responding"}}
 	m.Failing = []status.Failing{{Topology: "ids", Blame: status.BlameWorker}}
 	m.Microbatches = []status.Microbatch{{Topology: "money", Failed: 1, Blame: status.BlameWorker}}

@@ -14,7 +14,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
@@ -39,7 +39,7 @@ func TestWorkerIsLost(t *testing.T) {
 	}
 	// Not the node whose pages are asked, and not the worker that leads the microbatches.
 	workers := all.Instances[0].Workers
-	lost := 1 + slices.IndexFunc(workers[1:], func(w conductor.Worker) bool { return w.Node != "node1" })
+	lost := 1 + slices.IndexFunc(workers[1:], func(w meta.Worker) bool { return w.Node != "node1" })
 	l.sees("Killed ", "cluster", "kill", workers[lost].Node)
 	l.comes("/modules/Visits%20%3Cb%3E", "is lost .its node is unavailable")
 	page := l.get("/modules/Visits%20%3Cb%3E", "X-Again", "1")
@@ -50,7 +50,7 @@ func TestWorkerIsLost(t *testing.T) {
 	}
 	m := told()
 	if len(m.Missing) != 1 || m.Missing[0].Worker != lost || m.Silent != "" || len(m.Objects) != len(all.Objects) ||
-		len(m.Microbatches) != 1 || m.State != conductor.Running || m.Away() != 1 {
+		len(m.Microbatches) != 1 || m.State != meta.Running || m.Away() != 1 {
 		t.Errorf("with worker %d lost, status is %+v", lost, m)
 	}
 	l.sees("is degraded: worker "+strconv.Itoa(lost)+" on "+workers[lost].Node+" is lost", "status", visits)

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -65,7 +65,7 @@ func (x *trial) launch() {
 }
 
 // until waits for a state of the module. It returns false when the operation that is under way has ended before.
-func (x *trial) until(what string, is func(m *conductor.Module) bool, over <-chan error) bool {
+func (x *trial) until(what string, is func(m *meta.Module) bool, over <-chan error) bool {
 	x.Helper()
 	var after uint64
 	for end := time.Now().Add(time.Minute); ; {
@@ -88,12 +88,12 @@ func (x *trial) until(what string, is func(m *conductor.Module) bool, over <-cha
 	}
 }
 
-func served3(m *conductor.Module) bool {
-	if m.State != conductor.Running {
+func served3(m *meta.Module) bool {
+	if m.State != meta.Running {
 		return false
 	}
 	for _, w := range m.Now().Workers {
-		if w.State != conductor.Serving {
+		if w.State != meta.Serving {
 			return false
 		}
 	}
@@ -166,12 +166,12 @@ func TestKilledAtEachStage(t *testing.T) {
 	x.launch()
 	stages := []struct {
 		name string
-		is   func(m *conductor.Module) bool
+		is   func(m *meta.Module) bool
 	}{
-		{"new workers begin", func(m *conductor.Module) bool { return m.Next() != nil && !m.Now().Leaving }},
-		{"old workers leave", func(m *conductor.Module) bool { return m.Next() != nil && m.Now().Leaving }},
-		{"new workers take over", func(m *conductor.Module) bool {
-			return m.Next() == nil && (m.State == conductor.Updating || m.State == conductor.Scaling)
+		{"new workers begin", func(m *meta.Module) bool { return m.Next() != nil && !m.Now().Leaving }},
+		{"old workers leave", func(m *meta.Module) bool { return m.Next() != nil && m.Now().Leaving }},
+		{"new workers take over", func(m *meta.Module) bool {
+			return m.Next() == nil && (m.State == meta.Updating || m.State == meta.Scaling)
 		}},
 	}
 	workers := 3

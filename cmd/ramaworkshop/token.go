@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/door"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 func newToken() *cobra.Command {
@@ -33,13 +33,13 @@ func newToken() *cobra.Command {
 
 // created is a token with its text, which is shown once.
 type created struct {
-	conductor.Token
+	meta.Token
 	Text string `json:"token"`
 }
 
 func newTokenCreate() *cobra.Command {
 	r := &reach{}
-	c := conductor.CreateToken{}
+	c := meta.CreateToken{}
 	role, lasts := "", ""
 	asJSON := false
 	cmd := &cobra.Command{
@@ -51,7 +51,7 @@ func newTokenCreate() *cobra.Command {
 			if role == "" {
 				return errors.New("--role is required: specify read, append or admin")
 			}
-			c.Role = conductor.Role(role)
+			c.Role = meta.Role(role)
 			var err error
 			if c.For, err = days(lasts); err != nil {
 				return err
@@ -91,21 +91,21 @@ func newTokenCreate() *cobra.Command {
 }
 
 // createToken returns the token as the cluster has it.
-func (r *reach) createToken(ctx context.Context, c *conductor.CreateToken) (conductor.Token, error) {
+func (r *reach) createToken(ctx context.Context, c *meta.CreateToken) (meta.Token, error) {
 	node, err := r.dial()
 	if err != nil {
-		return conductor.Token{}, err
+		return meta.Token{}, err
 	}
 	defer node.Close()
 	ctx, cancel := context.WithTimeout(ctx, looks)
 	defer cancel()
 	done, err := node.Do(ctx, c)
 	if err != nil {
-		return conductor.Token{}, err
+		return meta.Token{}, err
 	}
 	seen, err := node.Newer(ctx, api.StateQuery{After: done.Version - 1, Tokens: true})
 	if err != nil {
-		return conductor.Token{}, err
+		return meta.Token{}, err
 	}
 	return seen.State.Tokens[c.Hash], nil
 }
@@ -131,7 +131,7 @@ func days(text string) (time.Duration, error) {
 }
 
 // ends is when a token stops counting, or otherwise where only who revokes it ends it.
-func ends(t conductor.Token, otherwise string) string {
+func ends(t meta.Token, otherwise string) string {
 	if t.Until == nil {
 		return otherwise
 	}
@@ -143,15 +143,15 @@ func newTokenList() *cobra.Command {
 		Use: "list", Short: "List the valid access tokens", Args: cobra.NoArgs, Example: "  ramaworkshop token list",
 		Long: "List the valid access tokens. The output shows each token's ID, name, role,\ncreator and expiry time, but " +
 			"not its secret value.",
-	}, func(ctx context.Context, c *api.Client, _ []string) ([]conductor.Token, error) {
+	}, func(ctx context.Context, c *api.Client, _ []string) ([]meta.Token, error) {
 		seen, err := c.State(ctx, api.StateQuery{Tokens: true, Fresh: true})
 		if err != nil {
 			return nil, err
 		}
-		tokens := slices.AppendSeq([]conductor.Token{}, maps.Values(seen.State.Tokens))
-		slices.SortFunc(tokens, func(a, b conductor.Token) int { return a.Made.Compare(b.Made) })
+		tokens := slices.AppendSeq([]meta.Token{}, maps.Values(seen.State.Tokens))
+		slices.SortFunc(tokens, func(a, b meta.Token) int { return a.Made.Compare(b.Made) })
 		return tokens, nil
-	}, func(w io.Writer, tokens []conductor.Token) error {
+	}, func(w io.Writer, tokens []meta.Token) error {
 		if len(tokens) == 0 {
 			_, err := fmt.Fprintln(w, `There are no tokens. To create one, run "ramaworkshop token create --role read".`)
 			return err
@@ -180,7 +180,7 @@ func newTokenRevoke() *cobra.Command {
 			ctx, cancel := context.WithTimeout(cmd.Context(), looks)
 			defer cancel()
 			name := door.Named(args[0])
-			if _, err := c.Do(ctx, &conductor.RevokeToken{Token: name}); err != nil {
+			if _, err := c.Do(ctx, &meta.RevokeToken{Token: name}); err != nil {
 				return err
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Revoked token %s.\n", name)

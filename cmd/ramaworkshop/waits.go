@@ -10,7 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -53,7 +53,7 @@ func (r *reach) whyWait(ctx context.Context, c *client.Opened, module string) st
 	if seen, err := c.Node().State(ctx, api.StateQuery{}); err == nil {
 		if m := seen.State.Modules[module]; m != nil && m.Now() != nil {
 			for n, w := range m.Now().Workers {
-				if w.State != conductor.Serving {
+				if w.State != meta.Serving {
 					out = append(out, r.away(n, w))
 				}
 			}
@@ -90,7 +90,7 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 	if m := seen.State.Modules[module]; m != nil {
 		for _, i := range m.Instances {
 			for n, w := range i.Workers {
-				if w.State != conductor.Ended && w.State != conductor.Lost {
+				if w.State != meta.Ended && w.State != meta.Lost {
 					out = append(out, fmt.Sprintf("Waiting for worker %d on %s to stop, or for that node to be marked as "+
 						"failed.", n, w.Node))
 				}
@@ -101,16 +101,16 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 }
 
 // away says of a worker that it does not run, and what brings it back.
-func (r *reach) away(n int, w conductor.Worker) string {
+func (r *reach) away(n int, w meta.Worker) string {
 	s := fmt.Sprintf("Worker %d on %s is %s", n, w.Node, w.State)
 	if w.Reason != "" {
 		s += ": " + w.Reason
 	}
 	s += "."
 	switch w.State {
-	case conductor.Down:
+	case meta.Down:
 		s += " The node keeps trying to restart the worker."
-	case conductor.Lost:
+	case meta.Lost:
 		s += " To restart the worker's node, run " + r.bringBack(w.Node) + "."
 	}
 	return s
@@ -138,15 +138,15 @@ func (r *reach) bringBack(node string) string {
 
 // sayAway returns what says on standard error, once for each, which workers are gone of a module that is to run: an
 // update, say, waits for them.
-func (r *reach) sayAway(cmd *cobra.Command) func(m *conductor.Module) {
+func (r *reach) sayAway(cmd *cobra.Command) func(m *meta.Module) {
 	said := map[string]bool{}
-	return func(m *conductor.Module) {
+	return func(m *meta.Module) {
 		if len(m.Instances) == 0 {
 			return
 		}
 		for n, w := range m.Instances[len(m.Instances)-1].Workers {
 			key := fmt.Sprint(n, w.Node, w.State)
-			if w.State != conductor.Lost && w.State != conductor.Down || said[key] {
+			if w.State != meta.Lost && w.State != meta.Down || said[key] {
 				continue
 			}
 			said[key] = true

@@ -18,7 +18,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -109,7 +109,7 @@ func (c *tallyCluster) await(what string, ok func() bool) {
 }
 
 // worker waits until the worker on a node serves and satisfies ok, and returns it with its process ID.
-func (c *tallyCluster) worker(i int, what string, ok func(conductor.Worker) bool) (w conductor.Worker, pid int) {
+func (c *tallyCluster) worker(i int, what string, ok func(meta.Worker) bool) (w meta.Worker, pid int) {
 	c.Helper()
 	node := c.node(i)
 	c.await(what, func() bool {
@@ -118,8 +118,8 @@ func (c *tallyCluster) worker(i int, what string, ok func(conductor.Worker) bool
 			return false
 		}
 		now := seen.State.Modules["Tally"].Now()
-		number := slices.IndexFunc(now.Workers, func(w conductor.Worker) bool { return w.Node == fmt.Sprint("n", i) })
-		if w = now.Workers[number]; w.State != conductor.Serving || !ok(w) {
+		number := slices.IndexFunc(now.Workers, func(w meta.Worker) bool { return w.Node == fmt.Sprint("n", i) })
+		if w = now.Workers[number]; w.State != meta.Serving || !ok(w) {
 			return false
 		}
 		has, err := node.Worker(c.Context(), api.WorkerQuery{Module: "Tally", Instance: now.Number, Worker: number})
@@ -134,9 +134,9 @@ func (c *tallyCluster) worker(i int, what string, ok func(conductor.Worker) bool
 }
 
 // successor waits until a later process than was serves on a node.
-func (c *tallyCluster) successor(i int, was conductor.Worker) (conductor.Worker, int) {
+func (c *tallyCluster) successor(i int, was meta.Worker) (meta.Worker, int) {
 	c.Helper()
-	return c.worker(i, "the worker serves", func(w conductor.Worker) bool { return w.Incarnation > was.Incarnation })
+	return c.worker(i, "the worker serves", func(w meta.Worker) bool { return w.Incarnation > was.Incarnation })
 }
 
 // works checks that the client can append and query.
@@ -166,7 +166,7 @@ func TestClientFollowsMovedNodes(t *testing.T) {
 	}
 	defer admin.Close()
 	for i := 2; i >= 0; i-- {
-		was, _ := c.successor(i, conductor.Worker{})
+		was, _ := c.successor(i, meta.Worker{})
 		c.nodes[i].cmd.Process.Signal(syscall.SIGTERM)
 		c.nodes[i].cmd.Wait()
 		c.start(i, "--join", c.nodes[(i+1)%3].joins)
@@ -209,7 +209,7 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			return len(nodes) == 3 && len(followers) == 2
 		})
 		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0] // never n0, which the client asks
-		was, pid := c.successor(killed, conductor.Worker{})
+		was, pid := c.successor(killed, meta.Worker{})
 
 		var queries sync.WaitGroup
 		sending, stop := context.WithCancel(c.Context())
@@ -244,9 +244,9 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 
 func TestFrozenWorkerAndFailingRecordAreLogged(t *testing.T) {
 	c := newTallyCluster(t)
-	was, pid := c.successor(1, conductor.Worker{})
+	was, pid := c.successor(1, meta.Worker{})
 	syscall.Kill(pid, syscall.SIGSTOP)
-	c.worker(1, "the worker is shown as unresponsive", func(w conductor.Worker) bool {
+	c.worker(1, "the worker is shown as unresponsive", func(w meta.Worker) bool {
 		return strings.HasPrefix(w.Reason, supervisor.Unresponsive)
 	})
 	if now, _ := c.successor(1, was); !strings.Contains(now.Reason, "did not respond for 30s") {

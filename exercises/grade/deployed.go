@@ -10,8 +10,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -148,7 +148,7 @@ func tooFew(nodes []*local.Node) bool {
 }
 
 // deployed puts together what the machine, the nodes and their state tell.
-func deployed(nodes []*local.Node, seen []api.Node, now *conductor.State) *Deployed {
+func deployed(nodes []*local.Node, seen []api.Node, now *meta.State) *Deployed {
 	d := &Deployed{}
 	for _, n := range nodes {
 		node := Node{Name: n.Name, State: "failed", Runs: n.PID != 0, Paused: n.Paused, Cut: n.Cut}
@@ -168,7 +168,7 @@ func deployed(nodes []*local.Node, seen []api.Node, now *conductor.State) *Deplo
 	return d
 }
 
-func (d *Deployed) module(m *conductor.Module) DeployedModule {
+func (d *Deployed) module(m *meta.Module) DeployedModule {
 	out := DeployedModule{Name: m.Name, State: string(m.State), Reason: m.Reason}
 	i := m.Now()
 	if i == nil {

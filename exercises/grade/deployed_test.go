@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // A node is what the machine and the others say of it; one of which they say nothing has failed.
 func TestDeployedNodes(t *testing.T) {
 	nodes := []*local.Node{{Name: "node1", PID: 7}, {Name: "node2", PID: 8, Paused: true}, {Name: "node3"}}
 	seen := []api.Node{{Name: "node1", State: "alive", Leader: true}, {Name: "node2", State: "alive"}}
-	d := deployed(nodes, seen, &conductor.State{})
+	d := deployed(nodes, seen, &meta.State{})
 	got := fmt.Sprintf("%+v", d.Nodes)
 	want := "[{Name:node1 State:alive Leads:true Runs:true Paused:false Cut:false} " +
 		"{Name:node2 State:alive Leads:false Runs:true Paused:true Cut:false} " +
@@ -30,9 +30,9 @@ func TestDeployedNodes(t *testing.T) {
 // How often a worker was gone is told by the epochs, apart from those that launches, updates and scalings made.
 func TestReturned(t *testing.T) {
 	ended := time.Now()
-	done := func(what ...string) (out []conductor.Operation) {
+	done := func(what ...string) (out []meta.Operation) {
 		for _, w := range what {
-			out = append(out, conductor.Operation{What: w, Module: "M", Ended: &ended})
+			out = append(out, meta.Operation{What: w, Module: "M", Ended: &ended})
 		}
 		return out
 	}
@@ -40,7 +40,7 @@ func TestReturned(t *testing.T) {
 	failed[0].Failed = "no disk"
 	for _, c := range []struct {
 		epochs []uint64
-		log    []conductor.Operation
+		log    []meta.Operation
 		want   int
 	}{
 		{[]uint64{2, 2}, done("launch"), 0},
@@ -49,14 +49,14 @@ func TestReturned(t *testing.T) {
 		{[]uint64{7, 6}, done("launch", "set option depot.max to 3", "update", "scale to 4 threads in 3 workers"), 1},
 		{[]uint64{2}, done("launch", "update", "destroy", "launch"), 0},
 		{[]uint64{2}, append(done("launch"), failed...), 0},
-		{[]uint64{1}, []conductor.Operation{{What: "launch", Module: "M"}}, 0},
+		{[]uint64{1}, []meta.Operation{{What: "launch", Module: "M"}}, 0},
 	} {
-		i := &conductor.Instance{Tasks: 4, Threads: len(c.epochs), Workers: []conductor.Worker{{Node: "node1", State: "running"}}}
+		i := &meta.Instance{Tasks: 4, Threads: len(c.epochs), Workers: []meta.Worker{{Node: "node1", State: "running"}}}
 		for _, e := range c.epochs {
-			i.Groups = append(i.Groups, conductor.Group{Epoch: e})
+			i.Groups = append(i.Groups, meta.Group{Epoch: e})
 		}
-		m := &conductor.Module{Name: "M", State: conductor.Running, Instances: []*conductor.Instance{i}}
-		d := deployed(nil, nil, &conductor.State{Modules: map[string]*conductor.Module{"M": m}, Log: c.log})
+		m := &meta.Module{Name: "M", State: meta.Running, Instances: []*meta.Instance{i}}
+		d := deployed(nil, nil, &meta.State{Modules: map[string]*meta.Module{"M": m}, Log: c.log})
 		if got := d.Module("M"); got == nil || got.Returned != c.want {
 			t.Errorf("epochs %v after %v: %+v, want %d", c.epochs, c.log, got, c.want)
 		}

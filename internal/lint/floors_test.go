@@ -65,6 +65,7 @@ var floors = map[string]int{
 	"cluster/node":       7,
 	"tui":                7,
 	"bench":              7,
+	"cluster/meta":       2,
 	"cmd/ramaworkshop":   8,
 
 	// Tools of the repository: they may read everything, and nothing imports them.
