@@ -44,14 +44,12 @@ func (n *Node) openConductor() error {
 	if !n.cfg.has(RoleConductor) || who.Restored || n.ctx.Err() != nil {
 		return nil
 	}
-	s := newStreams(n, n.address)
-	c, err := conductor.Open(conductor.Config{
-		ID: who.ID, DB: n.folder.db, Streams: s, Log: n.log, Election: n.cfg.Election, AddressOf: n.members.addressOf,
-	})
+	c, err := n.raft.Open(conductor.Config{
+		ID: who.ID, Log: n.log, Election: n.cfg.Election, AddressOf: n.members.addressOf,
+	}, n.address)
 	if err != nil {
 		return err
 	}
-	n.streams.Store(s)
 	n.conducting.Store(c)
 	return nil
 }

@@ -36,9 +36,9 @@ type Node struct {
 	clock   *clock
 
 	server *grpc.Server
-	// conducting is the conductor, and streams are its connections. switching is held while it is opened or closed.
+	// conducting is the conductor, and raft carries its traffic. switching is held while it is opened or closed.
 	conducting atomic.Pointer[conductor.Conductor]
-	streams    atomic.Pointer[streams]
+	raft       *conductor.Service
 	switching  sync.Mutex
 
 	views    views
@@ -129,6 +129,7 @@ func (n *Node) open() (err error) {
 	if n.folder, err = openFolder(cfg.Data, cfg.Name); err != nil {
 		return err
 	}
+	n.raft = &conductor.Service{DB: n.folder.db, Authorize: n.mayCall, Dial: n.dialMember, Isolated: cfg.isIsolated}
 	if err := n.folder.detectCopy(); err != nil {
 		return err
 	}
@@ -177,7 +178,7 @@ func (n *Node) open() (err error) {
 		n.run(n.monitor)
 	}
 	api.Register(n.server, n, n.mayCall)
-	n.registerStreams()
+	n.raft.Register(n.server)
 	n.tasks.Go(func() { n.server.Serve(listener) })
 	if page != nil {
 		n.serveHTTP(page)

@@ -380,7 +380,7 @@ func TestForeignNode(t *testing.T) {
 	if _, err := p.StateNow(t.Context(), api.StateQuery{}); err == nil || !strings.Contains(err.Error(), words) {
 		t.Error("it answers a node of another cluster:", err)
 	}
-	conn := must[net.Conn](t)(one.streams.Load().Dial(other.self(), time.Minute))
+	conn := must[net.Conn](t)(one.raft.Streams().Dial(other.self(), time.Minute))
 	defer conn.Close()
 	if n, err := conn.Read(make([]byte, 1)); err == nil {
 		t.Error("its conductor hears one of another cluster:", n)

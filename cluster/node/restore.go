@@ -142,7 +142,7 @@ func (t *tending) replaceLog(ctx context.Context) error {
 		}
 	}
 	if source.ID != "" {
-		if err := t.copyLog(source); err != nil {
+		if err := t.raft.CopyLog(t.ctx, source.voter()); err != nil {
 			return fmt.Errorf("cannot copy the Raft log from node %s: %w", source.Name, err)
 		}
 		t.log.Info("this data directory was a copy, so its Raft log was replaced with the log from node " + source.Name)

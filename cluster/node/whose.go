@@ -14,6 +14,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // callerHeader says in each call of a node which cluster it belongs to, and its id. An address that a node had may be
@@ -57,6 +59,15 @@ func (n *Node) sign() []grpc.DialOption {
 	}
 }
 
+// dialMember implements conductor.Service.Dial.
+func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context, grpc.ClientConnInterface, error) {
+	peer, err := n.peer(to.Address)
+	if err != nil {
+		return nil, nil, err
+	}
+	return metadata.AppendToOutgoingContext(ctx, calleeHeader, to.ID), peer.Conn, nil
+}
+
 // isOurs refuses calls that are meant for another node, and calls from nodes of another cluster or epoch. A node that
 // belongs to no cluster yet accepts calls from nodes that it has met.
 func (n *Node) isOurs(ctx context.Context) error {
@@ -82,7 +93,7 @@ func (n *Node) isOurs(ctx context.Context) error {
 }
 
 // onlyNodes are the calls that clients may not make.
-const onlyNodes = "Vouch Leave Survey " + raftService
+const onlyNodes = "Vouch Leave Survey " + conductor.ServiceName
 
 // mayCall refuses nodes of other clusters, and clients what only nodes may do. Without certificates everybody on this
 // machine is let in.
