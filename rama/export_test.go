@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
-	"github.com/ramaworkshop/ramaworkshop/internal/joined"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -14,7 +14,7 @@ func Engine(c *Cluster) engine.Client { return c.c }
 
 // Joined returns a cluster whose modules run in so many workers in this process, which share nothing.
 func Joined(dir string, workers int) *Cluster {
-	c, err := joined.New(dir, workers, func(text string) { fmt.Fprint(runenv.Stdout, text) })
+	c, err := clustertest.New(dir, workers, func(text string) { fmt.Fprint(runenv.Stdout, text) })
 	if err != nil {
 		return &Cluster{err: err}
 	}

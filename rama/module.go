@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/defined"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -42,17 +42,17 @@ func Module(name string, define func(setup *Setup, topologies *Topologies)) *Mod
 }
 
 func init() {
-	defined.Module = func(def any) (*engine.Module, error) {
+	ramabridge.Module = func(def any) (*engine.Module, error) {
 		m, ok := def.(*ModuleDef)
 		if !ok {
-			return nil, defined.ErrNone
+			return nil, ramabridge.ErrNone
 		}
 		return m.build()
 	}
-	defined.Path = func(navs any) (*path.Compiled, error) {
+	ramabridge.Path = func(navs any) (*path.Compiled, error) {
 		ns, ok := navs.([]Nav)
 		if !ok {
-			return nil, defined.ErrNone
+			return nil, ramabridge.ErrNone
 		}
 		return compiled(ns)
 	}

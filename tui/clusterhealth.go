@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -139,7 +139,7 @@ func healthRows(m *meta.Module, h status.Health, w, most int) []string {
 		rows = append(rows, indent(atMost(wrap(s, w-2), most, w-2), look.trouble.Render("✗ "))...)
 	}
 	if len(wrong) > 0 {
-		rows = append(rows, typed("ramaworkshop status "+shell.Quote(value.Escape(m.Name)), w)...)
+		rows = append(rows, typed("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
 	return rows
 }

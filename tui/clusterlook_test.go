@@ -9,15 +9,15 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/internal/defined"
-	"github.com/ramaworkshop/ramaworkshop/internal/joined"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // The partitions of a PState are seen where they are, those of a worker that is dead as they were, and those of the
 // others live.
 func TestLookAtPStates(t *testing.T) {
-	m, err := defined.Module(rama.Module("Numbers", func(setup *rama.Setup, topologies *rama.Topologies) {
+	m, err := ramabridge.Module(rama.Module("Numbers", func(setup *rama.Setup, topologies *rama.Topologies) {
 		setup.DeclareDepot("*in", rama.PartitionBy(func(v any, n int) int { return int(v.(int64)) % n }))
 		setup.DeclareTickDepot("*tick", time.Hour)
 		s := topologies.Stream("s")
@@ -28,7 +28,7 @@ func TestLookAtPStates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := joined.New(t.TempDir(), 2, func(string) {})
+	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
 	if err != nil {
 		t.Fatal(err)
 	}

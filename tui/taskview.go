@@ -3,7 +3,7 @@ package tui
 import (
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 )
 
 // usualFolder is how tasks name the workshop folder in what one is to type.
@@ -12,8 +12,8 @@ const usualFolder = "~/ramaworkshop"
 // inFolder is a task with the folder that the learner has, as one types it in a shell.
 func inFolder(task, dir string, env environment) string {
 	short := env.tilde(dir)
-	if rest := strings.TrimPrefix(short, "~"); rest == "" || shell.Quote(rest) != rest {
-		short = shell.Quote(dir)
+	if rest := strings.TrimPrefix(short, "~"); rest == "" || cliargs.Quote(rest) != rest {
+		short = cliargs.Quote(dir)
 	}
 	return strings.ReplaceAll(task, usualFolder, short)
 }

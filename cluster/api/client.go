@@ -18,8 +18,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
 // Client asks one node. Its methods may be called from any goroutine.
@@ -49,7 +49,7 @@ func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Clien
 		creds = credentials.NewTLS(security)
 	}
 	pauses := backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second}
-	conn, err := grpc.NewClient("passthrough:///"+address, append(append(more, cut.Self().DialOptions()...),
+	conn, err := grpc.NewClient("passthrough:///"+address, append(append(more, netfault.Self().DialOptions()...),
 		grpc.WithTransportCredentials(creds), grpc.WithNoProxy(), grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: pauses, MinConnectTimeout: 5 * time.Second}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),

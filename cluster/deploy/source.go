@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/internal/defined"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
@@ -188,5 +188,5 @@ func module(p *interp.Program, name string) (*engine.Module, error) {
 		}
 		return nil, fmt.Errorf("module %s not found in the source, which defines %s", own, strings.Join(names, ", "))
 	}
-	return defined.Module(def)
+	return ramabridge.Module(def)
 }

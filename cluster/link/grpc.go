@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
+	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
 const (
@@ -39,7 +39,7 @@ func Register(s *grpc.Server, h *Host) {
 // ServerOptions are those that links want of a server: it allows the signs of life that the other side asks for, and
 // asks itself. Without them gRPC ends quiet connections, which come back.
 func ServerOptions() []grpc.ServerOption {
-	return append(cut.Self().ServerOptions(),
+	return append(netfault.Self().ServerOptions(),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: asked / 2, PermitWithoutStream: true}),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: asked, Timeout: unanswered}),
 		grpc.StaticStreamWindowSize(streamWindow), grpc.StaticConnWindowSize(streamWindow),
@@ -52,7 +52,7 @@ func GRPC(options ...grpc.DialOption) func(ctx context.Context, addr string) (Co
 		grpc.WithNoProxy(), grpc.WithDisableRetry(), grpc.WithDisableServiceConfig(),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: asked, Timeout: unanswered}),
 		grpc.WithStaticStreamWindowSize(streamWindow), grpc.WithStaticConnWindowSize(streamWindow),
-	}, append(cut.Self().DialOptions(), options...)...)
+	}, append(netfault.Self().DialOptions(), options...)...)
 	return func(ctx context.Context, addr string) (Conn, error) {
 		// A connection of its own for each attempt: the pauses between them are the link's, not gRPC's.
 		client, err := grpc.NewClient("passthrough:///"+addr, options...)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/lockedfile"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
+	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -148,7 +148,7 @@ func (c *Cluster) see(nodes []*Node) error {
 	if err != nil {
 		return err
 	}
-	off := cut.Read(c.path("cut"))
+	off := netfault.Read(c.path("cut"))
 	for _, n := range nodes {
 		n.PID, n.Paused, n.Cut = 0, false, slices.Contains(off, n.Name)
 		if p := all.node(c.dir, n.Name); p != nil {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
+	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
 const (
@@ -165,7 +165,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 	cmd.Stdout, cmd.Stderr = log, log
 	// What the environment says of nodes is meant for others.
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "RAMAWORKSHOP_") })
-	cmd.Env = append(cmd.Env, cut.Variable+"="+n.Name+"="+c.path("cut"))
+	cmd.Env = append(cmd.Env, netfault.Variable+"="+n.Name+"="+c.path("cut"))
 	detach(cmd)
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", n.Name, err)

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/internal/defined"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
 // What a worker counts comes back in each window: the task that has the load, what fails, what waits, and a slow disk.
@@ -24,7 +24,7 @@ func TestSeries(t *testing.T) {
 	if _, err := Loads(ctx, c, telemetry.OfModule("Words"), Windows[0]); !errors.Is(err, ErrNone) {
 		t.Error("without the module there are series:", err)
 	}
-	m, err := defined.Module(module.Monitoring)
+	m, err := ramabridge.Module(module.Monitoring)
 	if err == nil {
 		err = c.Launch(ctx, m, engine.Launch{Tasks: 2, Threads: 1})
 	}

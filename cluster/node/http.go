@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/door"
+	"github.com/ramaworkshop/ramaworkshop/cluster/auth"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/cluster/page"
 	"github.com/ramaworkshop/ramaworkshop/cluster/rest"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/cluster/webui"
 )
 
 // serveHTTP answers who looks after the node: /healthz while it can go on, /readyz while its cluster can change and
@@ -27,9 +27,9 @@ import (
 // /rest are the modules, under /api the cluster, /metrics is for Prometheus, and everywhere else are pages for people.
 // Where the nodes have certificates, all but the first two need a token.
 func (n *Node) serveHTTP(l net.Listener) {
-	var d *door.Door
+	var d *auth.Door
 	if n.secure != nil {
-		d = &door.Door{Tokens: n.tokens, Cluster: func() string { return n.folder.who().Cluster }}
+		d = &auth.Door{Tokens: n.tokens, Cluster: func() string { return n.folder.who().Cluster }}
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { tell(w, n.Err()) })
@@ -53,13 +53,13 @@ func (n *Node) serveHTTP(l net.Listener) {
 	mux.Handle("/rest/", d.Needs(meta.Read, modules, rest.Error))
 	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Needs(meta.Append, modules, rest.Error))
 	mux.Handle("/api/", d.Needs(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
-	pages := page.New(page.Cluster{
+	pages := webui.New(webui.Cluster{
 		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Door: d,
 		NotFound: rest.NotFound(),
 	})
 	s := newWebServer(l)
 	mux.Handle("/", pages)
-	for _, pattern := range page.Profiles {
+	for _, pattern := range webui.Profiles {
 		mux.Handle(pattern, s.interruptible(pages))
 	}
 	s.Handler, s.TLSConfig = n.onlyHere(s.admit(mux)), n.web

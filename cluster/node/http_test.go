@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/auth"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
-	"github.com/ramaworkshop/ramaworkshop/cluster/door"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
@@ -49,7 +49,7 @@ func trusting(t *testing.T, dir string) *http.Client {
 // made is the text of a new token.
 func made(t *testing.T, c *api.Client, role meta.Role) string {
 	t.Helper()
-	text, hash := door.New()
+	text, hash := auth.New()
 	must[meta.Answer](t)(c.Do(t.Context(), &meta.CreateToken{Hash: hash, Name: string(role), Role: role}))
 	return text
 }
@@ -171,7 +171,7 @@ func TestSignIn(t *testing.T) {
 // A token ends when its time has come, once and for all.
 func TestTokensEnd(t *testing.T) {
 	n, _ := guarded(t, "127.0.0.1:0")
-	_, hash := door.New()
+	_, hash := auth.New()
 	create := &meta.CreateToken{Hash: hash, Role: meta.Read, For: time.Hour}
 	wrong := time.Unix(0, 0) // the clock of who asks for it does not count
 	order := must[[]byte](t)(meta.Command{ID: "x", By: "ann", At: wrong, Do: create}.Encode())

@@ -20,8 +20,8 @@ import (
 	"github.com/hashicorp/memberlist"
 	"github.com/hashicorp/serf/serf"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/cut"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
 // member is a node as gossip tells of it.
@@ -125,8 +125,8 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.Merge, ml.Alive, ml.Ping = m, m, m     // Serf uses Ping only for coordinates
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
-	if cut.Self() != nil || c.isolated != nil {
-		off := func() bool { return cut.Self().Off() || c.isIsolated() }
+	if netfault.Self() != nil || c.isolated != nil {
+		off := func() bool { return netfault.Self().Off() || c.isIsolated() }
 		if ml.Transport, err = newCable(off, host, ml.BindPort, logger); err != nil {
 			return nil, explainBind("--bind", c.Bind, err)
 		}

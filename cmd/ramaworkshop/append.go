@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -69,7 +69,7 @@ func newAppend() *cobra.Command {
 		if err := depotOf(c, args[0], args[1]); err != nil {
 			return nil, err
 		}
-		v, err := shell.Value(args[2], sourceOf(ctx, c, args[0]))
+		v, err := cliargs.Value(args[2], sourceOf(ctx, c, args[0]))
 		if err != nil {
 			return nil, err
 		}
@@ -137,7 +137,7 @@ func failedAppend(err error, sent bool, module ...string) error {
 		return &failure{errors.New(text), exitBroken, f}
 	case *f.Stored:
 		text += fmt.Sprintf("\nRun \"ramaworkshop status %s\" to see whether the record is being retried.",
-			shell.Quote(module[0]))
+			cliargs.Quote(module[0]))
 		return &failure{errors.New(text), exitNotYet, f}
 	}
 	return &failure{errors.New(text), exitUsage, f}

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -40,7 +40,7 @@ func calling[A any](cmd *cobra.Command, least, most int,
 			strings.Trim(none.GetSpecifiedShortnames(), "0123456789.e") == "" {
 			typed := cmd.CommandPath() + " --"
 			for _, a := range append(cmd.Flags().Args(), "-"+none.GetSpecifiedShortnames()) {
-				typed += " " + shell.Quote(a)
+				typed += " " + cliargs.Quote(a)
 			}
 			return fmt.Errorf("put -- before the arguments so that a negative number is not read as a flag: %s", typed)
 		}
@@ -112,7 +112,7 @@ func depotOf(c *client.Opened, module, name string) error {
 	if err != nil {
 		return err
 	}
-	return shell.Depot(name, depots(p, nil))
+	return cliargs.Depot(name, depots(p, nil))
 }
 
 // runs is what the cluster says of how a module runs.
@@ -158,7 +158,7 @@ func pstateOf(c *client.Opened, module, name string) (*pstate.Schema, error) {
 			return s.Schema, nil
 		}
 	}
-	return nil, shell.PState(name, pstates(p, nil))
+	return nil, cliargs.PState(name, pstates(p, nil))
 }
 
 func newSelect() *cobra.Command {
@@ -178,13 +178,13 @@ func newSelect() *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
-		p, err := shell.Path(args[2])
+		p, err := cliargs.Path(args[2])
 		if err != nil {
 			return nil, err
 		}
 		var key *any
 		if cmd.Flags().Changed("pkey") {
-			k, err := shell.Value(pkey, sourceOf(ctx, c, args[0]))
+			k, err := cliargs.Value(pkey, sourceOf(ctx, c, args[0]))
 			if err != nil {
 				return nil, fmt.Errorf("--pkey: %w", err)
 			}
@@ -197,7 +197,7 @@ func newSelect() *cobra.Command {
 		if errors.As(err, new(*task.Failure)) && schema != nil {
 			return nil, fmt.Errorf("%w\nThe schema of %s is %s", err, args[1], schema)
 		}
-		if why := shell.Astray(schema, p.Nav()); why != "" && err == nil {
+		if why := cliargs.Astray(schema, p.Nav()); why != "" && err == nil {
 			fmt.Fprintf(cmd.ErrOrStderr(), "The schema of %s is %s: %s\n", args[1], schema, why)
 		}
 		out := make([]printed, len(vs))
@@ -230,7 +230,7 @@ parameter of the query.`,
 		source := sync.OnceValues(sourceOf(ctx, c, args[0]))
 		var vs []any
 		for i, text := range args[2:] {
-			v, err := shell.Value(text, source)
+			v, err := cliargs.Value(text, source)
 			if err != nil {
 				return printed{}, fmt.Errorf("argument %d: %w", i+1, err)
 			}

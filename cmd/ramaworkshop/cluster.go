@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -212,7 +212,7 @@ func (f *flags) again() string {
 	if f.dir == "" {
 		return ""
 	}
-	return " --dir " + shell.Quote(f.dir)
+	return " --dir " + cliargs.Quote(f.dir)
 }
 
 func newClusterStop(f *flags) *cobra.Command {

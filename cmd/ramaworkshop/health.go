@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -33,8 +33,8 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 	for _, b := range h.Microbatches {
 		if b.Paused {
 			fmt.Fprintln(w)
-			printLine(w, "%s is paused. To resume it, run: ramaworkshop resume-topology %s %s", b.Topology, shell.Quote(module),
-				shell.Quote(b.Topology))
+			printLine(w, "%s is paused. To resume it, run: ramaworkshop resume-topology %s %s", b.Topology, cliargs.Quote(module),
+				cliargs.Quote(b.Topology))
 		}
 		switch {
 		case b.Failed == 0:
@@ -94,7 +94,7 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	more := ""
 	if n > shownRecords {
 		more = fmt.Sprintf(" (showing %d; to see all, run: ramaworkshop status %s --json)", shownRecords,
-			shell.Quote(module))
+			cliargs.Quote(module))
 	}
 	fmt.Fprintln(w)
 	printLine(w, "Failing records: %d%s", n, more)
@@ -131,8 +131,8 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 			"you do not need it, skip it with"
 	}
 	if f.Source != "" {
-		source = " --source " + shell.Quote(f.Source)
+		source = " --source " + cliargs.Quote(f.Source)
 	}
-	printLine(w, "%s: ramaworkshop skip-record %s %s %s %d %d%s", advice, shell.Quote(module), shell.Quote(f.Topology),
-		shell.Quote(f.Depot), f.Partition, f.Offset, source)
+	printLine(w, "%s: ramaworkshop skip-record %s %s %s %d %d%s", advice, cliargs.Quote(module), cliargs.Quote(f.Topology),
+		cliargs.Quote(f.Depot), f.Partition, f.Offset, source)
 }

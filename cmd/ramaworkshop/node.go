@@ -15,10 +15,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 )
 
 func newNode() *cobra.Command {
@@ -100,7 +100,7 @@ func newNodeDrain() *cobra.Command {
 					on = append(on, worker.Node)
 				}
 				slices.Sort(on)
-				fmt.Fprintf(w, "Module %s now runs on %s.\n", shell.Quote(m.Name), strings.Join(slices.Compact(on), ", "))
+				fmt.Fprintf(w, "Module %s now runs on %s.\n", cliargs.Quote(m.Name), strings.Join(slices.Compact(on), ", "))
 			})
 			if err != nil {
 				return err
@@ -148,7 +148,7 @@ func newNodeRemove() *cobra.Command {
 			for _, m := range seen.State.ModulesOn(n.Name) {
 				fmt.Fprintf(w, "Module %s still has data on the removed node. To keep using the module, start the node again. To "+
 					"delete the module and all its data, run: ramaworkshop destroy %[1]s\n",
-					shell.Quote(m))
+					cliargs.Quote(m))
 			}
 			return nil
 		},
@@ -243,9 +243,9 @@ func printRecovery(w io.Writer, r *node.Recovery) {
 			}
 		}
 		if len(needs) > 0 {
-			fmt.Fprintf(w, "    Module %s has workers on %s.\n", shell.Quote(name), strings.Join(needs, ", "))
+			fmt.Fprintf(w, "    Module %s has workers on %s.\n", cliargs.Quote(name), strings.Join(needs, ", "))
 		} else {
-			fmt.Fprintf(w, "    Module %s has no workers on other nodes.\n", shell.Quote(name))
+			fmt.Fprintf(w, "    Module %s has no workers on other nodes.\n", cliargs.Quote(name))
 		}
 	}
 	fmt.Fprint(w, "\nIf the other conductors are unreachable but still running (a network partition), stop them before "+

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -123,7 +123,7 @@ func printModules(w io.Writer, l moduleList) error {
 			fmt.Fprintf(w, "%s: %s\n", value.Escape(r.Name), hanging(r.Reason))
 		}
 		if r.Detail != "" {
-			printLine(w, `%s %s. See "ramaworkshop status %s".`, r.Name, r.Summary(), shell.Quote(r.Name))
+			printLine(w, `%s %s. See "ramaworkshop status %s".`, r.Name, r.Summary(), cliargs.Quote(r.Name))
 		}
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -119,7 +119,7 @@ func (f *flags) notThere(path string, err error) error {
 		dir = cmp.Or(workshop.Around(dir), dir)
 		if _, serr := os.Stat(filepath.Join(dir, path)); serr == nil {
 			return fmt.Errorf("%s not found in %s, but it exists in your workshop folder; "+
-				"change to that folder and try again: cd %s", path, current, shell.Quote(dir))
+				"change to that folder and try again: cd %s", path, current, cliargs.Quote(dir))
 		}
 	}
 	return fmt.Errorf("%s not found in the current directory, %s", path, current)

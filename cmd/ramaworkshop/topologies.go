@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/shell"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -58,7 +58,7 @@ func pauser(cmd *cobra.Command, pause bool) *cobra.Command {
 		}
 		_, err := fmt.Fprintf(w, "Paused topology %s of module %s. "+
 			"To resume it, run: ramaworkshop resume-topology %s %s\n",
-			p.Topology, p.Module, shell.Quote(p.Module), shell.Quote(p.Topology))
+			p.Topology, p.Module, cliargs.Quote(p.Module), cliargs.Quote(p.Topology))
 		return err
 	}, microbatches)
 }
@@ -84,7 +84,7 @@ func newSetOption() *cobra.Command {
 		if len(args) == 4 {
 			s.Object = args[1]
 		}
-		v, err := shell.Value(args[len(args)-1], sourceOf(ctx, c, s.Module))
+		v, err := cliargs.Value(args[len(args)-1], sourceOf(ctx, c, s.Module))
 		if err != nil {
 			return s, err
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/defined"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -21,7 +21,7 @@ import (
 // clicks counts them by page on one task and by country on another, and appends what a microbatch counts.
 func clicks(t *testing.T) *engine.Module {
 	t.Helper()
-	m, err := defined.Module(Module("Clicks", func(setup *Setup, topologies *Topologies) {
+	m, err := ramabridge.Module(Module("Clicks", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*clicks", HashBy(ops.First))
 		setup.DeclareDepot("*pages", Disallow)
 		s := topologies.Stream("count")
@@ -359,7 +359,7 @@ func TestMirrors(t *testing.T) {
 // launch runs a module with as many threads as tasks.
 func launch(t *testing.T, c *engine.Cluster, tasks int, m *ModuleDef, options ...engine.Option) {
 	t.Helper()
-	def, err := defined.Module(m)
+	def, err := ramabridge.Module(m)
 	if err == nil {
 		def.Options = append(def.Options, options...)
 		err = c.Launch(t.Context(), def, engine.Launch{Tasks: tasks, Threads: tasks})

@@ -4,7 +4,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/defined"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -12,7 +12,7 @@ import (
 // it makes of it. So a grader knows what an update would do to data, before it does it. ok is false when nothing
 // migrates these values: such a module may be right, too, as a migration may go when it is done.
 func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (made any, ok bool, err error) {
-	def, err := defined.Module(m)
+	def, err := ramabridge.Module(m)
 	if err != nil {
 		return nil, false, err
 	}

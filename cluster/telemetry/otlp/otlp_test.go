@@ -22,8 +22,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
-	"github.com/ramaworkshop/ramaworkshop/internal/defined"
-	"github.com/ramaworkshop/ramaworkshop/internal/joined"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -78,7 +78,7 @@ func (m *mock) start(t *testing.T) {
 // reported.
 func traced(t *testing.T, words int) []string {
 	t.Helper()
-	m, err := defined.Module(Module("Words", func(setup *Setup, topologies *Topologies) {
+	m, err := ramabridge.Module(Module("Words", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", Random)
 		s := topologies.Stream("count")
 		s.DeclarePState("$$counts", MapSchema(String, Long))
@@ -89,7 +89,7 @@ func traced(t *testing.T, words int) []string {
 		t.Fatal(err)
 	}
 	m.Options = append(m.Options, engine.Option{Name: "depot.trace.one.in", Value: int64(1)})
-	c, err := joined.New(t.TempDir(), 2, func(string) {})
+	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,62 @@
+package cliargs
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
+)
+
+// Astray says which of the keys that a path begins with cannot be there by the schema of its PState, "" when all can.
+// Such a path finds nil, and is no error.
+func Astray(s *pstate.Schema, nav []path.Nav) string {
+	for _, n := range nav {
+		if n.Name != "Key" && n.Name != "Must" {
+			return ""
+		}
+		for _, k := range n.Args {
+			if s == nil {
+				return ""
+			}
+			var why string
+			if s, why = inside(s, k); why != "" {
+				return why
+			}
+		}
+	}
+	return ""
+}
+
+// inside is the schema of what a key leads to, nil where it says nothing of that.
+func inside(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
+	var names []string
+	switch {
+	case s.Kind == pstate.MapSchema:
+		if c := s.Key; c.Class == value.KindNone || c.Record != nil || c.Class == value.KindOf(k) {
+			return s.Elem, ""
+		}
+		return nil, fmt.Sprintf("the key %s is %s, but the schema requires %s keys", value.Brief(k),
+			value.Describe(k), s.Key)
+	case s.Kind == pstate.FixedSchema:
+		for _, f := range s.Fields {
+			if f.Key == k {
+				return f.Schema, ""
+			}
+			names = append(names, f.Key)
+		}
+	case s.Record != nil:
+		if names = s.Record.Fields; s.MayHave(fmt.Sprint(k)) {
+			return nil, ""
+		}
+	default: // a List takes an index, and what else is no key is an error of the path
+		return nil, ""
+	}
+	name, _ := k.(string)
+	if like := near.Name(name, names); like != "" {
+		return nil, fmt.Sprintf("the schema has no key %s; did you mean %q?", value.Brief(k), like)
+	}
+	return nil, fmt.Sprintf("the schema has no key %s; its keys are %s", value.Brief(k), strings.Join(names, ", "))
+}

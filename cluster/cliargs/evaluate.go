@@ -1,0 +1,111 @@
+package cliargs
+
+import (
+	"errors"
+	"fmt"
+	"go/parser"
+	"go/token"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/interp"
+)
+
+const uuidForm = `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`
+
+var (
+	// uuids finds the UUIDs in a text as values print, and what stands between quotes.
+	uuids = regexp.MustCompile("\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|\\b" + uuidForm + `\b`)
+	// standins are what takes their place.
+	standins = regexp.MustCompile(`\buuid[0-9a-f]{32}\b`)
+
+	unimported = regexp.MustCompile(`^package (\w+) is not imported; add import .*`)
+)
+
+// standIn puts variables in the place of UUIDs, for which Go has no literals. They are as long as those, so that places
+// in the text stay right. vars declares them.
+func standIn(text string) (with, vars string) {
+	declared := map[string]bool{}
+	with = uuids.ReplaceAllStringFunc(text, func(s string) string {
+		id, err := uuid.Parse(s)
+		if err != nil || strings.ContainsAny(s[:1], "\"`") {
+			return s
+		}
+		name := "uuid" + strings.ReplaceAll(s, "-", "")
+		if !declared[name] {
+			vars += fmt.Sprintf("var %s = UUIDValue{%s}\n", name, strings.Trim(strings.ReplaceAll(fmt.Sprint([16]byte(id)),
+				" ", ", "), "[]"))
+		}
+		declared[name] = true
+		return name
+	})
+	return with, vars
+}
+
+// typed is the name of the variable, and of the file, that a text is put into.
+const typed = "typedInAShell"
+
+// evaluate returns the value of a Go expression: a text between what opens and closes it, in the package of a source,
+// nil for one of its own. Problems have their places in the text.
+func evaluate(open, text, end string, of *deploy.Source) (any, []interp.Problem, error) {
+	with, vars := standIn(text)
+	name, files := typed, make([]interp.File, 1)
+	if of != nil {
+		for _, f := range of.Files {
+			files = append(files, interp.File{Name: f.Name, Text: []byte(f.Text)})
+		}
+		f, err := parser.ParseFile(token.NewFileSet(), "", files[1].Text, parser.PackageClauseOnly)
+		if err != nil {
+			return nil, nil, fmt.Errorf("module source: %w", err)
+		}
+		name = f.Name.Name
+	}
+	head := fmt.Sprintf("package %s\nimport . %q\nimport %q\nvar _, _ = Stay, ops.Inc\n%svar %s = %s\n", name, interp.DSL,
+		interp.DSL+"/ops", vars, typed, open)
+	files[0] = interp.File{Name: typed, Text: []byte(head + with + end + "\n")}
+	c, problems := interp.Check(files, interp.CheckOptions{})
+	for i := range problems {
+		p := &problems[i]
+		if p.File != typed {
+			continue
+		}
+		p.Line -= strings.Count(head, "\n")
+		p.Message = standins.ReplaceAllStringFunc(p.Message, func(s string) string {
+			return uuid.MustParse(strings.TrimPrefix(s, "uuid")).String()
+		})
+		p.Message = unimported.ReplaceAllString(p.Message, "package $1 is not available here; only package ops and the "+
+			"DSL's functions are")
+	}
+	if len(problems) > 0 {
+		return nil, problems, nil
+	}
+	p, err := c.Load(interp.LoadOptions{})
+	if err != nil {
+		var panicked *interp.Panic
+		if errors.As(err, &panicked) {
+			err = errors.New(panicked.Message)
+		}
+		return nil, nil, err
+	}
+	v, _ := p.Lookup(typed)
+	return v.Interface(), nil, nil
+}
+
+// mistake tells what is wrong in a text, at its place.
+func mistake(what, text string, p interp.Problem) error {
+	lines := strings.Split(text, "\n")
+	if p.File != typed {
+		return fmt.Errorf("module source: %w", p)
+	}
+	if p.Line < 1 || p.Line > len(lines) || p.Col > len(lines[p.Line-1])+1 {
+		return fmt.Errorf("%s %s: %s", what, value.Cut(text, value.Quoted), p.Message)
+	}
+	line := lines[p.Line-1]
+	return fmt.Errorf("%s: %s\n  %s\n  %s^", what, p.Message, line,
+		strings.Repeat(" ", utf8.RuneCountInString(line[:p.Col-1])))
+}

@@ -1,0 +1,47 @@
+package cliargs
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/interp"
+)
+
+// Path reads a path as programs write it, its navigators with commas between them: Key("hello"), MapVals.
+func Path(text string) (*path.Compiled, error) {
+	v, problems, err := evaluate("Path(", text, ")", nil)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("invalid path %s: %w", value.Cut(text, value.Quoted), err)
+	case len(problems) > 0:
+		return nil, noPath(text, problems)
+	}
+	p, err := ramabridge.Path(v)
+	if err != nil {
+		return nil, fmt.Errorf("invalid path %s: %w", value.Cut(text, value.Quoted), err)
+	}
+	return p, nil
+}
+
+func noPath(text string, problems []interp.Problem) error {
+	first := problems[0]
+	if first.Kind == interp.Syntax {
+		// Between other brackets, those of the text are told apart from the ones around it.
+		if _, of, _ := evaluate("[]Nav{", text, "}", nil); len(of) > 0 && of[0].Kind == interp.Syntax && of[0].Line > 0 {
+			first = of[0]
+			first.Message = strings.TrimSuffix(first.Message, " in this composite literal")
+		}
+	}
+	plain := strings.TrimSpace(text)
+	if !strings.ContainsAny(plain, "(),\"`") && (first.Kind == interp.Syntax || undeclared(first)) {
+		return fmt.Errorf("%s is not a path: if you meant it as a key, write %s", value.Cut(plain, value.Quoted),
+			Quote("Key("+keyed(plain)+")"))
+	}
+	if err := unquoted("invalid path", text, problems, func(key string) string { return "Key(" + key + ")" }); err != nil {
+		return err
+	}
+	return mistake("invalid path", text, first)
+}

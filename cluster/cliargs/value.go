@@ -1,0 +1,83 @@
+package cliargs
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// expression is how values begin that programs write and JSON has not: CreateUser{, Set{, NewUUID(, []byte{.
+var expression = regexp.MustCompile(`^(\[(\d*|\.{3})\]|map\[[\w.]+\])*[\pL_][\pL\d_.]*[{(]`)
+
+// Value reads a value, which is typed as JSON, as a UUID, as value.Exact prints it, or as the programs of a module
+// write it: JSON has no records. source returns the source of the module, whose types it may have.
+func Value(text string, source func() (*deploy.Source, error)) (any, error) {
+	text = strings.TrimPrefix(text, "\ufeff") // the argument may be the contents of a file
+	plain := strings.TrimSpace(text)
+	if strings.HasPrefix(plain, value.ExactPrefix) {
+		v, err := value.ParseExact(plain)
+		if err != nil {
+			return nil, fmt.Errorf(`invalid value %s: %w; pass the "exact" field of a saved record unchanged`,
+				value.Cut(plain, value.Quoted), err)
+		}
+		return v, nil
+	}
+	if id, err := uuid.Parse(plain); err == nil && id.String() == plain {
+		return id, nil
+	}
+	if expression.MatchString(plain) {
+		of, err := source()
+		if err != nil {
+			return nil, err
+		}
+		return written(text, of)
+	}
+	v, err := value.FromJSON([]byte(text))
+	if err != nil {
+		return nil, noJSON(plain, err)
+	}
+	return v, nil
+}
+
+// written reads a value as programs write it.
+func written(text string, of *deploy.Source) (any, error) {
+	v, problems, err := evaluate("", text, "", of)
+	if len(problems) > 0 {
+		if err := unquoted("invalid value", text, problems, nil); err != nil {
+			return nil, err
+		}
+		return nil, mistake("invalid value", text, problems[0])
+	}
+	if err == nil {
+		v, err = value.From(v)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("invalid value %s: %w", value.Cut(text, value.Quoted), err)
+	}
+	return v, nil
+}
+
+// noJSON says how a text is typed that is no JSON.
+func noJSON(text string, err error) error {
+	const quotes = "put the argument in single quotes so that the shell keeps the double quotes"
+	short := value.Cut(text, value.Quoted)
+	switch {
+	case text == "":
+		return fmt.Errorf("the value is empty; to pass an empty string from a shell, write %s", `'""'`)
+	case strings.Contains(text, `"`), json.Valid([]byte(text)),
+		text[0] == '[' && !strings.Contains(text, ":") && !strings.ContainsFunc(text, unicode.IsLetter): // has no strings
+		return fmt.Errorf("invalid value %s: %w", short, err)
+	case strings.ContainsAny(text[:1], "{["):
+		return fmt.Errorf(`%s is not valid JSON (%w): %s, as in '{"name": "Alice"}'`, short, err, quotes)
+	case strings.ContainsAny(text[:1], "-0123456789"):
+		return fmt.Errorf("%s is not a valid number (%w); to pass it as a string, write %s", short, err, quoted(text))
+	}
+	return fmt.Errorf("%s is not valid JSON. A string needs double quotes: %s, as in %s", short, quotes, quoted(text))
+}

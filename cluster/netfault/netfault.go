@@ -1,0 +1,164 @@
+// Package cut lets a node of a cluster on one machine behave as if its cable had been pulled: it and its workers run
+// on, and neither reach the processes of other nodes nor are reached by them. The machine's network stays as it is.
+//
+// A node and its workers are told by Variable who they are, and name their node in each call that they make. Who is
+// called by a node from the other side of a cut refuses that; streams that are open end when the cut is made. Commands
+// and programs of users are no nodes: they reach both sides. Without Variable all of this does nothing.
+package netfault
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/fsnotify/fsnotify"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/tap"
+)
+
+// Variable is set in the environment of a node, and of its workers through it: NODE=FOLDER. The folder has an empty
+// file for each node that is cut off, with its name.
+const Variable = "RAMAWORKSHOP_CUT"
+
+// Noticed is how long processes take at most to see that the folder has changed.
+const Noticed = 200 * time.Millisecond
+
+// agent is what a call says of its cluster and node, before what gRPC says of itself.
+const agent = "ramaworkshop-node/"
+
+// cluster tells clusters apart that have nodes of the same names, and take each other's ports.
+func (s *Side) cluster() string { return strconv.FormatUint(xxhash.Sum64String(s.folder), 36) }
+
+// Side is where a process stands. The nil Side has no cuts.
+type Side struct {
+	node, folder string
+
+	mu   sync.Mutex
+	off  []string
+	open map[*stream]bool
+}
+
+// stream is a call of another node.
+type stream struct {
+	from string
+	end  context.CancelFunc
+}
+
+// Self is the side of this process.
+var Self = sync.OnceValue(func() *Side {
+	node, folder, ok := strings.Cut(os.Getenv(Variable), "=")
+	if !ok {
+		return nil
+	}
+	s := &Side{node: node, folder: folder, open: map[*stream]bool{}}
+	changes, err := fsnotify.NewWatcher()
+	if err == nil {
+		err = changes.Add(folder)
+	}
+	s.look()
+	go func() {
+		for {
+			if err != nil { // the system watches no more folders
+				time.Sleep(Noticed / 2)
+			} else if _, more := <-changes.Events; !more {
+				return
+			}
+			s.look()
+		}
+	}()
+	return s
+})
+
+// Read returns the nodes that are cut off.
+func Read(folder string) []string {
+	entries, _ := os.ReadDir(folder) // where there is none, no node is
+	var out []string
+	for _, e := range entries {
+		out = append(out, e.Name())
+	}
+	return out
+}
+
+// look reads the folder, and ends streams that can be no more.
+func (s *Side) look() {
+	off := Read(s.folder)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if slices.Equal(off, s.off) {
+		return
+	}
+	s.off = off
+	for o := range s.open {
+		if s.apart(o.from) {
+			o.end()
+		}
+	}
+}
+
+// apart reports whether another node is on another side; s.mu is held.
+func (s *Side) apart(other string) bool {
+	return other != s.node && (slices.Contains(s.off, s.node) || slices.Contains(s.off, other))
+}
+
+// Off reports whether this process is cut off from other nodes.
+func (s *Side) Off() bool {
+	if s == nil {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Contains(s.off, s.node)
+}
+
+// DialOptions are those with which a process calls others.
+func (s *Side) DialOptions() []grpc.DialOption {
+	if s == nil {
+		return nil
+	}
+	return []grpc.DialOption{grpc.WithUserAgent(agent + s.cluster() + "/" + s.node)}
+}
+
+// ServerOptions are those of a server that other nodes call.
+func (s *Side) ServerOptions() []grpc.ServerOption {
+	if s == nil {
+		return nil
+	}
+	return []grpc.ServerOption{grpc.InTapHandle(s.enter)}
+}
+
+// enter is asked before each call.
+func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, error) {
+	who, _, _ := strings.Cut(strings.Join(call.Header.Get("user-agent"), " "), " ")
+	who, isNode := strings.CutPrefix(who, agent)
+	cluster, from, _ := strings.Cut(who, "/")
+	switch {
+	case !isNode:
+		return ctx, nil
+	case cluster != s.cluster():
+		return ctx, status.Error(codes.Unavailable, "this address now belongs to a node of another cluster")
+	case from == s.node:
+		return ctx, nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.apart(from) {
+		return ctx, status.Error(codes.Unavailable, fmt.Sprintf("%s and %s are partitioned from each other", from, s.node))
+	}
+	ctx, end := context.WithCancel(ctx)
+	o := &stream{from, end}
+	s.open[o] = true
+	context.AfterFunc(ctx, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.open, o)
+	})
+	return ctx, nil
+}

@@ -1,0 +1,175 @@
+package webui
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+)
+
+// most is how many rows a list has on a page.
+const most = 200
+
+// listed is a part of a list.
+type listed[R any] struct {
+	Rows  []R
+	Find  string // what they were looked for with
+	Found int
+	All   int
+}
+
+// list takes what has a text in it, and as much of that as a page holds.
+func list[R any](find string, all []R, text func(r R) string) listed[R] {
+	out := listed[R]{Find: find, All: len(all)}
+	for _, r := range all {
+		if !strings.Contains(strings.ToLower(text(r)), strings.ToLower(strings.TrimSpace(find))) {
+			continue
+		}
+		if out.Found++; out.Found <= most {
+			out.Rows = append(out.Rows, r)
+		}
+	}
+	return out
+}
+
+// trouble is something that somebody should look at.
+type trouble struct {
+	Module, Topology, Node string // what it is about
+	What                   string
+	Predicate              bool // What continues a sentence that begins with the module
+}
+
+// mostTroubles are on a page: who has more than that begins with these.
+const mostTroubles = 20
+
+type modulesBody struct {
+	listed[status.Row]
+	Troubles []trouble
+	Latest   []operation
+}
+
+// operation is one of the log; There says whether its module is there, so that a link leads somewhere.
+type operation struct {
+	meta.Operation
+	There bool
+}
+
+func (a *asked) modules() (string, any, error) {
+	b := modulesBody{Latest: a.latest(a.seen.State.Log, 5)}
+	conductors := make(chan []status.Conductor, 1)
+	go func() { conductors <- status.Conductors(a.ctx, a.nodes, a.Dial) }()
+	// Of a large cluster only some workers are asked; the monitoring module has all.
+	ws := a.workersOf(func(w worker) bool { return status.Available(w.Worker) })
+	ws = ws[:min(len(ws), most)]
+	found, _ := a.troubles(ws) // without answers the page shows the recorded state
+	if s := status.Divergence(<-conductors); s != "" {
+		b.Troubles = append(b.Troubles, trouble{What: s})
+	}
+	for _, s := range a.nodes.MissingConductors() {
+		b.Troubles = append(b.Troubles, trouble{What: s})
+	}
+	for _, n := range a.nodes {
+		if n.State == "failed" {
+			b.Troubles = append(b.Troubles,
+				trouble{Node: n.Name, What: "is not responding: its workers are unavailable until it returns"})
+		}
+	}
+	var rows []status.Row
+	for _, name := range slices.Sorted(maps.Keys(a.seen.State.Modules)) {
+		m := a.seen.State.Modules[name]
+		r := a.evidence(m, ws).Row(m)
+		rows = append(rows, r)
+		if r.Reason != "" {
+			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Reason})
+		}
+		if r.Detail != "" {
+			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Summary(), Predicate: true})
+		}
+	}
+	for _, t := range found {
+		b.Troubles = append(b.Troubles, trouble{Module: t.Module, Topology: t.Topology, What: t.What})
+	}
+	b.Troubles = b.Troubles[:min(len(b.Troubles), mostTroubles)]
+	b.listed = list(a.r.FormValue("find"), rows, func(r status.Row) string { return r.Name + " " + string(r.Condition) })
+	return "Modules", b, nil
+}
+
+// evidence is what the workers that were asked show about a module. The first rendering of a page waits too briefly
+// for silence to mean anything, and then counts as not having asked.
+func (a *asked) evidence(m *meta.Module, asked []worker) status.Evidence {
+	e := status.Evidence{NoLeader: a.seen.Leader == ""}
+	if m.Now() == nil {
+		return e
+	}
+	for _, w := range asked {
+		if w.Instance == m.Now().Number {
+			if e.Asked = true; w.Told.Threads == nil {
+				e.Silent = append(e.Silent, w.Nth)
+			}
+			e.Blocked = e.Blocked || slices.ContainsFunc(w.Told.Threads, telemetry.Blocked)
+		}
+	}
+	if len(e.Silent) > 0 && !again(a.r) {
+		e.Asked, e.Silent = false, nil
+	}
+	return e
+}
+
+// latest are the last operations, the last one first.
+func (a *asked) latest(log []meta.Operation, n int) []operation {
+	var out []operation
+	for _, o := range slices.Backward(log[max(0, len(log)-n):]) {
+		out = append(out, operation{o, a.seen.State.Modules[o.Module] != nil})
+	}
+	return out
+}
+
+func (a *asked) allNodes() (string, any, error) {
+	rows := list(a.r.FormValue("find"), a.nodes, func(n api.Node) string { return n.Name + " " + n.State })
+	return "Nodes", nodesBody{rows, a.nodes}, nil
+}
+
+type nodesBody struct {
+	listed[api.Node]
+	Nodes status.Nodes
+}
+
+type nodeBody struct {
+	api.Node
+	Notes    string
+	Running  []worker
+	Charts   charts
+	Profiles []string
+}
+
+func (a *asked) node() (string, any, error) {
+	name := a.r.PathValue("node")
+	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name })
+	if i < 0 {
+		return "", nil, fmt.Errorf("%w: the cluster has no node %q", errNoPage, name)
+	}
+	b := nodeBody{Node: a.nodes[i], Notes: a.nodes.Notes(a.nodes[i]), Profiles: telemetry.Profiles}
+	b.Running = a.workersOf(func(w worker) bool { return w.Node == name })
+	b.Running = b.Running[:min(len(b.Running), most)]
+	if err := a.tell(b.Running); err != nil {
+		return "", nil, err
+	}
+	c, err := a.Open(a.ctx)
+	if err != nil {
+		return "", nil, err
+	}
+	b.Charts = a.loads(c, telemetry.OfNode(name))
+	return name, b, nil
+}
+
+func (a *asked) operations() (string, any, error) {
+	log := a.latest(a.seen.State.Log, len(a.seen.State.Log))
+	return "Operations", list(a.r.FormValue("find"), log, func(o operation) string {
+		return o.Module + " " + o.What + " " + o.By + " " + o.Failed
+	}), nil
+}

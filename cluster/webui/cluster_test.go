@@ -1,0 +1,102 @@
+package webui
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"html"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+func contains(t *testing.T, page string, wants ...string) {
+	t.Helper()
+	for _, want := range wants {
+		if !strings.Contains(html.UnescapeString(page), want) {
+			t.Errorf("no %q in %s", want, page)
+		}
+	}
+}
+
+// The first page reports a missing leader, a missing conductor and a frozen worker.
+func TestFirstPageReportsFaults(t *testing.T) {
+	module := func(name, reason string) *meta.Module {
+		return &meta.Module{Name: name, State: meta.Running, Instances: []*meta.Instance{{
+			Workers: []meta.Worker{{Node: "a", State: meta.Serving}, {Node: "b", State: meta.Serving, Reason: reason}},
+		}}}
+	}
+	seen := &api.Seen{State: &meta.State{Modules: map[string]*meta.Module{
+		"Bank": module("Bank", supervisor.Unresponsive), "Words": module("Words", ""),
+	}}}
+	silent := errors.New("no answer")
+	pages := New(Cluster{
+		State: func(context.Context, *api.StateQuery) (*api.Seen, error) { return seen, nil },
+		Nodes: func(context.Context, *api.NodesQuery) ([]api.Node, error) {
+			return []api.Node{
+				{Name: "a", State: "alive", Voter: true}, {Name: "b", State: "alive", Voter: true, Drained: true},
+				{Name: "c", State: "missing", Voter: true},
+			}, nil
+		},
+		Open: func(context.Context) (*client.Opened, error) { return nil, silent },
+		Dial: func(string) (*api.Client, error) { return nil, silent },
+	})
+	get := func(path string) string {
+		w := httptest.NewRecorder()
+		pages.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
+		return w.Body.String()
+	}
+	contains(t, get("/"), status.NoLeader, "Conductor c is missing", "Bank</a> is degraded: worker 1 on b is not responding", ">unknown<")
+	contains(t, get("/nodes"), status.NoLeader, "Conductor c is missing", ", drained")
+	contains(t, get("/conductors"), "Conductor c is missing")
+	seen.Leader = "a"
+	if page := get("/"); strings.Contains(page, "no leader") || !strings.Contains(page, ">running<") {
+		t.Errorf("with a leader: %s", page)
+	}
+}
+
+// The page of a topology offers to skip only records that may be at fault.
+func TestNoSkipButtonForLostWorker(t *testing.T) {
+	p := &task.Program{Streams: []task.Stream{{Topology: task.Topology{Name: "ids"}}}}
+	render := func(blame status.Blame) string {
+		h := status.Health{Failing: []status.Failing{{Topology: "ids", Blame: blame}}, Missing: []status.Missing{{Worker: 1, Node: "b"}}}
+		w := httptest.NewRecorder()
+		write(w, http.StatusOK, "topology", view{Module: "Bank", Body: topologyBody{
+			topology: topologies(p, &h)[0], Charts: charts{Missing: true},
+		}})
+		return w.Body.String()
+	}
+	contains(t, render(status.BlameRecord), "Skip this record")
+	page := render(status.BlameWorker)
+	contains(t, page, "1 record waiting for worker 1 on b")
+	if strings.Contains(page+render(status.BlameBatch), "Skip this record") {
+		t.Error("the page offers to skip a good record")
+	}
+}
+
+// However little space a page has for a value that a worker has shortened already, it shows whole entries and a count.
+func TestShowWholeEntries(t *testing.T) {
+	var ids []any
+	for i := range 100 {
+		ids = append(ids, fmt.Sprint("r1a2ae70696d-10-", 100+i))
+	}
+	left := elementRoom
+	sent := value.Beginning(value.NewSet(ids...), &left)
+	whole := regexp.MustCompile(`^#\{("r1a2ae70696d-10-\d{3}" )+… \d+ more\}$`)
+	for room := 60; room < 800; room += 7 {
+		s := show(room, sent)
+		if !whole.MatchString(s) || !strings.HasSuffix(s, fmt.Sprintf(" %d more}", 100-strings.Count(s, "r1a"))) || len(s) > room {
+			t.Fatalf("in %d bytes: %s", room, s)
+		}
+	}
+}

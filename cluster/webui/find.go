@@ -1,0 +1,132 @@
+package webui
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/op"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// keyed reports whether one finds something in a PState by a key.
+func keyed(s *pstate.Schema) bool {
+	return s != nil && (s.Kind == pstate.MapSchema || s.Kind == pstate.FixedSchema)
+}
+
+// keyOf reads a key as somebody types it: text without quotes, too, where the keys are text.
+func keyOf(s *pstate.Schema, text string) (any, error) {
+	v, err := value.FromJSON([]byte(text))
+	class := value.KindString // of fixed keys
+	if s.Kind == pstate.MapSchema {
+		class = s.Key.Class
+	}
+	is := value.KindOf(v)
+	switch {
+	case err == nil && (is == class || class == value.KindNone):
+		return v, nil
+	case class == value.KindString, class == value.KindNone:
+		return text, nil
+	case class == value.KindDouble && err == nil && is == value.KindLong:
+		return strconv.ParseFloat(text, 64)
+	}
+	return nil, fmt.Errorf("the key must be a %v, but got %s", class, text)
+}
+
+// pathTo leads to what a page shows of the value at a key: of a structure with many elements the first, and one
+// more to find out whether any are left out. A list may have fewer than that path wants, which is an error, and then
+// there is a second path to each of them.
+func pathTo(s *pstate.Schema, key any) (first, short *path.Compiled, err error) {
+	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
+	at := s.At(key)
+	switch {
+	case at == nil:
+		return nil, nil, fmt.Errorf("key %s not found: see the schema for the valid keys", show(longestShown, key))
+	case at.Nested():
+		return nil, nil, errors.New(`the value at this key contains nested structures of unbounded size: use "ramaworkshop ` +
+			`select" to read them`)
+	case !at.Subindexed:
+	case at.Kind == pstate.MapSchema:
+		nav = append(nav, path.Nav{Name: "SortedMapRangeFromStart", Range: path.RangeOptions{Max: int64(mostElements + 1)}})
+	case at.Kind == pstate.SetSchema:
+		nav = append(nav, path.Nav{Name: "SortedSetRangeFromStart", Range: path.RangeOptions{Max: int64(mostElements + 1)}})
+	case at.Kind == pstate.ListSchema:
+		if short, err = path.Compile(append(nav[:1:1], path.Nav{Name: "All"})); err != nil {
+			return nil, nil, err
+		}
+		nav = append(nav, path.Nav{Name: "SRange", Args: []any{int64(0), int64(mostElements + 1)}})
+	}
+	first, err = path.Compile(nav)
+	return first, short, err
+}
+
+// omitted returns how many elements the subindexed structure at a key has besides those that were read.
+func (a *asked) omitted(c *client.Opened, module string, s *task.PState, partition int, key any, read int) int {
+	if s.Schema.At(key).NoSize {
+		return value.Uncounted
+	}
+	count, err := dataflow.PathFunc(dataflow.Builtin{Op: op.Get("Count")})
+	if err != nil {
+		return value.Uncounted
+	}
+	size, err := path.Compile([]path.Nav{{Name: "Must", Args: []any{key}}, {Name: "View", Fn: count}})
+	if err != nil {
+		return value.Uncounted
+	}
+	if vs, err := c.SelectOn(a.ctx, module, s.Name, partition, size); err == nil && len(vs) == 1 {
+		if n, ok := vs[0].(int64); ok {
+			return max(0, int(n)-read)
+		}
+	}
+	return value.Uncounted
+}
+
+// find looks for a key on the task where clients look for it, and then on all: a topology may have written it there.
+func (a *asked) find(c *client.Opened, p *task.Program, s *task.PState, b *objectBody) error {
+	key, err := keyOf(s.Schema, b.Key)
+	if err != nil {
+		return err
+	}
+	first, short, err := pathTo(s.Schema, key)
+	if err != nil {
+		return err
+	}
+	look := func(from, n int) error {
+		all, err := each(a.ctx, n, func(i int) (q partition, err error) {
+			vs, err := c.SelectOn(a.ctx, p.Name, s.Name, from+i, first)
+			if err != nil && short != nil && a.ctx.Err() == nil {
+				if vs, err = c.SelectOn(a.ctx, p.Name, s.Name, from+i, short); len(vs) > 0 {
+					vs = []any{value.NewList(vs...)}
+				}
+			}
+			for _, v := range vs {
+				if n, ok := v.(interface{ Len() int }); ok && n.Len() > mostElements && s.Schema.At(key).Subindexed {
+					v = value.Shortened(v, a.omitted(c, p.Name, s, from+i, key, n.Len()))
+				}
+				q.Elems = append(q.Elems, pstate.Glimpsed{Key: key, Value: v})
+			}
+			return q, err
+		})
+		for i, q := range all {
+			if q.Task = from + i; len(q.Elems) > 0 || q.Silent {
+				b.Partitions = append(b.Partitions, q)
+			}
+		}
+		return err
+	}
+	if !s.Guided {
+		home, err := s.TaskOf(b.All, key)
+		if err == nil {
+			err = look(home, 1)
+		}
+		if err != nil || len(b.Partitions) > 0 {
+			return err
+		}
+	}
+	return look(0, b.All)
+}

@@ -1,0 +1,177 @@
+package webui
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"html/template"
+	"io/fs"
+	"net/url"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// funcs are what templates call.
+var funcs = template.FuncMap{
+	"version":  func() string { return version },
+	"asset":    asset,
+	"link":     moduleLink,
+	"noLeader": func() string { return status.NoLeader },
+	"frees":    status.Frees,
+	"object":   objectLink,
+	"node":     func(name string) string { return "/nodes/" + url.PathEscape(name) },
+	"worker":   func(module string, n int) string { return objectLink(module, "workers", strconv.Itoa(n)) },
+	"blamed":   blamed,
+	"far":      far,
+	"size":     func(bytes int64) string { return size(float64(bytes)) },
+	"lasted":   func(d time.Duration) string { return d.Round(time.Second).String() },
+	"less":     func(n int) int { return n - 1 },
+	"tasks":    tasks,
+	"many":     func(n any, of string) string { return many(whole(n), of) },
+	"count":    func(n any) string { return grouped(whole(n)) },
+	"ago":      ago,
+	"show":     show,
+	"element":  element,
+	"begin":    begin,
+	"top":      func(height float64) float64 { return barHeight - height },
+	"took":     func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() }, // by two clocks
+}
+
+// version changes with the script and the styles of the pages.
+var version = func() string {
+	h := sha256.New()
+	names, _ := fs.Glob(files, "assets/*") // only a pattern can be wrong
+	for _, name := range names {
+		b, err := files.ReadFile(name)
+		if err != nil {
+			panic(err) // it is in this program
+		}
+		h.Write(b)
+	}
+	return hex.EncodeToString(h.Sum(nil)[:8])
+}()
+
+// asset leads to a file that browsers keep: another one has another address.
+func asset(name string) string { return "/assets/" + name + "?" + version }
+
+// tasks are the numbers of those that a thread has.
+func tasks(of []task.TaskTally) string {
+	const most = 16
+	var out []string
+	for _, t := range of[:min(len(of), most)] {
+		out = append(out, strconv.Itoa(t.Task))
+	}
+	if left := len(of) - most; left > 0 {
+		out = append(out, fmt.Sprintf("and %d more", left))
+	}
+	return strings.Join(out, ", ")
+}
+
+func moduleLink(module string) string { return "/modules/" + url.PathEscape(module) }
+
+// objectLink leads to a topology, a depot or a PState.
+func objectLink(module, kind, name string) string {
+	return moduleLink(module) + "/" + kind + "/" + url.PathEscape(name)
+}
+
+// blamed leads to the log of the worker because of which something has failed, "" where none is to blame.
+func blamed(module, why string) string {
+	n, node, ok := meta.Blamed(why)
+	if !ok {
+		return ""
+	}
+	return objectLink(module, "workers", strconv.Itoa(n)) + "/log?" + url.Values{"node": {node}}.Encode()
+}
+
+// whole takes any kind of whole number.
+func whole(n any) int64 {
+	if v := reflect.ValueOf(n); v.CanUint() {
+		return int64(v.Uint())
+	} else {
+		return v.Int()
+	}
+}
+
+func many(n int64, of string) string {
+	if n == 1 {
+		return "1 " + of
+	}
+	return grouped(n) + " " + of + "s"
+}
+
+// grouped writes a number with a thin space between thousands.
+func grouped(n int64) string {
+	s := fmt.Sprint(n)
+	sign := ""
+	if n < 0 {
+		sign, s = "−", s[1:]
+	}
+	var out []string
+	for len(s) > 3 {
+		out = append([]string{s[len(s)-3:]}, out...)
+		s = s[:len(s)-3]
+	}
+	return sign + strings.Join(append([]string{s}, out...), "\u2009")
+}
+
+// ago says how long ago something was, as far as clocks agree.
+func ago(t time.Time) string {
+	d := time.Since(t)
+	switch {
+	case d < time.Minute:
+		return "just now"
+	case d < time.Hour:
+		return many(int64(d.Minutes()), "minute") + " ago"
+	case d < 48*time.Hour:
+		return many(int64(d.Hours()), "hour") + " ago"
+	}
+	return many(int64(d.Hours()/24), "day") + " ago"
+}
+
+// longestShown is how many bytes of a value have room on a page.
+const longestShown = 2 << 10
+
+// show prints a value in about room bytes of a page. It shortens the value rather than its text, so that entries stay
+// whole and the marks of value.Shortened stay visible.
+func show(room int, v any) string {
+	for budget := room; ; budget = budget * 3 / 4 {
+		left := budget
+		s := strings.ToValidUTF8(value.String(value.Beginning(v, &left)), "\uFFFD")
+		if begin(room, s) == s {
+			return s
+		}
+		if budget <= 1 { // a record with more fields than fit
+			return begin(room, s)
+		}
+	}
+}
+
+// element prints the value of an element of a PState.
+func element(room int, e pstate.Glimpsed) string {
+	if e.Unmarked() {
+		return show(room, e.Value) + "…"
+	}
+	return show(room, e.Value)
+}
+
+// begin is as much of a text as takes so many bytes of a page.
+func begin(room int, s string) string {
+	for i, r := range s {
+		if room -= utf8.RuneLen(r); strings.ContainsRune(`"'&<>+`, r) {
+			room -= len("&#34;") - 1
+		}
+		if room < 0 {
+			return s[:i] + "…"
+		}
+	}
+	return s
+}

@@ -1,0 +1,300 @@
+package webui
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+var errNotSo = errors.New("invalid form data")
+
+// topology is a topology of a module with what there is to say of it.
+type topology struct {
+	Name, Kind string
+	Reads      []string // the depots of its sources
+	Paused     bool
+	Trouble    string
+	Failing    []status.Failing
+	Waits      string // for workers that are unavailable, "" for none
+	Unknown    bool   // how it is
+}
+
+type moduleBody struct {
+	status.Module
+	Topologies []topology
+	Latest     []operation
+	Options    []setting
+	Of         []target
+	Charts     charts
+	Bars       bars
+	Uneven     string
+	Troubles   []telemetry.Trouble
+}
+
+// setting is an option that was set, with what it does.
+type setting struct {
+	Target, Name, Value, Default, Help string
+}
+
+// target is some objects that have the same options; "" is the module, for all that have them.
+type target struct {
+	Names   []string
+	Options []choice
+}
+
+// Kind is what they are.
+func (t target) Kind() string {
+	if strings.HasPrefix(t.Names[0], "*") {
+		return "depots"
+	}
+	return "topologies"
+}
+
+type choice struct{ Name, Help, Default string }
+
+// within calls a function that may wait for workers that are silent, and gives up when the context ends.
+func within[A any](ctx context.Context, f func() (A, error)) (A, error) {
+	type came struct {
+		a   A
+		err error
+	}
+	done := make(chan came, 1)
+	go func() {
+		a, err := f()
+		done <- came{a, err}
+	}()
+	select {
+	case c := <-done:
+		return c.a, c.err
+	case <-ctx.Done():
+		var none A
+		return none, errors.New("the module's workers have not responded yet")
+	}
+}
+
+// program describes the module that the page is about.
+func (a *asked) program() (*client.Opened, *task.Program, error) {
+	m, err := a.seen.State.Module(a.r.PathValue("module"))
+	if err != nil {
+		return nil, nil, err
+	}
+	if m.Now() == nil {
+		return nil, nil, fmt.Errorf("module %s is not running: %s", m.Name, m.Reason)
+	}
+	if r := status.RowOf(m); r.Condition == status.Condition(status.Down) { // nobody waits for its workers
+		return nil, nil, fmt.Errorf("module %s %s", m.Name, r.Summary())
+	}
+	c, err := a.Open(a.ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	p, err := within(a.ctx, func() (*task.Program, error) { return c.Program(m.Name) })
+	return c, p, err
+}
+
+func (a *asked) module() (string, any, error) {
+	name := a.r.PathValue("module")
+	if _, err := a.seen.State.Module(name); err != nil {
+		return "", nil, err
+	}
+	c, err := a.Open(a.ctx)
+	if err != nil {
+		return "", nil, err
+	}
+	b := moduleBody{}
+	b.Module = status.Known(a.seen, name)
+	var asking sync.WaitGroup // what waits for a worker keeps nothing else from the page
+	switch {
+	case b.Condition == status.Condition(status.Down):
+		b.Ask(a.ctx, c, a.seen.State.Modules[name])
+	case len(b.Instances) > 0:
+		asking.Go(func() {
+			p, err := within(a.ctx, func() (*task.Program, error) { return c.Program(name) })
+			b.Ask(a.ctx, c, a.seen.State.Modules[name])
+			if err == nil {
+				b.Topologies, b.Of, b.Objects = topologies(p, &b.Health), targets(p), status.Objects(p)
+			}
+		})
+		asking.Go(func() { b.Troubles = a.troublesOf(name) })
+	}
+	b.Latest = a.latest(b.Operations, 10)
+	for _, o := range b.Module.Options {
+		b.Options = append(b.Options, setting{
+			o.Target, o.Name, string(o.Value), value.String(task.OptionDefault(o.Name)), task.OptionHelp(o.Name),
+		})
+	}
+	b.Charts = a.loads(c, telemetry.OfModule(name))
+	if _, w := a.chosen(); !b.Charts.Missing && b.Charts.Wrong == "" {
+		s, err := within(a.ctx, func() (monitoring.Shares, error) { return monitoring.SharesOf(a.ctx, c, name, w) })
+		if err == nil {
+			b.Bars = barsOf(s.Tasks, "Load per task, last "+w.Name, percent)
+			if slices.ContainsFunc(s.Points, func(p monitoring.Share) bool { return p.Most > matters }) {
+				b.Uneven = uneven(s.Tasks, "the load in the last "+w.Name)
+			}
+		}
+	}
+	asking.Wait()
+	if len(b.Busy) > 0 { // which says why a worker that runs is silent
+		b.Troubles = slices.DeleteFunc(b.Troubles, func(t telemetry.Trouble) bool { return t.Held })
+		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return !m.Unavailable })
+	}
+	return name, b, nil
+}
+
+// matters is which part of its time a task has to run for anybody to care that others run less.
+const matters = 0.05
+
+// topologies are those of a module, by kind.
+func topologies(p *task.Program, h *status.Health) []topology {
+	var out []topology
+	away := slices.ContainsFunc(h.Missing, func(m status.Missing) bool { return m.Unavailable })
+	unknown := h.Silent != "" || len(h.Missing) > 0
+	waiting, failing := status.Waiting(h.Failing)
+	for _, s := range p.Streams {
+		t := topology{Name: s.Name, Kind: "stream", Reads: status.Reads(p, s.Sources), Unknown: unknown}
+		if away {
+			t.Waits = "running only on the available workers"
+		}
+		other := func(f status.Failing) bool { return f.Topology != s.Name }
+		t.Failing = slices.DeleteFunc(slices.Clone(failing), other)
+		if n := len(slices.DeleteFunc(slices.Clone(waiting), other)); n > 0 {
+			t.Waits = many(int64(n), "record") + " waiting for " + h.Awaited()
+		}
+		if n := len(t.Failing); n > 0 {
+			t.Trouble = many(int64(n), "record") + " failing: " + t.Failing[0].Why
+		}
+		out = append(out, t)
+	}
+	for _, m := range p.Microbatches {
+		t := topology{Name: m.Name, Kind: "microbatch", Reads: status.Reads(p, m.Sources), Unknown: true}
+		if away {
+			t.Waits = "waiting until all workers are available"
+		}
+		for _, b := range h.Microbatches {
+			if b.Topology == m.Name {
+				t.Paused, t.Unknown = b.Paused, unknown
+				if b.Blame == status.BlameWorker {
+					t.Waits = "waiting for " + h.Awaited()
+				} else if b.Failed > 0 {
+					t.Trouble = "blocked after " + many(int64(b.Failed), "failed attempt") + ": " + b.Why
+				}
+			}
+		}
+		out = append(out, t)
+	}
+	for _, q := range p.Queries {
+		out = append(out, topology{Name: q.Name, Kind: "query", Unknown: unknown})
+	}
+	return out
+}
+
+// targets are the objects of a module that have options.
+func targets(p *task.Program) []target {
+	var names []string
+	for _, t := range topologies(p, &status.Health{}) {
+		names = append(names, t.Name)
+	}
+	for _, d := range p.Depots {
+		if d.Mirror == nil {
+			names = append(names, d.Name)
+		}
+	}
+	var out []target
+	for _, name := range append([]string{""}, names...) {
+		var of []choice
+		for _, o := range p.OptionNames(name) {
+			of = append(of, choice{o, task.OptionHelp(o), value.String(task.OptionDefault(o))})
+		}
+		i := slices.IndexFunc(out, func(t target) bool { return t.Names[0] != "" && slices.Equal(t.Options, of) })
+		if i < 0 {
+			i = len(out)
+			out = append(out, target{Options: of})
+		}
+		out[i].Names = append(out[i].Names, name)
+	}
+	return out
+}
+
+type topologyBody struct {
+	topology
+	Troubles []telemetry.Trouble
+	Busy     []task.Busy // what holds threads of its module
+	Charts   charts
+}
+
+func (a *asked) topology() (string, any, error) {
+	c, p, err := a.program()
+	if err != nil {
+		return "", nil, err
+	}
+	name, h := a.r.PathValue("name"), status.Health{}
+	of := topologies(p, &h)
+	i := slices.IndexFunc(of, func(t topology) bool { return t.Name == name })
+	if i < 0 {
+		return "", nil, status.NoObject(p, "topology", name)
+	}
+	b := topologyBody{topology: of[i]}
+	var asking sync.WaitGroup // what waits for a worker keeps nothing else from the page
+	asking.Go(func() {
+		h = status.HealthOf(a.ctx, c, a.seen.State.Modules[p.Name])
+		b.topology, b.Busy = topologies(p, &h)[i], h.Busy
+	})
+	asking.Go(func() {
+		for _, t := range a.troublesOf(p.Name) {
+			if t.Topology == name {
+				b.Troubles = append(b.Troubles, t)
+			}
+		}
+	})
+	asking.Go(func() { b.Charts = a.work(c, p.Name, name) })
+	asking.Wait()
+	return name, b, nil
+}
+
+// pause lets a microbatch topology wait, or go on.
+func (a *asked) pause(on bool) error {
+	c, p, err := a.program()
+	if err != nil {
+		return err
+	}
+	return c.PauseMicrobatch(a.ctx, p.Name, a.r.PathValue("name"), on)
+}
+
+// skip lets a stream topology go on without a record that fails.
+func (a *asked) skip() error {
+	c, p, err := a.program()
+	if err != nil {
+		return err
+	}
+	partition, err1 := strconv.Atoi(a.r.PostFormValue("partition"))
+	offset, err2 := strconv.ParseInt(a.r.PostFormValue("offset"), 10, 64)
+	if err := cmp.Or(err1, err2); err != nil {
+		return fmt.Errorf("%w: %w", errNotSo, err)
+	}
+	return c.Skip(a.ctx, p.Name, a.r.PathValue("name"), a.r.PostFormValue("depot"), a.r.PostFormValue("source"),
+		partition, offset)
+}
+
+func (a *asked) setOption() error {
+	c, p, err := a.program()
+	if err != nil {
+		return err
+	}
+	v, err := value.FromJSON([]byte(strings.TrimSpace(a.r.PostFormValue("value"))))
+	if err != nil {
+		return fmt.Errorf("%w: the value must be a number, true or false: %w", errNotSo, err)
+	}
+	return c.SetOption(a.ctx, p.Name, a.r.PostFormValue("of"), a.r.PostFormValue("option"), v)
+}

@@ -1,0 +1,84 @@
+package webui
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+)
+
+// profileLasts is how long a profile of the processor lasts where nobody says so.
+const profileLasts = 10 * time.Second
+
+// misfit is an error of an address.
+type misfit struct{ error }
+
+// Is lets it count as one of a form.
+func (misfit) Is(target error) bool { return target == errNotSo }
+
+// profile answers with a profile of a process, which "go tool pprof" reads.
+func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), telemetry.LongestProfile+10*time.Second)
+	defer cancel()
+	a := &asked{Cluster: c, ctx: ctx, r: r}
+	v := view{Node: c.Node, At: "nodes", Module: r.PathValue("module")}
+	if !a.enter(w, &v, meta.Admin) {
+		return
+	}
+	b, name, err := a.profiled(&v)
+	if err != nil {
+		p := a.problem(err)
+		v.Title, v.Body = "Profiling failed", p
+		write(w, p.Code, "error", v)
+		return
+	}
+	h := w.Header()
+	h.Set("Content-Type", "application/octet-stream")
+	h.Set("Content-Disposition", "attachment; filename*=UTF-8''"+url.PathEscape(name+".pprof"))
+	h.Set("Content-Length", strconv.Itoa(len(b)))
+	_, _ = w.Write(b) // who asked is gone
+}
+
+func (a *asked) profiled(v *view) (b []byte, name string, err error) {
+	// Its making costs something, which no page of another site may cause.
+	if from := a.r.Header.Get("Sec-Fetch-Site"); from == "cross-site" || from == "same-site" {
+		return nil, "", misfit{errors.New("cross-site requests are not allowed")}
+	}
+	kind, lasts := a.r.PathValue("kind"), time.Duration(0)
+	if kind == "cpu" {
+		seconds, err := strconv.Atoi(cmp.Or(a.r.FormValue("seconds"), strconv.Itoa(int(profileLasts.Seconds()))))
+		if lasts = time.Duration(seconds) * time.Second; err != nil || lasts <= 0 {
+			return nil, "", misfit{errors.New("seconds must be a positive integer")}
+		}
+	}
+	if err := telemetry.CheckProfile(kind, lasts); err != nil {
+		return nil, "", misfit{err}
+	}
+	if err := a.look(v); err != nil {
+		return nil, "", err
+	}
+	if node := a.r.PathValue("node"); node != "" {
+		c, err := a.nodeNamed(node)
+		if err == nil {
+			b, err = c.Profile(a.ctx, api.ProfileQuery{Kind: kind, Lasts: lasts})
+		}
+		return b, node + "-" + kind, err
+	}
+	w, _, err := a.oneWorker()
+	if err != nil {
+		return nil, "", err
+	}
+	c, err := a.Open(a.ctx)
+	if err == nil {
+		b, err = c.Profile(a.ctx, w.Module, w.Nth, kind, lasts)
+	}
+	return b, fmt.Sprintf("%s-%d-%s", w.Module, w.Nth, kind), err
+}

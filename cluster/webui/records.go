@@ -1,0 +1,117 @@
+package webui
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// watched remembers what somebody who looks at depots has seen: the beginning of records, which may be large and never
+// change, and how many there were.
+type watched struct {
+	mu     sync.Mutex
+	shown  map[string]shown
+	depots map[string]*growth
+}
+
+type shown struct {
+	records []record // one behind the other
+	at      time.Time
+}
+
+// since are those from an offset on that are there, when that is one of them.
+func (s shown) since(offset int64) []record {
+	if i := slices.IndexFunc(s.records, func(r record) bool { return r.Offset == offset }); i >= 0 {
+		return s.records[i:]
+	}
+	return nil
+}
+
+type growth struct {
+	began, at time.Time
+	was       []float64 // how many records each partition had
+	latest    []float64 // how many each has got since then
+}
+
+// enough records tell how a depot spreads them, and for so long those that have come count as the latest.
+const (
+	enough = 20
+	lately = time.Minute
+)
+
+// grown is what each partition of a depot has got lately, as far as somebody has looked; nil when that is too little.
+func (w *watched) grown(depot string, now []float64) []float64 {
+	at := time.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	maps.DeleteFunc(w.depots, func(_ string, g *growth) bool { return at.Sub(g.at) > forgets })
+	g := w.depots[depot]
+	if g == nil || len(g.was) != len(now) {
+		if w.depots == nil {
+			w.depots = map[string]*growth{}
+		}
+		w.depots[depot] = &growth{began: at, at: at, was: now}
+		return nil
+	}
+	g.at = at
+	since, sum := make([]float64, len(now)), 0.0
+	for i := range now {
+		since[i] = max(0, now[i]-g.was[i])
+		sum += since[i]
+	}
+	if sum >= enough {
+		if g.latest = since; at.Sub(g.began) > lately {
+			g.began, g.was = at, now
+		}
+	}
+	return g.latest
+}
+
+// records reads the records of a partition from an offset on, or the latest, and no others than are shown.
+func (a *asked) records(c *client.Opened, module, depot string, q partition, from int64) (partition, error) {
+	if q.Silent || q.Len() == 0 {
+		return q, nil
+	}
+	if from < q.Offsets.Start || from >= q.Offsets.End {
+		from = max(q.Offsets.Start, q.Offsets.End-mostRecords)
+	}
+	to := min(from+mostRecords, q.Offsets.End)
+	key := fmt.Sprint(module, "/", a.seen.State.Modules[module].Now().Number, "/", depot, "/", q.Task)
+	w := a.watched
+	w.mu.Lock()
+	maps.DeleteFunc(w.shown, func(_ string, s shown) bool { return time.Since(s.at) > forgets })
+	had := w.shown[key]
+	w.mu.Unlock()
+	now := shown{records: had.since(from), at: time.Now()}
+	now.records = now.records[:min(int64(len(now.records)), to-from)]
+	missing := from + int64(len(now.records))
+	if missing < to {
+		rs, err := status.Records(a.ctx, c, module, depot, q.Task, missing, to)
+		if err != nil {
+			return q, err
+		}
+		now.records = now.records[:len(now.records):len(now.records)] // another page may add to the same
+		for _, r := range rs {
+			left, text := longestShown, r.Why
+			if r.Dropped {
+				text = "dropped by a migration"
+			}
+			now.records = append(now.records, record{r.Offset, value.Beginning(r.Value, &left), text})
+		}
+	}
+	w.mu.Lock()
+	if w.shown == nil {
+		w.shown = map[string]shown{}
+	}
+	w.shown[key] = now
+	w.mu.Unlock()
+	q.Records = slices.Clone(now.records)
+	slices.Reverse(q.Records) // the latest first
+	return q, nil
+}

@@ -1,0 +1,90 @@
+package webui
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/auth"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// enter lets a request on whose token has a role, and notes which it is. Who has none is asked for one, at the address
+// of the page, so that the page is there as soon as the browser has a token, from whatever tab.
+func (a *asked) enter(w http.ResponseWriter, v *view, needs meta.Role) bool {
+	if a.Door == nil {
+		return true
+	}
+	token, err := a.Door.Check(a.r, needs)
+	var no *auth.Refusal
+	switch {
+	case err == nil:
+		a.token, v.Who = token, &token
+		a.ctx = api.As(a.ctx, "token "+token.Called())
+		return true
+	case errors.As(err, &no) && no.Code == http.StatusUnauthorized:
+		back := "/"
+		if a.r.Method == http.MethodGet {
+			back = a.r.URL.RequestURI()
+		}
+		b := signInBody{Back: back}
+		if len(a.r.Cookies()) > 0 { // it may have been revoked just now
+			b.Ended = no.Error()
+		}
+		a.askToken(w, no.Code, b)
+		return false
+	}
+	v.Title, v.Still = "Request denied", a.r.Method == http.MethodPost
+	v.Body = problem{What: err.Error(), Code: no.Code}
+	if v.Who = &token; no.Code != http.StatusForbidden {
+		v.Who = nil
+	}
+	write(w, no.Code, "error", *v)
+	return false
+}
+
+// signInBody is a page that asks for a token.
+type signInBody struct {
+	Back  string // where one goes with it
+	Wrong string // why the one that was typed does not count
+	Ended string // why the one that the browser has does not count
+}
+
+func (c Cluster) askToken(w http.ResponseWriter, code int, b signInBody) {
+	write(w, code, "sign-in", view{Title: "Sign in", Still: b.Wrong != "", Body: b})
+}
+
+func (c Cluster) signIn(w http.ResponseWriter, r *http.Request) {
+	r.Body = http.MaxBytesReader(w, r.Body, longestForm)
+	back := inside(r.PostFormValue("back"))
+	if c.Door != nil {
+		text := r.PostFormValue("token")
+		_, err := c.Door.Known(r.Context(), text)
+		var no *auth.Refusal
+		if errors.As(err, &no) {
+			c.askToken(w, no.Code, signInBody{Back: back, Wrong: no.Text})
+			return
+		}
+		c.Door.Keep(w, r, text)
+	}
+	http.Redirect(w, r, back, http.StatusSeeOther)
+}
+
+func (c Cluster) signOut(w http.ResponseWriter, r *http.Request) {
+	if c.Door != nil {
+		c.Door.Forget(w, r)
+	}
+	http.Redirect(w, r, "/", http.StatusSeeOther)
+}
+
+// inside is an address that a form gives, if it is one of these pages; else the first page.
+func inside(address string) string {
+	u, err := url.Parse(address)
+	if err != nil || u.IsAbs() || u.Host != "" || !strings.HasPrefix(address, "/") || strings.HasPrefix(address, "//") ||
+		strings.Contains(address, "\\") {
+		return "/"
+	}
+	return address
+}

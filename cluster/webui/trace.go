@@ -1,0 +1,241 @@
+package webui
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/trace"
+)
+
+// traceOption is the option of depots whose records leave traces.
+const traceOption = "depot.trace.one.in"
+
+type tracesBody struct {
+	// Way is that of the record that is asked for, nil for the list.
+	Way *way
+	// Depots are those whose records can be traced, and Option what sets that.
+	Depots []string
+	Option string
+	Latest []tracedRow
+	Silent []int // workers that have not answered
+}
+
+// tracedRow is a record in the list.
+type tracedRow struct {
+	trace.Record
+	Link, Key, Took string
+	At              time.Time
+	GoesOn          bool
+	Failed          string
+}
+
+// traces shows the latest traces of a module, or the way of one record.
+func (a *asked) traces() (string, any, error) {
+	c, p, err := a.program()
+	if err != nil {
+		return "", nil, err
+	}
+	of, one := a.record()
+	told, err := within(a.ctx, func() ([]telemetry.Traced, error) { return c.Traces(a.ctx, p.Name, of) })
+	if err != nil {
+		return "", nil, err
+	}
+	b := tracesBody{Option: traceOption}
+	for _, w := range told {
+		if w.Traces == nil {
+			b.Silent = append(b.Silent, w.Worker)
+		}
+	}
+	if one {
+		b.Way = a.wayOf(c, p.Name, of, told, len(b.Silent) == 0)
+		return fmt.Sprintf("%s %d/%d", of.Depot, of.Partition, of.Offset), b, nil
+	}
+	for _, d := range p.Depots {
+		if d.Every == 0 {
+			b.Depots = append(b.Depots, d.Name)
+		}
+	}
+	latest := telemetry.Latest(told)
+	for _, t := range latest[:min(most, len(latest))] {
+		b.Latest = append(b.Latest, rowOf(p.Name, t))
+	}
+	return "Traces of " + p.Name, b, nil
+}
+
+// record reads which one the page is for; ok is false without one.
+func (a *asked) record() (of trace.Record, ok bool) {
+	if of.Depot = a.r.FormValue("depot"); of.Depot == "" {
+		return of, false
+	}
+	of.Partition, _ = strconv.Atoi(a.r.FormValue("partition")) // what is no number has no trace
+	of.Offset, _ = strconv.ParseInt(a.r.FormValue("offset"), 10, 64)
+	return of, true
+}
+
+func traceLink(module string, of trace.Record) string {
+	q := url.Values{"depot": {of.Depot}, "partition": {fmt.Sprint(of.Partition)}, "offset": {fmt.Sprint(of.Offset)}}
+	return moduleLink(module) + "/traces?" + q.Encode()
+}
+
+func rowOf(module string, t trace.Trace) tracedRow {
+	began, ended, goesOn := t.Took()
+	r := tracedRow{
+		Record: t.Record, Link: traceLink(module, t.Record), Took: after(ended - began),
+		At: time.Unix(0, began), GoesOn: goesOn, Failed: t.Failed(),
+	}
+	for _, s := range t.Spans {
+		if s.Kind == trace.Append {
+			r.Key = s.Key
+		}
+	}
+	return r
+}
+
+// way is that of a record, in words and as a picture.
+type way struct {
+	trace.Record
+	Says   string
+	Failed string
+	Steps  []wayStep
+	More   int
+	Lanes  []lane
+	// Follow are modules that have the record, too, with its trace there.
+	Follow []elsewhere
+	picture
+}
+
+// wayStep is a row of the table.
+type wayStep struct {
+	After, Took, Stored string
+	Lane                lane
+	What                string
+	// Other is another record that this is about.
+	Other *elsewhere
+	Bad   string
+}
+
+// lane is a task, with where it runs.
+type lane struct {
+	Task, Worker int
+	Node         string
+}
+
+// wayOf tells how a record went. Whole says that all workers have told their part.
+func (a *asked) wayOf(c *client.Opened, module string, of trace.Record, told []telemetry.Traced, whole bool) *way {
+	joined := telemetry.WayOf(told)
+	w := &way{Record: of, More: joined.More}
+	if len(joined.Steps) == 0 {
+		return w
+	}
+	all, led, stored := trace.Trace{Record: of}, map[uint64]bool{}, map[uint64]trace.Span{}
+	for _, s := range joined.Steps {
+		all.Spans = append(all.Spans, s.Span)
+		led[s.Parent] = true
+		if s.Kind == trace.Store {
+			stored[s.Parent] = s.Span
+		}
+	}
+	began, ended, goesOn := all.Took()
+	w.Failed = all.Failed()
+	nodes := a.workerNodes(module)
+	lost, beside := map[uint64]bool{}, others{a: a, c: c, module: module}
+	w.Follow = beside.follow(of)
+	for _, s := range joined.Steps {
+		l := lane{Task: s.Task, Worker: s.Worker}
+		if s.Worker < len(nodes) {
+			l.Node = nodes[s.Worker]
+		}
+		if !slices.Contains(w.Lanes, l) {
+			w.Lanes = append(w.Lanes, l)
+		}
+		if s.Kind == trace.Store {
+			continue
+		}
+		row := wayStep{After: after(s.Began - began), Lane: l, What: inWords(s.Span), Bad: s.Failed}
+		if s.Ended > s.Began && s.Kind != trace.Hop {
+			row.Took = after(s.Ended - s.Began)
+		}
+		if d, ok := stored[s.ID]; ok {
+			row.Stored = after(d.Ended - d.Began)
+		}
+		if s.Other != nil {
+			row.Other = beside.of(s.Span)
+		}
+		if s.Kind == trace.Hop && s.Other == nil && !led[s.ID] && whole && w.More == 0 {
+			lost[s.ID] = true
+			if row.Bad = "this hop has not triggered an event"; goesOn {
+				row.Bad += " yet"
+			}
+		}
+		w.Steps = append(w.Steps, row)
+	}
+	w.picture = drawWay(joined.Steps, lost, func(s telemetry.Step) int {
+		return slices.IndexFunc(w.Lanes, func(l lane) bool { return l.Task == s.Task && l.Worker == s.Worker })
+	})
+	w.Says = w.says(after(ended-began), goesOn)
+	return w
+}
+
+func after(nanos int64) string { return lasted(float64(nanos) / 1e9) }
+
+// workerNodes are the nodes of a module's workers.
+func (a *asked) workerNodes(module string) []string {
+	var out []string
+	if i := a.seen.State.Modules[module].Now(); i != nil {
+		for _, w := range i.Workers {
+			out = append(out, w.Node)
+		}
+	}
+	return out
+}
+
+// says tells in a sentence how long it took, and where.
+func (w *way) says(took string, goesOn bool) string {
+	workers, nodes := map[int]bool{}, map[string]bool{}
+	for _, l := range w.Lanes {
+		workers[l.Worker], nodes[l.Node] = true, true
+	}
+	s := fmt.Sprintf("%s on %s, %s and %s.", took, many(int64(len(w.Lanes)), "task"),
+		many(int64(len(workers)), "worker"), many(int64(len(nodes)), "node"))
+	if goesOn {
+		return "Processing is in progress. So far it has taken " + s
+	}
+	return "Processing took " + s
+}
+
+// inWords says what a span is.
+func inWords(s trace.Span) string {
+	switch {
+	case s.Kind == trace.Append:
+		text := "Record stored"
+		if s.Key != "" {
+			text += " with key " + s.Key
+		}
+		if s.Other != nil {
+			text += ", appended while processing"
+		}
+		return text
+	case s.Kind == trace.Pull:
+		return "Record received from"
+	case s.Kind == trace.Answer:
+		return "Acknowledgment sent to the client"
+	case s.Kind == trace.Attempt && s.Number > 0:
+		return s.Topology + " retries the record"
+	case s.Kind == trace.Attempt:
+		return s.Topology + " starts processing the record"
+	case s.Kind == trace.Event && s.Twice:
+		return s.Topology + " reruns the event at " + s.At + " because the message was delivered twice"
+	case s.Kind == trace.Event:
+		return s.Topology + " runs an event at " + s.At
+	case s.Other != nil:
+		return s.Why + " appends to"
+	case s.To == s.Task:
+		return s.Why + " at " + s.At + " stays on this task"
+	}
+	return fmt.Sprintf("%s at %s hops to task %d", s.Why, s.At, s.To)
+}

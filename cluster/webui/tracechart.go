@@ -1,0 +1,146 @@
+package webui
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/trace"
+)
+
+// picture is the way of a record: a lane for each task, time from left to right. Places along it are percents, and
+// those across it pixels, so that it has any width.
+type picture struct {
+	High  int
+	Marks []mark
+	Hops  []flight
+	Times []moment
+	End   moment
+}
+
+// mark is a bar: Kind is a class of the style sheet.
+type mark struct {
+	X, Wide percents
+	Y, High int
+	Kind    string
+}
+
+// flight is a hop from one event to the next; one that is Lost ends where it began.
+type flight struct {
+	X1, X2 percents
+	Y1, Y2 int
+	Lost   bool
+}
+
+// moment is a time that is written above the lanes.
+type moment struct {
+	X    percents
+	Text string
+}
+
+type percents float64
+
+func (p percents) String() string { return fmt.Sprintf("%.2f%%", float64(p)) }
+
+// The height of a lane, and of the times above them, as in trace.css.
+const (
+	laneHigh  = 40
+	timesHigh = 24
+)
+
+// timeline gives each moment its place. Between two that follow on each other there is more room when more time passes,
+// but not as much more: an event takes microseconds, and another attempt may begin after a minute.
+type timeline struct {
+	at    []int64
+	place []percents
+}
+
+func newTimeline(steps []telemetry.Step) *timeline {
+	t := &timeline{}
+	for _, s := range steps {
+		t.at = append(t.at, s.Began, max(s.Began, s.Ended))
+	}
+	slices.Sort(t.at)
+	t.at = slices.Compact(t.at)
+	sum := 0.0
+	for i, at := range t.at {
+		if i > 0 {
+			sum += 1 + math.Log2(1+float64(at-t.at[i-1])/1000)
+		}
+		t.place = append(t.place, percents(sum))
+	}
+	for i := range t.place {
+		t.place[i] *= percents(99 / max(sum, 1)) // the last mark is seen, too
+	}
+	return t
+}
+
+func (t *timeline) of(at int64) percents {
+	i, _ := slices.BinarySearch(t.at, at)
+	return t.place[min(i, len(t.place)-1)]
+}
+
+// drawWay makes the picture of what happened, in order of time.
+func drawWay(steps []telemetry.Step, lost map[uint64]bool, laneOf func(s telemetry.Step) int) picture {
+	t := newTimeline(steps)
+	var p picture
+	events := map[uint64][]telemetry.Step{} // by the hop that led to them
+	first := steps[0].Began
+	for _, s := range steps {
+		if s.Kind == trace.Event {
+			events[s.Parent] = append(events[s.Parent], s)
+		}
+		if x := t.of(s.Began); s.Kind == trace.Append || s.Kind == trace.Attempt {
+			p.time(x, s.Began-first)
+		}
+	}
+	lanes := 0
+	for _, s := range steps {
+		lane := laneOf(s)
+		lanes = max(lanes, lane+1)
+		top := timesHigh + lane*laneHigh
+		x, end := t.of(s.Began), t.of(max(s.Began, s.Ended))
+		if s.Ended == 0 {
+			end = 100
+		}
+		// What has no width is not drawn at all.
+		m := mark{X: x, Wide: max(end-x, 0.05), Y: top + 10, High: 14, Kind: string(s.Kind)}
+		switch s.Kind {
+		case trace.Hop:
+			p.hop(s, end, top+17, lost[s.ID], events[s.ID], t, laneOf)
+			continue
+		case trace.Attempt:
+			m.Y, m.High = top+29, 4
+		case trace.Append, trace.Pull, trace.Store:
+			m.Y, m.High = top+14, 6
+		}
+		if s.Failed != "" {
+			m.Kind += " bad"
+		}
+		p.Marks = append(p.Marks, m)
+	}
+	p.High = timesHigh + lanes*laneHigh
+	p.End = moment{t.place[len(t.place)-1], after(t.at[len(t.at)-1] - first)}
+	return p
+}
+
+func (p *picture) hop(
+	s telemetry.Step, x percents, y int, lost bool, to []telemetry.Step, t *timeline, laneOf func(telemetry.Step) int,
+) {
+	if lost {
+		p.Hops = append(p.Hops, flight{X1: x, X2: x, Y1: y, Y2: y, Lost: true})
+	}
+	for _, e := range to {
+		p.Hops = append(p.Hops, flight{X1: x, X2: t.of(e.Began), Y1: y, Y2: timesHigh + laneOf(e)*laneHigh + 17})
+	}
+}
+
+// time writes a time above the lanes, where there is room.
+func (p *picture) time(x percents, since int64) {
+	const room = 18 // of a narrow window
+	if n := len(p.Times); n > 0 && x-p.Times[n-1].X < room || x > 100-room {
+		return
+	}
+	p.Times = append(p.Times, moment{x, after(since)})
+}

@@ -1,0 +1,97 @@
+package webui
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/trace"
+)
+
+// elsewhere is a record to whose trace Link leads. Module is that of another module, and "" in the same one; a record
+// there whose trace is not known has an Offset below 0 and no Link.
+type elsewhere struct {
+	Module string
+	trace.Record
+	Link string
+}
+
+// others finds the records with which the way of one goes on.
+type others struct {
+	a      *asked
+	c      *client.Opened
+	module string
+	// came are the records that other modules have got on the way of records, by the span that sent them.
+	came map[string]map[uint64]trace.Record
+}
+
+// ask asks the workers of another module for traces; without an answer the page says what it knows.
+func (o *others) ask(module string, of trace.Record) []trace.Trace {
+	told, err := within(o.a.ctx, func() ([]telemetry.Traced, error) { return o.c.Traces(o.a.ctx, module, of) })
+	if err != nil {
+		return nil
+	}
+	return telemetry.Latest(told)
+}
+
+// of returns the other record that a span is about.
+func (o *others) of(s trace.Span) *elsewhere {
+	module, to := s.Other.Module, elsewhere{s.Other.Module, s.Other.Record, ""}
+	switch {
+	case module == "":
+		module = o.module
+	case to.Offset < 0:
+		if o.came[module] == nil {
+			if o.came == nil {
+				o.came = map[string]map[uint64]trace.Record{}
+			}
+			o.came[module] = o.arrivals(module)
+		}
+		var known bool
+		if to.Record, known = o.came[module][s.ID]; !known {
+			to.Record = s.Other.Record
+			return &to
+		}
+	}
+	to.Link = traceLink(module, to.Record)
+	return &to
+}
+
+func (o *others) arrivals(module string) map[uint64]trace.Record {
+	came := map[uint64]trace.Record{}
+	for _, t := range o.ask(module, trace.Record{}) {
+		for _, s := range t.Spans {
+			if s.Kind == trace.Append && s.Other != nil && s.Other.Module == o.module {
+				came[s.Other.Span] = t.Record
+			}
+		}
+	}
+	return came
+}
+
+// follow finds the traces of a record in the modules that follow its depot.
+func (o *others) follow(of trace.Record) []elsewhere {
+	var out []elsewhere
+	for _, name := range slices.Sorted(maps.Keys(o.a.seen.State.Modules)) {
+		in := o.a.seen.State.Modules[name].Now()
+		if in == nil || !slices.Contains(in.Needs, o.module) {
+			continue
+		}
+		p, err := within(o.a.ctx, func() (*task.Program, error) { return o.c.Program(name) })
+		if err != nil {
+			continue // it says itself what is wrong with it
+		}
+		for _, d := range p.Depots {
+			if d.Mirror == nil || *d.Mirror != (task.Mirror{Module: o.module, Object: of.Depot}) {
+				continue
+			}
+			there := trace.Record{Depot: d.Name, Partition: of.Partition, Offset: of.Offset}
+			if slices.ContainsFunc(o.ask(name, there), func(t trace.Trace) bool { return len(t.Spans) > 0 }) {
+				out = append(out, elsewhere{name, there, traceLink(name, there)})
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,295 @@
+// Package page is what a browser shows of a cluster: its modules with their topologies, depots and PStates, its nodes,
+// and what was done to it. Pages are made here as a whole, so that they are there at once and work without scripts; a
+// small one (assets/page.js) asks for the page again and changes what has changed. What people have named or stored
+// reaches pages through html/template only, so that it stays text.
+package webui
+
+import (
+	"bytes"
+	"context"
+	"embed"
+	"errors"
+	"fmt"
+	"html/template"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/auth"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+)
+
+// Cluster is what the pages ask.
+type Cluster struct {
+	// NotFound, if not nil, handles requests other than GET and HEAD that match no route.
+	NotFound http.Handler
+
+	// Node is the name of the node that answers.
+	Node  string
+	State func(ctx context.Context, q *api.StateQuery) (*api.Seen, error)
+	Nodes func(ctx context.Context, q *api.NodesQuery) ([]api.Node, error)
+	// Open returns the cluster as its clients see it.
+	Open func(ctx context.Context) (*client.Opened, error)
+	// Dial returns a client of the node at an address, which stays open.
+	Dial func(address string) (*api.Client, error)
+	// Door lets people in, nil where nobody needs a token.
+	Door *auth.Door
+
+	paces   *paces
+	watched *watched
+}
+
+const (
+	// atOnce is how long a page waits for workers that are silent, and patient how long the script does that asks again.
+	atOnce, patient = 150 * time.Millisecond, 2 * time.Second
+	// longestForm is more than any form of these pages.
+	longestForm = 1 << 20
+)
+
+//go:embed html assets
+var files embed.FS
+
+var pages = func() map[string]*template.Template {
+	out := map[string]*template.Template{}
+	base := template.Must(template.New("").Funcs(funcs).ParseFS(files, "html/base.html", "html/parts.html"))
+	for _, name := range []string{
+		"modules", "module", "topology", "depot", "pstate", "workers", "worker", "log", "nodes", "node", "conductors",
+		"operations", "traces", "error", "sign-in",
+	} {
+		out[name] = template.Must(template.Must(base.Clone()).ParseFS(files, "html/"+name+".html"))
+	}
+	return out
+}()
+
+// view is what a page is made of.
+type view struct {
+	Title string
+	At    string // modules, workers, nodes, conductors or operations
+	Node  string
+	// Leader is the node that leads, "" where none does; Alive of Nodes answer.
+	Leader       string
+	Alive, Nodes int
+	Module       string // that it is about, "" for none
+	// Who is the token that the browser keeps, nil where none is needed.
+	Who *meta.Token
+	// Still: it answers a form, and asking for its address again would give something else.
+	Still bool
+	Body  any
+}
+
+// Changes reports whether who looks may change things.
+func (v view) Changes() bool { return v.Who == nil || v.Who.Role == meta.Admin }
+
+// asked is a request for a page.
+type asked struct {
+	Cluster
+	ctx   context.Context
+	r     *http.Request
+	token meta.Token
+	seen  *api.Seen
+	nodes status.Nodes
+}
+
+// Profiles are the patterns of the only requests that run for more than a few seconds.
+var Profiles = []string{"GET /modules/{module}/workers/{worker}/profile/{kind}", "GET /nodes/{node}/profile/{kind}"}
+
+// New returns the handler of the pages.
+func New(c Cluster) http.Handler {
+	c.paces, c.watched = &paces{}, &watched{}
+	mux := http.NewServeMux()
+	show := func(pattern, name string, body func(a *asked) (title string, body any, err error)) {
+		mux.HandleFunc("GET "+pattern, func(w http.ResponseWriter, r *http.Request) { c.show(w, r, name, body) })
+	}
+	show("/{$}", "modules", (*asked).modules)
+	show("/modules/{module}", "module", (*asked).module)
+	show("/modules/{module}/topologies/{name}", "topology", (*asked).topology)
+	show("/modules/{module}/depots/{name}", "depot", (*asked).depot)
+	show("/modules/{module}/pstates/{name}", "pstate", (*asked).pstate)
+	show("/modules/{module}/traces", "traces", (*asked).traces)
+	show("/modules/{module}/workers/{worker}", "worker", (*asked).worker)
+	show("/modules/{module}/workers/{worker}/log", "log", (*asked).log)
+	show("/workers", "workers", (*asked).allWorkers)
+	show("/conductors", "conductors", (*asked).conductors)
+	show("/nodes", "nodes", (*asked).allNodes)
+	show("/nodes/{node}", "node", (*asked).node)
+	show("/operations", "operations", (*asked).operations)
+	show("/", "error", func(a *asked) (string, any, error) { return "", nil, errNoPage })
+	for _, pattern := range Profiles {
+		mux.HandleFunc(pattern, c.profile)
+	}
+	do := func(pattern string, act func(a *asked) error) {
+		mux.HandleFunc("POST "+pattern, func(w http.ResponseWriter, r *http.Request) { c.act(w, r, act) })
+	}
+	do("/modules/{module}/topologies/{name}/pause", func(a *asked) error { return a.pause(true) })
+	do("/modules/{module}/topologies/{name}/resume", func(a *asked) error { return a.pause(false) })
+	do("/modules/{module}/topologies/{name}/skip", (*asked).skip)
+	do("/modules/{module}/options", (*asked).setOption)
+	mux.HandleFunc("GET /sign-in", func(w http.ResponseWriter, _ *http.Request) {
+		c.askToken(w, http.StatusOK, signInBody{Back: "/"})
+	})
+	mux.HandleFunc("POST /sign-in", c.signIn)
+	mux.HandleFunc("POST /sign-out", c.signOut)
+	mux.Handle("GET /assets/", kept(http.FileServerFS(files)))
+	if c.NotFound != nil {
+		mux.Handle("/", c.NotFound)
+	}
+	return http.NewCrossOriginProtection().Handler(guarded(mux))
+}
+
+// guarded lets browsers load and run nothing but what is here.
+func guarded(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		h := w.Header()
+		h.Set("Content-Security-Policy", "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; "+
+			"connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
+		h.Set("X-Content-Type-Options", "nosniff")
+		h.Set("Referrer-Policy", "same-origin")
+		h.Set("Cache-Control", "no-cache")
+		next.ServeHTTP(w, r)
+	})
+}
+
+// kept lets browsers keep what has its version in the address.
+func kept(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.RawQuery == version {
+			w.Header().Set("Cache-Control", "max-age=31536000, immutable")
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+var errNoPage = errors.New("page not found")
+
+// problem is an error with what to do about it.
+type problem struct {
+	What string
+	Code int
+	Back string // the module that one can go back to, "" for none
+}
+
+// problem is what a page says about an error.
+func (a *asked) problem(err error) problem {
+	p := problem{What: err.Error(), Code: codeOf(err)}
+	name := a.r.PathValue("module")
+	if a.seen != nil && a.seen.State.Modules[name] != nil && a.r.URL.Path != "/modules/"+name {
+		p.Back = name
+	}
+	return p
+}
+
+// again reports whether a request is a refresh by the page's script.
+func again(r *http.Request) bool { return r.Header.Get("X-Again") != "" }
+
+func (c Cluster) show(
+	w http.ResponseWriter, r *http.Request, name string, body func(a *asked) (string, any, error),
+) {
+	patience := atOnce
+	if again(r) {
+		patience = patient
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), patience)
+	defer cancel()
+	a := &asked{Cluster: c, ctx: ctx, r: r}
+	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
+	if !a.enter(w, &v, meta.Read) {
+		return
+	}
+	switch name {
+	case "workers", "nodes", "conductors", "operations":
+		v.At = name
+	case "node":
+		v.At = "nodes"
+	}
+	err := a.look(&v)
+	if err == nil {
+		v.Title, v.Body, err = body(a)
+	}
+	code := http.StatusOK
+	if err != nil {
+		p := a.problem(err)
+		code, name, v.Title, v.Body = p.Code, "error", http.StatusText(p.Code), p
+	}
+	write(w, code, name, v)
+}
+
+func codeOf(err error) int {
+	switch {
+	case errors.Is(err, meta.ErrNotFound), errors.Is(err, engine.ErrModuleNotFound), errors.Is(err, errNoPage),
+		errors.Is(err, engine.ErrObjectNotFound):
+		return http.StatusNotFound
+	case errors.Is(err, errNotSo):
+		return http.StatusBadRequest
+	}
+	return http.StatusServiceUnavailable
+}
+
+func write(w http.ResponseWriter, code int, name string, v view) {
+	var b bytes.Buffer
+	if err := pages[name].ExecuteTemplate(&b, "page", v); err != nil {
+		http.Error(w, fmt.Sprintf("internal error: cannot render the page: %v", err), http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.Header().Set("Content-Length", strconv.Itoa(b.Len()))
+	w.WriteHeader(code)
+	_, _ = b.WriteTo(w) // who asked is gone
+}
+
+// look asks what the head of each page tells.
+func (a *asked) look(v *view) (err error) {
+	if a.seen, err = a.State(a.ctx, &api.StateQuery{Log: true}); err != nil {
+		return err
+	}
+	v.Leader = a.seen.Leader
+	if a.nodes, err = a.Nodes(a.ctx, &api.NodesQuery{}); err != nil {
+		return err
+	}
+	for _, n := range a.nodes {
+		if n.State == "left" && !n.Voter {
+			continue
+		}
+		v.Nodes++
+		if n.State == "alive" {
+			v.Alive++
+		}
+	}
+	return nil
+}
+
+// act does what a form asks for, and shows the page again that it stands on.
+func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *asked) error) {
+	ctx, cancel := context.WithTimeout(r.Context(), 10*time.Second)
+	defer cancel()
+	r.Body = http.MaxBytesReader(w, r.Body, longestForm)
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(10 * time.Second)) // a test's writer has none
+	a := &asked{Cluster: c, ctx: ctx, r: r}
+	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}
+	if !a.enter(w, &v, meta.Admin) {
+		return
+	}
+	err := r.ParseForm()
+	if err != nil {
+		err = fmt.Errorf("%w: %w", errNotSo, err)
+	} else if err = a.look(&v); err == nil {
+		err = act(a)
+	}
+	if err != nil {
+		p := a.problem(err)
+		v.Title, v.Still, v.Body = "Request failed", true, p
+		write(w, p.Code, "error", v)
+		return
+	}
+	back := moduleLink(v.Module)
+	if name := r.PathValue("name"); name != "" {
+		back = objectLink(v.Module, "topologies", name)
+	}
+	if to := r.PostFormValue("back"); to != "" {
+		back = inside(to)
+	}
+	http.Redirect(w, r, back, http.StatusSeeOther)
+}

@@ -1,0 +1,329 @@
+package webui
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+)
+
+// worker is one of a module, with what it tells of itself.
+type worker struct {
+	Module   string
+	Instance uint64
+	Nth      int
+	meta.Worker
+	Condition status.Condition
+	// Told has no threads while the worker is silent.
+	Told telemetry.Worker
+	// Before is what it told a while ago, nil when nobody had asked.
+	Before *telemetry.Worker
+	// Busy is which part of their time its threads run, "" until that is known.
+	Busy string
+}
+
+// workersOf are those of the cluster that which wants.
+func (a *asked) workersOf(which func(w worker) bool) []worker {
+	var out []worker
+	for _, m := range slices.Sorted(maps.Keys(a.seen.State.Modules)) {
+		for _, in := range a.seen.State.Modules[m].Instances {
+			for n := range in.Workers {
+				if one := a.workerOf(m, in, n); which(one) {
+					out = append(out, one)
+				}
+			}
+		}
+	}
+	return out
+}
+
+// workerOf is a worker that has not been asked yet.
+func (a *asked) workerOf(module string, in *meta.Instance, n int) worker {
+	c := status.Evidence{NoLeader: a.seen.Leader == ""}.Worker(n, in.Workers[n])
+	return worker{Module: module, Instance: in.Number, Nth: n, Worker: in.Workers[n], Condition: c}
+}
+
+// tell asks workers how they are.
+func (a *asked) tell(ws []worker) error {
+	c, err := a.Open(a.ctx)
+	if err != nil {
+		return err
+	}
+	type key struct {
+		node        string
+		incarnation uint64
+	}
+	shown := map[key]bool{}
+	for _, w := range ws {
+		shown[key{w.Node, w.Incarnation}] = true
+	}
+	told := c.Telemetry(a.ctx, a.seen.State, func(_ *meta.Module, w meta.Worker) bool {
+		return shown[key{w.Node, w.Incarnation}] && status.Available(w)
+	})
+	for i := range ws {
+		w := &ws[i]
+		at := slices.IndexFunc(told, func(t telemetry.Worker) bool {
+			return t.Module == w.Module && t.Instance == w.Instance && t.Worker == w.Nth
+		})
+		if at >= 0 && told[at].Threads != nil {
+			w.Told = told[at]
+			w.Before = a.paces.before(&told[at])
+			w.Busy = busy(&w.Told, w.Before)
+			w.Condition = status.Evidence{Asked: true}.Worker(w.Nth, w.Worker)
+		} else if at >= 0 {
+			w.Condition = status.Evidence{Asked: true, Silent: []int{w.Nth}}.Worker(w.Nth, w.Worker)
+		}
+	}
+	return nil
+}
+
+// troubles asks workers what is wrong with their modules.
+func (a *asked) troubles(ws []worker) ([]telemetry.Trouble, error) {
+	if err := a.tell(ws); err != nil {
+		return nil, err
+	}
+	var of []telemetry.Change
+	for i := range ws {
+		of = append(of, telemetry.Change{Now: &ws[i].Told, Before: ws[i].Before})
+	}
+	found := telemetry.Troubles(of)
+	for i, t := range found {
+		// The counters show that a topology fails or lags, but not that a missing worker is the reason.
+		m := a.seen.State.Modules[t.Module]
+		if awaited := a.evidence(m, ws).Awaited(m); awaited != "" && t.Topology != "" {
+			found[i].What = "records are waiting for " + awaited
+		}
+	}
+	return found, nil
+}
+
+// troublesOf are those of a module; without an answer the page says what it knows.
+func (a *asked) troublesOf(module string) []telemetry.Trouble {
+	ws := a.workersOf(func(w worker) bool { return w.Module == module })
+	out, err := a.troubles(ws[:min(len(ws), most)])
+	if err != nil {
+		return nil
+	}
+	return out
+}
+
+func (a *asked) allWorkers() (string, any, error) {
+	all := a.workersOf(func(worker) bool { return true })
+	b := list(a.r.FormValue("find"), all, func(w worker) string {
+		return fmt.Sprint(w.Module, " ", w.Node, " ", w.Condition)
+	})
+	return "Workers", b, a.tell(b.Rows)
+}
+
+// mostLines of a log are on a page.
+const mostLines = 1000
+
+// logBody is the log of a worker.
+type logBody struct {
+	worker
+	// On is what its node has of it, and Silent why that has not come.
+	On     *api.Worker
+	Silent string
+	Find   string
+	// Other is the node that the address names, "" where it is that of the worker.
+	Other string
+}
+
+type workerBody struct {
+	logBody
+	Of       int // workers of the module
+	Charts   charts
+	Profiles []string
+}
+
+// oneWorker is the worker that the address names.
+func (a *asked) oneWorker() (w worker, of int, err error) {
+	m, err := a.seen.State.Module(a.r.PathValue("module"))
+	if err != nil {
+		return w, 0, err
+	}
+	in := m.Now()
+	if in == nil {
+		return w, 0, fmt.Errorf("module %s is not running: %s", m.Name, m.Reason)
+	}
+	n, err := strconv.Atoi(a.r.PathValue("worker"))
+	if err != nil || n < 0 || n >= len(in.Workers) {
+		return w, 0, fmt.Errorf("%w: %s has no worker %s", errNoPage, m.Name, a.r.PathValue("worker"))
+	}
+	return a.workerOf(m.Name, in, n), len(in.Workers), nil
+}
+
+func (a *asked) worker() (string, any, error) {
+	w, of, err := a.oneWorker()
+	if err != nil {
+		return "", nil, err
+	}
+	ws := []worker{w}
+	if err := a.tell(ws); err != nil {
+		return "", nil, err
+	}
+	b := workerBody{logBody: a.logOf(ws[0]), Of: of, Profiles: telemetry.Profiles}
+	c, err := a.Open(a.ctx)
+	if err != nil {
+		return "", nil, err
+	}
+	b.Charts = a.loads(c, telemetry.OfWorker(w.Module, w.Nth))
+	return fmt.Sprintf("Worker %d of %s", w.Nth, w.Module), b, nil
+}
+
+func (a *asked) logOf(w worker) logBody {
+	b := logBody{worker: w, Find: a.r.FormValue("find")}
+	var err error
+	if b.On, err = a.onNode(w, b.Find); err != nil {
+		b.Silent = err.Error()
+	}
+	return b
+}
+
+// log shows the log of a worker on a node that the address names: the module may not have it any more, or may be gone.
+func (a *asked) log() (string, any, error) {
+	w := worker{Module: a.r.PathValue("module"), Worker: meta.Worker{Node: a.r.FormValue("node")}}
+	var err error
+	if w.Nth, err = strconv.Atoi(a.r.PathValue("worker")); err != nil || w.Nth < 0 {
+		return "", nil, fmt.Errorf("%w: the worker number must be a non-negative integer", errNoPage)
+	}
+	if _, err := a.nodeNamed(w.Node); errors.Is(err, errNoPage) {
+		return "", nil, err
+	}
+	b := a.logOf(w)
+	b.Other = w.Node
+	return fmt.Sprintf("Log of worker %d of %s", w.Nth, w.Module), b, nil
+}
+
+// onNode asks the node on which a worker runs what it has of it.
+func (a *asked) onNode(w worker, find string) (*api.Worker, error) {
+	c, err := a.nodeNamed(w.Node)
+	if err != nil {
+		return nil, err
+	}
+	on, err := c.Worker(a.ctx, api.WorkerQuery{
+		Module: w.Module, Instance: w.Instance, Worker: w.Nth, Find: find, Lines: mostLines,
+	})
+	if a.ctx.Err() != nil {
+		return nil, errors.New("no response yet")
+	}
+	if err == nil {
+		slices.Reverse(on.Processes) // the last one first
+	}
+	return on, err
+}
+
+// nodeNamed returns a client of a node.
+func (a *asked) nodeNamed(name string) (*api.Client, error) {
+	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name && n.State != "missing" })
+	if i < 0 {
+		return nil, fmt.Errorf("%w: the cluster has no node %q", errNoPage, name)
+	}
+	if n := a.nodes[i]; n.State == "failed" || n.State == "left" {
+		return nil, fmt.Errorf("node %s is not responding", name)
+	}
+	return a.Dial(a.nodes[i].Address)
+}
+
+type conductorsBody struct {
+	Cluster string
+	Rows    []status.Conductor
+	Faults  []string
+	Voters  int
+	Needed  int // so many of them have to be there
+}
+
+// far says how far a conductor is, beside the furthest.
+func far(c status.Conductor) string {
+	entries := func(n uint64) string {
+		if n == 1 {
+			return "1 entry"
+		}
+		return grouped(int64(n)) + " entries"
+	}
+	text := "up to date"
+	if c.Behind > 0 {
+		text = entries(c.Behind) + " behind"
+	}
+	if n := c.Waits(); n > 0 {
+		text += ", with " + entries(n) + " to apply"
+	}
+	return text
+}
+
+func (a *asked) conductors() (string, any, error) {
+	there := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool { return n.State == "left" && !n.Voter })
+	b := conductorsBody{Cluster: a.seen.State.Cluster, Rows: status.Conductors(a.ctx, there, a.Dial)}
+	for _, r := range b.Rows {
+		if r.Progress != nil {
+			b.Voters = max(b.Voters, r.Progress.Members)
+		}
+	}
+	if s := status.Divergence(b.Rows); s != "" {
+		b.Faults = append(b.Faults, s)
+	}
+	b.Faults = append(b.Faults, a.nodes.MissingConductors()...)
+	b.Needed = b.Voters/2 + 1
+	return "Conductors", b, nil
+}
+
+// paces remember what workers have told, so that pages say what they do now.
+type paces struct {
+	mu   sync.Mutex
+	told map[string]*pace
+}
+
+// pace is what a worker has told, a while ago and last.
+type pace struct {
+	was, last *telemetry.Worker // a window apart; was is nil in the first one
+	at        time.Time
+}
+
+const (
+	// A worker is watched for at least a steady to say how it does. How it did before the last one or two windows is of no
+	// interest. Forgets is after how long nobody has asked.
+	steady, window, forgets = time.Second, 10 * time.Second, time.Minute
+)
+
+// before is what a worker has told before, and nil when nobody had asked.
+func (p *paces) before(w *telemetry.Worker) *telemetry.Worker {
+	now := time.Now()
+	key := fmt.Sprint(w.Module, "/", w.Instance, "/", w.Worker, "/", w.Incarnation)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	maps.DeleteFunc(p.told, func(_ string, o *pace) bool { return now.Sub(o.at) > forgets })
+	if p.told == nil {
+		p.told = map[string]*pace{}
+	}
+	o := p.told[key]
+	if o == nil {
+		o = &pace{last: w}
+		p.told[key] = o
+	}
+	o.at = now
+	before := o.was
+	if before == nil && w.Up-o.last.Up >= steady {
+		before = o.last
+	}
+	if w.Up-o.last.Up >= window {
+		o.was, o.last = o.last, w
+	}
+	return before
+}
+
+// busy is which part of their time the threads of a worker have run since it told something before.
+func busy(w, before *telemetry.Worker) string {
+	if before == nil || w.Up <= before.Up {
+		return ""
+	}
+	now, was := w.Sum(), before.Sum()
+	return percent(float64(now.Ran.Sum-was.Ran.Sum) / float64(w.Up-before.Up) / float64(max(1, len(w.Threads))))
+}

@@ -1,0 +1,304 @@
+// Package joined makes clusters for tests whose modules run in several workers. They are in this process, share
+// nothing, and speak with each other and with clients as processes do.
+package clustertest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/trace"
+)
+
+// Cluster is a client and the workers of its modules.
+type Cluster struct {
+	*engine.Cluster // the client
+	Net             *link.Memory
+	dir             string
+	workers         int
+	print           func(text string)
+	host            *link.Host
+	modules         *client.Cluster
+
+	places      places
+	mu          sync.Mutex // held by what changes the modules
+	running     map[string]*running
+	incarnation uint64
+}
+
+// running is a module with what it was launched with.
+type running struct {
+	m       *engine.Module
+	l       engine.Launch
+	workers []*worker.Worker
+
+	instance uint64
+}
+
+// New makes a cluster whose modules run in so many workers. dir keeps their data.
+func New(dir string, workers int, print func(text string)) (*Cluster, error) {
+	c := &Cluster{dir: dir, workers: workers, print: print, Net: &link.Memory{}, running: map[string]*running{}}
+	c.places.at = map[string]*client.Place{}
+	c.places.changed = make(chan struct{})
+	c.host = link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: c.Net.Dial})
+	c.modules = client.New(&c.places, c.host)
+	var err error
+	c.Cluster, err = engine.New(engine.Config{Elsewhere: c.modules})
+	return c, err
+}
+
+// Launch implements engine.Client.
+func (c *Cluster) Launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.running == nil {
+		return task.ErrClosed
+	}
+	if c.running[m.Name] != nil {
+		return fmt.Errorf("launch %s: %w", m.Name, engine.ErrModuleExists)
+	}
+	return c.start(ctx, m, l)
+}
+
+// Update implements engine.Client: new workers take the places of the old ones.
+func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r := c.running[m.Name]
+	if r == nil {
+		return c.Cluster.Update(ctx, m, del) // which says what there is
+	}
+	l := r.l
+	var err error
+	if l.After, err = r.workers[0].Kept(ctx); err != nil {
+		return err
+	}
+	l.Delete = del
+	if _, err := c.Check(m, l); err != nil {
+		return err
+	}
+	var leaving sync.WaitGroup
+	errs := make([]error, len(r.workers))
+	for i, w := range r.workers {
+		leaving.Go(func() { errs[i] = w.Leave(ctx, false) })
+	}
+	leaving.Wait()
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	if err := c.start(ctx, m, l); err != nil {
+		l.Delete = nil
+		return errors.Join(err, c.start(ctx, r.m, l))
+	}
+	return nil
+}
+
+// start starts all workers of an instance.
+func (c *Cluster) start(ctx context.Context, m *engine.Module, l engine.Launch) error {
+	c.incarnation++
+	instance := c.incarnation
+	place := &client.Place{Instance: instance}
+	var ws []*worker.Worker
+	l.Workers = min(c.workers, max(l.Threads, 1))
+	for i := range l.Workers {
+		w, at, err := c.work(ctx, m, l, instance, i)
+		if err != nil {
+			for _, w := range ws {
+				err = errors.Join(err, w.Close())
+			}
+			return err
+		}
+		ws, place.Workers = append(ws, w), append(place.Workers, at)
+	}
+	c.running[m.Name] = &running{m, l, ws, instance}
+	c.places.set(m.Name, place)
+	return nil
+}
+
+// work starts a worker.
+func (c *Cluster) work(
+	ctx context.Context, m *engine.Module, l engine.Launch, instance uint64, i int,
+) (*worker.Worker, client.Worker, error) {
+	c.incarnation++
+	at := client.Worker{Address: fmt.Sprintf("%s %d.%d", m.Name, i, c.incarnation), Incarnation: c.incarnation}
+	w, err := worker.Start(ctx, worker.Config{
+		Instance: instance, Worker: i, Workers: l.Workers, Incarnation: at.Incarnation,
+		Dir: filepath.Join(c.dir, m.Name, fmt.Sprint(i)), Where: &c.places, Dial: c.Net.Dial,
+		Print: c.print, Report: func(error) {},
+	}, m, l)
+	if err == nil {
+		c.Net.Listen(at.Address, w.Host())
+	}
+	return w, at, err
+}
+
+// Program is what clients know of a module.
+func (c *Cluster) Program(module string) (*task.Program, error) {
+	p, _, err := c.modules.Module(module)
+	return p, err
+}
+
+// Parts are what the workers of a module run of it.
+func (c *Cluster) Parts(module string) []engine.Part {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var out []engine.Part
+	for _, w := range c.running[module].workers {
+		out = append(out, w.Part())
+	}
+	return out
+}
+
+// Traces are those of records, by worker: client.Cluster.Traces.
+func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([]telemetry.Traced, error) {
+	return c.modules.Traces(ctx, module, of)
+}
+
+// Addresses are those of a module's workers, for Net.Break.
+func (c *Cluster) Addresses(module string) []string {
+	c.places.mu.Lock()
+	defer c.places.mu.Unlock()
+	var out []string
+	for _, w := range c.places.at[module].Workers {
+		out = append(out, w.Address)
+	}
+	return out
+}
+
+// Kill ends a worker without a word to anybody, and Revive starts another one in its place.
+func (c *Cluster) Kill(module string, i int) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	at := c.Addresses(module)[i]
+	c.Net.Listen(at, nil)
+	c.Net.Break(at)
+	err := c.running[module].workers[i].Close()
+	c.places.move(module, i, client.Worker{})
+	return err
+}
+
+// Restart lets a worker leave as its node does when it is told to end, and starts it again.
+func (c *Cluster) Restart(ctx context.Context, module string, i int) error {
+	c.mu.Lock()
+	err := c.running[module].workers[i].Leave(ctx, true)
+	c.places.move(module, i, client.Worker{})
+	c.mu.Unlock()
+	return errors.Join(err, c.Revive(ctx, module, i))
+}
+
+// Revive starts a worker that was killed.
+func (c *Cluster) Revive(ctx context.Context, module string, i int) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	r := c.running[module]
+	w, at, err := c.work(ctx, r.m, r.l, r.instance, i)
+	if err != nil {
+		return err
+	}
+	r.workers[i] = w
+	c.places.move(module, i, at)
+	return nil
+}
+
+// Destroy implements engine.Client.
+func (c *Cluster) Destroy(ctx context.Context, module string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.running[module] == nil {
+		return c.Cluster.Destroy(ctx, module) // which says what there is
+	}
+	for _, w := range c.running[module].workers {
+		if err := w.Destroy(ctx); err != nil {
+			return err
+		}
+	}
+	delete(c.running, module)
+	c.places.set(module, nil)
+	return nil
+}
+
+// Close implements engine.Client.
+func (c *Cluster) Close() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.modules.Close()
+	c.host.Close()
+	err := c.Cluster.Close()
+	for _, r := range c.running {
+		for _, w := range r.workers {
+			err = errors.Join(err, w.Close())
+		}
+	}
+	c.running = nil
+	return err
+}
+
+// places is the map of the cluster.
+type places struct {
+	mu      sync.Mutex
+	version uint64
+	at      map[string]*client.Place
+	changed chan struct{}
+}
+
+func (p *places) set(module string, place *client.Place) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.version++
+	if delete(p.at, module); place != nil {
+		place.Version = p.version
+		p.at[module] = place
+	}
+	close(p.changed)
+	p.changed = make(chan struct{})
+}
+
+// move gives a worker another address.
+func (p *places) move(module string, i int, to client.Worker) {
+	p.mu.Lock()
+	next := *p.at[module]
+	p.mu.Unlock()
+	next.Workers = slices.Clone(next.Workers)
+	next.Workers[i] = to
+	p.set(module, &next)
+}
+
+// Place implements client.Map.
+func (p *places) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
+	for {
+		p.mu.Lock()
+		at, changed := p.at[module], p.changed
+		p.mu.Unlock()
+		switch {
+		case at == nil:
+			return nil, fmt.Errorf("module %q: %w", module, engine.ErrModuleNotFound)
+		case at.Version > after:
+			return at, nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// Modules implements client.Map.
+func (p *places) Modules(context.Context) ([]string, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	var names []string
+	for name := range p.at {
+		names = append(names, name)
+	}
+	return names, nil
+}

@@ -1,0 +1,20 @@
+// Package defined gives the parts of this project that run modules in processes of their own what a program has
+// defined.
+package ramabridge
+
+import (
+	"errors"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+)
+
+// Module returns what a *rama.ModuleDef declares; ErrNone for anything else. Package rama sets it, which imports the
+// engine's packages and is not imported by them.
+var Module func(def any) (*engine.Module, error)
+
+// Path returns what a []rama.Nav says; ErrNone for anything else.
+var Path func(navs any) (*path.Compiled, error)
+
+// ErrNone is that of a value which is something else.
+var ErrNone = errors.New("the value was not created by package rama")
