@@ -12,7 +12,7 @@ import (
 func TestMain(m *testing.M) {
 	program.ServeIfChild()
 	if len(os.Args) == 2 && os.Args[1] == WorkerArg {
-		if err := deploy.Work(context.Background(), os.Stdin, os.Stdout, os.Stderr); err != nil {
+		if err := deploy.Main(context.Background(), os.Stdin, os.Stdout, os.Stderr); err != nil {
 			os.Exit(1)
 		}
 		return

@@ -15,9 +15,9 @@ import (
 // new ones go on with the data. What the module no longer has is deleted when all of them run: until then the old ones
 // can take their places again. Each may do all that again, when it is started again.
 
-// Kept returns what this process keeps about a module as a whole, for the module that an update puts in its place: what
-// its objects are called in the key space, what their data looks like, and which migrations have come to their end.
-func (c *Cluster) Kept(ctx context.Context, module string) ([]byte, error) {
+// ModuleMetadata returns the metadata that an update of the module must be compatible with: the numbers of the module's
+// objects, their schemas, and the migrations that have finished.
+func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	num, err := loadNumbers(c.db, module)
 	if err != nil {
 		return nil, err
@@ -151,7 +151,7 @@ func (c *Cluster) succeeds(
 	return prog, num, nil
 }
 
-// readKept reads what Kept has returned: the numbers, and which migrations have ended.
+// readKept reads what ModuleMetadata has returned: the numbers, and which migrations have ended.
 func readKept(module string, b []byte) (*numbers, *value.List, error) {
 	v, err := value.Decode(b)
 	if err != nil {

@@ -31,7 +31,7 @@ func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	old := open(nil)
 	err := old.Launch(t.Context(), m, l)
 	if err == nil {
-		l.After, err = old.Kept(t.Context(), m.Name)
+		l.After, err = old.ModuleMetadata(t.Context(), m.Name)
 	}
 	if err != nil {
 		t.Fatal(err)

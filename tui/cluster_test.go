@@ -48,7 +48,7 @@ func newFakeCluster() *fakeCluster {
 				{Node: "node1", State: meta.Serving, Incarnation: 1},
 				{Node: "node2", State: meta.Serving, Incarnation: 1},
 			},
-			Groups: []meta.Group{{Leader: 0}, {Leader: 1}, {Leader: 0}},
+			Assignments: []meta.Assignment{{Worker: 0}, {Worker: 1}, {Worker: 0}},
 		}},
 	}}
 	return f

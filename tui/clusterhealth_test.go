@@ -82,7 +82,7 @@ func TestWorkersAreNotCut(t *testing.T) {
 	}
 	w := f.now.State.Modules["Words"].Instances[0]
 	w.Workers = append(w.Workers, meta.Worker{Node: "node3", State: meta.Serving})
-	w.Groups[2].Leader = 2
+	w.Assignments[2].Worker = 2
 	for range 9 {
 		f.now.State.Log = append(f.now.State.Log, f.now.State.Log[0])
 	}

@@ -250,8 +250,8 @@ func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []str
 	row := s.style.Render(s.glyph) + " worker " + itoa(n) + "  " + fit(value.Escape(worker.Node), names) + "  " +
 		s.style.Render(pad(string(c), len("starting")))
 	var has []string
-	for t, g := range i.Groups {
-		if g.Leader == n {
+	for t, g := range i.Assignments {
+		if g.Worker == n {
 			has = append(has, "thread "+itoa(t)+": "+tasksOf(i, t))
 		}
 	}

@@ -1,5 +1,3 @@
-// Package door lets HTTP requests in by the tokens that they bring: programs in the header Authorization, browsers in a
-// cookie. Where nodes have no certificates there is no Door, and nobody needs a token: only this machine reaches them.
 package auth
 
 import (
@@ -12,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// New makes a token. The cluster is told the hash, and only who needs the token gets its text.
-func New() (text, hash string) {
+// NewToken creates a token. The cluster stores the hash; only the token's owner receives the text.
+func NewToken() (text, hash string) {
 	text = prefix + rand.Text()
 	return text, meta.Hash([]byte(text))
 }
@@ -21,19 +19,20 @@ func New() (text, hash string) {
 // prefix lets people, and programs that look for secrets, see what a token is.
 const prefix = "rama_"
 
-// Named is what to call a token that somebody has given by its id, its name, or its text, which nobody else is to see.
-func Named(given string) string {
+// DisplayName returns a name that is safe to print for a token that was specified by its ID, its name or its text.
+func DisplayName(given string) string {
 	if strings.HasPrefix(given, prefix) {
 		return meta.IDOf(meta.Hash([]byte(given)))
 	}
 	return given
 }
 
-// Door knows the tokens of a cluster. The methods of a nil Door let everybody in.
-type Door struct {
-	// Tokens returns those that count, by the hash of their text.
+// Authorizer checks requests against the tokens of a cluster. A nil Authorizer accepts every request.
+type Authorizer struct {
+	// Tokens returns the valid tokens, by the hash of their text.
 	Tokens func(ctx context.Context) (map[string]meta.Token, error)
-	// Cluster returns its id: a browser may know two clusters on one machine, and does not tell cookies apart by port.
+	// Cluster returns the cluster's ID, which is part of the cookie's name: a browser does not separate the cookies of two
+	// clusters on one host.
 	Cluster func() string
 }
 
@@ -51,7 +50,7 @@ func refuse(code int, format string, args ...any) error {
 }
 
 // Check returns the token of a request, when its role is enough; else the error is a *Refusal.
-func (d *Door) Check(r *http.Request, needs meta.Role) (meta.Token, error) {
+func (d *Authorizer) Check(r *http.Request, needs meta.Role) (meta.Token, error) {
 	if d == nil {
 		return meta.Token{Role: meta.Admin}, nil
 	}
@@ -60,7 +59,7 @@ func (d *Door) Check(r *http.Request, needs meta.Role) (meta.Token, error) {
 		return meta.Token{}, refuse(http.StatusUnauthorized, "this request requires a token with the %s "+
 			"role%s", needs, how(needs))
 	}
-	t, err := d.Known(r.Context(), text)
+	t, err := d.Lookup(r.Context(), text)
 	if err == nil && !t.Role.May(needs) {
 		err = refuse(http.StatusForbidden, "this request requires a token with the %s role, but your token has the %s "+
 			"role%s", needs, t.Role,
@@ -74,8 +73,8 @@ func how(role meta.Role) string {
 		`"Authorization: Bearer TOKEN"`, role)
 }
 
-// Known returns the token with this text.
-func (d *Door) Known(ctx context.Context, text string) (meta.Token, error) {
+// Lookup returns the token with this text.
+func (d *Authorizer) Lookup(ctx context.Context, text string) (meta.Token, error) {
 	all, err := d.Tokens(ctx)
 	if err != nil {
 		return meta.Token{}, refuse(http.StatusServiceUnavailable, "cannot verify the token right now: %v", err)
@@ -89,7 +88,7 @@ func (d *Door) Known(ctx context.Context, text string) (meta.Token, error) {
 }
 
 // brought is the text of the token that came with a request, "" for none.
-func (d *Door) brought(r *http.Request) string {
+func (d *Authorizer) brought(r *http.Request) string {
 	if kind, text, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(kind, "bearer") {
 		return strings.TrimSpace(text)
 	}
@@ -99,29 +98,28 @@ func (d *Door) brought(r *http.Request) string {
 	return ""
 }
 
-func (d *Door) cookie() string {
+func (d *Authorizer) cookie() string {
 	id := d.Cluster()
 	return "ramaworkshop-" + id[:min(8, len(id))]
 }
 
-// Keep lets a browser keep a token until it is closed, where no script reads it and no page of another site uses it.
-func (d *Door) Keep(w http.ResponseWriter, r *http.Request, text string) {
+// SetCookie stores a token in the browser until the browser is closed. Scripts and other sites cannot use the cookie.
+func (d *Authorizer) SetCookie(w http.ResponseWriter, r *http.Request, text string) {
 	http.SetCookie(w, &http.Cookie{
 		Name: d.cookie(), Value: strings.TrimSpace(text), Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode,
 		Secure: r.TLS != nil,
 	})
 }
 
-// Forget lets it drop the token.
-func (d *Door) Forget(w http.ResponseWriter, r *http.Request) {
+// ClearCookie removes the token from the browser.
+func (d *Authorizer) ClearCookie(w http.ResponseWriter, r *http.Request) {
 	http.SetCookie(w, &http.Cookie{
 		Name: d.cookie(), Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: r.TLS != nil, MaxAge: -1,
 	})
 }
 
-// Needs lets requests of programs through whose token has that role. It answers the others with fail, which is
-// called like http.Error.
-func (d *Door) Needs(role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int)) http.Handler {
+// Require passes a request to next if its token has the role. Otherwise it calls fail, which works like http.Error.
+func (d *Authorizer) Require(role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int)) http.Handler {
 	if d == nil {
 		return next
 	}

@@ -1,3 +1,9 @@
-// Package shell reads what people type in a shell about a module of a cluster: names, values and paths. It recognises
-// what the shell has made of them, and says how to type them.
+// Package cliargs parses command-line arguments that refer to a deployed module: the names of depots and PStates,
+// values and paths.
+//
+// A value is JSON, a UUID or a Go expression. Paths and Go expressions are evaluated by the interpreter, and may use
+// the record types in the module's source. A shell expands an unquoted *depot or $$pstate before the program sees it,
+// so the package recognizes the results of such expansions, and its errors show how to quote the argument.
+//
+// The package only parses: it sends nothing to the cluster.
 package cliargs

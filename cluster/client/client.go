@@ -49,8 +49,8 @@ type Greeting struct {
 	// Worker is set when another worker of the instance opens the link, and Sum is that of its program.
 	Worker *int   `json:"worker,omitempty"`
 	Sum    uint64 `json:"sum,omitempty"`
-	// Kept asks for what the worker has kept for an update, and nothing else.
-	Kept bool `json:"kept,omitempty"`
+	// Metadata requests only the module's metadata.
+	Metadata bool `json:"kept,omitempty"`
 	// Busy asks for what holds its threads, and nothing else.
 	Busy bool `json:"busy,omitempty"`
 	// Telemetry asks for a telemetry.Worker, and nothing else.

@@ -17,7 +17,7 @@ type Failed struct {
 func FailedAppend(err error, sent bool) Failed {
 	stored, known := false, true
 	if sent {
-		stored, known = task.Kept(err)
+		stored, known = task.AppendOutcome(err)
 	}
 	said := func(begins error, goesOn string) string {
 		if errors.Is(err, begins) {

@@ -31,12 +31,12 @@ type pace struct {
 
 var usualPace = pace{refresh: 2 * time.Second, stalled: 3 * time.Second, remember: 10 * time.Minute}
 
-// anyNode sends the calls of a client to a node that answers. It prefers the node that was opened, keeps its list of
+// failover sends the calls of a client to a node that answers. It prefers the node that was opened, keeps its list of
 // the others current, and fails over when the current node is unreachable or stalls.
 //
 // It intercepts gRPC calls, so every method of its api.Clients fails over. Repeating a call is safe: a command keeps
 // its ID, and the conductors apply it once.
-type anyNode struct {
+type failover struct {
 	home     string // the address that was opened
 	security *tls.Config
 	pace     pace
@@ -71,8 +71,8 @@ type choice struct {
 }
 
 // newAnyNode returns an anyNode that knows one node until it is started. It has to be closed.
-func newAnyNode(address string, security *tls.Config, p pace) (*anyNode, error) {
-	a := &anyNode{
+func newAnyNode(address string, security *tls.Config, p pace) (*failover, error) {
+	a := &failover{
 		home: address, security: security, pace: p, clients: map[string]*api.Client{}, known: map[string]listed{},
 	}
 	if err := a.dial(address); err != nil {
@@ -84,7 +84,7 @@ func newAnyNode(address string, security *tls.Config, p pace) (*anyNode, error) 
 }
 
 // dial adds a client for an address, which connects with its first call. a.mu is held.
-func (a *anyNode) dial(address string) error {
+func (a *failover) dial(address string) error {
 	if a.clients[address] != nil {
 		return nil
 	}
@@ -96,7 +96,7 @@ func (a *anyNode) dial(address string) error {
 }
 
 // start waits for the first node's state, learns of the other nodes, and watches them from then on.
-func (a *anyNode) start(ctx context.Context) error {
+func (a *failover) start(ctx context.Context) error {
 	seen, err := a.now().Newer(ctx, api.StateQuery{})
 	if err != nil {
 		return err
@@ -108,14 +108,14 @@ func (a *anyNode) start(ctx context.Context) error {
 }
 
 // now returns the node that gets the calls.
-func (a *anyNode) now() *choice {
+func (a *failover) now() *choice {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.current
 }
 
 // choose replaces the current node, unless another goroutine has done so. Calls in flight move to the new node.
-func (a *anyNode) choose(was *choice, address string) {
+func (a *failover) choose(was *choice, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.current != was || a.clients[address] == nil {
@@ -132,12 +132,12 @@ func (a *anyNode) choose(was *choice, address string) {
 type directKey struct{}
 
 // directly returns the context for a probe of one node.
-func (a *anyNode) directly(ctx context.Context) (context.Context, context.CancelFunc) {
+func (a *failover) directly(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithValue(ctx, directKey{}, true), a.pace.stalled)
 }
 
 // route is the gRPC interceptor that sends a call to the current node, and to another one if that fails.
-func (a *anyNode) route(
+func (a *failover) route(
 	ctx context.Context, method string, q, answer any, own *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	opts ...grpc.CallOption,
 ) error {
@@ -175,7 +175,7 @@ func (a *anyNode) route(
 }
 
 // watch checks the current node and refreshes the list of nodes until the client is closed.
-func (a *anyNode) watch() {
+func (a *failover) watch() {
 	for {
 		select {
 		case <-a.alive.Done():
@@ -193,7 +193,7 @@ func (a *anyNode) watch() {
 }
 
 // refresh asks a node for the list of nodes.
-func (a *anyNode) refresh(ctx context.Context, n *choice) error {
+func (a *failover) refresh(ctx context.Context, n *choice) error {
 	ctx, cancel := a.directly(ctx)
 	defer cancel()
 	nodes, err := n.Nodes(ctx)
@@ -223,7 +223,7 @@ func (a *anyNode) refresh(ctx context.Context, n *choice) error {
 }
 
 // probe checks that the node at an address has the state of this cluster: another one may have taken the address.
-func (a *anyNode) probe(ctx context.Context, address string) error {
+func (a *failover) probe(ctx context.Context, address string) error {
 	a.mu.Lock()
 	c := a.clients[address]
 	a.mu.Unlock()
@@ -240,7 +240,7 @@ func (a *anyNode) probe(ctx context.Context, address string) error {
 }
 
 // failOver probes all nodes at once and chooses the first other one that answers. It returns the addresses.
-func (a *anyNode) failOver(ctx context.Context, from *choice) []string {
+func (a *failover) failOver(ctx context.Context, from *choice) []string {
 	a.mu.Lock()
 	addresses := slices.Sorted(maps.Keys(a.clients))
 	a.mu.Unlock()
@@ -272,7 +272,7 @@ func (a *anyNode) failOver(ctx context.Context, from *choice) []string {
 }
 
 // outage returns an error with the addresses tried while no node answers, and nil otherwise.
-func (a *anyNode) outage() error {
+func (a *failover) outage() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.tried == nil {
@@ -284,7 +284,7 @@ func (a *anyNode) outage() error {
 }
 
 // close ends the watch and all connections.
-func (a *anyNode) close() (err error) {
+func (a *failover) close() (err error) {
 	a.end()
 	a.watching.Wait()
 	a.mu.Lock()

@@ -14,9 +14,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Kept asks a worker of a module for what an update of it has to fit: engine.Launch.After. A worker that dies meanwhile
-// is followed by another one, which is asked then.
-func (c *Cluster) Kept(ctx context.Context, module string) ([]byte, error) {
+// ModuleMetadata fetches from a worker the metadata that an update must be compatible with (engine.Launch.After). It
+// retries if the worker crashes during the call.
+func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for n := 0; ; n++ {
@@ -37,7 +37,7 @@ func (c *Cluster) kept(ctx context.Context, module string) ([]byte, error) {
 		return nil, err
 	}
 	i := slices.IndexFunc(place.Workers, func(w Worker) bool { return w.Address != "" })
-	b, err := c.once(ctx, place, i, Greeting{Module: module, Kept: true})
+	b, err := c.once(ctx, place, i, Greeting{Module: module, Metadata: true})
 	if err != nil {
 		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, err)
 	}

@@ -18,13 +18,13 @@ type module struct {
 	name string
 
 	mu      sync.Mutex
-	now     *view // nil while nobody serves it
+	now     *routeTable // nil while nobody serves it
 	changed chan struct{}
 	sent    uint64
 	waiting []waiting
 	// parked waits for workers that are missing in the latest view, until the next one.
 	parked []waiting
-	latest *view // the view that serves, is about to, or did last
+	latest *routeTable // the view that serves, is about to, or did last
 	// counts says that somebody looks how long they wait.
 	counts bool
 	gone   error
@@ -37,7 +37,7 @@ func newModule(c *Cluster, name string) *module {
 }
 
 // view returns the module as it is served, and waits until it is.
-func (m *module) view() (*view, error) {
+func (m *module) view() (*routeTable, error) {
 	m.mu.Lock()
 	v, gone := m.now, m.gone
 	m.mu.Unlock()
@@ -68,7 +68,7 @@ func (m *module) change() {
 }
 
 // send sends a message that has the numbers of a view.
-func (m *module) send(of *view, msg task.Message) {
+func (m *module) send(of *routeTable, msg task.Message) {
 	m.mu.Lock()
 	m.sent++
 	m.dispatch(&m.waiting, waiting{of: of, m: msg, n: m.sent}, m.now)
@@ -76,7 +76,7 @@ func (m *module) send(of *view, msg task.Message) {
 
 // again sends a message once more, which a view has not served. A later view may be serving already: a worker can
 // learn of another one's crash after this process has.
-func (m *module) again(v *view, w waiting) {
+func (m *module) again(v *routeTable, w waiting) {
 	w.since = time.Time{}
 	m.mu.Lock()
 	m.lose(v)
@@ -84,7 +84,7 @@ func (m *module) again(v *view, w waiting) {
 }
 
 // park keeps a message for a worker that is missing in a view, unless a later view has replaced that.
-func (m *module) park(v *view, w waiting) {
+func (m *module) park(v *routeTable, w waiting) {
 	m.mu.Lock()
 	if v == m.latest {
 		m.dispatch(&m.parked, w, nil)
@@ -94,7 +94,7 @@ func (m *module) park(v *view, w waiting) {
 }
 
 // dispatch passes a message to a view, or keeps it in a list if that is nil. It releases m.mu, which is held.
-func (m *module) dispatch(list *[]waiting, w waiting, to *view) {
+func (m *module) dispatch(list *[]waiting, w waiting, to *routeTable) {
 	gone := m.gone
 	if to == nil && gone == nil {
 		m.keep(list, w)
@@ -109,13 +109,13 @@ func (m *module) dispatch(list *[]waiting, w waiting, to *view) {
 }
 
 // lost is told when a view serves no longer.
-func (m *module) lost(v *view) {
+func (m *module) lost(v *routeTable) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.lose(v)
 }
 
-func (m *module) lose(v *view) {
+func (m *module) lose(v *routeTable) {
 	if m.now == v && m.gone == nil {
 		m.now = nil
 		go m.find(v)
@@ -123,12 +123,12 @@ func (m *module) lose(v *view) {
 }
 
 // find looks for the workers, until some serve the module, and gives them what waits.
-func (m *module) find(before *view) {
+func (m *module) find(before *routeTable) {
 	ctx := m.c.alive
 	for n := 0; ctx.Err() == nil; n++ {
 		place, err := m.c.where.Place(ctx, m.name, 0)
 		if err == nil {
-			var v *view
+			var v *routeTable
 			if v, err = m.connect(ctx, place, before); err == nil {
 				if before != nil {
 					before.drained(v)
@@ -152,7 +152,7 @@ func (m *module) find(before *view) {
 }
 
 // serve makes a view the one that serves, when it has got what waits. It reports false when the view is over before.
-func (m *module) serve(v *view) bool {
+func (m *module) serve(v *routeTable) bool {
 	m.mu.Lock()
 	m.waiting = append(m.waiting, m.parked...)
 	m.parked, m.latest = nil, v

@@ -36,7 +36,7 @@ type Opened struct {
 	*engine.Cluster
 	modules *Cluster
 	host    *link.Host
-	nodes   *anyNode
+	nodes   *failover
 }
 
 var _ engine.Client = (*Opened)(nil)
@@ -162,9 +162,9 @@ func (o *Opened) Program(module string) (*task.Program, error) {
 	return p, err
 }
 
-// Kept is what an update of a module has to fit.
-func (o *Opened) Kept(ctx context.Context, module string) ([]byte, error) {
-	return o.modules.Kept(ctx, module)
+// ModuleMetadata returns the metadata that an update of the module must be compatible with.
+func (o *Opened) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
+	return o.modules.ModuleMetadata(ctx, module)
 }
 
 // Busy is what holds threads of a module, so that everything on their tasks waits.

@@ -86,13 +86,13 @@ func (s *shop) start(worker int, address string) *link.Host {
 }
 
 // view waits until the module is served.
-func (s *shop) view() *view {
+func (s *shop) view() *routeTable {
 	s.t.Helper()
 	_, g, err := s.c.Module("Shop")
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return g.(*view)
+	return g.(*routeTable)
 }
 
 // call is a message for a task that may be repeated.
@@ -171,7 +171,7 @@ func TestAddressOfAnotherWorker(t *testing.T) {
 func TestAppendWithoutWorkers(t *testing.T) {
 	for want, outage := range map[string]error{
 		`nothing was stored: module Shop: none of its workers has responded (waited 30s); run "ramaworkshop status Shop" for details`: nil,
-		"nothing was stored: module Shop: cannot locate its workers: cannot reach a node (tried a:1, b:1)": (&anyNode{
+		"nothing was stored: module Shop: cannot locate its workers: cannot reach a node (tried a:1, b:1)": (&failover{
 			tried: []string{"a:1", "b:1"},
 		}).outage(),
 	} {

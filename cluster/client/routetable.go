@@ -17,22 +17,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// view is a module as certain processes serve it. To the engine it is the group that takes its messages.
-type view struct {
+// routeTable routes a module's messages to the worker processes that currently serve the module. A change of workers
+// creates a new routeTable.
+type routeTable struct {
 	m     *module
 	place *Place
 	prog  *task.Program
-	ways  []*way // by worker, nil for one that is not there
-	// silent are the ways to workers that should be there, and have not said anything yet. What is for them waits.
-	silent []*way
+	// conns are the connections by worker number; nil for a worker that is unavailable.
+	conns []*workerConn
+	// silent are the connections to workers that have not responded yet. Messages for them wait.
+	silent []*workerConn
 	// leaves is set when one of the workers has said that another takes its place.
 	leaves atomic.Bool
 }
 
-var _ task.Group = (*view)(nil)
+var _ task.Group = (*routeTable)(nil)
 
-// way is the link to a worker. It may serve several views, one after the other.
-type way struct {
+// workerConn is the connection to one worker. It can outlive a routeTable and be reused by the next one.
+type workerConn struct {
 	Worker
 	instance uint64
 	link     *link.Link
@@ -47,14 +49,14 @@ type way struct {
 	early  [][]byte
 	begun  bool
 
-	mu   sync.Mutex
-	view *view
-	gone error
+	mu    sync.Mutex
+	table *routeTable
+	gone  error
 }
 
 // connect opens the links to the workers of a place. Those to processes that served before go on.
-func (m *module) connect(ctx context.Context, place *Place, before *view) (*view, error) {
-	v := &view{m: m, place: place}
+func (m *module) connect(ctx context.Context, place *Place, before *routeTable) (*routeTable, error) {
+	v := &routeTable{m: m, place: place}
 	// When the module moves meanwhile, nobody may ever answer here.
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -68,11 +70,11 @@ func (m *module) connect(ctx context.Context, place *Place, before *view) (*view
 		}
 	}()
 	for i, w := range place.Workers {
-		v.ways = append(v.ways, m.way(place.Instance, i, w, before))
+		v.conns = append(v.conns, m.way(place.Instance, i, w, before))
 	}
 	if before != nil {
 		for _, w := range before.silent {
-			if w != nil && !slices.Contains(v.ways, w) {
+			if w != nil && !slices.Contains(v.conns, w) {
 				w.end(task.ErrCrashed)
 			}
 		}
@@ -80,8 +82,8 @@ func (m *module) connect(ctx context.Context, place *Place, before *view) (*view
 	m.hear(ctx, v)
 	for w := range v.there() {
 		if err := w.greeted(ctx); err != nil {
-			for _, w := range slices.Concat(v.ways, v.silent) {
-				if w != nil && (before == nil || !slices.Contains(before.ways, w)) {
+			for _, w := range slices.Concat(v.conns, v.silent) {
+				if w != nil && (before == nil || !slices.Contains(before.conns, w)) {
 					w.link.Close()
 				}
 			}
@@ -91,19 +93,19 @@ func (m *module) connect(ctx context.Context, place *Place, before *view) (*view
 	}
 	for w := range v.there() {
 		w.mu.Lock()
-		w.view = v
+		w.table = v
 		w.mu.Unlock()
 	}
 	return v, nil
 }
 
 // way is the way to a worker, nil where it is not there.
-func (m *module) way(instance uint64, i int, w Worker, before *view) *way {
-	if before != nil && i < len(before.ways) {
+func (m *module) way(instance uint64, i int, w Worker, before *routeTable) *workerConn {
+	if before != nil && i < len(before.conns) {
 		if s := before.silent[i]; s != nil && s.is(instance, w) {
 			return s
 		}
-		if was := before.ways[i]; was != nil && was.is(instance, w) {
+		if was := before.conns[i]; was != nil && was.is(instance, w) {
 			return was
 		} else if was != nil && was.instance == instance { // it has died, and another process is in its place
 			was.end(task.ErrCrashed)
@@ -120,7 +122,7 @@ const soon = time.Second
 
 // hear waits for the first words of the workers. One that is silent while others speak may be dead, and nobody has
 // noticed yet: others go on without it. When it speaks after all, the view is made anew.
-func (m *module) hear(ctx context.Context, v *view) {
+func (m *module) hear(ctx context.Context, v *routeTable) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var hearing sync.WaitGroup
@@ -134,15 +136,15 @@ func (m *module) hear(ctx context.Context, v *view) {
 		})
 	}
 	hearing.Wait()
-	v.silent = make([]*way, len(v.ways))
-	if !slices.ContainsFunc(v.ways, (*way).speaks) {
+	v.silent = make([]*workerConn, len(v.conns))
+	if !slices.ContainsFunc(v.conns, (*workerConn).speaks) {
 		return // whoever asks them first says why
 	}
-	for i, w := range v.ways {
+	for i, w := range v.conns {
 		if w == nil || w.speaks() {
 			continue
 		}
-		v.ways[i], v.silent[i] = nil, w
+		v.conns[i], v.silent[i] = nil, w
 		go func() {
 			if <-w.said; w.speaks() {
 				m.lost(v)
@@ -152,7 +154,7 @@ func (m *module) hear(ctx context.Context, v *view) {
 }
 
 // speaks reports whether the worker has said something, and has not gone since.
-func (w *way) speaks() bool {
+func (w *workerConn) speaks() bool {
 	if w == nil {
 		return false
 	}
@@ -167,9 +169,9 @@ func (w *way) speaks() bool {
 }
 
 // there are the ways to workers that are there.
-func (v *view) there() iter.Seq[*way] {
-	return func(yield func(*way) bool) {
-		for _, w := range v.ways {
+func (v *routeTable) there() iter.Seq[*workerConn] {
+	return func(yield func(*workerConn) bool) {
+		for _, w := range v.conns {
 			if w != nil && !yield(w) {
 				return
 			}
@@ -177,8 +179,8 @@ func (v *view) there() iter.Seq[*way] {
 	}
 }
 
-func (m *module) dial(instance uint64, i int, worker Worker) *way {
-	w := &way{Worker: worker, instance: instance, catalog: make(chan []byte, 1), said: make(chan struct{})}
+func (m *module) dial(instance uint64, i int, worker Worker) *workerConn {
+	w := &workerConn{Worker: worker, instance: instance, catalog: make(chan []byte, 1), said: make(chan struct{})}
 	hello, _ := json.Marshal(Greeting{ // of plain fields
 		Wire: task.WireVersion, Catalog: task.CatalogVersion, Module: m.name, Instance: instance,
 	})
@@ -187,14 +189,14 @@ func (m *module) dial(instance uint64, i int, worker Worker) *way {
 }
 
 // is reports whether the way leads to that process, and is open.
-func (w *way) is(instance uint64, worker Worker) bool {
+func (w *workerConn) is(instance uint64, worker Worker) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.gone == nil && w.instance == instance && w.Worker == worker
 }
 
 // greeted waits for the catalog, which is the first that a worker says.
-func (w *way) greeted(ctx context.Context) error {
+func (w *workerConn) greeted(ctx context.Context) error {
 	if w.conn.Load() != nil {
 		return nil
 	}
@@ -227,7 +229,7 @@ func (w *way) greeted(ctx context.Context) error {
 }
 
 // send sends what the worker gets in any case, or is told that it is too long.
-func (w *way) send(b []byte) error {
+func (w *workerConn) send(b []byte) error {
 	err := w.link.Send(b)
 	if err != nil && len(b) <= link.Longest {
 		return fmt.Errorf("%w (%w)", task.ErrMoved, err)
@@ -236,14 +238,14 @@ func (w *way) send(b []byte) error {
 }
 
 // Receive implements link.Handler.
-func (w *way) Receive(l *link.Link, messages [][]byte) {
+func (w *workerConn) Receive(l *link.Link, messages [][]byte) {
 	if err := w.take(messages); err != nil {
 		l.Close()
 		w.Gone(l, err)
 	}
 }
 
-func (w *way) take(messages [][]byte) error {
+func (w *workerConn) take(messages [][]byte) error {
 	w.taking.Lock()
 	defer w.taking.Unlock()
 	for _, b := range messages {
@@ -265,14 +267,14 @@ func (w *way) take(messages [][]byte) error {
 }
 
 // Gone implements link.Handler.
-func (w *way) Gone(_ *link.Link, why error) {
+func (w *workerConn) Gone(_ *link.Link, why error) {
 	w.mu.Lock()
 	if w.gone != nil {
 		w.mu.Unlock()
 		return
 	}
 	w.gone = why
-	v := w.view
+	v := w.table
 	w.mu.Unlock()
 	w.hush.Do(func() { close(w.said) })
 	if v != nil {
@@ -287,8 +289,8 @@ func (w *way) Gone(_ *link.Link, why error) {
 }
 
 // isOver reports whether the view cannot serve any more.
-func (v *view) isOver() bool {
-	if v.leaves.Load() || slices.ContainsFunc(v.silent, (*way).speaks) {
+func (v *routeTable) isOver() bool {
+	if v.leaves.Load() || slices.ContainsFunc(v.silent, (*workerConn).speaks) {
 		return true
 	}
 	for w := range v.there() {
@@ -304,8 +306,8 @@ func (v *view) isOver() bool {
 
 // outdated reports whether a new view could reach workers that this one does not: the module has moved, or the link to
 // a silent worker has come up or has ended.
-func (v *view) outdated() bool {
-	if v.isOver() || slices.ContainsFunc(v.silent, func(w *way) bool { return w != nil && !w.is(w.instance, w.Worker) }) {
+func (v *routeTable) outdated() bool {
+	if v.isOver() || slices.ContainsFunc(v.silent, func(w *workerConn) bool { return w != nil && !w.is(w.instance, w.Worker) }) {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(v.m.c.alive, retryParked)
@@ -315,12 +317,12 @@ func (v *view) outdated() bool {
 }
 
 // movedTo reports whether other processes serve a place than this view.
-func (v *view) movedTo(p *Place) bool {
+func (v *routeTable) movedTo(p *Place) bool {
 	return p.Instance != v.place.Instance || !slices.Equal(p.Workers, v.place.Workers)
 }
 
 // follow looks whether the module moves.
-func (v *view) follow() {
+func (v *routeTable) follow() {
 	version := v.place.Version
 	for n := 0; v.m.c.alive.Err() == nil && !v.isOver(); n++ {
 		place, err := v.m.c.where.Place(v.m.c.alive, v.m.name, version)
@@ -341,31 +343,31 @@ func (v *view) follow() {
 
 // drained waits a while for the answers of workers that serve in the next view no more: what they have not done goes
 // there in the order in which it was sent.
-func (v *view) drained(next *view) {
+func (v *routeTable) drained(next *routeTable) {
 	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		waits := func(w *way) bool { return w != nil && !slices.Contains(next.ways, w) && w.conn.Load().Waits() }
-		if !slices.ContainsFunc(v.ways, waits) {
+		waits := func(w *workerConn) bool { return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits() }
+		if !slices.ContainsFunc(v.conns, waits) {
 			return
 		}
 	}
 }
 
 // end closes the links.
-func (v *view) end(why error) {
-	for _, w := range slices.Concat(v.ways, v.silent) {
+func (v *routeTable) end(why error) {
+	for _, w := range slices.Concat(v.conns, v.silent) {
 		if w != nil {
 			w.end(why)
 		}
 	}
 }
 
-func (w *way) end(why error) {
+func (w *workerConn) end(why error) {
 	w.link.Close()
 	w.Gone(w.link, why)
 }
 
 // pass sends a message, which may have the numbers of another view.
-func (v *view) pass(w waiting) {
+func (v *routeTable) pass(w waiting) {
 	if w.of.place.Instance != v.place.Instance {
 		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.of.prog, v.prog)); err != nil {
 			refuse(w.m, err)
@@ -373,7 +375,7 @@ func (v *view) pass(w waiting) {
 		}
 		w.of = v
 	}
-	way := v.ways[v.prog.ThreadOf(w.m.Dest())%len(v.ways)]
+	way := v.conns[v.prog.ThreadOf(w.m.Dest())%len(v.conns)]
 	if way == nil {
 		v.m.park(v, w)
 		return
@@ -384,7 +386,7 @@ func (v *view) pass(w waiting) {
 
 // reply takes the answer to a message. When the worker has not served it, its successor is asked.
 type reply struct {
-	v  *view
+	v  *routeTable
 	w  waiting
 	to task.Reply
 }
@@ -420,19 +422,19 @@ func unanswered(err error) bool {
 }
 
 // Send implements task.Group.
-func (v *view) Send(m task.Message) { v.m.send(v, m) }
+func (v *routeTable) Send(m task.Message) { v.m.send(v, m) }
 
 // errElsewhere says who may end a module.
 var errElsewhere = errors.New("the module runs on a remote cluster and cannot be stopped from this process")
 
 // Stop implements task.Group.
-func (*view) Stop(error) error { return errElsewhere }
+func (*routeTable) Stop(error) error { return errElsewhere }
 
 // Retire implements task.Group.
-func (*view) Retire(context.Context) (*task.Estate, error) { return nil, errElsewhere }
+func (*routeTable) Retire(context.Context) (*task.Estate, error) { return nil, errElsewhere }
 
 // Leave implements task.Group.
-func (*view) Leave(context.Context, bool) (*task.Estate, error) { return nil, errElsewhere }
+func (*routeTable) Leave(context.Context, bool) (*task.Estate, error) { return nil, errElsewhere }
 
 // Pass implements task.Group.
-func (*view) Pass(*task.Estate, func(m task.Message) error) {}
+func (*routeTable) Pass(*task.Estate, func(m task.Message) error) {}

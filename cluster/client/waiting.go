@@ -10,7 +10,7 @@ import (
 
 // waiting is a message that waits, with the view whose numbers it has.
 type waiting struct {
-	of    *view
+	of    *routeTable
 	m     task.Message
 	n     uint64 // in the order in which they were sent
 	since time.Time

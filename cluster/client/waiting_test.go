@@ -51,7 +51,7 @@ func TestWaitsNoLonger(t *testing.T) {
 	m.tire()
 	for i, want := range []struct{ kept, known bool }{{false, true}, {false, false}, {true, true}} {
 		err := answered(t, fs[i])
-		if kept, known := task.Kept(err); kept != want.kept || known != want.known ||
+		if kept, known := task.AppendOutcome(err); kept != want.kept || known != want.known ||
 			!strings.Contains(err.Error(), "module Shop: the worker for task 3 is unavailable (waited 30s)") {
 			t.Errorf("%d: stored %v, known %v: %v", i, kept, known, err)
 		}
@@ -66,7 +66,7 @@ func TestGivenUp(t *testing.T) {
 	c := New(nowhere{}, nil)
 	defer c.Close()
 	m := &module{c: c, name: "Shop", changed: make(chan struct{})}
-	v := &view{m: m, place: &Place{}, prog: &task.Program{Tasks: 1, Threads: 1}, ways: []*way{nil}}
+	v := &routeTable{m: m, place: &Place{}, prog: &task.Program{Tasks: 1, Threads: 1}, conns: []*workerConn{nil}}
 	gone, waits := task.NewFuture(), task.NewFuture()
 	m.keep(&m.waiting, waiting{of: v, m: &task.Append{Reply: gone}})
 	m.keep(&m.waiting, waiting{of: v, m: &task.Append{Reply: waits}})

@@ -72,7 +72,7 @@ func (c *Cluster) Update(
 	if i == nil {
 		return nil, nil, fmt.Errorf("update %s: the module is not running: %s", m.Name, now.Reason)
 	}
-	kept, err := c.kept(ctx, now)
+	kept, err := c.metadata(ctx, now)
 	if err != nil {
 		return nil, nil, fmt.Errorf("update %s: %w", m.Name, err)
 	}
@@ -132,7 +132,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 		}
 		args.Delete = nil
 		soon, cancel := context.WithTimeout(ctx, recovery)
-		args.After, err = c.Kept(soon, module)
+		args.After, err = c.ModuleMetadata(soon, module)
 		cancel()
 		if err == nil {
 			scale.Args, err = json.Marshal(args)

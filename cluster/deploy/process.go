@@ -2,6 +2,7 @@ package deploy
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -19,15 +20,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/otlp"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// Work is the main function of a worker's process, which its node has started: package supervisor says what comes on in
-// and is said on out. log takes everything else.
-func Work(ctx context.Context, in io.Reader, out, log io.Writer) error {
+// Main is the main function of a worker process. in and out carry the protocol that package supervisor describes, and
+// log receives all other output.
+func Main(ctx context.Context, in io.Reader, out, log io.Writer) error {
 	lines := bufio.NewReader(in)
 	first, err := lines.ReadBytes('\n')
 	if err != nil {
@@ -115,7 +117,7 @@ func (p *process) run(ctx context.Context, out io.Writer) error {
 	go failures.write(ctx, out)
 	cfg.Failed = failures.add
 	if p.spec.Worker == 0 {
-		cfg.Kept = p.leave
+		cfg.SaveMetadata = p.saveMetadata
 	}
 	if p.spec.Successor {
 		if order, err := p.wait(ctx, cfg, out); err != nil || order != "run" {
@@ -237,4 +239,27 @@ func (l *logged) Write(b []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.w.Write(b)
+}
+
+// saveMetadata saves the module's metadata to the conductors.
+func (p *process) saveMetadata(ctx context.Context, kept []byte) error {
+	now, _ := json.Marshal(SavedMetadata{Instance: p.spec.Instance, Metadata: kept}) // of plain fields
+	for {
+		seen, err := p.node.State(ctx, api.StateQuery{Fresh: true})
+		if err == nil {
+			m := seen.State.Modules[p.spec.Module]
+			if m == nil || bytes.Equal(m.Metadata.Bytes, now) {
+				return nil
+			}
+			_, err = p.node.Do(ctx, &meta.SetMetadata{Module: m.Name, Version: m.Metadata.Version, Bytes: now})
+		}
+		if err == nil {
+			return nil
+		}
+		// Retry after a concurrent change, and for as long as there is no leader.
+		timedOut := api.Later(err) || errors.Is(err, context.DeadlineExceeded)
+		if ctx.Err() != nil || !timedOut && !errors.Is(err, meta.ErrVersion) {
+			return fmt.Errorf("cannot save the module's metadata to the conductors: %w", err)
+		}
+	}
 }

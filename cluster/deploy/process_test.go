@@ -18,7 +18,7 @@ func TestWorkerFails(t *testing.T) {
 		`{"args": {}, "before": {"instance": 1}}`: "the request to scale the module does not include the module's metadata",
 	} {
 		var out strings.Builder
-		err := deploy.Work(t.Context(), strings.NewReader(line+"\n"), &out, io.Discard)
+		err := deploy.Main(t.Context(), strings.NewReader(line+"\n"), &out, io.Discard)
 		if said := out.String(); err != nil || !strings.HasPrefix(said, "failed ") || !strings.Contains(said, want) {
 			t.Errorf("%s: it says %q, %v, want failed ...%s...", line, said, err, want)
 		}
@@ -30,7 +30,7 @@ func TestHeartbeatWithPendingOrders(t *testing.T) {
 	in, orders := io.Pipe()
 	printed, out := io.Pipe()
 	done := make(chan error)
-	go func() { done <- deploy.Work(t.Context(), in, out, io.Discard) }()
+	go func() { done <- deploy.Main(t.Context(), in, out, io.Discard) }()
 	lines := bufio.NewScanner(printed)
 	for _, order := range []string{`{"heartbeat": true}`, "ping", "run\nping", "leave\nping"} {
 		fmt.Fprintln(orders, order)

@@ -190,3 +190,10 @@ func module(p *interp.Program, name string) (*engine.Module, error) {
 	}
 	return ramabridge.Module(def)
 }
+
+// SavedMetadata is the copy of a module's metadata that a worker saves to the conductors when it starts. It allows an
+// update of a module whose workers can no longer run.
+type SavedMetadata struct {
+	Instance uint64 `json:"instance"`
+	Metadata []byte `json:"kept"`
+}

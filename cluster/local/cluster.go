@@ -148,7 +148,7 @@ func (c *Cluster) see(nodes []*Node) error {
 	if err != nil {
 		return err
 	}
-	off := netfault.Read(c.path("cut"))
+	off := netfault.IsolatedNodes(c.path("cut"))
 	for _, n := range nodes {
 		n.PID, n.Paused, n.Cut = 0, false, slices.Contains(off, n.Name)
 		if p := all.node(c.dir, n.Name); p != nil {

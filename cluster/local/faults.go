@@ -89,7 +89,7 @@ func (c *Cluster) Partition(ctx context.Context, name string) error {
 		if err := os.WriteFile(filepath.Join(c.path("cut"), name), nil, 0o644); err != nil {
 			return err
 		}
-		time.Sleep(netfault.Noticed)
+		time.Sleep(netfault.MaxDelay)
 		return nil
 	})
 }
@@ -103,7 +103,7 @@ func (c *Cluster) Heal(ctx context.Context, name string) error {
 		if err := os.Remove(filepath.Join(c.path("cut"), name)); err != nil {
 			return err
 		}
-		time.Sleep(netfault.Noticed)
+		time.Sleep(netfault.MaxDelay)
 		return nil
 	})
 }

@@ -36,7 +36,7 @@ var actions = map[string]func() Action{
 	"destroy":      func() Action { return &Destroy{} },
 	"report":       func() Action { return &Report{} },
 	"gone":         func() Action { return &Gone{} },
-	"keep":         func() Action { return &Keep{} },
+	"keep":         func() Action { return &SetMetadata{} },
 	"set-option":   func() Action { return &SetOption{} },
 	"create-token": func() Action { return &CreateToken{} },
 	"revoke-token": func() Action { return &RevokeToken{} },

@@ -106,12 +106,12 @@ func (d *draft) number(i *Instance) {
 	d.Last++
 	i.Number = d.Last
 	epoch := uint64(0)
-	for _, g := range i.Groups {
+	for _, g := range i.Assignments {
 		epoch = max(epoch, g.Epoch)
 	}
-	i.Groups = nil
+	i.Assignments = nil
 	for t := range i.Threads {
-		i.Groups = append(i.Groups, Group{Leader: t % len(i.Workers), Epoch: epoch + 1})
+		i.Assignments = append(i.Assignments, Assignment{Worker: t % len(i.Workers), Epoch: epoch + 1})
 	}
 }
 
@@ -291,7 +291,7 @@ func (m *Module) Stuck() *Worker {
 // Served reports whether some of the workers have run, of an instance that has not run as a whole yet: a group that
 // begins gets another epoch than those that never did.
 func (i *Instance) Served() bool {
-	return slices.ContainsFunc(i.Groups, func(g Group) bool { return g.Epoch != i.Groups[0].Epoch })
+	return slices.ContainsFunc(i.Assignments, func(g Assignment) bool { return g.Epoch != i.Assignments[0].Epoch })
 }
 
 // Destroy ends a module and removes its data.

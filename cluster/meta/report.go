@@ -40,9 +40,9 @@ func (r *Report) apply(d *draft) (uint64, error) {
 			"sent", r.Worker, r.Module)
 	}
 	if r.State == Serving && (w.State != Serving || r.Incarnation != w.Incarnation) {
-		for g := range i.Groups {
-			if i.Groups[g].Leader == r.Worker {
-				i.Groups[g].Epoch++
+		for g := range i.Assignments {
+			if i.Assignments[g].Worker == r.Worker {
+				i.Assignments[g].Epoch++
 			}
 		}
 	}
@@ -90,7 +90,7 @@ func (d *draft) back(m *Module, i *Instance, why string) {
 	for n, w := range before.Workers {
 		before.Workers[n] = Worker{Node: w.Node, State: Starting}
 	}
-	before.Groups, before.Leaving = i.Groups, false
+	before.Assignments, before.Leaving = i.Assignments, false
 	d.number(before)
 	i.Leaving = true
 	m.Before, m.Instances = nil, []*Instance{i, before}
@@ -101,7 +101,7 @@ func (d *draft) back(m *Module, i *Instance, why string) {
 func (d *draft) fall(m *Module, i *Instance, why string) {
 	switch {
 	case m.State == Launching:
-		m.State, m.Reason, m.Instances, m.Kept, m.Options = Failed, why, nil, Kept{}, nil
+		m.State, m.Reason, m.Instances, m.Metadata, m.Options = Failed, why, nil, ModuleMetadata{}, nil
 	case i == m.Next() && (m.State == Scaling || !m.Now().Leaving):
 		m.Reason = fmt.Sprintf("%s failed and the module is unchanged: %s", map[ModuleState]string{
 			Updating: "the update", Scaling: "scaling",
@@ -174,24 +174,24 @@ func (i *Instance) on(node string) bool {
 	return slices.ContainsFunc(i.Workers, func(w Worker) bool { return w.Node == node && w.State != Lost })
 }
 
-// Keep replaces what the engine keeps for a module, if Version is the one that is there.
-type Keep struct {
+// SetMetadata replaces a module's ModuleMetadata if the stored metadata still has the given Version.
+type SetMetadata struct {
 	Module  string `json:"module"`
 	Version uint64 `json:"version"`
 	Bytes   []byte `json:"bytes"`
 }
 
-func (k *Keep) apply(d *draft) (uint64, error) {
+func (k *SetMetadata) apply(d *draft) (uint64, error) {
 	m, err := d.edit(k.Module)
 	if err != nil {
 		return 0, err
 	}
-	if m.Kept.Version != k.Version {
+	if m.Metadata.Version != k.Version {
 		return 0, refuse(ErrVersion, "the stored metadata of module %s is at version %d, but the request expected version "+
-			"%d: read the metadata again", k.Module, m.Kept.Version,
+			"%d: read the metadata again", k.Module, m.Metadata.Version,
 			k.Version)
 	}
-	m.Kept = Kept{k.Version + 1, k.Bytes}
+	m.Metadata = ModuleMetadata{k.Version + 1, k.Bytes}
 	return 0, nil
 }
 

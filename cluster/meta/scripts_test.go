@@ -121,8 +121,8 @@ func describe(out *strings.Builder, s *State) {
 		if m.Reason != "" {
 			fmt.Fprintf(out, ": %s", m.Reason)
 		}
-		if m.Kept.Version > 0 {
-			fmt.Fprintf(out, ", kept %d: %s", m.Kept.Version, m.Kept.Bytes)
+		if m.Metadata.Version > 0 {
+			fmt.Fprintf(out, ", kept %d: %s", m.Metadata.Version, m.Metadata.Bytes)
 		}
 		for _, o := range m.Options {
 			fmt.Fprintf(out, ", %s %s = %s", o.Target, o.Name, o.Value)
@@ -132,8 +132,8 @@ func describe(out *strings.Builder, s *State) {
 			fmt.Fprintf(out, "    %d data %d source %.4s, %d tasks:", i.Number, i.Store, i.Source, i.Tasks)
 			for n, w := range i.Workers {
 				fmt.Fprintf(out, " %s %s", w.Node, w.State)
-				for g, group := range i.Groups {
-					if group.Leader == n {
+				for g, group := range i.Assignments {
+					if group.Worker == n {
 						fmt.Fprintf(out, " %d@%d", g, group.Epoch)
 					}
 				}

@@ -34,9 +34,9 @@ type Module struct {
 	// Instances are the one that serves and, after it, the one that will.
 	Instances []*Instance `json:"instances,omitempty"`
 	// Before is what ran before the update that is under way, if it can come back.
-	Before  *Instance `json:"before,omitempty"`
-	Options []Option  `json:"options,omitempty"`
-	Kept    Kept      `json:"kept"`
+	Before   *Instance      `json:"before,omitempty"`
+	Options  []Option       `json:"options,omitempty"`
+	Metadata ModuleMetadata `json:"kept"`
 }
 
 // ModuleState says what happens to a module.
@@ -66,7 +66,7 @@ type Instance struct {
 	Args        json.RawMessage `json:"args,omitempty"`  // what else its workers are told
 	Needs       []string        `json:"needs,omitempty"` // modules whose objects it uses
 	Workers     []Worker        `json:"workers"`
-	Groups      []Group         `json:"groups"` // a thread each
+	Assignments []Assignment    `json:"groups"` // by thread
 	// Leaving: its workers finish what they have begun, and end.
 	Leaving bool `json:"leaving,omitempty"`
 }
@@ -95,10 +95,11 @@ const (
 	Lost     WorkerState = "lost" // with its node
 )
 
-// Group is a thread's tasks, which have one leader.
-type Group struct {
-	Leader int `json:"leader"` // the number of a worker
-	// Epoch grows whenever another process begins to lead, also with a new instance.
+// Assignment records which worker runs a thread.
+type Assignment struct {
+	// Worker is the worker's number.
+	Worker int `json:"leader"`
+	// Epoch increases whenever another process takes over the thread, including a process of a new instance.
 	Epoch uint64 `json:"epoch"`
 }
 
@@ -109,8 +110,8 @@ type Option struct {
 	Value  json.RawMessage `json:"value"`
 }
 
-// Kept is what the engine keeps for a module: the numbers and shapes of its objects.
-type Kept struct {
+// ModuleMetadata is the engine's description of a module's stored data: the numbers and schemas of its objects.
+type ModuleMetadata struct {
 	Version uint64 `json:"version"`
 	Bytes   []byte `json:"bytes,omitempty"`
 }
@@ -188,7 +189,7 @@ func (i *Instance) all(states ...WorkerState) bool {
 
 func (i *Instance) clone() *Instance {
 	c := *i
-	c.Workers, c.Groups = slices.Clone(i.Workers), slices.Clone(i.Groups)
+	c.Workers, c.Assignments = slices.Clone(i.Workers), slices.Clone(i.Assignments)
 	return &c
 }
 

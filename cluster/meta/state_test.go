@@ -31,7 +31,7 @@ func checkStored(t *testing.T, name string) {
 		t.Fatal(name, err)
 	}
 	if m.State != Updating || m.Next() == nil || string(s.Source(m.Next().Source)) != "new source" ||
-		m.Kept.Version != 1 || len(m.Options) != 1 || len(s.Log) != 3+len(s.Tokens) || s.Cluster != "c1" {
+		m.Metadata.Version != 1 || len(m.Options) != 1 || len(s.Log) != 3+len(s.Tokens) || s.Cluster != "c1" {
 		t.Errorf("%s: read as %+v", name, m)
 	}
 	if _, _, err := s.Apply(Command{Do: &Destroy{Module: "todo"}}); err != nil {
@@ -50,7 +50,7 @@ func TestWriteStored(t *testing.T) {
 			Args: []byte(`{"x":1}`)},
 		&Report{Module: "todo", Instance: 1, Worker: 0, Incarnation: 1, State: Serving, Address: "127.0.0.1:4000"},
 		&Report{Module: "todo", Instance: 1, Worker: 1, Incarnation: 2, State: Serving, Address: "127.0.0.1:4001"},
-		&Keep{Module: "todo", Bytes: []byte("numbers")},
+		&SetMetadata{Module: "todo", Bytes: []byte("numbers")},
 		&SetOption{Module: "todo", Target: "*d", Name: "depot.max", Value: []byte("5")},
 		&CreateToken{Hash: Hash([]byte("token")), Name: "shop", Role: Append, For: time.Hour},
 		&Update{Module: "todo", Source: []byte("new source")},
@@ -178,7 +178,7 @@ func drawAction(t *rapid.T, s *State, nodes []string, module string) Action {
 			return &Gone{Node: rapid.SampledFrom(nodes).Draw(t, "node")}
 		}
 	case 6:
-		return &Keep{Module: module, Version: uint64(small("version")), Bytes: source}
+		return &SetMetadata{Module: module, Version: uint64(small("version")), Bytes: source}
 	case 7:
 		return &SetOption{Module: module, Name: "o", Value: []byte(fmt.Sprint(small("value")))}
 	}
@@ -222,11 +222,11 @@ func checkState(t *rapid.T, before, s *State) {
 			if i.Number > s.Last || i.Store > i.Number || n > 0 && i.Number <= m.Instances[0].Number {
 				t.Fatalf("%s: instance %d of %d, data %d", name, i.Number, s.Last, i.Store)
 			}
-			if len(i.Groups) != i.Threads || len(i.Workers) < 1 || i.Threads < len(i.Workers) || i.Tasks < i.Threads {
+			if len(i.Assignments) != i.Threads || len(i.Workers) < 1 || i.Threads < len(i.Workers) || i.Tasks < i.Threads {
 				t.Fatalf("%s: %+v", name, i)
 			}
 			for w := range i.Workers {
-				if !slices.ContainsFunc(i.Groups, func(g Group) bool { return g.Leader == w }) {
+				if !slices.ContainsFunc(i.Assignments, func(g Assignment) bool { return g.Worker == w }) {
 					t.Fatalf("%s: worker %d leads nothing", name, w)
 				}
 			}
@@ -235,8 +235,8 @@ func checkState(t *rapid.T, before, s *State) {
 			}
 			if old := before.Modules[name]; old != nil {
 				for _, o := range old.Instances {
-					for g := range o.Groups {
-						if o.Number == i.Number && o.Groups[g].Epoch > i.Groups[g].Epoch {
+					for g := range o.Assignments {
+						if o.Number == i.Number && o.Assignments[g].Epoch > i.Assignments[g].Epoch {
 							t.Fatalf("%s: the epoch of group %d went back", name, g)
 						}
 					}

@@ -1,9 +1,3 @@
-// Package cut lets a node of a cluster on one machine behave as if its cable had been pulled: it and its workers run
-// on, and neither reach the processes of other nodes nor are reached by them. The machine's network stays as it is.
-//
-// A node and its workers are told by Variable who they are, and name their node in each call that they make. Who is
-// called by a node from the other side of a cut refuses that; streams that are open end when the cut is made. Commands
-// and programs of users are no nodes: they reach both sides. Without Variable all of this does nothing.
 package netfault
 
 import (
@@ -28,8 +22,8 @@ import (
 // file for each node that is cut off, with its name.
 const Variable = "RAMAWORKSHOP_CUT"
 
-// Noticed is how long processes take at most to see that the folder has changed.
-const Noticed = 200 * time.Millisecond
+// MaxDelay is the longest time that a process takes to notice a change in the directory.
+const MaxDelay = 200 * time.Millisecond
 
 // agent is what a call says of its cluster and node, before what gRPC says of itself.
 const agent = "ramaworkshop-node/"
@@ -67,7 +61,7 @@ var Self = sync.OnceValue(func() *Side {
 	go func() {
 		for {
 			if err != nil { // the system watches no more folders
-				time.Sleep(Noticed / 2)
+				time.Sleep(MaxDelay / 2)
 			} else if _, more := <-changes.Events; !more {
 				return
 			}
@@ -77,8 +71,8 @@ var Self = sync.OnceValue(func() *Side {
 	return s
 })
 
-// Read returns the nodes that are cut off.
-func Read(folder string) []string {
+// IsolatedNodes returns the names of the isolated nodes.
+func IsolatedNodes(folder string) []string {
 	entries, _ := os.ReadDir(folder) // where there is none, no node is
 	var out []string
 	for _, e := range entries {
@@ -89,7 +83,7 @@ func Read(folder string) []string {
 
 // look reads the folder, and ends streams that can be no more.
 func (s *Side) look() {
-	off := Read(s.folder)
+	off := IsolatedNodes(s.folder)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if slices.Equal(off, s.off) {
@@ -108,8 +102,8 @@ func (s *Side) apart(other string) bool {
 	return other != s.node && (slices.Contains(s.off, s.node) || slices.Contains(s.off, other))
 }
 
-// Off reports whether this process is cut off from other nodes.
-func (s *Side) Off() bool {
+// Isolated reports whether this process's node is partitioned from the other nodes.
+func (s *Side) Isolated() bool {
 	if s == nil {
 		return false
 	}

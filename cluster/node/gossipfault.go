@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// cable carries the gossip of a node that may be cut off from the others: then nothing comes or goes.
-type cable struct {
+// gossipTransport carries a node's gossip, and drops it in both directions during a simulated network partition.
+type gossipTransport struct {
 	*memberlist.NetTransport
 	off     func() bool
 	packets chan *memberlist.Packet
@@ -18,19 +18,19 @@ type cable struct {
 	over    chan struct{}
 }
 
-func newCable(off func() bool, host string, port int, logger *log.Logger) (*cable, error) {
+func newGossipTransport(off func() bool, host string, port int, logger *log.Logger) (*gossipTransport, error) {
 	t, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{BindAddrs: []string{host}, BindPort: port,
 		Logger: logger})
 	if err != nil {
 		return nil, err
 	}
-	c := &cable{t, off, make(chan *memberlist.Packet), make(chan net.Conn), make(chan struct{})}
+	c := &gossipTransport{t, off, make(chan *memberlist.Packet), make(chan net.Conn), make(chan struct{})}
 	go c.carry()
 	return c, nil
 }
 
 // carry lets in what comes.
-func (c *cable) carry() {
+func (c *gossipTransport) carry() {
 	for {
 		select {
 		case p := <-c.NetTransport.PacketCh():
@@ -60,18 +60,18 @@ func (c *cable) carry() {
 }
 
 // PacketCh implements memberlist.Transport.
-func (c *cable) PacketCh() <-chan *memberlist.Packet { return c.packets }
+func (c *gossipTransport) PacketCh() <-chan *memberlist.Packet { return c.packets }
 
 // StreamCh implements memberlist.Transport.
-func (c *cable) StreamCh() <-chan net.Conn { return c.streams }
+func (c *gossipTransport) StreamCh() <-chan net.Conn { return c.streams }
 
 // WriteTo implements memberlist.Transport. What is lost on the way is no error.
-func (c *cable) WriteTo(b []byte, addr string) (time.Time, error) {
+func (c *gossipTransport) WriteTo(b []byte, addr string) (time.Time, error) {
 	return c.WriteToAddress(b, memberlist.Address{Addr: addr})
 }
 
 // WriteToAddress implements memberlist.NodeAwareTransport.
-func (c *cable) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
+func (c *gossipTransport) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
 	if c.off() {
 		return time.Now(), nil
 	}
@@ -79,12 +79,12 @@ func (c *cable) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error
 }
 
 // DialTimeout implements memberlist.Transport.
-func (c *cable) DialTimeout(addr string, timeout time.Duration) (net.Conn, error) {
+func (c *gossipTransport) DialTimeout(addr string, timeout time.Duration) (net.Conn, error) {
 	return c.DialAddressTimeout(memberlist.Address{Addr: addr}, timeout)
 }
 
 // DialAddressTimeout implements memberlist.NodeAwareTransport.
-func (c *cable) DialAddressTimeout(a memberlist.Address, timeout time.Duration) (net.Conn, error) {
+func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.Duration) (net.Conn, error) {
 	if c.off() {
 		return nil, errors.New("this node is partitioned")
 	}
@@ -92,7 +92,7 @@ func (c *cable) DialAddressTimeout(a memberlist.Address, timeout time.Duration) 
 }
 
 // Shutdown implements memberlist.Transport. The listeners stop only if carry takes what they have received.
-func (c *cable) Shutdown() error {
+func (c *gossipTransport) Shutdown() error {
 	defer close(c.over)
 	return c.NetTransport.Shutdown()
 }

@@ -27,9 +27,9 @@ import (
 // /rest are the modules, under /api the cluster, /metrics is for Prometheus, and everywhere else are pages for people.
 // Where the nodes have certificates, all but the first two need a token.
 func (n *Node) serveHTTP(l net.Listener) {
-	var d *auth.Door
+	var d *auth.Authorizer
 	if n.secure != nil {
-		d = &auth.Door{Tokens: n.tokens, Cluster: func() string { return n.folder.who().Cluster }}
+		d = &auth.Authorizer{Tokens: n.tokens, Cluster: func() string { return n.folder.who().Cluster }}
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { tell(w, n.Err()) })
@@ -48,13 +48,13 @@ func (n *Node) serveHTTP(l net.Listener) {
 		}
 		tell(w, errors.Join(n.Err(), err))
 	})
-	mux.Handle("GET /metrics", d.Needs(meta.Read, telemetry.Metrics(n.describe, n.measure), http.Error))
+	mux.Handle("GET /metrics", d.Require(meta.Read, telemetry.Metrics(n.describe, n.measure), http.Error))
 	modules := rest.New(n.cluster)
-	mux.Handle("/rest/", d.Needs(meta.Read, modules, rest.Error))
-	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Needs(meta.Append, modules, rest.Error))
-	mux.Handle("/api/", d.Needs(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
+	mux.Handle("/rest/", d.Require(meta.Read, modules, rest.Error))
+	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Require(meta.Append, modules, rest.Error))
+	mux.Handle("/api/", d.Require(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
 	pages := webui.New(webui.Cluster{
-		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Door: d,
+		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Auth: d,
 		NotFound: rest.NotFound(),
 	})
 	s := newWebServer(l)

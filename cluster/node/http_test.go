@@ -49,7 +49,7 @@ func trusting(t *testing.T, dir string) *http.Client {
 // made is the text of a new token.
 func made(t *testing.T, c *api.Client, role meta.Role) string {
 	t.Helper()
-	text, hash := auth.New()
+	text, hash := auth.NewToken()
 	must[meta.Answer](t)(c.Do(t.Context(), &meta.CreateToken{Hash: hash, Name: string(role), Role: role}))
 	return text
 }
@@ -171,7 +171,7 @@ func TestSignIn(t *testing.T) {
 // A token ends when its time has come, once and for all.
 func TestTokensEnd(t *testing.T) {
 	n, _ := guarded(t, "127.0.0.1:0")
-	_, hash := auth.New()
+	_, hash := auth.NewToken()
 	create := &meta.CreateToken{Hash: hash, Role: meta.Read, For: time.Hour}
 	wrong := time.Unix(0, 0) // the clock of who asks for it does not count
 	order := must[[]byte](t)(meta.Command{ID: "x", By: "ann", At: wrong, Do: create}.Encode())

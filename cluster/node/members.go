@@ -126,8 +126,8 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
 	if netfault.Self() != nil || c.isolated != nil {
-		off := func() bool { return netfault.Self().Off() || c.isIsolated() }
-		if ml.Transport, err = newCable(off, host, ml.BindPort, logger); err != nil {
+		off := func() bool { return netfault.Self().Isolated() || c.isIsolated() }
+		if ml.Transport, err = newGossipTransport(off, host, ml.BindPort, logger); err != nil {
 			return nil, explainBind("--bind", c.Bind, err)
 		}
 	}

@@ -6,7 +6,7 @@
 //	POST /rest/MODULE/pstate/$$PSTATE/selectOne    the same, for the one value that it visits
 //	POST /rest/MODULE/query/QUERY/invoke           a list of arguments
 //
-// Where the nodes have certificates, a request needs a token (package door): one with the role append to append, and
+// Where the nodes have certificates, a request needs a token (package auth): one with the role append to append, and
 // else with the role read.
 //
 // A slash in the name of a module is %2F. An error is a JSON object with the field "error". Its status is 400 if the

@@ -14,10 +14,10 @@ import (
 // enter lets a request on whose token has a role, and notes which it is. Who has none is asked for one, at the address
 // of the page, so that the page is there as soon as the browser has a token, from whatever tab.
 func (a *asked) enter(w http.ResponseWriter, v *view, needs meta.Role) bool {
-	if a.Door == nil {
+	if a.Auth == nil {
 		return true
 	}
-	token, err := a.Door.Check(a.r, needs)
+	token, err := a.Auth.Check(a.r, needs)
 	var no *auth.Refusal
 	switch {
 	case err == nil:
@@ -59,22 +59,22 @@ func (c Cluster) askToken(w http.ResponseWriter, code int, b signInBody) {
 func (c Cluster) signIn(w http.ResponseWriter, r *http.Request) {
 	r.Body = http.MaxBytesReader(w, r.Body, longestForm)
 	back := inside(r.PostFormValue("back"))
-	if c.Door != nil {
+	if c.Auth != nil {
 		text := r.PostFormValue("token")
-		_, err := c.Door.Known(r.Context(), text)
+		_, err := c.Auth.Lookup(r.Context(), text)
 		var no *auth.Refusal
 		if errors.As(err, &no) {
 			c.askToken(w, no.Code, signInBody{Back: back, Wrong: no.Text})
 			return
 		}
-		c.Door.Keep(w, r, text)
+		c.Auth.SetCookie(w, r, text)
 	}
 	http.Redirect(w, r, back, http.StatusSeeOther)
 }
 
 func (c Cluster) signOut(w http.ResponseWriter, r *http.Request) {
-	if c.Door != nil {
-		c.Door.Forget(w, r)
+	if c.Auth != nil {
+		c.Auth.ClearCookie(w, r)
 	}
 	http.Redirect(w, r, "/", http.StatusSeeOther)
 }

@@ -1,7 +1,3 @@
-// Package page is what a browser shows of a cluster: its modules with their topologies, depots and PStates, its nodes,
-// and what was done to it. Pages are made here as a whole, so that they are there at once and work without scripts; a
-// small one (assets/page.js) asks for the page again and changes what has changed. What people have named or stored
-// reaches pages through html/template only, so that it stays text.
 package webui
 
 import (
@@ -36,8 +32,8 @@ type Cluster struct {
 	Open func(ctx context.Context) (*client.Opened, error)
 	// Dial returns a client of the node at an address, which stays open.
 	Dial func(address string) (*api.Client, error)
-	// Door lets people in, nil where nobody needs a token.
-	Door *auth.Door
+	// Auth checks tokens. It is nil if the cluster requires none.
+	Auth *auth.Authorizer
 
 	paces   *paces
 	watched *watched

@@ -41,8 +41,8 @@ type Config struct {
 	Report func(error)
 	// Failed, if set, is called for each failed attempt of a record or a microbatch: see task.Env.
 	Failed func(task.FailedAttempt)
-	// Kept, if there is one, is told once what the worker keeps for an update: see Worker.Kept.
-	Kept func(ctx context.Context, kept []byte) error
+	// SaveMetadata is optional. The worker calls it once with the result of Worker.ModuleMetadata.
+	SaveMetadata func(ctx context.Context, kept []byte) error
 }
 
 // Worker is a running part of a module.
@@ -95,8 +95,8 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	}
 	w.sum = w.part.Program.Sum()
 	w.runs.Go(w.follow)
-	if cfg.Kept != nil {
-		w.runs.Go(w.leaveKept)
+	if cfg.SaveMetadata != nil {
+		w.runs.Go(w.saveMetadata)
 	}
 	return w, nil
 }
@@ -174,8 +174,8 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			"%d)", w.module, w.cfg.Instance,
 			hi.Module, hi.Instance)
 	}
-	if hi.Kept {
-		w.runs.Go(func() { w.tellKept(l) })
+	if hi.Metadata {
+		w.runs.Go(func() { w.sendMetadata(l) })
 		return silent{}, nil
 	}
 	if hi.Busy {
@@ -222,19 +222,19 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 	return &caller{w, w.peers[i].conn}, nil
 }
 
-func (w *Worker) leaveKept() {
-	kept, err := w.Kept(w.alive)
+func (w *Worker) saveMetadata() {
+	kept, err := w.ModuleMetadata(w.alive)
 	if err == nil {
-		err = w.cfg.Kept(w.alive, kept)
+		err = w.cfg.SaveMetadata(w.alive, kept)
 	}
 	if err != nil && w.alive.Err() == nil {
 		w.cfg.Report(err)
 	}
 }
 
-// tellKept answers who prepares an update.
-func (w *Worker) tellKept(l *link.Link) {
-	kept, err := w.Kept(w.alive)
+// sendMetadata replies to a client that is preparing an update.
+func (w *Worker) sendMetadata(l *link.Link) {
+	kept, err := w.ModuleMetadata(w.alive)
 	b, err := task.EncodeAnswer(nil, task.Answered{V: kept}, err)
 	if err == nil {
 		err = l.Send(b)
@@ -368,8 +368,10 @@ func (w *Worker) broken() {
 	}
 }
 
-// Kept is what the worker keeps for the module that an update puts in the place of its own.
-func (w *Worker) Kept(ctx context.Context) ([]byte, error) { return w.engine.Kept(ctx, w.module) }
+// ModuleMetadata returns the metadata that an update of the module must be compatible with.
+func (w *Worker) ModuleMetadata(ctx context.Context) ([]byte, error) {
+	return w.engine.ModuleMetadata(ctx, w.module)
+}
 
 // Leave ends the worker's part of the module after what has begun. Who waits for something is told to ask the worker
 // that takes its place. alone says that the module's other workers go on. With task.ErrEndless the process has to end.

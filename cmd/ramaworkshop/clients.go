@@ -197,7 +197,7 @@ func newSelect() *cobra.Command {
 		if errors.As(err, new(*task.Failure)) && schema != nil {
 			return nil, fmt.Errorf("%w\nThe schema of %s is %s", err, args[1], schema)
 		}
-		if why := cliargs.Astray(schema, p.Nav()); why != "" && err == nil {
+		if why := cliargs.CheckKeys(schema, p.Nav()); why != "" && err == nil {
 			fmt.Fprintf(cmd.ErrOrStderr(), "The schema of %s is %s: %s\n", args[1], schema, why)
 		}
 		out := make([]printed, len(vs))

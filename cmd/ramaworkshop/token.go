@@ -61,7 +61,7 @@ func newTokenCreate() *cobra.Command {
 				return err
 			}
 			var made created
-			made.Text, c.Hash = auth.New()
+			made.Text, c.Hash = auth.NewToken()
 			made.Token, err = r.createToken(cmd.Context(), &c)
 			if err != nil {
 				return err
@@ -179,7 +179,7 @@ func newTokenRevoke() *cobra.Command {
 			defer c.Close()
 			ctx, cancel := context.WithTimeout(cmd.Context(), looks)
 			defer cancel()
-			name := auth.Named(args[0])
+			name := auth.DisplayName(args[0])
 			if _, err := c.Do(ctx, &meta.RevokeToken{Token: name}); err != nil {
 				return err
 			}

@@ -13,7 +13,7 @@ func newWorker() *cobra.Command {
 	return &cobra.Command{
 		Use: workerCommand, Hidden: true, Args: cobra.NoArgs, Short: "Run a worker process (used internally by nodes)",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return deploy.Work(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
+			return deploy.Main(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
 		},
 	}
 }

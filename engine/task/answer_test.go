@@ -108,7 +108,7 @@ func FuzzAnswer(f *testing.F) {
 }
 
 // Who appends learns from the error what became of the record, also from another process.
-func TestKept(t *testing.T) {
+func TestAppendOutcome(t *testing.T) {
 	yes, no, open := [2]bool{true, true}, [2]bool{false, true}, [2]bool{}
 	for _, c := range []struct {
 		err  error
@@ -126,7 +126,7 @@ func TestKept(t *testing.T) {
 	} {
 		_, far := crossed(nil, c.err)
 		for _, err := range []error{c.err, far} {
-			if kept, known := Kept(err); [2]bool{kept, known} != c.want {
+			if kept, known := AppendOutcome(err); [2]bool{kept, known} != c.want {
 				t.Errorf("%v: kept %v, known %v", err, kept, known)
 			}
 		}

@@ -22,8 +22,9 @@ var (
 	ErrMigration = depot.ErrMigration
 )
 
-// Kept reports whether the record of an append that failed is in its depot; known is false while that is open.
-func Kept(err error) (kept, known bool) {
+// AppendOutcome reports whether the record of a failed append is in its depot. known is false if the outcome is
+// unknown.
+func AppendOutcome(err error) (kept, known bool) {
 	switch {
 	case errors.Is(err, ErrNotStored): // also a failure, of the depot's migration
 		return false, true

@@ -180,7 +180,7 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	}
 	// An epoch grows by one when an instance is made, and by one whenever a worker of it begins to run.
 	epochs := 0
-	for _, g := range i.Groups {
+	for _, g := range i.Assignments {
 		epochs = max(epochs, int(g.Epoch))
 	}
 	for _, o := range d.Log {

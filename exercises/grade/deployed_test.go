@@ -53,7 +53,7 @@ func TestReturned(t *testing.T) {
 	} {
 		i := &meta.Instance{Tasks: 4, Threads: len(c.epochs), Workers: []meta.Worker{{Node: "node1", State: "running"}}}
 		for _, e := range c.epochs {
-			i.Groups = append(i.Groups, meta.Group{Epoch: e})
+			i.Assignments = append(i.Assignments, meta.Assignment{Epoch: e})
 		}
 		m := &meta.Module{Name: "M", State: meta.Running, Instances: []*meta.Instance{i}}
 		d := deployed(nil, nil, &meta.State{Modules: map[string]*meta.Module{"M": m}, Log: c.log})

@@ -1,5 +1,3 @@
-// Package joined makes clusters for tests whose modules run in several workers. They are in this process, share
-// nothing, and speak with each other and with clients as processes do.
 package clustertest
 
 import (
@@ -79,7 +77,7 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 	}
 	l := r.l
 	var err error
-	if l.After, err = r.workers[0].Kept(ctx); err != nil {
+	if l.After, err = r.workers[0].ModuleMetadata(ctx); err != nil {
 		return err
 	}
 	l.Delete = del

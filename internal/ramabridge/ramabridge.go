@@ -1,5 +1,3 @@
-// Package defined gives the parts of this project that run modules in processes of their own what a program has
-// defined.
 package ramabridge
 
 import (

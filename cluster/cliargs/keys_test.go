@@ -10,7 +10,7 @@ import (
 )
 
 // Of keys that cannot be there one hears what there is; where the schema says nothing, nothing is said.
-func TestAstray(t *testing.T) {
+func TestCheckKeys(t *testing.T) {
 	class := func(k value.Kind) *pstate.Schema { return &pstate.Schema{Class: k} }
 	mapOf := func(k, v *pstate.Schema) *pstate.Schema {
 		return &pstate.Schema{Kind: pstate.MapSchema, Key: k, Elem: v}
@@ -33,10 +33,10 @@ func TestAstray(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := cliargs.Astray(s, p.Nav()); got != want {
+		if got := cliargs.CheckKeys(s, p.Nav()); got != want {
 			t.Errorf("%s: %q, want %q", path, got, want)
 		}
-		if got := cliargs.Astray(nil, p.Nav()); strings.TrimSpace(got) != "" {
+		if got := cliargs.CheckKeys(nil, p.Nav()); strings.TrimSpace(got) != "" {
 			t.Errorf("%s, and no schema: %q", path, got)
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Astray says which of the keys that a path begins with cannot be there by the schema of its PState, "" when all can.
-// Such a path finds nil, and is no error.
-func Astray(s *pstate.Schema, nav []path.Nav) string {
+// CheckKeys describes the first leading key of a path that cannot exist according to the PState's schema. It returns ""
+// if all the keys can exist. Such a path is not an error: it selects nil.
+func CheckKeys(s *pstate.Schema, nav []path.Nav) string {
 	for _, n := range nav {
 		if n.Name != "Key" && n.Name != "Must" {
 			return ""

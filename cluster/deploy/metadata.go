@@ -1,0 +1,33 @@
+package deploy
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// metadata returns the metadata that an update of the module must be compatible with. It asks the workers, and uses the
+// conductors' copy if no worker is running.
+func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) {
+	if m.Stuck() != nil && !m.Now().Served() { // the data is still as the update before had to fit it
+		var args Args
+		if err := json.Unmarshal(m.Now().Args, &args); err != nil {
+			return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
+		}
+		return args.After, nil
+	}
+	if !m.Now().ServesSome() { // they may only be starting again
+		later, err := c.whole(ctx, m.Name)
+		if err != nil {
+			return nil, err
+		}
+		var by SavedMetadata
+		if now := later.Now(); now != nil && !now.ServesSome() && json.Unmarshal(later.Metadata.Bytes, &by) == nil &&
+			by.Instance == now.Number {
+			return by.Metadata, nil
+		}
+	}
+	return c.ModuleMetadata(ctx, m.Name)
+}

@@ -1,0 +1,11 @@
+// Package netfault simulates network partitions in a cluster that runs on one machine. An isolated node and its workers
+// keep running, but cannot exchange messages with the processes of other nodes. The machine's network configuration
+// does not change.
+//
+// The environment variable [Variable] tells each process its node and the directory that lists the isolated nodes. A
+// process names its node in every gRPC call. The server refuses a call that crosses a partition, and closes open
+// streams when a partition begins.
+//
+// The CLI and client programs are not nodes, so they always reach both sides. If the variable is not set, the package
+// has no effect.
+package netfault
