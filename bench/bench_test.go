@@ -5,14 +5,14 @@ import (
 	"os"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
 func TestMain(m *testing.M) {
 	program.ServeIfChild()
 	if len(os.Args) == 2 && os.Args[1] == WorkerArg {
-		if err := deploy.Main(context.Background(), os.Stdin, os.Stdout, os.Stderr); err != nil {
+		if err := process.Main(context.Background(), os.Stdin, os.Stdout, os.Stderr); err != nil {
 			os.Exit(1)
 		}
 		return

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
@@ -71,7 +72,7 @@ func deployedOn(ctx context.Context, cfg node.Config, workers int) (*Cluster, *n
 		return nil, nil, end, err
 	}
 	defer opened.Close()
-	source := &deploy.Source{Files: []deploy.File{{Name: "words.go", Text: shipped}}}
+	source := &bundle.Source{Files: []bundle.File{{Name: "words.go", Text: shipped}}}
 	to := &deploy.Cluster{Opened: opened, Stdout: io.Discard}
 	if _, err := to.Launch(ctx, source, "Words", deploy.Launched{Tasks: 8, Threads: 4, Workers: workers}); err != nil {
 		return nil, nil, end, err

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
@@ -52,7 +52,7 @@ const typed = "typedInAShell"
 
 // evaluate returns the value of a Go expression: a text between what opens and closes it, in the package of a source,
 // nil for one of its own. Problems have their places in the text.
-func evaluate(open, text, end string, of *deploy.Source) (any, []interp.Problem, error) {
+func evaluate(open, text, end string, of *bundle.Source) (any, []interp.Problem, error) {
 	with, vars := standIn(text)
 	name, files := typed, make([]interp.File, 1)
 	if of != nil {

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 func TestSliceAndMapLiterals(t *testing.T) {
-	noSource := func() (*deploy.Source, error) { return nil, nil }
+	noSource := func() (*bundle.Source, error) { return nil, nil }
 	for text, native := range map[string]any{
 		`[]byte{1,2}`:            []byte{1, 2},
 		`[]byte("ab")`:           []byte("ab"),

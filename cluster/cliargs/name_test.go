@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -29,8 +29,8 @@ func TestNames(t *testing.T) {
 }
 
 func TestRecord(t *testing.T) {
-	source := func() (*deploy.Source, error) {
-		return &deploy.Source{Files: []deploy.File{{Name: "a.go", Text: "package todo\n\ntype User struct{ Name string; Age int }"}}}, nil
+	source := func() (*bundle.Source, error) {
+		return &bundle.Source{Files: []bundle.File{{Name: "a.go", Text: "package todo\n\ntype User struct{ Name string; Age int }"}}}, nil
 	}
 	for text, want := range map[string]string{
 		`User{Name: "a", Age: 2}`: `User{name: "a", age: 2}`, `Set{1, "a"}`: `#{1 "a"}`, `L{User{}, ` + id + `}`: `[User{name: "", age: 0} ` + id + `]`,
@@ -54,7 +54,7 @@ func TestRecord(t *testing.T) {
 		_, err := cliargs.Value(text, source)
 		tell(t, text, err, want)
 	}
-	_, err := cliargs.Value("User{}", func() (*deploy.Source, error) { return nil, errors.New("no source") })
+	_, err := cliargs.Value("User{}", func() (*bundle.Source, error) { return nil, errors.New("no source") })
 	tell(t, "without a source", err, "no source")
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -18,7 +18,7 @@ var expression = regexp.MustCompile(`^(\[(\d*|\.{3})\]|map\[[\w.]+\])*[\pL_][\pL
 
 // Value reads a value, which is typed as JSON, as a UUID, as value.Exact prints it, or as the programs of a module
 // write it: JSON has no records. source returns the source of the module, whose types it may have.
-func Value(text string, source func() (*deploy.Source, error)) (any, error) {
+func Value(text string, source func() (*bundle.Source, error)) (any, error) {
 	text = strings.TrimPrefix(text, "\ufeff") // the argument may be the contents of a file
 	plain := strings.TrimSpace(text)
 	if strings.HasPrefix(plain, value.ExactPrefix) {
@@ -47,7 +47,7 @@ func Value(text string, source func() (*deploy.Source, error)) (any, error) {
 }
 
 // written reads a value as programs write it.
-func written(text string, of *deploy.Source) (any, error) {
+func written(text string, of *bundle.Source) (any, error) {
 	v, problems, err := evaluate("", text, "", of)
 	if len(problems) > 0 {
 		if err := unquoted("invalid value", text, problems, nil); err != nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
@@ -29,7 +30,7 @@ type Launched struct {
 }
 
 // Launch checks a module, ships its source, and waits until it runs. name is that of its variable.
-func (c *Cluster) Launch(ctx context.Context, s *Source, name string, l Launched) (*meta.Module, error) {
+func (c *Cluster) Launch(ctx context.Context, s *bundle.Source, name string, l Launched) (*meta.Module, error) {
 	m, s, err := s.LoadNeeded(name, c.Stdout)
 	if err != nil {
 		return nil, err
@@ -41,7 +42,7 @@ func (c *Cluster) Launch(ctx context.Context, s *Source, name string, l Launched
 	if err != nil {
 		return nil, err
 	}
-	args, err := json.Marshal(Args{Module: name})
+	args, err := json.Marshal(bundle.Args{Module: name})
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +55,7 @@ func (c *Cluster) Launch(ctx context.Context, s *Source, name string, l Launched
 // Update checks a module against the one of its name that runs, and puts it in its place. del are the depots and
 // PStates whose data is deleted. It also returns which topologies and sources are gone with it, or new.
 func (c *Cluster) Update(
-	ctx context.Context, s *Source, name string, del []string,
+	ctx context.Context, s *bundle.Source, name string, del []string,
 ) (*meta.Module, []Reading, error) {
 	m, s, err := s.LoadNeeded(name, c.Stdout)
 	if err != nil {
@@ -81,13 +82,13 @@ func (c *Cluster) Update(
 	if err != nil {
 		return nil, nil, err
 	}
-	args, err := json.Marshal(Args{Module: name, After: kept, Delete: del})
+	args, err := json.Marshal(bundle.Args{Module: name, After: kept, Delete: del})
 	if err != nil {
 		return nil, nil, err
 	}
 	update := &meta.Update{Module: m.Name, Source: s.Pack(), Args: args, Needs: needs(m)}
 	if !m.Migrates() { // else the module before could not read what is migrated
-		var back Args
+		var back bundle.Args
 		if err := json.Unmarshal(i.Args, &back); err != nil {
 			return nil, nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.Name, err)
 		}
@@ -126,7 +127,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 	}
 	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
 	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() { // else it is refused
-		var args Args
+		var args bundle.Args
 		if err := json.Unmarshal(now.Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)
 		}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
@@ -12,7 +13,7 @@ import (
 // conductors' copy if no worker is running.
 func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) {
 	if m.Stuck() != nil && !m.Now().Served() { // the data is still as the update before had to fit it
-		var args Args
+		var args bundle.Args
 		if err := json.Unmarshal(m.Now().Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 		}
@@ -23,7 +24,7 @@ func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) 
 		if err != nil {
 			return nil, err
 		}
-		var by SavedMetadata
+		var by bundle.SavedMetadata
 		if now := later.Now(); now != nil && !now.ServesSome() && json.Unmarshal(later.Metadata.Bytes, &by) == nil &&
 			by.Instance == now.Number {
 			return by.Metadata, nil

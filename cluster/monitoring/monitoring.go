@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -23,8 +23,8 @@ const Module = "Monitoring"
 var source string
 
 // Source is what is deployed.
-func Source() *deploy.Source {
-	return &deploy.Source{Files: []deploy.File{{Name: "monitoring.go", Text: source}}}
+func Source() *bundle.Source {
+	return &bundle.Source{Files: []bundle.File{{Name: "monitoring.go", Text: source}}}
 }
 
 // Feed makes reports of what the workers of a node tell. It belongs to one goroutine.

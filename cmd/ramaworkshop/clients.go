@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -133,8 +133,8 @@ func runs(ctx context.Context, c *client.Opened, module string) (*meta.Instance,
 }
 
 // sourceOf gets the source of a module from the cluster.
-func sourceOf(ctx context.Context, c *client.Opened, module string) func() (*deploy.Source, error) {
-	return func() (*deploy.Source, error) {
+func sourceOf(ctx context.Context, c *client.Opened, module string) func() (*bundle.Source, error) {
+	return func() (*bundle.Source, error) {
 		i, err := runs(ctx, c, module)
 		if err != nil {
 			return nil, err
@@ -143,7 +143,7 @@ func sourceOf(ctx context.Context, c *client.Opened, module string) func() (*dep
 		if err != nil {
 			return nil, err
 		}
-		return deploy.Unpack(b)
+		return bundle.Unpack(b)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
@@ -92,7 +93,7 @@ func newDeploy(f *flags) *cobra.Command {
 }
 
 // deployable reads the source of a module, or takes that of one which comes with this program.
-func deployable(f *flags, source, system, module string) (*deploy.Source, error) {
+func deployable(f *flags, source, system, module string) (*bundle.Source, error) {
 	switch {
 	case system == "monitoring" && source == "" && module == "":
 		return monitoring.Source(), nil
@@ -103,7 +104,7 @@ func deployable(f *flags, source, system, module string) (*deploy.Source, error)
 	case source == "":
 		return nil, fmt.Errorf("--source is required: specify the Go file or directory that defines the module")
 	}
-	src, err := deploy.Read(source)
+	src, err := bundle.Read(source)
 	if err != nil {
 		return nil, f.notThere(source, err)
 	}

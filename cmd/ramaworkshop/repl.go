@@ -15,7 +15,7 @@ import (
 	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -103,7 +103,7 @@ func filesOf(file string) ([]exercises.File, error) {
 
 // packageAt are the files of a folder's package, or a file, as deploy reads them.
 func packageAt(path string) (out []exercises.File, err error) {
-	s, err := deploy.Read(path)
+	s, err := bundle.Read(path)
 	if err != nil {
 		return nil, err
 	}

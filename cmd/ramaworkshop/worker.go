@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 )
 
 // workerCommand is how a node starts a worker: cluster/supervisor says what it is given and has to say.
@@ -13,7 +13,7 @@ func newWorker() *cobra.Command {
 	return &cobra.Command{
 		Use: workerCommand, Hidden: true, Args: cobra.NoArgs, Short: "Run a worker process (used internally by nodes)",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return deploy.Main(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
+			return process.Main(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
 		},
 	}
 }

@@ -1,4 +1,4 @@
-package deploy
+package process
 
 import (
 	"bufio"
@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
@@ -68,7 +69,7 @@ func Main(ctx context.Context, in io.Reader, out, log io.Writer) error {
 
 type process struct {
 	spec   supervisor.Spec
-	args   Args
+	args   bundle.Args
 	log    io.Writer
 	orders chan string
 	server *tls.Config // nil without certificates
@@ -84,7 +85,7 @@ func (p *process) run(ctx context.Context, out io.Writer) error {
 	if p.spec.Before != nil && p.args.After == nil { // it would not find in the copy what is there
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
-	source, err := Unpack(p.spec.Source)
+	source, err := bundle.Unpack(p.spec.Source)
 	if err != nil {
 		return err
 	}
@@ -243,7 +244,7 @@ func (l *logged) Write(b []byte) (int, error) {
 
 // saveMetadata saves the module's metadata to the conductors.
 func (p *process) saveMetadata(ctx context.Context, kept []byte) error {
-	now, _ := json.Marshal(SavedMetadata{Instance: p.spec.Instance, Metadata: kept}) // of plain fields
+	now, _ := json.Marshal(bundle.SavedMetadata{Instance: p.spec.Instance, Metadata: kept}) // of plain fields
 	for {
 		seen, err := p.node.State(ctx, api.StateQuery{Fresh: true})
 		if err == nil {

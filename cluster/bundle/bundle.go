@@ -1,5 +1,4 @@
-// Package deploy brings modules to a cluster: it packs their source, and runs it in the workers.
-package deploy
+package bundle
 
 import (
 	"encoding/json"
