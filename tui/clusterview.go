@@ -296,7 +296,7 @@ func wrapParts(parts []string, w int) []string {
 func tasksOf(i *meta.Instance, thread int) string {
 	const most = 6
 	var tasks []string
-	for t := thread; t < i.Tasks; t += i.Threads {
+	for t := range i.Layout().TasksOf(thread) {
 		tasks = append(tasks, itoa(t))
 	}
 	if n := len(tasks); n > most {

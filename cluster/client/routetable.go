@@ -375,7 +375,7 @@ func (v *routeTable) pass(w waiting) {
 		}
 		w.of = v
 	}
-	way := v.conns[v.prog.ThreadOf(w.m.Dest())%len(v.conns)]
+	way := v.conns[v.prog.Layout(len(v.conns)).WorkerOfTask(w.m.Dest())]
 	if way == nil {
 		v.m.park(v, w)
 		return

@@ -111,7 +111,7 @@ func (d *draft) number(i *Instance) {
 	}
 	i.Assignments = nil
 	for t := range i.Threads {
-		i.Assignments = append(i.Assignments, Assignment{Worker: t % len(i.Workers), Epoch: epoch + 1})
+		i.Assignments = append(i.Assignments, Assignment{Worker: i.Layout().WorkerOf(t), Epoch: epoch + 1})
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 )
 
 // State is what a cluster knows of itself at one moment. It never changes: Apply gives another one.
@@ -69,6 +71,11 @@ type Instance struct {
 	Assignments []Assignment    `json:"groups"` // by thread
 	// Leaving: its workers finish what they have begun, and end.
 	Leaving bool `json:"leaving,omitempty"`
+}
+
+// Layout returns the placement of the instance's tasks.
+func (i *Instance) Layout() placement.Layout {
+	return placement.Layout{Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers)}
 }
 
 // Worker is a process that runs threads of an instance.

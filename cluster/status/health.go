@@ -109,7 +109,7 @@ func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 func (h *Health) attribute(in *meta.Instance) {
 	h.blocked = map[int]bool{}
 	for _, b := range h.Busy {
-		h.blocked[b.Task%in.Threads%len(in.Workers)] = true
+		h.blocked[in.Layout().WorkerOfTask(b.Task)] = true
 	}
 	for i := range h.Failing {
 		h.Failing[i].Blame = h.blame(h.Failing[i].failure)
@@ -166,7 +166,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, bega
 	}
 	h.Objects = Objects(p)
 	workers := m.Now().Workers
-	of := func(t int) int { return p.ThreadOf(t) % len(workers) }
+	of := p.Layout(len(workers)).WorkerOfTask
 	var there []int // the tasks whose workers run: others would answer when they are back
 	for t := range p.Tasks {
 		if Available(workers[of(t)]) {
@@ -251,7 +251,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, bega
 func missing(p *task.Program, workers []meta.Worker, late map[int]bool, began time.Time) []Missing {
 	silent, all := make([][]string, len(workers)), make([]int, len(workers))
 	for t := range p.Tasks {
-		w := p.ThreadOf(t) % len(workers)
+		w := p.Layout(len(workers)).WorkerOfTask(t)
 		if all[w]++; late[t] {
 			silent[w] = append(silent[w], strconv.Itoa(t))
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -140,9 +141,11 @@ const reached = 10 * time.Second
 // when only what is still written is missing, and returns when the workers of the instance before have left.
 func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, from Before, caught func()) error {
 	wanted := map[int][]int{} // tasks, by the worker that has them
+	before := placement.Layout{Tasks: tasks, Threads: from.Threads, Workers: from.Workers}
+	after := placement.Layout{Tasks: tasks, Threads: threads, Workers: cfg.Workers}
 	for t := range tasks {
-		if t%threads%cfg.Workers == cfg.Worker {
-			had := t % from.Threads % from.Workers
+		if after.WorkerOfTask(t) == cfg.Worker {
+			had := before.WorkerOfTask(t)
 			wanted[had] = append(wanted[had], t)
 		}
 	}

@@ -1,6 +1,9 @@
 package remote
 
-import "github.com/ramaworkshop/ramaworkshop/engine/task"
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
 
 // Threads are those of a module that runs in several workers, as one of them sees them. Conns are those to all workers,
 // nil for the own one.
@@ -13,8 +16,12 @@ type Threads struct {
 
 var _ task.Far = (*Threads)(nil)
 
+func (t *Threads) workerOf(thread int) int {
+	return placement.Layout{Workers: len(t.Conns)}.WorkerOf(thread)
+}
+
 // Here implements task.Far.
-func (t *Threads) Here(thread int) bool { return thread%len(t.Conns) == t.Self }
+func (t *Threads) Here(thread int) bool { return t.workerOf(thread) == t.Self }
 
 // Quiet implements task.Far.
 func (t *Threads) Quiet() bool {
@@ -31,7 +38,7 @@ func (t *Threads) Quiet() bool {
 
 // Send implements task.Far.
 func (t *Threads) Send(thread int, ms []task.Message) {
-	c := t.Conns[thread%len(t.Conns)]
+	c := t.Conns[t.workerOf(thread)]
 	for _, m := range ms {
 		c.Send(m)
 	}

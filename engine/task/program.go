@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
@@ -107,8 +108,13 @@ type Stream struct {
 	Options StreamOptions
 }
 
-// ThreadOf returns the thread that runs a task: task i is in group i modulo threads.
-func (p *Program) ThreadOf(task int) int { return task % p.Threads }
+// Layout returns the placement of the program's tasks when it runs in the given number of workers.
+func (p *Program) Layout(workers int) placement.Layout {
+	return placement.Layout{Tasks: p.Tasks, Threads: p.Threads, Workers: workers}
+}
+
+// ThreadOf returns the thread that runs a task.
+func (p *Program) ThreadOf(task int) int { return p.Layout(1).ThreadOf(task) }
 
 // Partitions returns how many partitions an object has.
 func (p *Program) Partitions(global bool) int {

@@ -25,7 +25,7 @@ func (th *Thread) openRoom() error {
 	th.room.Disk = th.scratch(storage.TaskPrefix(p.ID, th.ID, storage.SpaceScratch))
 	b := db.NewBatch()
 	defer b.Close()
-	for id := th.ID; id < p.Tasks; id += p.Threads {
+	for id := range p.Layout(1).TasksOf(th.ID) {
 		all := storage.TaskPrefix(p.ID, id, storage.SpaceScratch)
 		it, err := db.Iter(all, storage.After(all))
 		if err != nil {

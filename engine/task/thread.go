@@ -159,7 +159,7 @@ func NewThread(env *Env, id int) (*Thread, error) {
 	if err := th.openRoom(); err != nil {
 		return nil, err
 	}
-	for t := id; t < p.Tasks; t += p.Threads {
+	for t := range p.Layout(1).TasksOf(id) {
 		task := &Task{ID: t, th: th}
 		th.tasks[t] = task
 		if err := task.open(); err != nil {

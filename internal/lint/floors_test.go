@@ -68,6 +68,7 @@ var floors = map[string]int{
 	"cluster/meta":           2,
 	"cluster/bundle":         6,
 	"cluster/worker/process": 6,
+	"engine/placement":       1,
 	"cmd/ramaworkshop":       8,
 
 	// Tools of the repository: they may read everything, and nothing imports them.

@@ -1,0 +1,36 @@
+// Package placement determines which thread runs a task, and which worker runs a thread.
+//
+// Tasks, threads and workers are numbered from 0, and both assignments are round-robin. With 8 tasks, 4 threads and 2
+// workers, task 7 runs on thread 3, which runs in worker 1.
+//
+// Clients, workers and conductors each compute the placement from the same three numbers, and a worker's store contains
+// the data of its tasks only. The formulas are therefore part of the wire protocol and of the stored format.
+package placement
+
+import "iter"
+
+// Layout is the parallelism of a module. A method uses only the fields that its result depends on, so a caller may
+// leave the other fields zero.
+type Layout struct {
+	Tasks, Threads, Workers int
+}
+
+// ThreadOf returns the thread that runs a task.
+func (l Layout) ThreadOf(task int) int { return task % l.Threads }
+
+// TasksOf yields the tasks of a thread in ascending order.
+func (l Layout) TasksOf(thread int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for task := thread; task < l.Tasks; task += l.Threads {
+			if !yield(task) {
+				return
+			}
+		}
+	}
+}
+
+// WorkerOf returns the worker that runs a thread.
+func (l Layout) WorkerOf(thread int) int { return thread % l.Workers }
+
+// WorkerOfTask returns the worker that runs a task.
+func (l Layout) WorkerOfTask(task int) int { return l.WorkerOf(l.ThreadOf(task)) }
