@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // Beside reads the other files of the package that a Go file belongs to: those in its folder that the go command
@@ -28,7 +29,7 @@ func Beside(path string) ([]File, error) {
 	read := map[string][]byte{}
 	rules := build.Default
 	rules.OpenFile = func(path string) (io.ReadCloser, error) {
-		text, err := ReadFile(path)
+		text, err := textfile.ReadFile(path)
 		read[filepath.Base(path)] = text
 		return io.NopCloser(bytes.NewReader(text)), err
 	}
@@ -46,8 +47,8 @@ func Beside(path string) ([]File, error) {
 		if !belongs || packageOf(read[name]) == "documentation" {
 			continue
 		}
-		if size += len(read[name]); size > MaxFile {
-			return nil, &TooLargeError{dir, int64(size)}
+		if size += len(read[name]); size > textfile.MaxFile {
+			return nil, &textfile.TooLargeError{dir, int64(size)}
 		}
 		out = append(out, File{name, read[name]})
 	}

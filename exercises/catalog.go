@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -218,7 +219,7 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 		}
 	}
 	commands, _ := read("solution.sh")
-	e.Commands = strings.TrimSpace(string(Text(commands)))
+	e.Commands = strings.TrimSpace(string(textfile.Text(commands)))
 	var rightErr error
 	e.Right, rightErr = loadAnswers(fsys, path.Join(dir, "right"))
 	e.wrong = sync.OnceValues(func() ([]Wrong, []error) {

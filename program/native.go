@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -38,7 +39,7 @@ func %[1]sRegister(pointers ...interface{}) int { %[1]s.RegisterTypes(pointers..
 // RunNative runs a Go file like Run, with the Go compiler instead of the interpreter, and records
 // nothing. It needs the go command and the source of this module.
 func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
-	text, err := exercises.ReadFile(file)
+	text, err := textfile.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

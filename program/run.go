@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -67,7 +68,7 @@ var ErrEnough = errors.New("the program was stopped early")
 
 // Run runs the Main of a Go file.
 func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
-	text, err := exercises.ReadFile(file)
+	text, err := textfile.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

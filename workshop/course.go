@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -168,7 +169,7 @@ func (a authored) ReadFile(name string) ([]byte, error) {
 	b, err := fs.ReadFile(a.FS, name)
 	switch path.Ext(name) {
 	case ".md", ".go", ".diff", ".sh", ".txt":
-		b = exercises.Text(b)
+		b = textfile.Text(b)
 	}
 	return b, err
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -291,7 +292,7 @@ func (f *Folder) complete() (bool, error) {
 
 // Read returns what a learner has written for an exercise.
 func (f *Folder) Read(e *exercises.Exercise) ([]byte, error) {
-	b, err := exercises.ReadFile(f.File(e))
+	b, err := textfile.ReadFile(f.File(e))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf(`%s is missing: run "ramaworkshop reset %s" to restore the start file (%w)`,
 			f.Rel(e), e.ID, err)

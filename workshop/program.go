@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // program is what a learner has written for an exercise: main.go, and the other files of its package.
@@ -29,7 +30,7 @@ func readProgram(path string) (program, error) {
 		return program{}, err
 	}
 	beside, err := exercises.Beside(path)
-	return program{exercises.Text(main), beside}, err
+	return program{textfile.Text(main), beside}, err
 }
 
 func (p program) equal(q program) bool {
@@ -67,7 +68,7 @@ func store(dir, name string, p program) (string, error) {
 func stored(path string) (program, error) {
 	if strings.HasSuffix(path, ".go") {
 		main, err := os.ReadFile(path)
-		return program{main: exercises.Text(main)}, err
+		return program{main: textfile.Text(main)}, err
 	}
 	return readProgram(filepath.Join(path, "main.go"))
 }

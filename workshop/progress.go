@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // Status of an exercise in a learner's progress, beyond those of a verdict.
@@ -91,7 +92,7 @@ func (f *Folder) readProgress() (*Progress, error) {
 // parseProgress reads a progress file of any version.
 func parseProgress(b []byte) (*Progress, error) {
 	p := &Progress{}
-	b = exercises.Text(b)
+	b = textfile.Text(b)
 	if err := json.Unmarshal(b, p); err != nil {
 		at := int64(len(b))
 		var syntax *json.SyntaxError

@@ -9,6 +9,7 @@ import (
 	"github.com/fsnotify/fsnotify"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // Saves are watched through the folders of the files, because editors replace files on save;
@@ -130,8 +131,8 @@ func (w *watcher) look(ctx context.Context) {
 
 // readSave reads the files of an exercise. The error is that there is no main.go.
 func readSave(path string) (save, error) {
-	main, err := exercises.ReadFile(path)
-	var tooLarge *exercises.TooLargeError
+	main, err := textfile.ReadFile(path)
+	var tooLarge *textfile.TooLargeError
 	if err != nil && !errors.As(err, &tooLarge) {
 		return save{}, err
 	}

@@ -12,9 +12,9 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
-	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
@@ -55,7 +55,7 @@ func Read(path string) (*Source, error) {
 		if st.IsDir() && !ofPackage(filepath.Base(p)) {
 			continue
 		}
-		text, err := exercises.ReadFile(p)
+		text, err := textfile.ReadFile(p)
 		if err != nil {
 			return nil, err
 		}

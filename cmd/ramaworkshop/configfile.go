@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // flagValue is a flag's value and its origin.
@@ -40,7 +40,7 @@ func readConfigFile(file string, flags *pflag.FlagSet) (map[string]flagValue, er
 		}
 	})
 	values := map[string]flagValue{}
-	for n, line := range strings.Split(string(exercises.Text(b)), "\n") {
+	for n, line := range strings.Split(string(textfile.Text(b)), "\n") {
 		from := fmt.Sprintf("%s:%d", file, n+1)
 		if strings.Contains(line, "\x00") {
 			return nil, fmt.Errorf("%s: the file is not UTF-8 or UTF-16 text; save it as UTF-8", from)

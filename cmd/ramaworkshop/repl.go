@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -89,7 +90,7 @@ func newRepl(f *flags) *cobra.Command {
 
 // filesOf are a file and, where they run together, those beside it.
 func filesOf(file string) ([]exercises.File, error) {
-	text, err := exercises.ReadFile(file)
+	text, err := textfile.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
@@ -43,7 +44,7 @@ func newStep(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text, err := exercises.ReadFile(file)
+			text, err := textfile.ReadFile(file)
 			if err != nil {
 				return err
 			}
@@ -153,7 +154,7 @@ func ran(ctx context.Context, file string, o program.RunOptions) (tui.Ran, error
 	if o.Seed == 0 {
 		o.Seed = rand.Uint64()
 	}
-	text, err := exercises.ReadFile(file)
+	text, err := textfile.ReadFile(file)
 	if err != nil {
 		return tui.Ran{}, err
 	}
@@ -189,7 +190,7 @@ func repeat(file, text string, o program.RunOptions, out *program.Outcome) *tui.
 		r.Chances = []task.Chance{}
 	}
 	r.Under = func(ctx context.Context, faults string) (tui.Ran, error) {
-		now, err := exercises.ReadFile(file)
+		now, err := textfile.ReadFile(file)
 		if err != nil {
 			return tui.Ran{}, err
 		}

@@ -69,6 +69,7 @@ var floors = map[string]int{
 	"cluster/bundle":         6,
 	"cluster/worker/process": 6,
 	"engine/placement":       1,
+	"internal/textfile":      1,
 	"cmd/ramaworkshop":       8,
 
 	// Tools of the repository: they may read everything, and nothing imports them.

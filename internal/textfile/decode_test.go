@@ -1,11 +1,11 @@
-package exercises_test
+package textfile_test
 
 import (
 	"testing"
 
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // A text is the same whatever it was saved as.
@@ -22,7 +22,7 @@ func TestText(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := exercises.Text([]byte(b)); string(got) != want {
+		if got := textfile.Text([]byte(b)); string(got) != want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
@@ -30,7 +30,7 @@ func TestText(t *testing.T) {
 		want: want, "\ufeff" + want: want, "a\r\nb\r\n": "a\nb\n", "a\rb\r": "a\nb\n", "": "", "\ufeff": "", "a": "a", "\xff": "\xff", "gr\xfcn": "gr\xfcn",
 		"a\x00b": "a\x00b",
 	} {
-		if got := exercises.Text([]byte(saved)); string(got) != want {
+		if got := textfile.Text([]byte(saved)); string(got) != want {
 			t.Errorf("%q: %q", saved, got)
 		}
 	}

@@ -1,4 +1,4 @@
-package exercises_test
+package textfile_test
 
 import (
 	"errors"
@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // A file that is too large is refused by its size, with what to do; the largest that may be is read.
@@ -16,12 +16,12 @@ func TestReadFile(t *testing.T) {
 	if err := os.WriteFile(path, []byte("package main\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for size, fits := range map[int64]bool{13: true, exercises.MaxFile: true, exercises.MaxFile + 1: false, 50 << 30: false} {
+	for size, fits := range map[int64]bool{13: true, textfile.MaxFile: true, textfile.MaxFile + 1: false, 50 << 30: false} {
 		if err := os.Truncate(path, size); err != nil {
 			t.Fatal(err)
 		}
-		b, err := exercises.ReadFile(path)
-		var tooLarge *exercises.TooLargeError
+		b, err := textfile.ReadFile(path)
+		var tooLarge *textfile.TooLargeError
 		switch {
 		case fits && (err != nil || int64(len(b)) != size):
 			t.Errorf("%d bytes: read %d, %v", size, len(b), err)
@@ -33,7 +33,7 @@ func TestReadFile(t *testing.T) {
 
 // A folder in the place of a file is told as one.
 func TestReadFolder(t *testing.T) {
-	if _, err := exercises.ReadFile(t.TempDir()); err == nil || !strings.Contains(err.Error(), "is a directory, not a Go file") {
+	if _, err := textfile.ReadFile(t.TempDir()); err == nil || !strings.Contains(err.Error(), "is a directory, not a Go file") {
 		t.Error(err)
 	}
 }
