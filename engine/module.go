@@ -112,8 +112,8 @@ type Launch struct {
 
 	// ID is what a new module is called in the key space; 0 takes the next free number.
 	ID uint32
-	// After is what the module before an update has kept (see Cluster.ModuleMetadata), in a process that goes on with its data, and
-	// Delete are the objects whose data the update deletes.
+	// After is what the module before an update has kept (see Cluster.ModuleMetadata), in a process that goes on with its
+	// data, and Delete are the objects whose data the update deletes.
 	After  []byte
 	Delete []string
 	// Options are those that were set while the module ran, where they are kept elsewhere than with its data.

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // Text that comes from a web page, a chat or a word processor has signs that look like those of Go, and are others.
@@ -130,5 +132,5 @@ func many(n int, what string) string {
 	if n == 1 {
 		return "a " + what
 	}
-	return fmt.Sprintf("%d %ss", n, what)
+	return plural.Count(n, what)
 }

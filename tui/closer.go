@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // What a pane has no room for, opened: the partitions of depots and PStates, an entry, the cluster.
@@ -91,7 +92,8 @@ func partitionsOutline(s telling, m *journal.Module, selected int) *outline {
 		if task == selected {
 			at = len(o.tops)
 		}
-		o.tops = append(o.tops, branch{key: taskBranch{task, " · " + plural(records, "record")}, v: group(func() []branch {
+		key := taskBranch{task, " · " + plural.Count(records, "record")}
+		o.tops = append(o.tops, branch{key: key, v: group(func() []branch {
 			return partitionBranches(s, m, task)
 		})})
 	}
@@ -121,7 +123,7 @@ func partitionBranches(s telling, m *journal.Module, task int) []branch {
 			out = recordBranches(d, task)
 			break
 		}
-		head := caption(name + look.quiet.Render(" · "+plural(d.Count(task), "record")))
+		head := caption(name + look.quiet.Render(" · "+plural.Count(d.Count(task), "record")))
 		out = append(out, branch{key: head, open: true, v: group(func() []branch { return recordBranches(d, task) })})
 	}
 	for _, e := range m.Waiting[task] {
@@ -151,7 +153,7 @@ func recordBranches(d *journal.Depot, task int) []branch {
 }
 
 // olderRecords says that there are more records than can be shown.
-func olderRecords(n int) string { return plural(n, "older record") + " not shown" }
+func olderRecords(n int) string { return plural.Count(n, "older record") + " not shown" }
 
 // fate is the sign of what became of a record.
 func fate(r journal.Record) string {

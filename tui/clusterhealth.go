@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // askHealth is the least time between two questions to the workers, which are asked less often where that takes long.
@@ -74,15 +75,15 @@ func ails(m *meta.Module, h status.Health) []string {
 	add := func(format string, args ...any) { out = append(out, escaped(fmt.Sprintf(format, args...))) }
 	waiting, failing := status.Waiting(h.Failing)
 	if n := len(waiting); n > 0 {
-		add("%s waiting for %s", plural(n, "record"), h.Awaited())
+		add("%s waiting for %s", plural.Count(n, "record"), h.Awaited())
 	}
 	if n := len(failing); n > 0 {
 		f := failing[0]
 		fail := "1 record is failing"
 		if n > 1 {
-			fail = plural(n, "record") + " are failing, the first"
+			fail = plural.Count(n, "record") + " are failing, the first"
 		}
-		came := plural(f.Attempts, "attempt")
+		came := plural.Count(f.Attempts, "attempt")
 		if f.GivenUp {
 			came = "abandoned"
 		}
@@ -92,7 +93,7 @@ func ails(m *meta.Module, h status.Health) []string {
 		if b.Blame == status.BlameWorker {
 			add("%s is waiting for %s", b.Topology, h.Awaited())
 		} else if b.Failed > 0 {
-			add("%s is blocked after %s: %s", b.Topology, plural(b.Failed, "failed attempt"), b.Why)
+			add("%s is blocked after %s: %s", b.Topology, plural.Count(b.Failed, "failed attempt"), b.Why)
 		}
 		if b.Paused {
 			add("%s is paused", b.Topology)
@@ -122,7 +123,8 @@ func moving(h status.Health) []string {
 	var out []string
 	for _, g := range h.Migrations {
 		if g.Error == "" && g.Done < g.Tasks {
-			out = append(out, escaped(fmt.Sprintf("migrating %s: %d of %s done", g.Object, g.Done, plural(g.Tasks, "task"))))
+			out = append(out, escaped(fmt.Sprintf("migrating %s: %d of %s done", g.Object, g.Done,
+				plural.Count(g.Tasks, "task"))))
 		}
 	}
 	return out

@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // ClusterObject is a depot or a PState of a module of the cluster, as far as it is shown.
@@ -108,7 +109,7 @@ func (o *ClusterObject) lines(w, h int) []string {
 		lines = []string{"No partition contains " + o.what() + "."}
 	}
 	if left := o.All - len(o.Partitions); left > 0 {
-		lines = append(lines, "", look.quiet.Render(plural(left, "more partition")+" not shown."))
+		lines = append(lines, "", look.quiet.Render(plural.Count(left, "more partition")+" not shown."))
 	}
 	return lines
 }
@@ -186,7 +187,7 @@ func (p *ClusterPartition) empty() bool { return len(p.Records) == 0 && len(p.El
 func (p *ClusterPartition) head(task int) string {
 	head := look.title.Render("task " + itoa(task))
 	if n := p.End - p.Start; n > 0 {
-		head += look.quiet.Render(" · " + plural(int(n), "record"))
+		head += look.quiet.Render(" · " + plural.Count(int(n), "record"))
 	}
 	if p.Silent {
 		says := " · worker not responding"
@@ -230,7 +231,7 @@ func (p *ClusterPartition) fails(w int) []string {
 		if i == mostFailing {
 			return append(lines, look.quiet.Render("  … "+itoa(len(p.Failing)-i)+" more failing"))
 		}
-		text := fmt.Sprintf("#%d is failing in %s after %s", r.Offset, r.Topology, plural(r.Attempts, "attempt"))
+		text := fmt.Sprintf("#%d is failing in %s after %s", r.Offset, r.Topology, plural.Count(r.Attempts, "attempt"))
 		if r.GivenUp {
 			text = fmt.Sprintf("#%d failed in %s and will not be retried", r.Offset, r.Topology)
 		}

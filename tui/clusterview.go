@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // clusterView shows the cluster of the workshop folder: its nodes, its modules with their workers, which tasks they
@@ -102,9 +103,9 @@ func (v *clusterView) some(rows []string, w, h int) []string {
 		return v.view(rows, w, h)
 	}
 	lines := v.view(rows, w, h-1)
-	more := "end of " + plural(len(rows), "line")
+	more := "end of " + plural.Count(len(rows), "line")
 	if n := len(rows) - v.top - (h - 1); n > 0 {
-		more = plural(n, "more line") + " · enter to show all"
+		more = plural.Count(n, "more line") + " · enter to show all"
 	}
 	return append(lines, look.quiet.Render(cut("… "+more, w)))
 }
@@ -190,7 +191,7 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 		row.Detail = "" // the workers have rows of their own
 		head := look.title.Render(value.Escape(m.Name)) + " " + row.Summary()
 		if i := m.Now(); i != nil {
-			head += look.quiet.Render(" · " + plural(i.Tasks, "task") + ", " + plural(i.Threads, "thread"))
+			head += look.quiet.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
 		}
 		rows = append(rows, wrap(head, w)...)
 		if m.Reason != "" {
@@ -211,7 +212,7 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 				rows = append(rows, workerRows(i, n, c, names, w)...)
 			}
 			if run > 0 {
-				rows = append(rows, workerSigns[workerRuns].style.Render("●")+" "+plural(run, "worker")+" running")
+				rows = append(rows, workerSigns[workerRuns].style.Render("●")+" "+plural.Count(run, "worker")+" running")
 			}
 		}
 	}
@@ -226,7 +227,7 @@ func nodeRow(n api.Node, notes string, names int) string {
 	}
 	row := mark + " " + fit(value.Escape(n.Name), names) + "  " + n.State + notes
 	if n.Workers > 0 {
-		row = pad(row+" ", names+20) + look.quiet.Render(plural(n.Workers, "worker"))
+		row = pad(row+" ", names+20) + look.quiet.Render(plural.Count(n.Workers, "worker"))
 	}
 	return row
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // story is a journal's entries, to be told.
@@ -52,8 +53,8 @@ func (t *travel) telling() telling { return telling{t.story, t.keys} }
 func (t telling) describe(e *journal.Entry) string {
 	switch e.Kind {
 	case journal.Launch:
-		return fmt.Sprintf("%s launched with %s on %s: %s", e.Module, plural(e.To, "task"),
-			plural(e.Partition, "thread"), texts(e.Vals, ", "))
+		return fmt.Sprintf("%s launched with %s on %s: %s", e.Module, plural.Count(e.To, "task"),
+			plural.Count(e.Partition, "thread"), texts(e.Vals, ", "))
 	case journal.Updated:
 		return fmt.Sprintf("%s updated: %s", e.Module, texts(e.Vals, ", "))
 	case journal.Rewritten:
@@ -168,7 +169,7 @@ func phase(e *journal.Entry) string {
 	s := fmt.Sprintf("microbatch %d of topology %s", e.Offset, e.Topology)
 	switch e.Why {
 	case journal.PhaseWorks:
-		s += " starts with " + plural(e.Partition, "record")
+		s += " starts with " + plural.Count(e.Partition, "record")
 		if e.To > 1 {
 			s += fmt.Sprintf(", attempt %d", e.To)
 		}

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // mostPlaces is how many differences are said.
@@ -20,7 +21,7 @@ func inWords(want, got string) []string {
 	places := differences(a, b, nil)
 	for i, s := range places {
 		if i == mostPlaces {
-			return append(out, "And "+plural(len(places)-i, "more difference")+".")
+			return append(out, "And "+plural.Count(len(places)-i, "more difference")+".")
 		}
 		out = append(out, s)
 	}

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // runAgain runs a program once more as it ran, and skips records of it as soon as they fail.
@@ -53,7 +54,7 @@ func failures(t *travel, m *journal.Module, w, most int, canSkip bool) []string 
 	next, _ := t.failing()
 	for i, f := range m.Failing {
 		if left := len(m.Failing) - i; i > 0 && len(out)+2 > most {
-			return append(out, look.trouble.Render(cut("✗ "+plural(left, "more record"), w)))
+			return append(out, look.trouble.Render(cut("✗ "+plural.Count(left, "more record"), w)))
 		}
 		text := fmt.Sprintf("%s #%d of task %d %s", f.Depot, f.Offset, f.Task, attempts(f, now))
 		if canSkip && f.Work == next.Work {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // What fills up while microbatches and Batches run: their phases, and the joins and groups in which rows wait.
@@ -23,7 +24,7 @@ func fills(m *journal.Module, w, most int) []string {
 		out = append(out, filled(gauge(m.Batches[name]), phase(m.Batches[name]), w)...)
 	}
 	for _, p := range places(m) {
-		say := fmt.Sprintf("%s: %s on %s", p.name, plural(p.rows, "row"), plural(p.tasks, "task"))
+		say := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
 		out = append(out, filled(look.arrow.Render(repeat(rowGlyph, min(p.rows, gaugeWidth))), say, w)...)
 	}
 	if len(out) > most {

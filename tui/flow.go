@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -381,7 +382,7 @@ func (m *model) solution() tea.Cmd {
 	left := len(b.exercise.Hints) - m.progress.hints[b.exercise.ID]
 	if left > 0 && !b.askedSolution && m.progress.status[b.exercise.ID] != workshop.Passed {
 		b.askedSolution = true
-		m.notice = "You have " + plural(left, "hint") + " left. Press h for a hint, or s again to see the solution."
+		m.notice = "You have " + plural.Count(left, "hint") + " left. Press h for a hint, or s again to see the solution."
 		return nil
 	}
 	return m.readSolution(b.exercise)

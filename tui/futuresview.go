@@ -1,6 +1,10 @@
 package tui
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
 
 // futuresView shows two futures: beside each other where there is room for that, else one of them.
 type futuresView struct {
@@ -196,7 +200,7 @@ func (v *futuresView) title(s string, here bool) string { return v.mark(here) + 
 func (v *futuresView) alike() string {
 	more := ""
 	if n := len(v.places) - mostUnlike; n > 0 {
-		more = "… " + plural(n, "more difference") + ". "
+		more = "… " + plural.Count(n, "more difference") + ". "
 	}
 	switch len(v.same) {
 	case 0:

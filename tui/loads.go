@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // loads counts what the tasks of the modules did up to a position. To another one it goes from where it is, so that
@@ -225,7 +226,7 @@ func (w *route) told(task int, name func(at string) string) string {
 	if most.key == nil {
 		switch {
 		case w.depot != "":
-			return itoa(w.onTask[task]) + " of " + plural(w.all, "record") + " in " + w.depot + " are on that task"
+			return itoa(w.onTask[task]) + " of " + plural.Count(w.all, "record") + " in " + w.depot + " are on that task"
 		case w.onTask[task] == w.all:
 			return w.why + " sends everything to that task"
 		}
@@ -236,7 +237,7 @@ func (w *route) told(task int, name func(at string) string) string {
 	case w.keys == 1:
 		return key + " is always " + brief(most.key)
 	case most.n*w.keys >= 3*w.all && 2*most.n >= w.onTask[task]:
-		return key + " is " + brief(most.key) + " in " + itoa(most.n) + " of " + plural(w.all, "event")
+		return key + " is " + brief(most.key) + " in " + itoa(most.n) + " of " + plural.Count(w.all, "event")
 	case w.keys <= len(w.onTask):
 		return key + " has only " + itoa(w.keys) + " distinct values"
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // outline shows values down to their last element, in rows that fold. Only what is unfolded is taken apart, and only
@@ -290,11 +291,12 @@ func (r branchRow) line(w int, keys *keyColors) string {
 	case grouped && r.v == nil:
 		return lead + "  " + cut(text, cells)
 	case r.open && r.textual():
-		return lead + look.key.Render("- ") + text + look.quiet.Render(plural(utf8.RuneCountInString(r.text()), "character"))
+		return lead + look.key.Render("- ") + text + look.quiet.Render(plural.Count(utf8.RuneCountInString(r.text()),
+			"character"))
 	case r.open && grouped:
 		return lead + look.key.Render("- ") + cut(text, cells)
 	case r.open:
-		return lead + look.key.Render("- ") + cut(text+look.quiet.Render(kindOf(r.v)+plural(size, "element")), cells)
+		return lead + look.key.Render("- ") + cut(text+look.quiet.Render(kindOf(r.v)+plural.Count(size, "element")), cells)
 	case grouped:
 		if k, ok := r.key.(interface{ folded() string }); ok {
 			text += k.folded()
@@ -312,7 +314,7 @@ func (r branchRow) line(w int, keys *keyColors) string {
 	if size == 0 {
 		return lead + look.key.Render("+ ") + cut(text, cells)
 	}
-	return lead + look.key.Render("+ ") + ends(text, look.quiet.Render(" "+plural(size, "element")), cells)
+	return lead + look.key.Render("+ ") + ends(text, look.quiet.Render(" "+plural.Count(size, "element")), cells)
 }
 
 // kindOf is what a record calls itself, before what is told of it.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // partitionsView shows every task of a module: what its depot partitions hold, which events wait
@@ -159,11 +160,11 @@ func ahead(t *travel, w int) []string {
 		noun string
 	}{{journal.Append, "record"}, {journal.Hop, "hop"}, {journal.Write, "write"}, {journal.Print, "print"}} {
 		if n := count[k.kind]; n > 0 {
-			much = append(much, plural(n, k.noun))
+			much = append(much, plural.Count(n, k.noun))
 		}
 	}
 	if n := count[journal.Ask]; n > 0 {
-		much = append(much, plural(n, "query call"))
+		much = append(much, plural.Count(n, "query call"))
 	}
 	say := "This is the start of the run."
 	if n := len(much); n > 1 {
@@ -268,7 +269,7 @@ func (v *partitionsView) draw(
 		arrow := look.arrow.Render(fit(arrows[i], gutterWidth))
 		if task < 0 {
 			out[i] = "  " + right("…", c.number) + " " + arrow + " " +
-				look.quiet.Render("no activity on "+plural(-task, "task"))
+				look.quiet.Render("no activity on "+plural.Count(-task, "task"))
 			continue
 		}
 		mark, number := "  ", right(itoa(task), c.number)
@@ -424,6 +425,6 @@ func spread(d *journal.Depot, tasks int) string {
 		return d.Name + " is empty"
 	}
 	slices.Sort(counts)
-	return fmt.Sprintf("%s: %s on %d of %s; max %d, median %d", d.Name, plural(total, "record"), on,
-		plural(tasks, "task"), counts[tasks-1], counts[tasks/2])
+	return fmt.Sprintf("%s: %s on %d of %s; max %d, median %d", d.Name, plural.Count(total, "record"), on,
+		plural.Count(tasks, "task"), counts[tasks-1], counts[tasks/2])
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // plain is the workshop in lines: words are typed, sentences come back. Nothing is drawn, nothing
@@ -55,7 +56,7 @@ func runPlain(ctx context.Context, t terminal, p *plain) error {
 	_ = p.grader.Warm() // when it cannot, grading says why
 	passed, all := p.course.tally(p.progress, -1)
 	return p.loop(ctx, t, func() {
-		p.say("ramaworkshop. %d of %s passed. Your files are in %s.", passed, plural(all, "exercise"),
+		p.say("ramaworkshop. %d of %s passed. Your files are in %s.", passed, plural.Count(all, "exercise"),
 			p.set.env.tilde(p.shop.f.Dir))
 		for _, n := range p.progress.notes {
 			p.say("%s", n)
@@ -201,7 +202,7 @@ func (p *plain) block(b part) {
 		kind = "Diagram"
 	}
 	lines := splitLines(clean(b.text))
-	p.say("%s, %s:", kind, plural(len(lines), "line"))
+	p.say("%s, %s:", kind, plural.Count(len(lines), "line"))
 	for _, l := range lines {
 		fmt.Fprintln(p.out, "    "+l)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -242,7 +243,7 @@ func (p *plain) solution([]string) error {
 	if left > 0 && !p.hinted && p.progress.status[e.ID] != workshop.Passed {
 		p.hinted = true
 		p.say(`You have %s left. Type "hint" for the next hint, or type "solution" again to see the `+
-			"solution.", plural(left, "hint"))
+			"solution.", plural.Count(left, "hint"))
 		return nil
 	}
 	text, err := p.shop.f.Read(e)

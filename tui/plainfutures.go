@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // mostSpoken is how many places, and how many entries, are said where two futures differ.
@@ -91,7 +92,7 @@ func (p *plain) tellFutures(f *futures) {
 	}
 	for i, at := range f.places {
 		if i == mostSpoken {
-			p.say("And %s in the PStates.", plural(len(f.places)-i, "more difference"))
+			p.say("And %s in the PStates.", plural.Count(len(f.places)-i, "more difference"))
 			break
 		}
 		where := at.pstate

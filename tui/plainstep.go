@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // stepWords go through a recorded run.
@@ -149,7 +150,7 @@ func (p *plain) partitions([]string) error {
 		}
 	}
 	for _, task := range slices.Sorted(maps.Keys(m.Waiting)) {
-		p.say("  %s for task %d", plural(len(m.Waiting[task]), "event")+" queued", task)
+		p.say("  %s for task %d", plural.Count(len(m.Waiting[task]), "event")+" queued", task)
 	}
 	if s := p.travel.load(m).told(p.source.keyName); s != "" {
 		p.say("%s.", capital(s))

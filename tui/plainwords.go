@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // word is something that can be typed in the plain workshop. Where the command line and the
@@ -79,7 +80,7 @@ func (p *plain) help() {
 func (p *plain) list([]string) error {
 	for n, ch := range p.course.chapters {
 		passed, all := p.course.tally(p.progress, n)
-		p.say("Chapter %d, %s: %d of %s passed.", n+1, ch.Title, passed, plural(all, "exercise"))
+		p.say("Chapter %d, %s: %d of %s passed.", n+1, ch.Title, passed, plural.Count(all, "exercise"))
 		for i, it := range p.course.items {
 			switch {
 			case it.chapter != n:
@@ -200,9 +201,9 @@ func hintWords(all, seen int) string {
 	case all == 0:
 		return `This exercise has no hints. Type "solution" to see the solution.`
 	case seen == 0:
-		return `Type "hint" to see the first of ` + plural(all, "hint") + "."
+		return `Type "hint" to see the first of ` + plural.Count(all, "hint") + "."
 	}
-	return itoa(seen) + " of " + plural(all, "hint") + " shown."
+	return itoa(seen) + " of " + plural.Count(all, "hint") + " shown."
 }
 
 // number is the number that follows a word, n without one.

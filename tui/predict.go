@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // prediction is a run whose prints the learner predicts. Until a print is predicted, neither it nor
@@ -112,7 +113,7 @@ func (p *prediction) scored() string {
 	if p.asked == 0 {
 		return "You made no predictions."
 	}
-	return "You predicted " + itoa(p.right) + " of " + plural(p.asked, "line") + " correctly."
+	return "You predicted " + itoa(p.right) + " of " + plural.Count(p.asked, "line") + " correctly."
 }
 
 // nothingMore is what is said when the run ends without another print.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -94,7 +95,7 @@ const previewWidth = 110
 func (m *model) renderHome() []string {
 	passed, all := m.course.tally(m.progress, -1)
 	head := ends(look.title.Render(" ramaworkshop"), bar(passed, all)+"  "+itoa(passed)+" of "+
-		plural(all, "exercise")+" passed ", m.w)
+		plural.Count(all, "exercise")+" passed ", m.w)
 	r := m.pageBody()
 	strip := " " + m.homeStrip()
 	if m.filter != nil && m.over == nil {
@@ -142,7 +143,7 @@ func (m *model) homeStrip() string {
 	case 0:
 		return "A lesson without exercises."
 	default:
-		return "A lesson with " + plural(n, "exercise") + "."
+		return "A lesson with " + plural.Count(n, "exercise") + "."
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // replPane is the prompt of the workbench, with what the open file declares. It lies over the panes, and what runs
@@ -335,7 +336,7 @@ func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 	typing := splitLines(v.Content)
 	if r.below != "" {
 		typing = append(typing, look.quiet.Render(fmt.Sprintf("+ %s pasted · enter to run, ctrl+c to discard",
-			plural(strings.Count(strings.TrimSuffix(r.below, "\n"), "\n")+1, "line"))))
+			plural.Count(strings.Count(strings.TrimSuffix(r.below, "\n"), "\n")+1, "line"))))
 	}
 	if r.said.isRunning() {
 		typing = append([]string{look.quiet.Render(workGlyph + " running · ctrl+c to interrupt")}, typing...)

@@ -6,6 +6,7 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // sides draws two values as trees beside each other, with a sign where they differ.
@@ -74,9 +75,9 @@ func (s *sides) lines() []string {
 				n++
 			}
 		}
-		say := "… " + plural(more, "more row") + " with " + plural(n, "difference")
+		say := "… " + plural.Count(more, "more row") + " with " + plural.Count(n, "difference")
 		if n == 0 {
-			say = "… " + plural(more, "more row")
+			say = "… " + plural.Count(more, "more row")
 		}
 		out = append(out, look.quiet.Render(say))
 	}
@@ -239,7 +240,7 @@ func (s *sides) below(v any, under stem) []string {
 	t := tree{w: s.w, at: -1}
 	if t.collection(v, nil, false, under); len(t.rows) > aloneRows {
 		more := len(t.rows) - aloneRows + 1
-		t.rows = append(t.rows[:aloneRows-1], under.lines+look.quiet.Render("… "+plural(more, "more row")))
+		t.rows = append(t.rows[:aloneRows-1], under.lines+look.quiet.Render("… "+plural.Count(more, "more row")))
 	}
 	return t.rows
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // What each navigator of a path visited, up to what was selected or changed.
@@ -60,7 +61,7 @@ func (b stepBranch) say() string {
 	case b.Visited == 0:
 		return "nothing"
 	case b.Nav == "None":
-		return plural(b.Visited, "value") + " removed"
+		return plural.Count(b.Visited, "value") + " removed"
 	case b.is("Term"):
 		return "writes " + b.several()
 	case b.is("Pred", "Selected", "NotSelected", "Must") && b.before > 1:
@@ -73,7 +74,7 @@ func (b stepBranch) several() string {
 	if b.Visited == 1 {
 		return ""
 	}
-	return plural(b.Visited, "value")
+	return plural.Count(b.Visited, "value")
 }
 
 // places prints the first places, behind how many there are.

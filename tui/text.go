@@ -145,14 +145,6 @@ func oneLine(s string) string {
 	return strings.Join(strings.Fields(strings.ReplaceAll(clean(s), "\n", " ")), " ")
 }
 
-// plural is a number with its noun.
-func plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return itoa(n) + " " + noun + "s"
-}
-
 func blank(s string) bool { return strings.TrimSpace(ansi.Strip(s)) == "" }
 
 // trimRight drops the spaces at the end of a styled line.

@@ -119,7 +119,9 @@ func (d *Authorizer) ClearCookie(w http.ResponseWriter, r *http.Request) {
 }
 
 // Require passes a request to next if its token has the role. Otherwise it calls fail, which works like http.Error.
-func (d *Authorizer) Require(role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int)) http.Handler {
+func (d *Authorizer) Require(
+	role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int),
+) http.Handler {
 	if d == nil {
 		return next
 	}

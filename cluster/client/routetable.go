@@ -307,7 +307,8 @@ func (v *routeTable) isOver() bool {
 // outdated reports whether a new view could reach workers that this one does not: the module has moved, or the link to
 // a silent worker has come up or has ended.
 func (v *routeTable) outdated() bool {
-	if v.isOver() || slices.ContainsFunc(v.silent, func(w *workerConn) bool { return w != nil && !w.is(w.instance, w.Worker) }) {
+	if v.isOver() || slices.ContainsFunc(v.silent,
+		func(w *workerConn) bool { return w != nil && !w.is(w.instance, w.Worker) }) {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(v.m.c.alive, retryParked)

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // Launch makes a module. Threads, Workers and Replication are 1 when they are left out.
@@ -65,10 +67,10 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 			"tasks determines how records are partitioned", mostTasks, i.Tasks)
 	case i.Threads > i.Tasks:
 		return refuse(ErrParallelism, "cannot use %d threads for %s: each thread needs at least one task", i.Threads,
-			many(i.Tasks, "task"))
+			plural.Count(i.Tasks, "task"))
 	case workers > i.Threads:
 		return refuse(ErrParallelism, "cannot use %d workers for %s: each worker needs at least one thread", workers,
-			many(i.Threads, "thread"))
+			plural.Count(i.Threads, "thread"))
 	case len(nodes) == 0:
 		return refuse(ErrNodes, "no node is available to run workers: start a node with the supervisor role (see --roles "+
 			`in "ramaworkshop serve --help"), or undo a drain with "ramaworkshop node drain --undo NAME"`)
@@ -120,13 +122,6 @@ func because(reason string) string {
 		return ""
 	}
 	return " (" + reason + ")"
-}
-
-func many(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprint(n, " ", what, "s")
 }
 
 func checkSource(source []byte) error {
@@ -251,7 +246,8 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	}
 	next.Store, next.StoreID, next.Args = next.Number, s.StoreID, s.Args
 	m.State, m.Reason, m.Instances = Scaling, "", append(m.Instances, next)
-	d.begin(s.Module, fmt.Sprintf("scale to %s on %s", many(next.Threads, "thread"), many(workers, "worker")))
+	d.begin(s.Module, fmt.Sprintf("scale to %s on %s", plural.Count(next.Threads, "thread"),
+		plural.Count(workers, "worker")))
 	return next.Number, nil
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // funcs are what templates call.
@@ -101,12 +102,7 @@ func whole(n any) int64 {
 	}
 }
 
-func many(n int64, of string) string {
-	if n == 1 {
-		return "1 " + of
-	}
-	return grouped(n) + " " + of + "s"
-}
+func many(n int64, of string) string { return grouped(n) + " " + plural.Noun(int(n), of) }
 
 // grouped writes a number with a thin space between thousands.
 func grouped(n int64) string {

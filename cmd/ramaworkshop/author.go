@@ -13,6 +13,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -61,7 +62,7 @@ func newCourse(f *flags) *cobra.Command {
 			folder.Tell(func(note string) { fmt.Fprintln(cmd.ErrOrStderr(), note) })
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Installed the course in %s (%s, %s).\n"+
 				"To start it, run: ramaworkshop %s\n", folder.Dir,
-				many(len(folder.Chapters), "chapter"), many(len(folder.Catalog.Exercises), "exercise"), folder.Dir)
+				plural.Count(len(folder.Chapters), "chapter"), plural.Count(len(folder.Catalog.Exercises), "exercise"), folder.Dir)
 			return err
 		},
 	}
@@ -137,7 +138,7 @@ func newAuthorCheck() *cobra.Command {
 				*checkFlags
 			}{
 				{"Start files and wrong answers:", &checkFlags{starts: true, wrong: true}},
-				{fmt.Sprintf("Solutions, with %s:", many(seeds, "seed")), &checkFlags{solutions: true, seeds: seeds}},
+				{fmt.Sprintf("Solutions, with %s:", plural.Count(seeds, "seed")), &checkFlags{solutions: true, seeds: seeds}},
 				{"Solutions, compiled:", &checkFlags{solutions: true, native: true, seeds: min(seeds, 20)}},
 			}
 			bad := d.bad

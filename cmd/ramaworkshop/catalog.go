@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // provedReport is what check prints as JSON about the exercises themselves: as about a learner's files, and which
@@ -81,7 +82,7 @@ func checkCatalog(
 		return exit(exitNotYet)
 	}
 	if bad > 0 {
-		fmt.Fprintf(w, "%s did not give the expected result.\n", many(bad, "file"))
+		fmt.Fprintf(w, "%s did not give the expected result.\n", plural.Count(bad, "file"))
 		return exit(exitNotYet)
 	}
 	fmt.Fprintln(w, "All files gave the expected result.")

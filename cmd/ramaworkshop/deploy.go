@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 func newDeploy(f *flags) *cobra.Command {
@@ -123,17 +124,9 @@ func typed(err error) error {
 	return errors.New(strings.ReplaceAll(text, "was listed in Delete:", "was listed in --objects-to-delete:"))
 }
 
-// many is a number of things.
-func many(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprint(n, " ", what, "s")
-}
-
 func deployed(w io.Writer, m status.Row) error {
-	_, err := fmt.Fprintf(w, "Module %s is running: %s, %s, %s.\n", m.Name, many(m.Tasks, "task"),
-		many(m.Threads, "thread"), many(m.Workers, "worker"))
+	_, err := fmt.Fprintf(w, "Module %s is running: %s, %s, %s.\n", m.Name, plural.Count(m.Tasks, "task"),
+		plural.Count(m.Threads, "thread"), plural.Count(m.Workers, "worker"))
 	return err
 }
 
@@ -156,7 +149,7 @@ func printReadings(w io.Writer, all []deploy.Reading) error {
 			text = fmt.Sprintf("Topology %s was removed. It had processed all records.", r.Topology)
 		default:
 			text = fmt.Sprintf("Topology %s was removed with %s still unprocessed.", r.Topology,
-				many(int(*r.Left), "record"))
+				plural.Count(int(*r.Left), "record"))
 		}
 		if _, err := fmt.Fprintln(w, text); err != nil {
 			return err

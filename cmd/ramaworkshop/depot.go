@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // offsets are those of a partition of a depot: End is behind the last.
@@ -41,7 +42,8 @@ func (all spans) Lacks() string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("could not get the offsets of some partitions (%d out of %s)", n, many(len(all), "partition"))
+	return fmt.Sprintf("could not get the offsets of some partitions (%d out of %s)", n,
+		plural.Count(len(all), "partition"))
 }
 
 // record is one in a depot.
@@ -69,7 +71,7 @@ func (p *part) Lacks() string {
 		return ""
 	}
 	return fmt.Sprintf("the migration failed for %s in this offset range; fix the migration function and update the "+
-		"module", many(p.fails, "record"))
+		"module", plural.Count(p.fails, "record"))
 }
 
 // reading calls a function for each record.

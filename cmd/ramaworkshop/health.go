@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // shownRecords is how many records that fail are printed: often all have one reason.
@@ -33,7 +34,8 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 	for _, b := range h.Microbatches {
 		if b.Paused {
 			fmt.Fprintln(w)
-			printLine(w, "%s is paused. To resume it, run: ramaworkshop resume-topology %s %s", b.Topology, cliargs.Quote(module),
+			printLine(w, "%s is paused. To resume it, run: ramaworkshop resume-topology %s %s", b.Topology,
+				cliargs.Quote(module),
 				cliargs.Quote(b.Topology))
 		}
 		switch {
@@ -43,7 +45,7 @@ func printHealth(w io.Writer, h *status.Health, module string) {
 			printLine(w, "Topology %s is waiting for %s. The topology will resume automatically.", b.Topology, h.Awaited())
 		default:
 			fmt.Fprintf(w, "\n%s is blocked after %s:\n  %s\n", value.Escape(b.Topology),
-				many(b.Failed, "failed attempt"), hanging(b.Why))
+				plural.Count(b.Failed, "failed attempt"), hanging(b.Why))
 			if b.Blame == status.BlameRecord {
 				fmt.Fprintln(w, "To unblock the topology, change its code to handle the failing record or to drop the record "+
 					"with Filter. Then run: ramaworkshop deploy --action update --source ...")

@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // looks is how long a command waits for a cluster that is just coming into being.
@@ -148,7 +149,7 @@ func printStatus(w io.Writer, s status.Module) error {
 	}
 	fmt.Fprintln(w)
 	for _, i := range s.Instances {
-		fmt.Fprintf(w, "\nInstance %d: %s on %s", i.Number, many(i.Tasks, "task"), many(i.Threads, "thread"))
+		fmt.Fprintf(w, "\nInstance %d: %s on %s", i.Number, plural.Count(i.Tasks, "task"), plural.Count(i.Threads, "thread"))
 		if i.Leaving {
 			fmt.Fprint(w, " (shutting down)")
 		}

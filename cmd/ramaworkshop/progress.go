@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -159,7 +160,7 @@ func (l *learned) print(w io.Writer) error {
 		line := fmt.Sprintf("%2d %-*s  %-*s  %s", i+1, widest, c.Title, most, marks, strings.Join(c.Words, ", "))
 		fmt.Fprintln(w, strings.TrimRight(line, " "))
 	}
-	fmt.Fprintf(w, "\n%d of %s passed.\n", l.Passed, many(l.Exercises, "exercise"))
+	fmt.Fprintf(w, "\n%d of %s passed.\n", l.Passed, plural.Count(l.Exercises, "exercise"))
 	if l.Next != "" {
 		fmt.Fprintf(w, "Read next: ramaworkshop lesson %s\n", l.Next)
 	}

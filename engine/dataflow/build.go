@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // build is the last pass: it turns nodes into closures, from the end to the beginning. A nil
@@ -353,7 +354,7 @@ func buildMulti(n *nMulti) step {
 func (f *frame) bindAll(outs []binder, vs []any) error {
 	if len(outs) > len(vs) {
 		return fmt.Errorf("Out binds %s, but the operation emitted "+
-			"%s", plural(len(outs), "variable"), plural(len(vs), "value"))
+			"%s", plural.Count(len(outs), "variable"), plural.Count(len(vs), "value"))
 	}
 	for i, b := range outs {
 		if err := f.bind(b, vs[i]); err != nil {

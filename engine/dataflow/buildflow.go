@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // control builds a node that decides whether, how often or where k runs.
@@ -318,7 +319,7 @@ func emitFromOp(n *nEmit, args []eval) step {
 		caller, site := f.parent, f.site
 		if len(site.outs) > len(args) {
 			return failAt(n.at, fmt.Errorf("%s emits %s here, but its caller binds %d (at %s)",
-				f.prog.name, plural(len(args), "value"), len(site.outs), site.at))
+				f.prog.name, plural.Count(len(args), "value"), len(site.outs), site.at))
 		}
 		for i, a := range args {
 			v, err := a(f)

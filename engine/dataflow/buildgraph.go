@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 func end(*frame) error { return nil }
@@ -28,7 +30,7 @@ func emitToStream(n *nEmit, args []eval) step {
 		}
 		if len(s.outs) > len(args) {
 			return failAt(n.at, fmt.Errorf("%s emits %[3]s on output stream %[2]s here, but its caller binds %[4]d (at "+
-				"%[5]s)", f.prog.name, n.stream, plural(len(args), "value"), len(s.outs), f.site.at))
+				"%[5]s)", f.prog.name, n.stream, plural.Count(len(args), "value"), len(s.outs), f.site.at))
 		}
 		err = f.parent.bindAll(s.outs, vs[:len(s.outs)])
 		if err != nil || s.k == nil {

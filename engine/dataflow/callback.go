@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // This file passes function values to Go functions.
@@ -250,7 +251,7 @@ func (c Callback) callInto(t reflect.Type, in, out []reflect.Value) error {
 	vs := append([]any{first}, rest...)
 	if len(vs) < len(out) {
 		return fmt.Errorf("%s returns %s, but the Go function type has %s", describeFunction(c.Fn),
-			plural(len(vs), "value"), plural(len(out), "result"))
+			plural.Count(len(vs), "value"), plural.Count(len(out), "result"))
 	}
 	for i, dst := range out {
 		v := vs[i]

@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/agg"
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // reads finds what arguments need, and whether they have to do with the task.
@@ -147,7 +148,7 @@ func (r *rowsOf) subBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 		b.Binds = append(b.Binds, out.Var)
 	}
 	if len(b.Binds) != len(o.Vars) {
-		r.c.failf(s.At, "the SubBatch emits %s, but Out binds %d", plural(len(o.Vars), "value"), len(b.Binds))
+		r.c.failf(s.At, "the SubBatch emits %s, but Out binds %d", plural.Count(len(o.Vars), "value"), len(b.Binds))
 	}
 	known, locals, anchors := r.known, r.locals, r.anchors
 	r.known, r.locals, r.anchors = r.outer, maps.Clone(locals), newBatchAnchors(&anchors)

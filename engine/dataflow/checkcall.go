@@ -2,6 +2,8 @@ package dataflow
 
 import (
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // call checks a call that is a statement.
@@ -259,7 +261,7 @@ func (c *checker) multi(a *Call) {
 	switch o := a.Op.(type) {
 	case *GoFunc:
 		if len(a.Outs) > o.results {
-			c.failf(a.At, "%s returns %s, but Out binds %d", o.Name, plural(o.results, "value"), len(a.Outs))
+			c.failf(a.At, "%s returns %s, but Out binds %d", o.Name, plural.Count(o.results, "value"), len(a.Outs))
 		}
 		if err := o.CheckArity(len(a.Args)); err != nil {
 			c.failf(a.At, "%v", err)
@@ -319,7 +321,7 @@ func (c *checker) emitter(a *Call, o Builtin, into []binder) {
 		most = len(outs)
 	}
 	if len(outs) > most {
-		c.failf(a.At, "ops.%s emits %s at a time, but Out binds %d", o.Name, plural(most, "value"), len(outs))
+		c.failf(a.At, "ops.%s emits %s at a time, but Out binds %d", o.Name, plural.Count(most, "value"), len(outs))
 		return
 	}
 	c.add(&nEmitter{a.At, o.Op, args, outs})

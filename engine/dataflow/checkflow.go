@@ -1,6 +1,10 @@
 package dataflow
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
 
 // branch checks statements as a branch of its own and returns it with the scope at its end.
 func (c *checker) branch(ss []Stmt, before func()) (*block, scope) {
@@ -155,8 +159,8 @@ func (c *checker) loop(s *Loop) {
 func (c *checker) checkLoopEmits(l *nLoop, outs int) {
 	for _, x := range blocksOf(l.body) {
 		if e, ok := x.(*nEmit); ok && e.loop == l && outs > len(e.args) {
-			c.failf(e.at, "the loop's Out binds %s, but this Emit has %s", plural(outs, "variable"),
-				plural(len(e.args), "value"))
+			c.failf(e.at, "the loop's Out binds %s, but this Emit has %s", plural.Count(outs, "variable"),
+				plural.Count(len(e.args), "value"))
 		}
 	}
 }
@@ -184,7 +188,7 @@ func (c *checker) continueLoop(a *Call) {
 	}
 	if len(a.Args) != len(l.vars) {
 		c.failf(a.At, "the loop has %s, but Continue passes "+
-			"%s", plural(len(l.vars), "variable"), plural(len(a.Args), "value"))
+			"%s", plural.Count(len(l.vars), "variable"), plural.Count(len(a.Args), "value"))
 		return
 	}
 	c.add(&nContinue{a.At, l, c.exprs(a.At, a.Args)})

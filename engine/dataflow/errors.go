@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // UnboundVarError is a variable that is used where nothing has bound it. Nearest is a bound
@@ -169,7 +170,7 @@ func (m *mistakes) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-func andMore(n int) string { return "and " + plural(n, "more error") }
+func andMore(n int) string { return "and " + plural.Count(n, "more error") }
 
 // Unwrap returns all of them, for errors.Is and errors.As.
 func (m *mistakes) Unwrap() []error { return m.errs }

@@ -6,6 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // What a Batch keeps for later ones of the same microbatch is a Temp, made when the Batch begins: a List of rows, or
@@ -112,7 +113,7 @@ func (r *rowsOf) materialized(a *Call, name string) []*batch.Stmt {
 	case len(a.Args) > 0:
 		r.c.failf(a.At, "%s holds saved rows, so invoking it takes no arguments", name)
 	case len(a.Outs) != size:
-		r.c.failf(a.At, "each row of %s has %s, but Out binds %d", name, plural(size, "value"), len(a.Outs))
+		r.c.failf(a.At, "each row of %s has %s, but Out binds %d", name, plural.Count(size, "value"), len(a.Outs))
 	default:
 		b := r.step(&Do{Body: []Stmt{
 			&Call{At: a.At, Op: PartitionOp{Kind: PartAll}},

@@ -3,19 +3,13 @@ package dataflow
 import (
 	"fmt"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // arityError says that something takes another number of arguments than it got.
 func arityError(name string, takes, got int) error {
-	return fmt.Errorf("%s takes %s, but got %d", name, plural(takes, "argument"), got)
-}
-
-// plural is a number of things.
-func plural(n int, thing string) string {
-	if n == 1 {
-		return "1 " + thing
-	}
-	return fmt.Sprintf("%d %ss", n, thing)
+	return fmt.Errorf("%s takes %s, but got %d", name, plural.Count(takes, "argument"), got)
 }
 
 // shortType is the name of a record's type without its package.

@@ -3,6 +3,8 @@ package dataflow
 import (
 	"slices"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // checkFn checks what makes a function of a body: that it emits exactly once, as the last
@@ -363,8 +365,8 @@ func (c *checker) checkEmits(a *Call, p *prog) {
 	for _, n := range blocksOf(p.body) {
 		e, ok := n.(*nEmit)
 		if ok && e.loop == nil && outs[e.stream] > len(e.args) {
-			c.failf(a.At, "Out binds %s, but the Emit in %s at %s has %s", plural(outs[e.stream], "variable"), p.name,
-				e.at, plural(len(e.args), "value"))
+			c.failf(a.At, "Out binds %s, but the Emit in %s at %s has %s", plural.Count(outs[e.stream], "variable"), p.name,
+				e.at, plural.Count(len(e.args), "value"))
 			return
 		}
 	}

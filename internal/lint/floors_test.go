@@ -70,6 +70,7 @@ var floors = map[string]int{
 	"cluster/worker/process": 6,
 	"engine/placement":       1,
 	"internal/textfile":      1,
+	"internal/plural":        1,
 	"cmd/ramaworkshop":       8,
 
 	// Tools of the repository: they may read everything, and nothing imports them.
