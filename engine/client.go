@@ -167,8 +167,8 @@ func (c *Cluster) Append(module, name string, v any, level task.AckLevel) (Pendi
 	a := &appending{c: c}
 	a.f.Init()
 	a.m = task.Append{Depot: i, Value: v, Level: level, Reply: &a.f}
-	if d.Guided {
-		r.group.Send(&task.Guide{Task: i % r.prog.Tasks, Message: &a.m})
+	if d.Routed {
+		r.group.Send(&task.Route{Task: i % r.prog.Tasks, Message: &a.m})
 		return a, nil
 	}
 	if a.m.Task, a.m.Key, err = c.partition(r, d, v); err != nil {
@@ -335,7 +335,7 @@ func (c *Cluster) selectAt(ctx context.Context, name string, at spot, p *path.Co
 	f := task.NewFuture()
 	m := &task.Select{Task: at.task, PState: at.pstate, Path: there, Reply: f}
 	if at.byModule {
-		at.r.group.Send(&task.Guide{Task: at.guide(), Message: m, Key: at.key})
+		at.r.group.Send(&task.Route{Task: at.routingTask(), Message: m, Key: at.key})
 	} else {
 		at.r.group.Send(m)
 	}
@@ -350,8 +350,8 @@ func (c *Cluster) selectAt(ctx context.Context, name string, at spot, p *path.Co
 	return vs, nil
 }
 
-// guide is the task that finds a key where that takes the module's code.
-func (at *spot) guide() int { return at.pstate % at.r.prog.Tasks }
+// routingTask is the task that finds a key where that takes the module's code.
+func (at *spot) routingTask() int { return at.pstate % at.r.prog.Tasks }
 
 // route finds the task whose partition a path has to be followed on.
 func (at *spot) route(def task.PState, p *path.Compiled, pkey *any) (err error) {
@@ -374,7 +374,7 @@ func (at *spot) route(def task.PState, p *path.Compiled, pkey *any) (err error) 
 		return fmt.Errorf("%w: the PState has %d partitions, and %s does not start with Key; start the path with Key, or "+
 			"choose a partition with PKey", ErrUnroutable, n, pathName(nav))
 	}
-	if at.byModule = def.Guided; !at.byModule {
+	if at.byModule = def.Routed; !at.byModule {
 		at.task, err = def.TaskOf(n, at.key)
 	}
 	return err

@@ -47,8 +47,8 @@ type Config struct {
 	Skip func(w journal.Work) bool
 	// Elsewhere finds the modules that run in other processes; nil for a cluster in one.
 	Elsewhere Elsewhere
-	// Far says which threads of a module run in other processes, and takes what is for them; nil when none do.
-	Far func(p *task.Program) task.Far
+	// Transport says which threads of a module run in other processes, and takes what is for them; nil when none do.
+	Transport func(p *task.Program) task.Transport
 	// First is above every Thread.Start of the process before, see task.Env.
 	First uint64
 }
@@ -321,8 +321,8 @@ type Part struct {
 	Send, Deliver func(m task.Message)
 	// Busy returns what holds threads whose turn does not end within a time; where all end, it takes less.
 	Busy func(within time.Duration) []task.Busy
-	// Tally returns what the threads have counted; one that does not answer within a time is late.
-	Tally func(within time.Duration) []task.Tally
+	// Stats returns what the threads have counted; one that does not answer within a time is late.
+	Stats func(within time.Duration) []task.Stats
 	// Bytes returns how many bytes of the disk the data takes.
 	Bytes func() int64
 	// Traces are those of records, as far as their way led through this process.
@@ -338,13 +338,13 @@ func (c *Cluster) Part(module string) (Part, error) {
 	p := Part{
 		Program: r.prog, Send: r.group.Send, Deliver: r.env.Deliver, Bytes: c.db.Bytes, Traces: r.env.Traces,
 		Busy:  func(time.Duration) []task.Busy { return nil },
-		Tally: func(time.Duration) []task.Tally { return nil },
+		Stats: func(time.Duration) []task.Stats { return nil },
 	}
 	if g, ok := r.group.(interface {
 		Busy(within time.Duration) []task.Busy
-		Tally(within time.Duration) []task.Tally
+		Stats(within time.Duration) []task.Stats
 	}); ok {
-		p.Busy, p.Tally = g.Busy, g.Tally
+		p.Busy, p.Stats = g.Busy, g.Stats
 	}
 	return p, nil
 }

@@ -34,8 +34,8 @@ func (c *Cluster) Hindered(within time.Duration) []Hindered {
 			continue
 		}
 		p := modules[name].prog
-		sums := make([]task.TopologyTally, len(p.Streams)+len(p.Microbatches)) // queries come behind them
-		for _, t := range part.Tally(time.Until(end)) {
+		sums := make([]task.TopologyStats, len(p.Streams)+len(p.Microbatches)) // queries come behind them
+		for _, t := range part.Stats(time.Until(end)) {
 			for i := range min(len(sums), len(t.Topologies)) {
 				sums[i].Plus(&t.Topologies[i])
 			}
@@ -151,7 +151,7 @@ func (c *Cluster) FailingOn(
 	if err != nil {
 		return nil, nil, err
 	}
-	answers, errs := c.every(ctx, r, len(tasks), func(i int, to task.Reply) task.Message {
+	answers, errs := c.fanOut(ctx, r, len(tasks), func(i int, to task.Reply) task.Message {
 		return &task.Failing{Task: tasks[i], Stream: s, Reply: to}
 	})
 	for _, v := range answers {

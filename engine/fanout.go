@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// every sends n questions to tasks of a module, all before the first is answered: there may be thousands. Those that
+// fanOut sends n questions to tasks of a module, all before the first is answered: there may be thousands. Those that
 // are not answered when the context ends have its error.
-func (c *Cluster) every(
+func (c *Cluster) fanOut(
 	ctx context.Context, r *running, n int, question func(i int, to task.Reply) task.Message,
 ) ([]any, []error) {
 	fs := make([]*task.Future, n)
@@ -47,7 +47,7 @@ func (c *Cluster) Partitions(ctx context.Context, module, name string) ([]Partit
 		return nil, err
 	}
 	n := r.prog.Partitions(r.prog.Depots[i].Global)
-	answers, errs := c.every(ctx, r, n, func(t int, to task.Reply) task.Message {
+	answers, errs := c.fanOut(ctx, r, n, func(t int, to task.Reply) task.Message {
 		return &task.Info{Task: t, Depot: i, Reply: to}
 	})
 	out := make([]Partition, n)

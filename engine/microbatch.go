@@ -107,7 +107,7 @@ func (c *Cluster) Progress(ctx context.Context, module, topology string) ([]task
 	if err != nil {
 		return nil, err
 	}
-	answers, errs := c.every(ctx, r, r.prog.Tasks-1, func(t int, to task.Reply) task.Message {
+	answers, errs := c.fanOut(ctx, r, r.prog.Tasks-1, func(t int, to task.Reply) task.Message {
 		return &task.Progress{Task: t + 1, Topology: i, Over: first.Decided, Reply: to}
 	})
 	if err := cmp.Or(errs...); err != nil {

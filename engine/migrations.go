@@ -60,7 +60,7 @@ func (c *Cluster) MigrationsOn(
 	if err != nil {
 		return nil, nil, err
 	}
-	answers, errs := c.every(ctx, r, len(tasks), func(i int, to task.Reply) task.Message {
+	answers, errs := c.fanOut(ctx, r, len(tasks), func(i int, to task.Reply) task.Message {
 		return &task.Migrations{Task: tasks[i], Reply: to}
 	})
 	for _, v := range answers {

@@ -230,12 +230,12 @@ func (c *Cluster) peer(module string) (*task.Program, task.Group) {
 // env is what the threads of a module are started with.
 func (c *Cluster) env(ctx context.Context, p *task.Program) (*task.Env, error) {
 	offsets, err := c.offsets(ctx, p)
-	var far task.Far
-	if c.cfg.Far != nil {
-		far = c.cfg.Far(p)
+	var far task.Transport
+	if c.cfg.Transport != nil {
+		far = c.cfg.Transport(p)
 	}
 	return &task.Env{
-		Far: far, First: c.cfg.First,
+		Transport: far, First: c.cfg.First,
 		Program: p, DB: c.db, Journal: c.cfg.Journal, Print: c.cfg.Print, Seed: c.cfg.Seed,
 		Peer: c.peer, Offsets: offsets, Fail: c.cfg.Fail, Skip: c.cfg.Skip, Room: c.cfg.Room,
 		Forget: c.cfg.Forget, Failed: c.cfg.Failed,

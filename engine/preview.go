@@ -8,24 +8,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Glimpse returns the first elements of a partition of a PState, so many at most, and of each what has room in so many
+// Preview returns the first elements of a partition of a PState, so many at most, and of each what has room in so many
 // bytes of print. What that costs does not grow with the partition.
-func (c *Cluster) Glimpse(ctx context.Context, module, name string, partition, most, room int) (pstate.Glimpse, error) {
+func (c *Cluster) Preview(ctx context.Context, module, name string, partition, most, room int) (pstate.Preview, error) {
 	r, i, err := c.pstatePartition(module, name, partition)
 	if err != nil {
-		return pstate.Glimpse{}, err
+		return pstate.Preview{}, err
 	}
 	if r.prog.PStates[i].Schema == nil { // with which the messages came that ask for this
-		return pstate.Glimpse{}, fmt.Errorf("inspect %s: the workers of module %s run an older release that does not "+
+		return pstate.Preview{}, fmt.Errorf("inspect %s: the workers of module %s run an older release that does not "+
 			"support inspection: restart their nodes with the release that you are using", name, module)
 	}
 	f := task.NewFuture()
-	r.group.Send(&task.Glimpse{Task: partition, PState: i, Most: most, Room: room, Reply: f})
+	r.group.Send(&task.Preview{Task: partition, PState: i, Most: most, Room: room, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
 	if err != nil {
-		return pstate.Glimpse{}, fmt.Errorf("inspect %s: %w", name, err)
+		return pstate.Preview{}, fmt.Errorf("inspect %s: %w", name, err)
 	}
-	return v.(pstate.Glimpse), nil
+	return v.(pstate.Preview), nil
 }
 
 // pstatePartition finds a PState that clients may read, and has such a partition.

@@ -43,8 +43,8 @@ func (c *Cluster) Invoke(ctx context.Context, module, query string, args []any) 
 	}
 	f := task.NewFuture()
 	ask := &task.Ask{Task: to, Topology: i, From: task.AskFrom, Args: args, Reply: f}
-	if r.prog.QueryGuided(i) {
-		r.group.Send(&task.Guide{Task: to, Message: ask})
+	if r.prog.QueryRouted(i) {
+		r.group.Send(&task.Route{Task: to, Message: ask})
 	} else {
 		r.group.Send(ask)
 	}

@@ -34,7 +34,7 @@ func (c *Cluster) Watch(
 // locate asks the module for the task that has a key.
 func (c *Cluster) locate(ctx context.Context, at *spot) error {
 	f := task.NewFuture()
-	at.r.group.Send(&task.Locate{Task: at.guide(), PState: at.pstate, Key: at.key, Reply: f})
+	at.r.group.Send(&task.Locate{Task: at.routingTask(), PState: at.pstate, Key: at.key, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
 	if err == nil {
 		at.task = int(v.(int64))

@@ -14,7 +14,7 @@ import (
 )
 
 // Threads count what their tasks and topologies do, and know what waits.
-func TestTally(t *testing.T) {
+func TestStats(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
 	inside, goOn := make(chan bool), make(chan bool)
@@ -43,8 +43,8 @@ func TestTally(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sum := func(within time.Duration) (all [3]task.TopologyTally, events int64, appended, late int) {
-		for _, th := range part.Tally(within) {
+	sum := func(within time.Duration) (all [3]task.TopologyStats, events int64, appended, late int) {
+		for _, th := range part.Stats(within) {
 			for i := range th.Topologies {
 				all[i].Plus(&th.Topologies[i])
 			}
@@ -96,7 +96,7 @@ func TestTally(t *testing.T) {
 		t.Errorf("%d threads late, %d records, %+v", late, appended, all[0])
 	}
 	eventually(t, func() error { // on a loaded machine an idle thread can be late, too
-		for _, th := range part.Tally(time.Millisecond) {
+		for _, th := range part.Stats(time.Millisecond) {
 			if d := th.Doing; th.Late && (d == nil || d.Topology != "stream" || d.Depot != "*in" || th.For <= 0 || th.Ran.Sum < th.For) {
 				return fmt.Errorf("thread %d is late for %v, has run %v, and runs %v", th.Thread, th.For, th.Ran.Sum, d)
 			}

@@ -85,14 +85,14 @@ func (f *fakeCluster) Watch(ctx context.Context, tell func(ClusterSight)) {
 }
 
 func (f *fakeCluster) Object(ctx context.Context, n int, tell func(ClusterObject)) {
-	look := func(elems ...pstate.Glimpsed) pstate.Glimpse {
-		return pstate.Glimpse{Elems: elems, More: len(elems) > 10}
+	look := func(elems ...pstate.PreviewElem) pstate.Preview {
+		return pstate.Preview{Elems: elems, More: len(elems) > 10}
 	}
-	user := func(i int) pstate.Glimpsed {
+	user := func(i int) pstate.PreviewElem {
 		v := value.MapOf("name", "User "+itoa(i), "lists", value.NewSet(int64(i), int64(i+1)), "location", "somewhere on earth")
-		return pstate.Glimpsed{Key: "user" + itoa(i*i), Value: v, Cut: i%2 == 1}
+		return pstate.PreviewElem{Key: "user" + itoa(i*i), Value: v, Cut: i%2 == 1}
 	}
-	var users []pstate.Glimpsed
+	var users []pstate.PreviewElem
 	for i := range 30 {
 		users = append(users, user(i))
 	}
@@ -105,13 +105,13 @@ func (f *fakeCluster) Object(ctx context.Context, n int, tell func(ClusterObject
 		{Module: "Words", Name: "*empty", All: 1, Partitions: []ClusterPartition{{}}},
 		{Module: "Words", Name: "$$users", All: 4, Schema: `MapSchema(String, FixedKeys{"lists": SetSchema(Long).Subindexed(), ` +
 			`"location": String, "name": String})`, Partitions: []ClusterPartition{
-			{Glimpse: look(users...)}, {Glimpse: look(users[:2]...)}, {Silent: true}, {Glimpse: look(users[:9]...), Silent: true},
+			{Preview: look(users...)}, {Preview: look(users[:2]...)}, {Silent: true}, {Preview: look(users[:9]...), Silent: true},
 		}},
 		{Module: "Words", Name: "$$total", All: 1, Schema: "Long", Single: true, Partitions: []ClusterPartition{
-			{Glimpse: look(pstate.Glimpsed{Value: int64(42)})},
+			{Preview: look(pstate.PreviewElem{Value: int64(42)})},
 		}},
 		{Module: "Words", Name: "$$few", All: 2, Schema: "MapSchema(String, Map)", Partitions: []ClusterPartition{
-			{Glimpse: look(user(2))}, {Glimpse: look(user(4))},
+			{Preview: look(user(2))}, {Preview: look(user(4))},
 		}},
 		{Module: "Words", Name: "$$secret", All: 1, Schema: "Long", Err: errors.New("$$secret is private")},
 	}

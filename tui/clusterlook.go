@@ -41,7 +41,7 @@ type modules interface {
 	PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error)
 	Read(ctx context.Context, module, depot string, partition int, from, to int64) ([]any, error)
 	Failing(ctx context.Context, module, topology string) ([]task.FailingRecord, error)
-	Glimpse(ctx context.Context, module, name string, partition, most, room int) (pstate.Glimpse, error)
+	Preview(ctx context.Context, module, name string, partition, most, room int) (pstate.Preview, error)
 }
 
 var _ modules = (*client.Opened)(nil)
@@ -211,7 +211,7 @@ func (l *looking) fails(ctx context.Context, module string) (all []task.FailingR
 // partition reads a partition of an object.
 func (l *looking) partition(ctx context.Context, o *ClusterObject, i int) (p ClusterPartition, err error) {
 	if o.Schema != "" {
-		p.Glimpse, err = l.c.Glimpse(ctx, o.Module, o.Name, i, mostElements, elementRoom)
+		p.Preview, err = l.c.Preview(ctx, o.Module, o.Name, i, mostElements, elementRoom)
 		return p, err
 	}
 	at, err := l.c.PartitionInfo(ctx, o.Module, o.Name, i)

@@ -34,8 +34,8 @@ type ClusterPartition struct {
 	Records    []any
 	// Failing are those that stream topologies try again.
 	Failing []task.FailingRecord
-	// Glimpse is how a PState's begins.
-	pstate.Glimpse
+	// Preview is how a PState's begins.
+	pstate.Preview
 }
 
 // other shows the next object of the cluster. Behind the last one, and one that does not answer, stands the cluster.
@@ -119,7 +119,7 @@ func (o *ClusterObject) trees(w, h int) []string {
 	n := 0
 	for _, p := range o.Partitions {
 		n += len(p.Elems)
-		if p.More || slices.ContainsFunc(p.Elems, func(e pstate.Glimpsed) bool { return e.Cut }) {
+		if p.More || slices.ContainsFunc(p.Elems, func(e pstate.PreviewElem) bool { return e.Cut }) {
 			return nil
 		}
 	}

@@ -70,8 +70,8 @@ type choice struct {
 	end   context.CancelFunc
 }
 
-// newAnyNode returns an anyNode that knows one node until it is started. It has to be closed.
-func newAnyNode(address string, security *tls.Config, p pace) (*failover, error) {
+// newFailover returns an anyNode that knows one node until it is started. It has to be closed.
+func newFailover(address string, security *tls.Config, p pace) (*failover, error) {
 	a := &failover{
 		home: address, security: security, pace: p, clients: map[string]*api.Client{}, known: map[string]listed{},
 	}

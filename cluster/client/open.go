@@ -50,7 +50,7 @@ func Open(ctx context.Context, address string, security *tls.Config) (*Opened, e
 }
 
 func open(ctx context.Context, address string, security *tls.Config, p pace) (*Opened, error) {
-	nodes, err := newAnyNode(address, security, p)
+	nodes, err := newFailover(address, security, p)
 	if err != nil {
 		return nil, err
 	}

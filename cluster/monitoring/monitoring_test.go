@@ -19,7 +19,7 @@ func TestReport(t *testing.T) {
 		t.Helper()
 		w := telemetry.Worker{
 			Module: "Words", Workers: 1, Incarnation: incarnation, Up: up, Depots: []string{"*words"},
-			Threads: []task.Tally{{Depots: []task.DepotTally{{Appended: n}}}},
+			Threads: []task.Stats{{Depots: []task.DepotStats{{Appended: n}}}},
 		}
 		rs := f.Report(now.Add(after), []telemetry.Worker{w, {Module: "Gone"}})
 		if len(rs) == 0 {
@@ -52,7 +52,7 @@ func TestNodeTime(t *testing.T) {
 	var ws []telemetry.Worker
 	for i := range 3 {
 		ws = append(ws, telemetry.Worker{Module: "M", Worker: i, Workers: 3, Up: time.Duration(i+1) * time.Second,
-			Threads: []task.Tally{{}}})
+			Threads: []task.Stats{{}}})
 	}
 	p, _ := f.Report(time.Now(), ws)[0].(*value.Map).Get(string(telemetry.OfNode("node1")))
 	if got := p.(*value.List).At(0); got != int64(3000) {
@@ -75,12 +75,12 @@ func TestSilentWorker(t *testing.T) {
 	} {
 		up := time.Duration(i+1) * 10 * time.Second
 		ws := []telemetry.Worker{
-			{Module: "M", Instance: 1, Workers: 2, Up: up, Memory: 100 << 10, Threads: []task.Tally{{}}},
+			{Module: "M", Instance: 1, Workers: 2, Up: up, Memory: 100 << 10, Threads: []task.Stats{{}}},
 			{Module: "M", Instance: 1, Worker: 1, Workers: 2},
 		}
 		if !c.silent {
 			ws[1].Up, ws[1].Memory, ws[1].Depots = up, 200<<10, []string{"*d"}
-			ws[1].Threads = []task.Tally{{Depots: []task.DepotTally{{Appended: c.appended}}}}
+			ws[1].Threads = []task.Stats{{Depots: []task.DepotStats{{Appended: c.appended}}}}
 		}
 		sums := map[telemetry.Key]telemetry.Point{}
 		for _, r := range f.Report(began.Add(up), ws) {
@@ -101,7 +101,7 @@ func TestSilentWorker(t *testing.T) {
 // A report with very many series is several records.
 func TestManySeries(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
-	w := telemetry.Worker{Module: "M", Workers: 1, Up: time.Second, Threads: []task.Tally{{Depots: make([]task.DepotTally, 2500)}}}
+	w := telemetry.Worker{Module: "M", Workers: 1, Up: time.Second, Threads: []task.Stats{{Depots: make([]task.DepotStats, 2500)}}}
 	for i := range 2500 {
 		w.Depots = append(w.Depots, string(rune(0x4e00+i)))
 	}

@@ -142,7 +142,7 @@ func series[P any](
 	return out, err
 }
 
-func tookOf(s task.Spread) Took {
+func tookOf(s task.Histogram) Took {
 	if s.Count() == 0 {
 		return Took{}
 	}

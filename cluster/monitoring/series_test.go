@@ -34,10 +34,10 @@ func TestSeries(t *testing.T) {
 	w := telemetry.Worker{
 		Module: "Words", Workers: 1, NumTasks: 4, Up: 10 * time.Second, Depots: []string{"*words"},
 		Topologies: []telemetry.Topology{{Name: "count", Kind: telemetry.Stream}},
-		Threads: []task.Tally{{
-			Turns: 1, Depots: []task.DepotTally{{Appended: 50, Records: 70}},
-			Tasks:      []task.TaskTally{{Task: 1, Ran: time.Second}, {Task: 2, Ran: 3 * time.Second}},
-			Topologies: []task.TopologyTally{{Records: 40, Failed: 10, Failing: 2, Behind: 30}},
+		Threads: []task.Stats{{
+			Turns: 1, Depots: []task.DepotStats{{Appended: 50, Records: 70}},
+			Tasks:      []task.TaskStats{{Task: 1, Ran: time.Second}, {Task: 2, Ran: 3 * time.Second}},
+			Topologies: []task.TopologyStats{{Records: 40, Failed: 10, Failing: 2, Behind: 30}},
 		}},
 	}
 	w.Threads[0].Ran.Add(4 * time.Second)

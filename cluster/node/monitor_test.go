@@ -12,7 +12,7 @@ import (
 func TestOfThose(t *testing.T) {
 	in := &meta.Instance{Workers: []meta.Worker{{State: meta.Serving}, {State: meta.Lost}, {State: meta.Serving}}}
 	s := &meta.State{Modules: map[string]*meta.Module{"M": {Instances: []*meta.Instance{in}}}}
-	w := telemetry.Worker{Module: "M", Workers: 3, Up: 10_000_000_000, Memory: 30 << 10, Threads: []task.Tally{{}}}
+	w := telemetry.Worker{Module: "M", Workers: 3, Up: 10_000_000_000, Memory: 30 << 10, Threads: []task.Stats{{}}}
 	other := w
 	other.Worker = 2
 	sum := telemetry.Point{}

@@ -158,9 +158,9 @@ type Topology struct {
 	Module string `json:"module"`
 	// Reads are the depots of its sources.
 	Reads []string `json:"reads"`
-	task.TopologyTally
+	task.TopologyStats
 	// Tasks is what each task of the module has done, for all of its topologies.
-	Tasks []task.TaskTally `json:"tasks"`
+	Tasks []task.TaskStats `json:"tasks"`
 	// FailingRecords are those of a stream topology, and Microbatch is how one of those is.
 	FailingRecords []status.Failing   `json:"failing_records"`
 	Microbatch     *status.Microbatch `json:"microbatch,omitempty"`
@@ -191,13 +191,13 @@ func (a *looking) topology() (any, error) {
 			continue
 		}
 		if at < len(w.Topologies) {
-			out.TopologyTally.Plus(&w.Sum().Topologies[at])
+			out.TopologyStats.Plus(&w.Sum().Topologies[at])
 		}
 		for _, t := range w.Threads {
 			out.Tasks = append(out.Tasks, t.Tasks...)
 		}
 	}
-	slices.SortFunc(out.Tasks, func(a, b task.TaskTally) int { return cmp.Compare(a.Task, b.Task) })
+	slices.SortFunc(out.Tasks, func(a, b task.TaskStats) int { return cmp.Compare(a.Task, b.Task) })
 	m, err := status.Of(a.ctx, a.c, p.Name)
 	if err != nil {
 		return nil, err

@@ -105,7 +105,7 @@ func (a *looking) pstate() (any, error) {
 	if out.Partition, err = a.number("partition", 0); err != nil || s.Private {
 		return out, err
 	}
-	g, err := a.c.Glimpse(a.ctx, p.Name, name, out.Partition, mostElements, elementRoom)
+	g, err := a.c.Preview(a.ctx, p.Name, name, out.Partition, mostElements, elementRoom)
 	if err != nil {
 		return nil, err
 	}

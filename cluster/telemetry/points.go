@@ -49,7 +49,7 @@ type Load struct {
 	Ran, Stored time.Duration
 	Turns       int64
 	// Storing is how long each turn waited for storage.
-	Storing task.Spread
+	Storing task.Histogram
 	// Waiting messages, and bytes of Memory and Disk, are means.
 	Waiting, Memory, Disk float64
 }
@@ -58,7 +58,7 @@ type Load struct {
 type Work struct {
 	Time                                  time.Duration
 	Events, Hops, Writes, Records, Failed int64
-	Took                                  task.Spread
+	Took                                  task.Histogram
 	Behind, Running, Failing              float64
 }
 
@@ -95,15 +95,15 @@ func (t *taken) mean() float64 { return float64(t.next()) / t.ms }
 
 func (t *taken) micros() time.Duration { return time.Duration(t.next()) * time.Microsecond }
 
-func (t *taken) spread() task.Spread {
-	s := task.Spread{Sum: t.micros()}
+func (t *taken) spread() task.Histogram {
+	s := task.Histogram{Sum: t.micros()}
 	for i := range s.Counts {
 		s.Counts[i] = t.next()
 	}
 	return s
 }
 
-func spread(s task.Spread) []int64 { return append([]int64{s.Sum.Microseconds()}, s.Counts[:]...) }
+func spread(s task.Histogram) []int64 { return append([]int64{s.Sum.Microseconds()}, s.Counts[:]...) }
 
 // Load reads a Point of a module, a worker or a node.
 func (p Point) Load() Load {
@@ -160,14 +160,14 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 		OfModule(w.Module): load(part, ms), OfWorker(w.Module, w.Worker): load(ms, ms), OfNode(node): load(0, ms),
 	}
 	for i, d := range now.Depots {
-		var old task.DepotTally
+		var old task.DepotStats
 		if i < len(was.Depots) {
 			old = was.Depots[i]
 		}
 		out[OfDepot(w.Module, w.Depots[i])] = Point{part, d.Appended - old.Appended, d.Records * ms}
 	}
 	for i, t := range now.Topologies {
-		var old task.TopologyTally
+		var old task.TopologyStats
 		if i < len(was.Topologies) {
 			old = was.Topologies[i]
 		}
@@ -176,12 +176,12 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 		p = append(p, spread(less(t.Took, old.Took))...)
 		out[OfTopology(w.Module, w.Topologies[i].Name)] = append(p, t.Behind*ms, int64(t.Running)*ms, int64(t.Failing)*ms)
 	}
-	out[OfTasks(w.Module)] = w.tasks(before, func(t task.TaskTally) int64 { return t.Ran.Microseconds() })
+	out[OfTasks(w.Module)] = w.tasks(before, func(t task.TaskStats) int64 { return t.Ran.Microseconds() })
 	return out
 }
 
 // tasks is what each task of the module has counted here since the worker told something before; nil is its beginning.
-func (w *Worker) tasks(before *Worker, counted func(t task.TaskTally) int64) Point {
+func (w *Worker) tasks(before *Worker, counted func(t task.TaskStats) int64) Point {
 	out := make(Point, w.NumTasks)
 	for sign, of := range map[int64]*Worker{1: w, -1: before} {
 		if of == nil {
@@ -198,7 +198,7 @@ func (w *Worker) tasks(before *Worker, counted func(t task.TaskTally) int64) Poi
 	return out
 }
 
-func less(now, was task.Spread) task.Spread {
+func less(now, was task.Histogram) task.Histogram {
 	now.Sum -= was.Sum
 	for i, n := range was.Counts {
 		now.Counts[i] -= n

@@ -126,11 +126,11 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 	send := func(kind prometheus.ValueType, d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, kind, v, w.labels(labels)...)
 	}
-	spread := func(d *prometheus.Desc, s *task.Spread, labels ...string) {
+	spread := func(d *prometheus.Desc, s *task.Histogram, labels ...string) {
 		n, below := uint64(0), map[float64]uint64{}
 		for i, c := range s.Counts[:len(s.Counts)-1] {
 			n += uint64(c)
-			below[task.SpreadBound(i).Seconds()] = n
+			below[task.HistogramBound(i).Seconds()] = n
 		}
 		out <- prometheus.MustNewConstHistogram(d, uint64(s.Count()), s.Sum.Seconds(), below, w.labels(labels)...)
 	}

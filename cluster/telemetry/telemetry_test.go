@@ -22,11 +22,11 @@ func counted(seconds int64) Worker {
 		Depots: []string{"*words"}, Topologies: []Topology{{"count", Stream}, {"total", Query}},
 	}
 	for i := range 2 {
-		t := task.Tally{
+		t := task.Stats{
 			Thread: 2 * i, Turns: 5 * seconds, Waiting: 3,
-			Tasks:      []task.TaskTally{{Task: 2 * i, Events: seconds, Ran: time.Duration(seconds) * time.Millisecond}},
-			Depots:     []task.DepotTally{{Appended: seconds, Records: 10}},
-			Topologies: make([]task.TopologyTally, 2),
+			Tasks:      []task.TaskStats{{Task: 2 * i, Events: seconds, Ran: time.Duration(seconds) * time.Millisecond}},
+			Depots:     []task.DepotStats{{Appended: seconds, Records: 10}},
+			Topologies: make([]task.TopologyStats, 2),
 		}
 		for range seconds {
 			t.Ran.Add(time.Millisecond)
@@ -77,17 +77,17 @@ func TestSince(t *testing.T) {
 }
 
 func TestSpread(t *testing.T) {
-	var s task.Spread
+	var s task.Histogram
 	for _, took := range []time.Duration{-1, 0, 64_000, 64_001, 128_000, time.Hour} {
 		s.Add(took)
 	}
 	if s.Counts[0] != 3 || s.Counts[1] != 2 || s.Counts[len(s.Counts)-1] != 1 || s.Count() != 6 {
 		t.Errorf("%+v", s)
 	}
-	if q := s.Quantile(0.5); q != task.SpreadBound(0) {
+	if q := s.Quantile(0.5); q != task.HistogramBound(0) {
 		t.Errorf("half took up to %v", q)
 	}
-	if q := (&task.Spread{}).Quantile(0.5); q != 0 {
+	if q := (&task.Histogram{}).Quantile(0.5); q != 0 {
 		t.Errorf("half of nothing took %v", q)
 	}
 }

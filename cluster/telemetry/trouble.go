@@ -84,7 +84,7 @@ func Troubles(of []Change) []Trouble {
 
 func troubles(module string, of []Change) (out []Trouble) {
 	sum, kinds := map[Key]Point{}, map[string]string{}
-	has := map[string]task.TopologyTally{} // now, where workers answer
+	has := map[string]task.TopologyStats{} // now, where workers answer
 	known := true                          // how much was done lately
 	for i, c := range of {
 		c, all := c.lately()
@@ -110,7 +110,7 @@ func troubles(module string, of []Change) (out []Trouble) {
 			out = append(out, Trouble{Module: module, Worker: w.Worker,
 				What: "slow disk: a write takes " + fmt.Sprintf(format, args...)})
 		}
-		stores := slices.ContainsFunc(w.Threads, func(t task.Tally) bool { return t.Storing })
+		stores := slices.ContainsFunc(w.Threads, func(t task.Stats) bool { return t.Storing })
 		waits := min(1, l.Stored.Seconds()/max(1e-9, l.Time.Seconds()*l.Threads))
 		switch {
 		case l.Turns > 0 && waits > waitsMost && l.Stored/time.Duration(l.Turns) > slowDisk:
@@ -138,10 +138,10 @@ func troubles(module string, of []Change) (out []Trouble) {
 const endless = 10 * time.Second
 
 // Blocked reports whether a thread has been in one event for so long that a Go function must be blocking it.
-func Blocked(t task.Tally) bool { return t.Late && !t.Storing && t.For >= endless }
+func Blocked(t task.Stats) bool { return t.Late && !t.Storing && t.For >= endless }
 
 // held says what holds a thread that does not answer.
-func held(t task.Tally) string {
+func held(t task.Stats) string {
 	what := fmt.Sprintf("an event has been running for more than %v", answers)
 	if t.For >= endless {
 		what = fmt.Sprintf("a Go function has been running for %v", t.For.Round(time.Second))
@@ -158,7 +158,7 @@ func held(t task.Tally) string {
 func busiest(of []Change, ran Point) (at int, share float64) {
 	var events Point
 	for _, c := range of {
-		events = events.Plus(c.Now.tasks(c.Before, func(t task.TaskTally) int64 { return t.Events }))
+		events = events.Plus(c.Now.tasks(c.Before, func(t task.TaskStats) int64 { return t.Events }))
 	}
 	all := int64(0)
 	for _, n := range events {

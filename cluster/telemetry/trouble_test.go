@@ -20,7 +20,7 @@ func TestTroubles(t *testing.T) {
 		},
 		"worker 0: slow disk: a write takes 102ms, and the threads spend 51% of their time waiting for writes": func(w *Worker) {
 			for i := range w.Threads {
-				w.Threads[i].Stored = task.Spread{}
+				w.Threads[i].Stored = task.Histogram{}
 				for range 50 + 1 {
 					w.Threads[i].Stored.Add(100 * time.Millisecond)
 				}
@@ -88,9 +88,9 @@ func TestTroublesOfLongAgo(t *testing.T) {
 			"{M batches -1 a backlog of 200 records is not being processed; the topology may be paused false} {M  -1 hot partition: task 1 is doing 100% of the work false}]"},
 	} {
 		w := Worker{Module: "M", Workers: 1, NumTasks: 2, Up: c.up, Topologies: []Topology{{"batches", Microbatch}},
-			Threads: []task.Tally{{
-				Turns: 10_000, Tasks: []task.TaskTally{{Task: 0, Events: 1}, {Task: 1, Events: 999, Ran: time.Minute}},
-				Topologies: []task.TopologyTally{{Failed: 7, Behind: 200, Failing: c.failing}},
+			Threads: []task.Stats{{
+				Turns: 10_000, Tasks: []task.TaskStats{{Task: 0, Events: 1}, {Task: 1, Events: 999, Ran: time.Minute}},
+				Topologies: []task.TopologyStats{{Failed: 7, Behind: 200, Failing: c.failing}},
 			}}}
 		for range 10_000 {
 			w.Threads[0].Stored.Add(time.Second)

@@ -23,10 +23,10 @@ type Worker struct {
 	// Memory is the resident size of the process, and Disk the size of its data, in bytes.
 	Memory int64 `json:"memory"`
 	Disk   int64 `json:"disk"`
-	// Depots and Topologies name what stands at the same place in a Tally.
+	// Depots and Topologies name what stands at the same place in a task.Stats.
 	Depots     []string     `json:"depots"`
 	Topologies []Topology   `json:"topologies"`
-	Threads    []task.Tally `json:"threads"`
+	Threads    []task.Stats `json:"threads"`
 }
 
 // Topology is a topology with its kind: stream, microbatch or query.
@@ -67,16 +67,16 @@ func (w Worker) Of(p engine.Part) Worker {
 	for _, d := range p.Program.Depots {
 		w.Depots = append(w.Depots, d.Name)
 	}
-	w.Threads = p.Tally(answers)
+	w.Threads = p.Stats(answers)
 	w.Disk = p.Bytes()
 	w.Memory = residentMemory()
 	return w
 }
 
 // Sum is what all threads of the worker have counted together.
-func (w *Worker) Sum() task.Tally {
-	sum := task.Tally{
-		Depots: make([]task.DepotTally, len(w.Depots)), Topologies: make([]task.TopologyTally, len(w.Topologies)),
+func (w *Worker) Sum() task.Stats {
+	sum := task.Stats{
+		Depots: make([]task.DepotStats, len(w.Depots)), Topologies: make([]task.TopologyStats, len(w.Topologies)),
 	}
 	for i := range w.Threads {
 		t := &w.Threads[i]

@@ -108,7 +108,7 @@ func (a *asked) find(c *client.Opened, p *task.Program, s *task.PState, b *objec
 				if n, ok := v.(interface{ Len() int }); ok && n.Len() > mostElements && s.Schema.At(key).Subindexed {
 					v = value.Shortened(v, a.omitted(c, p.Name, s, from+i, key, n.Len()))
 				}
-				q.Elems = append(q.Elems, pstate.Glimpsed{Key: key, Value: v})
+				q.Elems = append(q.Elems, pstate.PreviewElem{Key: key, Value: v})
 			}
 			return q, err
 		})
@@ -119,7 +119,7 @@ func (a *asked) find(c *client.Opened, p *task.Program, s *task.PState, b *objec
 		}
 		return err
 	}
-	if !s.Guided {
+	if !s.Routed {
 		home, err := s.TaskOf(b.All, key)
 		if err == nil {
 			err = look(home, 1)

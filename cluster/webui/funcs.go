@@ -65,7 +65,7 @@ var version = func() string {
 func asset(name string) string { return "/assets/" + name + "?" + version }
 
 // tasks are the numbers of those that a thread has.
-func tasks(of []task.TaskTally) string {
+func tasks(of []task.TaskStats) string {
 	const most = 16
 	var out []string
 	for _, t := range of[:min(len(of), most)] {
@@ -152,7 +152,7 @@ func show(room int, v any) string {
 }
 
 // element prints the value of an element of a PState.
-func element(room int, e pstate.Glimpsed) string {
+func element(room int, e pstate.PreviewElem) string {
 	if e.Unmarked() {
 		return show(room, e.Value) + "…"
 	}

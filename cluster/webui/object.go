@@ -35,7 +35,7 @@ type partition struct {
 	Silent  bool // its worker has not answered yet
 	Offsets task.Offsets
 	Records []record
-	pstate.Glimpse
+	pstate.Preview
 }
 
 // Len is how many records it holds.
@@ -252,7 +252,7 @@ func (a *asked) pstate() (string, any, error) {
 	}
 	look := func(from, n int) (all []partition, err error) {
 		all, err = each(a.ctx, n, func(i int) (q partition, err error) {
-			q.Glimpse, err = c.Glimpse(a.ctx, p.Name, name, from+i, mostElements, elementRoom)
+			q.Preview, err = c.Preview(a.ctx, p.Name, name, from+i, mostElements, elementRoom)
 			return q, err
 		})
 		for i := range all {

@@ -81,7 +81,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	w.others = client.New(cfg.Where, w.host)
 	var err error
 	w.engine, err = opened(ctx, engine.Config{
-		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: others{w.others, m.Name}, Far: w.threads,
+		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: others{w.others, m.Name}, Transport: w.threads,
 		First: cfg.Incarnation << 13, Failed: cfg.Failed,
 	})
 	if err == nil {
@@ -135,7 +135,7 @@ func (o others) Module(name string) (*task.Program, task.Group, error) {
 }
 
 // threads are those of the module, as this worker sees them.
-func (w *Worker) threads(p *task.Program) task.Far {
+func (w *Worker) threads(p *task.Program) task.Transport {
 	t := &remote.Threads{Self: w.cfg.Worker, Conns: make([]*remote.Conn, w.cfg.Workers)}
 	for i := range w.peers {
 		if i != w.cfg.Worker {

@@ -5,15 +5,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Glimpse is the beginning of a partition, for those who look at it.
-type Glimpse struct {
-	Elems []Glimpsed
+// Preview holds the first elements of a partition, for display.
+type Preview struct {
+	Elems []PreviewElem
 	// More says that there are more elements.
 	More bool
 }
 
-// Glimpsed is an element of a partition. One of a PState that is a single value has no Key.
-type Glimpsed struct {
+// PreviewElem is one element of a Preview. If the PState is a single value, the element has no Key.
+type PreviewElem struct {
 	Key, Value any
 	// Cut says that this is only the beginning of the element; value.Shortened marks the incomplete parts.
 	Cut bool
@@ -21,13 +21,13 @@ type Glimpsed struct {
 
 // Unmarked reports whether the element may be incomplete without a mark that says so, as it is when a worker of an
 // earlier release has shortened it.
-func (e Glimpsed) Unmarked() bool {
+func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }
 
-// Glimpse returns the first elements of what is committed, so many at most, and of each what has room in so many bytes
+// Preview returns the first elements of what is committed, so many at most, and of each what has room in so many bytes
 // of print. What that costs does not grow with the partition.
-func (p *Partition) Glimpse(most, room int) (g Glimpse, err error) {
+func (p *Partition) Preview(most, room int) (g Preview, err error) {
 	root, err := p.root(Committed)
 	if err != nil {
 		return g, err
@@ -36,7 +36,7 @@ func (p *Partition) Glimpse(most, room int) (g Glimpse, err error) {
 	if !stored {
 		if root != nil {
 			left := room
-			g.Elems = []Glimpsed{{Value: value.Beginning(root, &left), Cut: left <= 0}}
+			g.Elems = []PreviewElem{{Value: value.Beginning(root, &left), Cut: left <= 0}}
 		}
 		return g, nil
 	}
@@ -46,7 +46,7 @@ func (p *Partition) Glimpse(most, room int) (g Glimpse, err error) {
 			return false, nil
 		}
 		left := room
-		e := Glimpsed{Key: value.Beginning(k, &left)}
+		e := PreviewElem{Key: value.Beginning(k, &left)}
 		var err error
 		e.Value, err = path.Beginning(v, &left)
 		e.Cut = left <= 0

@@ -9,10 +9,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// glimpse prints what one sees of a partition: ~ stands behind what is cut.
-func glimpse(t *testing.T, p *pstate.Partition, most, room int) string {
+// preview prints what one sees of a partition: ~ stands behind what is cut.
+func preview(t *testing.T, p *pstate.Partition, most, room int) string {
 	t.Helper()
-	g, err := p.Glimpse(most, room)
+	g, err := p.Preview(most, room)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,12 +31,12 @@ func glimpse(t *testing.T, p *pstate.Partition, most, room int) string {
 }
 
 // One sees how a partition begins, whatever has rows of its own in it, and what is committed only.
-func TestGlimpse(t *testing.T) {
+func TestPreview(t *testing.T) {
 	user := fixed(map[string]*schema{
 		"name": str, "lists": sub(setOf(long)), "log": sub(listOf(str)), "by": sub(mapOf(str, sub(mapOf(str, long)))),
 	})
 	s := open(t, mapOf(str, user))
-	if got := glimpse(t, s.p, 5, 100); got != "" {
+	if got := preview(t, s.p, 5, 100); got != "" {
 		t.Errorf("an empty partition has %s", got)
 	}
 	s.must(n("Key", "ann", "name"), n("TermVal", "Ann"))
@@ -46,24 +46,24 @@ func TestGlimpse(t *testing.T) {
 	s.commit()
 	s.must(n("Key", "carol", "name"), n("TermVal", "not yet"))
 	want := `"ann": {"name": "Ann"}` + "\n" + `"bob": {"by": {"a": {"b": 1}}, "lists": #{3}, "log": ["x"]}`
-	if got := glimpse(t, s.p, 5, 100); got != want {
+	if got := preview(t, s.p, 5, 100); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 	s.commit()
-	if got, want := glimpse(t, s.p, 1, 100), `"ann": {"name": "Ann"}`+"\n..."; got != want {
+	if got, want := preview(t, s.p, 1, 100), `"ann": {"name": "Ann"}`+"\n..."; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 
 	one := open(t, str)
 	one.must(n("TermVal", strings.Repeat("ä", 100)))
 	one.commit()
-	if got, want := glimpse(t, one.p, 5, 10), `nil: "`+strings.Repeat("ä", 4)+`"… (192 more bytes) ~`; got != want {
+	if got, want := preview(t, one.p, 5, 10), `nil: "`+strings.Repeat("ä", 4)+`"… (192 more bytes) ~`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
 // What it costs to look does not grow with what is there.
-func TestGlimpseReads(t *testing.T) {
+func TestPreviewReads(t *testing.T) {
 	var reads []pstate.Reads
 	for _, size := range []int{100, 1000} {
 		s := open(t, mapOf(long, sub(mapOf(long, str))))
@@ -73,7 +73,7 @@ func TestGlimpseReads(t *testing.T) {
 		}
 		s.commit()
 		cold := pstate.Open(s.db, 1, 0, 0, s.p.Definition())
-		glimpse(t, cold, 10, 50)
+		preview(t, cold, 10, 50)
 		reads = append(reads, cold.Reads())
 	}
 	if reads[0] != reads[1] || reads[0].Rows > 50 {

@@ -14,16 +14,16 @@ type Threads struct {
 	told bool
 }
 
-var _ task.Far = (*Threads)(nil)
+var _ task.Transport = (*Threads)(nil)
 
 func (t *Threads) workerOf(thread int) int {
 	return placement.Layout{Workers: len(t.Conns)}.WorkerOf(thread)
 }
 
-// Here implements task.Far.
-func (t *Threads) Here(thread int) bool { return t.workerOf(thread) == t.Self }
+// IsLocal implements task.Transport.
+func (t *Threads) IsLocal(thread int) bool { return t.workerOf(thread) == t.Self }
 
-// Quiet implements task.Far.
+// Quiet implements task.Transport.
 func (t *Threads) Quiet() bool {
 	all := true
 	for _, c := range t.Conns {
@@ -36,7 +36,7 @@ func (t *Threads) Quiet() bool {
 	return all
 }
 
-// Send implements task.Far.
+// Send implements task.Transport.
 func (t *Threads) Send(thread int, ms []task.Message) {
 	c := t.Conns[t.workerOf(thread)]
 	for _, m := range ms {

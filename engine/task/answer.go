@@ -93,7 +93,7 @@ var answerKinds = [...]answerKind{
 			in.long(&s.Waits)
 		})
 	}),
-	answerOf((*wire).glimpse),
+	answerOf((*wire).preview),
 }
 
 const errorAnswer = -1
@@ -198,8 +198,8 @@ func (w *wire) error(err *error) {
 	*err = out
 }
 
-// crossed returns an answer as it is when it has gone through the codec.
-func crossed(v any, err error) (any, error) {
+// CopyAnswer returns a copy of an answer, made by encoding and decoding it.
+func CopyAnswer(v any, err error) (any, error) {
 	b, bad := EncodeAnswer(nil, v, err)
 	if bad != nil {
 		return nil, bad

@@ -29,16 +29,16 @@ func TestAnswersTravel(t *testing.T) {
 		[]FailingRecord{{Topology: "t", Depot: "*d", Source: "s", Partition: 1, Offset: 2, Attempts: 3, GivenUp: true, Why: why}},
 		[]Migrating{{Object: "$$p", Global: true, Moving: pstate.Moving{Rows: 3, Done: true}}},
 		Progressed{Decided: 3, Records: 9, Tries: 1, Why: why, Sources: []SourceProgress{{"*d", "s", 1, 2, 3, 4}}},
-		pstate.Glimpse{Elems: []pstate.Glimpsed{{Key: "k", Value: int64(3), Cut: true}, {}}, More: true},
+		pstate.Preview{Elems: []pstate.PreviewElem{{Key: "k", Value: int64(3), Cut: true}, {}}, More: true},
 	} {
 		if i >= len(answerKinds) || v != nil && !answerKinds[i].is(v) {
 			t.Errorf("%T is not the type of answer number %d", v, i)
 		}
-		if got, err := crossed(v, nil); err != nil || !reflect.DeepEqual(got, v) {
+		if got, err := CopyAnswer(v, nil); err != nil || !reflect.DeepEqual(got, v) {
 			t.Errorf("%#v came as %#v, %v", v, got, err)
 		}
 	}
-	if _, err := crossed(struct{}{}, nil); !errors.Is(err, ErrCodec) {
+	if _, err := CopyAnswer(struct{}{}, nil); !errors.Is(err, ErrCodec) {
 		t.Errorf("what is no answer: %v", err)
 	}
 }
@@ -58,7 +58,7 @@ func TestErrorsTravel(t *testing.T) {
 		fmt.Errorf("%w: %w", ErrNotStored, errors.New("the disk is full")),
 		fmt.Errorf("%w, but the disk is full", ErrStored),
 	} {
-		_, got := crossed(nil, err)
+		_, got := CopyAnswer(nil, err)
 		if got.Error() != err.Error() {
 			t.Errorf("%v came as %v", err, got)
 		}
@@ -124,7 +124,7 @@ func TestAppendOutcome(t *testing.T) {
 		{ErrLost, open},
 		{errors.New("only text"), open},
 	} {
-		_, far := crossed(nil, c.err)
+		_, far := CopyAnswer(nil, c.err)
 		for _, err := range []error{c.err, far} {
 			if kept, known := AppendOutcome(err); [2]bool{kept, known} != c.want {
 				t.Errorf("%v: kept %v, known %v", err, kept, known)

@@ -35,8 +35,8 @@ func (m *Async) Run(ctx context.Context) (any, error) {
 	return v, err
 }
 
-// tell gives what the function returned to the task that it concerns.
-func (m *Async) tell(v any, err error) { m.back.Answer([]any{v}, err) }
+// Complete sends the function's result to the waiting task.
+func (m *Async) Complete(v any, err error) { m.back.Answer([]any{v}, err) }
 
 // Async implements dataflow.Host: the function is called when the batch is durable.
 func (h *host) Async(

@@ -65,7 +65,7 @@ func (w *wire) catalog(p *Program, version int) {
 		if in.reads {
 			d.Definition = &depot.Definition{}
 		} else {
-			d = &Depot{Definition: d.Definition, Mirror: d.Mirror, Guided: d.Guided || d.Partition != nil && d.Field == ""}
+			d = &Depot{Definition: d.Definition, Mirror: d.Mirror, Routed: d.Routed || d.Partition != nil && d.Field == ""}
 		}
 		in.text(&d.Name)
 		in.flag(&d.Global)
@@ -73,7 +73,7 @@ func (w *wire) catalog(p *Program, version int) {
 		integer(in, &d.Every)
 		in.text(&d.By)
 		in.text(&d.Field)
-		in.flag(&d.Guided)
+		in.flag(&d.Routed)
 		in.mirror(&d.Mirror)
 		if in.reads && d.Field != "" {
 			d.Partition = depot.HashBy("", d.Field)
@@ -83,13 +83,13 @@ func (w *wire) catalog(p *Program, version int) {
 		if in.reads {
 			s.Definition = &pstate.Definition{}
 		} else {
-			s = &PState{Definition: s.Definition, Owner: s.Owner, Mirror: s.Mirror, Guided: s.Guided || s.KeyPartitioner != nil}
+			s = &PState{Definition: s.Definition, Owner: s.Owner, Mirror: s.Mirror, Routed: s.Routed || s.KeyPartitioner != nil}
 		}
 		in.text(&s.Name)
 		in.flag(&s.Global)
 		in.flag(&s.Private)
 		integer(in, &s.Owner)
-		in.flag(&s.Guided)
+		in.flag(&s.Routed)
 		in.mirror(&s.Mirror)
 		if version > 1 {
 			in.schema(&s.Schema)
@@ -109,15 +109,15 @@ func (w *wire) catalog(p *Program, version int) {
 		in.text(&m.Object)
 	})
 	each(w, &p.Queries, func(in *wire, q *Query) {
-		inputs, guided := q.Inputs, q.Guided
+		inputs, routed := q.Inputs, q.Routed
 		if q.Program != nil {
-			inputs, guided = q.Program.Inputs(), q.Program.Leads()
+			inputs, routed = q.Program.Inputs(), q.Program.Leads()
 		}
 		in.text(&q.Name)
 		integer(in, &inputs)
-		in.flag(&guided)
+		in.flag(&routed)
 		if in.reads {
-			q.Inputs, q.Guided = inputs, guided
+			q.Inputs, q.Routed = inputs, routed
 		}
 	})
 }

@@ -45,10 +45,10 @@ func TestCatalog(t *testing.T) {
 	if to, key, err := got.Depots[1].PartitionOf(rec, 4); err != nil || to != want || key != "key" {
 		t.Errorf("*by: task %d, key %v, %v; want %d", to, key, err, want)
 	}
-	if d := got.Depots; !d[2].Guided || d[1].Guided || d[0].Guided || d[3].Every != time.Second || *d[4].Mirror != *p.Depots[4].Mirror {
+	if d := got.Depots; !d[2].Routed || d[1].Routed || d[0].Routed || d[3].Every != time.Second || *d[4].Mirror != *p.Depots[4].Mirror {
 		t.Errorf("%+v", d)
 	}
-	if s := got.PStates; !s[1].Guided || s[0].Guided || !s[0].Private || !s[0].Global || s[0].Owner != 1 {
+	if s := got.PStates; !s[1].Routed || s[0].Routed || !s[0].Private || !s[0].Global || s[0].Owner != 1 {
 		t.Errorf("%+v", s)
 	}
 	if s := got.PStates; s[0].Schema.String() != schema.String() || s[1].Schema != nil {

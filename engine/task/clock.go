@@ -4,8 +4,8 @@ package task
 // that, and nobody can set it. The time of day is for what is stored, shown, and asked for by dataflow; the
 // machine's may be set forward and back at any time. When a thread starts, both are the same.
 
-// setClock says what the time of day is when now comes.
-func (th *Thread) setClock(now, day int64) { th.timers.ahead = day - now }
+// SetClock sets the wall-clock time that corresponds to the monotonic time now. Both are in milliseconds.
+func (th *Thread) SetClock(now, day int64) { th.timers.ahead = day - now }
 
 // day is the time of day, in milliseconds since 1970.
 func (th *Thread) day() int64 { return th.now + th.timers.ahead }

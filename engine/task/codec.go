@@ -18,8 +18,8 @@ var travellers = [...]travelling{
 	(*Append)(nil), (*Hop)(nil), (*Done)(nil), (*Select)(nil), (*Read)(nil), (*Info)(nil), (*Replay)(nil), (*Page)(nil),
 	(*Watch)(nil), (*Unwatch)(nil), (*Follow)(nil), (*Pulled)(nil), (*Failing)(nil), (*Skip)(nil), (*Configure)(nil),
 	(*Phase)(nil), (*Ready)(nil), (*Body)(nil), (*Each)(nil), (*Processed)(nil), (*Pause)(nil), (*Progress)(nil),
-	(*Round)(nil), (*Packet)(nil), (*Ask)(nil), (*Guide)(nil), (*Locate)(nil), (*Await)(nil), (*Migrations)(nil),
-	(*Broken)(nil), (*Glimpse)(nil),
+	(*Round)(nil), (*Packet)(nil), (*Ask)(nil), (*Route)(nil), (*Locate)(nil), (*Await)(nil), (*Migrations)(nil),
+	(*Broken)(nil), (*Preview)(nil),
 }
 
 // EncodeMessage appends a message for a task of p. What is only known in this process is not
@@ -37,7 +37,7 @@ func EncodeMessage(b []byte, p *Program, m Message, fn func(*path.Func) (string,
 // a reason: its record fails.
 func NotSent(m Message, why error) Message {
 	if event, ok := m.(rooted); ok && why != nil {
-		return &Done{Root: event.root(), From: from(m), Fail: failureOf("", why)}
+		return &Done{Root: event.root(), From: SenderOf(m), Fail: failureOf("", why)}
 	}
 	return nil
 }

@@ -90,13 +90,13 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Round{Task: 1, Root: mb, ID: 5, Block: u.Block(0), Outer: []any{int64(1)}}, "travels sent event", "outside far"},
 		{&Packet{Task: 1, Root: mb, ID: 5, Block: u.Block(0), Puts: []int{0}, Rows: [][]any{{"v"}}}, "travels sent event",
 			"outside far"},
-		{&Ask{Task: 1, Topology: 2, From: client, Args: []any{int64(1)}, Reply: f}, "travels asks names mirrored sent", "outside"},
-		{&Guide{Task: 1, Message: &Select{Task: 1, Path: nav, Reply: f}, Key: "k"}, "travels asks names mirrored", "outside"},
+		{&Ask{Task: 1, Topology: 2, From: FromClient, Args: []any{int64(1)}, Reply: f}, "travels asks names mirrored sent", "outside"},
+		{&Route{Task: 1, Message: &Select{Task: 1, Path: nav, Reply: f}, Key: "k"}, "travels asks names mirrored", "outside"},
 		{&Locate{Task: 1, Key: "k", Reply: f}, "travels asks names mirrored", "outside"},
 		{&Await{Task: 1, Offset: 3, Reply: f}, "travels asks names", "outside"},
 		{&Migrations{Task: 1, Reply: f}, "travels asks", "outside"},
 		{&Broken{Task: 1}, "travels", ""},
-		{&Glimpse{Task: 1, Most: 10, Room: 100, Reply: f}, "travels asks names", "outside"},
+		{&Preview{Task: 1, Most: 10, Room: 100, Reply: f}, "travels asks names", "outside"},
 		{&Processed{Topology: 1, N: 3, Reply: f}, "travels asks names", "outside"},
 		{&Pause{Topology: 1, On: true, Reply: f}, "travels asks stores names", "outside"},
 		{&Progress{Task: 1, Topology: 1, Reply: f}, "travels asks names", "outside"},
@@ -109,7 +109,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&wakeUp{}, "", ""},
 		{&deadline{}, "", ""},
 		{&trimNow{}, "", ""},
-		{&goOn{}, "", ""},
+		{&Resume{}, "", ""},
 		{&migrateTimer{}, "", ""},
 		{&rewriteTimer{}, "", ""},
 		{&morePages{}, "", ""},
@@ -124,7 +124,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 
 func TestEveryKindOfMessage(t *testing.T) {
 	p := hashing(t)
-	far := &simGroup{env: &Env{Program: p}}
+	far := &simPool{env: &Env{Program: p}}
 	for _, k := range everyKind(t, p) {
 		var does, breaks []string
 		add := func(to *[]string, ok bool, what string) {
@@ -149,7 +149,7 @@ func TestEveryKindOfMessage(t *testing.T) {
 		_, ok = k.m.(rooted)
 		is(ok, "event")
 		if _, ok := k.m.(*Async); !ok {
-			add(&breaks, far.crosses(client, k.m), "outside")
+			add(&breaks, far.crosses(FromClient, k.m), "outside")
 			add(&breaks, far.crosses(2, k.m), "far")
 		}
 		if does, breaks := strings.Join(does, " "), strings.Join(breaks, " "); does != k.does || breaks != k.breaksAt {

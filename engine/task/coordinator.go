@@ -9,11 +9,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// leader has the books of dataflow that goes on over several tasks in rounds: of an attempt of a microbatch, or of a
-// query. A round is a tree of events; the next one begins when all of them are processed.
-type leader struct {
+// coordinator tracks dataflow that runs on several tasks in rounds: one attempt of a microbatch, or one query. A round
+// is an event tree, and the next round starts when that tree is complete.
+type coordinator struct {
 	t *Task
-	p *part
+	p *topologyBase
 	// root is that of the events, without their round.
 	root   Root
 	trees  map[int]*tree
@@ -34,7 +34,7 @@ type tree struct {
 }
 
 // begin starts anew.
-func (l *leader) begin(root Root) {
+func (l *coordinator) begin(root Root) {
 	l.root, l.rounds, l.blocks = root, 0, 0
 	l.trees, l.last = map[int]*tree{}, map[int]*Done{}
 }
@@ -45,7 +45,7 @@ const blockShift = 32
 func blockOf(r Root) int { return r.Key.Source >> blockShift }
 
 // round begins a tree for a Batch, 0 for none, and returns the root of its events.
-func (l *leader) round(block int, over func()) (Root, *tree) {
+func (l *coordinator) round(block int, over func()) (Root, *tree) {
 	l.rounds++
 	root, t := l.root, &tree{over: over}
 	root.Key.Source = block<<blockShift | l.rounds
@@ -54,14 +54,14 @@ func (l *leader) round(block int, over func()) (Root, *tree) {
 }
 
 // first returns the id of an event that is one of the first of its tree.
-func (l *leader) first(t *tree) uint64 {
+func (l *coordinator) first(t *tree) uint64 {
 	id := l.t.th.newID()
 	t.sum ^= id
 	return id
 }
 
 // report takes what the events of a turn report to their tree.
-func (l *leader) report(d *Done) {
+func (l *coordinator) report(d *Done) {
 	if was := l.last[d.From]; was != nil && was.Root == d.Root && was.Xor == d.Xor { // it came twice
 		return
 	}
@@ -86,13 +86,13 @@ type running struct {
 }
 
 // batch runs a Batch, and then goes on.
-func (l *leader) batch(b *dataflow.Block, outer []any, then func()) {
+func (l *coordinator) batch(b *dataflow.Block, outer []any, then func()) {
 	l.blocks++
 	l.next(&running{n: l.blocks, block: b, outer: outer, then: then})
 }
 
 // next begins the next round of a Batch, on the tasks that have a part in it.
-func (l *leader) next(r *running) {
+func (l *coordinator) next(r *running) {
 	if r.round == r.block.Rounds() {
 		r.then()
 		return
@@ -289,7 +289,7 @@ type Packet struct {
 
 // events is a topology whose dataflow goes on in rounds.
 type events interface {
-	works
+	topologyRuntime
 	// event runs f as an event of the topology, unless it is over or comes a second time.
 	event(from int, root Root, id uint64, cause int64, at dataflow.Pos, f func(x *dataflow.Exec, h *host) error)
 }

@@ -31,9 +31,9 @@ func (o *owed) Dest() int { return o.w.task.ID }
 func (o *owed) reply() *Reply { return &o.w.reply }
 func (o *owed) run(*Task)     { panic("a pending append must not be run again") }
 
-// add takes a message that will not be run. Events of topologies are run again with their records,
-// and with them the appends that such an event waits for.
-func (e *Estate) add(m Message) {
+// Add adds a message that the old threads will not handle. It ignores a topology's own events and requests, which are
+// repeated when their record is processed again.
+func (e *Estate) Add(m Message) {
 	_, lasts := m.(lasting)
 	if r := ReplyOf(m); !e.own(r) && (lasts || r != nil) {
 		e.messages = append(e.messages, m)
@@ -54,8 +54,8 @@ func (e *Estate) owe(w *waiting) {
 	e.owed = append(e.owed, &owed{e.env.Program.Depots[w.depot].Name, w})
 }
 
-// rest returns everybody who waits, in order, and forgets them.
-func (e *Estate) rest() []Message {
+// Drain empties the Estate and returns its messages in order.
+func (e *Estate) Drain() []Message {
 	var out []Message
 	for _, o := range e.owed {
 		if o.w.reply != nil {
@@ -67,13 +67,13 @@ func (e *Estate) rest() []Message {
 	return out
 }
 
-// bequeath adds what a thread leaves.
-func (th *Thread) bequeath(e *Estate) {
+// Handoff adds the thread's waiting callers and watches to e, for the threads that replace it.
+func (th *Thread) Handoff(e *Estate) {
 	slices.SortFunc(th.timers.h, func(a, b timer) int { return cmp.Compare(a.n, b.n) })
 	for _, t := range th.timers.h {
 		if more, ok := t.m.(*morePages); ok {
 			more.read.Close()
-			e.add(more.m)
+			e.Add(more.m)
 		}
 	}
 	clear(th.reads.clients)
@@ -84,7 +84,7 @@ func (th *Thread) bequeath(e *Estate) {
 		}
 		for _, d := range t.depots {
 			for _, m := range th.followers[d] {
-				e.add(m)
+				e.Add(m)
 			}
 		}
 		for _, g := range t.watches {
@@ -94,7 +94,7 @@ func (th *Thread) bequeath(e *Estate) {
 			s.bequeath(e)
 		}
 		for _, m := range t.owed() {
-			e.add(m)
+			e.Add(m)
 		}
 	}
 }
@@ -172,9 +172,9 @@ func (s *stream) inherit(src *source) {
 	}
 }
 
-// settle answers the appends for whose records no topology has anything left to do; the others have
-// become the threads' own.
-func (e *Estate) settle() {
+// Settle acknowledges the inherited appends whose records are fully processed. The new threads own the other appends.
+// It does nothing if e is nil.
+func (e *Estate) Settle() {
 	if e == nil {
 		return
 	}

@@ -312,5 +312,5 @@ func (r *pullReply) Answer(v any, err error) {
 	} else {
 		m.Followed, _ = v.(Followed)
 	}
-	r.env.post(m)
+	r.env.Post(m)
 }

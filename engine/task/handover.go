@@ -8,9 +8,8 @@ import (
 	"time"
 )
 
-// idle reports whether nothing that began is unfinished, but for records that failed and wait to be
-// tried again.
-func (th *Thread) idle() bool {
+// Idle reports whether all work that has started is finished. Failed records that are waiting for a retry do not count.
+func (th *Thread) Idle() bool {
 	if len(th.reads.clients) > 0 || len(th.reads.events) > 0 {
 		return false
 	}
@@ -37,13 +36,13 @@ func (th *Thread) idle() bool {
 	return true
 }
 
-// goOn begins again after a Retire that was given up.
-type goOn struct{ task int }
+// Resume restarts the work that a thread postponed while it was draining.
+type Resume struct{ Task int }
 
 // Dest implements Message.
-func (m *goOn) Dest() int { return m.task }
+func (m *Resume) Dest() int { return m.Task }
 
-func (m *goOn) run(t *Task) {
+func (m *Resume) run(t *Task) {
 	for _, t := range t.th.tasks {
 		if t == nil {
 			continue
@@ -105,7 +104,7 @@ func (d *doorstep) open(to func(m Message)) {
 const drainLimit = 3 * time.Second
 
 // Retire implements Group.
-func (g *realGroup) Retire(ctx context.Context) (*Estate, error) {
+func (g *realPool) Retire(ctx context.Context) (*Estate, error) {
 	if err := g.drain(ctx, g.done); err != nil {
 		return nil, err
 	}
@@ -114,7 +113,7 @@ func (g *realGroup) Retire(ctx context.Context) (*Estate, error) {
 }
 
 // drain lets what began be finished, for a while. When ctx ends first, everything goes on.
-func (g *realGroup) drain(ctx context.Context, done func() bool) error {
+func (g *realPool) drain(ctx context.Context, done func() bool) error {
 	g.door.close()
 	g.hold(true)
 	for end := time.Now().Add(drainLimit); !done() && time.Now().Before(end); {
@@ -123,7 +122,7 @@ func (g *realGroup) drain(ctx context.Context, done func() bool) error {
 			g.door.open(g.push)
 			g.hold(false)
 			for _, w := range g.here {
-				w.push(&goOn{w.th.ID})
+				w.push(&Resume{w.th.ID})
 			}
 			return ctx.Err()
 		case <-time.After(time.Millisecond):
@@ -135,16 +134,16 @@ func (g *realGroup) drain(ctx context.Context, done func() bool) error {
 // of adds what a thread leaves, and its messages that have not run.
 func (e *Estate) of(left []Message, th *Thread) {
 	for _, m := range left {
-		e.add(m)
+		e.Add(m)
 	}
-	th.bequeath(e)
+	th.Handoff(e)
 }
 
 // endless is how long a turn may take after everything else has ended.
 const endless = time.Second
 
 // Leave implements Group.
-func (g *realGroup) Leave(ctx context.Context, alone bool) (*Estate, error) {
+func (g *realPool) Leave(ctx context.Context, alone bool) (*Estate, error) {
 	done := g.done
 	if alone {
 		done = g.finished()
@@ -171,7 +170,7 @@ func (g *realGroup) Leave(ctx context.Context, alone bool) (*Estate, error) {
 
 // forsake gives up a turn that does not end: nothing of it is stored, so its messages can run elsewhere. It returns
 // false when the turn has ended after all.
-func (w *worker) forsake(e *Estate) bool {
+func (w *threadLoop) forsake(e *Estate) bool {
 	for !w.fate.CompareAndSwap(open, forsaken) { // it is being stored
 		select {
 		case <-w.over:
@@ -184,20 +183,20 @@ func (w *worker) forsake(e *Estate) bool {
 	w.in, w.emptied = nil, true
 	w.mu.Unlock()
 	for _, m := range append(slices.Clone(w.runs), left...) {
-		e.add(m)
+		e.Add(m)
 	}
 	return true
 }
 
 // finished returns what reports whether the threads have finished all that began on their tasks, each at some moment:
 // other processes go on, and let them have no rest.
-func (g *realGroup) finished() func() bool {
+func (g *realPool) finished() func() bool {
 	rested := make([]bool, len(g.here))
 	return func() bool {
 		all := true
 		for i, w := range g.here {
 			w.mu.Lock()
-			rested[i] = rested[i] || w.waiting && len(w.in) == 0 && w.th.idle()
+			rested[i] = rested[i] || w.waiting && len(w.in) == 0 && w.th.Idle()
 			w.mu.Unlock()
 			all = all && rested[i]
 		}
@@ -206,20 +205,20 @@ func (g *realGroup) finished() func() bool {
 }
 
 // Pass implements Group.
-func (g *realGroup) Pass(e *Estate, to func(m Message) error) {
+func (g *realPool) Pass(e *Estate, to func(m Message) error) {
 	pass := func(m Message) {
 		if err := to(m); err != nil {
-			refuse(m, err)
+			Refuse(m, err)
 		}
 	}
-	for _, m := range e.rest() {
+	for _, m := range e.Drain() {
 		pass(m)
 	}
 	g.door.open(pass)
 }
 
 // hold keeps the messages of clients out.
-func (g *realGroup) hold(on bool) {
+func (g *realPool) hold(on bool) {
 	for _, w := range g.here {
 		w.mu.Lock()
 		w.held = on
@@ -228,16 +227,18 @@ func (g *realGroup) hold(on bool) {
 }
 
 // done reports whether nothing is unfinished here, nor in other processes.
-func (g *realGroup) done() bool { return g.quiet() && (g.env.Far == nil || g.env.Far.Quiet()) }
+func (g *realPool) done() bool {
+	return g.quiet() && (g.env.Transport == nil || g.env.Transport.Quiet())
+}
 
 // quiet reports whether all threads wait, and nothing is unfinished.
-func (g *realGroup) quiet() bool {
+func (g *realPool) quiet() bool {
 	for _, w := range g.here {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 	}
 	for _, w := range g.here {
-		if !w.waiting || len(w.in) > 0 || !w.th.idle() {
+		if !w.waiting || len(w.in) > 0 || !w.th.Idle() {
 			return false
 		}
 	}
@@ -245,7 +246,7 @@ func (g *realGroup) quiet() bool {
 }
 
 // Retire implements Group: what can run without time going on is run before.
-func (g *simGroup) Retire(context.Context) (*Estate, error) {
+func (g *simPool) Retire(context.Context) (*Estate, error) {
 	g.sim.mu.Lock()
 	g.sim.handing++ // who waits at the door is not stuck
 	g.sim.mu.Unlock()
@@ -257,22 +258,22 @@ func (g *simGroup) Retire(context.Context) (*Estate, error) {
 		t.th.retiring = true
 	}
 	e := &Estate{env: g.env}
-	return e, g.end(nil, e.add, func(th *Thread) { th.bequeath(e) })
+	return e, g.end(nil, e.Add, func(th *Thread) { th.Handoff(e) })
 }
 
 // Leave implements Group.
-func (g *simGroup) Leave(ctx context.Context, _ bool) (*Estate, error) { return g.Retire(ctx) }
+func (g *simPool) Leave(ctx context.Context, _ bool) (*Estate, error) { return g.Retire(ctx) }
 
 // Pass implements Group.
-func (g *simGroup) Pass(e *Estate, to func(m Message) error) {
+func (g *simPool) Pass(e *Estate, to func(m Message) error) {
 	pass := func(m Message) {
 		if err := to(m); err != nil {
 			g.sim.mu.Lock()
 			defer g.sim.mu.Unlock()
-			refuse(m, err)
+			Refuse(m, err)
 		}
 	}
-	for _, m := range e.rest() {
+	for _, m := range e.Drain() {
 		pass(m)
 	}
 	g.door.open(pass)

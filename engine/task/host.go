@@ -14,21 +14,21 @@ import (
 type host struct {
 	th    *Thread
 	t     *Task
-	p     *part // of the event's topology, nil for a function in a client's path
+	p     *topologyBase // of the event's topology, nil for a function in a client's path
 	root  Root
 	xor   uint64 // the event's id and those of the events it caused
 	acks  []any
 	entry int64 // of the event, in the journal
 	// flow is that of the attempt or query, and lead leads it where that is on this task; nil in a stream topology.
 	flow *flow
-	lead *leader
+	lead *coordinator
 	// traced is the event in the trace of its record, nil for one that has none.
 	traced *traced
 }
 
 var _ dataflow.Host = (*host)(nil)
 
-func (h *host) begin(t *Task, p *part, root Root, id uint64) {
+func (h *host) begin(t *Task, p *topologyBase, root Root, id uint64) {
 	h.t, h.p, h.root, h.xor = t, p, root, id
 	h.th.doing.begin(t.ID, p, root)
 }

@@ -182,7 +182,7 @@ func (m *Append) from() int {
 	if m.By != "" {
 		return m.Task
 	}
-	return client
+	return FromClient
 }
 
 func (m *Append) fields(w *wire) {

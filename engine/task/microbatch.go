@@ -35,7 +35,7 @@ const (
 
 // microbatch is a microbatch topology on one task.
 type microbatch struct {
-	part
+	topologyBase
 	prog   *Microbatch
 	opt    MicrobatchOptions
 	shares []share
@@ -78,7 +78,7 @@ var (
 
 func openMicrobatch(t *Task, index int) (*microbatch, error) {
 	p := t.th.env.Program
-	m := &microbatch{part: newPart(t, index, "microbatch"), prog: &p.Microbatches[index-len(p.Streams)]}
+	m := &microbatch{topologyBase: newTopologyBase(t, index, "microbatch"), prog: &p.Microbatches[index-len(p.Streams)]}
 	m.opt, m.last = m.prog.Options, map[int]uint64{}
 	m.staged.prefix = storage.ObjectPrefix(p.ID, t.ID, storage.SpaceStaged, m.Object)
 	done, err := loadDecision(t.th.env.DB, p.ID, m.Object)
@@ -97,7 +97,7 @@ func openMicrobatch(t *Task, index int) (*microbatch, error) {
 	}
 	t.th.timers.add(0, &tellRunner{t.ID, index, true})
 	for i := range m.shares {
-		if m.shares[i].far != nil {
+		if m.shares[i].mirror != nil {
 			t.th.timers.add(0, &pull{t.ID, index, i})
 		}
 	}
@@ -276,10 +276,10 @@ func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f f
 	m.did.Events++
 	th := m.t.th
 	h := &th.host
-	h.begin(m.t, &m.part, root, id)
+	h.begin(m.t, &m.topologyBase, root, id)
 	h.flow = &m.flow
 	if m.runner != nil {
-		h.lead = &m.runner.leader
+		h.lead = &m.runner.coordinator
 	}
 	h.entry = m.t.journal(journal.Entry{
 		Kind: journal.Event, Topology: m.Name, Cause: cause, At: string(at), Partition: root.Task, Offset: -1,
@@ -348,13 +348,13 @@ func (m *microbatch) save(b *storage.Batch) {
 	}
 }
 
-// flush implements works.
+// flush implements topologyRuntime.
 func (m *microbatch) flush(b *storage.Batch) {
 	m.save(b)
 	m.migrate(b)
 }
 
-// settle implements works.
+// settle implements topologyRuntime.
 func (m *microbatch) settle(storageErr error) {
 	m.active = false
 	m.settleMoved(storageErr == nil)

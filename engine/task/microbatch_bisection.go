@@ -11,8 +11,8 @@ import (
 // have been caused by many. So the runner looks for it, with attempts that have ever smaller parts of the records.
 // Nothing of them is decided.
 
-// hunt is how far the runner has come with that. Records are counted over all tasks.
-type hunt struct {
+// bisection is the state of the runner's search for the failing record. Records are counted across all tasks.
+type bisection struct {
 	on   bool
 	over bool // for this microbatch
 	// The record is from the from-th up to the to-th, and the attempt has those up to the upto-th.
@@ -21,14 +21,14 @@ type hunt struct {
 	found          string
 }
 
-// begin begins the hunt.
-func (h *hunt) begin(records int64) {
-	*h = hunt{on: true, to: records}
+// begin begins the bisection.
+func (h *bisection) begin(records int64) {
+	*h = bisection{on: true, to: records}
 	h.next()
 }
 
 // next chooses a part for the next attempt: half of what is left, or the last record once more, to be sure.
-func (h *hunt) next() {
+func (h *bisection) next() {
 	h.only = ""
 	if h.upto = (h.from + h.to) / 2; h.upto == h.from {
 		h.upto = h.to
@@ -36,15 +36,15 @@ func (h *hunt) next() {
 }
 
 // came takes what came of an attempt.
-func (h *hunt) came(failed bool) {
+func (h *bisection) came(failed bool) {
 	switch {
 	case failed && h.upto-h.from == 1:
-		*h = hunt{over: true, found: h.only}
+		*h = bisection{over: true, found: h.only}
 	case failed:
 		h.to = h.upto
 		h.next()
 	case h.upto == h.to: // no record fails alone
-		*h = hunt{over: true}
+		*h = bisection{over: true}
 	default:
 		h.from = h.upto
 		h.next()
@@ -52,7 +52,7 @@ func (h *hunt) came(failed bool) {
 }
 
 // part says which of a task's records the attempt has, where has are those of all tasks.
-func (h *hunt) part(p *Phase, has []int64) {
+func (h *bisection) part(p *Phase, has []int64) {
 	base := int64(0)
 	for _, n := range has[:p.Task] {
 		base += n
@@ -65,27 +65,27 @@ func (h *hunt) part(p *Phase, has []int64) {
 // suspects begins to look for the record, when an event has failed so often that it will again. A run that is recorded
 // shows it without.
 func (r *runner) suspects() {
-	if r.wrong >= hopeless && r.records > 0 && !r.hunt.on && !r.hunt.over && r.m.t.th.env.Journal == nil {
-		r.hunt.begin(r.records)
+	if r.wrong >= hopeless && r.records > 0 && !r.bisection.on && !r.bisection.over && r.m.t.th.env.Journal == nil {
+		r.bisection.begin(r.records)
 		r.due = 0
 		r.later(0)
 	}
 }
 
-// hunted ends an attempt of the hunt.
-func (r *runner) hunted(failed bool) {
-	r.hunt.came(failed)
+// bisected ends an attempt of the bisection.
+func (r *runner) bisected(failed bool) {
+	r.bisection.came(failed)
 	r.step, r.anyhow, r.due = resting, true, 0
 	r.later(0)
 }
 
 // named says which record it is, in why a microbatch fails.
 func (r *runner) named(why *Failure) *Failure {
-	if strings.Contains(why.Text, r.hunt.found) { // also when there is none
+	if strings.Contains(why.Text, r.bisection.found) { // also when there is none
 		return why
 	}
 	out := *why
-	out.Text += "; caused by " + r.hunt.found
+	out.Text += "; caused by " + r.bisection.found
 	return &out
 }
 

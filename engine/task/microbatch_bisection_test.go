@@ -6,12 +6,12 @@ import (
 	"testing"
 )
 
-// The hunt finds the record that fails alone, among any number, in about as many attempts as it can be halved; when only
+// The bisection finds the record that fails alone, among any number, in about as many attempts as it can be halved; when only
 // several fail together, it finds none.
-func TestHunt(t *testing.T) {
+func TestBisection(t *testing.T) {
 	for n := int64(1); n <= 70; n++ {
 		for bad := int64(-1); bad < n; bad++ {
-			h := hunt{}
+			h := bisection{}
 			attempts := 0
 			for h.begin(n); h.on; attempts++ {
 				h.only = fmt.Sprint(h.from)
@@ -29,11 +29,11 @@ func TestHunt(t *testing.T) {
 }
 
 // All records of the tasks are in the attempts' parts, each once.
-func TestPartsOfTheHunt(t *testing.T) {
+func TestBisectionParts(t *testing.T) {
 	has := []int64{3, 0, 5, 1}
 	for from := range int64(9) {
 		for upto := from; upto <= 9; upto++ {
-			h, sum := hunt{from: from, upto: upto}, int64(0)
+			h, sum := bisection{from: from, upto: upto}, int64(0)
 			for task := range has {
 				p := &Phase{Task: task}
 				h.part(p, has)

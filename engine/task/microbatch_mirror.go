@@ -9,8 +9,8 @@ import (
 // A microbatch topology follows the partitions of a mirror as a stream topology does, and keeps the records until the
 // microbatch is done that has them: every attempt has the same ones.
 
-// far is a partition of a mirror as a share reads it.
-type far struct {
+// mirrorReader reads one partition of a mirrored depot for a share.
+type mirrorReader struct {
 	partition int
 	next      int64 // the offset to ask for
 	kept      []depot.Record
@@ -20,7 +20,7 @@ type far struct {
 }
 
 // Start implements records.
-func (f *far) Start() int64 {
+func (f *mirrorReader) Start() int64 {
 	if len(f.kept) > 0 {
 		return f.kept[0].Offset
 	}
@@ -28,7 +28,7 @@ func (f *far) Start() int64 {
 }
 
 // End implements records.
-func (f *far) End() int64 {
+func (f *mirrorReader) End() int64 {
 	if f.hole != nil {
 		return f.next + 1
 	}
@@ -36,10 +36,10 @@ func (f *far) End() int64 {
 }
 
 // Next implements records.
-func (f *far) Next() int64 { return f.End() }
+func (f *mirrorReader) Next() int64 { return f.End() }
 
 // Records implements records.
-func (f *far) Records(from, to int64) ([]depot.Record, error) {
+func (f *mirrorReader) Records(from, to int64) ([]depot.Record, error) {
 	var out []depot.Record
 	for _, r := range f.kept {
 		if r.Offset >= from && r.Offset < to {
@@ -53,10 +53,10 @@ func (f *far) Records(from, to int64) ([]depot.Record, error) {
 }
 
 // Upto implements records.
-func (f *far) Upto(_, to int64, _ int) (int64, error) { return to, nil }
+func (f *mirrorReader) Upto(_, to int64, _ int) (int64, error) { return to, nil }
 
 // forget drops the records before an offset.
-func (f *far) forget(before int64) {
+func (f *mirrorReader) forget(before int64) {
 	n := 0
 	for n < len(f.kept) && f.kept[n].Offset < before {
 		n++
@@ -75,8 +75,8 @@ func (m *microbatch) openFar(i int, src *Source) error {
 	for n, partition := range partitions {
 		s := share{Source: src, key: ProgressKey(m.t.th.env.Program.ID, m.t.ID, m.Object, src.Object)}
 		s.key = binary.BigEndian.AppendUint16(s.key, uint16(partition))
-		s.far = &far{partition: partition}
-		s.depot = s.far
+		s.mirror = &mirrorReader{partition: partition}
+		s.depot = s.mirror
 		ok, err := s.load(m.t.th.env.DB)
 		if err == nil && !ok {
 			s.from, err = m.t.farStart(src, partition)
@@ -85,7 +85,7 @@ func (m *microbatch) openFar(i int, src *Source) error {
 		if err != nil {
 			return err
 		}
-		s.far.next = s.next(m.over)
+		s.mirror.next = s.next(m.over)
 		if n == 0 {
 			m.shares[i] = s
 		} else {
@@ -99,7 +99,7 @@ func (m *microbatch) openFar(i int, src *Source) error {
 // pull asks the other module for the next records.
 func (m *microbatch) pull(n int) {
 	th, s := m.t.th, &m.shares[n]
-	f := s.far
+	f := s.mirror
 	if s.changed { // where it begins is stored before the first record comes
 		m.touch()
 	}
@@ -119,7 +119,7 @@ func (m *microbatch) pull(n int) {
 
 // pulled keeps the records that a mirror gave.
 func (m *microbatch) pulled(p *Pulled) {
-	th, f := m.t.th, m.shares[p.Slot].far
+	th, f := m.t.th, m.shares[p.Slot].mirror
 	if p.Start != th.start {
 		return
 	}
@@ -146,7 +146,7 @@ func (m *microbatch) pulled(p *Pulled) {
 // reads reports whether the task has all records that a microbatch had in an attempt before.
 func (m *microbatch) reads(id int64) bool {
 	for i := range m.shares {
-		if s := &m.shares[i]; s.far != nil && s.id == id && s.far.End() < s.to {
+		if s := &m.shares[i]; s.mirror != nil && s.id == id && s.mirror.End() < s.to {
 			return false
 		}
 	}

@@ -13,7 +13,7 @@ type Phase struct {
 	Tries int // of the microbatch, before this one
 	// Again says that the microbatch may have been tried before: it has the records that it had then, and no others.
 	Again bool
-	// Part says that the attempt has only some of the task's records, from the From-th up to the To-th: see hunt.
+	// Part says that the attempt has only some of the task's records, from the From-th up to the To-th: see bisection.
 	Part     bool
 	From, To int64
 }

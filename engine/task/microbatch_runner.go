@@ -12,7 +12,7 @@ import (
 // runner leads the tasks of a microbatch topology through its attempts. It stores one thing: which attempt was the last
 // that is decided. Each step begins when every task has done the one before.
 type runner struct {
-	leader
+	coordinator
 	m *microbatch
 	decision
 	stored bool // the decision that this turn made or changed
@@ -33,8 +33,8 @@ type runner struct {
 	starts   []uint64
 	wrote    []bool
 
-	hunt hunt
-	has  []int64 // records of each task
+	bisection bisection
+	has       []int64 // records of each task
 
 	records int64 // of this microbatch
 	more    bool  // behind them
@@ -63,8 +63,9 @@ func newRunner(m *microbatch, done decision) *runner {
 		again: true, begun: done.ID == 0,
 		more: true, // a task whose attempt is forgotten may have told only the runner before
 	}
-	r.leader = leader{t: m.t, p: &m.part, send: func(o Message) { m.t.th.sends = append(m.t.th.sends, o) }}
-	r.leader.begin(r.rootOf(done.attempt))
+	r.coordinator = coordinator{t: m.t, p: &m.topologyBase,
+		send: func(o Message) { m.t.th.sends = append(m.t.th.sends, o) }}
+	r.coordinator.begin(r.rootOf(done.attempt))
 	if done.ID > 0 {
 		for i := range r.wrote {
 			r.wrote[i] = true
@@ -158,7 +159,7 @@ func (r *runner) begin() {
 		r.paused()
 	case r.step == resting:
 		last := max(r.Version, int64(r.root.Key.Attempt))
-		r.leader.begin(r.rootOf(attempt{r.ID + 1, last + 1}))
+		r.coordinator.begin(r.rootOf(attempt{r.ID + 1, last + 1}))
 		r.records, r.more, r.began = 0, false, th.now
 		clear(r.starts)
 		clear(r.wrote)
@@ -189,8 +190,8 @@ func (r *runner) all(s step) {
 func (r *runner) ask(t int) {
 	th := r.m.t.th
 	p := &Phase{Task: t, Root: r.root, Step: r.step, Tries: r.tries, Again: r.again}
-	if r.hunt.on && r.step == priming {
-		r.hunt.part(p, r.has)
+	if r.bisection.on && r.step == priming {
+		r.bisection.part(p, r.has)
 	}
 	th.sends = append(th.sends, p)
 }
@@ -218,7 +219,7 @@ func (r *runner) ready(m *Ready) {
 		r.records += m.Records
 		r.has[m.From] = m.Records
 		if m.Only != "" {
-			r.hunt.only = m.Only
+			r.bisection.only = m.Only
 		}
 		r.anyhow = r.anyhow || m.Ticks
 	case preparing:
@@ -278,8 +279,8 @@ func (r *runner) told(m *Ready) {
 func (r *runner) body(n int) {
 	switch {
 	case n < len(r.m.prog.Sources):
-	case r.hunt.on:
-		r.hunted(false)
+	case r.bisection.on:
+		r.bisected(false)
 		return
 	default:
 		r.all(preparing)
@@ -299,9 +300,9 @@ func (r *runner) report(d *Done) {
 	r.patient()
 	switch {
 	case d.Fail == nil:
-		r.leader.report(d)
-	case r.hunt.on:
-		r.hunted(true)
+		r.coordinator.report(d)
+	case r.bisection.on:
+		r.bisected(true)
 	default:
 		r.failed(r.named(d.Fail))
 		r.despair()
@@ -357,7 +358,7 @@ func (r *runner) finish() {
 		r.m.did.Took.Add(time.Duration(r.m.t.th.now-r.began) * time.Millisecond)
 	}
 	r.tries, r.errors, r.wrong, r.why, r.anyhow, r.again = 0, 0, 0, nil, false, !r.begun
-	r.hunt = hunt{}
+	r.bisection = bisection{}
 	r.begun = true
 	r.waiting = slices.DeleteFunc(r.waiting, func(w *Processed) bool {
 		if r.Records >= w.N {
@@ -414,7 +415,7 @@ func (r *runner) late() {
 			"the attempt made no progress for %v: an event is still running, or an event or its acknowledgment was lost",
 			time.Duration(r.m.opt.Timeout)*time.Millisecond)})
 		// Within a process nothing is lost: it does not end.
-		if r.slow++; r.slow >= hopeless && th.env.near && th.env.Far == nil {
+		if r.slow++; r.slow >= hopeless && th.env.InlineQueries && th.env.Transport == nil {
 			r.tellWhy()
 		}
 	}

@@ -12,8 +12,8 @@ import (
 // and which, from ≤ offset < to. They stay the same in every attempt.
 type share struct {
 	*Source
-	depot    records // nil where the depot has no partition on this task
-	far      *far    // the same, of a mirror, and more are the other shares of the source on this task
+	depot    records       // nil where the depot has no partition on this task
+	mirror   *mirrorReader // the same, of a mirror, and more are the other shares of the source on this task
 	more     []int
 	key      []byte // where it is stored
 	id       int64
@@ -43,8 +43,8 @@ const (
 
 // partition is the number of the depot's partition.
 func (s *share) partition(t *Task) int {
-	if s.far != nil {
-		return s.far.partition
+	if s.mirror != nil {
+		return s.mirror.partition
 	}
 	return t.ID
 }
@@ -129,11 +129,11 @@ func (s *share) take(id int64, most int) {
 func (s *share) has(id int64) (records int64, more bool) {
 	from, to := s.records(id)
 	records = to - from
-	if s.far != nil && records > 0 { // of which some may have been trimmed before they came
-		rs, _ := s.far.Records(from, to)
+	if s.mirror != nil && records > 0 { // of which some may have been trimmed before they came
+		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
 		// A task that has stopped fetching resumes when the next attempt reports that these records are done.
-		more = !s.far.asking
+		more = !s.mirror.asking
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
 }

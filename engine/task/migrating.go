@@ -96,7 +96,7 @@ type moves struct {
 }
 
 // migrating returns a PState that is being migrated, nil when none is.
-func (p *part) migrating() *pstate.Partition {
+func (p *topologyBase) migrating() *pstate.Partition {
 	for _, s := range p.owned {
 		if s.Migrating() {
 			return s

@@ -102,7 +102,7 @@ func (h *host) PartitionOf(o dataflow.Object, key any) (partition int, known boo
 	if i < 0 {
 		return 0, false, goneError(o.Name, o.Mirror)
 	}
-	if p.PStates[i].Guided {
+	if p.PStates[i].Routed {
 		return 0, false, nil
 	}
 	partition, err = p.PStates[i].TaskOf(p.Partitions(p.PStates[i].Global), key)
@@ -146,13 +146,13 @@ func (l *located) Answer(v any, err error) {
 	}
 	l.found(int(p))
 	l.hop.Task = int(p) % l.env.Program.Tasks
-	l.env.post(l.hop)
+	l.env.Post(l.hop)
 }
 
 // failed tells the root of an event that what the event waited for has failed.
 func (e *Env) failed(root Root, from int, at dataflow.Pos, why error) {
 	f := failureOf(e.Program.Topology(root.Topology).Name, &dataflow.RunError{At: at, Reason: why})
-	e.post(&Done{Root: root, From: from, Fail: f})
+	e.Post(&Done{Root: root, From: from, Fail: f})
 }
 
 func goneError(name, module string) error {
@@ -252,7 +252,7 @@ func (b *back) Answer(v any, err error) {
 	case []any:
 		p.Vals = v
 	}
-	b.env.post(p)
+	b.env.Post(p)
 }
 
 // Away is a message to a partition of another module's object.
@@ -282,15 +282,15 @@ func aimAt(to *int, i int) (found bool) {
 	return i >= 0
 }
 
-// deliver hands the message to the group that runs the module now; what cannot be delivered is
-// answered with the reason.
-func (m *Away) deliver(env *Env, send func(g Group, msg Message)) {
+// Deliver resolves the message's target in the module that is running now, and passes both to send. If that fails, it
+// answers the message with the error.
+func (m *Away) Deliver(env *Env, send func(g Group, msg Message)) {
 	p, g, err := env.peer(m.Module)
 	if err == nil {
 		err = m.aim(p)
 	}
 	if err != nil {
-		refuse(m.Message, err)
+		Refuse(m.Message, err)
 		return
 	}
 	send(g, m.Message)

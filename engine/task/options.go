@@ -347,8 +347,8 @@ func (m *Configure) fields(w *wire) {
 	w.value(&m.Value)
 }
 
-// configureAgain sets what was set while a thread before this one ran.
-func (th *Thread) configureAgain() error {
+// ReloadOptions applies the dynamic options that were set before the thread restarted.
+func (th *Thread) ReloadOptions() error {
 	set, err := th.env.Set()
 	for _, t := range th.tasks {
 		for i := range set {

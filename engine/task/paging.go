@@ -97,7 +97,7 @@ func (r *reads) abandon(why error) {
 	for _, n := range slices.Sorted(maps.Keys(r.clients)) {
 		more := r.clients[n]
 		more.read.Close()
-		refuse(more.m, why)
+		Refuse(more.m, why)
 	}
 	clear(r.clients)
 	r.pager.Close()
@@ -138,7 +138,7 @@ func (s *stream) page(m *Page) {
 }
 
 // pageOf is the event of a page: it runs the statements after a yielding select for the values.
-func (p *part) pageOf(m *Page) func(*dataflow.Exec, *host) error {
+func (p *topologyBase) pageOf(m *Page) func(*dataflow.Exec, *host) error {
 	th, at := p.t.th, m.Frames.At()
 	return func(x *dataflow.Exec, h *host) error {
 		vals := m.Vals

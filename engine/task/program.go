@@ -86,8 +86,8 @@ type Depot struct {
 	Object  int
 	Mirror  *Mirror
 	Options DepotOptions
-	// Guided says that the partitioner is known to the module's tasks only.
-	Guided bool
+	// Routed reports that only the module's tasks can run the partitioner.
+	Routed bool
 }
 
 // PState is a PState of a module; Owner is the topology that writes it. With Mirror it stands
@@ -97,8 +97,8 @@ type PState struct {
 	Object int
 	Owner  int
 	Mirror *Mirror
-	// Guided says that the key partitioner is known to the module's tasks only.
-	Guided bool
+	// Routed reports that only the module's tasks can run the key partitioner.
+	Routed bool
 }
 
 // Stream is a stream topology.

@@ -19,15 +19,15 @@ type Query struct {
 	Topology
 	Program *dataflow.Query
 	Options QueryOptions
-	// Inputs is how many arguments the query takes, and Guided that only the module's tasks know where it begins.
+	// Inputs is how many arguments the query takes, and Routed that only the module's tasks know where it begins.
 	// They are set where there is no Program.
 	Inputs int
-	Guided bool
+	Routed bool
 }
 
 // query is a query topology on one task.
 type query struct {
-	part
+	topologyBase
 	prog *Query
 	opt  QueryOptions
 	// asked are the queries that began here and have no answer yet, by number.
@@ -57,7 +57,7 @@ type left struct {
 
 // asked is a query that began here.
 type asked struct {
-	leader
+	coordinator
 	flow
 	m       *Ask
 	began   int64
@@ -71,7 +71,7 @@ type asked struct {
 func openQuery(t *Task, index int) *query {
 	p := t.th.env.Program
 	q := &query{
-		part: newPart(t, index, "query"), prog: p.query(index),
+		topologyBase: newTopologyBase(t, index, "query"), prog: p.query(index),
 		asked: map[int64]*asked{}, flows: map[queryKey]*left{}, last: map[int]uint64{},
 	}
 	q.opt = q.prog.Options
@@ -83,7 +83,7 @@ func (q *query) ask(m *Ask) {
 	th := q.t.th
 	q.n++
 	a := &asked{m: m, began: th.now, nanos: th.nanos(), threads: map[int]uint64{}}
-	a.leader = leader{t: q.t, p: &q.part, send: q.send, result: a.take}
+	a.coordinator = coordinator{t: q.t, p: &q.topologyBase, send: q.send, result: a.take}
 	a.begin(Root{Task: q.t.ID, Topology: q.index, Key: topology.Key{Offset: q.n}, Start: th.start})
 	q.asked[q.n] = a
 	q.expect()
@@ -133,10 +133,10 @@ func (q *query) answer(a *asked, v any, fail *Failure) {
 }
 
 // flowOf finds what a query has on the task, and who leads it where that is here; nil when it is over.
-func (q *query) flowOf(root Root) (*flow, *leader) {
+func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	if root.Task == q.t.ID {
 		if a := q.asked[root.Key.Offset]; a != nil && root.Start == q.t.th.start {
-			return &a.flow, &a.leader
+			return &a.flow, &a.coordinator
 		}
 		return nil, nil
 	}
@@ -179,7 +179,7 @@ func (q *query) event(
 	th := q.t.th
 	q.did.Events++
 	h := &th.host
-	h.begin(q.t, &q.part, root, id)
+	h.begin(q.t, &q.topologyBase, root, id)
 	h.flow, h.lead = flow, lead
 	h.entry = q.t.journal(journal.Entry{
 		Kind: journal.Event, Topology: q.Name, Cause: cause, At: string(at), Partition: root.Task, Offset: -1,
@@ -220,7 +220,7 @@ func (q *query) send(m Message) {
 	th := q.t.th
 	switch m.(type) {
 	case *Hop, *Round, *Packet, *Page, *Done:
-		if th.env.near && len(th.near) < mostNear && th.tasks[m.Dest()] != nil {
+		if th.env.InlineQueries && len(th.near) < mostNear && th.tasks[m.Dest()] != nil {
 			th.near = append(th.near, m)
 			return
 		}
@@ -317,7 +317,7 @@ type Ask struct {
 type Answered struct{ V any }
 
 // AskFrom is the From of what a client asks.
-const AskFrom = client
+const AskFrom = FromClient
 
 // Dest implements Message.
 func (m *Ask) Dest() int { return m.Task }
@@ -353,8 +353,8 @@ func (p *Program) QueryNamed(name string) int {
 // query returns a query topology by its number among all.
 func (p *Program) query(i int) *Query { return &p.Queries[i-len(p.Streams)-len(p.Microbatches)] }
 
-// QueryGuided reports whether only the module's tasks know where the i-th topology, a query, begins.
-func (p *Program) QueryGuided(i int) bool { return p.query(i).Guided }
+// QueryRouted reports whether only the module's tasks know where the i-th topology, a query, begins.
+func (p *Program) QueryRouted(i int) bool { return p.query(i).Routed }
 
 // QueryTask finds the task on which the i-th topology, a query, begins; any of them, where that does not matter.
 func (p *Program) QueryTask(i int, args []any, anyOf func(n int) int) (int, error) {
@@ -446,8 +446,8 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 	switch {
 	case o.Mirror == "":
 		h.p.hops = append(h.p.hops, ask)
-	case p.QueryGuided(i): // on one certain task, which takes the module's code to find
-		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, &Guide{Message: ask}})
+	case p.QueryRouted(i): // on one certain task, which takes the module's code to find
+		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, &Route{Message: ask}})
 	default:
 		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, ask})
 	}

@@ -49,23 +49,23 @@ func (r *Real) Start(env *Env) (Group, error) {
 	if r.Now != nil {
 		env.Stamp = func() int64 { return r.Now() * nanos }
 	}
-	env.Began, env.near = r.NowMillis(), true
-	g := &realGroup{clock: r, env: env, began: env.Began - env.Nanos()/nanos}
-	env.post = g.push
+	env.Began, env.InlineQueries = r.NowMillis(), true
+	g := &realPool{clock: r, env: env, began: env.Began - env.Nanos()/nanos}
+	env.Post = g.push
 	g.away, g.cancel = context.WithCancel(context.Background())
 	threads, err := openThreads(env)
 	if err != nil {
 		return nil, err
 	}
-	g.workers = make([]*worker, env.Program.Threads)
+	g.loops = make([]*threadLoop, env.Program.Threads)
 	for _, th := range threads {
-		w := &worker{g: g, th: th, wake: make(chan struct{}, 1), over: make(chan struct{})}
+		w := &threadLoop{g: g, th: th, wake: make(chan struct{}, 1), over: make(chan struct{})}
 		g.here = append(g.here, w)
-		g.workers[th.ID] = w
+		g.loops[th.ID] = w
 	}
 	for _, w := range g.here {
-		w.out = make([][]Message, len(g.workers))
-		w.lanes = make([][]Message, (env.Program.Tasks+len(g.workers)-1)/len(g.workers))
+		w.out = make([][]Message, len(g.loops))
+		w.lanes = make([][]Message, (env.Program.Tasks+len(g.loops)-1)/len(g.loops))
 		g.running.Add(1)
 		go w.loop()
 	}
@@ -73,12 +73,12 @@ func (r *Real) Start(env *Env) (Group, error) {
 	return g, nil
 }
 
-type realGroup struct {
+type realPool struct {
 	clock   *Real
 	env     *Env
 	began   int64 // now is so much more than Env.Nanos
-	here    []*worker
-	workers []*worker // by thread, nil for one of another process
+	here    []*threadLoop
+	loops   []*threadLoop // by thread, nil for one of another process
 	running sync.WaitGroup
 	why     error           // of Stop, set before the workers are stopped
 	away    context.Context // of the functions of Asyncs
@@ -91,51 +91,51 @@ type realGroup struct {
 const nanos = 1_000_000
 
 // now is the time that passes, for the threads.
-func (g *realGroup) now() int64 { return g.began + g.env.Nanos()/nanos }
+func (g *realPool) now() int64 { return g.began + g.env.Nanos()/nanos }
 
 // Send implements Group.
-func (g *realGroup) Send(m Message) {
-	w := g.workerOf(m)
+func (g *realPool) Send(m Message) {
+	w := g.loopOf(m)
 	if w == nil {
 		g.push(m)
 	} else if !w.send(m) && !g.door.take(m) {
-		refuse(m, g.why)
+		Refuse(m, g.why)
 	}
 }
 
-func (g *realGroup) workerOf(m Message) *worker {
-	return g.workers[g.env.Program.ThreadOf(m.Dest())]
+func (g *realPool) loopOf(m Message) *threadLoop {
+	return g.loops[g.env.Program.ThreadOf(m.Dest())]
 }
 
 // push gives a message to its thread, wherever that runs.
-func (g *realGroup) push(m Message) {
-	if w := g.workerOf(m); w != nil {
+func (g *realPool) push(m Message) {
+	if w := g.loopOf(m); w != nil {
 		w.push(m)
 		return
 	}
-	g.env.Far.Send(g.env.Program.ThreadOf(m.Dest()), []Message{m})
+	g.env.Transport.Send(g.env.Program.ThreadOf(m.Dest()), []Message{m})
 }
 
 // Stop implements Group.
-func (g *realGroup) Stop(why error) error {
+func (g *realPool) Stop(why error) error {
 	g.why = why
 	return g.end(func(left []Message, th *Thread) {
 		for _, m := range left {
-			refuse(m, why)
+			Refuse(m, why)
 		}
-		th.abandon(why)
+		th.Abort(why)
 	})
 }
 
 // end stops the workers, waits for them, and does what is left to do for each and its messages.
-func (g *realGroup) end(last func(left []Message, th *Thread)) error {
+func (g *realPool) end(last func(left []Message, th *Thread)) error {
 	g.halt()
 	g.running.Wait()
 	return g.last(last)
 }
 
 // halt tells the workers to stop.
-func (g *realGroup) halt() {
+func (g *realPool) halt() {
 	g.watch.Stop()
 	g.cancel()
 	for _, w := range g.here {
@@ -144,7 +144,7 @@ func (g *realGroup) halt() {
 }
 
 // last does what is left to do for the workers that have stopped, and their messages.
-func (g *realGroup) last(last func(left []Message, th *Thread)) error {
+func (g *realPool) last(last func(left []Message, th *Thread)) error {
 	var first error
 	for _, w := range g.here {
 		if w.fate.Load() == forsaken {
@@ -162,9 +162,9 @@ func (g *realGroup) last(last func(left []Message, th *Thread)) error {
 	return first
 }
 
-// worker is a thread with its inbox and its goroutine.
-type worker struct {
-	g   *realGroup
+// threadLoop is a thread with its inbox and its goroutine.
+type threadLoop struct {
+	g   *realPool
 	th  *Thread
 	out [][]Message // to other threads, gathered over a turn
 	// lanes are the messages of a turn, by task, and used those that have some.
@@ -185,7 +185,7 @@ type worker struct {
 	seen    int
 	told    int
 
-	tally tallying
+	stats lastStats
 
 	// fate decides whether what a turn does counts, and runs has its messages.
 	fate atomic.Int32
@@ -200,7 +200,7 @@ const (
 )
 
 // send is push for a client's message.
-func (w *worker) send(m Message) bool {
+func (w *threadLoop) send(m Message) bool {
 	w.mu.Lock()
 	if w.stopped || w.held {
 		w.mu.Unlock()
@@ -218,7 +218,7 @@ func (w *worker) send(m Message) bool {
 
 // push puts messages into the inbox and wakes the thread if it sleeps. When it has stopped they are
 // among those that are left.
-func (w *worker) push(ms ...Message) {
+func (w *threadLoop) push(ms ...Message) {
 	w.mu.Lock()
 	if w.stopped {
 		if !w.emptied {
@@ -236,7 +236,7 @@ func (w *worker) push(ms ...Message) {
 	}
 }
 
-func (w *worker) stop() {
+func (w *threadLoop) stop() {
 	w.mu.Lock()
 	w.stopped = true
 	wake := w.waiting
@@ -248,7 +248,7 @@ func (w *worker) stop() {
 }
 
 // take waits for messages, or for a timer, and swaps the inbox for an empty one.
-func (w *worker) take(spare []Message) (ms []Message, ok bool) {
+func (w *threadLoop) take(spare []Message) (ms []Message, ok bool) {
 	for {
 		w.mu.Lock()
 		if w.stopped {
@@ -288,7 +288,7 @@ func (w *worker) take(spare []Message) (ms []Message, ok bool) {
 }
 
 // cancelWait ends a wait that a timer ended; a wake-up that came just then is taken too.
-func (w *worker) cancelWait() {
+func (w *threadLoop) cancelWait() {
 	w.mu.Lock()
 	was := w.waiting
 	w.waiting = false
@@ -299,7 +299,7 @@ func (w *worker) cancelWait() {
 }
 
 // loop runs turn after turn.
-func (w *worker) loop() {
+func (w *threadLoop) loop() {
 	defer w.g.running.Done()
 	defer close(w.over)
 	var spare []Message
@@ -312,7 +312,7 @@ func (w *worker) loop() {
 		}
 		w.sort(ms)
 		now := w.g.now()
-		w.th.setClock(now, w.g.clock.NowMillis())
+		w.th.SetClock(now, w.g.clock.NowMillis())
 		w.runs = ms
 		w.fate.Store(open)
 		batch := w.th.Run(now, ms)
@@ -330,12 +330,12 @@ func (w *worker) loop() {
 
 // sort puts the messages of each task together, in the order in which they came: what they read and
 // write lies together, too.
-func (w *worker) sort(ms []Message) {
+func (w *threadLoop) sort(ms []Message) {
 	if len(ms) < 2 {
 		return
 	}
 	for _, m := range ms {
-		i := m.Dest() / len(w.g.workers)
+		i := m.Dest() / len(w.g.loops)
 		if len(w.lanes[i]) == 0 {
 			w.used = append(w.used, i)
 		}
@@ -352,14 +352,14 @@ func (w *worker) sort(ms []Message) {
 }
 
 // deliver sends what a turn left to the inboxes of its threads, each at once.
-func (w *worker) deliver(ms []Message) {
+func (w *threadLoop) deliver(ms []Message) {
 	for _, m := range ms {
 		if a, ok := m.(*Async); ok {
-			go func() { a.tell(a.Run(w.g.away)) }()
+			go func() { a.Complete(a.Run(w.g.away)) }()
 			continue
 		}
 		if a, ok := m.(*Away); ok {
-			a.deliver(w.g.env, func(g Group, m Message) { g.Send(m) })
+			a.Deliver(w.g.env, func(g Group, m Message) { g.Send(m) })
 			continue
 		}
 		i := w.g.env.Program.ThreadOf(m.Dest())
@@ -367,10 +367,10 @@ func (w *worker) deliver(ms []Message) {
 	}
 	for i, out := range w.out {
 		if len(out) > 0 {
-			if to := w.g.workers[i]; to != nil {
+			if to := w.g.loops[i]; to != nil {
 				to.push(out...)
 			} else {
-				w.g.env.Far.Send(i, out)
+				w.g.env.Transport.Send(i, out)
 			}
 			clear(out)
 			w.out[i] = out[:0]

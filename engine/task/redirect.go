@@ -34,7 +34,7 @@ func Succeeded(m Message) error {
 
 // Stores reports whether something of a message may be done when its answer is lost.
 func Stores(m Message) bool {
-	if g, ok := m.(*Guide); ok {
+	if g, ok := m.(*Route); ok {
 		m = g.Message
 	}
 	_, stores := m.(storing)

@@ -2,34 +2,34 @@ package task
 
 import "fmt"
 
-// Guide has a task choose where the message of a client goes on, where that takes code of the module. It is always the
-// same task for an object, so that the messages of a client stay in order.
-type Guide struct {
+// Route asks a task to choose the destination of a client's message, when that choice requires the module's code. Each
+// object always uses the same task for routing, so a client's messages stay in order.
+type Route struct {
 	Task    int
 	Message Message
 	Key     any // of a PState, which its key partitioner gets
 }
 
-// guided is a message whose task the module's code may choose.
-type guided interface {
+// routed is a message whose task the module's code may choose.
+type routed interface {
 	asking
 	travelling
 	guide(t *Task, key any) error
 }
 
 // Dest implements Message.
-func (m *Guide) Dest() int { return m.Task }
+func (m *Route) Dest() int { return m.Task }
 
-func (m *Guide) rename(h Heir) error { return Readdress(m.Message, h) }
-func (m *Guide) reply() *Reply       { return m.Message.(asking).reply() }
-func (m *Guide) aim(p *Program, o string) bool {
+func (m *Route) rename(h Heir) error { return Readdress(m.Message, h) }
+func (m *Route) reply() *Reply       { return m.Message.(asking).reply() }
+func (m *Route) aim(p *Program, o string) bool {
 	m.Task = 0 // another module has no order to keep among its clients
 	return m.Message.(mirrored).aim(p, o)
 }
-func (m *Guide) breaks(outside, _ bool) bool { return outside }
+func (m *Route) breaks(outside, _ bool) bool { return outside }
 
-func (m *Guide) run(t *Task) {
-	g := m.Message.(guided)
+func (m *Route) run(t *Task) {
+	g := m.Message.(routed)
 	if err := t.th.guard(func() error { return g.guide(t, m.Key) }); err != nil {
 		if Stores(g) {
 			err = fmt.Errorf("%w: %w", ErrNotStored, err)
@@ -40,16 +40,16 @@ func (m *Guide) run(t *Task) {
 	t.th.sends = append(t.th.sends, g)
 }
 
-func (m *Guide) fields(w *wire) {
+func (m *Route) fields(w *wire) {
 	integer(w, &m.Task)
 	w.value(&m.Key)
-	if w.guides {
+	if w.routed {
 		w.fail(ErrCodec)
 		return
 	}
-	w.guides = true
+	w.routed = true
 	w.message(&m.Message)
-	if _, ok := m.Message.(guided); !ok {
+	if _, ok := m.Message.(routed); !ok {
 		w.fail(ErrCodec)
 	}
 }

@@ -112,8 +112,8 @@ func Readdress(m Message, h Heir) error {
 	return nil
 }
 
-// refuse answers a message that nobody will run.
-func refuse(m Message, why error) {
+// Refuse answers a message with an error instead of handling it.
+func Refuse(m Message, why error) {
 	if r := ReplyOf(m); r != nil {
 		r.Answer(nil, why)
 	}

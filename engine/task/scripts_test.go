@@ -28,7 +28,7 @@ import (
 //	append to=TASK as=NAME            puts an append of the input into the inbox of the task's thread
 //	turn thread=N                     runs what is in its inbox and what is due, stores the batch, and sends
 //	     crash=before, crash=after    the thread dies before, or after, the batch is stored, and starts again
-//	glimpse of=TASK as=NAME           looks into the module's first PState there, as append does
+//	preview of=TASK as=NAME           looks into the module's first PState there, as append does
 //	pass MILLIS                       lets time pass
 //	failing                           lists the records that fail
 //	held                              counts the records that each thread has in memory
@@ -99,10 +99,10 @@ func (s *script) run(c *rama.Cluster, d *datadriven.TestData) {
 			d.Fatalf(s.t, "%v", err)
 		}
 		s.g.Send(&task.Append{Task: number("to"), Value: v, Reply: named{s, name}})
-	case "glimpse":
+	case "preview":
 		var name string
 		d.ScanArgs(s.t, "as", &name)
-		s.g.Send(&task.Glimpse{Task: number("of"), Most: 10, Room: 100, Reply: named{s, name}})
+		s.g.Send(&task.Preview{Task: number("of"), Most: 10, Room: 100, Reply: named{s, name}})
 	case "turn":
 		var crash string
 		d.MaybeScanArgs(s.t, "crash", &crash)
@@ -149,7 +149,7 @@ func (n named) Answer(v any, err error) {
 	switch v := v.(type) {
 	case task.Acks:
 		n.s.say("answer %s: %v", n.name, v)
-	case pstate.Glimpse:
+	case pstate.Preview:
 		s := "nothing"
 		for _, e := range v.Elems {
 			s = value.String(e.Value)

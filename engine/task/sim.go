@@ -32,7 +32,7 @@ type Sim struct {
 	shown  atomic.Int64 // the time of day, for who does not hold mu
 	hold   bool         // no time passes but with Advance
 	wall   func() int64 // the source of the time of day after Release, nil before
-	groups []*simGroup
+	groups []*simPool
 	asyncs []simAsync
 	inCall int // how many Async functions are running
 	late   late
@@ -47,7 +47,7 @@ type Sim struct {
 
 // stray is a message of one module to another.
 type stray struct {
-	g *simGroup // which sent it
+	g *simPool // which sent it
 	m *Away
 }
 
@@ -66,8 +66,8 @@ func (s *Sim) pass(to int64) {
 	s.shown.Store(to + s.ahead)
 }
 
-// simGroup is the threads of one module in a simulation.
-type simGroup struct {
+// simPool is the threads of one module in a simulation.
+type simPool struct {
 	sim     *Sim
 	env     *Env
 	threads []*simThread
@@ -82,14 +82,14 @@ type simGroup struct {
 // simThread is a thread with one queue for each lane: what is on one arrives in order, what is on
 // several in any.
 type simThread struct {
-	g      *simGroup
+	g      *simPool
 	th     *Thread
 	began  int64 // how far the time of day was ahead when it started: its own time still is
 	lanes  []lane
 	queues map[lane][]queued
 }
 
-func (g *simGroup) inbox(th *Thread) *simThread {
+func (g *simPool) inbox(th *Thread) *simThread {
 	return &simThread{g: g, th: th, began: g.sim.ahead, queues: map[lane][]queued{}}
 }
 
@@ -106,12 +106,12 @@ type queued struct {
 
 // simAsync is a Go function of an Async that is to be called.
 type simAsync struct {
-	g *simGroup
+	g *simPool
 	m *Async
 }
 
-// client is the sender of clients' messages.
-const client = -1
+// FromClient is the sender of a client's message.
+const FromClient = -1
 
 // NowMillis implements Scheduler.
 func (s *Sim) NowMillis() int64 { return s.shown.Load() }
@@ -120,10 +120,10 @@ func (s *Sim) NowMillis() int64 { return s.shown.Load() }
 func (s *Sim) Start(env *Env) (Group, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	g := &simGroup{sim: s, env: env, alone: map[lane]bool{}, watches: map[uint64]*simWatch{}}
-	env.post = func(m Message) { // s.mu is held by whoever answers
+	g := &simPool{sim: s, env: env, alone: map[lane]bool{}, watches: map[uint64]*simWatch{}}
+	env.Post = func(m Message) { // s.mu is held by whoever answers
 		if !g.over && !s.ended {
-			g.post(from(m), m)
+			g.post(SenderOf(m), m)
 		}
 	}
 	if !s.Ordered {
@@ -313,7 +313,7 @@ func (s *Sim) turn() bool {
 	}
 	s.maySetClock()
 	now := s.now + t.began
-	t.th.setClock(now, s.now+s.ahead)
+	t.th.SetClock(now, s.now+s.ahead)
 	before, _ := t.g.env.Journal.Progress()
 	batch := t.th.Run(now, t.take())
 	task, stops := 0, false
@@ -337,7 +337,7 @@ func (s *Sim) turn() bool {
 		return true
 	}
 	sends := t.th.Finish(err, func(r Reply, v any, err error) {
-		r.Answer(crossed(v, err))
+		r.Answer(CopyAnswer(v, err))
 	})
 	for _, m := range sends {
 		if a, ok := m.(*Async); ok {
@@ -348,7 +348,7 @@ func (s *Sim) turn() bool {
 			t.g.sendAway(a)
 			continue
 		}
-		t.g.post(from(m), m)
+		t.g.post(SenderOf(m), m)
 	}
 	return true
 }
@@ -362,15 +362,15 @@ func (s *Sim) callAway(i int) {
 	v, err := a.m.Run(context.Background())
 	s.mu.Lock()
 	s.inCall--
-	a.m.tell(v, err)
+	a.m.Complete(v, err)
 }
 
 // sendAway gives a message to another module; when that is being updated, later.
-func (g *simGroup) sendAway(a *Away) {
-	a.deliver(g.env, func(to Group, m Message) {
-		switch o := to.(*simGroup); {
+func (g *simPool) sendAway(a *Away) {
+	a.Deliver(g.env, func(to Group, m Message) {
+		switch o := to.(*simPool); {
 		case o.stopped != nil:
-			refuse(m, o.stopped)
+			Refuse(m, o.stopped)
 		case o.over:
 			g.sim.strays = append(g.sim.strays, stray{g, a})
 		default:
@@ -379,12 +379,12 @@ func (g *simGroup) sendAway(a *Away) {
 	})
 }
 
-// from is the task that sent a message, or client.
-func from(m Message) int {
+// SenderOf returns the task that sent a message, or FromClient.
+func SenderOf(m Message) int {
 	if s, ok := m.(sent); ok {
 		return s.from()
 	}
-	return client
+	return FromClient
 }
 
 // oldest says when the message that has waited longest was sent.
@@ -437,7 +437,7 @@ func (t *simThread) waiting() int {
 }
 
 // Send implements Group.
-func (g *simGroup) Send(m Message) {
+func (g *simPool) Send(m Message) {
 	if g.held.Load() && g.door.take(m) { // without the lock of the simulation, which an heir may take
 		return
 	}
@@ -450,10 +450,10 @@ func (g *simGroup) Send(m Message) {
 	defer g.sim.mu.Unlock()
 	switch {
 	case g.stopped != nil:
-		refuse(m, g.stopped)
+		Refuse(m, g.stopped)
 	case g.sim.ended:
-		refuse(m, ErrClosed)
+		Refuse(m, ErrClosed)
 	default:
-		g.post(client, g.trackWatch(m))
+		g.post(FromClient, g.trackWatch(m))
 	}
 }

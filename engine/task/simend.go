@@ -17,7 +17,7 @@ const lastTurns = 100_000
 const lastMillis = 180_000
 
 // owes reports whether a stream topology has records that are not processed and will be.
-func (g *simGroup) owes() bool {
+func (g *simPool) owes() bool {
 	for _, t := range g.threads {
 		for _, task := range t.th.tasks {
 			if task != nil && slices.ContainsFunc(task.streams, (*stream).owes) {
@@ -29,15 +29,15 @@ func (g *simGroup) owes() bool {
 }
 
 // Stop implements Group: what is on its way is run before.
-func (g *simGroup) Stop(why error) error {
+func (g *simPool) Stop(why error) error {
 	g.sim.mu.Lock()
 	defer g.sim.mu.Unlock()
-	return g.end(why, func(m Message) { refuse(m, why) }, func(th *Thread) { th.abandon(why) })
+	return g.end(why, func(m Message) { Refuse(m, why) }, func(th *Thread) { th.Abort(why) })
 }
 
 // end runs what is on its way, and then does what is left to do for each message and thread; the
 // lock is held.
-func (g *simGroup) end(why error, rest func(m Message), last func(th *Thread)) error {
+func (g *simPool) end(why error, rest func(m Message), last func(th *Thread)) error {
 	s, until := g.sim, g.sim.now+lastMillis
 	for n := 0; n < lastTurns && !s.ended; n++ {
 		if s.turn() {
@@ -49,7 +49,7 @@ func (g *simGroup) end(why error, rest func(m Message), last func(th *Thread)) e
 	}
 	g.over, g.stopped = true, why
 	g.sim.asyncs = slices.DeleteFunc(g.sim.asyncs, func(a simAsync) bool { return a.g == g })
-	g.sim.groups = slices.DeleteFunc(g.sim.groups, func(o *simGroup) bool { return o == g })
+	g.sim.groups = slices.DeleteFunc(g.sim.groups, func(o *simPool) bool { return o == g })
 	for _, t := range g.threads {
 		for _, l := range t.lanes {
 			for _, m := range t.queues[l] {

@@ -103,7 +103,7 @@ func (s *Sim) maySetClock() {
 }
 
 // crash kills the worker of a module and starts it again.
-func (g *simGroup) crash() error {
+func (g *simPool) crash() error {
 	s := g.sim
 	s.asyncs = slices.DeleteFunc(s.asyncs, func(a simAsync) bool { return a.g == g })
 	s.late.drop(func(k lateKey) bool { return k.g == g }, crashed)
@@ -121,7 +121,7 @@ func (g *simGroup) crash() error {
 
 // restart kills one thread and starts it again. What others have sent to it, and what it has sent to
 // others, is on its way still.
-func (g *simGroup) restart(i int) error {
+func (g *simPool) restart(i int) error {
 	s, t := g.sim, g.threads[i]
 	s.asyncs = slices.DeleteFunc(s.asyncs, func(a simAsync) bool { return a.m.from == t.th })
 	s.late.drop(func(k lateKey) bool {
@@ -130,7 +130,7 @@ func (g *simGroup) restart(i int) error {
 	t.die()
 	for to := range g.env.Program.Tasks {
 		if s.Faults.Tell && g.env.Program.ThreadOf(to) != i {
-			g.deliver(lane{client, to}, &Broken{to})
+			g.deliver(lane{FromClient, to}, &Broken{to})
 		}
 	}
 	return g.begin(i)
@@ -149,12 +149,12 @@ func (t *simThread) die() {
 	for _, m := range t.th.sends {
 		crashed(m)
 	}
-	t.th.abandon(ErrCrashed)
+	t.th.Abort(ErrCrashed)
 	t.th.batch.Close()
 }
 
 // wentWrong tells the journal what the Plan has let go wrong just now on a task, and which hops are lost with it.
-func (g *simGroup) wentWrong(task int, cause int64, lost []any) {
+func (g *simPool) wentWrong(task int, cause int64, lost []any) {
 	for _, f := range g.sim.Plan.news() {
 		if g.env.Journal == nil {
 			continue
@@ -189,16 +189,16 @@ func (t *simThread) hops() []any {
 }
 
 // crashed refuses what was on its way to a worker that died.
-func crashed(m Message) { refuse(m, ErrCrashed) }
+func crashed(m Message) { Refuse(m, ErrCrashed) }
 
 // begin starts a thread again.
-func (g *simGroup) begin(i int) error {
+func (g *simPool) begin(i int) error {
 	g.env.Began = g.sim.now + g.sim.ahead
 	th, err := NewThread(g.env, i)
 	if err != nil {
 		return err
 	}
-	if err := th.configureAgain(); err != nil {
+	if err := th.ReloadOptions(); err != nil {
 		return err
 	}
 	g.threads[i] = g.inbox(th)

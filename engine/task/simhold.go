@@ -140,10 +140,10 @@ func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {
 		s := &m.shares[i]
-		if s.far == nil || s.far.asking || s.far.hole != nil {
+		if s.mirror == nil || s.mirror.asking || s.mirror.hole != nil {
 			continue
 		}
-		if s.far.forget(s.next(m.over)); len(s.far.kept) < m.t.options[s.Depot].MaxRecords {
+		if s.mirror.forget(s.next(m.over)); len(s.mirror.kept) < m.t.options[s.Depot].MaxRecords {
 			th.timers.add(th.now, &pull{m.t.ID, m.index, i})
 			resumed = true
 		}

@@ -2,53 +2,53 @@ package task
 
 import "time"
 
-// aside is a module of a simulation for who only looks: what is asked of it is answered between two turns, and no time
-// passes for that, nothing is lost, and nobody's turn comes sooner or later.
-type aside struct {
-	*simGroup
+// inspector is a module of a simulation for who only looks: what is asked of it is answered between two turns, and no
+// time passes for that, nothing is lost, and nobody's turn comes sooner or later.
+type inspector struct {
+	*simPool
 	until time.Time
 }
 
 // Aside returns a module for who only looks, up to a time: it takes messages that read. Those that a thread has not
 // answered by then are not answered. Outside of simulations it is the module itself.
 func Aside(g Group, until time.Time) Group {
-	if s, ok := g.(*simGroup); ok {
-		return &aside{s, until}
+	if s, ok := g.(*simPool); ok {
+		return &inspector{s, until}
 	}
 	return g
 }
 
 // Send implements Group.
-func (a *aside) Send(m Message) {
+func (a *inspector) Send(m Message) {
 	a.sim.look(a.until, func() {
 		if a.over {
-			refuse(m, ErrClosed)
+			Refuse(m, ErrClosed)
 			return
 		}
-		a.threads[a.env.Program.ThreadOf(m.Dest())].th.betweenTurns(m)
+		a.threads[a.env.Program.ThreadOf(m.Dest())].th.Inspect(m)
 	})
 }
 
-// betweenTurns runs a message that only reads, and delivers its answers, without a turn of the thread.
-func (th *Thread) betweenTurns(m Message) {
+// Inspect handles a read-only message between two turns, and delivers its answers immediately.
+func (th *Thread) Inspect(m Message) {
 	m.run(th.tasks[m.Dest()])
 	for _, o := range th.answers { // between two turns there are no others
-		o.to.Answer(crossed(o.v, o.err))
+		o.to.Answer(CopyAnswer(o.v, o.err))
 	}
 	clear(th.answers)
 	th.answers = th.answers[:0]
 }
 
 // Busy returns nothing: who looks is answered when no turn runs.
-func (a *aside) Busy(time.Duration) []Busy { return nil }
+func (a *inspector) Busy(time.Duration) []Busy { return nil }
 
-// Tally returns what the threads have counted, nothing where a turn does not end within a time.
-func (a *aside) Tally(within time.Duration) []Tally {
-	var out []Tally
+// Stats returns what the threads have counted, nothing where a turn does not end within a time.
+func (a *inspector) Stats(within time.Duration) []Stats {
+	var out []Stats
 	a.sim.look(time.Now().Add(within), func() {
 		for _, t := range a.threads {
 			if !a.over {
-				out = append(out, t.th.tally())
+				out = append(out, t.th.Stats())
 			}
 		}
 	})

@@ -32,7 +32,7 @@ type lane struct{ sender, to int }
 const everyTask = -1
 
 // laneOf is the way of a message, always the same one for a sender and a task.
-func (g *simGroup) laneOf(sender int, m Message) lane {
+func (g *simPool) laneOf(sender int, m Message) lane {
 	own := lane{sender, m.Dest()}
 	alone, known := g.alone[own]
 	if !known {
@@ -47,8 +47,8 @@ func (g *simGroup) laneOf(sender int, m Message) lane {
 }
 
 // crosses reports whether a message goes over a network, which may lose it.
-func (g *simGroup) crosses(sender int, m Message) bool {
-	outside := sender <= client
+func (g *simPool) crosses(sender int, m Message) bool {
+	outside := sender <= FromClient
 	if f, ok := m.(fragile); ok {
 		return f.breaks(outside, !outside && g.env.Program.ThreadOf(sender) != g.env.Program.ThreadOf(m.Dest()))
 	}
@@ -59,14 +59,14 @@ func (g *simGroup) crosses(sender int, m Message) bool {
 func (s *Sim) happens(p float64) bool { return p > 0 && s.rng.Float64() < p }
 
 // post sends a message through the codec and the network.
-func (g *simGroup) post(sender int, m Message) {
+func (g *simPool) post(sender int, m Message) {
 	s := g.sim
 	reply, n := ReplyOf(m), 1
 	if g.crosses(sender, m) {
 		if s.happens(s.Faults.Drop) {
 			s.had.Drops++
 			if reply == nil || s.rng.IntN(2) == 0 {
-				refuse(m, ErrLost)
+				Refuse(m, ErrLost)
 				return
 			}
 			reply = lostAnswer{reply}
@@ -113,7 +113,7 @@ type lostAnswer struct{ to Reply }
 func (r lostAnswer) Answer(any, error) { r.to.Answer(nil, ErrLost) }
 
 // through returns a message as it is when it has gone through the codec.
-func (g *simGroup) through(m Message, reply Reply) (Message, error) {
+func (g *simPool) through(m Message, reply Reply) (Message, error) {
 	if kept := withReferences(m); kept != nil {
 		return kept, nil
 	}
@@ -145,7 +145,7 @@ func (g *simGroup) through(m Message, reply Reply) (Message, error) {
 }
 
 // deliver puts a message into the inbox of its thread.
-func (g *simGroup) deliver(l lane, out Message) {
+func (g *simPool) deliver(l lane, out Message) {
 	g.sim.sent++
 	t := g.threads[g.env.Program.ThreadOf(out.Dest())]
 	if _, ok := t.queues[l]; !ok {
@@ -164,7 +164,7 @@ type late struct {
 
 // lateKey is a lane of a thread.
 type lateKey struct {
-	g *simGroup
+	g *simPool
 	lane
 	thread int
 }
@@ -196,7 +196,7 @@ func (h *latest) Pop() any {
 }
 
 // delay keeps a message for a while, if the seed or the Plan says so, or if one before it is late.
-func (s *Sim) delay(g *simGroup, l lane, m Message, late int64) bool {
+func (s *Sim) delay(g *simPool, l lane, m Message, late int64) bool {
 	key := lateKey{g, l, g.env.Program.ThreadOf(m.Dest())}
 	at := max(s.now+late, s.late.last[key])
 	if s.happens(s.Faults.Delay) {

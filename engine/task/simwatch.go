@@ -9,7 +9,7 @@ import (
 // simWatch is a client's watch in a simulation. Like the client of a real cluster, it hides a crash from the proxy and
 // registers the watch again when the thread has restarted.
 type simWatch struct {
-	g     *simGroup
+	g     *simPool
 	watch Watch // its Feed is the simWatch
 	to    Reply
 	lost  bool // in a crash
@@ -28,7 +28,7 @@ func (w *simWatch) Answer(v any, err error) {
 }
 
 // trackWatch records the start or the end of a watch. It returns the message to send in place of m.
-func (g *simGroup) trackWatch(m Message) Message {
+func (g *simPool) trackWatch(m Message) Message {
 	switch m := m.(type) {
 	case *Watch:
 		w := &simWatch{g: g, watch: *m, to: m.Feed}
@@ -48,12 +48,12 @@ func (g *simGroup) trackWatch(m Message) Message {
 
 // rewatch registers the watches that a restarted thread lost. It does so at once, because a program that only reads
 // its proxy gives the simulation no further turns.
-func (g *simGroup) rewatch(th *Thread) {
+func (g *simPool) rewatch(th *Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && th.tasks[w.watch.Task] != nil {
 			w.lost = false
 			watch := w.watch // an update renumbers the thread's copy
-			th.betweenTurns(&watch)
+			th.Inspect(&watch)
 		}
 	}
 }

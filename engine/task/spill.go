@@ -13,8 +13,8 @@ import (
 // roomBytes is what they may have in the memory of a thread.
 const roomBytes = 32 << 20
 
-// openRoom deletes what threads before this one have left, also those of a launch that had more of them.
-func (th *Thread) openRoom() error {
+// openSpill deletes what threads before this one have left, also those of a launch that had more of them.
+func (th *Thread) openSpill() error {
 	db, p := th.env.DB, th.env.Program
 	if th.room.Most = th.env.Room; th.room.Most == 0 {
 		th.room.Most = roomBytes
@@ -22,7 +22,7 @@ func (th *Thread) openRoom() error {
 	if !db.Durable() && th.env.Room == 0 { // then the disk is memory, too
 		return nil
 	}
-	th.room.Disk = th.scratch(storage.TaskPrefix(p.ID, th.ID, storage.SpaceScratch))
+	th.room.Disk = th.newSpill(storage.TaskPrefix(p.ID, th.ID, storage.SpaceScratch))
 	b := db.NewBatch()
 	defer b.Close()
 	for id := range p.Layout(1).TasksOf(th.ID) {
@@ -41,32 +41,32 @@ func (th *Thread) openRoom() error {
 	return db.Apply(b)
 }
 
-func (th *Thread) scratch(all []byte) func() batch.Disk {
+func (th *Thread) newSpill(all []byte) func() batch.Disk {
 	n := uint64(0)
 	return func() batch.Disk {
 		n++
-		return &scratch{
+		return &spill{
 			db: th.env.DB, prefix: binary.BigEndian.AppendUint64(all[:len(all):len(all)], n), writes: th.env.DB.NewBatch(),
 		}
 	}
 }
 
-// scratch is where the rows of a buffer wait.
-type scratch struct {
+// spill stores the rows of one buffer on disk.
+type spill struct {
 	db     *storage.DB
 	prefix []byte
 	writes *storage.Batch
 	bytes  int
 }
 
-var _ batch.Disk = (*scratch)(nil)
+var _ batch.Disk = (*spill)(nil)
 
-func (s *scratch) key(key []byte) []byte {
+func (s *spill) key(key []byte) []byte {
 	return append(s.prefix[:len(s.prefix):len(s.prefix)], key...)
 }
 
 // Set implements batch.Disk.
-func (s *scratch) Set(key, val []byte) error {
+func (s *spill) Set(key, val []byte) error {
 	s.writes.Set(s.key(key), val)
 	if s.bytes += len(key) + len(val); s.bytes < 1<<20 {
 		return nil
@@ -74,13 +74,13 @@ func (s *scratch) Set(key, val []byte) error {
 	return s.flush()
 }
 
-func (s *scratch) flush() error {
+func (s *spill) flush() error {
 	s.bytes = 0
 	return s.db.Apply(s.writes)
 }
 
 // Get implements batch.Disk.
-func (s *scratch) Get(key []byte) ([]byte, bool, error) {
+func (s *spill) Get(key []byte) ([]byte, bool, error) {
 	if err := s.flush(); err != nil {
 		return nil, false, err
 	}
@@ -88,7 +88,7 @@ func (s *scratch) Get(key []byte) ([]byte, bool, error) {
 }
 
 // Each implements batch.Disk.
-func (s *scratch) Each(from []byte, f func(key, val []byte) (bool, error)) error {
+func (s *spill) Each(from []byte, f func(key, val []byte) (bool, error)) error {
 	if err := s.flush(); err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (s *scratch) Each(from []byte, f func(key, val []byte) (bool, error)) error
 }
 
 // Drop implements batch.Disk.
-func (s *scratch) Drop() error {
+func (s *spill) Drop() error {
 	s.writes.Reset()
 	s.writes.DeleteRange(s.prefix, storage.After(s.prefix))
 	err := s.db.Apply(s.writes)

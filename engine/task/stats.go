@@ -11,13 +11,13 @@ import (
 // A thread counts what it does, in fields that only it touches, and tells what it has counted when somebody asks. Its
 // clock is read for each task that has events in a turn, and three times besides.
 
-// Tally is what a thread has counted since it began.
-type Tally struct {
+// Stats are a thread's counters since it started.
+type Stats struct {
 	Thread int   `json:"thread"`
 	Turns  int64 `json:"turns"`
 	// Ran is how long the dataflow of turns took, and Stored how long it took to store what they had written.
-	Ran    Spread `json:"ran"`
-	Stored Spread `json:"stored"`
+	Ran    Histogram `json:"ran"`
+	Stored Histogram `json:"stored"`
 	// Waiting is how many messages have come that have not run yet.
 	Waiting int `json:"waiting"`
 	// Late says that the thread has not answered, and that this is what it had counted before.
@@ -28,27 +28,27 @@ type Tally struct {
 	For     time.Duration `json:"for,omitempty"`
 	// Doing is the event that a late thread runs.
 	Doing *Busy       `json:"doing,omitempty"`
-	Tasks []TaskTally `json:"tasks"`
+	Tasks []TaskStats `json:"tasks"`
 	// Depots and Topologies are those of the Program, of all tasks of the thread together.
-	Depots     []DepotTally    `json:"depots"`
-	Topologies []TopologyTally `json:"topologies"`
+	Depots     []DepotStats    `json:"depots"`
+	Topologies []TopologyStats `json:"topologies"`
 }
 
-// TaskTally is what a task has done: all kinds of messages that it got, and how long it ran.
-type TaskTally struct {
+// TaskStats are the number of messages that a task has handled, and the time that it has spent on them.
+type TaskStats struct {
 	Task   int           `json:"task"`
 	Events int64         `json:"events"`
 	Ran    time.Duration `json:"ran"`
 }
 
-// DepotTally is what has happened to partitions of a depot.
-type DepotTally struct {
+// DepotStats are the counters for a thread's partitions of one depot.
+type DepotStats struct {
 	Appended int64 `json:"appended"` // records, since the thread began
 	Records  int64 `json:"records"`  // that are there
 }
 
-// TopologyTally is what a topology has done, and what it has to do.
-type TopologyTally struct {
+// TopologyStats are the counters and the backlog of one topology.
+type TopologyStats struct {
 	Events int64 `json:"events"`
 	Hops   int64 `json:"hops"`   // messages to tasks
 	Writes int64 `json:"writes"` // transforms of PStates
@@ -56,7 +56,7 @@ type TopologyTally struct {
 	Records int64 `json:"records"`
 	Failed  int64 `json:"failed"`
 	// Took is how long it was from the beginning to the end of a record, a microbatch or a query.
-	Took Spread `json:"took"`
+	Took Histogram `json:"took"`
 	// Behind is how many records of depots are not processed, Running how many of them have begun, or how many queries,
 	// and Failing how many are tried again.
 	Behind  int64 `json:"behind"`
@@ -64,29 +64,29 @@ type TopologyTally struct {
 	Failing int   `json:"failing"`
 }
 
-// Spread is how often something took how long.
-type Spread struct {
+// Histogram is a distribution of durations.
+type Histogram struct {
 	// Counts are, by their place i, those that took up to SpreadBound(i), and longer than the ones before. The last has
 	// all that took longer.
-	Counts [spreadLen]int64 `json:"counts"`
-	Sum    time.Duration    `json:"sum"`
+	Counts [histogramLen]int64 `json:"counts"`
+	Sum    time.Duration       `json:"sum"`
 }
 
-const spreadLen = 22
+const histogramLen = 22
 
-// SpreadBound is the longest time that counts at a place of a Spread: 64 µs, and each time twice as much, up to 67 s.
-func SpreadBound(i int) time.Duration { return 64 * time.Microsecond << i }
+// HistogramBound returns the upper bound of a Histogram's i-th bucket. The bounds double from 64 µs to 67 s.
+func HistogramBound(i int) time.Duration { return 64 * time.Microsecond << i }
 
 // Add counts something that took so long.
-func (s *Spread) Add(took time.Duration) {
+func (s *Histogram) Add(took time.Duration) {
 	took = max(took, 0)
-	i := bits.Len64(uint64(max(took-1, 0) / SpreadBound(0)))
-	s.Counts[min(i, spreadLen-1)]++
+	i := bits.Len64(uint64(max(took-1, 0) / HistogramBound(0)))
+	s.Counts[min(i, histogramLen-1)]++
 	s.Sum += took
 }
 
 // Count is how many there were.
-func (s *Spread) Count() int64 {
+func (s *Histogram) Count() int64 {
 	n := int64(0)
 	for _, c := range s.Counts {
 		n += c
@@ -95,16 +95,16 @@ func (s *Spread) Count() int64 {
 }
 
 // Quantile is what so much of all took at most, from 0 to 1, estimated within a place; 0 of none.
-func (s *Spread) Quantile(q float64) time.Duration {
+func (s *Histogram) Quantile(q float64) time.Duration {
 	left := q * float64(s.Count())
 	for i, n := range s.Counts {
 		if n == 0 || float64(n) < left {
 			left -= float64(n)
 			continue
 		}
-		from, to := time.Duration(0), SpreadBound(i)
+		from, to := time.Duration(0), HistogramBound(i)
 		if i > 0 {
-			from = SpreadBound(i - 1)
+			from = HistogramBound(i - 1)
 		}
 		return from + time.Duration(left/float64(n)*float64(to-from))
 	}
@@ -112,7 +112,7 @@ func (s *Spread) Quantile(q float64) time.Duration {
 }
 
 // Plus adds what others have counted.
-func (s *Spread) Plus(o *Spread) {
+func (s *Histogram) Plus(o *Histogram) {
 	s.Sum += o.Sum
 	for i, n := range o.Counts {
 		s.Counts[i] += n
@@ -120,7 +120,7 @@ func (s *Spread) Plus(o *Spread) {
 }
 
 // Plus adds what the topology has done elsewhere, and has to do there.
-func (t *TopologyTally) Plus(o *TopologyTally) {
+func (t *TopologyStats) Plus(o *TopologyStats) {
 	t.Events += o.Events
 	t.Hops += o.Hops
 	t.Writes += o.Writes
@@ -135,7 +135,7 @@ func (t *TopologyTally) Plus(o *TopologyTally) {
 // counting is what a thread counts, besides what its tasks and topologies do.
 type counting struct {
 	turns       int64
-	ran, stored Spread
+	ran, stored Histogram
 	// of is the task whose events run, since a time; nil where none has begun.
 	of    *Task
 	since int64
@@ -145,8 +145,9 @@ type counting struct {
 	step atomic.Int64
 }
 
-// lasts is how long the thread has run events, or stored what they wrote. Others may ask.
-func (th *Thread) lasts() time.Duration {
+// TurnDuration returns how long the current phase of the turn has lasted: running events, or waiting for storage. It
+// returns 0 between turns, and is safe to call from any goroutine.
+func (th *Thread) TurnDuration() time.Duration {
 	if began := th.counting.step.Load(); began > 0 {
 		return time.Duration(th.nanos() - began)
 	}
@@ -192,18 +193,18 @@ func (th *Thread) storedAll() {
 	}
 }
 
-// tally adds up what the thread has counted.
-func (th *Thread) tally() Tally {
+// Stats returns the thread's counters.
+func (th *Thread) Stats() Stats {
 	p := th.env.Program
-	out := Tally{
+	out := Stats{
 		Thread: th.ID, Turns: th.counting.turns, Ran: th.counting.ran, Stored: th.counting.stored,
-		Depots: make([]DepotTally, len(p.Depots)), Topologies: make([]TopologyTally, p.topologies()),
+		Depots: make([]DepotStats, len(p.Depots)), Topologies: make([]TopologyStats, p.topologies()),
 	}
 	for _, t := range th.tasks {
 		if t == nil {
 			continue
 		}
-		out.Tasks = append(out.Tasks, TaskTally{t.ID, t.events, time.Duration(t.ran)})
+		out.Tasks = append(out.Tasks, TaskStats{t.ID, t.events, time.Duration(t.ran)})
 		for i, d := range t.depots {
 			if d != nil {
 				out.Depots[i].Appended += d.End() - t.began[i]
@@ -217,12 +218,12 @@ func (th *Thread) tally() Tally {
 	return out
 }
 
-// count implements works: what topologies of all kinds have done.
-func (p *part) count(to *TopologyTally) { to.Plus(&p.did) }
+// count implements topologyRuntime: what topologies of all kinds have done.
+func (p *topologyBase) count(to *TopologyStats) { to.Plus(&p.did) }
 
-// count implements works.
-func (s *stream) count(to *TopologyTally) {
-	s.part.count(to)
+// count implements topologyRuntime.
+func (s *stream) count(to *TopologyStats) {
+	s.topologyBase.count(to)
 	to.Running += s.books.Pending()
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -238,9 +239,9 @@ func (s *stream) count(to *TopologyTally) {
 	}
 }
 
-// count implements works.
-func (m *microbatch) count(to *TopologyTally) {
-	m.part.count(to)
+// count implements topologyRuntime.
+func (m *microbatch) count(to *TopologyStats) {
+	m.topologyBase.count(to)
 	if m.runner != nil {
 		if m.runner.step != resting {
 			to.Running += int(m.runner.records)
@@ -260,30 +261,30 @@ func (m *microbatch) count(to *TopologyTally) {
 	}
 }
 
-// count implements works.
-func (q *query) count(to *TopologyTally) {
-	q.part.count(to)
+// count implements topologyRuntime.
+func (q *query) count(to *TopologyStats) {
+	q.topologyBase.count(to)
 	to.Running += len(q.asked)
 }
 
-// tallying is the last Tally of a thread, for those who ask.
-type tallying struct {
+// lastStats is the last Tally of a thread, for those who ask.
+type lastStats struct {
 	mu    sync.Mutex
-	last  Tally
+	last  Stats
 	asked chan struct{} // closed with the next answer; nil when nobody has asked for it
 }
 
 // measure asks a thread what it has counted. There is one at most under way, however long the thread does not answer.
 type measure struct {
 	task int
-	to   *tallying
+	to   *lastStats
 }
 
 // Dest implements Message.
 func (m *measure) Dest() int { return m.task }
 
 func (m *measure) run(t *Task) {
-	now := t.th.tally()
+	now := t.th.Stats()
 	m.to.mu.Lock()
 	defer m.to.mu.Unlock()
 	m.to.last = now
@@ -292,8 +293,8 @@ func (m *measure) run(t *Task) {
 }
 
 // ask returns what is closed when the thread of the worker has answered.
-func (w *worker) ask() <-chan struct{} {
-	t := &w.tally
+func (w *threadLoop) ask() <-chan struct{} {
+	t := &w.stats
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.asked == nil {
@@ -303,19 +304,19 @@ func (w *worker) ask() <-chan struct{} {
 	return t.asked
 }
 
-// Tally returns what the threads of this process have counted. One that does not answer within a time is Late; it is
+// Stats returns what the threads of this process have counted. One that does not answer within a time is Late; it is
 // not waited for when that has passed already.
-func (g *realGroup) Tally(within time.Duration) []Tally {
+func (g *realPool) Stats(within time.Duration) []Stats {
 	var asked []<-chan struct{}
 	for _, w := range g.here {
 		asked = append(asked, w.ask())
 	}
-	out := make([]Tally, len(g.here))
+	out := make([]Stats, len(g.here))
 	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()
 	for i, w := range g.here {
 		over := ctx.Done()
-		if w.th.lasts() > within {
+		if w.th.TurnDuration() > within {
 			over = passed
 		}
 		late := false
@@ -328,9 +329,9 @@ func (g *realGroup) Tally(within time.Duration) []Tally {
 				late = true
 			}
 		}
-		w.tally.mu.Lock()
-		out[i] = w.tally.last
-		w.tally.mu.Unlock()
+		w.stats.mu.Lock()
+		out[i] = w.stats.last
+		w.stats.mu.Unlock()
 		w.mu.Lock()
 		out[i].Waiting = len(w.in)
 		w.mu.Unlock()
@@ -350,12 +351,12 @@ var passed = func() chan struct{} {
 }()
 
 // late completes what a thread that does not answer had counted with what it does.
-func (t *Tally) late(w *worker) {
-	if t.Storing, t.For = w.stores(), w.th.lasts(); t.Storing {
+func (t *Stats) late(w *threadLoop) {
+	if t.Storing, t.For = w.stores(), w.th.TurnDuration(); t.Storing {
 		t.Stored.Sum += t.For
 		return
 	}
 	t.Ran.Sum += t.For
-	doing := w.th.busy()
+	doing := w.th.Busy()
 	t.Doing = &doing
 }

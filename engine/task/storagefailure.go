@@ -68,9 +68,8 @@ func (th *Thread) fates(err error) func(r Reply, v any) error {
 	}
 }
 
-// abandon answers the appends whose records are still being processed, and ends watches and selects
-// that have pages left.
-func (th *Thread) abandon(err error) {
+// Abort answers every waiting caller with err: appends in progress, watches, paginated selects and queries.
+func (th *Thread) Abort(err error) {
 	th.forsake(err, func(Reply) error { return err })
 }
 
@@ -100,7 +99,7 @@ func (th *Thread) forsake(err error, owed func(r Reply) error) {
 			}
 		}
 		for _, m := range t.owed() {
-			refuse(m, err)
+			Refuse(m, err)
 		}
 	}
 }

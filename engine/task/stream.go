@@ -16,7 +16,7 @@ func mix(x uint64) uint64 { return topology.Mix(x) }
 // stream is a stream topology on one task: the books of the records that started here, and
 // the streaming batch of the running turn.
 type stream struct {
-	part
+	topologyBase
 	prog  *Stream
 	opt   StreamOptions
 	books *topology.Books
@@ -41,7 +41,7 @@ type stream struct {
 	ended   []*topology.Tree // complete or failed: told when the batch is durable
 }
 
-var _ works = (*stream)(nil)
+var _ topologyRuntime = (*stream)(nil)
 
 // event is what an event of the batch reports when the batch is durable.
 type event struct {
@@ -53,7 +53,7 @@ type event struct {
 
 func openStream(t *Task, index int) (*stream, error) {
 	p := t.th.env.Program
-	s := &stream{part: newPart(t, index, "stream"), prog: &p.Streams[index]}
+	s := &stream{topologyBase: newTopologyBase(t, index, "stream"), prog: &p.Streams[index]}
 	s.opt = s.prog.Options
 	if err := s.openSources(); err != nil {
 		return nil, err
@@ -158,7 +158,7 @@ func (s *stream) run(
 	s.did.Events++
 	th := s.t.th
 	h := &th.host
-	h.begin(s.t, &s.part, root, id)
+	h.begin(s.t, &s.topologyBase, root, id)
 	if root.Traced {
 		h.traced = s.traceEvent(root, id, done == nil, at)
 	}

@@ -35,10 +35,10 @@ type Env struct {
 	Opened func() error
 	// Estate is what the module's threads before an update left, nil without such. The scheduler takes it.
 	Estate *Estate
-	// post sends a message to the module from outside of its turns. The scheduler sets it.
-	post func(m Message)
-	// near lets events of queries run in the turn of those that caused them. The scheduler sets it.
-	near bool
+	// Post sends a message to the module from outside a turn. The scheduler sets it.
+	Post func(m Message)
+	// InlineQueries lets an event of a query run in the same turn as the event that caused it. The scheduler sets it.
+	InlineQueries bool
 	// Began is when the module was started, in milliseconds since 1970. The scheduler sets it.
 	Began int64
 	// Seed makes what is random: the same seed, the same choices.
@@ -53,8 +53,8 @@ type Env struct {
 	Set func() ([]Configure, error)
 	// Room is how many bytes the rows of Batches may have in the memory of a thread, 0 for what is usual.
 	Room int
-	// Far takes what is for threads of other processes; nil when all run in this one.
-	Far Far
+	// Transport carries messages for threads in other processes. It is nil if all threads run in this one.
+	Transport Transport
 	// First is below the start of each thread, and above those of all threads of the module before.
 	First uint64
 	// starts counts the threads that were made.
@@ -83,7 +83,7 @@ type Thread struct {
 
 	batch *storage.Batch
 	// What waits for the batch to be durable.
-	active []works
+	active []topologyRuntime
 	depots []*depot.Partition
 	sends  []Message
 	// near are events of queries that run in this turn.
@@ -119,7 +119,7 @@ type Task struct {
 	pstates []*pstate.Partition
 	streams []*stream
 	batches []*microbatch
-	parts   []works // of all topologies, by their numbers
+	parts   []topologyRuntime // of all topologies, by their numbers
 	watches []*watching
 	globals []any
 	ticks   map[int]int64 // how often each tick depot has ticked
@@ -156,7 +156,7 @@ func NewThread(env *Env, id int) (*Thread, error) {
 		now: env.Began,
 	}
 	th.host.th = th
-	if err := th.openRoom(); err != nil {
+	if err := th.openSpill(); err != nil {
 		return nil, err
 	}
 	for t := range p.Layout(1).TasksOf(id) {
@@ -175,7 +175,7 @@ func openThreads(env *Env) ([]*Thread, error) {
 	var out []*Thread
 	var err error
 	for i := 0; i < env.Program.Threads && err == nil; i++ {
-		if !env.here(i) {
+		if !env.IsLocal(i) {
 			continue
 		}
 		var th *Thread
@@ -193,7 +193,7 @@ func openThreads(env *Env) ([]*Thread, error) {
 		}
 		return nil, err
 	}
-	env.Estate.settle()
+	env.Estate.Settle()
 	env.Estate = nil
 	return out, nil
 }

@@ -28,9 +28,9 @@ func (p *Program) Topology(i int) *Topology {
 // topologies is how many there are.
 func (p *Program) topologies() int { return len(p.Streams) + len(p.Microbatches) + len(p.Queries) }
 
-// works is a topology on one task, as its thread sees it: it takes the messages of its events, and ends each turn
-// in which it had a part.
-type works interface {
+// topologyRuntime is a topology on one task, as the thread sees it. It handles the topology's events and takes part in
+// the end of each turn in which it ran.
+type topologyRuntime interface {
 	resume(m *Hop)
 	page(m *Page)
 	done(m *Done)
@@ -38,12 +38,12 @@ type works interface {
 	flush(b *storage.Batch)
 	settle(storageErr error)
 	// count adds what the topology has done on the task since the thread began.
-	count(to *TopologyTally)
+	count(to *TopologyStats)
 }
 
-// part is what a topology of any kind has on one task: the PStates that it writes, and what its events leave until
-// the turn ends.
-type part struct {
+// topologyBase is the state that every kind of topology has on a task: the PStates that it writes, and the output of
+// its events until the turn ends.
+type topologyBase struct {
 	*Topology
 	t     *Task
 	index int    // of the topology
@@ -53,12 +53,12 @@ type part struct {
 	// wrote are the PStates that may have changed; written are the same, by their place among those of the topology.
 	wrote   []dataflow.Ref
 	written []bool
-	did     TopologyTally // without what it has to do
+	did     TopologyStats // without what it has to do
 }
 
-func newPart(t *Task, index int, kind string) part {
+func newTopologyBase(t *Task, index int, kind string) topologyBase {
 	p := t.th.env.Program
-	out := part{Topology: p.Topology(index), t: t, index: index, kind: kind}
+	out := topologyBase{Topology: p.Topology(index), t: t, index: index, kind: kind}
 	for i, ps := range p.PStates {
 		if ps.Owner != index {
 			continue
@@ -72,7 +72,7 @@ func newPart(t *Task, index int, kind string) part {
 }
 
 // writes notes that an event changes a PState of the topology.
-func (p *part) writes(ref dataflow.Ref) {
+func (p *topologyBase) writes(ref dataflow.Ref) {
 	if n := p.t.th.env.Program.find().nth[ref]; !p.written[n] {
 		p.written[n] = true
 		p.wrote = append(p.wrote, ref)
@@ -80,7 +80,7 @@ func (p *part) writes(ref dataflow.Ref) {
 }
 
 // writesAll notes that any of them may change.
-func (p *part) writesAll() {
+func (p *topologyBase) writesAll() {
 	for i, s := range p.t.th.env.Program.PStates {
 		if s.Owner == p.index && p.t.pstates[i] != nil {
 			p.writes(dataflow.Ref(i))
@@ -89,7 +89,7 @@ func (p *part) writesAll() {
 }
 
 // forgetWrites begins anew with what has changed.
-func (p *part) forgetWrites() {
+func (p *topologyBase) forgetWrites() {
 	for _, ref := range p.wrote {
 		p.written[p.t.th.env.Program.find().nth[ref]] = false
 	}

@@ -20,7 +20,7 @@ type traced struct {
 	caused []trace.Span
 	// wrote is how many transforms the topology had done before an event, and p what it has on the task.
 	wrote int64
-	p     *part
+	p     *topologyBase
 }
 
 // stamp is the time of day, in nanoseconds since 1970, for traces.
@@ -178,7 +178,7 @@ func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *
 	e := th.trace(of, trace.Span{
 		ID: id, Parent: parent, Kind: trace.Event, Task: s.t.ID, Topology: s.Name, At: string(at), Began: th.stamp(),
 	})
-	e.p, e.wrote = &s.part, s.did.Writes
+	e.p, e.wrote = &s.topologyBase, s.did.Writes
 	return e
 }
 
@@ -200,7 +200,7 @@ func (e *traced) hop(at dataflow.Pos, why string, to int, id uint64) {
 // traceDropped says of the events of a streaming batch that what they did is dropped with it.
 func (s *stream) traceDropped(why *Failure) {
 	for _, e := range s.t.th.traced {
-		if e.p != &s.part {
+		if e.p != &s.topologyBase {
 			continue
 		}
 		if e.caused = nil; e.Failed == "" {
@@ -230,7 +230,7 @@ func (m *microbatch) traceBegins(p *Phase) {
 		}
 		of := m.t.recordAt(s.Depot, s.partition(m.t), from)
 		b.of = append(b.of, m.t.th.env.Traces.Within(of.Depot, of.Partition, from, to)...)
-		for ; s.far != nil && of.Offset < to; of.Offset++ { // their traces begin here
+		for ; s.mirror != nil && of.Offset < to; of.Offset++ { // their traces begin here
 			if of.Picked(m.t.options[s.Depot].TraceOneIn) && !m.t.th.env.Traces.Has(of) {
 				b.of = append(b.of, of)
 			}

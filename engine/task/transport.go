@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// Far takes what is for the threads of a module that run in other processes.
-type Far interface {
-	// Here reports whether a thread runs in this process.
-	Here(thread int) bool
+// Transport carries messages to the threads of a module that run in other processes.
+type Transport interface {
+	// IsLocal reports whether a thread runs in this process.
+	IsLocal(thread int) bool
 	// Send takes messages for a thread that does not, in order, and keeps not the slice. It must not wait.
 	Send(thread int, ms []Message)
 	// Quiet is asked again and again by threads that are to end, and have nothing left that has begun on their tasks. It
@@ -16,11 +16,11 @@ type Far interface {
 	Quiet() bool
 }
 
-// here reports whether a thread runs in this process.
-func (e *Env) here(thread int) bool { return e.Far == nil || e.Far.Here(thread) }
+// IsLocal reports whether a thread runs in this process.
+func (e *Env) IsLocal(thread int) bool { return e.Transport == nil || e.Transport.IsLocal(thread) }
 
 // Deliver gives a message of a thread of another process to its task.
-func (e *Env) Deliver(m Message) { e.post(m) }
+func (e *Env) Deliver(m Message) { e.Post(m) }
 
 // Broken tells a task that threads of other processes have died, and with them what they had in memory of records and
 // queries: who waits for that would wait until it takes too long.

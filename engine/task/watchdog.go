@@ -52,7 +52,7 @@ type doing struct {
 	offset atomic.Int64
 }
 
-func (d *doing) begin(task int, p *part, r Root) {
+func (d *doing) begin(task int, p *topologyBase, r Root) {
 	w := uint64(task) << 52
 	if p != nil {
 		w |= uint64(r.Task)<<40 | uint64(uint16(p.index+1))<<24 | uint64(r.Key.Source)&(1<<24-1)
@@ -81,8 +81,8 @@ func (d *doing) busy(p *Program) Busy {
 	return b
 }
 
-// busy says what the thread does. Any goroutine may ask: its tasks and their partitions stay what they are.
-func (th *Thread) busy() Busy {
+// Busy describes the event that the thread is running. It is safe to call from any goroutine.
+func (th *Thread) Busy() Busy {
 	for i, t := range th.tasks {
 		if t == nil {
 			continue
@@ -108,7 +108,7 @@ func (th *Thread) busy() Busy {
 }
 
 // lookForStuck tells of threads whose turn has not ended since it looked before, once for each turn.
-func (g *realGroup) lookForStuck() {
+func (g *realPool) lookForStuck() {
 	alive := false
 	for _, w := range g.here {
 		w.mu.Lock()
@@ -119,7 +119,7 @@ func (g *realGroup) lookForStuck() {
 		}
 		w.mu.Unlock()
 		if tell && g.env.Print != nil {
-			busy := w.th.busy()
+			busy := w.th.Busy()
 			do := "Calling the cluster from a function in dataflow causes a deadlock: read with Select instead, or run the " +
 				"function with Async"
 			if busy.Migrating != "" {
@@ -136,8 +136,8 @@ func (g *realGroup) lookForStuck() {
 
 // Busy returns what holds the threads whose turn does not end within a time. It takes as long as the longest turn that
 // runs, up to that time.
-func (g *realGroup) Busy(within time.Duration) []Busy {
-	held := map[*worker]int{} // with the turn that runs
+func (g *realPool) Busy(within time.Duration) []Busy {
+	held := map[*threadLoop]int{} // with the turn that runs
 	for _, w := range g.here {
 		if turn := w.turn(); turn > 0 {
 			held[w] = turn
@@ -146,7 +146,7 @@ func (g *realGroup) Busy(within time.Duration) []Busy {
 	end := time.Now().Add(within)
 	young := func() bool { // else all have run for so long already
 		for w := range held {
-			if w.th.lasts() <= within {
+			if w.th.TurnDuration() <= within {
 				return true
 			}
 		}
@@ -154,22 +154,22 @@ func (g *realGroup) Busy(within time.Duration) []Busy {
 	}
 	for pause := time.Millisecond; young() && time.Now().Before(end); pause *= 2 {
 		time.Sleep(min(pause, time.Until(end)))
-		maps.DeleteFunc(held, func(w *worker, turn int) bool { return w.turn() != turn })
+		maps.DeleteFunc(held, func(w *threadLoop, turn int) bool { return w.turn() != turn })
 	}
 	var out []Busy
 	for _, w := range g.here {
 		if held[w] > 0 && !w.stores() {
-			out = append(out, w.th.busy())
+			out = append(out, w.th.Busy())
 		}
 	}
 	return out
 }
 
 // stores reports whether the dataflow of the turn has ended: what then takes time is the disk.
-func (w *worker) stores() bool { return w.fate.Load() == counts }
+func (w *threadLoop) stores() bool { return w.fate.Load() == counts }
 
 // turn is the number of the turn that runs, 0 for none.
-func (w *worker) turn() int {
+func (w *threadLoop) turn() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.waiting || w.emptied {

@@ -23,8 +23,8 @@ type wire struct {
 
 	reads bool
 	b     []byte // what is left to read, or what is written
-	// guides is that the message goes inside of a Guide, in which there is no other.
-	guides bool
+	// routed is that the message goes inside of a Route, in which there is no other.
+	routed bool
 	err    error
 }
 

@@ -171,7 +171,7 @@ func TestSlowQueryElsewhere(t *testing.T) {
 }
 
 // Who looks into a PState sees the partitions of both workers, by their schema.
-func TestGlimpse(t *testing.T) {
+func TestPreview(t *testing.T) {
 	c := words(t)
 	want := map[string]any{}
 	for i := range 20 {
@@ -182,7 +182,7 @@ func TestGlimpse(t *testing.T) {
 		want[w] = int64(1)
 	}
 	for i := range 4 {
-		g, err := c.Glimpse(t.Context(), "Words", "$$counts", i, 50, 100)
+		g, err := c.Preview(t.Context(), "Words", "$$counts", i, 50, 100)
 		if err != nil || len(g.Elems) == 0 || g.More {
 			t.Fatalf("partition %d: %+v, %v", i, g, err)
 		}
@@ -200,7 +200,7 @@ func TestGlimpse(t *testing.T) {
 	if err != nil || p.PStates[0].Schema.String() != "MapSchema(String, Long)" {
 		t.Errorf("the catalog has the schema %s, %v", p.PStates[0].Schema, err)
 	}
-	if _, err := c.Glimpse(t.Context(), "Words", "$$counts", 4, 50, 100); !errors.Is(err, engine.ErrObjectNotFound) {
+	if _, err := c.Preview(t.Context(), "Words", "$$counts", 4, 50, 100); !errors.Is(err, engine.ErrObjectNotFound) {
 		t.Errorf("partition 4 of 4: %v", err)
 	}
 }

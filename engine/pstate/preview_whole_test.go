@@ -6,7 +6,7 @@ import (
 )
 
 // A subindexed structure that does not fit shows whole entries, and counts the rest.
-func TestGlimpseShowsWholeEntries(t *testing.T) {
+func TestPreviewShowsWholeEntries(t *testing.T) {
 	ids, credits := open(t, mapOf(str, sub(setOf(str)))), open(t, mapOf(str, sub(mapOf(str, mapOf(str, long)))))
 	for i := range 10 {
 		id := fmt.Sprint("r1a2ae70696d-10-", 100+i)
@@ -16,10 +16,10 @@ func TestGlimpseShowsWholeEntries(t *testing.T) {
 	ids.commit()
 	credits.commit()
 	for room := 35; room < 44; room++ {
-		if got, want := glimpse(t, ids.p, 5, room+10), `"k": #{"r1a2ae70696d-10-100" "r1a2ae70696d-10-101" … 8 more} ~`; got != want {
+		if got, want := preview(t, ids.p, 5, room+10), `"k": #{"r1a2ae70696d-10-100" "r1a2ae70696d-10-101" … 8 more} ~`; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
-		if got, want := glimpse(t, credits.p, 5, room+15), `"k": {"r1a2ae70696d-10-100": {"times": 1} … 9 more} ~`; got != want {
+		if got, want := preview(t, credits.p, 5, room+15), `"k": {"r1a2ae70696d-10-100": {"times": 1} … 9 more} ~`; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
