@@ -18,3 +18,6 @@ func (th *Thread) dayAt(at int64) int64 {
 	}
 	return at + th.timers.ahead
 }
+
+// nanos are those of a millisecond.
+const nanos = 1_000_000

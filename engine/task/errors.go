@@ -58,3 +58,22 @@ var known = [...]struct {
 	{"stored", ErrStored},
 	{"migration", ErrMigration},
 }
+
+// ErrLost is the answer to whoever lost the connection to a worker. Whether what was asked is done is not
+// known.
+var ErrLost error = unanswered("the connection was lost before a response arrived; the request may or may not have " +
+	"taken effect")
+
+// ErrUnanswered is what ErrLost and ErrCrashed have in common.
+var ErrUnanswered = errors.New("no response; the request may or may not have taken effect")
+
+type unanswered string
+
+func (u unanswered) Error() string { return string(u) }
+
+// Is reports whether the target is ErrUnanswered.
+func (unanswered) Is(target error) bool { return target == ErrUnanswered }
+
+// ErrCrashed is the answer to whoever waited for a worker that died. Whether the record of an append
+// is in the depot is not known.
+var ErrCrashed error = unanswered("the worker crashed before responding; the request may or may not have taken effect")

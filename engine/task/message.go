@@ -298,3 +298,29 @@ func (m *Replay) fields(w *wire) {
 // errNoPartition is the answer to who asks a task for a global object that is elsewhere.
 var errNoPartition = errors.New("this task has no partition of the object: the object is global and stored only on " +
 	"task 0")
+
+// ReplyOf returns who waits for the answer to a message, nil for nobody.
+func ReplyOf(m Message) Reply {
+	if a, ok := m.(asking); ok {
+		return *a.reply()
+	}
+	return nil
+}
+
+// Refuse answers a message with an error instead of handling it.
+func Refuse(m Message, why error) {
+	if r := ReplyOf(m); r != nil {
+		r.Answer(nil, why)
+	}
+}
+
+// FromClient is the sender of a client's message.
+const FromClient = -1
+
+// SenderOf returns the task that sent a message, or FromClient.
+func SenderOf(m Message) int {
+	if s, ok := m.(sent); ok {
+		return s.from()
+	}
+	return FromClient
+}

@@ -87,9 +87,6 @@ type realPool struct {
 	watch   *time.Timer // looks for turns that do not end
 }
 
-// nanos are those of a millisecond.
-const nanos = 1_000_000
-
 // now is the time that passes, for the threads.
 func (g *realPool) now() int64 { return g.began + g.env.Nanos()/nanos }
 

@@ -3,7 +3,6 @@ package task
 import (
 	"context"
 	"errors"
-	"sync/atomic"
 )
 
 // Scheduler decides when the turns of threads run.
@@ -44,77 +43,30 @@ var (
 		"waiting")
 )
 
-// Future is an answer that is on its way.
-type Future struct {
-	done chan struct{}
-	v    any
-	err  error
-	// gaveUp says that nobody waits any more.
-	gaveUp atomic.Bool
-}
-
-// NewFuture returns a future without an answer.
-func NewFuture() *Future { return &Future{done: make(chan struct{})} }
-
-// Init makes a zero Future ready.
-func (f *Future) Init() { f.done = make(chan struct{}) }
-
-// Answer implements Reply.
-func (f *Future) Answer(v any, err error) {
-	f.v, f.err = v, err
-	close(f.done)
-}
-
-// Done is closed when the answer is there.
-func (f *Future) Done() <-chan struct{} { return f.done }
-
-// Result returns the answer, when Done is closed.
-func (f *Future) Result() (any, error) { return f.v, f.err }
-
-// GiveUp says that nobody waits any more.
-func (f *Future) GiveUp() { f.gaveUp.Store(true) }
-
-// GivenUp reports whether who sent a message has given up.
-func GivenUp(m Message) bool {
-	f, ok := ReplyOf(m).(*Future)
-	return ok && f.gaveUp.Load()
-}
-
-// ReplyOf returns who waits for the answer to a message, nil for nobody.
-func ReplyOf(m Message) Reply {
-	if a, ok := m.(asking); ok {
-		return *a.reply()
+// openThreads opens all threads of a module, or none.
+func openThreads(env *Env) ([]*Thread, error) {
+	var out []*Thread
+	var err error
+	for i := 0; i < env.Program.Threads && err == nil; i++ {
+		if !env.IsLocal(i) {
+			continue
+		}
+		var th *Thread
+		if th, err = NewThread(env, i); err == nil {
+			out = append(out, th)
+		}
 	}
-	return nil
-}
-
-// Heir finds what a program calls an object of the one before it.
-type Heir struct {
-	Depot  func(depot int) (int, error)
-	PState func(pstate int) (int, error)
-	Stream func(stream int) (int, error)
-	Source func(stream, source int) (int, error)
-	// Microbatch and Query are for topologies that are numbered among all.
-	Microbatch, Query func(topology int) (int, error)
-}
-
-func (h Heir) depot(n *int) (err error)  { *n, err = h.Depot(*n); return err }
-func (h Heir) pstate(n *int) (err error) { *n, err = h.PState(*n); return err }
-func (h Heir) stream(n *int) (err error) { *n, err = h.Stream(*n); return err }
-
-func (h Heir) microbatch(n *int) (err error) { *n, err = h.Microbatch(*n); return err }
-
-// Readdress gives a message that was for the program before the numbers of the heir.
-func Readdress(m Message, h Heir) error {
-	if n, ok := m.(naming); ok {
-		return n.rename(h)
+	if err == nil && env.Opened != nil {
+		err = env.Opened()
 	}
-	return nil
-}
-
-// Refuse answers a message with an error instead of handling it.
-func Refuse(m Message, why error) {
-	if r := ReplyOf(m); r != nil {
-		r.Answer(nil, why)
+	if err != nil {
+		for _, th := range out {
+			th.closeGlobals()
+			th.batch.Close()
+		}
+		return nil, err
 	}
+	env.Estate.Settle()
+	env.Estate = nil
+	return out, nil
 }

@@ -110,9 +110,6 @@ type simAsync struct {
 	m *Async
 }
 
-// FromClient is the sender of a client's message.
-const FromClient = -1
-
 // NowMillis implements Scheduler.
 func (s *Sim) NowMillis() int64 { return s.shown.Load() }
 
@@ -377,14 +374,6 @@ func (g *simPool) sendAway(a *Away) {
 			o.post(-2-a.From-int(g.env.Program.ID)<<12, m)
 		}
 	})
-}
-
-// SenderOf returns the task that sent a message, or FromClient.
-func SenderOf(m Message) int {
-	if s, ok := m.(sent); ok {
-		return s.from()
-	}
-	return FromClient
 }
 
 // oldest says when the message that has waited longest was sent.

@@ -49,10 +49,6 @@ func (h Had) Plus(o Had) Had {
 	}
 }
 
-// ErrCrashed is the answer to whoever waited for a worker that died. Whether the record of an append
-// is in the depot is not known.
-var ErrCrashed error = unanswered("the worker crashed before responding; the request may or may not have taken effect")
-
 // Had returns what has gone wrong.
 func (s *Sim) Had() Had {
 	s.mu.Lock()

@@ -29,16 +29,6 @@ func (a *inspector) Send(m Message) {
 	})
 }
 
-// Inspect handles a read-only message between two turns, and delivers its answers immediately.
-func (th *Thread) Inspect(m Message) {
-	m.run(th.tasks[m.Dest()])
-	for _, o := range th.answers { // between two turns there are no others
-		o.to.Answer(CopyAnswer(o.v, o.err))
-	}
-	clear(th.answers)
-	th.answers = th.answers[:0]
-}
-
 // Busy returns nothing: who looks is answered when no turn runs.
 func (a *inspector) Busy(time.Duration) []Busy { return nil }
 

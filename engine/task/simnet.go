@@ -2,28 +2,10 @@ package task
 
 import (
 	"container/heap"
-	"errors"
 	"fmt"
 	"maps"
 	"sort"
-
-	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
-
-// ErrLost is the answer to whoever lost the connection to a worker. Whether what was asked is done is not
-// known.
-var ErrLost error = unanswered("the connection was lost before a response arrived; the request may or may not have " +
-	"taken effect")
-
-// ErrUnanswered is what ErrLost and ErrCrashed have in common.
-var ErrUnanswered = errors.New("no response; the request may or may not have taken effect")
-
-type unanswered string
-
-func (u unanswered) Error() string { return string(u) }
-
-// Is reports whether the target is ErrUnanswered.
-func (unanswered) Is(target error) bool { return target == ErrUnanswered }
 
 // lane is a way to a thread, from a task or from what is outside: what is on it stays in order, and
 // overtakes what is on others. to is the task that it is for, or every task of the thread.
@@ -44,15 +26,6 @@ func (g *simPool) laneOf(sender int, m Message) lane {
 		return own
 	}
 	return lane{sender, everyTask}
-}
-
-// crosses reports whether a message goes over a network, which may lose it.
-func (g *simPool) crosses(sender int, m Message) bool {
-	outside := sender <= FromClient
-	if f, ok := m.(fragile); ok {
-		return f.breaks(outside, !outside && g.env.Program.ThreadOf(sender) != g.env.Program.ThreadOf(m.Dest()))
-	}
-	return outside && ReplyOf(m) != nil
 }
 
 // happens lets the seed decide about a fault.
@@ -111,38 +84,6 @@ type lostAnswer struct{ to Reply }
 
 // Answer implements Reply.
 func (r lostAnswer) Answer(any, error) { r.to.Answer(nil, ErrLost) }
-
-// through returns a message as it is when it has gone through the codec.
-func (g *simPool) through(m Message, reply Reply) (Message, error) {
-	if kept := withReferences(m); kept != nil {
-		return kept, nil
-	}
-	var local []*path.Func // functions that cannot travel stay with the message
-	b, err := EncodeMessage(nil, g.env.Program, m, func(f *path.Func) (string, error) {
-		if unitFunc(f.Name) != nil {
-			return f.Name, nil
-		}
-		local = append(local, f)
-		return fmt.Sprintf("local %d", len(local)-1), nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	out, err := DecodeMessage(b, g.env.Program, reply, func(name string) (*path.Func, error) {
-		if f := unitFunc(name); f != nil {
-			return f, nil
-		}
-		i := 0
-		if _, err := fmt.Sscanf(name, "local %d", &i); err != nil || i >= len(local) {
-			return nil, fmt.Errorf("unknown function %s", name)
-		}
-		return local[i], nil
-	})
-	if a, ok := m.(*Append); ok && err == nil {
-		out.(*Append).after = a.after
-	}
-	return out, err
-}
 
 // deliver puts a message into the inbox of its thread.
 func (g *simPool) deliver(l lane, out Message) {

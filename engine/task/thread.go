@@ -170,34 +170,6 @@ func NewThread(env *Env, id int) (*Thread, error) {
 	return th, nil
 }
 
-// openThreads opens all threads of a module, or none.
-func openThreads(env *Env) ([]*Thread, error) {
-	var out []*Thread
-	var err error
-	for i := 0; i < env.Program.Threads && err == nil; i++ {
-		if !env.IsLocal(i) {
-			continue
-		}
-		var th *Thread
-		if th, err = NewThread(env, i); err == nil {
-			out = append(out, th)
-		}
-	}
-	if err == nil && env.Opened != nil {
-		err = env.Opened()
-	}
-	if err != nil {
-		for _, th := range out {
-			th.closeGlobals()
-			th.batch.Close()
-		}
-		return nil, err
-	}
-	env.Estate.Settle()
-	env.Estate = nil
-	return out, nil
-}
-
 func (t *Task) open() error {
 	env := t.th.env
 	p := env.Program

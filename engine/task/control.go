@@ -1,0 +1,61 @@
+package task
+
+// Idle reports whether all work that has started is finished. Failed records that are waiting for a retry do not count.
+func (th *Thread) Idle() bool {
+	if len(th.reads.clients) > 0 || len(th.reads.events) > 0 {
+		return false
+	}
+	for _, t := range th.tasks {
+		if t == nil {
+			continue
+		}
+		for _, s := range t.streams {
+			if s.books.Pending() > 0 {
+				return false
+			}
+		}
+		for _, p := range t.parts {
+			if q, ok := p.(*query); ok && len(q.asked) > 0 {
+				return false
+			}
+		}
+		for _, m := range t.batches {
+			if m.step == applying || m.runner != nil && m.runner.step >= deciding {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// Resume restarts the work that a thread postponed while it was draining.
+type Resume struct{ Task int }
+
+// Dest implements Message.
+func (m *Resume) Dest() int { return m.Task }
+
+func (m *Resume) run(t *Task) {
+	for _, t := range t.th.tasks {
+		if t == nil {
+			continue
+		}
+		for _, s := range t.streams {
+			s.freed()
+		}
+		for _, m := range t.batches {
+			if m.runner != nil {
+				m.runner.later(0)
+			}
+		}
+	}
+}
+
+// Inspect handles a read-only message between two turns, and delivers its answers immediately.
+func (th *Thread) Inspect(m Message) {
+	m.run(th.tasks[m.Dest()])
+	for _, o := range th.answers { // between two turns there are no others
+		o.to.Answer(CopyAnswer(o.v, o.err))
+	}
+	clear(th.answers)
+	th.answers = th.answers[:0]
+}

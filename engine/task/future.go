@@ -1,0 +1,39 @@
+package task
+
+import "sync/atomic"
+
+// Future is an answer that is on its way.
+type Future struct {
+	done chan struct{}
+	v    any
+	err  error
+	// gaveUp says that nobody waits any more.
+	gaveUp atomic.Bool
+}
+
+// NewFuture returns a future without an answer.
+func NewFuture() *Future { return &Future{done: make(chan struct{})} }
+
+// Init makes a zero Future ready.
+func (f *Future) Init() { f.done = make(chan struct{}) }
+
+// Answer implements Reply.
+func (f *Future) Answer(v any, err error) {
+	f.v, f.err = v, err
+	close(f.done)
+}
+
+// Done is closed when the answer is there.
+func (f *Future) Done() <-chan struct{} { return f.done }
+
+// Result returns the answer, when Done is closed.
+func (f *Future) Result() (any, error) { return f.v, f.err }
+
+// GiveUp says that nobody waits any more.
+func (f *Future) GiveUp() { f.gaveUp.Store(true) }
+
+// GivenUp reports whether who sent a message has given up.
+func GivenUp(m Message) bool {
+	f, ok := ReplyOf(m).(*Future)
+	return ok && f.gaveUp.Load()
+}
