@@ -168,13 +168,13 @@ func (c *Cluster) Append(module, name string, v any, level task.AckLevel) (Pendi
 	a.f.Init()
 	a.m = task.Append{Depot: i, Value: v, Level: level, Reply: &a.f}
 	if d.Routed {
-		r.group.Send(&task.Route{Task: i % r.prog.Tasks, Message: &a.m})
+		r.sender.Send(&task.Route{Task: i % r.prog.Tasks, Message: &a.m})
 		return a, nil
 	}
 	if a.m.Task, a.m.Key, err = c.partition(r, d, v); err != nil {
 		return nil, fmt.Errorf("append to %s: %w", name, err)
 	}
-	r.group.Send(&a.m)
+	r.sender.Send(&a.m)
 	return a, nil
 }
 
@@ -224,7 +224,7 @@ func (c *Cluster) PartitionInfo(
 		return task.Offsets{}, err
 	}
 	f := task.NewFuture()
-	r.group.Send(&task.Info{Task: partition, Depot: i, Reply: f})
+	r.sender.Send(&task.Info{Task: partition, Depot: i, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
 	if err != nil {
 		return task.Offsets{}, err
@@ -241,7 +241,7 @@ func (c *Cluster) Read(
 		return nil, err
 	}
 	f := task.NewFuture()
-	r.group.Send(&task.Read{Task: partition, Depot: i, From: from, To: to, Reply: f})
+	r.sender.Send(&task.Read{Task: partition, Depot: i, From: from, To: to, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
 	if err != nil {
 		return nil, err
@@ -335,9 +335,9 @@ func (c *Cluster) selectAt(ctx context.Context, name string, at spot, p *path.Co
 	f := task.NewFuture()
 	m := &task.Select{Task: at.task, PState: at.pstate, Path: there, Reply: f}
 	if at.byModule {
-		at.r.group.Send(&task.Route{Task: at.routingTask(), Message: m, Key: at.key})
+		at.r.sender.Send(&task.Route{Task: at.routingTask(), Message: m, Key: at.key})
 	} else {
-		at.r.group.Send(m)
+		at.r.sender.Send(m)
 	}
 	v, err := c.sched.Wait(ctx, f)
 	vs, _ := v.([]any)

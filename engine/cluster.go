@@ -56,7 +56,7 @@ type Config struct {
 // Elsewhere finds modules that run in other processes.
 type Elsewhere interface {
 	// Module returns a module as it runs now: its catalog and who takes messages for it; ErrModuleNotFound without one.
-	Module(name string) (*task.Program, task.Group, error)
+	Module(name string) (*task.Program, task.Sender, error)
 	// Modules returns their names.
 	Modules() []string
 }
@@ -81,9 +81,11 @@ type Cluster struct {
 
 // running is a launched module.
 type running struct {
-	prog  *task.Program
-	group task.Group
-	env   *task.Env
+	prog   *task.Program
+	sender task.Sender
+	// pool and env are nil for a module that runs in other processes. Otherwise pool is also the sender.
+	pool task.Pool
+	env  *task.Env
 }
 
 // New makes a cluster.
@@ -104,7 +106,7 @@ func New(cfg Config) (*Cluster, error) {
 	c := &Cluster{cfg: cfg, db: db, sched: cfg.Scheduler, over: make(chan struct{}), left: map[string]*storage.Batch{}}
 	c.modules.Store(&map[string]*running{})
 	c.random.Store(cfg.Seed)
-	if _, real := cfg.Scheduler.(*task.Real); real {
+	if cfg.Scheduler.RealTime() {
 		go c.tellStopped()
 	}
 	return c, nil
@@ -122,7 +124,7 @@ func (c *Cluster) tellStopped() {
 	defer c.mu.Unlock()
 	for _, r := range *c.modules.Load() {
 		for t := range r.prog.Threads {
-			r.group.Send(&task.Wake{Task: t})
+			r.sender.Send(&task.Wake{Task: t})
 		}
 	}
 }
@@ -169,11 +171,11 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 		return fmt.Errorf("launch %s: %w", m.Name, err)
 	}
 	env.Opened = c.taken(b, launched(prog, c.sched.NowMillis()))
-	group, err := c.sched.Start(env)
+	pool, err := c.sched.Start(env)
 	if err != nil {
 		return fmt.Errorf("launch %s: %w", m.Name, err)
 	}
-	c.set(m.Name, &running{prog: prog, group: group, env: env})
+	c.set(m.Name, &running{prog: prog, sender: pool, pool: pool, env: env})
 	return nil
 }
 
@@ -263,7 +265,7 @@ func (c *Cluster) Destroy(ctx context.Context, module string) error {
 	}
 	c.set(module, nil)
 	why := fmt.Errorf("module %q was destroyed: %w", module, ErrModuleNotFound)
-	if err := r.group.Stop(why); err != nil {
+	if err := r.pool.Stop(why); err != nil {
 		return err
 	}
 	b := c.db.NewBatch()
@@ -303,7 +305,7 @@ func (c *Cluster) module(name string) (*running, error) {
 	}
 	if c.cfg.Elsewhere != nil {
 		if p, g, err := c.cfg.Elsewhere.Module(name); !errors.Is(err, ErrModuleNotFound) {
-			return &running{prog: p, group: g}, err
+			return &running{prog: p, sender: g}, err
 		}
 	}
 	names := c.names()
@@ -335,18 +337,10 @@ func (c *Cluster) Part(module string) (Part, error) {
 	if r == nil {
 		return Part{}, fmt.Errorf("module %q: %w in this process", module, ErrModuleNotFound)
 	}
-	p := Part{
-		Program: r.prog, Send: r.group.Send, Deliver: r.env.Deliver, Bytes: c.db.Bytes, Traces: r.env.Traces,
-		Busy:  func(time.Duration) []task.Busy { return nil },
-		Stats: func(time.Duration) []task.Stats { return nil },
-	}
-	if g, ok := r.group.(interface {
-		Busy(within time.Duration) []task.Busy
-		Stats(within time.Duration) []task.Stats
-	}); ok {
-		p.Busy, p.Stats = g.Busy, g.Stats
-	}
-	return p, nil
+	return Part{
+		Program: r.prog, Send: r.sender.Send, Deliver: r.env.Deliver, Bytes: c.db.Bytes, Traces: r.env.Traces,
+		Busy: r.pool.Busy, Stats: r.pool.Stats,
+	}, nil
 }
 
 // Scheduler returns what runs the cluster's threads.
@@ -370,13 +364,13 @@ func (c *Cluster) Close() error {
 		return nil
 	}
 	close(c.over)
-	var groups []task.Group
+	var pools []task.Pool
 	for _, n := range slices.Sorted(maps.Keys(*c.modules.Load())) {
-		groups = append(groups, (*c.modules.Load())[n].group)
+		pools = append(pools, (*c.modules.Load())[n].pool)
 	}
 	c.mu.Unlock()
 	var errs []error
-	for _, g := range groups {
+	for _, g := range pools {
 		errs = append(errs, g.Stop(task.ErrClosed))
 	}
 	for _, b := range c.left {

@@ -24,18 +24,14 @@ func (c *Cluster) Hindered(within time.Duration) []Hindered {
 	end := time.Now().Add(within)
 	ctx, cancel := context.WithDeadline(context.Background(), end)
 	defer cancel()
-	passes := passing(c.sched)
-	c = c.aside(end)
+	passes := passing(c.sched.InjectedFault())
 	var out []Hindered
 	modules := *c.modules.Load()
+	inspect := inspector(modules, end)
 	for _, name := range slices.Sorted(maps.Keys(modules)) {
-		part, err := c.Part(name)
-		if err != nil { // it was destroyed meanwhile
-			continue
-		}
 		p := modules[name].prog
 		sums := make([]task.TopologyStats, len(p.Streams)+len(p.Microbatches)) // queries come behind them
-		for _, t := range part.Stats(time.Until(end)) {
+		for _, t := range modules[name].pool.Stats(time.Until(end)) {
 			for i := range min(len(sums), len(t.Topologies)) {
 				sums[i].Plus(&t.Topologies[i])
 			}
@@ -47,10 +43,10 @@ func (c *Cluster) Hindered(within time.Duration) []Hindered {
 			h := Hindered{Records: sum.Behind}
 			if i < len(p.Streams) {
 				h.Topology, h.Records = p.Streams[i].Name, max(sum.Behind, int64(sum.Failing)) // those of mirrors are elsewhere
-				h.Why = c.whyStream(ctx, name, h.Topology, passes)
+				h.Why = inspect.whyStream(ctx, name, h.Topology, passes)
 			} else {
 				h.Topology = p.Microbatches[i-len(p.Streams)].Name
-				leads, _ := c.Leads(ctx, name, h.Topology)
+				leads, _ := inspect.Leads(ctx, name, h.Topology)
 				h.Why = leads.Why
 			}
 			if h.Why != nil && !passes(h.Why) { // else it goes on, or has gone on meanwhile
@@ -76,25 +72,21 @@ func (c *Cluster) whyStream(
 
 // passing returns what reports whether a failure says nothing about the next attempt: a worker has died, or a message
 // was lost that a simulation loses once.
-func passing(sched task.Scheduler) func(f *task.Failure) bool {
-	sim, _ := sched.(*task.Sim)
-	lossy := sim != nil && sim.Plan != nil && len(sim.Plan.Happened()) > 0
+func passing(lossy bool) func(f *task.Failure) bool {
 	return func(f *task.Failure) bool {
 		return f.Cause == task.CauseDied || lossy && (f.Cause == task.CauseTimeout || f.Cause == task.CauseBatch)
 	}
 }
 
-// aside returns the cluster for who only looks at it, up to a time.
-func (c *Cluster) aside(until time.Time) *Cluster {
-	if _, ok := c.sched.(*task.Sim); !ok {
-		return c
+// inspector returns a client whose read-only calls do not affect a simulation. It waits in real time, so that it runs
+// no turns.
+func inspector(modules map[string]*running, deadline time.Time) *Cluster {
+	routes := map[string]*running{}
+	for name, r := range modules {
+		routes[name] = &running{prog: r.prog, sender: r.pool.Inspector(deadline)}
 	}
-	modules := map[string]*running{}
-	for name, r := range *c.modules.Load() {
-		modules[name] = &running{prog: r.prog, group: task.Aside(r.group, until), env: r.env}
-	}
-	out := &Cluster{cfg: c.cfg, db: c.db, sched: &task.Real{}}
-	out.modules.Store(&modules)
+	out := &Cluster{sched: &task.Real{}}
+	out.modules.Store(&routes)
 	return out
 }
 
@@ -180,7 +172,7 @@ func (c *Cluster) Skip(
 		}
 	}
 	f := task.NewFuture()
-	r.group.Send(&task.Skip{
+	r.sender.Send(&task.Skip{
 		Task: partition % r.prog.Tasks, Stream: i, Source: n, Partition: partition, Offset: offset, Reply: f,
 	})
 	_, err = c.sched.Wait(ctx, f)

@@ -15,7 +15,7 @@ func (c *Cluster) fanOut(
 	fs := make([]*task.Future, n)
 	for i := range fs {
 		fs[i] = task.NewFuture()
-		r.group.Send(question(i, fs[i]))
+		r.sender.Send(question(i, fs[i]))
 	}
 	answers, errs := make([]any, n), make([]error, n)
 	for i, f := range fs {

@@ -35,7 +35,7 @@ func (c *Cluster) microbatch(
 		return nil, err
 	}
 	f := task.NewFuture()
-	r.group.Send(m(i, f))
+	r.sender.Send(m(i, f))
 	return c.sched.Wait(ctx, f)
 }
 

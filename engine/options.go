@@ -96,7 +96,7 @@ func (c *Cluster) SetOption(ctx context.Context, module, target, name string, v 
 	}
 	for i := range r.prog.Tasks {
 		f := task.NewFuture()
-		r.group.Send(&task.Configure{Task: i, Target: target, Name: name, Value: v, Reply: f})
+		r.sender.Send(&task.Configure{Task: i, Target: target, Name: name, Value: v, Reply: f})
 		if _, err := c.sched.Wait(ctx, f); err != nil {
 			return fmt.Errorf("set option on module %s: %w", module, err)
 		}

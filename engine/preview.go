@@ -20,7 +20,7 @@ func (c *Cluster) Preview(ctx context.Context, module, name string, partition, m
 			"support inspection: restart their nodes with the release that you are using", name, module)
 	}
 	f := task.NewFuture()
-	r.group.Send(&task.Preview{Task: partition, PState: i, Most: most, Room: room, Reply: f})
+	r.sender.Send(&task.Preview{Task: partition, PState: i, Most: most, Room: room, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
 	if err != nil {
 		return pstate.Preview{}, fmt.Errorf("inspect %s: %w", name, err)

@@ -44,12 +44,12 @@ func (c *Cluster) Invoke(ctx context.Context, module, query string, args []any) 
 	f := task.NewFuture()
 	ask := &task.Ask{Task: to, Topology: i, From: task.AskFrom, Args: args, Reply: f}
 	if r.prog.QueryRouted(i) {
-		r.group.Send(&task.Route{Task: to, Message: ask})
+		r.sender.Send(&task.Route{Task: to, Message: ask})
 	} else {
-		r.group.Send(ask)
+		r.sender.Send(ask)
 	}
 	in := ctx
-	if _, real := c.sched.(*task.Real); real && r.env != nil { // else another process knows the limit
+	if c.sched.RealTime() && r.env != nil { // else another process knows the limit
 		var cancel context.CancelFunc
 		in, cancel = context.WithTimeout(ctx, r.prog.QueryLimit(i)+answerSlack)
 		defer cancel()

@@ -11,7 +11,7 @@ type askedModules struct{ requests int }
 
 func (a *askedModules) Modules() []string { return []string{"Other"} }
 
-func (a *askedModules) Module(string) (*task.Program, task.Group, error) {
+func (a *askedModules) Module(string) (*task.Program, task.Sender, error) {
 	a.requests++
 	return nil, nil, ErrModuleNotFound
 }

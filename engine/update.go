@@ -60,17 +60,18 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 // handOver ends a running module and starts its heir. When that cannot start, as when a task global
 // cannot be made, the old one is started again.
 func (c *Cluster) handOver(ctx context.Context, old, heir *running) error {
-	estate, err := old.group.Retire(ctx)
+	estate, err := old.pool.Retire(ctx)
 	if estate == nil {
 		return err
 	}
 	name := old.prog.Name
 	start := func(r *running) (err error) {
 		r.env.Estate = estate
-		if r.group, err = c.sched.Start(r.env); err != nil {
+		if r.pool, err = c.sched.Start(r.env); err != nil {
 			return err
 		}
-		old.group.Pass(estate, r.answers(name, old.prog))
+		r.sender = r.pool
+		old.pool.Pass(estate, r.answers(name, old.prog))
 		c.set(name, r)
 		return nil
 	}
@@ -84,7 +85,7 @@ func (c *Cluster) handOver(ctx context.Context, old, heir *running) error {
 	if again := start(&running{prog: old.prog, env: &env}); again != nil { // storage has stopped
 		c.set(name, nil)
 		err = errors.Join(err, again)
-		old.group.Pass(estate, func(task.Message) error { return err })
+		old.pool.Pass(estate, func(task.Message) error { return err })
 	}
 	return err
 }
@@ -97,9 +98,9 @@ func (c *Cluster) Leave(ctx context.Context, module string, alone bool) error {
 	if r == nil {
 		return fmt.Errorf("module %q: %w in this process", module, ErrModuleNotFound)
 	}
-	estate, err := r.group.Leave(ctx, alone)
+	estate, err := r.pool.Leave(ctx, alone)
 	if estate != nil {
-		r.group.Pass(estate, task.Succeeded)
+		r.pool.Pass(estate, task.Succeeded)
 	}
 	return err
 }
@@ -111,7 +112,7 @@ func (r *running) answers(module string, old *task.Program) func(m task.Message)
 		if err := task.Readdress(m, heir); err != nil {
 			return err
 		}
-		r.group.Send(m)
+		r.sender.Send(m)
 		return nil
 	}
 }

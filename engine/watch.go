@@ -23,7 +23,7 @@ func (c *Cluster) Watch(
 	}
 	first := &firstAnswer{feed: feed, f: task.NewFuture()}
 	w := &watching{c, module, at.task, topology.Mix(c.random.Add(1))}
-	at.r.group.Send(&task.Watch{Task: at.task, PState: at.pstate, Path: p, ID: w.id, Feed: first})
+	at.r.sender.Send(&task.Watch{Task: at.task, PState: at.pstate, Path: p, ID: w.id, Feed: first})
 	if _, err := c.sched.Wait(ctx, first.f); err != nil {
 		w.Close()
 		return nil, fmt.Errorf("watch %s: %w", name, err)
@@ -34,7 +34,7 @@ func (c *Cluster) Watch(
 // locate asks the module for the task that has a key.
 func (c *Cluster) locate(ctx context.Context, at *spot) error {
 	f := task.NewFuture()
-	at.r.group.Send(&task.Locate{Task: at.routingTask(), PState: at.pstate, Key: at.key, Reply: f})
+	at.r.sender.Send(&task.Locate{Task: at.routingTask(), PState: at.pstate, Key: at.key, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
 	if err == nil {
 		at.task = int(v.(int64))
@@ -76,6 +76,6 @@ func (w *watching) Close() { w.send(&task.Unwatch{Task: w.task, ID: w.id}) }
 // send goes to the module as it runs now: updates took the watch along.
 func (w *watching) send(m task.Message) {
 	if r, err := w.c.module(w.module); err == nil {
-		r.group.Send(m)
+		r.sender.Send(m)
 	}
 }

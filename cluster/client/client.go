@@ -96,7 +96,7 @@ func New(where Map, host *link.Host) *Cluster {
 }
 
 // Module implements engine.Elsewhere: it waits while nobody serves the module.
-func (c *Cluster) Module(name string) (*task.Program, task.Group, error) {
+func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	c.mu.Lock()
 	m := c.modules[name]
 	if m == nil {

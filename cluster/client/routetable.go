@@ -31,7 +31,7 @@ type routeTable struct {
 	leaves atomic.Bool
 }
 
-var _ task.Group = (*routeTable)(nil)
+var _ task.Sender = (*routeTable)(nil)
 
 // workerConn is the connection to one worker. It can outlive a routeTable and be reused by the next one.
 type workerConn struct {
@@ -422,20 +422,5 @@ func unanswered(err error) bool {
 	return errors.Is(err, task.ErrLost) || errors.Is(err, task.ErrCrashed)
 }
 
-// Send implements task.Group.
+// Send implements task.Sender.
 func (v *routeTable) Send(m task.Message) { v.m.send(v, m) }
-
-// errElsewhere says who may end a module.
-var errElsewhere = errors.New("the module runs on a remote cluster and cannot be stopped from this process")
-
-// Stop implements task.Group.
-func (*routeTable) Stop(error) error { return errElsewhere }
-
-// Retire implements task.Group.
-func (*routeTable) Retire(context.Context) (*task.Estate, error) { return nil, errElsewhere }
-
-// Leave implements task.Group.
-func (*routeTable) Leave(context.Context, bool) (*task.Estate, error) { return nil, errElsewhere }
-
-// Pass implements task.Group.
-func (*routeTable) Pass(*task.Estate, func(m task.Message) error) {}

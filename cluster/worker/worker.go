@@ -127,7 +127,7 @@ type others struct {
 }
 
 // Module implements engine.Elsewhere.
-func (o others) Module(name string) (*task.Program, task.Group, error) {
+func (o others) Module(name string) (*task.Program, task.Sender, error) {
 	if name == o.self {
 		return nil, nil, engine.ErrModuleNotFound
 	}

@@ -2,8 +2,6 @@ package task
 
 import (
 	"context"
-	"fmt"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 )
@@ -21,19 +19,11 @@ func (m *Async) Dest() int { return m.back.page.Task }
 
 func (m *Async) run(*Task) { panic("an Async must be handled by the scheduler, not by a task") }
 
-// asyncLimit is how long such a function may take.
-const asyncLimit = 30 * time.Second
+// Run calls the function. The scheduler passes the result to Complete.
+func (m *Async) Run(ctx context.Context) (any, error) { return m.call(ctx) }
 
-// Run calls the function. What it returns is for tell.
-func (m *Async) Run(ctx context.Context) (any, error) {
-	ctx, cancel := context.WithTimeout(ctx, asyncLimit)
-	defer cancel()
-	v, err := m.call(ctx)
-	if ctx.Err() == context.DeadlineExceeded {
-		err = fmt.Errorf("the function passed to Async timed out after %v", asyncLimit)
-	}
-	return v, err
-}
+// Thread returns the thread that is waiting for the result.
+func (m *Async) Thread() *Thread { return m.from }
 
 // Complete sends the function's result to the waiting task.
 func (m *Async) Complete(v any, err error) { m.back.Answer([]any{v}, err) }

@@ -105,7 +105,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Away{Message: &Select{Reply: f}}, "asks", "outside"},
 		{&owed{w: &waiting{reply: f}}, "asks", "outside"},
 		{&Wake{}, "", ""},
-		{&measure{}, "", ""},
+		{&Measure{}, "", ""},
 		{&wakeUp{}, "", ""},
 		{&deadline{}, "", ""},
 		{&trimNow{}, "", ""},
@@ -124,7 +124,6 @@ func everyKind(t testing.TB, p *Program) []struct {
 
 func TestEveryKindOfMessage(t *testing.T) {
 	p := hashing(t)
-	far := &simPool{env: &Env{Program: p}}
 	for _, k := range everyKind(t, p) {
 		var does, breaks []string
 		add := func(to *[]string, ok bool, what string) {
@@ -149,8 +148,8 @@ func TestEveryKindOfMessage(t *testing.T) {
 		_, ok = k.m.(rooted)
 		is(ok, "event")
 		if _, ok := k.m.(*Async); !ok {
-			add(&breaks, far.crosses(FromClient, k.m), "outside")
-			add(&breaks, far.crosses(2, k.m), "far")
+			add(&breaks, MayBeLost(p, FromClient, k.m), "outside")
+			add(&breaks, MayBeLost(p, 2, k.m), "far")
 		}
 		if does, breaks := strings.Join(does, " "), strings.Join(breaks, " "); does != k.does || breaks != k.breaksAt {
 			t.Errorf("%T: %q, breaks %q; want %q, %q", k.m, does, breaks, k.does, k.breaksAt)

@@ -1,5 +1,7 @@
 package task
 
+import "slices"
+
 // Idle reports whether all work that has started is finished. Failed records that are waiting for a retry do not count.
 func (th *Thread) Idle() bool {
 	if len(th.reads.clients) > 0 || len(th.reads.events) > 0 {
@@ -58,4 +60,35 @@ func (th *Thread) Inspect(m Message) {
 	}
 	clear(th.answers)
 	th.answers = th.answers[:0]
+}
+
+// SetDraining sets whether the thread only finishes the work that has started. Send it Resume after draining ends.
+func (th *Thread) SetDraining(on bool) { th.retiring = on }
+
+// HasUnprocessed reports whether a stream topology has records that it will still process.
+func (th *Thread) HasUnprocessed() bool {
+	return slices.ContainsFunc(th.tasks, func(t *Task) bool {
+		return t != nil && slices.ContainsFunc(t.streams, (*stream).owes)
+	})
+}
+
+// HasDeadline reports whether a timer is set that a caller may be waiting for. Background timers do not count.
+func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
+
+// Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
+func (th *Thread) Crash() {
+	for _, a := range th.answers { // of a turn that was stored but not finished
+		a.to.Answer(nil, ErrCrashed)
+	}
+	for _, m := range th.sends {
+		Refuse(m, ErrCrashed)
+	}
+	th.Abort(ErrCrashed)
+	th.batch.Close()
+}
+
+// Discard releases a thread that has not run a turn. It stores nothing.
+func (th *Thread) Discard() {
+	th.closeGlobals()
+	th.batch.Close()
 }

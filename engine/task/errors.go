@@ -59,6 +59,9 @@ var known = [...]struct {
 	{"migration", ErrMigration},
 }
 
+// ErrClosed is the answer to a call on a cluster that was closed.
+var ErrClosed = errors.New("the cluster is closed")
+
 // ErrLost is the answer to whoever lost the connection to a worker. Whether what was asked is done is not
 // known.
 var ErrLost error = unanswered("the connection was lost before a response arrived; the request may or may not have " +

@@ -19,6 +19,9 @@ type Estate struct {
 	owed     []*owed
 }
 
+// NewEstate returns an empty Estate for the threads that were started with env.
+func NewEstate(env *Env) *Estate { return &Estate{env: env} }
+
 // owed is an append that waits until its record is processed. It is a message only to be refused.
 type owed struct {
 	depot string

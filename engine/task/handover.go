@@ -53,13 +53,13 @@ func (d *doorstep) open(to func(m Message)) {
 // again by its heir.
 const drainLimit = 3 * time.Second
 
-// Retire implements Group.
+// Retire implements Pool.
 func (g *realPool) Retire(ctx context.Context) (*Estate, error) {
 	if err := g.drain(ctx, g.done); err != nil {
 		return nil, err
 	}
-	e := &Estate{env: g.env}
-	return e, g.end(e.of)
+	e := NewEstate(g.env)
+	return e, g.end(handoffTo(e))
 }
 
 // drain lets what began be finished, for a while. When ctx ends first, everything goes on.
@@ -72,7 +72,7 @@ func (g *realPool) drain(ctx context.Context, done func() bool) error {
 			g.door.open(g.push)
 			g.hold(false)
 			for _, w := range g.here {
-				w.push(&Resume{w.th.ID})
+				w.push(&Resume{Task: w.th.ID})
 			}
 			return ctx.Err()
 		case <-time.After(time.Millisecond):
@@ -81,18 +81,20 @@ func (g *realPool) drain(ctx context.Context, done func() bool) error {
 	return nil
 }
 
-// of adds what a thread leaves, and its messages that have not run.
-func (e *Estate) of(left []Message, th *Thread) {
-	for _, m := range left {
-		e.Add(m)
+// handoffTo returns a function that adds a stopped thread's unhandled messages and waiting callers to e.
+func handoffTo(e *Estate) func(left []Message, th *Thread) {
+	return func(left []Message, th *Thread) {
+		for _, m := range left {
+			e.Add(m)
+		}
+		th.Handoff(e)
 	}
-	th.Handoff(e)
 }
 
 // endless is how long a turn may take after everything else has ended.
 const endless = time.Second
 
-// Leave implements Group.
+// Leave implements Pool.
 func (g *realPool) Leave(ctx context.Context, alone bool) (*Estate, error) {
 	done := g.done
 	if alone {
@@ -102,7 +104,7 @@ func (g *realPool) Leave(ctx context.Context, alone bool) (*Estate, error) {
 		return nil, err
 	}
 	g.halt()
-	e := &Estate{env: g.env}
+	e := NewEstate(g.env)
 	late := time.After(endless)
 	var err error
 	for _, w := range g.here {
@@ -115,7 +117,7 @@ func (g *realPool) Leave(ctx context.Context, alone bool) (*Estate, error) {
 			}
 		}
 	}
-	return e, errors.Join(err, g.last(e.of))
+	return e, errors.Join(err, g.last(handoffTo(e)))
 }
 
 // forsake gives up a turn that does not end: nothing of it is stored, so its messages can run elsewhere. It returns
@@ -154,7 +156,7 @@ func (g *realPool) finished() func() bool {
 	}
 }
 
-// Pass implements Group.
+// Pass implements Pool.
 func (g *realPool) Pass(e *Estate, to func(m Message) error) {
 	pass := func(m Message) {
 		if err := to(m); err != nil {
@@ -195,7 +197,7 @@ func (g *realPool) quiet() bool {
 	return true
 }
 
-// Retire implements Group: what can run without time going on is run before.
+// Retire implements Pool: what can run without time going on is run before.
 func (g *simPool) Retire(context.Context) (*Estate, error) {
 	g.sim.mu.Lock()
 	g.sim.handing++ // who waits at the door is not stuck
@@ -205,16 +207,16 @@ func (g *simPool) Retire(context.Context) (*Estate, error) {
 	g.sim.mu.Lock()
 	defer g.sim.mu.Unlock()
 	for _, t := range g.threads {
-		t.th.retiring = true
+		t.th.SetDraining(true)
 	}
-	e := &Estate{env: g.env}
+	e := NewEstate(g.env)
 	return e, g.end(nil, e.Add, func(th *Thread) { th.Handoff(e) })
 }
 
-// Leave implements Group.
+// Leave implements Pool.
 func (g *simPool) Leave(ctx context.Context, _ bool) (*Estate, error) { return g.Retire(ctx) }
 
-// Pass implements Group.
+// Pass implements Pool.
 func (g *simPool) Pass(e *Estate, to func(m Message) error) {
 	pass := func(m Message) {
 		if err := to(m); err != nil {

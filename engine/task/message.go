@@ -19,6 +19,12 @@ type Message interface {
 	run(t *Task)
 }
 
+// Sender accepts messages for the tasks of a module, which may run in this process or in others.
+type Sender interface {
+	// Send delivers a message from a client or another module to its task.
+	Send(m Message)
+}
+
 // travelling is a message that may leave its thread.
 type travelling interface {
 	Message

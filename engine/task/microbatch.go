@@ -87,7 +87,7 @@ func openMicrobatch(t *Task, index int) (*microbatch, error) {
 		err = m.openShares()
 	}
 	if err == nil {
-		err = m.recover(done.attempt)
+		err = m.staged.load(t.th.env.DB)
 	}
 	if err != nil {
 		return nil, err
@@ -105,25 +105,6 @@ func openMicrobatch(t *Task, index int) (*microbatch, error) {
 		t.th.timers.add(0, &migrateTimer{t.ID, index})
 	}
 	return m, nil
-}
-
-// recover brings to its place what was decided before somebody reads. What was not is kept: it may be decided yet.
-//
-// Only the store of task 0 has the decision, done. In another worker, a missing first row proves it: rows are placed
-// only after the decision, and dropped only all at once.
-func (m *microbatch) recover(done attempt) error {
-	db := m.t.th.env.DB
-	if err := m.staged.load(db); err != nil || !m.staged.any() || m.staged.of != done && m.staged.first == 0 {
-		return err
-	}
-	b := db.NewBatch()
-	defer b.Close()
-	for m.staged.any() {
-		if err := m.staged.place(db, b); err != nil {
-			return err
-		}
-	}
-	return db.Apply(b)
 }
 
 // touch makes the topology part of the turn.

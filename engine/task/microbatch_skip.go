@@ -32,3 +32,41 @@ func (m *microbatch) fetchNow() (resumed bool) {
 	}
 	return resumed
 }
+
+// CommittedMicrobatches returns the total number of microbatches that the thread's runners have committed.
+func (th *Thread) CommittedMicrobatches() (n int64) {
+	for m := range th.microbatches {
+		if m.runner != nil {
+			n += m.runner.ID
+		}
+	}
+	return n
+}
+
+// SkipMicrobatchWaits makes the timers of the microbatch topologies due now, and reports whether there were any. A
+// simulation whose clock is stopped uses it. For retry and timeOut, see skipWait.
+func (th *Thread) SkipMicrobatchWaits(retry, timeOut bool) (skipped bool) {
+	for m := range th.microbatches {
+		if m.fetchNow() {
+			skipped = true
+		}
+		if m.runner != nil && m.runner.skipWait(retry, timeOut) {
+			skipped = true
+		}
+	}
+	return skipped
+}
+
+// microbatches yields each task's part of every microbatch topology.
+func (th *Thread) microbatches(yield func(*microbatch) bool) {
+	for _, t := range th.tasks {
+		if t == nil {
+			continue
+		}
+		for _, m := range t.batches {
+			if !yield(m) {
+				return
+			}
+		}
+	}
+}

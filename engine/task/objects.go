@@ -14,7 +14,7 @@ import (
 type Mirror struct{ Module, Object string }
 
 // peer returns another module as it runs now.
-func (e *Env) peer(module string) (*Program, Group, error) {
+func (e *Env) peer(module string) (*Program, Sender, error) {
 	if e.Peer != nil {
 		if p, g := e.Peer(module); g != nil {
 			return p, g, nil
@@ -284,7 +284,7 @@ func aimAt(to *int, i int) (found bool) {
 
 // Deliver resolves the message's target in the module that is running now, and passes both to send. If that fails, it
 // answers the message with the error.
-func (m *Away) Deliver(env *Env, send func(g Group, msg Message)) {
+func (m *Away) Deliver(env *Env, send func(g Sender, msg Message)) {
 	p, g, err := env.peer(m.Module)
 	if err == nil {
 		err = m.aim(p)

@@ -27,30 +27,36 @@ func (r *Real) NowMillis() int64 {
 // Wait implements Scheduler.
 func (r *Real) Wait(ctx context.Context, f *Future) (any, error) {
 	select {
-	case <-f.done:
-		return f.v, f.err
+	case <-f.Done():
+		return f.Result()
 	case <-ctx.Done():
 		select {
-		case <-f.done: // the answer was there first
-			return f.v, f.err
+		case <-f.Done(): // the answer was there first
+			return f.Result()
 		default:
 		}
 		return nil, ctx.Err()
 	}
 }
 
+// RealTime implements Scheduler.
+func (*Real) RealTime() bool { return true }
+
+// InjectedFault implements Scheduler.
+func (*Real) InjectedFault() bool { return false }
+
 // Start implements Scheduler.
-func (r *Real) Start(env *Env) (Group, error) {
+func (r *Real) Start(env *Env) (Pool, error) {
 	if env.Nanos = r.Nanos; env.Nanos == nil {
 		began := time.Now()
 		env.Nanos = func() int64 { return int64(time.Since(began)) }
 	}
 	env.Stamp = func() int64 { return time.Now().UnixNano() }
 	if r.Now != nil {
-		env.Stamp = func() int64 { return r.Now() * nanos }
+		env.Stamp = func() int64 { return r.Now() * nanosPerMilli }
 	}
 	env.Began, env.InlineQueries = r.NowMillis(), true
-	g := &realPool{clock: r, env: env, began: env.Began - env.Nanos()/nanos}
+	g := &realPool{clock: r, env: env, began: env.Began - env.Nanos()/nanosPerMilli}
 	env.Post = g.push
 	g.away, g.cancel = context.WithCancel(context.Background())
 	threads, err := openThreads(env)
@@ -87,10 +93,12 @@ type realPool struct {
 	watch   *time.Timer // looks for turns that do not end
 }
 
-// now is the time that passes, for the threads.
-func (g *realPool) now() int64 { return g.began + g.env.Nanos()/nanos }
+const nanosPerMilli = int64(time.Millisecond)
 
-// Send implements Group.
+// now is the time that passes, for the threads.
+func (g *realPool) now() int64 { return g.began + g.env.Nanos()/nanosPerMilli }
+
+// Send implements Pool.
 func (g *realPool) Send(m Message) {
 	w := g.loopOf(m)
 	if w == nil {
@@ -99,6 +107,9 @@ func (g *realPool) Send(m Message) {
 		Refuse(m, g.why)
 	}
 }
+
+// Inspector implements Pool.
+func (g *realPool) Inspector(time.Time) Sender { return g }
 
 func (g *realPool) loopOf(m Message) *threadLoop {
 	return g.loops[g.env.Program.ThreadOf(m.Dest())]
@@ -113,7 +124,7 @@ func (g *realPool) push(m Message) {
 	g.env.Transport.Send(g.env.Program.ThreadOf(m.Dest()), []Message{m})
 }
 
-// Stop implements Group.
+// Stop implements Pool.
 func (g *realPool) Stop(why error) error {
 	g.why = why
 	return g.end(func(left []Message, th *Thread) {
@@ -152,7 +163,7 @@ func (g *realPool) last(last func(left []Message, th *Thread)) error {
 		w.in, w.emptied = nil, true
 		w.mu.Unlock()
 		last(left, w.th)
-		if err := w.th.Close(); err != nil && first == nil {
+		if err := closeThread(g.env, w.th); err != nil && first == nil {
 			first = err
 		}
 	}
@@ -258,7 +269,7 @@ func (w *threadLoop) take(spare []Message) (ms []Message, ok bool) {
 			wait = time.Duration(at-w.g.now()) * time.Millisecond
 		}
 		if len(w.in) > 0 || timed && wait <= 0 {
-			w.th.retiring = w.held
+			w.th.SetDraining(w.held)
 			ms, w.in = w.in, spare
 			w.turns++
 			w.mu.Unlock()
@@ -352,11 +363,11 @@ func (w *threadLoop) sort(ms []Message) {
 func (w *threadLoop) deliver(ms []Message) {
 	for _, m := range ms {
 		if a, ok := m.(*Async); ok {
-			go func() { a.Complete(a.Run(w.g.away)) }()
+			go func() { a.Complete(runAsync(w.g.away, a)) }()
 			continue
 		}
 		if a, ok := m.(*Away); ok {
-			a.Deliver(w.g.env, func(g Group, m Message) { g.Send(m) })
+			a.Deliver(w.g.env, Sender.Send)
 			continue
 		}
 		i := w.g.env.Program.ThreadOf(m.Dest())

@@ -6,27 +6,35 @@ import (
 	"time"
 )
 
-// lastStats is the last Tally of a thread, for those who ask.
+// lastStats holds the Stats that a thread reported last.
 type lastStats struct {
 	mu    sync.Mutex
 	last  Stats
 	asked chan struct{} // closed with the next answer; nil when nobody has asked for it
 }
 
-// ask returns what is closed when the thread of the worker has answered.
+func (t *lastStats) report(s Stats) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.last = s
+	close(t.asked)
+	t.asked = nil
+}
+
+// ask requests the thread's Stats, and returns a channel that is closed when they have arrived. At most one request is
+// pending, however long the thread is blocked.
 func (w *threadLoop) ask() <-chan struct{} {
 	t := &w.stats
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.asked == nil {
 		t.asked = make(chan struct{})
-		defer w.push(&measure{w.th.ID, t})
+		defer w.push(&Measure{Task: w.th.ID, Report: t.report})
 	}
 	return t.asked
 }
 
-// Stats returns what the threads of this process have counted. One that does not answer within a time is Late; it is
-// not waited for when that has passed already.
+// Stats implements Pool. It does not wait for a thread whose turn has already lasted longer than within.
 func (g *realPool) Stats(within time.Duration) []Stats {
 	var asked []<-chan struct{}
 	for _, w := range g.here {
@@ -58,7 +66,7 @@ func (g *realPool) Stats(within time.Duration) []Stats {
 		w.mu.Unlock()
 		out[i].Thread, out[i].Late = w.th.ID, late
 		if late {
-			out[i].late(w)
+			w.addRunningTurn(&out[i])
 		}
 	}
 	return out
@@ -71,8 +79,8 @@ var passed = func() chan struct{} {
 	return c
 }()
 
-// late completes what a thread that does not answer had counted with what it does.
-func (t *Stats) late(w *threadLoop) {
+// addRunningTurn adds the unfinished turn to the last Stats of a thread that has not answered.
+func (w *threadLoop) addRunningTurn(t *Stats) {
 	if t.Storing, t.For = w.stores(), w.th.TurnDuration(); t.Storing {
 		t.Stored.Sum += t.For
 		return

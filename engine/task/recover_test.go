@@ -14,7 +14,7 @@ import (
 
 // twoWorkers is a scheduler of two threads with a store each, as two workers have. The test runs their turns.
 type twoWorkers struct {
-	task.Group
+	task.Pool
 	t       *testing.T
 	now     int64
 	starts  uint64
@@ -37,16 +37,19 @@ func onTwoWorkers(t *testing.T, define func(*Setup, *Topologies)) (*twoWorkers, 
 	return w, c
 }
 
+func (*twoWorkers) RealTime() bool        { return false }
+func (*twoWorkers) InjectedFault() bool   { return false }
 func (w *twoWorkers) NowMillis() int64    { return w.now }
 func (w *twoWorkers) Send(m task.Message) { w.in[m.Dest()] = append(w.in[m.Dest()], m) }
 func (w *twoWorkers) Stop(error) error    { return w.envs[1].DB.Close() }
 
-func (w *twoWorkers) Start(env *task.Env) (_ task.Group, err error) {
+func (w *twoWorkers) Start(env *task.Env) (_ task.Pool, err error) {
 	env.Failed = func(f task.FailedAttempt) { w.failed = append(w.failed, f) }
 	w.envs = [2]task.Env{*env, *env}
 	if w.envs[1].DB, err = storage.Open(storage.Options{}); err != nil {
 		return nil, err
 	}
+	w.envs[1].Spill = w.envs[1].DB
 	w.restart(0)
 	w.restart(1)
 	return w, env.Opened()
@@ -57,7 +60,7 @@ func (w *twoWorkers) restart(i int) {
 	w.starts++
 	env := &w.envs[i]
 	env.First, env.Began, env.Seed = w.starts<<13, w.now, w.starts
-	th, err := task.NewThread(env, i)
+	th, err := task.OpenThread(env, i)
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -3,47 +3,71 @@ package task
 import (
 	"context"
 	"errors"
+	"fmt"
+	"time"
 )
 
-// Scheduler decides when the turns of threads run.
+// Scheduler decides when threads run their turns.
 type Scheduler interface {
-	// Start opens the threads of a module and lets them run.
-	Start(env *Env) (Group, error)
-	// Wait waits for an answer.
+	// Start opens the local threads of a module and starts running them.
+	Start(env *Env) (Pool, error)
+	// Wait blocks until f has its answer or ctx is done.
 	Wait(ctx context.Context, f *Future) (any, error)
-	// NowMillis is the time that tasks see, in milliseconds since 1970.
+	// NowMillis returns the wall-clock time that tasks see, in milliseconds since 1970.
 	NowMillis() int64
+	// RealTime reports whether threads run by themselves, in real time. In a simulation they run only while a caller
+	// waits, so timeouts on the machine's clock do not apply.
+	RealTime() bool
+	// InjectedFault reports whether a fault of a Plan has occurred, which may explain a timeout.
+	InjectedFault() bool
 }
 
-// Group is the running threads of one module.
-type Group interface {
-	// Send gives a client's message to its task.
-	Send(m Message)
-	// Stop ends the threads, after their running turns, and waits for them. Whoever still
-	// waits for an answer, or asks later, gets why.
+// Pool is the running threads of one module in this process.
+type Pool interface {
+	Sender
+	// Stop ends the threads after their current turns, and waits for them. Callers that are waiting for an answer, and
+	// later callers, receive the error why.
 	Stop(why error) error
-	// Retire ends the threads after what has begun, for a while, and answers nobody who is not
-	// served: who still waits is in the Estate, and who asks meanwhile waits for Pass. When ctx ends
-	// first everything goes on.
+	// Retire gives in-flight work a limited time to finish, and then stops the threads. It returns the callers that are
+	// still waiting. New messages are queued until Pass. If ctx is done first, the threads resume.
 	Retire(ctx context.Context) (*Estate, error)
-	// Leave is Retire for a process that ends then, and whose tasks another one takes over. alone says that the
-	// module's other processes go on. With ErrEndless the process has to end at once, without Stop.
+	// Leave is Retire for a process that is about to exit and be replaced. alone means that the module's other
+	// processes keep running. After ErrEndless, the process must exit without calling Stop.
 	Leave(ctx context.Context, alone bool) (*Estate, error)
-	// Pass gives to what is in the Estate, and what came since Retire, in order, and from then on what
-	// comes. An error of to is the answer.
+	// Pass calls to with the messages in e, then with those queued since Retire, and then with every later message. If
+	// to returns an error, that error is the message's answer.
 	Pass(e *Estate, to func(m Message) error)
+	// Busy describes the threads whose current turn does not end within the given time.
+	Busy(within time.Duration) []Busy
+	// Stats returns the counters of the threads. It waits at most the given time for them.
+	Stats(within time.Duration) []Stats
+	// Inspector returns a Sender for read-only messages. In a simulation, such a message runs between two turns and does
+	// not affect the run. A message that cannot run by the deadline gets no answer.
+	Inspector(deadline time.Time) Sender
 }
 
-// Errors of a scheduler.
+// Errors of a simulation in which a call cannot complete.
 var (
-	ErrClosed = errors.New("the cluster is closed")
-	ErrStuck  = errors.New("the cluster is idle, but the call has not completed: check whether the call depends on a " +
+	ErrStuck = errors.New("the cluster is idle, but the call has not completed: check whether the call depends on a " +
 		"later step in your code")
 	ErrHeld = errors.New("the call cannot complete while simulated time is stopped: call Advance on the SimTime before " +
 		"waiting")
 )
 
-// openThreads opens all threads of a module, or none.
+// OpenThread runs the recovery of a thread's data, and then opens the thread.
+func OpenThread(env *Env, id int) (*Thread, error) {
+	b, err := Recover(env, id)
+	if err != nil {
+		return nil, err
+	}
+	defer b.Close()
+	if err := env.DB.Apply(b); err != nil {
+		return nil, err
+	}
+	return NewThread(env, id)
+}
+
+// openThreads opens all local threads of a module, or none.
 func openThreads(env *Env) ([]*Thread, error) {
 	var out []*Thread
 	var err error
@@ -52,7 +76,7 @@ func openThreads(env *Env) ([]*Thread, error) {
 			continue
 		}
 		var th *Thread
-		if th, err = NewThread(env, i); err == nil {
+		if th, err = OpenThread(env, i); err == nil {
 			out = append(out, th)
 		}
 	}
@@ -61,12 +85,32 @@ func openThreads(env *Env) ([]*Thread, error) {
 	}
 	if err != nil {
 		for _, th := range out {
-			th.closeGlobals()
-			th.batch.Close()
+			th.Discard()
 		}
 		return nil, err
 	}
 	env.Estate.Settle()
 	env.Estate = nil
 	return out, nil
+}
+
+// closeThread runs a thread's last turn.
+func closeThread(env *Env, th *Thread) error {
+	b := th.Close()
+	defer b.Close()
+	return env.DB.Apply(b)
+}
+
+// asyncLimit is how long the function of an Async may run.
+const asyncLimit = 30 * time.Second
+
+// runAsync calls the function of an Async with a timeout.
+func runAsync(ctx context.Context, a *Async) (any, error) {
+	ctx, cancel := context.WithTimeout(ctx, asyncLimit)
+	defer cancel()
+	v, err := a.Run(ctx)
+	if ctx.Err() == context.DeadlineExceeded {
+		err = fmt.Errorf("the function passed to Async timed out after %v", asyncLimit)
+	}
+	return v, err
 }

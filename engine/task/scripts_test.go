@@ -66,6 +66,8 @@ type script struct {
 
 // scripted is the threads of a module with their inboxes.
 type scripted struct {
+	task.Pool // nil: the scripts use only Send and Stop
+
 	s       *script
 	env     *task.Env
 	threads []*task.Thread
@@ -165,6 +167,9 @@ func (n named) Answer(v any, err error) {
 // NowMillis implements task.Scheduler.
 func (s *script) NowMillis() int64 { return s.now }
 
+func (*script) RealTime() bool      { return false }
+func (*script) InjectedFault() bool { return false }
+
 // Wait implements task.Scheduler.
 func (s *script) Wait(_ context.Context, f *task.Future) (any, error) {
 	for {
@@ -180,12 +185,12 @@ func (s *script) Wait(_ context.Context, f *task.Future) (any, error) {
 }
 
 // Start implements task.Scheduler.
-func (s *script) Start(env *task.Env) (task.Group, error) {
+func (s *script) Start(env *task.Env) (task.Pool, error) {
 	g := &scripted{s: s, env: env, in: make([][]task.Message, env.Program.Threads)}
-	task.SetPost(env, g.send)
+	env.Post = g.send
 	env.Began = s.now
 	for i := range env.Program.Threads {
-		th, err := task.NewThread(env, i)
+		th, err := task.OpenThread(env, i)
 		if err != nil {
 			return nil, err
 		}
@@ -195,7 +200,7 @@ func (s *script) Start(env *task.Env) (task.Group, error) {
 	return g, env.Opened()
 }
 
-// Send implements task.Group.
+// Send implements task.Pool.
 func (g *scripted) Send(m task.Message) {
 	i := g.env.Program.ThreadOf(m.Dest())
 	g.in[i] = append(g.in[i], m)
@@ -204,20 +209,15 @@ func (g *scripted) Send(m task.Message) {
 	}
 }
 
-// Stop implements task.Group.
+// Stop implements task.Pool.
 func (g *scripted) Stop(error) (err error) {
 	for _, th := range g.threads {
-		err = errors.Join(err, th.Close())
+		b := th.Close()
+		err = errors.Join(err, g.env.DB.Apply(b))
+		b.Close()
 	}
 	return err
 }
-
-// Retire and Pass implement task.Group.
-func (g *scripted) Retire(context.Context) (*task.Estate, error) { return nil, errors.New("not here") }
-func (g *scripted) Pass(*task.Estate, func(task.Message) error)  {}
-
-// Leave implements task.Group.
-func (g *scripted) Leave(ctx context.Context, _ bool) (*task.Estate, error) { return g.Retire(ctx) }
 
 // turn runs one turn of a thread.
 func (g *scripted) turn(i int, crash string) {
@@ -243,7 +243,7 @@ func (g *scripted) turn(i int, crash string) {
 func (g *scripted) again(i int, b *storage.Batch) {
 	b.Close()
 	g.env.Began = g.s.now
-	th, err := task.NewThread(g.env, i)
+	th, err := task.OpenThread(g.env, i)
 	if err != nil {
 		g.s.t.Fatal(err)
 	}
@@ -273,11 +273,11 @@ func (g *scripted) send(m task.Message) {
 		g.say("send to task %d: go on with an answer", m.Task)
 	case *task.Async:
 		g.say("call a function for task %d", m.Dest())
-		m.CallNow()
+		m.Complete(m.Run(context.Background()))
 		return
 	case *task.Away:
 		g.say("ask module %s for %s", m.Module, m.Object)
-		m.SendNow(g.env)
+		m.Deliver(g.env, task.Sender.Send)
 		return
 	}
 	g.Send(m)

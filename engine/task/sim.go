@@ -113,8 +113,14 @@ type simAsync struct {
 // NowMillis implements Scheduler.
 func (s *Sim) NowMillis() int64 { return s.shown.Load() }
 
+// RealTime implements Scheduler.
+func (*Sim) RealTime() bool { return false }
+
+// InjectedFault implements Scheduler.
+func (s *Sim) InjectedFault() bool { return s.Plan != nil && len(s.Plan.Happened()) > 0 }
+
 // Start implements Scheduler.
-func (s *Sim) Start(env *Env) (Group, error) {
+func (s *Sim) Start(env *Env) (Pool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	g := &simPool{sim: s, env: env, alone: map[lane]bool{}, watches: map[uint64]*simWatch{}}
@@ -146,12 +152,12 @@ func (s *Sim) Wait(ctx context.Context, f *Future) (any, error) {
 	stalls := stallLimit{max: waitStalls}
 	for {
 		select {
-		case <-f.done:
+		case <-f.Done():
 			s.catchUp(ctx, true)
 			if s.goesOn() && !s.hold && s.idle() { // for who asks again and again until something was tried again
 				s.advance()
 			}
-			return f.v, f.err
+			return f.Result()
 		default:
 		}
 		if err := ctx.Err(); err != nil {
@@ -239,7 +245,7 @@ func (s *Sim) idle() bool {
 func (s *Sim) expects() bool {
 	for _, g := range s.groups {
 		for _, t := range g.threads {
-			if len(t.th.timers.h) > 0 {
+			if t.th.HasDeadline() {
 				return true
 			}
 		}
@@ -356,7 +362,7 @@ func (s *Sim) callAway(i int) {
 	s.asyncs = slices.Delete(s.asyncs, i, i+1)
 	s.inCall++
 	s.mu.Unlock()
-	v, err := a.m.Run(context.Background())
+	v, err := runAsync(context.Background(), a.m)
 	s.mu.Lock()
 	s.inCall--
 	a.m.Complete(v, err)
@@ -364,7 +370,7 @@ func (s *Sim) callAway(i int) {
 
 // sendAway gives a message to another module; when that is being updated, later.
 func (g *simPool) sendAway(a *Away) {
-	a.Deliver(g.env, func(to Group, m Message) {
+	a.Deliver(g.env, func(to Sender, m Message) {
 		switch o := to.(*simPool); {
 		case o.stopped != nil:
 			Refuse(m, o.stopped)
@@ -425,7 +431,7 @@ func (t *simThread) waiting() int {
 	return n
 }
 
-// Send implements Group.
+// Send implements Pool.
 func (g *simPool) Send(m Message) {
 	if g.held.Load() && g.door.take(m) { // without the lock of the simulation, which an heir may take
 		return

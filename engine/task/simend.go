@@ -5,7 +5,7 @@ import "slices"
 // goesOn reports whether time passes by itself. In a stepper's order it does not before something has gone wrong, so
 // that a run is up to there what it is without faults.
 func (s *Sim) goesOn() bool {
-	return s.Plan != nil && (!s.Ordered || len(s.Plan.Happened()) > 0)
+	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }
 
 // lastTurns is how many turns Stop grants what is on its way: events that cause events for
@@ -19,16 +19,14 @@ const lastMillis = 180_000
 // owes reports whether a stream topology has records that are not processed and will be.
 func (g *simPool) owes() bool {
 	for _, t := range g.threads {
-		for _, task := range t.th.tasks {
-			if task != nil && slices.ContainsFunc(task.streams, (*stream).owes) {
-				return true
-			}
+		if t.th.HasUnprocessed() {
+			return true
 		}
 	}
 	return false
 }
 
-// Stop implements Group: what is on its way is run before.
+// Stop implements Pool: what is on its way is run before.
 func (g *simPool) Stop(why error) error {
 	g.sim.mu.Lock()
 	defer g.sim.mu.Unlock()
@@ -61,7 +59,7 @@ func (g *simPool) end(why error, rest func(m Message), last func(th *Thread)) er
 	var first error
 	for _, t := range g.threads {
 		last(t.th)
-		if err := t.th.Close(); err != nil && first == nil {
+		if err := closeThread(g.env, t.th); err != nil && first == nil {
 			first = err
 		}
 	}

@@ -119,14 +119,14 @@ func (g *simPool) crash() error {
 // others, is on its way still.
 func (g *simPool) restart(i int) error {
 	s, t := g.sim, g.threads[i]
-	s.asyncs = slices.DeleteFunc(s.asyncs, func(a simAsync) bool { return a.m.from == t.th })
+	s.asyncs = slices.DeleteFunc(s.asyncs, func(a simAsync) bool { return a.m.Thread() == t.th })
 	s.late.drop(func(k lateKey) bool {
 		return k.g == g && k.thread == i && k.sender >= 0 && g.env.Program.ThreadOf(k.sender) == i
 	}, crashed)
 	t.die()
 	for to := range g.env.Program.Tasks {
 		if s.Faults.Tell && g.env.Program.ThreadOf(to) != i {
-			g.deliver(lane{FromClient, to}, &Broken{to})
+			g.deliver(lane{FromClient, to}, &Broken{Task: to})
 		}
 	}
 	return g.begin(i)
@@ -139,14 +139,7 @@ func (t *simThread) die() {
 			crashed(q.m)
 		}
 	}
-	for _, a := range t.th.answers { // of a turn that was stored, and ended there
-		a.to.Answer(nil, ErrCrashed)
-	}
-	for _, m := range t.th.sends {
-		crashed(m)
-	}
-	t.th.Abort(ErrCrashed)
-	t.th.batch.Close()
+	t.th.Crash()
 }
 
 // wentWrong tells the journal what the Plan has let go wrong just now on a task, and which hops are lost with it.
@@ -190,7 +183,7 @@ func crashed(m Message) { Refuse(m, ErrCrashed) }
 // begin starts a thread again.
 func (g *simPool) begin(i int) error {
 	g.env.Began = g.sim.now + g.sim.ahead
-	th, err := NewThread(g.env, i)
+	th, err := OpenThread(g.env, i)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,9 @@
 package task
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // A program can hold the clock of a simulation and move it with Advance. Ticks, stream retries and timeouts follow that
 // clock. The runner of a microbatch topology does not: on a real cluster it continues by itself, whatever time the
@@ -49,7 +52,7 @@ const (
 // because the work did not end.
 func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 	// An Async function can call the cluster. The call that started the function catches up later.
-	if !s.hold && s.wall == nil || s.inCall > 0 || len(s.microbatches()) == 0 {
+	if !s.hold && s.wall == nil || s.inCall > 0 || !s.hasMicrobatches() {
 		return true
 	}
 	stalls := stallLimit{max: catchUpStalls}
@@ -69,12 +72,9 @@ func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
 		s.arrive(s.late.h[0].at)
 		return true
 	}
-	all := s.microbatches()
 	var committed int64
-	for _, m := range all {
-		if m.runner != nil {
-			committed += m.runner.ID
-		}
+	for th := range s.threads {
+		committed += th.CommittedMicrobatches()
 	}
 	if committed != stalls.committed {
 		stalls.committed, stalls.used = committed, 0
@@ -84,11 +84,8 @@ func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
 	}
 	stalls.used++
 	timeOut, skipped := recovering && s.mayHaveLostMessage(), false
-	for _, m := range all {
-		if m.fetchNow() {
-			skipped = true
-		}
-		if m.runner != nil && m.runner.skipWait(recovering, timeOut) {
+	for th := range s.threads {
+		if th.SkipMicrobatchWaits(recovering, timeOut) {
 			skipped = true
 		}
 	}
@@ -100,20 +97,20 @@ func (s *Sim) mayHaveLostMessage() bool {
 	if s.inCall > 0 || s.handing > 0 || len(s.strays) > 0 {
 		return false
 	}
-	return s.had != Had{} || s.Plan != nil && len(s.Plan.Happened()) > 0
+	return s.had != Had{} || s.InjectedFault()
 }
 
-// microbatches returns every task's part of every microbatch topology.
-func (s *Sim) microbatches() []*microbatch {
-	var out []*microbatch
+func (s *Sim) hasMicrobatches() bool {
+	return slices.ContainsFunc(s.groups, func(g *simPool) bool { return len(g.env.Program.Microbatches) > 0 })
+}
+
+// threads yields the threads of all modules.
+func (s *Sim) threads(yield func(*Thread) bool) {
 	for _, g := range s.groups {
 		for _, t := range g.threads {
-			for _, task := range t.th.tasks {
-				if task != nil {
-					out = append(out, task.batches...)
-				}
+			if !yield(t.th) {
+				return
 			}
 		}
 	}
-	return out
 }

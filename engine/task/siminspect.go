@@ -9,16 +9,7 @@ type inspector struct {
 	until time.Time
 }
 
-// Aside returns a module for who only looks, up to a time: it takes messages that read. Those that a thread has not
-// answered by then are not answered. Outside of simulations it is the module itself.
-func Aside(g Group, until time.Time) Group {
-	if s, ok := g.(*simPool); ok {
-		return &inspector{s, until}
-	}
-	return g
-}
-
-// Send implements Group.
+// Send implements task.Sender.
 func (a *inspector) Send(m Message) {
 	a.sim.look(a.until, func() {
 		if a.over {
@@ -29,15 +20,18 @@ func (a *inspector) Send(m Message) {
 	})
 }
 
-// Busy returns nothing: who looks is answered when no turn runs.
-func (a *inspector) Busy(time.Duration) []Busy { return nil }
+// Inspector implements Pool.
+func (g *simPool) Inspector(until time.Time) Sender { return &inspector{g, until} }
+
+// Busy implements Pool. It returns nil, because a simulation can be inspected only between turns.
+func (g *simPool) Busy(time.Duration) []Busy { return nil }
 
 // Stats returns what the threads have counted, nothing where a turn does not end within a time.
-func (a *inspector) Stats(within time.Duration) []Stats {
+func (g *simPool) Stats(within time.Duration) []Stats {
 	var out []Stats
-	a.sim.look(time.Now().Add(within), func() {
-		for _, t := range a.threads {
-			if !a.over {
+	g.sim.look(time.Now().Add(within), func() {
+		for _, t := range g.threads {
+			if !g.over {
 				out = append(out, t.th.Stats())
 			}
 		}

@@ -35,7 +35,7 @@ func (s *Sim) happens(p float64) bool { return p > 0 && s.rng.Float64() < p }
 func (g *simPool) post(sender int, m Message) {
 	s := g.sim
 	reply, n := ReplyOf(m), 1
-	if g.crosses(sender, m) {
+	if MayBeLost(g.env.Program, sender, m) {
 		if s.happens(s.Faults.Drop) {
 			s.had.Drops++
 			if reply == nil || s.rng.IntN(2) == 0 {
@@ -62,7 +62,7 @@ func (g *simPool) post(sender int, m Message) {
 		g.wentWrong(hop.Task, hop.Cause, lost)
 	}
 	for range n {
-		out, err := g.through(m, reply)
+		out, err := CopyMessage(g.env.Program, m, reply)
 		switch failed := NotSent(m, err); {
 		case failed != nil:
 			out = failed

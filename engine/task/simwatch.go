@@ -50,7 +50,7 @@ func (g *simPool) trackWatch(m Message) Message {
 // its proxy gives the simulation no further turns.
 func (g *simPool) rewatch(th *Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
-		if w := g.watches[id]; w.lost && th.tasks[w.watch.Task] != nil {
+		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {
 			w.lost = false
 			watch := w.watch // an update renumbers the thread's copy
 			th.Inspect(&watch)

@@ -15,7 +15,7 @@ const roomBytes = 32 << 20
 
 // openSpill deletes what threads before this one have left, also those of a launch that had more of them.
 func (th *Thread) openSpill() error {
-	db, p := th.env.DB, th.env.Program
+	db, p := th.env.Spill, th.env.Program
 	if th.room.Most = th.env.Room; th.room.Most == 0 {
 		th.room.Most = roomBytes
 	}
@@ -46,7 +46,7 @@ func (th *Thread) newSpill(all []byte) func() batch.Disk {
 	return func() batch.Disk {
 		n++
 		return &spill{
-			db: th.env.DB, prefix: binary.BigEndian.AppendUint64(all[:len(all):len(all)], n), writes: th.env.DB.NewBatch(),
+			db: th.env.Spill, prefix: binary.BigEndian.AppendUint64(all[:len(all):len(all)], n), writes: th.env.Spill.NewBatch(),
 		}
 	}
 }

@@ -23,7 +23,7 @@ func TestScratchIsLeftByNobody(t *testing.T) {
 	if err := db.Apply(b); err != nil {
 		t.Fatal(err)
 	}
-	th, err := NewThread(&Env{Program: &Program{ID: 1, Tasks: 4, Threads: 1}, DB: db, Room: 1}, 0)
+	th, err := NewThread(&Env{Program: &Program{ID: 1, Tasks: 4, Threads: 1}, DB: db, Spill: db, Room: 1}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

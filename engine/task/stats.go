@@ -216,6 +216,17 @@ func (th *Thread) Stats() Stats {
 	return out
 }
 
+// Measure asks the thread of a task for its Stats. The thread calls Report within its turn.
+type Measure struct {
+	Task   int
+	Report func(Stats)
+}
+
+// Dest implements Message.
+func (m *Measure) Dest() int { return m.Task }
+
+func (m *Measure) run(t *Task) { m.Report(t.th.Stats()) }
+
 // count implements topologyRuntime: what topologies of all kinds have done.
 func (p *topologyBase) count(to *TopologyStats) { to.Plus(&p.did) }
 
@@ -263,22 +274,4 @@ func (m *microbatch) count(to *TopologyStats) {
 func (q *query) count(to *TopologyStats) {
 	q.topologyBase.count(to)
 	to.Running += len(q.asked)
-}
-
-// measure asks a thread what it has counted. There is one at most under way, however long the thread does not answer.
-type measure struct {
-	task int
-	to   *lastStats
-}
-
-// Dest implements Message.
-func (m *measure) Dest() int { return m.task }
-
-func (m *measure) run(t *Task) {
-	now := t.th.Stats()
-	m.to.mu.Lock()
-	defer m.to.mu.Unlock()
-	m.to.last = now
-	close(m.to.asked)
-	m.to.asked = nil
 }

@@ -15,7 +15,11 @@ import (
 // Env is what the threads of a module are given.
 type Env struct {
 	Program *Program
-	DB      *storage.DB
+	// DB is the module's store. Threads only read it; the scheduler applies the batches that they return.
+	DB *storage.DB
+	// Spill stores the rows of batch blocks that do not fit in memory. Threads write to it directly. Its contents are
+	// temporary and local to the process, so they must not be replicated. It may be the same store as DB.
+	Spill *storage.DB
 	// Journal may be nil.
 	Journal *journal.Recorder
 	// Print takes what dataflow prints.
@@ -27,8 +31,8 @@ type Env struct {
 	// scheduler sets them.
 	Nanos    func() int64
 	Overtime func() bool
-	// Peer returns another module as it runs now; a nil Group when it does not. May be nil.
-	Peer func(module string) (*Program, Group)
+	// Peer returns another module as it runs now; a nil Sender when it does not. May be nil.
+	Peer func(module string) (*Program, Sender)
 	// Offsets are those of the partitions of mirrored depots at the launch, by the depot's number.
 	Offsets map[int][]Offsets
 	// Opened, when set, is called when everything is open and nothing has run; its error ends the start.
@@ -140,7 +144,7 @@ type answer struct {
 }
 
 // NewThread opens the partitions of a thread's tasks. Records that were not processed when the
-// data was last closed are processed again.
+// data was last closed are processed again. The caller must first apply the batch that Recover returns.
 func NewThread(env *Env, id int) (*Thread, error) {
 	p := env.Program
 	env.starts++
@@ -311,8 +315,9 @@ func (th *Thread) Recycle(ms []Message) {
 	th.sends = ms[:0]
 }
 
-// Close writes how far the topologies have come, and closes the task globals.
-func (th *Thread) Close() error {
+// Close is the thread's last turn. It closes the task globals and returns a batch with the topologies' progress, which
+// the caller applies and closes.
+func (th *Thread) Close() *storage.Batch {
 	th.closeGlobals()
 	for _, t := range th.tasks {
 		if t == nil {
@@ -325,9 +330,7 @@ func (th *Thread) Close() error {
 			m.save(th.batch)
 		}
 	}
-	err := th.env.DB.Apply(th.batch)
-	th.batch.Close()
-	return err
+	return th.batch
 }
 
 func (th *Thread) answer(to Reply, v any, err error) {

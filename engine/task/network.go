@@ -6,22 +6,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// crosses reports whether a message goes over a network, which may lose it.
-func (g *simPool) crosses(sender int, m Message) bool {
+// MayBeLost reports whether a network can lose a message from the given sender. Each thread counts as a separate
+// process. A sender of FromClient or less is outside the module.
+func MayBeLost(p *Program, sender int, m Message) bool {
 	outside := sender <= FromClient
 	if f, ok := m.(fragile); ok {
-		return f.breaks(outside, !outside && g.env.Program.ThreadOf(sender) != g.env.Program.ThreadOf(m.Dest()))
+		return f.breaks(outside, !outside && p.ThreadOf(sender) != p.ThreadOf(m.Dest()))
 	}
 	return outside && ReplyOf(m) != nil
 }
 
-// through returns a message as it is when it has gone through the codec.
-func (g *simPool) through(m Message, reply Reply) (Message, error) {
+// CopyMessage returns a copy of a message, made by encoding and decoding it. The copy's answer goes to reply.
+func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
 	if kept := withReferences(m); kept != nil {
 		return kept, nil
 	}
 	var local []*path.Func // functions that cannot travel stay with the message
-	b, err := EncodeMessage(nil, g.env.Program, m, func(f *path.Func) (string, error) {
+	b, err := EncodeMessage(nil, p, m, func(f *path.Func) (string, error) {
 		if unitFunc(f.Name) != nil {
 			return f.Name, nil
 		}
@@ -31,7 +32,7 @@ func (g *simPool) through(m Message, reply Reply) (Message, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, err := DecodeMessage(b, g.env.Program, reply, func(name string) (*path.Func, error) {
+	out, err := DecodeMessage(b, p, reply, func(name string) (*path.Func, error) {
 		if f := unitFunc(name); f != nil {
 			return f, nil
 		}
