@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
@@ -25,7 +26,7 @@ type Config struct {
 	// Dir keeps the data on disk; "" in memory.
 	Dir string
 	// Scheduler runs the threads; nil means task.Real.
-	Scheduler task.Scheduler
+	Scheduler sched.Scheduler
 	// Seed decides what is random; 0 takes a random one.
 	Seed uint64
 	// Journal records what happens; nil records nothing.
@@ -65,7 +66,7 @@ type Elsewhere interface {
 type Cluster struct {
 	cfg   Config
 	db    *storage.DB
-	sched task.Scheduler
+	sched sched.Scheduler
 
 	// modules is replaced as a whole, so that clients look into it without a lock.
 	modules atomic.Pointer[map[string]*running]
@@ -84,14 +85,14 @@ type running struct {
 	prog   *task.Program
 	sender task.Sender
 	// pool and env are nil for a module that runs in other processes. Otherwise pool is also the sender.
-	pool task.Pool
+	pool sched.Pool
 	env  *task.Env
 }
 
 // New makes a cluster.
 func New(cfg Config) (*Cluster, error) {
 	if cfg.Scheduler == nil {
-		cfg.Scheduler = &task.Real{}
+		cfg.Scheduler = &sched.Real{}
 	}
 	if cfg.Seed == 0 {
 		cfg.Seed = rand.Uint64()
@@ -344,7 +345,7 @@ func (c *Cluster) Part(module string) (Part, error) {
 }
 
 // Scheduler returns what runs the cluster's threads.
-func (c *Cluster) Scheduler() task.Scheduler { return c.sched }
+func (c *Cluster) Scheduler() sched.Scheduler { return c.sched }
 
 // Journal returns the cluster's journal, nil without one.
 func (c *Cluster) Journal() *journal.Recorder { return c.cfg.Journal }
@@ -364,7 +365,7 @@ func (c *Cluster) Close() error {
 		return nil
 	}
 	close(c.over)
-	var pools []task.Pool
+	var pools []sched.Pool
 	for _, n := range slices.Sorted(maps.Keys(*c.modules.Load())) {
 		pools = append(pools, (*c.modules.Load())[n].pool)
 	}

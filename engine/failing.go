@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -85,7 +86,7 @@ func inspector(modules map[string]*running, deadline time.Time) *Cluster {
 	for name, r := range modules {
 		routes[name] = &running{prog: r.prog, sender: r.pool.Inspector(deadline)}
 	}
-	out := &Cluster{sched: &task.Real{}}
+	out := &Cluster{sched: &sched.Real{}}
 	out.modules.Store(&routes)
 	return out
 }

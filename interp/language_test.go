@@ -11,7 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp"
@@ -101,8 +101,8 @@ func runCase(c *scripted, prelude []byte) told {
 	return c.tell(out.String(), end, j.Entries())
 }
 
-func inOrder(seed uint64) task.Scheduler {
-	s := task.NewSim(seed)
+func inOrder(seed uint64) sched.Scheduler {
+	s := sched.NewSim(seed)
 	s.Ordered = true
 	return s
 }

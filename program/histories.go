@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -37,27 +37,27 @@ func (h *histories) run(ctx context.Context) (note string, err error) {
 		_, plan, err := h.one(ctx, first, faults, h.stdout)
 		return wentWrong(plan, faults), err
 	}
-	var plan *task.Plan
+	var plan *sched.Plan
 	for h.Past.Done < h.Histories {
 		seed := first + uint64(h.Past.Done)
-		var happened []task.Fault
+		var happened []sched.Fault
 		happened, plan, err = h.one(ctx, seed, faults, io.Discard)
 		if ctx.Err() != nil {
 			return "", ctx.Err()
 		}
 		if err != nil {
-			happened = task.ReproducingFaults(h.shorten(ctx, seed, happened), faults)
+			happened = sched.ReproducingFaults(h.shorten(ctx, seed, happened), faults)
 			nth := fmt.Sprintf("Simulated run %d of %d", h.Past.Done+1, h.Histories)
 			if _, _, same := h.one(ctx, seed, happened, h.stdout); same != nil {
-				return nth + " failed. Reproduce it with " + again(seed, task.FaultWords(happened), len(happened) > 0), same
+				return nth + " failed. Reproduce it with " + again(seed, sched.FaultWords(happened), len(happened) > 0), same
 			}
 			return nth + " failed, but passed when it was repeated, so the program is not deterministic. A seed reproduces a " +
 				"run only if a single goroutine uses the cluster.", err
 		}
 		h.Past.add(faults, happened, plan)
 		if found := h.fails.All(runenv.HinderedWait); len(found) > 0 && h.Past.Again == "" {
-			happened = task.ReproducingFaults(happened, faults)
-			h.Past.Hindered, h.Past.Again = shortMistakes(found), again(seed, task.FaultWords(happened), len(happened) > 0)
+			happened = sched.ReproducingFaults(happened, faults)
+			h.Past.Hindered, h.Past.Again = shortMistakes(found), again(seed, sched.FaultWords(happened), len(happened) > 0)
 		}
 		if err := sendAs(h.link, framePast, h.Past); err != nil {
 			return "", err
@@ -75,25 +75,25 @@ func again(seed uint64, faults string, some bool) string {
 }
 
 // add counts a history that went well.
-func (p *past) add(faults, happened []task.Fault, plan *task.Plan) {
+func (p *past) add(faults, happened []sched.Fault, plan *sched.Plan) {
 	p.Done++
 	p.Faults += len(happened)
 	for _, f := range faults {
-		if f.N > 0 && !slices.Contains(p.Happened, f) && plan.Missed([]task.Fault{f}) == nil {
+		if f.N > 0 && !slices.Contains(p.Happened, f) && plan.Missed([]sched.Fault{f}) == nil {
 			p.Happened = append(p.Happened, f)
 		}
 	}
 }
 
 // sentence tells of histories that all went well, and which faults none of them had; plan is that of the last.
-func (p *past) sentence(faults []task.Fault, plan *task.Plan) string {
+func (p *past) sentence(faults []sched.Fault, plan *sched.Plan) string {
 	s := fmt.Sprintf("All %d simulated runs passed, with %s injected.", p.Done, faultCount(p.Faults))
 	if p.Again != "" {
 		s = fmt.Sprintf("The program returned no error in %d simulated runs, with %s injected. However, a topology was "+
 			"still failing at the end of at least one run. Reproduce the failure with "+
 			"%s", p.Done, faultCount(p.Faults), p.Again)
 	}
-	never := slices.DeleteFunc(slices.Clone(faults), func(f task.Fault) bool { return slices.Contains(p.Happened, f) })
+	never := slices.DeleteFunc(slices.Clone(faults), func(f sched.Fault) bool { return slices.Contains(p.Happened, f) })
 	if plan != nil {
 		if missed := plan.Missed(never); missed != nil {
 			return s + "\nSome of the requested faults did not occur in any run. In the last run, " + missed.Error() + "."
@@ -114,15 +114,15 @@ func faultCount(n int) string {
 }
 
 // faults are those that are asked for.
-func (r runRequest) faults() ([]task.Fault, error) {
+func (r runRequest) faults() ([]sched.Fault, error) {
 	if r.Faults == "" {
 		return nil, nil
 	}
-	return task.ParseFaults(r.Faults)
+	return sched.ParseFaults(r.Faults)
 }
 
 // wentWrong tells which of the faults there were, and which had no effect.
-func wentWrong(plan *task.Plan, faults []task.Fault) string {
+func wentWrong(plan *sched.Plan, faults []sched.Fault) string {
 	happened := plan.Happened()
 	s := "Faults injected: " + words(happened) + "."
 	if once := plan.TakenOnce(); len(once) > 1 {
@@ -145,13 +145,13 @@ func wentWrong(plan *task.Plan, faults []task.Fault) string {
 
 // one runs the program with a seed. It returns what has gone wrong, and the plan that knows what there was.
 func (h *histories) one(
-	ctx context.Context, seed uint64, faults []task.Fault, stdout io.Writer,
-) (happened []task.Fault, plan *task.Plan, err error) {
+	ctx context.Context, seed uint64, faults []sched.Fault, stdout io.Writer,
+) (happened []sched.Fault, plan *sched.Plan, err error) {
 	env := h.env
 	env.Seed, env.Stdout = seed, stdout
-	plan = task.NewPlan(seed, faults)
-	env.Scheduler = func(seed uint64) task.Scheduler {
-		s := task.NewSim(seed)
+	plan = sched.NewPlan(seed, faults)
+	env.Scheduler = func(seed uint64) sched.Scheduler {
+		s := sched.NewSim(seed)
 		s.Plan = plan
 		return s
 	}
@@ -162,12 +162,12 @@ func (h *histories) one(
 }
 
 // shorten leaves out the faults without which a history fails as well: first many at once, then fewer.
-func (h *histories) shorten(ctx context.Context, seed uint64, faults []task.Fault) []task.Fault {
+func (h *histories) shorten(ctx context.Context, seed uint64, faults []sched.Fault) []sched.Fault {
 	end := time.Now().Add(shortening)
 	if limit, ok := ctx.Deadline(); ok { // it runs once more after that
 		end = time.Now().Add(min(shortening, time.Until(limit)/2))
 	}
-	return task.Shorten(faults, func(with []task.Fault) bool {
+	return sched.Shorten(faults, func(with []sched.Fault) bool {
 		if time.Now().After(end) {
 			return false
 		}
@@ -177,9 +177,9 @@ func (h *histories) shorten(ctx context.Context, seed uint64, faults []task.Faul
 }
 
 // words describes faults in a sentence. A long list is truncated, so a command needs task.FaultWords instead.
-func words(faults []task.Fault) string {
+func words(faults []sched.Fault) string {
 	if len(faults) == 0 {
 		return "none"
 	}
-	return task.FaultSummary(faults)
+	return sched.FaultSummary(faults)
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
@@ -56,7 +56,7 @@ type Outcome struct {
 	Hindered []dataflow.Mistake
 	Journal  []*journal.Entry
 	// Chances are where in the journal of an Ordered run something can go wrong.
-	Chances []task.Chance
+	Chances []sched.Chance
 	// Note is something to know about the journal, "" for nothing.
 	Note string
 	// Cut says, also in Note, that the journal ends before the run does; "" where it has all of it.
@@ -171,7 +171,7 @@ func runOnce(ctx context.Context, box *sandbox.Sandbox, request runRequest, o Ru
 				err = rerr
 			}
 		case frameChances:
-			cs, rerr := decode[[]task.Chance](f.Data)
+			cs, rerr := decode[[]sched.Chance](f.Data)
 			if rerr != nil {
 				err = rerr
 			}

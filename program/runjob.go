@@ -10,7 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -36,7 +36,7 @@ type runRequest struct {
 // past is what came of the histories that went well before those that are asked for.
 type past struct {
 	Done, Faults int
-	Happened     []task.Fault // of those that are asked for by number
+	Happened     []sched.Fault // of those that are asked for by number
 	// Hindered are the topologies that failed at the end of the first history in which some did, which Again repeats.
 	Hindered []dataflow.Mistake
 	Again    string
@@ -138,12 +138,12 @@ func (r runRequest) ordered(
 		return "", err
 	}
 	env.Seed = 1
-	plan := task.NewPlan(env.Seed, faults)
+	plan := sched.NewPlan(env.Seed, faults)
 	if r.Journal {
 		plan.Told = to.chance
 	}
-	env.Scheduler = func(seed uint64) task.Scheduler {
-		s := task.NewSim(seed)
+	env.Scheduler = func(seed uint64) sched.Scheduler {
+		s := sched.NewSim(seed)
 		s.Ordered, s.Plan = true, plan
 		return s
 	}

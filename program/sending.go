@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -26,12 +26,12 @@ type sender struct {
 	mu      sync.Mutex
 	enc     journal.Encoder
 	buf     []byte
-	chances []task.Chance
+	chances []sched.Chance
 	err     error
 }
 
 // chance takes where something can go wrong.
-func (s *sender) chance(c task.Chance) {
+func (s *sender) chance(c sched.Chance) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.chances = append(s.chances, c)

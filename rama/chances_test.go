@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -16,14 +16,14 @@ import (
 )
 
 // inOrder runs a program event by event, as the stepper does, and returns what happened and where what can go wrong.
-func inOrder(program func(ctx context.Context, c *Cluster) error, faults ...task.Fault) (
-	es []*journal.Entry, chances []task.Chance, happened []task.Fault,
+func inOrder(program func(ctx context.Context, c *Cluster) error, faults ...sched.Fault) (
+	es []*journal.Entry, chances []sched.Chance, happened []sched.Fault,
 ) {
-	j, plan := journal.NewRecorder(0, nil), task.NewPlan(1, faults)
-	plan.Told = func(c task.Chance) { chances = append(chances, c) }
+	j, plan := journal.NewRecorder(0, nil), sched.NewPlan(1, faults)
+	plan.Told = func(c sched.Chance) { chances = append(chances, c) }
 	old := runenv.Set(runenv.Settings{
-		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) task.Scheduler {
-			s := task.NewSim(1)
+		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) sched.Scheduler {
+			s := sched.NewSim(1)
 			s.Ordered, s.Plan = true, plan
 			return s
 		},
@@ -96,17 +96,17 @@ func TestChances(t *testing.T) {
 			base, chances, _ := inOrder(program)
 			hops, writes := 0, 0
 			for _, c := range chances {
-				faults := []task.Fault{{Kind: task.Stop, Task: c.Task, N: c.N}}
+				faults := []sched.Fault{{Kind: sched.Stop, Task: c.Task, N: c.N}}
 				writes++
-				if c.Task == task.AnyTask {
+				if c.Task == sched.AnyTask {
 					writes--
 					hops++
 					if c.From != c.To || base[c.From-1].Kind != journal.Hop {
 						t.Fatalf("%+v is not where a hop is", c)
 					}
 					faults = nil
-					for _, kind := range []task.FaultKind{task.Lose, task.Double, task.Delay} {
-						faults = append(faults, task.Fault{Kind: kind, Task: c.Task, N: c.N})
+					for _, kind := range []sched.FaultKind{sched.Lose, sched.Double, sched.Delay} {
+						faults = append(faults, sched.Fault{Kind: kind, Task: c.Task, N: c.N})
 					}
 				} else if c.From > c.To+1 {
 					t.Fatalf("%+v has no turn", c)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -19,8 +20,8 @@ func TestClockIsSet(t *testing.T) {
 	const hour = 3600_000
 	var day, nanos atomic.Int64
 	day.Store(1000 * hour)
-	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler {
-		return &task.Real{Now: day.Load, Nanos: nanos.Load}
+	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler {
+		return &sched.Real{Now: day.Load, Nanos: nanos.Load}
 	}})
 	c := NewCluster()
 	runenv.Set(old)

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -17,11 +18,11 @@ import (
 // Cluster is a cluster to launch modules on, and to reach their objects through.
 type Cluster struct {
 	c     engine.Client
-	sched task.Scheduler
-	err   error      // of NewCluster, told by the first call
-	plan  *task.Plan // nil without Faults
+	sched sched.Scheduler
+	err   error       // of NewCluster, told by the first call
+	plan  *sched.Plan // nil without Faults
 	// The slice and the function are held by pointer because Cluster must remain a comparable type.
-	wrong  *[]task.Fault
+	wrong  *[]sched.Fault
 	closes *func() // notifies the program's runner that the cluster is about to close; nil without a runner
 }
 
@@ -67,7 +68,7 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 	cfg.Fail, cfg.Skip, cfg.Room, cfg.Forget = env.Fail, env.Skip, env.Room, env.Forget
 	cfg.Print = func(text string) { fmt.Fprint(runenv.Stdout, text) }
 	simulate := env.Scheduler
-	var wrong []task.Fault
+	var wrong []sched.Fault
 	for _, o := range opts {
 		switch o := o.(type) {
 		case onDisk:
@@ -78,15 +79,15 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 		case seed:
 			cfg.Seed = uint64(o)
 			if simulate == nil {
-				simulate = func(n uint64) task.Scheduler { return task.NewSim(n) }
+				simulate = func(n uint64) sched.Scheduler { return sched.NewSim(n) }
 			}
 		case faults:
 			var err error
-			if wrong, err = task.ParseFaults(string(o)); err != nil {
+			if wrong, err = sched.ParseFaults(string(o)); err != nil {
 				return &Cluster{err: fmt.Errorf("new cluster: Faults: %w", err)}
 			}
 			if simulate == nil {
-				simulate = func(n uint64) task.Scheduler { return task.NewSim(n) }
+				simulate = func(n uint64) sched.Scheduler { return sched.NewSim(n) }
 			}
 		default:
 			return &Cluster{err: fmt.Errorf("new cluster: %s is not a cluster option; the options are OnDisk, Seed and Faults",
@@ -100,10 +101,10 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 		cfg.Seed = max(cfg.Seed, 1) // the same history each time
 	}
 	cfg.Scheduler = scheduler(env, simulate, cfg.Seed)
-	var plan *task.Plan
-	if sim, ok := cfg.Scheduler.(*task.Sim); ok && wrong != nil {
+	var plan *sched.Plan
+	if sim, ok := cfg.Scheduler.(*sched.Sim); ok && wrong != nil {
 		if sim.Plan == nil {
-			sim.Plan = task.NewPlan(cfg.Seed, nil)
+			sim.Plan = sched.NewPlan(cfg.Seed, nil)
 		}
 		plan = sim.Plan // also of who runs the program
 		plan.Add(wrong)
@@ -172,7 +173,7 @@ func (c *Cluster) Close() error {
 			"called from dataflow")
 	})
 	defer held.Stop()
-	sim, _ := c.sched.(*task.Sim)
+	sim, _ := c.sched.(*sched.Sim)
 	if c.closes != nil {
 		if sim != nil { // there it runs only now what a program has not waited for
 			sim.Finish()

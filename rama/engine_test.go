@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -221,8 +221,8 @@ func TestFolderInUse(t *testing.T) {
 
 func record(t testing.TB, seed uint64, ordered bool, f func(c *Cluster)) []*journal.Entry {
 	j := journal.NewRecorder(0, nil)
-	old := runenv.Set(runenv.Settings{Seed: seed, Journal: j, Scheduler: func(n uint64) task.Scheduler {
-		s := task.NewSim(n)
+	old := runenv.Set(runenv.Settings{Seed: seed, Journal: j, Scheduler: func(n uint64) sched.Scheduler {
+		s := sched.NewSim(n)
 		s.Ordered = ordered
 		return s
 	}})

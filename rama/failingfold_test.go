@@ -6,16 +6,16 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // recordedOn is a simulated cluster with a journal. skip may be nil.
-func recordedOn(t *testing.T, seed uint64, skip func(journal.Work) bool) (*Cluster, *task.Sim, *journal.Recorder) {
-	sim, j := task.NewSim(seed), journal.NewRecorder(0, nil)
+func recordedOn(t *testing.T, seed uint64, skip func(journal.Work) bool) (*Cluster, *sched.Sim, *journal.Recorder) {
+	sim, j := sched.NewSim(seed), journal.NewRecorder(0, nil)
 	old := runenv.Set(runenv.Settings{
-		Scheduler: func(uint64) task.Scheduler { return sim }, Seed: seed, Journal: j, Skip: skip,
+		Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: seed, Journal: j, Skip: skip,
 	})
 	defer runenv.Set(old)
 	c := NewCluster()

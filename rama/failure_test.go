@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -51,8 +51,8 @@ func TestSchemaFailure(t *testing.T) {
 
 // A record that fails for a while is processed in the end, after waiting longer and longer.
 func TestRetry(t *testing.T) {
-	sim := task.NewSim(7)
-	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return sim }, Seed: 7})
+	sim := sched.NewSim(7)
+	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: 7})
 	defer runenv.Set(old)
 	c := NewCluster()
 	defer c.Close()
@@ -80,8 +80,8 @@ func TestRetry(t *testing.T) {
 // are tried apart, and it fails alone.
 func TestABadRecordFailsAlone(t *testing.T) {
 	for name, hop := range map[string][]Stmt{"where it starts": nil, "on another task": {GlobalPartition()}} {
-		sim := task.NewSim(7)
-		old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return sim }, Seed: 7})
+		sim := sched.NewSim(7)
+		old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: 7})
 		defer runenv.Set(old)
 		c := NewCluster()
 		defer c.Close()

@@ -9,7 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -35,9 +35,9 @@ var failsForSome = Module("Some", func(setup *Setup, topologies *Topologies) {
 func TestLookAtSimulation(t *testing.T) {
 	run := func(seed uint64, looks bool) (history string, saw bool) {
 		j := journal.NewRecorder(0, nil)
-		env := runenv.Settings{Journal: j, Seed: seed, Scheduler: func(n uint64) task.Scheduler {
-			s := task.NewSim(n)
-			s.Plan = task.NewPlan(n, []task.Fault{{Kind: task.Delay, Task: task.AnyTask}, {Kind: task.Stop, Task: task.AnyTask}})
+		env := runenv.Settings{Journal: j, Seed: seed, Scheduler: func(n uint64) sched.Scheduler {
+			s := sched.NewSim(n)
+			s.Plan = sched.NewPlan(n, []sched.Fault{{Kind: sched.Delay, Task: sched.AnyTask}, {Kind: sched.Stop, Task: sched.AnyTask}})
 			return s
 		}}
 		var fails func(within time.Duration) []dataflow.Mistake

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -159,7 +159,7 @@ func TestMicrobatchFails(t *testing.T) {
 // Each record counts once, on every task that it comes to, whatever dies, is lost, late or comes twice; and nobody
 // ever sees a part of a microbatch on a task.
 func TestSimMicrobatch(t *testing.T) {
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
 		schema := MapSchema(Long, MapSchema(String, Long).Subindexed())
 		m := batches(func(mb *MicrobatchTopology) { mb.DeclarePState("$$n", schema) },
@@ -232,9 +232,9 @@ func TestMicrobatchDiesAnywhere(t *testing.T) {
 	old := runenv.Get()
 	defer runenv.Set(old)
 	run := func(at int64, thread int) (turns int64) {
-		sim := task.NewSim(uint64(at))
+		sim := sched.NewSim(uint64(at))
 		sim.Faults.DieAt, sim.Faults.DieThread = at, thread
-		runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return sim }, Seed: 1})
+		runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: 1})
 		c := NewCluster()
 		defer c.Close()
 		ctx := t.Context()

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -20,7 +20,7 @@ func TestSimMicrobatchUpdates(t *testing.T) {
 		fmt.Sscan(fmt.Sprint(v), &n)
 		return n + 1
 	}, "*old").Out("*new")
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
 		version := func(n int) *ModuleDef {
 			schema := []Schema{Object, Migrated(Object, "text", asText), Migrated(Object, "text", asText)}[n]

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -87,7 +87,7 @@ func TestMirrorDepotInMicrobatches(t *testing.T) {
 
 // Whatever dies or is lost between the two modules, each record counts once.
 func TestSimMirrorDepotInMicrobatches(t *testing.T) {
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
 		for _, m := range []*ModuleDef{countWords(), census()} {
 			err := c.Launch(ctx, m, Launch{Tasks: 2, Threads: 2})

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -15,7 +15,7 @@ func unhurt(t *testing.T, record func(rng *rand.Rand) any, modules []*ModuleDef,
 	t.Helper()
 	for seed := range uint64(300) {
 		c, sim := simulatedOn(t, seed+1)
-		sim.Faults = task.Faults{Delay: 0.5, MaxDelay: 100, Reorder: 0.3}
+		sim.Faults = sched.Faults{Delay: 0.5, MaxDelay: 100, Reorder: 0.3}
 		ctx := t.Context()
 		for _, m := range modules {
 			if err := c.Launch(ctx, m, Launch{Tasks: 4, Threads: 2}); err != nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -83,7 +83,7 @@ func TestSuspendAroundAggregators(t *testing.T) {
 
 // Writes after a suspension are made exactly once, whatever fails.
 func TestSimSuspendAfterAggregator(t *testing.T) {
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := t.Context()
 		launched(t, c, detourModule(Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), detour(),
 			LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))), nil), 2)

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -184,7 +184,7 @@ func TestQueriesAtOnce(t *testing.T) {
 
 // A query gives its one right answer, or says that it could not, whatever is lost, late or comes twice.
 func TestSimQueries(t *testing.T) {
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
 		if err := c.Launch(ctx, askable(), Launch{Tasks: 4, Threads: 3}); err != nil {
 			t.Fatal(err)

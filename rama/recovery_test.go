@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -56,7 +56,7 @@ func recovery(t *testing.T, mode Retry, seed uint64, updates int) {
 	var acked []int // before the process ends
 	ended := false
 	end := rng.IntN(150)
-	sim := task.NewSim(seed)
+	sim := sched.NewSim(seed)
 	sim.Gate = func() bool {
 		if end--; end < 0 && !ended {
 			ended = true
@@ -66,7 +66,7 @@ func recovery(t *testing.T, mode Retry, seed uint64, updates int) {
 		}
 		return true
 	}
-	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return sim }, Seed: seed})
+	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: seed})
 	c = NewCluster(OnDisk(dir))
 	runenv.Set(old)
 	defer c.Close()

@@ -6,16 +6,16 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
 // simulated runs a test in a cluster where much goes wrong, with many seeds: see package simtest.
-func simulated(t *testing.T, f func(t *testing.T, seed int64, c *Cluster, sim *task.Sim)) {
+func simulated(t *testing.T, f func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim)) {
 	t.Helper()
-	simtest.Each(t, func(t *testing.T, seed int64, sim *task.Sim) {
+	simtest.Each(t, func(t *testing.T, seed int64, sim *sched.Sim) {
 		c := NewCluster()
 		f(t, seed, c, sim)
 		if err := c.Close(); err != nil {
@@ -58,7 +58,7 @@ func listSet() Schema { return SetSchema(Long).Subindexed() }
 // What was acknowledged is done, in both PStates, whatever dies and whatever comes late; what a
 // client sees never goes back.
 func TestSimOwners(t *testing.T) {
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()
 		if err := c.Launch(ctx, owned(), Launch{Tasks: 4, Threads: 3}); err != nil {
 			t.Fatal(err)

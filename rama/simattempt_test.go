@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -24,7 +24,7 @@ func TestSimLastAttempt(t *testing.T) {
 			DirectPartition(ops.Mod(ops.Plus(ops.CurrentTaskID(), "*attempt"), 4)),
 			LocalTransform("$$reached", Key("*n"), TermVal("*attempt")))
 	})
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		sim.Faults.Restart, sim.Faults.Drop, sim.Faults.Delay = 0.1, 0.2, 0.5
 		if err := c.Launch(t.Context(), module, Launch{Tasks: 4, Threads: 4}); err != nil {
 			t.Fatal(err)

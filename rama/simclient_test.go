@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -14,9 +14,9 @@ import (
 // A query returns the same result when every hop is duplicated, including the hops from a task to itself, and when
 // the reports and batch rows that cross threads are duplicated.
 func TestQueriesIgnoreDuplicates(t *testing.T) {
-	var everyHop []task.Fault
+	var everyHop []sched.Fault
 	for hop := range 500 {
-		everyHop = append(everyHop, task.Fault{Kind: task.Double, Task: task.AnyTask, N: hop + 1})
+		everyHop = append(everyHop, sched.Fault{Kind: sched.Double, Task: sched.AnyTask, N: hop + 1})
 	}
 	for i, launch := range []Launch{{Tasks: 1}, {Tasks: 4, Threads: 2}, {Tasks: 4, Threads: 4}} {
 		ctx := t.Context()
@@ -27,7 +27,7 @@ func TestQueriesIgnoreDuplicates(t *testing.T) {
 		for _, w := range strings.Fields("a b a ab b a ba c") {
 			append1(t, c, w)
 		}
-		sim.Faults.Duplicate, sim.Plan = 1, task.NewPlan(1, everyHop)
+		sim.Faults.Duplicate, sim.Plan = 1, sched.NewPlan(1, everyHop)
 		for _, q := range []struct {
 			name string
 			args []any
@@ -52,7 +52,7 @@ func TestQueriesIgnoreDuplicates(t *testing.T) {
 
 // A query that a fault interrupts returns a typed error, whichever of its tasks or nested queries the fault affects.
 func TestSimInterruptedQueriesAreTyped(t *testing.T) {
-	simulated(t, func(t *testing.T, _ int64, c *Cluster, _ *task.Sim) {
+	simulated(t, func(t *testing.T, _ int64, c *Cluster, _ *sched.Sim) {
 		if err := c.Launch(t.Context(), askable(), Launch{Tasks: 4, Threads: 4}); err != nil {
 			t.Fatal(err)
 		}
@@ -108,7 +108,7 @@ func TestProxyResyncsAfterCrash(t *testing.T) {
 
 // A proxy on a microbatch's PState ends up with the PState's value, whatever crashes and whatever is lost.
 func TestSimProxies(t *testing.T) {
-	simulated(t, func(t *testing.T, _ int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) {
 		ctx := t.Context()
 		if err := c.Launch(ctx, countWords(), Launch{Tasks: 4, Threads: 2}); err != nil {
 			t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -158,7 +158,7 @@ func TestMicrobatchRecoversWhileTimeIsHeld(t *testing.T) {
 func TestStalledMicrobatchWhileTimeIsHeld(t *testing.T) {
 	ctx := t.Context()
 	clock, c := underSimTime(t, nil, countAfter(nil, Assert(ops.NotEq("*word", "bad"), "a bad word")))
-	if err := c.WaitForMicrobatch(ctx, "M", "mb", 1); !errors.Is(err, task.ErrHeld) {
+	if err := c.WaitForMicrobatch(ctx, "M", "mb", 1); !errors.Is(err, sched.ErrHeld) {
 		t.Errorf("without records: got %v, want ErrHeld", err)
 	}
 	if err := c.PauseMicrobatch(ctx, "M", "mb"); err != nil {

@@ -3,7 +3,7 @@ package rama_test
 import (
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -34,7 +34,7 @@ func TestSimMirror(t *testing.T) {
 			HashPartition("*n"),
 			LocalTransform("$$n", Key("*n"), NilToVal(0), Term(ops.Inc)))
 	})
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		faults := sim.Faults
 		sim.Calm()
 		for _, m := range []*ModuleDef{source, mirror} {

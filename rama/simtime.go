@@ -3,7 +3,7 @@ package rama
 import (
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -32,15 +32,15 @@ func (s *SimTime) Close() error {
 func NowMillis() int64 { return runenv.NowMillis() }
 
 // scheduler makes what runs a cluster's threads, nil for the machine's own.
-func scheduler(env runenv.Settings, simulate func(uint64) task.Scheduler, seed uint64) task.Scheduler {
+func scheduler(env runenv.Settings, simulate func(uint64) sched.Scheduler, seed uint64) sched.Scheduler {
 	if simulate == nil && env.Time != nil {
-		simulate = func(n uint64) task.Scheduler { return task.NewSim(n) }
+		simulate = func(n uint64) sched.Scheduler { return sched.NewSim(n) }
 	}
 	if simulate == nil {
 		return nil
 	}
 	s := simulate(seed)
-	if sim, ok := s.(*task.Sim); ok {
+	if sim, ok := s.(*sched.Sim); ok {
 		if env.Time != nil {
 			env.Time.Add(sim)
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -110,7 +110,7 @@ func TestSimTimeRetries(t *testing.T) {
 		s.SetOption("*in", "depot.ack.failure.on.any.streaming.failure", false)
 	}, Keys("*n"), Call(r.run, "*n"), inc(L{"done", "*n"})), 1)
 	f := c.Depot("M", "*in").AppendAsync(t.Context(), M{"n": 0, "k": 0})
-	if _, err := f.Wait(t.Context()); !errors.Is(err, task.ErrHeld) || !strings.Contains(err.Error(), "Advance") {
+	if _, err := f.Wait(t.Context()); !errors.Is(err, sched.ErrHeld) || !strings.Contains(err.Error(), "Advance") {
 		t.Errorf("got %v", err)
 	}
 	st.Advance(50 * time.Millisecond)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -16,10 +16,10 @@ import (
 )
 
 // simulatedOn makes a cluster whose time the test holds.
-func simulatedOn(t testing.TB, seed uint64, opts ...ClusterOption) (*Cluster, *task.Sim) {
+func simulatedOn(t testing.TB, seed uint64, opts ...ClusterOption) (*Cluster, *sched.Sim) {
 	t.Helper()
-	sim := task.NewSim(seed)
-	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return sim }, Seed: seed})
+	sim := sched.NewSim(seed)
+	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: seed})
 	c := NewCluster(opts...)
 	runenv.Set(old)
 	t.Cleanup(func() { c.Close() })
@@ -66,9 +66,9 @@ func TestStartFrom(t *testing.T) {
 		"the last seconds":                   {OffsetAgo(35, "seconds"), 3},
 		"a minute":                           {OffsetAgo(1, "minute"), 6},
 		"the last days":                      {OffsetAgo(2, "days"), 10},
-		"after a time":                       {AfterTimestamp(task.SimStart + 40*second), 6},
-		"after the time of a record":         {AfterTimestamp(task.SimStart + 50*second), 5},
-		"after all":                          {AfterTimestamp(task.SimStart + 500*second), 0},
+		"after a time":                       {AfterTimestamp(sched.SimStart + 40*second), 6},
+		"after the time of a record":         {AfterTimestamp(sched.SimStart + 50*second), 5},
+		"after all":                          {AfterTimestamp(sched.SimStart + 500*second), 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

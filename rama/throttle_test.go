@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -305,7 +306,7 @@ func TestSetOptionsSurviveACrash(t *testing.T) {
 	if err := Engine(c).SetOption(t.Context(), "M", "t", "topology.max.retries", int64(0)); err != nil {
 		t.Fatal(err)
 	}
-	sim.Faults = task.Faults{Crash: 1}
+	sim.Faults = sched.Faults{Crash: 1}
 	if _, err := c.Depot("M", "*in").Append(t.Context(), M{"k": 1}); !errors.Is(err, task.ErrCrashed) {
 		t.Errorf("got %v", err)
 	}

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -86,7 +86,7 @@ func grown(t *testing.T, c *Cluster, name string, version int) (n int) {
 // A module that is updated and migrates, while workers die and messages come late: at each moment
 // clients see every record, in the form of the version that runs.
 func TestSimUpdates(t *testing.T) {
-	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *task.Sim) {
+	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		rng := rand.New(rand.NewPCG(uint64(seed), 9))
 		if err := c.Launch(t.Context(), growing(0), Launch{Tasks: 4, Threads: 3}); err != nil {
 			t.Fatal(err)
@@ -126,7 +126,7 @@ func TestSimUpdates(t *testing.T) {
 			add(version)
 			settled(version)
 			faults := sim.Faults
-			sim.Faults = task.Faults{}
+			sim.Faults = sched.Faults{}
 			sim.Advance(120_000)
 			if got := grown(t, c, fmt.Sprint("seed ", seed), version); got < acked || got > n {
 				t.Errorf("seed %d: %d records of %d, and %d were acknowledged", seed, got, n, acked)
@@ -232,7 +232,7 @@ func TestUpdateCutsOff(t *testing.T) {
 			c, sim := simulatedOn(t, seed)
 			launched(t, c, m(mode), 4)
 			sim.Settle()
-			sim.Faults = task.Faults{Delay: 0.5, MaxDelay: 50}
+			sim.Faults = sched.Faults{Delay: 0.5, MaxDelay: 50}
 			var fs []*Future
 			for i := range 10 {
 				fs = append(fs, c.Depot("M", "*in").AppendAsync(t.Context(), M{"k": i, "n": i}))

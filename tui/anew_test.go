@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
@@ -102,7 +102,7 @@ func TestTaskNumbers(t *testing.T) {
 		h.has(want)
 	}
 	ran := Ran{Journal: clicks(4096, 3), Repeat: &Repeat{}}
-	v := newFuturesView(newFutures(ran, ran, task.Fault{}, 0))
+	v := newFuturesView(newFutures(ran, ran, sched.Fault{}, 0))
 	if got := v.told(twins{of: [2]int{2, 2}}, isSide, 60); !strings.Contains(got, "t4095 append") {
 		t.Errorf("got %q", got)
 	}

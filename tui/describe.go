@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -142,15 +142,15 @@ func (t telling) waiting(e *journal.Entry) string {
 // fault says what has gone wrong, because somebody wanted to see what comes of it.
 func (s story) fault(e *journal.Entry) string {
 	of := e.Text + ": the message sent at entry " + itoa(int(e.Cause))
-	switch task.FaultKind(e.Why) {
-	case task.Lose:
+	switch sched.FaultKind(e.Why) {
+	case sched.Lose:
 		return of + " is lost"
-	case task.Double:
+	case sched.Double:
 		if s.knowsAgain(e) {
 			return of + " is delivered twice; the microbatch drops the duplicate"
 		}
 		return of + " is delivered twice"
-	case task.Delay:
+	case sched.Delay:
 		return of + " is delayed"
 	}
 	return e.Text + ": the machine crashes, loses its memory and restarts"
@@ -159,7 +159,7 @@ func (s story) fault(e *journal.Entry) string {
 // knowsAgain reports whether a fault doubles a message of a microbatch, which takes each once.
 func (s story) knowsAgain(e *journal.Entry) bool {
 	hop := s.entry(e.Cause)
-	return e.Why == string(task.Double) && hop != nil && slices.ContainsFunc(s[:hop.ID], func(o *journal.Entry) bool {
+	return e.Why == string(sched.Double) && hop != nil && slices.ContainsFunc(s[:hop.ID], func(o *journal.Entry) bool {
 		return o.Kind == journal.Phase && o.Module == hop.Module && o.Topology == hop.Topology
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -44,10 +44,10 @@ func ordersModule() *rama.ModuleDef {
 func ordersRun(_ context.Context, skip []journal.Work) (Ran, error) {
 	countsMu.Lock()
 	defer countsMu.Unlock()
-	j, sim := journal.NewRecorder(0, nil), task.NewSim(1)
+	j, sim := journal.NewRecorder(0, nil), sched.NewSim(1)
 	sim.Ordered = true
 	old := runenv.Set(runenv.Settings{
-		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) task.Scheduler { return sim },
+		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) sched.Scheduler { return sim },
 		Skip: func(w journal.Work) bool { return slices.Contains(skip, w) },
 	})
 	defer runenv.Set(old)

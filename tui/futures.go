@@ -7,13 +7,13 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
 // Repeat is how a run is made once more.
 type Repeat struct {
 	// Chances are where something can go wrong in it; nil where it did not run event by event.
-	Chances []task.Chance
+	Chances []sched.Chance
 	// Faults is what went wrong in it, in the words of rama.Faults; "" for nothing.
 	Faults string
 	// Wrong is the error that it ended with, "" without one.
@@ -53,31 +53,31 @@ func (r *Repeat) ended() string {
 func (r *Repeat) command(faults string) string { return r.Command + " --faults '" + faults + "'" }
 
 // chance is where a fault of a kind can be at an entry; ok is false where it cannot.
-func (r *Repeat) chance(s story, e *journal.Entry, kind task.FaultKind) (f task.Fault, ok bool) {
+func (r *Repeat) chance(s story, e *journal.Entry, kind sched.FaultKind) (f sched.Fault, ok bool) {
 	if e == nil {
 		return f, false
 	}
 	id := e.ID
-	if c := s.entry(e.Cause); kind != task.Stop && e.Kind == journal.Event && c != nil && c.Kind == journal.Hop {
+	if c := s.entry(e.Cause); kind != sched.Stop && e.Kind == journal.Event && c != nil && c.Kind == journal.Hop {
 		id = c.ID // whose event this is
 	}
 	for _, c := range r.Chances {
 		switch {
-		case id < c.From || id > c.To || (kind == task.Stop) == (c.Task == task.AnyTask):
-		case kind != task.Stop:
-			return task.Fault{Kind: kind, Task: task.AnyTask, N: c.N}, true
+		case id < c.From || id > c.To || (kind == sched.Stop) == (c.Task == sched.AnyTask):
+		case kind != sched.Stop:
+			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
 		case !ok || c.Task == e.Task: // a thread may have written on several of its tasks
-			f, ok = task.Fault{Kind: kind, Task: c.Task, N: c.N}, true
+			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}
 	}
 	return f, ok
 }
 
 // next is the position of the first entry behind another one where a fault of a kind can be, 0 without one.
-func (r *Repeat) next(n int, kind task.FaultKind) int {
+func (r *Repeat) next(n int, kind sched.FaultKind) int {
 	next := 0
 	for _, c := range r.Chances {
-		at, can := int(c.From), c.From <= c.To && (kind == task.Stop) != (c.Task == task.AnyTask)
+		at, can := int(c.From), c.From <= c.To && (kind == sched.Stop) != (c.Task == sched.AnyTask)
 		if can && at > n && (next == 0 || at < next) {
 			next = at
 		}
@@ -86,7 +86,7 @@ func (r *Repeat) next(n int, kind task.FaultKind) int {
 }
 
 // turn is next, and behind the last the first one: after a run one is at its end.
-func (r *Repeat) turn(n int, kind task.FaultKind) int {
+func (r *Repeat) turn(n int, kind sched.FaultKind) int {
 	if next := r.next(n, kind); next > 0 {
 		return next
 	}
@@ -94,7 +94,7 @@ func (r *Repeat) turn(n int, kind task.FaultKind) int {
 }
 
 // with adds a fault to those of the run.
-func (r *Repeat) with(f task.Fault) string {
+func (r *Repeat) with(f sched.Fault) string {
 	if r.Faults == "" {
 		return f.String()
 	}
@@ -109,7 +109,7 @@ const (
 
 // futures are a run and the same one with a fault, from the same beginning.
 type futures struct {
-	fault   task.Fault
+	fault   sched.Fault
 	at      int // the entry, by its position, after which they part
 	ran     [2]Ran
 	of      [2]story // their journals
@@ -123,7 +123,7 @@ type futures struct {
 }
 
 // newFutures compares a run with the one under a fault.
-func newFutures(was, is Ran, f task.Fault, at int) *futures {
+func newFutures(was, is Ran, f sched.Fault, at int) *futures {
 	fs := &futures{
 		fault: f, at: at, ran: [2]Ran{was, is}, of: [2]story{was.Journal, is.Journal},
 		command: was.Repeat.command(was.Repeat.with(f)), rows: align(was.Journal, is.Journal),

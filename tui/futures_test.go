@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -47,19 +47,19 @@ func movesRun(_ context.Context, faults string) (Ran, error) {
 	if faults == "lose the machine" {
 		return Ran{}, errors.New("no machine")
 	}
-	var wrong []task.Fault
+	var wrong []sched.Fault
 	if faults != "" {
 		var err error
-		if wrong, err = task.ParseFaults(faults); err != nil {
+		if wrong, err = sched.ParseFaults(faults); err != nil {
 			return Ran{}, err
 		}
 	}
 	r := &Repeat{Faults: faults, Under: movesRun, Command: "ramaworkshop run moves.go"}
-	j, plan := journal.NewRecorder(0, nil), task.NewPlan(1, wrong)
-	plan.Told = func(c task.Chance) { r.Chances = append(r.Chances, c) }
+	j, plan := journal.NewRecorder(0, nil), sched.NewPlan(1, wrong)
+	plan.Told = func(c sched.Chance) { r.Chances = append(r.Chances, c) }
 	old := runenv.Set(runenv.Settings{
-		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) task.Scheduler {
-			s := task.NewSim(1)
+		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) sched.Scheduler {
+			s := sched.NewSim(1)
 			s.Ordered, s.Plan = true, plan
 			return s
 		},
@@ -169,7 +169,7 @@ func TestFaultsHaveEntries(t *testing.T) {
 				continue
 			}
 			said = append(said, s.describe(e))
-			if hop := s.entry(e.Cause); e.Why != string(task.Stop) && (hop == nil || hop.Kind != journal.Hop || hop.To != e.Task) {
+			if hop := s.entry(e.Cause); e.Why != string(sched.Stop) && (hop == nil || hop.Kind != journal.Hop || hop.To != e.Task) {
 				t.Errorf("%s: entry %d is no hop to task %d", faults, e.Cause, e.Task)
 			}
 		}
@@ -213,7 +213,7 @@ func TestFuturesOfCutJournals(t *testing.T) {
 		t.Fatal(err)
 	}
 	was.Repeat.Cut, is.Repeat.Cut = "There were more.", "There were more."
-	fs := newFutures(was, is, task.Fault{Kind: task.Lose, Task: task.AnyTask, N: 1}, 1)
+	fs := newFutures(was, is, sched.Fault{Kind: sched.Lose, Task: sched.AnyTask, N: 1}, 1)
 	if len(fs.places) > 0 || len(fs.same) > 0 || !strings.Contains(fs.outcome[0], "is unknown, because the journal is truncated") {
 		t.Errorf("told of the end: %v, %v, %v", fs.places, fs.same, fs.outcome)
 	}

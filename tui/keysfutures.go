@@ -5,20 +5,20 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
 // faultChoices are what can go wrong, with their keys.
 var faultChoices = []struct {
-	kind       task.FaultKind
+	kind       sched.FaultKind
 	key, does  string
 	impossible string // why it cannot be at an entry
 }{
-	{task.Stop, "s", "simulate a crash and restart at this entry; in-memory state is lost",
+	{sched.Stop, "s", "simulate a crash and restart at this entry; in-memory state is lost",
 		"Cannot crash here: no durable write at this entry."},
-	{task.Lose, "l", "drop this message so that it never reaches its task", notAHop},
-	{task.Double, "t", "deliver this message twice", notAHop},
-	{task.Delay, "d", "delay this message so that later messages overtake it", notAHop},
+	{sched.Lose, "l", "drop this message so that it never reaches its task", notAHop},
+	{sched.Double, "t", "deliver this message twice", notAHop},
+	{sched.Delay, "d", "delay this message so that later messages overtake it", notAHop},
 }
 
 const notAHop = "This entry is not a hop between tasks, so there is no message to lose, duplicate or delay."
@@ -52,12 +52,12 @@ func faultKeys() []*action {
 		id: "fault.next", keys: []string{"n"}, in: onFaults, short: "next hop", rank: 2,
 		long: "go to the next hop between tasks (after the last hop, go to the first)",
 		why: func(m *model) string {
-			if m.bench.repeat.turn(m.bench.travel.n, task.Lose) == 0 {
+			if m.bench.repeat.turn(m.bench.travel.n, sched.Lose) == 0 {
 				return "This run has no hops between tasks."
 			}
 			return ""
 		},
-		do: func(m *model) tea.Cmd { m.bench.goTo(m.bench.repeat.turn(m.bench.travel.n, task.Lose)); return nil },
+		do: func(m *model) tea.Cmd { m.bench.goTo(m.bench.repeat.turn(m.bench.travel.n, sched.Lose)); return nil },
 	}, &action{
 		id: "fault.again", keys: []string{"f"}, in: onFaults, short: "compare", rank: 3,
 		long: "reopen the last comparison",
@@ -131,7 +131,7 @@ func (m *model) faultReason() string {
 // same one.
 func (m *model) openFaults() tea.Cmd {
 	if m.bench.repeat.Chances == nil {
-		return m.startFuture(task.Fault{})
+		return m.startFuture(sched.Fault{})
 	}
 	m.lay(&overlay{kind: onFaults, title: "Inject a fault", text: m.faultLines})
 	return nil
@@ -184,7 +184,7 @@ type futureMsg struct {
 }
 
 // startFuture runs what is shown once more, with a fault, or without one event by event.
-func (m *model) startFuture(f task.Fault) tea.Cmd {
+func (m *model) startFuture(f sched.Fault) tea.Cmd {
 	b := m.bench
 	b.stopMain()
 	ctx, cancel := context.WithCancel(m.jobs.ctx)
@@ -219,7 +219,7 @@ func (b *bench) run() Ran {
 }
 
 // future runs it again with a fault at an entry, and compares both.
-func (r Ran) future(ctx context.Context, f task.Fault, at int) (*futures, error) {
+func (r Ran) future(ctx context.Context, f sched.Fault, at int) (*futures, error) {
 	is, err := r.Repeat.Under(ctx, r.Repeat.with(f))
 	if err != nil {
 		return nil, err

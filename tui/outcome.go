@@ -4,20 +4,20 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
 // What a fault has changed, in sentences: as far as the journals of both runs tell it.
 
 // when is the beginning of a sentence about what comes of a fault.
-func when(f task.Fault) string {
+func when(f sched.Fault) string {
 	hop := "hop " + itoa(f.N)
 	switch f.Kind {
-	case task.Lose:
+	case sched.Lose:
 		return "If " + hop + " is lost,"
-	case task.Double:
+	case sched.Double:
 		return "If " + hop + " is duplicated,"
-	case task.Delay:
+	case sched.Delay:
 		return "If " + hop + " is delayed,"
 	}
 	return "If task " + itoa(f.Task) + " crashes after write " + itoa(f.N) + ","
@@ -27,11 +27,11 @@ func when(f task.Fault) string {
 func (f *futures) head() string {
 	hop := "with hop " + itoa(f.fault.N)
 	switch f.fault.Kind {
-	case task.Lose:
+	case sched.Lose:
 		return hop + " lost"
-	case task.Double:
+	case sched.Double:
 		return hop + " duplicated"
-	case task.Delay:
+	case sched.Delay:
 		return hop + " delayed"
 	}
 	return "with task " + itoa(f.fault.Task) + " crashing after write " + itoa(f.fault.N)

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -19,7 +19,7 @@ func countsRun(t *testing.T, micro bool, faults string) Ran {
 	t.Helper()
 	countsMu.Lock()
 	defer countsMu.Unlock()
-	wrong, err := task.ParseFaults(faults)
+	wrong, err := sched.ParseFaults(faults)
 	if err != nil && faults != "" {
 		t.Fatal(err)
 	}
@@ -39,10 +39,10 @@ func countsRun(t *testing.T, micro bool, faults string) Ran {
 		s.DeclarePState("$$counts", rama.MapSchema(rama.String, rama.Long))
 		s.Source("*words", "*word", body...)
 	})
-	j, plan := journal.NewRecorder(0, nil), task.NewPlan(1, wrong)
+	j, plan := journal.NewRecorder(0, nil), sched.NewPlan(1, wrong)
 	defer runenv.Set(runenv.Set(runenv.Settings{
-		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) task.Scheduler {
-			s := task.NewSim(1)
+		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) sched.Scheduler {
+			s := sched.NewSim(1)
 			s.Ordered, s.Plan = true, plan
 			return s
 		},
@@ -69,18 +69,18 @@ func countsRun(t *testing.T, micro bool, faults string) Ran {
 func TestOutcomeNamesTheCause(t *testing.T) {
 	for _, c := range []struct {
 		micro bool
-		fault task.Fault
+		fault sched.Fault
 		want  []string
 	}{
-		{false, task.Fault{Kind: task.Lose, Task: task.AnyTask, N: 1}, []string{
+		{false, sched.Fault{Kind: sched.Lose, Task: sched.AnyTask, N: 1}, []string{
 			"If hop 1 is lost, the program fails because an append returned an error.",
 			"The append of *words #0 of task", "When the run ends, $$counts › \"word",
 		}},
-		{true, task.Fault{Kind: task.Double, Task: task.AnyTask, N: 2}, []string{
+		{true, sched.Fault{Kind: sched.Double, Task: sched.AnyTask, N: 2}, []string{
 			"If hop 2 is duplicated, every PState ends up the same as in the original run.",
 			"The duplicate was dropped: a microbatch processes each message exactly once.",
 		}},
-		{false, task.Fault{Kind: task.Double, Task: task.AnyTask, N: 2}, []string{"If hop 2 is duplicated, $$counts › \"word"}},
+		{false, sched.Fault{Kind: sched.Double, Task: sched.AnyTask, N: 2}, []string{"If hop 2 is duplicated, $$counts › \"word"}},
 	} {
 		is := countsRun(t, c.micro, c.fault.String())
 		was, at, hops := countsRun(t, c.micro, ""), 0, 0

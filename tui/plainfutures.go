@@ -3,7 +3,7 @@ package tui
 import (
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -145,7 +145,7 @@ func (p *plain) future([]string) error {
 }
 
 // nextChance says where the next place is for a fault.
-func nextChance(r *Repeat, t *travel, kind task.FaultKind) string {
+func nextChance(r *Repeat, t *travel, kind sched.FaultKind) string {
 	say, n := " Try entry ", r.next(t.n, kind)
 	if n == 0 {
 		say, n = " Go back to entry ", r.next(0, kind)

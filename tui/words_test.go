@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -64,8 +64,8 @@ func recorded() (j *journal.Recorder, undo func()) {
 	countsMu.Lock()
 	j = journal.NewRecorder(0, nil)
 	old := runenv.Set(runenv.Settings{
-		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(seed uint64) task.Scheduler {
-			s := task.NewSim(seed)
+		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(seed uint64) sched.Scheduler {
+			s := sched.NewSim(seed)
 			s.Ordered = true
 			return s
 		},

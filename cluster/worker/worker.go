@@ -18,6 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/remote"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/storage"
@@ -394,7 +395,7 @@ func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	for _, l := range w.host.Links() {
 		_ = l.Room(ctx, 0)
 	}
-	if errors.Is(err, task.ErrEndless) { // Close would wait for it
+	if errors.Is(err, sched.ErrEndless) { // Close would wait for it
 		w.end()
 		w.host.Close()
 		return err

@@ -17,7 +17,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -55,7 +55,7 @@ func newRun(f *flags) *cobra.Command {
 			case set("seeds") && o.Histories < 1:
 				return errors.New("--seeds must be at least 1")
 			case set("faults") && strings.Trim(o.Faults, "; ") == "":
-				_, err := task.ParseFaults("")
+				_, err := sched.ParseFaults("")
 				return err
 			case !set("seeds") && set("seed"):
 				o.Histories = 1

@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -187,7 +187,7 @@ func repeat(file, text string, o program.RunOptions, out *program.Outcome) *tui.
 		Command: "ramaworkshop run " + shellPath(file),
 	}
 	if o.Ordered && r.Chances == nil {
-		r.Chances = []task.Chance{}
+		r.Chances = []sched.Chance{}
 	}
 	r.Under = func(ctx context.Context, faults string) (tui.Ran, error) {
 		now, err := textfile.ReadFile(file)

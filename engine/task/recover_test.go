@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -14,7 +15,7 @@ import (
 
 // twoWorkers is a scheduler of two threads with a store each, as two workers have. The test runs their turns.
 type twoWorkers struct {
-	task.Pool
+	sched.Pool
 	t       *testing.T
 	now     int64
 	starts  uint64
@@ -27,7 +28,7 @@ type twoWorkers struct {
 // onTwoWorkers launches a module with two tasks.
 func onTwoWorkers(t *testing.T, define func(*Setup, *Topologies)) (*twoWorkers, *Cluster) {
 	w := &twoWorkers{t: t, now: 1000}
-	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return w }, Seed: 1})
+	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return w }, Seed: 1})
 	c := NewCluster()
 	runenv.Set(old)
 	t.Cleanup(func() { c.Close() })
@@ -43,7 +44,7 @@ func (w *twoWorkers) NowMillis() int64    { return w.now }
 func (w *twoWorkers) Send(m task.Message) { w.in[m.Dest()] = append(w.in[m.Dest()], m) }
 func (w *twoWorkers) Stop(error) error    { return w.envs[1].DB.Close() }
 
-func (w *twoWorkers) Start(env *task.Env) (_ task.Pool, err error) {
+func (w *twoWorkers) Start(env *task.Env) (_ sched.Pool, err error) {
 	env.Failed = func(f task.FailedAttempt) { w.failed = append(w.failed, f) }
 	w.envs = [2]task.Env{*env, *env}
 	if w.envs[1].DB, err = storage.Open(storage.Options{}); err != nil {
@@ -60,7 +61,7 @@ func (w *twoWorkers) restart(i int) {
 	w.starts++
 	env := &w.envs[i]
 	env.First, env.Began, env.Seed = w.starts<<13, w.now, w.starts
-	th, err := task.OpenThread(env, i)
+	th, err := sched.OpenThread(env, i)
 	if err != nil {
 		w.t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -42,7 +43,7 @@ func TestThreadScripts(t *testing.T) {
 	for _, f := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(f), ".txt"), func(t *testing.T) {
 			s := &script{t: t, now: 1000}
-			old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return s }, Seed: 1})
+			old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return s }, Seed: 1})
 			c := rama.NewCluster()
 			runenv.Set(old)
 			defer c.Close()
@@ -66,7 +67,7 @@ type script struct {
 
 // scripted is the threads of a module with their inboxes.
 type scripted struct {
-	task.Pool // nil: the scripts use only Send and Stop
+	sched.Pool // nil: the scripts use only Send and Stop
 
 	s       *script
 	env     *task.Env
@@ -185,12 +186,12 @@ func (s *script) Wait(_ context.Context, f *task.Future) (any, error) {
 }
 
 // Start implements task.Scheduler.
-func (s *script) Start(env *task.Env) (task.Pool, error) {
+func (s *script) Start(env *task.Env) (sched.Pool, error) {
 	g := &scripted{s: s, env: env, in: make([][]task.Message, env.Program.Threads)}
 	env.Post = g.send
 	env.Began = s.now
 	for i := range env.Program.Threads {
-		th, err := task.OpenThread(env, i)
+		th, err := sched.OpenThread(env, i)
 		if err != nil {
 			return nil, err
 		}
@@ -243,7 +244,7 @@ func (g *scripted) turn(i int, crash string) {
 func (g *scripted) again(i int, b *storage.Batch) {
 	b.Close()
 	g.env.Began = g.s.now
-	th, err := task.OpenThread(g.env, i)
+	th, err := sched.OpenThread(g.env, i)
 	if err != nil {
 		g.s.t.Fatal(err)
 	}

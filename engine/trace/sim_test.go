@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -46,9 +47,9 @@ func clicks(t *testing.T) *engine.Module {
 }
 
 // run appends clicks in a simulation, lets all of them be processed, and returns the traces.
-func run(t *testing.T, seed uint64, oneIn int64, faults task.Faults) ([]trace.Trace, task.Had, int64) {
+func run(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.Trace, sched.Had, int64) {
 	t.Helper()
-	sim := task.NewSim(seed)
+	sim := sched.NewSim(seed)
 	sim.Faults = faults
 	c, err := engine.New(engine.Config{Scheduler: sim, Seed: seed})
 	if err != nil {
@@ -118,7 +119,7 @@ func tell(of trace.Trace) string {
 
 // The way of a record leads over topologies and tasks, and on to the record that its event appends.
 func TestWay(t *testing.T) {
-	got, _, _ := run(t, 1, 1, task.Faults{})
+	got, _, _ := run(t, 1, 1, sched.Faults{})
 	var b strings.Builder
 	for _, tr := range got[len(got)-2:] {
 		b.WriteString(tell(tr))
@@ -146,10 +147,10 @@ func TestWay(t *testing.T) {
 
 // Whatever goes wrong, the same seed leaves the same traces, and each of them says how it went.
 func TestSimFaults(t *testing.T) {
-	var all task.Had
+	var all sched.Had
 	said := map[string]int{}
 	for seed := uint64(1); seed <= suite.Size[uint64](15, 60); seed++ {
-		faults := task.Faults{Drop: 0.15, Duplicate: 0.15, Restart: 0.02, Crash: 0.01, Tell: seed%2 == 0}
+		faults := sched.Faults{Drop: 0.15, Duplicate: 0.15, Restart: 0.02, Crash: 0.01, Tell: seed%2 == 0}
 		got, had, turns := run(t, seed, 1, faults)
 		all = all.Plus(had)
 		if again, _, _ := run(t, seed, 1, faults); !reflect.DeepEqual(got, again) {
@@ -220,7 +221,7 @@ func senseless(tr trace.Trace, said map[string]int) string {
 // trace in each, which leads back, though only the first module was asked for traces.
 func TestWayOverModules(t *testing.T) {
 	ctx := t.Context()
-	c, err := engine.New(engine.Config{Scheduler: task.NewSim(3), Seed: 3})
+	c, err := engine.New(engine.Config{Scheduler: sched.NewSim(3), Seed: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -252,7 +253,7 @@ func TestWayOverModules(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c.Scheduler().(*task.Sim).Advance(10_000)
+	c.Scheduler().(*sched.Sim).Advance(10_000)
 	traces, sent := map[string][]trace.Trace{}, map[uint64]trace.Record{}
 	for _, module := range []string{"First", "Last", "Beside"} {
 		part, err := c.Part(module)
@@ -303,7 +304,7 @@ func TestWayOverModules(t *testing.T) {
 func TestMirrors(t *testing.T) {
 	ctx := t.Context()
 	for _, tasks := range []int{1, 2, 4, 8} {
-		sim := task.NewSim(uint64(tasks))
+		sim := sched.NewSim(uint64(tasks))
 		c, err := engine.New(engine.Config{Scheduler: sim, Seed: 5})
 		if err != nil {
 			t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -47,7 +47,7 @@ func TestLateBatch(t *testing.T) { simtest.One(t, 454, board) }
 // A runner started again while its topology applied a microbatch. A task had told only the one before of its records.
 func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, board) }
 
-func board(t *testing.T, seed int64, sim *task.Sim) {
+func board(t *testing.T, seed int64, sim *sched.Sim) {
 	b, err := OpenBoard(t.Context(), "")
 	for simtest.Unsure(err) {
 		b, err = OpenBoard(t.Context(), "")

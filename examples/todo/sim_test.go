@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -19,7 +19,7 @@ import (
 // All nine handlers under everything that can go wrong: once it is quiet, the owners of lists and the lists
 // of users agree; what was acknowledged is there; and what a client reads never goes back.
 func TestSimTodo(t *testing.T) {
-	simtest.Each(t, func(t *testing.T, seed int64, sim *task.Sim) {
+	simtest.Each(t, func(t *testing.T, seed int64, sim *sched.Sim) {
 		c := newSimClient(t, seed, sim)
 		for range 25 {
 			c.send(1 + c.rng.IntN(3))
@@ -54,7 +54,7 @@ func TestSimAgain(t *testing.T) {
 
 // told is the journal of a seed.
 func told(t *testing.T, seed int64) (out []string) {
-	simtest.One(t, seed, func(t *testing.T, seed int64, sim *task.Sim) {
+	simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
 		c := newSimClient(t, seed, sim)
 		for range 10 {
 			c.send(3)
@@ -90,7 +90,7 @@ type simClient struct {
 
 var errBroken = errors.New("an event that fails by itself")
 
-func newSimClient(t *testing.T, seed int64, sim *task.Sim) *simClient {
+func newSimClient(t *testing.T, seed int64, sim *sched.Sim) *simClient {
 	c := &simClient{
 		t: t, rng: rand.New(rand.NewPCG(uint64(seed), 3)), journal: journal.NewRecorder(1<<30, nil),
 		names: newHistory(),

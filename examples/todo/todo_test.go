@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -137,9 +137,9 @@ func TestLeftMeanwhile(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			fails := -1 // how many events of a first attempt begin before one fails
-			sim := task.NewSim(1)
+			sim := sched.NewSim(1)
 			old := runenv.Set(runenv.Settings{
-				Scheduler: func(uint64) task.Scheduler { return sim }, Seed: 1,
+				Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: 1,
 				Fail: func(topology string, attempt int) error {
 					if topology != "core" || attempt > 0 {
 						return nil

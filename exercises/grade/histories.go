@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -44,10 +44,10 @@ func (h History) Options() string {
 // In runs a program in a history, and returns its error. From then on the journal has this run alone, and so has the
 // verdict's output. A history that forgets is not recorded: who looks at the PStates would find nothing in them.
 func (t *T) In(h History, program func(ctx context.Context) error) error {
-	var faults []task.Fault
+	var faults []sched.Fault
 	if h.Faults != "" {
 		var err error
-		if faults, err = task.ParseFaults(h.Faults); err != nil {
+		if faults, err = sched.ParseFaults(h.Faults); err != nil {
 			return err
 		}
 	}
@@ -74,7 +74,7 @@ func (t *T) recordAnew() {
 func (t *T) Histories(
 	n int, faults string, program func(ctx context.Context) error,
 ) (failed History, happened int, err error) {
-	wrong, err := task.ParseFaults(faults)
+	wrong, err := sched.ParseFaults(faults)
 	if err != nil {
 		return History{}, 0, err
 	}
@@ -92,14 +92,14 @@ func (t *T) Histories(
 			return h, happened, t.ctx.Err()
 		}
 		end := time.Now().Add(shortening)
-		fs = task.Shorten(fs, func(with []task.Fault) bool {
+		fs = sched.Shorten(fs, func(with []sched.Fault) bool {
 			if time.Now().After(end) {
 				return false
 			}
 			_, err := t.history(h, with, false, program)
 			return err != nil && t.ctx.Err() == nil
 		})
-		h.Faults = task.FaultWords(task.ReproducingFaults(fs, wrong))
+		h.Faults = sched.FaultWords(sched.ReproducingFaults(fs, wrong))
 		return h, happened, t.In(h, program)
 	}
 	return History{}, happened, nil
@@ -107,8 +107,8 @@ func (t *T) Histories(
 
 // history runs a program in simulations that go by a seed, as "ramaworkshop run --seed" does.
 func (t *T) history(
-	h History, faults []task.Fault, recorded bool, program func(ctx context.Context) error,
-) (happened []task.Fault, err error) {
+	h History, faults []sched.Fault, recorded bool, program func(ctx context.Context) error,
+) (happened []sched.Fault, err error) {
 	ctx, cancel := context.WithCancel(t.ctx)
 	if h.Forgets {
 		ctx, cancel = context.WithTimeout(t.ctx, patience)
@@ -122,9 +122,9 @@ func (t *T) history(
 	if h.Forgets {
 		env.Forget = func(string) bool { return true }
 	}
-	plan := task.NewPlan(env.Seed, faults)
-	env.Scheduler = func(seed uint64) task.Scheduler {
-		s := task.NewSim(seed)
+	plan := sched.NewPlan(env.Seed, faults)
+	env.Scheduler = func(seed uint64) sched.Scheduler {
+		s := sched.NewSim(seed)
 		s.Plan = plan
 		return s
 	}

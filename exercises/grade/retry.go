@@ -5,7 +5,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
 var errInterrupted = errors.New("the machine crashed before this event started")
@@ -28,7 +28,7 @@ func (t *T) failing(topology string, attempt int) error {
 	t.attempts[topology] = max(t.attempts[topology], attempt)
 	if t.slow > 0 {
 		for _, s := range t.sims {
-			s.Faults = task.Faults{Delay: 1, MaxDelay: t.slow.Milliseconds()}
+			s.Faults = sched.Faults{Delay: 1, MaxDelay: t.slow.Milliseconds()}
 		}
 	}
 	if t.fail == 0 || attempt > t.first[topology] {
@@ -57,15 +57,15 @@ func (t *T) Slow(most time.Duration) {
 		s.Gate = nil
 		if most > 0 {
 			s.Gate = func() bool { // the next turn may have no event
-				s.Faults = task.Faults{}
+				s.Faults = sched.Faults{}
 				return true
 			}
 		}
 	}
 }
 
-func (t *T) simulate(seed uint64) task.Scheduler {
-	s := task.NewSim(seed)
+func (t *T) simulate(seed uint64) sched.Scheduler {
+	s := sched.NewSim(seed)
 	t.attempts = map[string]int{}
 	t.sims = append(t.sims, s)
 	return s

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -23,7 +23,7 @@ type T struct {
 	finding  *finding
 	slips    slips
 
-	sims []*task.Sim
+	sims []*sched.Sim
 	fold *journal.Fold
 	fail int // which of the next events of first attempts fails, 0 for none
 	slow time.Duration

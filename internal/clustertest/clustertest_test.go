@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
@@ -292,7 +293,7 @@ func TestLeaveEndless(t *testing.T) {
 		waits = append(waits, p)
 	}
 	heldBy(t, part, task.Busy{Topology: "s", Depot: "*d"})
-	if err := c.Leave(t.Context(), "Endless", false); !errors.Is(err, task.ErrEndless) {
+	if err := c.Leave(t.Context(), "Endless", false); !errors.Is(err, sched.ErrEndless) {
 		t.Errorf("it leaves with %v", err)
 	}
 	for i, w := range waits {

@@ -71,6 +71,7 @@ var floors = map[string]int{
 	"engine/placement":       1,
 	"internal/textfile":      1,
 	"internal/plural":        1,
+	"engine/sched":           2,
 	"cmd/ramaworkshop":       8,
 
 	// Tools of the repository: they may read everything, and nothing imports them.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -20,7 +20,7 @@ type Settings struct {
 	// Stdout takes what Println prints; nil means the process's own.
 	Stdout io.Writer
 	// Scheduler makes the scheduler of each new cluster; nil means a real one.
-	Scheduler func(seed uint64) task.Scheduler
+	Scheduler func(seed uint64) sched.Scheduler
 	// Seed is the seed of clusters that are given none; 0 means a random one.
 	Seed uint64
 	// Journal records what clusters do; nil records nothing.
@@ -56,8 +56,8 @@ type Settings struct {
 	// Time is the clock that a program moves by hand; nil without one. StartTime sets it.
 	Time *Time
 
-	clock *task.Sim // what NowMillis goes by, nil for Time or the machine
-	tests int       // how many TestPStates the journal has
+	clock *sched.Sim // what NowMillis goes by, nil for Time or the machine
+	tests int        // how many TestPStates the journal has
 }
 
 var (

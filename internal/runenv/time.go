@@ -5,14 +5,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
 // Time is a clock that only moves when it is told to, and the simulations that go by it.
 type Time struct {
 	mu    sync.Mutex
 	now   int64
-	sims  []*task.Sim
+	sims  []*sched.Sim
 	ended bool
 }
 
@@ -26,7 +26,7 @@ func StartTime() *Time {
 }
 
 // Add makes a simulation that has not begun go by the clock.
-func (t *Time) Add(s *task.Sim) {
+func (t *Time) Add(s *sched.Sim) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.ended || slices.Contains(t.sims, s) {
@@ -78,14 +78,14 @@ func (t *Time) Close() {
 }
 
 // GoBy makes NowMillis go by the clock of a simulation.
-func GoBy(s *task.Sim) {
+func GoBy(s *sched.Sim) {
 	mu.Lock()
 	defer mu.Unlock()
 	current.clock = s
 }
 
 // Leave ends GoBy for a simulation that ends.
-func Leave(s *task.Sim) {
+func Leave(s *sched.Sim) {
 	mu.Lock()
 	defer mu.Unlock()
 	if current.clock == s {

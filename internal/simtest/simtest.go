@@ -10,6 +10,7 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
@@ -22,8 +23,8 @@ var (
 )
 
 // Faults are those of a seed: a little of everything, and of one kind more.
-func Faults(seed int64) task.Faults {
-	f := task.Faults{
+func Faults(seed int64) sched.Faults {
+	f := sched.Faults{
 		Crash: 0.005, Restart: 0.005, Drop: 0.01, Duplicate: 0.01, Delay: 0.1, MaxDelay: 50, Reorder: 0.3,
 		Clock: 0.002, Tell: seed%3 == 2,
 	}
@@ -45,13 +46,13 @@ func Faults(seed int64) task.Faults {
 }
 
 // Each runs f with every seed, until one fails. The clusters that f makes run in sim.
-func Each(t *testing.T, f func(t *testing.T, seed int64, sim *task.Sim)) {
+func Each(t *testing.T, f func(t *testing.T, seed int64, sim *sched.Sim)) {
 	t.Helper()
 	from, to := *firstSeed, *firstSeed+*allSeeds-1
 	if *oneSeed != 0 {
 		from, to = *oneSeed, *oneSeed
 	}
-	var all task.Had
+	var all sched.Had
 	for seed := from; seed <= to && !t.Failed(); seed++ {
 		all = all.Plus(One(t, seed, f))
 	}
@@ -63,13 +64,13 @@ func Each(t *testing.T, f func(t *testing.T, seed int64, sim *task.Sim)) {
 }
 
 // One runs f with one seed, which it names when f fails, and returns what went wrong.
-func One(t *testing.T, seed int64, f func(t *testing.T, seed int64, sim *task.Sim)) task.Had {
+func One(t *testing.T, seed int64, f func(t *testing.T, seed int64, sim *sched.Sim)) sched.Had {
 	t.Helper()
-	sim := task.NewSim(uint64(seed))
+	sim := sched.NewSim(uint64(seed))
 	sim.Faults = Faults(seed)
 	old := runenv.Get()
 	env := old
-	env.Scheduler, env.Seed = func(uint64) task.Scheduler { return sim }, uint64(seed)
+	env.Scheduler, env.Seed = func(uint64) sched.Scheduler { return sim }, uint64(seed)
 	runenv.Set(env)
 	defer runenv.Set(old)
 	defer func() {

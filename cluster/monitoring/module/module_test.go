@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -28,7 +28,7 @@ func start(t *testing.T) *running {
 	t.Helper()
 	r := &running{t: t}
 	r.clock.Store(20_000 * day)
-	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) task.Scheduler { return &task.Real{Now: r.clock.Load} }})
+	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return &sched.Real{Now: r.clock.Load} }})
 	r.Cluster = NewCluster()
 	runenv.Set(old)
 	t.Cleanup(func() { r.Close() })

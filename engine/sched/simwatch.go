@@ -1,23 +1,25 @@
-package task
+package sched
 
 import (
 	"errors"
 	"maps"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // simWatch is a client's watch in a simulation. Like the client of a real cluster, it hides a crash from the proxy and
 // registers the watch again when the thread has restarted.
 type simWatch struct {
 	g     *simPool
-	watch Watch // its Feed is the simWatch
-	to    Reply
+	watch task.Watch // its Feed is the simWatch
+	to    task.Reply
 	lost  bool // in a crash
 }
 
 // Answer implements Reply.
 func (w *simWatch) Answer(v any, err error) {
-	if errors.Is(err, ErrCrashed) {
+	if errors.Is(err, task.ErrCrashed) {
 		w.lost = true
 		return
 	}
@@ -28,9 +30,9 @@ func (w *simWatch) Answer(v any, err error) {
 }
 
 // trackWatch records the start or the end of a watch. It returns the message to send in place of m.
-func (g *simPool) trackWatch(m Message) Message {
+func (g *simPool) trackWatch(m task.Message) task.Message {
 	switch m := m.(type) {
-	case *Watch:
+	case *task.Watch:
 		w := &simWatch{g: g, watch: *m, to: m.Feed}
 		if old, ok := m.Feed.(*simWatch); ok { // from before a module update
 			w.to = old.to
@@ -38,7 +40,7 @@ func (g *simPool) trackWatch(m Message) Message {
 		w.watch.Feed = w
 		g.watches[m.ID] = w
 		return &w.watch
-	case *Unwatch:
+	case *task.Unwatch:
 		if !m.Resync {
 			delete(g.watches, m.ID)
 		}
@@ -48,7 +50,7 @@ func (g *simPool) trackWatch(m Message) Message {
 
 // rewatch registers the watches that a restarted thread lost. It does so at once, because a program that only reads
 // its proxy gives the simulation no further turns.
-func (g *simPool) rewatch(th *Thread) {
+func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {
 			w.lost = false

@@ -1,8 +1,10 @@
-package task
+package sched
 
 import (
 	"context"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // A program can hold the clock of a simulation and move it with Advance. Ticks, stream retries and timeouts follow that
@@ -105,7 +107,7 @@ func (s *Sim) hasMicrobatches() bool {
 }
 
 // threads yields the threads of all modules.
-func (s *Sim) threads(yield func(*Thread) bool) {
+func (s *Sim) threads(yield func(*task.Thread) bool) {
 	for _, g := range s.groups {
 		for _, t := range g.threads {
 			if !yield(t.th) {

@@ -1,10 +1,12 @@
-package task
+package sched
 
 import (
 	"container/heap"
 	"fmt"
 	"maps"
 	"sort"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // lane is a way to a thread, from a task or from what is outside: what is on it stays in order, and
@@ -14,7 +16,7 @@ type lane struct{ sender, to int }
 const everyTask = -1
 
 // laneOf is the way of a message, always the same one for a sender and a task.
-func (g *simPool) laneOf(sender int, m Message) lane {
+func (g *simPool) laneOf(sender int, m task.Message) lane {
 	own := lane{sender, m.Dest()}
 	alone, known := g.alone[own]
 	if !known {
@@ -32,14 +34,14 @@ func (g *simPool) laneOf(sender int, m Message) lane {
 func (s *Sim) happens(p float64) bool { return p > 0 && s.rng.Float64() < p }
 
 // post sends a message through the codec and the network.
-func (g *simPool) post(sender int, m Message) {
+func (g *simPool) post(sender int, m task.Message) {
 	s := g.sim
-	reply, n := ReplyOf(m), 1
-	if MayBeLost(g.env.Program, sender, m) {
+	reply, n := task.ReplyOf(m), 1
+	if task.MayBeLost(g.env.Program, sender, m) {
 		if s.happens(s.Faults.Drop) {
 			s.had.Drops++
 			if reply == nil || s.rng.IntN(2) == 0 {
-				Refuse(m, ErrLost)
+				task.Refuse(m, task.ErrLost)
 				return
 			}
 			reply = lostAnswer{reply}
@@ -50,7 +52,7 @@ func (g *simPool) post(sender int, m Message) {
 		}
 	}
 	var later int64
-	if hop, ok := m.(*Hop); ok && s.Plan != nil {
+	if hop, ok := m.(*task.Hop); ok && s.Plan != nil {
 		n, later = s.Plan.hop(hop.Cause)
 		if n > 1 && hop.Root.Topology >= len(g.env.Program.Streams) {
 			s.Plan.takesOnce()
@@ -62,8 +64,8 @@ func (g *simPool) post(sender int, m Message) {
 		g.wentWrong(hop.Task, hop.Cause, lost)
 	}
 	for range n {
-		out, err := CopyMessage(g.env.Program, m, reply)
-		switch failed := NotSent(m, err); {
+		out, err := task.CopyMessage(g.env.Program, m, reply)
+		switch failed := task.NotSent(m, err); {
 		case failed != nil:
 			out = failed
 		case err != nil && reply != nil:
@@ -80,13 +82,13 @@ func (g *simPool) post(sender int, m Message) {
 }
 
 // lostAnswer is the reply of a message that is answered in vain.
-type lostAnswer struct{ to Reply }
+type lostAnswer struct{ to task.Reply }
 
 // Answer implements Reply.
-func (r lostAnswer) Answer(any, error) { r.to.Answer(nil, ErrLost) }
+func (r lostAnswer) Answer(any, error) { r.to.Answer(nil, task.ErrLost) }
 
 // deliver puts a message into the inbox of its thread.
-func (g *simPool) deliver(l lane, out Message) {
+func (g *simPool) deliver(l lane, out task.Message) {
 	g.sim.sent++
 	t := g.threads[g.env.Program.ThreadOf(out.Dest())]
 	if _, ok := t.queues[l]; !ok {
@@ -114,7 +116,7 @@ type lateMessage struct {
 	at  int64
 	n   int
 	key lateKey
-	m   Message
+	m   task.Message
 }
 
 type latest []lateMessage
@@ -137,7 +139,7 @@ func (h *latest) Pop() any {
 }
 
 // delay keeps a message for a while, if the seed or the Plan says so, or if one before it is late.
-func (s *Sim) delay(g *simPool, l lane, m Message, late int64) bool {
+func (s *Sim) delay(g *simPool, l lane, m task.Message, late int64) bool {
 	key := lateKey{g, l, g.env.Program.ThreadOf(m.Dest())}
 	at := max(s.now+late, s.late.last[key])
 	if s.happens(s.Faults.Delay) {
@@ -168,7 +170,7 @@ func (s *Sim) arrive(until int64) {
 }
 
 // drop forgets the messages that gone says, and gives them to rest in order.
-func (l *late) drop(gone func(key lateKey) bool, rest func(m Message)) {
+func (l *late) drop(gone func(key lateKey) bool, rest func(m task.Message)) {
 	var keep, dropped latest
 	sort.Sort(l.h)
 	for _, m := range l.h {

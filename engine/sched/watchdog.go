@@ -1,10 +1,12 @@
-package task
+package sched
 
 import (
 	"errors"
 	"fmt"
 	"maps"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // stuck is how long a turn may take until somebody is told. Only a Go function in dataflow takes so long: the most
@@ -43,7 +45,7 @@ func (g *realPool) lookForStuck() {
 
 // Busy returns what holds the threads whose turn does not end within a time. It takes as long as the longest turn that
 // runs, up to that time.
-func (g *realPool) Busy(within time.Duration) []Busy {
+func (g *realPool) Busy(within time.Duration) []task.Busy {
 	held := map[*threadLoop]int{} // with the turn that runs
 	for _, w := range g.here {
 		if turn := w.turn(); turn > 0 {
@@ -63,7 +65,7 @@ func (g *realPool) Busy(within time.Duration) []Busy {
 		time.Sleep(min(pause, time.Until(end)))
 		maps.DeleteFunc(held, func(w *threadLoop, turn int) bool { return w.turn() != turn })
 	}
-	var out []Busy
+	var out []task.Busy
 	for _, w := range g.here {
 		if held[w] > 0 && !w.stores() {
 			out = append(out, w.th.Busy())

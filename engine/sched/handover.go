@@ -1,4 +1,4 @@
-package task
+package sched
 
 import (
 	"context"
@@ -6,14 +6,16 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // doorstep is where the messages of clients wait while a group hands over.
 type doorstep struct {
 	mu   sync.Mutex
 	on   bool
-	kept []Message
-	to   func(m Message)
+	kept []task.Message
+	to   func(m task.Message)
 }
 
 // close lets what comes wait.
@@ -25,7 +27,7 @@ func (d *doorstep) close() {
 
 // take keeps a message, or passes it on where there is somebody; false when the group is not
 // handing over.
-func (d *doorstep) take(m Message) bool {
+func (d *doorstep) take(m task.Message) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch {
@@ -40,7 +42,7 @@ func (d *doorstep) take(m Message) bool {
 }
 
 // open gives to what has waited, and from now on what comes.
-func (d *doorstep) open(to func(m Message)) {
+func (d *doorstep) open(to func(m task.Message)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, m := range d.kept {
@@ -54,11 +56,11 @@ func (d *doorstep) open(to func(m Message)) {
 const drainLimit = 3 * time.Second
 
 // Retire implements Pool.
-func (g *realPool) Retire(ctx context.Context) (*Estate, error) {
+func (g *realPool) Retire(ctx context.Context) (*task.Estate, error) {
 	if err := g.drain(ctx, g.done); err != nil {
 		return nil, err
 	}
-	e := NewEstate(g.env)
+	e := task.NewEstate(g.env)
 	return e, g.end(handoffTo(e))
 }
 
@@ -72,7 +74,7 @@ func (g *realPool) drain(ctx context.Context, done func() bool) error {
 			g.door.open(g.push)
 			g.hold(false)
 			for _, w := range g.here {
-				w.push(&Resume{Task: w.th.ID})
+				w.push(&task.Resume{Task: w.th.ID})
 			}
 			return ctx.Err()
 		case <-time.After(time.Millisecond):
@@ -82,8 +84,8 @@ func (g *realPool) drain(ctx context.Context, done func() bool) error {
 }
 
 // handoffTo returns a function that adds a stopped thread's unhandled messages and waiting callers to e.
-func handoffTo(e *Estate) func(left []Message, th *Thread) {
-	return func(left []Message, th *Thread) {
+func handoffTo(e *task.Estate) func(left []task.Message, th *task.Thread) {
+	return func(left []task.Message, th *task.Thread) {
 		for _, m := range left {
 			e.Add(m)
 		}
@@ -95,7 +97,7 @@ func handoffTo(e *Estate) func(left []Message, th *Thread) {
 const endless = time.Second
 
 // Leave implements Pool.
-func (g *realPool) Leave(ctx context.Context, alone bool) (*Estate, error) {
+func (g *realPool) Leave(ctx context.Context, alone bool) (*task.Estate, error) {
 	done := g.done
 	if alone {
 		done = g.finished()
@@ -104,7 +106,7 @@ func (g *realPool) Leave(ctx context.Context, alone bool) (*Estate, error) {
 		return nil, err
 	}
 	g.halt()
-	e := NewEstate(g.env)
+	e := task.NewEstate(g.env)
 	late := time.After(endless)
 	var err error
 	for _, w := range g.here {
@@ -122,7 +124,7 @@ func (g *realPool) Leave(ctx context.Context, alone bool) (*Estate, error) {
 
 // forsake gives up a turn that does not end: nothing of it is stored, so its messages can run elsewhere. It returns
 // false when the turn has ended after all.
-func (w *threadLoop) forsake(e *Estate) bool {
+func (w *threadLoop) forsake(e *task.Estate) bool {
 	for !w.fate.CompareAndSwap(open, forsaken) { // it is being stored
 		select {
 		case <-w.over:
@@ -157,10 +159,10 @@ func (g *realPool) finished() func() bool {
 }
 
 // Pass implements Pool.
-func (g *realPool) Pass(e *Estate, to func(m Message) error) {
-	pass := func(m Message) {
+func (g *realPool) Pass(e *task.Estate, to func(m task.Message) error) {
+	pass := func(m task.Message) {
 		if err := to(m); err != nil {
-			Refuse(m, err)
+			task.Refuse(m, err)
 		}
 	}
 	for _, m := range e.Drain() {
@@ -198,7 +200,7 @@ func (g *realPool) quiet() bool {
 }
 
 // Retire implements Pool: what can run without time going on is run before.
-func (g *simPool) Retire(context.Context) (*Estate, error) {
+func (g *simPool) Retire(context.Context) (*task.Estate, error) {
 	g.sim.mu.Lock()
 	g.sim.handing++ // who waits at the door is not stuck
 	g.sim.mu.Unlock()
@@ -209,20 +211,20 @@ func (g *simPool) Retire(context.Context) (*Estate, error) {
 	for _, t := range g.threads {
 		t.th.SetDraining(true)
 	}
-	e := NewEstate(g.env)
-	return e, g.end(nil, e.Add, func(th *Thread) { th.Handoff(e) })
+	e := task.NewEstate(g.env)
+	return e, g.end(nil, e.Add, func(th *task.Thread) { th.Handoff(e) })
 }
 
 // Leave implements Pool.
-func (g *simPool) Leave(ctx context.Context, _ bool) (*Estate, error) { return g.Retire(ctx) }
+func (g *simPool) Leave(ctx context.Context, _ bool) (*task.Estate, error) { return g.Retire(ctx) }
 
 // Pass implements Pool.
-func (g *simPool) Pass(e *Estate, to func(m Message) error) {
-	pass := func(m Message) {
+func (g *simPool) Pass(e *task.Estate, to func(m task.Message) error) {
+	pass := func(m task.Message) {
 		if err := to(m); err != nil {
 			g.sim.mu.Lock()
 			defer g.sim.mu.Unlock()
-			Refuse(m, err)
+			task.Refuse(m, err)
 		}
 	}
 	for _, m := range e.Drain() {

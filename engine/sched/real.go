@@ -1,4 +1,4 @@
-package task
+package sched
 
 import (
 	"context"
@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Real is the scheduler of production: a goroutine a thread, and the machine's clocks.
@@ -25,7 +27,7 @@ func (r *Real) NowMillis() int64 {
 }
 
 // Wait implements Scheduler.
-func (r *Real) Wait(ctx context.Context, f *Future) (any, error) {
+func (r *Real) Wait(ctx context.Context, f *task.Future) (any, error) {
 	select {
 	case <-f.Done():
 		return f.Result()
@@ -46,7 +48,7 @@ func (*Real) RealTime() bool { return true }
 func (*Real) InjectedFault() bool { return false }
 
 // Start implements Scheduler.
-func (r *Real) Start(env *Env) (Pool, error) {
+func (r *Real) Start(env *task.Env) (Pool, error) {
 	if env.Nanos = r.Nanos; env.Nanos == nil {
 		began := time.Now()
 		env.Nanos = func() int64 { return int64(time.Since(began)) }
@@ -70,8 +72,8 @@ func (r *Real) Start(env *Env) (Pool, error) {
 		g.loops[th.ID] = w
 	}
 	for _, w := range g.here {
-		w.out = make([][]Message, len(g.loops))
-		w.lanes = make([][]Message, (env.Program.Tasks+len(g.loops)-1)/len(g.loops))
+		w.out = make([][]task.Message, len(g.loops))
+		w.lanes = make([][]task.Message, (env.Program.Tasks+len(g.loops)-1)/len(g.loops))
 		g.running.Add(1)
 		go w.loop()
 	}
@@ -81,7 +83,7 @@ func (r *Real) Start(env *Env) (Pool, error) {
 
 type realPool struct {
 	clock   *Real
-	env     *Env
+	env     *task.Env
 	began   int64 // now is so much more than Env.Nanos
 	here    []*threadLoop
 	loops   []*threadLoop // by thread, nil for one of another process
@@ -99,44 +101,44 @@ const nanosPerMilli = int64(time.Millisecond)
 func (g *realPool) now() int64 { return g.began + g.env.Nanos()/nanosPerMilli }
 
 // Send implements Pool.
-func (g *realPool) Send(m Message) {
+func (g *realPool) Send(m task.Message) {
 	w := g.loopOf(m)
 	if w == nil {
 		g.push(m)
 	} else if !w.send(m) && !g.door.take(m) {
-		Refuse(m, g.why)
+		task.Refuse(m, g.why)
 	}
 }
 
 // Inspector implements Pool.
-func (g *realPool) Inspector(time.Time) Sender { return g }
+func (g *realPool) Inspector(time.Time) task.Sender { return g }
 
-func (g *realPool) loopOf(m Message) *threadLoop {
+func (g *realPool) loopOf(m task.Message) *threadLoop {
 	return g.loops[g.env.Program.ThreadOf(m.Dest())]
 }
 
 // push gives a message to its thread, wherever that runs.
-func (g *realPool) push(m Message) {
+func (g *realPool) push(m task.Message) {
 	if w := g.loopOf(m); w != nil {
 		w.push(m)
 		return
 	}
-	g.env.Transport.Send(g.env.Program.ThreadOf(m.Dest()), []Message{m})
+	g.env.Transport.Send(g.env.Program.ThreadOf(m.Dest()), []task.Message{m})
 }
 
 // Stop implements Pool.
 func (g *realPool) Stop(why error) error {
 	g.why = why
-	return g.end(func(left []Message, th *Thread) {
+	return g.end(func(left []task.Message, th *task.Thread) {
 		for _, m := range left {
-			Refuse(m, why)
+			task.Refuse(m, why)
 		}
 		th.Abort(why)
 	})
 }
 
 // end stops the workers, waits for them, and does what is left to do for each and its messages.
-func (g *realPool) end(last func(left []Message, th *Thread)) error {
+func (g *realPool) end(last func(left []task.Message, th *task.Thread)) error {
 	g.halt()
 	g.running.Wait()
 	return g.last(last)
@@ -152,7 +154,7 @@ func (g *realPool) halt() {
 }
 
 // last does what is left to do for the workers that have stopped, and their messages.
-func (g *realPool) last(last func(left []Message, th *Thread)) error {
+func (g *realPool) last(last func(left []task.Message, th *task.Thread)) error {
 	var first error
 	for _, w := range g.here {
 		if w.fate.Load() == forsaken {
@@ -173,10 +175,10 @@ func (g *realPool) last(last func(left []Message, th *Thread)) error {
 // threadLoop is a thread with its inbox and its goroutine.
 type threadLoop struct {
 	g   *realPool
-	th  *Thread
-	out [][]Message // to other threads, gathered over a turn
+	th  *task.Thread
+	out [][]task.Message // to other threads, gathered over a turn
 	// lanes are the messages of a turn, by task, and used those that have some.
-	lanes [][]Message
+	lanes [][]task.Message
 	used  []int
 	wake  chan struct{}
 	over  chan struct{} // closed when the loop has ended
@@ -184,7 +186,7 @@ type threadLoop struct {
 	timer *time.Timer
 
 	mu      sync.Mutex
-	in      []Message
+	in      []task.Message
 	waiting bool
 	held    bool // for clients
 	stopped bool
@@ -197,7 +199,7 @@ type threadLoop struct {
 
 	// fate decides whether what a turn does counts, and runs has its messages.
 	fate atomic.Int32
-	runs []Message
+	runs []task.Message
 }
 
 // The fates of a turn.
@@ -208,7 +210,7 @@ const (
 )
 
 // send is push for a client's message.
-func (w *threadLoop) send(m Message) bool {
+func (w *threadLoop) send(m task.Message) bool {
 	w.mu.Lock()
 	if w.stopped || w.held {
 		w.mu.Unlock()
@@ -226,7 +228,7 @@ func (w *threadLoop) send(m Message) bool {
 
 // push puts messages into the inbox and wakes the thread if it sleeps. When it has stopped they are
 // among those that are left.
-func (w *threadLoop) push(ms ...Message) {
+func (w *threadLoop) push(ms ...task.Message) {
 	w.mu.Lock()
 	if w.stopped {
 		if !w.emptied {
@@ -256,7 +258,7 @@ func (w *threadLoop) stop() {
 }
 
 // take waits for messages, or for a timer, and swaps the inbox for an empty one.
-func (w *threadLoop) take(spare []Message) (ms []Message, ok bool) {
+func (w *threadLoop) take(spare []task.Message) (ms []task.Message, ok bool) {
 	for {
 		w.mu.Lock()
 		if w.stopped {
@@ -310,8 +312,8 @@ func (w *threadLoop) cancelWait() {
 func (w *threadLoop) loop() {
 	defer w.g.running.Done()
 	defer close(w.over)
-	var spare []Message
-	answer := func(r Reply, v any, err error) { r.Answer(v, err) }
+	var spare []task.Message
+	answer := func(r task.Reply, v any, err error) { r.Answer(v, err) }
 	for {
 		runtime.Gosched()
 		ms, ok := w.take(spare)
@@ -338,7 +340,7 @@ func (w *threadLoop) loop() {
 
 // sort puts the messages of each task together, in the order in which they came: what they read and
 // write lies together, too.
-func (w *threadLoop) sort(ms []Message) {
+func (w *threadLoop) sort(ms []task.Message) {
 	if len(ms) < 2 {
 		return
 	}
@@ -360,14 +362,14 @@ func (w *threadLoop) sort(ms []Message) {
 }
 
 // deliver sends what a turn left to the inboxes of its threads, each at once.
-func (w *threadLoop) deliver(ms []Message) {
+func (w *threadLoop) deliver(ms []task.Message) {
 	for _, m := range ms {
-		if a, ok := m.(*Async); ok {
+		if a, ok := m.(*task.Async); ok {
 			go func() { a.Complete(runAsync(w.g.away, a)) }()
 			continue
 		}
-		if a, ok := m.(*Away); ok {
-			a.Deliver(w.g.env, Sender.Send)
+		if a, ok := m.(*task.Away); ok {
+			a.Deliver(w.g.env, task.Sender.Send)
 			continue
 		}
 		i := w.g.env.Program.ThreadOf(m.Dest())

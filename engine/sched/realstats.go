@@ -1,19 +1,21 @@
-package task
+package sched
 
 import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // lastStats holds the Stats that a thread reported last.
 type lastStats struct {
 	mu    sync.Mutex
-	last  Stats
+	last  task.Stats
 	asked chan struct{} // closed with the next answer; nil when nobody has asked for it
 }
 
-func (t *lastStats) report(s Stats) {
+func (t *lastStats) report(s task.Stats) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.last = s
@@ -29,18 +31,18 @@ func (w *threadLoop) ask() <-chan struct{} {
 	defer t.mu.Unlock()
 	if t.asked == nil {
 		t.asked = make(chan struct{})
-		defer w.push(&Measure{Task: w.th.ID, Report: t.report})
+		defer w.push(&task.Measure{Task: w.th.ID, Report: t.report})
 	}
 	return t.asked
 }
 
 // Stats implements Pool. It does not wait for a thread whose turn has already lasted longer than within.
-func (g *realPool) Stats(within time.Duration) []Stats {
+func (g *realPool) Stats(within time.Duration) []task.Stats {
 	var asked []<-chan struct{}
 	for _, w := range g.here {
 		asked = append(asked, w.ask())
 	}
-	out := make([]Stats, len(g.here))
+	out := make([]task.Stats, len(g.here))
 	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()
 	for i, w := range g.here {
@@ -80,7 +82,7 @@ var passed = func() chan struct{} {
 }()
 
 // addRunningTurn adds the unfinished turn to the last Stats of a thread that has not answered.
-func (w *threadLoop) addRunningTurn(t *Stats) {
+func (w *threadLoop) addRunningTurn(t *task.Stats) {
 	if t.Storing, t.For = w.stores(), w.th.TurnDuration(); t.Storing {
 		t.Stored.Sum += t.For
 		return

@@ -1,6 +1,10 @@
-package task
+package sched
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
 
 // goesOn reports whether time passes by itself. In a stepper's order it does not before something has gone wrong, so
 // that a run is up to there what it is without faults.
@@ -30,12 +34,12 @@ func (g *simPool) owes() bool {
 func (g *simPool) Stop(why error) error {
 	g.sim.mu.Lock()
 	defer g.sim.mu.Unlock()
-	return g.end(why, func(m Message) { Refuse(m, why) }, func(th *Thread) { th.Abort(why) })
+	return g.end(why, func(m task.Message) { task.Refuse(m, why) }, func(th *task.Thread) { th.Abort(why) })
 }
 
 // end runs what is on its way, and then does what is left to do for each message and thread; the
 // lock is held.
-func (g *simPool) end(why error, rest func(m Message), last func(th *Thread)) error {
+func (g *simPool) end(why error, rest func(m task.Message), last func(th *task.Thread)) error {
 	s, until := g.sim, g.sim.now+lastMillis
 	for n := 0; n < lastTurns && !s.ended; n++ {
 		if s.turn() {

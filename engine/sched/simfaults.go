@@ -1,9 +1,10 @@
-package task
+package sched
 
 import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Faults is what may go wrong in a simulation. Each is a probability. What a batch has stored stays: only
@@ -126,7 +127,7 @@ func (g *simPool) restart(i int) error {
 	t.die()
 	for to := range g.env.Program.Tasks {
 		if s.Faults.Tell && g.env.Program.ThreadOf(to) != i {
-			g.deliver(lane{FromClient, to}, &Broken{Task: to})
+			g.deliver(lane{task.FromClient, to}, &task.Broken{Task: to})
 		}
 	}
 	return g.begin(i)
@@ -159,8 +160,8 @@ func (g *simPool) wentWrong(task int, cause int64, lost []any) {
 }
 
 // hopOf is the entry of the hop that a message is, if it is one.
-func hopOf(m Message) []any {
-	if h, ok := m.(*Hop); ok && h.Cause != 0 {
+func hopOf(m task.Message) []any {
+	if h, ok := m.(*task.Hop); ok && h.Cause != 0 {
 		return []any{h.Cause}
 	}
 	return nil
@@ -178,7 +179,7 @@ func (t *simThread) hops() []any {
 }
 
 // crashed refuses what was on its way to a worker that died.
-func crashed(m Message) { Refuse(m, ErrCrashed) }
+func crashed(m task.Message) { task.Refuse(m, task.ErrCrashed) }
 
 // begin starts a thread again.
 func (g *simPool) begin(i int) error {

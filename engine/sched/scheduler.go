@@ -1,18 +1,20 @@
-package task
+package sched
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Scheduler decides when threads run their turns.
 type Scheduler interface {
 	// Start opens the local threads of a module and starts running them.
-	Start(env *Env) (Pool, error)
+	Start(env *task.Env) (Pool, error)
 	// Wait blocks until f has its answer or ctx is done.
-	Wait(ctx context.Context, f *Future) (any, error)
+	Wait(ctx context.Context, f *task.Future) (any, error)
 	// NowMillis returns the wall-clock time that tasks see, in milliseconds since 1970.
 	NowMillis() int64
 	// RealTime reports whether threads run by themselves, in real time. In a simulation they run only while a caller
@@ -24,26 +26,26 @@ type Scheduler interface {
 
 // Pool is the running threads of one module in this process.
 type Pool interface {
-	Sender
+	task.Sender
 	// Stop ends the threads after their current turns, and waits for them. Callers that are waiting for an answer, and
 	// later callers, receive the error why.
 	Stop(why error) error
 	// Retire gives in-flight work a limited time to finish, and then stops the threads. It returns the callers that are
 	// still waiting. New messages are queued until Pass. If ctx is done first, the threads resume.
-	Retire(ctx context.Context) (*Estate, error)
+	Retire(ctx context.Context) (*task.Estate, error)
 	// Leave is Retire for a process that is about to exit and be replaced. alone means that the module's other
 	// processes keep running. After ErrEndless, the process must exit without calling Stop.
-	Leave(ctx context.Context, alone bool) (*Estate, error)
+	Leave(ctx context.Context, alone bool) (*task.Estate, error)
 	// Pass calls to with the messages in e, then with those queued since Retire, and then with every later message. If
 	// to returns an error, that error is the message's answer.
-	Pass(e *Estate, to func(m Message) error)
+	Pass(e *task.Estate, to func(m task.Message) error)
 	// Busy describes the threads whose current turn does not end within the given time.
-	Busy(within time.Duration) []Busy
+	Busy(within time.Duration) []task.Busy
 	// Stats returns the counters of the threads. It waits at most the given time for them.
-	Stats(within time.Duration) []Stats
+	Stats(within time.Duration) []task.Stats
 	// Inspector returns a Sender for read-only messages. In a simulation, such a message runs between two turns and does
 	// not affect the run. A message that cannot run by the deadline gets no answer.
-	Inspector(deadline time.Time) Sender
+	Inspector(deadline time.Time) task.Sender
 }
 
 // Errors of a simulation in which a call cannot complete.
@@ -55,8 +57,8 @@ var (
 )
 
 // OpenThread runs the recovery of a thread's data, and then opens the thread.
-func OpenThread(env *Env, id int) (*Thread, error) {
-	b, err := Recover(env, id)
+func OpenThread(env *task.Env, id int) (*task.Thread, error) {
+	b, err := task.Recover(env, id)
 	if err != nil {
 		return nil, err
 	}
@@ -64,18 +66,18 @@ func OpenThread(env *Env, id int) (*Thread, error) {
 	if err := env.DB.Apply(b); err != nil {
 		return nil, err
 	}
-	return NewThread(env, id)
+	return task.NewThread(env, id)
 }
 
 // openThreads opens all local threads of a module, or none.
-func openThreads(env *Env) ([]*Thread, error) {
-	var out []*Thread
+func openThreads(env *task.Env) ([]*task.Thread, error) {
+	var out []*task.Thread
 	var err error
 	for i := 0; i < env.Program.Threads && err == nil; i++ {
 		if !env.IsLocal(i) {
 			continue
 		}
-		var th *Thread
+		var th *task.Thread
 		if th, err = OpenThread(env, i); err == nil {
 			out = append(out, th)
 		}
@@ -95,7 +97,7 @@ func openThreads(env *Env) ([]*Thread, error) {
 }
 
 // closeThread runs a thread's last turn.
-func closeThread(env *Env, th *Thread) error {
+func closeThread(env *task.Env, th *task.Thread) error {
 	b := th.Close()
 	defer b.Close()
 	return env.DB.Apply(b)
@@ -105,7 +107,7 @@ func closeThread(env *Env, th *Thread) error {
 const asyncLimit = 30 * time.Second
 
 // runAsync calls the function of an Async with a timeout.
-func runAsync(ctx context.Context, a *Async) (any, error) {
+func runAsync(ctx context.Context, a *task.Async) (any, error) {
 	ctx, cancel := context.WithTimeout(ctx, asyncLimit)
 	defer cancel()
 	v, err := a.Run(ctx)

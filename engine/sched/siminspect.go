@@ -1,6 +1,10 @@
-package task
+package sched
 
-import "time"
+import (
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
 
 // inspector is a module of a simulation for who only looks: what is asked of it is answered between two turns, and no
 // time passes for that, nothing is lost, and nobody's turn comes sooner or later.
@@ -10,10 +14,10 @@ type inspector struct {
 }
 
 // Send implements task.Sender.
-func (a *inspector) Send(m Message) {
+func (a *inspector) Send(m task.Message) {
 	a.sim.look(a.until, func() {
 		if a.over {
-			Refuse(m, ErrClosed)
+			task.Refuse(m, task.ErrClosed)
 			return
 		}
 		a.threads[a.env.Program.ThreadOf(m.Dest())].th.Inspect(m)
@@ -21,14 +25,14 @@ func (a *inspector) Send(m Message) {
 }
 
 // Inspector implements Pool.
-func (g *simPool) Inspector(until time.Time) Sender { return &inspector{g, until} }
+func (g *simPool) Inspector(until time.Time) task.Sender { return &inspector{g, until} }
 
 // Busy implements Pool. It returns nil, because a simulation can be inspected only between turns.
-func (g *simPool) Busy(time.Duration) []Busy { return nil }
+func (g *simPool) Busy(time.Duration) []task.Busy { return nil }
 
 // Stats returns what the threads have counted, nothing where a turn does not end within a time.
-func (g *simPool) Stats(within time.Duration) []Stats {
-	var out []Stats
+func (g *simPool) Stats(within time.Duration) []task.Stats {
+	var out []task.Stats
 	g.sim.look(time.Now().Add(within), func() {
 		for _, t := range g.threads {
 			if !g.over {

@@ -1,4 +1,4 @@
-package task
+package sched
 
 import (
 	"context"
@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Sim is the scheduler of tests, lessons and the stepper: one goroutine at a time, virtual
@@ -48,7 +50,7 @@ type Sim struct {
 // stray is a message of one module to another.
 type stray struct {
 	g *simPool // which sent it
-	m *Away
+	m *task.Away
 }
 
 // SimStart is where virtual time begins: 2025-01-01 00:00:00 UTC.
@@ -69,7 +71,7 @@ func (s *Sim) pass(to int64) {
 // simPool is the threads of one module in a simulation.
 type simPool struct {
 	sim     *Sim
-	env     *Env
+	env     *task.Env
 	threads []*simThread
 	alone   map[lane]bool // which pairs of a sender and a task have a lane of their own
 	over    bool          // it runs no more
@@ -83,13 +85,13 @@ type simPool struct {
 // several in any.
 type simThread struct {
 	g      *simPool
-	th     *Thread
+	th     *task.Thread
 	began  int64 // how far the time of day was ahead when it started: its own time still is
 	lanes  []lane
 	queues map[lane][]queued
 }
 
-func (g *simPool) inbox(th *Thread) *simThread {
+func (g *simPool) inbox(th *task.Thread) *simThread {
 	return &simThread{g: g, th: th, began: g.sim.ahead, queues: map[lane][]queued{}}
 }
 
@@ -101,13 +103,13 @@ func (t *simThread) nextTimer() (at int64, ok bool) {
 
 type queued struct {
 	n uint64 // when it was sent
-	m Message
+	m task.Message
 }
 
 // simAsync is a Go function of an Async that is to be called.
 type simAsync struct {
 	g *simPool
-	m *Async
+	m *task.Async
 }
 
 // NowMillis implements Scheduler.
@@ -120,13 +122,13 @@ func (*Sim) RealTime() bool { return false }
 func (s *Sim) InjectedFault() bool { return s.Plan != nil && len(s.Plan.Happened()) > 0 }
 
 // Start implements Scheduler.
-func (s *Sim) Start(env *Env) (Pool, error) {
+func (s *Sim) Start(env *task.Env) (Pool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	g := &simPool{sim: s, env: env, alone: map[lane]bool{}, watches: map[uint64]*simWatch{}}
-	env.Post = func(m Message) { // s.mu is held by whoever answers
+	env.Post = func(m task.Message) { // s.mu is held by whoever answers
 		if !g.over && !s.ended {
-			g.post(SenderOf(m), m)
+			g.post(task.SenderOf(m), m)
 		}
 	}
 	if !s.Ordered {
@@ -146,7 +148,7 @@ func (s *Sim) Start(env *Env) (Pool, error) {
 }
 
 // Wait implements Scheduler: it runs the simulation until the answer is there.
-func (s *Sim) Wait(ctx context.Context, f *Future) (any, error) {
+func (s *Sim) Wait(ctx context.Context, f *task.Future) (any, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	stalls := stallLimit{max: waitStalls}
@@ -164,7 +166,7 @@ func (s *Sim) Wait(ctx context.Context, f *Future) (any, error) {
 			return nil, err
 		}
 		if s.ended {
-			return nil, ErrClosed
+			return nil, task.ErrClosed
 		}
 		switch {
 		case s.turn():
@@ -319,39 +321,39 @@ func (s *Sim) turn() bool {
 	t.th.SetClock(now, s.now+s.ahead)
 	before, _ := t.g.env.Journal.Progress()
 	batch := t.th.Run(now, t.take())
-	task, stops := 0, false
+	stopTask, stops := 0, false
 	if s.Plan != nil {
 		last, _ := t.g.env.Journal.Progress()
-		task, stops = s.Plan.wrote(batch, t.g.env.Program.Tasks, before+1, last)
+		stopTask, stops = s.Plan.wrote(batch, t.g.env.Program.Tasks, before+1, last)
 	}
 	err := t.g.env.DB.Apply(batch)
 	if stops && err == nil {
 		s.had.Restarts++
 		// It has happened, and nobody hears of it.
 		var lost []any
-		for _, m := range t.th.Finish(nil, func(r Reply, _ any, _ error) { r.Answer(nil, ErrCrashed) }) {
+		for _, m := range t.th.Finish(nil, func(r task.Reply, _ any, _ error) { r.Answer(nil, task.ErrCrashed) }) {
 			lost = append(lost, hopOf(m)...)
 			crashed(m)
 		}
-		t.g.wentWrong(task, 0, append(lost, t.g.threads[t.g.env.Program.ThreadOf(task)].hops()...))
-		if err := t.g.restart(t.g.env.Program.ThreadOf(task)); err != nil {
+		t.g.wentWrong(stopTask, 0, append(lost, t.g.threads[t.g.env.Program.ThreadOf(stopTask)].hops()...))
+		if err := t.g.restart(t.g.env.Program.ThreadOf(stopTask)); err != nil {
 			panic("cannot restart a worker: " + err.Error())
 		}
 		return true
 	}
-	sends := t.th.Finish(err, func(r Reply, v any, err error) {
-		r.Answer(CopyAnswer(v, err))
+	sends := t.th.Finish(err, func(r task.Reply, v any, err error) {
+		r.Answer(task.CopyAnswer(v, err))
 	})
 	for _, m := range sends {
-		if a, ok := m.(*Async); ok {
+		if a, ok := m.(*task.Async); ok {
 			s.asyncs = append(s.asyncs, simAsync{t.g, a})
 			continue
 		}
-		if a, ok := m.(*Away); ok {
+		if a, ok := m.(*task.Away); ok {
 			t.g.sendAway(a)
 			continue
 		}
-		t.g.post(SenderOf(m), m)
+		t.g.post(task.SenderOf(m), m)
 	}
 	return true
 }
@@ -369,11 +371,11 @@ func (s *Sim) callAway(i int) {
 }
 
 // sendAway gives a message to another module; when that is being updated, later.
-func (g *simPool) sendAway(a *Away) {
-	a.Deliver(g.env, func(to Sender, m Message) {
+func (g *simPool) sendAway(a *task.Away) {
+	a.Deliver(g.env, func(to task.Sender, m task.Message) {
 		switch o := to.(*simPool); {
 		case o.stopped != nil:
-			Refuse(m, o.stopped)
+			task.Refuse(m, o.stopped)
 		case o.over:
 			g.sim.strays = append(g.sim.strays, stray{g, a})
 		default:
@@ -392,13 +394,13 @@ func (t *simThread) oldest() uint64 {
 }
 
 // take chooses what the thread finds in its inbox.
-func (t *simThread) take() []Message {
+func (t *simThread) take() []task.Message {
 	s := t.g.sim
 	n := 1
 	if total := t.waiting(); !s.Ordered && total > 1 {
 		n += s.rng.IntN(total)
 	}
-	var out []Message
+	var out []task.Message
 	for len(out) < n && len(t.lanes) > 0 {
 		i := 0
 		if s.Ordered {
@@ -432,7 +434,7 @@ func (t *simThread) waiting() int {
 }
 
 // Send implements Pool.
-func (g *simPool) Send(m Message) {
+func (g *simPool) Send(m task.Message) {
 	if g.held.Load() && g.door.take(m) { // without the lock of the simulation, which an heir may take
 		return
 	}
@@ -445,10 +447,10 @@ func (g *simPool) Send(m Message) {
 	defer g.sim.mu.Unlock()
 	switch {
 	case g.stopped != nil:
-		Refuse(m, g.stopped)
+		task.Refuse(m, g.stopped)
 	case g.sim.ended:
-		Refuse(m, ErrClosed)
+		task.Refuse(m, task.ErrClosed)
 	default:
-		g.post(FromClient, g.trackWatch(m))
+		g.post(task.FromClient, g.trackWatch(m))
 	}
 }
