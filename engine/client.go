@@ -70,7 +70,7 @@ type Pending interface {
 
 // appending is an append with its answer, in one piece of memory.
 type appending struct {
-	c *Cluster
+	c *Router
 	m task.Append
 	f task.Future
 }
@@ -82,7 +82,7 @@ func (a *appending) Wait(ctx context.Context) (any, error) { return a.c.sched.Wa
 func (a *appending) GiveUp() { a.f.GiveUp() }
 
 // depot finds a depot of a module.
-func (c *Cluster) depot(module, name string) (*running, int, error) {
+func (c *Router) depot(module, name string) (*running, int, error) {
 	r, err := c.module(module)
 	if err != nil {
 		return nil, 0, err
@@ -143,7 +143,7 @@ func notFound(module, what, name string, names []string) error {
 }
 
 // Append implements Client: the partitioner runs here.
-func (c *Cluster) Append(module, name string, v any, level task.AckLevel) (Pending, error) {
+func (c *Router) Append(module, name string, v any, level task.AckLevel) (Pending, error) {
 	r, err := c.module(module)
 	if err != nil && r != nil { // its workers cannot be reached
 		return nil, fmt.Errorf("%w: %w", task.ErrNotStored, err)
@@ -179,7 +179,7 @@ func (c *Cluster) Append(module, name string, v any, level task.AckLevel) (Pendi
 }
 
 // partition chooses the partition of a record.
-func (c *Cluster) partition(r *running, d *task.Depot, v any) (to int, key any, err error) {
+func (c *Router) partition(r *running, d *task.Depot, v any) (to int, key any, err error) {
 	n := r.prog.Partitions(d.Global)
 	if d.Global {
 		return 0, nil, nil
@@ -191,7 +191,7 @@ func (c *Cluster) partition(r *running, d *task.Depot, v any) (to int, key any, 
 }
 
 // DepotInfo implements Client.
-func (c *Cluster) DepotInfo(_ context.Context, module, name string) (int, error) {
+func (c *Router) DepotInfo(_ context.Context, module, name string) (int, error) {
 	r, i, err := c.depot(module, name)
 	if err != nil {
 		return 0, err
@@ -200,7 +200,7 @@ func (c *Cluster) DepotInfo(_ context.Context, module, name string) (int, error)
 }
 
 // depotPartition finds a partition of a depot.
-func (c *Cluster) depotPartition(module, name string, partition int) (*running, int, error) {
+func (c *Router) depotPartition(module, name string, partition int) (*running, int, error) {
 	r, i, err := c.depot(module, name)
 	if err != nil {
 		return nil, 0, err
@@ -216,7 +216,7 @@ func (c *Cluster) depotPartition(module, name string, partition int) (*running, 
 }
 
 // PartitionInfo implements Client.
-func (c *Cluster) PartitionInfo(
+func (c *Router) PartitionInfo(
 	ctx context.Context, module, name string, partition int,
 ) (task.Offsets, error) {
 	r, i, err := c.depotPartition(module, name, partition)
@@ -233,7 +233,7 @@ func (c *Cluster) PartitionInfo(
 }
 
 // Read implements Client.
-func (c *Cluster) Read(
+func (c *Router) Read(
 	ctx context.Context, module, name string, partition int, from, to int64,
 ) ([]any, error) {
 	r, i, err := c.depotPartition(module, name, partition)
@@ -265,7 +265,7 @@ type spot struct {
 
 // readable finds a PState that clients may read, and the task on which a path has to be followed:
 // that of pkey, or without one that of the leading key.
-func (c *Cluster) readable(module, name string, p *path.Compiled, pkey *any) (at spot, err error) {
+func (c *Router) readable(module, name string, p *path.Compiled, pkey *any) (at spot, err error) {
 	if at.r, err = c.module(module); err != nil {
 		return at, err
 	}
@@ -303,7 +303,7 @@ func checkSent(p []path.Nav) error {
 }
 
 // Select implements Client.
-func (c *Cluster) Select(
+func (c *Router) Select(
 	ctx context.Context, module, name string, p *path.Compiled, pkey *any,
 ) ([]any, error) {
 	at, err := c.readable(module, name, p, pkey)
@@ -314,7 +314,7 @@ func (c *Cluster) Select(
 }
 
 // SelectOn follows a path on one partition of a PState, wherever the keys in it would lead a Select.
-func (c *Cluster) SelectOn(
+func (c *Router) SelectOn(
 	ctx context.Context, module, name string, partition int, p *path.Compiled,
 ) ([]any, error) {
 	r, i, err := c.pstatePartition(module, name, partition)
@@ -327,7 +327,7 @@ func (c *Cluster) SelectOn(
 	return c.selectAt(ctx, name, spot{r: r, pstate: i, task: partition}, p)
 }
 
-func (c *Cluster) selectAt(ctx context.Context, name string, at spot, p *path.Compiled) ([]any, error) {
+func (c *Router) selectAt(ctx context.Context, name string, at spot, p *path.Compiled) ([]any, error) {
 	there, here, err := at.r.prog.Divide(p)
 	if err != nil {
 		return nil, fmt.Errorf("select from %s: %w", name, err)
@@ -342,7 +342,7 @@ func (c *Cluster) selectAt(ctx context.Context, name string, at spot, p *path.Co
 	v, err := c.sched.Wait(ctx, f)
 	vs, _ := v.([]any)
 	if err == nil && here != nil {
-		vs, err = at.r.prog.AtHome(here, vs, at.task, c.sched.NowMillis, c.cfg.Print)
+		vs, err = at.r.prog.AtHome(here, vs, at.task, c.sched.NowMillis, c.print)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("select from %s: %w", name, err)

@@ -7,15 +7,12 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -25,7 +22,7 @@ import (
 type Config struct {
 	// Dir keeps the data on disk; "" in memory.
 	Dir string
-	// Scheduler runs the threads; nil means task.Real.
+	// Scheduler runs the threads; nil means sched.Real.
 	Scheduler sched.Scheduler
 	// Seed decides what is random; 0 takes a random one.
 	Seed uint64
@@ -54,43 +51,20 @@ type Config struct {
 	First uint64
 }
 
-// Elsewhere finds modules that run in other processes.
-type Elsewhere interface {
-	// Module returns a module as it runs now: its catalog and who takes messages for it; ErrModuleNotFound without one.
-	Module(name string) (*task.Program, task.Sender, error)
-	// Modules returns their names.
-	Modules() []string
-}
-
-// Cluster is a cluster in this process.
+// Cluster hosts modules in this process: it owns their store and their threads. Its Router serves the client calls.
 type Cluster struct {
-	cfg   Config
-	db    *storage.DB
-	sched sched.Scheduler
+	*Router
+	cfg Config
+	db  *storage.DB
 
-	// modules is replaced as a whole, so that clients look into it without a lock.
-	modules atomic.Pointer[map[string]*running]
-	random  atomic.Uint64
-
-	closed atomic.Bool
-	over   chan struct{} // closed by Close
+	over chan struct{} // closed by Close
 
 	mu sync.Mutex // held by what changes the modules
 	// left is what deletes the data that an update between processes leaves over, by module.
 	left map[string]*storage.Batch
 }
 
-// running is a launched module.
-type running struct {
-	prog   *task.Program
-	sender task.Sender
-	// pool and env are nil for a module that runs in other processes. Otherwise pool is also the sender.
-	pool sched.Pool
-	env  *task.Env
-}
-
-// New makes a cluster.
-func New(cfg Config) (*Cluster, error) {
+func (cfg Config) withDefaults() Config {
 	if cfg.Scheduler == nil {
 		cfg.Scheduler = &sched.Real{}
 	}
@@ -100,13 +74,17 @@ func New(cfg Config) (*Cluster, error) {
 	if cfg.Print == nil {
 		cfg.Print = func(string) {}
 	}
+	return cfg
+}
+
+// New makes a cluster.
+func New(cfg Config) (*Cluster, error) {
+	cfg = cfg.withDefaults()
 	db, err := storage.Open(storage.Options{Dir: cfg.Dir, Fault: cfg.Fault, Tap: cfg.Tap})
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{cfg: cfg, db: db, sched: cfg.Scheduler, over: make(chan struct{}), left: map[string]*storage.Batch{}}
-	c.modules.Store(&map[string]*running{})
-	c.random.Store(cfg.Seed)
+	c := &Cluster{Router: newRouter(cfg), cfg: cfg, db: db, over: make(chan struct{}), left: map[string]*storage.Batch{}}
 	if cfg.Scheduler.RealTime() {
 		go c.tellStopped()
 	}
@@ -129,20 +107,6 @@ func (c *Cluster) tellStopped() {
 		}
 	}
 }
-
-// set changes the modules; c.mu is held. Without r the module is taken out.
-func (c *Cluster) set(name string, r *running) {
-	next := maps.Clone(*c.modules.Load())
-	if r == nil {
-		delete(next, name)
-	} else {
-		next[name] = r
-	}
-	c.modules.Store(&next)
-}
-
-// intN returns a random number below n: the next of a sequence that the seed decides.
-func (c *Cluster) intN(n int) int { return int(topology.Mix(c.random.Add(1)) % uint64(n)) }
 
 // Launch starts a module. Data that a module of that name left on disk is taken up again.
 func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
@@ -194,7 +158,7 @@ func (c *Cluster) compiled(m *Module, l Launch, b *storage.Batch) (*task.Program
 	}
 	if l.After != nil {
 		left := c.db.NewBatch()
-		prog, num, err := c.succeeds(m, l, num, b, left, nil)
+		prog, num, err := c.succeeds(m, l, num, b, left, nil, c.cfg.Journal != nil)
 		if err != nil {
 			left.Close()
 			return nil, nil, err
@@ -247,6 +211,15 @@ func launched(p *task.Program, millis int64) journal.Entry {
 	return e
 }
 
+// hosted returns a module that runs in this process.
+func (c *Cluster) hosted(name string) (*running, error) {
+	r, err := c.module(name)
+	if err == nil && r.pool == nil {
+		return nil, fmt.Errorf("module %q: %w in this process", name, ErrModuleNotFound)
+	}
+	return r, err
+}
+
 // Destroy stops a module and deletes its data, unless another module mirrors its objects.
 func (c *Cluster) Destroy(ctx context.Context, module string) error {
 	c.mu.Lock()
@@ -257,7 +230,7 @@ func (c *Cluster) Destroy(ctx context.Context, module string) error {
 	if err := ctx.Err(); err != nil { // it may have ended while others changed modules
 		return err
 	}
-	r, err := c.module(module)
+	r, err := c.hosted(module)
 	if err != nil {
 		return err
 	}
@@ -276,44 +249,6 @@ func (c *Cluster) Destroy(ctx context.Context, module string) error {
 	b.Delete(moduleKey(module))
 	b.Delete(optionsKey(module))
 	return c.db.Apply(b)
-}
-
-// Modules returns the names of the running modules, in order.
-func (c *Cluster) Modules(context.Context) ([]string, error) {
-	if c.closed.Load() {
-		return nil, task.ErrClosed
-	}
-	return c.names(), nil
-}
-
-// names are those of the modules that this process knows.
-func (c *Cluster) names() []string {
-	names := slices.Collect(maps.Keys(*c.modules.Load()))
-	if c.cfg.Elsewhere != nil {
-		names = append(names, c.cfg.Elsewhere.Modules()...)
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
-// module returns a running module.
-func (c *Cluster) module(name string) (*running, error) {
-	if r := (*c.modules.Load())[name]; r != nil {
-		return r, nil
-	}
-	if c.closed.Load() {
-		return nil, task.ErrClosed
-	}
-	if c.cfg.Elsewhere != nil {
-		if p, g, err := c.cfg.Elsewhere.Module(name); !errors.Is(err, ErrModuleNotFound) {
-			return &running{prog: p, sender: g}, err
-		}
-	}
-	names := c.names()
-	if len(names) == 0 {
-		return nil, fmt.Errorf("module %q: %w: launch it first", name, ErrModuleNotFound)
-	}
-	return nil, fmt.Errorf("module %q: %w; running modules: %s", name, ErrModuleNotFound, strings.Join(names, ", "))
 }
 
 // Part is what this process runs of a module.
@@ -343,9 +278,6 @@ func (c *Cluster) Part(module string) (Part, error) {
 		Busy: r.pool.Busy, Stats: r.pool.Stats,
 	}, nil
 }
-
-// Scheduler returns what runs the cluster's threads.
-func (c *Cluster) Scheduler() sched.Scheduler { return c.sched }
 
 // Journal returns the cluster's journal, nil without one.
 func (c *Cluster) Journal() *journal.Recorder { return c.cfg.Journal }

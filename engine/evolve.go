@@ -20,7 +20,7 @@ type finished func(prog *task.Program, object int, shape *value.Map, gen int64, 
 
 // evolve holds the PStates and depots of a program against the data that is there, and numbers what
 // they have as that does. b deletes what is gone.
-func (c *Cluster) evolve(prog *task.Program, num *numbers, b *storage.Batch, finished finished) error {
+func (c *Router) evolve(prog *task.Program, num *numbers, b *storage.Batch, finished finished) error {
 	var errs []error
 	for _, p := range prog.PStates {
 		if p.Mirror != nil {
@@ -100,7 +100,7 @@ func (n *numbers) deletable(del []string) error {
 }
 
 // dependents returns what other modules mirror that the program does not offer.
-func (c *Cluster) dependents(prog *task.Program) error {
+func (c *Router) dependents(prog *task.Program) error {
 	var errs []error
 	for _, name := range c.names() {
 		if name == prog.Name {

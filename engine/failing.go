@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -59,7 +58,7 @@ func (c *Cluster) Hindered(within time.Duration) []Hindered {
 }
 
 // whyStream is why a stream topology fails: what failed by itself, rather than with another record or for what passes.
-func (c *Cluster) whyStream(
+func (c *Router) whyStream(
 	ctx context.Context, module, topology string, passes func(f *task.Failure) bool,
 ) (why *task.Failure) {
 	records, _ := c.Failing(ctx, module, topology)
@@ -81,18 +80,18 @@ func passing(lossy bool) func(f *task.Failure) bool {
 
 // inspector returns a client whose read-only calls do not affect a simulation. It waits in real time, so that it runs
 // no turns.
-func inspector(modules map[string]*running, deadline time.Time) *Cluster {
+func inspector(modules map[string]*running, deadline time.Time) *Router {
 	routes := map[string]*running{}
 	for name, r := range modules {
 		routes[name] = &running{prog: r.prog, sender: r.pool.Inspector(deadline)}
 	}
-	out := &Cluster{sched: &sched.Real{}}
+	out := NewRouter(nil)
 	out.modules.Store(&routes)
 	return out
 }
 
 // stream finds a stream topology of a module.
-func (c *Cluster) stream(module, name string) (*running, int, error) {
+func (c *Router) stream(module, name string) (*running, int, error) {
 	r, err := c.module(module)
 	if err != nil {
 		return nil, 0, err
@@ -124,7 +123,7 @@ func (r *running) sourceAt(stream int, depot, id string) (int, error) {
 }
 
 // Failing implements Client.
-func (c *Cluster) Failing(ctx context.Context, module, topology string) ([]task.FailingRecord, error) {
+func (c *Router) Failing(ctx context.Context, module, topology string) ([]task.FailingRecord, error) {
 	r, err := c.module(module)
 	if err != nil {
 		return nil, err
@@ -137,7 +136,7 @@ func (c *Cluster) Failing(ctx context.Context, module, topology string) ([]task.
 }
 
 // FailingOn returns the records that fail on some tasks, and of each of these the error, nil of one that has answered.
-func (c *Cluster) FailingOn(
+func (c *Router) FailingOn(
 	ctx context.Context, module, topology string, tasks []int,
 ) (out []task.FailingRecord, errs []error, err error) {
 	r, s, err := c.stream(module, topology)
@@ -155,7 +154,7 @@ func (c *Cluster) FailingOn(
 }
 
 // Skip implements Client.
-func (c *Cluster) Skip(
+func (c *Router) Skip(
 	ctx context.Context, module, topology, depot, source string, partition int, offset int64,
 ) error {
 	r, i, err := c.stream(module, topology)

@@ -9,7 +9,7 @@ import (
 
 // fanOut sends n questions to tasks of a module, all before the first is answered: there may be thousands. Those that
 // are not answered when the context ends have its error.
-func (c *Cluster) fanOut(
+func (c *Router) fanOut(
 	ctx context.Context, r *running, n int, question func(i int, to task.Reply) task.Message,
 ) ([]any, []error) {
 	fs := make([]*task.Future, n)
@@ -41,7 +41,7 @@ type Partition struct {
 
 // Partitions returns what each partition of a depot holds. Those whose task has not answered when the context ends have
 // its error.
-func (c *Cluster) Partitions(ctx context.Context, module, name string) ([]Partition, error) {
+func (c *Router) Partitions(ctx context.Context, module, name string) ([]Partition, error) {
 	r, i, err := c.depotPartition(module, name, 0)
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (c *Cluster) Partitions(ctx context.Context, module, name string) ([]Partit
 }
 
 // offsetsOf are those of all partitions of a depot.
-func (c *Cluster) offsetsOf(ctx context.Context, module, name string) ([]task.Offsets, error) {
+func (c *Router) offsetsOf(ctx context.Context, module, name string) ([]task.Offsets, error) {
 	ps, err := c.Partitions(ctx, module, name)
 	var out []task.Offsets
 	for _, p := range ps {

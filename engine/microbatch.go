@@ -23,7 +23,7 @@ func (r *running) microbatchAt(module, name string) (int, error) {
 }
 
 // microbatch sends a message to a microbatch topology, and waits for the answer.
-func (c *Cluster) microbatch(
+func (c *Router) microbatch(
 	ctx context.Context, module, name string, m func(topology int, to task.Reply) task.Message,
 ) (any, error) {
 	r, err := c.module(module)
@@ -40,7 +40,7 @@ func (c *Cluster) microbatch(
 }
 
 // WaitForMicrobatch implements Client.
-func (c *Cluster) WaitForMicrobatch(ctx context.Context, module, topology string, records int64) error {
+func (c *Router) WaitForMicrobatch(ctx context.Context, module, topology string, records int64) error {
 	_, err := c.microbatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Processed{Topology: i, N: records, Reply: to}
 	})
@@ -69,7 +69,7 @@ func (e pausedError) Unwrap() error { return e.error }
 const whyLimit = time.Second
 
 // isPaused reports whether a microbatch topology is known to be paused, also to those whose context has ended.
-func (c *Cluster) isPaused(ctx context.Context, module, topology string) bool {
+func (c *Router) isPaused(ctx context.Context, module, topology string) bool {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), whyLimit)
 	defer cancel()
 	p, err := c.Leads(ctx, module, topology)
@@ -77,7 +77,7 @@ func (c *Cluster) isPaused(ctx context.Context, module, topology string) bool {
 }
 
 // Leads returns how a microbatch topology is, as the task tells that leads it.
-func (c *Cluster) Leads(ctx context.Context, module, topology string) (task.Progressed, error) {
+func (c *Router) Leads(ctx context.Context, module, topology string) (task.Progressed, error) {
 	v, err := c.microbatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Progress{Topology: i, Reply: to}
 	})
@@ -86,7 +86,7 @@ func (c *Cluster) Leads(ctx context.Context, module, topology string) (task.Prog
 }
 
 // PauseMicrobatch implements Client.
-func (c *Cluster) PauseMicrobatch(ctx context.Context, module, topology string, on bool) error {
+func (c *Router) PauseMicrobatch(ctx context.Context, module, topology string, on bool) error {
 	_, err := c.microbatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Pause{Topology: i, On: on, Reply: to}
 	})
@@ -94,7 +94,7 @@ func (c *Cluster) PauseMicrobatch(ctx context.Context, module, topology string, 
 }
 
 // Progress implements Client.
-func (c *Cluster) Progress(ctx context.Context, module, topology string) ([]task.Progressed, error) {
+func (c *Router) Progress(ctx context.Context, module, topology string) ([]task.Progressed, error) {
 	first, err := c.Leads(ctx, module, topology)
 	if err != nil {
 		return nil, err

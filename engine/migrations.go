@@ -40,7 +40,7 @@ func (c *Cluster) finished(prog *task.Program, object int, shape *value.Map, gen
 
 // Migrations implements Client: it tells of the objects whose declaration says Migrated or
 // DepotMigration, in order of declaration, also when they have come to their end.
-func (c *Cluster) Migrations(ctx context.Context, module string) ([]Migrating, error) {
+func (c *Router) Migrations(ctx context.Context, module string) ([]Migrating, error) {
 	r, err := c.module(module)
 	if err != nil {
 		return nil, err
@@ -53,7 +53,7 @@ func (c *Cluster) Migrations(ctx context.Context, module string) ([]Migrating, e
 }
 
 // MigrationsOn is Migrations for some tasks, and of each of these the error, nil of one that has answered.
-func (c *Cluster) MigrationsOn(
+func (c *Router) MigrationsOn(
 	ctx context.Context, module string, tasks []int,
 ) (out []Migrating, errs []error, err error) {
 	r, err := c.module(module)

@@ -210,7 +210,7 @@ func (n moduleNames) Objects() []string {
 }
 
 // program returns the program of a running module.
-func (c *Cluster) program(module string) (*task.Program, error) {
+func (c *Router) program(module string) (*task.Program, error) {
 	r, err := c.module(module)
 	if err != nil {
 		return nil, err
@@ -219,7 +219,7 @@ func (c *Cluster) program(module string) (*task.Program, error) {
 }
 
 // peer is task.Env's.
-func (c *Cluster) peer(module string) (*task.Program, task.Sender) {
+func (c *Router) peer(module string) (*task.Program, task.Sender) {
 	r, err := c.module(module)
 	if err != nil {
 		return nil, nil
@@ -250,7 +250,7 @@ func (c *Cluster) env(ctx context.Context, p *task.Program) (*task.Env, error) {
 }
 
 // offsets asks where the depots are that a module mirrors.
-func (c *Cluster) offsets(ctx context.Context, p *task.Program) (map[int][]task.Offsets, error) {
+func (c *Router) offsets(ctx context.Context, p *task.Program) (map[int][]task.Offsets, error) {
 	out := map[int][]task.Offsets{}
 	for i, d := range p.Depots {
 		if d.Mirror == nil {
@@ -265,7 +265,7 @@ func (c *Cluster) offsets(ctx context.Context, p *task.Program) (map[int][]task.
 }
 
 // unused returns ErrInUse when running modules mirror objects of a module.
-func (c *Cluster) unused(module string) error {
+func (c *Router) unused(module string) error {
 	var by []string
 	for _, name := range c.names() {
 		if r, err := c.module(name); err == nil && r.prog.Mirrored(module) != nil {

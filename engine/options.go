@@ -82,8 +82,20 @@ func saveOptions(b *storage.Batch, module string, opts []Option) {
 	b.Set(optionsKey(module), value.Encode(nil, value.NewList(l...)))
 }
 
-// SetOption implements Client.
+// SetOption implements Client. It also stores the option for later launches.
 func (c *Cluster) SetOption(ctx context.Context, module, target, name string, v any) error {
+	return c.setOption(ctx, module, target, name, v, c.keepOption)
+}
+
+// SetOption sets a dynamic option on the running tasks. The caller is responsible for storing it.
+func (c *Router) SetOption(ctx context.Context, module, target, name string, v any) error {
+	return c.setOption(ctx, module, target, name, v, func(string, Option) error { return nil })
+}
+
+// setOption checks an option, calls store, and then sends the option to every task.
+func (c *Router) setOption(
+	ctx context.Context, module, target, name string, v any, store func(module string, o Option) error,
+) error {
 	r, err := c.module(module)
 	if err != nil {
 		return err
@@ -91,7 +103,7 @@ func (c *Cluster) SetOption(ctx context.Context, module, target, name string, v 
 	if err := r.prog.CheckOption(target, name, v); err != nil {
 		return fmt.Errorf("set option on module %s: %w", module, err)
 	}
-	if err := c.keepOption(module, Option{Target: target, Name: name, Value: v}); err != nil {
+	if err := store(module, Option{Target: target, Name: name, Value: v}); err != nil {
 		return err
 	}
 	for i := range r.prog.Tasks {

@@ -10,7 +10,7 @@ import (
 
 // Preview returns the first elements of a partition of a PState, so many at most, and of each what has room in so many
 // bytes of print. What that costs does not grow with the partition.
-func (c *Cluster) Preview(ctx context.Context, module, name string, partition, most, room int) (pstate.Preview, error) {
+func (c *Router) Preview(ctx context.Context, module, name string, partition, most, room int) (pstate.Preview, error) {
 	r, i, err := c.pstatePartition(module, name, partition)
 	if err != nil {
 		return pstate.Preview{}, err
@@ -29,7 +29,7 @@ func (c *Cluster) Preview(ctx context.Context, module, name string, partition, m
 }
 
 // pstatePartition finds a PState that clients may read, and has such a partition.
-func (c *Cluster) pstatePartition(module, name string, partition int) (*running, int, error) {
+func (c *Router) pstatePartition(module, name string, partition int) (*running, int, error) {
 	r, err := c.module(module)
 	if err != nil {
 		return nil, 0, err

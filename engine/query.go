@@ -23,7 +23,7 @@ func (r *running) queryAt(module, name string) (int, error) {
 const answerSlack = 50 * time.Millisecond
 
 // Invoke implements Client: where the query begins with a partitioner of its arguments, that runs here.
-func (c *Cluster) Invoke(ctx context.Context, module, query string, args []any) (any, error) {
+func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (any, error) {
 	r, err := c.module(module)
 	if err != nil {
 		return nil, err

@@ -58,7 +58,7 @@ func (c *Cluster) underWay(ctx context.Context, module string, num *numbers) ([]
 
 // Check returns why a module could not be launched, or, with l.After, not take the place of the one that has kept that.
 // Of an update that can be it says what becomes of topologies.
-func (c *Cluster) Check(m *Module, l Launch) (*Readings, error) {
+func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	do := "launch"
 	if l.After != nil {
 		do = "update"
@@ -66,7 +66,7 @@ func (c *Cluster) Check(m *Module, l Launch) (*Readings, error) {
 	if err := l.check(); err != nil {
 		return nil, fmt.Errorf("%s %s: %w", do, m.Name, err)
 	}
-	b := c.db.NewBatch()
+	b := storage.NewDetachedBatch() // never applied
 	defer b.Close()
 	num := &numbers{}
 	num.begin()
@@ -74,7 +74,7 @@ func (c *Cluster) Check(m *Module, l Launch) (*Readings, error) {
 		_, err := compile(m, l, num, c.program, false)
 		return &Readings{}, err
 	}
-	prog, now, err := c.succeeds(m, l, num, b, b, c.dependents)
+	prog, now, err := c.succeeds(m, l, num, b, b, c.dependents, false)
 	if err != nil {
 		return nil, err
 	}
@@ -111,8 +111,8 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 // of the data in this process, and left gets what deletes the data that nobody needs any more. b gets what deletes the
 // data of another update, which has failed. others asks other modules whether the program has what they need; it is nil
 // in a worker that is to run, since theirs may wait for this one.
-func (c *Cluster) succeeds(
-	m *Module, l Launch, here *numbers, b, left *storage.Batch, others func(*task.Program) error,
+func (c *Router) succeeds(
+	m *Module, l Launch, here *numbers, b, left *storage.Batch, others func(*task.Program) error, journaled bool,
 ) (*task.Program, *numbers, error) {
 	num, ended, err := readKept(m.Name, l.After)
 	if err != nil {
@@ -125,7 +125,7 @@ func (c *Cluster) succeeds(
 			"changed", m.Name,
 			ErrParallelism, num.tasks)
 	}
-	prog, err := compile(m, l, num, c.program, c.cfg.Journal != nil)
+	prog, err := compile(m, l, num, c.program, journaled)
 	if err != nil {
 		return nil, nil, err
 	}

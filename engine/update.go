@@ -25,7 +25,7 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 	if c.closed.Load() {
 		return task.ErrClosed
 	}
-	old, err := c.module(m.Name)
+	old, err := c.hosted(m.Name)
 	if err != nil {
 		return fmt.Errorf("update: %w", err)
 	}

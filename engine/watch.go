@@ -11,7 +11,7 @@ import (
 )
 
 // Watch implements Client.
-func (c *Cluster) Watch(
+func (c *Router) Watch(
 	ctx context.Context, module, name string, p *path.Compiled, pkey *any, feed task.Reply,
 ) (Watching, error) {
 	at, err := c.readable(module, name, p, pkey)
@@ -32,7 +32,7 @@ func (c *Cluster) Watch(
 }
 
 // locate asks the module for the task that has a key.
-func (c *Cluster) locate(ctx context.Context, at *spot) error {
+func (c *Router) locate(ctx context.Context, at *spot) error {
 	f := task.NewFuture()
 	at.r.sender.Send(&task.Locate{Task: at.routingTask(), PState: at.pstate, Key: at.key, Reply: f})
 	v, err := c.sched.Wait(ctx, f)
@@ -61,7 +61,7 @@ func (a *firstAnswer) Answer(v any, err error) {
 }
 
 type watching struct {
-	c      *Cluster
+	c      *Router
 	module string
 	task   int
 	id     uint64

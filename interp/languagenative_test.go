@@ -29,7 +29,7 @@ import (
 	"os"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 
 %[1]s)
@@ -57,8 +57,8 @@ func run(f func(context.Context) error) (r result) {
 	defer os.Remove(out.Name())
 	os.Stdout = out
 	j := journal.NewRecorder(0, nil)
-	runenv.Set(runenv.Settings{Stdout: out, Seed: 1, Journal: j, Scheduler: func(seed uint64) task.Scheduler {
-		s := task.NewSim(seed)
+	runenv.Set(runenv.Settings{Stdout: out, Seed: 1, Journal: j, Scheduler: func(seed uint64) sched.Scheduler {
+		s := sched.NewSim(seed)
 		s.Ordered = true
 		return s
 	}})

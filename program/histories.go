@@ -176,7 +176,7 @@ func (h *histories) shorten(ctx context.Context, seed uint64, faults []sched.Fau
 	})
 }
 
-// words describes faults in a sentence. A long list is truncated, so a command needs task.FaultWords instead.
+// words describes faults in a sentence. A long list is truncated, so a command needs sched.FaultWords instead.
 func words(faults []sched.Fault) string {
 	if len(faults) == 0 {
 		return "none"

@@ -8,6 +8,9 @@ type Batch struct{ p *pebble.Batch }
 // NewBatch returns an empty batch.
 func (db *DB) NewBatch() *Batch { return &Batch{db.p.NewBatch()} }
 
+// NewDetachedBatch returns an empty batch that belongs to no store, for a dry run.
+func NewDetachedBatch() *Batch { return &Batch{new(pebble.Batch)} }
+
 // Set writes a key; the batch copies both.
 func (b *Batch) Set(key, val []byte) { must(b.p.Set(key, val, nil)) }
 

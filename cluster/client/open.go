@@ -33,7 +33,7 @@ func Dial(security *tls.Config) func(ctx context.Context, addr string) (link.Con
 
 // Opened is a cluster of other processes, as a program outside of it sees it.
 type Opened struct {
-	*engine.Cluster
+	*engine.Router
 	modules *Cluster
 	host    *link.Host
 	nodes   *failover
@@ -64,8 +64,8 @@ func open(ctx context.Context, address string, security *tls.Config, p pace) (*O
 	o.host = link.New(link.Options{Self: self, Dial: Dial(security)})
 	o.modules = New(Nodes{Client: o.Node()}, o.host)
 	o.modules.outage = nodes.outage
-	o.Cluster, err = engine.New(engine.Config{Elsewhere: o.modules})
-	return o, err
+	o.Router = engine.NewRouter(o.modules)
+	return o, nil
 }
 
 // errDeploy says how modules get to a cluster: their source does, and not what a running program has of them.
@@ -111,7 +111,7 @@ func (m moduleInUse) Unwrap() []error { return []error{m.error, engine.ErrInUse}
 
 // SetOption implements engine.Client: the tasks hear of it at once, and workers that start later from the cluster.
 func (o *Opened) SetOption(ctx context.Context, module, target, name string, v any) error {
-	if err := o.Cluster.SetOption(ctx, module, target, name, v); err != nil {
+	if err := o.Router.SetOption(ctx, module, target, name, v); err != nil {
 		return err
 	}
 	b, err := json.Marshal(value.JSON(v))
@@ -124,7 +124,7 @@ func (o *Opened) SetOption(ctx context.Context, module, target, name string, v a
 
 // PauseMicrobatch lets a microbatch topology wait, or go on, which the cluster's log tells.
 func (o *Opened) PauseMicrobatch(ctx context.Context, module, topology string, on bool) error {
-	if err := o.Cluster.PauseMicrobatch(ctx, module, topology, on); err != nil {
+	if err := o.Router.PauseMicrobatch(ctx, module, topology, on); err != nil {
 		return err
 	}
 	what := "resume"
@@ -139,7 +139,7 @@ func (o *Opened) PauseMicrobatch(ctx context.Context, module, topology string, o
 func (o *Opened) Skip(
 	ctx context.Context, module, topology, depot, source string, partition int, offset int64,
 ) error {
-	if err := o.Cluster.Skip(ctx, module, topology, depot, source, partition, offset); err != nil {
+	if err := o.Router.Skip(ctx, module, topology, depot, source, partition, offset); err != nil {
 		return err
 	}
 	o.note(ctx, module, fmt.Sprintf("skip record %d in partition %d of depot %s for topology "+
@@ -190,5 +190,5 @@ func (o *Opened) Profile(
 func (o *Opened) Close() error {
 	o.modules.Close()
 	o.host.Close()
-	return errors.Join(o.Cluster.Close(), o.nodes.close())
+	return errors.Join(o.Router.Close(), o.nodes.close())
 }

@@ -177,12 +177,7 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	} {
 		withShop(t, func(t *testing.T, s *shop) {
 			s.c.outage = func() error { return outage }
-			e, err := engine.New(engine.Config{Elsewhere: s.c})
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer e.Close()
-			_, err = e.Append("Shop", "*orders", "tea", task.FullAck)
+			_, err := engine.NewRouter(s.c).Append("Shop", "*orders", "tea", task.FullAck)
 			if !errors.Is(err, task.ErrNotStored) || errors.Is(err, api.ErrUnreachable) != (outage != nil) ||
 				!strings.HasPrefix(err.Error(), want) {
 				t.Errorf("the error is %v, want %s", err, want)

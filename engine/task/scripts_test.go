@@ -165,13 +165,13 @@ func (n named) Answer(v any, err error) {
 	}
 }
 
-// NowMillis implements task.Scheduler.
+// NowMillis implements sched.Scheduler.
 func (s *script) NowMillis() int64 { return s.now }
 
 func (*script) RealTime() bool      { return false }
 func (*script) InjectedFault() bool { return false }
 
-// Wait implements task.Scheduler.
+// Wait implements sched.Scheduler.
 func (s *script) Wait(_ context.Context, f *task.Future) (any, error) {
 	for {
 		select {
@@ -185,7 +185,7 @@ func (s *script) Wait(_ context.Context, f *task.Future) (any, error) {
 	}
 }
 
-// Start implements task.Scheduler.
+// Start implements sched.Scheduler.
 func (s *script) Start(env *task.Env) (sched.Pool, error) {
 	g := &scripted{s: s, env: env, in: make([][]task.Message, env.Program.Threads)}
 	env.Post = g.send
@@ -201,7 +201,7 @@ func (s *script) Start(env *task.Env) (sched.Pool, error) {
 	return g, env.Opened()
 }
 
-// Send implements task.Pool.
+// Send implements sched.Pool.
 func (g *scripted) Send(m task.Message) {
 	i := g.env.Program.ThreadOf(m.Dest())
 	g.in[i] = append(g.in[i], m)
@@ -210,7 +210,7 @@ func (g *scripted) Send(m task.Message) {
 	}
 }
 
-// Stop implements task.Pool.
+// Stop implements sched.Pool.
 func (g *scripted) Stop(error) (err error) {
 	for _, th := range g.threads {
 		b := th.Close()

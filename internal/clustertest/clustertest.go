@@ -19,13 +19,13 @@ import (
 
 // Cluster is a client and the workers of its modules.
 type Cluster struct {
-	*engine.Cluster // the client
-	Net             *link.Memory
-	dir             string
-	workers         int
-	print           func(text string)
-	host            *link.Host
-	modules         *client.Cluster
+	*engine.Router // the client
+	Net            *link.Memory
+	dir            string
+	workers        int
+	print          func(text string)
+	host           *link.Host
+	modules        *client.Cluster
 
 	places      places
 	mu          sync.Mutex // held by what changes the modules
@@ -49,9 +49,8 @@ func New(dir string, workers int, print func(text string)) (*Cluster, error) {
 	c.places.changed = make(chan struct{})
 	c.host = link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: c.Net.Dial})
 	c.modules = client.New(&c.places, c.host)
-	var err error
-	c.Cluster, err = engine.New(engine.Config{Elsewhere: c.modules})
-	return c, err
+	c.Router = engine.NewRouter(c.modules)
+	return c, nil
 }
 
 // Launch implements engine.Client.
@@ -73,7 +72,7 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 	defer c.mu.Unlock()
 	r := c.running[m.Name]
 	if r == nil {
-		return c.Cluster.Update(ctx, m, del) // which says what there is
+		return fmt.Errorf("update: %w", c.Find(m.Name))
 	}
 	l := r.l
 	var err error
@@ -212,7 +211,7 @@ func (c *Cluster) Destroy(ctx context.Context, module string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.running[module] == nil {
-		return c.Cluster.Destroy(ctx, module) // which says what there is
+		return c.Find(module)
 	}
 	for _, w := range c.running[module].workers {
 		if err := w.Destroy(ctx); err != nil {
@@ -230,7 +229,7 @@ func (c *Cluster) Close() error {
 	defer c.mu.Unlock()
 	c.modules.Close()
 	c.host.Close()
-	err := c.Cluster.Close()
+	err := c.Router.Close()
 	for _, r := range c.running {
 		for _, w := range r.workers {
 			err = errors.Join(err, w.Close())

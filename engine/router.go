@@ -1,0 +1,124 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
+)
+
+// Elsewhere finds modules that run in other processes.
+type Elsewhere interface {
+	// Module returns a module as it runs now: its catalog and who takes messages for it; ErrModuleNotFound without one.
+	Module(name string) (*task.Program, task.Sender, error)
+	// Modules returns their names.
+	Modules() []string
+}
+
+// Router sends a client's calls to the tasks of modules. It has no storage and runs no tasks: a client of a remote
+// cluster uses a Router alone, and a Cluster embeds one.
+type Router struct {
+	sched     sched.Scheduler
+	elsewhere Elsewhere // may be nil
+	print     func(text string)
+
+	// modules are the modules in this process. The map is replaced as a whole, so that calls read it without a lock.
+	modules atomic.Pointer[map[string]*running]
+	random  atomic.Uint64
+	closed  atomic.Bool
+}
+
+// NewRouter returns a client for modules that run in other processes.
+func NewRouter(modules Elsewhere) *Router {
+	return newRouter(Config{Elsewhere: modules}.withDefaults())
+}
+
+func newRouter(cfg Config) *Router {
+	c := &Router{sched: cfg.Scheduler, elsewhere: cfg.Elsewhere, print: cfg.Print}
+	c.modules.Store(&map[string]*running{})
+	c.random.Store(cfg.Seed)
+	return c
+}
+
+// Close makes later calls fail with task.ErrClosed.
+func (c *Router) Close() error {
+	c.closed.Store(true)
+	return nil
+}
+
+// running is a launched module.
+type running struct {
+	prog   *task.Program
+	sender task.Sender
+	// pool and env are nil for a module that runs in other processes. Otherwise pool is also the sender.
+	pool sched.Pool
+	env  *task.Env
+}
+
+// set adds or replaces a module, or removes it if r is nil. The caller holds Cluster.mu.
+func (c *Router) set(name string, r *running) {
+	next := maps.Clone(*c.modules.Load())
+	if r == nil {
+		delete(next, name)
+	} else {
+		next[name] = r
+	}
+	c.modules.Store(&next)
+}
+
+// intN returns a random number below n: the next of a sequence that the seed decides.
+func (c *Router) intN(n int) int { return int(topology.Mix(c.random.Add(1)) % uint64(n)) }
+
+// Modules returns the names of the running modules, in order.
+func (c *Router) Modules(context.Context) ([]string, error) {
+	if c.closed.Load() {
+		return nil, task.ErrClosed
+	}
+	return c.names(), nil
+}
+
+// names are those of the modules that this process knows.
+func (c *Router) names() []string {
+	names := slices.Collect(maps.Keys(*c.modules.Load()))
+	if c.elsewhere != nil {
+		names = append(names, c.elsewhere.Modules()...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Find returns nil if a module is running. Otherwise it returns the error that a call to the module would return.
+func (c *Router) Find(module string) error {
+	_, err := c.module(module)
+	return err
+}
+
+// module returns a running module.
+func (c *Router) module(name string) (*running, error) {
+	if r := (*c.modules.Load())[name]; r != nil {
+		return r, nil
+	}
+	if c.closed.Load() {
+		return nil, task.ErrClosed
+	}
+	if c.elsewhere != nil {
+		if p, g, err := c.elsewhere.Module(name); !errors.Is(err, ErrModuleNotFound) {
+			return &running{prog: p, sender: g}, err
+		}
+	}
+	names := c.names()
+	if len(names) == 0 {
+		return nil, fmt.Errorf("module %q: %w: launch it first", name, ErrModuleNotFound)
+	}
+	return nil, fmt.Errorf("module %q: %w; running modules: %s", name, ErrModuleNotFound, strings.Join(names, ", "))
+}
+
+// Scheduler returns what runs the cluster's threads.
+func (c *Router) Scheduler() sched.Scheduler { return c.sched }
