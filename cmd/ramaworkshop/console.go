@@ -22,10 +22,6 @@ type console struct {
 	last  string
 }
 
-func consoles() tui.ConsoleOptions {
-	return tui.ConsoleOptions{Open: openConsole, Whole: program.Whole}
-}
-
 // openConsole begins one with what a file declares. It does without a file that has a mistake, until that is mended.
 func openConsole(ctx context.Context, file string, say func(tui.Said)) (tui.Console, []string, error) {
 	c := &console{say: say, typed: workshop.TypedIn(workshop.Around(file))}

@@ -15,7 +15,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -108,24 +107,6 @@ func runFile(ctx context.Context, file string, o program.RunOptions, native bool
 		return program.RunNative(ctx, file, o)
 	}
 	return program.Run(ctx, file, o)
-}
-
-// clusterAround is where the cluster of the workshop folder around a file answers, "" when there is none, or when the
-// environment names another one.
-func clusterAround(file string) string {
-	dir := workshop.Around(file)
-	if dir == "" || os.Getenv("RAMAWORKSHOP_CLUSTER") != "" {
-		return ""
-	}
-	c, err := local.At(dir)
-	if err != nil {
-		return ""
-	}
-	address, err := c.Address()
-	if nodes, _ := c.Nodes(); err != nil && len(nodes) > 0 {
-		return nodes[0].RPC // it does not answer, and that is what the program has to hear
-	}
-	return address
 }
 
 func completeGo(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {

@@ -109,3 +109,21 @@ func left(ctx context.Context) error {
 	}
 	return nil
 }
+
+// interrupts are the keys that end what runs, and not the program, if somebody types; nil otherwise.
+func interrupts(ctx context.Context, asked bool) (keys chan os.Signal, back func(), err error) {
+	lend := lender(ctx)
+	if !asked || lend == nil {
+		return nil, func() {}, nil
+	}
+	own, err := lend(func() error { return nil })
+	if err != nil {
+		return nil, nil, err
+	}
+	keys = make(chan os.Signal, 1)
+	signal.Notify(keys, os.Interrupt)
+	return keys, func() {
+		signal.Stop(keys)
+		own()
+	}, nil
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // reach are the flags of commands that talk to a cluster.
@@ -80,4 +81,22 @@ func (r *reach) open(ctx context.Context) (*client.Opened, error) {
 		return nil, err
 	}
 	return client.Open(ctx, address, security)
+}
+
+// clusterAround is where the cluster of the workshop folder around a file answers, "" when there is none, or when the
+// environment names another one.
+func clusterAround(file string) string {
+	dir := workshop.Around(file)
+	if dir == "" || os.Getenv("RAMAWORKSHOP_CLUSTER") != "" {
+		return ""
+	}
+	c, err := local.At(dir)
+	if err != nil {
+		return ""
+	}
+	address, err := c.Address()
+	if nodes, _ := c.Nodes(); err != nil && len(nodes) > 0 {
+		return nodes[0].RPC // it does not answer, and that is what the program has to hear
+	}
+	return address
 }

@@ -1,0 +1,329 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/charmbracelet/x/term"
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+// repl is a prompt.
+type repl struct {
+	typist
+	out   *lineWriter
+	err   io.Writer
+	plain bool
+	typed workshop.Typed
+}
+
+// lineWriter knows whether what was printed last ends a line. A prompt begins one.
+type lineWriter struct {
+	w    io.Writer
+	open bool
+}
+
+// Write implements io.Writer.
+func (l *lineWriter) Write(b []byte) (int, error) {
+	if len(b) > 0 {
+		l.open = b[len(b)-1] != '\n'
+	}
+	return l.w.Write(b)
+}
+
+// end ends a line that is open.
+func (l *lineWriter) end() {
+	if l.open {
+		fmt.Fprintln(l)
+	}
+}
+
+// run reads texts and runs them, up to the end of the input.
+func (r *repl) run(cmd *cobra.Command, o program.SessionOptions) error {
+	session, a, err := program.NewSession(cmd.Context(), o)
+	if err != nil {
+		return err
+	}
+	r.session = session
+	r.tell(a)
+	if session == nil {
+		return exit(exitNotYet)
+	}
+	defer session.Close()
+	if !r.plain {
+		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: program.Whole, Complete: r.complete, Typed: r.before()})
+		if ok {
+			return r.prompt(cmd.Context(), p)
+		}
+	}
+	return r.lines(cmd.Context(), cmd.InOrStdin())
+}
+
+// before is what was typed in other sessions.
+func (r *repl) before() []string {
+	texts, err := r.typed.Texts()
+	if err != nil {
+		fmt.Fprintln(r.err, "Could not read the input history:", err)
+	}
+	return texts
+}
+
+// prompt runs what is typed in a terminal. Ctrl+c ends what runs, and not the prompt.
+func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
+	keys, back, err := interrupts(ctx, true)
+	if err != nil {
+		return err
+	}
+	defer back()
+	fmt.Fprintln(r.out, "Press Tab to complete a name, Ctrl+C to interrupt, or Ctrl+D to exit.\nEnter \"step\" to step "+
+		"through the last call.")
+	last := ""
+	for {
+		text, err := p.Read(ctx)
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if text == "" {
+			continue
+		}
+		if word := r.wordIn(text); word == exitWord {
+			return nil
+		} else if word != "" {
+			if err := r.follow(ctx, word, text, nil); err != nil {
+				return err
+			}
+			continue
+		}
+		if text != last {
+			if err := r.typed.Add(text); err != nil {
+				fmt.Fprintln(r.err, "Could not save the input history:", err)
+				r.typed = workshop.Typed{}
+			}
+		}
+		last = text
+		if _, err := r.until(ctx, keys, text); err != nil {
+			return err
+		}
+	}
+}
+
+// until runs a text, up to a signal, and says whether all went well.
+func (r *repl) until(ctx context.Context, keys <-chan os.Signal, text string) (ok bool, err error) {
+	running, stop := context.WithCancel(ctx)
+	watched := make(chan struct{})
+	go func() {
+		defer close(watched)
+		select {
+		case <-keys:
+			fmt.Fprint(os.Stderr, "\r") // over the ^C that the terminal has written
+			stop()
+		case <-running.Done():
+		}
+	}()
+	ok, err = r.do(running, text)
+	stop()
+	<-watched
+	return ok, err
+}
+
+// lines runs what comes line by line: from a pipe, or from a terminal that only adds lines. A text with a mistake does
+// not end it: the exit status tells of one.
+func (r *repl) lines(ctx context.Context, in io.Reader) error {
+	asked := r.asks(in)
+	keys, back, err := interrupts(ctx, asked)
+	if err != nil {
+		return err
+	}
+	defer back()
+	wrong, text := false, ""
+	come := readLines(in)
+	for {
+		if asked {
+			fmt.Fprint(r.out, map[bool]string{true: "> ", false: ". "}[text == ""])
+		}
+		var l line
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-keys:
+			text = ""
+			fmt.Fprintln(r.out)
+			continue
+		case next, more := <-come:
+			if l = next; !more { // a stepper has read the last one
+				l.err = io.EOF
+			}
+		}
+		if text += l.text; l.err != nil && l.err != io.EOF {
+			return l.err
+		}
+		r.out.open = false
+		if word := r.wordIn(text); word == exitWord {
+			break
+		} else if word != "" {
+			if err := r.follow(ctx, word, text, come); err != nil {
+				return err
+			}
+			if word == stepWord && !asked {
+				fmt.Fprintln(r.out) // behind the stepper's own prompt
+			}
+			text = ""
+		}
+		if strings.TrimSpace(text) != "" && (l.err == io.EOF || program.Whole(text)) {
+			ok, err := r.until(ctx, keys, strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n"))
+			if err != nil {
+				return err
+			}
+			wrong, text = wrong || !ok, ""
+		}
+		if l.err == io.EOF {
+			break
+		}
+	}
+	if wrong && !asked {
+		return exit(exitNotYet)
+	}
+	return nil
+}
+
+// asks reports whether somebody types there.
+func (r *repl) asks(in io.Reader) bool {
+	f, ok := in.(*os.File)
+	return ok && term.IsTerminal(f.Fd())
+}
+
+// line is one that was read, or the end of all.
+type line struct {
+	text string
+	err  error
+}
+
+// readLines reads until the end of the input, or of the program: nothing else ends a read.
+func readLines(in io.Reader) <-chan line {
+	out := make(chan line)
+	go func() {
+		defer close(out)
+		for read := bufio.NewReader(in); ; {
+			text, err := read.ReadString('\n')
+			out <- line{text, err}
+			if err != nil {
+				return
+			}
+		}
+	}()
+	return out
+}
+
+// do runs a text, and says whether all went well.
+func (r *repl) do(ctx context.Context, text string) (ok bool, err error) {
+	if a, err := r.reread(ctx); err != nil {
+		return false, err
+	} else if a != nil {
+		r.tell(a)
+	}
+	a, err := r.session.Run(ctx, text)
+	if err != nil {
+		return false, err
+	}
+	r.out.end()
+	r.tell(a)
+	return len(a.Mistakes) == 0, nil
+}
+
+// show prints a value.
+func (r *repl) show(v program.Shown) {
+	r.out.end()
+	if v.Value != nil {
+		if x, err := value.Decode(v.Value); err == nil {
+			_ = tui.PrintValue(r.out.w, x, false) // a prompt that cannot print ends by itself
+			return
+		}
+	}
+	for _, m := range v.Errors {
+		fmt.Fprintln(r.out, value.EscapeLines(r.placed(m)))
+	}
+	if len(v.Errors) == 0 {
+		fmt.Fprintln(r.out, value.EscapeLines(v.Text))
+	}
+}
+
+// tell says what came of a text.
+func (r *repl) tell(a *program.Answer) {
+	for _, l := range append(r.wrong(a), a.Notes...) {
+		fmt.Fprintln(r.err, l)
+	}
+}
+
+// follow does what a word for the prompt says. What a stepper is asked comes from lines, if given.
+func (r *repl) follow(ctx context.Context, word, text string, lines <-chan line) error {
+	if word == stepWord {
+		return r.step(ctx, lines)
+	}
+	_, of, _ := strings.Cut(strings.TrimSpace(text), " ")
+	if of = strings.TrimSpace(of); of == "" {
+		_, err := fmt.Fprintln(r.out, promptHelp+"\nEnter \"step\" to step through the last call, or \"exit\" to quit.")
+		return err
+	}
+	if about := aboutWord(of); about != "" {
+		return tui.PrintMarkdown(r.out, about, r.plain)
+	}
+	_, err := fmt.Fprintln(r.out, unknownWord(of))
+	return err
+}
+
+// step goes through what the last call did on the tasks. The words for that come from lines, if given.
+func (r *repl) step(ctx context.Context, lines <-chan line) error {
+	o, why, err := r.steps()
+	if err != nil || why != "" {
+		fmt.Fprintln(r.out, why)
+		return err
+	}
+	if o.Plain = r.plain || lines != nil; lines != nil {
+		in := &lineReader{lines: lines, done: make(chan struct{})}
+		defer close(in.done)
+		o.In = in
+	}
+	return tui.Step(ctx, o)
+}
+
+// lineReader hands on lines that were read, up to the one that ends the stepper: what follows is for the prompt.
+type lineReader struct {
+	quit  bool
+	lines <-chan line
+	rest  string
+	done  chan struct{}
+}
+
+// Read implements io.Reader.
+func (l *lineReader) Read(b []byte) (int, error) {
+	if l.rest == "" && l.quit {
+		return 0, io.EOF
+	}
+	if l.rest == "" {
+		select {
+		case next, more := <-l.lines:
+			if l.rest = next.text; !more || l.rest == "" && next.err != nil {
+				return 0, cmp.Or(next.err, io.EOF)
+			}
+			l.quit = strings.TrimSpace(l.rest) == "quit"
+		case <-l.done:
+			return 0, io.EOF
+		}
+	}
+	n := copy(b, l.rest)
+	l.rest = l.rest[n:]
+	return n, nil
+}
