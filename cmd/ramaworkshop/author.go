@@ -123,11 +123,11 @@ func newAuthorCheck() *cobra.Command {
 				}
 			}
 			w := cmd.OutOrStdout()
-			d := &draft{Course: course, tell: func(wrong string) { fmt.Fprintln(w, "✗", wrong) }}
-			if err := d.texts(); err != nil {
+			d := &Checker{Course: course, Report: func(wrong string) { fmt.Fprintln(w, "✗", wrong) }}
+			if err := d.CheckTexts(); err != nil {
 				return err
 			}
-			whole := d.whole(args[1:])
+			whole := d.Gradable(args[1:])
 			if len(whole) == 0 {
 				return exit(exitNotYet)
 			}
@@ -141,14 +141,14 @@ func newAuthorCheck() *cobra.Command {
 				{fmt.Sprintf("Solutions, with %s:", plural.Count(seeds, "seed")), &checkFlags{solutions: true, seeds: seeds}},
 				{"Solutions, compiled:", &checkFlags{solutions: true, native: true, seeds: min(seeds, 20)}},
 			}
-			bad := d.bad
+			bad := d.Failed
 			for _, r := range rounds {
 				if _, err := exec.LookPath("go"); r.native && err != nil {
 					fmt.Fprintln(w, "Skipped compiling the solutions: the go command was not found.")
 					break
 				}
 				fmt.Fprintln(w, r.what)
-				r.place = d.placeOf
+				r.place = d.Position
 				err := checkCatalog(cmd.Context(), w, g, r.checkFlags, course.Catalog, whole)
 				if bad = bad || err == exit(exitNotYet); err != nil && err != exit(exitNotYet) {
 					return err

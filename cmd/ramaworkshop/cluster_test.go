@@ -126,6 +126,11 @@ func TestClusterUpDown(t *testing.T) {
 	if n := l.nodes(); len(n) != 2 || n[0].State != "alive" || n[1].State != "alive" || n[0].Leader == n[1].Leader {
 		t.Errorf("the nodes are %+v", n)
 	}
+	prompt := exec.CommandContext(t.Context(), "ramaworkshop", "repl", "--dir", l.dir)
+	prompt.Env, prompt.Stdin = append(os.Environ(), "RAMAWORKSHOP_CLUSTER=localhost:1"), strings.NewReader("c.Modules(ctx)\n")
+	if out, err := prompt.CombinedOutput(); err != nil || strings.Contains(string(out), "cannot reach") {
+		t.Errorf("repl does not prefer --dir to the environment: %q, %v", out, err)
+	}
 	inside := func(want string, args ...string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "ramaworkshop", args...)

@@ -78,7 +78,7 @@ const promptly = 500 * time.Millisecond
 // completed makes the completion of a module's name, and then of those of its objects. Where no cluster answers there
 // is none. The shell sees to it that they fit what is typed, and quotes them: what it hands over may have lost its
 // signs.
-func completed(r *reach, of ...names) cobra.CompletionFunc {
+func completed(r *targetFlags, of ...names) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), promptly)
 		defer cancel()
@@ -93,7 +93,7 @@ func completed(r *reach, of ...names) cobra.CompletionFunc {
 	}
 }
 
-func (r *reach) names(ctx context.Context, args []string, of []names) []string {
+func (r *targetFlags) names(ctx context.Context, args []string, of []names) []string {
 	if len(args) > len(of) {
 		return nil
 	}

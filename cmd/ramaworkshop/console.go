@@ -3,12 +3,9 @@ package main
 import (
 	"context"
 	"go/types"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -16,30 +13,22 @@ import (
 
 // console is the prompt of the screens.
 type console struct {
-	typist
-	say   func(tui.Said)
-	typed workshop.Typed
-	last  string
+	evaluator
+	say  func(tui.Said)
+	last string
 }
 
-// openConsole begins one with what a file declares. It does without a file that has a mistake, until that is mended.
-func openConsole(ctx context.Context, file string, say func(tui.Said)) (tui.Console, []string, error) {
-	c := &console{say: say, typed: workshop.TypedIn(workshop.Around(file))}
-	c.read = func() ([]exercises.File, error) { return filesOf(file) }
+// OpenConsole starts a prompt for a pane of the terminal UI, and returns it with the input history. There must be at
+// least one file. If the files have an error, the prompt starts without them and loads them when they are fixed.
+func OpenConsole(ctx context.Context, options Options, say func(tui.Said)) (tui.Console, []string, error) {
+	c := &console{evaluator: evaluator{Options: options}, say: say}
+	o := program.SessionOptions{Stdout: c, Stderr: c, Files: c.Files, Show: c.show, Cluster: c.Cluster}
 	var err error
-	if c.files, err = c.read(); err != nil {
-		return nil, nil, err
-	}
-	o := program.SessionOptions{Stdout: c, Stderr: c, Files: c.files, Show: c.show}
-	o.Cluster = os.Getenv("RAMAWORKSHOP_CLUSTER")
-	if o.Cluster == "" {
-		o.Cluster = clusterAround(file)
-	}
 	var a *program.Answer
 	if c.session, a, err = program.NewSession(ctx, o); err != nil {
 		return nil, nil, err
 	}
-	name := filepath.Base(file)
+	name := c.Files[0].Name
 	if c.session == nil {
 		c.tell(a)
 		c.note(name + " has an error. Its declarations will be loaded when you fix the error and save the file.")
@@ -51,7 +40,7 @@ func openConsole(ctx context.Context, file string, say func(tui.Said)) (tui.Cons
 		c.hello(name, o.Cluster != "")
 	}
 	c.tell(a)
-	typed, err := c.typed.Texts()
+	typed, err := c.History.Texts()
 	if err != nil {
 		c.note("Could not read the input history: " + err.Error())
 	}
@@ -122,9 +111,9 @@ func (c *console) tell(a *program.Answer) {
 // Run implements tui.Console.
 func (c *console) Run(ctx context.Context, text string) error {
 	if text != c.last {
-		if err := c.typed.Add(text); err != nil {
+		if err := c.History.Add(text); err != nil {
 			c.note("Could not save the input history: " + err.Error())
-			c.typed = workshop.Typed{}
+			c.History = workshop.Typed{}
 		}
 	}
 	c.last = text
@@ -133,7 +122,7 @@ func (c *console) Run(ctx context.Context, text string) error {
 		_, of, _ := strings.Cut(text, " ")
 		if of = strings.TrimSpace(of); of == "" {
 			c.note(promptHelp)
-		} else if about := aboutWord(of); about != "" {
+		} else if about := c.Help(of); about != "" {
 			c.note(about)
 		} else {
 			c.note(unknownWord(of))

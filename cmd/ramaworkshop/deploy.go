@@ -20,7 +20,7 @@ import (
 )
 
 func newDeploy(f *flags) *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	var action, source, module, system string
 	var l deploy.Launched
 	var del []string
@@ -165,7 +165,7 @@ func printReadings(w io.Writer, all []deploy.Reading) error {
 }
 
 func newDestroy() *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	cmd := &cobra.Command{
 		Use: "destroy MODULE", Short: "Stop a module and delete its data", Args: cobra.ExactArgs(1),
 		Long: `Stop a module and permanently delete its data, without asking for confirmation.

@@ -15,39 +15,41 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// draft is a course that its author checks, and may be writing.
-type draft struct {
+// Checker checks a course whose author may still be writing it.
+type Checker struct {
 	*workshop.Course
-	tell func(wrong string)
-	bad  bool
+	// Report is called with each problem.
+	Report func(wrong string)
+	// Failed is set when a problem has been reported.
+	Failed bool
 }
 
-func (d *draft) loose(wrong string) {
-	d.bad = true
-	d.tell(wrong)
+func (d *Checker) report(wrong string) {
+	d.Failed = true
+	d.Report(wrong)
 }
 
-// texts tells what is wrong in the texts of the course, and in what they say of each other.
-func (d *draft) texts() error {
+// CheckTexts reports problems in the lessons and tasks, and in the references between them.
+func (d *Checker) CheckTexts() error {
 	wrong, err := exercises.Proofread(d.Files, tui.TooWide)
 	for _, flaw := range d.Flaws {
-		d.loose(flaw.Error())
+		d.report(flaw.Error())
 	}
 	for _, l := range append(wrong, d.Catalog.Loose(d.Chapters)...) {
-		d.loose(l)
+		d.report(l)
 	}
 	return err
 }
 
-// whole are the exercises, of those that are named, or of all, that can be judged. It tells what is wrong in the
-// others, and which wrong answers cannot be read.
-func (d *draft) whole(ids []string) (whole []string) {
+// Gradable returns the exercises that can be graded, among ids or, if ids is empty, in the whole course. It reports why
+// the others cannot, and which answer files are unreadable.
+func (d *Checker) Gradable(ids []string) (whole []string) {
 	for _, e := range d.Catalog.Exercises {
 		if len(ids) > 0 && !slices.Contains(ids, e.ID) {
 			continue
 		}
 		for _, flaw := range e.Flaws() {
-			d.loose(flaw.Error())
+			d.report(flaw.Error())
 		}
 		if len(ids) == 0 && e.Commands != "" {
 			continue
@@ -58,12 +60,12 @@ func (d *draft) whole(ids []string) (whole []string) {
 		}
 		solution, grader := program.CodeMistakes(e)
 		for _, m := range solution {
-			d.loose(fmt.Sprintf("%s: %s; exercise %s is skipped until this error is "+
+			d.report(fmt.Sprintf("%s: %s; exercise %s is skipped until this error is "+
 				"fixed", d.place(e, "solution.go", m.At), m.Text, e.ID))
 		}
 		for _, m := range grader {
 			name, _, _ := strings.Cut(m.At, ":")
-			d.loose(fmt.Sprintf("%s: %s; exercise %s cannot be graded until this error is "+
+			d.report(fmt.Sprintf("%s: %s; exercise %s cannot be graded until this error is "+
 				"fixed", d.place(e, name, m.At), m.Text, e.ID))
 		}
 		if len(solution) > 0 {
@@ -71,7 +73,7 @@ func (d *draft) whole(ids []string) (whole []string) {
 			continue
 		}
 		for _, err := range e.Unread() {
-			d.loose(err.Error())
+			d.report(err.Error())
 		}
 		if len(grader) == 0 {
 			whole = append(whole, e.ID)
@@ -81,7 +83,7 @@ func (d *draft) whole(ids []string) (whole []string) {
 }
 
 // breaks says that a solution is not there yet: exercises that go on with it have no start until then.
-func (d *draft) breaks(broken *exercises.Exercise) {
+func (d *Checker) breaks(broken *exercises.Exercise) {
 	for _, e := range d.Catalog.Exercises {
 		if e.Continues == broken.ID && bytes.Equal(e.Start, broken.Solution) {
 			e.Start = nil
@@ -91,7 +93,7 @@ func (d *draft) breaks(broken *exercises.Exercise) {
 
 // place is a place in a Go file of an exercise by its path in the course. What graders share is in the folder of their
 // chapter. Of these files learners, and the checks, do not see the first line.
-func (d *draft) place(e *exercises.Exercise, file, at string) string {
+func (d *Checker) place(e *exercises.Exercise, file, at string) string {
 	_, at, _ = strings.Cut(at, ":")
 	line, col, _ := strings.Cut(at, ":")
 	for _, name := range []string{path.Join(e.Dir, file), path.Join(path.Dir(e.Dir), file)} {
@@ -103,9 +105,9 @@ func (d *draft) place(e *exercises.Exercise, file, at string) string {
 	return path.Join(e.Dir, file)
 }
 
-// placeOf is a place in an answer of an exercise by its path in the course. A wrong answer that is written as changes
-// has its lines in none.
-func (d *draft) placeOf(r exercises.ProofResult, at string) string {
+// Position converts a position in a graded answer to a position in the course's files. For an answer that is stored as
+// a diff, it names the diff and the position in the patched file.
+func (d *Checker) Position(r exercises.ProofResult, at string) string {
 	e := d.Catalog.Find(r.Exercise)
 	if !strings.HasPrefix(at, "main.go:") || e == nil {
 		return at

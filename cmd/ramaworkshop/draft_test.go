@@ -112,12 +112,12 @@ func checkedDraft(t *testing.T, g exercises.Grader, dir string) string {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	d := &draft{Course: course, tell: func(wrong string) { fmt.Fprintln(&out, "✗", wrong) }}
-	if err := d.texts(); err != nil {
+	d := &Checker{Course: course, Report: func(wrong string) { fmt.Fprintln(&out, "✗", wrong) }}
+	if err := d.CheckTexts(); err != nil {
 		t.Fatal(err)
 	}
-	whole := d.whole(nil)
-	c := &checkFlags{starts: true, wrong: true, solutions: true, place: d.placeOf}
+	whole := d.Gradable(nil)
+	c := &checkFlags{starts: true, wrong: true, solutions: true, place: d.Position}
 	if err := checkCatalog(t.Context(), &out, g, c, course.Catalog, whole); err != nil && err != exit(exitNotYet) {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ func newExplain(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			out, err := runFile(cmd.Context(), file, program.RunOptions{
+			out, err := f.runFile(cmd.Context(), file, program.RunOptions{
 				Stdout: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr(), Explain: true,
 			}, false)
 			if err != nil {

@@ -29,7 +29,7 @@ import (
 func calling[A any](cmd *cobra.Command, least, most int,
 	do func(ctx context.Context, c *client.Opened, args []string) (A, error),
 	text func(cmd *cobra.Command, a A) error, of ...names) *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	cmd.ValidArgsFunction = completed(r, of...)
 	asJSON := false
 	r.add(cmd)

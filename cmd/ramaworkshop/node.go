@@ -51,7 +51,7 @@ func findNode(ctx context.Context, c *api.Client, name string) (api.Node, error)
 }
 
 func newNodeDrain() *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	undo := false
 	cmd := &cobra.Command{
 		Use: "drain NAME", Short: "Move all workers off a node without downtime", Args: cobra.ExactArgs(1),
@@ -75,7 +75,7 @@ func newNodeDrain() *cobra.Command {
 				return fmt.Errorf("node %s is not running (its state is %s): start it first. "+
 					"If it is lost permanently, use \"ramaworkshop node remove %[1]s\"", n.Name, n.State)
 			}
-			_, security, err := r.target()
+			_, security, err := r.resolve()
 			if err != nil {
 				return err
 			}
@@ -116,7 +116,7 @@ func newNodeDrain() *cobra.Command {
 }
 
 func newNodeRemove() *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	cmd := &cobra.Command{
 		Use: "remove NAME", Short: "Remove a stopped or failed node from the cluster", Args: cobra.ExactArgs(1),
 		Long: "Remove a stopped or failed node from the cluster. The node is no longer listed\nand no longer counts toward " +

@@ -25,7 +25,7 @@ const looks = 10 * time.Second
 // asking makes a command that prints what a node answers, as JSON or as text.
 func asking[A any](cmd *cobra.Command, ask func(ctx context.Context, c *api.Client, args []string) (A, error),
 	text func(w io.Writer, a A) error) *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	asJSON := false
 	r.add(cmd)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")

@@ -17,7 +17,7 @@ import (
 )
 
 func newProfile() *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	var node, kind, file string
 	lasts := 10 * time.Second
 	cmd := &cobra.Command{
@@ -82,7 +82,7 @@ func newProfile() *cobra.Command {
 	return cmd
 }
 
-func (r *reach) profileWorker(
+func (r *targetFlags) profileWorker(
 	ctx context.Context, module string, worker int, kind string, lasts time.Duration,
 ) ([]byte, error) {
 	c, err := r.open(ctx)
@@ -93,7 +93,7 @@ func (r *reach) profileWorker(
 	return c.Profile(ctx, module, worker, kind, lasts)
 }
 
-func (r *reach) profileNode(ctx context.Context, name string, q api.ProfileQuery) ([]byte, error) {
+func (r *targetFlags) profileNode(ctx context.Context, name string, q api.ProfileQuery) ([]byte, error) {
 	first, err := r.dial()
 	if err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func (r *reach) profileNode(ctx context.Context, name string, q api.ProfileQuery
 	if i < 0 {
 		return nil, fmt.Errorf("unknown node %q; run \"ramaworkshop nodes\" to list the nodes", name)
 	}
-	_, security, err := r.target()
+	_, security, err := r.resolve()
 	if err != nil {
 		return nil, err
 	}

@@ -4,27 +4,57 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 
 	"github.com/charmbracelet/x/term"
-	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// repl is a prompt.
+// Options are what a prompt needs from the command that starts it.
+type Options struct {
+	// Cluster is the address to which the variable c connects. If it is empty, c is an in-process cluster.
+	Cluster string
+	// Files are the source files whose declarations are in scope. Reload reads their current contents, and is nil if
+	// there are no files.
+	Files  []exercises.File
+	Reload func() ([]exercises.File, error)
+	// History stores the inputs for later sessions.
+	History workshop.Typed
+	// Help returns Markdown about a term or a name, or "" if there is none.
+	Help func(word string) string
+}
+
+// Terminal is the input and output of a prompt that runs outside the terminal UI.
+type Terminal struct {
+	In       io.Reader
+	Out, Err io.Writer
+	// Escape wraps a writer so that a program's output cannot control the terminal.
+	Escape func(io.Writer) io.Writer
+	// Plain disables line editing and styles.
+	Plain bool
+	// Interrupts redirects Ctrl+C to a channel until restore is called. The channel is nil unless interactive is set.
+	Interrupts func(ctx context.Context, interactive bool) (keys chan os.Signal, restore func(), err error)
+}
+
+// ErrFailed means that the files did not load, or that non-interactive input had an error. The details have already
+// been printed.
+var ErrFailed = errors.New("the input has errors")
+
+// repl is a prompt on a Terminal.
 type repl struct {
-	typist
-	out   *lineWriter
-	err   io.Writer
-	plain bool
-	typed workshop.Typed
+	evaluator
+	term Terminal
+	out  *lineWriter
+	err  io.Writer
 }
 
 // lineWriter knows whether what was printed last ends a line. A prompt begins one.
@@ -48,30 +78,33 @@ func (l *lineWriter) end() {
 	}
 }
 
-// run reads texts and runs them, up to the end of the input.
-func (r *repl) run(cmd *cobra.Command, o program.SessionOptions) error {
-	session, a, err := program.NewSession(cmd.Context(), o)
+// Run evaluates inputs until the user exits or the input ends.
+func Run(ctx context.Context, t Terminal, o Options) error {
+	r := &repl{evaluator: evaluator{Options: o}, term: t, out: &lineWriter{w: t.Out}, err: t.Escape(t.Err)}
+	session, a, err := program.NewSession(ctx, program.SessionOptions{
+		Stdout: t.Escape(r.out), Stderr: r.err, Show: r.show, Cluster: o.Cluster, Files: o.Files,
+	})
 	if err != nil {
 		return err
 	}
 	r.session = session
 	r.tell(a)
 	if session == nil {
-		return exit(exitNotYet)
+		return ErrFailed
 	}
 	defer session.Close()
-	if !r.plain {
+	if !r.term.Plain {
 		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: program.Whole, Complete: r.complete, Typed: r.before()})
 		if ok {
-			return r.prompt(cmd.Context(), p)
+			return r.prompt(ctx, p)
 		}
 	}
-	return r.lines(cmd.Context(), cmd.InOrStdin())
+	return r.lines(ctx, t.In)
 }
 
 // before is what was typed in other sessions.
 func (r *repl) before() []string {
-	texts, err := r.typed.Texts()
+	texts, err := r.History.Texts()
 	if err != nil {
 		fmt.Fprintln(r.err, "Could not read the input history:", err)
 	}
@@ -80,7 +113,7 @@ func (r *repl) before() []string {
 
 // prompt runs what is typed in a terminal. Ctrl+c ends what runs, and not the prompt.
 func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
-	keys, back, err := interrupts(ctx, true)
+	keys, back, err := r.term.Interrupts(ctx, true)
 	if err != nil {
 		return err
 	}
@@ -108,9 +141,9 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 			continue
 		}
 		if text != last {
-			if err := r.typed.Add(text); err != nil {
+			if err := r.History.Add(text); err != nil {
 				fmt.Fprintln(r.err, "Could not save the input history:", err)
-				r.typed = workshop.Typed{}
+				r.History = workshop.Typed{}
 			}
 		}
 		last = text
@@ -143,7 +176,7 @@ func (r *repl) until(ctx context.Context, keys <-chan os.Signal, text string) (o
 // not end it: the exit status tells of one.
 func (r *repl) lines(ctx context.Context, in io.Reader) error {
 	asked := r.asks(in)
-	keys, back, err := interrupts(ctx, asked)
+	keys, back, err := r.term.Interrupts(ctx, asked)
 	if err != nil {
 		return err
 	}
@@ -194,7 +227,7 @@ func (r *repl) lines(ctx context.Context, in io.Reader) error {
 		}
 	}
 	if wrong && !asked {
-		return exit(exitNotYet)
+		return ErrFailed
 	}
 	return nil
 }
@@ -277,8 +310,8 @@ func (r *repl) follow(ctx context.Context, word, text string, lines <-chan line)
 		_, err := fmt.Fprintln(r.out, promptHelp+"\nEnter \"step\" to step through the last call, or \"exit\" to quit.")
 		return err
 	}
-	if about := aboutWord(of); about != "" {
-		return tui.PrintMarkdown(r.out, about, r.plain)
+	if about := r.Help(of); about != "" {
+		return tui.PrintMarkdown(r.out, about, r.term.Plain)
 	}
 	_, err := fmt.Fprintln(r.out, unknownWord(of))
 	return err
@@ -291,7 +324,7 @@ func (r *repl) step(ctx context.Context, lines <-chan line) error {
 		fmt.Fprintln(r.out, why)
 		return err
 	}
-	if o.Plain = r.plain || lines != nil; lines != nil {
+	if o.Plain = r.term.Plain || lines != nil; lines != nil {
 		in := &lineReader{lines: lines, done: make(chan struct{})}
 		defer close(in.done)
 		o.In = in

@@ -1,8 +1,9 @@
 package main
 
 import (
+	"context"
 	"errors"
-	"os"
+	"io"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -32,11 +33,7 @@ func newRepl(f *flags) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r := &repl{out: &lineWriter{w: cmd.OutOrStdout()}, err: &escaper{w: cmd.ErrOrStderr()}, plain: f.plain}
-			o := program.SessionOptions{Stdout: &escaper{w: r.out}, Stderr: r.err, Show: r.show, Cluster: cluster}
-			if o.Cluster == "" {
-				o.Cluster = os.Getenv("RAMAWORKSHOP_CLUSTER")
-			}
+			o := Options{Help: aboutWord}
 			near := "."
 			switch {
 			case len(args) == 1 && source != "":
@@ -47,29 +44,30 @@ func newRepl(f *flags) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				near, r.read = file, func() ([]exercises.File, error) { return filesOf(file) }
+				near, o.Reload = file, func() ([]exercises.File, error) { return filesOf(file) }
 			case source != "":
-				near, r.read = source, func() ([]exercises.File, error) { return packageAt(source) }
+				near, o.Reload = source, func() ([]exercises.File, error) { return packageAt(source) }
 			}
-			if r.read != nil {
+			if o.Reload != nil {
 				var err error
-				if o.Files, err = r.read(); err != nil {
+				if o.Files, err = o.Reload(); err != nil {
 					return f.notThere(near, err)
 				}
-				r.files = o.Files
 			}
-			if f.dir != "" {
-				near = f.dir
-			}
-			if o.Cluster == "" {
-				o.Cluster = clusterAround(near)
-			}
+			o.Cluster, _ = f.programCluster(cluster, near)
 			dir, err := f.where(near)
 			if err != nil {
 				return err
 			}
-			r.typed = workshop.TypedIn(workshop.Around(dir))
-			return r.run(cmd, o)
+			o.History = workshop.TypedIn(workshop.Around(dir))
+			err = Run(cmd.Context(), Terminal{
+				In: cmd.InOrStdin(), Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(), Plain: f.plain, Interrupts: interrupts,
+				Escape: func(w io.Writer) io.Writer { return &escaper{w: w} },
+			}, o)
+			if errors.Is(err, ErrFailed) {
+				return exit(exitNotYet)
+			}
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load")
@@ -105,6 +103,18 @@ func packageAt(path string) (out []exercises.File, err error) {
 	return out, nil
 }
 
-func consoles() tui.ConsoleOptions {
-	return tui.ConsoleOptions{Open: openConsole, Whole: program.Whole}
+// consoles configures the prompt pane of the terminal UI.
+func (f *flags) consoles() tui.ConsoleOptions {
+	open := func(ctx context.Context, file string, say func(tui.Said)) (_ tui.Console, _ []string, err error) {
+		o := Options{
+			Reload:  func() ([]exercises.File, error) { return filesOf(file) },
+			History: workshop.TypedIn(workshop.Around(file)), Help: aboutWord,
+		}
+		if o.Files, err = o.Reload(); err != nil {
+			return nil, nil, err
+		}
+		o.Cluster, _ = f.programCluster("", file)
+		return OpenConsole(ctx, o, say)
+	}
+	return tui.ConsoleOptions{Open: open, Whole: program.Whole}
 }

@@ -55,8 +55,8 @@ func newRoot() *cobra.Command {
 			g := program.NewGrader()
 			defer g.Close()
 			return tui.Run(cmd.Context(), tui.Options{
-				Folder: folder, Grader: g, RunMain: runMain, StepMain: stepMain, Enough: program.ErrEnough,
-				Lend: lender(cmd.Context()), Console: consoles(), Plain: f.plain, NoMotion: noMotion,
+				Folder: folder, Grader: g, RunMain: f.runMain, StepMain: f.stepMain, Enough: program.ErrEnough,
+				Lend: lender(cmd.Context()), Console: f.consoles(), Plain: f.plain, NoMotion: noMotion,
 			})
 		},
 	}

@@ -61,7 +61,7 @@ func newRun(f *flags) *cobra.Command {
 			case !set("seeds"):
 				o.Ordered = set("faults") // as in the stepper, which says where
 			}
-			out, err := runFile(cmd.Context(), file, o, native)
+			out, err := f.runFile(cmd.Context(), file, o, native)
 			if err != nil {
 				return err
 			}
@@ -96,13 +96,17 @@ func noTime(limit time.Duration) error {
 
 // runFile runs a Go file. In a workshop folder an exercise's main.go runs with its package; elsewhere, as with the go
 // command, a file that is named is the whole program.
-func runFile(ctx context.Context, file string, o program.RunOptions, native bool) (_ *program.Outcome, err error) {
+func (f *flags) runFile(
+	ctx context.Context, file string, o program.RunOptions, native bool,
+) (_ *program.Outcome, err error) {
 	if filepath.Base(file) == "main.go" && workshop.Around(file) != "" {
 		if o.Beside, err = exercises.Beside(file); err != nil {
 			return nil, err
 		}
 	}
-	o.Cluster = clusterAround(file)
+	if address, isLocal := f.programCluster("", file); isLocal { // otherwise the program inherits the environment
+		o.Cluster = address
+	}
 	if native {
 		return program.RunNative(ctx, file, o)
 	}

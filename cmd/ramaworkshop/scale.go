@@ -11,7 +11,7 @@ import (
 )
 
 func newScale() *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	var module string
 	var l deploy.Launched
 	asJSON := false

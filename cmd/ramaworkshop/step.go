@@ -49,10 +49,10 @@ func newStep(f *flags) *cobra.Command {
 				return err
 			}
 			o := tui.StepOptions{
-				Title: file, Plain: f.plain, Predict: predict, Console: consoles(), File: file, NoMotion: noMotion,
+				Title: file, Plain: f.plain, Predict: predict, Console: f.consoles(), File: file, NoMotion: noMotion,
 				Source: tui.Source{Name: filepath.Base(file), Text: string(text)},
 			}
-			return step(cmd, o, timeout)
+			return f.step(cmd, o, timeout)
 		},
 	}
 	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "stop the program after this duration")
@@ -63,7 +63,7 @@ func newStep(f *flags) *cobra.Command {
 
 // step runs the file that o names and goes through what happened. What the run prints and complains
 // of is held back while that is to be predicted.
-func step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duration) error {
+func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duration) error {
 	stdout, stderr, held := cmd.OutOrStdout(), cmd.ErrOrStderr(), &bytes.Buffer{}
 	if o.Predict {
 		stdout, stderr = io.Discard, held
@@ -82,7 +82,7 @@ func step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duration) error {
 	if err != nil {
 		return err
 	}
-	out, err := runUntilEnough(cmd.Context(), o.Title, program.RunOptions{
+	out, err := f.runUntilEnough(cmd.Context(), o.Title, program.RunOptions{
 		Stdout: stdout, Stderr: stderr, Timeout: timeout, Journal: true, Ordered: true,
 	})
 	stop()
@@ -101,7 +101,7 @@ func step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duration) error {
 	}
 	o.Entries, o.Ran, o.Reread = out.Journal, files, read
 	again := program.RunOptions{Timeout: timeout, Journal: true, Ordered: true}
-	o.Again, o.Repeat = runAgain(o.Title, again), repeat(o.Title, text, again, out)
+	o.Again, o.Repeat = f.runAgain(o.Title, again), f.repeat(o.Title, text, again, out)
 	o.Enough = program.ErrEnough
 	err = tui.Step(cmd.Context(), o)
 	release()
@@ -114,7 +114,7 @@ func step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duration) error {
 
 // runUntilEnough runs a file until it ends, or until somebody who watches presses ctrl+c. What it did then is enough,
 // unless that is nothing.
-func runUntilEnough(ctx context.Context, file string, o program.RunOptions) (*program.Outcome, error) {
+func (f *flags) runUntilEnough(ctx context.Context, file string, o program.RunOptions) (*program.Outcome, error) {
 	keys, back, err := interrupts(ctx, isScreen(os.Stdin) && isScreen(os.Stderr))
 	if err != nil {
 		return nil, err
@@ -129,7 +129,7 @@ func runUntilEnough(ctx context.Context, file string, o program.RunOptions) (*pr
 		case <-run.Done():
 		}
 	}()
-	out, err := runFile(run, file, o, false)
+	out, err := f.runFile(run, file, o, false)
 	if err == nil && context.Cause(run) == program.ErrEnough && len(out.Journal) == 0 {
 		return nil, interrupted{syscall.SIGINT}
 	}
@@ -139,16 +139,16 @@ func runUntilEnough(ctx context.Context, file string, o program.RunOptions) (*pr
 func isScreen(f *os.File) bool { return term.IsTerminal(f.Fd()) }
 
 // runMain runs a learner's file for the workshop, which shows what it printed and what happened.
-func runMain(ctx context.Context, file string) (tui.Ran, error) {
-	return ran(ctx, file, program.RunOptions{Journal: true})
+func (f *flags) runMain(ctx context.Context, file string) (tui.Ran, error) {
+	return f.ran(ctx, file, program.RunOptions{Journal: true})
 }
 
 // stepMain runs it event by event, in the order of causes.
-func stepMain(ctx context.Context, file string) (tui.Ran, error) {
-	return ran(ctx, file, program.RunOptions{Journal: true, Ordered: true})
+func (f *flags) stepMain(ctx context.Context, file string) (tui.Ran, error) {
+	return f.ran(ctx, file, program.RunOptions{Journal: true, Ordered: true})
 }
 
-func ran(ctx context.Context, file string, o program.RunOptions) (tui.Ran, error) {
+func (f *flags) ran(ctx context.Context, file string, o program.RunOptions) (tui.Ran, error) {
 	var printed bytes.Buffer
 	o.Stdout, o.Stderr = &printed, &printed
 	if o.Seed == 0 {
@@ -158,7 +158,7 @@ func ran(ctx context.Context, file string, o program.RunOptions) (tui.Ran, error
 	if err != nil {
 		return tui.Ran{}, err
 	}
-	out, err := runFile(ctx, file, o, false)
+	out, err := f.runFile(ctx, file, o, false)
 	if err != nil {
 		return tui.Ran{}, err
 	}
@@ -166,8 +166,8 @@ func ran(ctx context.Context, file string, o program.RunOptions) (tui.Ran, error
 		fmt.Fprintf(&printed, "\n(%s)\n", out.Note)
 	}
 	return tui.Ran{
-		Output: printed.String(), Journal: out.Journal, Wrong: wrong(out), Again: runAgain(file, o),
-		Repeat: repeat(file, string(text), o, out),
+		Output: printed.String(), Journal: out.Journal, Wrong: wrong(out), Again: f.runAgain(file, o),
+		Repeat: f.repeat(file, string(text), o, out),
 	}, nil
 }
 
@@ -181,7 +181,7 @@ func wrong(out *program.Outcome) string {
 }
 
 // repeat is how a run of a file with a text is made again, event by event, with things that go wrong.
-func repeat(file, text string, o program.RunOptions, out *program.Outcome) *tui.Repeat {
+func (f *flags) repeat(file, text string, o program.RunOptions, out *program.Outcome) *tui.Repeat {
 	r := &tui.Repeat{
 		Chances: out.Chances, Faults: o.Faults, Wrong: wrong(out), Cut: out.Cut,
 		Command: "ramaworkshop run " + shellPath(file),
@@ -198,7 +198,7 @@ func repeat(file, text string, o program.RunOptions, out *program.Outcome) *tui.
 			return tui.Ran{}, errors.New("the file has changed since this run; run it again before you inject faults")
 		}
 		o.Ordered, o.Faults = true, faults
-		return ran(ctx, file, o)
+		return f.ran(ctx, file, o)
 	}
 	return r
 }
@@ -218,14 +218,16 @@ func shellPath(file string) string {
 }
 
 // runAgain runs a file as it ran, and skips records as soon as they fail.
-func runAgain(file string, o program.RunOptions) func(ctx context.Context, skip []journal.Work) (tui.Ran, error) {
+func (f *flags) runAgain(
+	file string, o program.RunOptions,
+) func(ctx context.Context, skip []journal.Work) (tui.Ran, error) {
 	return func(ctx context.Context, skip []journal.Work) (tui.Ran, error) {
 		files, err := filesOf(file)
 		if err != nil {
 			return tui.Ran{}, err
 		}
 		o.Skip = skip
-		r, err := ran(ctx, file, o)
+		r, err := f.ran(ctx, file, o)
 		r.Text, r.Files = string(files[0].Text), files
 		return r, err
 	}

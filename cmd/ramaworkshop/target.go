@@ -16,15 +16,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// reach are the flags of commands that talk to a cluster.
-type reach struct {
+// targetFlags are the flags that select the cluster of a command.
+type targetFlags struct {
 	cluster, tlsDir string
 	cmd             *cobra.Command
 	// local is the cluster that was found in a workshop folder, nil for another one.
 	local *local.Cluster
 }
 
-func (r *reach) add(cmd *cobra.Command) {
+func (r *targetFlags) add(cmd *cobra.Command) {
 	r.cmd, cmd.PreRun = cmd, escapeOutput
 	cmd.Flags().StringVar(&r.cluster, "cluster", "",
 		"RPC address of any node (default: RAMAWORKSHOP_CLUSTER, the workshop folder's cluster, or localhost:1973)")
@@ -32,30 +32,71 @@ func (r *reach) add(cmd *cobra.Command) {
 		"directory with the client certificate, if the nodes use TLS (default: RAMAWORKSHOP_TLS_DIR)")
 }
 
-// target is where the cluster is that a command means, and how one shows who one is; without certificates that is nil.
-func (r *reach) target() (address string, security *tls.Config, err error) {
-	f := &flags{dir: r.cmd.Flag("dir").Value.String()}
-	address = r.cluster
-	if address == "" && f.dir == "" { // a folder that is named counts before the environment
-		address = os.Getenv("RAMAWORKSHOP_CLUSTER")
+// chooseCluster is the rule by which every command selects a cluster. It returns the first address among:
+//
+//  1. flag, the value of --cluster;
+//  2. the workshop folder's cluster, if --dir names the folder;
+//  3. RAMAWORKSHOP_CLUSTER;
+//  4. the workshop folder's cluster.
+//
+// inFolder returns the address of the folder's cluster, or "" if there is none. isLocal reports whether that address
+// was chosen. If the result is empty, the command uses its own default.
+func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (address string, isLocal bool, err error) {
+	env := os.Getenv("RAMAWORKSHOP_CLUSTER")
+	if flag != "" || f.dir == "" && env != "" {
+		return cmp.Or(flag, env), false, nil
 	}
-	if address == "" {
-		c, err := f.local()
-		if err == nil {
-			address, err = c.Address()
+	if address, err = inFolder(); address != "" || err != nil {
+		return address, true, err
+	}
+	return env, false, nil
+}
+
+// programCluster selects the cluster for a program or a prompt. Without --dir, the workshop folder is the one that
+// contains path.
+func (f *flags) programCluster(flag, path string) (address string, isLocal bool) {
+	address, isLocal, _ = f.chooseCluster(flag, func() (string, error) {
+		return clusterAround(cmp.Or(f.dir, path)), nil
+	})
+	return address, isLocal
+}
+
+// clusterAround returns the address of the cluster in the workshop folder that contains path, or "" if there is none.
+func clusterAround(path string) string {
+	dir := workshop.Around(path)
+	if dir == "" {
+		return ""
+	}
+	c, err := local.At(dir)
+	if err != nil {
+		return ""
+	}
+	address, err := c.Address()
+	if nodes, _ := c.Nodes(); err != nil && len(nodes) > 0 {
+		return nodes[0].RPC // the program reports that the node is unreachable
+	}
+	return address
+}
+
+// resolve returns the address of the command's cluster and the TLS configuration, which is nil without certificates.
+func (r *targetFlags) resolve() (address string, security *tls.Config, err error) {
+	f := &flags{dir: r.cmd.Flag("dir").Value.String()}
+	var c *local.Cluster
+	address, isLocal, err := f.chooseCluster(r.cluster, func() (_ string, err error) {
+		if c, err = f.local(); err != nil {
+			return "", err
 		}
-		if err != nil {
-			return "", nil, err
-		}
-		if address != "" { // it has no certificates, whatever the environment says of others
-			r.local = c
-			return address, nil, nil
-		}
-		if address = os.Getenv("RAMAWORKSHOP_CLUSTER"); address == "" && f.dir != "" { // and not some other cluster
-			return "", nil, fmt.Errorf("%s has no cluster; "+
-				"start one with \"ramaworkshop cluster up\", or specify another cluster with --cluster",
-				c.Folder())
-		}
+		return c.Address()
+	})
+	switch {
+	case err != nil:
+		return "", nil, err
+	case isLocal: // a local cluster has no certificates, whatever RAMAWORKSHOP_TLS_DIR says
+		r.local = c
+		return address, nil, nil
+	case address == "" && f.dir != "":
+		return "", nil, fmt.Errorf("%s has no cluster; "+
+			"start one with \"ramaworkshop cluster up\", or specify another cluster with --cluster", c.Folder())
 	}
 	if dir := cmp.Or(r.tlsDir, os.Getenv("RAMAWORKSHOP_TLS_DIR")); dir != "" {
 		if security, err = certs.Client(dir); err != nil {
@@ -66,8 +107,8 @@ func (r *reach) target() (address string, security *tls.Config, err error) {
 }
 
 // dial returns a client of a node, which the caller closes.
-func (r *reach) dial() (*api.Client, error) {
-	address, security, err := r.target()
+func (r *targetFlags) dial() (*api.Client, error) {
+	address, security, err := r.resolve()
 	if err != nil {
 		return nil, err
 	}
@@ -75,28 +116,10 @@ func (r *reach) dial() (*api.Client, error) {
 }
 
 // open reaches the modules of a cluster. The caller closes it.
-func (r *reach) open(ctx context.Context) (*client.Opened, error) {
-	address, security, err := r.target()
+func (r *targetFlags) open(ctx context.Context) (*client.Opened, error) {
+	address, security, err := r.resolve()
 	if err != nil {
 		return nil, err
 	}
 	return client.Open(ctx, address, security)
-}
-
-// clusterAround is where the cluster of the workshop folder around a file answers, "" when there is none, or when the
-// environment names another one.
-func clusterAround(file string) string {
-	dir := workshop.Around(file)
-	if dir == "" || os.Getenv("RAMAWORKSHOP_CLUSTER") != "" {
-		return ""
-	}
-	c, err := local.At(dir)
-	if err != nil {
-		return ""
-	}
-	address, err := c.Address()
-	if nodes, _ := c.Nodes(); err != nil && len(nodes) > 0 {
-		return nodes[0].RPC // it does not answer, and that is what the program has to hear
-	}
-	return address
 }

@@ -38,7 +38,7 @@ type created struct {
 }
 
 func newTokenCreate() *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	c := meta.CreateToken{}
 	role, lasts := "", ""
 	asJSON := false
@@ -56,7 +56,7 @@ func newTokenCreate() *cobra.Command {
 			if c.For, err = days(lasts); err != nil {
 				return err
 			}
-			_, security, err := r.target()
+			_, security, err := r.resolve()
 			if err != nil {
 				return err
 			}
@@ -91,7 +91,7 @@ func newTokenCreate() *cobra.Command {
 }
 
 // createToken returns the token as the cluster has it.
-func (r *reach) createToken(ctx context.Context, c *meta.CreateToken) (meta.Token, error) {
+func (r *targetFlags) createToken(ctx context.Context, c *meta.CreateToken) (meta.Token, error) {
 	node, err := r.dial()
 	if err != nil {
 		return meta.Token{}, err
@@ -165,7 +165,7 @@ func newTokenList() *cobra.Command {
 }
 
 func newTokenRevoke() *cobra.Command {
-	r := &reach{}
+	r := &targetFlags{}
 	cmd := &cobra.Command{
 		Use: "revoke TOKEN", Short: "Revoke an access token", Args: cobra.ExactArgs(1),
 		Long: "Revoke an access token immediately. TOKEN is the token's ID or name, as shown by\n\"ramaworkshop token " +

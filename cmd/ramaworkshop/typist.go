@@ -17,11 +17,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// typist is a session with what it tells, for the prompt of the command and for that of the screens.
-type typist struct {
+// evaluator is the part that both prompts share: a session, its files, and the formatting of its errors.
+type evaluator struct {
 	session *program.Session
-	read    func() ([]exercises.File, error) // the files that it has; nil for none
-	files   []exercises.File                 // as they were read last
+	Options
 }
 
 const (
@@ -50,15 +49,15 @@ func unknownWord(word string) string {
 }
 
 // reread takes the files when they have changed; else the answer is nil.
-func (t *typist) reread(ctx context.Context) (*program.Answer, error) {
-	if t.read == nil {
+func (t *evaluator) reread(ctx context.Context) (*program.Answer, error) {
+	if t.Reload == nil {
 		return nil, nil
 	}
-	files, err := t.read()
-	if err != nil || slices.EqualFunc(files, t.files, exercises.File.Equal) {
+	files, err := t.Reload()
+	if err != nil || slices.EqualFunc(files, t.Files, exercises.File.Equal) {
 		return nil, nil // while an editor saves a file, it may be gone
 	}
-	t.files = files
+	t.Files = files
 	a, err := t.session.Reopen(ctx, files)
 	if err != nil {
 		return nil, err
@@ -80,13 +79,13 @@ func (t *typist) reread(ctx context.Context) (*program.Answer, error) {
 }
 
 // declares reports whether a name is one of the prompt's own.
-func (t *typist) declares(name string) bool {
+func (t *evaluator) declares(name string) bool {
 	_, list := t.session.Complete(name, len(name))
 	return slices.ContainsFunc(list, func(c interp.Candidate) bool { return c.Name == name && c.Package == "" })
 }
 
 // wordIn is the word for the prompt that a text is, "" where it is Go.
-func (t *typist) wordIn(text string) string {
+func (t *evaluator) wordIn(text string) string {
 	word, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
 	switch word {
 	case exitWord, "quit", stepWord:
@@ -110,7 +109,7 @@ func (t *typist) wordIn(text string) string {
 }
 
 // complete tells what may go on a text, with what the DSL says of it.
-func (t *typist) complete(text string, at int) (from int, out []tui.Completion) {
+func (t *evaluator) complete(text string, at int) (from int, out []tui.Completion) {
 	from, list := t.session.Complete(text, at)
 	for _, c := range list {
 		out = append(out, tui.Completion{Name: c.Name, Shape: c.Shape, About: workshop.About(c.Package, c.Of, c.Name)})
@@ -119,7 +118,7 @@ func (t *typist) complete(text string, at int) (from int, out []tui.Completion) 
 }
 
 // steps are what the last call did; why says why there is nothing to go through.
-func (t *typist) steps() (o tui.StepOptions, why string, err error) {
+func (t *evaluator) steps() (o tui.StepOptions, why string, err error) {
 	s, err := t.session.Steps()
 	if err != nil {
 		return o, "", err
@@ -140,7 +139,7 @@ func (t *typist) steps() (o tui.StepOptions, why string, err error) {
 }
 
 // wrong is what went wrong, below the line that has it.
-func (t *typist) wrong(a *program.Answer) (out []string) {
+func (t *evaluator) wrong(a *program.Answer) (out []string) {
 	for _, m := range a.Mistakes {
 		out = append(out, t.placed(m))
 	}
@@ -152,7 +151,7 @@ func (t *typist) wrong(a *program.Answer) (out []string) {
 }
 
 // placed tells of a mistake in what was typed with its line.
-func (t *typist) placed(m dataflow.Mistake) string {
+func (t *evaluator) placed(m dataflow.Mistake) string {
 	name, at, _ := strings.Cut(m.At, ":")
 	if t.session == nil {
 		return m.String()

@@ -20,7 +20,7 @@ const quiet = 3 * time.Second
 
 // sayWhy says on standard error why a command has no answer from a module yet, if that takes long. Call what it returns
 // with the answer.
-func (r *reach) sayWhy(cmd *cobra.Command, c *client.Opened, module string) (answered func()) {
+func (r *targetFlags) sayWhy(cmd *cobra.Command, c *client.Opened, module string) (answered func()) {
 	return whenSlow(cmd, func(ctx context.Context) string { return r.whyWait(ctx, c, module) })
 }
 
@@ -46,7 +46,7 @@ func whenSlow(cmd *cobra.Command, explain func(context.Context) string) (answere
 }
 
 // whyWait says what is in the way of whoever asks a module, "" when that is not known.
-func (r *reach) whyWait(ctx context.Context, c *client.Opened, module string) string {
+func (r *targetFlags) whyWait(ctx context.Context, c *client.Opened, module string) string {
 	ctx, cancel := context.WithTimeout(ctx, status.Answers)
 	defer cancel()
 	var out []string
@@ -101,7 +101,7 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 }
 
 // away says of a worker that it does not run, and what brings it back.
-func (r *reach) away(n int, w meta.Worker) string {
+func (r *targetFlags) away(n int, w meta.Worker) string {
 	s := fmt.Sprintf("Worker %d on %s is %s", n, w.Node, w.State)
 	if w.Reason != "" {
 		s += ": " + w.Reason
@@ -117,7 +117,7 @@ func (r *reach) away(n int, w meta.Worker) string {
 }
 
 // bringBack is what to type for a node that is gone.
-func (r *reach) bringBack(node string) string {
+func (r *targetFlags) bringBack(node string) string {
 	if r.local == nil {
 		return `"ramaworkshop serve" on that machine, with the same flags as before`
 	}
@@ -138,7 +138,7 @@ func (r *reach) bringBack(node string) string {
 
 // sayAway returns what says on standard error, once for each, which workers are gone of a module that is to run: an
 // update, say, waits for them.
-func (r *reach) sayAway(cmd *cobra.Command) func(m *meta.Module) {
+func (r *targetFlags) sayAway(cmd *cobra.Command) func(m *meta.Module) {
 	said := map[string]bool{}
 	return func(m *meta.Module) {
 		if len(m.Instances) == 0 {
