@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/coursecheck"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -123,7 +124,7 @@ func newAuthorCheck() *cobra.Command {
 				}
 			}
 			w := cmd.OutOrStdout()
-			d := &Checker{Course: course, Report: func(wrong string) { fmt.Fprintln(w, "✗", wrong) }}
+			d := &coursecheck.Checker{Course: course, Report: func(wrong string) { fmt.Fprintln(w, "✗", wrong) }}
 			if err := d.CheckTexts(); err != nil {
 				return err
 			}

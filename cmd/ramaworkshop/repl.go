@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
+	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/repl"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -33,7 +34,7 @@ func newRepl(f *flags) *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := Options{Help: aboutWord}
+			o := repl.Options{Help: aboutWord}
 			near := "."
 			switch {
 			case len(args) == 1 && source != "":
@@ -60,11 +61,11 @@ func newRepl(f *flags) *cobra.Command {
 				return err
 			}
 			o.History = workshop.TypedIn(workshop.Around(dir))
-			err = Run(cmd.Context(), Terminal{
+			err = repl.Run(cmd.Context(), repl.Terminal{
 				In: cmd.InOrStdin(), Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(), Plain: f.plain, Interrupts: interrupts,
 				Escape: func(w io.Writer) io.Writer { return &escaper{w: w} },
 			}, o)
-			if errors.Is(err, ErrFailed) {
+			if errors.Is(err, repl.ErrFailed) {
 				return exit(exitNotYet)
 			}
 			return err
@@ -106,7 +107,7 @@ func packageAt(path string) (out []exercises.File, err error) {
 // consoles configures the prompt pane of the terminal UI.
 func (f *flags) consoles() tui.ConsoleOptions {
 	open := func(ctx context.Context, file string, say func(tui.Said)) (_ tui.Console, _ []string, err error) {
-		o := Options{
+		o := repl.Options{
 			Reload:  func() ([]exercises.File, error) { return filesOf(file) },
 			History: workshop.TypedIn(workshop.Around(file)), Help: aboutWord,
 		}
@@ -114,7 +115,7 @@ func (f *flags) consoles() tui.ConsoleOptions {
 			return nil, nil, err
 		}
 		o.Cluster, _ = f.programCluster("", file)
-		return OpenConsole(ctx, o, say)
+		return repl.OpenConsole(ctx, o, say)
 	}
 	return tui.ConsoleOptions{Open: open, Whole: program.Whole}
 }

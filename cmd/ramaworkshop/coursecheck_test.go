@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/coursecheck"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
@@ -112,7 +113,7 @@ func checkedDraft(t *testing.T, g exercises.Grader, dir string) string {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	d := &Checker{Course: course, Report: func(wrong string) { fmt.Fprintln(&out, "✗", wrong) }}
+	d := &coursecheck.Checker{Course: course, Report: func(wrong string) { fmt.Fprintln(&out, "✗", wrong) }}
 	if err := d.CheckTexts(); err != nil {
 		t.Fatal(err)
 	}
