@@ -1,0 +1,158 @@
+package lint
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const raftLibrary = "github.com/hashicorp/raft"
+
+// forbiddenImports are the rules that the order of the layers does not imply. They also apply to indirect imports.
+// A directory stands for all packages below it.
+var forbiddenImports = []struct{ from, to, why string }{
+	{"engine", module + "cluster", "the engine must run without a cluster"},
+	{"engine/task", module + "engine/sched", "the state machine must not depend on a scheduler"},
+	{"cluster/meta", module + "storage", "the metadata consists of plain values"},
+	{"rama", raftLibrary, "programs that use the DSL must not link Raft"},
+	{"cluster/api", raftLibrary, "clients must not link Raft"},
+	{"cluster/client", raftLibrary, "clients must not link Raft"},
+}
+
+// tuiLayers lists the packages of the terminal UI from the bottom up. Each may import only the ones before it.
+var tuiLayers = []string{
+	"tui/internal/draw", "tui/internal/markdown", "tui/internal/valueview", "tui/internal/stepper",
+	"tui/internal/clusterview", "tui",
+}
+
+// importGraph returns the imports of each package's non-test files, by the package's directory.
+func importGraph(t *testing.T) map[string][]string {
+	graph := map[string][]string{}
+	for _, file := range goFiles(t) {
+		if strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		f, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, file), nil, parser.ImportsOnly)
+		if err != nil {
+			t.Fatal(err)
+		}
+		pkg := filepath.ToSlash(filepath.Dir(file))
+		for _, im := range f.Imports {
+			graph[pkg] = append(graph[pkg], strings.Trim(im.Path.Value, `"`))
+		}
+	}
+	return graph
+}
+
+// importChain returns a chain of imports from pkg to a package at or below target, or nil if there is none.
+func importChain(graph map[string][]string, pkg, target string, visited map[string]bool) []string {
+	if visited[pkg] {
+		return nil
+	}
+	visited[pkg] = true
+	for _, path := range graph[pkg] {
+		if below(path, target) {
+			return []string{pkg, path}
+		}
+		if chain := importChain(graph, strings.TrimPrefix(path, module), target, visited); chain != nil {
+			return append([]string{pkg}, chain...)
+		}
+	}
+	return nil
+}
+
+func TestForbiddenImports(t *testing.T) {
+	graph := importGraph(t)
+	for _, rule := range forbiddenImports {
+		if graph[rule.from] == nil {
+			t.Errorf("a rule refers to package %s, which does not exist", rule.from)
+		}
+		for pkg := range graph {
+			if !below(pkg, rule.from) {
+				continue
+			}
+			if chain := importChain(graph, pkg, rule.to, map[string]bool{}); chain != nil {
+				t.Errorf("%s: %s", strings.Join(chain, " imports "), rule.why)
+			}
+		}
+	}
+	for pkg, imports := range graph {
+		if pkg != "cluster/conductor" && slices.Contains(imports, raftLibrary) {
+			t.Errorf("%s imports %s: only cluster/conductor may", pkg, raftLibrary)
+		}
+	}
+}
+
+func TestTUILayers(t *testing.T) {
+	for pkg, imports := range importGraph(t) {
+		if !below(pkg, "tui") {
+			continue
+		}
+		layer := slices.Index(tuiLayers, pkg)
+		if layer < 0 {
+			t.Errorf("package %s is not in tuiLayers", pkg)
+		}
+		for _, path := range imports {
+			if own := strings.TrimPrefix(path, module); slices.Index(tuiLayers, own) > layer {
+				t.Errorf("%s imports %s, which is in a higher layer", pkg, own)
+			}
+		}
+	}
+}
+
+// nondeterministic are the functions that read the machine's clock or a global source of randomness.
+var nondeterministic = strings.Fields(`time.Now time.Since time.Until time.Sleep time.After time.AfterFunc time.Tick
+	time.NewTimer time.NewTicker context.WithTimeout context.WithTimeoutCause context.WithDeadline
+	context.WithDeadlineCause uuid.New uuid.NewString uuid.NewRandom uuid.NewV7`)
+
+// impurities returns the constructs in a file that the state machine of a thread must not use.
+func impurities(f *ast.File, mayWrite bool) (found []ast.Node) {
+	ast.Inspect(f, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.GoStmt:
+			found = append(found, n)
+		case *ast.SelectorExpr:
+			name := types.ExprString(n)
+			globalRand := types.ExprString(n.X) == "rand" && !slices.Contains([]string{"Rand", "New", "NewPCG"}, n.Sel.Name)
+			if globalRand || slices.Contains(nondeterministic, name) || n.Sel.Name == "Apply" && !mayWrite {
+				found = append(found, n)
+			}
+		}
+		return true
+	})
+	return found
+}
+
+func TestTaskIsAStateMachine(t *testing.T) {
+	fset := token.NewFileSet()
+	sample, err := parser.ParseFile(fset, "sample.go",
+		"package p; func f() { go f(); time.Now(); rand.IntN(2); db.Apply(b); rand.New(s); _ = time.Second }", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := len(impurities(sample, false)); n != 4 {
+		t.Errorf("found %d violations in the sample, want 4", n)
+	}
+	files, err := filepath.Glob(filepath.Join(root, "engine/task/*.go"))
+	if err != nil || len(files) == 0 {
+		t.Fatal("engine/task has no files:", err)
+	}
+	for _, file := range files {
+		if strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		f, err := parser.ParseFile(fset, file, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, n := range impurities(f, filepath.Base(file) == "spill.go") {
+			t.Errorf("%s: engine/task must not start goroutines, read the clock, use global randomness or apply batches; "+
+				"do that in engine/sched", fset.Position(n.Pos()))
+		}
+	}
+}
