@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -342,7 +344,9 @@ func (c *Router) selectAt(ctx context.Context, name string, at spot, p *path.Com
 	v, err := c.sched.Wait(ctx, f)
 	vs, _ := v.([]any)
 	if err == nil && here != nil {
-		vs, err = at.r.prog.AtHome(here, vs, at.task, c.sched.NowMillis, c.print)
+		vs, err = at.r.prog.SelectOnClient(here, vs, at.task, task.ClientEnv{
+			NowMillis: c.sched.NowMillis, NewUUID: func() any { return uuid.Must(uuid.NewV7()) }, Print: c.print,
+		})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("select from %s: %w", name, err)

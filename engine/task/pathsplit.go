@@ -1,8 +1,6 @@
 package task
 
 import (
-	"github.com/google/uuid"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
@@ -10,7 +8,7 @@ import (
 // The functions of a program are not in the processes of another module's workers, but for those of ops. So a path is
 // followed there up to the first other function, and from the values that come of that at home.
 
-// Divide parts a path into what the module can follow, and what is left for AtHome; nil for nothing.
+// Divide parts a path into what the module can follow, and what is left for SelectOnClient; nil for nothing.
 func (p *Program) Divide(c *path.Compiled) (there, here *path.Compiled, err error) {
 	if !p.Elsewhere {
 		return c, nil, nil
@@ -25,11 +23,12 @@ func (p *Program) Divide(c *path.Compiled) (there, here *path.Compiled, err erro
 	return there, here, err
 }
 
-// AtHome follows the rest of a client's path from the values that came of a task.
-func (p *Program) AtHome(rest *path.Compiled, vs []any, task int, now func() int64, print func(string)) ([]any, error) {
+// SelectOnClient evaluates the second part of a path that Divide has split. vs are the values that the task selected
+// with the first part.
+func (p *Program) SelectOnClient(rest *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
-	err := x.Within(&home{p: p, task: task, now: now, print: print}, "", func() (err error) {
+	err := x.Within(&home{p: p, task: task, env: env}, "", func() (err error) {
 		out, err = goOnFrom(vs, rest, x)
 		return err
 	})
@@ -59,15 +58,21 @@ type home struct {
 	dataflow.Host // nil: a function has no state, and does not leave its place
 	p             *Program
 	task          int
-	now           func() int64
-	print         func(text string)
+	env           ClientEnv
 }
 
 func (h *home) TaskID() int                         { return h.task }
 func (h *home) NumTasks() int                       { return h.p.Tasks }
-func (h *home) NowMillis() int64                    { return h.now() }
-func (h *home) NewUUID() any                        { return uuid.Must(uuid.NewV7()) }
+func (h *home) NowMillis() int64                    { return h.env.NowMillis() }
+func (h *home) NewUUID() any                        { return h.env.NewUUID() }
 func (h *home) TopologyKind() string                { return "" }
 func (h *home) Microbatch() int64                   { return 0 }
-func (h *home) Print(_ dataflow.Pos, text string)   { h.print(text) }
+func (h *home) Print(_ dataflow.Pos, text string)   { h.env.Print(text) }
 func (h *home) Bound(dataflow.Pos, []string, []any) {}
+
+// ClientEnv is what the functions in a path can use when a client runs them.
+type ClientEnv struct {
+	NowMillis func() int64
+	NewUUID   func() any
+	Print     func(text string)
+}
