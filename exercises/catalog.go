@@ -39,7 +39,7 @@ type Exercise struct {
 	// Start is nil where somebody is still writing what it is made of.
 	Start, Solution, Grader []byte
 	helpers                 func() []File
-	// Right are right answers beside the solution.
+	// Right holds the correct answers other than the solution. Unread reports the ones that cannot be read.
 	Right []Answer
 	wrong func() ([]Wrong, []error)
 	flaws []error
@@ -220,17 +220,14 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	}
 	commands, _ := read("solution.sh")
 	e.Commands = strings.TrimSpace(string(textfile.Text(commands)))
-	var rightErr error
-	e.Right, rightErr = loadAnswers(fsys, path.Join(dir, "right"))
+	var rightErrs []error
+	e.Right, rightErrs = loadRight(fsys, path.Join(dir, "right"), string(e.Solution))
 	e.wrong = sync.OnceValues(func() ([]Wrong, []error) {
 		wrong, errs := loadWrong(fsys, path.Join(dir, "wrong"), string(e.Solution))
 		if len(wrong) > 0 && wrong[0].Commands != "" && e.Commands == "" {
 			errs = append(errs, fmt.Errorf("%s: wrong/ contains shell scripts, but solution.sh is missing", dir))
 		}
-		if rightErr != nil {
-			errs = append(errs, rightErr)
-		}
-		return wrong, errs
+		return wrong, append(errs, rightErrs...)
 	})
 	return e
 }
@@ -269,8 +266,25 @@ func loadWrong(fsys fs.FS, dir, solution string) (out []Wrong, errs []error) {
 	return out, errs
 }
 
-// loadAnswers reads the answers in a folder, none where there is no such folder.
-func loadAnswers(fsys fs.FS, dir string) ([]Answer, error) { return loadFiles(fsys, dir, ".go") }
+// loadRight reads the right answers in dir, which are whole programs or diffs against the solution. It returns them
+// sorted by name, and an error for each diff that does not apply.
+func loadRight(fsys fs.FS, dir, solution string) (out []Answer, errs []error) {
+	out, err := loadFiles(fsys, dir, ".go")
+	diffs, diffErr := loadFiles(fsys, dir, ".diff")
+	if err := cmp.Or(err, diffErr); err != nil {
+		errs = append(errs, err)
+	}
+	for _, d := range diffs {
+		text, err := changed(solution, string(d.Text))
+		if err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", path.Join(dir, d.Name+".diff"), err))
+			continue
+		}
+		out = append(out, Answer{d.Name, []byte(text)})
+	}
+	slices.SortStableFunc(out, func(a, b Answer) int { return cmp.Compare(a.Name, b.Name) })
+	return out, errs
+}
 
 func loadFiles(fsys fs.FS, dir, ext string) ([]Answer, error) {
 	files, err := fs.ReadDir(fsys, dir)

@@ -8,17 +8,18 @@ import (
 	"unicode"
 )
 
-// changed makes a wrong answer of the solution. The changes are written as diff -u does it: after a line that begins
-// with @@ come lines of the solution, behind a minus those that go, behind a space those that stay, and new ones behind
-// a plus. The old lines of a change stand in the solution once; numbers of lines are not needed.
+// changed applies a unified diff to the solution and returns the resulting answer. Text before the first "@@" line is
+// ignored, and so are line numbers: the context lines and removed lines of a hunk must occur exactly once in the
+// solution. Neither the solution nor the answer has the build tag, but a hunk may include it, as the output of
+// "diff -u" does for a change near the top of the file.
 func changed(solution, changes string) (string, error) {
+	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")
 	var out []string
 	at := 0
 	_, changes, some := strings.Cut("\n"+strings.TrimSuffix(changes, "\n"), "\n@@")
 	if !some {
-		return "", errors.New(`the diff has no hunks: the first line must be followed by the output of "diff -u ` +
-			`solution.go wrong.go"`)
+		return "", errors.New(`the diff has no hunks: add the output of "diff -u solution.go answer.go"`)
 	}
 	for n, c := range strings.Split(changes, "\n@@") {
 		from, to, err := sides(c)
@@ -40,7 +41,8 @@ func changed(solution, changes string) (string, error) {
 		i := find(lines, from)
 		switch {
 		case i < 0:
-			return "", fmt.Errorf("hunk %d does not apply: its lines, starting with %q, are not in the solution", n+1, from[0])
+			return "", fmt.Errorf("hunk %d does not apply: its lines, starting with %q, are not in the solution; "+
+				"edit the hunk to match solution.go, or regenerate the diff", n+1, from[0])
 		case find(lines[i+1:], from) >= 0:
 			return "", fmt.Errorf("hunk %d is ambiguous: its lines, starting with %q, occur more than once in the solution; "+
 				"add context lines, prefixed with a space", n+1, from[0])
@@ -50,7 +52,7 @@ func changed(solution, changes string) (string, error) {
 		out = append(append(out, old[at:i]...), to...)
 		at = i + len(from)
 	}
-	return strings.Join(append(out, old[at:]...), "\n"), nil
+	return string(trimTag([]byte(strings.Join(append(out, old[at:]...), "\n")))), nil
 }
 
 // trimLineEnds removes the white space at the end of each line.

@@ -8,7 +8,9 @@
 //	              without it goes on with the file of the one before it in its chapter, as the
 //	              learner passed that, or else with the solution of that
 //	solution.go   a right answer
-//	right/*.go    other right answers, which have to pass as well; most exercises have none
+//	right/*.diff  other correct answers, which must also pass; each is the output of
+//	              diff -u solution.go answer.go, and the line numbers are optional
+//	right/*.go    other correct answers as whole files, for those that share little with the solution
 //	grader.go     func Grade(t *grade.T)
 //	wrong/*.diff  wrong answers, as changes of the solution; the first line of each, "# finding: CODE", names the
 //	              finding that it has to get, and what follows is as diff -u solution.go wrong.go prints it

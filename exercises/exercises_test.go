@@ -113,6 +113,64 @@ func TestWrongAsChanges(t *testing.T) {
 	}
 }
 
+// A right answer is a whole file or a diff. Both forms load to the same text.
+func TestRightAnswers(t *testing.T) {
+	const answer = "package main\n// other\n"
+	c, err := exercises.Load(folder(map[string]string{
+		"01-basics/02-add/right/a-short.diff": "@@\n-// solution\n+// other\n",
+		"01-basics/02-add/right/b-whole.go":   "//go:build exercise\n\n" + answer,
+		"01-basics/02-add/right/c-unified.diff": "--- solution.go\n+++ answer.go\n@@ -1,4 +1,4 @@\n" +
+			" //go:build exercise\n \n package main\n-// solution\n+// other\n",
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, a := range c.Find("add").Right {
+		names = append(names, a.Name)
+		if string(a.Text) != answer {
+			t.Errorf("%s: got %q, want %q", a.Name, a.Text, answer)
+		}
+	}
+	if got, want := strings.Join(names, " "), "a-short b-whole c-unified"; got != want {
+		t.Errorf("got answers %s, want %s", got, want)
+	}
+}
+
+// A broken diff in right/ is reported with its file and a remedy. The exercise and its other answers still load.
+func TestBrokenRightDiff(t *testing.T) {
+	for diff, want := range map[string]string{
+		"@@\n-gone()\n": `hunk 1 does not apply: its lines, starting with "gone()", are not in the solution; ` +
+			"edit the hunk to match solution.go, or regenerate the diff",
+		"package main\n": `the diff has no hunks: add the output of "diff -u solution.go answer.go"`,
+	} {
+		c, err := exercises.Draft(folder(map[string]string{
+			"01-basics/02-add/right/broken.diff": diff,
+			"01-basics/02-add/right/good.diff":   "@@\n-// solution\n",
+		}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		e := c.Find("add")
+		want = "01-basics/02-add/right/broken.diff: " + want
+		if errs := e.Unread(); len(errs) != 1 || errs[0].Error() != want {
+			t.Errorf("got  %v\nwant %s", errs, want)
+		}
+		if len(e.Flaws()) != 0 || len(e.Right) != 1 || e.Right[0].Name != "good" {
+			t.Errorf("%q: flaws %v, right answers %q", diff, e.Flaws(), e.Right)
+		}
+	}
+}
+
+// Every diff in the built-in course applies to its solution.
+func TestBuiltInAnswersLoad(t *testing.T) {
+	for _, e := range exercises.All().Exercises {
+		for _, err := range e.Unread() {
+			t.Error(err)
+		}
+	}
+}
+
 // What is wrong with a folder is said with the file.
 func TestLoadRefuses(t *testing.T) {
 	for name, c := range map[string]struct {

@@ -118,6 +118,38 @@ func TestBrokenAnswersDoNotBlockLearners(t *testing.T) {
 	}
 }
 
+// An author's course may mix whole files and diffs in right/ and wrong/, with any line endings.
+func TestAnswersInBothForms(t *testing.T) {
+	dir := courseWith(t, "01-x/01-a")
+	const diff = "@@\r\n-// solution\r\n+// answer\r\n"
+	for name, text := range map[string]string{
+		"solution.go":       "package main\n// solution\n",
+		"right/patch.diff":  diff,
+		"right/stale.diff":  "@@\n-gone()\n",
+		"right/whole.go":    "package main\r\n// answer\r\n",
+		"wrong/no-hop.diff": "# finding: x\r\n" + diff,
+		"wrong/whole.go":    "// finding: x\npackage main\n// answer\n",
+	} {
+		putFile(t, dir, "01-x/01-a/"+name, text)
+	}
+	f, err := workshop.Take(t.TempDir(), dir)
+	succeeds(t, err)
+	e := first(f)
+	var got []string
+	for _, a := range e.Right {
+		got = append(got, string(a.Text))
+	}
+	for _, w := range e.Wrong() {
+		got = append(got, strings.TrimPrefix(string(w.Text), "// finding: x\n"))
+	}
+	if strings.Join(got, "") != strings.Repeat("package main\n// answer\n", 4) {
+		t.Errorf("the answers are %q", got)
+	}
+	if errs := e.Unread(); len(errs) != 1 || !strings.Contains(errs[0].Error(), "01-a/right/stale.diff: hunk 1") {
+		t.Errorf("the errors for the author are %v", errs)
+	}
+}
+
 func TestWorkFollowsExercise(t *testing.T) {
 	for name, c := range map[string]struct {
 		moves []string // pairs of paths in the course
