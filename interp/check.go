@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/std"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
@@ -56,7 +57,7 @@ func (c *Checked) Warnings() []Problem { return c.idle }
 func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 	c := &checker{opts: o, fset: token.NewFileSet(), files: slices.Clone(files)}
 	for i, f := range files {
-		c.files[i].Text = inUTF8(f.Text)
+		c.files[i].Text = textfile.FromUTF16(f.Text)
 	}
 	parsed := c.parse()
 	if len(c.problems) > 0 {

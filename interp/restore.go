@@ -4,6 +4,8 @@ import (
 	"go/token"
 	"maps"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
 // Definition is something that was declared in a session. Another one can have it, too, unless it is a value.
@@ -40,7 +42,7 @@ func (s *Session) Open(files []File) ([]Problem, error) {
 func declarationsOf(files []File) (out []*def) {
 	for _, f := range files {
 		imports := map[string]string{}
-		for _, p := range pieces(string(inUTF8(f.Text))) {
+		for _, p := range pieces(string(textfile.FromUTF16(f.Text))) {
 			d := &def{shown: f.Name, piece: p, imports: imports, opened: true}
 			if p.first == token.IMPORT {
 				d.importing()

@@ -2,11 +2,9 @@ package interp
 
 import (
 	"bytes"
-	"encoding/binary"
 	"go/scanner"
 	"go/token"
 	"regexp"
-	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -42,24 +40,6 @@ var syntaxRewrites = []rewrite{
 // lexical are errors in a single word or sign. What the parser finds after them comes of them.
 var lexical = regexp.MustCompile(
 	`^illegal|^curly|^invalid (BOM|character|digit)|not terminated|in rune literal|^escape`)
-
-// inUTF8 is the text of a file, which some editors save as UTF-16, with a mark at its beginning.
-func inUTF8(text []byte) []byte {
-	var order binary.ByteOrder
-	switch {
-	case bytes.HasPrefix(text, []byte{0xff, 0xfe}):
-		order = binary.LittleEndian
-	case bytes.HasPrefix(text, []byte{0xfe, 0xff}):
-		order = binary.BigEndian
-	default:
-		return text
-	}
-	var units []uint16
-	for text = text[2:]; len(text) > 1; text = text[2:] {
-		units = append(units, order.Uint16(text))
-	}
-	return []byte(string(utf16.Decode(units)))
-}
 
 // foreign is the first byte of a text that is in another encoding, -1 when there is none.
 func foreign(text []byte) int {

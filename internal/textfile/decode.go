@@ -21,11 +21,27 @@ func Text(b []byte) []byte {
 	default:
 		from = encoding.Nop
 	}
-	if text, _, err := transform.Bytes(unicode.BOMOverride(from.NewDecoder()), b); err == nil {
-		b = text
-	}
+	b = decode(b, from)
 	if !bytes.Contains(b, []byte("\n")) { // an old editor ends lines with these alone
 		return bytes.ReplaceAll(b, []byte("\r"), []byte("\n"))
 	}
 	return bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
+}
+
+// FromUTF16 converts b to UTF-8 if it starts with a UTF-16 byte order mark, and otherwise returns b unchanged. It
+// drops the mark and an incomplete last code unit. Unlike [Text], it preserves line endings.
+func FromUTF16(b []byte) []byte {
+	if !bytes.HasPrefix(b, []byte{0xff, 0xfe}) && !bytes.HasPrefix(b, []byte{0xfe, 0xff}) {
+		return b
+	}
+	return decode(b[:len(b)&^1], encoding.Nop)
+}
+
+// decode converts b to UTF-8 from the encoding that its byte order mark names, or from fallback if it has no mark.
+// It returns b unchanged if the conversion fails.
+func decode(b []byte, fallback encoding.Encoding) []byte {
+	if text, _, err := transform.Bytes(unicode.BOMOverride(fallback.NewDecoder()), b); err == nil {
+		return text
+	}
+	return b
 }

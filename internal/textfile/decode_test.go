@@ -35,3 +35,19 @@ func TestText(t *testing.T) {
 		}
 	}
 }
+
+// FromUTF16 converts only UTF-16 with a byte order mark, and preserves line endings.
+func TestFromUTF16(t *testing.T) {
+	for saved, want := range map[string]string{
+		"\xff\xfea\x00\r\x00\n\x00": "a\r\n",
+		"\xfe\xff\x00a\x00\r\x00\n": "a\r\n",
+		"\xff\xfea\x00b":            "a",
+		"\xff\xfe":                  "",
+		"a\x00b\x00":                "a\x00b\x00",
+		"\ufeffa\r\n":               "\ufeffa\r\n",
+	} {
+		if got := textfile.FromUTF16([]byte(saved)); string(got) != want {
+			t.Errorf("%q: got %q, want %q", saved, got, want)
+		}
+	}
+}
