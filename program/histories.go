@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -87,11 +88,11 @@ func (p *past) add(faults, happened []sched.Fault, plan *sched.Plan) {
 
 // sentence tells of histories that all went well, and which faults none of them had; plan is that of the last.
 func (p *past) sentence(faults []sched.Fault, plan *sched.Plan) string {
-	s := fmt.Sprintf("All %d simulated runs passed, with %s injected.", p.Done, faultCount(p.Faults))
+	s := fmt.Sprintf("All %d simulated runs passed, with %s injected.", p.Done, plural.Count(p.Faults, "fault"))
 	if p.Again != "" {
 		s = fmt.Sprintf("The program returned no error in %d simulated runs, with %s injected. However, a topology was "+
 			"still failing at the end of at least one run. Reproduce the failure with "+
-			"%s", p.Done, faultCount(p.Faults), p.Again)
+			"%s", p.Done, plural.Count(p.Faults, "fault"), p.Again)
 	}
 	never := slices.DeleteFunc(slices.Clone(faults), func(f sched.Fault) bool { return slices.Contains(p.Happened, f) })
 	if plan != nil {
@@ -103,14 +104,6 @@ func (p *past) sentence(faults []sched.Fault, plan *sched.Plan) string {
 		return s + "\nNo fault occurred in any run, so fault handling was not tested."
 	}
 	return s
-}
-
-// faultCount is a number of faults in words.
-func faultCount(n int) string {
-	if n == 1 {
-		return "1 fault"
-	}
-	return fmt.Sprintf("%d faults", n)
 }
 
 // faults are those that are asked for.

@@ -102,7 +102,7 @@ func (m *module) dispatch(list *[]waiting, w waiting, to *routeTable) {
 	m.mu.Unlock()
 	switch {
 	case gone != nil:
-		refuse(w.m, gone)
+		task.Refuse(w.m, gone)
 	case to != nil:
 		to.pass(w)
 	}
@@ -181,7 +181,7 @@ func (m *module) serve(v *routeTable) bool {
 		slices.SortFunc(ws, func(a, b waiting) int { return cmp.Compare(a.n, b.n) })
 		for _, w := range ws {
 			if task.GivenUp(w.m) {
-				refuse(w.m, fmt.Errorf("%w: the caller stopped waiting before a worker became available", task.ErrNotStored))
+				task.Refuse(w.m, fmt.Errorf("%w: the caller stopped waiting before a worker became available", task.ErrNotStored))
 				continue
 			}
 			v.pass(w)
@@ -202,7 +202,7 @@ func (m *module) over(why error) {
 	m.mu.Unlock()
 	m.c.forget(m)
 	for _, w := range ws {
-		refuse(w.m, why)
+		task.Refuse(w.m, why)
 	}
 	if v != nil {
 		v.end(why)

@@ -371,7 +371,7 @@ func (w *workerConn) end(why error) {
 func (v *routeTable) pass(w waiting) {
 	if w.of.place.Instance != v.place.Instance {
 		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.of.prog, v.prog)); err != nil {
-			refuse(w.m, err)
+			task.Refuse(w.m, err)
 			return
 		}
 		w.of = v

@@ -51,7 +51,7 @@ func (m *module) tire() {
 	v, parked := m.now, len(m.parked) > 0
 	m.mu.Unlock()
 	for _, w := range late {
-		refuse(w.m, m.unserved(w.m))
+		task.Refuse(w.m, m.unserved(w.m))
 	}
 	if v != nil && parked && v.outdated() {
 		m.lost(v)
@@ -76,10 +76,4 @@ func (m *module) unserved(msg task.Message) error {
 		return fmt.Errorf("%w: %w", task.ErrNotStored, err)
 	}
 	return err
-}
-
-func refuse(m task.Message, why error) {
-	if r := task.ReplyOf(m); r != nil {
-		r.Answer(nil, why)
-	}
 }

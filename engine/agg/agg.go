@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // Kind says what an aggregator can do with rows.
@@ -50,11 +51,7 @@ func (a *Agg) CheckArity(n int) error {
 	if a.Args < 0 || n == a.Args {
 		return nil
 	}
-	takes := fmt.Sprintf("%d arguments", a.Args)
-	if a.Args == 1 {
-		takes = "1 argument"
-	}
-	return fmt.Errorf("%s takes %s, but got %d", a.Name, takes, n)
+	return fmt.Errorf("%s takes %s, but got %d", a.Name, plural.Count(a.Args, "argument"), n)
 }
 
 // Start is what an aggregator has without a row.

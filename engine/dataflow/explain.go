@@ -3,6 +3,8 @@ package dataflow
 import (
 	"fmt"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // Plan is a part of what a program was compiled to, as a tree: a statement, or a row of them that runs
@@ -67,10 +69,7 @@ func (p *prog) slots() string {
 			named = append(named, n)
 		}
 	}
-	s := "1 slot"
-	if n := len(p.names); n != 1 {
-		s = fmt.Sprintf("%d slots", n)
-	}
+	s := plural.Count(len(p.names), "slot")
 	if len(named) > 0 {
 		s += ": " + strings.Join(named, " ")
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // Op is one operation. It emits once, by the first of Fn1, Fn2, FnN that fits the number of
@@ -61,18 +62,11 @@ func (o *Op) CheckArity(n int) error {
 	case n >= o.Min && (o.Max < 0 || n <= o.Max):
 		return nil
 	case o.Max < 0:
-		return fmt.Errorf("ops.%s takes at least %s, but got %d", o.Name, args(o.Min), n)
+		return fmt.Errorf("ops.%s takes at least %s, but got %d", o.Name, plural.Count(o.Min, "argument"), n)
 	case o.Min == o.Max:
-		return fmt.Errorf("ops.%s takes %s, but got %d", o.Name, args(o.Min), n)
+		return fmt.Errorf("ops.%s takes %s, but got %d", o.Name, plural.Count(o.Min, "argument"), n)
 	}
-	return fmt.Errorf("ops.%s takes %d to %s, but got %d", o.Name, o.Min, args(o.Max), n)
-}
-
-func args(n int) string {
-	if n == 1 {
-		return "1 argument"
-	}
-	return fmt.Sprintf("%d arguments", n)
+	return fmt.Errorf("ops.%s takes %d to %s, but got %d", o.Name, o.Min, plural.Count(o.Max, "argument"), n)
 }
 
 // Call applies an operation that emits once and does not depend on where it runs.

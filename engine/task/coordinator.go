@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // coordinator tracks dataflow that runs on several tasks in rounds: one attempt of a microbatch, or one query. A round
@@ -187,11 +188,7 @@ func (m *Packet) why() string {
 			names = append(names, name)
 		}
 	}
-	rows := "1 row"
-	if len(m.Rows) != 1 {
-		rows = fmt.Sprint(len(m.Rows), " rows")
-	}
-	return rows + " for " + strings.Join(names, " and ")
+	return plural.Count(len(m.Rows), "row") + " for " + strings.Join(names, " and ")
 }
 
 // tellRows records what waits on the task of the event's Batch.
