@@ -279,9 +279,6 @@ func (c *Cluster) Part(module string) (Part, error) {
 	}, nil
 }
 
-// Journal returns the cluster's journal, nil without one.
-func (c *Cluster) Journal() *journal.Recorder { return c.cfg.Journal }
-
 // Stopped is closed when storage has stopped, and Cause says why. Nothing can be stored then until another process, or
 // another Cluster, goes on with the data.
 func (c *Cluster) Stopped() <-chan struct{} { return c.db.Stopped() }

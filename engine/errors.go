@@ -23,6 +23,4 @@ var (
 	ErrOffset         = depot.ErrOffset
 	ErrThrottled      = task.ErrThrottled
 	ErrTimeout        = task.ErrTimeout
-	ErrOption         = task.ErrOption
-	ErrNotFailing     = task.ErrNotFailing
 )

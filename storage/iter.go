@@ -39,9 +39,6 @@ func (i *Iter) Next() bool { return i.p.Next() }
 // Prev moves to the key before.
 func (i *Iter) Prev() bool { return i.p.Prev() }
 
-// Valid reports whether there is a key under the iterator.
-func (i *Iter) Valid() bool { return i.p.Valid() }
-
 // Key returns the current key; it is only good until the iterator moves.
 func (i *Iter) Key() []byte { return i.p.Key() }
 

@@ -152,9 +152,6 @@ func (p Plan) String() string {
 	return b.String()
 }
 
-// Draw draws the plan behind a prefix: first stands before its own line, rest before the others.
-func (p Plan) Draw(b *strings.Builder, first, rest string) { p.draw(b, first, rest) }
-
 func (p Plan) draw(b *strings.Builder, first, rest string) {
 	b.WriteString(first + p.Text)
 	if p.At != "" {
