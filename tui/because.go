@@ -166,3 +166,6 @@ func (s *source) whole(at string) string {
 	}
 	return oneLine(text)
 }
+
+// mostTold is how many lines told may have.
+const mostTold = 3 + mostCauses

@@ -106,19 +106,3 @@ func (t *travel) wayLine(w int) string {
 	}
 	return look.quiet.Render(repeat("━", n-1)) + look.current.Render("━") + look.line.Render(rule(w-n))
 }
-
-// way is the rule between the panes and the strip: it shows how far one is in a run, and a click goes elsewhere.
-func (f frame) way() rect {
-	for _, r := range f.rules {
-		if r.y == f.strip.y-1 {
-			return r
-		}
-	}
-	return rect{}
-}
-
-// steps reports whether the position in a run is of interest, and its end no secret.
-func (m *model) steps() bool {
-	t := m.bench.travel
-	return !t.empty() && !t.covered && !m.reading()
-}

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // Cluster is the cluster of the workshop folder, as its pane looks at it.
@@ -188,4 +189,9 @@ func observed(ctx context.Context, node *api.Client, state *meta.State) *meta.St
 		return state
 	}
 	return seen.State
+}
+
+// Changes implements Cluster.
+func (f folderCluster) Changes(ctx context.Context) <-chan struct{} {
+	return workshop.ClusterChanges(ctx, f.dir)
 }

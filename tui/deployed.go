@@ -7,7 +7,6 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // An exercise that is done on the cluster is not saved when it is done: while it is open, it is graded again whenever
@@ -27,11 +26,6 @@ type pulse struct {
 }
 
 type pulseMsg struct{ from *pulse }
-
-// Changes implements Cluster.
-func (f folderCluster) Changes(ctx context.Context) <-chan struct{} {
-	return workshop.ClusterChanges(ctx, f.dir)
-}
 
 // onCluster reports whether what is open is done on the cluster.
 func (m *model) onCluster() bool {

@@ -3,41 +3,12 @@ package tui
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // What a pane has no room for, opened: the partitions of depots and PStates, an entry, the cluster.
-
-// whole is what the selected row of the focused pane is about, and its title; nil without anything. It is made when it
-// is called: the footer asks at each frame whether there is something.
-func (m *model) whole() (title string, of func() *outline) {
-	b := m.bench
-	mod, here := b.travel.module(""), b.travel.here()
-	switch {
-	case b.focus == clusterPane && b.cluster.shown != nil && b.cluster.shown.Err == nil:
-		return b.cluster.shown.Name + " (snapshot)", func() *outline { return pieces(b.cluster.shown.whole()) }
-	case b.focus == clusterPane && b.cluster.answers():
-		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
-		return "Cluster at " + at, func() *outline { return &outline{tops: []branch{{v: lines(b.cluster.whole)}}} }
-	case b.focus == journalPane && here != nil && !b.journal.output:
-		return b.travel.position(), func() *outline { return entryOutline(b.travel.telling(), here, b.source) }
-	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
-		return "", nil
-	case b.focus == partitionsPane:
-		return "Partitions of " + mod.Name, func() *outline {
-			return partitionsOutline(b.travel.telling(), mod, b.partitions.selected())
-		}
-	}
-	names := pstateNames(mod)
-	if len(names) == 0 {
-		return "", nil
-	}
-	p := mod.PStates[names[b.pstates.object%len(names)]]
-	return "Contents of " + p.Name, func() *outline { return pstateOutline(p, b.pstates.selected()) }
-}
 
 // pieces are texts that are made piece by piece, until there are no more.
 func pieces(of parts) *outline {

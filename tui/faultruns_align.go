@@ -151,3 +151,17 @@ func align(was, is story) []twins {
 	}
 	return out
 }
+
+// like is the position of what another run has at a position, or of what came before that there.
+func (s story) like(other story, n int) int {
+	at := make(map[cause]int, len(s))
+	for i, name := range s.names() {
+		at[name] = i + 1
+	}
+	for names := other.names(); n > 0; n-- {
+		if i := at[names[n-1]]; i > 0 {
+			return i
+		}
+	}
+	return 0
+}

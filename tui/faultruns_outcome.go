@@ -80,16 +80,6 @@ func (f *futures) tellDropped() string {
 // mostWrong is how many cells of an error are told.
 const mostWrong = 200
 
-func firstLine(s string) string { return oneLine(strings.SplitN(strings.TrimSpace(s), "\n", 2)[0]) }
-
-// ended is the full stop of a sentence that ends with a text.
-func ended(text string) string {
-	if strings.HasSuffix(text, ".") || strings.HasSuffix(text, "?") {
-		return ""
-	}
-	return "."
-}
-
 // tellEnds says where the PStates differ in the end: the first place, and how many others there are. The sentence
 // begins with differ, or with same where they do not.
 func (f *futures) tellEnds(differ, same string) string {
@@ -169,4 +159,11 @@ func (f *futures) tellRecord() (said, why string) {
 		return said + ". The record was retried but was still unprocessed when the run ended.", why
 	}
 	return said + ended(said), why
+}
+
+func orNothing(s string) string {
+	if s == "" {
+		return "missing"
+	}
+	return cut(s, spokenValue)
 }

@@ -265,13 +265,3 @@ func (k *keyColors) path(text string) string {
 		return lead + s
 	})
 }
-
-// over styles a text in which some parts have styles of their own.
-func over(s lipgloss.Style, text string) string {
-	const end = "\x1b[m"
-	if !strings.Contains(text, end) {
-		return s.Render(text)
-	}
-	open, _, _ := strings.Cut(s.Render("x"), "x")
-	return open + strings.ReplaceAll(text, end, end+open) + end
-}

@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"time"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -74,4 +76,53 @@ func outlineKeys() []*action {
 			},
 		},
 	}
+}
+
+// searchMsg says that there is time to go on with a search.
+type searchMsg struct{ of *search }
+
+// goOnSearching keeps a search going that is not through.
+func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
+	if m.over == nil || m.over.outline == nil || m.over.outline.search != msg.of {
+		return nil
+	}
+	msg.of.goOn(searchPiece)
+	return m.searching()
+}
+
+// searching is what keeps the search that has begun going.
+func (m *model) searching() tea.Cmd {
+	if m.over == nil || m.over.outline == nil || m.over.outline.search == nil || m.over.outline.search.done() {
+		return nil
+	}
+	s := m.over.outline.search
+	return func() tea.Msg { return searchMsg{s} }
+}
+
+// whole is what the selected row of the focused pane is about, and its title; nil without anything. It is made when it
+// is called: the footer asks at each frame whether there is something.
+func (m *model) whole() (title string, of func() *outline) {
+	b := m.bench
+	mod, here := b.travel.module(""), b.travel.here()
+	switch {
+	case b.focus == clusterPane && b.cluster.shown != nil && b.cluster.shown.Err == nil:
+		return b.cluster.shown.Name + " (snapshot)", func() *outline { return pieces(b.cluster.shown.whole()) }
+	case b.focus == clusterPane && b.cluster.answers():
+		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
+		return "Cluster at " + at, func() *outline { return &outline{tops: []branch{{v: lines(b.cluster.whole)}}} }
+	case b.focus == journalPane && here != nil && !b.journal.output:
+		return b.travel.position(), func() *outline { return entryOutline(b.travel.telling(), here, b.source) }
+	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
+		return "", nil
+	case b.focus == partitionsPane:
+		return "Partitions of " + mod.Name, func() *outline {
+			return partitionsOutline(b.travel.telling(), mod, b.partitions.selected())
+		}
+	}
+	names := pstateNames(mod)
+	if len(names) == 0 {
+		return "", nil
+	}
+	p := mod.PStates[names[b.pstates.object%len(names)]]
+	return "Contents of " + p.Name, func() *outline { return pstateOutline(p, b.pstates.selected()) }
 }

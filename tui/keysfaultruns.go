@@ -218,29 +218,6 @@ func (b *bench) run() Ran {
 	return Ran{Output: b.output, Journal: b.travel.whole, Again: b.again, Repeat: b.repeat}
 }
 
-// future runs it again with a fault at an entry, and compares both.
-func (r Ran) future(ctx context.Context, f sched.Fault, at int) (*futures, error) {
-	is, err := r.Repeat.Under(ctx, r.Repeat.with(f))
-	if err != nil {
-		return nil, err
-	}
-	return newFutures(r, is, f, at), nil
-}
-
-// like is the position of what another run has at a position, or of what came before that there.
-func (s story) like(other story, n int) int {
-	at := make(map[cause]int, len(s))
-	for i, name := range s.names() {
-		at[name] = i + 1
-	}
-	for names := other.names(); n > 0; n-- {
-		if i := at[names[n-1]]; i > 0 {
-			return i
-		}
-	}
-	return 0
-}
-
 // showFuture shows both futures.
 func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b := m.bench

@@ -231,3 +231,13 @@ func (a arrangement) groupOf(id paneID) []paneID {
 	}
 	return nil
 }
+
+// way is the rule between the panes and the strip: it shows how far one is in a run, and a click goes elsewhere.
+func (f frame) way() rect {
+	for _, r := range f.rules {
+		if r.y == f.strip.y-1 {
+			return r
+		}
+	}
+	return rect{}
+}

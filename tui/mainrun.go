@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"slices"
-	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -12,32 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// Ran is what came of running the Main of a file.
-type Ran struct {
-	// Output is what it printed.
-	Output string
-	// Wrong says what went wrong, in lines; "" when nothing did.
-	Wrong   string
-	Journal []*journal.Entry
-	// Text is the program's, where a file is stepped through that is no exercise's, and Files are all that ran.
-	Text  string
-	Files []exercises.File
-	// Again runs it once more; nil when that cannot be done.
-	Again runAgain
-	// Repeat is how it is made again with something that goes wrong; nil when it cannot be.
-	Repeat *Repeat
-}
-
 // mainRunner runs the Main of a file.
 type mainRunner func(ctx context.Context, file string) (Ran, error)
-
-// printed is what there is to read about a run.
-func (r Ran) printed() string {
-	if r.Wrong == "" || r.Output == "" || strings.HasSuffix(r.Output, "\n") {
-		return r.Output + r.Wrong
-	}
-	return r.Output + "\n" + r.Wrong
-}
 
 // hasMain reports whether a program has a Main to run, in its file or in one beside it.
 func hasMain(text []byte, beside []exercises.File) bool {

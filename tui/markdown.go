@@ -1,12 +1,6 @@
 package tui
 
-import (
-	"regexp"
-	"strings"
-)
-
-// proseWidth is as wide as lines of text get: longer ones are hard to read.
-const proseWidth = 78
+import "strings"
 
 // markdown renders texts; paragraphs, headings, tables and what is inside of them are prose.
 // Two things are taken out before: what is between fences, where pictures keep their lines as they are, also where
@@ -89,9 +83,6 @@ func (m *markdown) paragraphs(text string, w int) []string {
 	}
 	return lines
 }
-
-// strokes are the lines of a picture, which are quieter than what it shows.
-var strokes = regexp.MustCompile(`[─-╿]+`)
 
 func fenced(p part) []string {
 	var lines []string

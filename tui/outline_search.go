@@ -3,7 +3,6 @@ package tui
 import (
 	"strings"
 
-	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 )
 
@@ -156,25 +155,4 @@ func (s *search) say() string {
 		say += " so far " + workGlyph
 	}
 	return say
-}
-
-// searchMsg says that there is time to go on with a search.
-type searchMsg struct{ of *search }
-
-// goOnSearching keeps a search going that is not through.
-func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
-	if m.over == nil || m.over.outline == nil || m.over.outline.search != msg.of {
-		return nil
-	}
-	msg.of.goOn(searchPiece)
-	return m.searching()
-}
-
-// searching is what keeps the search that has begun going.
-func (m *model) searching() tea.Cmd {
-	if m.over == nil || m.over.outline == nil || m.over.outline.search == nil || m.over.outline.search.done() {
-		return nil
-	}
-	s := m.over.outline.search
-	return func() tea.Msg { return searchMsg{s} }
 }

@@ -122,17 +122,6 @@ func (o *overlay) seen(lines []string, w, h int) []string {
 	return out
 }
 
-// framed draws a border with a title around lines.
-func framed(title string, lines []string, r rect) []string {
-	title = cut(title, r.w-6)
-	top, side := look.quiet.Render(" "+rule(r.w-width(title)-5)+"┐"), look.quiet.Render("│")
-	out := []string{look.quiet.Render("┌─ ") + look.title.Render(title) + top}
-	for _, l := range box(lines, r.w-4, r.h-2) {
-		out = append(out, side+" "+l+" "+side)
-	}
-	return append(out, look.quiet.Render("└"+rule(r.w-2)+"┘"))
-}
-
 // lay puts a drawn rectangle over a screen.
 func lay(screen, over []string, r rect) []string {
 	out := slices.Clone(screen)

@@ -125,13 +125,6 @@ func (p *plain) tellFutures(f *futures) {
 	p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, f.head(), f.command)
 }
 
-func orNothing(s string) string {
-	if s == "" {
-		return "missing"
-	}
-	return cut(s, spokenValue)
-}
-
 // future goes through the other of two futures, from where they part.
 func (p *plain) future([]string) error {
 	if p.futures == nil {

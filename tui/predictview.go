@@ -118,9 +118,6 @@ func (m *model) predictStrip(w int) []string {
 		fit(" "+b.answer.Render("What is printed next? ", w-2), w))
 }
 
-// mostTold is how many lines told may have.
-const mostTold = 3 + mostCauses
-
 // told says what came of the last answer: for a wrong one, what printed and why.
 func (b *bench) told(w int) []string {
 	g := b.predict.last

@@ -255,3 +255,9 @@ func (m *model) nothingRecorded() string {
 	}
 	return say
 }
+
+// steps reports whether the position in a run is of interest, and its end no secret.
+func (m *model) steps() bool {
+	t := m.bench.travel
+	return !t.empty() && !t.covered && !m.reading()
+}

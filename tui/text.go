@@ -200,3 +200,27 @@ func capital(s string) string {
 	}
 	return string(unicode.ToUpper(r)) + s[n:]
 }
+
+// framed draws a border with a title around lines.
+func framed(title string, lines []string, r rect) []string {
+	title = cut(title, r.w-6)
+	top, side := look.quiet.Render(" "+rule(r.w-width(title)-5)+"┐"), look.quiet.Render("│")
+	out := []string{look.quiet.Render("┌─ ") + look.title.Render(title) + top}
+	for _, l := range box(lines, r.w-4, r.h-2) {
+		out = append(out, side+" "+l+" "+side)
+	}
+	return append(out, look.quiet.Render("└"+rule(r.w-2)+"┘"))
+}
+
+// proseWidth is as wide as lines of text get: longer ones are hard to read.
+const proseWidth = 78
+
+func firstLine(s string) string { return oneLine(strings.SplitN(strings.TrimSpace(s), "\n", 2)[0]) }
+
+// ended is the full stop of a sentence that ends with a text.
+func ended(text string) string {
+	if strings.HasSuffix(text, ".") || strings.HasSuffix(text, "?") {
+		return ""
+	}
+	return "."
+}

@@ -222,3 +222,6 @@ func parsePlace(at string) (filePlace, bool) {
 	}
 	return p, true
 }
+
+// isTestPState reports whether a module of a journal is a TestPState: that is a PState by itself, which has no tasks.
+func isTestPState(module string) bool { return strings.HasPrefix(module, "TestPState ") }

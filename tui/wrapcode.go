@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 )
@@ -140,3 +141,6 @@ func breakOf(l string, w int) int {
 }
 
 func leadOf(l string) int { return len(l) - len(strings.TrimLeftFunc(l, unicode.IsSpace)) }
+
+// strokes are the lines of a picture, which are quieter than what it shows.
+var strokes = regexp.MustCompile(`[─-╿]+`)

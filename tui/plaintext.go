@@ -1,0 +1,53 @@
+package tui
+
+import (
+	"regexp"
+	"strings"
+)
+
+// asRead is a Markdown text in one line, as it is read: without marks, and of pictures only the words.
+func asRead(text string) string {
+	var b strings.Builder
+	fenced, code := false, false
+	for l := range strings.Lines(text) {
+		l = strings.TrimSpace(l)
+		switch {
+		case strings.HasPrefix(l, "```"):
+			fenced, code = !fenced, false
+		case fenced:
+			b.WriteString(strokes.ReplaceAllLiteralString(l, " "))
+		case l == "" || strings.Trim(l, "|-: ") == "": // or the line under the head of a table
+			code = false
+		default:
+			code = inlineAsRead(&b, markOfLine.ReplaceAllLiteralString(l, ""), code)
+		}
+		b.WriteByte(' ')
+	}
+	return oneLine(b.String())
+}
+
+// markOfLine is what a heading, a quote or an item begins with.
+var markOfLine = regexp.MustCompile(`^(#+|>|[-*+]) +`)
+
+// inlineAsRead writes a line without its marks. code says whether it begins, and it returns whether it ends, in code
+// that goes on in the next line.
+func inlineAsRead(b *strings.Builder, l string, code bool) bool {
+	table := strings.HasPrefix(l, "|")
+	for i := 0; i < len(l); i++ {
+		switch c := l[i]; {
+		case c == '`':
+			code = !code
+		case code:
+			b.WriteByte(c)
+		case c == '\\' && i+1 < len(l) && strings.IndexByte("\\`*_|<>[]#", l[i+1]) >= 0:
+			i++
+			b.WriteByte(l[i])
+		case c == '*' && !(i > 0 && l[i-1] == ' ' && i+1 < len(l) && l[i+1] == ' '): // by itself it is a sign
+		case c == '|' && table:
+			b.WriteByte(' ')
+		default:
+			b.WriteByte(c)
+		}
+	}
+	return code
+}

@@ -1,0 +1,119 @@
+package tui
+
+import (
+	"time"
+
+	"charm.land/bubbletea/v2"
+)
+
+// pace is how fast the entries are played.
+type pace struct {
+	every   time.Duration
+	entries int // at a time
+}
+
+// usualPace is the place in paces of that of which playing begins.
+const usualPace = 2
+
+var paces = []pace{
+	{time.Second, 1}, {500 * time.Millisecond, 1}, {200 * time.Millisecond, 1}, {100 * time.Millisecond, 1},
+	{50 * time.Millisecond, 1}, {50 * time.Millisecond, 5}, {50 * time.Millisecond, 50}, {50 * time.Millisecond, 500},
+}
+
+// String says how many entries a second that is.
+func (p pace) String() string {
+	return entriesCount(p.entries*int(time.Second/p.every)) + "/s"
+}
+
+func (m *model) pace() pace { return paces[usualPace+m.faster] }
+
+// paceKeys play slower and faster.
+func paceKeys() []*action {
+	change := func(id string, d int, most string, keys ...string) *action {
+		return &action{
+			id: "play." + id, keys: keys, in: onStepper, long: "play " + id,
+			why: func(m *model) string {
+				if m.set.noMotion {
+					return "Playback is unavailable because animation is turned off."
+				}
+				if i := usualPace + m.faster + d; i < 0 || i >= len(paces) {
+					return most + m.pace().String() + "."
+				}
+				return noJournal(m)
+			},
+			do: func(m *model) tea.Cmd {
+				m.faster += d
+				m.notice = "Playback speed: " + m.pace().String() + "."
+				if m.bench.playing == 0 {
+					m.notice += " Press r to play."
+				}
+				return nil
+			},
+		}
+	}
+	return []*action{
+		change("faster", 1, "Already at the maximum speed: ", "+", "="),
+		change("slower", -1, "Already at the minimum speed: ", "-"),
+	}
+}
+
+func (m *model) nextTick(seq int) tea.Cmd {
+	return m.set.later(m.pace().every, func(time.Time) tea.Msg { return playMsg{seq} })
+}
+
+// flyMsg: it is time for the next frame.
+type flyMsg struct{ seq int }
+
+// fly follows the position after a message: what was sent since is shown on its way, until the next key comes.
+func (m *model) fly(msg tea.Msg) tea.Cmd {
+	b := m.bench
+	if b == nil {
+		return nil
+	}
+	f := &b.partitions.flight
+	if next, ok := msg.(flyMsg); ok {
+		if next.seq != f.seq || !f.flies() {
+			return nil
+		}
+		if f.frame++; !f.flies() {
+			return nil
+		}
+		return m.nextFrame(f.seq)
+	}
+	_, key := msg.(tea.KeyPressMsg)
+	was, same := f.at, f.of == b.travel
+	f.of, f.at = b.travel, b.travel.n
+	if key || !same || was != f.at {
+		f.frame, f.frames, f.sent = 0, 0, nil
+	}
+	if !same || f.at <= was || f.at-was > mostSteps || m.set.noMotion || !m.sees(partitionsPane) {
+		return nil
+	}
+	frames := mostFrames
+	if b.playing != 0 {
+		frames = min(frames, int(m.pace().every/frameTime))
+	}
+	if f.sent = b.travel.sent(was, f.at); len(f.sent) == 0 || frames < 2 {
+		return nil
+	}
+	f.frames = frames
+	f.seq++
+	return m.nextFrame(f.seq)
+}
+
+func (m *model) nextFrame(seq int) tea.Cmd {
+	return m.set.later(frameTime, func(time.Time) tea.Msg { return flyMsg{seq} })
+}
+
+// sees reports whether a pane is on the screen.
+func (m *model) sees(id paneID) bool {
+	if m.screen != benchScreen || m.tooSmall() {
+		return false
+	}
+	for _, p := range layout(m.w, m.h, m.bench.arrangement).panes {
+		if p.id == id {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,52 @@
+package tui
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"charm.land/bubbletea/v2"
+)
+
+// skipReason says why no record can be skipped.
+func (m *model) skipReason() string {
+	b := m.bench
+	_, fails := b.travel.failing()
+	switch {
+	case b.travel.empty():
+		return noJournal(m)
+	case b.main != 0:
+		return "Wait for Main to finish."
+	case !fails:
+		return "No record is failing at this entry. Failing records are listed in the Partitions pane."
+	case b.again != nil:
+		return ""
+	case b.exercise != nil && !b.ofMain:
+		return "Records cannot be skipped in the graded run. " + m.inMain("skip the record")
+	}
+	return "Skipping a record requires a rerun, and this program cannot be rerun."
+}
+
+// skipRecord runs the program again, and skips the record that fails here as soon as it does.
+func (m *model) skipRecord() tea.Cmd {
+	b := m.bench
+	f, _ := b.travel.failing()
+	skip := append(slices.Clone(b.skipped), f.Work)
+	again := b.again
+	return m.startRun(func(ctx context.Context, _ string) (Ran, error) { return again(ctx, skip) }, skip)
+}
+
+// tellSkip goes to where the record that was to be skipped last is skipped, and says what came of it.
+func (m *model) tellSkip() {
+	b := m.bench
+	w := b.skipped[len(b.skipped)-1]
+	name := fmt.Sprintf("%s #%d of partition %d", w.Depot, w.Offset, w.Partition)
+	if n := b.travel.skipped(w); n > 0 {
+		b.goTo(n)
+		b.turnTo(partitionsPane)
+		m.notice = "Reran the program: " + name + " was skipped. Press → to continue."
+		return
+	}
+	b.skipped = b.skipped[:len(b.skipped)-1]
+	m.notice = "Reran the program: " + name + " did not fail, so nothing was skipped."
+}
