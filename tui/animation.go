@@ -2,20 +2,14 @@ package tui
 
 import (
 	"slices"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// What moves by itself: the entries when they are played, and what goes from task to task when one steps over it.
-
-// A message takes so many pictures of the way from one lane to another, or fewer when the entries play fast.
+// Limits of an animation.
 const (
-	frameTime  = 45 * time.Millisecond
-	mostFrames = 6
-	// mostSteps is over how many entries at once messages are still shown on their way, and mostFlying how many.
-	mostSteps  = 100
-	mostFlying = 16
+	mostSteps  = 100 // the longest jump, in entries, that is animated
+	mostFlying = 16  // the number of messages that are animated at once
 )
 
 // flight is the messages that are on their way on the screen, since the position has moved over their entries.
@@ -35,7 +29,41 @@ type flying struct {
 
 func (f *flight) flies() bool { return f.frame < f.frames }
 
-// of reports whether an entry is still on its way.
+// Len returns the number of messages in the animation.
+func (f *flight) Len() int { return len(f.sent) }
+
+// Follow records the position of t. It cancels the running animation if the position has changed or cancel is set. It
+// returns the previous position, and whether t has moved forward by few enough entries to animate them.
+func (f *flight) Follow(t *travel, cancel bool) (from int, forward bool) {
+	from, same := f.at, f.of == t
+	f.of, f.at = t, t.n
+	if cancel || !same || from != f.at {
+		f.frame, f.frames, f.sent = 0, 0, nil
+	}
+	return from, same && f.at > from && f.at-from <= mostSteps
+}
+
+// Start begins an animation of the messages sent between from and the position that Follow last recorded. It reports
+// whether there is anything to animate.
+func (f *flight) Start(from, frames int) bool {
+	if f.sent = f.of.sent(from, f.at); len(f.sent) == 0 || frames < 2 {
+		return false
+	}
+	f.frames = frames
+	f.seq++
+	return true
+}
+
+// Advance moves animation number seq to its next frame, and reports whether it is still running.
+func (f *flight) Advance(seq int) bool {
+	if seq != f.seq || !f.flies() {
+		return false
+	}
+	f.frame++
+	return f.flies()
+}
+
+// has reports whether the message of an entry is being animated.
 func (f *flight) has(e *journal.Entry) bool {
 	if f.flies() {
 		for _, s := range f.sent {

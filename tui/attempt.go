@@ -3,6 +3,7 @@ package tui
 import (
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -166,11 +167,11 @@ func (a *attempt) summary() string {
 	s := statusSign(a.status()).String()
 	switch {
 	case a.unread != nil:
-		return s + look.quiet.Render(" · file missing")
+		return s + Muted.Render(" · file missing")
 	case a.broken():
-		return s + look.quiet.Render(" · does not compile")
+		return s + Muted.Render(" · does not compile")
 	case a.status() == grade.NotYet:
-		return s + look.quiet.Render(" · "+a.holding())
+		return s + Muted.Render(" · "+a.holding())
 	}
 	return s
 }
@@ -180,7 +181,7 @@ func (a *attempt) working() string {
 	if a.seconds == 0 {
 		return workGlyph + " grading"
 	}
-	return workGlyph + " grading · " + itoa(a.seconds) + " s"
+	return workGlyph + " grading · " + strconv.Itoa(a.seconds) + " s"
 }
 
 // nothingRan says why there is no run to look at.
@@ -203,9 +204,9 @@ func nothingRan(a *attempt) string {
 func (a *attempt) holding() string {
 	held, all := a.held()
 	if all == 1 {
-		return itoa(held) + " of 1 check passed"
+		return strconv.Itoa(held) + " of 1 check passed"
 	}
-	return itoa(held) + " of " + itoa(all) + " checks passed"
+	return strconv.Itoa(held) + " of " + strconv.Itoa(all) + " checks passed"
 }
 
 // held is how many checks hold, of how many.

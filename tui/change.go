@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"strconv"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -24,15 +26,15 @@ func (t *tree) changed(head string, under stem) {
 	old, now := t.write.Old, t.write.New
 	switch {
 	case value.Equal(old, now):
-		t.headed(true, head, look.quiet.Render("  written, unchanged"))
+		t.headed(true, head, Muted.Render("  written, unchanged"))
 	case ofAKind(old, now):
-		t.headed(true, head, look.changed.Render("  changed"))
+		t.headed(true, head, Changed.Render("  changed"))
 		t.pairs(pairs(old, now), under)
 	case leaf(now) || hollow(now):
 		t.headed(true, head, "")
 		t.below(old, now, under)
 	default:
-		was := look.quiet.Render("  was ") + cut(t.keys.show(old), t.w/3) + look.quiet.Render(" "+changeGlyph)
+		was := Muted.Render("  was ") + cut(t.keys.show(old), t.w/3) + Muted.Render(" "+changeGlyph)
 		t.headed(true, head, was)
 		t.collection(now, nil, false, under)
 	}
@@ -48,7 +50,7 @@ func (t *tree) headed(lit bool, head, say string) {
 func (t *tree) below(old, now any, under stem) {
 	room := t.w - width(t.gutter) - width(under.lines) - 2
 	t.row(false, under.lines+"  "+cut(t.keys.show(old), room))
-	t.row(false, under.lines+look.quiet.Render(changeGlyph)+" "+over(look.changed, cut(t.keys.show(now), room)))
+	t.row(false, under.lines+Muted.Render(changeGlyph)+" "+over(Changed, cut(t.keys.show(now), room)))
 }
 
 // pairs draws the elements of a collection as they were and are. What is the same is left out, except
@@ -67,7 +69,7 @@ func (t *tree) pairs(ps []pair, s stem) {
 	for i, f := range fs {
 		at, under := s.row(i == len(fs)-1)
 		if f.n > 0 {
-			t.row(false, at+look.quiet.Render("… "+itoa(f.n)+" unchanged"))
+			t.row(false, at+Muted.Render("… "+strconv.Itoa(f.n)+" unchanged"))
 			continue
 		}
 		t.pair(f.pair, at, under, labels)
@@ -85,12 +87,12 @@ func (t *tree) pair(p pair, at string, under stem, labels int) {
 	case p.same:
 		t.row(false, cut(at+now.line(labels), t.w-width(t.gutter)))
 	case old == nil:
-		t.alone(*now, at, under, labels, look.added.Render("  + new"))
+		t.alone(*now, at, under, labels, Added.Render("  + new"))
 	case now == nil:
-		t.alone(*old, at, under, labels, look.removed.Render("  removed"))
+		t.alone(*old, at, under, labels, Removed.Render("  removed"))
 	case t.fits(at+now.name(labels), old.v, now.v):
-		arrow := look.quiet.Render(" " + changeGlyph + " ")
-		t.row(false, at+now.name(labels)+t.keys.show(old.v)+arrow+over(look.changed, t.keys.show(now.v)))
+		arrow := Muted.Render(" " + changeGlyph + " ")
+		t.row(false, at+now.name(labels)+t.keys.show(old.v)+arrow+over(Changed, t.keys.show(now.v)))
 	case ofAKind(old.v, now.v):
 		t.headed(false, at+now.head(), "")
 		t.pairs(pairs(old.v, now.v), under)

@@ -15,7 +15,7 @@ import (
 // changeOf draws a write at the key "k" of a map.
 func changeOf(old, now any, w int) []string {
 	tr := tree{
-		w: w, gutter: "  ", at: -1,
+		w: w, gutter: "  ",
 		write: &journal.Entry{Kind: journal.Write, Path: []any{"k"}, Old: old, New: now, Container: journal.InMap},
 	}
 	tr.root(value.NewMap(value.Entry{K: "a", V: int64(1)}, value.Entry{K: "k", V: now}))

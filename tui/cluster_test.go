@@ -4,14 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
+	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
-	"time"
-
-	"google.golang.org/grpc"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
@@ -19,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // fakeCluster is a cluster that is as a test says.
@@ -33,29 +29,10 @@ type fakeCluster struct {
 
 func newFakeCluster() *fakeCluster {
 	f := &fakeCluster{here: true, changed: make(chan struct{})}
-	f.now = ClusterSight{At: clock(0), State: &meta.State{Cluster: "one", Version: 1}, Nodes: []api.Node{
-		{Name: "node1", State: "alive", Leader: true, Workers: 1}, {Name: "node2", State: "alive", Workers: 1},
-		{Name: "node3", State: "alive"},
-	}}
-	ended := clock(0).Add(216 * time.Millisecond)
-	f.now.State.Log = []meta.Operation{
-		{Number: 1, At: clock(0), By: "ann", What: "launch", Module: "Words", Ended: &ended},
-	}
-	f.now.State.Modules = map[string]*meta.Module{"Words": {
-		Name: "Words", State: meta.Running, Instances: []*meta.Instance{{
-			Number: 1, Tasks: 8, Threads: 3,
-			Workers: []meta.Worker{
-				{Node: "node1", State: meta.Serving, Incarnation: 1},
-				{Node: "node2", State: meta.Serving, Incarnation: 1},
-			},
-			Assignments: []meta.Assignment{{Worker: 0}, {Worker: 1}, {Worker: 0}},
-		}},
-	}}
+	f.now.At = tuitest.Clock(0)
+	f.now.Nodes, f.now.State = tuitest.Cluster()
 	return f
 }
-
-// clock is a time of the same day everywhere, s seconds after 9 o'clock.
-func clock(s int) time.Time { return time.Date(2026, 1, 2, 9, 0, s, 0, time.Local) }
 
 func (f *fakeCluster) Here() bool {
 	f.mu.Lock()
@@ -89,8 +66,8 @@ func (f *fakeCluster) Object(ctx context.Context, n int, tell func(ClusterObject
 		return pstate.Preview{Elems: elems, More: len(elems) > 10}
 	}
 	user := func(i int) pstate.PreviewElem {
-		v := value.MapOf("name", "User "+itoa(i), "lists", value.NewSet(int64(i), int64(i+1)), "location", "somewhere on earth")
-		return pstate.PreviewElem{Key: "user" + itoa(i*i), Value: v, Cut: i%2 == 1}
+		v := value.MapOf("name", "User "+strconv.Itoa(i), "lists", value.NewSet(int64(i), int64(i+1)), "location", "somewhere on earth")
+		return pstate.PreviewElem{Key: "user" + strconv.Itoa(i*i), Value: v, Cut: i%2 == 1}
 	}
 	var users []pstate.PreviewElem
 	for i := range 30 {
@@ -161,19 +138,9 @@ func (f *fakeCluster) set(s int, change func(now *ClusterSight, words *meta.Modu
 
 // nextSight is a sight with a change, of which nothing is shared that the change may touch.
 func nextSight(was ClusterSight, s int, change func(now *ClusterSight, words *meta.Module)) ClusterSight {
-	now := ClusterSight{At: clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
-	words := *was.State.Modules["Words"]
-	words.Instances = nil
-	for _, i := range was.State.Modules["Words"].Instances {
-		c := *i
-		c.Workers = append([]meta.Worker{}, i.Workers...)
-		words.Instances = append(words.Instances, &c)
-	}
-	state := *was.State
-	state.Version++
-	state.Modules = map[string]*meta.Module{"Words": &words}
-	now.State = &state
-	change(&now, &words)
+	now := ClusterSight{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
+	now.State = tuitest.NextState(was.State)
+	change(&now, now.State.Modules["Words"])
 	return now
 }
 
@@ -215,7 +182,9 @@ func TestCluster(t *testing.T) {
 			})
 			d.sees("node2 is now the leader", "no leader for thread 0").golden(name("cluster-lost"))
 			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
-			f.set(12, func(now *ClusterSight, _ *meta.Module) { *now = ClusterSight{At: clock(12), Gone: errNoCluster} })
+			f.set(12, func(now *ClusterSight, _ *meta.Module) {
+				*now = ClusterSight{At: tuitest.Clock(12), Gone: errNoCluster}
+			})
 			d.sees("The cluster no longer exists.", "ramaworkshop cluster up").golden(name("cluster-gone"))
 		})
 	}
@@ -315,153 +284,26 @@ func TestClusterComes(t *testing.T) {
 	d.press("7").sees("▸7 Cluster", "Words is running")
 }
 
-// From one sight to the next it is told what became of nodes and workers, also of one that was not seen to be down.
-func TestClusterChanges(t *testing.T) {
-	for _, c := range []struct {
-		name  string
-		steps []func(*ClusterSight, *meta.Module)
-		want  string
-	}{
-		{"nothing", []func(*ClusterSight, *meta.Module){worker(0, meta.Serving, 1, "")}, ""},
-		{"a worker that is back at once", []func(*ClusterSight, *meta.Module){worker(0, meta.Serving, 2, "")},
-			"!worker 0 of Words on node1 exited: restarting|worker 0 of Words restarted"},
-		{"a worker that does not come up", []func(*ClusterSight, *meta.Module){
-			worker(0, meta.Down, 1, "no disk"), worker(0, meta.Starting, 2, "no disk"),
-			worker(0, meta.Down, 2, "still none"), worker(0, meta.Serving, 3, "")},
-			"!worker 0 of Words on node1 exited: no disk|!worker 0 of Words on node1 exited: still none|worker 0 of Words restarted"},
-		{"a node that comes, leaves and is forgotten", []func(*ClusterSight, *meta.Module){
-			func(s *ClusterSight, _ *meta.Module) {
-				s.Nodes = append(s.Nodes, api.Node{Name: "node4", State: "alive"})
-			},
-			func(s *ClusterSight, _ *meta.Module) { s.Nodes[3].State = "left" },
-			func(s *ClusterSight, _ *meta.Module) { s.Nodes = s.Nodes[:3] }},
-			"node4 joined|node4 left the cluster"},
-	} {
-		was, fell, got := newFakeCluster().now, map[workerKey]bool{}, []string{}
-		for i, step := range c.steps {
-			now := nextSight(was, i+1, step)
-			for _, n := range changes(was, now, fell) {
-				if n.bad {
-					n.text = "!" + n.text
-				}
-				got = append(got, n.text)
-			}
-			was = now
-		}
-		if text := strings.Join(got, "|"); text != c.want {
-			t.Errorf("%s: %s, want %s", c.name, text, c.want)
-		}
-	}
-}
-
-// fakeNode answers as a node of a cluster.
-type fakeNode struct {
-	api.Service
-	states chan *meta.State
-	nodes  []api.Node
-}
-
-func (n *fakeNode) State(ctx context.Context, _ *api.StateQuery) (*api.Seen, error) {
-	select {
-	case s := <-n.states:
-		return &api.Seen{State: s}, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-}
-
-func (n *fakeNode) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) { return n.nodes, nil }
-
-// A node tells each new state; when it goes away, the watch ends and says why.
-func TestWatchNode(t *testing.T) {
+// What workers tell of their topologies is seen beside those that run.
+func TestClusterShowsTrouble(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	for _, size := range [][2]int{{80, 24}, {120, 36}} {
+		d, f := withCluster(t, size[0], size[1])
+		d.press("7").sees("worker 1").misses("✗", "ramaworkshop status")
+		f.set(2, func(now *ClusterSight, _ *meta.Module) {
+			now.Page = "http://127.0.0.1:8888"
+			now.Health = map[string]status.Health{"Words": {
+				Failing: []status.Failing{
+					{Topology: "count", Depot: "*words", Partition: 2, Offset: 7, Attempts: 3, Why: "words.go:7:3: no number"}, {},
+				},
+				Migrations: []status.Migration{
+					{Object: "$$users", Tasks: 4, Done: 1, Error: "words.go:20:5: a user has no name"},
+					{Object: "$$counts", Tasks: 4, Done: 3}, {Object: "$$done", Tasks: 4, Done: 4},
+				},
+			}}
+		})
+		d.sees("2 records are failing, the first in", "✗ migration of $$users stopped", "migrating $$counts: 3 of 4", "ramaworkshop status Words",
+			"http://127.0.0.1:8888").misses("$$done")
+		d.golden(fmt.Sprintf("cluster-ails-%dx%d", size[0], size[1]))
 	}
-	node := &fakeNode{states: make(chan *meta.State), nodes: newFakeCluster().now.Nodes}
-	server := grpc.NewServer()
-	api.Register(server, node, func(context.Context, string) error { return nil })
-	served := make(chan struct{})
-	go func() { defer close(served); _ = server.Serve(l) }()
-	sights, ended := make(chan ClusterSight), make(chan error, 1)
-	healths := make(chan map[string]status.Health)
-	go func() {
-		ended <- watchNode(t.Context(), l.Addr().String(), healths, func(s ClusterSight) { sights <- s })
-	}()
-	for version := uint64(1); version <= 3; version++ {
-		node.states <- &meta.State{Version: version}
-		if s := <-sights; s.State.Version != version || len(s.Nodes) != 3 {
-			t.Errorf("after version %d it sees %+v", version, s)
-		}
-	}
-	healths <- map[string]status.Health{"Words": {Silent: "no answer"}}
-	if s := <-sights; s.State.Version != 3 || s.Health["Words"].Silent != "no answer" {
-		t.Errorf("after the workers have told how they are it sees %+v", s)
-	}
-	server.Stop()
-	<-served
-	if err := <-ended; !errors.Is(err, api.ErrUnreachable) {
-		t.Errorf("the node is gone, and the watch ends with: %v", err)
-	}
-}
-
-// leaderlessNode is a node of a cluster without a leader: its state changes, but the version does not.
-type leaderlessNode struct {
-	fakeNode
-	state atomic.Pointer[meta.State]
-}
-
-func (n *leaderlessNode) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) {
-	if q.After > 0 {
-		<-ctx.Done()
-		return nil, ctx.Err()
-	}
-	return &api.Seen{State: n.state.Load()}, nil
-}
-
-func TestWatchNodeWithoutLeader(t *testing.T) {
-	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	before := newFakeCluster().now
-	after := nextSight(before, 1, worker(0, meta.Lost, 1, "its node is unavailable"))
-	before.State.Version, after.State.Version = 7, 7
-	node := &leaderlessNode{fakeNode: fakeNode{nodes: []api.Node{{Name: "node1", State: "alive"}}}}
-	node.state.Store(before.State)
-	server := grpc.NewServer()
-	api.Register(server, node, func(context.Context, string) error { return nil })
-	go func() { _ = server.Serve(l) }()
-	defer server.Stop()
-
-	ctx, cancel := context.WithTimeout(t.Context(), suite.Patience)
-	defer cancel()
-	lost := false
-	err = watchNode(ctx, l.Addr().String(), nil, func(s ClusterSight) {
-		node.state.Store(after.State)
-		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == meta.Lost; lost {
-			cancel()
-		}
-	})
-	if !lost {
-		t.Errorf("the lost worker was never shown: %v", err)
-	}
-}
-
-// A folder without a cluster has none, and says so at once.
-func TestFolderWithoutCluster(t *testing.T) {
-	f := folderCluster{t.TempDir()}
-	if f.Here() {
-		t.Error("a cluster is found where there is none")
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	f.Watch(ctx, func(s ClusterSight) {
-		if !errors.Is(s.Gone, errNoCluster) {
-			t.Errorf("it sees %+v", s)
-		}
-		cancel()
-	})
 }

@@ -134,11 +134,11 @@ func moving(h status.Health) []string {
 func healthRows(m *meta.Module, h status.Health, w, most int) []string {
 	var rows []string
 	for _, s := range moving(h) {
-		rows = append(rows, indent(wrap(s, w-2), look.wanting.Render(workGlyph)+" ")...)
+		rows = append(rows, indent(wrap(s, w-2), Warning.Render(workGlyph)+" ")...)
 	}
 	wrong := ails(m, h)
 	for _, s := range wrong {
-		rows = append(rows, indent(atMost(wrap(s, w-2), most, w-2), look.trouble.Render("✗ "))...)
+		rows = append(rows, indent(atMost(wrap(s, w-2), most, w-2), Failure.Render("✗ "))...)
 	}
 	if len(wrong) > 0 {
 		rows = append(rows, typed("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
@@ -150,7 +150,7 @@ func healthRows(m *meta.Module, h status.Health, w, most int) []string {
 func typed(command string, w int) []string {
 	lines := foldCommand(command, w-2)
 	for i, l := range lines {
-		lines[i] = "  " + look.code.Render(l)
+		lines[i] = "  " + Code.Render(l)
 	}
 	return lines
 }

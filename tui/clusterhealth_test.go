@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -13,33 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// What workers tell of their topologies is seen beside those that run.
-func TestClusterShowsTrouble(t *testing.T) {
-	t.Parallel()
-	for _, size := range [][2]int{{80, 24}, {120, 36}} {
-		d, f := withCluster(t, size[0], size[1])
-		d.press("7").sees("worker 1").misses("✗", "ramaworkshop status")
-		f.set(2, func(now *ClusterSight, _ *meta.Module) {
-			now.Page = "http://127.0.0.1:8888"
-			now.Health = map[string]status.Health{"Words": {
-				Failing: []status.Failing{
-					{Topology: "count", Depot: "*words", Partition: 2, Offset: 7, Attempts: 3, Why: "words.go:7:3: no number"}, {},
-				},
-				Migrations: []status.Migration{
-					{Object: "$$users", Tasks: 4, Done: 1, Error: "words.go:20:5: a user has no name"},
-					{Object: "$$counts", Tasks: 4, Done: 3}, {Object: "$$done", Tasks: 4, Done: 4},
-				},
-			}}
-		})
-		d.sees("2 records are failing, the first in", "✗ migration of $$users stopped", "migrating $$counts: 3 of 4", "ramaworkshop status Words",
-			"http://127.0.0.1:8888").misses("$$done")
-		d.golden(fmt.Sprintf("cluster-ails-%dx%d", size[0], size[1]))
-	}
-}
-
 // Each kind of trouble is a sentence; what goes well is none.
 func TestAils(t *testing.T) {
-	words := newFakeCluster().now.State.Modules["Words"]
+	words := healthy().State.Modules["Words"]
 	for want, h := range map[string]status.Health{
 		"": {Microbatches: []status.Microbatch{{Topology: "sum", Records: 7}}, Migrations: []status.Migration{{Tasks: 2}}},
 		"1 record is failing in count at *words partition 0 offset 1 (abandoned): no number": {
@@ -74,20 +49,20 @@ func TestAils(t *testing.T) {
 
 // Three workers are all seen, above what happened; where there is no room for them it says how many lines are missing.
 func TestWorkersAreNotCut(t *testing.T) {
-	f := newFakeCluster()
+	now := healthy()
 	for i, name := range []string{"Monitoring", "Reads"} {
-		m := newFakeCluster().now.State.Modules["Words"]
+		m := healthy().State.Modules["Words"]
 		m.Name, m.Instances[0].Number = name, uint64(i+2)
-		f.now.State.Modules[name] = m
+		now.State.Modules[name] = m
 	}
-	w := f.now.State.Modules["Words"].Instances[0]
+	w := now.State.Modules["Words"].Instances[0]
 	w.Workers = append(w.Workers, meta.Worker{Node: "node3", State: meta.Serving})
 	w.Assignments[2].Worker = 2
 	for range 9 {
-		f.now.State.Log = append(f.now.State.Log, f.now.State.Log[0])
+		now.State.Log = append(now.State.Log, now.State.Log[0])
 	}
 	v := clusterView{}
-	v.take(f.now)
+	v.take(now)
 	for h := 3; h < 40; h++ {
 		lines := v.Render(38, h, "here")
 		text := strings.Join(lines, "\n")
@@ -105,7 +80,7 @@ func TestWorkersAreNotCut(t *testing.T) {
 func TestClusterConditions(t *testing.T) {
 	shows := func(change func(s *ClusterSight, m *meta.Module), wants ...string) {
 		t.Helper()
-		s := newFakeCluster().now
+		s := healthy()
 		change(&s, s.State.Modules["Words"])
 		text := ansi.Strip(strings.Join(clusterRows(&s, 120, everyWorker), "\n"))
 		for _, want := range wants {

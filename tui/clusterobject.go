@@ -3,6 +3,7 @@ package tui
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -69,15 +70,15 @@ func (o *ClusterObject) render(s *scroll, w, h int) []string {
 	}
 	var out []string
 	if both := title + " · " + ways; width(both) <= w {
-		out = []string{look.quiet.Render(both)}
+		out = []string{Muted.Render(both)}
 	} else {
-		out = []string{look.quiet.Render(cut(title, w)), look.quiet.Render(cut(ways, w))}
+		out = []string{Muted.Render(cut(title, w)), Muted.Render(cut(ways, w))}
 	}
 	if o.Err != nil {
 		return append(out, s.view(wrap(capital(escaped(o.Err.Error()))+".", w), w, h-1)...)
 	}
 	if o.Schema != "" {
-		out = append(out, look.quiet.Render(cut(value.Escape(o.Schema), w)))
+		out = append(out, Muted.Render(cut(value.Escape(o.Schema), w)))
 	}
 	h -= len(out)
 	return append(out, s.view(o.lines(w, h), w, h)...)
@@ -101,7 +102,7 @@ func (o *ClusterObject) lines(w, h int) []string {
 			lines = append(lines, cut("  "+r, w))
 		}
 		if more {
-			lines = append(lines, look.quiet.Render("  … more"))
+			lines = append(lines, Muted.Render("  … more"))
 		}
 		lines = append(lines, p.fails(w)...)
 	}
@@ -109,7 +110,7 @@ func (o *ClusterObject) lines(w, h int) []string {
 		lines = []string{"No partition contains " + o.what() + "."}
 	}
 	if left := o.All - len(o.Partitions); left > 0 {
-		lines = append(lines, "", look.quiet.Render(plural.Count(left, "more partition")+" not shown."))
+		lines = append(lines, "", Muted.Render(plural.Count(left, "more partition")+" not shown."))
 	}
 	return lines
 }
@@ -143,7 +144,7 @@ func (o *ClusterObject) trees(w, h int) []string {
 			}
 			v = value.NewMap(es...)
 		}
-		t := tree{w: w, gutter: "  ", at: -1}
+		t := tree{w: w, gutter: "  "}
 		t.root(v)
 		if rows = append(rows, t.rows...); len(rows) > h {
 			return nil
@@ -185,16 +186,16 @@ func (o *ClusterObject) fair(h int) int {
 func (p *ClusterPartition) empty() bool { return len(p.Records) == 0 && len(p.Elems) == 0 }
 
 func (p *ClusterPartition) head(task int) string {
-	head := look.title.Render("task " + itoa(task))
+	head := Title.Render("task " + strconv.Itoa(task))
 	if n := p.End - p.Start; n > 0 {
-		head += look.quiet.Render(" · " + plural.Count(int(n), "record"))
+		head += Muted.Render(" · " + plural.Count(int(n), "record"))
 	}
 	if p.Silent {
 		says := " · worker not responding"
 		if !p.empty() {
 			says += "; showing stale data"
 		}
-		head += look.trouble.Render(says)
+		head += Failure.Render(says)
 	}
 	return head
 }
@@ -209,7 +210,7 @@ func (p *ClusterPartition) rows(single bool, most int) (rows []string, more bool
 		labels = max(labels, min(width(show(e.Key)), mostLabel))
 	}
 	for _, e := range es {
-		row := element{label: show(e.Key), v: e.Value}.line(labels)
+		row := EntryLine(e.Key, e.Value, labels)
 		if single {
 			row = show(e.Value)
 		}
@@ -229,7 +230,7 @@ func (p *ClusterPartition) fails(w int) []string {
 	var lines []string
 	for i, r := range p.Failing {
 		if i == mostFailing {
-			return append(lines, look.quiet.Render("  … "+itoa(len(p.Failing)-i)+" more failing"))
+			return append(lines, Muted.Render("  … "+strconv.Itoa(len(p.Failing)-i)+" more failing"))
 		}
 		text := fmt.Sprintf("#%d is failing in %s after %s", r.Offset, r.Topology, plural.Count(r.Attempts, "attempt"))
 		if r.GivenUp {
@@ -240,28 +241,21 @@ func (p *ClusterPartition) fails(w int) []string {
 		} else if r.Why != nil {
 			text += ": " + r.Why.Text
 		}
-		lines = append(lines, indent(wrap(escaped(text), w-4), "  "+look.trouble.Render("✗ "))...)
+		lines = append(lines, indent(wrap(escaped(text), w-4), "  "+Failure.Render("✗ "))...)
 	}
 	return lines
 }
 
-// whole is a piece for each partition, with nothing cut of what was read.
-func (o *ClusterObject) whole() parts {
-	var tasks []int
-	for i, p := range o.Partitions {
-		if !p.empty() {
-			tasks = append(tasks, i)
+func (o *ClusterObject) whole(w int) []string {
+	var lines []string
+	for task, p := range o.Partitions {
+		if p.empty() {
+			continue
 		}
-	}
-	return func(i, w int) []string {
-		if i >= len(tasks) {
-			return nil
+		if len(lines) > 0 {
+			lines = append(lines, "")
 		}
-		p := &o.Partitions[tasks[i]]
-		lines := []string{p.head(tasks[i])}
-		if i > 0 {
-			lines = append([]string{""}, lines...)
-		}
+		lines = append(lines, p.head(task))
 		for i, r := range slices.Backward(p.Records) {
 			lines = append(lines, wholeValue(fmt.Sprintf("#%d ", p.End-int64(len(p.Records)-i)), r, w)...)
 		}
@@ -273,12 +267,12 @@ func (o *ClusterObject) whole() parts {
 			}
 			lines = append(lines, wholeValue(name, e.Value, w)...)
 			if e.Unmarked() {
-				lines = append(lines, look.quiet.Render("  …"))
+				lines = append(lines, Muted.Render("  …"))
 			}
 		}
 		if p.More {
-			lines = append(lines, look.quiet.Render("… more"))
+			lines = append(lines, Muted.Render("… more"))
 		}
-		return lines
 	}
+	return lines
 }

@@ -4,9 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
+
+	"charm.land/lipgloss/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
@@ -65,7 +69,7 @@ func (v *clusterView) Render(w, h int, where string) []string {
 	case v.object > 0:
 		return wrap(workGlyph+" Waiting for the workers to respond. Press 7 to return to the nodes.", w)
 	case v.seen == nil:
-		return []string{look.quiet.Render(workGlyph + " connecting to the cluster")}
+		return []string{Muted.Render(workGlyph + " connecting to the cluster")}
 	case v.seen.State == nil:
 		return v.view(v.goneLines(v.seen.Gone, where, w), w, h)
 	}
@@ -107,7 +111,7 @@ func (v *clusterView) some(rows []string, w, h int) []string {
 	if n := len(rows) - v.top - (h - 1); n > 0 {
 		more = plural.Count(n, "more line") + " · enter to show all"
 	}
-	return append(lines, look.quiet.Render(cut("… "+more, w)))
+	return append(lines, Muted.Render(cut("… "+more, w)))
 }
 
 // goneLines say that there is no cluster to see, and what to do.
@@ -125,26 +129,32 @@ func (v *clusterView) goneLines(why error, where string, w int) []string {
 
 // newsLines draw a line of what happened, on as many rows as it needs.
 func newsLines(n clusterNews, w int) []string {
-	lead, style := "  ", look.quiet
+	lead, style := "  ", Muted
 	if n.bad {
-		lead, style = "✗ ", look.trouble
+		lead, style = "✗ ", Failure
 	}
 	at := n.at.Local().Format(time.TimeOnly) + " "
-	return indent(wrap(n.text, w-width(lead+at)), look.quiet.Render(at)+style.Render(lead))
+	return indent(wrap(n.text, w-width(lead+at)), Muted.Render(at)+style.Render(lead))
 }
 
 const workerRuns = status.Condition(meta.Serving)
 
-var workerSigns = map[status.Condition]sign{
-	status.Unknown:                  {"?", "", look.wanting},
-	status.NotResponding:            {"✗", "", look.trouble},
-	workerRuns:                      {"●", "", look.good},
-	status.Condition(meta.Starting): {workGlyph, "", look.wanting},
-	status.Condition(meta.Prepared): {workGlyph, "", look.wanting},
-	status.Condition(meta.Copied):   {workGlyph, "", look.wanting},
-	status.Condition(meta.Down):     {"✗", "", look.trouble},
-	status.Condition(meta.Lost):     {"✗", "", look.trouble},
-	status.Condition(meta.Ended):    {"○", "", look.quiet},
+// workerSign is the glyph and style of a worker's condition.
+type workerSign struct {
+	glyph string
+	style lipgloss.Style
+}
+
+var workerSigns = map[status.Condition]workerSign{
+	status.Unknown:                  {"?", Warning},
+	status.NotResponding:            {"✗", Failure},
+	workerRuns:                      {"●", Success},
+	status.Condition(meta.Starting): {workGlyph, Warning},
+	status.Condition(meta.Prepared): {workGlyph, Warning},
+	status.Condition(meta.Copied):   {workGlyph, Warning},
+	status.Condition(meta.Down):     {"✗", Failure},
+	status.Condition(meta.Lost):     {"✗", Failure},
+	status.Condition(meta.Ended):    {"○", Muted},
 }
 
 // Which workers are listed; the others are counted.
@@ -166,20 +176,20 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 	var rows []string
 	nodes := status.Nodes(s.Nodes)
 	if nodes.NoLeader() {
-		rows = indent(wrap(status.NoLeader, w-2), look.trouble.Render("✗ "))
+		rows = indent(wrap(status.NoLeader, w-2), Failure.Render("✗ "))
 	}
 	for _, n := range nodes {
 		rows = append(rows, cut(nodeRow(n, nodes.Notes(n), names), w))
 	}
 	if s.Page != "" {
-		rows = append(rows, wrap("Web UI: "+look.code.Render(s.Page), w)...)
+		rows = append(rows, wrap("Web UI: "+Code.Render(s.Page), w)...)
 	}
 	modules := ailingFirst(s)
 	if len(modules) == 0 {
-		return append(append(rows, "", "No modules are running. To launch one, run:", ""),
+		return append(append(rows, "No modules are running. To launch one, run:", ""),
 			typed("ramaworkshop deploy --action launch --source FILE.go", w)...)
 	}
-	most := map[listed]int{everyWorker: 4, troubled: 4, briefly: 2, nothingCut: far}[which]
+	most := map[listed]int{everyWorker: 4, troubled: 4, briefly: 2, nothingCut: math.MaxInt}[which]
 	for _, m := range modules {
 		rows = append(rows, "")
 		var health *status.Health
@@ -189,18 +199,18 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 		known := health.Evidence(m, nodes.NoLeader())
 		row := known.Row(m)
 		row.Detail = "" // the workers have rows of their own
-		head := look.title.Render(value.Escape(m.Name)) + " " + row.Summary()
+		head := Title.Render(value.Escape(m.Name)) + " " + row.Summary()
 		if i := m.Now(); i != nil {
-			head += look.quiet.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
+			head += Muted.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
 		}
 		rows = append(rows, wrap(head, w)...)
 		if m.Reason != "" {
-			rows = append(rows, indent(wrap(escaped(m.Reason), w-2), look.trouble.Render("✗ "))...)
+			rows = append(rows, indent(wrap(escaped(m.Reason), w-2), Failure.Render("✗ "))...)
 		}
 		rows = append(rows, healthRows(m, s.Health[m.Name], w, most)...)
 		for _, i := range m.Instances {
 			if len(m.Instances) > 1 {
-				rows = append(rows, look.quiet.Render(cut(whichOf(m, i), w)))
+				rows = append(rows, Muted.Render(cut(whichOf(m, i), w)))
 			}
 			run := 0
 			for n := range i.Workers {
@@ -221,13 +231,13 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 
 // nodeRow draws a node, whose name has as many cells as the longest.
 func nodeRow(n api.Node, notes string, names int) string {
-	mark := look.good.Render("●")
+	mark := Success.Render("●")
 	if n.State != "alive" {
-		mark = look.trouble.Render("✗")
+		mark = Failure.Render("✗")
 	}
 	row := mark + " " + fit(value.Escape(n.Name), names) + "  " + n.State + notes
 	if n.Workers > 0 {
-		row = pad(row+" ", names+20) + look.quiet.Render(plural.Count(n.Workers, "worker"))
+		row = pad(row+" ", names+20) + Muted.Render(plural.Count(n.Workers, "worker"))
 	}
 	return row
 }
@@ -248,12 +258,12 @@ func whichOf(m *meta.Module, i *meta.Instance) string {
 func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []string {
 	worker := i.Workers[n]
 	s := workerSigns[c]
-	row := s.style.Render(s.glyph) + " worker " + itoa(n) + "  " + fit(value.Escape(worker.Node), names) + "  " +
+	row := s.style.Render(s.glyph) + " worker " + strconv.Itoa(n) + "  " + fit(value.Escape(worker.Node), names) + "  " +
 		s.style.Render(pad(string(c), len("starting")))
 	var has []string
 	for t, g := range i.Assignments {
 		if g.Worker == n {
-			has = append(has, "thread "+itoa(t)+": "+tasksOf(i, t))
+			has = append(has, "thread "+strconv.Itoa(t)+": "+tasksOf(i, t))
 		}
 	}
 	rows := []string{cut(row, w)}
@@ -298,7 +308,7 @@ func tasksOf(i *meta.Instance, thread int) string {
 	const most = 6
 	var tasks []string
 	for t := range i.Layout().TasksOf(thread) {
-		tasks = append(tasks, itoa(t))
+		tasks = append(tasks, strconv.Itoa(t))
 	}
 	if n := len(tasks); n > most {
 		tasks = append(tasks[:most-2:most-2], "…", tasks[n-1])
@@ -346,7 +356,7 @@ func every[E any](all []E, holds func(E) bool) bool {
 
 // whole is the cluster with nothing cut.
 func (v *clusterView) whole(w int) []string {
-	lines := append(clusterRows(v.seen, w, nothingCut), "", look.title.Render("History, newest first"))
+	lines := append(clusterRows(v.seen, w, nothingCut), Title.Render("History, newest first"))
 	for _, n := range v.happened() {
 		lines = append(lines, newsLines(n, w)...)
 	}

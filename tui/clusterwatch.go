@@ -93,15 +93,7 @@ func (m *model) followCluster() tea.Cmd {
 
 // seesCluster reports whether the pane of the cluster is on the screen.
 func (m *model) seesCluster() bool {
-	if m.cluster == nil || m.screen != benchScreen || m.tooSmall() || !m.bench.has(clusterPane) {
-		return false
-	}
-	for _, p := range layout(m.w, m.h, m.bench.arrangement).panes {
-		if p.id == clusterPane {
-			return true
-		}
-	}
-	return false
+	return m.cluster != nil && m.sees(clusterPane) && m.bench.has(clusterPane)
 }
 
 func (m *model) nextSight(w *clusterWatch) tea.Cmd {

@@ -21,18 +21,18 @@ func compare(want, got string, w int) []string {
 	}
 	want, got = flat(want), flat(got)
 	if half := (w - 3) / 2; width(want)+5 <= half && width(got)+4 <= half {
-		return []string{fit(look.quiet.Render("want ")+look.good.Render(want), half) + "   " +
-			look.quiet.Render("got ") + look.wanting.Render(got)}
+		return []string{fit(Muted.Render("want ")+Success.Render(want), half) + "   " +
+			Muted.Render("got ") + Warning.Render(got)}
 	}
 	room := max(1, w-5)
 	at := differ(want, got)
 	from := startOf(at, room)
 	lines := []string{
-		look.quiet.Render("want ") + look.good.Render(slide(want, from, room)),
-		look.quiet.Render("got  ") + look.wanting.Render(slide(got, from, room)),
+		Muted.Render("want ") + Success.Render(slide(want, from, room)),
+		Muted.Render("got  ") + Warning.Render(slide(got, from, room)),
 	}
 	if at > 0 {
-		lines = append(lines, spaces(5+at-from)+look.quiet.Render(differLabel(w-5-(at-from))))
+		lines = append(lines, spaces(5+at-from)+Muted.Render(differLabel(w-5-(at-from))))
 	}
 	return lines
 }

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,24 +10,9 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
-
-// numbers prints a list of the numbers up to n, without those that are named.
-func numbers(n int, without ...int) string {
-	var out []string
-	for i := range n {
-		for _, w := range without {
-			if i == w {
-				i = -1
-			}
-		}
-		if i >= 0 {
-			out = append(out, itoa(i))
-		}
-	}
-	return "[" + strings.Join(out, " ") + "]"
-}
 
 // Nested values are trees beside each other, aligned by key, where there is room for that.
 func TestTrees(t *testing.T) {
@@ -81,7 +67,7 @@ unexpected                ≠ 1: [0 8]
 1: ["x" "y"]                2: ["x" "y"]`,
 		}, {
 			"what is the same is folded",
-			numbers(60), numbers(60, 30, 31), 60, `
+			tuitest.Numbers(60), tuitest.Numbers(60, 30, 31), 60, `
 want                           got
 … 29 identical                 … 29 identical
 29: 29                         29: 29
@@ -140,7 +126,7 @@ want                           got
 "b": 1                         "b": 1`,
 		},
 	} {
-		got := plainLines(compare(c.want, c.got, c.w))
+		got := tuitest.PlainLines(compare(c.want, c.got, c.w))
 		if want := strings.TrimPrefix(c.lines, "\n"); got != want {
 			t.Errorf("%s: got\n%s\nwant\n%s", c.name, got, want)
 		}
@@ -154,7 +140,7 @@ func TestManyDifferences(t *testing.T) {
 		want, got = append(want, i, value.NewList(i)), append(got, i, value.NewList(i+1))
 	}
 	lines := compare(value.String(value.MapOf(want...)), value.String(value.MapOf(got...)), 74)
-	if last := plainLines(lines[len(lines)-1:]); len(lines) != mostRows+1 ||
+	if last := tuitest.PlainLines(lines[len(lines)-1:]); len(lines) != mostRows+1 ||
 		last != "… 25 more rows with 25 differences" {
 		t.Errorf("got %d lines, the last %q", len(lines), last)
 	}
@@ -302,15 +288,71 @@ At "s": want #{1 2}, got #{2 3}.`,
 	for i := range int64(12) {
 		want, got = append(want, i, value.NewList()), append(got, i, nil)
 	}
-	var out strings.Builder
-	p := &plain{out: &out}
-	c := grade.Check{Name: "a", Status: grade.NotYet, Want: `{"a": {"b": 1}}`, Got: `{"a": {"c": 1}}`}
-	p.checkWords(checks{Check: c}, attemptAt("", nil, c))
-	if s := out.String(); !strings.Contains(s, "\n  At \"a\", \"b\": missing, want 1.\n") {
-		t.Errorf("got %s", s)
-	}
 	lines := inWords(value.String(value.MapOf(want...)), value.String(value.MapOf(got...)))
 	if last := lines[len(lines)-1]; last != "And 4 more differences." {
 		t.Errorf("got %q", last)
+	}
+}
+
+func TestCompare(t *testing.T) {
+	long := strings.Repeat("[1 2 3] ", 20)
+	for _, c := range []struct {
+		want, got string
+		w         int
+		lines     []string
+	}{
+		{"", "", 40, nil},
+		{"3", "nil", 40, []string{"want 3               got nil"}},
+		{"[1 1 2 2]", "[1 1 1 1]", 24, []string{"want [1 1 2 2]", "got  [1 1 1 1]", "          ^"}},
+		{
+			long + "A" + long, long + "B" + long, 50,
+			[]string{
+				"want …2 3] [1 2 3] [1 2 3] A[1 2 3] [1 2 3] [1 2 …",
+				"got  …2 3] [1 2 3] [1 2 3] B[1 2 3] [1 2 3] [1 2 …",
+				"                           ^",
+			},
+		},
+	} {
+		got := compare(c.want, c.got, c.w)
+		for i, l := range got {
+			got[i] = strings.TrimRight(ansi.Strip(l), " ")
+			if width(l) > c.w {
+				t.Errorf("%q is wider than %d", l, c.w)
+			}
+		}
+		if len(got) != len(c.lines) {
+			t.Errorf("%.20q: got %q", c.want, got)
+			continue
+		}
+		for i := range got {
+			if !strings.HasPrefix(got[i], c.lines[i]) {
+				t.Errorf("%.20q: got %q, want %q", c.want, got[i], c.lines[i])
+			}
+		}
+	}
+}
+
+func TestDiff(t *testing.T) {
+	split := func(s string) []string { return strings.Fields(s) }
+	es := workshop.Diff(split("a b c d e f g h i"), split("a b c x e f g h i y"))
+	var a, b, ops []string
+	for _, e := range es {
+		ops = append(ops, string(e.Op)+e.Text)
+		if e.Op != '+' {
+			a = append(a, e.Text)
+		}
+		if e.Op != '-' {
+			b = append(b, e.Text)
+		}
+	}
+	if strings.Join(a, " ") != "a b c d e f g h i" || strings.Join(b, " ") != "a b c x e f g h i y" {
+		t.Errorf("got %q", ops)
+	}
+	if !slices.Contains(ops, "-d") || !slices.Contains(ops, "+x") || len(ops) != 11 {
+		t.Errorf("got %q", ops)
+	}
+	far := diffLines(workshop.Diff(split("1 2 3 4 5 6 7 8 9 0"), split("1 2 3 4 5 6 7 8 9 x")))
+	if got := tuitest.PlainLines(far); got != "…\n  7\n  8\n  9\n- 0\n+ x" {
+		t.Errorf("got\n%s", got)
 	}
 }

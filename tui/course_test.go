@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // courseTexts calls f with every text of the course.
@@ -30,7 +31,7 @@ func TestCourseTexts(t *testing.T) {
 	courseTexts(func(name, text string) {
 		m := markdown{}
 		lines := m.Render(text, 78)
-		shown := plainLines(lines)
+		shown := tuitest.PlainLines(lines)
 		for _, p := range takeApart(text) {
 			if !p.fenced {
 				continue
@@ -43,7 +44,7 @@ func TestCourseTexts(t *testing.T) {
 		}
 		for _, l := range lines {
 			if width(l) > 78 {
-				t.Errorf("%s: %q is wider than the screen", name, plainLines([]string{l}))
+				t.Errorf("%s: %q is wider than the screen", name, tuitest.PlainLines([]string{l}))
 			}
 		}
 	})
@@ -61,7 +62,7 @@ func TestLessonPages(t *testing.T) {
 				if next <= top || next > top+h+2 {
 					t.Fatalf("%s: the page after %d begins at %d", l.ID, top, next)
 				}
-				first := plainLines(lines[next : next+1])
+				first := tuitest.PlainLines(lines[next : next+1])
 				if in, ok := strings.CutPrefix(first, "   "); ok && strings.IndexAny(in, "│└") == 0 {
 					t.Errorf("%s: a page begins with %q", l.ID, first)
 				}

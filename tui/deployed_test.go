@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // gradings is how often something was graded.
@@ -101,7 +102,7 @@ func TestDeployScreens(t *testing.T) {
 			t.Parallel()
 			f := newFakeCluster()
 			there := f.now
-			f.now, f.here = ClusterSight{At: clock(0), Gone: errNoCluster}, false
+			f.now, f.here = ClusterSight{At: tuitest.Clock(0), Gone: errNoCluster}, false
 			d := start(t, size[0], size[1], func(o *Options) { o.Cluster = f }).open("sign-up").sees("not yet")
 			d.golden(name("deploy")).press("7").sees("▸7", "There is no cluster yet.", "ramaworkshop cluster up").golden(name("deploy-none"))
 			f.mu.Lock()

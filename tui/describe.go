@@ -3,6 +3,7 @@ package tui
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -141,7 +142,7 @@ func (t telling) waiting(e *journal.Entry) string {
 
 // fault says what has gone wrong, because somebody wanted to see what comes of it.
 func (s story) fault(e *journal.Entry) string {
-	of := e.Text + ": the message sent at entry " + itoa(int(e.Cause))
+	of := e.Text + ": the message sent at entry " + strconv.Itoa(int(e.Cause))
 	switch sched.FaultKind(e.Why) {
 	case sched.Lose:
 		return of + " is lost"

@@ -3,6 +3,7 @@ package tui
 import (
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -10,34 +11,22 @@ import (
 
 // What a pane has no room for, opened: the partitions of depots and PStates, an entry, the cluster.
 
-// pieces are texts that are made piece by piece, until there are no more.
-func pieces(of parts) *outline {
-	return &outline{tops: []branch{{v: lines(func(w int) []string {
-		var out []string
-		for i := 0; ; i++ {
-			more := of(i, w)
-			if more == nil {
-				return out
-			}
-			out = append(out, more...)
-		}
-	})}}}
-}
-
 // taskBranch is the head of what a task has.
 type taskBranch struct {
 	task int
 	say  string
 }
 
-func (h taskBranch) label() string {
-	return look.title.Render("task "+itoa(h.task)) + look.quiet.Render(h.say)
+// Label implements valueview.Labeler.
+func (h taskBranch) Label() string {
+	return Title.Render("task "+strconv.Itoa(h.task)) + Muted.Render(h.say)
 }
 
 // opened is a record of a depot, which says what became of it.
 type opened struct{ *journal.Record }
 
-func (r opened) label() string { return "#" + itoa(int(r.Offset)) + " " + fate(*r.Record) }
+// Label implements valueview.Labeler.
+func (r opened) Label() string { return "#" + strconv.Itoa(int(r.Offset)) + " " + fate(*r.Record) }
 
 // partitionsOutline is a branch for each task that has records, or events that wait, and for the selected one.
 func partitionsOutline(s telling, m *journal.Module, selected int) *outline {
@@ -94,12 +83,12 @@ func partitionBranches(s telling, m *journal.Module, task int) []branch {
 			out = recordBranches(d, task)
 			break
 		}
-		head := caption(name + look.quiet.Render(" · "+plural.Count(d.Count(task), "record")))
+		head := caption(name + Muted.Render(" · "+plural.Count(d.Count(task), "record")))
 		out = append(out, branch{key: head, open: true, v: group(func() []branch { return recordBranches(d, task) })})
 	}
 	for _, e := range m.Waiting[task] {
 		out = append(out, branch{v: lines(func(w int) []string {
-			say := waitGlyph + " queued since entry " + itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
+			say := waitGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
 			return wrap(say, w)
 		})})
 	}
@@ -130,11 +119,11 @@ func olderRecords(n int) string { return plural.Count(n, "older record") + " not
 func fate(r journal.Record) string {
 	switch {
 	case r.Skipped:
-		return look.quiet.Render(skipGlyph) + " "
+		return Muted.Render(skipGlyph) + " "
 	case r.Failed != "":
-		return look.trouble.Render("✗") + " "
+		return Failure.Render("✗") + " "
 	case r.Done:
-		return look.good.Render("✓") + " "
+		return Success.Render("✓") + " "
 	}
 	return "  "
 }
@@ -173,7 +162,7 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 		o.tops = append(o.tops, b)
 	}
 	if steps := s.stepsOf(e); len(steps) > 0 {
-		o.tops = append(o.tops, branch{key: caption(look.title.Render("path")), open: true, v: group(func() []branch {
+		o.tops = append(o.tops, branch{key: caption(Title.Render("path")), open: true, v: group(func() []branch {
 			return stepBranches(steps)
 		})}, branch{key: caption("")})
 	}
@@ -212,9 +201,9 @@ func entryHead(s telling, e *journal.Entry, src *source, w int) []string {
 		lines = append(lines[:mostTold], "…")
 	}
 	if e.At != "" {
-		at := look.quiet.Render(e.At)
+		at := Muted.Render(e.At)
 		if text := src.whole(e.At); text != "" {
-			at += "  " + look.code.Render(text)
+			at += "  " + Code.Render(text)
 		}
 		lines = append(append(lines, ""), wrap(at, w)...)
 	}

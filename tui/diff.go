@@ -24,12 +24,12 @@ func diffLines(es []workshop.Edit) []string {
 		text := clean(e.Text)
 		switch {
 		case !near[i] && (i == 0 || near[i-1]):
-			out = append(out, look.quiet.Render("…"))
+			out = append(out, Muted.Render("…"))
 		case !near[i]:
 		case e.Op == '-':
-			out = append(out, look.trouble.Render("- "+text))
+			out = append(out, Failure.Render("- "+text))
 		case e.Op == '+':
-			out = append(out, look.good.Render("+ "+text))
+			out = append(out, Success.Render("+ "+text))
 		default:
 			out = append(out, "  "+text)
 		}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"runtime/pprof"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -266,7 +267,7 @@ func (d *driver) misses(texts ...string) *driver {
 // exercise is an exercise of the folder.
 // passed is what screens say when n exercises are passed.
 func (d *driver) passed(n int) string {
-	return itoa(n) + " of " + itoa(len(d.folder.Catalog.Exercises)) + " exercises passed"
+	return strconv.Itoa(n) + " of " + strconv.Itoa(len(d.folder.Catalog.Exercises)) + " exercises passed"
 }
 
 func (d *driver) exercise(id string) *exercises.Exercise {

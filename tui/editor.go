@@ -2,6 +2,7 @@ package tui
 
 import (
 	"os/exec"
+	"strconv"
 )
 
 // editor is the command that opens a file, and whether it may be opened beside this program.
@@ -51,11 +52,11 @@ func (e editor) at(file string, line int) []string {
 	if line > 0 {
 		switch e.name() {
 		case "vi", "vim", "nvim", "nano", "emacs", "emacsclient", "kak", "micro", "joe":
-			return append(args, "+"+itoa(line), file)
+			return append(args, "+"+strconv.Itoa(line), file)
 		case "hx", "helix", "subl":
-			return append(args, file+":"+itoa(line))
+			return append(args, file+":"+strconv.Itoa(line))
 		case "code", "codium":
-			return append(args, "--goto", file+":"+itoa(line))
+			return append(args, "--goto", file+":"+strconv.Itoa(line))
 		}
 	}
 	return append(args, file)

@@ -9,8 +9,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-const skipGlyph = "↷"
-
 // attempts says how often a record failed, and what is next.
 func attempts(f journal.Failing, now int64) string {
 	s := "failed once"
@@ -48,17 +46,17 @@ func failures(t *travel, m *journal.Module, w, most int, canSkip bool) []string 
 	next, _ := t.failing()
 	for i, f := range m.Failing {
 		if left := len(m.Failing) - i; i > 0 && len(out)+2 > most {
-			return append(out, look.trouble.Render(cut("✗ "+plural.Count(left, "more record"), w)))
+			return append(out, Failure.Render(cut("✗ "+plural.Count(left, "more record"), w)))
 		}
 		text := fmt.Sprintf("%s #%d of task %d %s", f.Depot, f.Offset, f.Task, attempts(f, now))
 		if canSkip && f.Work == next.Work {
 			text += " · K to skip"
 		}
 		for _, l := range indent(wrap(text, w-2), "✗ ") {
-			out = append(out, look.trouble.Render(l))
+			out = append(out, Failure.Render(l))
 		}
 		for _, l := range atMost(wrap(reason(f), w-2), reasonLines, w-2) {
-			out = append(out, look.quiet.Render("  "+l))
+			out = append(out, Muted.Render("  "+l))
 		}
 	}
 	return out

@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -78,7 +77,9 @@ func (f *futures) compareEnds() {
 					v[isSide] = is.PStates[ps].Tasks[t]
 				}
 				if v[wasSide] != nil || v[isSide] != nil {
-					f.unlike(spot{pstate: ps, task: t}, v[wasSide], v[isSide], nil)
+					WalkDiff(v[wasSide], v[isSide], func(path []string, was, is string) {
+						f.places = append(f.places, spot{ps, strings.Join(path, " › "), t, [2]string{was, is}})
+					})
 				}
 			}
 			if len(f.places) == before {
@@ -113,63 +114,4 @@ func (f *futures) nearestFirst() {
 		return 1
 	}
 	slices.SortStableFunc(f.places, func(a, b spot) int { return first(a) - first(b) })
-}
-
-// unlike adds the places where two values differ. What is only in one is told as a whole.
-func (f *futures) unlike(p spot, was, is any, path []string) {
-	at := func(path []string, was, is string) {
-		p.path, p.of = strings.Join(path, " › "), [2]string{was, is}
-		f.places = append(f.places, p)
-	}
-	switch {
-	case was != nil && is != nil && ofAKind(was, is):
-		for _, e := range pairs(was, is) {
-			w, g := e.of[wasSide], e.of[isSide]
-			switch {
-			case e.same:
-			case w == nil && g.bare:
-				at(named(path, g, is), "", inSet)
-			case g == nil && w.bare:
-				at(named(path, w, was), inSet, "")
-			case w == nil:
-				f.unlike(p, nil, g.v, named(path, g, is))
-			case g == nil:
-				f.unlike(p, w.v, nil, named(path, w, was))
-			default:
-				f.unlike(p, w.v, g.v, named(path, w, was))
-			}
-		}
-	case was == nil && len(path) == 0 && keyed(is):
-		for e := range elements(is) {
-			f.unlike(p, nil, e.v, named(path, &e, is))
-		}
-	case is == nil && len(path) == 0 && keyed(was):
-		for e := range elements(was) {
-			f.unlike(p, e.v, nil, named(path, &e, was))
-		}
-	default:
-		if a, b := there(was), there(is); a != b {
-			at(path, a, b)
-		}
-	}
-}
-
-// inSet stands for an element of a set, which has no value beside itself.
-const inSet = "present"
-
-// there is a value in words, "" for none.
-func there(v any) string {
-	if v == nil {
-		return ""
-	}
-	return show(v)
-}
-
-// future runs it again with a fault at an entry, and compares both.
-func (r Ran) future(ctx context.Context, f sched.Fault, at int) (*futures, error) {
-	is, err := r.Repeat.Under(ctx, r.Repeat.with(f))
-	if err != nil {
-		return nil, err
-	}
-	return newFutures(r, is, f, at), nil
 }

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -11,7 +12,7 @@ import (
 
 // when is the beginning of a sentence about what comes of a fault.
 func when(f sched.Fault) string {
-	hop := "hop " + itoa(f.N)
+	hop := "hop " + strconv.Itoa(f.N)
 	switch f.Kind {
 	case sched.Lose:
 		return "If " + hop + " is lost,"
@@ -20,12 +21,12 @@ func when(f sched.Fault) string {
 	case sched.Delay:
 		return "If " + hop + " is delayed,"
 	}
-	return "If task " + itoa(f.Task) + " crashes after write " + itoa(f.N) + ","
+	return "If task " + strconv.Itoa(f.Task) + " crashes after write " + strconv.Itoa(f.N) + ","
 }
 
 // head is what a column with the second run is called.
 func (f *futures) head() string {
-	hop := "with hop " + itoa(f.fault.N)
+	hop := "with hop " + strconv.Itoa(f.fault.N)
 	switch f.fault.Kind {
 	case sched.Lose:
 		return hop + " lost"
@@ -34,7 +35,7 @@ func (f *futures) head() string {
 	case sched.Delay:
 		return hop + " delayed"
 	}
-	return "with task " + itoa(f.fault.Task) + " crashing after write " + itoa(f.fault.N)
+	return "with task " + strconv.Itoa(f.fault.Task) + " crashing after write " + strconv.Itoa(f.fault.N)
 }
 
 // tell says what came of the fault.
@@ -107,7 +108,7 @@ func (f *futures) tellEnds(differ, same string) string {
 	case more == 1:
 		s += " 1 other value also differs."
 	case more > 1:
-		s += " " + itoa(more) + " other values also differ."
+		s += " " + strconv.Itoa(more) + " other values also differ."
 	}
 	return s
 }
@@ -135,7 +136,7 @@ func (f *futures) tellRecord() (said, why string) {
 			why = oneLine(e.Text)
 		}
 	}
-	name := f.hit.Object + " #" + itoa(int(f.hit.Offset)) + " of task " + itoa(f.hit.Task)
+	name := f.hit.Object + " #" + strconv.Itoa(int(f.hit.Offset)) + " of task " + strconv.Itoa(f.hit.Task)
 	switch {
 	case failed && why != "":
 		said = "The append of " + name + " failed: " + cut(why, mostWrong)

@@ -12,13 +12,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // countsRun counts words, event by event, in a microbatch or a stream, and gives up with the first error.
 func countsRun(t *testing.T, micro bool, faults string) Ran {
 	t.Helper()
-	countsMu.Lock()
-	defer countsMu.Unlock()
 	wrong, err := sched.ParseFaults(faults)
 	if err != nil && faults != "" {
 		t.Fatal(err)
@@ -104,5 +103,14 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 				t.Errorf("%v is told as %s", c.fault, story(is.Journal).describe(e))
 			}
 		}
+	}
+}
+
+// The comparison shows four-digit task numbers in full.
+func TestTaskNumbersInComparison(t *testing.T) {
+	ran := Ran{Journal: tuitest.Clicks(4096, 3), Repeat: &Repeat{}}
+	v := newFuturesView(newFutures(ran, ran, sched.Fault{}, 0))
+	if got := v.told(twins{of: [2]int{2, 2}}, isSide, 60); !strings.Contains(got, "t4095 append") {
+		t.Errorf("got %q", got)
 	}
 }

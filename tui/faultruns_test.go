@@ -128,7 +128,7 @@ func TestAlign(t *testing.T) {
 			t.Fatal(err)
 		}
 		seen := [2]map[int]bool{{}, {}}
-		for _, r := range align(was.Journal, is.Journal) {
+		for _, r := range newFutures(was, is, sched.Fault{}, 0).rows {
 			for side, n := range r.of {
 				if n > 0 && seen[side][n] {
 					t.Errorf("%s: entry %d is there twice", faults, n)
@@ -145,7 +145,7 @@ func TestAlign(t *testing.T) {
 			}
 		}
 	}
-	for _, r := range align(was.Journal, was.Journal) {
+	for _, r := range newFutures(was, was, sched.Fault{}, 0).rows {
 		if !r.same() || r.of[0] != r.of[1] {
 			t.Errorf("a run differs from itself: %+v", r)
 		}

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -119,8 +120,7 @@ func (v *futuresView) entry() int {
 }
 
 // Render draws both, on all of the window but its last line.
-func (v *futuresView) Render(w, h int) ([]string, rect) {
-	r := rect{w: w, h: h - 1}
+func (v *futuresView) Render(w, h int) []string {
 	inner, both := w-4, w >= futuresWidth
 	v.choose(v.side, !both)
 	var out []string
@@ -129,10 +129,10 @@ func (v *futuresView) Render(w, h int) ([]string, rect) {
 	}
 	out = atMost(out, max(2, h/4), inner)
 	for i, l := range out {
-		out[i] = look.notice.Render(l)
+		out[i] = Notice.Render(l)
 	}
 	out = append(out, v.heads(inner, both))
-	body := max(1, r.h-2-len(out))
+	body := max(1, h-3-len(out))
 	if v.cursor < v.top {
 		v.top = v.cursor
 	}
@@ -145,7 +145,7 @@ func (v *futuresView) Render(w, h int) ([]string, rect) {
 	if !both {
 		title += " · tab to switch"
 	}
-	return framed(title, out, r), r
+	return framed(title, out, w, h-1)
 }
 
 // heads names the columns.
@@ -153,9 +153,9 @@ func (v *futuresView) heads(w int, both bool) string {
 	names := [2]string{"original run", v.head()}
 	style := func(side int) string {
 		if side == v.side {
-			return look.focus.Render(" " + names[side] + " ")
+			return Focused.Render(" " + names[side] + " ")
 		}
-		return look.quiet.Render(" " + names[side] + " ")
+		return Muted.Render(" " + names[side] + " ")
 	}
 	if !both {
 		return style(wasSide) + " " + style(isSide)
@@ -175,13 +175,13 @@ func (v *futuresView) row(i, w int, both bool) string {
 	case i < n-1:
 		return v.placeRow(v.places[i-1], w, both, here)
 	case i == n-1:
-		return v.mark(here) + look.quiet.Render(cut(v.alike(), w-2))
+		return v.mark(here) + Muted.Render(cut(v.alike(), w-2))
 	case i == n:
 		return v.title("Journal", here)
 	default:
 		at := v.folds[i-n-1]
 		if at.more > 1 {
-			return v.mark(here) + look.quiet.Render("… "+entriesCount(at.more)+", identical in both runs")
+			return v.mark(here) + Muted.Render("… "+entriesCount(at.more)+", identical in both runs")
 		}
 		return v.happened(v.rows[at.row], w, both, here)
 	}
@@ -189,12 +189,12 @@ func (v *futuresView) row(i, w int, both bool) string {
 
 func (v *futuresView) mark(here bool) string {
 	if here {
-		return look.current.Render(hereGlyph) + " "
+		return Current.Render(hereGlyph) + " "
 	}
 	return "  "
 }
 
-func (v *futuresView) title(s string, here bool) string { return v.mark(here) + look.title.Render(s) }
+func (v *futuresView) title(s string, here bool) string { return v.mark(here) + Title.Render(s) }
 
 // alike says which PStates are.
 func (v *futuresView) alike() string {
@@ -223,11 +223,11 @@ func (v *futuresView) placeRow(p spot, w int, both, here bool) string {
 	name += ": "
 	value := func(side int) string {
 		if p.of[side] == "" {
-			return look.quiet.Render("missing")
+			return Muted.Render("missing")
 		}
 		return sideStyle(side).Render(p.of[side])
 	}
-	sign := " " + look.changed.Render(differGlyph) + " "
+	sign := " " + Changed.Render(differGlyph) + " "
 	if !both {
 		name = cut(name, w*2/3)
 		room := (w - 2 - width(name) - sidesGap) / 2
@@ -243,9 +243,9 @@ func (v *futuresView) happened(a twins, w int, both, here bool) string {
 	sign := "   "
 	switch {
 	case a.differs:
-		sign = " " + look.changed.Render(differGlyph) + " "
+		sign = " " + Changed.Render(differGlyph) + " "
 	case !both && !a.same():
-		sign = " " + look.changed.Render("+") + " "
+		sign = " " + Changed.Render("+") + " "
 	}
 	if !both {
 		text := v.told(a, v.side, w-2-sidesGap)
@@ -259,19 +259,19 @@ func (v *futuresView) happened(a twins, w int, both, here bool) string {
 func (v *futuresView) told(a twins, side, w int) string {
 	n := a.of[side]
 	s := v.of[side]
-	digits := len(itoa(max(len(v.of[wasSide]), len(v.of[isSide]))))
+	digits := len(strconv.Itoa(max(len(v.of[wasSide]), len(v.of[isSide]))))
 	if n == 0 {
-		return look.quiet.Render(right("·", digits))
+		return Muted.Render(right("·", digits))
 	}
 	e := s[n-1]
 	at := ""
 	if hasTask(e) {
-		at = "t" + itoa(e.Task)
+		at = "t" + strconv.Itoa(e.Task)
 	}
-	taskWidth := len("t ") + max(2, len(itoa(v.highest)))
-	text := cut(right(itoa(n), digits)+" "+pad(at, taskWidth)+pad(e.Kind.String(), 6)+" "+s.describe(e), w)
+	taskWidth := len("t ") + max(2, len(strconv.Itoa(v.highest)))
+	text := cut(right(strconv.Itoa(n), digits)+" "+pad(at, taskWidth)+pad(e.Kind.String(), 6)+" "+s.describe(e), w)
 	if a.same() {
-		return look.quiet.Render(text)
+		return Muted.Render(text)
 	}
 	return sideStyle(side).Render(text)
 }

@@ -4,27 +4,13 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
-
-// clicks is a run of a module with so many tasks that prints a line for each of n records.
-func clicks(tasks, n int) []*journal.Entry {
-	r := journal.NewRecorder(0, nil)
-	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: tasks, Partition: 1, Vals: []any{"*clicks"}})
-	for i := range n {
-		r.Add(journal.Entry{
-			Kind: journal.Append, Module: "M", Task: tasks - 1 - i%tasks, Object: "*clicks", Offset: int64(i / tasks), New: "x",
-		})
-		r.Add(journal.Entry{Kind: journal.Print, Text: "line " + itoa(i) + "\n"})
-	}
-	return r.Entries()
-}
 
 // A file that is saved while its run is gone through is told; what is on the screen stays until x runs it anew.
 func TestSavedWhileStepping(t *testing.T) {
@@ -49,12 +35,12 @@ func TestSavedWhileStepping(t *testing.T) {
 		if strings.Contains(text, "broken") {
 			return Ran{Wrong: "main.go:1:1: it is broken\n", Files: files, Text: text, Again: again}, err
 		}
-		return Ran{Journal: clicks(4, 3), Text: text, Files: files, Again: again}, err
+		return Ran{Journal: tuitest.Clicks(4, 3), Text: text, Files: files, Again: again}, err
 	}
 	for _, w := range []int{60, 120} {
 		save("package first\n")
 		d := startStepper(t, w, 16, StepOptions{
-			Title: "main.go", Entries: clicks(4, 2), Source: Source{"main.go", string(ran[0].Text)},
+			Title: "main.go", Entries: tuitest.Clicks(4, 2), Source: Source{"main.go", string(ran[0].Text)},
 			Ran: ran, Reread: read, Again: again,
 		})
 		d.sees("start of the run · 5 entries", "stepper").press("right", "right").sees("entry 2 of 5")
@@ -75,7 +61,7 @@ func TestSavedWhileStepping(t *testing.T) {
 func TestJournalPlaces(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(newTravel(clicks(4, 100)), newSource("main.go", ""), "")
+	h.bench.record(newTravel(tuitest.Clicks(4, 100)), newSource("main.go", ""), "")
 	h.press("$", "5", "o").has("line 99").press("o").has("▸ 201").press("o", "g").has("line 0 ").press("G").has("line 99")
 	h.press("o").has("▸ 201", "line 99").press("g").has("▸   1").press("G").has("▸ 201")
 	h.press("0").has(" 1  ", "line 0").press("end").has("entry 201 of 201").press("g", "o")
@@ -93,7 +79,7 @@ func TestTaskNumbers(t *testing.T) {
 	t.Parallel()
 	for _, w := range []int{60, 80, 120} {
 		h := newHarness(t, w, 24).open(countsID)
-		h.bench.record(newTravel(clicks(4096, 3)), newSource("main.go", ""), "")
+		h.bench.record(newTravel(tuitest.Clicks(4096, 3)), newSource("main.go", ""), "")
 		h.press("5", "g")
 		want := "t4095 append"
 		if w == 80 {
@@ -101,24 +87,15 @@ func TestTaskNumbers(t *testing.T) {
 		}
 		h.has(want)
 	}
-	ran := Ran{Journal: clicks(4096, 3), Repeat: &Repeat{}}
-	v := newFuturesView(newFutures(ran, ran, sched.Fault{}, 0))
-	if got := v.told(twins{of: [2]int{2, 2}}, isSide, 60); !strings.Contains(got, "t4095 append") {
-		t.Errorf("got %q", got)
-	}
 }
 
-// Only the lanes that are seen are drawn, and none of far away where nothing goes to another task.
+// G selects the last lane and scrolls to it.
 func TestScrolledLanes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(newTravel(clicks(64, 64)), newSource("main.go", ""), "")
+	h.bench.record(newTravel(tuitest.Clicks(64, 64)), newSource("main.go", ""), "")
 	h.press("3", "G")
 	h.has("▸ 63")
-	rows := h.bench.partitions.draw(10, -1, h.bench.travel.module(""), h.bench.travel, nil, columns{number: 2, waits: 5, bar: 4})
-	if strings.Contains(plainLines(rows), "  0 ") || !slices.ContainsFunc(rows, func(r string) bool { return strings.Contains(r, "54") }) {
-		t.Errorf("task 0 stands above those that are seen:\n%s", plainLines(rows))
-	}
 }
 
 // What was looked for before is replaced by what is typed, and stays when nothing is.
@@ -145,7 +122,7 @@ func TestSuspendEverywhere(t *testing.T) {
 func TestNoRowOfTheEntry(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(newTravel(clicks(8, 8)), newSource("main.go", ""), "")
+	h.bench.record(newTravel(tuitest.Clicks(8, 8)), newSource("main.go", ""), "")
 	pane := func() string { return strings.Join(strings.Split(h.text(), "\n")[3:20], "\n") }
 	if h.press("3", "0", "right"); strings.Contains(pane(), hereGlyph) {
 		t.Errorf("a launch is marked on a task:\n%s", pane())

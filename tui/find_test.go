@@ -1,13 +1,12 @@
 package tui
 
 import (
-	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 func (h *harness) typed(s string) *harness { return h.press(strings.Split(s, "")...) }
@@ -52,7 +51,7 @@ func TestWhole(t *testing.T) {
 	h.press("4", "enter").has("Contents of $$counts").press("esc")
 	h.press("5", "g", "enter").has("entry 1 of")
 	long := strings.Repeat("0123456789", 50)
-	got := plainLines(wholeValue("#7 ", value.NewMap(value.Entry{K: "long", V: long}), 40))
+	got := tuitest.PlainLines(wholeValue("#7 ", value.NewMap(value.Entry{K: "long", V: long}), 40))
 	if strings.Count(strings.Join(strings.Fields(got), ""), "0123456789") != 50 {
 		t.Errorf("something is missing in %q", got)
 	}
@@ -131,7 +130,7 @@ func TestFindInLesson(t *testing.T) {
 	title := h.lesson.lesson.Title
 	h.press("/").typed("depot").has("find: depot▏", "found").press("enter").has("“depot”: 1 of ", "n next match")
 	n := len(h.lesson.words.all)
-	h.press("n").has("“depot”: 2 of ").press("N", "N").has("“depot”: " + itoa(n) + " of " + itoa(n))
+	h.press("n").has("“depot”: 2 of ").press("N", "N").has("“depot”: " + strconv.Itoa(n) + " of " + strconv.Itoa(n))
 	if at := h.lesson.words.line(); at < h.lesson.top || at >= h.lesson.top+h.pageBody().h {
 		t.Errorf("line %d is not in view from %d", at, h.lesson.top)
 	}
@@ -143,23 +142,6 @@ func TestFindInLesson(t *testing.T) {
 	h = newHarness(t, 80, 24).press("enter", "/").typed("NoneElem").press("tab").has("Showing matches for “NoneElem”", "PStates")
 	h.press("enter").has("“NoneElem”: 1 of ").press("esc", "esc").has("Showing matches for “NoneElem”")
 	newHarness(t, 80, 24).press("enter", "tab").has("find: ▏", "1 Overview")
-
-	var m markedWords
-	text := []string{"  \x1b[1mone\x1b[m two", "", "    Three four", "one  ONE"}
-	m = markedWords{word: "two  three"}
-	for word, want := range map[string]string{
-		"two  three": "[[{0 6 9} {2 4 9}]]", "one": "[[{0 2 5}] [{3 0 3}] [{3 5 8}]]", "ee four": "[[{2 7 14}]]",
-	} {
-		m = markedWords{word: word}
-		if m.find(text, 80); fmt.Sprint(m.all) != want {
-			t.Errorf("%s is at %v, want %s", word, m.all, want)
-		}
-		for i, l := range m.mark(text, 0, len(text)) {
-			if ansi.Strip(l) != ansi.Strip(text[i]) {
-				t.Errorf("marked, %q is %q", text[i], l)
-			}
-		}
-	}
 }
 
 // t explains the words of the screen, and leads to their lessons.

@@ -68,9 +68,9 @@ func (m *model) rankOf(a *action, likely string) int {
 func footerKey(a *action, likely string) string {
 	key := keyLabel(a.keys[0])
 	if a.id == likely {
-		return look.likely.Render(key + " " + a.short)
+		return Suggested.Render(key + " " + a.short)
 	}
-	return look.key.Render(key) + " " + look.quiet.Render(a.short)
+	return Key.Render(key) + " " + Muted.Render(a.short)
 }
 
 // likely is the action that the learner probably wants next.

@@ -27,11 +27,13 @@ func glossaryAction() *action {
 // termBranch is a word, with how its explanation begins.
 type termBranch struct{ lessons.Term }
 
-func (b termBranch) label() string { return look.title.Render(b.Word) }
+// Label implements valueview.Labeler.
+func (b termBranch) Label() string { return Title.Render(b.Word) }
 
-func (b termBranch) folded() string {
+// Summary implements valueview.Summarizer.
+func (b termBranch) Summary() string {
 	said, _, _ := strings.Cut(b.sentence(), "\n```") // code and pictures need their lines
-	return look.quiet.Render(" · " + asRead(said))
+	return Muted.Render(" · " + asRead(said))
 }
 
 // sentence is where the word is explained: what follows is read with it.
@@ -43,9 +45,10 @@ func (b termBranch) sentence() string {
 // lessonBranch leads to a lesson.
 type lessonBranch struct{ *lessons.Lesson }
 
-func (b lessonBranch) label() string {
-	return look.quiet.Render("Lesson: ") + b.Title + look.quiet.Render(" · ") + look.key.Render("enter") +
-		look.quiet.Render(" to open")
+// Label implements valueview.Labeler.
+func (b lessonBranch) Label() string {
+	return Muted.Render("Lesson: ") + b.Title + Muted.Render(" · ") + Key.Render("enter") +
+		Muted.Render(" to open")
 }
 
 // glossary has the terms of the screen, and below them all others by the alphabet.
@@ -72,7 +75,7 @@ func (m *model) glossary(here []lessons.Term) *outline {
 	})
 	if len(here) > 0 && len(rest) > 0 {
 		o.tops[0].open = len(here) == 1
-		o.tops = append(o.tops, branch{key: caption("")}, branch{key: caption(look.quiet.Render("Other terms"))})
+		o.tops = append(o.tops, branch{key: caption("")}, branch{key: caption(Muted.Render("Other terms"))})
 	}
 	for _, t := range rest {
 		o.tops = append(o.tops, branchOf(t))
@@ -80,8 +83,8 @@ func (m *model) glossary(here []lessons.Term) *outline {
 	return o
 }
 
-// lesson is what the selected row leads to, nil when that is no lesson.
-func (o *outline) lesson() *lessons.Lesson {
+// selectedLesson returns the lesson that the selected row links to, or nil.
+func selectedLesson(o *outline) *lessons.Lesson {
 	if b := o.selected(); b != nil {
 		if l, ok := b.key.(lessonBranch); ok {
 			return l.Lesson

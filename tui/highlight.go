@@ -63,23 +63,23 @@ func (w *words) style(tok token.Token, lit string) (lipgloss.Style, bool) {
 	name := tok == token.STRING && len(lit) > 3 && !strings.ContainsAny(lit, " \n")
 	switch {
 	case tok == token.IDENT && operation:
-		return look.operation, true
+		return operationStyle, true
 	case tok == token.IDENT && partitions(lit):
-		return look.partitioner, true
+		return partitionerStyle, true
 	case name && w.depots[lit[1:len(lit)-1]]:
-		return look.depot, true
+		return depotStyle, true
 	case name && lit[1] == '*':
-		return look.variable, true
+		return variableStyle, true
 	case name && strings.HasPrefix(lit[1:], "$$"):
-		return look.pstate, true
+		return pstateStyle, true
 	case name && lit[1] == '%':
-		return look.operation, true
+		return operationStyle, true
 	case tok == token.COMMENT:
-		return look.comment, true
+		return commentStyle, true
 	case tok.IsKeyword():
-		return look.keyword, true
+		return keywordStyle, true
 	case tok == token.STRING || tok == token.CHAR || tok == token.INT || tok == token.FLOAT:
-		return look.literal, true
+		return literalStyle, true
 	}
 	return lipgloss.Style{}, false
 }

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -168,7 +169,7 @@ func (v *homeView) Render(w, h int, c *course, p *progress) []string {
 	for i := v.top; i < min(v.top+h, len(rows)); i++ {
 		row := v.row(rows[i], c, p, w, i == v.cursor, rows[i].item >= 0 && rows[i].item == next)
 		if i == v.cursor {
-			row = over(look.marked, row)
+			row = over(CurrentLine, row)
 		}
 		out = append(out, row)
 	}
@@ -180,11 +181,11 @@ const statusWidth = 13 // "○ not started"
 func (v *homeView) row(r homeRow, c *course, p *progress, w int, here, next bool) string {
 	mark := "  "
 	if here {
-		mark = look.current.Render(hereGlyph) + " "
+		mark = Current.Render(hereGlyph) + " "
 	}
 	end := ""
 	if next {
-		end = " " + look.likely.Render("← next") + " "
+		end = " " + Suggested.Render("← next") + " "
 	}
 	if r.item < 0 {
 		return ends(mark+v.chapter(r.chapter, c, here), chapterTally(c, p, r.chapter)+" ", w)
@@ -192,7 +193,7 @@ func (v *homeView) row(r homeRow, c *course, p *progress, w int, here, next bool
 	it := c.items[r.item]
 	text := it.title()
 	if here {
-		text = look.chosen.Render(text)
+		text = Selected.Render(text)
 	}
 	lead := "  "
 	if it.exercise != nil {
@@ -210,11 +211,11 @@ func (v *homeView) chapter(n int, c *course, here bool) string {
 	if v.open[n] || v.filter != "" {
 		sign = "- "
 	}
-	style := look.title
+	style := Title
 	if here {
-		style = look.chosen
+		style = Selected
 	}
-	return look.quiet.Render(sign) + style.Render(itoa(n+1)+" "+c.chapters[n].Title)
+	return Muted.Render(sign) + style.Render(strconv.Itoa(n+1)+" "+c.chapters[n].Title)
 }
 
 func chapterTally(c *course, p *progress, chapter int) string {
@@ -225,7 +226,7 @@ func chapterTally(c *course, p *progress, chapter int) string {
 	case passed == all:
 		return statusSign(grade.Passed).String()
 	}
-	return look.quiet.Render(itoa(passed) + " of " + itoa(all) + " passed")
+	return Muted.Render(strconv.Itoa(passed) + " of " + strconv.Itoa(all) + " passed")
 }
 
 // preview shows the beginning of what the cursor is on.
@@ -245,7 +246,7 @@ func (v *homeView) preview(w, h int, c *course) []string {
 	var out []string
 	for i, l := range lines {
 		if i == h-1 && len(lines) > h {
-			return append(out, look.quiet.Render("…"))
+			return append(out, Muted.Render("…"))
 		}
 		out = append(out, window(l, 0, w))
 	}

@@ -61,7 +61,7 @@ func (i *input) Render(prompt string, w int) string {
 		text = "…" + cutLeft(text, width(text)-room+1)
 	}
 	if i.old {
-		text = look.chosen.Reverse(true).Render(text)
+		text = Selected.Reverse(true).Render(text)
 	}
-	return cut(look.key.Render(prompt)+text+"▏", w)
+	return cut(Key.Render(prompt)+text+"▏", w)
 }

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -30,14 +31,14 @@ func hintsOverlay(e *exercises.Exercise, n int, md *markdown) *overlay {
 		var out []string
 		for i, h := range e.Hints[:n] {
 			if n > 1 {
-				out = append(out, look.quiet.Render("hint "+itoa(i+1)), "")
+				out = append(out, Muted.Render("hint "+strconv.Itoa(i+1)), "")
 			}
 			out = append(append(out, md.Render(h, w)...), "")
 		}
 		if n < len(e.Hints) {
-			return append(out, look.quiet.Render("Press h for the next hint."))
+			return append(out, Muted.Render("Press h for the next hint."))
 		}
-		return append(out, look.quiet.Render("No more hints. Press s to see the solution."))
+		return append(out, Muted.Render("No more hints. Press s to see the solution."))
 	}
 	return o
 }
@@ -83,12 +84,12 @@ func helpLines(k keymap, s scope, w int) []string {
 				out = append(out, "")
 			}
 			section = a.section
-			out = append(out, look.title.Render(section))
+			out = append(out, Title.Render(section))
 		}
 		out = append(out, helpLine(a, w)...)
 	}
 	out = append(out, "")
-	out = append(out, look.title.Render("Symbols"))
+	out = append(out, Title.Render("Symbols"))
 	for _, st := range statusOrder {
 		sg := statusSign(st)
 		out = append(out, cut("  "+sg.style.Render(fit(sg.glyph, 12))+sg.word, w))
@@ -96,12 +97,12 @@ func helpLines(k keymap, s scope, w int) []string {
 	for _, sg := range legend {
 		out = append(out, cut("  "+sg.style.Render(fit(sg.glyph, 12))+sg.word, w))
 	}
-	return append(out, "", look.quiet.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
+	return append(out, "", Muted.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
 }
 
 const helpKeys = 16 // cells for the keys in the help
 
 func helpLine(a *action, w int) []string {
-	lead := "  " + look.key.Render(pad(a.labels(), helpKeys-2)) + "  "
+	lead := "  " + Key.Render(pad(a.labels(), helpKeys-2)) + "  "
 	return indent(wrap(a.long, w-width(lead)), lead)
 }

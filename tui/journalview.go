@@ -2,6 +2,7 @@ package tui
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -39,7 +40,7 @@ func (v *journalView) list(s story) []int {
 func listText(s story, e *journal.Entry) string {
 	text := e.Kind.String() + " " + s.describe(e)
 	if hasTask(e) {
-		text = "task " + itoa(e.Task) + " " + text
+		text = "task " + strconv.Itoa(e.Task) + " " + text
 	}
 	return text
 }
@@ -73,7 +74,7 @@ func (v *journalView) Render(w, h int, t *travel, p printed) []string {
 	body := max(1, h-1)
 	at, _ := slices.BinarySearch(list, t.n)
 	v.follow(t.n, min(at, len(list)-1), len(list), body)
-	lines := []string{look.quiet.Render(cut(head, w))}
+	lines := []string{Muted.Render(cut(head, w))}
 	switch {
 	case t.empty():
 		return append(lines, "", "No run recorded.")
@@ -82,12 +83,12 @@ func (v *journalView) Render(w, h int, t *travel, p printed) []string {
 	case len(list) == 0:
 		return append(lines, "", "No matching entries.")
 	}
-	digits := len(itoa(len(t.whole)))
+	digits := len(strconv.Itoa(len(t.whole)))
 	v.past = 0
 	for _, n := range list[v.top:min(v.top+body, len(list))] {
 		row := v.window(journalRow(t, n, digits, w), w)
 		if n == t.n {
-			row = over(look.marked, fit(row, w))
+			row = over(CurrentLine, fit(row, w))
 		}
 		lines = append(lines, row)
 	}
@@ -101,15 +102,15 @@ func journalRow(t *travel, n, digits, w int) string {
 		name, kindWidth = "t", 7
 	}
 	if hasTask(e) {
-		task = name + itoa(e.Task)
+		task = name + strconv.Itoa(e.Task)
 	}
-	taskWidth := len(name) + max(2, len(itoa(t.highest)))
-	row := right(itoa(n), digits) + " " + pad(task, taskWidth) + " " + pad(e.Kind.String(), kindWidth) + " "
+	taskWidth := len(name) + max(2, len(strconv.Itoa(t.highest)))
+	row := right(strconv.Itoa(n), digits) + " " + pad(task, taskWidth) + " " + pad(e.Kind.String(), kindWidth) + " "
 	switch {
 	case n == t.n:
-		return look.current.Render(hereGlyph+" "+row) + t.telling().describe(e)
+		return Current.Render(hereGlyph+" "+row) + t.telling().describe(e)
 	case n > t.n:
-		return look.quiet.Render("  " + row + t.story.describe(e)) // it has not happened yet
+		return Muted.Render("  " + row + t.story.describe(e)) // it has not happened yet
 	}
 	return "  " + row + t.telling().describe(e)
 }
@@ -130,7 +131,7 @@ type printed struct {
 }
 
 func (v *journalView) renderOutput(w, h int, p printed) []string {
-	lines := []string{look.quiet.Render(cut("output of "+p.who+" · o for entries", w))}
+	lines := []string{Muted.Render(cut("output of "+p.who+" · o for entries", w))}
 	if strings.TrimSpace(p.text) == "" {
 		return append(append(lines, ""), wrap(p.none, w)...)
 	}

@@ -156,7 +156,7 @@ func (k *keyColors) style(v any) (lipgloss.Style, bool) {
 	if !ok {
 		return lipgloss.Style{}, false
 	}
-	return look.keys[n%len(look.keys)], true
+	return KeyPalette[n%len(KeyPalette)], true
 }
 
 // key prints a value that stands where keys do: of a map, of a path, behind a partitioner.

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // scopes are all that a screen can be at a time.
@@ -84,7 +86,7 @@ func TestPaneKeys(t *testing.T) {
 			want = len(exercisePanes)
 		}
 		for n := 1; n <= 9; n++ {
-			if a := k.find(itoa(n), s); (a != nil && a.id != "repl") != (n <= want) {
+			if a := k.find(strconv.Itoa(n), s); (a != nil && a.id != "repl") != (n <= want) {
 				t.Errorf("%s has %d panes; the key %d: %v", name, want, n, a != nil)
 			}
 		}
@@ -96,7 +98,7 @@ func TestPaneKeys(t *testing.T) {
 func TestHelpIsComplete(t *testing.T) {
 	k := newKeymap()
 	for name, s := range scopes() {
-		help := plainLines(helpLines(k, s, 76))
+		help := tuitest.PlainLines(helpLines(k, s, 76))
 		for _, a := range k.in(s) {
 			if !strings.Contains(help, a.labels()) {
 				t.Errorf("the help of %s lacks %s", name, a.id)

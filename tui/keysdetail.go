@@ -43,7 +43,7 @@ func outlineKeys() []*action {
 		"match", 1, (*outline).enter, "enter")
 	enter.do = func(m *model) tea.Cmd {
 		o := m.over.outline
-		if l := o.lesson(); l != nil {
+		if l := selectedLesson(o); l != nil {
 			m.over = nil
 			return m.openItem(m.course.find(item{lesson: l}.id()))
 		}
@@ -51,7 +51,7 @@ func outlineKeys() []*action {
 		return nil
 	}
 	enter.why = func(m *model) string {
-		if o := m.over.outline; !o.folds() && o.lesson() == nil && (o.search == nil || o.selected() == nil) {
+		if o := m.over.outline; !o.folds() && selectedLesson(o) == nil && (o.search == nil || o.selected() == nil) {
 			return "Nothing to expand here."
 		}
 		return ""
@@ -86,7 +86,7 @@ func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
 	if m.over == nil || m.over.outline == nil || m.over.outline.search != msg.of {
 		return nil
 	}
-	msg.of.goOn(searchPiece)
+	msg.of.goOn()
 	return m.searching()
 }
 
@@ -106,10 +106,10 @@ func (m *model) whole() (title string, of func() *outline) {
 	mod, here := b.travel.module(""), b.travel.here()
 	switch {
 	case b.focus == clusterPane && b.cluster.shown != nil && b.cluster.shown.Err == nil:
-		return b.cluster.shown.Name + " (snapshot)", func() *outline { return pieces(b.cluster.shown.whole()) }
+		return b.cluster.shown.Name + " (snapshot)", func() *outline { return textOutline(b.cluster.shown.whole) }
 	case b.focus == clusterPane && b.cluster.answers():
 		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
-		return "Cluster at " + at, func() *outline { return &outline{tops: []branch{{v: lines(b.cluster.whole)}}} }
+		return "Cluster at " + at, func() *outline { return textOutline(b.cluster.whole) }
 	case b.focus == journalPane && here != nil && !b.journal.output:
 		return b.travel.position(), func() *outline { return entryOutline(b.travel.telling(), here, b.source) }
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
@@ -126,3 +126,6 @@ func (m *model) whole() (title string, of func() *outline) {
 	p := mod.PStates[names[b.pstates.object%len(names)]]
 	return "Contents of " + p.Name, func() *outline { return pstateOutline(p, b.pstates.selected()) }
 }
+
+// textOutline returns an outline that shows only lines of text.
+func textOutline(text lines) *outline { return &outline{tops: []branch{{v: text}}} }

@@ -141,7 +141,7 @@ func (m *model) openFaults() tea.Cmd {
 func (m *model) faultLines(w int) []string {
 	b := m.bench
 	e := b.travel.here()
-	lines := []string{look.quiet.Render(cut(b.travel.position(), w))}
+	lines := []string{Muted.Render(cut(b.travel.position(), w))}
 	if e != nil {
 		lines = append(lines, cut(b.travel.story.describe(e), w))
 	}
@@ -157,17 +157,17 @@ func (m *model) faultLines(w int) []string {
 			why[c.impossible] = true
 			continue
 		}
-		lines = append(lines, indent(wrap(c.does, w-3), look.key.Render(c.key)+"  ")...)
-		lines = append(lines, "   "+look.quiet.Render(cut(f.String(), w-3)))
+		lines = append(lines, indent(wrap(c.does, w-3), Key.Render(c.key)+"  ")...)
+		lines = append(lines, "   "+Muted.Render(cut(f.String(), w-3)))
 	}
 	if len(cannot) > 0 {
 		lines = append(lines, "")
 		for _, l := range cannot {
-			lines = append(lines, look.quiet.Render(l))
+			lines = append(lines, Muted.Render(l))
 		}
 	}
 	if b.repeat.Faults != "" {
-		lines = append(lines, "", look.quiet.Render(cut("Already injected: "+b.repeat.Faults, w)))
+		lines = append(lines, "", Muted.Render(cut("Already injected: "+b.repeat.Faults, w)))
 	}
 	return lines
 }

@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"strconv"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -94,12 +96,12 @@ func paneKeys() []*action {
 		if i >= len(stepPanes) {
 			in = onBench // a recorded run alone has fewer panes
 		}
-		long := "focus pane " + itoa(i+1)
+		long := "focus pane " + strconv.Itoa(i+1)
 		if exercisePanes[i] == clusterPane {
 			long += " (Cluster); press again to return to the list of nodes"
 		}
 		out = append(out, &action{
-			id: "pane." + itoa(i+1), keys: []string{itoa(i + 1)}, in: in, long: long,
+			id: "pane." + strconv.Itoa(i+1), keys: []string{strconv.Itoa(i + 1)}, in: in, long: long,
 			do: func(m *model) tea.Cmd {
 				if i >= len(m.bench.panes) { // that of the cluster, which may have come since
 					return m.findCluster(true)

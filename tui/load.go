@@ -3,6 +3,7 @@ package tui
 import (
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -192,9 +193,9 @@ func (l *load) told(name func(at string) string) string {
 	if task < 0 {
 		return ""
 	}
-	s := shareOf(l.events[task], l.all) + " events ran on task " + itoa(task)
+	s := shareOf(l.events[task], l.all) + " events ran on task " + strconv.Itoa(task)
 	if n := l.events[task]; n*100 < l.all { // of very many tasks
-		s = "task " + itoa(task) + " ran " + itoa(n*(len(l.events)-1)/(l.all-n)) + " times as many events as the average " +
+		s = "task " + strconv.Itoa(task) + " ran " + strconv.Itoa(n*(len(l.events)-1)/(l.all-n)) + " times as many events as the average " +
 			"of the other tasks"
 	}
 	var w *route
@@ -226,22 +227,22 @@ func (w *route) told(task int, name func(at string) string) string {
 	if most.key == nil {
 		switch {
 		case w.depot != "":
-			return itoa(w.onTask[task]) + " of " + plural.Count(w.all, "record") + " in " + w.depot + " are on that task"
+			return strconv.Itoa(w.onTask[task]) + " of " + plural.Count(w.all, "record") + " in " + w.depot + " are on that task"
 		case w.onTask[task] == w.all:
 			return w.why + " sends everything to that task"
 		}
-		return itoa(w.onTask[task]) + " of them came from " + w.why
+		return strconv.Itoa(w.onTask[task]) + " of them came from " + w.why
 	}
 	key := w.called(name)
 	switch {
 	case w.keys == 1:
 		return key + " is always " + brief(most.key)
 	case most.n*w.keys >= 3*w.all && 2*most.n >= w.onTask[task]:
-		return key + " is " + brief(most.key) + " in " + itoa(most.n) + " of " + plural.Count(w.all, "event")
+		return key + " is " + brief(most.key) + " in " + strconv.Itoa(most.n) + " of " + plural.Count(w.all, "event")
 	case w.keys <= len(w.onTask):
-		return key + " has only " + itoa(w.keys) + " distinct values"
+		return key + " has only " + strconv.Itoa(w.keys) + " distinct values"
 	}
-	return itoa(there) + " of the " + itoa(w.keys) + " values of " + key + " map to that task"
+	return strconv.Itoa(there) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
 }
 
 // called names what the route goes by.
@@ -274,7 +275,7 @@ func shareOf(n, all int) string {
 	if n == all {
 		return "all"
 	}
-	return itoa(n*100/all) + "% of all"
+	return strconv.Itoa(n*100/all) + "% of all"
 }
 
 // keyName is the variable that a statement names, when it is one only: that of a HashPartition is its key.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -13,7 +14,7 @@ import (
 func fakeMain(n *int) func(ctx context.Context, file string) (Ran, error) {
 	return func(context.Context, string) (Ran, error) {
 		*n++
-		return Ran{Output: "run " + itoa(*n) + "\n", Journal: mendedVerdict().Journal}, nil
+		return Ran{Output: "run " + strconv.Itoa(*n) + "\n", Journal: mendedVerdict().Journal}, nil
 	}
 }
 

@@ -90,7 +90,7 @@ func fenced(p part) []string {
 		lines = highlightGo(p.text)
 	} else {
 		lines = strings.Split(strokes.ReplaceAllStringFunc(clean(p.text), func(s string) string {
-			return look.quiet.Render(s)
+			return Muted.Render(s)
 		}), "\n")
 	}
 	for i, l := range lines {

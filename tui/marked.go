@@ -2,6 +2,7 @@ package tui
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"charm.land/lipgloss/v2"
@@ -102,9 +103,9 @@ func (m *markedWords) by(d int) {
 func (m *markedWords) mark(lines []string, top, end int) []string {
 	out := slices.Clone(lines)
 	for i, p := range m.all {
-		style := look.found
+		style := Matched
 		if i == m.at {
-			style = look.found.Bold(true).Reverse(true)
+			style = Matched.Bold(true).Reverse(true)
 		}
 		for _, s := range slices.Backward(p) {
 			if s.line >= top && s.line < end {
@@ -123,11 +124,11 @@ func restyled(l string, from, to int, s lipgloss.Style) string {
 // say tells which place this is.
 func (m *markedWords) say() string {
 	if len(m.all) == 0 {
-		return "No matches for “" + m.word + "”. Press " + look.key.Render("tab") + " to search all lessons."
+		return "No matches for “" + m.word + "”. Press " + Key.Render("tab") + " to search all lessons."
 	}
-	say := "“" + m.word + "”: " + itoa(m.at+1) + " of " + itoa(len(m.all)) + ". Press "
+	say := "“" + m.word + "”: " + strconv.Itoa(m.at+1) + " of " + strconv.Itoa(len(m.all)) + ". Press "
 	if len(m.all) > 1 {
-		say += look.key.Render("n") + " for next, " + look.key.Render("N") + " for previous, "
+		say += Key.Render("n") + " for next, " + Key.Render("N") + " for previous, "
 	}
-	return say + look.key.Render("esc") + " to clear."
+	return say + Key.Render("esc") + " to clear."
 }

@@ -24,5 +24,5 @@ func (h hit) around(w int) string {
 	if n := width(before); n > side {
 		before = "…" + cutLeft(before, n-side+1)
 	}
-	return cut(look.quiet.Render(before)+look.chosen.Render(h.word)+look.quiet.Render(after), w)
+	return cut(Muted.Render(before)+Selected.Render(h.word)+Muted.Render(after), w)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -477,5 +478,22 @@ func TestJobsEnd(t *testing.T) {
 	j.wait()
 	if msg := j.do(func(context.Context) tea.Msg { return 1 })(); msg != nil {
 		t.Error("a job began after the end")
+	}
+}
+
+// The load at a position is the same from whichever side one comes.
+func TestLoadsGoBack(t *testing.T) {
+	t.Parallel()
+	es := mendedVerdict().Journal
+	back := newTravel(es)
+	for n := len(es); n > 0; n-- {
+		back.goTo(n)
+		got := back.load(back.module(""))
+		there := newTravel(es)
+		there.goTo(n)
+		want := there.load(there.module(""))
+		if got == nil || !reflect.DeepEqual(got, want) || got.told(nil) != want.told(nil) {
+			t.Fatalf("at %d: %v, not %v", n, got, want)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"fmt"
+	"strconv"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -264,7 +265,7 @@ func (b *bench) copied(a *attempt) (what, text string) {
 		if m := b.travel.module(""); m != nil && e != nil {
 			if names := pstateNames(m); len(names) > 0 {
 				p := m.PStates[names[b.pstates.object%len(names)]]
-				return "the contents of task " + itoa(e.Task), show(p.Tasks[e.Task])
+				return "the contents of task " + strconv.Itoa(e.Task), show(p.Tasks[e.Task])
 			}
 		}
 	case clusterPane:

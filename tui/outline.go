@@ -261,7 +261,7 @@ func (o *outline) Render(w, h int) []string {
 	for i := o.top; i < min(o.top+h, total); i++ {
 		mark := "  "
 		if i == cursor {
-			mark = look.current.Render(hereGlyph) + " "
+			mark = Current.Render(hereGlyph) + " "
 		}
 		if o.search != nil {
 			out = append(out, mark+o.foundRow(i, w-2))
@@ -291,20 +291,20 @@ func (r branchRow) line(w int, keys *keyColors) string {
 	case grouped && r.v == nil:
 		return lead + "  " + cut(text, cells)
 	case r.open && r.textual():
-		return lead + look.key.Render("- ") + text + look.quiet.Render(plural.Count(utf8.RuneCountInString(r.text()),
+		return lead + Key.Render("- ") + text + Muted.Render(plural.Count(utf8.RuneCountInString(r.text()),
 			"character"))
 	case r.open && grouped:
-		return lead + look.key.Render("- ") + cut(text, cells)
+		return lead + Key.Render("- ") + cut(text, cells)
 	case r.open:
-		return lead + look.key.Render("- ") + cut(text+look.quiet.Render(kindOf(r.v)+plural.Count(size, "element")), cells)
+		return lead + Key.Render("- ") + cut(text+Muted.Render(kindOf(r.v)+plural.Count(size, "element")), cells)
 	case grouped:
-		if k, ok := r.key.(interface{ folded() string }); ok {
-			text += k.folded()
+		if k, ok := r.key.(Summarizer); ok {
+			text += k.Summary()
 		}
 		if size == 0 {
 			return lead + "  " + cut(text, cells)
 		}
-		return lead + look.key.Render("+ ") + cut(text, cells)
+		return lead + Key.Render("+ ") + cut(text, cells)
 	}
 	name, _ := r.key.(field)
 	text += keys.named(string(name), r.v)
@@ -312,9 +312,9 @@ func (r branchRow) line(w int, keys *keyColors) string {
 		return lead + "  " + text
 	}
 	if size == 0 {
-		return lead + look.key.Render("+ ") + cut(text, cells)
+		return lead + Key.Render("+ ") + cut(text, cells)
 	}
-	return lead + look.key.Render("+ ") + ends(text, look.quiet.Render(" "+plural.Count(size, "element")), cells)
+	return lead + Key.Render("+ ") + ends(text, Muted.Render(" "+plural.Count(size, "element")), cells)
 }
 
 // kindOf is what a record calls itself, before what is told of it.

@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"strconv"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -19,8 +21,10 @@ type (
 	caption string // as it is written; by itself it is a line of text
 	field   string // of a record
 	nth     int    // in a list
-	// labelled says how it is written when it is seen.
-	labelled interface{ label() string }
+	// Labeler is a key that formats itself.
+	Labeler interface{ Label() string }
+	// Summarizer is a key that appends a summary to its row while its Group is collapsed.
+	Summarizer interface{ Summary() string }
 )
 
 // What an outline has in the place of values.
@@ -68,9 +72,9 @@ func (b *branch) label(keys *keyColors) string {
 	case field:
 		return clean(string(k)) + ": "
 	case nth:
-		return look.quiet.Render(itoa(int(k))+":") + " "
-	case labelled:
-		return k.label()
+		return Muted.Render(strconv.Itoa(int(k))+":") + " "
+	case Labeler:
+		return k.Label()
 	}
 	return keys.key(b.key) + ": "
 }
@@ -80,7 +84,7 @@ func (b *branch) is(key any) bool {
 	switch k := b.key.(type) {
 	case nil:
 		return value.Equal(b.v, key) // an element of a set
-	case caption, labelled:
+	case caption, Labeler:
 		return false
 	case field:
 		return key == string(k)
@@ -100,20 +104,11 @@ func (b *branch) text() string {
 
 // size is how many branches are below.
 func (b *branch) size() int {
-	switch v := b.v.(type) {
-	case *value.Map:
-		return v.Len()
-	case *value.Set:
-		return v.Len()
-	case *value.List:
-		return v.Len()
-	case *value.Record:
-		return len(v.Type().Fields)
-	case group:
+	if _, ok := b.v.(group); ok {
 		b.unfold(0)
 		return len(b.subs)
 	}
-	return 0
+	return length(b.v)
 }
 
 // fits reports whether a branch is seen as a whole in its row.

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -37,14 +38,14 @@ func (o *outline) find(word string) {
 		return
 	}
 	o.search = &search{word: word, left: []searched{{bs: o.tops}}}
-	o.search.goOn(searchPiece)
+	o.search.goOn()
 }
 
 func (s *search) done() bool { return len(s.left) == 0 }
 
 // goOn looks at so many branches more.
-func (s *search) goOn(pieces int) {
-	for pieces > 0 && len(s.left) > 0 {
+func (s *search) goOn() {
+	for pieces := searchPiece; pieces > 0 && len(s.left) > 0; {
 		l := &s.left[len(s.left)-1]
 		if l.next == len(l.bs) {
 			s.left = s.left[:len(s.left)-1]
@@ -129,7 +130,7 @@ func (o *outline) drawFound(way []int32, w int) string {
 			at += up.name() + " › "
 		}
 	}
-	at = look.quiet.Render(cut(at, w/2))
+	at = Muted.Render(cut(at, w/2))
 	label := ansi.Strip(b.label(nil))
 	text := label
 	if !b.titled() {
@@ -141,7 +142,7 @@ func (o *outline) drawFound(way []int32, w int) string {
 	h, ok := findIn(oneLine(text), o.search.word)
 	switch {
 	case ok && width(text) <= w-width(at):
-		return at + h.before + look.chosen.Render(h.word) + h.after
+		return at + h.before + Selected.Render(h.word) + h.after
 	case ok:
 		return at + h.around(w-width(at))
 	}
@@ -150,7 +151,7 @@ func (o *outline) drawFound(way []int32, w int) string {
 
 // say says how much was found.
 func (s *search) say() string {
-	say := itoa(len(s.found)) + " found"
+	say := strconv.Itoa(len(s.found)) + " found"
 	if !s.done() {
 		say += " so far " + workGlyph
 	}

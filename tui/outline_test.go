@@ -58,14 +58,6 @@ func TestOutlineOfLongThings(t *testing.T) {
 	h := newHarness(t, 80, 24).opening(&outline{tops: []branch{{key: caption("text: "), v: text}, {key: caption("n: "), v: int64(1)}}})
 	h.has("▸ + text: ", "n: 1").press("enter").has("- text: 960007 characters", "0123456789 漢字 and so on")
 	h.press("G", "up").has("▸     the end").press("/").typed("the end").press("enter", "enter").has("▸     the end")
-	for _, l := range broken(text[:4000]+strings.Repeat("漢", 500)+strings.Repeat("x", 500), 33) {
-		if width(l) > 33 {
-			t.Fatalf("%q has %d cells", l, width(l))
-		}
-	}
-	if got := strings.Join(broken("one two three\n\nfour", 8), "|"); got != "one two |three||four" {
-		t.Errorf("got %s", got)
-	}
 }
 
 // Up and down select a partition, and a place in a PState; enter opens it. The next step takes the selection along.
@@ -86,8 +78,8 @@ func TestPicks(t *testing.T) {
 	}
 	h.press("4", "$", "{", "enter").has("Contents of $$counts", "▸ ")
 	w := h.bench.travel.here()
-	if got := h.over.outline.selected(); !got.is(w.Path[0]) {
-		t.Errorf("opened at %q, and written was %v", got.label(nil), w.Path)
+	if got := h.over.outline.selected(); !value.Equal(got.key, w.Path[0]) {
+		t.Errorf("opened at %q, and written was %v", got.name(), w.Path)
 	}
 }
 

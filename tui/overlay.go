@@ -2,6 +2,7 @@ package tui
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -73,7 +74,7 @@ func (o *overlay) Render(w, h int) ([]string, rect) {
 	case o.outline != nil:
 		return o.renderOutline(w, h)
 	case o.both != nil:
-		return o.both.Render(w, h)
+		return o.both.Render(w, h), rect{w: w, h: h - 1}
 	}
 	inner := o.width(w) - 4
 	lines := o.text(inner)
@@ -83,7 +84,7 @@ func (o *overlay) Render(w, h int) ([]string, rect) {
 		o.scroll.bound(len(lines), r.h-2)
 		title += " · " + o.share(len(lines), r.h-2)
 	}
-	return framed(title, o.seen(lines, inner, r.h-2), r), r
+	return framed(title, o.seen(lines, inner, r.h-2), r.w, r.h), r
 }
 
 // renderOutline draws rows that fold. It takes the same room all the time, so that nothing jumps while one folds and
@@ -96,9 +97,9 @@ func (o *overlay) renderOutline(w, h int) ([]string, rect) {
 	if s := o.outline.search; s != nil {
 		title += " · “" + s.word + "”: " + s.say()
 	} else if total := len(o.outline.rows); total > r.h-2 {
-		title += " · row " + itoa(o.outline.cursor+1) + " of " + itoa(total)
+		title += " · row " + strconv.Itoa(o.outline.cursor+1) + " of " + strconv.Itoa(total)
 	}
-	return framed(title, lines, r), r
+	return framed(title, lines, r.w, r.h), r
 }
 
 // seen returns the lines that are seen.
@@ -167,28 +168,28 @@ func (p *palette) Render(m *model, w, h int) ([]string, rect) {
 	p.cursor = max(0, min(p.cursor, len(as)-1))
 	p.scroll.show(p.cursor, body)
 	p.scroll.bound(len(as), body)
-	lines := []string{p.input.Render("> ", inner), look.line.Render(rule(inner))}
+	lines := []string{p.input.Render("> ", inner), Border.Render(rule(inner))}
 	if len(as) == 0 {
 		lines = append(lines, "No matching commands.")
 	}
 	for i := p.scroll.top; i < min(p.scroll.top+body, len(as)); i++ {
 		lines = append(lines, paletteRow(m, as[i], inner, i == p.cursor))
 	}
-	return framed("Commands", lines, r), r
+	return framed("Commands", lines, r.w, r.h), r
 }
 
 func paletteRow(m *model, a *action, w int, here bool) string {
 	mark, text := "  ", a.long
 	if here {
-		mark, text = look.current.Render(hereGlyph)+" ", look.chosen.Render(text)
+		mark, text = Current.Render(hereGlyph)+" ", Selected.Render(text)
 	}
 	if why := a.reason(m); why != "" {
 		if !here {
-			text = look.quiet.Render(text)
+			text = Muted.Render(text)
 		}
 		if here {
-			text = cut(text+look.quiet.Render(": "+why), w-10)
+			text = cut(text+Muted.Render(": "+why), w-10)
 		}
 	}
-	return ends(mark+text, " "+look.key.Render(a.labels()), w)
+	return ends(mark+text, " "+Key.Render(a.labels()), w)
 }

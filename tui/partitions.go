@@ -3,6 +3,7 @@ package tui
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"charm.land/lipgloss/v2"
@@ -96,7 +97,7 @@ func (v *partitionsView) said(l *load, w, h int) []string {
 	}
 	out := atMost(wrap(told, w), min(2, h/6), w)
 	for i, s := range out {
-		out[i] = look.wanting.Render(s)
+		out[i] = Warning.Render(s)
 	}
 	return out
 }
@@ -109,7 +110,7 @@ func (v *partitionsView) more(room int, m *journal.Module, t *travel, c columns,
 			if len(out) == 0 {
 				out = append(out, "")
 			}
-			out = append(out, look.quiet.Render(cut(spread(d, m.Tasks), w)))
+			out = append(out, Muted.Render(cut(spread(d, m.Tasks), w)))
 		}
 	}
 	if !t.curved(w-nameWidth) || len(out)+len(ratedKinds)+1 > room {
@@ -128,7 +129,7 @@ func (v *partitionsView) charts(t *travel, w int) []string {
 	var out []string
 	for i, r := range v.rates.all {
 		if r.most > 0 {
-			out = append(out, look.quiet.Render(fit(ratedKinds[i].name, nameWidth))+r.chart(t.cell(w-nameWidth)))
+			out = append(out, Muted.Render(fit(ratedKinds[i].name, nameWidth))+r.chart(t.cell(w-nameWidth)))
 		}
 	}
 	return out
@@ -174,7 +175,7 @@ func ahead(t *travel, w int) []string {
 	for _, k := range [][2]string{
 		{"→", "next entry"}, {"]", "next append"}, {"}", "next write"}, {"r", "play the run"},
 	} {
-		out = append(out, look.key.Render(k[0])+"  "+k[1])
+		out = append(out, Key.Render(k[0])+"  "+k[1])
 	}
 	return out
 }
@@ -205,7 +206,7 @@ func (c columns) before() int {
 
 // columns divides w cells. Of the depots as many are shown as have room beside each other.
 func (v *partitionsView) columns(m *journal.Module, w int) columns {
-	c := columns{number: max(2, len(itoa(m.Tasks-1))), waits: 5, bar: 4}
+	c := columns{number: max(2, len(strconv.Itoa(m.Tasks-1))), waits: 5, bar: 4}
 	for _, name := range depotNames(m) {
 		c.depots = append(c.depots, m.Depots[name])
 	}
@@ -244,7 +245,7 @@ func (c columns) header(m *journal.Module, object, w int) string {
 	if total == 0 {
 		line += m.Name + " has no depots"
 	}
-	return look.quiet.Render(cut(line, w))
+	return Muted.Render(cut(line, w))
 }
 
 // draw draws the lanes that are seen; at is the row of the entry.
@@ -266,15 +267,15 @@ func (v *partitionsView) draw(
 	}
 	out := make([]string, len(seen))
 	for i, task := range seen {
-		arrow := look.arrow.Render(fit(arrows[i], gutterWidth))
+		arrow := Arrow.Render(fit(arrows[i], gutterWidth))
 		if task < 0 {
 			out[i] = "  " + right("…", c.number) + " " + arrow + " " +
-				look.quiet.Render("no activity on "+plural.Count(-task, "task"))
+				Muted.Render("no activity on "+plural.Count(-task, "task"))
 			continue
 		}
-		mark, number := "  ", right(itoa(task), c.number)
+		mark, number := "  ", right(strconv.Itoa(task), c.number)
 		if task == here {
-			mark, number = look.current.Render(hereGlyph)+" ", look.current.Render(number)
+			mark, number = Current.Render(hereGlyph)+" ", Current.Render(number)
 		}
 		waits := c.waiting(m.Waiting[task], t, &v.flight)
 		if p := passing[i]; p != nil {
@@ -307,7 +308,7 @@ func (c columns) waiting(hops []*journal.Entry, t *travel, f *flight) string {
 		}
 	}
 	if n > mostSigns {
-		return look.arrow.Render(waitGlyph + itoa(len(hops)))
+		return Arrow.Render(waitGlyph + strconv.Itoa(len(hops)))
 	}
 	if room := c.waits - n - 1; n > 0 && room >= 4 {
 		s += " " + t.keyLabel(first, room)
@@ -331,7 +332,7 @@ func (t *travel) keyStyle(key any) lipgloss.Style {
 	if s, ok := t.keys.style(key); ok {
 		return s
 	}
-	return look.arrow
+	return Arrow
 }
 
 // load is a bar that is full for the task with the most events.
@@ -342,9 +343,9 @@ func (c columns) load(l *load, task int) string {
 	}
 	s := fit(barOf(n, c.most, c.bar), c.bar)
 	if c.busiest == task {
-		s = look.wanting.Render(s)
+		s = Warning.Render(s)
 	} else {
-		s = look.quiet.Render(s)
+		s = Muted.Render(s)
 	}
 	if c.count == 0 {
 		return s
@@ -353,7 +354,7 @@ func (c columns) load(l *load, task int) string {
 	if n > 0 {
 		count = short(n)
 	}
-	return s + " " + look.quiet.Render(right(count, c.count))
+	return s + " " + Muted.Render(right(count, c.count))
 }
 
 // barOf shows a share of w cells, in halves of a cell. What there is at all is seen.
@@ -369,11 +370,11 @@ func barOf(n, most, w int) string {
 func short(n int) string {
 	switch {
 	case n < 10_000:
-		return itoa(n)
+		return strconv.Itoa(n)
 	case n < 1_000_000:
-		return itoa(n/1000) + "k"
+		return strconv.Itoa(n/1000) + "k"
 	}
-	return itoa(n/1_000_000) + "M"
+	return strconv.Itoa(n/1_000_000) + "M"
 }
 
 // tail shows a depot partition's records in w cells, the latest first, with what became of them: of
@@ -394,15 +395,15 @@ func tail(rs []journal.Record, e *journal.Entry, keys *keyColors, w int) string 
 		text := offset + held
 		switch {
 		case e != nil && e.ID == r.Entry:
-			text = look.added.Render("+ " + offset + held)
+			text = Added.Render("+ " + offset + held)
 		case r.Skipped: // what did not go well stands in front, where it is not cut off
-			text = offset + look.quiet.Render(skipGlyph+" ") + held
+			text = offset + Muted.Render(skipGlyph+" ") + held
 		case r.Failed != "" && r.Attempts > 1:
-			text = offset + look.trouble.Render("✗"+itoa(r.Attempts)+" ") + held
+			text = offset + Failure.Render("✗"+strconv.Itoa(r.Attempts)+" ") + held
 		case r.Failed != "":
-			text = offset + look.trouble.Render("✗ ") + held
+			text = offset + Failure.Render("✗ ") + held
 		case r.Done:
-			text = cut(text, room) + look.good.Render(" ✓")
+			text = cut(text, room) + Success.Render(" ✓")
 		}
 		out = append(out, text)
 		used += width(text) + 2

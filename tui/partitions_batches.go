@@ -12,10 +12,7 @@ import (
 
 // What fills up while microbatches and Batches run: their phases, and the joins and groups in which rows wait.
 
-const (
-	rowGlyph   = "▪"
-	gaugeWidth = 6
-)
+const gaugeWidth = 6
 
 // fills draws all that is not empty, in most lines at most.
 func fills(m *journal.Module, w, most int) []string {
@@ -25,10 +22,10 @@ func fills(m *journal.Module, w, most int) []string {
 	}
 	for _, p := range places(m) {
 		say := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
-		out = append(out, filled(look.arrow.Render(repeat(rowGlyph, min(p.rows, gaugeWidth))), say, w)...)
+		out = append(out, filled(Arrow.Render(repeat(rowGlyph, min(p.rows, gaugeWidth))), say, w)...)
 	}
 	if len(out) > most {
-		return append(out[:most-1], look.quiet.Render("…"))
+		return append(out[:most-1], Muted.Render("…"))
 	}
 	return out
 }
@@ -40,7 +37,7 @@ func filled(gauge, say string, w int) []string {
 		lines = append(lines[:1], cut(lines[1]+" …", w-gaugeWidth-1))
 	}
 	for i := range lines {
-		lines[i] = look.quiet.Render(lines[i])
+		lines[i] = Muted.Render(lines[i])
 	}
 	return indent(lines, fit(gauge, gaugeWidth)+" ")
 }
@@ -49,13 +46,13 @@ func filled(gauge, say string, w int) []string {
 func gauge(e *journal.Entry) string {
 	n := map[string]int{journal.PhaseWorks: 1, journal.PhaseCommits: 2, journal.PhaseDone: 3}[e.Why]
 	if e.Why == journal.PhaseFailed {
-		return look.trouble.Render("✗")
+		return Failure.Render("✗")
 	}
-	style := look.arrow
+	style := Arrow
 	if n == 3 {
-		style = look.good
+		style = Success
 	}
-	return style.Render(repeat("▰", n)) + look.quiet.Render(repeat("▱", 3-n))
+	return style.Render(repeat("▰", n)) + Muted.Render(repeat("▱", 3-n))
 }
 
 // waitingRows are the rows that wait in a join or a group, on all tasks.

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -44,11 +45,13 @@ type stepBranch struct {
 	before int // places that it began from
 }
 
-func (b stepBranch) label() string {
-	return look.code.Render(clean(b.Nav)) + look.quiet.Render(" → ") + b.say()
+// Label implements valueview.Labeler.
+func (b stepBranch) Label() string {
+	return Code.Render(clean(b.Nav)) + Muted.Render(" → ") + b.say()
 }
 
-func (b stepBranch) folded() string { return b.places(nil) }
+// Summary implements valueview.Summarizer.
+func (b stepBranch) Summary() string { return b.places(nil) }
 
 func (b stepBranch) is(names ...string) bool {
 	name, _, _ := strings.Cut(b.Nav, "(")
@@ -65,7 +68,7 @@ func (b stepBranch) say() string {
 	case b.is("Term"):
 		return "writes " + b.several()
 	case b.is("Pred", "Selected", "NotSelected", "Must") && b.before > 1:
-		return itoa(b.Visited) + " of " + itoa(b.before) + " match"
+		return strconv.Itoa(b.Visited) + " of " + strconv.Itoa(b.before) + " match"
 	}
 	return b.several()
 }
@@ -89,7 +92,7 @@ func (b stepBranch) places(keys *keyColors) string {
 	if b.Visited > len(b.First) {
 		out = append(out, "…")
 	}
-	text := strings.Join(out, look.quiet.Render(", "))
+	text := strings.Join(out, Muted.Render(", "))
 	if b.say() != "" && b.say() != "writes " && text != "" {
 		return ": " + text
 	}
@@ -115,7 +118,7 @@ func stepBranches(steps []path.Step) []branch {
 					subs[i] = branch{key: nth(i), v: v}
 				}
 				if more := s.Visited - len(first); more > 0 && len(first) > 0 {
-					subs = append(subs, branch{key: caption(look.quiet.Render("… " + itoa(more) + " more"))})
+					subs = append(subs, branch{key: caption(Muted.Render("… " + strconv.Itoa(more) + " more"))})
 				}
 				return subs
 			})
@@ -131,15 +134,15 @@ func stepLines(t *travel, w, most int) []string {
 	if len(steps) == 0 || most < 3 {
 		return nil
 	}
-	out := []string{look.quiet.Render("values visited by the path")}
+	out := []string{Muted.Render("values visited by the path")}
 	before := 1
 	for i, s := range steps {
 		b := stepBranch{s, before}
 		before = s.Visited
 		if len(out) == most-1 && i < len(steps)-1 {
-			return append(out, look.quiet.Render("  … "+itoa(len(steps)-i)+" more steps"))
+			return append(out, Muted.Render("  … "+strconv.Itoa(len(steps)-i)+" more steps"))
 		}
-		out = append(out, cut("  "+b.label()+b.places(t.keys), w))
+		out = append(out, cut("  "+b.Label()+b.places(t.keys), w))
 	}
 	return out
 }

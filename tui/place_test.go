@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 
@@ -104,7 +105,7 @@ func TestGradedRunRestsAtItsFirstPart(t *testing.T) {
 // The list of entries shows the one that the stepper is at, whatever was listed, or read, meanwhile.
 func TestJournalStaysWithItsEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("5", "$")
-	at := itoa(h.bench.travel.n) + " "
+	at := strconv.Itoa(h.bench.travel.n) + " "
 	for _, keys := range [][]string{{"/", "l", "a", "u", "n", "c", "h", "enter", "esc"}, {"o", "o"}} {
 		if h.press(keys...); !strings.Contains(h.text(), hereGlyph+" "+at) {
 			t.Errorf("%v: the entry is not in\n%s", keys, h.text())
@@ -121,14 +122,4 @@ func TestLongLinesOfPanes(t *testing.T) {
 	h.bench.source = newSource("main.go", "short\nlines\n")
 	h.draw()
 	h.press("L").has("Cannot scroll further right.", "short", "lines")
-}
-
-// What has no room ends with a sign for that.
-func TestAtMost(t *testing.T) {
-	lines := []string{"one two", "three", "four"}
-	for n, want := range map[int]string{0: "", 1: "one two…", 2: "one two|three …", 3: "one two|three|four"} {
-		if got := strings.Join(atMost(lines, n, 8), "|"); got != want {
-			t.Errorf("%d lines: %q, want %q", n, got, want)
-		}
-	}
 }

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
@@ -146,5 +147,5 @@ func nextChance(r *Repeat, t *travel, kind sched.FaultKind) string {
 	if n == 0 {
 		return " This fault cannot be injected at any other entry in this run."
 	}
-	return say + itoa(n) + " (" + t.whole[n-1].Kind.String() + ")."
+	return say + strconv.Itoa(n) + " (" + t.whole[n-1].Kind.String() + ")."
 }

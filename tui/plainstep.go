@@ -3,6 +3,7 @@ package tui
 import (
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -112,7 +113,7 @@ func (p *plain) journal(args []string) error {
 		e := p.travel.story[i]
 		place := ""
 		if hasTask(e) {
-			place = "task " + itoa(e.Task) + ", "
+			place = "task " + strconv.Itoa(e.Task) + ", "
 		}
 		p.say("%d, %s%s: %s", i+1, place, e.Kind, p.travel.story.describe(e))
 	}

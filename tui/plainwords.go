@@ -203,7 +203,7 @@ func hintWords(all, seen int) string {
 	case seen == 0:
 		return `Type "hint" to see the first of ` + plural.Count(all, "hint") + "."
 	}
-	return itoa(seen) + " of " + plural.Count(all, "hint") + " shown."
+	return strconv.Itoa(seen) + " of " + plural.Count(all, "hint") + " shown."
 }
 
 // number is the number that follows a word, n without one.

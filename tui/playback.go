@@ -61,6 +61,12 @@ func (m *model) nextTick(seq int) tea.Cmd {
 	return m.set.later(m.pace().every, func(time.Time) tea.Msg { return playMsg{seq} })
 }
 
+// A message moves from one lane to another in mostFrames frames, or in fewer during fast playback.
+const (
+	frameTime  = 45 * time.Millisecond
+	mostFrames = 6
+)
+
 // flyMsg: it is time for the next frame.
 type flyMsg struct{ seq int }
 
@@ -72,32 +78,23 @@ func (m *model) fly(msg tea.Msg) tea.Cmd {
 	}
 	f := &b.partitions.flight
 	if next, ok := msg.(flyMsg); ok {
-		if next.seq != f.seq || !f.flies() {
-			return nil
-		}
-		if f.frame++; !f.flies() {
+		if !f.Advance(next.seq) {
 			return nil
 		}
 		return m.nextFrame(f.seq)
 	}
 	_, key := msg.(tea.KeyPressMsg)
-	was, same := f.at, f.of == b.travel
-	f.of, f.at = b.travel, b.travel.n
-	if key || !same || was != f.at {
-		f.frame, f.frames, f.sent = 0, 0, nil
-	}
-	if !same || f.at <= was || f.at-was > mostSteps || m.set.noMotion || !m.sees(partitionsPane) {
+	from, forward := f.Follow(b.travel, key)
+	if !forward || m.set.noMotion || !m.sees(partitionsPane) {
 		return nil
 	}
 	frames := mostFrames
 	if b.playing != 0 {
 		frames = min(frames, int(m.pace().every/frameTime))
 	}
-	if f.sent = b.travel.sent(was, f.at); len(f.sent) == 0 || frames < 2 {
+	if !f.Start(from, frames) {
 		return nil
 	}
-	f.frames = frames
-	f.seq++
 	return m.nextFrame(f.seq)
 }
 

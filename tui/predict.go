@@ -3,6 +3,7 @@ package tui
 import (
 	"errors"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -99,7 +100,7 @@ func (p *prediction) say(said string) {
 func (p *prediction) end() { p.t.uncover() }
 
 // score is how many prints were predicted so far.
-func (p *prediction) score() string { return itoa(p.right) + " of " + itoa(p.asked) }
+func (p *prediction) score() string { return strconv.Itoa(p.right) + " of " + strconv.Itoa(p.asked) }
 
 // summary is the score at the end, in a sentence, behind the reason when the journal ends before the run does.
 func (p *prediction) summary() string {
@@ -113,7 +114,7 @@ func (p *prediction) scored() string {
 	if p.asked == 0 {
 		return "You made no predictions."
 	}
-	return "You predicted " + itoa(p.right) + " of " + plural.Count(p.asked, "line") + " correctly."
+	return "You predicted " + strconv.Itoa(p.right) + " of " + plural.Count(p.asked, "line") + " correctly."
 }
 
 // nothingMore is what is said when the run ends without another print.

@@ -5,39 +5,9 @@ import (
 	"io"
 	"strings"
 	"testing"
-)
 
-func TestAlike(t *testing.T) {
-	for _, c := range []struct {
-		said, printed string
-		want          bool
-	}{
-		{"a 1", "a 1\n", true},
-		{"  a   1 ", "a 1\n", true},
-		{`"a 1"`, "a 1\n", true},
-		{"[a b]", `["a" "b"]` + "\n", true},
-		{"[a, b]", `["a" "b"]` + "\n", true},
-		{"{a:1}", `{"a": 1}`, true},
-		{"{ a : 1 }", `{"a": 1}`, true},
-		{"one two", "one\ntwo\n", true},
-		{"x nil", "x <nil>\n", true},
-		{"a 1", "a 2\n", false},
-		{"a1", "a 1\n", false},
-		{"A 1", "a 1\n", false},
-		{"a", "a a", false},
-	} {
-		if got := alike(c.said, c.printed); got != c.want {
-			t.Errorf("alike(%q, %q) is %v", c.said, c.printed, got)
-		}
-	}
-	for said, want := range map[string]bool{
-		"nothing more": true, "Nothing more.": true, "nothing": true, `"nothing  more"`: true, "more": false, "": false,
-	} {
-		if isNothing(said) != want {
-			t.Errorf("isNothing(%q) is %v", said, !want)
-		}
-	}
-}
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+)
 
 // Nothing that was not predicted can be seen, however the learner steps.
 func TestPredictionHides(t *testing.T) {
@@ -241,7 +211,7 @@ func TestCutJournalSaysSo(t *testing.T) {
 	const cut = "The journal holds the first 100000 entries; 140002 more were left out."
 	for _, w := range []int{80, 120} {
 		for _, o := range []StepOptions{{Repeat: &Repeat{Cut: cut}}, {Note: cut}} {
-			o.Title, o.Entries, o.Source = "main.go", clicks(4, 2), Source{"main.go", "package main\n"}
+			o.Title, o.Entries, o.Source = "main.go", tuitest.Clicks(4, 2), Source{"main.go", "package main\n"}
 			d := startStepper(t, w, 24, o).sees("start of the run · 5 entries", "140002")
 			d.press("right").sees("entry 1 of 5").misses("140002")
 			d.press("$").sees("entry 5 of 5", cut).press("right").sees("End of the journal.").press("q").wait()

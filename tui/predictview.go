@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"strconv"
+
 	tea "charm.land/bubbletea/v2"
 )
 
@@ -103,18 +105,18 @@ func (m *model) predictStrip(w int) []string {
 	for _, l := range b.told(w) {
 		lines = append(lines, fit(" "+l, w))
 	}
-	at := look.quiet.Render(b.travel.position())
+	at := Muted.Render(b.travel.position())
 	if e := b.travel.here(); e != nil {
 		at += "  " + b.travel.telling().describe(e)
 	}
 	if m.notice != "" {
-		at = look.notice.Render(m.notice)
+		at = Notice.Render(m.notice)
 	}
 	score := ""
 	if b.predict.asked > 0 {
 		score = "  " + b.predict.score() + " correct "
 	}
-	return append(lines, ends(" "+at, look.title.Render(score), w),
+	return append(lines, ends(" "+at, Title.Render(score), w),
 		fit(" "+b.answer.Render("What is printed next? ", w-2), w))
 }
 
@@ -125,25 +127,25 @@ func (b *bench) told(w int) []string {
 		return nil
 	}
 	text := oneLine(g.entry.Text)
-	at := look.quiet.Render("  " + g.entry.At)
+	at := Muted.Render("  " + g.entry.At)
 	if g.right {
-		return []string{ends(look.good.Render("✓ printed   ")+text, at, w-2)}
+		return []string{ends(Success.Render("✓ printed   ")+text, at, w-2)}
 	}
 	lines := []string{
-		ends(look.trouble.Render("✗ printed   ")+look.chosen.Render(text), at, w-2),
+		ends(Failure.Render("✗ printed   ")+Selected.Render(text), at, w-2),
 		cut("  predicted "+g.said, w-2),
 	}
 	if s := b.source.whole(g.entry.At); s != "" {
-		lines = append(lines, cut("  line      "+look.code.Render(s), w-2))
+		lines = append(lines, cut("  line      "+Code.Render(s), w-2))
 	}
 	word, causes := b.travel.whole.causes(g.entry, b.source)
-	tell := telling{b.travel.whole, b.travel.keys}
+	tell := telling{story: b.travel.whole, keys: b.travel.keys}
 	for _, e := range causes {
-		at := "  entry " + itoa(int(e.ID))
+		at := "  entry " + strconv.Itoa(int(e.ID))
 		if n := b.source.line(e); n > 0 {
-			at = "  line " + itoa(n) + "," + at[1:]
+			at = "  line " + strconv.Itoa(n) + "," + at[1:]
 		}
-		lines = append(lines, ends("  "+fit(word, 10)+tell.describe(e), look.quiet.Render(at), w-2))
+		lines = append(lines, ends("  "+fit(word, 10)+tell.describe(e), Muted.Render(at), w-2))
 		word = ""
 	}
 	return lines

@@ -96,3 +96,6 @@ func printWidth(w io.Writer) int {
 	}
 	return proseWidth
 }
+
+// TooWide returns the lines of a Markdown text that do not fit on an 80-column screen.
+func TooWide(text string) []string { return OverwideLines(text) }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 	"strings"
 
 	"charm.land/bubbles/v2/key"
@@ -88,9 +89,9 @@ func (p *Prompt) Read(ctx context.Context) (string, error) {
 
 func promptAt(line int) string {
 	if line == 0 {
-		return look.key.Render("> ")
+		return Key.Render("> ")
 	}
-	return look.quiet.Render(". ")
+	return Muted.Render(". ")
 }
 
 // writing is a text that is being typed.
@@ -362,7 +363,7 @@ func (m *writing) View() tea.View {
 	m.findLines()
 	rows := []string{m.area.View()}
 	if m.hint != "" {
-		rows = append(rows, look.quiet.Render(m.hint))
+		rows = append(rows, Muted.Render(m.hint))
 	}
 	if m.offer != nil {
 		rows = append(rows, m.offer.rows(m.w, max(1, min(mostOffered, m.h-m.area.Height()-3)))...)
@@ -383,13 +384,13 @@ func (o *offer) rows(w, most int) (out []string) {
 	for i, c := range shown {
 		mark, style := "  ", lipgloss.NewStyle()
 		if first+i == o.chosen {
-			mark, style = look.current.Render(hereGlyph)+" ", look.chosen
+			mark, style = Current.Render(hereGlyph)+" ", Selected
 		}
 		name := cut(style.Render(c.Name)+c.Shape, names)
-		out = append(out, cut(mark+pad(name, names)+"  "+look.quiet.Render(c.About), w))
+		out = append(out, cut(mark+pad(name, names)+"  "+Muted.Render(c.About), w))
 	}
 	if left := len(o.list) - len(shown); left > 0 {
-		out = append(out, look.quiet.Render("  "+itoa(left)+" more (tab to cycle)"))
+		out = append(out, Muted.Render("  "+strconv.Itoa(left)+" more (tab to cycle)"))
 	}
 	return out
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -127,7 +128,7 @@ func TestPromptLongText(t *testing.T) {
 	d, got := startPrompt(t, 40, 12)
 	lines := []string{"func f() {"}
 	for i := range 300 {
-		lines = append(lines, "    line("+itoa(i)+")")
+		lines = append(lines, "    line("+strconv.Itoa(i)+")")
 	}
 	text := strings.Join(append(lines, "}"), "\n")
 	d.sees(">").press("\x1b[200~" + text + "\x1b[201~").sees("line(299)").press("enter").sees("line(299)\n. }\n>").press("ctrl+d")

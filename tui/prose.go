@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 
 	"charm.land/lipgloss/v2"
@@ -44,24 +45,24 @@ func (p *prose) block(n ast.Node, w int) []string {
 	case *ast.Heading:
 		style := ansi.Style{}.Bold()
 		if n.Level == 1 {
-			style = ansi.Style{}.ForegroundColor(inkHere).Bold()
+			style = ansi.Style{}.ForegroundColor(AccentInk).Bold()
 		}
 		return fold(p.inline(n, style), w)
 	case *ast.Blockquote:
-		return prefixed(p.blocks(n, w-2), look.line.Render("│")+" ")
+		return prefixed(p.blocks(n, w-2), Border.Render("│")+" ")
 	case *ast.List:
 		var out []string
 		marker, at := "• ", n.Start
 		for c := n.FirstChild(); c != nil; c = c.NextSibling() {
 			if n.IsOrdered() {
-				marker = itoa(at) + ". "
+				marker = strconv.Itoa(at) + ". "
 			}
 			out = append(out, indent(p.blocks(c, w-len(marker)), marker)...)
 			at++
 		}
 		return out
 	case *ast.ThematicBreak:
-		return []string{look.line.Render(rule(w))}
+		return []string{Border.Render(rule(w))}
 	case *extast.Table:
 		return p.table(n, w)
 	}
@@ -90,7 +91,7 @@ func (p *prose) inline(n ast.Node, s ansi.Style) string {
 			if p.marks {
 				b.WriteString(styled(s, "`"+code+"`"))
 			} else {
-				b.WriteString(styled(s.ForegroundColor(inkCode), code))
+				b.WriteString(styled(s.ForegroundColor(CodeInk), code))
 			}
 		case *ast.Emphasis:
 			if c.Level > 1 {
@@ -136,7 +137,7 @@ func styled(s ansi.Style, text string) string {
 
 func (p *prose) table(n *extast.Table, w int) []string {
 	t := table.New().Width(w).Wrap(true).
-		BorderStyle(look.line).BorderTop(false).BorderBottom(false).BorderLeft(false).BorderRight(false).
+		BorderStyle(Border).BorderTop(false).BorderBottom(false).BorderLeft(false).BorderRight(false).
 		StyleFunc(func(int, int) lipgloss.Style { return lipgloss.NewStyle().Margin(0, 1) })
 	for row := n.FirstChild(); row != nil; row = row.NextSibling() {
 		var cells []string

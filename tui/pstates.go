@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
@@ -87,7 +88,7 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 		}
 	}
 	if len(rows) == 0 {
-		return append([]string{look.quiet.Render(cut(header, w)), "", "Empty on all tasks.", ""}, steps...)
+		return append([]string{Muted.Render(cut(header, w)), "", "Empty on all tasks.", ""}, steps...)
 	}
 	v.followTo(t.n, at, to, len(rows), body)
 	v.pick.follow(&v.scroll, t.n, at, len(rows), body)
@@ -100,7 +101,7 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 	if len(steps) > 0 {
 		seen = append(seen, make([]string, max(0, min(1, body-len(seen))))...)
 	}
-	return slices.Concat([]string{look.quiet.Render(cut(header, w))}, seen, steps)
+	return slices.Concat([]string{Muted.Render(cut(header, w))}, seen, steps)
 }
 
 // density says how much room tasks get besides the one of the entry.
@@ -124,7 +125,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 	}
 	for _, task := range slices.Sorted(maps.Keys(tasks)) {
 		here := e != nil && e.Task == task && (hasTask(e) || isTestPState(e.Module))
-		tr := tree{w: w, gutter: "  ", all: v.all, most: mostInTree, howAll: " (f to expand)", keys: t.keys, at: -1}
+		tr := tree{w: w, gutter: "  ", all: v.all, most: mostInTree, howAll: " (f to expand)", keys: t.keys}
 		if v.all {
 			tr.howAll = " (enter to show all)"
 		}
@@ -151,7 +152,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 		}
 		rows, v.ways = append(rows, head), append(v.ways, way{task: task})
 		if tr.root(tasks[task]); len(tr.rows) == 0 || empty && tr.write == nil {
-			tr.rows, tr.paths = []string{look.quiet.Render("  empty")}, [][]any{nil}
+			tr.rows, tr.paths = []string{Muted.Render("  empty")}, [][]any{nil}
 		}
 		if tr.at >= 0 {
 			at, to = len(rows)+tr.at, len(rows)+max(tr.at, tr.to)
@@ -177,21 +178,21 @@ func taskLine(p *journal.PState, task int, keys *keyColors) string {
 // aloneHead stands above what a TestPState holds.
 func aloneHead(read bool) string {
 	if read {
-		return "whole value" + look.arrow.Render(" · read here")
+		return "whole value" + Arrow.Render(" · read here")
 	}
 	return "whole value"
 }
 
 func taskHead(p *journal.PState, task int, here, read bool) string {
-	head := "task " + itoa(task)
+	head := "task " + strconv.Itoa(task)
 	if here {
-		head = look.current.Render(head)
+		head = Current.Render(head)
 	}
 	if p.Uncommitted(task) {
-		head += look.quiet.Render(" · uncommitted")
+		head += Muted.Render(" · uncommitted")
 	}
 	if read {
-		head += look.arrow.Render(" · read by a client")
+		head += Arrow.Render(" · read by a client")
 	}
 	return head
 }

@@ -154,3 +154,24 @@ func TestPlainWhereNothingElseWorks(t *testing.T) {
 		}
 	}
 }
+
+// The terminal is asked for its ground, and its answer gives the screen its colours. Those who want none are not asked.
+func TestGroundIsAsked(t *testing.T) {
+	t.Parallel()
+	const question, answer = "\x1b]11;?", "\x1b]11;rgb:1616/1818/1d1d\x07"
+	d := start(t, 80, 24, func(o *Options) { o.Profile = colorprofile.TrueColor }).sees("Overview")
+	if !d.poll(func() bool { return strings.Contains(d.wrote(), question) }) {
+		t.Fatal("the terminal is not asked")
+	}
+	if strings.Contains(d.wrote(), "38;2;") {
+		t.Error("there are colours for a ground that is not known")
+	}
+	d.press(answer)
+	if !d.poll(func() bool { return strings.Contains(d.wrote(), "38;2;") }) {
+		t.Error("the answer changes nothing")
+	}
+	d = start(t, 80, 24, func(o *Options) { o.Profile = colorprofile.ASCII }).sees("Overview").settle()
+	if strings.Contains(d.wrote(), question) {
+		t.Error("a terminal without colours is asked for one")
+	}
+}

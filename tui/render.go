@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -40,11 +41,11 @@ func (m *model) render() []string {
 	case m.over != nil:
 		over, r := m.over.Render(m.w, m.h)
 		if m.filter != nil {
-			typed := look.quiet.Render("┌─ ") + m.filter.Render("find: ", r.w-26) + " "
+			typed := Muted.Render("┌─ ") + m.filter.Render("find: ", r.w-26) + " "
 			if o := m.over.outline; o != nil && o.search != nil {
-				typed += look.quiet.Render("· "+o.search.say()) + " "
+				typed += Muted.Render("· "+o.search.say()) + " "
 			}
-			over[0] = fit(typed+look.quiet.Render(rule(r.w-1-width(typed))+"┐"), r.w)
+			over[0] = fit(typed+Muted.Render(rule(r.w-1-width(typed))+"┐"), r.w)
 		}
 		lines = lay(lines, over, r)
 	case m.palette.open:
@@ -63,14 +64,14 @@ func (m *model) renderNotice(lines []string) {
 	}
 	say := atMost(wrap(m.notice, m.w-2), 3, m.w-2)
 	for i, l := range say {
-		lines[m.h-1-len(say)+i] = fit(" "+look.notice.Render(l), m.w)
+		lines[m.h-1-len(say)+i] = fit(" "+Notice.Render(l), m.w)
 	}
 }
 
 // renderSmall says how large the window has to be.
 func (m *model) renderSmall() []string {
-	text := "Terminal too small: " + itoa(m.w) + " × " + itoa(m.h) + ". ramaworkshop requires at least " +
-		itoa(minWidth) + " × " + itoa(minHeight) + ". Resize it, or press q to quit."
+	text := "Terminal too small: " + strconv.Itoa(m.w) + " × " + strconv.Itoa(m.h) + ". ramaworkshop requires at least " +
+		strconv.Itoa(minWidth) + " × " + strconv.Itoa(minHeight) + ". Resize it, or press q to quit."
 	return box(wrap(text, m.w), m.w, m.h)
 }
 
@@ -80,13 +81,13 @@ func (m *model) pageBody() rect { return rect{1, 2, m.w - 2, max(1, m.h-5)} }
 // sheet draws a screen of one text, which is scrolled as s says.
 func (m *model) sheet(head string, body []string, s *scroll, strip string) []string {
 	r := m.pageBody()
-	lines := []string{fit(head, m.w), look.line.Render(rule(m.w))}
+	lines := []string{fit(head, m.w), Border.Render(rule(m.w))}
 	var text []string
 	for _, l := range box(body, r.w, r.h) {
 		text = append(text, " "+l+" ")
 	}
 	lines = append(lines, s.hints(text)...)
-	return append(lines, look.line.Render(rule(m.w)), fit(strip, m.w))
+	return append(lines, Border.Render(rule(m.w)), fit(strip, m.w))
 }
 
 // previewWidth is from which width on the chapters have a preview beside them.
@@ -94,7 +95,7 @@ const previewWidth = 110
 
 func (m *model) renderHome() []string {
 	passed, all := m.course.tally(m.progress, -1)
-	head := ends(look.title.Render(" ramaworkshop"), bar(passed, all)+"  "+itoa(passed)+" of "+
+	head := ends(Title.Render(" ramaworkshop"), bar(passed, all)+"  "+strconv.Itoa(passed)+" of "+
 		plural.Count(all, "exercise")+" passed ", m.w)
 	r := m.pageBody()
 	strip := " " + m.homeStrip()
@@ -108,7 +109,7 @@ func (m *model) renderHome() []string {
 	list := box(m.home.Render(left, r.h, m.course, m.progress), left, r.h)
 	preview := box(m.home.preview(r.w-left-3, r.h, m.course), r.w-left-3, r.h)
 	for i := range list {
-		list[i] += look.line.Render(" │ ") + preview[i]
+		list[i] += Border.Render(" │ ") + preview[i]
 	}
 	return m.sheet(head, list, &m.home.scroll, strip)
 }
@@ -120,7 +121,7 @@ func bar(n, of int) string {
 		return ""
 	}
 	full := n * cells / of
-	return look.good.Render(repeat("▰", full)) + look.quiet.Render(repeat("▱", cells-full))
+	return Success.Render(repeat("▰", full)) + Muted.Render(repeat("▱", cells-full))
 }
 
 // homeStrip tells more about what is selected.
@@ -153,8 +154,8 @@ func (m *model) renderLesson() []string {
 	chapter := m.course.chapters[m.course.items[v.item].chapter].Title
 	text := v.Render(r.w, r.h)
 	where := v.share(len(v.lines(r.w)), r.h)
-	head := ends(" "+look.quiet.Render(chapter+" · ")+look.title.Render(v.lesson.Title),
-		look.quiet.Render("lesson · "+where)+" ", m.w)
+	head := ends(" "+Muted.Render(chapter+" · ")+Title.Render(v.lesson.Title),
+		Muted.Render("lesson · "+where)+" ", m.w)
 	return m.sheet(head, text, &v.scroll, " "+m.lessonStrip())
 }
 
@@ -163,14 +164,14 @@ func (m *model) lessonStrip() string {
 	if m.filter != nil && m.over == nil {
 		say := ""
 		if m.lesson.words.word != "" {
-			say = look.quiet.Render(" · " + itoa(len(m.lesson.words.all)) + " found")
+			say = Muted.Render(" · " + strconv.Itoa(len(m.lesson.words.all)) + " found")
 		}
 		return m.filter.Render("find: ", m.w-20) + say
 	}
 	if m.lesson.words.word != "" {
 		return m.lesson.words.say()
 	}
-	enter := "Press " + look.key.Render("enter")
+	enter := "Press " + Key.Render("enter")
 	if m.lesson.more() {
 		return enter + " to continue reading."
 	}
@@ -183,7 +184,7 @@ func (m *model) lessonStrip() string {
 	if next.exercise != nil {
 		kind = "the exercise"
 	}
-	return enter + " for " + kind + ": " + look.chosen.Render(next.title())
+	return enter + " for " + kind + ": " + Selected.Render(next.title())
 }
 
 // fileLink is a link to a file.
@@ -224,7 +225,7 @@ func (m *model) taskInfo() taskInfo {
 	return in
 }
 
-func mainRuns() string { return look.quiet.Render(workGlyph + " Main is running · esc to stop") }
+func mainRuns() string { return Muted.Render(workGlyph + " Main is running · esc to stop") }
 
 // benchStatus is the status of the exercise at the head of its screen: the verdict on the file as
 // it is, and whether it was passed before.
@@ -238,16 +239,16 @@ func (m *model) benchStatus() string {
 		return mainRuns()
 	}
 	if a.grading {
-		return look.quiet.Render(a.working())
+		return Muted.Render(a.working())
 	}
 	if a.untouched && a.asked && a.status() == workshop.NotYet {
-		return s + look.quiet.Render(" · start file")
+		return s + Muted.Render(" · start file")
 	}
 	if s == "" || a.untouched && a.status() == workshop.NotYet {
 		return statusSign(m.progress.status[m.bench.exercise.ID]).String()
 	}
 	if st := m.progress.status[m.bench.exercise.ID]; st == workshop.Passed && a.status() != workshop.Passed {
-		s += look.quiet.Render(" · passed earlier")
+		s += Muted.Render(" · passed earlier")
 	}
 	return s
 }

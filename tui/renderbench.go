@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -18,7 +19,7 @@ func (m *model) renderBench() []string {
 		lines[f.tabs.y] = m.tabLine(f.tabs.w)
 	}
 	for _, r := range f.rules {
-		lines[r.y] = look.line.Render(rule(r.w))
+		lines[r.y] = Border.Render(rule(r.w))
 	}
 	if r := f.way(); r.h > 0 && m.steps() {
 		lines[r.y] = b.travel.wayLine(r.w)
@@ -32,7 +33,7 @@ func (m *model) renderBench() []string {
 		for i, l := range drawn {
 			y := p.y + i
 			if p.x > column || p.x > 0 && width(lines[y]) < p.x {
-				lines[y] = pad(lines[y], p.x-1) + look.line.Render("│")
+				lines[y] = pad(lines[y], p.x-1) + Border.Render("│")
 			}
 			lines[y] += l
 		}
@@ -43,24 +44,24 @@ func (m *model) renderBench() []string {
 func (m *model) benchHead() string {
 	b := m.bench
 	if b.exercise == nil {
-		status := look.quiet.Render("stepper")
+		status := Muted.Render("stepper")
 		switch {
 		case b.main != 0:
 			status = mainRuns()
 		case b.versions.stale():
-			status = look.wanting.Render(m.staleSays())
+			status = Warning.Render(m.staleSays())
 		}
-		return ends(" "+look.title.Render(b.title), " "+status+" ", m.w)
+		return ends(" "+Title.Render(b.title), " "+status+" ", m.w)
 	}
 	chapter := m.course.chapters[m.course.items[b.item].chapter].Title
-	return ends(" "+look.quiet.Render(chapter+" · ")+look.title.Render(b.title), m.benchStatus()+" ", m.w)
+	return ends(" "+Muted.Render(chapter+" · ")+Title.Render(b.title), m.benchStatus()+" ", m.w)
 }
 
 // paneTitle is a pane's number and name.
 func (b *bench) paneTitle(id paneID) string {
 	for i, p := range b.panes {
 		if p == id {
-			return itoa(i+1) + " " + paneNames[id]
+			return strconv.Itoa(i+1) + " " + paneNames[id]
 		}
 	}
 	return ""
@@ -73,9 +74,9 @@ func (m *model) tabLine(w int) string {
 	for _, id := range b.panes {
 		t := b.paneTitle(id)
 		if id == b.focus {
-			out = append(out, look.focus.Render(hereGlyph+t+" "))
+			out = append(out, Focused.Render(hereGlyph+t+" "))
 		} else {
-			out = append(out, look.quiet.Render(" "+t+" "))
+			out = append(out, Muted.Render(" "+t+" "))
 		}
 	}
 	return fit(strings.Join(out, spaces(b.tabGap(w))), w)
@@ -113,20 +114,20 @@ func (m *model) drawPane(p placed) []string {
 // placeTitle names the panes of a place on a line; the one on top is marked when it has the focus.
 func (m *model) placeTitle(p placed) string {
 	b := m.bench
-	s := look.line.Render("─")
+	s := Border.Render("─")
 	for _, id := range p.group {
 		t := b.paneTitle(id)
 		switch {
 		case id == b.focus && id == p.id:
-			s += look.focus.Render(hereGlyph + t + " ")
+			s += Focused.Render(hereGlyph + t + " ")
 		case id == p.id:
-			s += look.title.Render(" " + t + " ")
+			s += Title.Render(" " + t + " ")
 		default:
-			s += look.quiet.Render(" " + t + " ")
+			s += Muted.Render(" " + t + " ")
 		}
-		s += look.line.Render("─")
+		s += Border.Render("─")
 	}
-	return cut(s+look.line.Render(rule(p.w-width(s))), p.w)
+	return cut(s+Border.Render(rule(p.w-width(s))), p.w)
 }
 
 // paneLines draws the content of a pane.
@@ -172,7 +173,7 @@ func (m *model) strip(w int) []string {
 	}
 	if (m.reading() || b.travel.empty()) && b.focus == clusterPane && b.cluster.object == 0 && b.cluster.answers() {
 		say := "Press o to browse the modules' depots and PStates."
-		return []string{"", fit(" "+look.quiet.Render(say), w)}
+		return []string{"", fit(" "+Muted.Render(say), w)}
 	}
 	if b.travel.empty() {
 		return []string{"", ""} // the panes say why
@@ -180,36 +181,36 @@ func (m *model) strip(w int) []string {
 	if m.reading() {
 		how := "View it in panes 3 to 6. Step with → and ←."
 		if n := b.travel.launches; n > 1 {
-			how = "View it in panes 3 to 6. Step with → and ←, or switch among " + itoa(n) + " launches with m."
+			how = "View it in panes 3 to 6. Step with → and ←, or switch among " + strconv.Itoa(n) + " launches with m."
 		}
-		return []string{fit(" "+look.quiet.Render(m.recorded()), w), fit(" "+look.quiet.Render(how), w)}
+		return []string{fit(" "+Muted.Render(m.recorded()), w), fit(" "+Muted.Render(how), w)}
 	}
 	e := b.travel.here()
-	first := look.title.Render(b.travel.position())
+	first := Title.Render(b.travel.position())
 	if b.ofMain {
-		first = look.quiet.Render("Main · ") + first
+		first = Muted.Render("Main · ") + first
 	}
 	if b.playing != 0 {
-		first += look.quiet.Render(" · playing, " + m.pace().String())
+		first += Muted.Render(" · playing, " + m.pace().String())
 	}
 	if e == nil {
 		return []string{fit(" "+first, w), fit(" Press → to step to the first entry.", w)}
 	}
-	at := look.quiet.Render(e.At)
+	at := Muted.Render(e.At)
 	if s := b.source.statement(e); s != "" {
-		at = look.quiet.Render(e.At+"  ") + look.code.Render(s)
+		at = Muted.Render(e.At+"  ") + Code.Render(s)
 	} else if b.source.lacks(e.At) {
-		at = look.quiet.Render("outside " + b.source.name) // what the grader does itself
+		at = Muted.Render("outside " + b.source.name) // what the grader does itself
 	}
 	said := b.travel.telling().describe(e)
 	if e.Kind == journal.Hop {
-		said += look.quiet.Render(", " + b.travel.telling().carries(e))
+		said += Muted.Render(", " + b.travel.telling().carries(e))
 	}
 	if left := b.travel.cut; left != "" && b.travel.atEnd() {
 		if room := w - 2 - width(left) - 2; width(said) <= room {
-			said = ends(said, look.notice.Render(left), w-2)
+			said = ends(said, Notice.Render(left), w-2)
 		} else {
-			said = look.notice.Render(left)
+			said = Notice.Render(left)
 		}
 	}
 	room := w - width(first) - 6

@@ -335,17 +335,17 @@ func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 	v := r.write.View()
 	typing := splitLines(v.Content)
 	if r.below != "" {
-		typing = append(typing, look.quiet.Render(fmt.Sprintf("+ %s pasted · enter to run, ctrl+c to discard",
+		typing = append(typing, Muted.Render(fmt.Sprintf("+ %s pasted · enter to run, ctrl+c to discard",
 			plural.Count(strings.Count(strings.TrimSuffix(r.below, "\n"), "\n")+1, "line"))))
 	}
 	if r.said.isRunning() {
-		typing = append([]string{look.quiet.Render(workGlyph + " running · ctrl+c to interrupt")}, typing...)
+		typing = append([]string{Muted.Render(workGlyph + " running · ctrl+c to interrupt")}, typing...)
 	}
 	typing = typing[:min(len(typing), at.h-1)]
 	var rows []string
 	rows, r.up = r.said.view(w, at.h-1-len(typing), r.up)
-	title := look.quiet.Render("─") + look.focus.Render(hereGlyph+replTitle+" ")
-	lines = append(lines, cut(title+look.quiet.Render(rule(at.w-width(title))), at.w))
+	title := Muted.Render("─") + Focused.Render(hereGlyph+replTitle+" ")
+	lines = append(lines, cut(title+Muted.Render(rule(at.w-width(title))), at.w))
 	for _, l := range append(rows, typing...) {
 		lines = append(lines, " "+fit(l, w)+" ")
 	}

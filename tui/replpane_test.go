@@ -3,11 +3,13 @@ package tui
 import (
 	"context"
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // fakeConsole knows some texts.
@@ -47,7 +49,7 @@ func (c *fakeConsole) Run(ctx context.Context, text string) error {
 	case text == "fails":
 		return errors.New("the prompt has ended")
 	default:
-		c.say(Said{Kind: SaidResult, Text: itoa(strings.Count(text, "\n")+1) + " lines ran"})
+		c.say(Said{Kind: SaidResult, Text: strconv.Itoa(strings.Count(text, "\n")+1) + " lines ran"})
 	}
 	return nil
 }
@@ -79,7 +81,7 @@ func TestPromptPane(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d := start(t, size[0], size[1], func(o *Options) { o.Console = fakeConsoles() })
-		name := "prompt-" + itoa(size[0]) + "x" + itoa(size[1])
+		name := "prompt-" + strconv.Itoa(size[0]) + "x" + strconv.Itoa(size[1])
 		d.open(countsID).press("8").sees("▸8 Prompt", "main.go: Counts.").press("tr").sees("> tr").press("tab").sees("> tree")
 		d.press("enter").sees("the garden behind").press("wrong", "enter").sees("^ undefined: wrong").golden(name)
 		d.press("f(1,", "enter").sees(".").press("2)", "enter").sees("2 lines ran")
@@ -139,7 +141,7 @@ func TestWrongLines(t *testing.T) {
 		},
 		{"one\n  x\n  ^ no\ntwo", "one\n  x\n  ^ no\ntwo"},
 	} {
-		if got := plainLines(wrongLines(c.text, 40)); got != c.want {
+		if got := tuitest.PlainLines(wrongLines(c.text, 40)); got != c.want {
 			t.Errorf("got\n%s\nwant\n%s", got, c.want)
 		}
 	}
@@ -151,16 +153,16 @@ func TestTalk(t *testing.T) {
 	talk := newTalk()
 	for i := range 5 {
 		talk.say(Said{Text: "line "})
-		talk.say(Said{Text: itoa(i) + "\n"})
+		talk.say(Said{Text: strconv.Itoa(i) + "\n"})
 	}
 	for up, want := range map[int]string{0: "line 2 line 3 line 4 0", 1: "line 1 line 2 line 3 1", 99: "line 0 line 1 line 2 2"} {
 		rows, is := talk.view(20, 3, up)
-		if got := strings.Join(rows, " ") + " " + itoa(is); got != want {
+		if got := strings.Join(rows, " ") + " " + strconv.Itoa(is); got != want {
 			t.Errorf("%d up: %q, want %q", up, got, want)
 		}
 	}
 	for i := range 10_000 {
-		talk.say(Said{Text: itoa(i) + strings.Repeat(" wide", 3000) + "\n"})
+		talk.say(Said{Text: strconv.Itoa(i) + strings.Repeat(" wide", 3000) + "\n"})
 	}
 	if rows, _ := talk.view(20, 3, 0); len(talk.parts) > 2*keptParts || !strings.Contains(rows[2], "15004 bytes total") {
 		t.Errorf("%d parts, at the end %q", len(talk.parts), rows)

@@ -13,7 +13,7 @@ func PrintValue(w io.Writer, v any, all bool) error {
 		_, err := fmt.Fprintln(out, line)
 		return err
 	}
-	t := tree{w: cells, at: -1, all: all}
+	t := tree{w: cells, all: all}
 	t.root(v)
 	for _, l := range t.rows {
 		if _, err := fmt.Fprintln(out, l); err != nil {

@@ -131,7 +131,7 @@ func Run(ctx context.Context, o Options) error {
 	m := newModel(set, j)
 	m.shop, m.grader, m.course, m.progress = s, o.Grader, c, p
 	if m.cluster = o.Cluster; m.cluster == nil {
-		m.cluster = folderCluster{o.Folder.Dir}
+		m.cluster = folderCluster{dir: o.Folder.Dir}
 	}
 	m.start()
 	return t.run(ctx, m, cancel)

@@ -1,6 +1,10 @@
 package tui
 
-import "github.com/charmbracelet/x/ansi"
+import (
+	"strconv"
+
+	"github.com/charmbracelet/x/ansi"
+)
 
 // scroll is how far a list of lines is scrolled.
 type scroll struct {
@@ -26,7 +30,7 @@ func (s *scroll) bound(total, h int) {
 func (s *scroll) hints(lines []string) []string {
 	mark := func(i int, sign string) {
 		w := width(lines[i])
-		lines[i] = ansi.Truncate(lines[i], w-1, "") + look.key.Render(sign)
+		lines[i] = ansi.Truncate(lines[i], w-1, "") + Key.Render(sign)
 	}
 	if s.above && len(lines) > 0 {
 		mark(0, aboveGlyph)
@@ -110,5 +114,5 @@ func (s *scroll) share(total, h int) string {
 	if s.top+h >= total {
 		return "end"
 	}
-	return itoa((s.top+h)*100/total) + "%"
+	return strconv.Itoa((s.top+h)*100/total) + "%"
 }

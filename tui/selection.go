@@ -53,10 +53,10 @@ func (p *pick) mark(rows []string, top, here int) []string {
 		return rows
 	}
 	if i := here - top; i >= 0 && i < len(rows) && marked(rows[i], hereGlyph) {
-		rows[i] = look.current.Render(wasGlyph) + cutLeft(rows[i], 1)
+		rows[i] = Current.Render(wasGlyph) + cutLeft(rows[i], 1)
 	}
 	if i := p.row - top; i >= 0 && i < len(rows) {
-		lead := look.current.Render(hereGlyph) + " "
+		lead := Current.Render(hereGlyph) + " "
 		if marked(rows[i], "  ") {
 			rows[i] = lead + cutLeft(rows[i], 2)
 		} else {

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"slices"
+	"strconv"
 
 	"charm.land/lipgloss/v2"
 
@@ -24,7 +25,6 @@ type sideRow struct {
 }
 
 const (
-	differGlyph = "≠"
 	// sidesGap is the cells between the trees, with the sign in the middle.
 	sidesGap = 3
 	// leastSides is the cells below which there is no room for two trees.
@@ -48,7 +48,7 @@ func besideEachOther(want, got any, w int) []string {
 		s = &sides{w: s.w, fold: true}
 		s.root(want, got)
 	}
-	head := fit(look.quiet.Render("want"), s.w+sidesGap) + look.quiet.Render("got")
+	head := fit(Muted.Render("want"), s.w+sidesGap) + Muted.Render("got")
 	return append([]string{head}, s.lines()...)
 }
 
@@ -64,7 +64,7 @@ func (s *sides) lines() []string {
 	for _, r := range s.rows[:shown] {
 		sign := spaces(sidesGap)
 		if r.differs {
-			sign = " " + look.changed.Render(differGlyph) + " "
+			sign = " " + Changed.Render(differGlyph) + " "
 		}
 		out = append(out, trimRight(fit(r.text[wantSide], s.w)+sign+cut(r.text[gotSide], s.w)))
 	}
@@ -79,7 +79,7 @@ func (s *sides) lines() []string {
 		if n == 0 {
 			say = "… " + plural.Count(more, "more row")
 		}
-		out = append(out, look.quiet.Render(say))
+		out = append(out, Muted.Render(say))
 	}
 	return out
 }
@@ -87,9 +87,9 @@ func (s *sides) lines() []string {
 // sideStyle is how a value that differs looks on a side.
 func sideStyle(side int) lipgloss.Style {
 	if side == wantSide {
-		return look.good
+		return Success
 	}
-	return look.wanting
+	return Warning
 }
 
 func (s *sides) add(differs bool, want, got string) {
@@ -167,7 +167,7 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 		}
 		switch {
 		case f.n > 0:
-			say := look.quiet.Render("… " + itoa(f.n) + " identical")
+			say := Muted.Render("… " + strconv.Itoa(f.n) + " identical")
 			s.add(false, at[wantSide]+say, at[gotSide]+say)
 		case !f.both():
 			s.oneSided(f.pair, at, under, labels)
@@ -179,9 +179,9 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 
 // oneSided draws what is in one of the values only, with words in the gap on the other side.
 func (s *sides) oneSided(p pair, at [2]string, under [2]stem, labels int) {
-	side, other, say := wantSide, gotSide, look.trouble.Render("missing")
+	side, other, say := wantSide, gotSide, Failure.Render("missing")
 	if p.of[wantSide] == nil {
-		side, other, say = gotSide, wantSide, look.quiet.Render("unexpected")
+		side, other, say = gotSide, wantSide, Muted.Render("unexpected")
 	}
 	var of [2][]string
 	of[side] = s.alone(*p.of[side], at[side], under[side], labels, sideStyle(side))
@@ -237,10 +237,10 @@ func (s *sides) opens(v any, under stem) bool {
 
 // below draws the elements of a value, as many as have room.
 func (s *sides) below(v any, under stem) []string {
-	t := tree{w: s.w, at: -1}
+	t := tree{w: s.w}
 	if t.collection(v, nil, false, under); len(t.rows) > aloneRows {
 		more := len(t.rows) - aloneRows + 1
-		t.rows = append(t.rows[:aloneRows-1], under.lines+look.quiet.Render("… "+plural.Count(more, "more row")))
+		t.rows = append(t.rows[:aloneRows-1], under.lines+Muted.Render("… "+plural.Count(more, "more row")))
 	}
 	return t.rows
 }
@@ -265,12 +265,12 @@ func (s *sides) pair(p pair, at [2]string, under [2]stem, labels int) {
 	case !deep && ofAKind(want.v, got.v) && (keyed(want.v) || !fits):
 		open()
 	case fits:
-		s.add(true, at[wantSide]+want.name(labels)+look.good.Render(show(want.v)),
-			at[gotSide]+got.name(labels)+look.wanting.Render(show(got.v)))
+		s.add(true, at[wantSide]+want.name(labels)+Success.Render(show(want.v)),
+			at[gotSide]+got.name(labels)+Warning.Render(show(got.v)))
 	case !deep && (!leaf(want.v) || !leaf(got.v)):
 		s.together([2][]string{
-			s.whole(want.v, at[wantSide], want.name(labels), under[wantSide], look.good),
-			s.whole(got.v, at[gotSide], got.name(labels), under[gotSide], look.wanting),
+			s.whole(want.v, at[wantSide], want.name(labels), under[wantSide], Success),
+			s.whole(got.v, at[gotSide], got.name(labels), under[gotSide], Warning),
 		})
 	default:
 		s.shortened(p, at, under, labels)
@@ -289,11 +289,11 @@ func (s *sides) shortened(p pair, at [2]string, under [2]stem, labels int) {
 	want, got := spelled(p.of[wantSide].v), spelled(p.of[gotSide].v)
 	first := differ(want, got)
 	from := startOf(first, room)
-	s.add(true, names[wantSide]+look.good.Render(slide(want, from, room)),
-		names[gotSide]+look.wanting.Render(slide(got, from, room)))
+	s.add(true, names[wantSide]+Success.Render(slide(want, from, room)),
+		names[gotSide]+Warning.Render(slide(got, from, room)))
 	var marks [2]string
 	for side := range marks {
-		marks[side] = pad(under[side].lines, width(names[side])+first-from) + look.quiet.Render("^")
+		marks[side] = pad(under[side].lines, width(names[side])+first-from) + Muted.Render("^")
 	}
 	s.add(false, marks[wantSide], marks[gotSide])
 }

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -93,7 +94,7 @@ func (v *sourceView) Render(w, h int, s *source, t *travel) []string {
 	if v.mark > 0 {
 		at = v.mark
 	}
-	digits := len(itoa(len(s.lines)))
+	digits := len(strconv.Itoa(len(s.lines)))
 	v.follow(at, at-1, len(s.lines), h)
 	now, room := t.held(s), w-digits-4
 	var out []string
@@ -106,9 +107,9 @@ func (v *sourceView) Render(w, h int, s *source, t *travel) []string {
 			}
 		}
 		if i+1 == at {
-			text = over(look.marked, look.current.Render(hereGlyph+" "+right(itoa(i+1), digits))+"  "+fit(text, room))
+			text = over(CurrentLine, Current.Render(hereGlyph+" "+right(strconv.Itoa(i+1), digits))+"  "+fit(text, room))
 		} else {
-			text = "  " + look.quiet.Render(right(itoa(i+1), digits)) + "  " + text
+			text = "  " + Muted.Render(right(strconv.Itoa(i+1), digits)) + "  " + text
 		}
 		out = append(out, text)
 	}

@@ -6,52 +6,54 @@ import (
 	"charm.land/lipgloss/v2"
 )
 
-// look is the styles, named by what they mean; none of them is the only bearer of a meaning. Their colours are inks,
-// which the theme makes fit the terminal.
-var look = struct {
-	title, focus, chosen, marked, quiet, line, key, likely, notice lipgloss.Style
-	found                                                          lipgloss.Style
-	good, wanting, trouble, unsure                                 lipgloss.Style
-	current, arrow, added, changed, removed                        lipgloss.Style
-	code, keyword, literal, comment                                lipgloss.Style
-	variable, pstate, depot, operation, partitioner                lipgloss.Style
-	keys                                                           []lipgloss.Style // of a run, one after the other
-}{
-	title:  lipgloss.NewStyle().Bold(true),
-	focus:  inked(inkFocus).Bold(true),
-	chosen: lipgloss.NewStyle().Bold(true),
-	marked: lipgloss.NewStyle().Background(inkMarked),
-	quiet:  inked(inkQuiet),
-	line:   inked(inkLine),
-	key:    inked(inkHere),
-	likely: inked(inkHere).Bold(true),
-	notice: lipgloss.NewStyle().Bold(true),
-	found:  inked(inkWanting).Underline(true),
+// Styles are named after their meaning, and a style is never the only way in which a meaning is shown. Their colours
+// are inks: placeholders that a Theme replaces.
+var (
+	Title       = lipgloss.NewStyle().Bold(true)            // headings
+	Focused     = inked(inkFocus).Bold(true)                // the title of the pane that has the focus
+	Selected    = lipgloss.NewStyle().Bold(true)            // the text under the cursor
+	CurrentLine = lipgloss.NewStyle().Background(inkMarked) // the background of the current line
+	Muted       = inked(inkQuiet)                           // secondary text
+	Border      = inked(inkLine)                            // borders, rules and the lines of trees
+	Key         = inked(inkHere)                            // a key that the user can press
+	Suggested   = inked(inkHere).Bold(true)                 // the suggested next action
+	Notice      = lipgloss.NewStyle().Bold(true)            // a message to the user
+	Matched     = inked(inkWanting).Underline(true)         // a match of a search
 
-	good:    inked(inkGood),
-	wanting: inked(inkWanting),
-	trouble: inked(inkTrouble),
-	unsure:  inked(inkMoves),
+	Success = inked(inkGood)    // passed, healthy or expected
+	Warning = inked(inkWanting) // not yet correct, or in progress
+	Failure = inked(inkTrouble) // failed
+	Unknown = inked(inkMoves)   // could not be determined
 
-	current: inked(inkHere).Bold(true),
-	arrow:   inked(inkMoves),
-	added:   inked(inkGood).Bold(true),
-	changed: inked(inkWanting).Bold(true),
-	removed: inked(inkTrouble).Strikethrough(true),
+	Current = inked(inkHere).Bold(true)             // the marker of the current row or position
+	Arrow   = inked(inkMoves)                       // messages between tasks
+	Added   = inked(inkGood).Bold(true)             // a new value
+	Changed = inked(inkWanting).Bold(true)          // a modified value
+	Removed = inked(inkTrouble).Strikethrough(true) // a deleted value
 
-	code:    inked(inkCode),
-	keyword: inked(inkKeyword),
-	literal: inked(inkLiteral),
-	comment: inked(inkQuiet),
+	Code = inked(inkCode) // code within text
 
-	variable:    inked(inkVariable),
-	pstate:      inked(inkPState),
-	depot:       inked(inkDepot),
-	operation:   inked(inkOperation),
-	partitioner: inked(inkPartitioner),
+	// KeyPalette holds the colours that are assigned in turn to the partitioning keys of a run.
+	KeyPalette = inkedAll(215, 176, 79, 141, 149, 211, 111, 222)
+)
 
-	keys: inkedAll(215, 176, 79, 141, 149, 211, 111, 222),
-}
+// Styles for syntax highlighting.
+var (
+	keywordStyle     = inked(inkKeyword)
+	literalStyle     = inked(inkLiteral)
+	commentStyle     = inked(inkQuiet)
+	variableStyle    = inked(inkVariable)
+	pstateStyle      = inked(inkPState)
+	depotStyle       = inked(inkDepot)
+	operationStyle   = inked(inkOperation)
+	partitionerStyle = inked(inkPartitioner)
+)
+
+// Inks for callers that build an ansi.Style themselves.
+const (
+	AccentInk = inkHere // the colour of Key and Current
+	CodeInk   = inkCode // the colour of Code
+)
 
 func inked(c ink) lipgloss.Style { return lipgloss.NewStyle().Foreground(c) }
 

@@ -16,11 +16,11 @@ type sign struct {
 func (s sign) String() string { return s.style.Render(s.glyph + " " + s.word) }
 
 var statusSigns = map[grade.Status]sign{
-	workshop.Passed:     {"✓", "passed", look.good},
-	workshop.NotYet:     {"•", "not yet", look.wanting},
-	workshop.NotStarted: {"○", "not started", look.quiet},
-	workshop.Skipped:    {"↷", "skipped", look.quiet},
-	grade.CouldNotJudge: {"?", "could not be graded", look.unsure},
+	workshop.Passed:     {"✓", "passed", Success},
+	workshop.NotYet:     {"•", "not yet", Warning},
+	workshop.NotStarted: {"○", "not started", Muted},
+	workshop.Skipped:    {"↷", "skipped", Muted},
+	grade.CouldNotJudge: {"?", "could not be graded", Unknown},
 }
 
 func statusSign(s grade.Status) sign {
@@ -35,23 +35,23 @@ func StatusGlyph(s grade.Status) string { return statusSign(s).glyph }
 
 // legend is the glyphs that stand without their word, for the help.
 var legend = []sign{
-	{hereGlyph, "the selected row, or where the current journal entry happened", look.current},
-	{wasGlyph, "where the current entry happened, if a different row is selected", look.current},
-	{"└▶", "a hop to this task", look.arrow},
-	{stayGlyph, "a hop to the same task", look.arrow},
-	{comesGlyph, "a record appended by a client", look.arrow},
-	{waitGlyph, "events queued for the task", look.arrow},
-	{"━", "load: the task's event count relative to the other tasks", look.quiet},
-	{rowGlyph, "rows buffered in a join or a group", look.arrow},
-	{"▰", "microbatch progress: running, committing, complete", look.arrow},
-	{changeGlyph, "old value → new value", look.changed},
-	{"✓", "a processed record", look.good},
-	{"✗", "a failed record (✗3: failed three times)", look.trouble},
-	{skipGlyph, "a failed record that was skipped", look.quiet},
-	{differGlyph, "the expected and actual values differ", look.changed},
-	{moreGlyph, "the line continues to the right", look.quiet},
-	{belowGlyph, "more below (j or page down)", look.key},
-	{aboveGlyph, "more above (k or page up)", look.key},
+	{hereGlyph, "the selected row, or where the current journal entry happened", Current},
+	{wasGlyph, "where the current entry happened, if a different row is selected", Current},
+	{"└▶", "a hop to this task", Arrow},
+	{stayGlyph, "a hop to the same task", Arrow},
+	{comesGlyph, "a record appended by a client", Arrow},
+	{waitGlyph, "events queued for the task", Arrow},
+	{"━", "load: the task's event count relative to the other tasks", Muted},
+	{rowGlyph, "rows buffered in a join or a group", Arrow},
+	{"▰", "microbatch progress: running, committing, complete", Arrow},
+	{changeGlyph, "old value → new value", Changed},
+	{"✓", "a processed record", Success},
+	{"✗", "a failed record (✗3: failed three times)", Failure},
+	{skipGlyph, "a failed record that was skipped", Muted},
+	{differGlyph, "the expected and actual values differ", Changed},
+	{moreGlyph, "the line continues to the right", Muted},
+	{belowGlyph, "more below (j or page down)", Key},
+	{aboveGlyph, "more above (k or page up)", Key},
 }
 
 // statusOrder is the statuses in the order of the help.

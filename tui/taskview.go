@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
@@ -46,21 +47,21 @@ func (v *taskView) Render(w, h int, in taskInfo) []string {
 		in.run = in.runThere
 	}
 	if in.run != "" {
-		lines = append(lines, indent(wrap(in.run, w-7), look.quiet.Render("Run    "))...)
+		lines = append(lines, indent(wrap(in.run, w-7), Muted.Render("Run    "))...)
 	}
-	lines = append(lines, indent(wrap(hintLine(in), w-7), look.quiet.Render("Hints  "))...)
+	lines = append(lines, indent(wrap(hintLine(in), w-7), Muted.Render("Hints  "))...)
 	return v.text(lines, w, h)
 }
 
 // fileLines say where the file is and how it is edited.
 func fileLines(in taskInfo, w int) []string {
-	path := look.code
+	path := Code
 	if in.link != "" {
 		path = path.Hyperlink(in.link)
 	}
 	var lines []string
 	for i, l := range wrap(in.path, w-7) {
-		lead := look.quiet.Render("File   ")
+		lead := Muted.Render("File   ")
 		if i > 0 {
 			lead = spaces(7)
 		}
@@ -78,9 +79,9 @@ func hintLine(in taskInfo) string {
 	case in.hints == 0:
 		return "None. Press s to see the solution."
 	case in.seen == 0:
-		return "Press h for the first of " + itoa(in.hints) + "."
+		return "Press h for the first of " + strconv.Itoa(in.hints) + "."
 	case in.seen < in.hints:
-		return itoa(in.seen) + " of " + itoa(in.hints) + " shown. Press h for the next one."
+		return strconv.Itoa(in.seen) + " of " + strconv.Itoa(in.hints) + " shown. Press h for the next one."
 	}
-	return "All " + itoa(in.hints) + " shown. Press h to reread them, or s for the solution."
+	return "All " + strconv.Itoa(in.hints) + " shown. Press h to reread them, or s for the solution."
 }

@@ -1,6 +1,9 @@
 package tui
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // What is typed in the workshop folder names the one that there is, in words that a shell takes.
 func TestTaskNamesTheFolder(t *testing.T) {
@@ -18,4 +21,31 @@ func TestTaskNamesTheFolder(t *testing.T) {
 	h := newHarness(t, 120, 36)
 	h.shop.f.Dir = "/srv/course"
 	h.open("three-nodes").has("cd /srv/course", "ramaworkshop cluster up --nodes 3")
+}
+
+// Nothing of the code in any task is cut beside the other panes, and no word of it is lost.
+func TestTasksFitTheirPane(t *testing.T) {
+	words := func(s string) string {
+		s = strings.NewReplacer("\\\n", " ", "//", " ").Replace(s)
+		return strings.Join(strings.Fields(s), " ")
+	}
+	h := newHarness(t, 120, 36)
+	for _, e := range h.shop.f.Catalog.Exercises {
+		h.open(e.ID)
+		w := h.focused().w - 2
+		for _, p := range takeApart(e.Task) {
+			if !p.fenced {
+				continue
+			}
+			folded := foldCode(p.text, w-2, p.lang == "go")
+			if words(folded) != words(p.text) {
+				t.Errorf("%s: %s\nbecame\n%s", e.ID, p.text, folded)
+			}
+			for _, l := range strings.Split(folded, "\n") {
+				if width(l) > w-2 && !strokes.MatchString(p.text) {
+					t.Errorf("%s: %q is cut in %d cells", e.ID, l, w-2)
+				}
+			}
+		}
+	}
 }

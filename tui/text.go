@@ -2,7 +2,6 @@ package tui
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -10,8 +9,6 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/x/ansi"
 )
-
-// Texts are styled strings of one line; widths are in cells of the terminal.
 
 func width(s string) int { return ansi.StringWidth(s) }
 
@@ -156,8 +153,6 @@ func trimRight(s string) string {
 	return ansi.Truncate(s, n, "")
 }
 
-func itoa(n int) string { return strconv.Itoa(n) }
-
 // window takes w cells of a line from cell x on; a sign at the end says that it goes on.
 func window(s string, x, w int) string {
 	n := width(s)
@@ -167,7 +162,7 @@ func window(s string, x, w int) string {
 	if n-x <= w {
 		return ansi.Cut(s, x, n)
 	}
-	return ansi.Cut(s, x, x+w-1) + look.quiet.Render(moreGlyph)
+	return ansi.Cut(s, x, x+w-1) + Muted.Render(moreGlyph)
 }
 
 // cutLeft drops the first n cells of a line.
@@ -202,14 +197,14 @@ func capital(s string) string {
 }
 
 // framed draws a border with a title around lines.
-func framed(title string, lines []string, r rect) []string {
-	title = cut(title, r.w-6)
-	top, side := look.quiet.Render(" "+rule(r.w-width(title)-5)+"┐"), look.quiet.Render("│")
-	out := []string{look.quiet.Render("┌─ ") + look.title.Render(title) + top}
-	for _, l := range box(lines, r.w-4, r.h-2) {
+func framed(title string, lines []string, w, h int) []string {
+	title = cut(title, w-6)
+	top, side := Muted.Render(" "+rule(w-width(title)-5)+"┐"), Muted.Render("│")
+	out := []string{Muted.Render("┌─ ") + Title.Render(title) + top}
+	for _, l := range box(lines, w-4, h-2) {
 		out = append(out, side+" "+l+" "+side)
 	}
-	return append(out, look.quiet.Render("└"+rule(r.w-2)+"┘"))
+	return append(out, Muted.Render("└"+rule(w-2)+"┘"))
 }
 
 // proseWidth is as wide as lines of text get: longer ones are hard to read.

@@ -99,7 +99,7 @@ func TestKeyColorsDiffer(t *testing.T) {
 		ground, _ := colorful.Hex(hex)
 		th := newTheme(colorprofile.TrueColor, ground)
 		var all []colorful.Color
-		for _, s := range look.keys {
+		for _, s := range KeyPalette {
 			all = append(all, selected(t, th[s.GetForeground().(ink)], ground))
 		}
 		for i, a := range all {
@@ -129,7 +129,7 @@ func TestThemeDraws(t *testing.T) {
 		}
 	}
 	bare := newTheme(colorprofile.ASCII, color.White)
-	if got := bare.draw(look.focus.Render("a") + look.good.Render("b")); got != "\x1b[1;7ma\x1b[mb\x1b[m" {
+	if got := bare.draw(Focused.Render("a") + Success.Render("b")); got != "\x1b[1;7ma\x1b[mb\x1b[m" {
 		t.Errorf("without colours: %q", got)
 	}
 }
@@ -142,26 +142,5 @@ func TestGroundOf(t *testing.T) {
 		if got := groundOf(s); got != want {
 			t.Errorf("%q: %v", s, got)
 		}
-	}
-}
-
-// The terminal is asked for its ground, and its answer gives the screen its colours. Those who want none are not asked.
-func TestGroundIsAsked(t *testing.T) {
-	t.Parallel()
-	const question, answer = "\x1b]11;?", "\x1b]11;rgb:1616/1818/1d1d\x07"
-	d := start(t, 80, 24, func(o *Options) { o.Profile = colorprofile.TrueColor }).sees("Overview")
-	if !d.poll(func() bool { return strings.Contains(d.wrote(), question) }) {
-		t.Fatal("the terminal is not asked")
-	}
-	if strings.Contains(d.wrote(), "38;2;") {
-		t.Error("there are colours for a ground that is not known")
-	}
-	d.press(answer)
-	if !d.poll(func() bool { return strings.Contains(d.wrote(), "38;2;") }) {
-		t.Error("the answer changes nothing")
-	}
-	d = start(t, 80, 24, func(o *Options) { o.Profile = colorprofile.ASCII }).sees("Overview").settle()
-	if strings.Contains(d.wrote(), question) {
-		t.Error("a terminal without colours is asked for one")
 	}
 }

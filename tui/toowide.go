@@ -2,9 +2,9 @@ package tui
 
 import "github.com/charmbracelet/x/ansi"
 
-// TooWide returns the lines of a text of the course that are wider than a screen of 80 cells: lines of code, pictures
+// OverwideLines returns the lines of a text of the course that are wider than a screen of 80 cells: lines of code, pictures
 // and tables, which cannot be broken.
-func TooWide(text string) (out []string) {
+func OverwideLines(text string) (out []string) {
 	m := markdown{asWritten: true}
 	for _, l := range m.Render(text, proseWidth) {
 		if width(l) > proseWidth {

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"strconv"
 	"strings"
 	"sync"
 
@@ -134,7 +135,7 @@ func (s *said) render(w int) []string {
 	case SaidNote:
 		var out []string
 		for _, l := range wrap(clean(s.Text), w) {
-			out = append(out, look.quiet.Render(l))
+			out = append(out, Muted.Render(l))
 		}
 		return out
 	}
@@ -150,7 +151,7 @@ func shortened(line string, size, w int) []string {
 	text := line[:min(len(line), mostShown)]
 	rows := wrap(clean(strings.ToValidUTF8(text, "")), w)
 	if len(rows) > lineRows {
-		rows = append(rows[:lineRows-1:lineRows-1], look.quiet.Render("… "+itoa(size)+" bytes total"))
+		rows = append(rows[:lineRows-1:lineRows-1], Muted.Render("… "+strconv.Itoa(size)+" bytes total"))
 	}
 	return rows
 }
@@ -168,7 +169,7 @@ func typedLines(text string, w int) (out []string) {
 		out = append(out, indent(atMost(wrap(l, w-2), lineRows, w-2), promptAt(i))...)
 	}
 	if more > 1 {
-		out = append(out, look.quiet.Render(". … "+itoa(more)+" more lines"))
+		out = append(out, Muted.Render(". … "+strconv.Itoa(more)+" more lines"))
 	}
 	return out
 }
@@ -189,11 +190,11 @@ func valueLines(v any, w int) []string {
 		return shortened(line, size, w)
 	}
 	left := valueBytes
-	t := tree{w: w, at: -1}
+	t := tree{w: w}
 	t.root(value.Unmarked(value.Beginning(v, &left)))
 	rows := t.rows
 	if len(rows) > valueRows || left <= 0 {
-		rows = append(rows[:min(len(rows), valueRows)], look.quiet.Render("… truncated"))
+		rows = append(rows[:min(len(rows), valueRows)], Muted.Render("… truncated"))
 	}
 	return rows
 }
@@ -232,7 +233,7 @@ func pointed(l string, at int, wrong string, w int) []string {
 		told = append([]string{spaces(at) + "^"}, indent(wrap(wrong, w-2), "  ")...)
 	}
 	for _, row := range told {
-		out = append(out, look.wanting.Render(row))
+		out = append(out, Warning.Render(row))
 	}
 	return out
 }

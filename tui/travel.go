@@ -134,12 +134,12 @@ func (t *travel) position() string {
 	case e == nil:
 		return fmt.Sprintf("start of the run · %s", entriesCount(len(t.story)))
 	}
-	s := "entry " + itoa(t.n)
+	s := "entry " + strconv.Itoa(t.n)
 	if !t.covered {
-		s += " of " + itoa(len(t.story))
+		s += " of " + strconv.Itoa(len(t.story))
 	}
 	if hasTask(e) {
-		s += " · task " + itoa(e.Task)
+		s += " · task " + strconv.Itoa(e.Task)
 	}
 	return s + " · " + e.Kind.String()
 }
@@ -153,7 +153,7 @@ func entriesCount(n int) string {
 	if n == 1 {
 		return "1 entry"
 	}
-	return itoa(n) + " entries"
+	return strconv.Itoa(n) + " entries"
 }
 
 // module is the part of the fold that belongs to the module of that name; without it, that of

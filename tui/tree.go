@@ -3,6 +3,7 @@ package tui
 import (
 	"iter"
 	"slices"
+	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -39,9 +40,9 @@ func (s stem) row(last bool) (at string, under stem) {
 	case !s.inner:
 		return "", stem{inner: true}
 	case last:
-		return s.lines + look.line.Render("└─ "), stem{s.lines + "   ", true}
+		return s.lines + Border.Render("└─ "), stem{s.lines + "   ", true}
 	}
-	return s.lines + look.line.Render("├─ "), stem{s.lines + look.line.Render("│") + "  ", true}
+	return s.lines + Border.Render("├─ "), stem{s.lines + Border.Render("│") + "  ", true}
 }
 
 // element is a part of a collection: what stands before it, and itself.
@@ -77,6 +78,11 @@ func (e element) line(labels int) string {
 		return e.called()
 	}
 	return e.name(labels) + e.shown()
+}
+
+// EntryLine formats a map entry on one line, as a Tree does. The key is padded to keyWidth cells.
+func EntryLine(key, v any, keyWidth int) string {
+	return element{label: show(key), v: v}.line(keyWidth)
 }
 
 // shown is the value of an element.
@@ -138,7 +144,7 @@ func elements(v any) iter.Seq[element] {
 		case *value.List:
 			i := int64(0)
 			for e := range v.All() {
-				if !yield(element{key: i, label: itoa(int(i)), v: e, fixed: true}) {
+				if !yield(element{key: i, label: strconv.Itoa(int(i)), v: e, fixed: true}) {
 					return
 				}
 				i++
@@ -181,7 +187,7 @@ func elementAt(v, key any) (e element, ok bool) {
 		}
 	case *value.List:
 		if i, ok := key.(int64); ok && i >= 0 && i < int64(v.Len()) {
-			return element{key: i, label: itoa(int(i)), v: v.At(int(i)), fixed: true}, true
+			return element{key: i, label: strconv.Itoa(int(i)), v: v.At(int(i)), fixed: true}, true
 		}
 	case *value.Record:
 		for e := range elements(v) {
@@ -224,6 +230,7 @@ func lastElements(v any, n int) []element {
 
 // root draws what a task holds.
 func (t *tree) root(v any) {
+	t.at = -1
 	var path []any
 	if t.write != nil {
 		path = t.write.Path
@@ -244,7 +251,7 @@ func (t *tree) root(v any) {
 func (t *tree) row(lit bool, text string) {
 	gutter := t.gutter
 	if lit {
-		gutter = look.current.Render(hereGlyph) + " "
+		gutter = Current.Render(hereGlyph) + " "
 		t.at = len(t.rows)
 	}
 	t.rows, t.paths = append(t.rows, gutter+text), append(t.paths, slices.Clone(t.path))
@@ -272,7 +279,7 @@ func (t *tree) collection(v any, path []any, lit bool, s stem) {
 	for i, e := range es {
 		if i == gap {
 			at, _ := s.row(false)
-			t.row(false, at+look.quiet.Render("… "+itoa(length(v)-len(es))+" more"+t.howAll))
+			t.row(false, at+Muted.Render("… "+strconv.Itoa(length(v)-len(es))+" more"+t.howAll))
 		}
 		at, under := s.row(i == len(es)-1)
 		t.element(e, path, i == on, at, under, labels)
@@ -337,15 +344,15 @@ func (t *tree) element(e element, path []any, lit bool, at string, under stem, l
 func (t *tree) written(name string, e *journal.Entry) {
 	switch {
 	case e.Removed:
-		name += "removed, was " + over(look.removed, t.keys.show(e.Old))
+		name += "removed, was " + over(Removed, t.keys.show(e.Old))
 	case e.Container == journal.InSet && e.Old != nil:
-		name += look.quiet.Render("  already present")
+		name += Muted.Render("  already present")
 	case e.Container == journal.InSet:
-		name += look.added.Render("  + new")
+		name += Added.Render("  + new")
 	case e.Old == nil:
-		name += look.quiet.Render("nil "+changeGlyph+" ") + over(look.added, t.keys.show(e.New))
+		name += Muted.Render("nil "+changeGlyph+" ") + over(Added, t.keys.show(e.New))
 	default:
-		name += t.keys.show(e.Old) + look.quiet.Render(" "+changeGlyph+" ") + over(look.changed, t.keys.show(e.New))
+		name += t.keys.show(e.Old) + Muted.Render(" "+changeGlyph+" ") + over(Changed, t.keys.show(e.New))
 	}
 	t.row(true, name)
 }
@@ -353,7 +360,7 @@ func (t *tree) written(name string, e *journal.Entry) {
 // gone draws the row of what was removed and is in the collection no more.
 func (t *tree) gone(key any, at string) {
 	if t.write.Container == journal.InSet {
-		t.row(true, at+over(look.removed, t.keys.key(key))+"  removed")
+		t.row(true, at+over(Removed, t.keys.key(key))+"  removed")
 		return
 	}
 	t.written(at+element{key: key, label: show(key), keys: t.keys}.name(0), t.write)

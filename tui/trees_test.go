@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // wrongAnswer is a wrong answer of an exercise.
@@ -61,7 +62,7 @@ func treesVerdict() *exercises.Verdict {
 	v.Status = grade.NotYet
 	for _, c := range [][2]string{
 		{`{"a": {"b": [1 2 3], "漢字": 1}, "c": {}}`, `{"a": {"b": [1 3]}, "c": {"d": User{name: "漢字", ids: #{1 2}}}}`},
-		{numbers(200), numbers(200, 7, 70, 170)},
+		{tuitest.Numbers(200), tuitest.Numbers(200, 7, 70, 170)},
 		{`{"k": ["` + strings.Repeat("漢字", 80) + `a"]}`, `{"k": ["` + strings.Repeat("漢字", 80) + `b"]}`},
 	} {
 		v.Checks = append(v.Checks, grade.Check{Name: c[0], Status: grade.NotYet, Want: c[0], Got: c[1]})

@@ -6,11 +6,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Values in lines of text, with nothing cut.
-
-// parts makes the lines of a long text piece by piece, for w cells: nil when there is no piece i.
-type parts func(i, w int) []string
-
 // wholeValue draws a value behind a name with nothing cut: in one row where it fits, else one element in a row.
 func wholeValue(name string, v any, w int) []string {
 	t := wholeTree{w: max(20, w)}
@@ -47,7 +42,7 @@ func (t *wholeTree) draw(name, under string, v any) {
 			t.draw(under, under+"  ", e.key)
 			continue
 		}
-		t.draw(under+look.quiet.Render(e.label+": "), under+"  ", e.v)
+		t.draw(under+Muted.Render(e.label+": "), under+"  ", e.v)
 	}
 }
 

@@ -148,5 +148,5 @@ func (h *held) beside(line, w int, keys *keyColors) string {
 	if s == "" {
 		return ""
 	}
-	return over(look.quiet, s)
+	return over(Muted, s)
 }

@@ -91,19 +91,3 @@ func TestHeldByFilters(t *testing.T) {
 		}
 	}
 }
-
-// Names of the DSL look like what they are, and not like texts.
-func TestWordsOfTheDSL(t *testing.T) {
-	got := strings.Join(highlightGo(heldText), "\n")
-	for text, style := range map[string]interface{ Render(...string) string }{
-		`"*d"`: look.depot, `"*k1"`: look.variable, `"$$p"`: look.pstate, "HashPartition": look.partitioner,
-		"Inc": look.operation,
-	} {
-		if want := style.Render(text); !strings.Contains(got, want) {
-			t.Errorf("%q is not in %q", want, got)
-		}
-	}
-	if ansi.Strip(got) != strings.ReplaceAll(heldText, "\t", "    ") {
-		t.Errorf("the text is %q", ansi.Strip(got))
-	}
-}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
+	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -80,7 +81,7 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 	case a == nil || a.status() == "" && !a.grading:
 		return wrap("Not graded yet. Save the file, or press c.", w), 0, 0
 	case a.status() == "":
-		return []string{look.quiet.Render(a.working())}, 0, 0
+		return []string{Muted.Render(a.working())}, 0, 0
 	}
 	if lines = headline(a, w, goOn); len(lines) > 0 {
 		lines = append(lines, "")
@@ -89,7 +90,7 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 	for i, c := range a.checks() {
 		mark := "  "
 		if i == v.cursor {
-			from, mark = len(lines), look.current.Render(hereGlyph)+" "
+			from, mark = len(lines), Current.Render(hereGlyph)+" "
 		}
 		lines = append(lines, v.checkLines(c, mark, w, a, &hinted)...)
 		if i == v.cursor {
@@ -104,7 +105,7 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 func headline(a *attempt, w int, goOn string) []string {
 	var out []string
 	if a.grading {
-		out = append(out, wrap(look.quiet.Render(patience(a)), w)...)
+		out = append(out, wrap(Muted.Render(patience(a)), w)...)
 	}
 	if say := outcome(a, goOn); say != "" {
 		out = append(out, wrap(say, w)...)
@@ -153,7 +154,7 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 	head := mark + sg.style.Render(sg.glyph+" "+fit(sg.word, len("not yet"))) + "  "
 	name := clean(c.Name)
 	if c.times > 1 {
-		name += look.quiet.Render(" ×" + itoa(c.times))
+		name += Muted.Render(" ×" + strconv.Itoa(c.times))
 	}
 	lines := indent(wrap(name, w-width(head)), head)
 	if c.Status == grade.Passed {
@@ -166,12 +167,12 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 	}
 	if shown.cramped && !*hinted {
 		*hinted = true
-		say := look.quiet.Render("Press ") + look.key.Render("z") + look.quiet.Render(" to compare them as trees.")
+		say := Muted.Render("Press ") + Key.Render("z") + Muted.Render(" to compare them as trees.")
 		lines = append(lines, indent(wrap(say, w-len(lead)), lead)...)
 	}
 	switch {
 	case c.again:
-		lines = append(lines, lead+look.quiet.Render("Same cause as above."))
+		lines = append(lines, lead+Muted.Render("Same cause as above."))
 	case c.Finding != "":
 		lines = append(lines, indent(wrap(clean(c.Finding), w-len(lead)), lead)...)
 	}
@@ -187,23 +188,23 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 func whereFrom(c checks, a *attempt, w int) []string {
 	var out []string
 	if c.At != "" {
-		at := look.code.Render(c.At)
+		at := Code.Render(c.At)
 		if s := a.source.at(c.At); s != "" {
 			at += "  " + s
 		}
 		out = append(out, cut(at, w))
 	}
 	if e := a.story().entry(a.event(c)); e != nil {
-		at := look.quiet.Render(wroteBy(e)) + "  " + look.key.Render("enter") + look.quiet.Render(" to jump")
+		at := Muted.Render(wroteBy(e)) + "  " + Key.Render("enter") + Muted.Render(" to jump")
 		out = append(out, wrap(at, w)...)
 	}
 	return out
 }
 
 func wroteBy(e *journal.Entry) string {
-	verb := "entry " + itoa(int(e.ID))
+	verb := "entry " + strconv.Itoa(int(e.ID))
 	if e.Kind == journal.Write {
 		verb = "written by " + verb
 	}
-	return verb + " on task " + itoa(e.Task)
+	return verb + " on task " + strconv.Itoa(e.Task)
 }

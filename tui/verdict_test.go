@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -34,14 +35,14 @@ func TestVerdictOrder(t *testing.T) {
     Same cause as above.
 
   ✓ passed   first`
-	if got := plainLines(v.Render(60, 10, a, "")); got != want {
+	if got := tuitest.PlainLines(v.Render(60, 10, a, "")); got != want {
 		t.Errorf("got\n%s", got)
 	}
-	if a.summary(); !strings.Contains(plainLines([]string{a.summary()}), "1 of 3 checks passed") {
+	if a.summary(); !strings.Contains(tuitest.PlainLines([]string{a.summary()}), "1 of 3 checks passed") {
 		t.Errorf("got %q", a.summary())
 	}
 	one := attemptAt("", nil, grade.Check{Name: "first", Status: grade.NotYet, Code: "x"})
-	if got := plainLines([]string{one.summary()}); got != "• not yet · 0 of 1 check passed" {
+	if got := tuitest.PlainLines([]string{one.summary()}); got != "• not yet · 0 of 1 check passed" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -1,0 +1,42 @@
+package tui
+
+import (
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+)
+
+// Charts and the line below the panes show where in the run one is.
+func TestRates(t *testing.T) {
+	t.Parallel()
+	var es []journal.Entry
+	for i := range 2000 {
+		k := journal.Write
+		if i < 1000 {
+			k = journal.Append
+		}
+		es = append(es, journal.Entry{Kind: k, Object: "$$p", Path: []any{"a"}, New: int64(i), Offset: int64(i)})
+	}
+	tr := newTravel(tuitest.Journal(1, es...))
+	tr.goTo(500)
+	r := newRates(tr, 20)
+	for i, want := range []string{"▇▇▇▇┃▇▇▇▇▇▁▁▁▁▁▁▁▁▁▁", "▁▁▁▁┃▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁", "▁▁▁▁┃▁▁▁▁▁▇▇▇▇▇▇▇▇▇▇"} {
+		if got := ansi.Strip(r.all[i].chart(tr.cell(20))); got != want {
+			t.Errorf("%s: got %s, want %s", ratedKinds[i].name, got, want)
+		}
+	}
+	for _, w := range []int{1, 2, 80, 5000} {
+		for _, n := range []int{0, 1, 500, len(tr.whole)} {
+			tr.goTo(n)
+			if got := width(tr.wayLine(w)); got != w {
+				t.Errorf("the line is %d wide, not %d", got, w)
+			}
+		}
+		if a, z := tr.positionOf(0, w), tr.positionOf(w-1, w); w > 1 && (a != 0 || z != len(tr.whole)) {
+			t.Errorf("on %d cells the ends stand for %d and %d", w, a, z)
+		}
+	}
+}

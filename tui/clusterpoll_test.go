@@ -1,0 +1,128 @@
+package tui
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync/atomic"
+	"testing"
+
+	"google.golang.org/grpc"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// fakeNode answers as a node of a cluster.
+type fakeNode struct {
+	api.Service
+	states chan *meta.State
+	nodes  []api.Node
+}
+
+func (n *fakeNode) State(ctx context.Context, _ *api.StateQuery) (*api.Seen, error) {
+	select {
+	case s := <-n.states:
+		return &api.Seen{State: s}, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (n *fakeNode) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) { return n.nodes, nil }
+
+// A node tells each new state; when it goes away, the watch ends and says why.
+func TestWatchNode(t *testing.T) {
+	t.Parallel()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := &fakeNode{states: make(chan *meta.State), nodes: healthy().Nodes}
+	server := grpc.NewServer()
+	api.Register(server, node, func(context.Context, string) error { return nil })
+	served := make(chan struct{})
+	go func() { defer close(served); _ = server.Serve(l) }()
+	sights, ended := make(chan ClusterSight), make(chan error, 1)
+	healths := make(chan map[string]status.Health)
+	go func() {
+		ended <- watchNode(t.Context(), l.Addr().String(), healths, func(s ClusterSight) { sights <- s })
+	}()
+	for version := uint64(1); version <= 3; version++ {
+		node.states <- &meta.State{Version: version}
+		if s := <-sights; s.State.Version != version || len(s.Nodes) != 3 {
+			t.Errorf("after version %d it sees %+v", version, s)
+		}
+	}
+	healths <- map[string]status.Health{"Words": {Silent: "no answer"}}
+	if s := <-sights; s.State.Version != 3 || s.Health["Words"].Silent != "no answer" {
+		t.Errorf("after the workers have told how they are it sees %+v", s)
+	}
+	server.Stop()
+	<-served
+	if err := <-ended; !errors.Is(err, api.ErrUnreachable) {
+		t.Errorf("the node is gone, and the watch ends with: %v", err)
+	}
+}
+
+// leaderlessNode is a node of a cluster without a leader: its state changes, but the version does not.
+type leaderlessNode struct {
+	fakeNode
+	state atomic.Pointer[meta.State]
+}
+
+func (n *leaderlessNode) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) {
+	if q.After > 0 {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	return &api.Seen{State: n.state.Load()}, nil
+}
+
+func TestWatchNodeWithoutLeader(t *testing.T) {
+	t.Parallel()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	before := healthy()
+	after := nextSnapshot(before, 1, setWorker(0, meta.Lost, 1, "its node is unavailable"))
+	before.State.Version, after.State.Version = 7, 7
+	node := &leaderlessNode{fakeNode: fakeNode{nodes: []api.Node{{Name: "node1", State: "alive"}}}}
+	node.state.Store(before.State)
+	server := grpc.NewServer()
+	api.Register(server, node, func(context.Context, string) error { return nil })
+	go func() { _ = server.Serve(l) }()
+	defer server.Stop()
+
+	ctx, cancel := context.WithTimeout(t.Context(), suite.Patience)
+	defer cancel()
+	lost := false
+	err = watchNode(ctx, l.Addr().String(), nil, func(s ClusterSight) {
+		node.state.Store(after.State)
+		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == meta.Lost; lost {
+			cancel()
+		}
+	})
+	if !lost {
+		t.Errorf("the lost worker was never shown: %v", err)
+	}
+}
+
+// A folder without a cluster has none, and says so at once.
+func TestFolderWithoutCluster(t *testing.T) {
+	f := folderCluster{dir: t.TempDir()}
+	if f.Here() {
+		t.Error("a cluster is found where there is none")
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	f.Watch(ctx, func(s ClusterSight) {
+		if !errors.Is(s.Gone, errNoCluster) {
+			t.Errorf("it sees %+v", s)
+		}
+		cancel()
+	})
+}

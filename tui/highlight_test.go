@@ -1,0 +1,31 @@
+package tui
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+)
+
+// Names of the DSL look like what they are, and not like texts.
+func TestWordsOfTheDSL(t *testing.T) {
+	got := strings.Join(highlightGo(dslText), "\n")
+	for text, style := range map[string]interface{ Render(...string) string }{
+		`"*d"`: depotStyle, `"*k1"`: variableStyle, `"$$p"`: pstateStyle, "HashPartition": partitionerStyle,
+		"Inc": operationStyle,
+	} {
+		if want := style.Render(text); !strings.Contains(got, want) {
+			t.Errorf("%q is not in %q", want, got)
+		}
+	}
+	if ansi.Strip(got) != strings.ReplaceAll(dslText, "\t", "    ") {
+		t.Errorf("the text is %q", ansi.Strip(got))
+	}
+}
+
+const dslText = `s.Source("*d", Keys("*k1", "*k2"),
+	HashPartition("*k1"),
+	LocalSelect("$$p", Key("*k1")).Out("*n"),
+	HashPartition("*k2"),
+	LocalTransform("$$p", Key("*k2"), Term(ops.Inc)),
+)`

@@ -1,0 +1,107 @@
+// Package tuitest provides helpers and fixtures that the tests of tui and its subpackages share. It imports none of
+// these packages.
+package tuitest
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+)
+
+// PlainLines joins lines after removing their styles and trailing spaces.
+func PlainLines(lines []string) string {
+	out := make([]string, len(lines))
+	for i, l := range lines {
+		out[i] = strings.TrimRight(ansi.Strip(l), " ")
+	}
+	return strings.Join(out, "\n")
+}
+
+// Journal returns the journal of a module "M", with the depot *d and the PState $$p: its launch, followed by es.
+func Journal(tasks int, es ...journal.Entry) []*journal.Entry {
+	r := journal.NewRecorder(0, nil)
+	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: tasks, Partition: 1, Vals: []any{"*d", "$$p"}})
+	for _, e := range es {
+		e.Module = "M"
+		r.Add(e)
+	}
+	return r.Entries()
+}
+
+// Clicks returns a journal in which n records are appended, starting on the last task. A print follows each append.
+func Clicks(tasks, n int) []*journal.Entry {
+	r := journal.NewRecorder(0, nil)
+	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: tasks, Partition: 1, Vals: []any{"*clicks"}})
+	for i := range n {
+		r.Add(journal.Entry{
+			Kind: journal.Append, Module: "M", Task: tasks - 1 - i%tasks,
+			Object: "*clicks", Offset: int64(i / tasks), New: "x",
+		})
+		r.Add(journal.Entry{Kind: journal.Print, Text: "line " + strconv.Itoa(i) + "\n"})
+	}
+	return r.Entries()
+}
+
+// Numbers formats a list of the integers from 0 to n-1, omitting those in without.
+func Numbers(n int, without ...int) string {
+	var out []string
+	for i := range n {
+		for _, w := range without {
+			if i == w {
+				i = -1
+			}
+		}
+		if i >= 0 {
+			out = append(out, strconv.Itoa(i))
+		}
+	}
+	return "[" + strings.Join(out, " ") + "]"
+}
+
+// Clock returns the local time s seconds after 09:00 on a fixed day.
+func Clock(s int) time.Time { return time.Date(2026, 1, 2, 9, 0, s, 0, time.Local) }
+
+// Cluster returns the nodes and the state of a healthy three-node cluster that runs the module "Words" on two workers.
+func Cluster() ([]api.Node, *meta.State) {
+	state := &meta.State{Cluster: "one", Version: 1}
+	nodes := []api.Node{
+		{Name: "node1", State: "alive", Leader: true, Workers: 1}, {Name: "node2", State: "alive", Workers: 1},
+		{Name: "node3", State: "alive"},
+	}
+	ended := Clock(0).Add(216 * time.Millisecond)
+	state.Log = []meta.Operation{
+		{Number: 1, At: Clock(0), By: "ann", What: "launch", Module: "Words", Ended: &ended},
+	}
+	state.Modules = map[string]*meta.Module{"Words": {
+		Name: "Words", State: meta.Running, Instances: []*meta.Instance{{
+			Number: 1, Tasks: 8, Threads: 3,
+			Workers: []meta.Worker{
+				{Node: "node1", State: meta.Serving, Incarnation: 1},
+				{Node: "node2", State: meta.Serving, Incarnation: 1},
+			},
+			Assignments: []meta.Assignment{{Worker: 0}, {Worker: 1}, {Worker: 0}},
+		}},
+	}}
+	return nodes, state
+}
+
+// NextState returns the next version of a state from Cluster. Its module can be modified without affecting was.
+func NextState(was *meta.State) *meta.State {
+	words := *was.Modules["Words"]
+	words.Instances = nil
+	for _, i := range was.Modules["Words"].Instances {
+		c := *i
+		c.Workers = append([]meta.Worker{}, i.Workers...)
+		words.Instances = append(words.Instances, &c)
+	}
+	state := *was
+	state.Version++
+	state.Modules = map[string]*meta.Module{"Words": &words}
+	return &state
+}

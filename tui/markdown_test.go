@@ -1,0 +1,104 @@
+package tui
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+)
+
+// Code and pictures keep their lines, lists hang, and nothing of a text is lost.
+func TestMarkdown(t *testing.T) {
+	text := "# Title\n\nSome *text* with `code` in it, long enough to be wrapped here.\n\n" +
+		"- an item that is long enough to be wrapped\n- another\n\n2. second\n\n   more of it\n\n" +
+		"The answer is\n42. No list, as it is\n\n```text\n ┌" + strings.Repeat("─", 60) + "┐\n```\n\nend"
+	m := markdown{marks: true}
+	got := tuitest.PlainLines(m.Render(text, 30))
+	want := `Title
+
+Some text with ` + "`code`" + ` in it,
+long enough to be wrapped
+here.
+
+• an item that is long
+  enough to be wrapped
+• another
+
+2. second
+
+   more of it
+
+The answer is 42. No list, as
+it is
+
+   ┌` + strings.Repeat("─", 60) + `┐
+
+end`
+	if got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+// What stands in a text is what is shown, and a quote keeps its line at the left.
+func TestProse(t *testing.T) {
+	text := "# A `*k1` of *some* **size**\n\n\\*no star\\* &lt;b&gt; and <b>tag</b>, 3 < 4, [the page](https://x.org/a)\n\n" +
+		"> a quote that is long enough to be wrapped\n>\n> 3. third\n> 4. fourth\n\n" +
+		"| here | there |\n|---|---|\n| `a \\| b` | long enough to be wrapped |\n\n    <i> code\n"
+	m := markdown{marks: true}
+	got := tuitest.PlainLines(m.Render(text, 30))
+	want := `A ` + "`*k1`" + ` of some size
+
+*no star* <b> and <b>tag</b>,
+3 < 4, the page
+https://x.org/a
+
+│ a quote that is long enough
+│ to be wrapped
+│
+│ 3. third
+│ 4. fourth
+
+ here    │ there
+─────────┼────────────────────
+ ` + "`a | b`" + ` │ long enough to be
+         │ wrapped
+
+<i> code`
+	if got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+// A path breaks behind a slash, a word with a hyphen not at all; styles change nothing about that.
+func TestWrapKeepsWords(t *testing.T) {
+	const path = "~/ramaworkshop/06-todo-app/create-user/main.go"
+	for _, c := range []struct {
+		text string
+		w    int
+		want string
+	}{
+		{path, 34, "~/ramaworkshop/06-todo-app/|create-user/main.go"},
+		{"deploy --source 09-your-own/polls", 26, "deploy --source|09-your-own/polls"},
+		{"a well-known name", 7, "a|well-kn|own|name"},
+	} {
+		for _, s := range []string{c.text, Code.Render(c.text)} {
+			if got := ansi.Strip(strings.Join(wrap(s, c.w), "|")); got != c.want {
+				t.Errorf("%q in %d cells: %s, want %s", s, c.w, got, c.want)
+			}
+		}
+		m := markdown{}
+		if got := ansi.Strip(strings.Join(m.Render("`"+c.text+"`", max(10, c.w)), "|")); c.w > 10 && got != c.want {
+			t.Errorf("as Markdown: %s, want %s", got, c.want)
+		}
+	}
+}
+
+func TestUnicodeSpacesAreShown(t *testing.T) {
+	m := markdown{marks: true}
+	got := tuitest.PlainLines(m.Render("a\u00a0b&nbsp;c\u202fd&thinsp;e `f\u00a0g`\n\n```go\nh\u00a0i\n```", 40))
+	if want := "a b c d e `f g`\n\n  h i"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

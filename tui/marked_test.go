@@ -1,0 +1,26 @@
+package tui
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+)
+
+// A phrase is found across styles and line breaks, and highlighting does not change the text.
+func TestSearch(t *testing.T) {
+	text := []string{"  \x1b[1mone\x1b[m two", "", "    Three four", "one  ONE"}
+	for word, want := range map[string]string{
+		"two  three": "[[{0 6 9} {2 4 9}]]", "one": "[[{0 2 5}] [{3 0 3}] [{3 5 8}]]", "ee four": "[[{2 7 14}]]",
+	} {
+		m := markedWords{word: word}
+		if m.find(text, 80); fmt.Sprint(m.all) != want {
+			t.Errorf("%s is at %v, want %s", word, m.all, want)
+		}
+		for i, l := range m.mark(text, 0, len(text)) {
+			if ansi.Strip(l) != ansi.Strip(text[i]) {
+				t.Errorf("marked, %q is %q", text[i], l)
+			}
+		}
+	}
+}

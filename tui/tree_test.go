@@ -1,0 +1,53 @@
+package tui
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+	"pgregory.net/rapid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// A long collection shows its ends and what was written, with the number of the others, and in order.
+func TestShownElements(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		n := rapid.IntRange(0, 60).Draw(t, "n")
+		var es []any
+		for i := range n {
+			es = append(es, int64(i))
+		}
+		var kvs []any
+		for _, e := range es {
+			kvs = append(kvs, e, e)
+		}
+		v := rapid.SampledFrom([]any{value.NewList(es...), value.NewSet(es...), value.MapOf(kvs...)}).Draw(t, "v")
+		at := int64(rapid.IntRange(-1, 60).Draw(t, "written"))
+		tr := tree{w: 40, write: &journal.Entry{Path: []any{at}, New: int64(1)}}
+		if value.KindOf(v) == value.KindSet {
+			tr.write.Container = journal.InSet
+		}
+		tr.root(v)
+		last, seen, left := int64(-1), 0, 0
+		for i, row := range tr.rows {
+			row = strings.TrimSpace(ansi.Strip(row))
+			if _, err := fmt.Sscanf(row, "… %d more", &left); err == nil {
+				continue
+			}
+			k := tr.paths[i][0].(int64)
+			if seen++; k <= last || !strings.HasPrefix(strings.TrimPrefix(row, "▸ "), fmt.Sprint(k)) {
+				t.Fatalf("%s comes after %d", row, last)
+			}
+			last = k
+		}
+		if seen+left != n || n > longCollection && seen > shownFirst+shownLast+1 {
+			t.Errorf("of %d elements %d are shown, and %d said to be left out", n, seen, left)
+		}
+		if at >= 0 && at < int64(n) != (tr.at >= 0) {
+			t.Errorf("what was written has row %d", tr.at)
+		}
+	})
+}

@@ -1,0 +1,68 @@
+package tui
+
+import (
+	"context"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+)
+
+// WalkDiff calls report for each location at which two values differ, with the formatted keys that lead to it and the
+// formatted values found there. A missing value is reported as "". A collection that exists on only one side is
+// reported as a whole, except for a map or record at the top level, which is reported entry by entry.
+func WalkDiff(was, is any, report func(path []string, was, is string)) {
+	walkDiff(report, was, is, nil)
+}
+
+func walkDiff(report func(path []string, was, is string), was, is any, path []string) {
+	switch {
+	case was != nil && is != nil && ofAKind(was, is):
+		for _, e := range pairs(was, is) {
+			w, g := e.of[wantSide], e.of[gotSide]
+			switch {
+			case e.same:
+			case w == nil && g.bare:
+				report(named(path, g, is), "", inSet)
+			case g == nil && w.bare:
+				report(named(path, w, was), inSet, "")
+			case w == nil:
+				walkDiff(report, nil, g.v, named(path, g, is))
+			case g == nil:
+				walkDiff(report, w.v, nil, named(path, w, was))
+			default:
+				walkDiff(report, w.v, g.v, named(path, w, was))
+			}
+		}
+	case was == nil && len(path) == 0 && keyed(is):
+		for e := range elements(is) {
+			walkDiff(report, nil, e.v, named(path, &e, is))
+		}
+	case is == nil && len(path) == 0 && keyed(was):
+		for e := range elements(was) {
+			walkDiff(report, e.v, nil, named(path, &e, was))
+		}
+	default:
+		if a, b := there(was), there(is); a != b {
+			report(path, a, b)
+		}
+	}
+}
+
+// inSet stands for an element of a set, which has no value beside itself.
+const inSet = "present"
+
+// there is a value in words, "" for none.
+func there(v any) string {
+	if v == nil {
+		return ""
+	}
+	return show(v)
+}
+
+// future runs it again with a fault at an entry, and compares both.
+func (r Ran) future(ctx context.Context, f sched.Fault, at int) (*futures, error) {
+	is, err := r.Repeat.Under(ctx, r.Repeat.with(f))
+	if err != nil {
+		return nil, err
+	}
+	return newFutures(r, is, f, at), nil
+}
