@@ -179,9 +179,9 @@ func (a *attempt) summary() string {
 // working says that it is being graded, and for how long when that is long.
 func (a *attempt) working() string {
 	if a.seconds == 0 {
-		return workGlyph + " grading"
+		return BusyGlyph + " grading"
 	}
-	return workGlyph + " grading · " + strconv.Itoa(a.seconds) + " s"
+	return BusyGlyph + " grading · " + strconv.Itoa(a.seconds) + " s"
 }
 
 // nothingRan says why there is no run to look at.

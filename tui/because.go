@@ -160,11 +160,11 @@ func (s *source) whole(at string) string {
 		case ')':
 			depth--
 			if depth <= 0 && !strings.HasPrefix(text[i+1:], ".") {
-				return oneLine(text[:i+1])
+				return OneLine(text[:i+1])
 			}
 		}
 	}
-	return oneLine(text)
+	return OneLine(text)
 }
 
 // mostTold is how many lines told may have.

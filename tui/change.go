@@ -18,7 +18,7 @@ func (t *tree) long(name string) bool {
 
 // fits reports whether two values have room behind a name.
 func (t *tree) fits(name string, old, now any) bool {
-	return width(name+show(old)+show(now))+3 <= t.w-width(t.gutter)
+	return Width(name+show(old)+show(now))+3 <= t.w-Width(t.gutter)
 }
 
 // changed draws the parts of what was written below its head.
@@ -34,7 +34,7 @@ func (t *tree) changed(head string, under stem) {
 		t.headed(true, head, "")
 		t.below(old, now, under)
 	default:
-		was := Muted.Render("  was ") + cut(t.keys.show(old), t.w/3) + Muted.Render(" "+changeGlyph)
+		was := Muted.Render("  was ") + Truncate(t.keys.show(old), t.w/3) + Muted.Render(" "+ChangeGlyph)
 		t.headed(true, head, was)
 		t.collection(now, nil, false, under)
 	}
@@ -43,14 +43,14 @@ func (t *tree) changed(head string, under stem) {
 
 // headed draws the row above what is drawn in parts: there is room for what is said behind its name.
 func (t *tree) headed(lit bool, head, say string) {
-	t.row(lit, cut(head, t.w-width(t.gutter)-width(say))+say)
+	t.row(lit, Truncate(head, t.w-Width(t.gutter)-Width(say))+say)
 }
 
 // below draws two values that have no room beside each other, the later below the one before.
 func (t *tree) below(old, now any, under stem) {
-	room := t.w - width(t.gutter) - width(under.lines) - 2
-	t.row(false, under.lines+"  "+cut(t.keys.show(old), room))
-	t.row(false, under.lines+Muted.Render(changeGlyph)+" "+over(Changed, cut(t.keys.show(now), room)))
+	room := t.w - Width(t.gutter) - Width(under.lines) - 2
+	t.row(false, under.lines+"  "+Truncate(t.keys.show(old), room))
+	t.row(false, under.lines+Muted.Render(ChangeGlyph)+" "+WithStyle(Changed, Truncate(t.keys.show(now), room)))
 }
 
 // pairs draws the elements of a collection as they were and are. What is the same is left out, except
@@ -62,7 +62,7 @@ func (t *tree) pairs(ps []pair, s stem) {
 		for _, e := range f.of {
 			if e != nil {
 				e.keys = t.keys
-				labels = max(labels, min(width(e.label), mostLabel))
+				labels = max(labels, min(Width(e.label), mostLabel))
 			}
 		}
 	}
@@ -85,14 +85,14 @@ func (t *tree) pair(p pair, at string, under stem, labels int) {
 	}
 	switch {
 	case p.same:
-		t.row(false, cut(at+now.line(labels), t.w-width(t.gutter)))
+		t.row(false, Truncate(at+now.line(labels), t.w-Width(t.gutter)))
 	case old == nil:
 		t.alone(*now, at, under, labels, Added.Render("  + new"))
 	case now == nil:
 		t.alone(*old, at, under, labels, Removed.Render("  removed"))
 	case t.fits(at+now.name(labels), old.v, now.v):
-		arrow := Muted.Render(" " + changeGlyph + " ")
-		t.row(false, at+now.name(labels)+t.keys.show(old.v)+arrow+over(Changed, t.keys.show(now.v)))
+		arrow := Muted.Render(" " + ChangeGlyph + " ")
+		t.row(false, at+now.name(labels)+t.keys.show(old.v)+arrow+WithStyle(Changed, t.keys.show(now.v)))
 	case ofAKind(old.v, now.v):
 		t.headed(false, at+now.head(), "")
 		t.pairs(pairs(old.v, now.v), under)
@@ -105,7 +105,7 @@ func (t *tree) pair(p pair, at string, under stem, labels int) {
 // alone draws an element that came or went, with the word for it.
 func (t *tree) alone(e element, at string, under stem, labels int, say string) {
 	line := at + e.line(labels)
-	if width(line+say) <= t.w-width(t.gutter) || e.bare || leaf(e.v) {
+	if Width(line+say) <= t.w-Width(t.gutter) || e.bare || leaf(e.v) {
 		t.headed(false, line, say)
 		return
 	}

@@ -86,7 +86,7 @@ func TestChangeFits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		old, now := valuetest.Any(3).Draw(t, "old"), valuetest.Any(3).Draw(t, "new")
 		rows := changeOf(old, now, rapid.IntRange(8, 60).Draw(t, "w"))
-		if !strings.Contains(strings.Join(rows, "\n"), hereGlyph) {
+		if !strings.Contains(strings.Join(rows, "\n"), HereGlyph) {
 			t.Fatalf("no row is marked in\n%s", strings.Join(rows, "\n"))
 		}
 	})

@@ -82,7 +82,7 @@ func (r rate) chart(here int) string {
 			after.WriteRune(l)
 		}
 	}
-	return Muted.Render(before.String()) + Current.Render(placeGlyph) + Muted.Render(after.String())
+	return Muted.Render(before.String()) + Current.Render(PositionGlyph) + Muted.Render(after.String())
 }
 
 // cell is the cell of a line of w that stands for the position.
@@ -102,7 +102,7 @@ func (t *travel) positionOf(x, w int) int {
 func (t *travel) wayLine(w int) string {
 	n := t.n * w / max(1, len(t.whole))
 	if n == 0 {
-		return Border.Render(rule(w))
+		return Border.Render(Rule(w))
 	}
-	return Muted.Render(repeat("━", n-1)) + Current.Render("━") + Border.Render(rule(w-n))
+	return Muted.Render(RepeatText("━", n-1)) + Current.Render("━") + Border.Render(Rule(w-n))
 }

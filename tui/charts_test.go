@@ -31,7 +31,7 @@ func TestRates(t *testing.T) {
 	for _, w := range []int{1, 2, 80, 5000} {
 		for _, n := range []int{0, 1, 500, len(tr.whole)} {
 			tr.goTo(n)
-			if got := width(tr.wayLine(w)); got != w {
+			if got := Width(tr.wayLine(w)); got != w {
 				t.Errorf("the line is %d wide, not %d", got, w)
 			}
 		}

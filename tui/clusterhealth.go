@@ -67,7 +67,7 @@ func askWorkers(ctx context.Context, address string, tell func(map[string]status
 }
 
 // escaped makes text from a cluster safe for the screen. Unlike clean, it leaves a trace of each control character.
-func escaped(s string) string { return clean(value.EscapeLines(s)) }
+func escaped(s string) string { return Sanitize(value.EscapeLines(s)) }
 
 // ails are what is wrong with the topologies and the data of a module, a sentence each.
 func ails(m *meta.Module, h status.Health) []string {
@@ -134,11 +134,11 @@ func moving(h status.Health) []string {
 func healthRows(m *meta.Module, h status.Health, w, most int) []string {
 	var rows []string
 	for _, s := range moving(h) {
-		rows = append(rows, indent(wrap(s, w-2), Warning.Render(workGlyph)+" ")...)
+		rows = append(rows, Indent(Wrap(s, w-2), Warning.Render(BusyGlyph)+" ")...)
 	}
 	wrong := ails(m, h)
 	for _, s := range wrong {
-		rows = append(rows, indent(atMost(wrap(s, w-2), most, w-2), Failure.Render("✗ "))...)
+		rows = append(rows, Indent(TruncateLines(Wrap(s, w-2), most, w-2), Failure.Render("✗ "))...)
 	}
 	if len(wrong) > 0 {
 		rows = append(rows, typed("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
@@ -148,7 +148,7 @@ func healthRows(m *meta.Module, h status.Health, w, most int) []string {
 
 // typed is a command, as it is typed in w cells.
 func typed(command string, w int) []string {
-	lines := foldCommand(command, w-2)
+	lines := WrapCommand(command, w-2)
 	for i, l := range lines {
 		lines[i] = "  " + Code.Render(l)
 	}

@@ -49,13 +49,13 @@ func (v *clusterView) other() {
 	default:
 		v.object = v.shown.Nth + 2 // there may be other objects now than when this one was chosen
 	}
-	v.top = 0
+	v.Top = 0
 }
 
 // back shows the cluster itself.
 func (v *clusterView) back() {
 	if v.object > 0 {
-		v.object, v.top = 0, 0
+		v.object, v.Top = 0, 0
 	}
 }
 
@@ -63,25 +63,25 @@ func (v *clusterView) back() {
 const ways = "o next, 7 back to nodes"
 
 // render draws the object.
-func (o *ClusterObject) render(s *scroll, w, h int) []string {
+func (o *ClusterObject) render(s *Scroll, w, h int) []string {
 	title := fmt.Sprintf("%s of %s · %d of %d", value.Escape(o.Name), value.Escape(o.Module), o.Nth+1, o.Of)
 	if o.Name == "" {
 		title = fmt.Sprintf("%s · %d of %d", value.Escape(o.Module), o.Nth+1, o.Of)
 	}
 	var out []string
-	if both := title + " · " + ways; width(both) <= w {
+	if both := title + " · " + ways; Width(both) <= w {
 		out = []string{Muted.Render(both)}
 	} else {
-		out = []string{Muted.Render(cut(title, w)), Muted.Render(cut(ways, w))}
+		out = []string{Muted.Render(Truncate(title, w)), Muted.Render(Truncate(ways, w))}
 	}
 	if o.Err != nil {
-		return append(out, s.view(wrap(capital(escaped(o.Err.Error()))+".", w), w, h-1)...)
+		return append(out, s.Visible(Wrap(Capitalize(escaped(o.Err.Error()))+".", w), w, h-1)...)
 	}
 	if o.Schema != "" {
-		out = append(out, Muted.Render(cut(value.Escape(o.Schema), w)))
+		out = append(out, Muted.Render(Truncate(value.Escape(o.Schema), w)))
 	}
 	h -= len(out)
-	return append(out, s.view(o.lines(w, h), w, h)...)
+	return append(out, s.Visible(o.lines(w, h), w, h)...)
 }
 
 // lines draw the partitions that hold something: as much of each as lets all of them be seen at once, where h is enough
@@ -96,10 +96,10 @@ func (o *ClusterObject) lines(w, h int) []string {
 		if p.empty() && !p.Silent {
 			continue
 		}
-		lines = append(lines, cut(p.head(task), w))
+		lines = append(lines, Truncate(p.head(task), w))
 		rows, more := p.rows(o.Single, most)
 		for _, r := range rows {
-			lines = append(lines, cut("  "+r, w))
+			lines = append(lines, Truncate("  "+r, w))
 		}
 		if more {
 			lines = append(lines, Muted.Render("  … more"))
@@ -132,7 +132,7 @@ func (o *ClusterObject) trees(w, h int) []string {
 		if p.empty() && !p.Silent {
 			continue
 		}
-		rows = append(rows, cut(p.head(task), w))
+		rows = append(rows, Truncate(p.head(task), w))
 		if p.empty() {
 			continue
 		}
@@ -207,7 +207,7 @@ func (p *ClusterPartition) rows(single bool, most int) (rows []string, more bool
 	}
 	es, labels := p.Elems[:min(len(p.Elems), most)], 0
 	for _, e := range es {
-		labels = max(labels, min(width(show(e.Key)), mostLabel))
+		labels = max(labels, min(Width(show(e.Key)), mostLabel))
 	}
 	for _, e := range es {
 		row := EntryLine(e.Key, e.Value, labels)
@@ -241,7 +241,7 @@ func (p *ClusterPartition) fails(w int) []string {
 		} else if r.Why != nil {
 			text += ": " + r.Why.Text
 		}
-		lines = append(lines, indent(wrap(escaped(text), w-4), "  "+Failure.Render("✗ "))...)
+		lines = append(lines, Indent(Wrap(escaped(text), w-4), "  "+Failure.Render("✗ "))...)
 	}
 	return lines
 }

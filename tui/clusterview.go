@@ -22,7 +22,7 @@ import (
 // clusterView shows the cluster of the workshop folder: its nodes, its modules with their workers, which tasks they
 // have and, below, what happened.
 type clusterView struct {
-	scroll
+	Scroll
 	seen *ClusterSight // nil until something was seen
 	id   string        // of the cluster that news are of: another one may come to its place
 	news []clusterNews
@@ -63,15 +63,15 @@ func (v *clusterView) happened() []clusterNews {
 func (v *clusterView) Render(w, h int, where string) []string {
 	switch {
 	case v.shown != nil && v.shown.Module == "":
-		return v.view(v.goneLines(v.shown.Err, where, w), w, h)
+		return v.Visible(v.goneLines(v.shown.Err, where, w), w, h)
 	case v.shown != nil:
-		return v.shown.render(&v.scroll, w, h)
+		return v.shown.render(&v.Scroll, w, h)
 	case v.object > 0:
-		return wrap(workGlyph+" Waiting for the workers to respond. Press 7 to return to the nodes.", w)
+		return Wrap(BusyGlyph+" Waiting for the workers to respond. Press 7 to return to the nodes.", w)
 	case v.seen == nil:
-		return []string{Muted.Render(workGlyph + " connecting to the cluster")}
+		return []string{Muted.Render(BusyGlyph + " connecting to the cluster")}
 	case v.seen.State == nil:
-		return v.view(v.goneLines(v.seen.Gone, where, w), w, h)
+		return v.Visible(v.goneLines(v.seen.Gone, where, w), w, h)
 	}
 	rows := clusterRows(v.seen, w, everyWorker)
 	happened := v.happened()
@@ -104,27 +104,27 @@ func (v *clusterView) Render(w, h int, where string) []string {
 // some are the rows that have room in h lines, the last of which says how many are below.
 func (v *clusterView) some(rows []string, w, h int) []string {
 	if len(rows) <= h {
-		return v.view(rows, w, h)
+		return v.Visible(rows, w, h)
 	}
-	lines := v.view(rows, w, h-1)
+	lines := v.Visible(rows, w, h-1)
 	more := "end of " + plural.Count(len(rows), "line")
-	if n := len(rows) - v.top - (h - 1); n > 0 {
+	if n := len(rows) - v.Top - (h - 1); n > 0 {
 		more = plural.Count(n, "more line") + " · enter to show all"
 	}
-	return append(lines, Muted.Render(cut("… "+more, w)))
+	return append(lines, Muted.Render(Truncate("… "+more, w)))
 }
 
 // goneLines say that there is no cluster to see, and what to do.
 func (v *clusterView) goneLines(why error, where string, w int) []string {
 	if !errors.Is(why, errNoCluster) {
-		return wrap(capital(escaped(why.Error()))+".", w)
+		return Wrap(Capitalize(escaped(why.Error()))+".", w)
 	}
 	say := "The cluster no longer exists."
 	if v.id == "" {
 		say = "There is no cluster yet."
 	}
 	say += " To start one, run this command " + where + ":"
-	return append(append(wrap(say, w), ""), typed("ramaworkshop cluster up", w)...)
+	return append(append(Wrap(say, w), ""), typed("ramaworkshop cluster up", w)...)
 }
 
 // newsLines draw a line of what happened, on as many rows as it needs.
@@ -134,7 +134,7 @@ func newsLines(n clusterNews, w int) []string {
 		lead, style = "✗ ", Failure
 	}
 	at := n.at.Local().Format(time.TimeOnly) + " "
-	return indent(wrap(n.text, w-width(lead+at)), Muted.Render(at)+style.Render(lead))
+	return Indent(Wrap(n.text, w-Width(lead+at)), Muted.Render(at)+style.Render(lead))
 }
 
 const workerRuns = status.Condition(meta.Serving)
@@ -149,9 +149,9 @@ var workerSigns = map[status.Condition]workerSign{
 	status.Unknown:                  {"?", Warning},
 	status.NotResponding:            {"✗", Failure},
 	workerRuns:                      {"●", Success},
-	status.Condition(meta.Starting): {workGlyph, Warning},
-	status.Condition(meta.Prepared): {workGlyph, Warning},
-	status.Condition(meta.Copied):   {workGlyph, Warning},
+	status.Condition(meta.Starting): {BusyGlyph, Warning},
+	status.Condition(meta.Prepared): {BusyGlyph, Warning},
+	status.Condition(meta.Copied):   {BusyGlyph, Warning},
 	status.Condition(meta.Down):     {"✗", Failure},
 	status.Condition(meta.Lost):     {"✗", Failure},
 	status.Condition(meta.Ended):    {"○", Muted},
@@ -171,18 +171,18 @@ const (
 func clusterRows(s *ClusterSight, w int, which listed) []string {
 	names := 0
 	for _, n := range s.Nodes {
-		names = max(names, min(width(value.Escape(n.Name)), w/3))
+		names = max(names, min(Width(value.Escape(n.Name)), w/3))
 	}
 	var rows []string
 	nodes := status.Nodes(s.Nodes)
 	if nodes.NoLeader() {
-		rows = indent(wrap(status.NoLeader, w-2), Failure.Render("✗ "))
+		rows = Indent(Wrap(status.NoLeader, w-2), Failure.Render("✗ "))
 	}
 	for _, n := range nodes {
-		rows = append(rows, cut(nodeRow(n, nodes.Notes(n), names), w))
+		rows = append(rows, Truncate(nodeRow(n, nodes.Notes(n), names), w))
 	}
 	if s.Page != "" {
-		rows = append(rows, wrap("Web UI: "+Code.Render(s.Page), w)...)
+		rows = append(rows, Wrap("Web UI: "+Code.Render(s.Page), w)...)
 	}
 	modules := ailingFirst(s)
 	if len(modules) == 0 {
@@ -203,14 +203,14 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 		if i := m.Now(); i != nil {
 			head += Muted.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
 		}
-		rows = append(rows, wrap(head, w)...)
+		rows = append(rows, Wrap(head, w)...)
 		if m.Reason != "" {
-			rows = append(rows, indent(wrap(escaped(m.Reason), w-2), Failure.Render("✗ "))...)
+			rows = append(rows, Indent(Wrap(escaped(m.Reason), w-2), Failure.Render("✗ "))...)
 		}
 		rows = append(rows, healthRows(m, s.Health[m.Name], w, most)...)
 		for _, i := range m.Instances {
 			if len(m.Instances) > 1 {
-				rows = append(rows, Muted.Render(cut(whichOf(m, i), w)))
+				rows = append(rows, Muted.Render(Truncate(whichOf(m, i), w)))
 			}
 			run := 0
 			for n := range i.Workers {
@@ -235,9 +235,9 @@ func nodeRow(n api.Node, notes string, names int) string {
 	if n.State != "alive" {
 		mark = Failure.Render("✗")
 	}
-	row := mark + " " + fit(value.Escape(n.Name), names) + "  " + n.State + notes
+	row := mark + " " + Fit(value.Escape(n.Name), names) + "  " + n.State + notes
 	if n.Workers > 0 {
-		row = pad(row+" ", names+20) + Muted.Render(plural.Count(n.Workers, "worker"))
+		row = Pad(row+" ", names+20) + Muted.Render(plural.Count(n.Workers, "worker"))
 	}
 	return row
 }
@@ -258,15 +258,15 @@ func whichOf(m *meta.Module, i *meta.Instance) string {
 func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []string {
 	worker := i.Workers[n]
 	s := workerSigns[c]
-	row := s.style.Render(s.glyph) + " worker " + strconv.Itoa(n) + "  " + fit(value.Escape(worker.Node), names) + "  " +
-		s.style.Render(pad(string(c), len("starting")))
+	row := s.style.Render(s.glyph) + " worker " + strconv.Itoa(n) + "  " + Fit(value.Escape(worker.Node), names) + "  " +
+		s.style.Render(Pad(string(c), len("starting")))
 	var has []string
 	for t, g := range i.Assignments {
 		if g.Worker == n {
 			has = append(has, "thread "+strconv.Itoa(t)+": "+tasksOf(i, t))
 		}
 	}
-	rows := []string{cut(row, w)}
+	rows := []string{Truncate(row, w)}
 	if len(has) > 0 {
 		leads := "leads "
 		if worker.State != meta.Serving {
@@ -275,14 +275,14 @@ func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []str
 			leads = "hosts "
 		}
 		has[0] = leads + has[0]
-		if text := strings.Join(has, " · "); width(row)+2+width(text) <= w {
+		if text := strings.Join(has, " · "); Width(row)+2+Width(text) <= w {
 			rows = []string{row + "  " + text}
 		} else {
-			rows = append(rows, indent(wrapParts(has, w-4), "    ")...)
+			rows = append(rows, Indent(wrapParts(has, w-4), "    ")...)
 		}
 	}
 	if worker.Reason != "" {
-		rows = append(rows, indent(wrap(escaped(worker.Reason), w-4), "    ")...)
+		rows = append(rows, Indent(Wrap(escaped(worker.Reason), w-4), "    ")...)
 	}
 	return rows
 }
@@ -291,14 +291,14 @@ func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []str
 func wrapParts(parts []string, w int) []string {
 	lines := []string{parts[0]}
 	for _, p := range parts[1:] {
-		if last := &lines[len(lines)-1]; width(*last)+3+width(p) <= w {
+		if last := &lines[len(lines)-1]; Width(*last)+3+Width(p) <= w {
 			*last += " · " + p
 		} else {
 			lines = append(lines, p)
 		}
 	}
 	for i := range lines {
-		lines[i] = cut(lines[i], w)
+		lines[i] = Truncate(lines[i], w)
 	}
 	return lines
 }

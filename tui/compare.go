@@ -20,8 +20,8 @@ func compare(want, got string, w int) []string {
 		}
 	}
 	want, got = flat(want), flat(got)
-	if half := (w - 3) / 2; width(want)+5 <= half && width(got)+4 <= half {
-		return []string{fit(Muted.Render("want ")+Success.Render(want), half) + "   " +
+	if half := (w - 3) / 2; Width(want)+5 <= half && Width(got)+4 <= half {
+		return []string{Fit(Muted.Render("want ")+Success.Render(want), half) + "   " +
 			Muted.Render("got ") + Warning.Render(got)}
 	}
 	room := max(1, w-5)
@@ -32,7 +32,7 @@ func compare(want, got string, w int) []string {
 		Muted.Render("got  ") + Warning.Render(slide(got, from, room)),
 	}
 	if at > 0 {
-		lines = append(lines, spaces(5+at-from)+Muted.Render(differLabel(w-5-(at-from))))
+		lines = append(lines, Spaces(5+at-from)+Muted.Render(differLabel(w-5-(at-from))))
 	}
 	return lines
 }
@@ -44,7 +44,7 @@ func asTrees(want, got string, w int) (a, b any, ok bool) {
 	if err != nil || err2 != nil || want == got || leaf(a) || leaf(b) {
 		return nil, nil, false
 	}
-	long := max(width(want), width(got)) > w-5
+	long := max(Width(want), Width(got)) > w-5
 	switch an, bn, like := nested(a), nested(b), ofAKind(a, b); {
 	case an && bn:
 		ok = like || long
@@ -57,7 +57,7 @@ func asTrees(want, got string, w int) (a, b any, ok bool) {
 }
 
 // flat is a text without line breaks and what would move the cursor.
-func flat(s string) string { return strings.ReplaceAll(clean(s), "\n", " ") }
+func flat(s string) string { return strings.ReplaceAll(Sanitize(s), "\n", " ") }
 
 // startOf is from which cell on a text is shown in w cells, so that a cell of it is well seen.
 func startOf(cell, w int) int {
@@ -85,16 +85,16 @@ func differ(a, b string) int {
 		}
 		n += size
 	}
-	return width(a[:n])
+	return Width(a[:n])
 }
 
 // slide takes w cells of a text from a cell on, with a sign at each end where it goes on.
 func slide(s string, from, w int) string {
 	if from > 0 {
-		if from >= width(s) {
+		if from >= Width(s) {
 			return "…"
 		}
-		s = "…" + cutLeft(s, from+1)
+		s = "…" + DropLeft(s, from+1)
 	}
-	return cut(strings.TrimRight(s, " "), w)
+	return Truncate(strings.TrimRight(s, " "), w)
 }

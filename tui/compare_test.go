@@ -204,10 +204,10 @@ func checkComparison(t interface{ Errorf(string, ...any) }, want, got string, w 
 	for _, l := range lines {
 		l = ansi.Strip(l)
 		plain = append(plain, l)
-		if width(l) > max(w, 6) {
+		if Width(l) > max(w, 6) {
 			t.Errorf("%s\n%s\nat %d: %q is too wide", want, got, w, l)
 		}
-		if l != clean(l) {
+		if l != Sanitize(l) {
 			t.Errorf("%s\n%s\nat %d: %q moves the cursor", want, got, w, l)
 		}
 	}
@@ -231,7 +231,7 @@ func checkComparison(t interface{ Errorf(string, ...any) }, want, got string, w 
 		t.Errorf("%s\n%s\nat %d: %d lines", want, got, w, len(lines))
 	}
 	for _, l := range plain {
-		if a, b, ok := strings.Cut(l, " "+differGlyph); ok && strings.TrimSpace(a) != strings.TrimSpace(b) {
+		if a, b, ok := strings.Cut(l, " "+DifferGlyph); ok && strings.TrimSpace(a) != strings.TrimSpace(b) {
 			return
 		}
 	}
@@ -280,7 +280,7 @@ At "s": want #{1 2}, got #{2 3}.`,
 	}
 	long := strings.Repeat("{\"a\": ", 12) + "{}" + strings.Repeat("}", 12)
 	for _, l := range inWords(`{"k": `+long+`, "l": [[]]}`, `{"l": []}`)[2:] {
-		if width(l) > 100 {
+		if Width(l) > 100 {
 			t.Errorf("%q is long", l)
 		}
 	}
@@ -316,7 +316,7 @@ func TestCompare(t *testing.T) {
 		got := compare(c.want, c.got, c.w)
 		for i, l := range got {
 			got[i] = strings.TrimRight(ansi.Strip(l), " ")
-			if width(l) > c.w {
+			if Width(l) > c.w {
 				t.Errorf("%q is wider than %d", l, c.w)
 			}
 		}

@@ -36,14 +36,14 @@ func TestCourseTexts(t *testing.T) {
 			if !p.fenced {
 				continue
 			}
-			for _, l := range strings.Split(clean(p.text), "\n") {
+			for _, l := range strings.Split(Sanitize(p.text), "\n") {
 				if !strings.Contains(shown, strings.TrimRight("  "+l, " ")) {
 					t.Errorf("%s: %q is not shown", name, l)
 				}
 			}
 		}
 		for _, l := range lines {
-			if width(l) > 78 {
+			if Width(l) > 78 {
 				t.Errorf("%s: %q is wider than the screen", name, tuitest.PlainLines([]string{l}))
 			}
 		}
@@ -67,7 +67,7 @@ func TestLessonPages(t *testing.T) {
 					t.Errorf("%s: a page begins with %q", l.ID, first)
 				}
 				for _, skipped := range lines[min(top+h, next):next] {
-					if !blank(skipped) {
+					if !IsBlank(skipped) {
 						t.Errorf("%s: %q is on no page", l.ID, skipped)
 					}
 				}

@@ -65,8 +65,8 @@ func partitionsOutline(s telling, m *journal.Module, selected int) *outline {
 
 // selected is the task of the selected row, -1 where it stands for several.
 func (v *partitionsView) selected() int {
-	if v.pick.row < len(v.lanes) {
-		return max(-1, v.lanes[v.pick.row])
+	if v.pick.Row < len(v.lanes) {
+		return max(-1, v.lanes[v.pick.Row])
 	}
 	return -1
 }
@@ -88,8 +88,8 @@ func partitionBranches(s telling, m *journal.Module, task int) []branch {
 	}
 	for _, e := range m.Waiting[task] {
 		out = append(out, branch{v: lines(func(w int) []string {
-			say := waitGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
-			return wrap(say, w)
+			say := QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
+			return Wrap(say, w)
 		})})
 	}
 	return out
@@ -99,13 +99,13 @@ func recordBranches(d *journal.Depot, task int) []branch {
 	rs := d.Records[task]
 	out := make([]branch, 0, len(rs))
 	if n := d.Left[task]; n > 0 {
-		out = append(out, branch{v: lines(func(w int) []string { return wrap(olderRecords(n), w) })})
+		out = append(out, branch{v: lines(func(w int) []string { return Wrap(olderRecords(n), w) })})
 	}
 	for i := range rs {
 		out = append(out, branch{key: opened{&rs[i]}, v: rs[i].Value})
 		if why := rs[i].Failed; why != "" {
 			out = append(out, branch{v: lines(func(w int) []string {
-				return indent(wrap(clean(why), w-4), "    ")
+				return Indent(Wrap(Sanitize(why), w-4), "    ")
 			})})
 		}
 	}
@@ -119,7 +119,7 @@ func olderRecords(n int) string { return plural.Count(n, "older record") + " not
 func fate(r journal.Record) string {
 	switch {
 	case r.Skipped:
-		return Muted.Render(skipGlyph) + " "
+		return Muted.Render(SkipGlyph) + " "
 	case r.Failed != "":
 		return Failure.Render("✗") + " "
 	case r.Done:
@@ -188,7 +188,7 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 	}
 	if e.Text != "" {
 		o.tops = append(o.tops, branch{v: lines(func(w int) []string {
-			return append([]string{""}, wrap(clean(e.Text), w)...)
+			return append([]string{""}, Wrap(Sanitize(e.Text), w)...)
 		})})
 	}
 	return o
@@ -196,7 +196,7 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 
 // entryHead is what happened, and the statement.
 func entryHead(s telling, e *journal.Entry, src *source, w int) []string {
-	lines := wrap(s.describe(e), w)
+	lines := Wrap(s.describe(e), w)
 	if len(lines) > mostTold {
 		lines = append(lines[:mostTold], "…")
 	}
@@ -205,7 +205,7 @@ func entryHead(s telling, e *journal.Entry, src *source, w int) []string {
 		if text := src.whole(e.At); text != "" {
 			at += "  " + Code.Render(text)
 		}
-		lines = append(append(lines, ""), wrap(at, w)...)
+		lines = append(append(lines, ""), Wrap(at, w)...)
 	}
 	return append(lines, "")
 }

@@ -21,7 +21,7 @@ func diffLines(es []workshop.Edit) []string {
 	}
 	var out []string
 	for i, e := range es {
-		text := clean(e.Text)
+		text := Sanitize(e.Text)
 		switch {
 		case !near[i] && (i == 0 || near[i-1]):
 			out = append(out, Muted.Render("…"))

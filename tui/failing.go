@@ -46,16 +46,16 @@ func failures(t *travel, m *journal.Module, w, most int, canSkip bool) []string 
 	next, _ := t.failing()
 	for i, f := range m.Failing {
 		if left := len(m.Failing) - i; i > 0 && len(out)+2 > most {
-			return append(out, Failure.Render(cut("✗ "+plural.Count(left, "more record"), w)))
+			return append(out, Failure.Render(Truncate("✗ "+plural.Count(left, "more record"), w)))
 		}
 		text := fmt.Sprintf("%s #%d of task %d %s", f.Depot, f.Offset, f.Task, attempts(f, now))
 		if canSkip && f.Work == next.Work {
 			text += " · K to skip"
 		}
-		for _, l := range indent(wrap(text, w-2), "✗ ") {
+		for _, l := range Indent(Wrap(text, w-2), "✗ ") {
 			out = append(out, Failure.Render(l))
 		}
-		for _, l := range atMost(wrap(reason(f), w-2), reasonLines, w-2) {
+		for _, l := range TruncateLines(Wrap(reason(f), w-2), reasonLines, w-2) {
 			out = append(out, Muted.Render("  "+l))
 		}
 	}
@@ -67,9 +67,9 @@ const reasonLines = 3 // of each error
 // reason is the error of the last attempt, with its place.
 func reason(f journal.Failing) string {
 	if f.At == "" {
-		return oneLine(f.Text)
+		return OneLine(f.Text)
 	}
-	return f.At + ": " + oneLine(f.Text)
+	return f.At + ": " + OneLine(f.Text)
 }
 
 // now is the time here: that of the last entry that has one.

@@ -49,8 +49,8 @@ func (f *futures) tell() []string {
 		}
 	}
 	if is != "" && was == "" { // what it had not done by then is no work of the fault's
-		said := " the program fails: " + cut(firstLine(is), mostWrong) + ended(firstLine(is))
-		if why != "" && strings.Contains(oneLine(is), why) {
+		said := " the program fails: " + Truncate(FirstLine(is), mostWrong) + FullStop(FirstLine(is))
+		if why != "" && strings.Contains(OneLine(is), why) {
 			said = " the program fails because an append returned an error."
 		}
 		also(when(f.fault) + said)
@@ -133,13 +133,13 @@ func (f *futures) tellRecord() (said, why string) {
 		case e.Kind == journal.Ack:
 			failed = true
 		case e.Kind == journal.Fail && why == "":
-			why = oneLine(e.Text)
+			why = OneLine(e.Text)
 		}
 	}
 	name := f.hit.Object + " #" + strconv.Itoa(int(f.hit.Offset)) + " of task " + strconv.Itoa(f.hit.Task)
 	switch {
 	case failed && why != "":
-		said = "The append of " + name + " failed: " + cut(why, mostWrong)
+		said = "The append of " + name + " failed: " + Truncate(why, mostWrong)
 	case failed:
 		said = "The append of " + name + " failed"
 	case again:
@@ -159,12 +159,12 @@ func (f *futures) tellRecord() (said, why string) {
 	case again:
 		return said + ". The record was retried but was still unprocessed when the run ended.", why
 	}
-	return said + ended(said), why
+	return said + FullStop(said), why
 }
 
 func orNothing(s string) string {
 	if s == "" {
 		return "missing"
 	}
-	return cut(s, spokenValue)
+	return Truncate(s, spokenValue)
 }

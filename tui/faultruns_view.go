@@ -125,9 +125,9 @@ func (v *futuresView) Render(w, h int) []string {
 	v.choose(v.side, !both)
 	var out []string
 	for _, s := range v.outcome {
-		out = append(out, wrap(s, inner)...)
+		out = append(out, Wrap(s, inner)...)
 	}
-	out = atMost(out, max(2, h/4), inner)
+	out = TruncateLines(out, max(2, h/4), inner)
 	for i, l := range out {
 		out[i] = Notice.Render(l)
 	}
@@ -145,7 +145,7 @@ func (v *futuresView) Render(w, h int) []string {
 	if !both {
 		title += " · tab to switch"
 	}
-	return framed(title, out, w, h-1)
+	return Frame(title, out, w, h-1)
 }
 
 // heads names the columns.
@@ -160,7 +160,7 @@ func (v *futuresView) heads(w int, both bool) string {
 	if !both {
 		return style(wasSide) + " " + style(isSide)
 	}
-	return fit(style(wasSide), columnOf(w)+sidesGap) + style(isSide)
+	return Fit(style(wasSide), columnOf(w)+sidesGap) + style(isSide)
 }
 
 // columnOf is how wide each of two columns is.
@@ -175,7 +175,7 @@ func (v *futuresView) row(i, w int, both bool) string {
 	case i < n-1:
 		return v.placeRow(v.places[i-1], w, both, here)
 	case i == n-1:
-		return v.mark(here) + Muted.Render(cut(v.alike(), w-2))
+		return v.mark(here) + Muted.Render(Truncate(v.alike(), w-2))
 	case i == n:
 		return v.title("Journal", here)
 	default:
@@ -189,7 +189,7 @@ func (v *futuresView) row(i, w int, both bool) string {
 
 func (v *futuresView) mark(here bool) string {
 	if here {
-		return Current.Render(hereGlyph) + " "
+		return Current.Render(HereGlyph) + " "
 	}
 	return "  "
 }
@@ -227,15 +227,15 @@ func (v *futuresView) placeRow(p spot, w int, both, here bool) string {
 		}
 		return sideStyle(side).Render(p.of[side])
 	}
-	sign := " " + Changed.Render(differGlyph) + " "
+	sign := " " + Changed.Render(DifferGlyph) + " "
 	if !both {
-		name = cut(name, w*2/3)
-		room := (w - 2 - width(name) - sidesGap) / 2
-		return v.mark(here) + name + cut(value(wasSide), room) + sign + cut(value(isSide), room)
+		name = Truncate(name, w*2/3)
+		room := (w - 2 - Width(name) - sidesGap) / 2
+		return v.mark(here) + name + Truncate(value(wasSide), room) + sign + Truncate(value(isSide), room)
 	}
 	col := columnOf(w)
-	name = cut(name, col*2/3)
-	return v.mark(here) + fit(name+value(wasSide), col-2) + sign + cut(name+value(isSide), col)
+	name = Truncate(name, col*2/3)
+	return v.mark(here) + Fit(name+value(wasSide), col-2) + sign + Truncate(name+value(isSide), col)
 }
 
 // happened is an entry, or two that are the same.
@@ -243,16 +243,16 @@ func (v *futuresView) happened(a twins, w int, both, here bool) string {
 	sign := "   "
 	switch {
 	case a.differs:
-		sign = " " + Changed.Render(differGlyph) + " "
+		sign = " " + Changed.Render(DifferGlyph) + " "
 	case !both && !a.same():
 		sign = " " + Changed.Render("+") + " "
 	}
 	if !both {
 		text := v.told(a, v.side, w-2-sidesGap)
-		return v.mark(here) + fit(text, w-2-sidesGap) + sign
+		return v.mark(here) + Fit(text, w-2-sidesGap) + sign
 	}
 	col := columnOf(w)
-	return v.mark(here) + fit(v.told(a, wasSide, col-2), col-2) + sign + v.told(a, isSide, col)
+	return v.mark(here) + Fit(v.told(a, wasSide, col-2), col-2) + sign + v.told(a, isSide, col)
 }
 
 // told is what happened in a run, in w cells.
@@ -261,7 +261,7 @@ func (v *futuresView) told(a twins, side, w int) string {
 	s := v.of[side]
 	digits := len(strconv.Itoa(max(len(v.of[wasSide]), len(v.of[isSide]))))
 	if n == 0 {
-		return Muted.Render(right("·", digits))
+		return Muted.Render(AlignRight("·", digits))
 	}
 	e := s[n-1]
 	at := ""
@@ -269,7 +269,7 @@ func (v *futuresView) told(a twins, side, w int) string {
 		at = "t" + strconv.Itoa(e.Task)
 	}
 	taskWidth := len("t ") + max(2, len(strconv.Itoa(v.highest)))
-	text := cut(right(strconv.Itoa(n), digits)+" "+pad(at, taskWidth)+pad(e.Kind.String(), 6)+" "+s.describe(e), w)
+	text := Truncate(AlignRight(strconv.Itoa(n), digits)+" "+Pad(at, taskWidth)+Pad(e.Kind.String(), 6)+" "+s.describe(e), w)
 	if a.same() {
 		return Muted.Render(text)
 	}

@@ -99,7 +99,7 @@ func (m *model) runAnew() tea.Cmd {
 // showAnew shows the run of the file as it is now. One that could not begin leaves what was there.
 func (m *model) showAnew(ran Ran) {
 	b := m.bench
-	wrong := firstLine(ran.Wrong)
+	wrong := FirstLine(ran.Wrong)
 	if len(ran.Journal) == 0 {
 		m.notice = "The new run has nothing to step through: the program launched no module and printed nothing."
 		if wrong != "" {
@@ -111,7 +111,7 @@ func (m *model) showAnew(ran Ran) {
 	b.again, b.versions.ran = ran.Again, ran.Files
 	b.repeats(ran.Repeat)
 	b.goTo(0)
-	b.text.top = b.source.body()
+	b.text.Top = b.source.body()
 	m.notice = b.source.name + " was rerun. Press → to step through it."
 	if wrong != "" {
 		m.notice = b.source.name + " was rerun and ended with an error: " + wrong

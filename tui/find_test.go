@@ -131,8 +131,8 @@ func TestFindInLesson(t *testing.T) {
 	h.press("/").typed("depot").has("find: depot▏", "found").press("enter").has("“depot”: 1 of ", "n next match")
 	n := len(h.lesson.words.all)
 	h.press("n").has("“depot”: 2 of ").press("N", "N").has("“depot”: " + strconv.Itoa(n) + " of " + strconv.Itoa(n))
-	if at := h.lesson.words.line(); at < h.lesson.top || at >= h.lesson.top+h.pageBody().h {
-		t.Errorf("line %d is not in view from %d", at, h.lesson.top)
+	if at := h.lesson.words.line(); at < h.lesson.Top || at >= h.lesson.Top+h.pageBody().h {
+		t.Errorf("line %d is not in view from %d", at, h.lesson.Top)
 	}
 	h.press("esc").has("n skip ahead").press("n")
 	if h.lesson.lesson.Title == title {

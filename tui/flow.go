@@ -177,7 +177,7 @@ func (m *model) findInAll() {
 	m.goHome()
 	m.home.begun = &from
 	if word == "" {
-		m.filter = &input{}
+		m.filter = &Input{}
 		return
 	}
 	m.findAgain(word, at)
@@ -321,7 +321,7 @@ func (m *model) update(p *progress) {
 // changed takes what came of a change to the folder.
 func (m *model) changed(msg changedMsg) tea.Cmd {
 	if msg.err != nil {
-		m.notice = oneLine(msg.err.Error())
+		m.notice = OneLine(msg.err.Error())
 		return nil
 	}
 	m.update(msg.progress)
@@ -371,7 +371,7 @@ func (m *model) nextHint() tea.Cmd {
 			return nil
 		}
 		m.lay(hintsOverlay(e, n, &markdown{marks: m.set.plainCode}))
-		m.over.scroll.top = far // the latest hint is the last
+		m.over.Scroll.Top = far // the latest hint is the last
 		return nil
 	})
 }
@@ -390,7 +390,7 @@ func (m *model) solution() tea.Cmd {
 
 func (m *model) showSolution(msg solutionMsg) {
 	if msg.err != nil {
-		m.notice = oneLine(msg.err.Error())
+		m.notice = OneLine(msg.err.Error())
 		return
 	}
 	if m.bench != nil && m.bench.exercise == msg.exercise {

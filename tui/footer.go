@@ -28,7 +28,7 @@ func (m *model) footer() string {
 			last += "  " + footerKey(a, "")
 		}
 	}
-	room -= width(last)
+	room -= Width(last)
 	s := ""
 	for _, a := range as {
 		if a.id == "help" || a.id == "quit" {
@@ -38,7 +38,7 @@ func (m *model) footer() string {
 		if s != "" {
 			next = "  " + next
 		}
-		if width(s)+width(next) > room {
+		if Width(s)+Width(next) > room {
 			break
 		}
 		s += next

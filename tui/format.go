@@ -25,4 +25,4 @@ func show(v any) string {
 }
 
 // spelled prints all of a value, for those who compare.
-func spelled(v any) string { return clean(value.String(v)) }
+func spelled(v any) string { return Sanitize(value.String(v)) }

@@ -17,8 +17,8 @@ func glossaryAction() *action {
 		id: "terms", keys: []string{"t"}, in: onScreen, short: "terms", rank: 6,
 		long: "open the glossary; terms that appear on this screen are listed first",
 		do: func(m *model) tea.Cmd {
-			o := m.glossary(lessons.TermsIn(oneLine(ansi.Strip(m.content))))
-			m.lay(&overlay{kind: onWhole, title: "Glossary", wide: m.w < proseWidth+20, outline: o, find: o.find})
+			o := m.glossary(lessons.TermsIn(OneLine(ansi.Strip(m.content))))
+			m.lay(&overlay{kind: onWhole, title: "Glossary", wide: m.w < ProseWidth+20, outline: o, find: o.find})
 			return nil
 		},
 	}

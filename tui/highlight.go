@@ -12,10 +12,10 @@ import (
 // depotInCode is where a program names a depot, which has the sign of variables.
 var depotInCode = regexp.MustCompile(`(?:Depot|Source|DepotAppend)\("(\*[^"\s]+)"`)
 
-// highlightGo colours Go source and returns its lines. The source may be a fragment: only its
-// words matter.
-func highlightGo(src string) []string {
-	src = clean(src)
+// HighlightGo returns the lines of Go source with syntax highlighting, which includes the names of the DSL. The source
+// may be a fragment.
+func HighlightGo(src string) []string {
+	src = Sanitize(src)
 	w := words{depots: map[string]bool{}}
 	for _, m := range depotInCode.FindAllStringSubmatch(src, -1) {
 		w.depots[m[1]] = true

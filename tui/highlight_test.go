@@ -9,7 +9,7 @@ import (
 
 // Names of the DSL look like what they are, and not like texts.
 func TestWordsOfTheDSL(t *testing.T) {
-	got := strings.Join(highlightGo(dslText), "\n")
+	got := strings.Join(HighlightGo(dslText), "\n")
 	for text, style := range map[string]interface{ Render(...string) string }{
 		`"*d"`: depotStyle, `"*k1"`: variableStyle, `"$$p"`: pstateStyle, "HashPartition": partitionerStyle,
 		"Inc": operationStyle,

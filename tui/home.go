@@ -9,14 +9,14 @@ import (
 
 // homeView is the list of chapters with what is in them.
 type homeView struct {
-	scroll
+	Scroll
 	cursor int
 	open   map[int]bool // chapters that are unfolded
 	byHand bool         // the learner has folded or unfolded one
 	filter string
-	hits   map[int]hit // where the filter is in the texts of items
-	begun  *lessonView // where the search was begun, nil for the chapters
-	md     markdown    // of the preview
+	hits   map[int]Match // where the filter is in the texts of items
+	begun  *lessonView   // where the search was begun, nil for the chapters
+	md     markdown      // of the preview
 }
 
 // homeRow is a chapter, or an item of one.
@@ -60,9 +60,9 @@ func (v *homeView) setFilter(c *course, s string) {
 	if v.filter == s {
 		return
 	}
-	v.filter, v.cursor, v.hits = s, min(1, len(s)), map[int]hit{}
+	v.filter, v.cursor, v.hits = s, min(1, len(s)), map[int]Match{}
 	for i := range c.items {
-		if h, ok := findIn(c.textOf(i), s); ok {
+		if h, ok := Find(c.textOf(i), s); ok {
 			v.hits[i] = h
 		}
 	}
@@ -146,30 +146,30 @@ func (v *homeView) fold(c *course, open bool) {
 func (v *homeView) Render(w, h int, c *course, p *progress) []string {
 	rows := v.rows(c)
 	if len(rows) == 0 {
-		v.scroll.bound(0, h)
+		v.Scroll.Clamp(0, h)
 		if len(namesWith(v.filter)) > 0 {
-			return wrap("No lesson or exercise matches “"+v.filter+"”, but a name in Rama's API does. "+
+			return Wrap("No lesson or exercise matches “"+v.filter+"”, but a name in Rama's API does. "+
 				"Press enter to look it up.", w)
 		}
-		return wrap("No matches for “"+v.filter+"”. "+v.leaves(), w)
+		return Wrap("No matches for “"+v.filter+"”. "+v.leaves(), w)
 	}
-	if now := [2]int{v.cursor + 1, h}; now != v.followed {
-		v.followed = now
-		v.show(v.cursor, h)
+	if now := [2]int{v.cursor + 1, h}; now != v.Followed {
+		v.Followed = now
+		v.Reveal(v.cursor, h)
 		if v.cursor == 1 {
-			v.top = 0 // the chapter above the first item
+			v.Top = 0 // the chapter above the first item
 		}
 	}
-	v.scroll.bound(len(rows), h)
+	v.Scroll.Clamp(len(rows), h)
 	next := c.next(p)
 	if c.over(p) {
 		next = -1
 	}
 	var out []string
-	for i := v.top; i < min(v.top+h, len(rows)); i++ {
+	for i := v.Top; i < min(v.Top+h, len(rows)); i++ {
 		row := v.row(rows[i], c, p, w, i == v.cursor, rows[i].item >= 0 && rows[i].item == next)
 		if i == v.cursor {
-			row = over(CurrentLine, row)
+			row = WithStyle(CurrentLine, row)
 		}
 		out = append(out, row)
 	}
@@ -181,14 +181,14 @@ const statusWidth = 13 // "○ not started"
 func (v *homeView) row(r homeRow, c *course, p *progress, w int, here, next bool) string {
 	mark := "  "
 	if here {
-		mark = Current.Render(hereGlyph) + " "
+		mark = Current.Render(HereGlyph) + " "
 	}
 	end := ""
 	if next {
 		end = " " + Suggested.Render("← next") + " "
 	}
 	if r.item < 0 {
-		return ends(mark+v.chapter(r.chapter, c, here), chapterTally(c, p, r.chapter)+" ", w)
+		return Justify(mark+v.chapter(r.chapter, c, here), chapterTally(c, p, r.chapter)+" ", w)
 	}
 	it := c.items[r.item]
 	text := it.title()
@@ -198,12 +198,12 @@ func (v *homeView) row(r homeRow, c *course, p *progress, w int, here, next bool
 	lead := "  "
 	if it.exercise != nil {
 		sg := statusSign(p.status[it.exercise.ID])
-		lead = "    " + sg.style.Render(fit(sg.glyph+" "+sg.word, statusWidth)) + "  "
+		lead = "    " + sg.style.Render(Fit(sg.glyph+" "+sg.word, statusWidth)) + "  "
 	}
 	if h, ok := v.hits[r.item]; ok && !next {
-		end = " " + h.around(max(0, w-width(mark+lead+text)-4)) + " "
+		end = " " + h.Excerpt(max(0, w-Width(mark+lead+text)-4)) + " "
 	}
-	return ends(mark+lead+text, end, w)
+	return Justify(mark+lead+text, end, w)
 }
 
 func (v *homeView) chapter(n int, c *course, here bool) string {
@@ -248,7 +248,7 @@ func (v *homeView) preview(w, h int, c *course) []string {
 		if i == h-1 && len(lines) > h {
 			return append(out, Muted.Render("…"))
 		}
-		out = append(out, window(l, 0, w))
+		out = append(out, Window(l, 0, w))
 	}
 	return out
 }

@@ -6,30 +6,32 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// input is a line that is being typed.
-type input struct {
+// Input is a single-line text field whose cursor is always at the end.
+type Input struct {
 	text []rune
 	// old says that the text is from before: what is typed takes its place.
 	old bool
 }
 
-// newInput begins with what was typed before.
-func newInput(before string) *input { return &input{text: []rune(before), old: before != ""} }
+// NewInput returns a field with an initial text. Typing replaces that text, unless the user first presses right or end.
+func NewInput(before string) *Input { return &Input{text: []rune(before), old: before != ""} }
 
-// String is what was typed.
-func (i *input) String() string { return string(i.text) }
+// String returns the text.
+func (i *Input) String() string { return string(i.text) }
 
-func (i *input) blank() bool { return strings.TrimSpace(i.String()) == "" }
+// IsBlank reports whether the text is empty or only white space.
+func (i *Input) IsBlank() bool { return strings.TrimSpace(i.String()) == "" }
 
-func (i *input) insert(s string) {
+// Insert adds s to the text, as if it had been typed.
+func (i *Input) Insert(s string) {
 	if i.old {
 		i.text, i.old = nil, false
 	}
 	i.text = append(i.text, []rune(s)...)
 }
 
-// press takes a key that is no action and reports whether it changed the text.
-func (i *input) press(key tea.KeyPressMsg) bool {
+// HandleKey applies a key press, and reports whether the key edited the text.
+func (i *Input) HandleKey(key tea.KeyPressMsg) bool {
 	switch name := key.String(); {
 	case i.old && (name == "backspace" || name == "delete" || name == "ctrl+w"):
 		i.text, i.old = nil, false
@@ -47,21 +49,21 @@ func (i *input) press(key tea.KeyPressMsg) bool {
 	case name == "ctrl+u":
 		i.text, i.old = nil, false
 	case key.Text != "" && key.Mod&^tea.ModShift == 0:
-		i.insert(clean(key.Text))
+		i.Insert(Sanitize(key.Text))
 	default:
 		return false
 	}
 	return true
 }
 
-// Render draws the line with its end, where the next letter goes.
-func (i *input) Render(prompt string, w int) string {
+// Render draws the prompt, the text and the cursor in at most w cells. A long text is truncated on the left.
+func (i *Input) Render(prompt string, w int) string {
 	text := string(i.text)
-	if room := w - width(prompt) - 2; width(text) > room {
-		text = "…" + cutLeft(text, width(text)-room+1)
+	if room := w - Width(prompt) - 2; Width(text) > room {
+		text = "…" + DropLeft(text, Width(text)-room+1)
 	}
 	if i.old {
 		text = Selected.Reverse(true).Render(text)
 	}
-	return cut(Key.Render(prompt)+text+"▏", w)
+	return Truncate(Key.Render(prompt)+text+"▏", w)
 }

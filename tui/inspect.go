@@ -18,7 +18,7 @@ func notesOverlay(notes []string) *overlay {
 			if i > 0 {
 				out = append(out, "")
 			}
-			out = append(out, wrap(clean(n), w)...)
+			out = append(out, Wrap(Sanitize(n), w)...)
 		}
 		return out
 	}}
@@ -49,19 +49,19 @@ func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
 	typed := func(w int) []string { return nil }
 	if e.Commands != "" {
 		typed = func(w int) []string {
-			head := wrap("Run these commands in a second terminal, in your workshop folder:", min(w, proseWidth))
-			return append(append(append(head, ""), splitLines(Commands(e))...), "")
+			head := Wrap("Run these commands in a second terminal, in your workshop folder:", min(w, ProseWidth))
+			return append(append(append(head, ""), SplitLines(Commands(e))...), "")
 		}
 	}
 	if string(text) == string(e.Solution) {
-		o.text = func(w int) []string { return append(typed(w), wrap("Your file is identical to the solution.", w)...) }
+		o.text = func(w int) []string { return append(typed(w), Wrap("Your file is identical to the solution.", w)...) }
 		return o
 	}
 	o.lead = diffSigns
-	lines := diffLines(workshop.Diff(splitLines(string(text)), splitLines(string(e.Solution))))
+	lines := diffLines(workshop.Diff(SplitLines(string(text)), SplitLines(string(e.Solution))))
 	o.text = func(w int) []string {
-		head := append(typed(w), wrap("Diff from your file (-) to the solution (+). Other solutions may also be "+
-			"correct.", min(w, proseWidth))...)
+		head := append(typed(w), Wrap("Diff from your file (-) to the solution (+). Other solutions may also be "+
+			"correct.", min(w, ProseWidth))...)
 		o.prose = len(head) + 1
 		return append(append(head, ""), lines...)
 	}
@@ -92,10 +92,10 @@ func helpLines(k keymap, s scope, w int) []string {
 	out = append(out, Title.Render("Symbols"))
 	for _, st := range statusOrder {
 		sg := statusSign(st)
-		out = append(out, cut("  "+sg.style.Render(fit(sg.glyph, 12))+sg.word, w))
+		out = append(out, Truncate("  "+sg.style.Render(Fit(sg.glyph, 12))+sg.word, w))
 	}
 	for _, sg := range legend {
-		out = append(out, cut("  "+sg.style.Render(fit(sg.glyph, 12))+sg.word, w))
+		out = append(out, Truncate("  "+sg.style.Render(Fit(sg.glyph, 12))+sg.word, w))
 	}
 	return append(out, "", Muted.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
 }
@@ -103,6 +103,6 @@ func helpLines(k keymap, s scope, w int) []string {
 const helpKeys = 16 // cells for the keys in the help
 
 func helpLine(a *action, w int) []string {
-	lead := "  " + Key.Render(pad(a.labels(), helpKeys-2)) + "  "
-	return indent(wrap(a.long, w-width(lead)), lead)
+	lead := "  " + Key.Render(Pad(a.labels(), helpKeys-2)) + "  "
+	return Indent(Wrap(a.long, w-Width(lead)), lead)
 }

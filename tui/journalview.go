@@ -10,11 +10,11 @@ import (
 
 // journalView lists the entries. The position of the stepper is its selection.
 type journalView struct {
-	scroll
+	Scroll
 	filter string
 	// output says that what the program printed is shown instead; out is how far that is scrolled.
 	output bool
-	out    scroll
+	out    Scroll
 
 	listed []int  // the entries that the filter lets through, as positions
 	of     string // the filter that listed is of
@@ -27,7 +27,7 @@ func (v *journalView) list(s story) []int {
 		return v.listed
 	}
 	v.of, v.from, v.listed = v.filter, s, make([]int, 0, len(s))
-	v.followed = [2]int{} // the entry stands on another row
+	v.Followed = [2]int{} // the entry stands on another row
 	want := strings.ToLower(v.filter)
 	for i, e := range s {
 		if want == "" || strings.Contains(strings.ToLower(listText(s, e)), want) {
@@ -73,8 +73,8 @@ func (v *journalView) Render(w, h int, t *travel, p printed) []string {
 	list := v.list(t.story)
 	body := max(1, h-1)
 	at, _ := slices.BinarySearch(list, t.n)
-	v.follow(t.n, min(at, len(list)-1), len(list), body)
-	lines := []string{Muted.Render(cut(head, w))}
+	v.Follow(t.n, min(at, len(list)-1), len(list), body)
+	lines := []string{Muted.Render(Truncate(head, w))}
 	switch {
 	case t.empty():
 		return append(lines, "", "No run recorded.")
@@ -84,11 +84,11 @@ func (v *journalView) Render(w, h int, t *travel, p printed) []string {
 		return append(lines, "", "No matching entries.")
 	}
 	digits := len(strconv.Itoa(len(t.whole)))
-	v.past = 0
-	for _, n := range list[v.top:min(v.top+body, len(list))] {
-		row := v.window(journalRow(t, n, digits, w), w)
+	v.Overflow = 0
+	for _, n := range list[v.Top:min(v.Top+body, len(list))] {
+		row := v.Clip(journalRow(t, n, digits, w), w)
 		if n == t.n {
-			row = over(CurrentLine, fit(row, w))
+			row = WithStyle(CurrentLine, Fit(row, w))
 		}
 		lines = append(lines, row)
 	}
@@ -105,10 +105,10 @@ func journalRow(t *travel, n, digits, w int) string {
 		task = name + strconv.Itoa(e.Task)
 	}
 	taskWidth := len(name) + max(2, len(strconv.Itoa(t.highest)))
-	row := right(strconv.Itoa(n), digits) + " " + pad(task, taskWidth) + " " + pad(e.Kind.String(), kindWidth) + " "
+	row := AlignRight(strconv.Itoa(n), digits) + " " + Pad(task, taskWidth) + " " + Pad(e.Kind.String(), kindWidth) + " "
 	switch {
 	case n == t.n:
-		return Current.Render(hereGlyph+" "+row) + t.telling().describe(e)
+		return Current.Render(HereGlyph+" "+row) + t.telling().describe(e)
 	case n > t.n:
 		return Muted.Render("  " + row + t.story.describe(e)) // it has not happened yet
 	}
@@ -116,11 +116,11 @@ func journalRow(t *travel, n, digits, w int) string {
 }
 
 // scrolled is how far the list that is shown is scrolled.
-func (v *journalView) scrolled() *scroll {
+func (v *journalView) scrolled() *Scroll {
 	if v.output {
 		return &v.out
 	}
-	return &v.scroll
+	return &v.Scroll
 }
 
 // printed is what a program printed, and what there is to say when that is nothing.
@@ -131,19 +131,19 @@ type printed struct {
 }
 
 func (v *journalView) renderOutput(w, h int, p printed) []string {
-	lines := []string{Muted.Render(cut("output of "+p.who+" · o for entries", w))}
+	lines := []string{Muted.Render(Truncate("output of "+p.who+" · o for entries", w))}
 	if strings.TrimSpace(p.text) == "" {
-		return append(append(lines, ""), wrap(p.none, w)...)
+		return append(append(lines, ""), Wrap(p.none, w)...)
 	}
 	var out []string
-	for _, l := range splitLines(clean(p.text)) {
-		out = append(out, wrap(l, w)...)
+	for _, l := range SplitLines(Sanitize(p.text)) {
+		out = append(out, Wrap(l, w)...)
 	}
 	body := max(1, h-1)
-	if now := [2]int{len(out), body}; p.end && now != v.out.followed {
-		v.out.followed, v.out.top = now, len(out)-body
+	if now := [2]int{len(out), body}; p.end && now != v.out.Followed {
+		v.out.Followed, v.out.Top = now, len(out)-body
 	}
-	return append(lines, v.out.view(out, w, body)...)
+	return append(lines, v.out.Visible(out, w, body)...)
 }
 
 // printed is what the program printed up to here, as the journal tells.

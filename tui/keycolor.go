@@ -225,10 +225,10 @@ func (k *keyColors) print(b *strings.Builder, name string, v any) {
 			b.WriteString(spelled(v))
 			return
 		}
-		b.WriteString(clean(v.Type().Short()) + "{")
+		b.WriteString(Sanitize(v.Type().Short()) + "{")
 		sep := ""
 		for i, f := range v.Type().Fields {
-			b.WriteString(sep + clean(f) + ": ")
+			b.WriteString(sep + Sanitize(f) + ": ")
 			k.print(b, f, v.At(i))
 			sep = ", "
 		}
@@ -250,7 +250,7 @@ func (k *keyColors) keyIn(v any) string {
 
 // path prints a client's path with the keys in it in their colours.
 func (k *keyColors) path(text string) string {
-	text = oneLine(text)
+	text = OneLine(text)
 	if k == nil || len(k.nth) == 0 {
 		return text
 	}

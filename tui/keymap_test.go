@@ -47,7 +47,7 @@ func TestKeymap(t *testing.T) {
 		if a.long == "" || a.section == "" || len(a.keys) == 0 || a.in == 0 || a.do == nil {
 			t.Errorf("%s is not complete", a.id)
 		}
-		if strings.HasSuffix(a.long, ".") || width(a.long) > 74 {
+		if strings.HasSuffix(a.long, ".") || Width(a.long) > 74 {
 			t.Errorf("%s: %q is no short phrase", a.id, a.long)
 		}
 	}

@@ -71,7 +71,7 @@ func outlineKeys() []*action {
 				if !b.titled() {
 					text = value.String(b.v)
 				}
-				m.notice = "Copied: " + cut(oneLine(text), m.w)
+				m.notice = "Copied: " + Truncate(OneLine(text), m.w)
 				return tea.SetClipboard(text)
 			},
 		},

@@ -141,9 +141,9 @@ func (m *model) openFaults() tea.Cmd {
 func (m *model) faultLines(w int) []string {
 	b := m.bench
 	e := b.travel.here()
-	lines := []string{Muted.Render(cut(b.travel.position(), w))}
+	lines := []string{Muted.Render(Truncate(b.travel.position(), w))}
 	if e != nil {
-		lines = append(lines, cut(b.travel.story.describe(e), w))
+		lines = append(lines, Truncate(b.travel.story.describe(e), w))
 	}
 	lines = append(lines, "")
 	why := map[string]bool{}
@@ -152,13 +152,13 @@ func (m *model) faultLines(w int) []string {
 		f, ok := b.repeat.chance(b.travel.whole, e, c.kind)
 		if !ok {
 			if !why[c.impossible] {
-				cannot = append(cannot, wrap(c.impossible+nextChance(b.repeat, b.travel, c.kind), w)...)
+				cannot = append(cannot, Wrap(c.impossible+nextChance(b.repeat, b.travel, c.kind), w)...)
 			}
 			why[c.impossible] = true
 			continue
 		}
-		lines = append(lines, indent(wrap(c.does, w-3), Key.Render(c.key)+"  ")...)
-		lines = append(lines, "   "+Muted.Render(cut(f.String(), w-3)))
+		lines = append(lines, Indent(Wrap(c.does, w-3), Key.Render(c.key)+"  ")...)
+		lines = append(lines, "   "+Muted.Render(Truncate(f.String(), w-3)))
 	}
 	if len(cannot) > 0 {
 		lines = append(lines, "")
@@ -167,7 +167,7 @@ func (m *model) faultLines(w int) []string {
 		}
 	}
 	if b.repeat.Faults != "" {
-		lines = append(lines, "", Muted.Render(cut("Already injected: "+b.repeat.Faults, w)))
+		lines = append(lines, "", Muted.Render(Truncate("Already injected: "+b.repeat.Faults, w)))
 	}
 	return lines
 }
@@ -191,9 +191,9 @@ func (m *model) startFuture(f sched.Fault) tea.Cmd {
 	m.runs++
 	b.main, b.cancelMain, b.predicts, b.playing = m.runs, cancel, false, 0
 	m.over = nil
-	m.notice = workGlyph + " Rerunning as a simulation. Press esc to stop."
+	m.notice = BusyGlyph + " Rerunning as a simulation. Press esc to stop."
 	if f.N > 0 {
-		m.notice = workGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
+		m.notice = BusyGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
 	}
 	seq, was, at := m.runs, b.run(), b.travel.n
 	return m.jobs.do(func(context.Context) tea.Msg {
@@ -227,7 +227,7 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b.main, m.notice = 0, ""
 	switch {
 	case msg.err != nil:
-		m.notice = "The rerun failed: " + oneLine(msg.err.Error())
+		m.notice = "The rerun failed: " + OneLine(msg.err.Error())
 	case msg.both != nil:
 		b.futures = msg.both
 		if m.over == nil && m.scope()&onStepper != 0 {

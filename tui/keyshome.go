@@ -46,7 +46,7 @@ func homeKeys() []*action {
 			id: "home.filter", keys: []string{"/"}, in: onHome, short: "find", rank: 3,
 			long: "search the titles and text of lessons and exercises",
 			do: func(m *model) tea.Cmd {
-				m.filter = newInput(m.home.filter)
+				m.filter = NewInput(m.home.filter)
 				return nil
 			},
 		},
@@ -98,11 +98,11 @@ func lessonKeys() []*action {
 		},
 		{
 			id: "lesson.right", keys: []string{"right"}, in: onLesson | onMarked, long: "scroll right",
-			do: func(m *model) tea.Cmd { m.lesson.left = min(m.lesson.left+8, m.lessonWidest()); return nil },
+			do: func(m *model) tea.Cmd { m.lesson.Left = min(m.lesson.Left+8, m.lessonWidest()); return nil },
 		},
 		{
 			id: "lesson.left", keys: []string{"left"}, in: onLesson | onMarked, long: "scroll left",
-			do: func(m *model) tea.Cmd { m.lesson.left = max(0, m.lesson.left-8); return nil },
+			do: func(m *model) tea.Cmd { m.lesson.Left = max(0, m.lesson.Left-8); return nil },
 		},
 		{
 			id: "lesson.back", keys: []string{"esc"}, in: onLesson, short: "back", rank: 3,
@@ -123,7 +123,7 @@ func lessonKeys() []*action {
 			id: "lesson.find", keys: []string{"/"}, in: onLesson | onMarked, short: "find", rank: 5,
 			long: "search this lesson",
 			do: func(m *model) tea.Cmd {
-				m.filter = newInput(m.lesson.words.word)
+				m.filter = NewInput(m.lesson.words.word)
 				return nil
 			},
 		},

@@ -64,7 +64,7 @@ func paneKeys() []*action {
 			long: "filter the journal entries",
 			do: func(m *model) tea.Cmd {
 				m.bench.journal.output = false
-				m.filter = newInput(m.bench.journal.filter)
+				m.filter = NewInput(m.bench.journal.filter)
 				return nil
 			},
 		},
@@ -72,7 +72,7 @@ func paneKeys() []*action {
 			id: "pane.right", keys: []string{"L"}, in: onSource | onJournal | onTask, short: "scroll right", rank: 7,
 			long: "scroll right",
 			why: func(m *model) string {
-				if m.bench.scrollOf(m.bench.focus).past <= 0 {
+				if m.bench.scrollOf(m.bench.focus).Overflow <= 0 {
 					return "Cannot scroll further right."
 				}
 				return ""

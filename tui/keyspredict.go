@@ -26,7 +26,7 @@ func predictKeys() []*action {
 			id: "predict.answer", keys: []string{"enter"}, in: onPredict, short: "submit", rank: 1,
 			long: "submit your prediction",
 			do: func(m *model) tea.Cmd {
-				if m.bench.answer.blank() {
+				if m.bench.answer.IsBlank() {
 					m.notice = "Type the next line of output, or press ctrl+n if there is none."
 					return nil
 				}

@@ -46,7 +46,7 @@ func screenKeys() []*action {
 			},
 			do: func(m *model) tea.Cmd {
 				what, text := m.copied()
-				m.notice = "Copied " + what + ": " + oneLine(text)
+				m.notice = "Copied " + what + ": " + OneLine(text)
 				return tea.SetClipboard(text)
 			},
 		},
@@ -119,7 +119,7 @@ func overlayKeys() []*action {
 		{
 			id: "over.page", keys: []string{"space"}, in: onOverlay, short: "page down", rank: 9, long: "page down",
 			why: func(m *model) string {
-				if !m.over.below {
+				if !m.over.Below {
 					return "Already at the bottom."
 				}
 				return ""
@@ -129,7 +129,7 @@ func overlayKeys() []*action {
 		{
 			id: "over.find", keys: []string{"/"}, in: onNames | onWhole, short: "find", rank: 2,
 			long: "search",
-			do:   func(m *model) tea.Cmd { m.filter = newInput(m.over.found); return nil },
+			do:   func(m *model) tea.Cmd { m.filter = NewInput(m.over.found); return nil },
 		},
 		{
 			id: "over.right", keys: []string{"right"}, in: onText, short: "scroll right", rank: 9,
@@ -140,11 +140,11 @@ func overlayKeys() []*action {
 				}
 				return ""
 			},
-			do: func(m *model) tea.Cmd { m.over.left += 8; return nil },
+			do: func(m *model) tea.Cmd { m.over.Left += 8; return nil },
 		},
 		{
 			id: "over.left", keys: []string{"left"}, in: onText, long: "scroll left",
-			do: func(m *model) tea.Cmd { m.over.left = max(0, m.over.left-8); return nil },
+			do: func(m *model) tea.Cmd { m.over.Left = max(0, m.over.Left-8); return nil },
 		},
 		{
 			id: "hint.more", keys: []string{"h"}, in: onHints, short: "next hint", rank: 1, long: "show the next hint",

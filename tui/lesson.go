@@ -8,7 +8,7 @@ import (
 
 // lessonView shows the text of a lesson.
 type lessonView struct {
-	scroll
+	Scroll
 	md     markdown
 	item   int
 	lesson *lessons.Lesson
@@ -30,13 +30,13 @@ func (v *lessonView) Render(w, h int) []string {
 	lines := v.lines(w)
 	v.total, v.h = len(lines), h
 	if v.words.find(lines, w); len(v.words.all) > 0 {
-		v.bound(max(v.total, v.top+h), h)
-		lines = v.words.mark(lines, v.top, v.top+h)
+		v.Clamp(max(v.total, v.Top+h), h)
+		lines = v.words.mark(lines, v.Top, v.Top+h)
 	}
-	if v.paged && v.top < len(lines) {
-		lines = append(lines[:len(lines):len(lines)], make([]string, max(0, v.top+h-len(lines)))...)
+	if v.paged && v.Top < len(lines) {
+		lines = append(lines[:len(lines):len(lines)], make([]string, max(0, v.Top+h-len(lines)))...)
 	}
-	return v.text(lines, w, h)
+	return v.VisibleText(lines, w, h)
 }
 
 // look marks a word, and goes to where it is next.
@@ -47,7 +47,7 @@ func (v *lessonView) look(word string, r rect) {
 	}
 	v.words = markedWords{word: word}
 	v.words.find(v.lines(r.w), r.w)
-	v.words.from(v.top)
+	v.words.from(v.Top)
 	v.showWord(r)
 }
 
@@ -59,8 +59,8 @@ func (v *lessonView) nextWord(d int, r rect) {
 
 // showWord scrolls to the place that one is at, when the page does not show it.
 func (v *lessonView) showWord(r rect) {
-	if at := v.words.line(); at >= 0 && (at < v.top || at >= v.top+r.h) {
-		v.top, v.paged = max(0, at-2), true
+	if at := v.words.line(); at >= 0 && (at < v.Top || at >= v.Top+r.h) {
+		v.Top, v.paged = max(0, at-2), true
 	}
 }
 
@@ -70,16 +70,16 @@ func (v *lessonView) by(d int) {
 		return
 	}
 	v.paged = v.paged && d < 0
-	v.scroll.by(d)
+	v.Scroll.By(d)
 }
 
 // more reports whether there is more of the text below.
-func (v *lessonView) more() bool { return v.top+v.h < v.total }
+func (v *lessonView) more() bool { return v.Top+v.h < v.total }
 
 // turn turns the page: what was not seen as a whole comes to the top.
 func (v *lessonView) turn(w int) {
 	if v.more() {
-		v.top, v.paged = nextPage(v.lines(w), v.top, v.h), true
+		v.Top, v.paged = nextPage(v.lines(w), v.Top, v.h), true
 	}
 }
 
@@ -87,19 +87,19 @@ func (v *lessonView) turn(w int) {
 // at the beginning of the paragraph or picture that it is in, when that leaves half a page.
 func nextPage(lines []string, top, h int) int {
 	end := top + h
-	whole := end >= len(lines) || blank(lines[end])
+	whole := end >= len(lines) || IsBlank(lines[end])
 	for at := end; !whole && at > top+h/2; at-- {
-		if blank(lines[at-1]) {
+		if IsBlank(lines[at-1]) {
 			end = at
 			break
 		}
 	}
-	for end < len(lines)-1 && blank(lines[end]) {
+	for end < len(lines)-1 && IsBlank(lines[end]) {
 		end++
 	}
 	// A heading goes with what it is of.
 	last := end - 1
-	for last > top && blank(lines[last]) {
+	for last > top && IsBlank(lines[last]) {
 		last--
 	}
 	if last > top+h/2 && heading(lines[last]) {
@@ -115,7 +115,7 @@ func heading(l string) bool { return strings.HasPrefix(strings.TrimLeft(l, " "),
 func (v *lessonView) widest(w int) int {
 	most := 0
 	for _, l := range v.lines(w) {
-		most = max(most, width(l)-w)
+		most = max(most, Width(l)-w)
 	}
 	return most
 }

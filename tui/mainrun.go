@@ -89,7 +89,7 @@ func (m *model) startRun(run mainRunner, skip []journal.Work) tea.Cmd {
 	if enough != nil {
 		b.enough = func() { end(enough) }
 	}
-	m.notice = workGlyph + " Main is running. Press esc to stop it."
+	m.notice = BusyGlyph + " Main is running. Press esc to stop it."
 	seq, e, file := m.runs, b.exercise, b.file
 	return m.jobs.do(func(context.Context) tea.Msg {
 		defer cancel()
@@ -135,7 +135,7 @@ func (m *model) ranMain(msg ranMsg) {
 		return
 	}
 	if msg.err != nil {
-		m.notice = "Could not run Main: " + oneLine(msg.err.Error())
+		m.notice = "Could not run Main: " + OneLine(msg.err.Error())
 		return
 	}
 	if b.anew {
@@ -165,7 +165,7 @@ func (m *model) ranMain(msg ranMsg) {
 			m.notice = predictHello
 			return
 		}
-		m.notice = capital(err.Error()) + "."
+		m.notice = Capitalize(err.Error()) + "."
 		if b.failed {
 			m.notice = "Main failed before it printed anything, so there is nothing to predict."
 		}

@@ -25,7 +25,7 @@ type rendered struct {
 func (m *markdown) Render(text string, w int) []string {
 	key := rendered{text, max(10, w)}
 	if !m.wide {
-		key.width = max(10, min(w, proseWidth))
+		key.width = max(10, min(w, ProseWidth))
 	}
 	lines, ok := m.cache[key]
 	if !ok {
@@ -59,12 +59,12 @@ func (m *markdown) lines(text string, w int) []string {
 		switch {
 		case p.fenced:
 			if !m.asWritten {
-				p.text = foldCode(p.text, w-2, p.lang == "go")
+				p.text = WrapCode(p.text, w-2, p.lang == "go")
 			}
 			out = append(out, fenced(p)...)
 		case p.marker != "":
 			item := trimBlank(m.lines(p.text, max(10, w-len(p.marker)-1)))
-			out = append(out, indent(item, p.marker+" ")...)
+			out = append(out, Indent(item, p.marker+" ")...)
 			if p.tight {
 				continue
 			}
@@ -79,7 +79,7 @@ func (m *markdown) lines(text string, w int) []string {
 func (m *markdown) paragraphs(text string, w int) []string {
 	lines := trimBlank((&prose{src: []byte(text), marks: m.marks}).Render(w))
 	for i, l := range lines {
-		lines[i] = trimRight(l)
+		lines[i] = TrimRight(l)
 	}
 	return lines
 }
@@ -87,9 +87,9 @@ func (m *markdown) paragraphs(text string, w int) []string {
 func fenced(p part) []string {
 	var lines []string
 	if p.lang == "go" {
-		lines = highlightGo(p.text)
+		lines = HighlightGo(p.text)
 	} else {
-		lines = strings.Split(strokes.ReplaceAllStringFunc(clean(p.text), func(s string) string {
+		lines = strings.Split(BoxDrawing.ReplaceAllStringFunc(Sanitize(p.text), func(s string) string {
 			return Muted.Render(s)
 		}), "\n")
 	}
@@ -100,10 +100,10 @@ func fenced(p part) []string {
 }
 
 func trimBlank(lines []string) []string {
-	for len(lines) > 0 && blank(lines[0]) {
+	for len(lines) > 0 && IsBlank(lines[0]) {
 		lines = lines[1:]
 	}
-	for len(lines) > 0 && blank(lines[len(lines)-1]) {
+	for len(lines) > 0 && IsBlank(lines[len(lines)-1]) {
 		lines = lines[:len(lines)-1]
 	}
 	return lines

@@ -84,7 +84,7 @@ func TestWrapKeepsWords(t *testing.T) {
 		{"a well-known name", 7, "a|well-kn|own|name"},
 	} {
 		for _, s := range []string{c.text, Code.Render(c.text)} {
-			if got := ansi.Strip(strings.Join(wrap(s, c.w), "|")); got != c.want {
+			if got := ansi.Strip(strings.Join(Wrap(s, c.w), "|")); got != c.want {
 				t.Errorf("%q in %d cells: %s, want %s", s, c.w, got, c.want)
 			}
 		}

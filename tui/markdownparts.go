@@ -73,7 +73,7 @@ func (t *taking) fence(lang string) {
 // indented below it.
 func (t *taking) item(start string) {
 	body := []string{t.lines[t.at][len(start):]}
-	lead := spaces(len(start))
+	lead := Spaces(len(start))
 	gap := false
 	for t.at++; t.at < len(t.lines); t.at++ {
 		l := t.lines[t.at]

@@ -64,10 +64,10 @@ func placesOf(texts []string, starts []int, from, to int) markedPlace {
 	}
 	for ; i < len(texts) && starts[i] < to; i++ {
 		text := strings.TrimSpace(texts[i])
-		lead := width(texts[i][:strings.Index(texts[i], text)])
+		lead := Width(texts[i][:strings.Index(texts[i], text)])
 		a, b := max(0, from-starts[i]), min(len(text), to-starts[i])
 		if a < b {
-			out = append(out, stretch{i, lead + width(text[:a]), lead + width(text[:b])})
+			out = append(out, stretch{i, lead + Width(text[:a]), lead + Width(text[:b])})
 		}
 	}
 	return out
@@ -118,7 +118,7 @@ func (m *markedWords) mark(lines []string, top, end int) []string {
 
 // restyled gives some cells of a line a style of their own. What follows keeps its own.
 func restyled(l string, from, to int, s lipgloss.Style) string {
-	return ansi.Truncate(l, from, "") + "\x1b[m" + s.Render(ansi.Strip(ansi.Cut(l, from, to))) + cutLeft(l, to)
+	return ansi.Truncate(l, from, "") + "\x1b[m" + s.Render(ansi.Strip(ansi.Cut(l, from, to))) + DropLeft(l, to)
 }
 
 // say tells which place this is.

@@ -2,27 +2,27 @@ package tui
 
 import "strings"
 
-// hit is a place in a text.
-type hit struct{ before, word, after string }
+// Match is an occurrence of a word in a line, with the text before and after it.
+type Match struct{ Before, Word, After string }
 
-// findIn finds a word in a line of text.
-func findIn(flat, word string) (hit, bool) {
+// Find returns the first occurrence of a word in a line, ignoring case.
+func Find(flat, word string) (Match, bool) {
 	if word == "" {
-		return hit{}, false
+		return Match{}, false
 	}
 	i := strings.Index(strings.ToLower(flat), strings.ToLower(word))
 	if i < 0 || i+len(word) > len(flat) {
-		return hit{}, false
+		return Match{}, false
 	}
-	return hit{flat[:i], flat[i : i+len(word)], flat[i+len(word):]}, true
+	return Match{flat[:i], flat[i : i+len(word)], flat[i+len(word):]}, true
 }
 
-// around shows the word with what stands around it, in w cells.
-func (h hit) around(w int) string {
-	side := max(0, (w-width(h.word))/2)
-	before, after := h.before, h.after
-	if n := width(before); n > side {
-		before = "…" + cutLeft(before, n-side+1)
+// Excerpt draws the match and the text around it in at most w cells.
+func (h Match) Excerpt(w int) string {
+	side := max(0, (w-Width(h.Word))/2)
+	before, after := h.Before, h.After
+	if n := Width(before); n > side {
+		before = "…" + DropLeft(before, n-side+1)
 	}
-	return cut(Muted.Render(before)+Selected.Render(h.word)+Muted.Render(after), w)
+	return Truncate(Muted.Render(before)+Selected.Render(h.Word)+Muted.Render(after), w)
 }

@@ -50,10 +50,10 @@ type model struct {
 	cursor  *tea.Cursor
 	over    *overlay
 	palette palette
-	filter  *input // the filter that is being typed, nil for none
+	filter  *Input // the filter that is being typed, nil for none
 	notice  string
 	mouse   bool
-	theme   *theme
+	theme   *Theme
 	profile colorprofile.Profile
 	ground  color.Color // of the terminal, nil when it is not known
 	runs    int         // how many plays of the stepper, and runs of Main, there were
@@ -65,9 +65,9 @@ func newModel(set settings, j *jobs) *model {
 	m := &model{
 		set: set, jobs: j, keys: newKeymap(), mouse: !set.noMouse,
 		attempts: map[string]*attempt{}, drafts: map[string]*draft{}, home: newHomeView(),
-		w: 80, h: 24, ground: groundOf(set.env.get("COLORFGBG")),
+		w: 80, h: 24, ground: ParseBackground(set.env.get("COLORFGBG")),
 	}
-	m.theme = newTheme(m.profile, m.ground)
+	m.theme = NewTheme(m.profile, m.ground)
 	return m
 }
 
@@ -121,7 +121,7 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		return m.askGround()
 	case tea.BackgroundColorMsg:
 		m.ground = msg.Color
-		m.theme = newTheme(m.profile, m.ground)
+		m.theme = NewTheme(m.profile, m.ground)
 	case tea.KeyPressMsg:
 		return m.press(msg)
 	case tea.PasteMsg:
@@ -129,7 +129,7 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 			return m.repl.paste(msg)
 		}
 		if in := m.typing(); in != nil {
-			in.insert(oneLine(msg.Content))
+			in.Insert(OneLine(msg.Content))
 			m.typed()
 			return m.searching()
 		}
@@ -214,7 +214,7 @@ func (m *model) press(key tea.KeyPressMsg) tea.Cmd {
 		return m.repl.press(key)
 	}
 	if a == nil {
-		if in := m.typing(); in != nil && in.press(key) {
+		if in := m.typing(); in != nil && in.HandleKey(key) {
 			m.typed()
 		}
 		return m.searching()
@@ -262,7 +262,7 @@ func (m *model) scope() scope {
 func (m *model) tooSmall() bool { return m.w < minWidth || m.h < minHeight }
 
 // typing is the text that keys go into, nil for none.
-func (m *model) typing() *input {
+func (m *model) typing() *Input {
 	switch {
 	case m.tooSmall():
 		return nil
@@ -307,7 +307,7 @@ func (m *model) attempt(e *exercises.Exercise) *attempt {
 	return a
 }
 
-func (m *model) draw() { m.content = m.theme.draw(strings.Join(m.render(), "\n")) }
+func (m *model) draw() { m.content = m.theme.Apply(strings.Join(m.render(), "\n")) }
 
 // askGround asks the terminal for its ground. Its answer comes when it comes, or never.
 func (m *model) askGround() tea.Cmd {

@@ -137,7 +137,7 @@ func (h *harness) fits() {
 		h.t.Fatalf("%d × %d: %d lines", h.w, h.h, len(lines))
 	}
 	for i, l := range lines {
-		if n := width(l); n != h.w {
+		if n := Width(l); n != h.w {
 			h.t.Fatalf("%d × %d: line %d has %d cells: %q", h.w, h.h, i, n, ansi.Strip(l))
 		}
 		if s := ansi.Strip(l); strings.ContainsAny(s, "\t\r\x1b") {
@@ -414,7 +414,7 @@ func TestMouse(t *testing.T) {
 		t.Helper()
 		for y, l := range strings.Split(h.text(), "\n") {
 			if i := strings.Index(l, text); i >= 0 {
-				return width(l[:i]), y
+				return Width(l[:i]), y
 			}
 		}
 		t.Fatalf("%q is not in\n%s", text, h.text())
@@ -443,8 +443,8 @@ func TestMouse(t *testing.T) {
 		t.Errorf("a click on a tab focuses %s", paneNames[h.bench.focus])
 	}
 	h.send(tea.MouseWheelMsg{X: 5, Y: 10, Button: tea.MouseWheelDown})
-	if h.bench.text.top != wheelLines {
-		t.Errorf("the wheel scrolled to %d", h.bench.text.top)
+	if h.bench.text.Top != wheelLines {
+		t.Errorf("the wheel scrolled to %d", h.bench.text.Top)
 	}
 	h.press("W", "/")
 	click(1, 1)

@@ -22,12 +22,12 @@ func (m *model) wheel(at tea.Mouse) tea.Cmd {
 	case m.palette.open:
 		m.palette.cursor += d
 	case m.screen == homeScreen:
-		m.home.by(d)
+		m.home.By(d)
 	case m.screen == lessonScreen:
 		m.lesson.by(d)
 	default:
 		if p, ok := m.paneAt(at.X, at.Y); ok {
-			m.bench.scrollOf(p.id).by(d)
+			m.bench.scrollOf(p.id).By(d)
 		}
 	}
 	return nil
@@ -64,7 +64,7 @@ func (m *model) click(at tea.Mouse) tea.Cmd {
 
 func (m *model) clickHome(at tea.Mouse) tea.Cmd {
 	r := m.pageBody()
-	row := m.home.top + at.Y - r.y
+	row := m.home.Top + at.Y - r.y
 	if !r.has(at.X, at.Y) || row >= len(m.home.rows(m.course)) {
 		return nil
 	}
@@ -102,9 +102,9 @@ func (m *model) clickBench(at tea.Mouse) {
 	b.turnTo(p.id)
 	row := at.Y - p.inner().y
 	if p.id == journalPane && row > 0 && !b.journal.output {
-		if list := b.journal.list(b.travel.story); b.journal.top+row-1 < len(list) {
+		if list := b.journal.list(b.travel.story); b.journal.Top+row-1 < len(list) {
 			b.playing = 0
-			b.goTo(list[b.journal.top+row-1])
+			b.goTo(list[b.journal.Top+row-1])
 		}
 	}
 }
@@ -113,7 +113,7 @@ func (m *model) clickBench(at tea.Mouse) {
 // behind it, and gap cells to the next one.
 func (b *bench) titleAt(ids []paneID, x, gap int) (paneID, bool) {
 	for _, id := range ids {
-		w := width(b.paneTitle(id)) + 2 + gap
+		w := Width(b.paneTitle(id)) + 2 + gap
 		if x < w {
 			return id, x >= 0
 		}

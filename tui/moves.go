@@ -42,33 +42,33 @@ func (b *bench) move(d int, id paneID, a *attempt) {
 		b.verdict.move(d, a)
 	case journalPane:
 		if b.journal.output {
-			b.journal.out.by(d)
+			b.journal.out.By(d)
 			return
 		}
 		b.playing = 0
 		b.goTo(b.journal.step(b.travel.story, b.travel.n, d))
 	case partitionsPane:
-		b.partitions.pick.move(d)
+		b.partitions.pick.Move(d)
 	case pstatesPane:
-		b.pstates.pick.move(d)
+		b.pstates.pick.Move(d)
 	default:
-		b.scrollOf(id).by(d)
+		b.scrollOf(id).By(d)
 	}
 }
 
 // scrollOf is how far a pane is scrolled.
-func (b *bench) scrollOf(id paneID) *scroll {
-	return map[paneID]*scroll{
-		taskPane: &b.task.scroll, verdictPane: &b.verdict.scroll, partitionsPane: &b.partitions.scroll,
-		pstatesPane: &b.pstates.scroll, journalPane: b.journal.scrolled(), sourcePane: &b.text.scroll,
-		clusterPane: &b.cluster.scroll,
+func (b *bench) scrollOf(id paneID) *Scroll {
+	return map[paneID]*Scroll{
+		taskPane: &b.task.Scroll, verdictPane: &b.verdict.Scroll, partitionsPane: &b.partitions.Scroll,
+		pstatesPane: &b.pstates.Scroll, journalPane: b.journal.scrolled(), sourcePane: &b.text.Scroll,
+		clusterPane: &b.cluster.Scroll,
 	}[id]
 }
 
 // sideways scrolls the focused pane to the right.
 func (b *bench) sideways(d int) {
 	s := b.scrollOf(b.focus)
-	s.left = max(0, s.left+min(d, s.past))
+	s.Left = max(0, s.Left+min(d, s.Overflow))
 }
 
 // otherObject shows another depot or PState, or the other list of the journal pane.

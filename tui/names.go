@@ -43,7 +43,7 @@ func (m *model) openNames(word string) {
 			text = "No matching names."
 		}
 		m.over.text = func(w int) []string { return md.Render(text, w) }
-		m.over.scroll = scroll{}
+		m.over.Scroll = Scroll{}
 	}
 	m.over.find(word)
 }

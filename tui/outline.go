@@ -14,7 +14,7 @@ import (
 // outline shows values down to their last element, in rows that fold. Only what is unfolded is taken apart, and only
 // what is seen is printed, so that it opens at once however much there is.
 type outline struct {
-	scroll
+	Scroll
 	tops   []branch
 	keys   *keyColors
 	rows   []branchRow
@@ -63,7 +63,7 @@ func (o *outline) lay(w int) {
 	}
 	if !o.began {
 		o.began = true
-		o.top = o.cursor - 2 // what is selected comes first, and not last
+		o.Top = o.cursor - 2 // what is selected comes first, and not last
 	}
 }
 
@@ -161,7 +161,7 @@ func (o *outline) folds() bool {
 func (o *outline) fold(open bool) {
 	if o.folds() {
 		o.rows[o.cursor].open, o.stale = open, true
-		o.grew, o.followed = open, [2]int{}
+		o.grew, o.Followed = open, [2]int{}
 	}
 }
 
@@ -248,20 +248,20 @@ func (o *outline) Render(w, h int) []string {
 	if o.search != nil {
 		total, cursor = len(o.search.found), o.search.cursor
 	}
-	if now := [2]int{cursor + 1, h}; now != o.followed {
-		o.followed = now
+	if now := [2]int{cursor + 1, h}; now != o.Followed {
+		o.Followed = now
 		if o.search == nil && o.grew {
-			o.show(o.end(cursor)-1, h) // what was unfolded just now is seen, too
+			o.Reveal(o.end(cursor)-1, h) // what was unfolded just now is seen, too
 		}
 		o.grew = false
-		o.show(cursor, h)
+		o.Reveal(cursor, h)
 	}
-	o.bound(total, h)
+	o.Clamp(total, h)
 	var out []string
-	for i := o.top; i < min(o.top+h, total); i++ {
+	for i := o.Top; i < min(o.Top+h, total); i++ {
 		mark := "  "
 		if i == cursor {
-			mark = Current.Render(hereGlyph) + " "
+			mark = Current.Render(HereGlyph) + " "
 		}
 		if o.search != nil {
 			out = append(out, mark+o.foundRow(i, w-2))
@@ -284,43 +284,43 @@ func (o *outline) end(row int) int {
 
 // line is a row without the mark of the cursor.
 func (r branchRow) line(w int, keys *keyColors) string {
-	lead, cells := spaces(2*r.depth), room(w, r.depth)
+	lead, cells := Spaces(2*r.depth), room(w, r.depth)
 	text := r.label(keys)
 	size, grouped := r.size(), r.titled()
 	switch {
 	case grouped && r.v == nil:
-		return lead + "  " + cut(text, cells)
+		return lead + "  " + Truncate(text, cells)
 	case r.open && r.textual():
 		return lead + Key.Render("- ") + text + Muted.Render(plural.Count(utf8.RuneCountInString(r.text()),
 			"character"))
 	case r.open && grouped:
-		return lead + Key.Render("- ") + cut(text, cells)
+		return lead + Key.Render("- ") + Truncate(text, cells)
 	case r.open:
-		return lead + Key.Render("- ") + cut(text+Muted.Render(kindOf(r.v)+plural.Count(size, "element")), cells)
+		return lead + Key.Render("- ") + Truncate(text+Muted.Render(kindOf(r.v)+plural.Count(size, "element")), cells)
 	case grouped:
 		if k, ok := r.key.(Summarizer); ok {
 			text += k.Summary()
 		}
 		if size == 0 {
-			return lead + "  " + cut(text, cells)
+			return lead + "  " + Truncate(text, cells)
 		}
-		return lead + Key.Render("+ ") + cut(text, cells)
+		return lead + Key.Render("+ ") + Truncate(text, cells)
 	}
 	name, _ := r.key.(field)
 	text += keys.named(string(name), r.v)
-	if width(text) <= cells {
+	if Width(text) <= cells {
 		return lead + "  " + text
 	}
 	if size == 0 {
-		return lead + Key.Render("+ ") + cut(text, cells)
+		return lead + Key.Render("+ ") + Truncate(text, cells)
 	}
-	return lead + Key.Render("+ ") + ends(text, Muted.Render(" "+plural.Count(size, "element")), cells)
+	return lead + Key.Render("+ ") + Justify(text, Muted.Render(" "+plural.Count(size, "element")), cells)
 }
 
 // kindOf is what a record calls itself, before what is told of it.
 func kindOf(v any) string {
 	if r, ok := v.(*value.Record); ok {
-		return clean(r.TypeName()) + ", "
+		return Sanitize(r.TypeName()) + ", "
 	}
 	return ""
 }
@@ -358,7 +358,7 @@ func lineEnd(s string, w int) int {
 		_, one := utf8.DecodeRuneInString(s)
 		n = max(one, len(ansi.Truncate(part, w, "")))
 	}
-	if n = min(n, len(s)); n == len(s) && width(s) <= w {
+	if n = min(n, len(s)); n == len(s) && Width(s) <= w {
 		return n
 	}
 	if s[:n] != "" && s[n-1] < utf8.RuneSelf && n > w {

@@ -70,7 +70,7 @@ func (b *branch) label(keys *keyColors) string {
 	case caption:
 		return string(k)
 	case field:
-		return clean(string(k)) + ": "
+		return Sanitize(string(k)) + ": "
 	case nth:
 		return Muted.Render(strconv.Itoa(int(k))+":") + " "
 	case Labeler:
@@ -97,7 +97,7 @@ func (b *branch) is(key any) bool {
 // text is all of a value without elements.
 func (b *branch) text() string {
 	if s, ok := b.v.(string); ok {
-		return clean(s)
+		return Sanitize(s)
 	}
 	return spelled(b.v)
 }
@@ -116,7 +116,7 @@ func (b *branch) fits(w, depth int) bool {
 	if _, ok := b.v.(group); ok {
 		return false
 	}
-	return width(b.label(nil)+show(b.v)) <= room(w, depth)
+	return Width(b.label(nil)+show(b.v)) <= room(w, depth)
 }
 
 // unfold keeps what is below a branch, for w cells.

@@ -10,7 +10,7 @@ import (
 
 // overlay is a text that lies over a screen until it is closed.
 type overlay struct {
-	scroll
+	Scroll
 	kind    scope // onHelp, onHints, onSolution, onNotes, onNames, onWhole, onFaults or onFutures
 	title   string
 	text    func(w int) []string
@@ -43,10 +43,10 @@ func (o *overlay) room(w, h, n int) rect {
 // overlayWidth is how wide what lies over a screen is: all of it, unless enough is left beside it
 // for what is under it to be recognised.
 func overlayWidth(w int) int {
-	if w < proseWidth+20 {
+	if w < ProseWidth+20 {
 		return w
 	}
-	return proseWidth + 4
+	return ProseWidth + 4
 }
 
 func (o *overlay) width(w int) int {
@@ -64,7 +64,7 @@ func (o *overlay) by(d int) {
 	case o.both != nil:
 		o.both.by(d)
 	default:
-		o.scroll.by(d)
+		o.Scroll.By(d)
 	}
 }
 
@@ -81,10 +81,10 @@ func (o *overlay) Render(w, h int) ([]string, rect) {
 	r := o.room(w, h, len(lines))
 	title := o.title
 	if len(lines) > r.h-2 {
-		o.scroll.bound(len(lines), r.h-2)
-		title += " · " + o.share(len(lines), r.h-2)
+		o.Scroll.Clamp(len(lines), r.h-2)
+		title += " · " + o.Progress(len(lines), r.h-2)
 	}
-	return framed(title, o.seen(lines, inner, r.h-2), r.w, r.h), r
+	return Frame(title, o.seen(lines, inner, r.h-2), r.w, r.h), r
 }
 
 // renderOutline draws rows that fold. It takes the same room all the time, so that nothing jumps while one folds and
@@ -92,33 +92,33 @@ func (o *overlay) Render(w, h int) ([]string, rect) {
 func (o *overlay) renderOutline(w, h int) ([]string, rect) {
 	r := o.room(w, h, h)
 	lines := o.outline.Render(r.w-4, r.h-2)
-	o.below = o.outline.below
+	o.Below = o.outline.Below
 	title := o.title
 	if s := o.outline.search; s != nil {
 		title += " · “" + s.word + "”: " + s.say()
 	} else if total := len(o.outline.rows); total > r.h-2 {
 		title += " · row " + strconv.Itoa(o.outline.cursor+1) + " of " + strconv.Itoa(total)
 	}
-	return framed(title, lines, r.w, r.h), r
+	return Frame(title, lines, r.w, r.h), r
 }
 
 // seen returns the lines that are seen.
 func (o *overlay) seen(lines []string, w, h int) []string {
-	o.bound(len(lines), h)
+	o.Clamp(len(lines), h)
 	widest := 0
 	for _, l := range lines {
-		widest = max(widest, width(l))
+		widest = max(widest, Width(l))
 	}
-	o.left, o.cut = min(o.left, max(0, widest-w)), false
+	o.Left, o.cut = min(o.Left, max(0, widest-w)), false
 	out := make([]string, 0, h)
-	for i := o.top; i < min(o.top+h, len(lines)); i++ {
+	for i := o.Top; i < min(o.Top+h, len(lines)); i++ {
 		l := lines[i]
 		if i < o.prose {
-			out = append(out, window(l, 0, w))
+			out = append(out, Window(l, 0, w))
 			continue
 		}
-		o.cut = o.cut || width(l)-o.left > w
-		out = append(out, ansi.Truncate(l, o.lead, "")+window(cutLeft(l, o.lead), o.left, w-o.lead))
+		o.cut = o.cut || Width(l)-o.Left > w
+		out = append(out, ansi.Truncate(l, o.lead, "")+Window(DropLeft(l, o.lead), o.Left, w-o.lead))
 	}
 	return out
 }
@@ -129,7 +129,7 @@ func lay(screen, over []string, r rect) []string {
 	for i, l := range over {
 		if y := r.y + i; y >= 0 && y < len(out) {
 			under := out[y]
-			out[y] = fit(ansi.Truncate(under, r.x, ""), r.x) + l + cutLeft(under, r.x+r.w)
+			out[y] = Fit(ansi.Truncate(under, r.x, ""), r.x) + l + DropLeft(under, r.x+r.w)
 		}
 	}
 	return out
@@ -138,9 +138,9 @@ func lay(screen, over []string, r rect) []string {
 // palette is the list of everything that can be done.
 type palette struct {
 	open   bool
-	input  input
+	input  Input
 	cursor int
-	scroll scroll
+	scroll Scroll
 	from   scope // where it was opened
 }
 
@@ -166,30 +166,30 @@ func (p *palette) Render(m *model, w, h int) ([]string, rect) {
 	inner, body := r.w-4, r.h-4
 	as := p.actions(m)
 	p.cursor = max(0, min(p.cursor, len(as)-1))
-	p.scroll.show(p.cursor, body)
-	p.scroll.bound(len(as), body)
-	lines := []string{p.input.Render("> ", inner), Border.Render(rule(inner))}
+	p.scroll.Reveal(p.cursor, body)
+	p.scroll.Clamp(len(as), body)
+	lines := []string{p.input.Render("> ", inner), Border.Render(Rule(inner))}
 	if len(as) == 0 {
 		lines = append(lines, "No matching commands.")
 	}
-	for i := p.scroll.top; i < min(p.scroll.top+body, len(as)); i++ {
+	for i := p.scroll.Top; i < min(p.scroll.Top+body, len(as)); i++ {
 		lines = append(lines, paletteRow(m, as[i], inner, i == p.cursor))
 	}
-	return framed("Commands", lines, r.w, r.h), r
+	return Frame("Commands", lines, r.w, r.h), r
 }
 
 func paletteRow(m *model, a *action, w int, here bool) string {
 	mark, text := "  ", a.long
 	if here {
-		mark, text = Current.Render(hereGlyph)+" ", Selected.Render(text)
+		mark, text = Current.Render(HereGlyph)+" ", Selected.Render(text)
 	}
 	if why := a.reason(m); why != "" {
 		if !here {
 			text = Muted.Render(text)
 		}
 		if here {
-			text = cut(text+Muted.Render(": "+why), w-10)
+			text = Truncate(text+Muted.Render(": "+why), w-10)
 		}
 	}
-	return ends(mark+text, " "+Key.Render(a.labels()), w)
+	return Justify(mark+text, " "+Key.Render(a.labels()), w)
 }

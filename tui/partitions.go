@@ -16,8 +16,8 @@ import (
 // partitionsView shows every task of a module: what its depot partitions hold, which events wait
 // for it, and where an event goes on.
 type partitionsView struct {
-	scroll
-	pick   pick
+	Scroll
+	pick   Selection
 	lanes  []int // as drawn last: the task of each row, or how many tasks it stands for
 	skips  bool  // a record that fails can be skipped
 	object int   // which depot is shown, of several that do not fit beside each other
@@ -58,7 +58,7 @@ func (v *partitionsView) Render(w, h int, t *travel) []string {
 	}
 	if isTestPState(m.Name) {
 		v.lanes = nil
-		return wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
+		return Wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
 	}
 	c := v.columns(m, w)
 	load := t.load(m)
@@ -74,9 +74,9 @@ func (v *partitionsView) Render(w, h int, t *travel) []string {
 	if e := t.here(); e != nil && hasTask(e) {
 		at = slices.Index(v.lanes, e.Task)
 	}
-	v.follow(t.n, at, len(v.lanes), body)
-	v.pick.follow(&v.scroll, t.n, at, len(v.lanes), body)
-	lines := append([]string{c.header(m, v.object, w)}, v.pick.mark(v.draw(body, at, m, t, load, c), v.top, at)...)
+	v.Follow(t.n, at, len(v.lanes), body)
+	v.pick.Follow(&v.Scroll, t.n, at, len(v.lanes), body)
+	lines := append([]string{c.header(m, v.object, w)}, v.pick.Mark(v.draw(body, at, m, t, load, c), v.Top, at)...)
 	if room := body - len(v.lanes); room > 0 && len(said) > 0 {
 		said = append([]string{""}, said...)
 		body--
@@ -95,7 +95,7 @@ func (v *partitionsView) said(l *load, w, h int) []string {
 	if told == "" {
 		return nil
 	}
-	out := atMost(wrap(told, w), min(2, h/6), w)
+	out := TruncateLines(Wrap(told, w), min(2, h/6), w)
 	for i, s := range out {
 		out[i] = Warning.Render(s)
 	}
@@ -110,7 +110,7 @@ func (v *partitionsView) more(room int, m *journal.Module, t *travel, c columns,
 			if len(out) == 0 {
 				out = append(out, "")
 			}
-			out = append(out, Muted.Render(cut(spread(d, m.Tasks), w)))
+			out = append(out, Muted.Render(Truncate(spread(d, m.Tasks), w)))
 		}
 	}
 	if !t.curved(w-nameWidth) || len(out)+len(ratedKinds)+1 > room {
@@ -129,7 +129,7 @@ func (v *partitionsView) charts(t *travel, w int) []string {
 	var out []string
 	for i, r := range v.rates.all {
 		if r.most > 0 {
-			out = append(out, Muted.Render(fit(ratedKinds[i].name, nameWidth))+r.chart(t.cell(w-nameWidth)))
+			out = append(out, Muted.Render(Fit(ratedKinds[i].name, nameWidth))+r.chart(t.cell(w-nameWidth)))
 		}
 	}
 	return out
@@ -149,7 +149,7 @@ func nothingYet(t *travel) string {
 // ahead is what there is to see before the first launch: how much is going to happen, and how one gets there.
 func ahead(t *travel, w int) []string {
 	if t.n > 0 || t.covered || t.empty() || len(t.modules) == 0 {
-		return wrap(nothingYet(t), w)
+		return Wrap(nothingYet(t), w)
 	}
 	count := map[journal.Kind]int{}
 	for _, e := range t.whole {
@@ -171,7 +171,7 @@ func ahead(t *travel, w int) []string {
 	if n := len(much); n > 1 {
 		say += " It contains " + strings.Join(much[:n-1], ", ") + " and " + much[n-1] + "."
 	}
-	out := append(wrap(strings.TrimSpace(say+" "+t.cut), w), "")
+	out := append(Wrap(strings.TrimSpace(say+" "+t.cut), w), "")
 	for _, k := range [][2]string{
 		{"→", "next entry"}, {"]", "next append"}, {"}", "next write"}, {"r", "play the run"},
 	} {
@@ -230,8 +230,8 @@ func (v *partitionsView) depots(m *journal.Module, w int) []*journal.Depot {
 }
 
 func (c columns) header(m *journal.Module, object, w int) string {
-	line := fit("task", markWidth+c.number+1+gutterWidth+1) + fit("queue", c.waits+1) +
-		fit("load", c.before()-markWidth-c.number-1-gutterWidth-1-c.waits-1)
+	line := Fit("task", markWidth+c.number+1+gutterWidth+1) + Fit("queue", c.waits+1) +
+		Fit("load", c.before()-markWidth-c.number-1-gutterWidth-1-c.waits-1)
 	total := len(m.Depots)
 	for _, d := range c.depots {
 		name := d.Name
@@ -240,12 +240,12 @@ func (c columns) header(m *journal.Module, object, w int) string {
 		} else if c.depot+1 > len(name)+16 {
 			name += ", newest first"
 		}
-		line += fit(name, c.depot) + " "
+		line += Fit(name, c.depot) + " "
 	}
 	if total == 0 {
 		line += m.Name + " has no depots"
 	}
-	return Muted.Render(cut(line, w))
+	return Muted.Render(Truncate(line, w))
 }
 
 // draw draws the lanes that are seen; at is the row of the entry.
@@ -254,10 +254,10 @@ func (v *partitionsView) draw(
 ) []string {
 	way, _ := t.crossing()
 	far := way
-	if v.pick.focused && v.pick.row != at {
+	if v.pick.Focused && v.pick.Row != at {
 		far = noCrossing // the learner looks at other lanes than those
 	}
-	seen := inView(v.lanes, v.top, body, far)
+	seen := inView(v.lanes, v.Top, body, far)
 	arrows := gutter(seen, way)
 	passing := v.flight.over(seen)
 	c.most, c.busiest = l.most(), l.busiest()
@@ -267,26 +267,26 @@ func (v *partitionsView) draw(
 	}
 	out := make([]string, len(seen))
 	for i, task := range seen {
-		arrow := Arrow.Render(fit(arrows[i], gutterWidth))
+		arrow := Arrow.Render(Fit(arrows[i], gutterWidth))
 		if task < 0 {
-			out[i] = "  " + right("…", c.number) + " " + arrow + " " +
+			out[i] = "  " + AlignRight("…", c.number) + " " + arrow + " " +
 				Muted.Render("no activity on "+plural.Count(-task, "task"))
 			continue
 		}
-		mark, number := "  ", right(strconv.Itoa(task), c.number)
+		mark, number := "  ", AlignRight(strconv.Itoa(task), c.number)
 		if task == here {
-			mark, number = Current.Render(hereGlyph)+" ", Current.Render(number)
+			mark, number = Current.Render(HereGlyph)+" ", Current.Render(number)
 		}
 		waits := c.waiting(m.Waiting[task], t, &v.flight)
 		if p := passing[i]; p != nil {
-			arrow = t.keyStyle(p.entry.Key).Render(waitGlyph) + " "
+			arrow = t.keyStyle(p.entry.Key).Render(QueuedGlyph) + " "
 			if waits == "" {
 				waits = t.keyLabel(p.entry, c.waits)
 			}
 		}
-		out[i] = mark + number + " " + arrow + " " + fit(waits, c.waits) + " " + c.load(l, task) + " "
+		out[i] = mark + number + " " + arrow + " " + Fit(waits, c.waits) + " " + c.load(l, task) + " "
 		for _, d := range c.depots {
-			out[i] += fit(tail(d.Records[task], t.here(), t.keys, c.depot), c.depot) + " "
+			out[i] += Fit(tail(d.Records[task], t.here(), t.keys, c.depot), c.depot) + " "
 		}
 	}
 	return out
@@ -301,14 +301,14 @@ func (c columns) waiting(hops []*journal.Entry, t *travel, f *flight) string {
 			continue
 		}
 		if n++; n <= mostSigns {
-			s += t.keyStyle(h.Key).Render(waitGlyph)
+			s += t.keyStyle(h.Key).Render(QueuedGlyph)
 		}
 		if first == nil {
 			first = h
 		}
 	}
 	if n > mostSigns {
-		return Arrow.Render(waitGlyph + strconv.Itoa(len(hops)))
+		return Arrow.Render(QueuedGlyph + strconv.Itoa(len(hops)))
 	}
 	if room := c.waits - n - 1; n > 0 && room >= 4 {
 		s += " " + t.keyLabel(first, room)
@@ -324,7 +324,7 @@ func (t *travel) keyLabel(e *journal.Entry, w int) string {
 	if e.Key == nil {
 		return ""
 	}
-	return t.keyStyle(e.Key).Render(cut(show(e.Key), w))
+	return t.keyStyle(e.Key).Render(Truncate(show(e.Key), w))
 }
 
 // keyStyle is the colour of a message: that of its key.
@@ -341,7 +341,7 @@ func (c columns) load(l *load, task int) string {
 	if l != nil && task < len(l.events) {
 		n = l.events[task]
 	}
-	s := fit(barOf(n, c.most, c.bar), c.bar)
+	s := Fit(barOf(n, c.most, c.bar), c.bar)
 	if c.busiest == task {
 		s = Warning.Render(s)
 	} else {
@@ -354,7 +354,7 @@ func (c columns) load(l *load, task int) string {
 	if n > 0 {
 		count = short(n)
 	}
-	return s + " " + Muted.Render(right(count, c.count))
+	return s + " " + Muted.Render(AlignRight(count, c.count))
 }
 
 // barOf shows a share of w cells, in halves of a cell. What there is at all is seen.
@@ -363,7 +363,7 @@ func barOf(n, most, w int) string {
 		return ""
 	}
 	halves := max(1, (n*w*2+most/2)/most)
-	return repeat("━", halves/2) + repeat("╸", halves%2)
+	return RepeatText("━", halves/2) + RepeatText("╸", halves%2)
 }
 
 // short is a number in four cells.
@@ -397,16 +397,16 @@ func tail(rs []journal.Record, e *journal.Entry, keys *keyColors, w int) string 
 		case e != nil && e.ID == r.Entry:
 			text = Added.Render("+ " + offset + held)
 		case r.Skipped: // what did not go well stands in front, where it is not cut off
-			text = offset + Muted.Render(skipGlyph+" ") + held
+			text = offset + Muted.Render(SkipGlyph+" ") + held
 		case r.Failed != "" && r.Attempts > 1:
 			text = offset + Failure.Render("✗"+strconv.Itoa(r.Attempts)+" ") + held
 		case r.Failed != "":
 			text = offset + Failure.Render("✗ ") + held
 		case r.Done:
-			text = cut(text, room) + Success.Render(" ✓")
+			text = Truncate(text, room) + Success.Render(" ✓")
 		}
 		out = append(out, text)
-		used += width(text) + 2
+		used += Width(text) + 2
 	}
 	return strings.Join(out, "  ")
 }

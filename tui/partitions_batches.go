@@ -22,7 +22,7 @@ func fills(m *journal.Module, w, most int) []string {
 	}
 	for _, p := range places(m) {
 		say := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
-		out = append(out, filled(Arrow.Render(repeat(rowGlyph, min(p.rows, gaugeWidth))), say, w)...)
+		out = append(out, filled(Arrow.Render(RepeatText(RowGlyph, min(p.rows, gaugeWidth))), say, w)...)
 	}
 	if len(out) > most {
 		return append(out[:most-1], Muted.Render("…"))
@@ -32,14 +32,14 @@ func fills(m *journal.Module, w, most int) []string {
 
 // filled is a gauge with its words, in two lines where one has no room for them.
 func filled(gauge, say string, w int) []string {
-	lines := wrap(say, w-gaugeWidth-1)
+	lines := Wrap(say, w-gaugeWidth-1)
 	if len(lines) > 2 {
-		lines = append(lines[:1], cut(lines[1]+" …", w-gaugeWidth-1))
+		lines = append(lines[:1], Truncate(lines[1]+" …", w-gaugeWidth-1))
 	}
 	for i := range lines {
 		lines[i] = Muted.Render(lines[i])
 	}
-	return indent(lines, fit(gauge, gaugeWidth)+" ")
+	return Indent(lines, Fit(gauge, gaugeWidth)+" ")
 }
 
 // gauge is full when a microbatch is done: its dataflow runs, what it wrote is shown, all is in its place.
@@ -52,7 +52,7 @@ func gauge(e *journal.Entry) string {
 	if n == 3 {
 		style = Success
 	}
-	return style.Render(repeat("▰", n)) + Muted.Render(repeat("▱", 3-n))
+	return style.Render(RepeatText("▰", n)) + Muted.Render(RepeatText("▱", 3-n))
 }
 
 // waitingRows are the rows that wait in a join or a group, on all tasks.

@@ -131,7 +131,7 @@ func gutter(lanes []int, c crossing) []string {
 		}
 		goal[i] = true
 		if from < 0 {
-			out[i] = comesGlyph
+			out[i] = AppendGlyph
 			continue
 		}
 		first, last = min(first, i), max(last, i)
@@ -141,7 +141,7 @@ func gutter(lanes []int, c crossing) []string {
 		return out
 	case first == last:
 		if goal[from] {
-			out[from] = stayGlyph
+			out[from] = SameTaskGlyph
 		}
 		return out
 	}

@@ -27,7 +27,7 @@ func TestTail(t *testing.T) {
 		{[]journal.Record{one}, at(1), 16, `+ #0 "abcdefghi…`},
 		{[]journal.Record{one, two}, at(9), 16, `#1 ✗ "abcdefghi…`},
 	} {
-		if got := strings.TrimSpace(ansi.Strip(fit(tail(c.rs, c.e, nil, c.w), c.w))); got != c.want {
+		if got := strings.TrimSpace(ansi.Strip(Fit(tail(c.rs, c.e, nil, c.w), c.w))); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
 		}
 	}
@@ -150,9 +150,9 @@ func TestVisibleLanes(t *testing.T) {
 	t.Parallel()
 	tr := newTravel(tuitest.Clicks(64, 64))
 	var v partitionsView
-	v.pick.focused = true
+	v.pick.Focused = true
 	v.Render(78, 17, tr)
-	v.pick.move(1000)
+	v.pick.Move(1000)
 	v.Render(78, 17, tr)
 	rows := v.draw(10, -1, tr.module(""), tr, nil, columns{number: 2, waits: 5, bar: 4})
 	if strings.Contains(tuitest.PlainLines(rows), "  0 ") || !slices.ContainsFunc(rows, func(r string) bool { return strings.Contains(r, "54") }) {

@@ -47,7 +47,7 @@ type stepBranch struct {
 
 // Label implements valueview.Labeler.
 func (b stepBranch) Label() string {
-	return Code.Render(clean(b.Nav)) + Muted.Render(" → ") + b.say()
+	return Code.Render(Sanitize(b.Nav)) + Muted.Render(" → ") + b.say()
 }
 
 // Summary implements valueview.Summarizer.
@@ -142,7 +142,7 @@ func stepLines(t *travel, w, most int) []string {
 		if len(out) == most-1 && i < len(steps)-1 {
 			return append(out, Muted.Render("  … "+strconv.Itoa(len(steps)-i)+" more steps"))
 		}
-		out = append(out, cut("  "+b.Label()+b.places(t.keys), w))
+		out = append(out, Truncate("  "+b.Label()+b.places(t.keys), w))
 	}
 	return out
 }

@@ -107,7 +107,7 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("5", "$")
 	at := strconv.Itoa(h.bench.travel.n) + " "
 	for _, keys := range [][]string{{"/", "l", "a", "u", "n", "c", "h", "enter", "esc"}, {"o", "o"}} {
-		if h.press(keys...); !strings.Contains(h.text(), hereGlyph+" "+at) {
+		if h.press(keys...); !strings.Contains(h.text(), HereGlyph+" "+at) {
 			t.Errorf("%v: the entry is not in\n%s", keys, h.text())
 		}
 	}

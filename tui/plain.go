@@ -170,7 +170,7 @@ func (p *plain) say(format string, args ...any) {
 
 var speak = strings.NewReplacer(" → ", " to ", "→ ", "to ", " › ", " at ", " · ", ", ", "×", "times ")
 
-func spoken(s string) string { return speak.Replace(clean(ansi.Strip(s))) }
+func spoken(s string) string { return speak.Replace(Sanitize(ansi.Strip(s))) }
 
 // text writes a Markdown text. Code and pictures are announced, so that they can be passed over.
 func (p *plain) text(s string) {
@@ -182,7 +182,7 @@ func (p *plain) text(s string) {
 			if part.marker != "" {
 				part.text = strings.TrimSuffix(part.marker, "•") + " " + part.text
 			}
-			for _, l := range p.md.Render(part.text, proseWidth) {
+			for _, l := range p.md.Render(part.text, ProseWidth) {
 				p.say("%s", strings.TrimLeft(strings.TrimSpace(ansi.Strip(l)), "# "))
 			}
 			if numbered := part.marker != "" && part.marker != "•"; !numbered || !part.tight {
@@ -201,7 +201,7 @@ func (p *plain) block(b part) {
 	case strings.ContainsAny(b.text, "┌│▶"):
 		kind = "Diagram"
 	}
-	lines := splitLines(clean(b.text))
+	lines := SplitLines(Sanitize(b.text))
 	p.say("%s, %s:", kind, plural.Count(len(lines), "line"))
 	for _, l := range lines {
 		fmt.Fprintln(p.out, "    "+l)

@@ -17,7 +17,7 @@ func (p *plain) startPredict([]string) error {
 	}
 	pr, err := newPrediction(p.travel, p.repeat)
 	if err != nil {
-		p.say("%s.", capital(err.Error()))
+		p.say("%s.", Capitalize(err.Error()))
 		return p.output(nil)
 	}
 	p.predict = pr
@@ -65,9 +65,9 @@ func (p *plain) told() {
 	case g.entry == nil:
 		p.say("Incorrect: there is no more output.")
 	case g.right:
-		p.say("Correct: %s", oneLine(g.entry.Text))
+		p.say("Correct: %s", OneLine(g.entry.Text))
 	default:
-		p.say("Incorrect. The program printed: %s", oneLine(g.entry.Text))
+		p.say("Incorrect. The program printed: %s", OneLine(g.entry.Text))
 		p.say("  You predicted: %s", g.said)
 		if s := p.source.whole(g.entry.At); s != "" {
 			p.say("  Statement at %s: %s", g.entry.At, s)
@@ -81,7 +81,7 @@ func (p *plain) told() {
 			if s := p.source.whole(e.At); s != "" {
 				said += ", at " + e.At + ": " + s
 			}
-			p.say("  %s entry %d: %s", capital(word), e.ID, said)
+			p.say("  %s entry %d: %s", Capitalize(word), e.ID, said)
 		}
 	}
 }

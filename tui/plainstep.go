@@ -79,7 +79,7 @@ func stepWords() []word {
 // here says where in the run this is and what happened.
 func (p *plain) here() {
 	e := p.travel.here()
-	p.say("%s.", capital(p.travel.position()))
+	p.say("%s.", Capitalize(p.travel.position()))
 	if r := p.repeat; r != nil && r.Wrong+r.Cut != "" && !p.travel.covered && p.travel.atEnd() {
 		defer func() { p.say("%s", r.ended()) }()
 	}
@@ -91,9 +91,9 @@ func (p *plain) here() {
 	case journal.Print:
 		p.say("Printed: %s", said)
 	case journal.Hop:
-		p.say("%s, %s.", capital(said), telling{}.carries(e))
+		p.say("%s, %s.", Capitalize(said), telling{}.carries(e))
 	default:
-		p.say("%s.", capital(said))
+		p.say("%s.", Capitalize(said))
 	}
 	if s := p.source.statement(e); s != "" {
 		p.say("Statement at %s: %s", e.At, s)
@@ -154,7 +154,7 @@ func (p *plain) partitions([]string) error {
 		p.say("  %s for task %d", plural.Count(len(m.Waiting[task]), "event")+" queued", task)
 	}
 	if s := p.travel.load(m).told(p.source.keyName); s != "" {
-		p.say("%s.", capital(s))
+		p.say("%s.", Capitalize(s))
 	}
 	return nil
 }
@@ -192,7 +192,7 @@ func (p *plain) output([]string) error {
 		p.say("No output.")
 		return nil
 	}
-	for _, l := range splitLines(s) {
+	for _, l := range SplitLines(s) {
 		p.say("%s", l)
 	}
 	return nil

@@ -15,7 +15,7 @@ func asRead(text string) string {
 		case strings.HasPrefix(l, "```"):
 			fenced, code = !fenced, false
 		case fenced:
-			b.WriteString(strokes.ReplaceAllLiteralString(l, " "))
+			b.WriteString(BoxDrawing.ReplaceAllLiteralString(l, " "))
 		case l == "" || strings.Trim(l, "|-: ") == "": // or the line under the head of a table
 			code = false
 		default:
@@ -23,7 +23,7 @@ func asRead(text string) string {
 		}
 		b.WriteByte(' ')
 	}
-	return oneLine(b.String())
+	return OneLine(b.String())
 }
 
 // markOfLine is what a heading, a quote or an item begins with.

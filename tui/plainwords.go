@@ -87,7 +87,7 @@ func (p *plain) list([]string) error {
 			case it.exercise != nil:
 				p.say("  %s: %s.", p.named(i), statusSign(p.progress.status[it.exercise.ID]).word)
 			default:
-				p.say("  %s%s", p.named(i), ended(p.named(i)))
+				p.say("  %s%s", p.named(i), FullStop(p.named(i)))
 			}
 		}
 	}
@@ -159,7 +159,7 @@ func (p *plain) show(i int) {
 	}
 	p.text(it.lesson.Text)
 	if n := p.course.after(i, p.progress); n >= 0 {
-		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), ended(p.named(n)))
+		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), FullStop(p.named(n)))
 	} else {
 		p.say("End of the last lesson.")
 	}

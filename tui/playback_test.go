@@ -42,7 +42,7 @@ func TestFlight(t *testing.T) {
 	// lane is the row on which the message is, "" when it has come to a stand.
 	lane := func() string {
 		for _, l := range strings.Split(h.text(), "\n") {
-			if r := []rune(l); len(r) > 6 && string(r[6]) == waitGlyph {
+			if r := []rune(l); len(r) > 6 && string(r[6]) == QueuedGlyph {
 				return strings.TrimSpace(string(r[:5]))
 			}
 		}

@@ -70,7 +70,7 @@ func (p *prediction) expects(said string) bool {
 
 // say takes what the learner says, and goes on to what prints.
 func (p *prediction) say(said string) {
-	g := &guess{said: oneLine(said)}
+	g := &guess{said: OneLine(said)}
 	p.last = g
 	if p.next == 0 {
 		g.right, p.over = isNothing(said), true
@@ -133,4 +133,4 @@ var (
 	tight    = regexp.MustCompile(` ?([][(){}:]) ?`)
 )
 
-func bare(s string) string { return tight.ReplaceAllString(oneLine(unmarked.Replace(s)), "$1") }
+func bare(s string) string { return tight.ReplaceAllString(OneLine(unmarked.Replace(s)), "$1") }

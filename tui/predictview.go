@@ -37,7 +37,7 @@ func (m *model) startPredict() tea.Cmd {
 		return cmd
 	}
 	if err := m.bench.startPredict(); err != nil {
-		m.notice = capital(err.Error()) + "."
+		m.notice = Capitalize(err.Error()) + "."
 		return nil
 	}
 	m.notice = predictHello
@@ -53,11 +53,11 @@ func (b *bench) startPredict() error {
 	if err != nil {
 		return err
 	}
-	b.predict, b.answer, b.below, b.asking = p, input{}, 0, true
+	b.predict, b.answer, b.below, b.asking = p, Input{}, 0, true
 	b.journal.output, b.journal.filter, b.zoom = false, "", false
 	b.showSource()
 	if b.moved(); b.travel.n == 0 {
-		b.text.top = b.source.body()
+		b.text.Top = b.source.body()
 	}
 	return nil
 }
@@ -66,7 +66,7 @@ func (b *bench) startPredict() error {
 func (m *model) predicted(said string) {
 	b := m.bench
 	b.predict.say(said)
-	b.answer = input{}
+	b.answer = Input{}
 	b.below = len(b.told(m.w))
 	b.moved()
 	if !b.predict.over {
@@ -77,7 +77,7 @@ func (m *model) predicted(said string) {
 		sign = "✗ "
 	}
 	if e := b.predict.last.entry; e != nil { // the journal ends here
-		say = "The program printed " + cut(oneLine(e.Text), spokenValue) + ". "
+		say = "The program printed " + Truncate(OneLine(e.Text), spokenValue) + ". "
 	}
 	say = sign + say
 	m.notice = say + m.closePredict()
@@ -103,7 +103,7 @@ func (m *model) predictStrip(w int) []string {
 	b := m.bench
 	var lines []string
 	for _, l := range b.told(w) {
-		lines = append(lines, fit(" "+l, w))
+		lines = append(lines, Fit(" "+l, w))
 	}
 	at := Muted.Render(b.travel.position())
 	if e := b.travel.here(); e != nil {
@@ -116,8 +116,8 @@ func (m *model) predictStrip(w int) []string {
 	if b.predict.asked > 0 {
 		score = "  " + b.predict.score() + " correct "
 	}
-	return append(lines, ends(" "+at, Title.Render(score), w),
-		fit(" "+b.answer.Render("What is printed next? ", w-2), w))
+	return append(lines, Justify(" "+at, Title.Render(score), w),
+		Fit(" "+b.answer.Render("What is printed next? ", w-2), w))
 }
 
 // told says what came of the last answer: for a wrong one, what printed and why.
@@ -126,17 +126,17 @@ func (b *bench) told(w int) []string {
 	if g == nil || g.entry == nil {
 		return nil
 	}
-	text := oneLine(g.entry.Text)
+	text := OneLine(g.entry.Text)
 	at := Muted.Render("  " + g.entry.At)
 	if g.right {
-		return []string{ends(Success.Render("✓ printed   ")+text, at, w-2)}
+		return []string{Justify(Success.Render("✓ printed   ")+text, at, w-2)}
 	}
 	lines := []string{
-		ends(Failure.Render("✗ printed   ")+Selected.Render(text), at, w-2),
-		cut("  predicted "+g.said, w-2),
+		Justify(Failure.Render("✗ printed   ")+Selected.Render(text), at, w-2),
+		Truncate("  predicted "+g.said, w-2),
 	}
 	if s := b.source.whole(g.entry.At); s != "" {
-		lines = append(lines, cut("  line      "+Code.Render(s), w-2))
+		lines = append(lines, Truncate("  line      "+Code.Render(s), w-2))
 	}
 	word, causes := b.travel.whole.causes(g.entry, b.source)
 	tell := telling{story: b.travel.whole, keys: b.travel.keys}
@@ -145,7 +145,7 @@ func (b *bench) told(w int) []string {
 		if n := b.source.line(e); n > 0 {
 			at = "  line " + strconv.Itoa(n) + "," + at[1:]
 		}
-		lines = append(lines, ends("  "+fit(word, 10)+tell.describe(e), Muted.Render(at), w-2))
+		lines = append(lines, Justify("  "+Fit(word, 10)+tell.describe(e), Muted.Render(at), w-2))
 		word = ""
 	}
 	return lines

@@ -33,7 +33,7 @@ func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 // PrintDiff writes how the lines of one text become those of another: - goes, + comes.
 func PrintDiff(w io.Writer, from, to string) error {
 	out := printer(w)
-	for _, l := range diffLines(workshop.Diff(splitLines(from), splitLines(to))) {
+	for _, l := range diffLines(workshop.Diff(SplitLines(from), SplitLines(to))) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
 		}
@@ -75,14 +75,14 @@ func printer(w io.Writer) *inkWriter {
 // wait for an answer of the terminal.
 type inkWriter struct {
 	*colorprofile.Writer
-	theme *theme
+	theme *Theme
 }
 
 func (w *inkWriter) Write(b []byte) (int, error) {
 	if w.theme == nil {
-		w.theme = newTheme(w.Profile, groundOf(environment(os.Environ()).get("COLORFGBG")))
+		w.theme = NewTheme(w.Profile, ParseBackground(environment(os.Environ()).get("COLORFGBG")))
 	}
-	if _, err := w.WriteString(w.theme.draw(string(b))); err != nil {
+	if _, err := w.WriteString(w.theme.Apply(string(b))); err != nil {
 		return 0, err
 	}
 	return len(b), nil
@@ -94,7 +94,7 @@ func printWidth(w io.Writer) int {
 			return width
 		}
 	}
-	return proseWidth
+	return ProseWidth
 }
 
 // TooWide returns the lines of a Markdown text that do not fit on an 80-column screen.

@@ -79,7 +79,7 @@ func (p *Prompt) Read(ctx context.Context) (string, error) {
 	if p.o.Profile != colorprofile.Unknown {
 		to.Profile = p.o.Profile
 	}
-	for i, l := range highlightGo(m.area.Value()) {
+	for i, l := range HighlightGo(m.area.Value()) {
 		if _, err := fmt.Fprintln(to, promptAt(i)+l); err != nil {
 			return "", err
 		}
@@ -107,7 +107,7 @@ type writing struct {
 
 	offer *offer // nil for none
 	hint  string
-	theme *theme
+	theme *Theme
 
 	begins map[int]int    // which row of the text begins which line, of those that are drawn
 	ruler  textarea.Model // tells how many rows a long line has
@@ -127,7 +127,7 @@ const mostOffered = 8
 
 func newWriting(o PromptOptions) *writing {
 	m := &writing{o: o, area: textarea.New(), ruler: textarea.New(), w: o.Width, h: o.Height}
-	m.theme = newTheme(o.Profile, groundOf(environment(o.Env).get("COLORFGBG")))
+	m.theme = NewTheme(o.Profile, ParseBackground(environment(o.Env).get("COLORFGBG")))
 	m.area.ShowLineNumbers = false
 	m.area.DynamicHeight, m.area.MinHeight, m.area.MaxContentHeight = true, 1, 10_000
 	plain := textarea.StyleState{}
@@ -162,7 +162,7 @@ func (m *writing) findLines() {
 	for i, l := range strings.Split(m.area.Value(), "\n") {
 		m.begins[row] = i
 		row++
-		if width(l) >= m.area.Width() {
+		if Width(l) >= m.area.Width() {
 			m.ruler.SetValue(l)
 			row += m.ruler.LineInfo().Height - 1
 		}
@@ -368,7 +368,7 @@ func (m *writing) View() tea.View {
 	if m.offer != nil {
 		rows = append(rows, m.offer.rows(m.w, max(1, min(mostOffered, m.h-m.area.Height()-3)))...)
 	}
-	v := tea.NewView(m.theme.draw(strings.Join(rows, "\n")))
+	v := tea.NewView(m.theme.Apply(strings.Join(rows, "\n")))
 	v.Cursor = m.area.Cursor()
 	return v
 }
@@ -379,15 +379,15 @@ func (o *offer) rows(w, most int) (out []string) {
 	shown := o.list[first:min(first+most, len(o.list))]
 	names := 0
 	for _, c := range shown {
-		names = max(names, min(width(c.Name+c.Shape), w/2))
+		names = max(names, min(Width(c.Name+c.Shape), w/2))
 	}
 	for i, c := range shown {
 		mark, style := "  ", lipgloss.NewStyle()
 		if first+i == o.chosen {
-			mark, style = Current.Render(hereGlyph)+" ", Selected
+			mark, style = Current.Render(HereGlyph)+" ", Selected
 		}
-		name := cut(style.Render(c.Name)+c.Shape, names)
-		out = append(out, cut(mark+pad(name, names)+"  "+Muted.Render(c.About), w))
+		name := Truncate(style.Render(c.Name)+c.Shape, names)
+		out = append(out, Truncate(mark+Pad(name, names)+"  "+Muted.Render(c.About), w))
 	}
 	if left := len(o.list) - len(shown); left > 0 {
 		out = append(out, Muted.Render("  "+strconv.Itoa(left)+" more (tab to cycle)"))

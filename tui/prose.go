@@ -47,7 +47,7 @@ func (p *prose) block(n ast.Node, w int) []string {
 		if n.Level == 1 {
 			style = ansi.Style{}.ForegroundColor(AccentInk).Bold()
 		}
-		return fold(p.inline(n, style), w)
+		return WrapStyled(p.inline(n, style), w)
 	case *ast.Blockquote:
 		return prefixed(p.blocks(n, w-2), Border.Render("│")+" ")
 	case *ast.List:
@@ -57,20 +57,20 @@ func (p *prose) block(n ast.Node, w int) []string {
 			if n.IsOrdered() {
 				marker = strconv.Itoa(at) + ". "
 			}
-			out = append(out, indent(p.blocks(c, w-len(marker)), marker)...)
+			out = append(out, Indent(p.blocks(c, w-len(marker)), marker)...)
 			at++
 		}
 		return out
 	case *ast.ThematicBreak:
-		return []string{Border.Render(rule(w))}
+		return []string{Border.Render(Rule(w))}
 	case *extast.Table:
 		return p.table(n, w)
 	}
 	if n.FirstChild() == nil { // code that is indented, or HTML: its lines, as they are
 		lines := n.Lines()
-		return strings.Split(strings.TrimRight(clean(string(lines.Value(p.src))), "\n"), "\n")
+		return strings.Split(strings.TrimRight(Sanitize(string(lines.Value(p.src))), "\n"), "\n")
 	}
-	return fold(p.inline(n, ansi.Style{}), w)
+	return WrapStyled(p.inline(n, ansi.Style{}), w)
 }
 
 // inline is the text in n, with styles.
@@ -130,9 +130,9 @@ func unescape(b []byte) string {
 
 func styled(s ansi.Style, text string) string {
 	if len(s) == 0 {
-		return clean(text)
+		return Sanitize(text)
 	}
-	return s.Styled(clean(text))
+	return s.Styled(Sanitize(text))
 }
 
 func (p *prose) table(n *extast.Table, w int) []string {
@@ -142,7 +142,7 @@ func (p *prose) table(n *extast.Table, w int) []string {
 	for row := n.FirstChild(); row != nil; row = row.NextSibling() {
 		var cells []string
 		for c := row.FirstChild(); c != nil; c = c.NextSibling() {
-			cells = append(cells, unbroken.Replace(p.inline(c, ansi.Style{})))
+			cells = append(cells, HideHyphens.Replace(p.inline(c, ansi.Style{})))
 		}
 		if row.Kind() == extast.KindTableHeader {
 			t.Headers(cells...)
@@ -150,7 +150,7 @@ func (p *prose) table(n *extast.Table, w int) []string {
 			t.Row(cells...)
 		}
 	}
-	return strings.Split(asWas.Replace(t.String()), "\n")
+	return strings.Split(RestoreHyphens.Replace(t.String()), "\n")
 }
 
 func prefixed(lines []string, by string) []string {

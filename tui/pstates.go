@@ -12,8 +12,8 @@ import (
 // pstatesView shows a PState as trees, one for each task that holds something, with what was
 // written just now marked.
 type pstatesView struct {
-	scroll
-	pick   pick
+	Scroll
+	pick   Selection
 	ways   []way // as drawn last: where each row leads
 	object int
 	// all says that long maps are not shortened.
@@ -28,8 +28,8 @@ type way struct {
 
 // selected is where the selected row leads.
 func (v *pstatesView) selected() way {
-	if v.pick.row >= 0 && v.pick.row < len(v.ways) {
-		return v.ways[v.pick.row]
+	if v.pick.Row >= 0 && v.pick.Row < len(v.ways) {
+		return v.ways[v.pick.Row]
 	}
 	return way{task: -1}
 }
@@ -61,11 +61,11 @@ func pstateNames(m *journal.Module) []string {
 func (v *pstatesView) Render(w, h int, t *travel) []string {
 	m := t.module("")
 	if m == nil {
-		return wrap(nothingYet(t), w)
+		return Wrap(nothingYet(t), w)
 	}
 	names := pstateNames(m)
 	if len(names) == 0 {
-		return wrap(m.Name+" has no PStates.", w)
+		return Wrap(m.Name+" has no PStates.", w)
 	}
 	p := m.PStates[names[v.object%len(names)]]
 	header := p.Name
@@ -88,20 +88,20 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 		}
 	}
 	if len(rows) == 0 {
-		return append([]string{Muted.Render(cut(header, w)), "", "Empty on all tasks.", ""}, steps...)
+		return append([]string{Muted.Render(Truncate(header, w)), "", "Empty on all tasks.", ""}, steps...)
 	}
-	v.followTo(t.n, at, to, len(rows), body)
-	v.pick.follow(&v.scroll, t.n, at, len(rows), body)
-	for i := v.top; i < min(v.top+body, len(rows)); i++ {
+	v.FollowRange(t.n, at, to, len(rows), body)
+	v.pick.Follow(&v.Scroll, t.n, at, len(rows), body)
+	for i := v.Top; i < min(v.Top+body, len(rows)); i++ {
 		if rows[i] == "" {
 			rows[i] = taskLine(p, v.ways[i].task, t.keys)
 		}
 	}
-	seen := v.pick.mark(v.view(rows, w, body), v.top, at)
+	seen := v.pick.Mark(v.Visible(rows, w, body), v.Top, at)
 	if len(steps) > 0 {
 		seen = append(seen, make([]string, max(0, min(1, body-len(seen))))...)
 	}
-	return slices.Concat([]string{Muted.Render(cut(header, w))}, seen, steps)
+	return slices.Concat([]string{Muted.Render(Truncate(header, w))}, seen, steps)
 }
 
 // density says how much room tasks get besides the one of the entry.
@@ -141,7 +141,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 			if how == dense {
 				line = taskLine(p, task, t.keys)
 			}
-			if width(line) <= w {
+			if Width(line) <= w {
 				rows, v.ways = append(rows, line), append(v.ways, way{task: task})
 				continue
 			}
@@ -172,7 +172,7 @@ const mostInTree = 1000
 
 // taskLine is a task with all that it holds, in one row.
 func taskLine(p *journal.PState, task int, keys *keyColors) string {
-	return pad(taskHead(p, task, false, false), len("task 10")) + "  " + keys.show(p.Tasks[task])
+	return Pad(taskHead(p, task, false, false), len("task 10")) + "  " + keys.show(p.Tasks[task])
 }
 
 // aloneHead stands above what a TestPState holds.

@@ -29,7 +29,7 @@ func (m *model) render() []string {
 	default:
 		lines = m.renderBench()
 	}
-	lines = box(lines, m.w, m.h)
+	lines = Box(lines, m.w, m.h)
 	m.cursor = nil
 	if m.atPrompt() {
 		over, r, cursor := m.renderRepl()
@@ -45,14 +45,14 @@ func (m *model) render() []string {
 			if o := m.over.outline; o != nil && o.search != nil {
 				typed += Muted.Render("· "+o.search.say()) + " "
 			}
-			over[0] = fit(typed+Muted.Render(rule(r.w-1-width(typed))+"┐"), r.w)
+			over[0] = Fit(typed+Muted.Render(Rule(r.w-1-Width(typed))+"┐"), r.w)
 		}
 		lines = lay(lines, over, r)
 	case m.palette.open:
 		over, r := m.palette.Render(m, m.w, m.h)
 		lines = lay(lines, over, r)
 	}
-	lines[m.h-1] = fit(m.footer(), m.w)
+	lines[m.h-1] = Fit(m.footer(), m.w)
 	m.renderNotice(lines)
 	return lines
 }
@@ -62,9 +62,9 @@ func (m *model) renderNotice(lines []string) {
 	if m.notice == "" || m.filter != nil || m.predicting() {
 		return
 	}
-	say := atMost(wrap(m.notice, m.w-2), 3, m.w-2)
+	say := TruncateLines(Wrap(m.notice, m.w-2), 3, m.w-2)
 	for i, l := range say {
-		lines[m.h-1-len(say)+i] = fit(" "+Notice.Render(l), m.w)
+		lines[m.h-1-len(say)+i] = Fit(" "+Notice.Render(l), m.w)
 	}
 }
 
@@ -72,22 +72,22 @@ func (m *model) renderNotice(lines []string) {
 func (m *model) renderSmall() []string {
 	text := "Terminal too small: " + strconv.Itoa(m.w) + " × " + strconv.Itoa(m.h) + ". ramaworkshop requires at least " +
 		strconv.Itoa(minWidth) + " × " + strconv.Itoa(minHeight) + ". Resize it, or press q to quit."
-	return box(wrap(text, m.w), m.w, m.h)
+	return Box(Wrap(text, m.w), m.w, m.h)
 }
 
 // pageBody is the part of a screen of one text that the text is in.
 func (m *model) pageBody() rect { return rect{1, 2, m.w - 2, max(1, m.h-5)} }
 
 // sheet draws a screen of one text, which is scrolled as s says.
-func (m *model) sheet(head string, body []string, s *scroll, strip string) []string {
+func (m *model) sheet(head string, body []string, s *Scroll, strip string) []string {
 	r := m.pageBody()
-	lines := []string{fit(head, m.w), Border.Render(rule(m.w))}
+	lines := []string{Fit(head, m.w), Border.Render(Rule(m.w))}
 	var text []string
-	for _, l := range box(body, r.w, r.h) {
+	for _, l := range Box(body, r.w, r.h) {
 		text = append(text, " "+l+" ")
 	}
-	lines = append(lines, s.hints(text)...)
-	return append(lines, Border.Render(rule(m.w)), fit(strip, m.w))
+	lines = append(lines, s.AddIndicators(text)...)
+	return append(lines, Border.Render(Rule(m.w)), Fit(strip, m.w))
 }
 
 // previewWidth is from which width on the chapters have a preview beside them.
@@ -95,7 +95,7 @@ const previewWidth = 110
 
 func (m *model) renderHome() []string {
 	passed, all := m.course.tally(m.progress, -1)
-	head := ends(Title.Render(" ramaworkshop"), bar(passed, all)+"  "+strconv.Itoa(passed)+" of "+
+	head := Justify(Title.Render(" ramaworkshop"), bar(passed, all)+"  "+strconv.Itoa(passed)+" of "+
 		plural.Count(all, "exercise")+" passed ", m.w)
 	r := m.pageBody()
 	strip := " " + m.homeStrip()
@@ -103,15 +103,15 @@ func (m *model) renderHome() []string {
 		strip = " " + m.filter.Render("find: ", m.w-2)
 	}
 	if m.w < previewWidth {
-		return m.sheet(head, m.home.Render(r.w, r.h, m.course, m.progress), &m.home.scroll, strip)
+		return m.sheet(head, m.home.Render(r.w, r.h, m.course, m.progress), &m.home.Scroll, strip)
 	}
 	left := r.w * 45 / 100
-	list := box(m.home.Render(left, r.h, m.course, m.progress), left, r.h)
-	preview := box(m.home.preview(r.w-left-3, r.h, m.course), r.w-left-3, r.h)
+	list := Box(m.home.Render(left, r.h, m.course, m.progress), left, r.h)
+	preview := Box(m.home.preview(r.w-left-3, r.h, m.course), r.w-left-3, r.h)
 	for i := range list {
 		list[i] += Border.Render(" │ ") + preview[i]
 	}
-	return m.sheet(head, list, &m.home.scroll, strip)
+	return m.sheet(head, list, &m.home.Scroll, strip)
 }
 
 // bar shows a share as a bar.
@@ -121,7 +121,7 @@ func bar(n, of int) string {
 		return ""
 	}
 	full := n * cells / of
-	return Success.Render(repeat("▰", full)) + Muted.Render(repeat("▱", cells-full))
+	return Success.Render(RepeatText("▰", full)) + Muted.Render(RepeatText("▱", cells-full))
 }
 
 // homeStrip tells more about what is selected.
@@ -153,10 +153,10 @@ func (m *model) renderLesson() []string {
 	v := &m.lesson
 	chapter := m.course.chapters[m.course.items[v.item].chapter].Title
 	text := v.Render(r.w, r.h)
-	where := v.share(len(v.lines(r.w)), r.h)
-	head := ends(" "+Muted.Render(chapter+" · ")+Title.Render(v.lesson.Title),
+	where := v.Progress(len(v.lines(r.w)), r.h)
+	head := Justify(" "+Muted.Render(chapter+" · ")+Title.Render(v.lesson.Title),
 		Muted.Render("lesson · "+where)+" ", m.w)
-	return m.sheet(head, text, &v.scroll, " "+m.lessonStrip())
+	return m.sheet(head, text, &v.Scroll, " "+m.lessonStrip())
 }
 
 // lessonStrip says what enter does: more of the text, or what comes after the lesson.
@@ -225,7 +225,7 @@ func (m *model) taskInfo() taskInfo {
 	return in
 }
 
-func mainRuns() string { return Muted.Render(workGlyph + " Main is running · esc to stop") }
+func mainRuns() string { return Muted.Render(BusyGlyph + " Main is running · esc to stop") }
 
 // benchStatus is the status of the exercise at the head of its screen: the verdict on the file as
 // it is, and whether it was passed before.

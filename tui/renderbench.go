@@ -19,7 +19,7 @@ func (m *model) renderBench() []string {
 		lines[f.tabs.y] = m.tabLine(f.tabs.w)
 	}
 	for _, r := range f.rules {
-		lines[r.y] = Border.Render(rule(r.w))
+		lines[r.y] = Border.Render(Rule(r.w))
 	}
 	if r := f.way(); r.h > 0 && m.steps() {
 		lines[r.y] = b.travel.wayLine(r.w)
@@ -32,8 +32,8 @@ func (m *model) renderBench() []string {
 		drawn := m.drawPane(p)
 		for i, l := range drawn {
 			y := p.y + i
-			if p.x > column || p.x > 0 && width(lines[y]) < p.x {
-				lines[y] = pad(lines[y], p.x-1) + Border.Render("│")
+			if p.x > column || p.x > 0 && Width(lines[y]) < p.x {
+				lines[y] = Pad(lines[y], p.x-1) + Border.Render("│")
 			}
 			lines[y] += l
 		}
@@ -51,10 +51,10 @@ func (m *model) benchHead() string {
 		case b.versions.stale():
 			status = Warning.Render(m.staleSays())
 		}
-		return ends(" "+Title.Render(b.title), " "+status+" ", m.w)
+		return Justify(" "+Title.Render(b.title), " "+status+" ", m.w)
 	}
 	chapter := m.course.chapters[m.course.items[b.item].chapter].Title
-	return ends(" "+Muted.Render(chapter+" · ")+Title.Render(b.title), m.benchStatus()+" ", m.w)
+	return Justify(" "+Muted.Render(chapter+" · ")+Title.Render(b.title), m.benchStatus()+" ", m.w)
 }
 
 // paneTitle is a pane's number and name.
@@ -74,19 +74,19 @@ func (m *model) tabLine(w int) string {
 	for _, id := range b.panes {
 		t := b.paneTitle(id)
 		if id == b.focus {
-			out = append(out, Focused.Render(hereGlyph+t+" "))
+			out = append(out, Focused.Render(HereGlyph+t+" "))
 		} else {
 			out = append(out, Muted.Render(" "+t+" "))
 		}
 	}
-	return fit(strings.Join(out, spaces(b.tabGap(w))), w)
+	return Fit(strings.Join(out, Spaces(b.tabGap(w))), w)
 }
 
 // tabGap is how many cells are between the names of panes on a line: none where that has no room for it.
 func (b *bench) tabGap(w int) int {
 	need := -1 // there is nothing behind the last one
 	for _, id := range b.panes {
-		need += width(b.paneTitle(id)) + 3
+		need += Width(b.paneTitle(id)) + 3
 	}
 	if need > w {
 		return 0
@@ -102,13 +102,13 @@ func (m *model) drawPane(p placed) []string {
 		lines = append(lines, m.placeTitle(p))
 	}
 	s := m.bench.scrollOf(p.id)
-	s.above, s.below = false, false
+	s.Above, s.Below = false, false
 	var text []string
 	// One cell stays free at each side, so that texts do not touch what is beside them.
-	for _, l := range box(m.paneLines(p.id, in.w-2, in.h), in.w-2, in.h) {
+	for _, l := range Box(m.paneLines(p.id, in.w-2, in.h), in.w-2, in.h) {
 		text = append(text, " "+l+" ")
 	}
-	return append(lines, s.hints(text)...)
+	return append(lines, s.AddIndicators(text)...)
 }
 
 // placeTitle names the panes of a place on a line; the one on top is marked when it has the focus.
@@ -119,7 +119,7 @@ func (m *model) placeTitle(p placed) string {
 		t := b.paneTitle(id)
 		switch {
 		case id == b.focus && id == p.id:
-			s += Focused.Render(hereGlyph + t + " ")
+			s += Focused.Render(HereGlyph + t + " ")
 		case id == p.id:
 			s += Title.Render(" " + t + " ")
 		default:
@@ -127,7 +127,7 @@ func (m *model) placeTitle(p placed) string {
 		}
 		s += Border.Render("─")
 	}
-	return cut(s+Border.Render(rule(p.w-width(s))), p.w)
+	return Truncate(s+Border.Render(Rule(p.w-Width(s))), p.w)
 }
 
 // paneLines draws the content of a pane.
@@ -146,19 +146,19 @@ func (m *model) paneLines(id paneID, w, h int) []string {
 	case journalPane:
 		lines := b.journal.Render(w, h, b.travel, m.printed())
 		if nothing != "" && !b.journal.output {
-			return append(lines[:1:1], append([]string{""}, wrap(nothing, w)...)...)
+			return append(lines[:1:1], append([]string{""}, Wrap(nothing, w)...)...)
 		}
 		return lines
 	}
 	switch {
 	case nothing != "":
-		return wrap(nothing, w)
+		return Wrap(nothing, w)
 	case id == partitionsPane:
-		b.partitions.pick.focused = b.focus == id
+		b.partitions.pick.Focused = b.focus == id
 		b.partitions.skips, b.partitions.names = b.again != nil && b.main == 0, b.source.keyName
 		return b.partitions.Render(w, h, b.travel)
 	}
-	b.pstates.pick.focused = b.focus == id
+	b.pstates.pick.Focused = b.focus == id
 	return b.pstates.Render(w, h, b.travel)
 }
 
@@ -169,11 +169,11 @@ func (m *model) strip(w int) []string {
 		return m.predictStrip(w)
 	}
 	if m.filter != nil && m.over == nil {
-		return []string{"", fit(" "+m.filter.Render("find: ", w-2), w)}
+		return []string{"", Fit(" "+m.filter.Render("find: ", w-2), w)}
 	}
 	if (m.reading() || b.travel.empty()) && b.focus == clusterPane && b.cluster.object == 0 && b.cluster.answers() {
 		say := "Press o to browse the modules' depots and PStates."
-		return []string{"", fit(" "+Muted.Render(say), w)}
+		return []string{"", Fit(" "+Muted.Render(say), w)}
 	}
 	if b.travel.empty() {
 		return []string{"", ""} // the panes say why
@@ -183,7 +183,7 @@ func (m *model) strip(w int) []string {
 		if n := b.travel.launches; n > 1 {
 			how = "View it in panes 3 to 6. Step with → and ←, or switch among " + strconv.Itoa(n) + " launches with m."
 		}
-		return []string{fit(" "+Muted.Render(m.recorded()), w), fit(" "+Muted.Render(how), w)}
+		return []string{Fit(" "+Muted.Render(m.recorded()), w), Fit(" "+Muted.Render(how), w)}
 	}
 	e := b.travel.here()
 	first := Title.Render(b.travel.position())
@@ -194,7 +194,7 @@ func (m *model) strip(w int) []string {
 		first += Muted.Render(" · playing, " + m.pace().String())
 	}
 	if e == nil {
-		return []string{fit(" "+first, w), fit(" Press → to step to the first entry.", w)}
+		return []string{Fit(" "+first, w), Fit(" Press → to step to the first entry.", w)}
 	}
 	at := Muted.Render(e.At)
 	if s := b.source.statement(e); s != "" {
@@ -207,17 +207,17 @@ func (m *model) strip(w int) []string {
 		said += Muted.Render(", " + b.travel.telling().carries(e))
 	}
 	if left := b.travel.cut; left != "" && b.travel.atEnd() {
-		if room := w - 2 - width(left) - 2; width(said) <= room {
-			said = ends(said, Notice.Render(left), w-2)
+		if room := w - 2 - Width(left) - 2; Width(said) <= room {
+			said = Justify(said, Notice.Render(left), w-2)
 		} else {
 			said = Notice.Render(left)
 		}
 	}
-	room := w - width(first) - 6
-	if width(at) <= room {
-		return []string{ends(" "+first, at+" ", w), fit(" "+said, w)}
+	room := w - Width(first) - 6
+	if Width(at) <= room {
+		return []string{Justify(" "+first, at+" ", w), Fit(" "+said, w)}
 	}
-	return []string{ends(" "+first, cut(at, room)+" ", w), fit(" "+said, w)}
+	return []string{Justify(" "+first, Truncate(at, room)+" ", w), Fit(" "+said, w)}
 }
 
 // reading reports whether only the task, the verdict or the cluster is seen, so that the position in the journal

@@ -290,7 +290,7 @@ func (m *model) showSteps(msg stepsMsg) {
 	b.from, b.travel.cut = m.bench, msg.o.Note
 	m.bench, m.prompts = b, false
 	b.goTo(0)
-	b.text.top = b.source.body()
+	b.text.Top = b.source.body()
 	if len(b.travel.modules) == 0 {
 		b.showSource()
 	}
@@ -333,21 +333,21 @@ func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 		r.write.resize()
 	}
 	v := r.write.View()
-	typing := splitLines(v.Content)
+	typing := SplitLines(v.Content)
 	if r.below != "" {
 		typing = append(typing, Muted.Render(fmt.Sprintf("+ %s pasted · enter to run, ctrl+c to discard",
 			plural.Count(strings.Count(strings.TrimSuffix(r.below, "\n"), "\n")+1, "line"))))
 	}
 	if r.said.isRunning() {
-		typing = append([]string{Muted.Render(workGlyph + " running · ctrl+c to interrupt")}, typing...)
+		typing = append([]string{Muted.Render(BusyGlyph + " running · ctrl+c to interrupt")}, typing...)
 	}
 	typing = typing[:min(len(typing), at.h-1)]
 	var rows []string
 	rows, r.up = r.said.view(w, at.h-1-len(typing), r.up)
-	title := Muted.Render("─") + Focused.Render(hereGlyph+replTitle+" ")
-	lines = append(lines, cut(title+Muted.Render(rule(at.w-width(title))), at.w))
+	title := Muted.Render("─") + Focused.Render(HereGlyph+replTitle+" ")
+	lines = append(lines, Truncate(title+Muted.Render(Rule(at.w-Width(title))), at.w))
 	for _, l := range append(rows, typing...) {
-		lines = append(lines, " "+fit(l, w)+" ")
+		lines = append(lines, " "+Fit(l, w)+" ")
 	}
 	if v.Cursor != nil && r.up == 0 {
 		c := *v.Cursor
@@ -358,7 +358,7 @@ func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 		}
 		cursor = &c
 	}
-	return box(lines, at.w, at.h), at, cursor
+	return Box(lines, at.w, at.h), at, cursor
 }
 
 const replTitle = "8 Prompt"

@@ -9,7 +9,7 @@ import (
 // long one out.
 func PrintValue(w io.Writer, v any, all bool) error {
 	out, cells := printer(w), printWidth(w)
-	if line := show(v); width(line) <= cells || leaf(v) {
+	if line := show(v); Width(line) <= cells || leaf(v) {
 		_, err := fmt.Fprintln(out, line)
 		return err
 	}

@@ -157,7 +157,7 @@ func Step(ctx context.Context, o StepOptions) error {
 		m.bench.travel.cut = o.Note
 	}
 	m.bench.goTo(0)
-	m.bench.text.top = m.bench.source.body()
+	m.bench.text.Top = m.bench.source.body()
 	if len(m.bench.travel.modules) == 0 {
 		m.bench.showSource()
 	}
@@ -316,7 +316,7 @@ func newSettings(env []string, editor string, noMotion, noMouse bool) settings {
 
 // setProfile follows what the terminal can show.
 func (m *model) setProfile(p colorprofile.Profile) {
-	m.profile, m.theme = p, newTheme(p, m.ground)
+	m.profile, m.theme = p, NewTheme(p, m.ground)
 	m.set.plainCode = p <= colorprofile.ASCII
 	m.set.links = m.set.env.links() && p > colorprofile.NoTTY
 	m.home.md.setMarks(m.set.plainCode)

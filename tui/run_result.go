@@ -70,7 +70,7 @@ func (r *Repeat) ended() string {
 		s = "End of the journal. " + r.Cut
 	}
 	if r.Wrong != "" {
-		s += " The program ended with an error: " + cut(firstLine(r.Wrong), mostWrong) + ended(firstLine(r.Wrong))
+		s += " The program ended with an error: " + Truncate(FirstLine(r.Wrong), mostWrong) + FullStop(FirstLine(r.Wrong))
 	}
 	return s
 }

@@ -6,91 +6,95 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// scroll is how far a list of lines is scrolled.
-type scroll struct {
-	top, left int
-	// followed is what the position was brought to last; until that changes, the learner scrolls.
-	followed [2]int
-	// above and below say that there are lines that are not seen.
-	above, below bool
-	// past is how many cells the longest of the lines that are seen has behind the edge.
-	past int
+// Scroll is the scroll position of a list of lines. The zero value shows the beginning.
+type Scroll struct {
+	// Top and Left are the first visible line and the first visible cell.
+	Top, Left int
+	// Followed identifies the target and the height that the view last scrolled to automatically. While they stay the
+	// same, the user can scroll freely. Reset it to zero to scroll to the target again.
+	Followed [2]int
+	// Above and Below report whether there are hidden lines above and below the visible ones.
+	Above, Below bool
+	// Overflow is the number of cells by which the longest visible line extends past the right edge.
+	Overflow int
 }
 
-func (s *scroll) by(d int) { s.top += d }
+// By scrolls down by d lines, or up if d is negative. The next call of Clamp limits the position.
+func (s *Scroll) By(d int) { s.Top += d }
 
-// bound keeps the position within total lines of which h are seen.
-func (s *scroll) bound(total, h int) {
-	s.top = max(0, min(s.top, total-h))
-	s.left = max(0, s.left)
-	s.above, s.below = s.top > 0, s.top+h < total
+// Clamp limits the position for a list of total lines of which h are visible, and updates Above and Below.
+func (s *Scroll) Clamp(total, h int) {
+	s.Top = max(0, min(s.Top, total-h))
+	s.Left = max(0, s.Left)
+	s.Above, s.Below = s.Top > 0, s.Top+h < total
 }
 
-// hints marks the ends of drawn lines, whose last cell is free, where there is more to see.
-func (s *scroll) hints(lines []string) []string {
+// AddIndicators replaces the last cell of the first or last line with an arrow if there are hidden lines in that
+// direction.
+func (s *Scroll) AddIndicators(lines []string) []string {
 	mark := func(i int, sign string) {
-		w := width(lines[i])
+		w := Width(lines[i])
 		lines[i] = ansi.Truncate(lines[i], w-1, "") + Key.Render(sign)
 	}
-	if s.above && len(lines) > 0 {
-		mark(0, aboveGlyph)
+	if s.Above && len(lines) > 0 {
+		mark(0, AboveGlyph)
 	}
-	if s.below && len(lines) > 0 {
-		mark(len(lines)-1, belowGlyph)
+	if s.Below && len(lines) > 0 {
+		mark(len(lines)-1, BelowGlyph)
 	}
 	return lines
 }
 
-// show scrolls as little as needed for line i to be seen.
-func (s *scroll) show(i, h int) {
-	if i < s.top {
-		s.top = i
+// Reveal scrolls by the minimum that makes line i visible in a view of h lines.
+func (s *Scroll) Reveal(i, h int) {
+	if i < s.Top {
+		s.Top = i
 	}
-	if i >= s.top+h {
-		s.top = i - h + 1
+	if i >= s.Top+h {
+		s.Top = i - h + 1
 	}
 }
 
-// follow brings line i into the middle, unless it is seen already, when what is followed, named
-// by a number, or the height has changed.
-func (s *scroll) follow(number, i, total, h int) { s.followTo(number, i, i, total, h) }
+// Follow centres line i unless it is already visible. It acts only when number, which identifies the target, or the
+// height h has changed since the last call.
+func (s *Scroll) Follow(number, i, total, h int) { s.FollowRange(number, i, i, total, h) }
 
-// followTo is follow for the lines from i to another, of which the first is seen in any case.
-func (s *scroll) followTo(number, i, to, total, h int) {
-	if now := [2]int{number + 1, h}; now != s.followed {
-		s.followed = now
-		if i >= 0 && (i < s.top || to >= s.top+h) {
-			s.top = min(i, max(i-h/2, to-h+1))
+// FollowRange is like Follow for the lines from i through to. If they do not all fit, line i is visible.
+func (s *Scroll) FollowRange(number, i, to, total, h int) {
+	if now := [2]int{number + 1, h}; now != s.Followed {
+		s.Followed = now
+		if i >= 0 && (i < s.Top || to >= s.Top+h) {
+			s.Top = min(i, max(i-h/2, to-h+1))
 		}
 	}
-	s.bound(total, h)
+	s.Clamp(total, h)
 }
 
-// view returns the lines that are seen.
-func (s *scroll) view(lines []string, w, h int) []string {
-	s.bound(len(lines), h)
+// Visible returns the part of lines that is visible in a view of w by h cells.
+func (s *Scroll) Visible(lines []string, w, h int) []string {
+	s.Clamp(len(lines), h)
 	out := make([]string, 0, h)
-	s.past = 0
-	for _, l := range lines[s.top:min(s.top+max(0, h), len(lines))] {
-		out = append(out, s.window(l, w))
+	s.Overflow = 0
+	for _, l := range lines[s.Top:min(s.Top+max(0, h), len(lines))] {
+		out = append(out, s.Clip(l, w))
 	}
 	return out
 }
 
-// text is view for a text, of which only the paragraphs and pictures that are too wide are scrolled sideways.
-func (s *scroll) text(lines []string, w, h int) []string {
-	s.bound(len(lines), h)
+// VisibleText is like Visible, but scrolls sideways only the paragraphs and diagrams that are wider than w.
+func (s *Scroll) VisibleText(lines []string, w, h int) []string {
+	s.Clamp(len(lines), h)
 	out := make([]string, 0, h)
-	s.past = 0
-	end := min(s.top+max(0, h), len(lines))
+	s.Overflow = 0
+	end := min(s.Top+max(0, h), len(lines))
 	for from := 0; from < end; {
 		to, wide := from, false
-		for ; to < len(lines) && (to == from || !blank(lines[to])); to++ {
-			wide = wide || width(lines[to]) > w
+		for ; to < len(lines) && (to == from || !IsBlank(lines[to])); to++ {
+			wide = wide || Width(lines[to]) > w
 		}
-		for _, l := range lines[min(max(from, s.top), to):max(min(to, end), min(max(from, s.top), to))] {
+		for _, l := range lines[min(max(from, s.Top), to):max(min(to, end), min(max(from, s.Top), to))] {
 			if wide {
-				l = s.window(l, w)
+				l = s.Clip(l, w)
 			}
 			out = append(out, l)
 		}
@@ -99,20 +103,20 @@ func (s *scroll) text(lines []string, w, h int) []string {
 	return out
 }
 
-// window takes w cells of a line that is seen, and notes how far it goes on.
-func (s *scroll) window(l string, w int) string {
-	s.past = max(s.past, width(l)-s.left-w)
-	return window(l, s.left, w)
+// Clip returns the w visible cells of a line, and updates Overflow.
+func (s *Scroll) Clip(l string, w int) string {
+	s.Overflow = max(s.Overflow, Width(l)-s.Left-w)
+	return Window(l, s.Left, w)
 }
 
-// share says how much of a text is above the last line that is seen, "all" when there is no
-// more to see.
-func (s *scroll) share(total, h int) string {
+// Progress describes the position: "all" if every line is visible, "end" if the last line is, and otherwise a
+// percentage.
+func (s *Scroll) Progress(total, h int) string {
 	if total <= h {
 		return "all"
 	}
-	if s.top+h >= total {
+	if s.Top+h >= total {
 		return "end"
 	}
-	return strconv.Itoa((s.top+h)*100/total) + "%"
+	return strconv.Itoa((s.Top+h)*100/total) + "%"
 }

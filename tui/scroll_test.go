@@ -8,19 +8,19 @@ import (
 
 // Only what is too wide is scrolled sideways; the text around it stays.
 func TestTextStaysInPlace(t *testing.T) {
-	s := scroll{left: 4}
-	got := s.text([]string{"some text", "", "a picture ", "that is too wide for it", "", "more text"}, 10, 6)
+	s := Scroll{Left: 4}
+	got := s.VisibleText([]string{"some text", "", "a picture ", "that is too wide for it", "", "more text"}, 10, 6)
 	want := []string{"some text", "", "cture ", " is too w›", "", "more text"}
 	for i := range want {
 		if ansi.Strip(got[i]) != want[i] {
 			t.Errorf("line %d: %q, want %q", i, ansi.Strip(got[i]), want[i])
 		}
 	}
-	if s.past != 9 {
-		t.Errorf("%d cells are behind the edge, want 9", s.past)
+	if s.Overflow != 9 {
+		t.Errorf("%d cells are behind the edge, want 9", s.Overflow)
 	}
-	s.top = 3
-	if got := s.text([]string{"some text", "", "a picture ", "that is too wide for it", "", "more text"}, 10, 2); len(got) != 2 ||
+	s.Top = 3
+	if got := s.VisibleText([]string{"some text", "", "a picture ", "that is too wide for it", "", "more text"}, 10, 2); len(got) != 2 ||
 		ansi.Strip(got[0]) != " is too w›" && ansi.Strip(got[1]) != "" {
 		t.Errorf("scrolled down: %q", got)
 	}

@@ -6,12 +6,13 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// pick is the selected row of a pane whose rows tell of a run. It goes with the entry that is shown, until the learner
-// selects another one.
-type pick struct {
-	row int
-	// focused says that the pane has the focus: only there a row is selected.
-	focused bool
+// Selection is the selected row of a pane that shows a run. It follows the current journal entry until the user selects
+// another row.
+type Selection struct {
+	// Row is the index of the selected row.
+	Row int
+	// Focused reports whether the pane has the focus. The selection is marked only then.
+	Focused bool
 	// chosen says that the learner has selected it. Else it is that of the entry, if the pane has one: a mark on
 	// another row would say that something happened there.
 	chosen bool
@@ -21,44 +22,45 @@ type pick struct {
 	shown [2]int // the row, and the height, that it was last brought into view for
 }
 
-func (p *pick) move(d int) {
+// Move moves the selection down by d rows, or up if d is negative.
+func (p *Selection) Move(d int) {
 	if first := !p.chosen && p.here < 0; !first || d < -1 || d > 1 {
-		p.row += d
+		p.Row += d
 	}
 	p.chosen = true
 }
 
-// follow brings the selected row into view, among total rows of which h are seen. here is the row of the entry, -1 for
-// none.
-func (p *pick) follow(s *scroll, n, here, total, h int) {
+// Follow updates the selection for journal position n and scrolls it into view. There are total rows, of which h are
+// visible; here is the row of the current entry, or -1.
+func (p *Selection) Follow(s *Scroll, n, here, total, h int) {
 	p.here = here
 	if p.at != n+1 {
 		p.at, p.chosen = n+1, false
 		if here >= 0 {
-			p.row = here
+			p.Row = here
 		}
 	}
-	p.row = max(0, min(p.row, total-1))
-	if now := [2]int{p.row, h}; now != p.shown {
+	p.Row = max(0, min(p.Row, total-1))
+	if now := [2]int{p.Row, h}; now != p.shown {
 		p.shown = now
-		s.show(p.row, h)
-		s.bound(total, h)
+		s.Reveal(p.Row, h)
+		s.Clamp(total, h)
 	}
 }
 
-// mark marks the selected row of those that are seen, of which the first is number top. The row of the entry has its
-// own mark when that is another one.
-func (p *pick) mark(rows []string, top, here int) []string {
-	if !p.focused || !p.chosen || p.row == here {
+// Mark marks the selection in the visible rows, which start at row top. If here, the row of the current entry, is a
+// different row, it gets EntryGlyph.
+func (p *Selection) Mark(rows []string, top, here int) []string {
+	if !p.Focused || !p.chosen || p.Row == here {
 		return rows
 	}
-	if i := here - top; i >= 0 && i < len(rows) && marked(rows[i], hereGlyph) {
-		rows[i] = Current.Render(wasGlyph) + cutLeft(rows[i], 1)
+	if i := here - top; i >= 0 && i < len(rows) && marked(rows[i], HereGlyph) {
+		rows[i] = Current.Render(EntryGlyph) + DropLeft(rows[i], 1)
 	}
-	if i := p.row - top; i >= 0 && i < len(rows) {
-		lead := Current.Render(hereGlyph) + " "
+	if i := p.Row - top; i >= 0 && i < len(rows) {
+		lead := Current.Render(HereGlyph) + " "
 		if marked(rows[i], "  ") {
-			rows[i] = lead + cutLeft(rows[i], 2)
+			rows[i] = lead + DropLeft(rows[i], 2)
 		} else {
 			rows[i] = lead + rows[i]
 		}

@@ -48,7 +48,7 @@ func besideEachOther(want, got any, w int) []string {
 		s = &sides{w: s.w, fold: true}
 		s.root(want, got)
 	}
-	head := fit(Muted.Render("want"), s.w+sidesGap) + Muted.Render("got")
+	head := Fit(Muted.Render("want"), s.w+sidesGap) + Muted.Render("got")
 	return append([]string{head}, s.lines()...)
 }
 
@@ -62,11 +62,11 @@ func (s *sides) lines() []string {
 	}
 	var out []string
 	for _, r := range s.rows[:shown] {
-		sign := spaces(sidesGap)
+		sign := Spaces(sidesGap)
 		if r.differs {
-			sign = " " + Changed.Render(differGlyph) + " "
+			sign = " " + Changed.Render(DifferGlyph) + " "
 		}
-		out = append(out, trimRight(fit(r.text[wantSide], s.w)+sign+cut(r.text[gotSide], s.w)))
+		out = append(out, TrimRight(Fit(r.text[wantSide], s.w)+sign+Truncate(r.text[gotSide], s.w)))
 	}
 	if more := len(s.rows) - shown; more > 0 {
 		n := 0
@@ -101,7 +101,7 @@ func (s *sides) root(want, got any) {
 	if ofAKind(want, got) {
 		under := [2]stem{}
 		if r, ok := want.(*value.Record); ok {
-			s.add(false, clean(r.TypeName()), clean(r.TypeName()))
+			s.add(false, Sanitize(r.TypeName()), Sanitize(r.TypeName()))
 			under = [2]stem{{inner: true}, {inner: true}}
 		}
 		s.elements(pairs(want, got), under)
@@ -152,7 +152,7 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 	for i, f := range fs {
 		for side, e := range f.of {
 			if e != nil {
-				labels = max(labels, min(width(e.label), mostLabel, s.w/3))
+				labels = max(labels, min(Width(e.label), mostLabel, s.w/3))
 			}
 			if f.has(side) {
 				last[side] = i
@@ -208,26 +208,26 @@ func (s *sides) together(of [2][]string) {
 // alone draws an element without another beside it.
 func (s *sides) alone(e element, at string, under stem, labels int, style lipgloss.Style) []string {
 	line := e.line(labels)
-	if width(at+line) <= s.w || !s.opens(e.v, under) {
-		return []string{at + style.Render(cut(line, s.w-width(at)))}
+	if Width(at+line) <= s.w || !s.opens(e.v, under) {
+		return []string{at + style.Render(Truncate(line, s.w-Width(at)))}
 	}
 	return append([]string{at + style.Render(e.head())}, s.below(e.v, under)...)
 }
 
 // whole draws a value behind its name. When it does not fit in a row, its kind stands there.
 func (s *sides) whole(v any, at, name string, under stem, style lipgloss.Style) []string {
-	if line := at + name + style.Render(show(v)); width(line) <= s.w {
+	if line := at + name + style.Render(show(v)); Width(line) <= s.w {
 		return []string{line}
 	}
 	at += s.short(name, at)
 	if !s.opens(v, under) {
-		return []string{cut(at+style.Render(show(v)), s.w)}
+		return []string{Truncate(at+style.Render(show(v)), s.w)}
 	}
 	return append([]string{at + style.Render(value.Describe(v))}, s.below(v, under)...)
 }
 
 // short cuts a name, so that there is room for something behind it.
-func (s *sides) short(name, at string) string { return cut(name, max(4, (s.w-width(at))/2)) }
+func (s *sides) short(name, at string) string { return Truncate(name, max(4, (s.w-Width(at))/2)) }
 
 // opens reports whether a value that does not fit in a row gets one for each element. Of a list of
 // simple values the beginning says enough.
@@ -246,7 +246,7 @@ func (s *sides) below(v any, under stem) []string {
 }
 
 // deep reports whether a stem leaves too little room for further elements.
-func (s *sides) deep(under stem) bool { return width(under.lines) > s.w/2 }
+func (s *sides) deep(under stem) bool { return Width(under.lines) > s.w/2 }
 
 // pair draws what is in both values.
 func (s *sides) pair(p pair, at [2]string, under [2]stem, labels int) {
@@ -256,7 +256,7 @@ func (s *sides) pair(p pair, at [2]string, under [2]stem, labels int) {
 		s.add(false, at[wantSide]+want.head(), at[gotSide]+got.head())
 		s.elements(pairs(want.v, got.v), under)
 	}
-	fits := width(at[wantSide]+want.line(labels)) <= s.w && width(at[gotSide]+got.line(labels)) <= s.w
+	fits := Width(at[wantSide]+want.line(labels)) <= s.w && Width(at[gotSide]+got.line(labels)) <= s.w
 	switch {
 	case p.same && !s.fold && !deep && keyed(want.v) && nested(want.v):
 		open()
@@ -283,7 +283,7 @@ func (s *sides) shortened(p pair, at [2]string, under [2]stem, labels int) {
 	room := s.w
 	for side, e := range p.of {
 		names[side] = at[side] + s.short(e.name(labels), at[side])
-		room = min(room, s.w-width(names[side]))
+		room = min(room, s.w-Width(names[side]))
 	}
 	room = max(1, room)
 	want, got := spelled(p.of[wantSide].v), spelled(p.of[gotSide].v)
@@ -293,7 +293,7 @@ func (s *sides) shortened(p pair, at [2]string, under [2]stem, labels int) {
 		names[gotSide]+Warning.Render(slide(got, from, room)))
 	var marks [2]string
 	for side := range marks {
-		marks[side] = pad(under[side].lines, width(names[side])+first-from) + Muted.Render("^")
+		marks[side] = Pad(under[side].lines, Width(names[side])+first-from) + Muted.Render("^")
 	}
 	s.add(false, marks[wantSide], marks[gotSide])
 }

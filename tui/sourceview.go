@@ -17,8 +17,8 @@ type source struct {
 }
 
 func newSource(name, text string) *source {
-	s := &source{name: filepath.Base(name), lines: highlightGo(text)}
-	s.plain, s.raw = splitLines(clean(text)), splitLines(text)
+	s := &source{name: filepath.Base(name), lines: HighlightGo(text)}
+	s.plain, s.raw = SplitLines(Sanitize(text)), SplitLines(text)
 	return s
 }
 
@@ -50,7 +50,7 @@ func (s *source) lacks(at string) bool {
 // at is the text of the line of a place.
 func (s *source) at(at string) string {
 	if n := s.lineAt(at); n > 0 {
-		return oneLine(s.plain[n-1])
+		return OneLine(s.plain[n-1])
 	}
 	return ""
 }
@@ -81,35 +81,35 @@ const heldGap = "   "
 
 // sourceView shows the program, with the statement of the entry marked.
 type sourceView struct {
-	scroll
+	Scroll
 	mark int // the line to look at instead, 0 for none
 }
 
 // Render draws the program, and beside its lines what their variables hold.
 func (v *sourceView) Render(w, h int, s *source, t *travel) []string {
 	if s == nil {
-		return wrap("No source to show: the file has not been graded yet.", w)
+		return Wrap("No source to show: the file has not been graded yet.", w)
 	}
 	at := s.line(t.here())
 	if v.mark > 0 {
 		at = v.mark
 	}
 	digits := len(strconv.Itoa(len(s.lines)))
-	v.follow(at, at-1, len(s.lines), h)
+	v.Follow(at, at-1, len(s.lines), h)
 	now, room := t.held(s), w-digits-4
 	var out []string
-	v.past = 0
-	for i := v.top; i < min(v.top+h, len(s.lines)); i++ {
-		text := v.window(s.lines[i], room)
-		if left := room - width(text) - len(heldGap); left > 0 {
+	v.Overflow = 0
+	for i := v.Top; i < min(v.Top+h, len(s.lines)); i++ {
+		text := v.Clip(s.lines[i], room)
+		if left := room - Width(text) - len(heldGap); left > 0 {
 			if vals := now.beside(i+1, left, t.keys); vals != "" {
 				text += heldGap + vals
 			}
 		}
 		if i+1 == at {
-			text = over(CurrentLine, Current.Render(hereGlyph+" "+right(strconv.Itoa(i+1), digits))+"  "+fit(text, room))
+			text = WithStyle(CurrentLine, Current.Render(HereGlyph+" "+AlignRight(strconv.Itoa(i+1), digits))+"  "+Fit(text, room))
 		} else {
-			text = "  " + Muted.Render(right(strconv.Itoa(i+1), digits)) + "  " + text
+			text = "  " + Muted.Render(AlignRight(strconv.Itoa(i+1), digits)) + "  " + text
 		}
 		out = append(out, text)
 	}

@@ -16,7 +16,7 @@ func TestStepLines(t *testing.T) {
 	lines := stepLines(newTravel([]*journal.Entry{{ID: 1, Kind: journal.Select, Steps: []path.Step{
 		{Nav: "All", Visited: 1, First: []any{long}}, {Nav: "All", Visited: 1, First: []any{"x"}}, {Nav: "Stay"}, {Nav: "Stay"},
 	}}}), 40, 4)
-	if len(lines) != 4 || !strings.Contains(tuitest.PlainLines(lines), "… 2 more steps") || width(lines[1]) > 40 {
+	if len(lines) != 4 || !strings.Contains(tuitest.PlainLines(lines), "… 2 more steps") || Width(lines[1]) > 40 {
 		t.Errorf("got\n%s", tuitest.PlainLines(lines))
 	}
 }

@@ -121,8 +121,8 @@ var pigments = map[ink]pigment{
 	222: {hue: 95, chroma: 0.11, contrast: 6, basic: [3]string{"95", "92", "94"}},
 }
 
-// over styles a text in which some parts have styles of their own.
-func over(s lipgloss.Style, text string) string {
+// WithStyle applies a style to text that may already contain styled parts. The style resumes after each of them.
+func WithStyle(s lipgloss.Style, text string) string {
 	const end = "\x1b[m"
 	if !strings.Contains(text, end) {
 		return s.Render(text)

@@ -35,23 +35,23 @@ func StatusGlyph(s grade.Status) string { return statusSign(s).glyph }
 
 // legend is the glyphs that stand without their word, for the help.
 var legend = []sign{
-	{hereGlyph, "the selected row, or where the current journal entry happened", Current},
-	{wasGlyph, "where the current entry happened, if a different row is selected", Current},
+	{HereGlyph, "the selected row, or where the current journal entry happened", Current},
+	{EntryGlyph, "where the current entry happened, if a different row is selected", Current},
 	{"└▶", "a hop to this task", Arrow},
-	{stayGlyph, "a hop to the same task", Arrow},
-	{comesGlyph, "a record appended by a client", Arrow},
-	{waitGlyph, "events queued for the task", Arrow},
+	{SameTaskGlyph, "a hop to the same task", Arrow},
+	{AppendGlyph, "a record appended by a client", Arrow},
+	{QueuedGlyph, "events queued for the task", Arrow},
 	{"━", "load: the task's event count relative to the other tasks", Muted},
-	{rowGlyph, "rows buffered in a join or a group", Arrow},
+	{RowGlyph, "rows buffered in a join or a group", Arrow},
 	{"▰", "microbatch progress: running, committing, complete", Arrow},
-	{changeGlyph, "old value → new value", Changed},
+	{ChangeGlyph, "old value → new value", Changed},
 	{"✓", "a processed record", Success},
 	{"✗", "a failed record (✗3: failed three times)", Failure},
-	{skipGlyph, "a failed record that was skipped", Muted},
-	{differGlyph, "the expected and actual values differ", Changed},
-	{moreGlyph, "the line continues to the right", Muted},
-	{belowGlyph, "more below (j or page down)", Key},
-	{aboveGlyph, "more above (k or page up)", Key},
+	{SkipGlyph, "a failed record that was skipped", Muted},
+	{DifferGlyph, "the expected and actual values differ", Changed},
+	{MoreGlyph, "the line continues to the right", Muted},
+	{BelowGlyph, "more below (j or page down)", Key},
+	{AboveGlyph, "more above (k or page up)", Key},
 }
 
 // statusOrder is the statuses in the order of the help.

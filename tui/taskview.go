@@ -21,7 +21,7 @@ func inFolder(task, dir string, env environment) string {
 
 // taskView shows what is to be done, and where the file is.
 type taskView struct {
-	scroll
+	Scroll
 	md markdown
 }
 
@@ -43,14 +43,14 @@ func (v *taskView) Render(w, h int, in taskInfo) []string {
 	lines := v.md.Render(untitled(in.text), w)
 	lines = append(append([]string{}, lines...), "")
 	lines = append(lines, fileLines(in, w)...)
-	if in.runThere != "" && width(in.run) > w-7 {
+	if in.runThere != "" && Width(in.run) > w-7 {
 		in.run = in.runThere
 	}
 	if in.run != "" {
-		lines = append(lines, indent(wrap(in.run, w-7), Muted.Render("Run    "))...)
+		lines = append(lines, Indent(Wrap(in.run, w-7), Muted.Render("Run    "))...)
 	}
-	lines = append(lines, indent(wrap(hintLine(in), w-7), Muted.Render("Hints  "))...)
-	return v.text(lines, w, h)
+	lines = append(lines, Indent(Wrap(hintLine(in), w-7), Muted.Render("Hints  "))...)
+	return v.VisibleText(lines, w, h)
 }
 
 // fileLines say where the file is and how it is edited.
@@ -60,10 +60,10 @@ func fileLines(in taskInfo, w int) []string {
 		path = path.Hyperlink(in.link)
 	}
 	var lines []string
-	for i, l := range wrap(in.path, w-7) {
+	for i, l := range Wrap(in.path, w-7) {
 		lead := Muted.Render("File   ")
 		if i > 0 {
-			lead = spaces(7)
+			lead = Spaces(7)
 		}
 		lines = append(lines, lead+path.Render(l))
 	}
@@ -71,7 +71,7 @@ func fileLines(in taskInfo, w int) []string {
 	if in.editor.name() != "" {
 		how = "Press e to open it in " + in.editor.name() + ", or use any editor. Every save is graded."
 	}
-	return append(lines, indent(wrap(how, w-7), spaces(7))...)
+	return append(lines, Indent(Wrap(how, w-7), Spaces(7))...)
 }
 
 func hintLine(in taskInfo) string {

@@ -37,12 +37,12 @@ func TestTasksFitTheirPane(t *testing.T) {
 			if !p.fenced {
 				continue
 			}
-			folded := foldCode(p.text, w-2, p.lang == "go")
+			folded := WrapCode(p.text, w-2, p.lang == "go")
 			if words(folded) != words(p.text) {
 				t.Errorf("%s: %s\nbecame\n%s", e.ID, p.text, folded)
 			}
 			for _, l := range strings.Split(folded, "\n") {
-				if width(l) > w-2 && !strokes.MatchString(p.text) {
+				if Width(l) > w-2 && !BoxDrawing.MatchString(p.text) {
 					t.Errorf("%s: %q is cut in %d cells", e.ID, l, w-2)
 				}
 			}

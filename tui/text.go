@@ -10,41 +10,44 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-func width(s string) int { return ansi.StringWidth(s) }
+// Width returns the number of terminal cells that a styled line occupies.
+func Width(s string) int { return ansi.StringWidth(s) }
 
-// cut shortens a line to w cells; the sign at the end says that there is more.
-func cut(s string, w int) string {
+// Truncate shortens a line to at most w cells. A shortened line ends with "…".
+func Truncate(s string, w int) string {
 	switch {
 	case w <= 0:
 		return ""
-	case width(s) <= w:
+	case Width(s) <= w:
 		return s
 	}
 	return ansi.Truncate(s, w, "…")
 }
 
-// fit makes a line exactly w cells wide.
-func fit(s string, w int) string {
-	s = cut(s, w)
-	return s + spaces(w-width(s))
+// Fit truncates or pads a line to exactly w cells.
+func Fit(s string, w int) string {
+	s = Truncate(s, w)
+	return s + Spaces(w-Width(s))
 }
 
-// right puts a text at the right end of w cells.
-func right(s string, w int) string {
-	s = cut(s, w)
-	return spaces(w-width(s)) + s
+// AlignRight truncates a line to w cells, or pads it on the left.
+func AlignRight(s string, w int) string {
+	s = Truncate(s, w)
+	return Spaces(w-Width(s)) + s
 }
 
-// ends puts one text at the left and one at the right end of a line. When there is no room for
-// both, the left one is cut.
-func ends(l, r string, w int) string {
-	r = cut(r, w)
-	return fit(l, w-width(r)) + r
+// Justify returns a line of w cells with l at the left edge and r at the right edge. If both do not fit, l is
+// truncated.
+func Justify(l, r string, w int) string {
+	r = Truncate(r, w)
+	return Fit(l, w-Width(r)) + r
 }
 
-func spaces(n int) string { return strings.Repeat(" ", max(0, n)) }
+// Spaces returns n spaces, or "" if n is negative.
+func Spaces(n int) string { return strings.Repeat(" ", max(0, n)) }
 
-func rule(w int) string { return strings.Repeat("─", max(0, w)) }
+// Rule returns a horizontal line of w cells.
+func Rule(w int) string { return strings.Repeat("─", max(0, w)) }
 
 // These stand for others while a text is wrapped: words are whole at hyphens, and break behind a slash where a line has
 // no room for all of the word.
@@ -55,30 +58,30 @@ const (
 )
 
 var (
-	unbroken = strings.NewReplacer("-", whole)
-	asWas    = strings.NewReplacer(whole, "-", breaks, slashes)
+	HideHyphens    = strings.NewReplacer("-", whole)
+	RestoreHyphens = strings.NewReplacer(whole, "-", breaks, slashes)
 )
 
-// wrap breaks a text into lines of at most w cells, at spaces where there are any. Line breaks
-// in the text stay.
-func wrap(s string, w int) []string {
+// Wrap breaks text into lines of at most w cells, at spaces where possible. It keeps existing line breaks and removes
+// trailing spaces.
+func Wrap(s string, w int) []string {
 	var out []string
 	for _, l := range strings.Split(s, "\n") {
-		for _, part := range fold(l, w) {
+		for _, part := range WrapStyled(l, w) {
 			out = append(out, strings.TrimRight(part, " "))
 		}
 	}
 	return out
 }
 
-// fold is wrap for a text with styles, which go on in the next line, and spaces that stay.
-func fold(s string, w int) []string {
+// WrapStyled is like Wrap, but keeps trailing spaces. Styles continue on the next line.
+func WrapStyled(s string, w int) []string {
 	w = max(1, w)
-	s = unbroken.Replace(s)
+	s = HideHyphens.Replace(s)
 	if strings.Contains(s, slashes) {
 		words := strings.Split(s, " ")
 		for i, word := range words {
-			if width(word) > w {
+			if Width(word) > w {
 				words[i] = strings.ReplaceAll(word, slashes, breaks)
 			}
 		}
@@ -89,37 +92,37 @@ func fold(s string, w int) []string {
 	} else {
 		s = ansi.Wrap(s, w, breaks)
 	}
-	return strings.Split(asWas.Replace(s), "\n")
+	return strings.Split(RestoreHyphens.Replace(s), "\n")
 }
 
-// indent puts a text before the first line and as much space before the others.
-func indent(lines []string, first string) []string {
+// Indent puts a prefix before the first line, and spaces of the same width before the other lines.
+func Indent(lines []string, first string) []string {
 	out := make([]string, len(lines))
 	for i, l := range lines {
 		if i > 0 {
-			first = spaces(width(first))
+			first = Spaces(Width(first))
 		}
 		out[i] = first + l
 	}
 	return out
 }
 
-// box makes exactly h lines of exactly w cells.
-func box(lines []string, w, h int) []string {
+// Box truncates or pads lines to exactly h lines of exactly w cells.
+func Box(lines []string, w, h int) []string {
 	out := make([]string, max(0, h))
 	for i := range out {
 		if i < len(lines) {
-			out[i] = fit(lines[i], w)
+			out[i] = Fit(lines[i], w)
 		} else {
-			out[i] = spaces(w)
+			out[i] = Spaces(w)
 		}
 	}
 	return out
 }
 
-// clean makes text that was not written by us harmless to a terminal: tabs become spaces, what
-// would move the cursor goes.
-func clean(s string) string {
+// Sanitize makes untrusted text safe to print. It replaces tabs and Unicode spaces with ASCII spaces, and removes all
+// other non-printing characters except newlines.
+func Sanitize(s string) string {
 	if !strings.ContainsFunc(s, func(r rune) bool { return r != '\n' && !unicode.IsPrint(r) }) {
 		return s
 	}
@@ -137,58 +140,62 @@ func clean(s string) string {
 	return b.String()
 }
 
-// oneLine is clean without line breaks.
-func oneLine(s string) string {
-	return strings.Join(strings.Fields(strings.ReplaceAll(clean(s), "\n", " ")), " ")
+// OneLine sanitizes text and collapses each run of white space, including newlines, to one space.
+func OneLine(s string) string {
+	return strings.Join(strings.Fields(strings.ReplaceAll(Sanitize(s), "\n", " ")), " ")
 }
 
-func blank(s string) bool { return strings.TrimSpace(ansi.Strip(s)) == "" }
+// IsBlank reports whether a styled line contains only white space.
+func IsBlank(s string) bool { return strings.TrimSpace(ansi.Strip(s)) == "" }
 
-// trimRight drops the spaces at the end of a styled line.
-func trimRight(s string) string {
-	n := width(strings.TrimRight(ansi.Strip(s), " "))
-	if n == width(s) {
+// TrimRight removes the trailing spaces of a styled line.
+func TrimRight(s string) string {
+	n := Width(strings.TrimRight(ansi.Strip(s), " "))
+	if n == Width(s) {
 		return s
 	}
 	return ansi.Truncate(s, n, "")
 }
 
-// window takes w cells of a line from cell x on; a sign at the end says that it goes on.
-func window(s string, x, w int) string {
-	n := width(s)
+// Window returns at most w cells of a line, starting at cell x. If the line continues, the last cell is MoreGlyph.
+func Window(s string, x, w int) string {
+	n := Width(s)
 	if x == 0 && n <= w {
 		return s
 	}
 	if n-x <= w {
 		return ansi.Cut(s, x, n)
 	}
-	return ansi.Cut(s, x, x+w-1) + Muted.Render(moreGlyph)
+	return ansi.Cut(s, x, x+w-1) + Muted.Render(MoreGlyph)
 }
 
-// cutLeft drops the first n cells of a line.
-func cutLeft(s string, n int) string { return ansi.Cut(s, n, max(n, width(s))) }
+// DropLeft removes the first n cells of a line.
+func DropLeft(s string, n int) string { return ansi.Cut(s, n, max(n, Width(s))) }
 
-func repeat(s string, n int) string { return strings.Repeat(s, max(0, n)) }
+// RepeatText is like strings.Repeat, but returns "" if n is negative.
+func RepeatText(s string, n int) string { return strings.Repeat(s, max(0, n)) }
 
-// pad makes a text at least w cells wide.
-func pad(s string, w int) string { return s + spaces(w-width(s)) }
+// Pad appends spaces to a line until it is at least w cells wide.
+func Pad(s string, w int) string { return s + Spaces(w-Width(s)) }
 
-// atMost is the first n lines of a text for w cells. Where there are more, the last one says so.
-func atMost(lines []string, n, w int) []string {
+// TruncateLines returns the first n lines. If there are more, the last line returned ends with "…" and is at most w
+// cells wide.
+func TruncateLines(lines []string, n, w int) []string {
 	if len(lines) <= n {
 		return lines
 	}
 	out := slices.Clone(lines[:max(0, n)])
 	if n > 0 {
-		out[n-1] = cut(out[n-1]+" …", w)
+		out[n-1] = Truncate(out[n-1]+" …", w)
 	}
 	return out
 }
 
-func splitLines(s string) []string { return strings.Split(strings.TrimRight(s, "\n"), "\n") }
+// SplitLines splits text into lines, ignoring trailing newlines.
+func SplitLines(s string) []string { return strings.Split(strings.TrimRight(s, "\n"), "\n") }
 
-// capital makes a sentence begin with a capital letter.
-func capital(s string) string {
+// Capitalize converts the first letter of s to upper case.
+func Capitalize(s string) string {
 	r, n := utf8.DecodeRuneInString(s)
 	if n == 0 {
 		return s
@@ -196,24 +203,25 @@ func capital(s string) string {
 	return string(unicode.ToUpper(r)) + s[n:]
 }
 
-// framed draws a border with a title around lines.
-func framed(title string, lines []string, w, h int) []string {
-	title = cut(title, w-6)
-	top, side := Muted.Render(" "+rule(w-width(title)-5)+"┐"), Muted.Render("│")
+// Frame draws lines inside a titled border. The result has h lines of w cells.
+func Frame(title string, lines []string, w, h int) []string {
+	title = Truncate(title, w-6)
+	top, side := Muted.Render(" "+Rule(w-Width(title)-5)+"┐"), Muted.Render("│")
 	out := []string{Muted.Render("┌─ ") + Title.Render(title) + top}
-	for _, l := range box(lines, w-4, h-2) {
+	for _, l := range Box(lines, w-4, h-2) {
 		out = append(out, side+" "+l+" "+side)
 	}
-	return append(out, Muted.Render("└"+rule(w-2)+"┘"))
+	return append(out, Muted.Render("└"+Rule(w-2)+"┘"))
 }
 
-// proseWidth is as wide as lines of text get: longer ones are hard to read.
-const proseWidth = 78
+// ProseWidth is the maximum width of running text. Longer lines are hard to read.
+const ProseWidth = 78
 
-func firstLine(s string) string { return oneLine(strings.SplitN(strings.TrimSpace(s), "\n", 2)[0]) }
+// FirstLine returns the first non-blank line of s, sanitized.
+func FirstLine(s string) string { return OneLine(strings.SplitN(strings.TrimSpace(s), "\n", 2)[0]) }
 
-// ended is the full stop of a sentence that ends with a text.
-func ended(text string) string {
+// FullStop returns the full stop that a sentence ending in text needs: ".", or "" if text ends with "." or "?".
+func FullStop(text string) string {
 	if strings.HasSuffix(text, ".") || strings.HasSuffix(text, "?") {
 		return ""
 	}

@@ -9,13 +9,13 @@ import (
 
 // Paths are not broken at their hyphens.
 func TestWrap(t *testing.T) {
-	if got := tuitest.PlainLines(wrap("run ~/a-b/c-d.go -v \x1b[1m--x\x1b[0m", 14)); got != "run\n~/a-b/c-d.go\n-v --x" {
+	if got := tuitest.PlainLines(Wrap("run ~/a-b/c-d.go -v \x1b[1m--x\x1b[0m", 14)); got != "run\n~/a-b/c-d.go\n-v --x" {
 		t.Errorf("got\n%s", got)
 	}
 }
 
 func TestClean(t *testing.T) {
-	if got := clean("a\tb\x1b[2Jc\r\n\u202ed"); got != "a    b[2Jc\nd" {
+	if got := Sanitize("a\tb\x1b[2Jc\r\n\u202ed"); got != "a    b[2Jc\nd" {
 		t.Errorf("got %q", got)
 	}
 }
@@ -24,7 +24,7 @@ func TestClean(t *testing.T) {
 func TestAtMost(t *testing.T) {
 	lines := []string{"one two", "three", "four"}
 	for n, want := range map[int]string{0: "", 1: "one two…", 2: "one two|three …", 3: "one two|three|four"} {
-		if got := strings.Join(atMost(lines, n, 8), "|"); got != want {
+		if got := strings.Join(TruncateLines(lines, n, 8), "|"); got != want {
 			t.Errorf("%d lines: %q, want %q", n, got, want)
 		}
 	}

@@ -11,12 +11,12 @@ import (
 	"github.com/lucasb-eyer/go-colorful"
 )
 
-// A theme says what the inks of the styles look like on the learner's terminal. Styles are made, and texts are kept,
-// before anybody knows that; the inks in a frame are replaced when it is drawn.
+// Theme maps the inks of the styles to the colours of one terminal. Text is styled and cached before the terminal is
+// known, so inks are replaced only when a frame is output.
 //
-// Where the terminal tells its ground, the colours are made for that one, so that each has its contrast; where it does
-// not, they are the sixteen of the terminal's own theme, which its owner can read.
-type theme [256]string // by ink: the parameters of a colour sequence
+// If the terminal reports its background colour, each colour is computed to contrast with it. Otherwise the theme uses
+// the terminal's own sixteen colours.
+type Theme [256]string // by ink: the parameters of a colour sequence
 
 // ink is a colour by its meaning. As long as it is not replaced it is the colour of that number, which is like it.
 type ink = ansi.IndexedColor
@@ -32,9 +32,9 @@ type pigment struct {
 	bare  string
 }
 
-// newTheme makes the theme for a terminal; ground is nil while that is not known.
-func newTheme(p colorprofile.Profile, ground color.Color) *theme {
-	t := &theme{}
+// NewTheme returns the theme for a terminal's colour profile and background colour, which is nil if unknown.
+func NewTheme(p colorprofile.Profile, ground color.Color) *Theme {
+	t := &Theme{}
 	var under colorful.Color
 	if ground != nil && p > colorprofile.ANSI {
 		under, _ = colorful.MakeColor(ground)
@@ -136,8 +136,8 @@ func parameters(layer int, c color.Color) string {
 	return fmt.Sprintf("%d;2;%d;%d;%d", layer, r>>8, g>>8, b>>8)
 }
 
-// draw replaces the inks in a text.
-func (t *theme) draw(s string) string {
+// Apply replaces the inks in styled text with the theme's colours.
+func (t *Theme) Apply(s string) string {
 	var b strings.Builder
 	b.Grow(len(s) + len(s)/4)
 	for {
@@ -166,7 +166,7 @@ func (t *theme) draw(s string) string {
 }
 
 // replace replaces the inks in the parameters of a sequence.
-func (t *theme) replace(params string) string {
+func (t *Theme) replace(params string) string {
 	var out []string
 	ps := strings.Split(params, ";")
 	for i := 0; i < len(ps); i++ {
@@ -186,9 +186,9 @@ func (t *theme) replace(params string) string {
 	return strings.Join(out, ";")
 }
 
-// groundOf is what COLORFGBG says of the terminal's ground, nil for nothing. Some terminals set it, and so can those
-// who use one that does not answer when it is asked.
-func groundOf(colorfgbg string) color.Color {
+// ParseBackground returns the background colour given by a value of the environment variable COLORFGBG, or nil. The
+// variable helps with terminals that do not answer a query for their background.
+func ParseBackground(colorfgbg string) color.Color {
 	n, err := strconv.Atoi(colorfgbg[strings.LastIndexByte(colorfgbg, ';')+1:])
 	switch {
 	case err != nil || n < 0 || n > 15:

@@ -55,7 +55,7 @@ type fataler interface{ Fatalf(string, ...any) }
 // Every text can be read on every ground: also on lines that are marked, and with fewer colours.
 func TestContrast(t *testing.T) {
 	least := map[ink]float64{inkQuiet: 3, inkLine: 1.3} // borders are no texts
-	check := func(t *rapid.T, th *theme, ground colorful.Color, room float64) {
+	check := func(t *rapid.T, th *Theme, ground colorful.Color, room float64) {
 		for i := range pigments {
 			if i == inkMarked {
 				continue
@@ -78,7 +78,7 @@ func TestContrast(t *testing.T) {
 		}
 		ground, _ := colorful.Hex(hex)
 		for _, p := range []colorprofile.Profile{colorprofile.ANSI256, colorprofile.TrueColor} {
-			th := newTheme(p, ground)
+			th := NewTheme(p, ground)
 			check(t, th, ground, most(ground))
 			if th[inkMarked] != "" {
 				marked := selected(t, th[inkMarked], ground)
@@ -89,7 +89,7 @@ func TestContrast(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ground := rapid.SampledFrom([]color.Color{color.Black, color.White}).Draw(t, "ground")
 		on, _ := colorful.MakeColor(ground)
-		check(t, newTheme(colorprofile.ANSI, ground), on, 21)
+		check(t, NewTheme(colorprofile.ANSI, ground), on, 21)
 	})
 }
 
@@ -97,7 +97,7 @@ func TestContrast(t *testing.T) {
 func TestKeyColorsDiffer(t *testing.T) {
 	for _, hex := range []string{"#000000", "#1e1e1e", "#ffffff", "#fdf6e3"} {
 		ground, _ := colorful.Hex(hex)
-		th := newTheme(colorprofile.TrueColor, ground)
+		th := NewTheme(colorprofile.TrueColor, ground)
 		var all []colorful.Color
 		for _, s := range KeyPalette {
 			all = append(all, selected(t, th[s.GetForeground().(ink)], ground))
@@ -114,7 +114,7 @@ func TestKeyColorsDiffer(t *testing.T) {
 
 // Inks are replaced where they are, and nothing else is.
 func TestThemeDraws(t *testing.T) {
-	th := newTheme(colorprofile.ANSI, nil)
+	th := NewTheme(colorprofile.ANSI, nil)
 	for in, want := range map[string]string{
 		"plain 38;5;39m":                           "plain 38;5;39m",
 		"\x1b[38;5;71mok\x1b[m":                    "\x1b[32mok\x1b[m",
@@ -124,12 +124,12 @@ func TestThemeDraws(t *testing.T) {
 		"\x1b[38;5;3ma\x1b[38;2;1;2;3mb\x1b[2Kc":   "\x1b[38;5;3ma\x1b[38;2;1;2;3mb\x1b[2Kc",
 		"\x1b]8;;file:///a\x07\x1b[38;5;71ma\x1b[": "\x1b]8;;file:///a\x07\x1b[32ma\x1b[",
 	} {
-		if got := th.draw(in); got != want {
+		if got := th.Apply(in); got != want {
 			t.Errorf("%q: %q, want %q", in, got, want)
 		}
 	}
-	bare := newTheme(colorprofile.ASCII, color.White)
-	if got := bare.draw(Focused.Render("a") + Success.Render("b")); got != "\x1b[1;7ma\x1b[mb\x1b[m" {
+	bare := NewTheme(colorprofile.ASCII, color.White)
+	if got := bare.Apply(Focused.Render("a") + Success.Render("b")); got != "\x1b[1;7ma\x1b[mb\x1b[m" {
 		t.Errorf("without colours: %q", got)
 	}
 }
@@ -139,7 +139,7 @@ func TestGroundOf(t *testing.T) {
 		"": nil, "default;default": nil, "15;0": color.Black, "0;15": color.White, "0;default;15": color.White,
 		"0;7": color.White, "7;8": color.Black, "x": nil, "0;99": nil,
 	} {
-		if got := groundOf(s); got != want {
+		if got := ParseBackground(s); got != want {
 			t.Errorf("%q: %v", s, got)
 		}
 	}

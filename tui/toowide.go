@@ -6,8 +6,8 @@ import "github.com/charmbracelet/x/ansi"
 // and tables, which cannot be broken.
 func OverwideLines(text string) (out []string) {
 	m := markdown{asWritten: true}
-	for _, l := range m.Render(text, proseWidth) {
-		if width(l) > proseWidth {
+	for _, l := range m.Render(text, ProseWidth) {
+		if Width(l) > ProseWidth {
 			out = append(out, ansi.Strip(l))
 		}
 	}

@@ -134,13 +134,13 @@ func (s *said) render(w int) []string {
 		return wrongLines(s.Text, w)
 	case SaidNote:
 		var out []string
-		for _, l := range wrap(clean(s.Text), w) {
+		for _, l := range Wrap(Sanitize(s.Text), w) {
 			out = append(out, Muted.Render(l))
 		}
 		return out
 	}
 	var out []string
-	for _, l := range splitLines(s.Text) {
+	for _, l := range SplitLines(s.Text) {
 		out = append(out, shortened(l, len(l), w)...)
 	}
 	return out
@@ -149,7 +149,7 @@ func (s *said) render(w int) []string {
 // shortened is a line with as many rows as it needs, up to lineRows. size is how many bytes all of it has.
 func shortened(line string, size, w int) []string {
 	text := line[:min(len(line), mostShown)]
-	rows := wrap(clean(strings.ToValidUTF8(text, "")), w)
+	rows := Wrap(Sanitize(strings.ToValidUTF8(text, "")), w)
 	if len(rows) > lineRows {
 		rows = append(rows[:lineRows-1:lineRows-1], Muted.Render("… "+strconv.Itoa(size)+" bytes total"))
 	}
@@ -157,7 +157,7 @@ func shortened(line string, size, w int) []string {
 }
 
 func typedLines(text string, w int) (out []string) {
-	lines := splitLines(text)
+	lines := SplitLines(text)
 	more := len(lines) - typedRows
 	if more > 1 {
 		lines = lines[:typedRows]
@@ -165,8 +165,8 @@ func typedLines(text string, w int) (out []string) {
 	for i, l := range lines {
 		lines[i] = l[:min(len(l), mostShown)]
 	}
-	for i, l := range highlightGo(strings.Join(lines, "\n")) {
-		out = append(out, indent(atMost(wrap(l, w-2), lineRows, w-2), promptAt(i))...)
+	for i, l := range HighlightGo(strings.Join(lines, "\n")) {
+		out = append(out, Indent(TruncateLines(Wrap(l, w-2), lineRows, w-2), promptAt(i))...)
 	}
 	if more > 1 {
 		out = append(out, Muted.Render(". … "+strconv.Itoa(more)+" more lines"))
@@ -177,7 +177,7 @@ func typedLines(text string, w int) (out []string) {
 // valueLines draws a value in one row, or as a tree.
 func valueLines(v any, w int) []string {
 	line := show(v)
-	if width(line) <= w {
+	if Width(line) <= w {
 		return []string{line}
 	}
 	if leaf(v) {
@@ -201,17 +201,17 @@ func valueLines(v any, w int) []string {
 
 // wrongLines draws a mistake, mostly a line of what was typed and, below its place, what is wrong.
 func wrongLines(text string, w int) (out []string) {
-	lines := splitLines(text)
+	lines := SplitLines(text)
 	for i := 0; i < len(lines); i++ {
-		l := clean(lines[i][:min(len(lines[i]), mostShown)])
+		l := Sanitize(lines[i][:min(len(lines[i]), mostShown)])
 		if i+1 == len(lines) {
-			out = append(out, wrap(l, w)...)
+			out = append(out, Wrap(l, w)...)
 			continue
 		}
-		below := clean(lines[i+1])
+		below := Sanitize(lines[i+1])
 		at := len(below) - len(strings.TrimLeft(below, " "))
 		if !strings.HasPrefix(below[at:], "^ ") {
-			out = append(out, wrap(l, w)...)
+			out = append(out, Wrap(l, w)...)
 			continue
 		}
 		i++
@@ -224,13 +224,13 @@ func wrongLines(text string, w int) (out []string) {
 func pointed(l string, at int, wrong string, w int) []string {
 	if at >= w {
 		from := at - w/2
-		l, at = "…"+cutLeft(l, from+1), w/2
+		l, at = "…"+DropLeft(l, from+1), w/2
 	}
-	out := []string{cut(l, w)}
+	out := []string{Truncate(l, w)}
 	room := w - at - len("^ ")
-	told := indent(wrap(wrong, room), spaces(at)+"^ ")
-	if at > w/2 && width(wrong) > room {
-		told = append([]string{spaces(at) + "^"}, indent(wrap(wrong, w-2), "  ")...)
+	told := Indent(Wrap(wrong, room), Spaces(at)+"^ ")
+	if at > w/2 && Width(wrong) > room {
+		told = append([]string{Spaces(at) + "^"}, Indent(Wrap(wrong, w-2), "  ")...)
 	}
 	for _, row := range told {
 		out = append(out, Warning.Render(row))

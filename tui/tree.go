@@ -69,7 +69,7 @@ func (e element) name(labels int) string {
 	if e.bare {
 		return e.called()
 	}
-	return pad(e.called()+":", labels+1) + " "
+	return Pad(e.called()+":", labels+1) + " "
 }
 
 // line is an element in one row.
@@ -96,7 +96,7 @@ func (e element) shown() string {
 // head is the row above those of an element's own elements.
 func (e element) head() string {
 	if r, ok := e.v.(*value.Record); ok {
-		return e.called() + ": " + clean(r.TypeName())
+		return e.called() + ": " + Sanitize(r.TypeName())
 	}
 	return e.called()
 }
@@ -151,7 +151,7 @@ func elements(v any) iter.Seq[element] {
 			}
 		case *value.Record:
 			for i, f := range v.Type().Fields {
-				if !yield(element{key: f, label: clean(f), v: v.At(i), fixed: true}) {
+				if !yield(element{key: f, label: Sanitize(f), v: v.At(i), fixed: true}) {
 					return
 				}
 			}
@@ -241,7 +241,7 @@ func (t *tree) root(v any) {
 	case t.write != nil && len(path) == 0:
 		t.written("", t.write)
 	case leaf(v):
-		t.row(false, cut(t.keys.show(v), t.w-width(t.gutter)))
+		t.row(false, Truncate(t.keys.show(v), t.w-Width(t.gutter)))
 	default:
 		t.collection(v, path, t.write != nil, stem{})
 	}
@@ -251,7 +251,7 @@ func (t *tree) root(v any) {
 func (t *tree) row(lit bool, text string) {
 	gutter := t.gutter
 	if lit {
-		gutter = Current.Render(hereGlyph) + " "
+		gutter = Current.Render(HereGlyph) + " "
 		t.at = len(t.rows)
 	}
 	t.rows, t.paths = append(t.rows, gutter+text), append(t.paths, slices.Clone(t.path))
@@ -267,7 +267,7 @@ func (t *tree) collection(v any, path []any, lit bool, s stem) {
 	labels, on := 0, -1
 	for i, e := range es {
 		es[i].keys = t.keys
-		labels = max(labels, min(width(e.label), mostLabel))
+		labels = max(labels, min(Width(e.label), mostLabel))
 		if written(e) {
 			on = i
 		}
@@ -320,7 +320,7 @@ func (t *tree) shown(v any, path []any, written func(element) bool) (es []elemen
 func (t *tree) element(e element, path []any, lit bool, at string, under stem, labels int) {
 	t.path = append(t.path, e.key)
 	defer func() { t.path = t.path[:len(t.path)-1] }()
-	room := t.w - width(t.gutter)
+	room := t.w - Width(t.gutter)
 	switch line := at + e.line(labels); {
 	case lit && len(path) == 1 && t.long(at+e.name(labels)):
 		t.changed(at+e.head(), under)
@@ -328,8 +328,8 @@ func (t *tree) element(e element, path []any, lit bool, at string, under stem, l
 		t.written(at+e.name(labels), t.write)
 	case e.bare:
 		t.row(false, line)
-	case !lit && (leaf(e.v) || hollow(e.v) || width(line) <= room):
-		t.row(false, cut(line, room))
+	case !lit && (leaf(e.v) || hollow(e.v) || Width(line) <= room):
+		t.row(false, Truncate(line, room))
 	default:
 		t.row(false, at+e.head())
 		var rest []any
@@ -344,15 +344,15 @@ func (t *tree) element(e element, path []any, lit bool, at string, under stem, l
 func (t *tree) written(name string, e *journal.Entry) {
 	switch {
 	case e.Removed:
-		name += "removed, was " + over(Removed, t.keys.show(e.Old))
+		name += "removed, was " + WithStyle(Removed, t.keys.show(e.Old))
 	case e.Container == journal.InSet && e.Old != nil:
 		name += Muted.Render("  already present")
 	case e.Container == journal.InSet:
 		name += Added.Render("  + new")
 	case e.Old == nil:
-		name += Muted.Render("nil "+changeGlyph+" ") + over(Added, t.keys.show(e.New))
+		name += Muted.Render("nil "+ChangeGlyph+" ") + WithStyle(Added, t.keys.show(e.New))
 	default:
-		name += t.keys.show(e.Old) + Muted.Render(" "+changeGlyph+" ") + over(Changed, t.keys.show(e.New))
+		name += t.keys.show(e.Old) + Muted.Render(" "+ChangeGlyph+" ") + WithStyle(Changed, t.keys.show(e.New))
 	}
 	t.row(true, name)
 }
@@ -360,7 +360,7 @@ func (t *tree) written(name string, e *journal.Entry) {
 // gone draws the row of what was removed and is in the collection no more.
 func (t *tree) gone(key any, at string) {
 	if t.write.Container == journal.InSet {
-		t.row(true, at+over(Removed, t.keys.key(key))+"  removed")
+		t.row(true, at+WithStyle(Removed, t.keys.key(key))+"  removed")
 		return
 	}
 	t.written(at+element{key: key, label: show(key), keys: t.keys}.name(0), t.write)

@@ -36,7 +36,7 @@ func TestTreeScreens(t *testing.T) {
 				d.sees("Press z to compare them as trees.").golden(name).press("z")
 				name += "-zoom"
 			}
-			d.sees(" " + differGlyph + " ").golden(name)
+			d.sees(" " + DifferGlyph + " ").golden(name)
 		}
 	}
 }

@@ -20,7 +20,7 @@ type wholeTree struct {
 
 // draw draws a value behind what stands before it; under stands before the rows below.
 func (t *wholeTree) draw(name, under string, v any) {
-	if text := show(v); width(name+text) <= t.w {
+	if text := show(v); Width(name+text) <= t.w {
 		t.rows = append(t.rows, name+text)
 		return
 	}
@@ -29,12 +29,12 @@ func (t *wholeTree) draw(name, under string, v any) {
 		return
 	}
 	if r, ok := v.(*value.Record); ok {
-		name += clean(r.TypeName())
+		name += Sanitize(r.TypeName())
 	}
 	if strings.TrimSpace(name) != "" {
 		t.long(name, under, "")
 	}
-	if width(under) > t.w/2 {
+	if Width(under) > t.w/2 {
 		under = "  " // so deep that nothing else had room
 	}
 	for e := range elements(v) {
@@ -48,11 +48,11 @@ func (t *wholeTree) draw(name, under string, v any) {
 
 // long breaks a text that has no room in one row.
 func (t *wholeTree) long(name, under, text string) {
-	lines := wrap(name+clean(text), t.w)
+	lines := Wrap(name+Sanitize(text), t.w)
 	t.rows = append(t.rows, lines[0])
 	if len(lines) > 1 {
 		rest := strings.Join(lines[1:], "")
-		for _, l := range wrap(rest, t.w-width(under)) {
+		for _, l := range Wrap(rest, t.w-Width(under)) {
 			t.rows = append(t.rows, under+l)
 		}
 	}

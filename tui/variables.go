@@ -133,13 +133,13 @@ func (h *held) beside(line, w int, keys *keyColors) string {
 		if !ok {
 			continue
 		}
-		next := n + " = " + cut(keys.named(n, v), mostHeld)
+		next := n + " = " + Truncate(keys.named(n, v), mostHeld)
 		if s != "" {
 			next = ", " + next
 		}
-		if width(s+next) > w {
+		if Width(s+next) > w {
 			if s != "" {
-				s = cut(s+", …", w)
+				s = Truncate(s+", …", w)
 			}
 			break
 		}
@@ -148,5 +148,5 @@ func (h *held) beside(line, w int, keys *keyColors) string {
 	if s == "" {
 		return ""
 	}
-	return over(Muted, s)
+	return WithStyle(Muted, s)
 }

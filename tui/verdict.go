@@ -13,7 +13,7 @@ import (
 
 // verdictView shows the checks of a verdict. One of them is selected.
 type verdictView struct {
-	scroll
+	Scroll
 	cursor int
 	// compared are the comparisons that were drawn, as every frame needs them.
 	compared map[comparison]compared
@@ -64,22 +64,22 @@ func (v *verdictView) selected(a *attempt) *checks {
 // Render draws the verdict. goOn says how to go on from a pass.
 func (v *verdictView) Render(w, h int, a *attempt, goOn string) []string {
 	lines, from, to := v.lines(w, a, goOn)
-	if now := [2]int{v.cursor + 1, h}; now != v.followed && to > from {
-		v.followed = now
-		v.show(to-1, h)
-		v.show(from, h)
+	if now := [2]int{v.cursor + 1, h}; now != v.Followed && to > from {
+		v.Followed = now
+		v.Reveal(to-1, h)
+		v.Reveal(from, h)
 		if v.cursor == 0 {
-			v.top = 0 // what is above the first check
+			v.Top = 0 // what is above the first check
 		}
 	}
-	return v.view(lines, w, h)
+	return v.Visible(lines, w, h)
 }
 
 // lines are all lines, and which of them are the selected check.
 func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, from, to int) {
 	switch {
 	case a == nil || a.status() == "" && !a.grading:
-		return wrap("Not graded yet. Save the file, or press c.", w), 0, 0
+		return Wrap("Not graded yet. Save the file, or press c.", w), 0, 0
 	case a.status() == "":
 		return []string{Muted.Render(a.working())}, 0, 0
 	}
@@ -90,7 +90,7 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 	for i, c := range a.checks() {
 		mark := "  "
 		if i == v.cursor {
-			from, mark = len(lines), Current.Render(hereGlyph)+" "
+			from, mark = len(lines), Current.Render(HereGlyph)+" "
 		}
 		lines = append(lines, v.checkLines(c, mark, w, a, &hinted)...)
 		if i == v.cursor {
@@ -105,17 +105,17 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 func headline(a *attempt, w int, goOn string) []string {
 	var out []string
 	if a.grading {
-		out = append(out, wrap(Muted.Render(patience(a)), w)...)
+		out = append(out, Wrap(Muted.Render(patience(a)), w)...)
 	}
 	if say := outcome(a, goOn); say != "" {
-		out = append(out, wrap(say, w)...)
+		out = append(out, Wrap(say, w)...)
 	}
 	return out
 }
 
 // patience says that what is shown is an older verdict.
 func patience(a *attempt) string {
-	s := workGlyph + " Grading your latest save. The previous verdict is shown below."
+	s := BusyGlyph + " Grading your latest save. The previous verdict is shown below."
 	if a.seconds > 1 {
 		s += " The time limit is " + exercises.DefaultTimeout.String() + "."
 	}
@@ -128,7 +128,7 @@ func outcome(a *attempt, goOn string) string {
 	case errors.Is(a.unread, fs.ErrNotExist):
 		return "The file is missing. Save it again, or press R to restore the start file."
 	case a.unread != nil:
-		return "Could not read the file: " + clean(a.unread.Error())
+		return "Could not read the file: " + Sanitize(a.unread.Error())
 	case a.untouched:
 		return "This is the verdict for the unmodified start file."
 	case a.status() == grade.Passed:
@@ -136,9 +136,9 @@ func outcome(a *attempt, goOn string) string {
 	case a.status() == grade.CouldNotJudge:
 		say := "Your file could not be graded. This is not your fault and does not count against you.\n"
 		if a.err != nil {
-			return say + clean(a.err.Error())
+			return say + Sanitize(a.err.Error())
 		}
-		return say + clean(a.verdict.Reason)
+		return say + Sanitize(a.verdict.Reason)
 	case len(bytes.TrimSpace(a.done)) == 0:
 		return "The file is empty. Press R to restore the start file."
 	case a.broken():
@@ -151,12 +151,12 @@ func outcome(a *attempt, goOn string) string {
 // what came, and what that means. hinted is whether it was said that zooming draws trees.
 func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinted *bool) []string {
 	sg := statusSign(c.Status)
-	head := mark + sg.style.Render(sg.glyph+" "+fit(sg.word, len("not yet"))) + "  "
-	name := clean(c.Name)
+	head := mark + sg.style.Render(sg.glyph+" "+Fit(sg.word, len("not yet"))) + "  "
+	name := Sanitize(c.Name)
 	if c.times > 1 {
 		name += Muted.Render(" ×" + strconv.Itoa(c.times))
 	}
-	lines := indent(wrap(name, w-width(head)), head)
+	lines := Indent(Wrap(name, w-Width(head)), head)
 	if c.Status == grade.Passed {
 		return lines
 	}
@@ -168,13 +168,13 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 	if shown.cramped && !*hinted {
 		*hinted = true
 		say := Muted.Render("Press ") + Key.Render("z") + Muted.Render(" to compare them as trees.")
-		lines = append(lines, indent(wrap(say, w-len(lead)), lead)...)
+		lines = append(lines, Indent(Wrap(say, w-len(lead)), lead)...)
 	}
 	switch {
 	case c.again:
 		lines = append(lines, lead+Muted.Render("Same cause as above."))
 	case c.Finding != "":
-		lines = append(lines, indent(wrap(clean(c.Finding), w-len(lead)), lead)...)
+		lines = append(lines, Indent(Wrap(Sanitize(c.Finding), w-len(lead)), lead)...)
 	}
 	if !c.again {
 		for _, l := range whereFrom(c, a, w-len(lead)) {
@@ -192,11 +192,11 @@ func whereFrom(c checks, a *attempt, w int) []string {
 		if s := a.source.at(c.At); s != "" {
 			at += "  " + s
 		}
-		out = append(out, cut(at, w))
+		out = append(out, Truncate(at, w))
 	}
 	if e := a.story().entry(a.event(c)); e != nil {
 		at := Muted.Render(wroteBy(e)) + "  " + Key.Render("enter") + Muted.Render(" to jump")
-		out = append(out, wrap(at, w)...)
+		out = append(out, Wrap(at, w)...)
 	}
 	return out
 }

@@ -140,13 +140,13 @@ func TestMoreAboveAndBelow(t *testing.T) {
 		r := []rune(strings.Split(h.text(), "\n")[line])
 		return string(r[len(r)-1])
 	}
-	if at(3) != " " || at(19) != belowGlyph {
+	if at(3) != " " || at(19) != BelowGlyph {
 		t.Errorf("at the top: %q, %q", at(3), at(19))
 	}
-	if h.press("j"); at(3) != aboveGlyph || at(19) != belowGlyph {
+	if h.press("j"); at(3) != AboveGlyph || at(19) != BelowGlyph {
 		t.Errorf("in the middle: %q, %q", at(3), at(19))
 	}
-	if h.press("G"); at(3) != aboveGlyph || at(19) != " " {
+	if h.press("G"); at(3) != AboveGlyph || at(19) != " " {
 		t.Errorf("at the end: %q, %q", at(3), at(19))
 	}
 }

@@ -6,10 +6,10 @@ import (
 	"unicode"
 )
 
-// foldCode breaks lines of code that are wider than w cells between their words. What is typed in a shell says at the
-// end of a line that it goes on. Pictures stay as they are.
-func foldCode(text string, w int, isGo bool) string {
-	if !isGo && strokes.MatchString(text) {
+// WrapCode breaks lines of code that are wider than w cells between words. Shell commands get a continuation backslash.
+// Diagrams are returned unchanged.
+func WrapCode(text string, w int, isGo bool) string {
+	if !isGo && BoxDrawing.MatchString(text) {
 		return text
 	}
 	var out []string
@@ -17,10 +17,10 @@ func foldCode(text string, w int, isGo bool) string {
 	for _, l := range strings.Split(strings.ReplaceAll(text, "\t", "    "), "\n") {
 		command := !isGo && (goesOn || strings.HasPrefix(l, "ramaworkshop ") || strings.HasPrefix(l, "cd "))
 		switch {
-		case width(l) <= w:
+		case Width(l) <= w:
 			out = append(out, l)
 		case command:
-			out = append(out, foldCommand(l, w)...)
+			out = append(out, WrapCommand(l, w)...)
 		default:
 			out = append(out, foldLine(l, w)...)
 		}
@@ -29,10 +29,10 @@ func foldCode(text string, w int, isGo bool) string {
 	return strings.Join(out, "\n")
 }
 
-// foldCommand breaks a line of a shell so that one can type it as it stands. Only a word that has no room is wider
-// than w.
-func foldCommand(l string, w int) []string {
-	lead := spaces(leadOf(l))
+// WrapCommand breaks a shell command into lines with continuation backslashes, so that it can be typed as shown. A line
+// is wider than w only if a single word is.
+func WrapCommand(l string, w int) []string {
+	lead := Spaces(leadOf(l))
 	next := lead
 	if lead == "" {
 		next = "  "
@@ -46,7 +46,7 @@ func foldCommand(l string, w int) []string {
 		switch {
 		case i == 0:
 			row += word
-		case width(row)+1+width(word)+len(` \`) <= w:
+		case Width(row)+1+Width(word)+len(` \`) <= w:
 			row += " " + word
 		default:
 			out = append(out, row+` \`)
@@ -89,8 +89,8 @@ func typedWords(s string) []string {
 func foldLine(l string, w int) []string {
 	var out []string
 	lead := leadOf(l)
-	next := spaces(min(lead+4, w/2))
-	for width(l) > w {
+	next := Spaces(min(lead+4, w/2))
+	for Width(l) > w {
 		at := breakOf(l, w)
 		if at < 0 {
 			break
@@ -128,11 +128,11 @@ func breakOf(l string, w int) int {
 		if r == '"' && before != '\\' {
 			quoted = !quoted
 		}
-		cells += width(string(r))
+		cells += Width(string(r))
 		before = r
 	}
 	switch {
-	case comma > 0 && 2*width(l[:comma]) >= w:
+	case comma > 0 && 2*Width(l[:comma]) >= w:
 		return comma
 	case outside > 0:
 		return outside
@@ -142,5 +142,5 @@ func breakOf(l string, w int) int {
 
 func leadOf(l string) int { return len(l) - len(strings.TrimLeftFunc(l, unicode.IsSpace)) }
 
-// strokes are the lines of a picture, which are quieter than what it shows.
-var strokes = regexp.MustCompile(`[─-╿]+`)
+// BoxDrawing matches a run of box-drawing characters, such as the lines of a diagram.
+var BoxDrawing = regexp.MustCompile(`[─-╿]+`)

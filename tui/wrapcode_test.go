@@ -28,7 +28,7 @@ func TestFoldCode(t *testing.T) {
 			"depot ───────────────▶ topology ───────────────▶ PState"},
 		{"one word", "a" + strings.Repeat("b", 50), 20, true, "a" + strings.Repeat("b", 50)},
 	} {
-		if got := foldCode(c.text, c.w, c.isGo); got != c.want {
+		if got := WrapCode(c.text, c.w, c.isGo); got != c.want {
 			t.Errorf("%s:\n%s\nwant\n%s", c.name, got, c.want)
 		}
 	}
