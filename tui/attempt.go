@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // attempt is the latest grading of an exercise's file.
@@ -167,11 +168,11 @@ func (a *attempt) summary() string {
 	s := statusSign(a.status()).String()
 	switch {
 	case a.unread != nil:
-		return s + Muted.Render(" · file missing")
+		return s + draw.Muted.Render(" · file missing")
 	case a.broken():
-		return s + Muted.Render(" · does not compile")
+		return s + draw.Muted.Render(" · does not compile")
 	case a.status() == grade.NotYet:
-		return s + Muted.Render(" · "+a.holding())
+		return s + draw.Muted.Render(" · "+a.holding())
 	}
 	return s
 }
@@ -179,9 +180,9 @@ func (a *attempt) summary() string {
 // working says that it is being graded, and for how long when that is long.
 func (a *attempt) working() string {
 	if a.seconds == 0 {
-		return BusyGlyph + " grading"
+		return draw.BusyGlyph + " grading"
 	}
-	return BusyGlyph + " grading · " + strconv.Itoa(a.seconds) + " s"
+	return draw.BusyGlyph + " grading · " + strconv.Itoa(a.seconds) + " s"
 }
 
 // nothingRan says why there is no run to look at.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // How a print hangs together with what came before it.
@@ -160,11 +161,11 @@ func (s *source) whole(at string) string {
 		case ')':
 			depth--
 			if depth <= 0 && !strings.HasPrefix(text[i+1:], ".") {
-				return OneLine(text[:i+1])
+				return draw.OneLine(text[:i+1])
 			}
 		}
 	}
-	return OneLine(text)
+	return draw.OneLine(text)
 }
 
 // mostTold is how many lines told may have.

@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // bench is the workbench: an exercise with its panes, or, without one, a recorded run to step
@@ -24,7 +25,7 @@ type bench struct {
 	output  string      // what the program printed, when that is known as a whole
 	playing int         // the number of the play that is under way, 0 for none
 	predict *prediction // nil while nothing is predicted
-	answer  Input       // what is typed as the next print
+	answer  draw.Input  // what is typed as the next print
 	ofMain  bool        // it is Main that ran, and not the grader
 	failed  bool        // and it failed
 	// ran is the run of Main that is being read: no verdict takes its place. nil when another file was saved since, or a
@@ -128,7 +129,7 @@ func (b *bench) record(t *travel, s *source, output string) {
 	b.travel, b.source, b.output, b.playing, b.ofMain = t, s, output, 0, false
 	b.predict, b.below, b.asking, b.failed = nil, 0, false, false
 	b.again, b.skipped, b.ran, b.repeat, b.futures = nil, nil, nil, nil, nil
-	b.journal.out = Scroll{}
+	b.journal.out = draw.Scroll{}
 	b.moved()
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // A write whose values have no room beside each other is drawn element by element: what was there
@@ -18,7 +19,7 @@ func (t *tree) long(name string) bool {
 
 // fits reports whether two values have room behind a name.
 func (t *tree) fits(name string, old, now any) bool {
-	return Width(name+show(old)+show(now))+3 <= t.w-Width(t.gutter)
+	return draw.Width(name+show(old)+show(now))+3 <= t.w-draw.Width(t.gutter)
 }
 
 // changed draws the parts of what was written below its head.
@@ -26,15 +27,15 @@ func (t *tree) changed(head string, under stem) {
 	old, now := t.write.Old, t.write.New
 	switch {
 	case value.Equal(old, now):
-		t.headed(true, head, Muted.Render("  written, unchanged"))
+		t.headed(true, head, draw.Muted.Render("  written, unchanged"))
 	case ofAKind(old, now):
-		t.headed(true, head, Changed.Render("  changed"))
+		t.headed(true, head, draw.Changed.Render("  changed"))
 		t.pairs(pairs(old, now), under)
 	case leaf(now) || hollow(now):
 		t.headed(true, head, "")
 		t.below(old, now, under)
 	default:
-		was := Muted.Render("  was ") + Truncate(t.keys.show(old), t.w/3) + Muted.Render(" "+ChangeGlyph)
+		was := draw.Muted.Render("  was ") + draw.Truncate(t.keys.show(old), t.w/3) + draw.Muted.Render(" "+draw.ChangeGlyph)
 		t.headed(true, head, was)
 		t.collection(now, nil, false, under)
 	}
@@ -43,14 +44,14 @@ func (t *tree) changed(head string, under stem) {
 
 // headed draws the row above what is drawn in parts: there is room for what is said behind its name.
 func (t *tree) headed(lit bool, head, say string) {
-	t.row(lit, Truncate(head, t.w-Width(t.gutter)-Width(say))+say)
+	t.row(lit, draw.Truncate(head, t.w-draw.Width(t.gutter)-draw.Width(say))+say)
 }
 
 // below draws two values that have no room beside each other, the later below the one before.
 func (t *tree) below(old, now any, under stem) {
-	room := t.w - Width(t.gutter) - Width(under.lines) - 2
-	t.row(false, under.lines+"  "+Truncate(t.keys.show(old), room))
-	t.row(false, under.lines+Muted.Render(ChangeGlyph)+" "+WithStyle(Changed, Truncate(t.keys.show(now), room)))
+	room := t.w - draw.Width(t.gutter) - draw.Width(under.lines) - 2
+	t.row(false, under.lines+"  "+draw.Truncate(t.keys.show(old), room))
+	t.row(false, under.lines+draw.Muted.Render(draw.ChangeGlyph)+" "+draw.WithStyle(draw.Changed, draw.Truncate(t.keys.show(now), room)))
 }
 
 // pairs draws the elements of a collection as they were and are. What is the same is left out, except
@@ -62,14 +63,14 @@ func (t *tree) pairs(ps []pair, s stem) {
 		for _, e := range f.of {
 			if e != nil {
 				e.keys = t.keys
-				labels = max(labels, min(Width(e.label), mostLabel))
+				labels = max(labels, min(draw.Width(e.label), mostLabel))
 			}
 		}
 	}
 	for i, f := range fs {
 		at, under := s.row(i == len(fs)-1)
 		if f.n > 0 {
-			t.row(false, at+Muted.Render("… "+strconv.Itoa(f.n)+" unchanged"))
+			t.row(false, at+draw.Muted.Render("… "+strconv.Itoa(f.n)+" unchanged"))
 			continue
 		}
 		t.pair(f.pair, at, under, labels)
@@ -85,14 +86,14 @@ func (t *tree) pair(p pair, at string, under stem, labels int) {
 	}
 	switch {
 	case p.same:
-		t.row(false, Truncate(at+now.line(labels), t.w-Width(t.gutter)))
+		t.row(false, draw.Truncate(at+now.line(labels), t.w-draw.Width(t.gutter)))
 	case old == nil:
-		t.alone(*now, at, under, labels, Added.Render("  + new"))
+		t.alone(*now, at, under, labels, draw.Added.Render("  + new"))
 	case now == nil:
-		t.alone(*old, at, under, labels, Removed.Render("  removed"))
+		t.alone(*old, at, under, labels, draw.Removed.Render("  removed"))
 	case t.fits(at+now.name(labels), old.v, now.v):
-		arrow := Muted.Render(" " + ChangeGlyph + " ")
-		t.row(false, at+now.name(labels)+t.keys.show(old.v)+arrow+WithStyle(Changed, t.keys.show(now.v)))
+		arrow := draw.Muted.Render(" " + draw.ChangeGlyph + " ")
+		t.row(false, at+now.name(labels)+t.keys.show(old.v)+arrow+draw.WithStyle(draw.Changed, t.keys.show(now.v)))
 	case ofAKind(old.v, now.v):
 		t.headed(false, at+now.head(), "")
 		t.pairs(pairs(old.v, now.v), under)
@@ -105,7 +106,7 @@ func (t *tree) pair(p pair, at string, under stem, labels int) {
 // alone draws an element that came or went, with the word for it.
 func (t *tree) alone(e element, at string, under stem, labels int, say string) {
 	line := at + e.line(labels)
-	if Width(line+say) <= t.w-Width(t.gutter) || e.bare || leaf(e.v) {
+	if draw.Width(line+say) <= t.w-draw.Width(t.gutter) || e.bare || leaf(e.v) {
 		t.headed(false, line, say)
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // changeOf draws a write at the key "k" of a map.
@@ -86,7 +87,7 @@ func TestChangeFits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		old, now := valuetest.Any(3).Draw(t, "old"), valuetest.Any(3).Draw(t, "new")
 		rows := changeOf(old, now, rapid.IntRange(8, 60).Draw(t, "w"))
-		if !strings.Contains(strings.Join(rows, "\n"), HereGlyph) {
+		if !strings.Contains(strings.Join(rows, "\n"), draw.HereGlyph) {
 			t.Fatalf("no row is marked in\n%s", strings.Join(rows, "\n"))
 		}
 	})

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // How much happened when in a run, as small charts; and how far one is in it.
@@ -82,7 +83,7 @@ func (r rate) chart(here int) string {
 			after.WriteRune(l)
 		}
 	}
-	return Muted.Render(before.String()) + Current.Render(PositionGlyph) + Muted.Render(after.String())
+	return draw.Muted.Render(before.String()) + draw.Current.Render(draw.PositionGlyph) + draw.Muted.Render(after.String())
 }
 
 // cell is the cell of a line of w that stands for the position.
@@ -102,7 +103,7 @@ func (t *travel) positionOf(x, w int) int {
 func (t *travel) wayLine(w int) string {
 	n := t.n * w / max(1, len(t.whole))
 	if n == 0 {
-		return Border.Render(Rule(w))
+		return draw.Border.Render(draw.Rule(w))
 	}
-	return Muted.Render(RepeatText("━", n-1)) + Current.Render("━") + Border.Render(Rule(w-n))
+	return draw.Muted.Render(draw.RepeatText("━", n-1)) + draw.Current.Render("━") + draw.Border.Render(draw.Rule(w-n))
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -31,7 +32,7 @@ func TestRates(t *testing.T) {
 	for _, w := range []int{1, 2, 80, 5000} {
 		for _, n := range []int{0, 1, 500, len(tr.whole)} {
 			tr.goTo(n)
-			if got := Width(tr.wayLine(w)); got != w {
+			if got := draw.Width(tr.wayLine(w)); got != w {
 				t.Errorf("the line is %d wide, not %d", got, w)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // askHealth is the least time between two questions to the workers, which are asked less often where that takes long.
@@ -67,7 +68,7 @@ func askWorkers(ctx context.Context, address string, tell func(map[string]status
 }
 
 // escaped makes text from a cluster safe for the screen. Unlike clean, it leaves a trace of each control character.
-func escaped(s string) string { return Sanitize(value.EscapeLines(s)) }
+func escaped(s string) string { return draw.Sanitize(value.EscapeLines(s)) }
 
 // ails are what is wrong with the topologies and the data of a module, a sentence each.
 func ails(m *meta.Module, h status.Health) []string {
@@ -134,11 +135,11 @@ func moving(h status.Health) []string {
 func healthRows(m *meta.Module, h status.Health, w, most int) []string {
 	var rows []string
 	for _, s := range moving(h) {
-		rows = append(rows, Indent(Wrap(s, w-2), Warning.Render(BusyGlyph)+" ")...)
+		rows = append(rows, draw.Indent(draw.Wrap(s, w-2), draw.Warning.Render(draw.BusyGlyph)+" ")...)
 	}
 	wrong := ails(m, h)
 	for _, s := range wrong {
-		rows = append(rows, Indent(TruncateLines(Wrap(s, w-2), most, w-2), Failure.Render("✗ "))...)
+		rows = append(rows, draw.Indent(draw.TruncateLines(draw.Wrap(s, w-2), most, w-2), draw.Failure.Render("✗ "))...)
 	}
 	if len(wrong) > 0 {
 		rows = append(rows, typed("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
@@ -148,9 +149,9 @@ func healthRows(m *meta.Module, h status.Health, w, most int) []string {
 
 // typed is a command, as it is typed in w cells.
 func typed(command string, w int) []string {
-	lines := WrapCommand(command, w-2)
+	lines := draw.WrapCommand(command, w-2)
 	for i, l := range lines {
-		lines[i] = "  " + Code.Render(l)
+		lines[i] = "  " + draw.Code.Render(l)
 	}
 	return lines
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // ClusterObject is a depot or a PState of a module of the cluster, as far as it is shown.
@@ -63,22 +64,22 @@ func (v *clusterView) back() {
 const ways = "o next, 7 back to nodes"
 
 // render draws the object.
-func (o *ClusterObject) render(s *Scroll, w, h int) []string {
+func (o *ClusterObject) render(s *draw.Scroll, w, h int) []string {
 	title := fmt.Sprintf("%s of %s · %d of %d", value.Escape(o.Name), value.Escape(o.Module), o.Nth+1, o.Of)
 	if o.Name == "" {
 		title = fmt.Sprintf("%s · %d of %d", value.Escape(o.Module), o.Nth+1, o.Of)
 	}
 	var out []string
-	if both := title + " · " + ways; Width(both) <= w {
-		out = []string{Muted.Render(both)}
+	if both := title + " · " + ways; draw.Width(both) <= w {
+		out = []string{draw.Muted.Render(both)}
 	} else {
-		out = []string{Muted.Render(Truncate(title, w)), Muted.Render(Truncate(ways, w))}
+		out = []string{draw.Muted.Render(draw.Truncate(title, w)), draw.Muted.Render(draw.Truncate(ways, w))}
 	}
 	if o.Err != nil {
-		return append(out, s.Visible(Wrap(Capitalize(escaped(o.Err.Error()))+".", w), w, h-1)...)
+		return append(out, s.Visible(draw.Wrap(draw.Capitalize(escaped(o.Err.Error()))+".", w), w, h-1)...)
 	}
 	if o.Schema != "" {
-		out = append(out, Muted.Render(Truncate(value.Escape(o.Schema), w)))
+		out = append(out, draw.Muted.Render(draw.Truncate(value.Escape(o.Schema), w)))
 	}
 	h -= len(out)
 	return append(out, s.Visible(o.lines(w, h), w, h)...)
@@ -96,13 +97,13 @@ func (o *ClusterObject) lines(w, h int) []string {
 		if p.empty() && !p.Silent {
 			continue
 		}
-		lines = append(lines, Truncate(p.head(task), w))
+		lines = append(lines, draw.Truncate(p.head(task), w))
 		rows, more := p.rows(o.Single, most)
 		for _, r := range rows {
-			lines = append(lines, Truncate("  "+r, w))
+			lines = append(lines, draw.Truncate("  "+r, w))
 		}
 		if more {
-			lines = append(lines, Muted.Render("  … more"))
+			lines = append(lines, draw.Muted.Render("  … more"))
 		}
 		lines = append(lines, p.fails(w)...)
 	}
@@ -110,7 +111,7 @@ func (o *ClusterObject) lines(w, h int) []string {
 		lines = []string{"No partition contains " + o.what() + "."}
 	}
 	if left := o.All - len(o.Partitions); left > 0 {
-		lines = append(lines, "", Muted.Render(plural.Count(left, "more partition")+" not shown."))
+		lines = append(lines, "", draw.Muted.Render(plural.Count(left, "more partition")+" not shown."))
 	}
 	return lines
 }
@@ -132,7 +133,7 @@ func (o *ClusterObject) trees(w, h int) []string {
 		if p.empty() && !p.Silent {
 			continue
 		}
-		rows = append(rows, Truncate(p.head(task), w))
+		rows = append(rows, draw.Truncate(p.head(task), w))
 		if p.empty() {
 			continue
 		}
@@ -186,16 +187,16 @@ func (o *ClusterObject) fair(h int) int {
 func (p *ClusterPartition) empty() bool { return len(p.Records) == 0 && len(p.Elems) == 0 }
 
 func (p *ClusterPartition) head(task int) string {
-	head := Title.Render("task " + strconv.Itoa(task))
+	head := draw.Title.Render("task " + strconv.Itoa(task))
 	if n := p.End - p.Start; n > 0 {
-		head += Muted.Render(" · " + plural.Count(int(n), "record"))
+		head += draw.Muted.Render(" · " + plural.Count(int(n), "record"))
 	}
 	if p.Silent {
 		says := " · worker not responding"
 		if !p.empty() {
 			says += "; showing stale data"
 		}
-		head += Failure.Render(says)
+		head += draw.Failure.Render(says)
 	}
 	return head
 }
@@ -207,7 +208,7 @@ func (p *ClusterPartition) rows(single bool, most int) (rows []string, more bool
 	}
 	es, labels := p.Elems[:min(len(p.Elems), most)], 0
 	for _, e := range es {
-		labels = max(labels, min(Width(show(e.Key)), mostLabel))
+		labels = max(labels, min(draw.Width(show(e.Key)), mostLabel))
 	}
 	for _, e := range es {
 		row := EntryLine(e.Key, e.Value, labels)
@@ -230,7 +231,7 @@ func (p *ClusterPartition) fails(w int) []string {
 	var lines []string
 	for i, r := range p.Failing {
 		if i == mostFailing {
-			return append(lines, Muted.Render("  … "+strconv.Itoa(len(p.Failing)-i)+" more failing"))
+			return append(lines, draw.Muted.Render("  … "+strconv.Itoa(len(p.Failing)-i)+" more failing"))
 		}
 		text := fmt.Sprintf("#%d is failing in %s after %s", r.Offset, r.Topology, plural.Count(r.Attempts, "attempt"))
 		if r.GivenUp {
@@ -241,7 +242,7 @@ func (p *ClusterPartition) fails(w int) []string {
 		} else if r.Why != nil {
 			text += ": " + r.Why.Text
 		}
-		lines = append(lines, Indent(Wrap(escaped(text), w-4), "  "+Failure.Render("✗ "))...)
+		lines = append(lines, draw.Indent(draw.Wrap(escaped(text), w-4), "  "+draw.Failure.Render("✗ "))...)
 	}
 	return lines
 }
@@ -267,11 +268,11 @@ func (o *ClusterObject) whole(w int) []string {
 			}
 			lines = append(lines, wholeValue(name, e.Value, w)...)
 			if e.Unmarked() {
-				lines = append(lines, Muted.Render("  …"))
+				lines = append(lines, draw.Muted.Render("  …"))
 			}
 		}
 		if p.More {
-			lines = append(lines, Muted.Render("… more"))
+			lines = append(lines, draw.Muted.Render("… more"))
 		}
 	}
 	return lines

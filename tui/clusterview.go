@@ -17,12 +17,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // clusterView shows the cluster of the workshop folder: its nodes, its modules with their workers, which tasks they
 // have and, below, what happened.
 type clusterView struct {
-	Scroll
+	draw.Scroll
 	seen *ClusterSight // nil until something was seen
 	id   string        // of the cluster that news are of: another one may come to its place
 	news []clusterNews
@@ -67,9 +68,9 @@ func (v *clusterView) Render(w, h int, where string) []string {
 	case v.shown != nil:
 		return v.shown.render(&v.Scroll, w, h)
 	case v.object > 0:
-		return Wrap(BusyGlyph+" Waiting for the workers to respond. Press 7 to return to the nodes.", w)
+		return draw.Wrap(draw.BusyGlyph+" Waiting for the workers to respond. Press 7 to return to the nodes.", w)
 	case v.seen == nil:
-		return []string{Muted.Render(BusyGlyph + " connecting to the cluster")}
+		return []string{draw.Muted.Render(draw.BusyGlyph + " connecting to the cluster")}
 	case v.seen.State == nil:
 		return v.Visible(v.goneLines(v.seen.Gone, where, w), w, h)
 	}
@@ -111,30 +112,30 @@ func (v *clusterView) some(rows []string, w, h int) []string {
 	if n := len(rows) - v.Top - (h - 1); n > 0 {
 		more = plural.Count(n, "more line") + " · enter to show all"
 	}
-	return append(lines, Muted.Render(Truncate("… "+more, w)))
+	return append(lines, draw.Muted.Render(draw.Truncate("… "+more, w)))
 }
 
 // goneLines say that there is no cluster to see, and what to do.
 func (v *clusterView) goneLines(why error, where string, w int) []string {
 	if !errors.Is(why, errNoCluster) {
-		return Wrap(Capitalize(escaped(why.Error()))+".", w)
+		return draw.Wrap(draw.Capitalize(escaped(why.Error()))+".", w)
 	}
 	say := "The cluster no longer exists."
 	if v.id == "" {
 		say = "There is no cluster yet."
 	}
 	say += " To start one, run this command " + where + ":"
-	return append(append(Wrap(say, w), ""), typed("ramaworkshop cluster up", w)...)
+	return append(append(draw.Wrap(say, w), ""), typed("ramaworkshop cluster up", w)...)
 }
 
 // newsLines draw a line of what happened, on as many rows as it needs.
 func newsLines(n clusterNews, w int) []string {
-	lead, style := "  ", Muted
+	lead, style := "  ", draw.Muted
 	if n.bad {
-		lead, style = "✗ ", Failure
+		lead, style = "✗ ", draw.Failure
 	}
 	at := n.at.Local().Format(time.TimeOnly) + " "
-	return Indent(Wrap(n.text, w-Width(lead+at)), Muted.Render(at)+style.Render(lead))
+	return draw.Indent(draw.Wrap(n.text, w-draw.Width(lead+at)), draw.Muted.Render(at)+style.Render(lead))
 }
 
 const workerRuns = status.Condition(meta.Serving)
@@ -146,15 +147,15 @@ type workerSign struct {
 }
 
 var workerSigns = map[status.Condition]workerSign{
-	status.Unknown:                  {"?", Warning},
-	status.NotResponding:            {"✗", Failure},
-	workerRuns:                      {"●", Success},
-	status.Condition(meta.Starting): {BusyGlyph, Warning},
-	status.Condition(meta.Prepared): {BusyGlyph, Warning},
-	status.Condition(meta.Copied):   {BusyGlyph, Warning},
-	status.Condition(meta.Down):     {"✗", Failure},
-	status.Condition(meta.Lost):     {"✗", Failure},
-	status.Condition(meta.Ended):    {"○", Muted},
+	status.Unknown:                  {"?", draw.Warning},
+	status.NotResponding:            {"✗", draw.Failure},
+	workerRuns:                      {"●", draw.Success},
+	status.Condition(meta.Starting): {draw.BusyGlyph, draw.Warning},
+	status.Condition(meta.Prepared): {draw.BusyGlyph, draw.Warning},
+	status.Condition(meta.Copied):   {draw.BusyGlyph, draw.Warning},
+	status.Condition(meta.Down):     {"✗", draw.Failure},
+	status.Condition(meta.Lost):     {"✗", draw.Failure},
+	status.Condition(meta.Ended):    {"○", draw.Muted},
 }
 
 // Which workers are listed; the others are counted.
@@ -171,18 +172,18 @@ const (
 func clusterRows(s *ClusterSight, w int, which listed) []string {
 	names := 0
 	for _, n := range s.Nodes {
-		names = max(names, min(Width(value.Escape(n.Name)), w/3))
+		names = max(names, min(draw.Width(value.Escape(n.Name)), w/3))
 	}
 	var rows []string
 	nodes := status.Nodes(s.Nodes)
 	if nodes.NoLeader() {
-		rows = Indent(Wrap(status.NoLeader, w-2), Failure.Render("✗ "))
+		rows = draw.Indent(draw.Wrap(status.NoLeader, w-2), draw.Failure.Render("✗ "))
 	}
 	for _, n := range nodes {
-		rows = append(rows, Truncate(nodeRow(n, nodes.Notes(n), names), w))
+		rows = append(rows, draw.Truncate(nodeRow(n, nodes.Notes(n), names), w))
 	}
 	if s.Page != "" {
-		rows = append(rows, Wrap("Web UI: "+Code.Render(s.Page), w)...)
+		rows = append(rows, draw.Wrap("Web UI: "+draw.Code.Render(s.Page), w)...)
 	}
 	modules := ailingFirst(s)
 	if len(modules) == 0 {
@@ -199,18 +200,18 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 		known := health.Evidence(m, nodes.NoLeader())
 		row := known.Row(m)
 		row.Detail = "" // the workers have rows of their own
-		head := Title.Render(value.Escape(m.Name)) + " " + row.Summary()
+		head := draw.Title.Render(value.Escape(m.Name)) + " " + row.Summary()
 		if i := m.Now(); i != nil {
-			head += Muted.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
+			head += draw.Muted.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
 		}
-		rows = append(rows, Wrap(head, w)...)
+		rows = append(rows, draw.Wrap(head, w)...)
 		if m.Reason != "" {
-			rows = append(rows, Indent(Wrap(escaped(m.Reason), w-2), Failure.Render("✗ "))...)
+			rows = append(rows, draw.Indent(draw.Wrap(escaped(m.Reason), w-2), draw.Failure.Render("✗ "))...)
 		}
 		rows = append(rows, healthRows(m, s.Health[m.Name], w, most)...)
 		for _, i := range m.Instances {
 			if len(m.Instances) > 1 {
-				rows = append(rows, Muted.Render(Truncate(whichOf(m, i), w)))
+				rows = append(rows, draw.Muted.Render(draw.Truncate(whichOf(m, i), w)))
 			}
 			run := 0
 			for n := range i.Workers {
@@ -231,13 +232,13 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 
 // nodeRow draws a node, whose name has as many cells as the longest.
 func nodeRow(n api.Node, notes string, names int) string {
-	mark := Success.Render("●")
+	mark := draw.Success.Render("●")
 	if n.State != "alive" {
-		mark = Failure.Render("✗")
+		mark = draw.Failure.Render("✗")
 	}
-	row := mark + " " + Fit(value.Escape(n.Name), names) + "  " + n.State + notes
+	row := mark + " " + draw.Fit(value.Escape(n.Name), names) + "  " + n.State + notes
 	if n.Workers > 0 {
-		row = Pad(row+" ", names+20) + Muted.Render(plural.Count(n.Workers, "worker"))
+		row = draw.Pad(row+" ", names+20) + draw.Muted.Render(plural.Count(n.Workers, "worker"))
 	}
 	return row
 }
@@ -258,15 +259,15 @@ func whichOf(m *meta.Module, i *meta.Instance) string {
 func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []string {
 	worker := i.Workers[n]
 	s := workerSigns[c]
-	row := s.style.Render(s.glyph) + " worker " + strconv.Itoa(n) + "  " + Fit(value.Escape(worker.Node), names) + "  " +
-		s.style.Render(Pad(string(c), len("starting")))
+	row := s.style.Render(s.glyph) + " worker " + strconv.Itoa(n) + "  " + draw.Fit(value.Escape(worker.Node), names) + "  " +
+		s.style.Render(draw.Pad(string(c), len("starting")))
 	var has []string
 	for t, g := range i.Assignments {
 		if g.Worker == n {
 			has = append(has, "thread "+strconv.Itoa(t)+": "+tasksOf(i, t))
 		}
 	}
-	rows := []string{Truncate(row, w)}
+	rows := []string{draw.Truncate(row, w)}
 	if len(has) > 0 {
 		leads := "leads "
 		if worker.State != meta.Serving {
@@ -275,14 +276,14 @@ func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []str
 			leads = "hosts "
 		}
 		has[0] = leads + has[0]
-		if text := strings.Join(has, " · "); Width(row)+2+Width(text) <= w {
+		if text := strings.Join(has, " · "); draw.Width(row)+2+draw.Width(text) <= w {
 			rows = []string{row + "  " + text}
 		} else {
-			rows = append(rows, Indent(wrapParts(has, w-4), "    ")...)
+			rows = append(rows, draw.Indent(wrapParts(has, w-4), "    ")...)
 		}
 	}
 	if worker.Reason != "" {
-		rows = append(rows, Indent(Wrap(escaped(worker.Reason), w-4), "    ")...)
+		rows = append(rows, draw.Indent(draw.Wrap(escaped(worker.Reason), w-4), "    ")...)
 	}
 	return rows
 }
@@ -291,14 +292,14 @@ func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []str
 func wrapParts(parts []string, w int) []string {
 	lines := []string{parts[0]}
 	for _, p := range parts[1:] {
-		if last := &lines[len(lines)-1]; Width(*last)+3+Width(p) <= w {
+		if last := &lines[len(lines)-1]; draw.Width(*last)+3+draw.Width(p) <= w {
 			*last += " · " + p
 		} else {
 			lines = append(lines, p)
 		}
 	}
 	for i := range lines {
-		lines[i] = Truncate(lines[i], w)
+		lines[i] = draw.Truncate(lines[i], w)
 	}
 	return lines
 }
@@ -356,7 +357,7 @@ func every[E any](all []E, holds func(E) bool) bool {
 
 // whole is the cluster with nothing cut.
 func (v *clusterView) whole(w int) []string {
-	lines := append(clusterRows(v.seen, w, nothingCut), Title.Render("History, newest first"))
+	lines := append(clusterRows(v.seen, w, nothingCut), draw.Title.Render("History, newest first"))
 	for _, n := range v.happened() {
 		lines = append(lines, newsLines(n, w)...)
 	}

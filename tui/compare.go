@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // compare shows what was wanted and what came: as trees when both are nested and there is room for
@@ -20,19 +21,19 @@ func compare(want, got string, w int) []string {
 		}
 	}
 	want, got = flat(want), flat(got)
-	if half := (w - 3) / 2; Width(want)+5 <= half && Width(got)+4 <= half {
-		return []string{Fit(Muted.Render("want ")+Success.Render(want), half) + "   " +
-			Muted.Render("got ") + Warning.Render(got)}
+	if half := (w - 3) / 2; draw.Width(want)+5 <= half && draw.Width(got)+4 <= half {
+		return []string{draw.Fit(draw.Muted.Render("want ")+draw.Success.Render(want), half) + "   " +
+			draw.Muted.Render("got ") + draw.Warning.Render(got)}
 	}
 	room := max(1, w-5)
 	at := differ(want, got)
 	from := startOf(at, room)
 	lines := []string{
-		Muted.Render("want ") + Success.Render(slide(want, from, room)),
-		Muted.Render("got  ") + Warning.Render(slide(got, from, room)),
+		draw.Muted.Render("want ") + draw.Success.Render(slide(want, from, room)),
+		draw.Muted.Render("got  ") + draw.Warning.Render(slide(got, from, room)),
 	}
 	if at > 0 {
-		lines = append(lines, Spaces(5+at-from)+Muted.Render(differLabel(w-5-(at-from))))
+		lines = append(lines, draw.Spaces(5+at-from)+draw.Muted.Render(differLabel(w-5-(at-from))))
 	}
 	return lines
 }
@@ -44,7 +45,7 @@ func asTrees(want, got string, w int) (a, b any, ok bool) {
 	if err != nil || err2 != nil || want == got || leaf(a) || leaf(b) {
 		return nil, nil, false
 	}
-	long := max(Width(want), Width(got)) > w-5
+	long := max(draw.Width(want), draw.Width(got)) > w-5
 	switch an, bn, like := nested(a), nested(b), ofAKind(a, b); {
 	case an && bn:
 		ok = like || long
@@ -57,7 +58,7 @@ func asTrees(want, got string, w int) (a, b any, ok bool) {
 }
 
 // flat is a text without line breaks and what would move the cursor.
-func flat(s string) string { return strings.ReplaceAll(Sanitize(s), "\n", " ") }
+func flat(s string) string { return strings.ReplaceAll(draw.Sanitize(s), "\n", " ") }
 
 // startOf is from which cell on a text is shown in w cells, so that a cell of it is well seen.
 func startOf(cell, w int) int {
@@ -85,16 +86,16 @@ func differ(a, b string) int {
 		}
 		n += size
 	}
-	return Width(a[:n])
+	return draw.Width(a[:n])
 }
 
 // slide takes w cells of a text from a cell on, with a sign at each end where it goes on.
 func slide(s string, from, w int) string {
 	if from > 0 {
-		if from >= Width(s) {
+		if from >= draw.Width(s) {
 			return "…"
 		}
-		s = "…" + DropLeft(s, from+1)
+		s = "…" + draw.DropLeft(s, from+1)
 	}
-	return Truncate(strings.TrimRight(s, " "), w)
+	return draw.Truncate(strings.TrimRight(s, " "), w)
 }

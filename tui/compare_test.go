@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -204,10 +205,10 @@ func checkComparison(t interface{ Errorf(string, ...any) }, want, got string, w 
 	for _, l := range lines {
 		l = ansi.Strip(l)
 		plain = append(plain, l)
-		if Width(l) > max(w, 6) {
+		if draw.Width(l) > max(w, 6) {
 			t.Errorf("%s\n%s\nat %d: %q is too wide", want, got, w, l)
 		}
-		if l != Sanitize(l) {
+		if l != draw.Sanitize(l) {
 			t.Errorf("%s\n%s\nat %d: %q moves the cursor", want, got, w, l)
 		}
 	}
@@ -231,7 +232,7 @@ func checkComparison(t interface{ Errorf(string, ...any) }, want, got string, w 
 		t.Errorf("%s\n%s\nat %d: %d lines", want, got, w, len(lines))
 	}
 	for _, l := range plain {
-		if a, b, ok := strings.Cut(l, " "+DifferGlyph); ok && strings.TrimSpace(a) != strings.TrimSpace(b) {
+		if a, b, ok := strings.Cut(l, " "+draw.DifferGlyph); ok && strings.TrimSpace(a) != strings.TrimSpace(b) {
 			return
 		}
 	}
@@ -280,7 +281,7 @@ At "s": want #{1 2}, got #{2 3}.`,
 	}
 	long := strings.Repeat("{\"a\": ", 12) + "{}" + strings.Repeat("}", 12)
 	for _, l := range inWords(`{"k": `+long+`, "l": [[]]}`, `{"l": []}`)[2:] {
-		if Width(l) > 100 {
+		if draw.Width(l) > 100 {
 			t.Errorf("%q is long", l)
 		}
 	}
@@ -316,7 +317,7 @@ func TestCompare(t *testing.T) {
 		got := compare(c.want, c.got, c.w)
 		for i, l := range got {
 			got[i] = strings.TrimRight(ansi.Strip(l), " ")
-			if Width(l) > c.w {
+			if draw.Width(l) > c.w {
 				t.Errorf("%q is wider than %d", l, c.w)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -36,14 +37,14 @@ func TestCourseTexts(t *testing.T) {
 			if !p.fenced {
 				continue
 			}
-			for _, l := range strings.Split(Sanitize(p.text), "\n") {
+			for _, l := range strings.Split(draw.Sanitize(p.text), "\n") {
 				if !strings.Contains(shown, strings.TrimRight("  "+l, " ")) {
 					t.Errorf("%s: %q is not shown", name, l)
 				}
 			}
 		}
 		for _, l := range lines {
-			if Width(l) > 78 {
+			if draw.Width(l) > 78 {
 				t.Errorf("%s: %q is wider than the screen", name, tuitest.PlainLines([]string{l}))
 			}
 		}
@@ -67,7 +68,7 @@ func TestLessonPages(t *testing.T) {
 					t.Errorf("%s: a page begins with %q", l.ID, first)
 				}
 				for _, skipped := range lines[min(top+h, next):next] {
-					if !IsBlank(skipped) {
+					if !draw.IsBlank(skipped) {
 						t.Errorf("%s: %q is on no page", l.ID, skipped)
 					}
 				}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -69,7 +70,7 @@ func TestCommandsAreWhole(t *testing.T) {
 		var commands []string
 		for block := range strings.SplitSeq(e.Task, "```text\n") {
 			if code, _, ok := strings.Cut(block, "```"); ok && strings.Contains(code, "ramaworkshop ") {
-				commands = append(commands, SplitLines(strings.TrimSpace(code))...)
+				commands = append(commands, draw.SplitLines(strings.TrimSpace(code))...)
 			}
 		}
 		if len(commands) == 0 && e.ID != "own-module" { // there they are hints

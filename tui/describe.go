@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // story is a journal's entries, to be told.
@@ -70,7 +71,7 @@ func (t telling) describe(e *journal.Entry) string {
 	case journal.Bind:
 		return t.bindings(e)
 	case journal.Print:
-		return OneLine(e.Text)
+		return draw.OneLine(e.Text)
 	case journal.Write:
 		return t.wrote(e)
 	case journal.Hop:
@@ -84,7 +85,7 @@ func (t telling) describe(e *journal.Entry) string {
 	case journal.Discard:
 		return fmt.Sprintf("topology %s rolls back its writes in this batch", e.Topology)
 	case journal.Error:
-		return OneLine(e.Text)
+		return draw.OneLine(e.Text)
 	case journal.Ack:
 		return t.acked(e)
 	case journal.Fail:
@@ -102,7 +103,7 @@ func (t telling) describe(e *journal.Entry) string {
 		return fmt.Sprintf("query %s invoked with %s", e.Topology, t.results(e.Vals))
 	case journal.Answer:
 		if e.Text != "" {
-			return fmt.Sprintf("query %s fails: %s", e.Topology, OneLine(e.Text))
+			return fmt.Sprintf("query %s fails: %s", e.Topology, draw.OneLine(e.Text))
 		}
 		return fmt.Sprintf("query %s returns %s", e.Topology, t.keys.show(e.New))
 	case journal.Rows:
@@ -120,7 +121,7 @@ func (t telling) fails(e *journal.Entry) string {
 	next, again := e.Key.(int64)
 	f := journal.Failing{Attempts: e.To, At: e.At, Text: e.Text, GivenUp: !again, NextMillis: next}
 	return fmt.Sprintf("%s #%d %s (topology %s): %s", e.Object, e.Offset, attempts(f, e.Millis), e.Topology,
-		OneLine(e.Text))
+		draw.OneLine(e.Text))
 }
 
 // waiting says which rows of a Batch wait for others.
@@ -183,7 +184,7 @@ func phase(e *journal.Entry) string {
 		if next, ok := e.Key.(int64); ok {
 			s += " " + in(next-e.Millis)
 		}
-		s += ": " + OneLine(e.Text)
+		s += ": " + draw.OneLine(e.Text)
 	}
 	return s
 }
@@ -232,7 +233,7 @@ func (t telling) event(e *journal.Entry) string {
 func texts(vs []any, sep string) string {
 	out := make([]string, len(vs))
 	for i, v := range vs {
-		out[i] = Sanitize(value.Text(v))
+		out[i] = draw.Sanitize(value.Text(v))
 	}
 	return strings.Join(out, sep)
 }
@@ -373,7 +374,7 @@ func (t telling) place(e *journal.Entry) string {
 
 func (t telling) acked(e *journal.Entry) string {
 	if e.Text != "" {
-		return fmt.Sprintf("%s #%d failed: %s", e.Object, e.Offset, OneLine(e.Text))
+		return fmt.Sprintf("%s #%d failed: %s", e.Object, e.Offset, draw.OneLine(e.Text))
 	}
 	if e.Why == journal.Stored {
 		return fmt.Sprintf("%s #%d stored; a microbatch will process it later", e.Object, e.Offset)

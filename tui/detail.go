@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // What a pane has no room for, opened: the partitions of depots and PStates, an entry, the cluster.
@@ -19,7 +20,7 @@ type taskBranch struct {
 
 // Label implements valueview.Labeler.
 func (h taskBranch) Label() string {
-	return Title.Render("task "+strconv.Itoa(h.task)) + Muted.Render(h.say)
+	return draw.Title.Render("task "+strconv.Itoa(h.task)) + draw.Muted.Render(h.say)
 }
 
 // opened is a record of a depot, which says what became of it.
@@ -83,13 +84,13 @@ func partitionBranches(s telling, m *journal.Module, task int) []branch {
 			out = recordBranches(d, task)
 			break
 		}
-		head := caption(name + Muted.Render(" · "+plural.Count(d.Count(task), "record")))
+		head := caption(name + draw.Muted.Render(" · "+plural.Count(d.Count(task), "record")))
 		out = append(out, branch{key: head, open: true, v: group(func() []branch { return recordBranches(d, task) })})
 	}
 	for _, e := range m.Waiting[task] {
 		out = append(out, branch{v: lines(func(w int) []string {
-			say := QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
-			return Wrap(say, w)
+			say := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
+			return draw.Wrap(say, w)
 		})})
 	}
 	return out
@@ -99,13 +100,13 @@ func recordBranches(d *journal.Depot, task int) []branch {
 	rs := d.Records[task]
 	out := make([]branch, 0, len(rs))
 	if n := d.Left[task]; n > 0 {
-		out = append(out, branch{v: lines(func(w int) []string { return Wrap(olderRecords(n), w) })})
+		out = append(out, branch{v: lines(func(w int) []string { return draw.Wrap(olderRecords(n), w) })})
 	}
 	for i := range rs {
 		out = append(out, branch{key: opened{&rs[i]}, v: rs[i].Value})
 		if why := rs[i].Failed; why != "" {
 			out = append(out, branch{v: lines(func(w int) []string {
-				return Indent(Wrap(Sanitize(why), w-4), "    ")
+				return draw.Indent(draw.Wrap(draw.Sanitize(why), w-4), "    ")
 			})})
 		}
 	}
@@ -119,11 +120,11 @@ func olderRecords(n int) string { return plural.Count(n, "older record") + " not
 func fate(r journal.Record) string {
 	switch {
 	case r.Skipped:
-		return Muted.Render(SkipGlyph) + " "
+		return draw.Muted.Render(draw.SkipGlyph) + " "
 	case r.Failed != "":
-		return Failure.Render("✗") + " "
+		return draw.Failure.Render("✗") + " "
 	case r.Done:
-		return Success.Render("✓") + " "
+		return draw.Success.Render("✓") + " "
 	}
 	return "  "
 }
@@ -162,7 +163,7 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 		o.tops = append(o.tops, b)
 	}
 	if steps := s.stepsOf(e); len(steps) > 0 {
-		o.tops = append(o.tops, branch{key: caption(Title.Render("path")), open: true, v: group(func() []branch {
+		o.tops = append(o.tops, branch{key: caption(draw.Title.Render("path")), open: true, v: group(func() []branch {
 			return stepBranches(steps)
 		})}, branch{key: caption("")})
 	}
@@ -188,7 +189,7 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 	}
 	if e.Text != "" {
 		o.tops = append(o.tops, branch{v: lines(func(w int) []string {
-			return append([]string{""}, Wrap(Sanitize(e.Text), w)...)
+			return append([]string{""}, draw.Wrap(draw.Sanitize(e.Text), w)...)
 		})})
 	}
 	return o
@@ -196,16 +197,16 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 
 // entryHead is what happened, and the statement.
 func entryHead(s telling, e *journal.Entry, src *source, w int) []string {
-	lines := Wrap(s.describe(e), w)
+	lines := draw.Wrap(s.describe(e), w)
 	if len(lines) > mostTold {
 		lines = append(lines[:mostTold], "…")
 	}
 	if e.At != "" {
-		at := Muted.Render(e.At)
+		at := draw.Muted.Render(e.At)
 		if text := src.whole(e.At); text != "" {
-			at += "  " + Code.Render(text)
+			at += "  " + draw.Code.Render(text)
 		}
-		lines = append(append(lines, ""), Wrap(at, w)...)
+		lines = append(append(lines, ""), draw.Wrap(at, w)...)
 	}
 	return append(lines, "")
 }

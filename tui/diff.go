@@ -1,6 +1,9 @@
 package tui
 
-import "github.com/ramaworkshop/ramaworkshop/workshop"
+import (
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
 
 // diffContext is how many kept lines stand around what changes.
 const diffContext = 3
@@ -21,15 +24,15 @@ func diffLines(es []workshop.Edit) []string {
 	}
 	var out []string
 	for i, e := range es {
-		text := Sanitize(e.Text)
+		text := draw.Sanitize(e.Text)
 		switch {
 		case !near[i] && (i == 0 || near[i-1]):
-			out = append(out, Muted.Render("…"))
+			out = append(out, draw.Muted.Render("…"))
 		case !near[i]:
 		case e.Op == '-':
-			out = append(out, Failure.Render("- "+text))
+			out = append(out, draw.Failure.Render("- "+text))
 		case e.Op == '+':
-			out = append(out, Success.Render("+ "+text))
+			out = append(out, draw.Success.Render("+ "+text))
 		default:
 			out = append(out, "  "+text)
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // mostPlaces is how many differences are said.
@@ -14,7 +15,7 @@ const mostPlaces = 8
 // other are for the eye.
 func inWords(want, got string) []string {
 	out := []string{"Want " + flat(want), "Got  " + flat(got)}
-	a, b, ok := asTrees(want, got, ProseWidth)
+	a, b, ok := asTrees(want, got, draw.ProseWidth)
 	if !ok || !ofAKind(a, b) {
 		return out
 	}
@@ -39,11 +40,11 @@ func differences(want, got any, path []string) []string {
 		case g == nil && w.bare:
 			out = append(out, inside(path)+w.label+" is missing.")
 		case g == nil:
-			out = append(out, inside(named(path, w, want))+"missing, want "+Truncate(show(w.v), spokenValue)+".")
+			out = append(out, inside(named(path, w, want))+"missing, want "+draw.Truncate(show(w.v), spokenValue)+".")
 		case w == nil && g.bare:
 			out = append(out, inside(path)+g.label+" is unexpected.")
 		case w == nil:
-			out = append(out, inside(named(path, g, got))+"unexpected, got "+Truncate(show(g.v), spokenValue)+".")
+			out = append(out, inside(named(path, g, got))+"unexpected, got "+draw.Truncate(show(g.v), spokenValue)+".")
 		case ofAKind(w.v, g.v) && (keyed(w.v) || nested(w.v) && nested(g.v)):
 			out = append(out, differences(w.v, g.v, named(path, g, got))...)
 		default:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // attempts says how often a record failed, and what is next.
@@ -46,17 +47,17 @@ func failures(t *travel, m *journal.Module, w, most int, canSkip bool) []string 
 	next, _ := t.failing()
 	for i, f := range m.Failing {
 		if left := len(m.Failing) - i; i > 0 && len(out)+2 > most {
-			return append(out, Failure.Render(Truncate("✗ "+plural.Count(left, "more record"), w)))
+			return append(out, draw.Failure.Render(draw.Truncate("✗ "+plural.Count(left, "more record"), w)))
 		}
 		text := fmt.Sprintf("%s #%d of task %d %s", f.Depot, f.Offset, f.Task, attempts(f, now))
 		if canSkip && f.Work == next.Work {
 			text += " · K to skip"
 		}
-		for _, l := range Indent(Wrap(text, w-2), "✗ ") {
-			out = append(out, Failure.Render(l))
+		for _, l := range draw.Indent(draw.Wrap(text, w-2), "✗ ") {
+			out = append(out, draw.Failure.Render(l))
 		}
-		for _, l := range TruncateLines(Wrap(reason(f), w-2), reasonLines, w-2) {
-			out = append(out, Muted.Render("  "+l))
+		for _, l := range draw.TruncateLines(draw.Wrap(reason(f), w-2), reasonLines, w-2) {
+			out = append(out, draw.Muted.Render("  "+l))
 		}
 	}
 	return out
@@ -67,9 +68,9 @@ const reasonLines = 3 // of each error
 // reason is the error of the last attempt, with its place.
 func reason(f journal.Failing) string {
 	if f.At == "" {
-		return OneLine(f.Text)
+		return draw.OneLine(f.Text)
 	}
-	return f.At + ": " + OneLine(f.Text)
+	return f.At + ": " + draw.OneLine(f.Text)
 }
 
 // now is the time here: that of the last entry that has one.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // What a fault has changed, in sentences: as far as the journals of both runs tell it.
@@ -49,8 +50,8 @@ func (f *futures) tell() []string {
 		}
 	}
 	if is != "" && was == "" { // what it had not done by then is no work of the fault's
-		said := " the program fails: " + Truncate(FirstLine(is), mostWrong) + FullStop(FirstLine(is))
-		if why != "" && strings.Contains(OneLine(is), why) {
+		said := " the program fails: " + draw.Truncate(draw.FirstLine(is), mostWrong) + draw.FullStop(draw.FirstLine(is))
+		if why != "" && strings.Contains(draw.OneLine(is), why) {
 			said = " the program fails because an append returned an error."
 		}
 		also(when(f.fault) + said)
@@ -133,13 +134,13 @@ func (f *futures) tellRecord() (said, why string) {
 		case e.Kind == journal.Ack:
 			failed = true
 		case e.Kind == journal.Fail && why == "":
-			why = OneLine(e.Text)
+			why = draw.OneLine(e.Text)
 		}
 	}
 	name := f.hit.Object + " #" + strconv.Itoa(int(f.hit.Offset)) + " of task " + strconv.Itoa(f.hit.Task)
 	switch {
 	case failed && why != "":
-		said = "The append of " + name + " failed: " + Truncate(why, mostWrong)
+		said = "The append of " + name + " failed: " + draw.Truncate(why, mostWrong)
 	case failed:
 		said = "The append of " + name + " failed"
 	case again:
@@ -159,12 +160,12 @@ func (f *futures) tellRecord() (said, why string) {
 	case again:
 		return said + ". The record was retried but was still unprocessed when the run ended.", why
 	}
-	return said + FullStop(said), why
+	return said + draw.FullStop(said), why
 }
 
 func orNothing(s string) string {
 	if s == "" {
 		return "missing"
 	}
-	return Truncate(s, spokenValue)
+	return draw.Truncate(s, spokenValue)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // futuresView shows two futures: beside each other where there is room for that, else one of them.
@@ -125,11 +126,11 @@ func (v *futuresView) Render(w, h int) []string {
 	v.choose(v.side, !both)
 	var out []string
 	for _, s := range v.outcome {
-		out = append(out, Wrap(s, inner)...)
+		out = append(out, draw.Wrap(s, inner)...)
 	}
-	out = TruncateLines(out, max(2, h/4), inner)
+	out = draw.TruncateLines(out, max(2, h/4), inner)
 	for i, l := range out {
-		out[i] = Notice.Render(l)
+		out[i] = draw.Notice.Render(l)
 	}
 	out = append(out, v.heads(inner, both))
 	body := max(1, h-3-len(out))
@@ -145,7 +146,7 @@ func (v *futuresView) Render(w, h int) []string {
 	if !both {
 		title += " · tab to switch"
 	}
-	return Frame(title, out, w, h-1)
+	return draw.Frame(title, out, w, h-1)
 }
 
 // heads names the columns.
@@ -153,14 +154,14 @@ func (v *futuresView) heads(w int, both bool) string {
 	names := [2]string{"original run", v.head()}
 	style := func(side int) string {
 		if side == v.side {
-			return Focused.Render(" " + names[side] + " ")
+			return draw.Focused.Render(" " + names[side] + " ")
 		}
-		return Muted.Render(" " + names[side] + " ")
+		return draw.Muted.Render(" " + names[side] + " ")
 	}
 	if !both {
 		return style(wasSide) + " " + style(isSide)
 	}
-	return Fit(style(wasSide), columnOf(w)+sidesGap) + style(isSide)
+	return draw.Fit(style(wasSide), columnOf(w)+sidesGap) + style(isSide)
 }
 
 // columnOf is how wide each of two columns is.
@@ -175,13 +176,13 @@ func (v *futuresView) row(i, w int, both bool) string {
 	case i < n-1:
 		return v.placeRow(v.places[i-1], w, both, here)
 	case i == n-1:
-		return v.mark(here) + Muted.Render(Truncate(v.alike(), w-2))
+		return v.mark(here) + draw.Muted.Render(draw.Truncate(v.alike(), w-2))
 	case i == n:
 		return v.title("Journal", here)
 	default:
 		at := v.folds[i-n-1]
 		if at.more > 1 {
-			return v.mark(here) + Muted.Render("… "+entriesCount(at.more)+", identical in both runs")
+			return v.mark(here) + draw.Muted.Render("… "+entriesCount(at.more)+", identical in both runs")
 		}
 		return v.happened(v.rows[at.row], w, both, here)
 	}
@@ -189,12 +190,12 @@ func (v *futuresView) row(i, w int, both bool) string {
 
 func (v *futuresView) mark(here bool) string {
 	if here {
-		return Current.Render(HereGlyph) + " "
+		return draw.Current.Render(draw.HereGlyph) + " "
 	}
 	return "  "
 }
 
-func (v *futuresView) title(s string, here bool) string { return v.mark(here) + Title.Render(s) }
+func (v *futuresView) title(s string, here bool) string { return v.mark(here) + draw.Title.Render(s) }
 
 // alike says which PStates are.
 func (v *futuresView) alike() string {
@@ -223,19 +224,19 @@ func (v *futuresView) placeRow(p spot, w int, both, here bool) string {
 	name += ": "
 	value := func(side int) string {
 		if p.of[side] == "" {
-			return Muted.Render("missing")
+			return draw.Muted.Render("missing")
 		}
 		return sideStyle(side).Render(p.of[side])
 	}
-	sign := " " + Changed.Render(DifferGlyph) + " "
+	sign := " " + draw.Changed.Render(draw.DifferGlyph) + " "
 	if !both {
-		name = Truncate(name, w*2/3)
-		room := (w - 2 - Width(name) - sidesGap) / 2
-		return v.mark(here) + name + Truncate(value(wasSide), room) + sign + Truncate(value(isSide), room)
+		name = draw.Truncate(name, w*2/3)
+		room := (w - 2 - draw.Width(name) - sidesGap) / 2
+		return v.mark(here) + name + draw.Truncate(value(wasSide), room) + sign + draw.Truncate(value(isSide), room)
 	}
 	col := columnOf(w)
-	name = Truncate(name, col*2/3)
-	return v.mark(here) + Fit(name+value(wasSide), col-2) + sign + Truncate(name+value(isSide), col)
+	name = draw.Truncate(name, col*2/3)
+	return v.mark(here) + draw.Fit(name+value(wasSide), col-2) + sign + draw.Truncate(name+value(isSide), col)
 }
 
 // happened is an entry, or two that are the same.
@@ -243,16 +244,16 @@ func (v *futuresView) happened(a twins, w int, both, here bool) string {
 	sign := "   "
 	switch {
 	case a.differs:
-		sign = " " + Changed.Render(DifferGlyph) + " "
+		sign = " " + draw.Changed.Render(draw.DifferGlyph) + " "
 	case !both && !a.same():
-		sign = " " + Changed.Render("+") + " "
+		sign = " " + draw.Changed.Render("+") + " "
 	}
 	if !both {
 		text := v.told(a, v.side, w-2-sidesGap)
-		return v.mark(here) + Fit(text, w-2-sidesGap) + sign
+		return v.mark(here) + draw.Fit(text, w-2-sidesGap) + sign
 	}
 	col := columnOf(w)
-	return v.mark(here) + Fit(v.told(a, wasSide, col-2), col-2) + sign + v.told(a, isSide, col)
+	return v.mark(here) + draw.Fit(v.told(a, wasSide, col-2), col-2) + sign + v.told(a, isSide, col)
 }
 
 // told is what happened in a run, in w cells.
@@ -261,7 +262,7 @@ func (v *futuresView) told(a twins, side, w int) string {
 	s := v.of[side]
 	digits := len(strconv.Itoa(max(len(v.of[wasSide]), len(v.of[isSide]))))
 	if n == 0 {
-		return Muted.Render(AlignRight("·", digits))
+		return draw.Muted.Render(draw.AlignRight("·", digits))
 	}
 	e := s[n-1]
 	at := ""
@@ -269,9 +270,9 @@ func (v *futuresView) told(a twins, side, w int) string {
 		at = "t" + strconv.Itoa(e.Task)
 	}
 	taskWidth := len("t ") + max(2, len(strconv.Itoa(v.highest)))
-	text := Truncate(AlignRight(strconv.Itoa(n), digits)+" "+Pad(at, taskWidth)+Pad(e.Kind.String(), 6)+" "+s.describe(e), w)
+	text := draw.Truncate(draw.AlignRight(strconv.Itoa(n), digits)+" "+draw.Pad(at, taskWidth)+draw.Pad(e.Kind.String(), 6)+" "+s.describe(e), w)
 	if a.same() {
-		return Muted.Render(text)
+		return draw.Muted.Render(text)
 	}
 	return sideStyle(side).Render(text)
 }

@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // A recorded run stays on the screen when its file is saved with another text. That is told, with the key that runs it.
@@ -99,7 +100,7 @@ func (m *model) runAnew() tea.Cmd {
 // showAnew shows the run of the file as it is now. One that could not begin leaves what was there.
 func (m *model) showAnew(ran Ran) {
 	b := m.bench
-	wrong := FirstLine(ran.Wrong)
+	wrong := draw.FirstLine(ran.Wrong)
 	if len(ran.Journal) == 0 {
 		m.notice = "The new run has nothing to step through: the program launched no module and printed nothing."
 		if wrong != "" {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -124,11 +125,11 @@ func TestNoRowOfTheEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.bench.record(newTravel(tuitest.Clicks(8, 8)), newSource("main.go", ""), "")
 	pane := func() string { return strings.Join(strings.Split(h.text(), "\n")[3:20], "\n") }
-	if h.press("3", "0", "right"); strings.Contains(pane(), HereGlyph) {
+	if h.press("3", "0", "right"); strings.Contains(pane(), draw.HereGlyph) {
 		t.Errorf("a launch is marked on a task:\n%s", pane())
 	}
 	h.press("j").has("▸  0").press("j").has("▸  1").press("right").has("▸  7").press("k").has("▸  6", "▹  7")
-	if h.press("right"); strings.Contains(pane(), HereGlyph) {
+	if h.press("right"); strings.Contains(pane(), draw.HereGlyph) {
 		t.Errorf("a print is marked on a task:\n%s", pane())
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -177,7 +178,7 @@ func (m *model) findInAll() {
 	m.goHome()
 	m.home.begun = &from
 	if word == "" {
-		m.filter = &Input{}
+		m.filter = &draw.Input{}
 		return
 	}
 	m.findAgain(word, at)
@@ -321,7 +322,7 @@ func (m *model) update(p *progress) {
 // changed takes what came of a change to the folder.
 func (m *model) changed(msg changedMsg) tea.Cmd {
 	if msg.err != nil {
-		m.notice = OneLine(msg.err.Error())
+		m.notice = draw.OneLine(msg.err.Error())
 		return nil
 	}
 	m.update(msg.progress)
@@ -390,7 +391,7 @@ func (m *model) solution() tea.Cmd {
 
 func (m *model) showSolution(msg solutionMsg) {
 	if msg.err != nil {
-		m.notice = OneLine(msg.err.Error())
+		m.notice = draw.OneLine(msg.err.Error())
 		return
 	}
 	if m.bench != nil && m.bench.exercise == msg.exercise {

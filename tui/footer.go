@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // footer is the keys of the place where the learner is: those that can be pressed now, the likely
@@ -28,7 +29,7 @@ func (m *model) footer() string {
 			last += "  " + footerKey(a, "")
 		}
 	}
-	room -= Width(last)
+	room -= draw.Width(last)
 	s := ""
 	for _, a := range as {
 		if a.id == "help" || a.id == "quit" {
@@ -38,7 +39,7 @@ func (m *model) footer() string {
 		if s != "" {
 			next = "  " + next
 		}
-		if Width(s)+Width(next) > room {
+		if draw.Width(s)+draw.Width(next) > room {
 			break
 		}
 		s += next
@@ -68,9 +69,9 @@ func (m *model) rankOf(a *action, likely string) int {
 func footerKey(a *action, likely string) string {
 	key := keyLabel(a.keys[0])
 	if a.id == likely {
-		return Suggested.Render(key + " " + a.short)
+		return draw.Suggested.Render(key + " " + a.short)
 	}
-	return Key.Render(key) + " " + Muted.Render(a.short)
+	return draw.Key.Render(key) + " " + draw.Muted.Render(a.short)
 }
 
 // likely is the action that the learner probably wants next.

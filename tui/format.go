@@ -4,6 +4,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // mostShown is how many bytes of a value are printed for a pane, which has room for far less: a screen takes as
@@ -25,4 +26,4 @@ func show(v any) string {
 }
 
 // spelled prints all of a value, for those who compare.
-func spelled(v any) string { return Sanitize(value.String(v)) }
+func spelled(v any) string { return draw.Sanitize(value.String(v)) }

@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // The glossary: the words that lessons define, those on the screen first.
@@ -17,8 +18,8 @@ func glossaryAction() *action {
 		id: "terms", keys: []string{"t"}, in: onScreen, short: "terms", rank: 6,
 		long: "open the glossary; terms that appear on this screen are listed first",
 		do: func(m *model) tea.Cmd {
-			o := m.glossary(lessons.TermsIn(OneLine(ansi.Strip(m.content))))
-			m.lay(&overlay{kind: onWhole, title: "Glossary", wide: m.w < ProseWidth+20, outline: o, find: o.find})
+			o := m.glossary(lessons.TermsIn(draw.OneLine(ansi.Strip(m.content))))
+			m.lay(&overlay{kind: onWhole, title: "Glossary", wide: m.w < draw.ProseWidth+20, outline: o, find: o.find})
 			return nil
 		},
 	}
@@ -28,12 +29,12 @@ func glossaryAction() *action {
 type termBranch struct{ lessons.Term }
 
 // Label implements valueview.Labeler.
-func (b termBranch) Label() string { return Title.Render(b.Word) }
+func (b termBranch) Label() string { return draw.Title.Render(b.Word) }
 
 // Summary implements valueview.Summarizer.
 func (b termBranch) Summary() string {
 	said, _, _ := strings.Cut(b.sentence(), "\n```") // code and pictures need their lines
-	return Muted.Render(" · " + asRead(said))
+	return draw.Muted.Render(" · " + asRead(said))
 }
 
 // sentence is where the word is explained: what follows is read with it.
@@ -47,8 +48,8 @@ type lessonBranch struct{ *lessons.Lesson }
 
 // Label implements valueview.Labeler.
 func (b lessonBranch) Label() string {
-	return Muted.Render("Lesson: ") + b.Title + Muted.Render(" · ") + Key.Render("enter") +
-		Muted.Render(" to open")
+	return draw.Muted.Render("Lesson: ") + b.Title + draw.Muted.Render(" · ") + draw.Key.Render("enter") +
+		draw.Muted.Render(" to open")
 }
 
 // glossary has the terms of the screen, and below them all others by the alphabet.
@@ -75,7 +76,7 @@ func (m *model) glossary(here []lessons.Term) *outline {
 	})
 	if len(here) > 0 && len(rest) > 0 {
 		o.tops[0].open = len(here) == 1
-		o.tops = append(o.tops, branch{key: caption("")}, branch{key: caption(Muted.Render("Other terms"))})
+		o.tops = append(o.tops, branch{key: caption("")}, branch{key: caption(draw.Muted.Render("Other terms"))})
 	}
 	for _, t := range rest {
 		o.tops = append(o.tops, branchOf(t))

@@ -5,18 +5,19 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // homeView is the list of chapters with what is in them.
 type homeView struct {
-	Scroll
+	draw.Scroll
 	cursor int
 	open   map[int]bool // chapters that are unfolded
 	byHand bool         // the learner has folded or unfolded one
 	filter string
-	hits   map[int]Match // where the filter is in the texts of items
-	begun  *lessonView   // where the search was begun, nil for the chapters
-	md     markdown      // of the preview
+	hits   map[int]draw.Match // where the filter is in the texts of items
+	begun  *lessonView        // where the search was begun, nil for the chapters
+	md     markdown           // of the preview
 }
 
 // homeRow is a chapter, or an item of one.
@@ -60,9 +61,9 @@ func (v *homeView) setFilter(c *course, s string) {
 	if v.filter == s {
 		return
 	}
-	v.filter, v.cursor, v.hits = s, min(1, len(s)), map[int]Match{}
+	v.filter, v.cursor, v.hits = s, min(1, len(s)), map[int]draw.Match{}
 	for i := range c.items {
-		if h, ok := Find(c.textOf(i), s); ok {
+		if h, ok := draw.Find(c.textOf(i), s); ok {
 			v.hits[i] = h
 		}
 	}
@@ -148,10 +149,10 @@ func (v *homeView) Render(w, h int, c *course, p *progress) []string {
 	if len(rows) == 0 {
 		v.Scroll.Clamp(0, h)
 		if len(namesWith(v.filter)) > 0 {
-			return Wrap("No lesson or exercise matches “"+v.filter+"”, but a name in Rama's API does. "+
+			return draw.Wrap("No lesson or exercise matches “"+v.filter+"”, but a name in Rama's API does. "+
 				"Press enter to look it up.", w)
 		}
-		return Wrap("No matches for “"+v.filter+"”. "+v.leaves(), w)
+		return draw.Wrap("No matches for “"+v.filter+"”. "+v.leaves(), w)
 	}
 	if now := [2]int{v.cursor + 1, h}; now != v.Followed {
 		v.Followed = now
@@ -169,7 +170,7 @@ func (v *homeView) Render(w, h int, c *course, p *progress) []string {
 	for i := v.Top; i < min(v.Top+h, len(rows)); i++ {
 		row := v.row(rows[i], c, p, w, i == v.cursor, rows[i].item >= 0 && rows[i].item == next)
 		if i == v.cursor {
-			row = WithStyle(CurrentLine, row)
+			row = draw.WithStyle(draw.CurrentLine, row)
 		}
 		out = append(out, row)
 	}
@@ -181,29 +182,29 @@ const statusWidth = 13 // "○ not started"
 func (v *homeView) row(r homeRow, c *course, p *progress, w int, here, next bool) string {
 	mark := "  "
 	if here {
-		mark = Current.Render(HereGlyph) + " "
+		mark = draw.Current.Render(draw.HereGlyph) + " "
 	}
 	end := ""
 	if next {
-		end = " " + Suggested.Render("← next") + " "
+		end = " " + draw.Suggested.Render("← next") + " "
 	}
 	if r.item < 0 {
-		return Justify(mark+v.chapter(r.chapter, c, here), chapterTally(c, p, r.chapter)+" ", w)
+		return draw.Justify(mark+v.chapter(r.chapter, c, here), chapterTally(c, p, r.chapter)+" ", w)
 	}
 	it := c.items[r.item]
 	text := it.title()
 	if here {
-		text = Selected.Render(text)
+		text = draw.Selected.Render(text)
 	}
 	lead := "  "
 	if it.exercise != nil {
 		sg := statusSign(p.status[it.exercise.ID])
-		lead = "    " + sg.style.Render(Fit(sg.glyph+" "+sg.word, statusWidth)) + "  "
+		lead = "    " + sg.style.Render(draw.Fit(sg.glyph+" "+sg.word, statusWidth)) + "  "
 	}
 	if h, ok := v.hits[r.item]; ok && !next {
-		end = " " + h.Excerpt(max(0, w-Width(mark+lead+text)-4)) + " "
+		end = " " + h.Excerpt(max(0, w-draw.Width(mark+lead+text)-4)) + " "
 	}
-	return Justify(mark+lead+text, end, w)
+	return draw.Justify(mark+lead+text, end, w)
 }
 
 func (v *homeView) chapter(n int, c *course, here bool) string {
@@ -211,11 +212,11 @@ func (v *homeView) chapter(n int, c *course, here bool) string {
 	if v.open[n] || v.filter != "" {
 		sign = "- "
 	}
-	style := Title
+	style := draw.Title
 	if here {
-		style = Selected
+		style = draw.Selected
 	}
-	return Muted.Render(sign) + style.Render(strconv.Itoa(n+1)+" "+c.chapters[n].Title)
+	return draw.Muted.Render(sign) + style.Render(strconv.Itoa(n+1)+" "+c.chapters[n].Title)
 }
 
 func chapterTally(c *course, p *progress, chapter int) string {
@@ -226,7 +227,7 @@ func chapterTally(c *course, p *progress, chapter int) string {
 	case passed == all:
 		return statusSign(grade.Passed).String()
 	}
-	return Muted.Render(strconv.Itoa(passed) + " of " + strconv.Itoa(all) + " passed")
+	return draw.Muted.Render(strconv.Itoa(passed) + " of " + strconv.Itoa(all) + " passed")
 }
 
 // preview shows the beginning of what the cursor is on.
@@ -246,9 +247,9 @@ func (v *homeView) preview(w, h int, c *course) []string {
 	var out []string
 	for i, l := range lines {
 		if i == h-1 && len(lines) > h {
-			return append(out, Muted.Render("…"))
+			return append(out, draw.Muted.Render("…"))
 		}
-		out = append(out, Window(l, 0, w))
+		out = append(out, draw.Window(l, 0, w))
 	}
 	return out
 }

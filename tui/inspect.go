@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -18,7 +19,7 @@ func notesOverlay(notes []string) *overlay {
 			if i > 0 {
 				out = append(out, "")
 			}
-			out = append(out, Wrap(Sanitize(n), w)...)
+			out = append(out, draw.Wrap(draw.Sanitize(n), w)...)
 		}
 		return out
 	}}
@@ -31,14 +32,14 @@ func hintsOverlay(e *exercises.Exercise, n int, md *markdown) *overlay {
 		var out []string
 		for i, h := range e.Hints[:n] {
 			if n > 1 {
-				out = append(out, Muted.Render("hint "+strconv.Itoa(i+1)), "")
+				out = append(out, draw.Muted.Render("hint "+strconv.Itoa(i+1)), "")
 			}
 			out = append(append(out, md.Render(h, w)...), "")
 		}
 		if n < len(e.Hints) {
-			return append(out, Muted.Render("Press h for the next hint."))
+			return append(out, draw.Muted.Render("Press h for the next hint."))
 		}
-		return append(out, Muted.Render("No more hints. Press s to see the solution."))
+		return append(out, draw.Muted.Render("No more hints. Press s to see the solution."))
 	}
 	return o
 }
@@ -49,19 +50,21 @@ func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
 	typed := func(w int) []string { return nil }
 	if e.Commands != "" {
 		typed = func(w int) []string {
-			head := Wrap("Run these commands in a second terminal, in your workshop folder:", min(w, ProseWidth))
-			return append(append(append(head, ""), SplitLines(Commands(e))...), "")
+			head := draw.Wrap("Run these commands in a second terminal, in your workshop folder:", min(w, draw.ProseWidth))
+			return append(append(append(head, ""), draw.SplitLines(Commands(e))...), "")
 		}
 	}
 	if string(text) == string(e.Solution) {
-		o.text = func(w int) []string { return append(typed(w), Wrap("Your file is identical to the solution.", w)...) }
+		o.text = func(w int) []string {
+			return append(typed(w), draw.Wrap("Your file is identical to the solution.", w)...)
+		}
 		return o
 	}
 	o.lead = diffSigns
-	lines := diffLines(workshop.Diff(SplitLines(string(text)), SplitLines(string(e.Solution))))
+	lines := diffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
 	o.text = func(w int) []string {
-		head := append(typed(w), Wrap("Diff from your file (-) to the solution (+). Other solutions may also be "+
-			"correct.", min(w, ProseWidth))...)
+		head := append(typed(w), draw.Wrap("Diff from your file (-) to the solution (+). Other solutions may also be "+
+			"correct.", min(w, draw.ProseWidth))...)
 		o.prose = len(head) + 1
 		return append(append(head, ""), lines...)
 	}
@@ -84,25 +87,25 @@ func helpLines(k keymap, s scope, w int) []string {
 				out = append(out, "")
 			}
 			section = a.section
-			out = append(out, Title.Render(section))
+			out = append(out, draw.Title.Render(section))
 		}
 		out = append(out, helpLine(a, w)...)
 	}
 	out = append(out, "")
-	out = append(out, Title.Render("Symbols"))
+	out = append(out, draw.Title.Render("Symbols"))
 	for _, st := range statusOrder {
 		sg := statusSign(st)
-		out = append(out, Truncate("  "+sg.style.Render(Fit(sg.glyph, 12))+sg.word, w))
+		out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))
 	}
 	for _, sg := range legend {
-		out = append(out, Truncate("  "+sg.style.Render(Fit(sg.glyph, 12))+sg.word, w))
+		out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))
 	}
-	return append(out, "", Muted.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
+	return append(out, "", draw.Muted.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
 }
 
 const helpKeys = 16 // cells for the keys in the help
 
 func helpLine(a *action, w int) []string {
-	lead := "  " + Key.Render(Pad(a.labels(), helpKeys-2)) + "  "
-	return Indent(Wrap(a.long, w-Width(lead)), lead)
+	lead := "  " + draw.Key.Render(draw.Pad(a.labels(), helpKeys-2)) + "  "
+	return draw.Indent(draw.Wrap(a.long, w-draw.Width(lead)), lead)
 }

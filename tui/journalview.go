@@ -6,15 +6,16 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // journalView lists the entries. The position of the stepper is its selection.
 type journalView struct {
-	Scroll
+	draw.Scroll
 	filter string
 	// output says that what the program printed is shown instead; out is how far that is scrolled.
 	output bool
-	out    Scroll
+	out    draw.Scroll
 
 	listed []int  // the entries that the filter lets through, as positions
 	of     string // the filter that listed is of
@@ -74,7 +75,7 @@ func (v *journalView) Render(w, h int, t *travel, p printed) []string {
 	body := max(1, h-1)
 	at, _ := slices.BinarySearch(list, t.n)
 	v.Follow(t.n, min(at, len(list)-1), len(list), body)
-	lines := []string{Muted.Render(Truncate(head, w))}
+	lines := []string{draw.Muted.Render(draw.Truncate(head, w))}
 	switch {
 	case t.empty():
 		return append(lines, "", "No run recorded.")
@@ -88,7 +89,7 @@ func (v *journalView) Render(w, h int, t *travel, p printed) []string {
 	for _, n := range list[v.Top:min(v.Top+body, len(list))] {
 		row := v.Clip(journalRow(t, n, digits, w), w)
 		if n == t.n {
-			row = WithStyle(CurrentLine, Fit(row, w))
+			row = draw.WithStyle(draw.CurrentLine, draw.Fit(row, w))
 		}
 		lines = append(lines, row)
 	}
@@ -105,18 +106,18 @@ func journalRow(t *travel, n, digits, w int) string {
 		task = name + strconv.Itoa(e.Task)
 	}
 	taskWidth := len(name) + max(2, len(strconv.Itoa(t.highest)))
-	row := AlignRight(strconv.Itoa(n), digits) + " " + Pad(task, taskWidth) + " " + Pad(e.Kind.String(), kindWidth) + " "
+	row := draw.AlignRight(strconv.Itoa(n), digits) + " " + draw.Pad(task, taskWidth) + " " + draw.Pad(e.Kind.String(), kindWidth) + " "
 	switch {
 	case n == t.n:
-		return Current.Render(HereGlyph+" "+row) + t.telling().describe(e)
+		return draw.Current.Render(draw.HereGlyph+" "+row) + t.telling().describe(e)
 	case n > t.n:
-		return Muted.Render("  " + row + t.story.describe(e)) // it has not happened yet
+		return draw.Muted.Render("  " + row + t.story.describe(e)) // it has not happened yet
 	}
 	return "  " + row + t.telling().describe(e)
 }
 
 // scrolled is how far the list that is shown is scrolled.
-func (v *journalView) scrolled() *Scroll {
+func (v *journalView) scrolled() *draw.Scroll {
 	if v.output {
 		return &v.out
 	}
@@ -131,13 +132,13 @@ type printed struct {
 }
 
 func (v *journalView) renderOutput(w, h int, p printed) []string {
-	lines := []string{Muted.Render(Truncate("output of "+p.who+" · o for entries", w))}
+	lines := []string{draw.Muted.Render(draw.Truncate("output of "+p.who+" · o for entries", w))}
 	if strings.TrimSpace(p.text) == "" {
-		return append(append(lines, ""), Wrap(p.none, w)...)
+		return append(append(lines, ""), draw.Wrap(p.none, w)...)
 	}
 	var out []string
-	for _, l := range SplitLines(Sanitize(p.text)) {
-		out = append(out, Wrap(l, w)...)
+	for _, l := range draw.SplitLines(draw.Sanitize(p.text)) {
+		out = append(out, draw.Wrap(l, w)...)
 	}
 	body := max(1, h-1)
 	if now := [2]int{len(out), body}; p.end && now != v.out.Followed {

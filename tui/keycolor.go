@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // keyColors gives each key of a run a colour of its own, the same in every pane, so that the eye can follow it from
@@ -156,7 +157,7 @@ func (k *keyColors) style(v any) (lipgloss.Style, bool) {
 	if !ok {
 		return lipgloss.Style{}, false
 	}
-	return KeyPalette[n%len(KeyPalette)], true
+	return draw.KeyPalette[n%len(draw.KeyPalette)], true
 }
 
 // key prints a value that stands where keys do: of a map, of a path, behind a partitioner.
@@ -225,10 +226,10 @@ func (k *keyColors) print(b *strings.Builder, name string, v any) {
 			b.WriteString(spelled(v))
 			return
 		}
-		b.WriteString(Sanitize(v.Type().Short()) + "{")
+		b.WriteString(draw.Sanitize(v.Type().Short()) + "{")
 		sep := ""
 		for i, f := range v.Type().Fields {
-			b.WriteString(sep + Sanitize(f) + ": ")
+			b.WriteString(sep + draw.Sanitize(f) + ": ")
 			k.print(b, f, v.At(i))
 			sep = ", "
 		}
@@ -250,7 +251,7 @@ func (k *keyColors) keyIn(v any) string {
 
 // path prints a client's path with the keys in it in their colours.
 func (k *keyColors) path(text string) string {
-	text = OneLine(text)
+	text = draw.OneLine(text)
 	if k == nil || len(k.nth) == 0 {
 		return text
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -47,7 +48,7 @@ func TestKeymap(t *testing.T) {
 		if a.long == "" || a.section == "" || len(a.keys) == 0 || a.in == 0 || a.do == nil {
 			t.Errorf("%s is not complete", a.id)
 		}
-		if strings.HasSuffix(a.long, ".") || Width(a.long) > 74 {
+		if strings.HasSuffix(a.long, ".") || draw.Width(a.long) > 74 {
 			t.Errorf("%s: %q is no short phrase", a.id, a.long)
 		}
 	}

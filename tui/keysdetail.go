@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // wholeAction opens what is selected in the focused pane.
@@ -71,7 +72,7 @@ func outlineKeys() []*action {
 				if !b.titled() {
 					text = value.String(b.v)
 				}
-				m.notice = "Copied: " + Truncate(OneLine(text), m.w)
+				m.notice = "Copied: " + draw.Truncate(draw.OneLine(text), m.w)
 				return tea.SetClipboard(text)
 			},
 		},

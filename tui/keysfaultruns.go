@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // faultChoices are what can go wrong, with their keys.
@@ -141,9 +142,9 @@ func (m *model) openFaults() tea.Cmd {
 func (m *model) faultLines(w int) []string {
 	b := m.bench
 	e := b.travel.here()
-	lines := []string{Muted.Render(Truncate(b.travel.position(), w))}
+	lines := []string{draw.Muted.Render(draw.Truncate(b.travel.position(), w))}
 	if e != nil {
-		lines = append(lines, Truncate(b.travel.story.describe(e), w))
+		lines = append(lines, draw.Truncate(b.travel.story.describe(e), w))
 	}
 	lines = append(lines, "")
 	why := map[string]bool{}
@@ -152,22 +153,22 @@ func (m *model) faultLines(w int) []string {
 		f, ok := b.repeat.chance(b.travel.whole, e, c.kind)
 		if !ok {
 			if !why[c.impossible] {
-				cannot = append(cannot, Wrap(c.impossible+nextChance(b.repeat, b.travel, c.kind), w)...)
+				cannot = append(cannot, draw.Wrap(c.impossible+nextChance(b.repeat, b.travel, c.kind), w)...)
 			}
 			why[c.impossible] = true
 			continue
 		}
-		lines = append(lines, Indent(Wrap(c.does, w-3), Key.Render(c.key)+"  ")...)
-		lines = append(lines, "   "+Muted.Render(Truncate(f.String(), w-3)))
+		lines = append(lines, draw.Indent(draw.Wrap(c.does, w-3), draw.Key.Render(c.key)+"  ")...)
+		lines = append(lines, "   "+draw.Muted.Render(draw.Truncate(f.String(), w-3)))
 	}
 	if len(cannot) > 0 {
 		lines = append(lines, "")
 		for _, l := range cannot {
-			lines = append(lines, Muted.Render(l))
+			lines = append(lines, draw.Muted.Render(l))
 		}
 	}
 	if b.repeat.Faults != "" {
-		lines = append(lines, "", Muted.Render(Truncate("Already injected: "+b.repeat.Faults, w)))
+		lines = append(lines, "", draw.Muted.Render(draw.Truncate("Already injected: "+b.repeat.Faults, w)))
 	}
 	return lines
 }
@@ -191,9 +192,9 @@ func (m *model) startFuture(f sched.Fault) tea.Cmd {
 	m.runs++
 	b.main, b.cancelMain, b.predicts, b.playing = m.runs, cancel, false, 0
 	m.over = nil
-	m.notice = BusyGlyph + " Rerunning as a simulation. Press esc to stop."
+	m.notice = draw.BusyGlyph + " Rerunning as a simulation. Press esc to stop."
 	if f.N > 0 {
-		m.notice = BusyGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
+		m.notice = draw.BusyGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
 	}
 	seq, was, at := m.runs, b.run(), b.travel.n
 	return m.jobs.do(func(context.Context) tea.Msg {
@@ -227,7 +228,7 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b.main, m.notice = 0, ""
 	switch {
 	case msg.err != nil:
-		m.notice = "The rerun failed: " + OneLine(msg.err.Error())
+		m.notice = "The rerun failed: " + draw.OneLine(msg.err.Error())
 	case msg.both != nil:
 		b.futures = msg.both
 		if m.over == nil && m.scope()&onStepper != 0 {

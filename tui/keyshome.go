@@ -1,6 +1,10 @@
 package tui
 
-import tea "charm.land/bubbletea/v2"
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
 
 // homeKeys are the actions of the list of chapters.
 func homeKeys() []*action {
@@ -46,7 +50,7 @@ func homeKeys() []*action {
 			id: "home.filter", keys: []string{"/"}, in: onHome, short: "find", rank: 3,
 			long: "search the titles and text of lessons and exercises",
 			do: func(m *model) tea.Cmd {
-				m.filter = NewInput(m.home.filter)
+				m.filter = draw.NewInput(m.home.filter)
 				return nil
 			},
 		},
@@ -123,7 +127,7 @@ func lessonKeys() []*action {
 			id: "lesson.find", keys: []string{"/"}, in: onLesson | onMarked, short: "find", rank: 5,
 			long: "search this lesson",
 			do: func(m *model) tea.Cmd {
-				m.filter = NewInput(m.lesson.words.word)
+				m.filter = draw.NewInput(m.lesson.words.word)
 				return nil
 			},
 		},

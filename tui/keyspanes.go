@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // paneKeys are the actions of the workbench's panes.
@@ -64,7 +65,7 @@ func paneKeys() []*action {
 			long: "filter the journal entries",
 			do: func(m *model) tea.Cmd {
 				m.bench.journal.output = false
-				m.filter = NewInput(m.bench.journal.filter)
+				m.filter = draw.NewInput(m.bench.journal.filter)
 				return nil
 			},
 		},

@@ -1,6 +1,10 @@
 package tui
 
-import tea "charm.land/bubbletea/v2"
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
 
 // screenKeys are the actions of every screen.
 func screenKeys() []*action {
@@ -46,7 +50,7 @@ func screenKeys() []*action {
 			},
 			do: func(m *model) tea.Cmd {
 				what, text := m.copied()
-				m.notice = "Copied " + what + ": " + OneLine(text)
+				m.notice = "Copied " + what + ": " + draw.OneLine(text)
 				return tea.SetClipboard(text)
 			},
 		},
@@ -129,7 +133,7 @@ func overlayKeys() []*action {
 		{
 			id: "over.find", keys: []string{"/"}, in: onNames | onWhole, short: "find", rank: 2,
 			long: "search",
-			do:   func(m *model) tea.Cmd { m.filter = NewInput(m.over.found); return nil },
+			do:   func(m *model) tea.Cmd { m.filter = draw.NewInput(m.over.found); return nil },
 		},
 		{
 			id: "over.right", keys: []string{"right"}, in: onText, short: "scroll right", rank: 9,

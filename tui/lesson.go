@@ -4,11 +4,12 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // lessonView shows the text of a lesson.
 type lessonView struct {
-	Scroll
+	draw.Scroll
 	md     markdown
 	item   int
 	lesson *lessons.Lesson
@@ -87,19 +88,19 @@ func (v *lessonView) turn(w int) {
 // at the beginning of the paragraph or picture that it is in, when that leaves half a page.
 func nextPage(lines []string, top, h int) int {
 	end := top + h
-	whole := end >= len(lines) || IsBlank(lines[end])
+	whole := end >= len(lines) || draw.IsBlank(lines[end])
 	for at := end; !whole && at > top+h/2; at-- {
-		if IsBlank(lines[at-1]) {
+		if draw.IsBlank(lines[at-1]) {
 			end = at
 			break
 		}
 	}
-	for end < len(lines)-1 && IsBlank(lines[end]) {
+	for end < len(lines)-1 && draw.IsBlank(lines[end]) {
 		end++
 	}
 	// A heading goes with what it is of.
 	last := end - 1
-	for last > top && IsBlank(lines[last]) {
+	for last > top && draw.IsBlank(lines[last]) {
 		last--
 	}
 	if last > top+h/2 && heading(lines[last]) {
@@ -115,7 +116,7 @@ func heading(l string) bool { return strings.HasPrefix(strings.TrimLeft(l, " "),
 func (v *lessonView) widest(w int) int {
 	most := 0
 	for _, l := range v.lines(w) {
-		most = max(most, Width(l)-w)
+		most = max(most, draw.Width(l)-w)
 	}
 	return most
 }

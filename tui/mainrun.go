@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // mainRunner runs the Main of a file.
@@ -89,7 +90,7 @@ func (m *model) startRun(run mainRunner, skip []journal.Work) tea.Cmd {
 	if enough != nil {
 		b.enough = func() { end(enough) }
 	}
-	m.notice = BusyGlyph + " Main is running. Press esc to stop it."
+	m.notice = draw.BusyGlyph + " Main is running. Press esc to stop it."
 	seq, e, file := m.runs, b.exercise, b.file
 	return m.jobs.do(func(context.Context) tea.Msg {
 		defer cancel()
@@ -135,7 +136,7 @@ func (m *model) ranMain(msg ranMsg) {
 		return
 	}
 	if msg.err != nil {
-		m.notice = "Could not run Main: " + OneLine(msg.err.Error())
+		m.notice = "Could not run Main: " + draw.OneLine(msg.err.Error())
 		return
 	}
 	if b.anew {
@@ -165,7 +166,7 @@ func (m *model) ranMain(msg ranMsg) {
 			m.notice = predictHello
 			return
 		}
-		m.notice = Capitalize(err.Error()) + "."
+		m.notice = draw.Capitalize(err.Error()) + "."
 		if b.failed {
 			m.notice = "Main failed before it printed anything, so there is nothing to predict."
 		}

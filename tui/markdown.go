@@ -1,6 +1,10 @@
 package tui
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
 
 // markdown renders texts; paragraphs, headings, tables and what is inside of them are prose.
 // Two things are taken out before: what is between fences, where pictures keep their lines as they are, also where
@@ -25,7 +29,7 @@ type rendered struct {
 func (m *markdown) Render(text string, w int) []string {
 	key := rendered{text, max(10, w)}
 	if !m.wide {
-		key.width = max(10, min(w, ProseWidth))
+		key.width = max(10, min(w, draw.ProseWidth))
 	}
 	lines, ok := m.cache[key]
 	if !ok {
@@ -59,12 +63,12 @@ func (m *markdown) lines(text string, w int) []string {
 		switch {
 		case p.fenced:
 			if !m.asWritten {
-				p.text = WrapCode(p.text, w-2, p.lang == "go")
+				p.text = draw.WrapCode(p.text, w-2, p.lang == "go")
 			}
 			out = append(out, fenced(p)...)
 		case p.marker != "":
 			item := trimBlank(m.lines(p.text, max(10, w-len(p.marker)-1)))
-			out = append(out, Indent(item, p.marker+" ")...)
+			out = append(out, draw.Indent(item, p.marker+" ")...)
 			if p.tight {
 				continue
 			}
@@ -79,7 +83,7 @@ func (m *markdown) lines(text string, w int) []string {
 func (m *markdown) paragraphs(text string, w int) []string {
 	lines := trimBlank((&prose{src: []byte(text), marks: m.marks}).Render(w))
 	for i, l := range lines {
-		lines[i] = TrimRight(l)
+		lines[i] = draw.TrimRight(l)
 	}
 	return lines
 }
@@ -87,10 +91,10 @@ func (m *markdown) paragraphs(text string, w int) []string {
 func fenced(p part) []string {
 	var lines []string
 	if p.lang == "go" {
-		lines = HighlightGo(p.text)
+		lines = draw.HighlightGo(p.text)
 	} else {
-		lines = strings.Split(BoxDrawing.ReplaceAllStringFunc(Sanitize(p.text), func(s string) string {
-			return Muted.Render(s)
+		lines = strings.Split(draw.BoxDrawing.ReplaceAllStringFunc(draw.Sanitize(p.text), func(s string) string {
+			return draw.Muted.Render(s)
 		}), "\n")
 	}
 	for i, l := range lines {
@@ -100,10 +104,10 @@ func fenced(p part) []string {
 }
 
 func trimBlank(lines []string) []string {
-	for len(lines) > 0 && IsBlank(lines[0]) {
+	for len(lines) > 0 && draw.IsBlank(lines[0]) {
 		lines = lines[1:]
 	}
-	for len(lines) > 0 && IsBlank(lines[len(lines)-1]) {
+	for len(lines) > 0 && draw.IsBlank(lines[len(lines)-1]) {
 		lines = lines[:len(lines)-1]
 	}
 	return lines

@@ -6,6 +6,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -83,8 +84,8 @@ func TestWrapKeepsWords(t *testing.T) {
 		{"deploy --source 09-your-own/polls", 26, "deploy --source|09-your-own/polls"},
 		{"a well-known name", 7, "a|well-kn|own|name"},
 	} {
-		for _, s := range []string{c.text, Code.Render(c.text)} {
-			if got := ansi.Strip(strings.Join(Wrap(s, c.w), "|")); got != c.want {
+		for _, s := range []string{c.text, draw.Code.Render(c.text)} {
+			if got := ansi.Strip(strings.Join(draw.Wrap(s, c.w), "|")); got != c.want {
 				t.Errorf("%q in %d cells: %s, want %s", s, c.w, got, c.want)
 			}
 		}

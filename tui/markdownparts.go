@@ -3,6 +3,8 @@ package tui
 import (
 	"regexp"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // part is a piece of a Markdown text: what was between fences, an item of a list, or the rest.
@@ -73,7 +75,7 @@ func (t *taking) fence(lang string) {
 // indented below it.
 func (t *taking) item(start string) {
 	body := []string{t.lines[t.at][len(start):]}
-	lead := Spaces(len(start))
+	lead := draw.Spaces(len(start))
 	gap := false
 	for t.at++; t.at < len(t.lines); t.at++ {
 		l := t.lines[t.at]

@@ -7,6 +7,8 @@ import (
 
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // markedWords is a word that is looked for in a text, with its places there.
@@ -64,10 +66,10 @@ func placesOf(texts []string, starts []int, from, to int) markedPlace {
 	}
 	for ; i < len(texts) && starts[i] < to; i++ {
 		text := strings.TrimSpace(texts[i])
-		lead := Width(texts[i][:strings.Index(texts[i], text)])
+		lead := draw.Width(texts[i][:strings.Index(texts[i], text)])
 		a, b := max(0, from-starts[i]), min(len(text), to-starts[i])
 		if a < b {
-			out = append(out, stretch{i, lead + Width(text[:a]), lead + Width(text[:b])})
+			out = append(out, stretch{i, lead + draw.Width(text[:a]), lead + draw.Width(text[:b])})
 		}
 	}
 	return out
@@ -103,9 +105,9 @@ func (m *markedWords) by(d int) {
 func (m *markedWords) mark(lines []string, top, end int) []string {
 	out := slices.Clone(lines)
 	for i, p := range m.all {
-		style := Matched
+		style := draw.Matched
 		if i == m.at {
-			style = Matched.Bold(true).Reverse(true)
+			style = draw.Matched.Bold(true).Reverse(true)
 		}
 		for _, s := range slices.Backward(p) {
 			if s.line >= top && s.line < end {
@@ -118,17 +120,17 @@ func (m *markedWords) mark(lines []string, top, end int) []string {
 
 // restyled gives some cells of a line a style of their own. What follows keeps its own.
 func restyled(l string, from, to int, s lipgloss.Style) string {
-	return ansi.Truncate(l, from, "") + "\x1b[m" + s.Render(ansi.Strip(ansi.Cut(l, from, to))) + DropLeft(l, to)
+	return ansi.Truncate(l, from, "") + "\x1b[m" + s.Render(ansi.Strip(ansi.Cut(l, from, to))) + draw.DropLeft(l, to)
 }
 
 // say tells which place this is.
 func (m *markedWords) say() string {
 	if len(m.all) == 0 {
-		return "No matches for “" + m.word + "”. Press " + Key.Render("tab") + " to search all lessons."
+		return "No matches for “" + m.word + "”. Press " + draw.Key.Render("tab") + " to search all lessons."
 	}
 	say := "“" + m.word + "”: " + strconv.Itoa(m.at+1) + " of " + strconv.Itoa(len(m.all)) + ". Press "
 	if len(m.all) > 1 {
-		say += Key.Render("n") + " for next, " + Key.Render("N") + " for previous, "
+		say += draw.Key.Render("n") + " for next, " + draw.Key.Render("N") + " for previous, "
 	}
-	return say + Key.Render("esc") + " to clear."
+	return say + draw.Key.Render("esc") + " to clear."
 }

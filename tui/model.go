@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/colorprofile"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // screen is what the window shows.
@@ -50,10 +51,10 @@ type model struct {
 	cursor  *tea.Cursor
 	over    *overlay
 	palette palette
-	filter  *Input // the filter that is being typed, nil for none
+	filter  *draw.Input // the filter that is being typed, nil for none
 	notice  string
 	mouse   bool
-	theme   *Theme
+	theme   *draw.Theme
 	profile colorprofile.Profile
 	ground  color.Color // of the terminal, nil when it is not known
 	runs    int         // how many plays of the stepper, and runs of Main, there were
@@ -65,9 +66,9 @@ func newModel(set settings, j *jobs) *model {
 	m := &model{
 		set: set, jobs: j, keys: newKeymap(), mouse: !set.noMouse,
 		attempts: map[string]*attempt{}, drafts: map[string]*draft{}, home: newHomeView(),
-		w: 80, h: 24, ground: ParseBackground(set.env.get("COLORFGBG")),
+		w: 80, h: 24, ground: draw.ParseBackground(set.env.get("COLORFGBG")),
 	}
-	m.theme = NewTheme(m.profile, m.ground)
+	m.theme = draw.NewTheme(m.profile, m.ground)
 	return m
 }
 
@@ -121,7 +122,7 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		return m.askGround()
 	case tea.BackgroundColorMsg:
 		m.ground = msg.Color
-		m.theme = NewTheme(m.profile, m.ground)
+		m.theme = draw.NewTheme(m.profile, m.ground)
 	case tea.KeyPressMsg:
 		return m.press(msg)
 	case tea.PasteMsg:
@@ -129,7 +130,7 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 			return m.repl.paste(msg)
 		}
 		if in := m.typing(); in != nil {
-			in.Insert(OneLine(msg.Content))
+			in.Insert(draw.OneLine(msg.Content))
 			m.typed()
 			return m.searching()
 		}
@@ -262,7 +263,7 @@ func (m *model) scope() scope {
 func (m *model) tooSmall() bool { return m.w < minWidth || m.h < minHeight }
 
 // typing is the text that keys go into, nil for none.
-func (m *model) typing() *Input {
+func (m *model) typing() *draw.Input {
 	switch {
 	case m.tooSmall():
 		return nil

@@ -16,6 +16,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -137,7 +138,7 @@ func (h *harness) fits() {
 		h.t.Fatalf("%d × %d: %d lines", h.w, h.h, len(lines))
 	}
 	for i, l := range lines {
-		if n := Width(l); n != h.w {
+		if n := draw.Width(l); n != h.w {
 			h.t.Fatalf("%d × %d: line %d has %d cells: %q", h.w, h.h, i, n, ansi.Strip(l))
 		}
 		if s := ansi.Strip(l); strings.ContainsAny(s, "\t\r\x1b") {
@@ -414,7 +415,7 @@ func TestMouse(t *testing.T) {
 		t.Helper()
 		for y, l := range strings.Split(h.text(), "\n") {
 			if i := strings.Index(l, text); i >= 0 {
-				return Width(l[:i]), y
+				return draw.Width(l[:i]), y
 			}
 		}
 		t.Fatalf("%q is not in\n%s", text, h.text())

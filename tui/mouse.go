@@ -1,6 +1,10 @@
 package tui
 
-import tea "charm.land/bubbletea/v2"
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
 
 // wheelLines is how far one notch of the wheel scrolls.
 const wheelLines = 3
@@ -113,7 +117,7 @@ func (m *model) clickBench(at tea.Mouse) {
 // behind it, and gap cells to the next one.
 func (b *bench) titleAt(ids []paneID, x, gap int) (paneID, bool) {
 	for _, id := range ids {
-		w := Width(b.paneTitle(id)) + 2 + gap
+		w := draw.Width(b.paneTitle(id)) + 2 + gap
 		if x < w {
 			return id, x >= 0
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // move moves d lines, rows, checks or entries, whatever has the focus.
@@ -57,8 +58,8 @@ func (b *bench) move(d int, id paneID, a *attempt) {
 }
 
 // scrollOf is how far a pane is scrolled.
-func (b *bench) scrollOf(id paneID) *Scroll {
-	return map[paneID]*Scroll{
+func (b *bench) scrollOf(id paneID) *draw.Scroll {
+	return map[paneID]*draw.Scroll{
 		taskPane: &b.task.Scroll, verdictPane: &b.verdict.Scroll, partitionsPane: &b.partitions.Scroll,
 		pstatesPane: &b.pstates.Scroll, journalPane: b.journal.scrolled(), sourcePane: &b.text.Scroll,
 		clusterPane: &b.cluster.Scroll,

@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // The page that says what everything here is called in Rama itself.
@@ -43,7 +44,7 @@ func (m *model) openNames(word string) {
 			text = "No matching names."
 		}
 		m.over.text = func(w int) []string { return md.Render(text, w) }
-		m.over.Scroll = Scroll{}
+		m.over.Scroll = draw.Scroll{}
 	}
 	m.over.find(word)
 }

@@ -9,12 +9,13 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // outline shows values down to their last element, in rows that fold. Only what is unfolded is taken apart, and only
 // what is seen is printed, so that it opens at once however much there is.
 type outline struct {
-	Scroll
+	draw.Scroll
 	tops   []branch
 	keys   *keyColors
 	rows   []branchRow
@@ -261,7 +262,7 @@ func (o *outline) Render(w, h int) []string {
 	for i := o.Top; i < min(o.Top+h, total); i++ {
 		mark := "  "
 		if i == cursor {
-			mark = Current.Render(HereGlyph) + " "
+			mark = draw.Current.Render(draw.HereGlyph) + " "
 		}
 		if o.search != nil {
 			out = append(out, mark+o.foundRow(i, w-2))
@@ -284,43 +285,43 @@ func (o *outline) end(row int) int {
 
 // line is a row without the mark of the cursor.
 func (r branchRow) line(w int, keys *keyColors) string {
-	lead, cells := Spaces(2*r.depth), room(w, r.depth)
+	lead, cells := draw.Spaces(2*r.depth), room(w, r.depth)
 	text := r.label(keys)
 	size, grouped := r.size(), r.titled()
 	switch {
 	case grouped && r.v == nil:
-		return lead + "  " + Truncate(text, cells)
+		return lead + "  " + draw.Truncate(text, cells)
 	case r.open && r.textual():
-		return lead + Key.Render("- ") + text + Muted.Render(plural.Count(utf8.RuneCountInString(r.text()),
+		return lead + draw.Key.Render("- ") + text + draw.Muted.Render(plural.Count(utf8.RuneCountInString(r.text()),
 			"character"))
 	case r.open && grouped:
-		return lead + Key.Render("- ") + Truncate(text, cells)
+		return lead + draw.Key.Render("- ") + draw.Truncate(text, cells)
 	case r.open:
-		return lead + Key.Render("- ") + Truncate(text+Muted.Render(kindOf(r.v)+plural.Count(size, "element")), cells)
+		return lead + draw.Key.Render("- ") + draw.Truncate(text+draw.Muted.Render(kindOf(r.v)+plural.Count(size, "element")), cells)
 	case grouped:
 		if k, ok := r.key.(Summarizer); ok {
 			text += k.Summary()
 		}
 		if size == 0 {
-			return lead + "  " + Truncate(text, cells)
+			return lead + "  " + draw.Truncate(text, cells)
 		}
-		return lead + Key.Render("+ ") + Truncate(text, cells)
+		return lead + draw.Key.Render("+ ") + draw.Truncate(text, cells)
 	}
 	name, _ := r.key.(field)
 	text += keys.named(string(name), r.v)
-	if Width(text) <= cells {
+	if draw.Width(text) <= cells {
 		return lead + "  " + text
 	}
 	if size == 0 {
-		return lead + Key.Render("+ ") + Truncate(text, cells)
+		return lead + draw.Key.Render("+ ") + draw.Truncate(text, cells)
 	}
-	return lead + Key.Render("+ ") + Justify(text, Muted.Render(" "+plural.Count(size, "element")), cells)
+	return lead + draw.Key.Render("+ ") + draw.Justify(text, draw.Muted.Render(" "+plural.Count(size, "element")), cells)
 }
 
 // kindOf is what a record calls itself, before what is told of it.
 func kindOf(v any) string {
 	if r, ok := v.(*value.Record); ok {
-		return Sanitize(r.TypeName()) + ", "
+		return draw.Sanitize(r.TypeName()) + ", "
 	}
 	return ""
 }
@@ -358,7 +359,7 @@ func lineEnd(s string, w int) int {
 		_, one := utf8.DecodeRuneInString(s)
 		n = max(one, len(ansi.Truncate(part, w, "")))
 	}
-	if n = min(n, len(s)); n == len(s) && Width(s) <= w {
+	if n = min(n, len(s)); n == len(s) && draw.Width(s) <= w {
 		return n
 	}
 	if s[:n] != "" && s[n-1] < utf8.RuneSelf && n > w {

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // branch is a part of an outline: a value behind its name, with what is in it below.
@@ -70,9 +71,9 @@ func (b *branch) label(keys *keyColors) string {
 	case caption:
 		return string(k)
 	case field:
-		return Sanitize(string(k)) + ": "
+		return draw.Sanitize(string(k)) + ": "
 	case nth:
-		return Muted.Render(strconv.Itoa(int(k))+":") + " "
+		return draw.Muted.Render(strconv.Itoa(int(k))+":") + " "
 	case Labeler:
 		return k.Label()
 	}
@@ -97,7 +98,7 @@ func (b *branch) is(key any) bool {
 // text is all of a value without elements.
 func (b *branch) text() string {
 	if s, ok := b.v.(string); ok {
-		return Sanitize(s)
+		return draw.Sanitize(s)
 	}
 	return spelled(b.v)
 }
@@ -116,7 +117,7 @@ func (b *branch) fits(w, depth int) bool {
 	if _, ok := b.v.(group); ok {
 		return false
 	}
-	return Width(b.label(nil)+show(b.v)) <= room(w, depth)
+	return draw.Width(b.label(nil)+show(b.v)) <= room(w, depth)
 }
 
 // unfold keeps what is below a branch, for w cells.

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // search finds the parts of an outline that have a word in them, also those that were never unfolded. It is done piece
@@ -70,7 +72,7 @@ func (s *search) goOn() {
 }
 
 // searchWidth is what texts are broken for when they were not seen yet.
-const searchWidth = ProseWidth
+const searchWidth = draw.ProseWidth
 
 // has reports whether a branch has a word in its name, or in its value when that is none of others. What it costs to
 // know is 1 for most.
@@ -104,7 +106,7 @@ func holds(text, word string) bool { return strings.Contains(strings.ToLower(tex
 
 // name is the label as a word on the way to something else.
 func (b *branch) name() string {
-	name, _, _ := strings.Cut(OneLine(ansi.Strip(b.label(nil))), " · ")
+	name, _, _ := strings.Cut(draw.OneLine(ansi.Strip(b.label(nil))), " · ")
 	return strings.TrimRight(name, ": ")
 }
 
@@ -130,7 +132,7 @@ func (o *outline) drawFound(way []int32, w int) string {
 			at += up.name() + " › "
 		}
 	}
-	at = Muted.Render(Truncate(at, w/2))
+	at = draw.Muted.Render(draw.Truncate(at, w/2))
 	label := ansi.Strip(b.label(nil))
 	text := label
 	if !b.titled() {
@@ -139,21 +141,21 @@ func (o *outline) drawFound(way []int32, w int) string {
 	if b.textual() && !holds(text, o.search.word) {
 		text = label + b.text() // it is further behind than a row is long
 	}
-	h, ok := Find(OneLine(text), o.search.word)
+	h, ok := draw.Find(draw.OneLine(text), o.search.word)
 	switch {
-	case ok && Width(text) <= w-Width(at):
-		return at + h.Before + Selected.Render(h.Word) + h.After
+	case ok && draw.Width(text) <= w-draw.Width(at):
+		return at + h.Before + draw.Selected.Render(h.Word) + h.After
 	case ok:
-		return at + h.Excerpt(w-Width(at))
+		return at + h.Excerpt(w-draw.Width(at))
 	}
-	return at + Truncate(text, w-Width(at))
+	return at + draw.Truncate(text, w-draw.Width(at))
 }
 
 // say says how much was found.
 func (s *search) say() string {
 	say := strconv.Itoa(len(s.found)) + " found"
 	if !s.done() {
-		say += " so far " + BusyGlyph
+		say += " so far " + draw.BusyGlyph
 	}
 	return say
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // opening opens an outline over a screen.
@@ -72,7 +73,7 @@ func TestPicks(t *testing.T) {
 	if got := h.bench.partitions.selected(); got != e.Task-1 {
 		t.Errorf("up selects task %d from %d", got, e.Task)
 	}
-	h.has(EntryGlyph).press("enter").has(fmt.Sprintf("▸ - task %d · ", e.Task-1)).press("esc", "right", "left")
+	h.has(draw.EntryGlyph).press("enter").has(fmt.Sprintf("▸ - task %d · ", e.Task-1)).press("esc", "right", "left")
 	if got := h.bench.partitions.selected(); got != e.Task {
 		t.Errorf("after a step task %d is selected, and the entry is on %d", got, e.Task)
 	}

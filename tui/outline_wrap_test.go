@@ -3,14 +3,16 @@ package tui
 import (
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // Long strings are wrapped to the width, at spaces where possible, also if they contain wide characters.
 func TestWrapLongText(t *testing.T) {
 	text := strings.Repeat("0123456789 漢字 and so on\n", 200)
 	for _, l := range broken(text[:4000]+strings.Repeat("漢", 500)+strings.Repeat("x", 500), 33) {
-		if Width(l) > 33 {
-			t.Fatalf("%q has %d cells", l, Width(l))
+		if draw.Width(l) > 33 {
+			t.Fatalf("%q has %d cells", l, draw.Width(l))
 		}
 	}
 	if got := strings.Join(broken("one two three\n\nfour", 8), "|"); got != "one two |three||four" {

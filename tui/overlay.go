@@ -6,11 +6,13 @@ import (
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // overlay is a text that lies over a screen until it is closed.
 type overlay struct {
-	Scroll
+	draw.Scroll
 	kind    scope // onHelp, onHints, onSolution, onNotes, onNames, onWhole, onFaults or onFutures
 	title   string
 	text    func(w int) []string
@@ -43,10 +45,10 @@ func (o *overlay) room(w, h, n int) rect {
 // overlayWidth is how wide what lies over a screen is: all of it, unless enough is left beside it
 // for what is under it to be recognised.
 func overlayWidth(w int) int {
-	if w < ProseWidth+20 {
+	if w < draw.ProseWidth+20 {
 		return w
 	}
-	return ProseWidth + 4
+	return draw.ProseWidth + 4
 }
 
 func (o *overlay) width(w int) int {
@@ -84,7 +86,7 @@ func (o *overlay) Render(w, h int) ([]string, rect) {
 		o.Scroll.Clamp(len(lines), r.h-2)
 		title += " · " + o.Progress(len(lines), r.h-2)
 	}
-	return Frame(title, o.seen(lines, inner, r.h-2), r.w, r.h), r
+	return draw.Frame(title, o.seen(lines, inner, r.h-2), r.w, r.h), r
 }
 
 // renderOutline draws rows that fold. It takes the same room all the time, so that nothing jumps while one folds and
@@ -99,7 +101,7 @@ func (o *overlay) renderOutline(w, h int) ([]string, rect) {
 	} else if total := len(o.outline.rows); total > r.h-2 {
 		title += " · row " + strconv.Itoa(o.outline.cursor+1) + " of " + strconv.Itoa(total)
 	}
-	return Frame(title, lines, r.w, r.h), r
+	return draw.Frame(title, lines, r.w, r.h), r
 }
 
 // seen returns the lines that are seen.
@@ -107,18 +109,18 @@ func (o *overlay) seen(lines []string, w, h int) []string {
 	o.Clamp(len(lines), h)
 	widest := 0
 	for _, l := range lines {
-		widest = max(widest, Width(l))
+		widest = max(widest, draw.Width(l))
 	}
 	o.Left, o.cut = min(o.Left, max(0, widest-w)), false
 	out := make([]string, 0, h)
 	for i := o.Top; i < min(o.Top+h, len(lines)); i++ {
 		l := lines[i]
 		if i < o.prose {
-			out = append(out, Window(l, 0, w))
+			out = append(out, draw.Window(l, 0, w))
 			continue
 		}
-		o.cut = o.cut || Width(l)-o.Left > w
-		out = append(out, ansi.Truncate(l, o.lead, "")+Window(DropLeft(l, o.lead), o.Left, w-o.lead))
+		o.cut = o.cut || draw.Width(l)-o.Left > w
+		out = append(out, ansi.Truncate(l, o.lead, "")+draw.Window(draw.DropLeft(l, o.lead), o.Left, w-o.lead))
 	}
 	return out
 }
@@ -129,7 +131,7 @@ func lay(screen, over []string, r rect) []string {
 	for i, l := range over {
 		if y := r.y + i; y >= 0 && y < len(out) {
 			under := out[y]
-			out[y] = Fit(ansi.Truncate(under, r.x, ""), r.x) + l + DropLeft(under, r.x+r.w)
+			out[y] = draw.Fit(ansi.Truncate(under, r.x, ""), r.x) + l + draw.DropLeft(under, r.x+r.w)
 		}
 	}
 	return out
@@ -138,9 +140,9 @@ func lay(screen, over []string, r rect) []string {
 // palette is the list of everything that can be done.
 type palette struct {
 	open   bool
-	input  Input
+	input  draw.Input
 	cursor int
-	scroll Scroll
+	scroll draw.Scroll
 	from   scope // where it was opened
 }
 
@@ -168,28 +170,28 @@ func (p *palette) Render(m *model, w, h int) ([]string, rect) {
 	p.cursor = max(0, min(p.cursor, len(as)-1))
 	p.scroll.Reveal(p.cursor, body)
 	p.scroll.Clamp(len(as), body)
-	lines := []string{p.input.Render("> ", inner), Border.Render(Rule(inner))}
+	lines := []string{p.input.Render("> ", inner), draw.Border.Render(draw.Rule(inner))}
 	if len(as) == 0 {
 		lines = append(lines, "No matching commands.")
 	}
 	for i := p.scroll.Top; i < min(p.scroll.Top+body, len(as)); i++ {
 		lines = append(lines, paletteRow(m, as[i], inner, i == p.cursor))
 	}
-	return Frame("Commands", lines, r.w, r.h), r
+	return draw.Frame("Commands", lines, r.w, r.h), r
 }
 
 func paletteRow(m *model, a *action, w int, here bool) string {
 	mark, text := "  ", a.long
 	if here {
-		mark, text = Current.Render(HereGlyph)+" ", Selected.Render(text)
+		mark, text = draw.Current.Render(draw.HereGlyph)+" ", draw.Selected.Render(text)
 	}
 	if why := a.reason(m); why != "" {
 		if !here {
-			text = Muted.Render(text)
+			text = draw.Muted.Render(text)
 		}
 		if here {
-			text = Truncate(text+Muted.Render(": "+why), w-10)
+			text = draw.Truncate(text+draw.Muted.Render(": "+why), w-10)
 		}
 	}
-	return Justify(mark+text, " "+Key.Render(a.labels()), w)
+	return draw.Justify(mark+text, " "+draw.Key.Render(a.labels()), w)
 }

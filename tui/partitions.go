@@ -11,13 +11,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // partitionsView shows every task of a module: what its depot partitions hold, which events wait
 // for it, and where an event goes on.
 type partitionsView struct {
-	Scroll
-	pick   Selection
+	draw.Scroll
+	pick   draw.Selection
 	lanes  []int // as drawn last: the task of each row, or how many tasks it stands for
 	skips  bool  // a record that fails can be skipped
 	object int   // which depot is shown, of several that do not fit beside each other
@@ -58,7 +59,7 @@ func (v *partitionsView) Render(w, h int, t *travel) []string {
 	}
 	if isTestPState(m.Name) {
 		v.lanes = nil
-		return Wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
+		return draw.Wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
 	}
 	c := v.columns(m, w)
 	load := t.load(m)
@@ -95,9 +96,9 @@ func (v *partitionsView) said(l *load, w, h int) []string {
 	if told == "" {
 		return nil
 	}
-	out := TruncateLines(Wrap(told, w), min(2, h/6), w)
+	out := draw.TruncateLines(draw.Wrap(told, w), min(2, h/6), w)
 	for i, s := range out {
-		out[i] = Warning.Render(s)
+		out[i] = draw.Warning.Render(s)
 	}
 	return out
 }
@@ -110,7 +111,7 @@ func (v *partitionsView) more(room int, m *journal.Module, t *travel, c columns,
 			if len(out) == 0 {
 				out = append(out, "")
 			}
-			out = append(out, Muted.Render(Truncate(spread(d, m.Tasks), w)))
+			out = append(out, draw.Muted.Render(draw.Truncate(spread(d, m.Tasks), w)))
 		}
 	}
 	if !t.curved(w-nameWidth) || len(out)+len(ratedKinds)+1 > room {
@@ -129,7 +130,7 @@ func (v *partitionsView) charts(t *travel, w int) []string {
 	var out []string
 	for i, r := range v.rates.all {
 		if r.most > 0 {
-			out = append(out, Muted.Render(Fit(ratedKinds[i].name, nameWidth))+r.chart(t.cell(w-nameWidth)))
+			out = append(out, draw.Muted.Render(draw.Fit(ratedKinds[i].name, nameWidth))+r.chart(t.cell(w-nameWidth)))
 		}
 	}
 	return out
@@ -149,7 +150,7 @@ func nothingYet(t *travel) string {
 // ahead is what there is to see before the first launch: how much is going to happen, and how one gets there.
 func ahead(t *travel, w int) []string {
 	if t.n > 0 || t.covered || t.empty() || len(t.modules) == 0 {
-		return Wrap(nothingYet(t), w)
+		return draw.Wrap(nothingYet(t), w)
 	}
 	count := map[journal.Kind]int{}
 	for _, e := range t.whole {
@@ -171,11 +172,11 @@ func ahead(t *travel, w int) []string {
 	if n := len(much); n > 1 {
 		say += " It contains " + strings.Join(much[:n-1], ", ") + " and " + much[n-1] + "."
 	}
-	out := append(Wrap(strings.TrimSpace(say+" "+t.cut), w), "")
+	out := append(draw.Wrap(strings.TrimSpace(say+" "+t.cut), w), "")
 	for _, k := range [][2]string{
 		{"→", "next entry"}, {"]", "next append"}, {"}", "next write"}, {"r", "play the run"},
 	} {
-		out = append(out, Key.Render(k[0])+"  "+k[1])
+		out = append(out, draw.Key.Render(k[0])+"  "+k[1])
 	}
 	return out
 }
@@ -230,8 +231,8 @@ func (v *partitionsView) depots(m *journal.Module, w int) []*journal.Depot {
 }
 
 func (c columns) header(m *journal.Module, object, w int) string {
-	line := Fit("task", markWidth+c.number+1+gutterWidth+1) + Fit("queue", c.waits+1) +
-		Fit("load", c.before()-markWidth-c.number-1-gutterWidth-1-c.waits-1)
+	line := draw.Fit("task", markWidth+c.number+1+gutterWidth+1) + draw.Fit("queue", c.waits+1) +
+		draw.Fit("load", c.before()-markWidth-c.number-1-gutterWidth-1-c.waits-1)
 	total := len(m.Depots)
 	for _, d := range c.depots {
 		name := d.Name
@@ -240,12 +241,12 @@ func (c columns) header(m *journal.Module, object, w int) string {
 		} else if c.depot+1 > len(name)+16 {
 			name += ", newest first"
 		}
-		line += Fit(name, c.depot) + " "
+		line += draw.Fit(name, c.depot) + " "
 	}
 	if total == 0 {
 		line += m.Name + " has no depots"
 	}
-	return Muted.Render(Truncate(line, w))
+	return draw.Muted.Render(draw.Truncate(line, w))
 }
 
 // draw draws the lanes that are seen; at is the row of the entry.
@@ -267,26 +268,26 @@ func (v *partitionsView) draw(
 	}
 	out := make([]string, len(seen))
 	for i, task := range seen {
-		arrow := Arrow.Render(Fit(arrows[i], gutterWidth))
+		arrow := draw.Arrow.Render(draw.Fit(arrows[i], gutterWidth))
 		if task < 0 {
-			out[i] = "  " + AlignRight("…", c.number) + " " + arrow + " " +
-				Muted.Render("no activity on "+plural.Count(-task, "task"))
+			out[i] = "  " + draw.AlignRight("…", c.number) + " " + arrow + " " +
+				draw.Muted.Render("no activity on "+plural.Count(-task, "task"))
 			continue
 		}
-		mark, number := "  ", AlignRight(strconv.Itoa(task), c.number)
+		mark, number := "  ", draw.AlignRight(strconv.Itoa(task), c.number)
 		if task == here {
-			mark, number = Current.Render(HereGlyph)+" ", Current.Render(number)
+			mark, number = draw.Current.Render(draw.HereGlyph)+" ", draw.Current.Render(number)
 		}
 		waits := c.waiting(m.Waiting[task], t, &v.flight)
 		if p := passing[i]; p != nil {
-			arrow = t.keyStyle(p.entry.Key).Render(QueuedGlyph) + " "
+			arrow = t.keyStyle(p.entry.Key).Render(draw.QueuedGlyph) + " "
 			if waits == "" {
 				waits = t.keyLabel(p.entry, c.waits)
 			}
 		}
-		out[i] = mark + number + " " + arrow + " " + Fit(waits, c.waits) + " " + c.load(l, task) + " "
+		out[i] = mark + number + " " + arrow + " " + draw.Fit(waits, c.waits) + " " + c.load(l, task) + " "
 		for _, d := range c.depots {
-			out[i] += Fit(tail(d.Records[task], t.here(), t.keys, c.depot), c.depot) + " "
+			out[i] += draw.Fit(tail(d.Records[task], t.here(), t.keys, c.depot), c.depot) + " "
 		}
 	}
 	return out
@@ -301,14 +302,14 @@ func (c columns) waiting(hops []*journal.Entry, t *travel, f *flight) string {
 			continue
 		}
 		if n++; n <= mostSigns {
-			s += t.keyStyle(h.Key).Render(QueuedGlyph)
+			s += t.keyStyle(h.Key).Render(draw.QueuedGlyph)
 		}
 		if first == nil {
 			first = h
 		}
 	}
 	if n > mostSigns {
-		return Arrow.Render(QueuedGlyph + strconv.Itoa(len(hops)))
+		return draw.Arrow.Render(draw.QueuedGlyph + strconv.Itoa(len(hops)))
 	}
 	if room := c.waits - n - 1; n > 0 && room >= 4 {
 		s += " " + t.keyLabel(first, room)
@@ -324,7 +325,7 @@ func (t *travel) keyLabel(e *journal.Entry, w int) string {
 	if e.Key == nil {
 		return ""
 	}
-	return t.keyStyle(e.Key).Render(Truncate(show(e.Key), w))
+	return t.keyStyle(e.Key).Render(draw.Truncate(show(e.Key), w))
 }
 
 // keyStyle is the colour of a message: that of its key.
@@ -332,7 +333,7 @@ func (t *travel) keyStyle(key any) lipgloss.Style {
 	if s, ok := t.keys.style(key); ok {
 		return s
 	}
-	return Arrow
+	return draw.Arrow
 }
 
 // load is a bar that is full for the task with the most events.
@@ -341,11 +342,11 @@ func (c columns) load(l *load, task int) string {
 	if l != nil && task < len(l.events) {
 		n = l.events[task]
 	}
-	s := Fit(barOf(n, c.most, c.bar), c.bar)
+	s := draw.Fit(barOf(n, c.most, c.bar), c.bar)
 	if c.busiest == task {
-		s = Warning.Render(s)
+		s = draw.Warning.Render(s)
 	} else {
-		s = Muted.Render(s)
+		s = draw.Muted.Render(s)
 	}
 	if c.count == 0 {
 		return s
@@ -354,7 +355,7 @@ func (c columns) load(l *load, task int) string {
 	if n > 0 {
 		count = short(n)
 	}
-	return s + " " + Muted.Render(AlignRight(count, c.count))
+	return s + " " + draw.Muted.Render(draw.AlignRight(count, c.count))
 }
 
 // barOf shows a share of w cells, in halves of a cell. What there is at all is seen.
@@ -363,7 +364,7 @@ func barOf(n, most, w int) string {
 		return ""
 	}
 	halves := max(1, (n*w*2+most/2)/most)
-	return RepeatText("━", halves/2) + RepeatText("╸", halves%2)
+	return draw.RepeatText("━", halves/2) + draw.RepeatText("╸", halves%2)
 }
 
 // short is a number in four cells.
@@ -395,18 +396,18 @@ func tail(rs []journal.Record, e *journal.Entry, keys *keyColors, w int) string 
 		text := offset + held
 		switch {
 		case e != nil && e.ID == r.Entry:
-			text = Added.Render("+ " + offset + held)
+			text = draw.Added.Render("+ " + offset + held)
 		case r.Skipped: // what did not go well stands in front, where it is not cut off
-			text = offset + Muted.Render(SkipGlyph+" ") + held
+			text = offset + draw.Muted.Render(draw.SkipGlyph+" ") + held
 		case r.Failed != "" && r.Attempts > 1:
-			text = offset + Failure.Render("✗"+strconv.Itoa(r.Attempts)+" ") + held
+			text = offset + draw.Failure.Render("✗"+strconv.Itoa(r.Attempts)+" ") + held
 		case r.Failed != "":
-			text = offset + Failure.Render("✗ ") + held
+			text = offset + draw.Failure.Render("✗ ") + held
 		case r.Done:
-			text = Truncate(text, room) + Success.Render(" ✓")
+			text = draw.Truncate(text, room) + draw.Success.Render(" ✓")
 		}
 		out = append(out, text)
-		used += Width(text) + 2
+		used += draw.Width(text) + 2
 	}
 	return strings.Join(out, "  ")
 }

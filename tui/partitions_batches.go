@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // What fills up while microbatches and Batches run: their phases, and the joins and groups in which rows wait.
@@ -22,37 +23,37 @@ func fills(m *journal.Module, w, most int) []string {
 	}
 	for _, p := range places(m) {
 		say := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
-		out = append(out, filled(Arrow.Render(RepeatText(RowGlyph, min(p.rows, gaugeWidth))), say, w)...)
+		out = append(out, filled(draw.Arrow.Render(draw.RepeatText(draw.RowGlyph, min(p.rows, gaugeWidth))), say, w)...)
 	}
 	if len(out) > most {
-		return append(out[:most-1], Muted.Render("…"))
+		return append(out[:most-1], draw.Muted.Render("…"))
 	}
 	return out
 }
 
 // filled is a gauge with its words, in two lines where one has no room for them.
 func filled(gauge, say string, w int) []string {
-	lines := Wrap(say, w-gaugeWidth-1)
+	lines := draw.Wrap(say, w-gaugeWidth-1)
 	if len(lines) > 2 {
-		lines = append(lines[:1], Truncate(lines[1]+" …", w-gaugeWidth-1))
+		lines = append(lines[:1], draw.Truncate(lines[1]+" …", w-gaugeWidth-1))
 	}
 	for i := range lines {
-		lines[i] = Muted.Render(lines[i])
+		lines[i] = draw.Muted.Render(lines[i])
 	}
-	return Indent(lines, Fit(gauge, gaugeWidth)+" ")
+	return draw.Indent(lines, draw.Fit(gauge, gaugeWidth)+" ")
 }
 
 // gauge is full when a microbatch is done: its dataflow runs, what it wrote is shown, all is in its place.
 func gauge(e *journal.Entry) string {
 	n := map[string]int{journal.PhaseWorks: 1, journal.PhaseCommits: 2, journal.PhaseDone: 3}[e.Why]
 	if e.Why == journal.PhaseFailed {
-		return Failure.Render("✗")
+		return draw.Failure.Render("✗")
 	}
-	style := Arrow
+	style := draw.Arrow
 	if n == 3 {
-		style = Success
+		style = draw.Success
 	}
-	return style.Render(RepeatText("▰", n)) + Muted.Render(RepeatText("▱", 3-n))
+	return style.Render(draw.RepeatText("▰", n)) + draw.Muted.Render(draw.RepeatText("▱", 3-n))
 }
 
 // waitingRows are the rows that wait in a join or a group, on all tasks.

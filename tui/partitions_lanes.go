@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // Tasks are lanes, one row each. Between their numbers and what waits for them is the gutter: there what an event
@@ -131,7 +132,7 @@ func gutter(lanes []int, c crossing) []string {
 		}
 		goal[i] = true
 		if from < 0 {
-			out[i] = AppendGlyph
+			out[i] = draw.AppendGlyph
 			continue
 		}
 		first, last = min(first, i), max(last, i)
@@ -141,7 +142,7 @@ func gutter(lanes []int, c crossing) []string {
 		return out
 	case first == last:
 		if goal[from] {
-			out[from] = SameTaskGlyph
+			out[from] = draw.SameTaskGlyph
 		}
 		return out
 	}

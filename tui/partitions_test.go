@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -27,7 +28,7 @@ func TestTail(t *testing.T) {
 		{[]journal.Record{one}, at(1), 16, `+ #0 "abcdefghi…`},
 		{[]journal.Record{one, two}, at(9), 16, `#1 ✗ "abcdefghi…`},
 	} {
-		if got := strings.TrimSpace(ansi.Strip(Fit(tail(c.rs, c.e, nil, c.w), c.w))); got != c.want {
+		if got := strings.TrimSpace(ansi.Strip(draw.Fit(tail(c.rs, c.e, nil, c.w), c.w))); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // What each navigator of a path visited, up to what was selected or changed.
@@ -47,7 +48,7 @@ type stepBranch struct {
 
 // Label implements valueview.Labeler.
 func (b stepBranch) Label() string {
-	return Code.Render(Sanitize(b.Nav)) + Muted.Render(" → ") + b.say()
+	return draw.Code.Render(draw.Sanitize(b.Nav)) + draw.Muted.Render(" → ") + b.say()
 }
 
 // Summary implements valueview.Summarizer.
@@ -92,7 +93,7 @@ func (b stepBranch) places(keys *keyColors) string {
 	if b.Visited > len(b.First) {
 		out = append(out, "…")
 	}
-	text := strings.Join(out, Muted.Render(", "))
+	text := strings.Join(out, draw.Muted.Render(", "))
 	if b.say() != "" && b.say() != "writes " && text != "" {
 		return ": " + text
 	}
@@ -118,7 +119,7 @@ func stepBranches(steps []path.Step) []branch {
 					subs[i] = branch{key: nth(i), v: v}
 				}
 				if more := s.Visited - len(first); more > 0 && len(first) > 0 {
-					subs = append(subs, branch{key: caption(Muted.Render("… " + strconv.Itoa(more) + " more"))})
+					subs = append(subs, branch{key: caption(draw.Muted.Render("… " + strconv.Itoa(more) + " more"))})
 				}
 				return subs
 			})
@@ -134,15 +135,15 @@ func stepLines(t *travel, w, most int) []string {
 	if len(steps) == 0 || most < 3 {
 		return nil
 	}
-	out := []string{Muted.Render("values visited by the path")}
+	out := []string{draw.Muted.Render("values visited by the path")}
 	before := 1
 	for i, s := range steps {
 		b := stepBranch{s, before}
 		before = s.Visited
 		if len(out) == most-1 && i < len(steps)-1 {
-			return append(out, Muted.Render("  … "+strconv.Itoa(len(steps)-i)+" more steps"))
+			return append(out, draw.Muted.Render("  … "+strconv.Itoa(len(steps)-i)+" more steps"))
 		}
-		out = append(out, Truncate("  "+b.Label()+b.places(t.keys), w))
+		out = append(out, draw.Truncate("  "+b.Label()+b.places(t.keys), w))
 	}
 	return out
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // Who looks ahead, or back, finds what is next where it was; who works there has moved.
@@ -107,7 +108,7 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("5", "$")
 	at := strconv.Itoa(h.bench.travel.n) + " "
 	for _, keys := range [][]string{{"/", "l", "a", "u", "n", "c", "h", "enter", "esc"}, {"o", "o"}} {
-		if h.press(keys...); !strings.Contains(h.text(), HereGlyph+" "+at) {
+		if h.press(keys...); !strings.Contains(h.text(), draw.HereGlyph+" "+at) {
 			t.Errorf("%v: the entry is not in\n%s", keys, h.text())
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // plain is the workshop in lines: words are typed, sentences come back. Nothing is drawn, nothing
@@ -170,7 +171,7 @@ func (p *plain) say(format string, args ...any) {
 
 var speak = strings.NewReplacer(" → ", " to ", "→ ", "to ", " › ", " at ", " · ", ", ", "×", "times ")
 
-func spoken(s string) string { return speak.Replace(Sanitize(ansi.Strip(s))) }
+func spoken(s string) string { return speak.Replace(draw.Sanitize(ansi.Strip(s))) }
 
 // text writes a Markdown text. Code and pictures are announced, so that they can be passed over.
 func (p *plain) text(s string) {
@@ -182,7 +183,7 @@ func (p *plain) text(s string) {
 			if part.marker != "" {
 				part.text = strings.TrimSuffix(part.marker, "•") + " " + part.text
 			}
-			for _, l := range p.md.Render(part.text, ProseWidth) {
+			for _, l := range p.md.Render(part.text, draw.ProseWidth) {
 				p.say("%s", strings.TrimLeft(strings.TrimSpace(ansi.Strip(l)), "# "))
 			}
 			if numbered := part.marker != "" && part.marker != "•"; !numbered || !part.tight {
@@ -201,7 +202,7 @@ func (p *plain) block(b part) {
 	case strings.ContainsAny(b.text, "┌│▶"):
 		kind = "Diagram"
 	}
-	lines := SplitLines(Sanitize(b.text))
+	lines := draw.SplitLines(draw.Sanitize(b.text))
 	p.say("%s, %s:", kind, plural.Count(len(lines), "line"))
 	for _, l := range lines {
 		fmt.Fprintln(p.out, "    "+l)

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -114,7 +115,7 @@ func (p *plain) checkWords(c checks, a *attempt) {
 		p.say("  Same cause as above.")
 		return
 	case c.Finding != "":
-		p.say("  %s", OneLine(strings.ReplaceAll(c.Finding, "\\\n", ""))) // a command that goes on
+		p.say("  %s", draw.OneLine(strings.ReplaceAll(c.Finding, "\\\n", ""))) // a command that goes on
 	}
 	switch s := a.source.at(c.At); {
 	case s != "":
@@ -123,7 +124,7 @@ func (p *plain) checkWords(c checks, a *attempt) {
 		p.say("  At %s.", c.At)
 	}
 	if e := a.story().entry(a.event(c)); e != nil && a == p.attempt {
-		p.say(`  %s. Type "at %d" to jump to it.`, Capitalize(wroteBy(e)), e.ID)
+		p.say(`  %s. Type "at %d" to jump to it.`, draw.Capitalize(wroteBy(e)), e.ID)
 	}
 }
 
@@ -183,7 +184,7 @@ func (p *plain) gradeLatest(
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	if s.Err != nil {
-		p.say("%s.", Capitalize(s.Err.Error()))
+		p.say("%s.", draw.Capitalize(s.Err.Error()))
 		return later, false
 	}
 	done := make(chan struct{})
@@ -204,7 +205,7 @@ func (p *plain) gradeLatest(
 func (p *plain) change(f func(f *workshop.Folder) error, say string) {
 	pr, err := p.shop.do(f)
 	if err != nil {
-		p.say("%s.", Capitalize(err.Error()))
+		p.say("%s.", draw.Capitalize(err.Error()))
 		return
 	}
 	p.take(pr)
@@ -261,7 +262,7 @@ func (p *plain) solution([]string) error {
 	}
 	p.say("Diff from your file to the solution. Lines with a minus are only in your file, and lines with a plus are " +
 		"only in the solution.")
-	for _, l := range diffLines(workshop.Diff(SplitLines(string(text)), SplitLines(string(e.Solution)))) {
+	for _, l := range diffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution)))) {
 		fmt.Fprintln(p.out, spoken(l))
 	}
 	return nil

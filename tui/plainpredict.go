@@ -1,6 +1,10 @@
 package tui
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
 
 // startPredict begins to predict the run that is gone through, or one of the open exercise's Main.
 func (p *plain) startPredict([]string) error {
@@ -17,7 +21,7 @@ func (p *plain) startPredict([]string) error {
 	}
 	pr, err := newPrediction(p.travel, p.repeat)
 	if err != nil {
-		p.say("%s.", Capitalize(err.Error()))
+		p.say("%s.", draw.Capitalize(err.Error()))
 		return p.output(nil)
 	}
 	p.predict = pr
@@ -65,9 +69,9 @@ func (p *plain) told() {
 	case g.entry == nil:
 		p.say("Incorrect: there is no more output.")
 	case g.right:
-		p.say("Correct: %s", OneLine(g.entry.Text))
+		p.say("Correct: %s", draw.OneLine(g.entry.Text))
 	default:
-		p.say("Incorrect. The program printed: %s", OneLine(g.entry.Text))
+		p.say("Incorrect. The program printed: %s", draw.OneLine(g.entry.Text))
 		p.say("  You predicted: %s", g.said)
 		if s := p.source.whole(g.entry.At); s != "" {
 			p.say("  Statement at %s: %s", g.entry.At, s)
@@ -81,7 +85,7 @@ func (p *plain) told() {
 			if s := p.source.whole(e.At); s != "" {
 				said += ", at " + e.At + ": " + s
 			}
-			p.say("  %s entry %d: %s", Capitalize(word), e.ID, said)
+			p.say("  %s entry %d: %s", draw.Capitalize(word), e.ID, said)
 		}
 	}
 }

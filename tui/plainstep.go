@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // stepWords go through a recorded run.
@@ -79,7 +80,7 @@ func stepWords() []word {
 // here says where in the run this is and what happened.
 func (p *plain) here() {
 	e := p.travel.here()
-	p.say("%s.", Capitalize(p.travel.position()))
+	p.say("%s.", draw.Capitalize(p.travel.position()))
 	if r := p.repeat; r != nil && r.Wrong+r.Cut != "" && !p.travel.covered && p.travel.atEnd() {
 		defer func() { p.say("%s", r.ended()) }()
 	}
@@ -91,9 +92,9 @@ func (p *plain) here() {
 	case journal.Print:
 		p.say("Printed: %s", said)
 	case journal.Hop:
-		p.say("%s, %s.", Capitalize(said), telling{}.carries(e))
+		p.say("%s, %s.", draw.Capitalize(said), telling{}.carries(e))
 	default:
-		p.say("%s.", Capitalize(said))
+		p.say("%s.", draw.Capitalize(said))
 	}
 	if s := p.source.statement(e); s != "" {
 		p.say("Statement at %s: %s", e.At, s)
@@ -154,7 +155,7 @@ func (p *plain) partitions([]string) error {
 		p.say("  %s for task %d", plural.Count(len(m.Waiting[task]), "event")+" queued", task)
 	}
 	if s := p.travel.load(m).told(p.source.keyName); s != "" {
-		p.say("%s.", Capitalize(s))
+		p.say("%s.", draw.Capitalize(s))
 	}
 	return nil
 }
@@ -192,7 +193,7 @@ func (p *plain) output([]string) error {
 		p.say("No output.")
 		return nil
 	}
-	for _, l := range SplitLines(s) {
+	for _, l := range draw.SplitLines(s) {
 		p.say("%s", l)
 	}
 	return nil

@@ -3,6 +3,8 @@ package tui
 import (
 	"regexp"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // asRead is a Markdown text in one line, as it is read: without marks, and of pictures only the words.
@@ -15,7 +17,7 @@ func asRead(text string) string {
 		case strings.HasPrefix(l, "```"):
 			fenced, code = !fenced, false
 		case fenced:
-			b.WriteString(BoxDrawing.ReplaceAllLiteralString(l, " "))
+			b.WriteString(draw.BoxDrawing.ReplaceAllLiteralString(l, " "))
 		case l == "" || strings.Trim(l, "|-: ") == "": // or the line under the head of a table
 			code = false
 		default:
@@ -23,7 +25,7 @@ func asRead(text string) string {
 		}
 		b.WriteByte(' ')
 	}
-	return OneLine(b.String())
+	return draw.OneLine(b.String())
 }
 
 // markOfLine is what a heading, a quote or an item begins with.

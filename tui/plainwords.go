@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // word is something that can be typed in the plain workshop. Where the command line and the
@@ -87,7 +88,7 @@ func (p *plain) list([]string) error {
 			case it.exercise != nil:
 				p.say("  %s: %s.", p.named(i), statusSign(p.progress.status[it.exercise.ID]).word)
 			default:
-				p.say("  %s%s", p.named(i), FullStop(p.named(i)))
+				p.say("  %s%s", p.named(i), draw.FullStop(p.named(i)))
 			}
 		}
 	}
@@ -159,7 +160,7 @@ func (p *plain) show(i int) {
 	}
 	p.text(it.lesson.Text)
 	if n := p.course.after(i, p.progress); n >= 0 {
-		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), FullStop(p.named(n)))
+		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), draw.FullStop(p.named(n)))
 	} else {
 		p.say("End of the last lesson.")
 	}

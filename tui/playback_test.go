@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -42,7 +43,7 @@ func TestFlight(t *testing.T) {
 	// lane is the row on which the message is, "" when it has come to a stand.
 	lane := func() string {
 		for _, l := range strings.Split(h.text(), "\n") {
-			if r := []rune(l); len(r) > 6 && string(r[6]) == QueuedGlyph {
+			if r := []rune(l); len(r) > 6 && string(r[6]) == draw.QueuedGlyph {
 				return strings.TrimSpace(string(r[:5]))
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // prediction is a run whose prints the learner predicts. Until a print is predicted, neither it nor
@@ -70,7 +71,7 @@ func (p *prediction) expects(said string) bool {
 
 // say takes what the learner says, and goes on to what prints.
 func (p *prediction) say(said string) {
-	g := &guess{said: OneLine(said)}
+	g := &guess{said: draw.OneLine(said)}
 	p.last = g
 	if p.next == 0 {
 		g.right, p.over = isNothing(said), true
@@ -133,4 +134,4 @@ var (
 	tight    = regexp.MustCompile(` ?([][(){}:]) ?`)
 )
 
-func bare(s string) string { return tight.ReplaceAllString(OneLine(unmarked.Replace(s)), "$1") }
+func bare(s string) string { return tight.ReplaceAllString(draw.OneLine(unmarked.Replace(s)), "$1") }

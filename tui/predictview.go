@@ -4,6 +4,8 @@ import (
 	"strconv"
 
 	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 func (m *model) predicting() bool { return m.screen == benchScreen && m.bench.predict != nil }
@@ -37,7 +39,7 @@ func (m *model) startPredict() tea.Cmd {
 		return cmd
 	}
 	if err := m.bench.startPredict(); err != nil {
-		m.notice = Capitalize(err.Error()) + "."
+		m.notice = draw.Capitalize(err.Error()) + "."
 		return nil
 	}
 	m.notice = predictHello
@@ -53,7 +55,7 @@ func (b *bench) startPredict() error {
 	if err != nil {
 		return err
 	}
-	b.predict, b.answer, b.below, b.asking = p, Input{}, 0, true
+	b.predict, b.answer, b.below, b.asking = p, draw.Input{}, 0, true
 	b.journal.output, b.journal.filter, b.zoom = false, "", false
 	b.showSource()
 	if b.moved(); b.travel.n == 0 {
@@ -66,7 +68,7 @@ func (b *bench) startPredict() error {
 func (m *model) predicted(said string) {
 	b := m.bench
 	b.predict.say(said)
-	b.answer = Input{}
+	b.answer = draw.Input{}
 	b.below = len(b.told(m.w))
 	b.moved()
 	if !b.predict.over {
@@ -77,7 +79,7 @@ func (m *model) predicted(said string) {
 		sign = "✗ "
 	}
 	if e := b.predict.last.entry; e != nil { // the journal ends here
-		say = "The program printed " + Truncate(OneLine(e.Text), spokenValue) + ". "
+		say = "The program printed " + draw.Truncate(draw.OneLine(e.Text), spokenValue) + ". "
 	}
 	say = sign + say
 	m.notice = say + m.closePredict()
@@ -103,21 +105,21 @@ func (m *model) predictStrip(w int) []string {
 	b := m.bench
 	var lines []string
 	for _, l := range b.told(w) {
-		lines = append(lines, Fit(" "+l, w))
+		lines = append(lines, draw.Fit(" "+l, w))
 	}
-	at := Muted.Render(b.travel.position())
+	at := draw.Muted.Render(b.travel.position())
 	if e := b.travel.here(); e != nil {
 		at += "  " + b.travel.telling().describe(e)
 	}
 	if m.notice != "" {
-		at = Notice.Render(m.notice)
+		at = draw.Notice.Render(m.notice)
 	}
 	score := ""
 	if b.predict.asked > 0 {
 		score = "  " + b.predict.score() + " correct "
 	}
-	return append(lines, Justify(" "+at, Title.Render(score), w),
-		Fit(" "+b.answer.Render("What is printed next? ", w-2), w))
+	return append(lines, draw.Justify(" "+at, draw.Title.Render(score), w),
+		draw.Fit(" "+b.answer.Render("What is printed next? ", w-2), w))
 }
 
 // told says what came of the last answer: for a wrong one, what printed and why.
@@ -126,17 +128,17 @@ func (b *bench) told(w int) []string {
 	if g == nil || g.entry == nil {
 		return nil
 	}
-	text := OneLine(g.entry.Text)
-	at := Muted.Render("  " + g.entry.At)
+	text := draw.OneLine(g.entry.Text)
+	at := draw.Muted.Render("  " + g.entry.At)
 	if g.right {
-		return []string{Justify(Success.Render("✓ printed   ")+text, at, w-2)}
+		return []string{draw.Justify(draw.Success.Render("✓ printed   ")+text, at, w-2)}
 	}
 	lines := []string{
-		Justify(Failure.Render("✗ printed   ")+Selected.Render(text), at, w-2),
-		Truncate("  predicted "+g.said, w-2),
+		draw.Justify(draw.Failure.Render("✗ printed   ")+draw.Selected.Render(text), at, w-2),
+		draw.Truncate("  predicted "+g.said, w-2),
 	}
 	if s := b.source.whole(g.entry.At); s != "" {
-		lines = append(lines, Truncate("  line      "+Code.Render(s), w-2))
+		lines = append(lines, draw.Truncate("  line      "+draw.Code.Render(s), w-2))
 	}
 	word, causes := b.travel.whole.causes(g.entry, b.source)
 	tell := telling{story: b.travel.whole, keys: b.travel.keys}
@@ -145,7 +147,7 @@ func (b *bench) told(w int) []string {
 		if n := b.source.line(e); n > 0 {
 			at = "  line " + strconv.Itoa(n) + "," + at[1:]
 		}
-		lines = append(lines, Justify("  "+Fit(word, 10)+tell.describe(e), Muted.Render(at), w-2))
+		lines = append(lines, draw.Justify("  "+draw.Fit(word, 10)+tell.describe(e), draw.Muted.Render(at), w-2))
 		word = ""
 	}
 	return lines

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/term"
 
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -33,7 +34,7 @@ func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 // PrintDiff writes how the lines of one text become those of another: - goes, + comes.
 func PrintDiff(w io.Writer, from, to string) error {
 	out := printer(w)
-	for _, l := range diffLines(workshop.Diff(SplitLines(from), SplitLines(to))) {
+	for _, l := range diffLines(workshop.Diff(draw.SplitLines(from), draw.SplitLines(to))) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
 		}
@@ -75,12 +76,12 @@ func printer(w io.Writer) *inkWriter {
 // wait for an answer of the terminal.
 type inkWriter struct {
 	*colorprofile.Writer
-	theme *Theme
+	theme *draw.Theme
 }
 
 func (w *inkWriter) Write(b []byte) (int, error) {
 	if w.theme == nil {
-		w.theme = NewTheme(w.Profile, ParseBackground(environment(os.Environ()).get("COLORFGBG")))
+		w.theme = draw.NewTheme(w.Profile, draw.ParseBackground(environment(os.Environ()).get("COLORFGBG")))
 	}
 	if _, err := w.WriteString(w.theme.Apply(string(b))); err != nil {
 		return 0, err
@@ -94,7 +95,7 @@ func printWidth(w io.Writer) int {
 			return width
 		}
 	}
-	return ProseWidth
+	return draw.ProseWidth
 }
 
 // TooWide returns the lines of a Markdown text that do not fit on an 80-column screen.

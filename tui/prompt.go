@@ -14,6 +14,8 @@ import (
 	"charm.land/lipgloss/v2"
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/term"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // PromptOptions are those of a Prompt. The fields that Options has, too, mean the same.
@@ -79,7 +81,7 @@ func (p *Prompt) Read(ctx context.Context) (string, error) {
 	if p.o.Profile != colorprofile.Unknown {
 		to.Profile = p.o.Profile
 	}
-	for i, l := range HighlightGo(m.area.Value()) {
+	for i, l := range draw.HighlightGo(m.area.Value()) {
 		if _, err := fmt.Fprintln(to, promptAt(i)+l); err != nil {
 			return "", err
 		}
@@ -89,9 +91,9 @@ func (p *Prompt) Read(ctx context.Context) (string, error) {
 
 func promptAt(line int) string {
 	if line == 0 {
-		return Key.Render("> ")
+		return draw.Key.Render("> ")
 	}
-	return Muted.Render(". ")
+	return draw.Muted.Render(". ")
 }
 
 // writing is a text that is being typed.
@@ -107,7 +109,7 @@ type writing struct {
 
 	offer *offer // nil for none
 	hint  string
-	theme *Theme
+	theme *draw.Theme
 
 	begins map[int]int    // which row of the text begins which line, of those that are drawn
 	ruler  textarea.Model // tells how many rows a long line has
@@ -127,7 +129,7 @@ const mostOffered = 8
 
 func newWriting(o PromptOptions) *writing {
 	m := &writing{o: o, area: textarea.New(), ruler: textarea.New(), w: o.Width, h: o.Height}
-	m.theme = NewTheme(o.Profile, ParseBackground(environment(o.Env).get("COLORFGBG")))
+	m.theme = draw.NewTheme(o.Profile, draw.ParseBackground(environment(o.Env).get("COLORFGBG")))
 	m.area.ShowLineNumbers = false
 	m.area.DynamicHeight, m.area.MinHeight, m.area.MaxContentHeight = true, 1, 10_000
 	plain := textarea.StyleState{}
@@ -162,7 +164,7 @@ func (m *writing) findLines() {
 	for i, l := range strings.Split(m.area.Value(), "\n") {
 		m.begins[row] = i
 		row++
-		if Width(l) >= m.area.Width() {
+		if draw.Width(l) >= m.area.Width() {
 			m.ruler.SetValue(l)
 			row += m.ruler.LineInfo().Height - 1
 		}
@@ -363,7 +365,7 @@ func (m *writing) View() tea.View {
 	m.findLines()
 	rows := []string{m.area.View()}
 	if m.hint != "" {
-		rows = append(rows, Muted.Render(m.hint))
+		rows = append(rows, draw.Muted.Render(m.hint))
 	}
 	if m.offer != nil {
 		rows = append(rows, m.offer.rows(m.w, max(1, min(mostOffered, m.h-m.area.Height()-3)))...)
@@ -379,18 +381,18 @@ func (o *offer) rows(w, most int) (out []string) {
 	shown := o.list[first:min(first+most, len(o.list))]
 	names := 0
 	for _, c := range shown {
-		names = max(names, min(Width(c.Name+c.Shape), w/2))
+		names = max(names, min(draw.Width(c.Name+c.Shape), w/2))
 	}
 	for i, c := range shown {
 		mark, style := "  ", lipgloss.NewStyle()
 		if first+i == o.chosen {
-			mark, style = Current.Render(HereGlyph)+" ", Selected
+			mark, style = draw.Current.Render(draw.HereGlyph)+" ", draw.Selected
 		}
-		name := Truncate(style.Render(c.Name)+c.Shape, names)
-		out = append(out, Truncate(mark+Pad(name, names)+"  "+Muted.Render(c.About), w))
+		name := draw.Truncate(style.Render(c.Name)+c.Shape, names)
+		out = append(out, draw.Truncate(mark+draw.Pad(name, names)+"  "+draw.Muted.Render(c.About), w))
 	}
 	if left := len(o.list) - len(shown); left > 0 {
-		out = append(out, Muted.Render("  "+strconv.Itoa(left)+" more (tab to cycle)"))
+		out = append(out, draw.Muted.Render("  "+strconv.Itoa(left)+" more (tab to cycle)"))
 	}
 	return out
 }

@@ -13,6 +13,8 @@ import (
 	extast "github.com/yuin/goldmark/extension/ast"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 var markdownParser = goldmark.New(goldmark.WithExtensions(extension.Table)).Parser()
@@ -45,11 +47,11 @@ func (p *prose) block(n ast.Node, w int) []string {
 	case *ast.Heading:
 		style := ansi.Style{}.Bold()
 		if n.Level == 1 {
-			style = ansi.Style{}.ForegroundColor(AccentInk).Bold()
+			style = ansi.Style{}.ForegroundColor(draw.AccentInk).Bold()
 		}
-		return WrapStyled(p.inline(n, style), w)
+		return draw.WrapStyled(p.inline(n, style), w)
 	case *ast.Blockquote:
-		return prefixed(p.blocks(n, w-2), Border.Render("│")+" ")
+		return prefixed(p.blocks(n, w-2), draw.Border.Render("│")+" ")
 	case *ast.List:
 		var out []string
 		marker, at := "• ", n.Start
@@ -57,20 +59,20 @@ func (p *prose) block(n ast.Node, w int) []string {
 			if n.IsOrdered() {
 				marker = strconv.Itoa(at) + ". "
 			}
-			out = append(out, Indent(p.blocks(c, w-len(marker)), marker)...)
+			out = append(out, draw.Indent(p.blocks(c, w-len(marker)), marker)...)
 			at++
 		}
 		return out
 	case *ast.ThematicBreak:
-		return []string{Border.Render(Rule(w))}
+		return []string{draw.Border.Render(draw.Rule(w))}
 	case *extast.Table:
 		return p.table(n, w)
 	}
 	if n.FirstChild() == nil { // code that is indented, or HTML: its lines, as they are
 		lines := n.Lines()
-		return strings.Split(strings.TrimRight(Sanitize(string(lines.Value(p.src))), "\n"), "\n")
+		return strings.Split(strings.TrimRight(draw.Sanitize(string(lines.Value(p.src))), "\n"), "\n")
 	}
-	return WrapStyled(p.inline(n, ansi.Style{}), w)
+	return draw.WrapStyled(p.inline(n, ansi.Style{}), w)
 }
 
 // inline is the text in n, with styles.
@@ -91,7 +93,7 @@ func (p *prose) inline(n ast.Node, s ansi.Style) string {
 			if p.marks {
 				b.WriteString(styled(s, "`"+code+"`"))
 			} else {
-				b.WriteString(styled(s.ForegroundColor(CodeInk), code))
+				b.WriteString(styled(s.ForegroundColor(draw.CodeInk), code))
 			}
 		case *ast.Emphasis:
 			if c.Level > 1 {
@@ -130,19 +132,19 @@ func unescape(b []byte) string {
 
 func styled(s ansi.Style, text string) string {
 	if len(s) == 0 {
-		return Sanitize(text)
+		return draw.Sanitize(text)
 	}
-	return s.Styled(Sanitize(text))
+	return s.Styled(draw.Sanitize(text))
 }
 
 func (p *prose) table(n *extast.Table, w int) []string {
 	t := table.New().Width(w).Wrap(true).
-		BorderStyle(Border).BorderTop(false).BorderBottom(false).BorderLeft(false).BorderRight(false).
+		BorderStyle(draw.Border).BorderTop(false).BorderBottom(false).BorderLeft(false).BorderRight(false).
 		StyleFunc(func(int, int) lipgloss.Style { return lipgloss.NewStyle().Margin(0, 1) })
 	for row := n.FirstChild(); row != nil; row = row.NextSibling() {
 		var cells []string
 		for c := row.FirstChild(); c != nil; c = c.NextSibling() {
-			cells = append(cells, HideHyphens.Replace(p.inline(c, ansi.Style{})))
+			cells = append(cells, draw.HideHyphens.Replace(p.inline(c, ansi.Style{})))
 		}
 		if row.Kind() == extast.KindTableHeader {
 			t.Headers(cells...)
@@ -150,7 +152,7 @@ func (p *prose) table(n *extast.Table, w int) []string {
 			t.Row(cells...)
 		}
 	}
-	return strings.Split(RestoreHyphens.Replace(t.String()), "\n")
+	return strings.Split(draw.RestoreHyphens.Replace(t.String()), "\n")
 }
 
 func prefixed(lines []string, by string) []string {

@@ -7,13 +7,14 @@ import (
 	"strconv"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // pstatesView shows a PState as trees, one for each task that holds something, with what was
 // written just now marked.
 type pstatesView struct {
-	Scroll
-	pick   Selection
+	draw.Scroll
+	pick   draw.Selection
 	ways   []way // as drawn last: where each row leads
 	object int
 	// all says that long maps are not shortened.
@@ -61,11 +62,11 @@ func pstateNames(m *journal.Module) []string {
 func (v *pstatesView) Render(w, h int, t *travel) []string {
 	m := t.module("")
 	if m == nil {
-		return Wrap(nothingYet(t), w)
+		return draw.Wrap(nothingYet(t), w)
 	}
 	names := pstateNames(m)
 	if len(names) == 0 {
-		return Wrap(m.Name+" has no PStates.", w)
+		return draw.Wrap(m.Name+" has no PStates.", w)
 	}
 	p := m.PStates[names[v.object%len(names)]]
 	header := p.Name
@@ -88,7 +89,7 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 		}
 	}
 	if len(rows) == 0 {
-		return append([]string{Muted.Render(Truncate(header, w)), "", "Empty on all tasks.", ""}, steps...)
+		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", "Empty on all tasks.", ""}, steps...)
 	}
 	v.FollowRange(t.n, at, to, len(rows), body)
 	v.pick.Follow(&v.Scroll, t.n, at, len(rows), body)
@@ -101,7 +102,7 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 	if len(steps) > 0 {
 		seen = append(seen, make([]string, max(0, min(1, body-len(seen))))...)
 	}
-	return slices.Concat([]string{Muted.Render(Truncate(header, w))}, seen, steps)
+	return slices.Concat([]string{draw.Muted.Render(draw.Truncate(header, w))}, seen, steps)
 }
 
 // density says how much room tasks get besides the one of the entry.
@@ -141,7 +142,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 			if how == dense {
 				line = taskLine(p, task, t.keys)
 			}
-			if Width(line) <= w {
+			if draw.Width(line) <= w {
 				rows, v.ways = append(rows, line), append(v.ways, way{task: task})
 				continue
 			}
@@ -152,7 +153,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 		}
 		rows, v.ways = append(rows, head), append(v.ways, way{task: task})
 		if tr.root(tasks[task]); len(tr.rows) == 0 || empty && tr.write == nil {
-			tr.rows, tr.paths = []string{Muted.Render("  empty")}, [][]any{nil}
+			tr.rows, tr.paths = []string{draw.Muted.Render("  empty")}, [][]any{nil}
 		}
 		if tr.at >= 0 {
 			at, to = len(rows)+tr.at, len(rows)+max(tr.at, tr.to)
@@ -172,13 +173,13 @@ const mostInTree = 1000
 
 // taskLine is a task with all that it holds, in one row.
 func taskLine(p *journal.PState, task int, keys *keyColors) string {
-	return Pad(taskHead(p, task, false, false), len("task 10")) + "  " + keys.show(p.Tasks[task])
+	return draw.Pad(taskHead(p, task, false, false), len("task 10")) + "  " + keys.show(p.Tasks[task])
 }
 
 // aloneHead stands above what a TestPState holds.
 func aloneHead(read bool) string {
 	if read {
-		return "whole value" + Arrow.Render(" · read here")
+		return "whole value" + draw.Arrow.Render(" · read here")
 	}
 	return "whole value"
 }
@@ -186,13 +187,13 @@ func aloneHead(read bool) string {
 func taskHead(p *journal.PState, task int, here, read bool) string {
 	head := "task " + strconv.Itoa(task)
 	if here {
-		head = Current.Render(head)
+		head = draw.Current.Render(head)
 	}
 	if p.Uncommitted(task) {
-		head += Muted.Render(" · uncommitted")
+		head += draw.Muted.Render(" · uncommitted")
 	}
 	if read {
-		head += Arrow.Render(" · read by a client")
+		head += draw.Arrow.Render(" · read by a client")
 	}
 	return head
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -29,7 +30,7 @@ func (m *model) render() []string {
 	default:
 		lines = m.renderBench()
 	}
-	lines = Box(lines, m.w, m.h)
+	lines = draw.Box(lines, m.w, m.h)
 	m.cursor = nil
 	if m.atPrompt() {
 		over, r, cursor := m.renderRepl()
@@ -41,18 +42,18 @@ func (m *model) render() []string {
 	case m.over != nil:
 		over, r := m.over.Render(m.w, m.h)
 		if m.filter != nil {
-			typed := Muted.Render("┌─ ") + m.filter.Render("find: ", r.w-26) + " "
+			typed := draw.Muted.Render("┌─ ") + m.filter.Render("find: ", r.w-26) + " "
 			if o := m.over.outline; o != nil && o.search != nil {
-				typed += Muted.Render("· "+o.search.say()) + " "
+				typed += draw.Muted.Render("· "+o.search.say()) + " "
 			}
-			over[0] = Fit(typed+Muted.Render(Rule(r.w-1-Width(typed))+"┐"), r.w)
+			over[0] = draw.Fit(typed+draw.Muted.Render(draw.Rule(r.w-1-draw.Width(typed))+"┐"), r.w)
 		}
 		lines = lay(lines, over, r)
 	case m.palette.open:
 		over, r := m.palette.Render(m, m.w, m.h)
 		lines = lay(lines, over, r)
 	}
-	lines[m.h-1] = Fit(m.footer(), m.w)
+	lines[m.h-1] = draw.Fit(m.footer(), m.w)
 	m.renderNotice(lines)
 	return lines
 }
@@ -62,9 +63,9 @@ func (m *model) renderNotice(lines []string) {
 	if m.notice == "" || m.filter != nil || m.predicting() {
 		return
 	}
-	say := TruncateLines(Wrap(m.notice, m.w-2), 3, m.w-2)
+	say := draw.TruncateLines(draw.Wrap(m.notice, m.w-2), 3, m.w-2)
 	for i, l := range say {
-		lines[m.h-1-len(say)+i] = Fit(" "+Notice.Render(l), m.w)
+		lines[m.h-1-len(say)+i] = draw.Fit(" "+draw.Notice.Render(l), m.w)
 	}
 }
 
@@ -72,22 +73,22 @@ func (m *model) renderNotice(lines []string) {
 func (m *model) renderSmall() []string {
 	text := "Terminal too small: " + strconv.Itoa(m.w) + " × " + strconv.Itoa(m.h) + ". ramaworkshop requires at least " +
 		strconv.Itoa(minWidth) + " × " + strconv.Itoa(minHeight) + ". Resize it, or press q to quit."
-	return Box(Wrap(text, m.w), m.w, m.h)
+	return draw.Box(draw.Wrap(text, m.w), m.w, m.h)
 }
 
 // pageBody is the part of a screen of one text that the text is in.
 func (m *model) pageBody() rect { return rect{1, 2, m.w - 2, max(1, m.h-5)} }
 
 // sheet draws a screen of one text, which is scrolled as s says.
-func (m *model) sheet(head string, body []string, s *Scroll, strip string) []string {
+func (m *model) sheet(head string, body []string, s *draw.Scroll, strip string) []string {
 	r := m.pageBody()
-	lines := []string{Fit(head, m.w), Border.Render(Rule(m.w))}
+	lines := []string{draw.Fit(head, m.w), draw.Border.Render(draw.Rule(m.w))}
 	var text []string
-	for _, l := range Box(body, r.w, r.h) {
+	for _, l := range draw.Box(body, r.w, r.h) {
 		text = append(text, " "+l+" ")
 	}
 	lines = append(lines, s.AddIndicators(text)...)
-	return append(lines, Border.Render(Rule(m.w)), Fit(strip, m.w))
+	return append(lines, draw.Border.Render(draw.Rule(m.w)), draw.Fit(strip, m.w))
 }
 
 // previewWidth is from which width on the chapters have a preview beside them.
@@ -95,7 +96,7 @@ const previewWidth = 110
 
 func (m *model) renderHome() []string {
 	passed, all := m.course.tally(m.progress, -1)
-	head := Justify(Title.Render(" ramaworkshop"), bar(passed, all)+"  "+strconv.Itoa(passed)+" of "+
+	head := draw.Justify(draw.Title.Render(" ramaworkshop"), bar(passed, all)+"  "+strconv.Itoa(passed)+" of "+
 		plural.Count(all, "exercise")+" passed ", m.w)
 	r := m.pageBody()
 	strip := " " + m.homeStrip()
@@ -106,10 +107,10 @@ func (m *model) renderHome() []string {
 		return m.sheet(head, m.home.Render(r.w, r.h, m.course, m.progress), &m.home.Scroll, strip)
 	}
 	left := r.w * 45 / 100
-	list := Box(m.home.Render(left, r.h, m.course, m.progress), left, r.h)
-	preview := Box(m.home.preview(r.w-left-3, r.h, m.course), r.w-left-3, r.h)
+	list := draw.Box(m.home.Render(left, r.h, m.course, m.progress), left, r.h)
+	preview := draw.Box(m.home.preview(r.w-left-3, r.h, m.course), r.w-left-3, r.h)
 	for i := range list {
-		list[i] += Border.Render(" │ ") + preview[i]
+		list[i] += draw.Border.Render(" │ ") + preview[i]
 	}
 	return m.sheet(head, list, &m.home.Scroll, strip)
 }
@@ -121,7 +122,7 @@ func bar(n, of int) string {
 		return ""
 	}
 	full := n * cells / of
-	return Success.Render(RepeatText("▰", full)) + Muted.Render(RepeatText("▱", cells-full))
+	return draw.Success.Render(draw.RepeatText("▰", full)) + draw.Muted.Render(draw.RepeatText("▱", cells-full))
 }
 
 // homeStrip tells more about what is selected.
@@ -154,8 +155,8 @@ func (m *model) renderLesson() []string {
 	chapter := m.course.chapters[m.course.items[v.item].chapter].Title
 	text := v.Render(r.w, r.h)
 	where := v.Progress(len(v.lines(r.w)), r.h)
-	head := Justify(" "+Muted.Render(chapter+" · ")+Title.Render(v.lesson.Title),
-		Muted.Render("lesson · "+where)+" ", m.w)
+	head := draw.Justify(" "+draw.Muted.Render(chapter+" · ")+draw.Title.Render(v.lesson.Title),
+		draw.Muted.Render("lesson · "+where)+" ", m.w)
 	return m.sheet(head, text, &v.Scroll, " "+m.lessonStrip())
 }
 
@@ -164,14 +165,14 @@ func (m *model) lessonStrip() string {
 	if m.filter != nil && m.over == nil {
 		say := ""
 		if m.lesson.words.word != "" {
-			say = Muted.Render(" · " + strconv.Itoa(len(m.lesson.words.all)) + " found")
+			say = draw.Muted.Render(" · " + strconv.Itoa(len(m.lesson.words.all)) + " found")
 		}
 		return m.filter.Render("find: ", m.w-20) + say
 	}
 	if m.lesson.words.word != "" {
 		return m.lesson.words.say()
 	}
-	enter := "Press " + Key.Render("enter")
+	enter := "Press " + draw.Key.Render("enter")
 	if m.lesson.more() {
 		return enter + " to continue reading."
 	}
@@ -184,7 +185,7 @@ func (m *model) lessonStrip() string {
 	if next.exercise != nil {
 		kind = "the exercise"
 	}
-	return enter + " for " + kind + ": " + Selected.Render(next.title())
+	return enter + " for " + kind + ": " + draw.Selected.Render(next.title())
 }
 
 // fileLink is a link to a file.
@@ -225,7 +226,7 @@ func (m *model) taskInfo() taskInfo {
 	return in
 }
 
-func mainRuns() string { return Muted.Render(BusyGlyph + " Main is running · esc to stop") }
+func mainRuns() string { return draw.Muted.Render(draw.BusyGlyph + " Main is running · esc to stop") }
 
 // benchStatus is the status of the exercise at the head of its screen: the verdict on the file as
 // it is, and whether it was passed before.
@@ -239,16 +240,16 @@ func (m *model) benchStatus() string {
 		return mainRuns()
 	}
 	if a.grading {
-		return Muted.Render(a.working())
+		return draw.Muted.Render(a.working())
 	}
 	if a.untouched && a.asked && a.status() == workshop.NotYet {
-		return s + Muted.Render(" · start file")
+		return s + draw.Muted.Render(" · start file")
 	}
 	if s == "" || a.untouched && a.status() == workshop.NotYet {
 		return statusSign(m.progress.status[m.bench.exercise.ID]).String()
 	}
 	if st := m.progress.status[m.bench.exercise.ID]; st == workshop.Passed && a.status() != workshop.Passed {
-		s += Muted.Render(" · passed earlier")
+		s += draw.Muted.Render(" · passed earlier")
 	}
 	return s
 }

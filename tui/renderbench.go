@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // renderBench draws the workbench.
@@ -19,7 +20,7 @@ func (m *model) renderBench() []string {
 		lines[f.tabs.y] = m.tabLine(f.tabs.w)
 	}
 	for _, r := range f.rules {
-		lines[r.y] = Border.Render(Rule(r.w))
+		lines[r.y] = draw.Border.Render(draw.Rule(r.w))
 	}
 	if r := f.way(); r.h > 0 && m.steps() {
 		lines[r.y] = b.travel.wayLine(r.w)
@@ -32,8 +33,8 @@ func (m *model) renderBench() []string {
 		drawn := m.drawPane(p)
 		for i, l := range drawn {
 			y := p.y + i
-			if p.x > column || p.x > 0 && Width(lines[y]) < p.x {
-				lines[y] = Pad(lines[y], p.x-1) + Border.Render("│")
+			if p.x > column || p.x > 0 && draw.Width(lines[y]) < p.x {
+				lines[y] = draw.Pad(lines[y], p.x-1) + draw.Border.Render("│")
 			}
 			lines[y] += l
 		}
@@ -44,17 +45,17 @@ func (m *model) renderBench() []string {
 func (m *model) benchHead() string {
 	b := m.bench
 	if b.exercise == nil {
-		status := Muted.Render("stepper")
+		status := draw.Muted.Render("stepper")
 		switch {
 		case b.main != 0:
 			status = mainRuns()
 		case b.versions.stale():
-			status = Warning.Render(m.staleSays())
+			status = draw.Warning.Render(m.staleSays())
 		}
-		return Justify(" "+Title.Render(b.title), " "+status+" ", m.w)
+		return draw.Justify(" "+draw.Title.Render(b.title), " "+status+" ", m.w)
 	}
 	chapter := m.course.chapters[m.course.items[b.item].chapter].Title
-	return Justify(" "+Muted.Render(chapter+" · ")+Title.Render(b.title), m.benchStatus()+" ", m.w)
+	return draw.Justify(" "+draw.Muted.Render(chapter+" · ")+draw.Title.Render(b.title), m.benchStatus()+" ", m.w)
 }
 
 // paneTitle is a pane's number and name.
@@ -74,19 +75,19 @@ func (m *model) tabLine(w int) string {
 	for _, id := range b.panes {
 		t := b.paneTitle(id)
 		if id == b.focus {
-			out = append(out, Focused.Render(HereGlyph+t+" "))
+			out = append(out, draw.Focused.Render(draw.HereGlyph+t+" "))
 		} else {
-			out = append(out, Muted.Render(" "+t+" "))
+			out = append(out, draw.Muted.Render(" "+t+" "))
 		}
 	}
-	return Fit(strings.Join(out, Spaces(b.tabGap(w))), w)
+	return draw.Fit(strings.Join(out, draw.Spaces(b.tabGap(w))), w)
 }
 
 // tabGap is how many cells are between the names of panes on a line: none where that has no room for it.
 func (b *bench) tabGap(w int) int {
 	need := -1 // there is nothing behind the last one
 	for _, id := range b.panes {
-		need += Width(b.paneTitle(id)) + 3
+		need += draw.Width(b.paneTitle(id)) + 3
 	}
 	if need > w {
 		return 0
@@ -105,7 +106,7 @@ func (m *model) drawPane(p placed) []string {
 	s.Above, s.Below = false, false
 	var text []string
 	// One cell stays free at each side, so that texts do not touch what is beside them.
-	for _, l := range Box(m.paneLines(p.id, in.w-2, in.h), in.w-2, in.h) {
+	for _, l := range draw.Box(m.paneLines(p.id, in.w-2, in.h), in.w-2, in.h) {
 		text = append(text, " "+l+" ")
 	}
 	return append(lines, s.AddIndicators(text)...)
@@ -114,20 +115,20 @@ func (m *model) drawPane(p placed) []string {
 // placeTitle names the panes of a place on a line; the one on top is marked when it has the focus.
 func (m *model) placeTitle(p placed) string {
 	b := m.bench
-	s := Border.Render("─")
+	s := draw.Border.Render("─")
 	for _, id := range p.group {
 		t := b.paneTitle(id)
 		switch {
 		case id == b.focus && id == p.id:
-			s += Focused.Render(HereGlyph + t + " ")
+			s += draw.Focused.Render(draw.HereGlyph + t + " ")
 		case id == p.id:
-			s += Title.Render(" " + t + " ")
+			s += draw.Title.Render(" " + t + " ")
 		default:
-			s += Muted.Render(" " + t + " ")
+			s += draw.Muted.Render(" " + t + " ")
 		}
-		s += Border.Render("─")
+		s += draw.Border.Render("─")
 	}
-	return Truncate(s+Border.Render(Rule(p.w-Width(s))), p.w)
+	return draw.Truncate(s+draw.Border.Render(draw.Rule(p.w-draw.Width(s))), p.w)
 }
 
 // paneLines draws the content of a pane.
@@ -146,13 +147,13 @@ func (m *model) paneLines(id paneID, w, h int) []string {
 	case journalPane:
 		lines := b.journal.Render(w, h, b.travel, m.printed())
 		if nothing != "" && !b.journal.output {
-			return append(lines[:1:1], append([]string{""}, Wrap(nothing, w)...)...)
+			return append(lines[:1:1], append([]string{""}, draw.Wrap(nothing, w)...)...)
 		}
 		return lines
 	}
 	switch {
 	case nothing != "":
-		return Wrap(nothing, w)
+		return draw.Wrap(nothing, w)
 	case id == partitionsPane:
 		b.partitions.pick.Focused = b.focus == id
 		b.partitions.skips, b.partitions.names = b.again != nil && b.main == 0, b.source.keyName
@@ -169,11 +170,11 @@ func (m *model) strip(w int) []string {
 		return m.predictStrip(w)
 	}
 	if m.filter != nil && m.over == nil {
-		return []string{"", Fit(" "+m.filter.Render("find: ", w-2), w)}
+		return []string{"", draw.Fit(" "+m.filter.Render("find: ", w-2), w)}
 	}
 	if (m.reading() || b.travel.empty()) && b.focus == clusterPane && b.cluster.object == 0 && b.cluster.answers() {
 		say := "Press o to browse the modules' depots and PStates."
-		return []string{"", Fit(" "+Muted.Render(say), w)}
+		return []string{"", draw.Fit(" "+draw.Muted.Render(say), w)}
 	}
 	if b.travel.empty() {
 		return []string{"", ""} // the panes say why
@@ -183,41 +184,41 @@ func (m *model) strip(w int) []string {
 		if n := b.travel.launches; n > 1 {
 			how = "View it in panes 3 to 6. Step with → and ←, or switch among " + strconv.Itoa(n) + " launches with m."
 		}
-		return []string{Fit(" "+Muted.Render(m.recorded()), w), Fit(" "+Muted.Render(how), w)}
+		return []string{draw.Fit(" "+draw.Muted.Render(m.recorded()), w), draw.Fit(" "+draw.Muted.Render(how), w)}
 	}
 	e := b.travel.here()
-	first := Title.Render(b.travel.position())
+	first := draw.Title.Render(b.travel.position())
 	if b.ofMain {
-		first = Muted.Render("Main · ") + first
+		first = draw.Muted.Render("Main · ") + first
 	}
 	if b.playing != 0 {
-		first += Muted.Render(" · playing, " + m.pace().String())
+		first += draw.Muted.Render(" · playing, " + m.pace().String())
 	}
 	if e == nil {
-		return []string{Fit(" "+first, w), Fit(" Press → to step to the first entry.", w)}
+		return []string{draw.Fit(" "+first, w), draw.Fit(" Press → to step to the first entry.", w)}
 	}
-	at := Muted.Render(e.At)
+	at := draw.Muted.Render(e.At)
 	if s := b.source.statement(e); s != "" {
-		at = Muted.Render(e.At+"  ") + Code.Render(s)
+		at = draw.Muted.Render(e.At+"  ") + draw.Code.Render(s)
 	} else if b.source.lacks(e.At) {
-		at = Muted.Render("outside " + b.source.name) // what the grader does itself
+		at = draw.Muted.Render("outside " + b.source.name) // what the grader does itself
 	}
 	said := b.travel.telling().describe(e)
 	if e.Kind == journal.Hop {
-		said += Muted.Render(", " + b.travel.telling().carries(e))
+		said += draw.Muted.Render(", " + b.travel.telling().carries(e))
 	}
 	if left := b.travel.cut; left != "" && b.travel.atEnd() {
-		if room := w - 2 - Width(left) - 2; Width(said) <= room {
-			said = Justify(said, Notice.Render(left), w-2)
+		if room := w - 2 - draw.Width(left) - 2; draw.Width(said) <= room {
+			said = draw.Justify(said, draw.Notice.Render(left), w-2)
 		} else {
-			said = Notice.Render(left)
+			said = draw.Notice.Render(left)
 		}
 	}
-	room := w - Width(first) - 6
-	if Width(at) <= room {
-		return []string{Justify(" "+first, at+" ", w), Fit(" "+said, w)}
+	room := w - draw.Width(first) - 6
+	if draw.Width(at) <= room {
+		return []string{draw.Justify(" "+first, at+" ", w), draw.Fit(" "+said, w)}
 	}
-	return []string{Justify(" "+first, Truncate(at, room)+" ", w), Fit(" "+said, w)}
+	return []string{draw.Justify(" "+first, draw.Truncate(at, room)+" ", w), draw.Fit(" "+said, w)}
 }
 
 // reading reports whether only the task, the verdict or the cluster is seen, so that the position in the journal

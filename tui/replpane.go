@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // replPane is the prompt of the workbench, with what the open file declares. It lies over the panes, and what runs
@@ -333,21 +334,21 @@ func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 		r.write.resize()
 	}
 	v := r.write.View()
-	typing := SplitLines(v.Content)
+	typing := draw.SplitLines(v.Content)
 	if r.below != "" {
-		typing = append(typing, Muted.Render(fmt.Sprintf("+ %s pasted · enter to run, ctrl+c to discard",
+		typing = append(typing, draw.Muted.Render(fmt.Sprintf("+ %s pasted · enter to run, ctrl+c to discard",
 			plural.Count(strings.Count(strings.TrimSuffix(r.below, "\n"), "\n")+1, "line"))))
 	}
 	if r.said.isRunning() {
-		typing = append([]string{Muted.Render(BusyGlyph + " running · ctrl+c to interrupt")}, typing...)
+		typing = append([]string{draw.Muted.Render(draw.BusyGlyph + " running · ctrl+c to interrupt")}, typing...)
 	}
 	typing = typing[:min(len(typing), at.h-1)]
 	var rows []string
 	rows, r.up = r.said.view(w, at.h-1-len(typing), r.up)
-	title := Muted.Render("─") + Focused.Render(HereGlyph+replTitle+" ")
-	lines = append(lines, Truncate(title+Muted.Render(Rule(at.w-Width(title))), at.w))
+	title := draw.Muted.Render("─") + draw.Focused.Render(draw.HereGlyph+replTitle+" ")
+	lines = append(lines, draw.Truncate(title+draw.Muted.Render(draw.Rule(at.w-draw.Width(title))), at.w))
 	for _, l := range append(rows, typing...) {
-		lines = append(lines, " "+Fit(l, w)+" ")
+		lines = append(lines, " "+draw.Fit(l, w)+" ")
 	}
 	if v.Cursor != nil && r.up == 0 {
 		c := *v.Cursor
@@ -358,7 +359,7 @@ func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 		}
 		cursor = &c
 	}
-	return Box(lines, at.w, at.h), at, cursor
+	return draw.Box(lines, at.w, at.h), at, cursor
 }
 
 const replTitle = "8 Prompt"

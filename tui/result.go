@@ -3,13 +3,15 @@ package tui
 import (
 	"fmt"
 	"io"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // PrintValue writes a value as a command prints it: in one line where it fits, else as a tree. all leaves nothing of a
 // long one out.
 func PrintValue(w io.Writer, v any, all bool) error {
 	out, cells := printer(w), printWidth(w)
-	if line := show(v); Width(line) <= cells || leaf(v) {
+	if line := show(v); draw.Width(line) <= cells || leaf(v) {
 		_, err := fmt.Fprintln(out, line)
 		return err
 	}

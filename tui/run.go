@@ -14,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -316,7 +317,7 @@ func newSettings(env []string, editor string, noMotion, noMouse bool) settings {
 
 // setProfile follows what the terminal can show.
 func (m *model) setProfile(p colorprofile.Profile) {
-	m.profile, m.theme = p, NewTheme(p, m.ground)
+	m.profile, m.theme = p, draw.NewTheme(p, m.ground)
 	m.set.plainCode = p <= colorprofile.ASCII
 	m.set.links = m.set.env.links() && p > colorprofile.NoTTY
 	m.home.md.setMarks(m.set.plainCode)

@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // runAgain runs a program once more as it ran, and skips records of it as soon as they fail.
@@ -70,7 +71,7 @@ func (r *Repeat) ended() string {
 		s = "End of the journal. " + r.Cut
 	}
 	if r.Wrong != "" {
-		s += " The program ended with an error: " + Truncate(FirstLine(r.Wrong), mostWrong) + FullStop(FirstLine(r.Wrong))
+		s += " The program ended with an error: " + draw.Truncate(draw.FirstLine(r.Wrong), mostWrong) + draw.FullStop(draw.FirstLine(r.Wrong))
 	}
 	return s
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -117,7 +118,7 @@ func TestLongLinesOfASolution(t *testing.T) {
 		keys []string
 		want []string
 	}{
-		{80, nil, []string{"your file (-) to the solution (+)", "- old", "+ short", "+ xxx", MoreGlyph, "→ scroll right"}},
+		{80, nil, []string{"your file (-) to the solution (+)", "- old", "+ short", "+ xxx", draw.MoreGlyph, "→ scroll right"}},
 		{80, []string{"right", "right", "right", "right"}, []string{"your file (-) to the solution (+)", "- ", "+ xxx", "xend"}},
 		{120, nil, []string{"your file (-) to the solution (+)", "- old", "+ short", "+ xxx", "xend"}},
 	} {
@@ -125,7 +126,7 @@ func TestLongLinesOfASolution(t *testing.T) {
 		h.lay(solutionOverlay(e, []byte("old\n")))
 		h.draw()
 		h.press(c.keys...).has(c.want...)
-		if cut := strings.Contains(h.text(), "x"+MoreGlyph); cut != strings.Contains(h.text(), "→ scroll right") {
+		if cut := strings.Contains(h.text(), "x"+draw.MoreGlyph); cut != strings.Contains(h.text(), "→ scroll right") {
 			t.Errorf("%d columns: lines are cut: %v, in\n%s", c.w, cut, h.text())
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // sides draws two values as trees beside each other, with a sign where they differ.
@@ -48,7 +49,7 @@ func besideEachOther(want, got any, w int) []string {
 		s = &sides{w: s.w, fold: true}
 		s.root(want, got)
 	}
-	head := Fit(Muted.Render("want"), s.w+sidesGap) + Muted.Render("got")
+	head := draw.Fit(draw.Muted.Render("want"), s.w+sidesGap) + draw.Muted.Render("got")
 	return append([]string{head}, s.lines()...)
 }
 
@@ -62,11 +63,11 @@ func (s *sides) lines() []string {
 	}
 	var out []string
 	for _, r := range s.rows[:shown] {
-		sign := Spaces(sidesGap)
+		sign := draw.Spaces(sidesGap)
 		if r.differs {
-			sign = " " + Changed.Render(DifferGlyph) + " "
+			sign = " " + draw.Changed.Render(draw.DifferGlyph) + " "
 		}
-		out = append(out, TrimRight(Fit(r.text[wantSide], s.w)+sign+Truncate(r.text[gotSide], s.w)))
+		out = append(out, draw.TrimRight(draw.Fit(r.text[wantSide], s.w)+sign+draw.Truncate(r.text[gotSide], s.w)))
 	}
 	if more := len(s.rows) - shown; more > 0 {
 		n := 0
@@ -79,7 +80,7 @@ func (s *sides) lines() []string {
 		if n == 0 {
 			say = "… " + plural.Count(more, "more row")
 		}
-		out = append(out, Muted.Render(say))
+		out = append(out, draw.Muted.Render(say))
 	}
 	return out
 }
@@ -87,9 +88,9 @@ func (s *sides) lines() []string {
 // sideStyle is how a value that differs looks on a side.
 func sideStyle(side int) lipgloss.Style {
 	if side == wantSide {
-		return Success
+		return draw.Success
 	}
-	return Warning
+	return draw.Warning
 }
 
 func (s *sides) add(differs bool, want, got string) {
@@ -101,7 +102,7 @@ func (s *sides) root(want, got any) {
 	if ofAKind(want, got) {
 		under := [2]stem{}
 		if r, ok := want.(*value.Record); ok {
-			s.add(false, Sanitize(r.TypeName()), Sanitize(r.TypeName()))
+			s.add(false, draw.Sanitize(r.TypeName()), draw.Sanitize(r.TypeName()))
 			under = [2]stem{{inner: true}, {inner: true}}
 		}
 		s.elements(pairs(want, got), under)
@@ -152,7 +153,7 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 	for i, f := range fs {
 		for side, e := range f.of {
 			if e != nil {
-				labels = max(labels, min(Width(e.label), mostLabel, s.w/3))
+				labels = max(labels, min(draw.Width(e.label), mostLabel, s.w/3))
 			}
 			if f.has(side) {
 				last[side] = i
@@ -167,7 +168,7 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 		}
 		switch {
 		case f.n > 0:
-			say := Muted.Render("… " + strconv.Itoa(f.n) + " identical")
+			say := draw.Muted.Render("… " + strconv.Itoa(f.n) + " identical")
 			s.add(false, at[wantSide]+say, at[gotSide]+say)
 		case !f.both():
 			s.oneSided(f.pair, at, under, labels)
@@ -179,9 +180,9 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 
 // oneSided draws what is in one of the values only, with words in the gap on the other side.
 func (s *sides) oneSided(p pair, at [2]string, under [2]stem, labels int) {
-	side, other, say := wantSide, gotSide, Failure.Render("missing")
+	side, other, say := wantSide, gotSide, draw.Failure.Render("missing")
 	if p.of[wantSide] == nil {
-		side, other, say = gotSide, wantSide, Muted.Render("unexpected")
+		side, other, say = gotSide, wantSide, draw.Muted.Render("unexpected")
 	}
 	var of [2][]string
 	of[side] = s.alone(*p.of[side], at[side], under[side], labels, sideStyle(side))
@@ -208,26 +209,28 @@ func (s *sides) together(of [2][]string) {
 // alone draws an element without another beside it.
 func (s *sides) alone(e element, at string, under stem, labels int, style lipgloss.Style) []string {
 	line := e.line(labels)
-	if Width(at+line) <= s.w || !s.opens(e.v, under) {
-		return []string{at + style.Render(Truncate(line, s.w-Width(at)))}
+	if draw.Width(at+line) <= s.w || !s.opens(e.v, under) {
+		return []string{at + style.Render(draw.Truncate(line, s.w-draw.Width(at)))}
 	}
 	return append([]string{at + style.Render(e.head())}, s.below(e.v, under)...)
 }
 
 // whole draws a value behind its name. When it does not fit in a row, its kind stands there.
 func (s *sides) whole(v any, at, name string, under stem, style lipgloss.Style) []string {
-	if line := at + name + style.Render(show(v)); Width(line) <= s.w {
+	if line := at + name + style.Render(show(v)); draw.Width(line) <= s.w {
 		return []string{line}
 	}
 	at += s.short(name, at)
 	if !s.opens(v, under) {
-		return []string{Truncate(at+style.Render(show(v)), s.w)}
+		return []string{draw.Truncate(at+style.Render(show(v)), s.w)}
 	}
 	return append([]string{at + style.Render(value.Describe(v))}, s.below(v, under)...)
 }
 
 // short cuts a name, so that there is room for something behind it.
-func (s *sides) short(name, at string) string { return Truncate(name, max(4, (s.w-Width(at))/2)) }
+func (s *sides) short(name, at string) string {
+	return draw.Truncate(name, max(4, (s.w-draw.Width(at))/2))
+}
 
 // opens reports whether a value that does not fit in a row gets one for each element. Of a list of
 // simple values the beginning says enough.
@@ -240,13 +243,13 @@ func (s *sides) below(v any, under stem) []string {
 	t := tree{w: s.w}
 	if t.collection(v, nil, false, under); len(t.rows) > aloneRows {
 		more := len(t.rows) - aloneRows + 1
-		t.rows = append(t.rows[:aloneRows-1], under.lines+Muted.Render("… "+plural.Count(more, "more row")))
+		t.rows = append(t.rows[:aloneRows-1], under.lines+draw.Muted.Render("… "+plural.Count(more, "more row")))
 	}
 	return t.rows
 }
 
 // deep reports whether a stem leaves too little room for further elements.
-func (s *sides) deep(under stem) bool { return Width(under.lines) > s.w/2 }
+func (s *sides) deep(under stem) bool { return draw.Width(under.lines) > s.w/2 }
 
 // pair draws what is in both values.
 func (s *sides) pair(p pair, at [2]string, under [2]stem, labels int) {
@@ -256,7 +259,7 @@ func (s *sides) pair(p pair, at [2]string, under [2]stem, labels int) {
 		s.add(false, at[wantSide]+want.head(), at[gotSide]+got.head())
 		s.elements(pairs(want.v, got.v), under)
 	}
-	fits := Width(at[wantSide]+want.line(labels)) <= s.w && Width(at[gotSide]+got.line(labels)) <= s.w
+	fits := draw.Width(at[wantSide]+want.line(labels)) <= s.w && draw.Width(at[gotSide]+got.line(labels)) <= s.w
 	switch {
 	case p.same && !s.fold && !deep && keyed(want.v) && nested(want.v):
 		open()
@@ -265,12 +268,12 @@ func (s *sides) pair(p pair, at [2]string, under [2]stem, labels int) {
 	case !deep && ofAKind(want.v, got.v) && (keyed(want.v) || !fits):
 		open()
 	case fits:
-		s.add(true, at[wantSide]+want.name(labels)+Success.Render(show(want.v)),
-			at[gotSide]+got.name(labels)+Warning.Render(show(got.v)))
+		s.add(true, at[wantSide]+want.name(labels)+draw.Success.Render(show(want.v)),
+			at[gotSide]+got.name(labels)+draw.Warning.Render(show(got.v)))
 	case !deep && (!leaf(want.v) || !leaf(got.v)):
 		s.together([2][]string{
-			s.whole(want.v, at[wantSide], want.name(labels), under[wantSide], Success),
-			s.whole(got.v, at[gotSide], got.name(labels), under[gotSide], Warning),
+			s.whole(want.v, at[wantSide], want.name(labels), under[wantSide], draw.Success),
+			s.whole(got.v, at[gotSide], got.name(labels), under[gotSide], draw.Warning),
 		})
 	default:
 		s.shortened(p, at, under, labels)
@@ -283,17 +286,17 @@ func (s *sides) shortened(p pair, at [2]string, under [2]stem, labels int) {
 	room := s.w
 	for side, e := range p.of {
 		names[side] = at[side] + s.short(e.name(labels), at[side])
-		room = min(room, s.w-Width(names[side]))
+		room = min(room, s.w-draw.Width(names[side]))
 	}
 	room = max(1, room)
 	want, got := spelled(p.of[wantSide].v), spelled(p.of[gotSide].v)
 	first := differ(want, got)
 	from := startOf(first, room)
-	s.add(true, names[wantSide]+Success.Render(slide(want, from, room)),
-		names[gotSide]+Warning.Render(slide(got, from, room)))
+	s.add(true, names[wantSide]+draw.Success.Render(slide(want, from, room)),
+		names[gotSide]+draw.Warning.Render(slide(got, from, room)))
 	var marks [2]string
 	for side := range marks {
-		marks[side] = Pad(under[side].lines, Width(names[side])+first-from) + Muted.Render("^")
+		marks[side] = draw.Pad(under[side].lines, draw.Width(names[side])+first-from) + draw.Muted.Render("^")
 	}
 	s.add(false, marks[wantSide], marks[gotSide])
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // source is the text of the program that a journal is of.
@@ -17,8 +18,8 @@ type source struct {
 }
 
 func newSource(name, text string) *source {
-	s := &source{name: filepath.Base(name), lines: HighlightGo(text)}
-	s.plain, s.raw = SplitLines(Sanitize(text)), SplitLines(text)
+	s := &source{name: filepath.Base(name), lines: draw.HighlightGo(text)}
+	s.plain, s.raw = draw.SplitLines(draw.Sanitize(text)), draw.SplitLines(text)
 	return s
 }
 
@@ -50,7 +51,7 @@ func (s *source) lacks(at string) bool {
 // at is the text of the line of a place.
 func (s *source) at(at string) string {
 	if n := s.lineAt(at); n > 0 {
-		return OneLine(s.plain[n-1])
+		return draw.OneLine(s.plain[n-1])
 	}
 	return ""
 }
@@ -81,14 +82,14 @@ const heldGap = "   "
 
 // sourceView shows the program, with the statement of the entry marked.
 type sourceView struct {
-	Scroll
+	draw.Scroll
 	mark int // the line to look at instead, 0 for none
 }
 
 // Render draws the program, and beside its lines what their variables hold.
 func (v *sourceView) Render(w, h int, s *source, t *travel) []string {
 	if s == nil {
-		return Wrap("No source to show: the file has not been graded yet.", w)
+		return draw.Wrap("No source to show: the file has not been graded yet.", w)
 	}
 	at := s.line(t.here())
 	if v.mark > 0 {
@@ -101,15 +102,15 @@ func (v *sourceView) Render(w, h int, s *source, t *travel) []string {
 	v.Overflow = 0
 	for i := v.Top; i < min(v.Top+h, len(s.lines)); i++ {
 		text := v.Clip(s.lines[i], room)
-		if left := room - Width(text) - len(heldGap); left > 0 {
+		if left := room - draw.Width(text) - len(heldGap); left > 0 {
 			if vals := now.beside(i+1, left, t.keys); vals != "" {
 				text += heldGap + vals
 			}
 		}
 		if i+1 == at {
-			text = WithStyle(CurrentLine, Current.Render(HereGlyph+" "+AlignRight(strconv.Itoa(i+1), digits))+"  "+Fit(text, room))
+			text = draw.WithStyle(draw.CurrentLine, draw.Current.Render(draw.HereGlyph+" "+draw.AlignRight(strconv.Itoa(i+1), digits))+"  "+draw.Fit(text, room))
 		} else {
-			text = "  " + Muted.Render(AlignRight(strconv.Itoa(i+1), digits)) + "  " + text
+			text = "  " + draw.Muted.Render(draw.AlignRight(strconv.Itoa(i+1), digits)) + "  " + text
 		}
 		out = append(out, text)
 	}

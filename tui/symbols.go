@@ -4,6 +4,7 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -16,11 +17,11 @@ type sign struct {
 func (s sign) String() string { return s.style.Render(s.glyph + " " + s.word) }
 
 var statusSigns = map[grade.Status]sign{
-	workshop.Passed:     {"✓", "passed", Success},
-	workshop.NotYet:     {"•", "not yet", Warning},
-	workshop.NotStarted: {"○", "not started", Muted},
-	workshop.Skipped:    {"↷", "skipped", Muted},
-	grade.CouldNotJudge: {"?", "could not be graded", Unknown},
+	workshop.Passed:     {"✓", "passed", draw.Success},
+	workshop.NotYet:     {"•", "not yet", draw.Warning},
+	workshop.NotStarted: {"○", "not started", draw.Muted},
+	workshop.Skipped:    {"↷", "skipped", draw.Muted},
+	grade.CouldNotJudge: {"?", "could not be graded", draw.Unknown},
 }
 
 func statusSign(s grade.Status) sign {
@@ -35,23 +36,23 @@ func StatusGlyph(s grade.Status) string { return statusSign(s).glyph }
 
 // legend is the glyphs that stand without their word, for the help.
 var legend = []sign{
-	{HereGlyph, "the selected row, or where the current journal entry happened", Current},
-	{EntryGlyph, "where the current entry happened, if a different row is selected", Current},
-	{"└▶", "a hop to this task", Arrow},
-	{SameTaskGlyph, "a hop to the same task", Arrow},
-	{AppendGlyph, "a record appended by a client", Arrow},
-	{QueuedGlyph, "events queued for the task", Arrow},
-	{"━", "load: the task's event count relative to the other tasks", Muted},
-	{RowGlyph, "rows buffered in a join or a group", Arrow},
-	{"▰", "microbatch progress: running, committing, complete", Arrow},
-	{ChangeGlyph, "old value → new value", Changed},
-	{"✓", "a processed record", Success},
-	{"✗", "a failed record (✗3: failed three times)", Failure},
-	{SkipGlyph, "a failed record that was skipped", Muted},
-	{DifferGlyph, "the expected and actual values differ", Changed},
-	{MoreGlyph, "the line continues to the right", Muted},
-	{BelowGlyph, "more below (j or page down)", Key},
-	{AboveGlyph, "more above (k or page up)", Key},
+	{draw.HereGlyph, "the selected row, or where the current journal entry happened", draw.Current},
+	{draw.EntryGlyph, "where the current entry happened, if a different row is selected", draw.Current},
+	{"└▶", "a hop to this task", draw.Arrow},
+	{draw.SameTaskGlyph, "a hop to the same task", draw.Arrow},
+	{draw.AppendGlyph, "a record appended by a client", draw.Arrow},
+	{draw.QueuedGlyph, "events queued for the task", draw.Arrow},
+	{"━", "load: the task's event count relative to the other tasks", draw.Muted},
+	{draw.RowGlyph, "rows buffered in a join or a group", draw.Arrow},
+	{"▰", "microbatch progress: running, committing, complete", draw.Arrow},
+	{draw.ChangeGlyph, "old value → new value", draw.Changed},
+	{"✓", "a processed record", draw.Success},
+	{"✗", "a failed record (✗3: failed three times)", draw.Failure},
+	{draw.SkipGlyph, "a failed record that was skipped", draw.Muted},
+	{draw.DifferGlyph, "the expected and actual values differ", draw.Changed},
+	{draw.MoreGlyph, "the line continues to the right", draw.Muted},
+	{draw.BelowGlyph, "more below (j or page down)", draw.Key},
+	{draw.AboveGlyph, "more above (k or page up)", draw.Key},
 }
 
 // statusOrder is the statuses in the order of the help.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // usualFolder is how tasks name the workshop folder in what one is to type.
@@ -21,7 +22,7 @@ func inFolder(task, dir string, env environment) string {
 
 // taskView shows what is to be done, and where the file is.
 type taskView struct {
-	Scroll
+	draw.Scroll
 	md markdown
 }
 
@@ -43,27 +44,27 @@ func (v *taskView) Render(w, h int, in taskInfo) []string {
 	lines := v.md.Render(untitled(in.text), w)
 	lines = append(append([]string{}, lines...), "")
 	lines = append(lines, fileLines(in, w)...)
-	if in.runThere != "" && Width(in.run) > w-7 {
+	if in.runThere != "" && draw.Width(in.run) > w-7 {
 		in.run = in.runThere
 	}
 	if in.run != "" {
-		lines = append(lines, Indent(Wrap(in.run, w-7), Muted.Render("Run    "))...)
+		lines = append(lines, draw.Indent(draw.Wrap(in.run, w-7), draw.Muted.Render("Run    "))...)
 	}
-	lines = append(lines, Indent(Wrap(hintLine(in), w-7), Muted.Render("Hints  "))...)
+	lines = append(lines, draw.Indent(draw.Wrap(hintLine(in), w-7), draw.Muted.Render("Hints  "))...)
 	return v.VisibleText(lines, w, h)
 }
 
 // fileLines say where the file is and how it is edited.
 func fileLines(in taskInfo, w int) []string {
-	path := Code
+	path := draw.Code
 	if in.link != "" {
 		path = path.Hyperlink(in.link)
 	}
 	var lines []string
-	for i, l := range Wrap(in.path, w-7) {
-		lead := Muted.Render("File   ")
+	for i, l := range draw.Wrap(in.path, w-7) {
+		lead := draw.Muted.Render("File   ")
 		if i > 0 {
-			lead = Spaces(7)
+			lead = draw.Spaces(7)
 		}
 		lines = append(lines, lead+path.Render(l))
 	}
@@ -71,7 +72,7 @@ func fileLines(in taskInfo, w int) []string {
 	if in.editor.name() != "" {
 		how = "Press e to open it in " + in.editor.name() + ", or use any editor. Every save is graded."
 	}
-	return append(lines, Indent(Wrap(how, w-7), Spaces(7))...)
+	return append(lines, draw.Indent(draw.Wrap(how, w-7), draw.Spaces(7))...)
 }
 
 func hintLine(in taskInfo) string {

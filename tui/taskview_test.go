@@ -3,6 +3,8 @@ package tui
 import (
 	"strings"
 	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // What is typed in the workshop folder names the one that there is, in words that a shell takes.
@@ -37,12 +39,12 @@ func TestTasksFitTheirPane(t *testing.T) {
 			if !p.fenced {
 				continue
 			}
-			folded := WrapCode(p.text, w-2, p.lang == "go")
+			folded := draw.WrapCode(p.text, w-2, p.lang == "go")
 			if words(folded) != words(p.text) {
 				t.Errorf("%s: %s\nbecame\n%s", e.ID, p.text, folded)
 			}
 			for _, l := range strings.Split(folded, "\n") {
-				if Width(l) > w-2 && !BoxDrawing.MatchString(p.text) {
+				if draw.Width(l) > w-2 && !draw.BoxDrawing.MatchString(p.text) {
 					t.Errorf("%s: %q is cut in %d cells", e.ID, l, w-2)
 				}
 			}

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // talk is what was typed at a prompt of the screens, and what came of it. Several goroutines write to it; a
@@ -134,13 +135,13 @@ func (s *said) render(w int) []string {
 		return wrongLines(s.Text, w)
 	case SaidNote:
 		var out []string
-		for _, l := range Wrap(Sanitize(s.Text), w) {
-			out = append(out, Muted.Render(l))
+		for _, l := range draw.Wrap(draw.Sanitize(s.Text), w) {
+			out = append(out, draw.Muted.Render(l))
 		}
 		return out
 	}
 	var out []string
-	for _, l := range SplitLines(s.Text) {
+	for _, l := range draw.SplitLines(s.Text) {
 		out = append(out, shortened(l, len(l), w)...)
 	}
 	return out
@@ -149,15 +150,15 @@ func (s *said) render(w int) []string {
 // shortened is a line with as many rows as it needs, up to lineRows. size is how many bytes all of it has.
 func shortened(line string, size, w int) []string {
 	text := line[:min(len(line), mostShown)]
-	rows := Wrap(Sanitize(strings.ToValidUTF8(text, "")), w)
+	rows := draw.Wrap(draw.Sanitize(strings.ToValidUTF8(text, "")), w)
 	if len(rows) > lineRows {
-		rows = append(rows[:lineRows-1:lineRows-1], Muted.Render("… "+strconv.Itoa(size)+" bytes total"))
+		rows = append(rows[:lineRows-1:lineRows-1], draw.Muted.Render("… "+strconv.Itoa(size)+" bytes total"))
 	}
 	return rows
 }
 
 func typedLines(text string, w int) (out []string) {
-	lines := SplitLines(text)
+	lines := draw.SplitLines(text)
 	more := len(lines) - typedRows
 	if more > 1 {
 		lines = lines[:typedRows]
@@ -165,11 +166,11 @@ func typedLines(text string, w int) (out []string) {
 	for i, l := range lines {
 		lines[i] = l[:min(len(l), mostShown)]
 	}
-	for i, l := range HighlightGo(strings.Join(lines, "\n")) {
-		out = append(out, Indent(TruncateLines(Wrap(l, w-2), lineRows, w-2), promptAt(i))...)
+	for i, l := range draw.HighlightGo(strings.Join(lines, "\n")) {
+		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), lineRows, w-2), promptAt(i))...)
 	}
 	if more > 1 {
-		out = append(out, Muted.Render(". … "+strconv.Itoa(more)+" more lines"))
+		out = append(out, draw.Muted.Render(". … "+strconv.Itoa(more)+" more lines"))
 	}
 	return out
 }
@@ -177,7 +178,7 @@ func typedLines(text string, w int) (out []string) {
 // valueLines draws a value in one row, or as a tree.
 func valueLines(v any, w int) []string {
 	line := show(v)
-	if Width(line) <= w {
+	if draw.Width(line) <= w {
 		return []string{line}
 	}
 	if leaf(v) {
@@ -194,24 +195,24 @@ func valueLines(v any, w int) []string {
 	t.root(value.Unmarked(value.Beginning(v, &left)))
 	rows := t.rows
 	if len(rows) > valueRows || left <= 0 {
-		rows = append(rows[:min(len(rows), valueRows)], Muted.Render("… truncated"))
+		rows = append(rows[:min(len(rows), valueRows)], draw.Muted.Render("… truncated"))
 	}
 	return rows
 }
 
 // wrongLines draws a mistake, mostly a line of what was typed and, below its place, what is wrong.
 func wrongLines(text string, w int) (out []string) {
-	lines := SplitLines(text)
+	lines := draw.SplitLines(text)
 	for i := 0; i < len(lines); i++ {
-		l := Sanitize(lines[i][:min(len(lines[i]), mostShown)])
+		l := draw.Sanitize(lines[i][:min(len(lines[i]), mostShown)])
 		if i+1 == len(lines) {
-			out = append(out, Wrap(l, w)...)
+			out = append(out, draw.Wrap(l, w)...)
 			continue
 		}
-		below := Sanitize(lines[i+1])
+		below := draw.Sanitize(lines[i+1])
 		at := len(below) - len(strings.TrimLeft(below, " "))
 		if !strings.HasPrefix(below[at:], "^ ") {
-			out = append(out, Wrap(l, w)...)
+			out = append(out, draw.Wrap(l, w)...)
 			continue
 		}
 		i++
@@ -224,16 +225,16 @@ func wrongLines(text string, w int) (out []string) {
 func pointed(l string, at int, wrong string, w int) []string {
 	if at >= w {
 		from := at - w/2
-		l, at = "…"+DropLeft(l, from+1), w/2
+		l, at = "…"+draw.DropLeft(l, from+1), w/2
 	}
-	out := []string{Truncate(l, w)}
+	out := []string{draw.Truncate(l, w)}
 	room := w - at - len("^ ")
-	told := Indent(Wrap(wrong, room), Spaces(at)+"^ ")
-	if at > w/2 && Width(wrong) > room {
-		told = append([]string{Spaces(at) + "^"}, Indent(Wrap(wrong, w-2), "  ")...)
+	told := draw.Indent(draw.Wrap(wrong, room), draw.Spaces(at)+"^ ")
+	if at > w/2 && draw.Width(wrong) > room {
+		told = append([]string{draw.Spaces(at) + "^"}, draw.Indent(draw.Wrap(wrong, w-2), "  ")...)
 	}
 	for _, row := range told {
-		out = append(out, Warning.Render(row))
+		out = append(out, draw.Warning.Render(row))
 	}
 	return out
 }

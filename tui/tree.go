@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // tree draws a value, one element in a row where it does not fit in one as a whole.
@@ -40,9 +41,9 @@ func (s stem) row(last bool) (at string, under stem) {
 	case !s.inner:
 		return "", stem{inner: true}
 	case last:
-		return s.lines + Border.Render("└─ "), stem{s.lines + "   ", true}
+		return s.lines + draw.Border.Render("└─ "), stem{s.lines + "   ", true}
 	}
-	return s.lines + Border.Render("├─ "), stem{s.lines + Border.Render("│") + "  ", true}
+	return s.lines + draw.Border.Render("├─ "), stem{s.lines + draw.Border.Render("│") + "  ", true}
 }
 
 // element is a part of a collection: what stands before it, and itself.
@@ -69,7 +70,7 @@ func (e element) name(labels int) string {
 	if e.bare {
 		return e.called()
 	}
-	return Pad(e.called()+":", labels+1) + " "
+	return draw.Pad(e.called()+":", labels+1) + " "
 }
 
 // line is an element in one row.
@@ -96,7 +97,7 @@ func (e element) shown() string {
 // head is the row above those of an element's own elements.
 func (e element) head() string {
 	if r, ok := e.v.(*value.Record); ok {
-		return e.called() + ": " + Sanitize(r.TypeName())
+		return e.called() + ": " + draw.Sanitize(r.TypeName())
 	}
 	return e.called()
 }
@@ -151,7 +152,7 @@ func elements(v any) iter.Seq[element] {
 			}
 		case *value.Record:
 			for i, f := range v.Type().Fields {
-				if !yield(element{key: f, label: Sanitize(f), v: v.At(i), fixed: true}) {
+				if !yield(element{key: f, label: draw.Sanitize(f), v: v.At(i), fixed: true}) {
 					return
 				}
 			}
@@ -241,7 +242,7 @@ func (t *tree) root(v any) {
 	case t.write != nil && len(path) == 0:
 		t.written("", t.write)
 	case leaf(v):
-		t.row(false, Truncate(t.keys.show(v), t.w-Width(t.gutter)))
+		t.row(false, draw.Truncate(t.keys.show(v), t.w-draw.Width(t.gutter)))
 	default:
 		t.collection(v, path, t.write != nil, stem{})
 	}
@@ -251,7 +252,7 @@ func (t *tree) root(v any) {
 func (t *tree) row(lit bool, text string) {
 	gutter := t.gutter
 	if lit {
-		gutter = Current.Render(HereGlyph) + " "
+		gutter = draw.Current.Render(draw.HereGlyph) + " "
 		t.at = len(t.rows)
 	}
 	t.rows, t.paths = append(t.rows, gutter+text), append(t.paths, slices.Clone(t.path))
@@ -267,7 +268,7 @@ func (t *tree) collection(v any, path []any, lit bool, s stem) {
 	labels, on := 0, -1
 	for i, e := range es {
 		es[i].keys = t.keys
-		labels = max(labels, min(Width(e.label), mostLabel))
+		labels = max(labels, min(draw.Width(e.label), mostLabel))
 		if written(e) {
 			on = i
 		}
@@ -279,7 +280,7 @@ func (t *tree) collection(v any, path []any, lit bool, s stem) {
 	for i, e := range es {
 		if i == gap {
 			at, _ := s.row(false)
-			t.row(false, at+Muted.Render("… "+strconv.Itoa(length(v)-len(es))+" more"+t.howAll))
+			t.row(false, at+draw.Muted.Render("… "+strconv.Itoa(length(v)-len(es))+" more"+t.howAll))
 		}
 		at, under := s.row(i == len(es)-1)
 		t.element(e, path, i == on, at, under, labels)
@@ -320,7 +321,7 @@ func (t *tree) shown(v any, path []any, written func(element) bool) (es []elemen
 func (t *tree) element(e element, path []any, lit bool, at string, under stem, labels int) {
 	t.path = append(t.path, e.key)
 	defer func() { t.path = t.path[:len(t.path)-1] }()
-	room := t.w - Width(t.gutter)
+	room := t.w - draw.Width(t.gutter)
 	switch line := at + e.line(labels); {
 	case lit && len(path) == 1 && t.long(at+e.name(labels)):
 		t.changed(at+e.head(), under)
@@ -328,8 +329,8 @@ func (t *tree) element(e element, path []any, lit bool, at string, under stem, l
 		t.written(at+e.name(labels), t.write)
 	case e.bare:
 		t.row(false, line)
-	case !lit && (leaf(e.v) || hollow(e.v) || Width(line) <= room):
-		t.row(false, Truncate(line, room))
+	case !lit && (leaf(e.v) || hollow(e.v) || draw.Width(line) <= room):
+		t.row(false, draw.Truncate(line, room))
 	default:
 		t.row(false, at+e.head())
 		var rest []any
@@ -344,15 +345,15 @@ func (t *tree) element(e element, path []any, lit bool, at string, under stem, l
 func (t *tree) written(name string, e *journal.Entry) {
 	switch {
 	case e.Removed:
-		name += "removed, was " + WithStyle(Removed, t.keys.show(e.Old))
+		name += "removed, was " + draw.WithStyle(draw.Removed, t.keys.show(e.Old))
 	case e.Container == journal.InSet && e.Old != nil:
-		name += Muted.Render("  already present")
+		name += draw.Muted.Render("  already present")
 	case e.Container == journal.InSet:
-		name += Added.Render("  + new")
+		name += draw.Added.Render("  + new")
 	case e.Old == nil:
-		name += Muted.Render("nil "+ChangeGlyph+" ") + WithStyle(Added, t.keys.show(e.New))
+		name += draw.Muted.Render("nil "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Added, t.keys.show(e.New))
 	default:
-		name += t.keys.show(e.Old) + Muted.Render(" "+ChangeGlyph+" ") + WithStyle(Changed, t.keys.show(e.New))
+		name += t.keys.show(e.Old) + draw.Muted.Render(" "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Changed, t.keys.show(e.New))
 	}
 	t.row(true, name)
 }
@@ -360,7 +361,7 @@ func (t *tree) written(name string, e *journal.Entry) {
 // gone draws the row of what was removed and is in the collection no more.
 func (t *tree) gone(key any, at string) {
 	if t.write.Container == journal.InSet {
-		t.row(true, at+WithStyle(Removed, t.keys.key(key))+"  removed")
+		t.row(true, at+draw.WithStyle(draw.Removed, t.keys.key(key))+"  removed")
 		return
 	}
 	t.written(at+element{key: key, label: show(key), keys: t.keys}.name(0), t.write)

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -36,7 +37,7 @@ func TestTreeScreens(t *testing.T) {
 				d.sees("Press z to compare them as trees.").golden(name).press("z")
 				name += "-zoom"
 			}
-			d.sees(" " + DifferGlyph + " ").golden(name)
+			d.sees(" " + draw.DifferGlyph + " ").golden(name)
 		}
 	}
 }

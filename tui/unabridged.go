@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // wholeValue draws a value behind a name with nothing cut: in one row where it fits, else one element in a row.
@@ -20,7 +21,7 @@ type wholeTree struct {
 
 // draw draws a value behind what stands before it; under stands before the rows below.
 func (t *wholeTree) draw(name, under string, v any) {
-	if text := show(v); Width(name+text) <= t.w {
+	if text := show(v); draw.Width(name+text) <= t.w {
 		t.rows = append(t.rows, name+text)
 		return
 	}
@@ -29,12 +30,12 @@ func (t *wholeTree) draw(name, under string, v any) {
 		return
 	}
 	if r, ok := v.(*value.Record); ok {
-		name += Sanitize(r.TypeName())
+		name += draw.Sanitize(r.TypeName())
 	}
 	if strings.TrimSpace(name) != "" {
 		t.long(name, under, "")
 	}
-	if Width(under) > t.w/2 {
+	if draw.Width(under) > t.w/2 {
 		under = "  " // so deep that nothing else had room
 	}
 	for e := range elements(v) {
@@ -42,17 +43,17 @@ func (t *wholeTree) draw(name, under string, v any) {
 			t.draw(under, under+"  ", e.key)
 			continue
 		}
-		t.draw(under+Muted.Render(e.label+": "), under+"  ", e.v)
+		t.draw(under+draw.Muted.Render(e.label+": "), under+"  ", e.v)
 	}
 }
 
 // long breaks a text that has no room in one row.
 func (t *wholeTree) long(name, under, text string) {
-	lines := Wrap(name+Sanitize(text), t.w)
+	lines := draw.Wrap(name+draw.Sanitize(text), t.w)
 	t.rows = append(t.rows, lines[0])
 	if len(lines) > 1 {
 		rest := strings.Join(lines[1:], "")
-		for _, l := range Wrap(rest, t.w-Width(under)) {
+		for _, l := range draw.Wrap(rest, t.w-draw.Width(under)) {
 			t.rows = append(t.rows, under+l)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // held is what the variables of an event hold right now, and on which lines of the program it used them. An event that
@@ -133,13 +134,13 @@ func (h *held) beside(line, w int, keys *keyColors) string {
 		if !ok {
 			continue
 		}
-		next := n + " = " + Truncate(keys.named(n, v), mostHeld)
+		next := n + " = " + draw.Truncate(keys.named(n, v), mostHeld)
 		if s != "" {
 			next = ", " + next
 		}
-		if Width(s+next) > w {
+		if draw.Width(s+next) > w {
 			if s != "" {
-				s = Truncate(s+", …", w)
+				s = draw.Truncate(s+", …", w)
 			}
 			break
 		}
@@ -148,5 +149,5 @@ func (h *held) beside(line, w int, keys *keyColors) string {
 	if s == "" {
 		return ""
 	}
-	return WithStyle(Muted, s)
+	return draw.WithStyle(draw.Muted, s)
 }

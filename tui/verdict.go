@@ -9,11 +9,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
 // verdictView shows the checks of a verdict. One of them is selected.
 type verdictView struct {
-	Scroll
+	draw.Scroll
 	cursor int
 	// compared are the comparisons that were drawn, as every frame needs them.
 	compared map[comparison]compared
@@ -79,9 +80,9 @@ func (v *verdictView) Render(w, h int, a *attempt, goOn string) []string {
 func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, from, to int) {
 	switch {
 	case a == nil || a.status() == "" && !a.grading:
-		return Wrap("Not graded yet. Save the file, or press c.", w), 0, 0
+		return draw.Wrap("Not graded yet. Save the file, or press c.", w), 0, 0
 	case a.status() == "":
-		return []string{Muted.Render(a.working())}, 0, 0
+		return []string{draw.Muted.Render(a.working())}, 0, 0
 	}
 	if lines = headline(a, w, goOn); len(lines) > 0 {
 		lines = append(lines, "")
@@ -90,7 +91,7 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 	for i, c := range a.checks() {
 		mark := "  "
 		if i == v.cursor {
-			from, mark = len(lines), Current.Render(HereGlyph)+" "
+			from, mark = len(lines), draw.Current.Render(draw.HereGlyph)+" "
 		}
 		lines = append(lines, v.checkLines(c, mark, w, a, &hinted)...)
 		if i == v.cursor {
@@ -105,17 +106,17 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 func headline(a *attempt, w int, goOn string) []string {
 	var out []string
 	if a.grading {
-		out = append(out, Wrap(Muted.Render(patience(a)), w)...)
+		out = append(out, draw.Wrap(draw.Muted.Render(patience(a)), w)...)
 	}
 	if say := outcome(a, goOn); say != "" {
-		out = append(out, Wrap(say, w)...)
+		out = append(out, draw.Wrap(say, w)...)
 	}
 	return out
 }
 
 // patience says that what is shown is an older verdict.
 func patience(a *attempt) string {
-	s := BusyGlyph + " Grading your latest save. The previous verdict is shown below."
+	s := draw.BusyGlyph + " Grading your latest save. The previous verdict is shown below."
 	if a.seconds > 1 {
 		s += " The time limit is " + exercises.DefaultTimeout.String() + "."
 	}
@@ -128,7 +129,7 @@ func outcome(a *attempt, goOn string) string {
 	case errors.Is(a.unread, fs.ErrNotExist):
 		return "The file is missing. Save it again, or press R to restore the start file."
 	case a.unread != nil:
-		return "Could not read the file: " + Sanitize(a.unread.Error())
+		return "Could not read the file: " + draw.Sanitize(a.unread.Error())
 	case a.untouched:
 		return "This is the verdict for the unmodified start file."
 	case a.status() == grade.Passed:
@@ -136,9 +137,9 @@ func outcome(a *attempt, goOn string) string {
 	case a.status() == grade.CouldNotJudge:
 		say := "Your file could not be graded. This is not your fault and does not count against you.\n"
 		if a.err != nil {
-			return say + Sanitize(a.err.Error())
+			return say + draw.Sanitize(a.err.Error())
 		}
-		return say + Sanitize(a.verdict.Reason)
+		return say + draw.Sanitize(a.verdict.Reason)
 	case len(bytes.TrimSpace(a.done)) == 0:
 		return "The file is empty. Press R to restore the start file."
 	case a.broken():
@@ -151,12 +152,12 @@ func outcome(a *attempt, goOn string) string {
 // what came, and what that means. hinted is whether it was said that zooming draws trees.
 func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinted *bool) []string {
 	sg := statusSign(c.Status)
-	head := mark + sg.style.Render(sg.glyph+" "+Fit(sg.word, len("not yet"))) + "  "
-	name := Sanitize(c.Name)
+	head := mark + sg.style.Render(sg.glyph+" "+draw.Fit(sg.word, len("not yet"))) + "  "
+	name := draw.Sanitize(c.Name)
 	if c.times > 1 {
-		name += Muted.Render(" ×" + strconv.Itoa(c.times))
+		name += draw.Muted.Render(" ×" + strconv.Itoa(c.times))
 	}
-	lines := Indent(Wrap(name, w-Width(head)), head)
+	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
 	if c.Status == grade.Passed {
 		return lines
 	}
@@ -167,14 +168,14 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 	}
 	if shown.cramped && !*hinted {
 		*hinted = true
-		say := Muted.Render("Press ") + Key.Render("z") + Muted.Render(" to compare them as trees.")
-		lines = append(lines, Indent(Wrap(say, w-len(lead)), lead)...)
+		say := draw.Muted.Render("Press ") + draw.Key.Render("z") + draw.Muted.Render(" to compare them as trees.")
+		lines = append(lines, draw.Indent(draw.Wrap(say, w-len(lead)), lead)...)
 	}
 	switch {
 	case c.again:
-		lines = append(lines, lead+Muted.Render("Same cause as above."))
+		lines = append(lines, lead+draw.Muted.Render("Same cause as above."))
 	case c.Finding != "":
-		lines = append(lines, Indent(Wrap(Sanitize(c.Finding), w-len(lead)), lead)...)
+		lines = append(lines, draw.Indent(draw.Wrap(draw.Sanitize(c.Finding), w-len(lead)), lead)...)
 	}
 	if !c.again {
 		for _, l := range whereFrom(c, a, w-len(lead)) {
@@ -188,15 +189,15 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 func whereFrom(c checks, a *attempt, w int) []string {
 	var out []string
 	if c.At != "" {
-		at := Code.Render(c.At)
+		at := draw.Code.Render(c.At)
 		if s := a.source.at(c.At); s != "" {
 			at += "  " + s
 		}
-		out = append(out, Truncate(at, w))
+		out = append(out, draw.Truncate(at, w))
 	}
 	if e := a.story().entry(a.event(c)); e != nil {
-		at := Muted.Render(wroteBy(e)) + "  " + Key.Render("enter") + Muted.Render(" to jump")
-		out = append(out, Wrap(at, w)...)
+		at := draw.Muted.Render(wroteBy(e)) + "  " + draw.Key.Render("enter") + draw.Muted.Render(" to jump")
+		out = append(out, draw.Wrap(at, w)...)
 	}
 	return out
 }

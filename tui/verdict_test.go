@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -140,13 +141,13 @@ func TestMoreAboveAndBelow(t *testing.T) {
 		r := []rune(strings.Split(h.text(), "\n")[line])
 		return string(r[len(r)-1])
 	}
-	if at(3) != " " || at(19) != BelowGlyph {
+	if at(3) != " " || at(19) != draw.BelowGlyph {
 		t.Errorf("at the top: %q, %q", at(3), at(19))
 	}
-	if h.press("j"); at(3) != AboveGlyph || at(19) != BelowGlyph {
+	if h.press("j"); at(3) != draw.AboveGlyph || at(19) != draw.BelowGlyph {
 		t.Errorf("in the middle: %q, %q", at(3), at(19))
 	}
-	if h.press("G"); at(3) != AboveGlyph || at(19) != " " {
+	if h.press("G"); at(3) != draw.AboveGlyph || at(19) != " " {
 		t.Errorf("at the end: %q, %q", at(3), at(19))
 	}
 }

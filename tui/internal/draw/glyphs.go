@@ -1,4 +1,4 @@
-package tui
+package draw
 
 // Glyphs that have the same meaning in every pane. The help screen lists them in a legend.
 const (
