@@ -105,5 +105,5 @@ func (t *travel) wayLine(w int) string {
 	if n == 0 {
 		return draw.Border.Render(draw.Rule(w))
 	}
-	return draw.Muted.Render(draw.RepeatText("━", n-1)) + draw.Current.Render("━") + draw.Border.Render(draw.Rule(w-n))
+	return draw.Muted.Render(draw.Repeat("━", n-1)) + draw.Current.Render("━") + draw.Border.Render(draw.Rule(w-n))
 }

@@ -41,7 +41,7 @@ func (c *course) textOf(n int) string {
 	if c.texts == nil {
 		c.texts = make([]string, len(c.items))
 		for i, it := range c.items {
-			c.texts[i] = asRead(untitled(it.text()))
+			c.texts[i] = PlainText(StripTitle(it.text()))
 		}
 	}
 	return c.texts[n]

@@ -30,14 +30,14 @@ func courseTexts(f func(name, text string)) {
 // screen of 80 cells.
 func TestCourseTexts(t *testing.T) {
 	courseTexts(func(name, text string) {
-		m := markdown{}
+		m := Renderer{}
 		lines := m.Render(text, 78)
 		shown := tuitest.PlainLines(lines)
-		for _, p := range takeApart(text) {
-			if !p.fenced {
+		for _, p := range Split(text) {
+			if !p.Fenced {
 				continue
 			}
-			for _, l := range strings.Split(draw.Sanitize(p.text), "\n") {
+			for _, l := range strings.Split(draw.Sanitize(p.Text), "\n") {
 				if !strings.Contains(shown, strings.TrimRight("  "+l, " ")) {
 					t.Errorf("%s: %q is not shown", name, l)
 				}
@@ -56,8 +56,8 @@ func TestLessonPages(t *testing.T) {
 	const h = 19
 	for _, ch := range lessons.All() {
 		for _, l := range ch.Lessons {
-			m := markdown{}
-			lines := m.Render(untitled(l.Text), 78)
+			m := Renderer{}
+			lines := m.Render(StripTitle(l.Text), 78)
 			for top := 0; top+h < len(lines); {
 				next := nextPage(lines, top, h)
 				if next <= top || next > top+h+2 {
@@ -81,7 +81,7 @@ func TestLessonPages(t *testing.T) {
 // A heading that would be the last line of a page begins the next one.
 func TestPagesKeepHeadings(t *testing.T) {
 	lines := strings.Split("a b c d e f g h", " ")
-	lines = append(lines, "", " "+headingStyle+"Heading", "", "text", "more")
+	lines = append(lines, "", " "+HeadingPrefix+"Heading", "", "text", "more")
 	if next := nextPage(lines, 0, 11); next != 9 {
 		t.Errorf("the next page begins with line %d", next)
 	}

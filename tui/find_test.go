@@ -97,13 +97,13 @@ func TestAsRead(t *testing.T) {
 		"| a | `*b` |\n|---|---|\n| 1 | 2 |":                      "a *b 1 2",
 		"```text\n┌──┐\n│ a │─▶ b\n└──┘\n```\n> quoted":           "a ▶ b quoted",
 	} {
-		if got := asRead(text); got != want {
+		if got := PlainText(text); got != want {
 			t.Errorf("%q is read as %q, want %q", text, got, want)
 		}
 	}
 	for i, it := range newHarness(t, 80, 24).course.items {
 		for _, mark := range []string{"```", "## ", "──"} {
-			if read := asRead(it.text()); strings.Contains(read, mark) {
+			if read := PlainText(it.text()); strings.Contains(read, mark) {
 				t.Errorf("%s (%d): %q is left of the marks", it.id(), i, mark)
 			}
 		}
@@ -129,9 +129,9 @@ func TestFindInLesson(t *testing.T) {
 	h := newHarness(t, 80, 24).press("enter")
 	title := h.lesson.lesson.Title
 	h.press("/").typed("depot").has("find: depot▏", "found").press("enter").has("“depot”: 1 of ", "n next match")
-	n := len(h.lesson.words.all)
+	n := len(h.lesson.words.Matches)
 	h.press("n").has("“depot”: 2 of ").press("N", "N").has("“depot”: " + strconv.Itoa(n) + " of " + strconv.Itoa(n))
-	if at := h.lesson.words.line(); at < h.lesson.Top || at >= h.lesson.Top+h.pageBody().h {
+	if at := h.lesson.words.Line(); at < h.lesson.Top || at >= h.lesson.Top+h.pageBody().h {
 		t.Errorf("line %d is not in view from %d", at, h.lesson.Top)
 	}
 	h.press("esc").has("n skip ahead").press("n")

@@ -41,8 +41,8 @@ func (m *model) openItem(i int) tea.Cmd {
 		m.screen, m.bench = lessonScreen, nil
 		m.lesson = lessonView{md: m.lesson.md, item: i, lesson: it.lesson, list: found}
 		m.lesson.look(found, m.pageBody())
-		if len(m.lesson.words.all) == 0 {
-			m.lesson.words = markedWords{} // it is in the title
+		if len(m.lesson.words.Matches) == 0 {
+			m.lesson.words = Search{} // it is in the title
 		}
 		return m.keepPlace(i)
 	}
@@ -57,7 +57,7 @@ func (m *model) showBench(i int) {
 	m.bench = newBench(e.Title, panesWith(m.hasCluster || isOnCluster(e)))
 	m.bench.deploys = isOnCluster(e)
 	m.bench.exercise, m.bench.item, m.bench.file = e, i, m.shop.f.File(e)
-	m.bench.task.md.setMarks(m.set.plainCode)
+	m.bench.task.md.SetBackticks(m.set.plainCode)
 	if a := m.attempt(e); a.status() != "" {
 		m.bench.take(a)
 	}
@@ -159,7 +159,7 @@ func (m *model) dropFilter() {
 		return
 	}
 	if m.screen == lessonScreen {
-		m.lesson.words = markedWords{}
+		m.lesson.words = Search{}
 		return
 	}
 	if m.bench != nil {
@@ -170,11 +170,11 @@ func (m *model) dropFilter() {
 // findInAll looks for a word in all lessons and exercises; without one it is typed there. Dropping it leads back to the
 // lesson.
 func (m *model) findInAll() {
-	word := m.lesson.words.word
+	word := m.lesson.words.Word
 	at := m.lesson.item
 	m.lesson.list = ""
 	from := m.lesson
-	from.words = markedWords{}
+	from.words = Search{}
 	m.goHome()
 	m.home.begun = &from
 	if word == "" {
@@ -371,7 +371,7 @@ func (m *model) nextHint() tea.Cmd {
 		if m.bench == nil || m.bench.exercise != e {
 			return nil
 		}
-		m.lay(hintsOverlay(e, n, &markdown{marks: m.set.plainCode}))
+		m.lay(hintsOverlay(e, n, &Renderer{Backticks: m.set.plainCode}))
 		m.over.Scroll.Top = far // the latest hint is the last
 		return nil
 	})

@@ -34,7 +34,7 @@ func (b termBranch) Label() string { return draw.Title.Render(b.Word) }
 // Summary implements valueview.Summarizer.
 func (b termBranch) Summary() string {
 	said, _, _ := strings.Cut(b.sentence(), "\n```") // code and pictures need their lines
-	return draw.Muted.Render(" · " + asRead(said))
+	return draw.Muted.Render(" · " + PlainText(said))
 }
 
 // sentence is where the word is explained: what follows is read with it.
@@ -54,7 +54,7 @@ func (b lessonBranch) Label() string {
 
 // glossary has the terms of the screen, and below them all others by the alphabet.
 func (m *model) glossary(here []lessons.Term) *outline {
-	md := &markdown{marks: m.set.plainCode}
+	md := &Renderer{Backticks: m.set.plainCode}
 	branchOf := func(t lessons.Term) branch {
 		return branch{key: termBranch{t}, v: group(func() []branch {
 			out := []branch{{v: lines(func(w int) []string { return md.Render(t.Text, w) })}}

@@ -17,7 +17,7 @@ type homeView struct {
 	filter string
 	hits   map[int]draw.Match // where the filter is in the texts of items
 	begun  *lessonView        // where the search was begun, nil for the chapters
-	md     markdown           // of the preview
+	md     Renderer           // of the preview
 }
 
 // homeRow is a chapter, or an item of one.

@@ -26,7 +26,7 @@ func notesOverlay(notes []string) *overlay {
 }
 
 // hintsOverlay shows the first n hints, the latest last.
-func hintsOverlay(e *exercises.Exercise, n int, md *markdown) *overlay {
+func hintsOverlay(e *exercises.Exercise, n int, md *Renderer) *overlay {
 	o := &overlay{kind: onHints, title: fmt.Sprintf("Hint %d of %d", n, len(e.Hints))}
 	o.text = func(w int) []string {
 		var out []string

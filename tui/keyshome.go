@@ -127,7 +127,7 @@ func lessonKeys() []*action {
 			id: "lesson.find", keys: []string{"/"}, in: onLesson | onMarked, short: "find", rank: 5,
 			long: "search this lesson",
 			do: func(m *model) tea.Cmd {
-				m.filter = draw.NewInput(m.lesson.words.word)
+				m.filter = draw.NewInput(m.lesson.words.Word)
 				return nil
 			},
 		},

@@ -10,12 +10,12 @@ import (
 // lessonView shows the text of a lesson.
 type lessonView struct {
 	draw.Scroll
-	md     markdown
+	md     Renderer
 	item   int
 	lesson *lessons.Lesson
 	from   *int   // the exercise that it was opened from, nil for none
 	list   string // what was looked for in the chapters, where it was opened
-	words  markedWords
+	words  Search
 
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
@@ -24,15 +24,15 @@ type lessonView struct {
 }
 
 // lines are the text, for w cells. The title is at the head of the screen.
-func (v *lessonView) lines(w int) []string { return v.md.Render(untitled(v.lesson.Text), w) }
+func (v *lessonView) lines(w int) []string { return v.md.Render(StripTitle(v.lesson.Text), w) }
 
 // Render draws the text.
 func (v *lessonView) Render(w, h int) []string {
 	lines := v.lines(w)
 	v.total, v.h = len(lines), h
-	if v.words.find(lines, w); len(v.words.all) > 0 {
+	if v.words.Find(lines, w); len(v.words.Matches) > 0 {
 		v.Clamp(max(v.total, v.Top+h), h)
-		lines = v.words.mark(lines, v.Top, v.Top+h)
+		lines = v.words.Highlight(lines, v.Top, v.Top+h)
 	}
 	if v.paged && v.Top < len(lines) {
 		lines = append(lines[:len(lines):len(lines)], make([]string, max(0, v.Top+h-len(lines)))...)
@@ -43,24 +43,24 @@ func (v *lessonView) Render(w, h int) []string {
 // look marks a word, and goes to where it is next.
 func (v *lessonView) look(word string, r rect) {
 	word = strings.TrimSpace(word)
-	if word == v.words.word {
+	if word == v.words.Word {
 		return
 	}
-	v.words = markedWords{word: word}
-	v.words.find(v.lines(r.w), r.w)
-	v.words.from(v.Top)
+	v.words = Search{Word: word}
+	v.words.Find(v.lines(r.w), r.w)
+	v.words.SelectFrom(v.Top)
 	v.showWord(r)
 }
 
 // nextWord goes d places on.
 func (v *lessonView) nextWord(d int, r rect) {
-	v.words.by(d)
+	v.words.Move(d)
 	v.showWord(r)
 }
 
 // showWord scrolls to the place that one is at, when the page does not show it.
 func (v *lessonView) showWord(r rect) {
-	if at := v.words.line(); at >= 0 && (at < v.Top || at >= v.Top+r.h) {
+	if at := v.words.Line(); at >= 0 && (at < v.Top || at >= v.Top+r.h) {
 		v.Top, v.paged = max(0, at-2), true
 	}
 }
@@ -110,7 +110,7 @@ func nextPage(lines []string, top, h int) int {
 }
 
 // heading reports whether a rendered line is a heading inside of a text: those are bold from the beginning.
-func heading(l string) bool { return strings.HasPrefix(strings.TrimLeft(l, " "), headingStyle) }
+func heading(l string) bool { return strings.HasPrefix(strings.TrimLeft(l, " "), HeadingPrefix) }
 
 // widest is how far the text can be scrolled sideways.
 func (v *lessonView) widest(w int) int {

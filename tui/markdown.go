@@ -6,14 +6,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// markdown renders texts; paragraphs, headings, tables and what is inside of them are prose.
-// Two things are taken out before: what is between fences, where pictures keep their lines as they are, also where
-// those are wider than the screen, and code breaks between its words; and lists are indented as a whole.
-type markdown struct {
-	// marks says that code in text keeps its backticks, because there is no colour to tell it.
-	marks bool
-	// wide says that lines may be longer than prose should be, for tables.
-	wide bool
+// Renderer renders Markdown as styled lines and caches the results. The zero value is ready to use. A Renderer is not
+// safe for concurrent use.
+type Renderer struct {
+	// Backticks keeps the backticks around inline code, for terminals without colour. After the first Render, change it
+	// only with SetBackticks.
+	Backticks bool
+	// Wide allows lines longer than draw.ProseWidth, for tables.
+	Wide bool
 	// asWritten leaves lines of code as they are, also where they are wider than the text.
 	asWritten bool
 
@@ -25,10 +25,10 @@ type rendered struct {
 	width int
 }
 
-// Render returns the lines of a text, for w cells.
-func (m *markdown) Render(text string, w int) []string {
+// Render returns the lines of a text for a width of w cells. The caller must not modify the result.
+func (m *Renderer) Render(text string, w int) []string {
 	key := rendered{text, max(10, w)}
-	if !m.wide {
+	if !m.Wide {
 		key.width = max(10, min(w, draw.ProseWidth))
 	}
 	lines, ok := m.cache[key]
@@ -42,58 +42,58 @@ func (m *markdown) Render(text string, w int) []string {
 	return lines
 }
 
-// setMarks says whether there are colours to tell code from text.
-func (m *markdown) setMarks(on bool) {
-	if m.marks != on {
-		*m = markdown{marks: on, wide: m.wide, asWritten: m.asWritten}
+// SetBackticks sets Backticks, and clears the cache if the value changes.
+func (m *Renderer) SetBackticks(on bool) {
+	if m.Backticks != on {
+		*m = Renderer{Backticks: on, Wide: m.Wide, asWritten: m.asWritten}
 	}
 }
 
-// untitled is a text without its title, for where that is at the head of the screen.
-func untitled(text string) string {
+// StripTitle removes the first line of a text if it is a top-level heading.
+func StripTitle(text string) string {
 	if first, rest, _ := strings.Cut(text, "\n"); strings.HasPrefix(first, "# ") {
 		return strings.TrimSpace(rest)
 	}
 	return text
 }
 
-func (m *markdown) lines(text string, w int) []string {
+func (m *Renderer) lines(text string, w int) []string {
 	var out []string
-	for _, p := range takeApart(text) {
+	for _, p := range Split(text) {
 		switch {
-		case p.fenced:
+		case p.Fenced:
 			if !m.asWritten {
-				p.text = draw.WrapCode(p.text, w-2, p.lang == "go")
+				p.Text = draw.WrapCode(p.Text, w-2, p.Lang == "go")
 			}
 			out = append(out, fenced(p)...)
-		case p.marker != "":
-			item := trimBlank(m.lines(p.text, max(10, w-len(p.marker)-1)))
-			out = append(out, draw.Indent(item, p.marker+" ")...)
-			if p.tight {
+		case p.Marker != "":
+			item := trimBlank(m.lines(p.Text, max(10, w-len(p.Marker)-1)))
+			out = append(out, draw.Indent(item, p.Marker+" ")...)
+			if p.Tight {
 				continue
 			}
 		default:
-			out = append(out, m.paragraphs(p.text, w)...)
+			out = append(out, m.paragraphs(p.Text, w)...)
 		}
 		out = append(out, "")
 	}
 	return out
 }
 
-func (m *markdown) paragraphs(text string, w int) []string {
-	lines := trimBlank((&prose{src: []byte(text), marks: m.marks}).Render(w))
+func (m *Renderer) paragraphs(text string, w int) []string {
+	lines := trimBlank((&prose{src: []byte(text), marks: m.Backticks}).Render(w))
 	for i, l := range lines {
 		lines[i] = draw.TrimRight(l)
 	}
 	return lines
 }
 
-func fenced(p part) []string {
+func fenced(p Block) []string {
 	var lines []string
-	if p.lang == "go" {
-		lines = draw.HighlightGo(p.text)
+	if p.Lang == "go" {
+		lines = draw.HighlightGo(p.Text)
 	} else {
-		lines = strings.Split(draw.BoxDrawing.ReplaceAllStringFunc(draw.Sanitize(p.text), func(s string) string {
+		lines = strings.Split(draw.BoxDrawing.ReplaceAllStringFunc(draw.Sanitize(p.Text), func(s string) string {
 			return draw.Muted.Render(s)
 		}), "\n")
 	}
@@ -113,5 +113,5 @@ func trimBlank(lines []string) []string {
 	return lines
 }
 
-// headingStyle is what a heading begins with when it is rendered.
-const headingStyle = "\x1b[1m"
+// HeadingPrefix is the escape sequence with which a rendered heading begins, unless it is top-level.
+const HeadingPrefix = "\x1b[1m"

@@ -15,7 +15,7 @@ func TestMarkdown(t *testing.T) {
 	text := "# Title\n\nSome *text* with `code` in it, long enough to be wrapped here.\n\n" +
 		"- an item that is long enough to be wrapped\n- another\n\n2. second\n\n   more of it\n\n" +
 		"The answer is\n42. No list, as it is\n\n```text\n ┌" + strings.Repeat("─", 60) + "┐\n```\n\nend"
-	m := markdown{marks: true}
+	m := Renderer{Backticks: true}
 	got := tuitest.PlainLines(m.Render(text, 30))
 	want := `Title
 
@@ -47,7 +47,7 @@ func TestProse(t *testing.T) {
 	text := "# A `*k1` of *some* **size**\n\n\\*no star\\* &lt;b&gt; and <b>tag</b>, 3 < 4, [the page](https://x.org/a)\n\n" +
 		"> a quote that is long enough to be wrapped\n>\n> 3. third\n> 4. fourth\n\n" +
 		"| here | there |\n|---|---|\n| `a \\| b` | long enough to be wrapped |\n\n    <i> code\n"
-	m := markdown{marks: true}
+	m := Renderer{Backticks: true}
 	got := tuitest.PlainLines(m.Render(text, 30))
 	want := `A ` + "`*k1`" + ` of some size
 
@@ -89,7 +89,7 @@ func TestWrapKeepsWords(t *testing.T) {
 				t.Errorf("%q in %d cells: %s, want %s", s, c.w, got, c.want)
 			}
 		}
-		m := markdown{}
+		m := Renderer{}
 		if got := ansi.Strip(strings.Join(m.Render("`"+c.text+"`", max(10, c.w)), "|")); c.w > 10 && got != c.want {
 			t.Errorf("as Markdown: %s, want %s", got, c.want)
 		}
@@ -97,7 +97,7 @@ func TestWrapKeepsWords(t *testing.T) {
 }
 
 func TestUnicodeSpacesAreShown(t *testing.T) {
-	m := markdown{marks: true}
+	m := Renderer{Backticks: true}
 	got := tuitest.PlainLines(m.Render("a\u00a0b&nbsp;c\u202fd&thinsp;e `f\u00a0g`\n\n```go\nh\u00a0i\n```", 40))
 	if want := "a b c d e `f g`\n\n  h i"; got != want {
 		t.Errorf("got %q, want %q", got, want)

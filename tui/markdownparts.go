@@ -7,19 +7,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// part is a piece of a Markdown text: what was between fences, an item of a list, or the rest.
-type part struct {
-	text   string
-	fenced bool
-	lang   string // of the fence
-	marker string // of the item: "•" or "2."
-	tight  bool   // the next item follows without an empty line
+// Block is a top-level piece of a Markdown text: a fenced block, a list item, or the text between these.
+type Block struct {
+	// Text is the content, without the fences or the item's marker.
+	Text string
+	// Fenced reports whether the block is a fenced block.
+	Fenced bool
+	// Lang is the language named after the opening fence.
+	Lang string
+	// Marker is "•" or a number such as "2." for a list item, and otherwise "".
+	Marker string
+	// Tight reports whether the next list item follows without an empty line.
+	Tight bool
 }
 
 var itemStart = regexp.MustCompile(`^([-*+]|\d+\.) +`)
 
-// takeApart takes a Markdown text apart.
-func takeApart(text string) []part {
+// Split divides a Markdown text into blocks.
+func Split(text string) []Block {
 	t := taking{lines: strings.Split(text, "\n")}
 	for t.at < len(t.lines) {
 		l := t.lines[t.at]
@@ -44,7 +49,7 @@ type taking struct {
 	lines []string
 	at    int
 	rest  []string // lines that are nothing else
-	parts []part
+	parts []Block
 }
 
 // beginsItem reports whether a line begins an item of a list. In the middle of a paragraph a number
@@ -57,7 +62,7 @@ func (t *taking) beginsItem(l string) bool {
 
 func (t *taking) flush() {
 	if s := strings.Join(t.rest, "\n"); strings.TrimSpace(s) != "" {
-		t.parts = append(t.parts, part{text: s})
+		t.parts = append(t.parts, Block{Text: s})
 	}
 	t.rest = nil
 }
@@ -67,7 +72,7 @@ func (t *taking) fence(lang string) {
 	from := t.at + 1
 	for t.at++; t.at < len(t.lines) && strings.TrimSpace(t.lines[t.at]) != "```"; t.at++ {
 	}
-	t.parts = append(t.parts, part{fenced: true, lang: lang, text: strings.Join(t.lines[from:t.at], "\n")})
+	t.parts = append(t.parts, Block{Fenced: true, Lang: lang, Text: strings.Join(t.lines[from:t.at], "\n")})
 	t.at++
 }
 
@@ -102,7 +107,7 @@ func (t *taking) endItem(start string, body []string, tight bool) {
 	if !strings.HasSuffix(marker, ".") {
 		marker = "•"
 	}
-	t.parts = append(t.parts, part{text: strings.Join(body, "\n"), marker: marker, tight: tight})
+	t.parts = append(t.parts, Block{Text: strings.Join(body, "\n"), Marker: marker, Tight: tight})
 }
 
 // dedent takes at most as much space from the beginning of a line as lead is long.

@@ -11,27 +11,29 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// markedWords is a word that is looked for in a text, with its places there.
-type markedWords struct {
-	word string
+// Search finds and highlights a phrase in rendered lines, and tracks the current match.
+type Search struct {
+	// Word is the phrase to find. Case is ignored.
+	Word string
 	at   int // which place one is at
-	all  []markedPlace
+	// Matches holds the results of the last Find.
+	Matches []Occurrence
 
 	w int // that the places are for
 }
 
-// markedPlace is where the word is: on one line, or on several where it breaks.
-type markedPlace []stretch
+// Occurrence is one match. It has several parts if it spans a line break.
+type Occurrence []stretch
 
 // stretch is a part of a line, in cells.
 type stretch struct{ line, from, to int }
 
-// find finds the word in lines, also where it goes on in the next one.
-func (m *markedWords) find(lines []string, w int) {
-	if m.w == w || m.word == "" {
+// Find searches lines that were rendered for width w. It does nothing if the last search had the same width.
+func (m *Search) Find(lines []string, w int) {
+	if m.w == w || m.Word == "" {
 		return
 	}
-	m.w, m.all = w, nil
+	m.w, m.Matches = w, nil
 	var flat strings.Builder
 	texts, starts := make([]string, len(lines)), make([]int, len(lines))
 	for i, l := range lines {
@@ -39,24 +41,24 @@ func (m *markedWords) find(lines []string, w int) {
 		texts[i], starts[i] = l, flat.Len()
 		flat.WriteString(strings.TrimSpace(l) + " ")
 	}
-	text, word := strings.ToLower(flat.String()), strings.ToLower(m.word)
+	text, word := strings.ToLower(flat.String()), strings.ToLower(m.Word)
 	if len(text) != flat.Len() {
-		text, word = flat.String(), m.word // small letters of some languages are longer
+		text, word = flat.String(), m.Word // small letters of some languages are longer
 	}
 	for at := 0; ; {
 		i := strings.Index(text[at:], word)
 		if i < 0 {
 			break
 		}
-		m.all = append(m.all, placesOf(texts, starts, at+i, at+i+len(word)))
+		m.Matches = append(m.Matches, placesOf(texts, starts, at+i, at+i+len(word)))
 		at += i + len(word)
 	}
-	m.at = max(0, min(m.at, len(m.all)-1))
+	m.at = max(0, min(m.at, len(m.Matches)-1))
 }
 
 // placesOf finds what was between two bytes when all texts were one; starts is where each began.
-func placesOf(texts []string, starts []int, from, to int) markedPlace {
-	var out markedPlace
+func placesOf(texts []string, starts []int, from, to int) Occurrence {
+	var out Occurrence
 	i, found := slices.BinarySearch(starts, from)
 	if !found {
 		i--
@@ -75,18 +77,18 @@ func placesOf(texts []string, starts []int, from, to int) markedPlace {
 	return out
 }
 
-// line is the line of the place that one is at, -1 without any.
-func (m *markedWords) line() int {
-	if m.at < len(m.all) && len(m.all[m.at]) > 0 {
-		return m.all[m.at][0].line
+// Line returns the line on which the current match begins, or -1 if there is none.
+func (m *Search) Line() int {
+	if m.at < len(m.Matches) && len(m.Matches[m.at]) > 0 {
+		return m.Matches[m.at][0].line
 	}
 	return -1
 }
 
-// from goes to the first place on a line or behind it.
-func (m *markedWords) from(line int) {
+// SelectFrom selects the first match on or after a line, or the first match of all if there is none.
+func (m *Search) SelectFrom(line int) {
 	m.at = 0
-	for i, p := range m.all {
+	for i, p := range m.Matches {
 		if len(p) > 0 && p[0].line >= line {
 			m.at = i
 			return
@@ -94,17 +96,17 @@ func (m *markedWords) from(line int) {
 	}
 }
 
-// by goes d places on, and from the last to the first.
-func (m *markedWords) by(d int) {
-	if n := len(m.all); n > 0 {
+// Move selects the next match if d is 1, or the previous one if d is -1, wrapping around at the ends.
+func (m *Search) Move(d int) {
+	if n := len(m.Matches); n > 0 {
 		m.at = (m.at + d + n) % n
 	}
 }
 
-// mark marks the places on the lines from top to end.
-func (m *markedWords) mark(lines []string, top, end int) []string {
+// Highlight returns a copy of lines in which the matches in lines[top:end] are highlighted.
+func (m *Search) Highlight(lines []string, top, end int) []string {
 	out := slices.Clone(lines)
-	for i, p := range m.all {
+	for i, p := range m.Matches {
 		style := draw.Matched
 		if i == m.at {
 			style = draw.Matched.Bold(true).Reverse(true)
@@ -123,13 +125,13 @@ func restyled(l string, from, to int, s lipgloss.Style) string {
 	return ansi.Truncate(l, from, "") + "\x1b[m" + s.Render(ansi.Strip(ansi.Cut(l, from, to))) + draw.DropLeft(l, to)
 }
 
-// say tells which place this is.
-func (m *markedWords) say() string {
-	if len(m.all) == 0 {
-		return "No matches for “" + m.word + "”. Press " + draw.Key.Render("tab") + " to search all lessons."
+// Status returns a line with the number of the current match and the keys that apply.
+func (m *Search) Status() string {
+	if len(m.Matches) == 0 {
+		return "No matches for “" + m.Word + "”. Press " + draw.Key.Render("tab") + " to search all lessons."
 	}
-	say := "“" + m.word + "”: " + strconv.Itoa(m.at+1) + " of " + strconv.Itoa(len(m.all)) + ". Press "
-	if len(m.all) > 1 {
+	say := "“" + m.Word + "”: " + strconv.Itoa(m.at+1) + " of " + strconv.Itoa(len(m.Matches)) + ". Press "
+	if len(m.Matches) > 1 {
 		say += draw.Key.Render("n") + " for next, " + draw.Key.Render("N") + " for previous, "
 	}
 	return say + draw.Key.Render("esc") + " to clear."

@@ -13,11 +13,11 @@ func TestSearch(t *testing.T) {
 	for word, want := range map[string]string{
 		"two  three": "[[{0 6 9} {2 4 9}]]", "one": "[[{0 2 5}] [{3 0 3}] [{3 5 8}]]", "ee four": "[[{2 7 14}]]",
 	} {
-		m := markedWords{word: word}
-		if m.find(text, 80); fmt.Sprint(m.all) != want {
-			t.Errorf("%s is at %v, want %s", word, m.all, want)
+		m := Search{Word: word}
+		if m.Find(text, 80); fmt.Sprint(m.Matches) != want {
+			t.Errorf("%s is at %v, want %s", word, m.Matches, want)
 		}
-		for i, l := range m.mark(text, 0, len(text)) {
+		for i, l := range m.Highlight(text, 0, len(text)) {
 			if ansi.Strip(l) != ansi.Strip(text[i]) {
 				t.Errorf("marked, %q is %q", text[i], l)
 			}

@@ -248,7 +248,7 @@ func (m *model) scope() scope {
 		return onPalette
 	case m.atPrompt():
 		return onRepl
-	case m.screen == lessonScreen && m.lesson.words.word != "":
+	case m.screen == lessonScreen && m.lesson.words.Word != "":
 		return onMarked | onScreen
 	case m.screen == lessonScreen:
 		return onLesson | onScreen

@@ -32,10 +32,10 @@ func namesAction() *action {
 // openNames lays the page over the screen, with only what has a word in it.
 func (m *model) openNames(word string) {
 	m.lay(&overlay{kind: onNames, wide: true})
-	md := &markdown{marks: m.set.plainCode, wide: true}
+	md := &Renderer{Backticks: m.set.plainCode, Wide: true}
 	m.over.find = func(word string) {
 		m.over.title, m.over.found = namesTitle+" · / to search", word
-		text := untitled(lessons.Names())
+		text := StripTitle(lessons.Names())
 		if word != "" {
 			m.over.title = namesTitle + " · matching “" + word + "”"
 			text = lessons.NamesText(namesWith(word))

@@ -364,7 +364,7 @@ func barOf(n, most, w int) string {
 		return ""
 	}
 	halves := max(1, (n*w*2+most/2)/most)
-	return draw.RepeatText("━", halves/2) + draw.RepeatText("╸", halves%2)
+	return draw.Repeat("━", halves/2) + draw.Repeat("╸", halves%2)
 }
 
 // short is a number in four cells.

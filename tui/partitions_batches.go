@@ -23,7 +23,7 @@ func fills(m *journal.Module, w, most int) []string {
 	}
 	for _, p := range places(m) {
 		say := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
-		out = append(out, filled(draw.Arrow.Render(draw.RepeatText(draw.RowGlyph, min(p.rows, gaugeWidth))), say, w)...)
+		out = append(out, filled(draw.Arrow.Render(draw.Repeat(draw.RowGlyph, min(p.rows, gaugeWidth))), say, w)...)
 	}
 	if len(out) > most {
 		return append(out[:most-1], draw.Muted.Render("…"))
@@ -53,7 +53,7 @@ func gauge(e *journal.Entry) string {
 	if n == 3 {
 		style = draw.Success
 	}
-	return style.Render(draw.RepeatText("▰", n)) + draw.Muted.Render(draw.RepeatText("▱", 3-n))
+	return style.Render(draw.Repeat("▰", n)) + draw.Muted.Render(draw.Repeat("▱", 3-n))
 }
 
 // waitingRows are the rows that wait in a join or a group, on all tasks.

@@ -38,7 +38,7 @@ type plain struct {
 	printed string // by the run that is gone through, when that is known as a whole
 	travel  *travel
 	source  *source
-	md      markdown
+	md      Renderer
 	again   runAgain // runs it once more, nil when that cannot be done
 	skipped []journal.Work
 	repeat  *Repeat  // how it is made again with something that goes wrong, nil when it cannot be
@@ -175,18 +175,18 @@ func spoken(s string) string { return speak.Replace(draw.Sanitize(ansi.Strip(s))
 
 // text writes a Markdown text. Code and pictures are announced, so that they can be passed over.
 func (p *plain) text(s string) {
-	for _, part := range takeApart(s) {
+	for _, part := range Split(s) {
 		switch {
-		case part.fenced:
+		case part.Fenced:
 			p.block(part)
 		default:
-			if part.marker != "" {
-				part.text = strings.TrimSuffix(part.marker, "•") + " " + part.text
+			if part.Marker != "" {
+				part.Text = strings.TrimSuffix(part.Marker, "•") + " " + part.Text
 			}
-			for _, l := range p.md.Render(part.text, draw.ProseWidth) {
+			for _, l := range p.md.Render(part.Text, draw.ProseWidth) {
 				p.say("%s", strings.TrimLeft(strings.TrimSpace(ansi.Strip(l)), "# "))
 			}
-			if numbered := part.marker != "" && part.marker != "•"; !numbered || !part.tight {
+			if numbered := part.Marker != "" && part.Marker != "•"; !numbered || !part.Tight {
 				p.say("")
 			}
 		}
@@ -194,15 +194,15 @@ func (p *plain) text(s string) {
 }
 
 // block writes what was between fences.
-func (p *plain) block(b part) {
+func (p *plain) block(b Block) {
 	kind := "Text"
 	switch {
-	case b.lang == "go":
+	case b.Lang == "go":
 		kind = "Code"
-	case strings.ContainsAny(b.text, "┌│▶"):
+	case strings.ContainsAny(b.Text, "┌│▶"):
 		kind = "Diagram"
 	}
-	lines := draw.SplitLines(draw.Sanitize(b.text))
+	lines := draw.SplitLines(draw.Sanitize(b.Text))
 	p.say("%s, %s:", kind, plural.Count(len(lines), "line"))
 	for _, l := range lines {
 		fmt.Fprintln(p.out, "    "+l)

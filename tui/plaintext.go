@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// asRead is a Markdown text in one line, as it is read: without marks, and of pictures only the words.
-func asRead(text string) string {
+// PlainText returns the words of a Markdown text on one line, without markup or the lines of diagrams.
+func PlainText(text string) string {
 	var b strings.Builder
 	fenced, code := false, false
 	for l := range strings.Lines(text) {

@@ -22,7 +22,7 @@ func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 		return p.err
 	}
 	out := printer(w)
-	md := markdown{marks: out.Profile <= colorprofile.ASCII}
+	md := Renderer{Backticks: out.Profile <= colorprofile.ASCII}
 	for _, l := range md.Render(text, printWidth(w)) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err

@@ -122,7 +122,7 @@ func bar(n, of int) string {
 		return ""
 	}
 	full := n * cells / of
-	return draw.Success.Render(draw.RepeatText("▰", full)) + draw.Muted.Render(draw.RepeatText("▱", cells-full))
+	return draw.Success.Render(draw.Repeat("▰", full)) + draw.Muted.Render(draw.Repeat("▱", cells-full))
 }
 
 // homeStrip tells more about what is selected.
@@ -164,13 +164,13 @@ func (m *model) renderLesson() []string {
 func (m *model) lessonStrip() string {
 	if m.filter != nil && m.over == nil {
 		say := ""
-		if m.lesson.words.word != "" {
-			say = draw.Muted.Render(" · " + strconv.Itoa(len(m.lesson.words.all)) + " found")
+		if m.lesson.words.Word != "" {
+			say = draw.Muted.Render(" · " + strconv.Itoa(len(m.lesson.words.Matches)) + " found")
 		}
 		return m.filter.Render("find: ", m.w-20) + say
 	}
-	if m.lesson.words.word != "" {
-		return m.lesson.words.say()
+	if m.lesson.words.Word != "" {
+		return m.lesson.words.Status()
 	}
 	enter := "Press " + draw.Key.Render("enter")
 	if m.lesson.more() {

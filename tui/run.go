@@ -320,10 +320,10 @@ func (m *model) setProfile(p colorprofile.Profile) {
 	m.profile, m.theme = p, draw.NewTheme(p, m.ground)
 	m.set.plainCode = p <= colorprofile.ASCII
 	m.set.links = m.set.env.links() && p > colorprofile.NoTTY
-	m.home.md.setMarks(m.set.plainCode)
-	m.lesson.md.setMarks(m.set.plainCode)
+	m.home.md.SetBackticks(m.set.plainCode)
+	m.lesson.md.SetBackticks(m.set.plainCode)
 	if m.bench != nil {
-		m.bench.task.md.setMarks(m.set.plainCode)
+		m.bench.task.md.SetBackticks(m.set.plainCode)
 	}
 }
 

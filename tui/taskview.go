@@ -23,7 +23,7 @@ func inFolder(task, dir string, env environment) string {
 // taskView shows what is to be done, and where the file is.
 type taskView struct {
 	draw.Scroll
-	md markdown
+	md Renderer
 }
 
 // taskInfo is what the task is shown with.
@@ -41,7 +41,7 @@ type taskInfo struct {
 
 // Render draws the task.
 func (v *taskView) Render(w, h int, in taskInfo) []string {
-	lines := v.md.Render(untitled(in.text), w)
+	lines := v.md.Render(StripTitle(in.text), w)
 	lines = append(append([]string{}, lines...), "")
 	lines = append(lines, fileLines(in, w)...)
 	if in.runThere != "" && draw.Width(in.run) > w-7 {

@@ -35,16 +35,16 @@ func TestTasksFitTheirPane(t *testing.T) {
 	for _, e := range h.shop.f.Catalog.Exercises {
 		h.open(e.ID)
 		w := h.focused().w - 2
-		for _, p := range takeApart(e.Task) {
-			if !p.fenced {
+		for _, p := range Split(e.Task) {
+			if !p.Fenced {
 				continue
 			}
-			folded := draw.WrapCode(p.text, w-2, p.lang == "go")
-			if words(folded) != words(p.text) {
-				t.Errorf("%s: %s\nbecame\n%s", e.ID, p.text, folded)
+			folded := draw.WrapCode(p.Text, w-2, p.Lang == "go")
+			if words(folded) != words(p.Text) {
+				t.Errorf("%s: %s\nbecame\n%s", e.ID, p.Text, folded)
 			}
 			for _, l := range strings.Split(folded, "\n") {
-				if draw.Width(l) > w-2 && !draw.BoxDrawing.MatchString(p.text) {
+				if draw.Width(l) > w-2 && !draw.BoxDrawing.MatchString(p.Text) {
 					t.Errorf("%s: %q is cut in %d cells", e.ID, l, w-2)
 				}
 			}

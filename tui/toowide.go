@@ -6,10 +6,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// OverwideLines returns the lines of a text of the course that are wider than a screen of 80 cells: lines of code, pictures
-// and tables, which cannot be broken.
+// OverwideLines returns the rendered lines of a text that are wider than draw.ProseWidth. These are lines of code,
+// diagrams and tables, which cannot be wrapped.
 func OverwideLines(text string) (out []string) {
-	m := markdown{asWritten: true}
+	m := Renderer{asWritten: true}
 	for _, l := range m.Render(text, draw.ProseWidth) {
 		if draw.Width(l) > draw.ProseWidth {
 			out = append(out, ansi.Strip(l))

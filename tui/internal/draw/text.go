@@ -172,8 +172,8 @@ func Window(s string, x, w int) string {
 // DropLeft removes the first n cells of a line.
 func DropLeft(s string, n int) string { return ansi.Cut(s, n, max(n, Width(s))) }
 
-// RepeatText is like strings.Repeat, but returns "" if n is negative.
-func RepeatText(s string, n int) string { return strings.Repeat(s, max(0, n)) }
+// Repeat is like strings.Repeat, but returns "" if n is negative.
+func Repeat(s string, n int) string { return strings.Repeat(s, max(0, n)) }
 
 // Pad appends spaces to a line until it is at least w cells wide.
 func Pad(s string, w int) string { return s + Spaces(w-Width(s)) }
