@@ -4,6 +4,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -41,7 +42,7 @@ func (c *course) textOf(n int) string {
 	if c.texts == nil {
 		c.texts = make([]string, len(c.items))
 		for i, it := range c.items {
-			c.texts[i] = PlainText(StripTitle(it.text()))
+			c.texts[i] = markdown.PlainText(markdown.StripTitle(it.text()))
 		}
 	}
 	return c.texts[n]

@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -30,10 +31,10 @@ func courseTexts(f func(name, text string)) {
 // screen of 80 cells.
 func TestCourseTexts(t *testing.T) {
 	courseTexts(func(name, text string) {
-		m := Renderer{}
+		m := markdown.Renderer{}
 		lines := m.Render(text, 78)
 		shown := tuitest.PlainLines(lines)
-		for _, p := range Split(text) {
+		for _, p := range markdown.Split(text) {
 			if !p.Fenced {
 				continue
 			}
@@ -56,8 +57,8 @@ func TestLessonPages(t *testing.T) {
 	const h = 19
 	for _, ch := range lessons.All() {
 		for _, l := range ch.Lessons {
-			m := Renderer{}
-			lines := m.Render(StripTitle(l.Text), 78)
+			m := markdown.Renderer{}
+			lines := m.Render(markdown.StripTitle(l.Text), 78)
 			for top := 0; top+h < len(lines); {
 				next := nextPage(lines, top, h)
 				if next <= top || next > top+h+2 {
@@ -81,7 +82,7 @@ func TestLessonPages(t *testing.T) {
 // A heading that would be the last line of a page begins the next one.
 func TestPagesKeepHeadings(t *testing.T) {
 	lines := strings.Split("a b c d e f g h", " ")
-	lines = append(lines, "", " "+HeadingPrefix+"Heading", "", "text", "more")
+	lines = append(lines, "", " "+markdown.HeadingPrefix+"Heading", "", "text", "more")
 	if next := nextPage(lines, 0, 11); next != 9 {
 		t.Errorf("the next page begins with line %d", next)
 	}

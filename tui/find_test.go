@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -97,13 +98,13 @@ func TestAsRead(t *testing.T) {
 		"| a | `*b` |\n|---|---|\n| 1 | 2 |":                      "a *b 1 2",
 		"```text\n┌──┐\n│ a │─▶ b\n└──┘\n```\n> quoted":           "a ▶ b quoted",
 	} {
-		if got := PlainText(text); got != want {
+		if got := markdown.PlainText(text); got != want {
 			t.Errorf("%q is read as %q, want %q", text, got, want)
 		}
 	}
 	for i, it := range newHarness(t, 80, 24).course.items {
 		for _, mark := range []string{"```", "## ", "──"} {
-			if read := PlainText(it.text()); strings.Contains(read, mark) {
+			if read := markdown.PlainText(it.text()); strings.Contains(read, mark) {
 				t.Errorf("%s (%d): %q is left of the marks", it.id(), i, mark)
 			}
 		}

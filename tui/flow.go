@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -42,7 +43,7 @@ func (m *model) openItem(i int) tea.Cmd {
 		m.lesson = lessonView{md: m.lesson.md, item: i, lesson: it.lesson, list: found}
 		m.lesson.look(found, m.pageBody())
 		if len(m.lesson.words.Matches) == 0 {
-			m.lesson.words = Search{} // it is in the title
+			m.lesson.words = markdown.Search{} // it is in the title
 		}
 		return m.keepPlace(i)
 	}
@@ -159,7 +160,7 @@ func (m *model) dropFilter() {
 		return
 	}
 	if m.screen == lessonScreen {
-		m.lesson.words = Search{}
+		m.lesson.words = markdown.Search{}
 		return
 	}
 	if m.bench != nil {
@@ -174,7 +175,7 @@ func (m *model) findInAll() {
 	at := m.lesson.item
 	m.lesson.list = ""
 	from := m.lesson
-	from.words = Search{}
+	from.words = markdown.Search{}
 	m.goHome()
 	m.home.begun = &from
 	if word == "" {
@@ -371,7 +372,7 @@ func (m *model) nextHint() tea.Cmd {
 		if m.bench == nil || m.bench.exercise != e {
 			return nil
 		}
-		m.lay(hintsOverlay(e, n, &Renderer{Backticks: m.set.plainCode}))
+		m.lay(hintsOverlay(e, n, &markdown.Renderer{Backticks: m.set.plainCode}))
 		m.over.Scroll.Top = far // the latest hint is the last
 		return nil
 	})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
 // The glossary: the words that lessons define, those on the screen first.
@@ -34,7 +35,7 @@ func (b termBranch) Label() string { return draw.Title.Render(b.Word) }
 // Summary implements valueview.Summarizer.
 func (b termBranch) Summary() string {
 	said, _, _ := strings.Cut(b.sentence(), "\n```") // code and pictures need their lines
-	return draw.Muted.Render(" · " + PlainText(said))
+	return draw.Muted.Render(" · " + markdown.PlainText(said))
 }
 
 // sentence is where the word is explained: what follows is read with it.
@@ -54,7 +55,7 @@ func (b lessonBranch) Label() string {
 
 // glossary has the terms of the screen, and below them all others by the alphabet.
 func (m *model) glossary(here []lessons.Term) *outline {
-	md := &Renderer{Backticks: m.set.plainCode}
+	md := &markdown.Renderer{Backticks: m.set.plainCode}
 	branchOf := func(t lessons.Term) branch {
 		return branch{key: termBranch{t}, v: group(func() []branch {
 			out := []branch{{v: lines(func(w int) []string { return md.Render(t.Text, w) })}}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
 // homeView is the list of chapters with what is in them.
@@ -17,7 +18,7 @@ type homeView struct {
 	filter string
 	hits   map[int]draw.Match // where the filter is in the texts of items
 	begun  *lessonView        // where the search was begun, nil for the chapters
-	md     Renderer           // of the preview
+	md     markdown.Renderer  // of the preview
 }
 
 // homeRow is a chapter, or an item of one.

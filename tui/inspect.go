@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -26,7 +27,7 @@ func notesOverlay(notes []string) *overlay {
 }
 
 // hintsOverlay shows the first n hints, the latest last.
-func hintsOverlay(e *exercises.Exercise, n int, md *Renderer) *overlay {
+func hintsOverlay(e *exercises.Exercise, n int, md *markdown.Renderer) *overlay {
 	o := &overlay{kind: onHints, title: fmt.Sprintf("Hint %d of %d", n, len(e.Hints))}
 	o.text = func(w int) []string {
 		var out []string

@@ -5,17 +5,18 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
 // lessonView shows the text of a lesson.
 type lessonView struct {
 	draw.Scroll
-	md     Renderer
+	md     markdown.Renderer
 	item   int
 	lesson *lessons.Lesson
 	from   *int   // the exercise that it was opened from, nil for none
 	list   string // what was looked for in the chapters, where it was opened
-	words  Search
+	words  markdown.Search
 
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
@@ -24,7 +25,7 @@ type lessonView struct {
 }
 
 // lines are the text, for w cells. The title is at the head of the screen.
-func (v *lessonView) lines(w int) []string { return v.md.Render(StripTitle(v.lesson.Text), w) }
+func (v *lessonView) lines(w int) []string { return v.md.Render(markdown.StripTitle(v.lesson.Text), w) }
 
 // Render draws the text.
 func (v *lessonView) Render(w, h int) []string {
@@ -46,7 +47,7 @@ func (v *lessonView) look(word string, r rect) {
 	if word == v.words.Word {
 		return
 	}
-	v.words = Search{Word: word}
+	v.words = markdown.Search{Word: word}
 	v.words.Find(v.lines(r.w), r.w)
 	v.words.SelectFrom(v.Top)
 	v.showWord(r)
@@ -110,7 +111,9 @@ func nextPage(lines []string, top, h int) int {
 }
 
 // heading reports whether a rendered line is a heading inside of a text: those are bold from the beginning.
-func heading(l string) bool { return strings.HasPrefix(strings.TrimLeft(l, " "), HeadingPrefix) }
+func heading(l string) bool {
+	return strings.HasPrefix(strings.TrimLeft(l, " "), markdown.HeadingPrefix)
+}
 
 // widest is how far the text can be scrolled sideways.
 func (v *lessonView) widest(w int) int {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
 // The page that says what everything here is called in Rama itself.
@@ -32,10 +33,10 @@ func namesAction() *action {
 // openNames lays the page over the screen, with only what has a word in it.
 func (m *model) openNames(word string) {
 	m.lay(&overlay{kind: onNames, wide: true})
-	md := &Renderer{Backticks: m.set.plainCode, Wide: true}
+	md := &markdown.Renderer{Backticks: m.set.plainCode, Wide: true}
 	m.over.find = func(word string) {
 		m.over.title, m.over.found = namesTitle+" · / to search", word
-		text := StripTitle(lessons.Names())
+		text := markdown.StripTitle(lessons.Names())
 		if word != "" {
 			m.over.title = namesTitle + " · matching “" + word + "”"
 			text = lessons.NamesText(namesWith(word))

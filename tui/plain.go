@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
 // plain is the workshop in lines: words are typed, sentences come back. Nothing is drawn, nothing
@@ -38,7 +39,7 @@ type plain struct {
 	printed string // by the run that is gone through, when that is known as a whole
 	travel  *travel
 	source  *source
-	md      Renderer
+	md      markdown.Renderer
 	again   runAgain // runs it once more, nil when that cannot be done
 	skipped []journal.Work
 	repeat  *Repeat  // how it is made again with something that goes wrong, nil when it cannot be
@@ -175,7 +176,7 @@ func spoken(s string) string { return speak.Replace(draw.Sanitize(ansi.Strip(s))
 
 // text writes a Markdown text. Code and pictures are announced, so that they can be passed over.
 func (p *plain) text(s string) {
-	for _, part := range Split(s) {
+	for _, part := range markdown.Split(s) {
 		switch {
 		case part.Fenced:
 			p.block(part)
@@ -194,7 +195,7 @@ func (p *plain) text(s string) {
 }
 
 // block writes what was between fences.
-func (p *plain) block(b Block) {
+func (p *plain) block(b markdown.Block) {
 	kind := "Text"
 	switch {
 	case b.Lang == "go":

@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/x/term"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -22,7 +23,7 @@ func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 		return p.err
 	}
 	out := printer(w)
-	md := Renderer{Backticks: out.Profile <= colorprofile.ASCII}
+	md := markdown.Renderer{Backticks: out.Profile <= colorprofile.ASCII}
 	for _, l := range md.Render(text, printWidth(w)) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
@@ -99,4 +100,4 @@ func printWidth(w io.Writer) int {
 }
 
 // TooWide returns the lines of a Markdown text that do not fit on an 80-column screen.
-func TooWide(text string) []string { return OverwideLines(text) }
+func TooWide(text string) []string { return markdown.OverwideLines(text) }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
 // usualFolder is how tasks name the workshop folder in what one is to type.
@@ -23,7 +24,7 @@ func inFolder(task, dir string, env environment) string {
 // taskView shows what is to be done, and where the file is.
 type taskView struct {
 	draw.Scroll
-	md Renderer
+	md markdown.Renderer
 }
 
 // taskInfo is what the task is shown with.
@@ -41,7 +42,7 @@ type taskInfo struct {
 
 // Render draws the task.
 func (v *taskView) Render(w, h int, in taskInfo) []string {
-	lines := v.md.Render(StripTitle(in.text), w)
+	lines := v.md.Render(markdown.StripTitle(in.text), w)
 	lines = append(append([]string{}, lines...), "")
 	lines = append(lines, fileLines(in, w)...)
 	if in.runThere != "" && draw.Width(in.run) > w-7 {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
 // What is typed in the workshop folder names the one that there is, in words that a shell takes.
@@ -35,7 +36,7 @@ func TestTasksFitTheirPane(t *testing.T) {
 	for _, e := range h.shop.f.Catalog.Exercises {
 		h.open(e.ID)
 		w := h.focused().w - 2
-		for _, p := range Split(e.Task) {
+		for _, p := range markdown.Split(e.Task) {
 			if !p.Fenced {
 				continue
 			}

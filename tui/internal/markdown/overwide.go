@@ -1,4 +1,4 @@
-package tui
+package markdown
 
 import (
 	"github.com/charmbracelet/x/ansi"
