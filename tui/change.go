@@ -12,58 +12,58 @@ import (
 // before, and what is there now.
 
 // long reports whether what was written has no room behind its name.
-func (t *tree) long(name string) bool {
-	e := t.write
+func (t *Tree) long(name string) bool {
+	e := t.Write
 	return !e.Removed && e.Container != journal.InSet && !t.fits(name, e.Old, e.New)
 }
 
 // fits reports whether two values have room behind a name.
-func (t *tree) fits(name string, old, now any) bool {
-	return draw.Width(name+show(old)+show(now))+3 <= t.w-draw.Width(t.gutter)
+func (t *Tree) fits(name string, old, now any) bool {
+	return draw.Width(name+Format(old)+Format(now))+3 <= t.Width-draw.Width(t.Gutter)
 }
 
 // changed draws the parts of what was written below its head.
-func (t *tree) changed(head string, under stem) {
-	old, now := t.write.Old, t.write.New
+func (t *Tree) changed(head string, under stem) {
+	old, now := t.Write.Old, t.Write.New
 	switch {
 	case value.Equal(old, now):
 		t.headed(true, head, draw.Muted.Render("  written, unchanged"))
-	case ofAKind(old, now):
+	case SameKind(old, now):
 		t.headed(true, head, draw.Changed.Render("  changed"))
 		t.pairs(pairs(old, now), under)
-	case leaf(now) || hollow(now):
+	case IsLeaf(now) || IsEmpty(now):
 		t.headed(true, head, "")
 		t.below(old, now, under)
 	default:
-		was := draw.Muted.Render("  was ") + draw.Truncate(t.keys.show(old), t.w/3) + draw.Muted.Render(" "+draw.ChangeGlyph)
+		was := draw.Muted.Render("  was ") + draw.Truncate(t.Keys.Format(old), t.Width/3) + draw.Muted.Render(" "+draw.ChangeGlyph)
 		t.headed(true, head, was)
 		t.collection(now, nil, false, under)
 	}
-	t.to = len(t.rows) - 1
+	t.WriteEnd = len(t.Rows) - 1
 }
 
 // headed draws the row above what is drawn in parts: there is room for what is said behind its name.
-func (t *tree) headed(lit bool, head, say string) {
-	t.row(lit, draw.Truncate(head, t.w-draw.Width(t.gutter)-draw.Width(say))+say)
+func (t *Tree) headed(lit bool, head, say string) {
+	t.row(lit, draw.Truncate(head, t.Width-draw.Width(t.Gutter)-draw.Width(say))+say)
 }
 
 // below draws two values that have no room beside each other, the later below the one before.
-func (t *tree) below(old, now any, under stem) {
-	room := t.w - draw.Width(t.gutter) - draw.Width(under.lines) - 2
-	t.row(false, under.lines+"  "+draw.Truncate(t.keys.show(old), room))
-	t.row(false, under.lines+draw.Muted.Render(draw.ChangeGlyph)+" "+draw.WithStyle(draw.Changed, draw.Truncate(t.keys.show(now), room)))
+func (t *Tree) below(old, now any, under stem) {
+	room := t.Width - draw.Width(t.Gutter) - draw.Width(under.lines) - 2
+	t.row(false, under.lines+"  "+draw.Truncate(t.Keys.Format(old), room))
+	t.row(false, under.lines+draw.Muted.Render(draw.ChangeGlyph)+" "+draw.WithStyle(draw.Changed, draw.Truncate(t.Keys.Format(now), room)))
 }
 
 // pairs draws the elements of a collection as they were and are. What is the same is left out, except
 // beside what is not.
-func (t *tree) pairs(ps []pair, s stem) {
+func (t *Tree) pairs(ps []pair, s stem) {
 	fs := (&sides{fold: true}).folding(ps)
 	labels := 0
 	for _, f := range fs {
 		for _, e := range f.of {
 			if e != nil {
-				e.keys = t.keys
-				labels = max(labels, min(draw.Width(e.label), mostLabel))
+				e.keys = t.Keys
+				labels = max(labels, min(draw.Width(e.label), MaxKeyWidth))
 			}
 		}
 	}
@@ -78,7 +78,7 @@ func (t *tree) pairs(ps []pair, s stem) {
 }
 
 // pair draws an element that was there, is there, or both.
-func (t *tree) pair(p pair, at string, under stem, labels int) {
+func (t *Tree) pair(p pair, at string, under stem, labels int) {
 	old, now := p.of[wantSide], p.of[gotSide]
 	if now != nil {
 		t.path = append(t.path, now.key)
@@ -86,15 +86,15 @@ func (t *tree) pair(p pair, at string, under stem, labels int) {
 	}
 	switch {
 	case p.same:
-		t.row(false, draw.Truncate(at+now.line(labels), t.w-draw.Width(t.gutter)))
+		t.row(false, draw.Truncate(at+now.line(labels), t.Width-draw.Width(t.Gutter)))
 	case old == nil:
 		t.alone(*now, at, under, labels, draw.Added.Render("  + new"))
 	case now == nil:
 		t.alone(*old, at, under, labels, draw.Removed.Render("  removed"))
 	case t.fits(at+now.name(labels), old.v, now.v):
 		arrow := draw.Muted.Render(" " + draw.ChangeGlyph + " ")
-		t.row(false, at+now.name(labels)+t.keys.show(old.v)+arrow+draw.WithStyle(draw.Changed, t.keys.show(now.v)))
-	case ofAKind(old.v, now.v):
+		t.row(false, at+now.name(labels)+t.Keys.Format(old.v)+arrow+draw.WithStyle(draw.Changed, t.Keys.Format(now.v)))
+	case SameKind(old.v, now.v):
 		t.headed(false, at+now.head(), "")
 		t.pairs(pairs(old.v, now.v), under)
 	default:
@@ -104,9 +104,9 @@ func (t *tree) pair(p pair, at string, under stem, labels int) {
 }
 
 // alone draws an element that came or went, with the word for it.
-func (t *tree) alone(e element, at string, under stem, labels int, say string) {
+func (t *Tree) alone(e element, at string, under stem, labels int, say string) {
 	line := at + e.line(labels)
-	if draw.Width(line+say) <= t.w-draw.Width(t.gutter) || e.bare || leaf(e.v) {
+	if draw.Width(line+say) <= t.Width-draw.Width(t.Gutter) || e.bare || IsLeaf(e.v) {
 		t.headed(false, line, say)
 		return
 	}

@@ -15,15 +15,15 @@ import (
 
 // changeOf draws a write at the key "k" of a map.
 func changeOf(old, now any, w int) []string {
-	tr := tree{
-		w: w, gutter: "  ",
-		write: &journal.Entry{Kind: journal.Write, Path: []any{"k"}, Old: old, New: now, Container: journal.InMap},
+	tr := Tree{
+		Width: w, Gutter: "  ",
+		Write: &journal.Entry{Kind: journal.Write, Path: []any{"k"}, Old: old, New: now, Container: journal.InMap},
 	}
-	tr.root(value.NewMap(value.Entry{K: "a", V: int64(1)}, value.Entry{K: "k", V: now}))
-	for i, l := range tr.rows {
-		tr.rows[i] = strings.TrimRight(ansi.Strip(l), " ")
+	tr.Build(value.NewMap(value.Entry{K: "a", V: int64(1)}, value.Entry{K: "k", V: now}))
+	for i, l := range tr.Rows {
+		tr.Rows[i] = strings.TrimRight(ansi.Strip(l), " ")
 	}
-	return tr.rows
+	return tr.Rows
 }
 
 // What has no room beside what was there before is drawn element by element.

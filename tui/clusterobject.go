@@ -145,9 +145,9 @@ func (o *ClusterObject) trees(w, h int) []string {
 			}
 			v = value.NewMap(es...)
 		}
-		t := tree{w: w, gutter: "  "}
-		t.root(v)
-		if rows = append(rows, t.rows...); len(rows) > h {
+		t := Tree{Width: w, Gutter: "  "}
+		t.Build(v)
+		if rows = append(rows, t.Rows...); len(rows) > h {
 			return nil
 		}
 	}
@@ -204,16 +204,16 @@ func (p *ClusterPartition) head(task int) string {
 // rows are the latest records, or the first elements, so many at most.
 func (p *ClusterPartition) rows(single bool, most int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
-		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), show(r)))
+		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), Format(r)))
 	}
 	es, labels := p.Elems[:min(len(p.Elems), most)], 0
 	for _, e := range es {
-		labels = max(labels, min(draw.Width(show(e.Key)), mostLabel))
+		labels = max(labels, min(draw.Width(Format(e.Key)), MaxKeyWidth))
 	}
 	for _, e := range es {
 		row := EntryLine(e.Key, e.Value, labels)
 		if single {
-			row = show(e.Value)
+			row = Format(e.Value)
 		}
 		if e.Unmarked() {
 			row += "…"
@@ -258,15 +258,15 @@ func (o *ClusterObject) whole(w int) []string {
 		}
 		lines = append(lines, p.head(task))
 		for i, r := range slices.Backward(p.Records) {
-			lines = append(lines, wholeValue(fmt.Sprintf("#%d ", p.End-int64(len(p.Records)-i)), r, w)...)
+			lines = append(lines, Unabridged(fmt.Sprintf("#%d ", p.End-int64(len(p.Records)-i)), r, w)...)
 		}
 		lines = append(lines, p.fails(w)...)
 		for _, e := range p.Elems {
-			name := show(e.Key) + ": "
+			name := Format(e.Key) + ": "
 			if o.Single {
 				name = ""
 			}
-			lines = append(lines, wholeValue(name, e.Value, w)...)
+			lines = append(lines, Unabridged(name, e.Value, w)...)
 			if e.Unmarked() {
 				lines = append(lines, draw.Muted.Render("  …"))
 			}

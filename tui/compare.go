@@ -8,19 +8,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// compare shows what was wanted and what came: as trees when both are nested and there is room for
-// that, else beside each other when both are short, else one above the other, with the first
-// difference in the middle and marked.
-func compare(want, got string, w int) []string {
+// Compare draws an expected and an actual value, both given as text, in w cells. Nested values are drawn as two trees
+// if there is room. Otherwise short values share a line, and long values get one line each, with a marker under the
+// first difference.
+func Compare(want, got string, w int) []string {
 	if want == "" && got == "" {
 		return nil
 	}
-	if w >= leastSides {
-		if a, b, ok := asTrees(want, got, w); ok {
-			return besideEachOther(a, b, w)
+	if w >= MinSideBySide {
+		if a, b, ok := AsTrees(want, got, w); ok {
+			return SideBySide(a, b, w)
 		}
 	}
-	want, got = flat(want), flat(got)
+	want, got = Flatten(want), Flatten(got)
 	if half := (w - 3) / 2; draw.Width(want)+5 <= half && draw.Width(got)+4 <= half {
 		return []string{draw.Fit(draw.Muted.Render("want ")+draw.Success.Render(want), half) + "   " +
 			draw.Muted.Render("got ") + draw.Warning.Render(got)}
@@ -38,15 +38,15 @@ func compare(want, got string, w int) []string {
 	return lines
 }
 
-// asTrees returns two printed values that are clearer as trees than as two lines of w cells.
-func asTrees(want, got string, w int) (a, b any, ok bool) {
+// AsTrees parses two formatted values, and reports whether they are clearer as trees than as two lines of w cells.
+func AsTrees(want, got string, w int) (a, b any, ok bool) {
 	a, err := value.Parse(want)
 	b, err2 := value.Parse(got)
-	if err != nil || err2 != nil || want == got || leaf(a) || leaf(b) {
+	if err != nil || err2 != nil || want == got || IsLeaf(a) || IsLeaf(b) {
 		return nil, nil, false
 	}
 	long := max(draw.Width(want), draw.Width(got)) > w-5
-	switch an, bn, like := nested(a), nested(b), ofAKind(a, b); {
+	switch an, bn, like := nested(a), nested(b), SameKind(a, b); {
 	case an && bn:
 		ok = like || long
 	case like && keyed(a):
@@ -57,8 +57,8 @@ func asTrees(want, got string, w int) (a, b any, ok bool) {
 	return a, b, ok
 }
 
-// flat is a text without line breaks and what would move the cursor.
-func flat(s string) string { return strings.ReplaceAll(draw.Sanitize(s), "\n", " ") }
+// Flatten sanitizes text and replaces its newlines with spaces.
+func Flatten(s string) string { return strings.ReplaceAll(draw.Sanitize(s), "\n", " ") }
 
 // startOf is from which cell on a text is shown in w cells, so that a cell of it is well seen.
 func startOf(cell, w int) int {

@@ -127,7 +127,7 @@ want                           got
 "b": 1                         "b": 1`,
 		},
 	} {
-		got := tuitest.PlainLines(compare(c.want, c.got, c.w))
+		got := tuitest.PlainLines(Compare(c.want, c.got, c.w))
 		if want := strings.TrimPrefix(c.lines, "\n"); got != want {
 			t.Errorf("%s: got\n%s\nwant\n%s", c.name, got, want)
 		}
@@ -140,7 +140,7 @@ func TestManyDifferences(t *testing.T) {
 	for i := range int64(40) {
 		want, got = append(want, i, value.NewList(i)), append(got, i, value.NewList(i+1))
 	}
-	lines := compare(value.String(value.MapOf(want...)), value.String(value.MapOf(got...)), 74)
+	lines := Compare(value.String(value.MapOf(want...)), value.String(value.MapOf(got...)), 74)
 	if last := tuitest.PlainLines(lines[len(lines)-1:]); len(lines) != mostRows+1 ||
 		last != "… 25 more rows with 25 differences" {
 		t.Errorf("got %d lines, the last %q", len(lines), last)
@@ -200,7 +200,7 @@ func TestCompareProperty(t *testing.T) {
 }
 
 func checkComparison(t interface{ Errorf(string, ...any) }, want, got string, w int) {
-	lines := compare(want, got, w)
+	lines := Compare(want, got, w)
 	var plain []string
 	for _, l := range lines {
 		l = ansi.Strip(l)
@@ -215,7 +215,7 @@ func checkComparison(t interface{ Errorf(string, ...any) }, want, got string, w 
 	if want == got || w < 20 {
 		return
 	}
-	if _, _, ok := asTrees(want, got, w); !ok || w < leastSides {
+	if _, _, ok := AsTrees(want, got, w); !ok || w < MinSideBySide {
 		a := strings.TrimPrefix(plain[0], "want ")
 		b, found := "", len(plain) > 1
 		if found {
@@ -275,12 +275,12 @@ At "s": want #{1 2}, got #{2 3}.`,
 		if c.lines != "" {
 			want += "\n" + c.lines
 		}
-		if got := strings.Join(inWords(c.want, c.got), "\n"); got != want {
+		if got := strings.Join(DescribeComparison(c.want, c.got), "\n"); got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
 		}
 	}
 	long := strings.Repeat("{\"a\": ", 12) + "{}" + strings.Repeat("}", 12)
-	for _, l := range inWords(`{"k": `+long+`, "l": [[]]}`, `{"l": []}`)[2:] {
+	for _, l := range DescribeComparison(`{"k": `+long+`, "l": [[]]}`, `{"l": []}`)[2:] {
 		if draw.Width(l) > 100 {
 			t.Errorf("%q is long", l)
 		}
@@ -289,7 +289,7 @@ At "s": want #{1 2}, got #{2 3}.`,
 	for i := range int64(12) {
 		want, got = append(want, i, value.NewList()), append(got, i, nil)
 	}
-	lines := inWords(value.String(value.MapOf(want...)), value.String(value.MapOf(got...)))
+	lines := DescribeComparison(value.String(value.MapOf(want...)), value.String(value.MapOf(got...)))
 	if last := lines[len(lines)-1]; last != "And 4 more differences." {
 		t.Errorf("got %q", last)
 	}
@@ -314,7 +314,7 @@ func TestCompare(t *testing.T) {
 			},
 		},
 	} {
-		got := compare(c.want, c.got, c.w)
+		got := Compare(c.want, c.got, c.w)
 		for i, l := range got {
 			got[i] = strings.TrimRight(ansi.Strip(l), " ")
 			if draw.Width(l) > c.w {
@@ -352,7 +352,7 @@ func TestDiff(t *testing.T) {
 	if !slices.Contains(ops, "-d") || !slices.Contains(ops, "+x") || len(ops) != 11 {
 		t.Errorf("got %q", ops)
 	}
-	far := diffLines(workshop.Diff(split("1 2 3 4 5 6 7 8 9 0"), split("1 2 3 4 5 6 7 8 9 x")))
+	far := DiffLines(workshop.Diff(split("1 2 3 4 5 6 7 8 9 0"), split("1 2 3 4 5 6 7 8 9 x")))
 	if got := tuitest.PlainLines(far); got != "…\n  7\n  8\n  9\n- 0\n+ x" {
 		t.Errorf("got\n%s", got)
 	}

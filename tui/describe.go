@@ -42,7 +42,7 @@ func (s story) record(e *journal.Entry) *journal.Entry {
 // telling tells of a story's entries, with the keys of the run in their colours; without keys there are none.
 type telling struct {
 	story
-	keys *keyColors
+	keys *KeyColors
 }
 
 // describe says in one line what an entry tells of. The task and the kind are not in it: they
@@ -63,9 +63,9 @@ func (t telling) describe(e *journal.Entry) string {
 		if e.Removed {
 			return fmt.Sprintf("%s #%d removed by a migration", e.Object, e.Offset)
 		}
-		return fmt.Sprintf("%s #%d migrated to %s", e.Object, e.Offset, t.keys.show(e.New))
+		return fmt.Sprintf("%s #%d migrated to %s", e.Object, e.Offset, t.keys.Format(e.New))
 	case journal.Append:
-		return fmt.Sprintf("%s #%d appended: %s  (%s)", e.Object, e.Offset, t.keys.show(e.New), t.why(e))
+		return fmt.Sprintf("%s #%d appended: %s  (%s)", e.Object, e.Offset, t.keys.Format(e.New), t.why(e))
 	case journal.Event:
 		return t.event(e)
 	case journal.Bind:
@@ -79,7 +79,7 @@ func (t telling) describe(e *journal.Entry) string {
 	case journal.Unchanged:
 		return "no change: the path matches nothing in " + e.Object
 	case journal.AckReturn:
-		return "returns " + t.keys.show(e.New) + " to the client"
+		return "returns " + t.keys.Format(e.New) + " to the client"
 	case journal.Commit:
 		return fmt.Sprintf("topology %s commits: its writes to %s are now visible", e.Topology, strings.Join(e.Names, ", "))
 	case journal.Discard:
@@ -105,13 +105,13 @@ func (t telling) describe(e *journal.Entry) string {
 		if e.Text != "" {
 			return fmt.Sprintf("query %s fails: %s", e.Topology, draw.OneLine(e.Text))
 		}
-		return fmt.Sprintf("query %s returns %s", e.Topology, t.keys.show(e.New))
+		return fmt.Sprintf("query %s returns %s", e.Topology, t.keys.Format(e.New))
 	case journal.Rows:
 		return t.waiting(e)
 	case journal.Run:
 		return "dataflow runs outside a module"
 	case journal.Select:
-		return fmt.Sprintf("a client reads %s at %s: %s", e.Object, t.keys.path(e.Text), t.results(e.Vals))
+		return fmt.Sprintf("a client reads %s at %s: %s", e.Object, t.keys.FormatPath(e.Text), t.results(e.Vals))
 	}
 	return ""
 }
@@ -128,7 +128,7 @@ func (t telling) fails(e *journal.Entry) string {
 func (t telling) waiting(e *journal.Entry) string {
 	vals := make([]string, len(e.Vals))
 	for i, v := range e.Vals {
-		vals[i] = t.keys.show(v)
+		vals[i] = t.keys.Format(v)
 	}
 	s := e.Object + " holds "
 	if len(vals) == 0 {
@@ -243,7 +243,7 @@ func (t telling) why(e *journal.Entry) string {
 	if e.Key == nil {
 		return fmt.Sprintf("%s: task %d", e.Why, e.To)
 	}
-	return fmt.Sprintf("%s: %s → task %d", e.Why, t.keys.key(e.Key), e.To)
+	return fmt.Sprintf("%s: %s → task %d", e.Why, t.keys.FormatKey(e.Key), e.To)
 }
 
 func (t telling) bindings(e *journal.Entry) string {
@@ -252,7 +252,7 @@ func (t telling) bindings(e *journal.Entry) string {
 		if i >= len(e.Vals) {
 			continue
 		}
-		said := t.keys.named(n, e.Vals[i])
+		said := t.keys.FormatNamed(n, e.Vals[i])
 		if of, ok := e.Vals[i].(string); ok && strings.HasPrefix(n, "%") { // no text, but what a microbatch has
 			said = strings.Trim(of, "<>")
 		}
@@ -265,7 +265,7 @@ func (t telling) bindings(e *journal.Entry) string {
 func (t telling) hop(e *journal.Entry) string {
 	s := e.Why
 	if e.Key != nil {
-		s += " " + keyVar(e) + t.keys.key(e.Key)
+		s += " " + keyVar(e) + t.keys.FormatKey(e.Key)
 	}
 	s += fmt.Sprintf(" → task %d", e.To)
 	if e.To == e.Task {
@@ -306,13 +306,13 @@ func (t telling) wrote(e *journal.Entry) string {
 	case e.Container == journal.InSet:
 		return at + " added to the set"
 	case e.Removed:
-		return fmt.Sprintf("%s: removed, was %s", at, t.keys.show(e.Old))
+		return fmt.Sprintf("%s: removed, was %s", at, t.keys.Format(e.Old))
 	}
 	path, old, now := changedWithin(e.Old, e.New)
 	for _, k := range path {
-		at += " › " + t.keys.key(k)
+		at += " › " + t.keys.FormatKey(k)
 	}
-	return fmt.Sprintf("%s: %s → %s", at, t.keys.show(old), t.keys.show(now))
+	return fmt.Sprintf("%s: %s → %s", at, t.keys.Format(old), t.keys.Format(now))
 }
 
 const (
@@ -325,7 +325,7 @@ const (
 func changedWithin(old, now any) (path []any, was, is any) {
 	for range deepWithin {
 		a, b := asMap(old), asMap(now)
-		if a == nil || b == nil || !ofAKind(old, now) || b.Len() > mostWithin || b.Len() < a.Len() {
+		if a == nil || b == nil || !SameKind(old, now) || b.Len() > mostWithin || b.Len() < a.Len() {
 			break
 		}
 		differ, more := 0, 0
@@ -364,9 +364,9 @@ func (t telling) place(e *journal.Entry) string {
 	s := ""
 	for i, k := range e.Path {
 		if e.Container == journal.InList && i == len(e.Path)-1 {
-			s += " › " + show(k) // its place in the list
+			s += " › " + Format(k) // its place in the list
 		} else {
-			s += " › " + t.keys.key(k)
+			s += " › " + t.keys.FormatKey(k)
 		}
 	}
 	return s
@@ -392,7 +392,7 @@ func (t telling) results(vs []any) string {
 	}
 	out := make([]string, len(vs))
 	for i, v := range vs {
-		out[i] = t.keys.show(v)
+		out[i] = t.keys.Format(v)
 	}
 	return strings.Join(out, ", ")
 }

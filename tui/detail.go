@@ -30,7 +30,7 @@ type opened struct{ *journal.Record }
 func (r opened) Label() string { return "#" + strconv.Itoa(int(r.Offset)) + " " + fate(*r.Record) }
 
 // partitionsOutline is a branch for each task that has records, or events that wait, and for the selected one.
-func partitionsOutline(s telling, m *journal.Module, selected int) *outline {
+func partitionsOutline(s telling, m *journal.Module, selected int) *Outline {
 	tasks := map[int]bool{selected: true}
 	for _, d := range m.Depots {
 		for task, rs := range d.Records {
@@ -40,7 +40,7 @@ func partitionsOutline(s telling, m *journal.Module, selected int) *outline {
 	for task, es := range m.Waiting {
 		tasks[task] = tasks[task] || len(es) > 0
 	}
-	o := &outline{}
+	o := &Outline{}
 	at := -1
 	for _, task := range slices.Sorted(maps.Keys(tasks)) {
 		if task < 0 || !tasks[task] {
@@ -51,15 +51,15 @@ func partitionsOutline(s telling, m *journal.Module, selected int) *outline {
 			records += d.Count(task)
 		}
 		if task == selected {
-			at = len(o.tops)
+			at = len(o.Roots)
 		}
 		key := taskBranch{task, " · " + plural.Count(records, "record")}
-		o.tops = append(o.tops, branch{key: key, v: group(func() []branch {
+		o.Roots = append(o.Roots, Branch{Key: key, Value: Group(func() []Branch {
 			return partitionBranches(s, m, task)
 		})})
 	}
 	if at >= 0 {
-		o.reach(at, nil)
+		o.SelectPath(at, nil)
 	}
 	return o
 }
@@ -73,8 +73,8 @@ func (v *partitionsView) selected() int {
 }
 
 // partitionBranches are the records of a task, by depot where there are several, and the events that wait.
-func partitionBranches(s telling, m *journal.Module, task int) []branch {
-	out := []branch{}
+func partitionBranches(s telling, m *journal.Module, task int) []Branch {
+	out := []Branch{}
 	for _, name := range depotNames(m) {
 		d := m.Depots[name]
 		if d.Count(task) == 0 {
@@ -84,11 +84,11 @@ func partitionBranches(s telling, m *journal.Module, task int) []branch {
 			out = recordBranches(d, task)
 			break
 		}
-		head := caption(name + draw.Muted.Render(" · "+plural.Count(d.Count(task), "record")))
-		out = append(out, branch{key: head, open: true, v: group(func() []branch { return recordBranches(d, task) })})
+		head := Caption(name + draw.Muted.Render(" · "+plural.Count(d.Count(task), "record")))
+		out = append(out, Branch{Key: head, Expanded: true, Value: Group(func() []Branch { return recordBranches(d, task) })})
 	}
 	for _, e := range m.Waiting[task] {
-		out = append(out, branch{v: lines(func(w int) []string {
+		out = append(out, Branch{Value: Lines(func(w int) []string {
 			say := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
 			return draw.Wrap(say, w)
 		})})
@@ -96,16 +96,16 @@ func partitionBranches(s telling, m *journal.Module, task int) []branch {
 	return out
 }
 
-func recordBranches(d *journal.Depot, task int) []branch {
+func recordBranches(d *journal.Depot, task int) []Branch {
 	rs := d.Records[task]
-	out := make([]branch, 0, len(rs))
+	out := make([]Branch, 0, len(rs))
 	if n := d.Left[task]; n > 0 {
-		out = append(out, branch{v: lines(func(w int) []string { return draw.Wrap(olderRecords(n), w) })})
+		out = append(out, Branch{Value: Lines(func(w int) []string { return draw.Wrap(olderRecords(n), w) })})
 	}
 	for i := range rs {
-		out = append(out, branch{key: opened{&rs[i]}, v: rs[i].Value})
+		out = append(out, Branch{Key: opened{&rs[i]}, Value: rs[i].Value})
 		if why := rs[i].Failed; why != "" {
-			out = append(out, branch{v: lines(func(w int) []string {
+			out = append(out, Branch{Value: Lines(func(w int) []string {
 				return draw.Indent(draw.Wrap(draw.Sanitize(why), w-4), "    ")
 			})})
 		}
@@ -130,42 +130,42 @@ func fate(r journal.Record) string {
 }
 
 // pstateOutline is a branch for each task that holds something.
-func pstateOutline(p *journal.PState, selected way) *outline {
-	o := &outline{}
+func pstateOutline(p *journal.PState, selected way) *Outline {
+	o := &Outline{}
 	at := -1
 	for _, t := range slices.Sorted(maps.Keys(p.Tasks)) {
 		v := p.Tasks[t]
-		if v == nil || hollow(v) {
+		if v == nil || IsEmpty(v) {
 			continue
 		}
 		if t == selected.task {
-			at = len(o.tops)
+			at = len(o.Roots)
 		}
-		o.tops = append(o.tops, branch{key: taskBranch{t, ": "}, v: v})
+		o.Roots = append(o.Roots, Branch{Key: taskBranch{t, ": "}, Value: v})
 	}
 	if at >= 0 {
-		o.reach(at, selected.path)
+		o.SelectPath(at, selected.path)
 	}
-	if len(o.tops) == 0 {
-		o.tops = []branch{{key: caption("Empty on all tasks.")}}
+	if len(o.Roots) == 0 {
+		o.Roots = []Branch{{Key: Caption("Empty on all tasks.")}}
 	}
 	return o
 }
 
 // entryOutline tells all that an entry has to tell.
-func entryOutline(s telling, e *journal.Entry, src *source) *outline {
-	o := &outline{tops: []branch{{v: lines(func(w int) []string { return entryHead(s, e, src, w) })}}}
+func entryOutline(s telling, e *journal.Entry, src *source) *Outline {
+	o := &Outline{Roots: []Branch{{Value: Lines(func(w int) []string { return entryHead(s, e, src, w) })}}}
 	add := func(name string, v any) {
-		b := branch{key: caption(name), v: v, open: !leaf(v)}
+		b := Branch{Key: Caption(name), Value: v, Expanded: !IsLeaf(v)}
 		if v == nil {
-			b = branch{key: caption(name + "nil")}
+			b = Branch{Key: Caption(name + "nil")}
 		}
-		o.tops = append(o.tops, b)
+		o.Roots = append(o.Roots, b)
 	}
 	if steps := s.stepsOf(e); len(steps) > 0 {
-		o.tops = append(o.tops, branch{key: caption(draw.Title.Render("path")), open: true, v: group(func() []branch {
+		o.Roots = append(o.Roots, Branch{Key: Caption(draw.Title.Render("path")), Expanded: true, Value: Group(func() []Branch {
 			return stepBranches(steps)
-		})}, branch{key: caption("")})
+		})}, Branch{Key: Caption("")})
 	}
 	for i, name := range e.Names {
 		if i < len(e.Vals) {
@@ -188,7 +188,7 @@ func entryOutline(s telling, e *journal.Entry, src *source) *outline {
 		}
 	}
 	if e.Text != "" {
-		o.tops = append(o.tops, branch{v: lines(func(w int) []string {
+		o.Roots = append(o.Roots, Branch{Value: Lines(func(w int) []string {
 			return append([]string{""}, draw.Wrap(draw.Sanitize(e.Text), w)...)
 		})})
 	}

@@ -8,11 +8,11 @@ import (
 // diffContext is how many kept lines stand around what changes.
 const diffContext = 3
 
-// diffSigns is how many cells before a line say what becomes of it.
-const diffSigns = 2
+// DiffPrefixWidth is the width of the prefix, such as "+ ", of each line from DiffLines.
+const DiffPrefixWidth = 2
 
-// diffLines draws a diff, leaving out kept lines far from changes.
-func diffLines(es []workshop.Edit) []string {
+// DiffLines draws a line diff, omitting unchanged lines that are far from a change.
+func DiffLines(es []workshop.Edit) []string {
 	near := make([]bool, len(es))
 	for i, e := range es {
 		if e.Op == ' ' {

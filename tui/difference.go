@@ -11,12 +11,12 @@ import (
 // mostPlaces is how many differences are said.
 const mostPlaces = 8
 
-// inWords says what was wanted and what came, and where nested values differ: two trees beside each
-// other are for the eye.
-func inWords(want, got string) []string {
-	out := []string{"Want " + flat(want), "Got  " + flat(got)}
-	a, b, ok := asTrees(want, got, draw.ProseWidth)
-	if !ok || !ofAKind(a, b) {
+// DescribeComparison is the counterpart of Compare for screen readers. It returns both values, followed by a sentence
+// for each of the first few differences between nested values.
+func DescribeComparison(want, got string) []string {
+	out := []string{"Want " + Flatten(want), "Got  " + Flatten(got)}
+	a, b, ok := AsTrees(want, got, draw.ProseWidth)
+	if !ok || !SameKind(a, b) {
 		return out
 	}
 	places := differences(a, b, nil)
@@ -40,25 +40,25 @@ func differences(want, got any, path []string) []string {
 		case g == nil && w.bare:
 			out = append(out, inside(path)+w.label+" is missing.")
 		case g == nil:
-			out = append(out, inside(named(path, w, want))+"missing, want "+draw.Truncate(show(w.v), spokenValue)+".")
+			out = append(out, inside(named(path, w, want))+"missing, want "+draw.Truncate(Format(w.v), SentenceWidth)+".")
 		case w == nil && g.bare:
 			out = append(out, inside(path)+g.label+" is unexpected.")
 		case w == nil:
-			out = append(out, inside(named(path, g, got))+"unexpected, got "+draw.Truncate(show(g.v), spokenValue)+".")
-		case ofAKind(w.v, g.v) && (keyed(w.v) || nested(w.v) && nested(g.v)):
+			out = append(out, inside(named(path, g, got))+"unexpected, got "+draw.Truncate(Format(g.v), SentenceWidth)+".")
+		case SameKind(w.v, g.v) && (keyed(w.v) || nested(w.v) && nested(g.v)):
 			out = append(out, differences(w.v, g.v, named(path, g, got))...)
 		default:
-			a, b := spelled(w.v), spelled(g.v)
-			from := startOf(differ(a, b), spokenValue)
-			out = append(out, inside(named(path, g, got))+"want "+slide(a, from, spokenValue)+", got "+
-				slide(b, from, spokenValue)+".")
+			a, b := formatFull(w.v), formatFull(g.v)
+			from := startOf(differ(a, b), SentenceWidth)
+			out = append(out, inside(named(path, g, got))+"want "+slide(a, from, SentenceWidth)+", got "+
+				slide(b, from, SentenceWidth)+".")
 		}
 	}
 	return out
 }
 
-// spokenValue is how many cells of a value are said with a difference.
-const spokenValue = 60
+// SentenceWidth is the maximum width of a value that is quoted in a sentence.
+const SentenceWidth = 60
 
 // named is the path of an element of a collection.
 func named(path []string, e *element, of any) []string {

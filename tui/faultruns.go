@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -101,7 +102,7 @@ func (f *futures) nearestFirst() {
 			if e.Kind == journal.Write && f.hit != nil && s.record(e) == s.entry(f.hit.ID) {
 				var path []string
 				for _, k := range e.Path {
-					path = append(path, show(k))
+					path = append(path, Format(k))
 				}
 				wrote[at{e.Object, strings.Join(path, " › "), e.Task}] = true
 			}
@@ -114,4 +115,13 @@ func (f *futures) nearestFirst() {
 		return 1
 	}
 	slices.SortStableFunc(f.places, func(a, b spot) int { return first(a) - first(b) })
+}
+
+// future runs it again with a fault at an entry, and compares both.
+func (r Ran) future(ctx context.Context, f sched.Fault, at int) (*futures, error) {
+	is, err := r.Repeat.Under(ctx, r.Repeat.with(f))
+	if err != nil {
+		return nil, err
+	}
+	return newFutures(r, is, f, at), nil
 }

@@ -101,7 +101,7 @@ func (f *futures) tellEnds(differ, same string) string {
 		at += " › " + p.path
 	}
 	is := orNothing(p.of[isSide])
-	if p.of[isSide] != "" && is != inSet {
+	if p.of[isSide] != "" && is != Present {
 		is = "as " + is
 	}
 	s := differ + " " + at + " ends up " + is + " (" + orNothing(p.of[wasSide]) + " without the fault)."
@@ -167,5 +167,5 @@ func orNothing(s string) string {
 	if s == "" {
 		return "missing"
 	}
-	return draw.Truncate(s, spokenValue)
+	return draw.Truncate(s, SentenceWidth)
 }

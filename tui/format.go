@@ -7,23 +7,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// mostShown is how many bytes of a value are printed for a pane, which has room for far less: a screen takes as
-// long for a value of a megabyte as for one that fills its row.
-const mostShown = 8 << 10
+// MaxFormatted is roughly the number of bytes at which Format truncates a value. The limit keeps drawing time
+// independent of the size of the value.
+const MaxFormatted = 8 << 10
 
-// show prints a value for a pane.
-func show(v any) string {
-	left := mostShown
-	s := spelled(value.Beginning(v, &left))
-	if left > 0 || len(s) <= mostShown {
+// Format returns a value as sanitized text on one line. A long value is truncated and ends with "…".
+func Format(v any) string {
+	left := MaxFormatted
+	s := formatFull(value.Beginning(v, &left))
+	if left > 0 || len(s) <= MaxFormatted {
 		return s
 	}
-	n := min(mostShown, len(s))
+	n := min(MaxFormatted, len(s))
 	for n < len(s) && !utf8.RuneStart(s[n]) {
 		n++
 	}
 	return s[:n] + "…"
 }
 
-// spelled prints all of a value, for those who compare.
-func spelled(v any) string { return draw.Sanitize(value.String(v)) }
+// formatFull is like Format, but never truncates.
+func formatFull(v any) string { return draw.Sanitize(value.String(v)) }

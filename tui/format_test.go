@@ -14,8 +14,8 @@ import (
 func TestShow(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		v := valuetest.Any(5).Draw(t, "v")
-		if s := spelled(v); len(s) < mostShown/4 && show(v) != s {
-			t.Errorf("got %q, want %q", show(v), s)
+		if s := formatFull(v); len(s) < MaxFormatted/4 && Format(v) != s {
+			t.Errorf("got %q, want %q", Format(v), s)
 		}
 	})
 	es := make([]any, 100_000)
@@ -25,8 +25,8 @@ func TestShow(t *testing.T) {
 	long := strings.Repeat("ä", 1<<20)
 	for _, v := range []any{long, []byte(long), value.NewList(es...), value.NewSet(es...), value.MapOf(es...),
 		value.NewList(value.NewList(es...), value.MapOf("a", long))} {
-		s, ok := strings.CutSuffix(show(v), "…")
-		if !ok || len(s) > mostShown+4 || len(s) < mostShown/2 || !strings.HasPrefix(spelled(v), s[:mostShown/2]) {
+		s, ok := strings.CutSuffix(Format(v), "…")
+		if !ok || len(s) > MaxFormatted+4 || len(s) < MaxFormatted/2 || !strings.HasPrefix(formatFull(v), s[:MaxFormatted/2]) {
 			t.Errorf("%d bytes, %.60q", len(s), s)
 		}
 	}

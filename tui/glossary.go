@@ -20,7 +20,7 @@ func glossaryAction() *action {
 		long: "open the glossary; terms that appear on this screen are listed first",
 		do: func(m *model) tea.Cmd {
 			o := m.glossary(lessons.TermsIn(draw.OneLine(ansi.Strip(m.content))))
-			m.lay(&overlay{kind: onWhole, title: "Glossary", wide: m.w < draw.ProseWidth+20, outline: o, find: o.find})
+			m.lay(&overlay{kind: onWhole, title: "Glossary", wide: m.w < draw.ProseWidth+20, outline: o, find: o.Find})
 			return nil
 		},
 	}
@@ -54,41 +54,41 @@ func (b lessonBranch) Label() string {
 }
 
 // glossary has the terms of the screen, and below them all others by the alphabet.
-func (m *model) glossary(here []lessons.Term) *outline {
+func (m *model) glossary(here []lessons.Term) *Outline {
 	md := &markdown.Renderer{Backticks: m.set.plainCode}
-	branchOf := func(t lessons.Term) branch {
-		return branch{key: termBranch{t}, v: group(func() []branch {
-			out := []branch{{v: lines(func(w int) []string { return md.Render(t.Text, w) })}}
+	branchOf := func(t lessons.Term) Branch {
+		return Branch{Key: termBranch{t}, Value: Group(func() []Branch {
+			out := []Branch{{Value: Lines(func(w int) []string { return md.Render(t.Text, w) })}}
 			if m.course != nil && m.course.find(item{lesson: t.Lesson}.id()) >= 0 {
-				out = append(out, branch{key: lessonBranch{t.Lesson}, v: group(func() []branch { return nil })})
+				out = append(out, Branch{Key: lessonBranch{t.Lesson}, Value: Group(func() []Branch { return nil })})
 			}
-			return append(out, branch{key: caption("")})
+			return append(out, Branch{Key: Caption("")})
 		})}
 	}
-	o := &outline{calm: true}
+	o := &Outline{Collapsed: true}
 	seen := map[string]bool{}
 	for _, t := range here {
 		seen[t.Word] = true
-		o.tops = append(o.tops, branchOf(t))
+		o.Roots = append(o.Roots, branchOf(t))
 	}
 	rest := slices.DeleteFunc(slices.Clone(lessons.Terms()), func(t lessons.Term) bool { return seen[t.Word] })
 	slices.SortFunc(rest, func(a, b lessons.Term) int {
 		return strings.Compare(strings.ToLower(a.Word), strings.ToLower(b.Word))
 	})
 	if len(here) > 0 && len(rest) > 0 {
-		o.tops[0].open = len(here) == 1
-		o.tops = append(o.tops, branch{key: caption("")}, branch{key: caption(draw.Muted.Render("Other terms"))})
+		o.Roots[0].Expanded = len(here) == 1
+		o.Roots = append(o.Roots, Branch{Key: Caption("")}, Branch{Key: Caption(draw.Muted.Render("Other terms"))})
 	}
 	for _, t := range rest {
-		o.tops = append(o.tops, branchOf(t))
+		o.Roots = append(o.Roots, branchOf(t))
 	}
 	return o
 }
 
 // selectedLesson returns the lesson that the selected row links to, or nil.
-func selectedLesson(o *outline) *lessons.Lesson {
-	if b := o.selected(); b != nil {
-		if l, ok := b.key.(lessonBranch); ok {
+func selectedLesson(o *Outline) *lessons.Lesson {
+	if b := o.Selected(); b != nil {
+		if l, ok := b.Key.(lessonBranch); ok {
 			return l.Lesson
 		}
 	}

@@ -61,8 +61,8 @@ func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
 		}
 		return o
 	}
-	o.lead = diffSigns
-	lines := diffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
+	o.lead = DiffPrefixWidth
+	lines := DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
 	o.text = func(w int) []string {
 		head := append(typed(w), draw.Wrap("Diff from your file (-) to the solution (+). Other solutions may also be "+
 			"correct.", min(w, draw.ProseWidth))...)

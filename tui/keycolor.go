@@ -13,11 +13,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// keyColors gives each key of a run a colour of its own, the same in every pane, so that the eye can follow it from
-// the depot over the hops into the PStates. The keys are what tasks are found by: of records, hops, and clients that
-// read. They get their colours in the order in which they come up; where there are more keys than colours, those come
-// round again. nil colours nothing.
-type keyColors struct {
+// KeyColors assigns a colour to each partitioning key of a run, so that a key can be followed from the depot through
+// its hops into the PStates. Keys get their colours in order of appearance, and the colours repeat when they run out. A
+// nil *KeyColors formats values without colour.
+type KeyColors struct {
 	nth map[any]int // which key a value is, as identity names it
 	// names are the variables and fields that keys were values of. Numbers are equal by chance: 3 may be a key in
 	// one place and a count in the other, so they get a colour only where they are keys, or have such a name.
@@ -54,9 +53,9 @@ func byChance(v any) bool {
 	return false
 }
 
-// newKeyColors finds the keys of a run.
-func newKeyColors(entries []*journal.Entry) *keyColors {
-	k := &keyColors{nth: map[any]int{}, names: map[string]bool{}}
+// NewKeyColors collects the keys of the appends, hops and client reads in a journal.
+func NewKeyColors(entries []*journal.Entry) *KeyColors {
+	k := &KeyColors{nth: map[any]int{}, names: map[string]bool{}}
 	called := map[string][]string{} // by partitioner: the names that its keys may have
 	for _, e := range entries {
 		switch e.Kind {
@@ -78,7 +77,7 @@ func newKeyColors(entries []*journal.Entry) *keyColors {
 	return k
 }
 
-func (k *keyColors) add(v any) {
+func (k *KeyColors) add(v any) {
 	id := identity(v)
 	if id == nil {
 		return
@@ -148,9 +147,9 @@ func literal(s string) any {
 	return nil
 }
 
-// style is how a key is drawn, and whether a value is one.
-func (k *keyColors) style(v any) (lipgloss.Style, bool) {
-	if k == nil || len(k.nth) == 0 || !k.large && !leaf(v) {
+// Style returns the style of v, and whether v is a key of the run.
+func (k *KeyColors) Style(v any) (lipgloss.Style, bool) {
+	if k == nil || len(k.nth) == 0 || !k.large && !IsLeaf(v) {
 		return lipgloss.Style{}, false
 	}
 	n, ok := k.nth[identity(v)]
@@ -160,37 +159,38 @@ func (k *keyColors) style(v any) (lipgloss.Style, bool) {
 	return draw.KeyPalette[n%len(draw.KeyPalette)], true
 }
 
-// key prints a value that stands where keys do: of a map, of a path, behind a partitioner.
-func (k *keyColors) key(v any) string {
-	if s, ok := k.style(v); ok {
-		return s.Render(show(v))
+// FormatKey formats a value that is used as a key: in a map, in a path or by a partitioner.
+func (k *KeyColors) FormatKey(v any) string {
+	if s, ok := k.Style(v); ok {
+		return s.Render(Format(v))
 	}
-	return k.show(v)
+	return k.Format(v)
 }
 
-// show prints a value like show, with the keys in it in their colours.
-func (k *keyColors) show(v any) string { return k.named("", v) }
+// Format is like the function Format, but colours the keys within v.
+func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// named is show for the value of a variable or field.
-func (k *keyColors) named(name string, v any) string {
+// FormatNamed is like Format for the value of a variable or field. Numbers and booleans are coloured only if that name
+// has held a key.
+func (k *KeyColors) FormatNamed(name string, v any) string {
 	if k == nil || len(k.nth) == 0 {
-		return show(v)
+		return Format(v)
 	}
-	left := mostShown
+	left := MaxFormatted
 	v = value.Beginning(v, &left)
 	var b strings.Builder
 	k.print(&b, unsigned(name), v)
-	if left > 0 || b.Len() <= mostShown {
+	if left > 0 || b.Len() <= MaxFormatted {
 		return b.String()
 	}
-	return ansi.Truncate(b.String(), mostShown, "") + "…"
+	return ansi.Truncate(b.String(), MaxFormatted, "") + "…"
 }
 
 // print prints what value.String does.
-func (k *keyColors) print(b *strings.Builder, name string, v any) {
+func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 	if !byChance(v) || k.names[name] {
-		if s, ok := k.style(v); ok {
-			b.WriteString(s.Render(spelled(v)))
+		if s, ok := k.Style(v); ok {
+			b.WriteString(s.Render(formatFull(v)))
 			return
 		}
 	}
@@ -223,7 +223,7 @@ func (k *keyColors) print(b *strings.Builder, name string, v any) {
 		b.WriteByte('}')
 	case *value.Record:
 		if _, _, ok := value.AsShortened(v); ok {
-			b.WriteString(spelled(v))
+			b.WriteString(formatFull(v))
 			return
 		}
 		b.WriteString(draw.Sanitize(v.Type().Short()) + "{")
@@ -235,22 +235,22 @@ func (k *keyColors) print(b *strings.Builder, name string, v any) {
 		}
 		b.WriteByte('}')
 	default:
-		b.WriteString(spelled(v))
+		b.WriteString(formatFull(v))
 	}
 }
 
 // keyIn is a key of a map, or an element of a set, in a value that is printed.
-func (k *keyColors) keyIn(v any) string {
-	if s, ok := k.style(v); ok {
-		return s.Render(spelled(v))
+func (k *KeyColors) keyIn(v any) string {
+	if s, ok := k.Style(v); ok {
+		return s.Render(formatFull(v))
 	}
 	var b strings.Builder
 	k.print(&b, "", v)
 	return b.String()
 }
 
-// path prints a client's path with the keys in it in their colours.
-func (k *keyColors) path(text string) string {
+// FormatPath colours the keys in the text of a client's path.
+func (k *KeyColors) FormatPath(text string) string {
 	text = draw.OneLine(text)
 	if k == nil || len(k.nth) == 0 {
 		return text
@@ -260,7 +260,7 @@ func (k *keyColors) path(text string) string {
 		if rest, ok := strings.CutPrefix(s, "Key("); ok {
 			lead, s = "Key(", rest
 		}
-		if style, ok := k.style(literal(s)); ok {
+		if style, ok := k.Style(literal(s)); ok {
 			return lead + style.Render(s)
 		}
 		return lead + s

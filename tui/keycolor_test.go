@@ -26,12 +26,12 @@ func keyRun() []*journal.Entry {
 
 // What is printed in colours is what is printed without, and the keys in it are told by their places.
 func TestKeyColors(t *testing.T) {
-	k := newKeyColors(keyRun())
+	k := NewKeyColors(keyRun())
 	user := value.RecordTypeOf("User", "id", "age")
 	colour := func(v any) string {
-		s, ok := k.style(v)
+		s, ok := k.Style(v)
 		if !ok {
-			t.Fatalf("%s is no key", show(v))
+			t.Fatalf("%s is no key", Format(v))
 		}
 		return strings.Split(s.Render("x"), "x")[0]
 	}
@@ -56,26 +56,26 @@ func TestKeyColors(t *testing.T) {
 		{"", value.NewList(int64(3), value.NewList("a", "b")), "[3 " + on(pair, `["a" "b"]`) + "]"},
 		{"", nil, "nil"},
 	} {
-		got := k.named(c.name, c.v)
+		got := k.FormatNamed(c.name, c.v)
 		if got != c.want {
-			t.Errorf("%s %s: %q, want %q", c.name, show(c.v), got, c.want)
+			t.Errorf("%s %s: %q, want %q", c.name, Format(c.v), got, c.want)
 		}
-		if plain := ansi.Strip(got); plain != show(c.v) || (*keyColors)(nil).named(c.name, c.v) != plain {
-			t.Errorf("%q is printed as %q", show(c.v), plain)
+		if plain := ansi.Strip(got); plain != Format(c.v) || (*KeyColors)(nil).FormatNamed(c.name, c.v) != plain {
+			t.Errorf("%q is printed as %q", Format(c.v), plain)
 		}
 	}
-	if got, want := k.path(`Key("us"), Key(3), Sub(3)`), "Key("+on(us, `"us"`)+"), Key("+on(three, "3")+"), Sub(3)"; got != want {
+	if got, want := k.FormatPath(`Key("us"), Key(3), Sub(3)`), "Key("+on(us, `"us"`)+"), Key("+on(three, "3")+"), Sub(3)"; got != want {
 		t.Errorf("the path is %q, want %q", got, want)
 	}
-	if long := strings.Repeat("x", 2*mostShown); ansi.Strip(k.show(long)) != show(long) {
+	if long := strings.Repeat("x", 2*MaxFormatted); ansi.Strip(k.Format(long)) != Format(long) {
 		t.Error("a long text is printed in another way")
 	}
 }
 
 // A run without keys, or none at all, colours nothing.
 func TestNoKeyColors(t *testing.T) {
-	for _, k := range []*keyColors{nil, newKeyColors(nil)} {
-		if got := k.key("a") + k.path(`Key("a")`); got != `"a"Key("a")` {
+	for _, k := range []*KeyColors{nil, NewKeyColors(nil)} {
+		if got := k.FormatKey("a") + k.FormatPath(`Key("a")`); got != `"a"Key("a")` {
 			t.Errorf("got %q", got)
 		}
 	}

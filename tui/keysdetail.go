@@ -25,8 +25,8 @@ func wholeAction() *action {
 			m.bench.playing = 0
 			title, whole := m.whole()
 			of := whole()
-			of.keys = m.bench.travel.keys
-			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: of, find: of.find})
+			of.Keys = m.bench.travel.keys
+			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: of, find: of.Find})
 			return nil
 		},
 	}
@@ -34,43 +34,43 @@ func wholeAction() *action {
 
 // outlineKeys are the actions of what was opened.
 func outlineKeys() []*action {
-	act := func(id, short, long string, rank int, do func(o *outline), keys ...string) *action {
+	act := func(id, short, long string, rank int, do func(o *Outline), keys ...string) *action {
 		return &action{
 			id: "outline." + id, keys: keys, in: onWhole, short: short, long: long, rank: rank,
 			do: func(m *model) tea.Cmd { do(m.over.outline); return nil },
 		}
 	}
 	enter := act("enter", "open", "expand or collapse the row; in a search, go to the selected "+
-		"match", 1, (*outline).enter, "enter")
+		"match", 1, (*Outline).Activate, "enter")
 	enter.do = func(m *model) tea.Cmd {
 		o := m.over.outline
 		if l := selectedLesson(o); l != nil {
 			m.over = nil
 			return m.openItem(m.course.find(item{lesson: l}.id()))
 		}
-		o.enter()
+		o.Activate()
 		return nil
 	}
 	enter.why = func(m *model) string {
-		if o := m.over.outline; !o.folds() && selectedLesson(o) == nil && (o.search == nil || o.selected() == nil) {
+		if o := m.over.outline; !o.CanExpand() && selectedLesson(o) == nil && (o.Search == nil || o.Selected() == nil) {
 			return "Nothing to expand here."
 		}
 		return ""
 	}
 	return []*action{
 		enter,
-		act("right", "", "expand", 0, func(o *outline) { o.fold(true) }, "right", "l"),
-		act("left", "", "collapse the row, or go to its parent", 0, (*outline).up, "left", "h"),
+		act("right", "", "expand", 0, func(o *Outline) { o.SetExpanded(true) }, "right", "l"),
+		act("left", "", "collapse the row, or go to its parent", 0, (*Outline).CollapseOrParent, "left", "h"),
 		{
 			id: "outline.copy", keys: []string{"y"}, in: onWhole, long: "copy the selection",
 			do: func(m *model) tea.Cmd {
-				b := m.over.outline.selected()
+				b := m.over.outline.Selected()
 				if b == nil {
 					return nil
 				}
-				text := b.name()
-				if !b.titled() {
-					text = value.String(b.v)
+				text := b.Name()
+				if !b.LabelOnly() {
+					text = value.String(b.Value)
 				}
 				m.notice = "Copied: " + draw.Truncate(draw.OneLine(text), m.w)
 				return tea.SetClipboard(text)
@@ -80,43 +80,43 @@ func outlineKeys() []*action {
 }
 
 // searchMsg says that there is time to go on with a search.
-type searchMsg struct{ of *search }
+type searchMsg struct{ of *Search }
 
 // goOnSearching keeps a search going that is not through.
 func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
-	if m.over == nil || m.over.outline == nil || m.over.outline.search != msg.of {
+	if m.over == nil || m.over.outline == nil || m.over.outline.Search != msg.of {
 		return nil
 	}
-	msg.of.goOn()
+	msg.of.Continue()
 	return m.searching()
 }
 
 // searching is what keeps the search that has begun going.
 func (m *model) searching() tea.Cmd {
-	if m.over == nil || m.over.outline == nil || m.over.outline.search == nil || m.over.outline.search.done() {
+	if m.over == nil || m.over.outline == nil || m.over.outline.Search == nil || m.over.outline.Search.Done() {
 		return nil
 	}
-	s := m.over.outline.search
+	s := m.over.outline.Search
 	return func() tea.Msg { return searchMsg{s} }
 }
 
 // whole is what the selected row of the focused pane is about, and its title; nil without anything. It is made when it
 // is called: the footer asks at each frame whether there is something.
-func (m *model) whole() (title string, of func() *outline) {
+func (m *model) whole() (title string, of func() *Outline) {
 	b := m.bench
 	mod, here := b.travel.module(""), b.travel.here()
 	switch {
 	case b.focus == clusterPane && b.cluster.shown != nil && b.cluster.shown.Err == nil:
-		return b.cluster.shown.Name + " (snapshot)", func() *outline { return textOutline(b.cluster.shown.whole) }
+		return b.cluster.shown.Name + " (snapshot)", func() *Outline { return textOutline(b.cluster.shown.whole) }
 	case b.focus == clusterPane && b.cluster.answers():
 		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
-		return "Cluster at " + at, func() *outline { return textOutline(b.cluster.whole) }
+		return "Cluster at " + at, func() *Outline { return textOutline(b.cluster.whole) }
 	case b.focus == journalPane && here != nil && !b.journal.output:
-		return b.travel.position(), func() *outline { return entryOutline(b.travel.telling(), here, b.source) }
+		return b.travel.position(), func() *Outline { return entryOutline(b.travel.telling(), here, b.source) }
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil
 	case b.focus == partitionsPane:
-		return "Partitions of " + mod.Name, func() *outline {
+		return "Partitions of " + mod.Name, func() *Outline {
 			return partitionsOutline(b.travel.telling(), mod, b.partitions.selected())
 		}
 	}
@@ -125,8 +125,8 @@ func (m *model) whole() (title string, of func() *outline) {
 		return "", nil
 	}
 	p := mod.PStates[names[b.pstates.object%len(names)]]
-	return "Contents of " + p.Name, func() *outline { return pstateOutline(p, b.pstates.selected()) }
+	return "Contents of " + p.Name, func() *Outline { return pstateOutline(p, b.pstates.selected()) }
 }
 
 // textOutline returns an outline that shows only lines of text.
-func textOutline(text lines) *outline { return &outline{tops: []branch{{v: text}}} }
+func textOutline(text Lines) *Outline { return &Outline{Roots: []Branch{{Value: text}}} }

@@ -108,7 +108,7 @@ func overlayKeys() []*action {
 			id: "close", keys: []string{"esc", "q"}, in: onOverlay, short: "close", rank: 10,
 			long: "clear the search, or close the popup",
 			do: func(m *model) tea.Cmd {
-				if o := m.over.outline; o != nil && o.search != nil {
+				if o := m.over.outline; o != nil && o.Search != nil {
 					m.over.find("")
 					return nil
 				}

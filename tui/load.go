@@ -258,7 +258,7 @@ func (w *route) called(name func(at string) string) string {
 }
 
 // brief prints a key for a sentence.
-func brief(v any) string { return draw.Truncate(show(v), 24) }
+func brief(v any) string { return draw.Truncate(Format(v), 24) }
 
 // shareOf is how many of all something is, in words where there is one.
 func shareOf(n, all int) string {

@@ -266,7 +266,7 @@ func (b *bench) copied(a *attempt) (what, text string) {
 		if m := b.travel.module(""); m != nil && e != nil {
 			if names := pstateNames(m); len(names) > 0 {
 				p := m.PStates[names[b.pstates.object%len(names)]]
-				return "the contents of task " + strconv.Itoa(e.Task), show(p.Tasks[e.Task])
+				return "the contents of task " + strconv.Itoa(e.Task), Format(p.Tasks[e.Task])
 			}
 		}
 	case clusterPane:

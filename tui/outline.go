@@ -12,27 +12,33 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// outline shows values down to their last element, in rows that fold. Only what is unfolded is taken apart, and only
-// what is seen is printed, so that it opens at once however much there is.
-type outline struct {
+// Outline is an interactive view of values, with rows that expand and collapse. It visits only expanded branches and
+// formats only visible rows, so it opens quickly for values of any size.
+type Outline struct {
 	draw.Scroll
-	tops   []branch
-	keys   *keyColors
-	rows   []branchRow
-	cursor int
+	// Roots are the top-level branches.
+	Roots []Branch
+	// Keys colours partitioning keys. It may be nil.
+	Keys *KeyColors
+	// Rows are the rows laid out by the last Render, including those that are scrolled out of view.
+	Rows []branchRow
+	// Cursor is the index of the selected row.
+	Cursor int
 	w      int // that the rows are for
 	stale  bool
-	grew   bool    // the selected row was unfolded just now
-	calm   bool    // nothing is unfolded by itself
-	began  bool    // what has room at first was unfolded
-	on     *branch // the one that the cursor is on, where it has no row yet
+	grew   bool // the selected row was unfolded just now
+	// Collapsed disables the automatic expansion of branches on the first Render.
+	Collapsed bool
+	began     bool    // what has room at first was unfolded
+	on        *Branch // the one that the cursor is on, where it has no row yet
 
-	search *search // nil without a word that is looked for
+	// Search is the active search, or nil. While it is set, the outline lists its matches.
+	Search *Search
 }
 
 // branchRow is a row of an outline.
 type branchRow struct {
-	*branch
+	*Branch
 	depth int
 }
 
@@ -40,50 +46,50 @@ type branchRow struct {
 const unfolded = 300
 
 // lay makes the rows for w cells.
-func (o *outline) lay(w int) {
+func (o *Outline) lay(w int) {
 	if w == o.w && !o.stale {
 		return
 	}
-	if o.cursor < len(o.rows) {
-		o.on = o.rows[o.cursor].branch
+	if o.Cursor < len(o.Rows) {
+		o.on = o.Rows[o.Cursor].Branch
 	}
 	if o.w != 0 && w != o.w {
-		forgetLines(o.tops)
+		forgetLines(o.Roots)
 	}
 	o.w, o.stale = w, false
-	if !o.began && !o.calm {
+	if !o.began && !o.Collapsed {
 		o.unfoldSome()
 	}
-	o.rows = o.rows[:0]
-	o.add(o.tops, 0)
-	o.cursor = max(0, min(o.cursor, len(o.rows)-1))
-	for i, r := range o.rows {
-		if r.branch == o.on {
-			o.cursor = i
+	o.Rows = o.Rows[:0]
+	o.add(o.Roots, 0)
+	o.Cursor = max(0, min(o.Cursor, len(o.Rows)-1))
+	for i, r := range o.Rows {
+		if r.Branch == o.on {
+			o.Cursor = i
 		}
 	}
 	if !o.began {
 		o.began = true
-		o.Top = o.cursor - 2 // what is selected comes first, and not last
+		o.Top = o.Cursor - 2 // what is selected comes first, and not last
 	}
 }
 
-// reach selects what a path of keys leads to from one of the tops, and unfolds all that is on the way.
-func (o *outline) reach(top int, path []any) {
-	b := &o.tops[top]
+// SelectPath selects the branch reached from Roots[top] by a path of keys, and expands the branches along the path.
+func (o *Outline) SelectPath(top int, path []any) {
+	b := &o.Roots[top]
 	for _, key := range path {
 		b.unfold(0)
-		i := slices.IndexFunc(b.subs, func(sub branch) bool { return sub.is(key) })
+		i := slices.IndexFunc(b.subs, func(sub Branch) bool { return sub.is(key) })
 		if i < 0 {
 			break
 		}
-		b.open = true
+		b.Expanded = true
 		b = &b.subs[i]
 	}
-	b.open, o.on = b.size() > 0, b
+	b.Expanded, o.on = b.size() > 0, b
 }
 
-func (o *outline) add(bs []branch, depth int) {
+func (o *Outline) add(bs []Branch, depth int) {
 	for i := range bs {
 		b := &bs[i]
 		if b.headless() {
@@ -91,8 +97,8 @@ func (o *outline) add(bs []branch, depth int) {
 			o.add(b.subs, depth)
 			continue
 		}
-		o.rows = append(o.rows, branchRow{b, depth})
-		if b.open {
+		o.Rows = append(o.Rows, branchRow{b, depth})
+		if b.Expanded {
 			b.unfold(room(o.w, depth+1))
 			o.add(b.subs, depth+1)
 		}
@@ -101,22 +107,22 @@ func (o *outline) add(bs []branch, depth int) {
 
 // unfoldSome unfolds what has no room in its row, from the top on, while there are few rows. What is open already was
 // asked for, and comes first.
-func (o *outline) unfoldSome() {
+func (o *Outline) unfoldSome() {
 	var next, later []branchRow
-	for i := range o.tops[:min(len(o.tops), unfolded)] {
-		if b := &o.tops[i]; b.open {
+	for i := range o.Roots[:min(len(o.Roots), unfolded)] {
+		if b := &o.Roots[i]; b.Expanded {
 			next = append(next, branchRow{b, 0})
 		} else {
 			later = append(later, branchRow{b, 0})
 		}
 	}
 	next = append(next, later...)
-	for left := unfolded - len(o.tops); len(next) > 0 && left > 0; next = next[1:] {
+	for left := unfolded - len(o.Roots); len(next) > 0 && left > 0; next = next[1:] {
 		r := next[0]
-		if r.headless() || r.textual() || !r.open && (r.fits(o.w, r.depth) || r.size() > left) {
+		if r.headless() || r.textual() || !r.Expanded && (r.fits(o.w, r.depth) || r.size() > left) {
 			continue
 		}
-		r.open = true
+		r.Expanded = true
 		r.unfold(room(o.w, r.depth+1))
 		left -= len(r.subs)
 		for i := range r.subs[:min(len(r.subs), unfolded)] {
@@ -125,83 +131,83 @@ func (o *outline) unfoldSome() {
 	}
 }
 
-// move selects the row, or what was found, d further on.
-func (o *outline) move(d int) {
-	if s := o.search; s != nil {
+// Move moves the cursor down by d rows or matches, or up if d is negative.
+func (o *Outline) Move(d int) {
+	if s := o.Search; s != nil {
 		s.cursor = max(0, min(s.cursor+d, len(s.found)-1))
 		return
 	}
-	o.cursor = max(0, min(o.cursor+d, len(o.rows)-1))
+	o.Cursor = max(0, min(o.Cursor+d, len(o.Rows)-1))
 }
 
-// selected is the row of the cursor, or what was found; nil without any.
-func (o *outline) selected() *branch {
-	if s := o.search; s != nil {
+// Selected returns the branch of the selected row or match, or nil.
+func (o *Outline) Selected() *Branch {
+	if s := o.Search; s != nil {
 		if s.cursor >= len(s.found) {
 			return nil
 		}
 		way := o.along(s.found[s.cursor])
 		return way[len(way)-1]
 	}
-	if o.cursor >= len(o.rows) {
+	if o.Cursor >= len(o.Rows) {
 		return nil
 	}
-	return o.rows[o.cursor].branch
+	return o.Rows[o.Cursor].Branch
 }
 
-// folds reports whether the selected row can be folded, or unfolded.
-func (o *outline) folds() bool {
-	if o.search != nil || o.cursor >= len(o.rows) {
+// CanExpand reports whether the selected row can be expanded or collapsed.
+func (o *Outline) CanExpand() bool {
+	if o.Search != nil || o.Cursor >= len(o.Rows) {
 		return false
 	}
-	r := o.rows[o.cursor]
-	return r.open || r.size() > 0 || r.textual() && !r.fits(o.w, r.depth)
+	r := o.Rows[o.Cursor]
+	return r.Expanded || r.size() > 0 || r.textual() && !r.fits(o.w, r.depth)
 }
 
-// fold folds or unfolds the selected row.
-func (o *outline) fold(open bool) {
-	if o.folds() {
-		o.rows[o.cursor].open, o.stale = open, true
+// SetExpanded expands or collapses the selected row.
+func (o *Outline) SetExpanded(open bool) {
+	if o.CanExpand() {
+		o.Rows[o.Cursor].Expanded, o.stale = open, true
 		o.grew, o.Followed = open, [2]int{}
 	}
 }
 
-// up folds the selected row, or goes to the one that it is in.
-func (o *outline) up() {
-	if o.search != nil || o.cursor >= len(o.rows) {
+// CollapseOrParent collapses the selected row if it is expanded, and otherwise selects its parent.
+func (o *Outline) CollapseOrParent() {
+	if o.Search != nil || o.Cursor >= len(o.Rows) {
 		return
 	}
-	if r := o.rows[o.cursor]; r.open {
-		o.fold(false)
+	if r := o.Rows[o.Cursor]; r.Expanded {
+		o.SetExpanded(false)
 		return
 	}
-	for i := o.cursor - 1; i >= 0; i-- {
-		if o.rows[i].depth < o.rows[o.cursor].depth {
-			o.cursor = i
+	for i := o.Cursor - 1; i >= 0; i-- {
+		if o.Rows[i].depth < o.Rows[o.Cursor].depth {
+			o.Cursor = i
 			return
 		}
 	}
 }
 
-// enter goes to what was found, or folds and unfolds.
-func (o *outline) enter() {
-	s := o.search
+// Activate expands or collapses the selected row. During a search, it ends the search and goes to the selected match.
+func (o *Outline) Activate() {
+	s := o.Search
 	if s == nil {
-		o.fold(o.cursor < len(o.rows) && !o.rows[o.cursor].open)
+		o.SetExpanded(o.Cursor < len(o.Rows) && !o.Rows[o.Cursor].Expanded)
 		return
 	}
 	if s.cursor < len(s.found) {
 		way := o.along(s.found[s.cursor])
-		o.search = nil
+		o.Search = nil
 		o.reveal(way)
-		o.turnTo(s.word)
+		o.turnTo(s.Word)
 	}
 }
 
 // along are the branches on a way down, which is given by their places.
-func (o *outline) along(way []int32) []*branch {
-	var out []*branch
-	bs := o.tops
+func (o *Outline) along(way []int32) []*Branch {
+	var out []*Branch
+	bs := o.Roots
 	for depth, i := range way {
 		b := &bs[i]
 		out = append(out, b)
@@ -214,44 +220,44 @@ func (o *outline) along(way []int32) []*branch {
 }
 
 // reveal unfolds all branches on a way, and selects the last.
-func (o *outline) reveal(way []*branch) {
+func (o *Outline) reveal(way []*Branch) {
 	for _, b := range way[:len(way)-1] {
-		b.open = !b.headless()
+		b.Expanded = !b.headless()
 	}
 	o.stale = true
 	o.lay(o.w)
-	for i, r := range o.rows {
-		if r.branch == way[len(way)-1] {
-			o.cursor = i
+	for i, r := range o.Rows {
+		if r.Branch == way[len(way)-1] {
+			o.Cursor = i
 		}
 	}
 }
 
 // turnTo goes on to the line of a long text that has a word in it.
-func (o *outline) turnTo(word string) {
-	if o.cursor >= len(o.rows) || !o.rows[o.cursor].textual() || !o.folds() {
+func (o *Outline) turnTo(word string) {
+	if o.Cursor >= len(o.Rows) || !o.Rows[o.Cursor].textual() || !o.CanExpand() {
 		return
 	}
-	o.fold(true)
+	o.SetExpanded(true)
 	o.lay(o.w)
-	for i := range o.rows[o.cursor].subs {
-		if holds(string(o.rows[o.cursor].subs[i].key.(caption)), word) {
-			o.cursor += i + 1
+	for i := range o.Rows[o.Cursor].subs {
+		if holds(string(o.Rows[o.Cursor].subs[i].Key.(Caption)), word) {
+			o.Cursor += i + 1
 			return
 		}
 	}
 }
 
-// Render draws the rows that are seen.
-func (o *outline) Render(w, h int) []string {
+// Render returns the visible rows for a view of w by h cells.
+func (o *Outline) Render(w, h int) []string {
 	o.lay(w)
-	total, cursor := len(o.rows), o.cursor
-	if o.search != nil {
-		total, cursor = len(o.search.found), o.search.cursor
+	total, cursor := len(o.Rows), o.Cursor
+	if o.Search != nil {
+		total, cursor = len(o.Search.found), o.Search.cursor
 	}
 	if now := [2]int{cursor + 1, h}; now != o.Followed {
 		o.Followed = now
-		if o.search == nil && o.grew {
+		if o.Search == nil && o.grew {
 			o.Reveal(o.end(cursor)-1, h) // what was unfolded just now is seen, too
 		}
 		o.grew = false
@@ -264,42 +270,42 @@ func (o *outline) Render(w, h int) []string {
 		if i == cursor {
 			mark = draw.Current.Render(draw.HereGlyph) + " "
 		}
-		if o.search != nil {
+		if o.Search != nil {
 			out = append(out, mark+o.foundRow(i, w-2))
 		} else {
-			out = append(out, mark+o.rows[i].line(w, o.keys))
+			out = append(out, mark+o.Rows[i].line(w, o.Keys))
 		}
 	}
 	return out
 }
 
 // end is the row behind all that is below another one.
-func (o *outline) end(row int) int {
-	for i := row + 1; i < len(o.rows); i++ {
-		if o.rows[i].depth <= o.rows[row].depth {
+func (o *Outline) end(row int) int {
+	for i := row + 1; i < len(o.Rows); i++ {
+		if o.Rows[i].depth <= o.Rows[row].depth {
 			return i
 		}
 	}
-	return len(o.rows)
+	return len(o.Rows)
 }
 
 // line is a row without the mark of the cursor.
-func (r branchRow) line(w int, keys *keyColors) string {
+func (r branchRow) line(w int, keys *KeyColors) string {
 	lead, cells := draw.Spaces(2*r.depth), room(w, r.depth)
 	text := r.label(keys)
-	size, grouped := r.size(), r.titled()
+	size, grouped := r.size(), r.LabelOnly()
 	switch {
-	case grouped && r.v == nil:
+	case grouped && r.Value == nil:
 		return lead + "  " + draw.Truncate(text, cells)
-	case r.open && r.textual():
+	case r.Expanded && r.textual():
 		return lead + draw.Key.Render("- ") + text + draw.Muted.Render(plural.Count(utf8.RuneCountInString(r.text()),
 			"character"))
-	case r.open && grouped:
+	case r.Expanded && grouped:
 		return lead + draw.Key.Render("- ") + draw.Truncate(text, cells)
-	case r.open:
-		return lead + draw.Key.Render("- ") + draw.Truncate(text+draw.Muted.Render(kindOf(r.v)+plural.Count(size, "element")), cells)
+	case r.Expanded:
+		return lead + draw.Key.Render("- ") + draw.Truncate(text+draw.Muted.Render(kindOf(r.Value)+plural.Count(size, "element")), cells)
 	case grouped:
-		if k, ok := r.key.(Summarizer); ok {
+		if k, ok := r.Key.(Summarizer); ok {
 			text += k.Summary()
 		}
 		if size == 0 {
@@ -307,8 +313,8 @@ func (r branchRow) line(w int, keys *keyColors) string {
 		}
 		return lead + draw.Key.Render("+ ") + draw.Truncate(text, cells)
 	}
-	name, _ := r.key.(field)
-	text += keys.named(string(name), r.v)
+	name, _ := r.Key.(field)
+	text += keys.FormatNamed(string(name), r.Value)
 	if draw.Width(text) <= cells {
 		return lead + "  " + text
 	}

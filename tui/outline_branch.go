@@ -7,21 +7,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// branch is a part of an outline: a value behind its name, with what is in it below.
-type branch struct {
-	// key is what stands before the value: the key of an element, or one of the types below; nil for nothing.
-	key any
-	// v is the value, or a group or lines.
-	v    any
-	open bool
-	subs []branch // nil until they are needed
+// Branch is a node of an Outline: a labelled value, whose elements are its children.
+type Branch struct {
+	// Key labels the row. It is a map key, a Caption, an Index, a Labeler, or nil for no label.
+	Key any
+	// Value is the value to show, or a Group or Lines.
+	Value any
+	// Expanded reports whether the children are shown.
+	Expanded bool
+	subs     []Branch // nil until they are needed
 }
 
 // What stands before a value, when that is no key.
 type (
-	caption string // as it is written; by itself it is a line of text
+	// Caption is a key that is shown verbatim. A branch with a Caption and no value is a line of text.
+	Caption string
 	field   string // of a record
-	nth     int    // in a list
+	// Index is the key of a list element.
+	Index int
 	// Labeler is a key that formats itself.
 	Labeler interface{ Label() string }
 	// Summarizer is a key that appends a summary to its row while its Group is collapsed.
@@ -30,98 +33,98 @@ type (
 
 // What an outline has in the place of values.
 type (
-	// group is branches that belong together.
-	group func() []branch
-	// lines are texts for w cells, which have no head.
-	lines func(w int) []string
+	// Group is a branch value that produces the branch's children on demand.
+	Group func() []Branch
+	// Lines is a branch value that produces lines of text for a width of w cells. The branch has no row of its own.
+	Lines func(w int) []string
 )
 
 // headless reports whether a branch has no row of its own.
-func (b *branch) headless() bool {
-	_, text := b.v.(lines)
+func (b *Branch) headless() bool {
+	_, text := b.Value.(Lines)
 	return text
 }
 
-// titled reports whether a branch is nothing but what its row begins with.
-func (b *branch) titled() bool {
-	switch b.v.(type) {
+// LabelOnly reports whether the branch has no value of its own: it is a line of text, a Group or Lines.
+func (b *Branch) LabelOnly() bool {
+	switch b.Value.(type) {
 	case nil:
-		_, line := b.key.(caption)
+		_, line := b.Key.(Caption)
 		return line
-	case group, lines:
+	case Group, Lines:
 		return true
 	}
 	return false
 }
 
 // textual reports whether a branch is a value without elements: a text may have more than its row has room for.
-func (b *branch) textual() bool {
-	switch b.v.(type) {
-	case nil, group, lines:
+func (b *Branch) textual() bool {
+	switch b.Value.(type) {
+	case nil, Group, Lines:
 		return false
 	}
-	return leaf(b.v)
+	return IsLeaf(b.Value)
 }
 
 // label is what a row begins with, with the keys of the run in their colours.
-func (b *branch) label(keys *keyColors) string {
-	switch k := b.key.(type) {
+func (b *Branch) label(keys *KeyColors) string {
+	switch k := b.Key.(type) {
 	case nil:
 		return ""
-	case caption:
+	case Caption:
 		return string(k)
 	case field:
 		return draw.Sanitize(string(k)) + ": "
-	case nth:
+	case Index:
 		return draw.Muted.Render(strconv.Itoa(int(k))+":") + " "
 	case Labeler:
 		return k.Label()
 	}
-	return keys.key(b.key) + ": "
+	return keys.FormatKey(b.Key) + ": "
 }
 
 // is reports whether a key leads to the branch.
-func (b *branch) is(key any) bool {
-	switch k := b.key.(type) {
+func (b *Branch) is(key any) bool {
+	switch k := b.Key.(type) {
 	case nil:
-		return value.Equal(b.v, key) // an element of a set
-	case caption, Labeler:
+		return value.Equal(b.Value, key) // an element of a set
+	case Caption, Labeler:
 		return false
 	case field:
 		return key == string(k)
-	case nth:
+	case Index:
 		return key == int64(k)
 	}
-	return value.Equal(b.key, key)
+	return value.Equal(b.Key, key)
 }
 
 // text is all of a value without elements.
-func (b *branch) text() string {
-	if s, ok := b.v.(string); ok {
+func (b *Branch) text() string {
+	if s, ok := b.Value.(string); ok {
 		return draw.Sanitize(s)
 	}
-	return spelled(b.v)
+	return formatFull(b.Value)
 }
 
 // size is how many branches are below.
-func (b *branch) size() int {
-	if _, ok := b.v.(group); ok {
+func (b *Branch) size() int {
+	if _, ok := b.Value.(Group); ok {
 		b.unfold(0)
 		return len(b.subs)
 	}
-	return length(b.v)
+	return length(b.Value)
 }
 
 // fits reports whether a branch is seen as a whole in its row.
-func (b *branch) fits(w, depth int) bool {
-	if _, ok := b.v.(group); ok {
+func (b *Branch) fits(w, depth int) bool {
+	if _, ok := b.Value.(Group); ok {
 		return false
 	}
-	return draw.Width(b.label(nil)+show(b.v)) <= room(w, depth)
+	return draw.Width(b.label(nil)+Format(b.Value)) <= room(w, depth)
 }
 
 // unfold keeps what is below a branch, for w cells.
-func (b *branch) unfold(w int) {
+func (b *Branch) unfold(w int) {
 	if b.subs != nil {
 		return
 	}
@@ -129,48 +132,48 @@ func (b *branch) unfold(w int) {
 		return
 	}
 	for _, l := range broken(b.text(), w) {
-		b.subs = append(b.subs, branch{key: caption(l)})
+		b.subs = append(b.subs, Branch{Key: Caption(l)})
 	}
 }
 
 // below takes a branch apart, for w cells. A text is no collection: there is nothing below it.
-func (b *branch) below(w int) []branch {
+func (b *Branch) below(w int) []Branch {
 	if b.subs != nil {
 		return b.subs
 	}
-	var out []branch
-	switch v := b.v.(type) {
-	case group:
+	var out []Branch
+	switch v := b.Value.(type) {
+	case Group:
 		return v()
-	case lines:
+	case Lines:
 		for _, l := range v(w) {
-			out = append(out, branch{key: caption(l)})
+			out = append(out, Branch{Key: Caption(l)})
 		}
 	case *value.Map:
-		out = make([]branch, 0, v.Len())
+		out = make([]Branch, 0, v.Len())
 		for k, e := range v.All() {
-			out = append(out, branch{key: k, v: e})
+			out = append(out, Branch{Key: k, Value: e})
 		}
 	case *value.Set:
-		out = make([]branch, 0, v.Len())
+		out = make([]Branch, 0, v.Len())
 		for e := range v.All() {
-			out = append(out, branch{v: e})
+			out = append(out, Branch{Value: e})
 		}
 	case *value.List:
-		out = make([]branch, 0, v.Len())
+		out = make([]Branch, 0, v.Len())
 		for e := range v.All() {
-			out = append(out, branch{key: nth(len(out)), v: e})
+			out = append(out, Branch{Key: Index(len(out)), Value: e})
 		}
 	case *value.Record:
 		for i, f := range v.Type().Fields {
-			out = append(out, branch{key: field(f), v: v.At(i)})
+			out = append(out, Branch{Key: field(f), Value: v.At(i)})
 		}
 	}
 	return out
 }
 
 // forgetLines drops texts that were broken for another width.
-func forgetLines(bs []branch) {
+func forgetLines(bs []Branch) {
 	for i := range bs {
 		if b := &bs[i]; b.headless() || b.textual() {
 			b.subs = nil

@@ -9,10 +9,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// search finds the parts of an outline that have a word in them, also those that were never unfolded. It is done piece
-// by piece between frames, so that keys are answered however much there is to look through.
-type search struct {
-	word string // in small letters
+// Search finds the branches of an Outline that contain a word, including branches that were never expanded. It runs in
+// short steps between frames, so that the interface stays responsive.
+type Search struct {
+	// Word is the word to find, in lower case.
+	Word string
 	left []searched
 	way  []int32
 	// found are the ways to what has the word: the place among its like, on each level.
@@ -25,28 +26,29 @@ type search struct {
 
 // searched is a level of the way to where the search is.
 type searched struct {
-	bs   []branch
+	bs   []Branch
 	next int
 }
 
 // searchPiece is how many branches are looked at between two frames; a long text counts as several.
 const searchPiece = 20_000
 
-// find looks for a word, and without one shows everything again.
-func (o *outline) find(word string) {
+// Find starts a search for a word, ignoring case. A blank word ends the search.
+func (o *Outline) Find(word string) {
 	word = strings.ToLower(strings.TrimSpace(word))
 	if word == "" {
-		o.search = nil
+		o.Search = nil
 		return
 	}
-	o.search = &search{word: word, left: []searched{{bs: o.tops}}}
-	o.search.goOn()
+	o.Search = &Search{Word: word, left: []searched{{bs: o.Roots}}}
+	o.Search.Continue()
 }
 
-func (s *search) done() bool { return len(s.left) == 0 }
+// Done reports whether all branches have been searched.
+func (s *Search) Done() bool { return len(s.left) == 0 }
 
-// goOn looks at so many branches more.
-func (s *search) goOn() {
+// Continue runs the next step of the search.
+func (s *Search) Continue() {
 	for pieces := searchPiece; pieces > 0 && len(s.left) > 0; {
 		l := &s.left[len(s.left)-1]
 		if l.next == len(l.bs) {
@@ -57,7 +59,7 @@ func (s *search) goOn() {
 		b := &l.bs[l.next]
 		s.way = append(s.way, int32(l.next))
 		l.next++
-		has, cost := b.has(s.word)
+		has, cost := b.has(s.Word)
 		if pieces -= cost; has {
 			s.found = append(s.found, append([]int32(nil), s.way...))
 		}
@@ -76,16 +78,16 @@ const searchWidth = draw.ProseWidth
 
 // has reports whether a branch has a word in its name, or in its value when that is none of others. What it costs to
 // know is 1 for most.
-func (b *branch) has(word string) (has bool, cost int) {
+func (b *Branch) has(word string) (has bool, cost int) {
 	name, text := "", ""
-	switch k := b.key.(type) {
+	switch k := b.Key.(type) {
 	case nil:
 	case string:
 		name = k
-	case caption:
+	case Caption:
 		name = ansi.Strip(string(k))
 	default:
-		name = b.name()
+		name = b.Name()
 	}
 	if b.textual() {
 		text = b.text()
@@ -95,24 +97,24 @@ func (b *branch) has(word string) (has bool, cost int) {
 }
 
 // quotes reports whether a text with its quotes has a word in it.
-func (b *branch) quotes(word string) bool {
-	k, _ := b.key.(string)
-	v, _ := b.v.(string)
+func (b *Branch) quotes(word string) bool {
+	k, _ := b.Key.(string)
+	v, _ := b.Value.(string)
 	return holds(`"`+k+`"`, word) || holds(`"`+v+`"`, word)
 }
 
 // holds reports whether a text has a word in it that is in small letters.
 func holds(text, word string) bool { return strings.Contains(strings.ToLower(text), word) }
 
-// name is the label as a word on the way to something else.
-func (b *branch) name() string {
+// Name returns the label as plain text, without details or trailing punctuation.
+func (b *Branch) Name() string {
 	name, _, _ := strings.Cut(draw.OneLine(ansi.Strip(b.label(nil))), " · ")
 	return strings.TrimRight(name, ": ")
 }
 
 // foundRow tells of the n-th thing that was found: where it is, and how it has the word.
-func (o *outline) foundRow(n, w int) string {
-	s := o.search
+func (o *Outline) foundRow(n, w int) string {
+	s := o.Search
 	if s.w != w {
 		s.w, s.drawn = w, map[int]string{}
 	}
@@ -124,24 +126,24 @@ func (o *outline) foundRow(n, w int) string {
 	return row
 }
 
-func (o *outline) drawFound(way []int32, w int) string {
+func (o *Outline) drawFound(way []int32, w int) string {
 	bs := o.along(way)
 	b, at := bs[len(bs)-1], ""
 	for _, up := range bs[:len(bs)-1] {
 		if !up.headless() {
-			at += up.name() + " › "
+			at += up.Name() + " › "
 		}
 	}
 	at = draw.Muted.Render(draw.Truncate(at, w/2))
 	label := ansi.Strip(b.label(nil))
 	text := label
-	if !b.titled() {
-		text += show(b.v)
+	if !b.LabelOnly() {
+		text += Format(b.Value)
 	}
-	if b.textual() && !holds(text, o.search.word) {
+	if b.textual() && !holds(text, o.Search.Word) {
 		text = label + b.text() // it is further behind than a row is long
 	}
-	h, ok := draw.Find(draw.OneLine(text), o.search.word)
+	h, ok := draw.Find(draw.OneLine(text), o.Search.Word)
 	switch {
 	case ok && draw.Width(text) <= w-draw.Width(at):
 		return at + h.Before + draw.Selected.Render(h.Word) + h.After
@@ -151,10 +153,10 @@ func (o *outline) drawFound(way []int32, w int) string {
 	return at + draw.Truncate(text, w-draw.Width(at))
 }
 
-// say says how much was found.
-func (s *search) say() string {
+// Status returns the number of matches so far, as text.
+func (s *Search) Status() string {
 	say := strconv.Itoa(len(s.found)) + " found"
-	if !s.done() {
+	if !s.Done() {
 		say += " so far " + draw.BusyGlyph
 	}
 	return say

@@ -17,7 +17,7 @@ type overlay struct {
 	title   string
 	text    func(w int) []string
 	wide    bool     // it takes the whole width
-	outline *outline // what is shown instead of text
+	outline *Outline // what is shown instead of text
 	both    *futuresView
 
 	// Long lines scroll sideways. prose is how many lines at the top stay in place then, and lead how many cells of all
@@ -62,7 +62,7 @@ func (o *overlay) width(w int) int {
 func (o *overlay) by(d int) {
 	switch {
 	case o.outline != nil:
-		o.outline.move(d)
+		o.outline.Move(d)
 	case o.both != nil:
 		o.both.by(d)
 	default:
@@ -96,10 +96,10 @@ func (o *overlay) renderOutline(w, h int) ([]string, rect) {
 	lines := o.outline.Render(r.w-4, r.h-2)
 	o.Below = o.outline.Below
 	title := o.title
-	if s := o.outline.search; s != nil {
-		title += " · “" + s.word + "”: " + s.say()
-	} else if total := len(o.outline.rows); total > r.h-2 {
-		title += " · row " + strconv.Itoa(o.outline.cursor+1) + " of " + strconv.Itoa(total)
+	if s := o.outline.Search; s != nil {
+		title += " · “" + s.Word + "”: " + s.Status()
+	} else if total := len(o.outline.Rows); total > r.h-2 {
+		title += " · row " + strconv.Itoa(o.outline.Cursor+1) + " of " + strconv.Itoa(total)
 	}
 	return draw.Frame(title, lines, r.w, r.h), r
 }

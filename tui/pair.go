@@ -23,10 +23,10 @@ type pair struct {
 // both reports whether both values have the place.
 func (p pair) both() bool { return p.of[wantSide] != nil && p.of[gotSide] != nil }
 
-// ofAKind reports whether two values are collections of a kind, which are compared element by
-// element.
-func ofAKind(a, b any) bool {
-	if leaf(a) || hollow(a) || hollow(b) || value.KindOf(a) != value.KindOf(b) {
+// SameKind reports whether a and b can be compared element by element: both are non-empty collections of the same kind,
+// or records of the same type.
+func SameKind(a, b any) bool {
+	if IsLeaf(a) || IsEmpty(a) || IsEmpty(b) || value.KindOf(a) != value.KindOf(b) {
 		return false
 	}
 	r, ok := a.(*value.Record)
@@ -46,7 +46,7 @@ func keyed(v any) bool {
 // nested reports whether a value has a collection in it.
 func nested(v any) bool {
 	for e := range elements(v) {
-		if !leaf(e.v) || e.bare && !leaf(e.key) {
+		if !IsLeaf(e.v) || e.bare && !IsLeaf(e.key) {
 			return true
 		}
 	}
@@ -64,7 +64,7 @@ func pairs(want, got any) []pair {
 }
 
 func newPair(w, g element) pair {
-	return pair{of: [2]*element{&w, &g}, same: w.label == g.label && spelled(w.v) == spelled(g.v)}
+	return pair{of: [2]*element{&w, &g}, same: w.label == g.label && formatFull(w.v) == formatFull(g.v)}
 }
 
 func missing(w element) pair { return pair{of: [2]*element{wantSide: &w}} }
@@ -106,12 +106,12 @@ const longestTable = 1000
 // in order.
 func listPairs(ws, gs []element) []pair {
 	var out []pair
-	for len(ws) > 0 && len(gs) > 0 && spelled(ws[0].v) == spelled(gs[0].v) {
+	for len(ws) > 0 && len(gs) > 0 && formatFull(ws[0].v) == formatFull(gs[0].v) {
 		out = append(out, listPair(ws[0], gs[0]))
 		ws, gs = ws[1:], gs[1:]
 	}
 	var ends []pair
-	for len(ws) > 0 && len(gs) > 0 && spelled(ws[len(ws)-1].v) == spelled(gs[len(gs)-1].v) {
+	for len(ws) > 0 && len(gs) > 0 && formatFull(ws[len(ws)-1].v) == formatFull(gs[len(gs)-1].v) {
 		ends = append(ends, listPair(ws[len(ws)-1], gs[len(gs)-1]))
 		ws, gs = ws[:len(ws)-1], gs[:len(gs)-1]
 	}
@@ -139,14 +139,14 @@ func listPairs(ws, gs []element) []pair {
 func printedElements(es []element) []string {
 	out := make([]string, len(es))
 	for i, e := range es {
-		out[i] = spelled(e.v)
+		out[i] = formatFull(e.v)
 	}
 	return out
 }
 
 // listPair is a pair of elements of two lists, whose places may differ.
 func listPair(w, g element) pair {
-	return pair{of: [2]*element{&w, &g}, same: spelled(w.v) == spelled(g.v)}
+	return pair{of: [2]*element{&w, &g}, same: formatFull(w.v) == formatFull(g.v)}
 }
 
 func appendRun(out []pair, ws, gs []element) []pair {

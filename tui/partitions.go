@@ -325,12 +325,12 @@ func (t *travel) keyLabel(e *journal.Entry, w int) string {
 	if e.Key == nil {
 		return ""
 	}
-	return t.keyStyle(e.Key).Render(draw.Truncate(show(e.Key), w))
+	return t.keyStyle(e.Key).Render(draw.Truncate(Format(e.Key), w))
 }
 
 // keyStyle is the colour of a message: that of its key.
 func (t *travel) keyStyle(key any) lipgloss.Style {
-	if s, ok := t.keys.style(key); ok {
+	if s, ok := t.keys.Style(key); ok {
 		return s
 	}
 	return draw.Arrow
@@ -380,7 +380,7 @@ func short(n int) string {
 
 // tail shows a depot partition's records in w cells, the latest first, with what became of them: of
 // the latest that is seen even where its value is cut.
-func tail(rs []journal.Record, e *journal.Entry, keys *keyColors, w int) string {
+func tail(rs []journal.Record, e *journal.Entry, keys *KeyColors, w int) string {
 	var out []string
 	used := 0
 	room := w - 2 // before the sign
@@ -392,7 +392,7 @@ func tail(rs []journal.Record, e *journal.Entry, keys *keyColors, w int) string 
 			break
 		}
 		left := 64 + 16*w // bytes, of which w cells are seen
-		offset, held := fmt.Sprintf("#%d ", r.Offset), keys.show(value.Beginning(r.Value, &left))
+		offset, held := fmt.Sprintf("#%d ", r.Offset), keys.Format(value.Beginning(r.Value, &left))
 		text := offset + held
 		switch {
 		case e != nil && e.ID == r.Entry:

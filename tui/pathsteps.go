@@ -82,13 +82,13 @@ func (b stepBranch) several() string {
 }
 
 // places prints the first places, behind how many there are.
-func (b stepBranch) places(keys *keyColors) string {
+func (b stepBranch) places(keys *KeyColors) string {
 	if b.Visited == 0 || b.Nav == "None" {
 		return ""
 	}
 	out := make([]string, len(b.First))
 	for i, v := range b.First {
-		out[i] = keys.show(v)
+		out[i] = keys.Format(v)
 	}
 	if b.Visited > len(b.First) {
 		out = append(out, "…")
@@ -101,25 +101,25 @@ func (b stepBranch) places(keys *keyColors) string {
 }
 
 // stepBranches are the steps, each of them with the places below it.
-func stepBranches(steps []path.Step) []branch {
-	var out []branch
+func stepBranches(steps []path.Step) []Branch {
+	var out []Branch
 	before := 1
 	for _, s := range steps {
 		if s.Nav == "None" {
 			s.First = nil // nothing is left there
 		}
-		b := branch{key: stepBranch{s, before}}
+		b := Branch{Key: stepBranch{s, before}}
 		if before = s.Visited; s.Visited == 1 && len(s.First) == 1 {
-			b.v = s.First[0]
+			b.Value = s.First[0]
 		} else {
 			first := s.First
-			b.v = group(func() []branch {
-				subs := make([]branch, len(first), len(first)+1)
+			b.Value = Group(func() []Branch {
+				subs := make([]Branch, len(first), len(first)+1)
 				for i, v := range first {
-					subs[i] = branch{key: nth(i), v: v}
+					subs[i] = Branch{Key: Index(i), Value: v}
 				}
 				if more := s.Visited - len(first); more > 0 && len(first) > 0 {
-					subs = append(subs, branch{key: caption(draw.Muted.Render("… " + strconv.Itoa(more) + " more"))})
+					subs = append(subs, Branch{Key: Caption(draw.Muted.Render("… " + strconv.Itoa(more) + " more"))})
 				}
 				return subs
 			})

@@ -106,7 +106,7 @@ func (p *plain) checkWords(c checks, a *attempt) {
 	}
 	p.say("Check failed: %s.", c.Name)
 	if c.Want != "" || c.Got != "" {
-		for _, l := range inWords(c.Want, c.Got) {
+		for _, l := range DescribeComparison(c.Want, c.Got) {
 			p.say("  %s", l)
 		}
 	}
@@ -262,7 +262,7 @@ func (p *plain) solution([]string) error {
 	}
 	p.say("Diff from your file to the solution. Lines with a minus are only in your file, and lines with a plus are " +
 		"only in the solution.")
-	for _, l := range diffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution)))) {
+	for _, l := range DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution)))) {
 		fmt.Fprintln(p.out, spoken(l))
 	}
 	return nil

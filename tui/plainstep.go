@@ -147,7 +147,7 @@ func (p *plain) partitions([]string) error {
 				} else if r.Failed != "" {
 					state = "failed"
 				}
-				p.say("  task %d, #%d: %s, %s", task, r.Offset, show(r.Value), state)
+				p.say("  task %d, #%d: %s, %s", task, r.Offset, Format(r.Value), state)
 			}
 		}
 	}
@@ -172,9 +172,9 @@ func (p *plain) pstates([]string) error {
 		p.say("%s:", name)
 		held := false
 		for _, task := range slices.Sorted(maps.Keys(ps.Tasks)) {
-			if v := ps.Tasks[task]; v != nil && !hollow(v) {
+			if v := ps.Tasks[task]; v != nil && !IsEmpty(v) {
 				held = true
-				p.say("  task %d: %s", task, show(v))
+				p.say("  task %d: %s", task, Format(v))
 			}
 		}
 		if !held {

@@ -79,7 +79,7 @@ func (m *model) predicted(said string) {
 		sign = "✗ "
 	}
 	if e := b.predict.last.entry; e != nil { // the journal ends here
-		say = "The program printed " + draw.Truncate(draw.OneLine(e.Text), spokenValue) + ". "
+		say = "The program printed " + draw.Truncate(draw.OneLine(e.Text), SentenceWidth) + ". "
 	}
 	say = sign + say
 	m.notice = say + m.closePredict()

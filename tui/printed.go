@@ -35,7 +35,7 @@ func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 // PrintDiff writes how the lines of one text become those of another: - goes, + comes.
 func PrintDiff(w io.Writer, from, to string) error {
 	out := printer(w)
-	for _, l := range diffLines(workshop.Diff(draw.SplitLines(from), draw.SplitLines(to))) {
+	for _, l := range DiffLines(workshop.Diff(draw.SplitLines(from), draw.SplitLines(to))) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
 		}
@@ -50,13 +50,13 @@ func Comparer(w io.Writer, indented int, plainly bool) func(want, got string) []
 	cells := printWidth(w) - indented
 	return func(want, got string) []string {
 		if plainly {
-			return inWords(want, got)
+			return DescribeComparison(want, got)
 		}
-		a, b, ok := asTrees(want, got, cells)
-		if !ok || cells < leastSides {
-			return []string{"want " + flat(want), "got  " + flat(got)}
+		a, b, ok := AsTrees(want, got, cells)
+		if !ok || cells < MinSideBySide {
+			return []string{"want " + Flatten(want), "got  " + Flatten(got)}
 		}
-		lines := besideEachOther(a, b, cells)
+		lines := SideBySide(a, b, cells)
 		for i, l := range lines {
 			lines[i] = ansi.Strip(l)
 		}

@@ -126,15 +126,15 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 	}
 	for _, task := range slices.Sorted(maps.Keys(tasks)) {
 		here := e != nil && e.Task == task && (hasTask(e) || isTestPState(e.Module))
-		tr := tree{w: w, gutter: "  ", all: v.all, most: mostInTree, howAll: " (f to expand)", keys: t.keys}
+		tr := Tree{Width: w, Gutter: "  ", All: v.all, Limit: mostInTree, MoreHint: " (f to expand)", Keys: t.keys}
 		if v.all {
-			tr.howAll = " (enter to show all)"
+			tr.MoreHint = " (enter to show all)"
 		}
 		if here && e.Kind == journal.Write && e.Object == p.Name {
-			tr.write = e
+			tr.Write = e
 		}
-		empty := hollow(tasks[task]) || tasks[task] == nil
-		if empty && tr.write == nil && !(here && read) {
+		empty := IsEmpty(tasks[task]) || tasks[task] == nil
+		if empty && tr.Write == nil && !(here && read) {
 			continue
 		}
 		if !here && how != roomy {
@@ -152,16 +152,16 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 			head = aloneHead(here && read)
 		}
 		rows, v.ways = append(rows, head), append(v.ways, way{task: task})
-		if tr.root(tasks[task]); len(tr.rows) == 0 || empty && tr.write == nil {
-			tr.rows, tr.paths = []string{draw.Muted.Render("  empty")}, [][]any{nil}
+		if tr.Build(tasks[task]); len(tr.Rows) == 0 || empty && tr.Write == nil {
+			tr.Rows, tr.Paths = []string{draw.Muted.Render("  empty")}, [][]any{nil}
 		}
-		if tr.at >= 0 {
-			at, to = len(rows)+tr.at, len(rows)+max(tr.at, tr.to)
+		if tr.WriteRow >= 0 {
+			at, to = len(rows)+tr.WriteRow, len(rows)+max(tr.WriteRow, tr.WriteEnd)
 		} else if here {
 			at, to = len(rows)-1, len(rows)-1
 		}
-		rows = append(rows, tr.rows...)
-		for _, path := range tr.paths {
+		rows = append(rows, tr.Rows...)
+		for _, path := range tr.Paths {
 			v.ways = append(v.ways, way{task, path})
 		}
 	}
@@ -172,8 +172,8 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 const mostInTree = 1000
 
 // taskLine is a task with all that it holds, in one row.
-func taskLine(p *journal.PState, task int, keys *keyColors) string {
-	return draw.Pad(taskHead(p, task, false, false), len("task 10")) + "  " + keys.show(p.Tasks[task])
+func taskLine(p *journal.PState, task int, keys *KeyColors) string {
+	return draw.Pad(taskHead(p, task, false, false), len("task 10")) + "  " + keys.Format(p.Tasks[task])
 }
 
 // aloneHead stands above what a TestPState holds.

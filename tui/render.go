@@ -43,8 +43,8 @@ func (m *model) render() []string {
 		over, r := m.over.Render(m.w, m.h)
 		if m.filter != nil {
 			typed := draw.Muted.Render("┌─ ") + m.filter.Render("find: ", r.w-26) + " "
-			if o := m.over.outline; o != nil && o.search != nil {
-				typed += draw.Muted.Render("· "+o.search.say()) + " "
+			if o := m.over.outline; o != nil && o.Search != nil {
+				typed += draw.Muted.Render("· "+o.Search.Status()) + " "
 			}
 			over[0] = draw.Fit(typed+draw.Muted.Render(draw.Rule(r.w-1-draw.Width(typed))+"┐"), r.w)
 		}

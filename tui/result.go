@@ -11,13 +11,13 @@ import (
 // long one out.
 func PrintValue(w io.Writer, v any, all bool) error {
 	out, cells := printer(w), printWidth(w)
-	if line := show(v); draw.Width(line) <= cells || leaf(v) {
+	if line := Format(v); draw.Width(line) <= cells || IsLeaf(v) {
 		_, err := fmt.Fprintln(out, line)
 		return err
 	}
-	t := tree{w: cells, all: all}
-	t.root(v)
-	for _, l := range t.rows {
+	t := Tree{Width: cells, All: all}
+	t.Build(v)
+	for _, l := range t.Rows {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
 		}

@@ -26,10 +26,10 @@ type sideRow struct {
 }
 
 const (
-	// sidesGap is the cells between the trees, with the sign in the middle.
-	sidesGap = 3
-	// leastSides is the cells below which there is no room for two trees.
-	leastSides = 54
+	// SideGap is the number of cells between two columns. The difference marker is in the middle.
+	SideGap = 3
+	// MinSideBySide is the minimum width for two trees side by side.
+	MinSideBySide = 54
 	// mostSides keeps trees on wide screens so near to each other that the eye finds across.
 	mostSides = 110
 )
@@ -41,15 +41,15 @@ const (
 	aloneRows  = 8 // of what is on one side only
 )
 
-// besideEachOther draws two values as trees in w cells.
-func besideEachOther(want, got any, w int) []string {
+// SideBySide draws an expected and an actual value as two aligned trees in w cells, and marks the rows that differ.
+func SideBySide(want, got any, w int) []string {
 	w = min(w, mostSides)
-	s := &sides{w: (w - sidesGap) / 2}
+	s := &sides{w: (w - SideGap) / 2}
 	if s.root(want, got); len(s.rows) > foldedRows {
 		s = &sides{w: s.w, fold: true}
 		s.root(want, got)
 	}
-	head := draw.Fit(draw.Muted.Render("want"), s.w+sidesGap) + draw.Muted.Render("got")
+	head := draw.Fit(draw.Muted.Render("want"), s.w+SideGap) + draw.Muted.Render("got")
 	return append([]string{head}, s.lines()...)
 }
 
@@ -63,7 +63,7 @@ func (s *sides) lines() []string {
 	}
 	var out []string
 	for _, r := range s.rows[:shown] {
-		sign := draw.Spaces(sidesGap)
+		sign := draw.Spaces(SideGap)
 		if r.differs {
 			sign = " " + draw.Changed.Render(draw.DifferGlyph) + " "
 		}
@@ -85,8 +85,8 @@ func (s *sides) lines() []string {
 	return out
 }
 
-// sideStyle is how a value that differs looks on a side.
-func sideStyle(side int) lipgloss.Style {
+// SideStyle returns the style of a differing value in the left (0) or right (1) column.
+func SideStyle(side int) lipgloss.Style {
 	if side == wantSide {
 		return draw.Success
 	}
@@ -99,7 +99,7 @@ func (s *sides) add(differs bool, want, got string) {
 
 // root draws two values as a whole.
 func (s *sides) root(want, got any) {
-	if ofAKind(want, got) {
+	if SameKind(want, got) {
 		under := [2]stem{}
 		if r, ok := want.(*value.Record); ok {
 			s.add(false, draw.Sanitize(r.TypeName()), draw.Sanitize(r.TypeName()))
@@ -110,7 +110,7 @@ func (s *sides) root(want, got any) {
 	}
 	var of [2][]string
 	for side, v := range []any{want, got} {
-		of[side] = s.whole(v, "", "", stem{inner: true}, sideStyle(side))
+		of[side] = s.whole(v, "", "", stem{inner: true}, SideStyle(side))
 	}
 	s.together(of)
 }
@@ -153,7 +153,7 @@ func (s *sides) elements(ps []pair, stems [2]stem) {
 	for i, f := range fs {
 		for side, e := range f.of {
 			if e != nil {
-				labels = max(labels, min(draw.Width(e.label), mostLabel, s.w/3))
+				labels = max(labels, min(draw.Width(e.label), MaxKeyWidth, s.w/3))
 			}
 			if f.has(side) {
 				last[side] = i
@@ -185,7 +185,7 @@ func (s *sides) oneSided(p pair, at [2]string, under [2]stem, labels int) {
 		side, other, say = gotSide, wantSide, draw.Muted.Render("unexpected")
 	}
 	var of [2][]string
-	of[side] = s.alone(*p.of[side], at[side], under[side], labels, sideStyle(side))
+	of[side] = s.alone(*p.of[side], at[side], under[side], labels, SideStyle(side))
 	for range of[side] {
 		of[other] = append(of[other], under[other].lines)
 	}
@@ -217,12 +217,12 @@ func (s *sides) alone(e element, at string, under stem, labels int, style lipglo
 
 // whole draws a value behind its name. When it does not fit in a row, its kind stands there.
 func (s *sides) whole(v any, at, name string, under stem, style lipgloss.Style) []string {
-	if line := at + name + style.Render(show(v)); draw.Width(line) <= s.w {
+	if line := at + name + style.Render(Format(v)); draw.Width(line) <= s.w {
 		return []string{line}
 	}
 	at += s.short(name, at)
 	if !s.opens(v, under) {
-		return []string{draw.Truncate(at+style.Render(show(v)), s.w)}
+		return []string{draw.Truncate(at+style.Render(Format(v)), s.w)}
 	}
 	return append([]string{at + style.Render(value.Describe(v))}, s.below(v, under)...)
 }
@@ -235,17 +235,17 @@ func (s *sides) short(name, at string) string {
 // opens reports whether a value that does not fit in a row gets one for each element. Of a list of
 // simple values the beginning says enough.
 func (s *sides) opens(v any, under stem) bool {
-	return !hollow(v) && (keyed(v) || nested(v)) && !s.deep(under)
+	return !IsEmpty(v) && (keyed(v) || nested(v)) && !s.deep(under)
 }
 
 // below draws the elements of a value, as many as have room.
 func (s *sides) below(v any, under stem) []string {
-	t := tree{w: s.w}
-	if t.collection(v, nil, false, under); len(t.rows) > aloneRows {
-		more := len(t.rows) - aloneRows + 1
-		t.rows = append(t.rows[:aloneRows-1], under.lines+draw.Muted.Render("… "+plural.Count(more, "more row")))
+	t := Tree{Width: s.w}
+	if t.collection(v, nil, false, under); len(t.Rows) > aloneRows {
+		more := len(t.Rows) - aloneRows + 1
+		t.Rows = append(t.Rows[:aloneRows-1], under.lines+draw.Muted.Render("… "+plural.Count(more, "more row")))
 	}
-	return t.rows
+	return t.Rows
 }
 
 // deep reports whether a stem leaves too little room for further elements.
@@ -265,12 +265,12 @@ func (s *sides) pair(p pair, at [2]string, under [2]stem, labels int) {
 		open()
 	case p.same:
 		s.add(false, at[wantSide]+want.line(labels), at[gotSide]+got.line(labels))
-	case !deep && ofAKind(want.v, got.v) && (keyed(want.v) || !fits):
+	case !deep && SameKind(want.v, got.v) && (keyed(want.v) || !fits):
 		open()
 	case fits:
-		s.add(true, at[wantSide]+want.name(labels)+draw.Success.Render(show(want.v)),
-			at[gotSide]+got.name(labels)+draw.Warning.Render(show(got.v)))
-	case !deep && (!leaf(want.v) || !leaf(got.v)):
+		s.add(true, at[wantSide]+want.name(labels)+draw.Success.Render(Format(want.v)),
+			at[gotSide]+got.name(labels)+draw.Warning.Render(Format(got.v)))
+	case !deep && (!IsLeaf(want.v) || !IsLeaf(got.v)):
 		s.together([2][]string{
 			s.whole(want.v, at[wantSide], want.name(labels), under[wantSide], draw.Success),
 			s.whole(got.v, at[gotSide], got.name(labels), under[gotSide], draw.Warning),
@@ -289,7 +289,7 @@ func (s *sides) shortened(p pair, at [2]string, under [2]stem, labels int) {
 		room = min(room, s.w-draw.Width(names[side]))
 	}
 	room = max(1, room)
-	want, got := spelled(p.of[wantSide].v), spelled(p.of[gotSide].v)
+	want, got := formatFull(p.of[wantSide].v), formatFull(p.of[gotSide].v)
 	first := differ(want, got)
 	from := startOf(first, room)
 	s.add(true, names[wantSide]+draw.Success.Render(slide(want, from, room)),

@@ -63,7 +63,7 @@ func (t *talk) print(text string) {
 			last = t.parts[n-1]
 		}
 		ended := last != nil && strings.HasSuffix(last.Text, "\n")
-		if last == nil || ended && strings.Count(last.Text, "\n") >= printedLines || len(last.Text) > mostShown {
+		if last == nil || ended && strings.Count(last.Text, "\n") >= printedLines || len(last.Text) > MaxFormatted {
 			last = &said{Said: Said{Kind: SaidPrinted}}
 			t.parts = append(t.parts, last)
 		}
@@ -149,7 +149,7 @@ func (s *said) render(w int) []string {
 
 // shortened is a line with as many rows as it needs, up to lineRows. size is how many bytes all of it has.
 func shortened(line string, size, w int) []string {
-	text := line[:min(len(line), mostShown)]
+	text := line[:min(len(line), MaxFormatted)]
 	rows := draw.Wrap(draw.Sanitize(strings.ToValidUTF8(text, "")), w)
 	if len(rows) > lineRows {
 		rows = append(rows[:lineRows-1:lineRows-1], draw.Muted.Render("… "+strconv.Itoa(size)+" bytes total"))
@@ -164,7 +164,7 @@ func typedLines(text string, w int) (out []string) {
 		lines = lines[:typedRows]
 	}
 	for i, l := range lines {
-		lines[i] = l[:min(len(l), mostShown)]
+		lines[i] = l[:min(len(l), MaxFormatted)]
 	}
 	for i, l := range draw.HighlightGo(strings.Join(lines, "\n")) {
 		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), lineRows, w-2), promptAt(i))...)
@@ -177,11 +177,11 @@ func typedLines(text string, w int) (out []string) {
 
 // valueLines draws a value in one row, or as a tree.
 func valueLines(v any, w int) []string {
-	line := show(v)
+	line := Format(v)
 	if draw.Width(line) <= w {
 		return []string{line}
 	}
-	if leaf(v) {
+	if IsLeaf(v) {
 		size := len(line)
 		if text, ok := v.(string); ok {
 			size = len(text)
@@ -191,9 +191,9 @@ func valueLines(v any, w int) []string {
 		return shortened(line, size, w)
 	}
 	left := valueBytes
-	t := tree{w: w}
-	t.root(value.Unmarked(value.Beginning(v, &left)))
-	rows := t.rows
+	t := Tree{Width: w}
+	t.Build(value.Unmarked(value.Beginning(v, &left)))
+	rows := t.Rows
 	if len(rows) > valueRows || left <= 0 {
 		rows = append(rows[:min(len(rows), valueRows)], draw.Muted.Render("… truncated"))
 	}
@@ -204,7 +204,7 @@ func valueLines(v any, w int) []string {
 func wrongLines(text string, w int) (out []string) {
 	lines := draw.SplitLines(text)
 	for i := 0; i < len(lines); i++ {
-		l := draw.Sanitize(lines[i][:min(len(lines[i]), mostShown)])
+		l := draw.Sanitize(lines[i][:min(len(lines[i]), MaxFormatted)])
 		if i+1 == len(lines) {
 			out = append(out, draw.Wrap(l, w)...)
 			continue

@@ -16,7 +16,7 @@ type travel struct {
 	whole story
 	n     int // how many entries are applied
 	fold  *journal.Fold
-	keys  *keyColors
+	keys  *KeyColors
 	// before makes the state that the journal begins with, where it is only a part of what happened.
 	before []*journal.Entry
 	// cut says that the journal ends before what happened does, "" where it has all of it.
@@ -42,7 +42,7 @@ func newTravel(entries []*journal.Entry) *travel { return newTravelFrom(nil, ent
 // newTravelFrom goes through entries that began with the state that others make.
 func newTravelFrom(before, entries []*journal.Entry) *travel {
 	t := &travel{
-		whole: entries, before: before, keys: newKeyColors(entries), touched: map[string]map[int]bool{},
+		whole: entries, before: before, keys: NewKeyColors(entries), touched: map[string]map[int]bool{},
 	}
 	t.begin()
 	t.uncover()

@@ -10,22 +10,33 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// tree draws a value, one element in a row where it does not fit in one as a whole.
-type tree struct {
-	w int
-	// gutter stands before each row: it has room for the mark of the row that was written.
-	gutter string
-	write  *journal.Entry // what was written just now, nil for nothing here
-	all    bool           // long collections, too
-	most   int            // of a collection are drawn then, 0 for no limit
-	howAll string         // how all elements of a long collection are shown, "" for not at all
-	keys   *keyColors
+// Tree draws a value with one element per row. A nested collection is expanded if it does not fit in its row or
+// contains the highlighted write. Set the options, call Build once, and read the results.
+type Tree struct {
+	// Width is the available width in cells.
+	Width int
+	// Gutter precedes each row. Two spaces leave room for the marker of the written row.
+	Gutter string
+	// Write is the write to highlight, or nil.
+	Write *journal.Entry
+	// All expands long collections, which are otherwise abbreviated to their first and last elements.
+	All bool
+	// Limit is the number of leading elements shown per collection if All is set, or 0 for no limit.
+	Limit int
+	// MoreHint follows the number of omitted elements, to tell the user how to see them.
+	MoreHint string
+	// Keys colours partitioning keys. It may be nil.
+	Keys *KeyColors
 
-	rows  []string
-	paths [][]any // where each row leads
-	path  []any   // where the next one does
-	at    int     // the row that was written, -1 for none
-	to    int     // the last of the rows that tell of it, where there are more of them
+	// Rows holds the rows that Build drew.
+	Rows []string
+	// Paths holds, for each row, the keys that lead to its element.
+	Paths [][]any
+	path  []any // where the next one does
+	// WriteRow is the index of the row that shows Write, or -1.
+	WriteRow int
+	// WriteEnd is the index of the last row that shows Write if it takes several rows, and otherwise 0.
+	WriteEnd int
 }
 
 // stem is the lines of a tree that stand before the rows of some elements. Those at the top have
@@ -53,7 +64,7 @@ type element struct {
 	v     any
 	bare  bool // an element of a set: it has no value beside itself
 	fixed bool // a field, or a place in a list: its name is no value of the program
-	keys  *keyColors
+	keys  *KeyColors
 }
 
 // called is what an element is called, with the keys of the run in their colours.
@@ -61,7 +72,7 @@ func (e element) called() string {
 	if e.fixed || e.keys == nil {
 		return e.label
 	}
-	return e.keys.key(e.key)
+	return e.keys.FormatKey(e.key)
 }
 
 // name is an element up to its value; names that are padded alike have their values below each
@@ -83,15 +94,15 @@ func (e element) line(labels int) string {
 
 // EntryLine formats a map entry on one line, as a Tree does. The key is padded to keyWidth cells.
 func EntryLine(key, v any, keyWidth int) string {
-	return element{label: show(key), v: v}.line(keyWidth)
+	return element{label: Format(key), v: v}.line(keyWidth)
 }
 
 // shown is the value of an element.
 func (e element) shown() string {
 	if e.fixed {
-		return e.keys.named(e.label, e.v)
+		return e.keys.FormatNamed(e.label, e.v)
 	}
-	return e.keys.show(e.v)
+	return e.keys.Format(e.v)
 }
 
 // head is the row above those of an element's own elements.
@@ -102,8 +113,8 @@ func (e element) head() string {
 	return e.called()
 }
 
-// mostLabel is up to which width labels are padded.
-const mostLabel = 24
+// MaxKeyWidth is the maximum width to which keys are padded to align their values.
+const MaxKeyWidth = 24
 
 // Long collections show their beginning, their end and what was written.
 const (
@@ -112,10 +123,11 @@ const (
 	shownLast      = 4
 )
 
-// hollow reports whether a value is a collection without elements.
-func hollow(v any) bool { return !leaf(v) && length(v) == 0 }
+// IsEmpty reports whether v is a collection without elements.
+func IsEmpty(v any) bool { return !IsLeaf(v) && length(v) == 0 }
 
-func leaf(v any) bool {
+// IsLeaf reports whether v is not a collection or a record. The placeholder for a shortened value is also a leaf.
+func IsLeaf(v any) bool {
 	if _, _, ok := value.AsShortened(v); ok {
 		return true
 	}
@@ -132,13 +144,13 @@ func elements(v any) iter.Seq[element] {
 		switch v := v.(type) {
 		case *value.Map:
 			for k, e := range v.All() {
-				if !yield(element{key: k, label: show(k), v: e}) {
+				if !yield(element{key: k, label: Format(k), v: e}) {
 					return
 				}
 			}
 		case *value.Set:
 			for e := range v.All() {
-				if !yield(element{key: e, label: show(e), bare: true}) {
+				if !yield(element{key: e, label: Format(e), bare: true}) {
 					return
 				}
 			}
@@ -180,11 +192,11 @@ func elementAt(v, key any) (e element, ok bool) {
 	switch v := v.(type) {
 	case *value.Map:
 		if got, ok := v.Get(key); ok {
-			return element{key: key, label: show(key), v: got}, true
+			return element{key: key, label: Format(key), v: got}, true
 		}
 	case *value.Set:
 		if v.Has(key) {
-			return element{key: key, label: show(key), bare: true}, true
+			return element{key: key, label: Format(key), bare: true}, true
 		}
 	case *value.List:
 		if i, ok := key.(int64); ok && i >= 0 && i < int64(v.Len()) {
@@ -206,13 +218,13 @@ func lastElements(v any, n int) []element {
 	switch v := v.(type) {
 	case *value.Map:
 		for k, e := range v.Backward() {
-			if out = append(out, element{key: k, label: show(k), v: e}); len(out) == n {
+			if out = append(out, element{key: k, label: Format(k), v: e}); len(out) == n {
 				break
 			}
 		}
 	case *value.Set:
 		for e := range v.Backward() {
-			if out = append(out, element{key: e, label: show(e), bare: true}); len(out) == n {
+			if out = append(out, element{key: e, label: Format(e), bare: true}); len(out) == n {
 				break
 			}
 		}
@@ -229,37 +241,37 @@ func lastElements(v any, n int) []element {
 	return out
 }
 
-// root draws what a task holds.
-func (t *tree) root(v any) {
-	t.at = -1
+// Build draws v into Rows and sets the other results.
+func (t *Tree) Build(v any) {
+	t.WriteRow = -1
 	var path []any
-	if t.write != nil {
-		path = t.write.Path
+	if t.Write != nil {
+		path = t.Write.Path
 	}
 	switch {
-	case t.write != nil && len(path) == 0 && t.long(""):
+	case t.Write != nil && len(path) == 0 && t.long(""):
 		t.changed("whole value", stem{inner: true})
-	case t.write != nil && len(path) == 0:
-		t.written("", t.write)
-	case leaf(v):
-		t.row(false, draw.Truncate(t.keys.show(v), t.w-draw.Width(t.gutter)))
+	case t.Write != nil && len(path) == 0:
+		t.written("", t.Write)
+	case IsLeaf(v):
+		t.row(false, draw.Truncate(t.Keys.Format(v), t.Width-draw.Width(t.Gutter)))
 	default:
-		t.collection(v, path, t.write != nil, stem{})
+		t.collection(v, path, t.Write != nil, stem{})
 	}
 }
 
 // row adds a row, marked when it is the one that was written.
-func (t *tree) row(lit bool, text string) {
-	gutter := t.gutter
+func (t *Tree) row(lit bool, text string) {
+	gutter := t.Gutter
 	if lit {
 		gutter = draw.Current.Render(draw.HereGlyph) + " "
-		t.at = len(t.rows)
+		t.WriteRow = len(t.Rows)
 	}
-	t.rows, t.paths = append(t.rows, gutter+text), append(t.paths, slices.Clone(t.path))
+	t.Rows, t.Paths = append(t.Rows, gutter+text), append(t.Paths, slices.Clone(t.path))
 }
 
 // collection draws the elements of v. path leads on to what was written, when lit.
-func (t *tree) collection(v any, path []any, lit bool, s stem) {
+func (t *Tree) collection(v any, path []any, lit bool, s stem) {
 	written := func(element) bool { return false }
 	if lit && len(path) > 0 {
 		written = func(e element) bool { return value.Equal(e.key, path[0]) }
@@ -267,20 +279,20 @@ func (t *tree) collection(v any, path []any, lit bool, s stem) {
 	es, gap := t.shown(v, path, written)
 	labels, on := 0, -1
 	for i, e := range es {
-		es[i].keys = t.keys
-		labels = max(labels, min(draw.Width(e.label), mostLabel))
+		es[i].keys = t.Keys
+		labels = max(labels, min(draw.Width(e.label), MaxKeyWidth))
 		if written(e) {
 			on = i
 		}
 	}
-	if lit && len(path) == 1 && t.write.Removed {
+	if lit && len(path) == 1 && t.Write.Removed {
 		at, _ := s.row(len(es) == 0)
 		t.gone(path[0], at)
 	}
 	for i, e := range es {
 		if i == gap {
 			at, _ := s.row(false)
-			t.row(false, at+draw.Muted.Render("… "+strconv.Itoa(length(v)-len(es))+" more"+t.howAll))
+			t.row(false, at+draw.Muted.Render("… "+strconv.Itoa(length(v)-len(es))+" more"+t.MoreHint))
 		}
 		at, under := s.row(i == len(es)-1)
 		t.element(e, path, i == on, at, under, labels)
@@ -289,12 +301,12 @@ func (t *tree) collection(v any, path []any, lit bool, s stem) {
 
 // shown are the elements that are drawn. Those of a long collection are its first and last ones, and what was written;
 // others are left out before the element number gap, -1 for nowhere. It takes as long for a million elements.
-func (t *tree) shown(v any, path []any, written func(element) bool) (es []element, gap int) {
+func (t *Tree) shown(v any, path []any, written func(element) bool) (es []element, gap int) {
 	n, first := length(v), shownFirst
-	if t.all {
+	if t.All {
 		first = n
-		if t.most > 0 {
-			first = t.most
+		if t.Limit > 0 {
+			first = t.Limit
 		}
 	}
 	if n <= max(longCollection, first+shownLast) {
@@ -318,18 +330,18 @@ func (t *tree) shown(v any, path []any, written func(element) bool) (es []elemen
 	return append(es, last...), len(es)
 }
 
-func (t *tree) element(e element, path []any, lit bool, at string, under stem, labels int) {
+func (t *Tree) element(e element, path []any, lit bool, at string, under stem, labels int) {
 	t.path = append(t.path, e.key)
 	defer func() { t.path = t.path[:len(t.path)-1] }()
-	room := t.w - draw.Width(t.gutter)
+	room := t.Width - draw.Width(t.Gutter)
 	switch line := at + e.line(labels); {
 	case lit && len(path) == 1 && t.long(at+e.name(labels)):
 		t.changed(at+e.head(), under)
 	case lit && len(path) == 1:
-		t.written(at+e.name(labels), t.write)
+		t.written(at+e.name(labels), t.Write)
 	case e.bare:
 		t.row(false, line)
-	case !lit && (leaf(e.v) || hollow(e.v) || draw.Width(line) <= room):
+	case !lit && (IsLeaf(e.v) || IsEmpty(e.v) || draw.Width(line) <= room):
 		t.row(false, draw.Truncate(line, room))
 	default:
 		t.row(false, at+e.head())
@@ -342,27 +354,27 @@ func (t *tree) element(e element, path []any, lit bool, at string, under stem, l
 }
 
 // written draws the row of what was written, behind its name, with what was there before.
-func (t *tree) written(name string, e *journal.Entry) {
+func (t *Tree) written(name string, e *journal.Entry) {
 	switch {
 	case e.Removed:
-		name += "removed, was " + draw.WithStyle(draw.Removed, t.keys.show(e.Old))
+		name += "removed, was " + draw.WithStyle(draw.Removed, t.Keys.Format(e.Old))
 	case e.Container == journal.InSet && e.Old != nil:
 		name += draw.Muted.Render("  already present")
 	case e.Container == journal.InSet:
 		name += draw.Added.Render("  + new")
 	case e.Old == nil:
-		name += draw.Muted.Render("nil "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Added, t.keys.show(e.New))
+		name += draw.Muted.Render("nil "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Added, t.Keys.Format(e.New))
 	default:
-		name += t.keys.show(e.Old) + draw.Muted.Render(" "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Changed, t.keys.show(e.New))
+		name += t.Keys.Format(e.Old) + draw.Muted.Render(" "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Changed, t.Keys.Format(e.New))
 	}
 	t.row(true, name)
 }
 
 // gone draws the row of what was removed and is in the collection no more.
-func (t *tree) gone(key any, at string) {
-	if t.write.Container == journal.InSet {
-		t.row(true, at+draw.WithStyle(draw.Removed, t.keys.key(key))+"  removed")
+func (t *Tree) gone(key any, at string) {
+	if t.Write.Container == journal.InSet {
+		t.row(true, at+draw.WithStyle(draw.Removed, t.Keys.FormatKey(key))+"  removed")
 		return
 	}
-	t.written(at+element{key: key, label: show(key), keys: t.keys}.name(0), t.write)
+	t.written(at+element{key: key, label: Format(key), keys: t.Keys}.name(0), t.Write)
 }

@@ -26,18 +26,18 @@ func TestShownElements(t *testing.T) {
 		}
 		v := rapid.SampledFrom([]any{value.NewList(es...), value.NewSet(es...), value.MapOf(kvs...)}).Draw(t, "v")
 		at := int64(rapid.IntRange(-1, 60).Draw(t, "written"))
-		tr := tree{w: 40, write: &journal.Entry{Path: []any{at}, New: int64(1)}}
+		tr := Tree{Width: 40, Write: &journal.Entry{Path: []any{at}, New: int64(1)}}
 		if value.KindOf(v) == value.KindSet {
-			tr.write.Container = journal.InSet
+			tr.Write.Container = journal.InSet
 		}
-		tr.root(v)
+		tr.Build(v)
 		last, seen, left := int64(-1), 0, 0
-		for i, row := range tr.rows {
+		for i, row := range tr.Rows {
 			row = strings.TrimSpace(ansi.Strip(row))
 			if _, err := fmt.Sscanf(row, "… %d more", &left); err == nil {
 				continue
 			}
-			k := tr.paths[i][0].(int64)
+			k := tr.Paths[i][0].(int64)
 			if seen++; k <= last || !strings.HasPrefix(strings.TrimPrefix(row, "▸ "), fmt.Sprint(k)) {
 				t.Fatalf("%s comes after %d", row, last)
 			}
@@ -46,8 +46,8 @@ func TestShownElements(t *testing.T) {
 		if seen+left != n || n > longCollection && seen > shownFirst+shownLast+1 {
 			t.Errorf("of %d elements %d are shown, and %d said to be left out", n, seen, left)
 		}
-		if at >= 0 && at < int64(n) != (tr.at >= 0) {
-			t.Errorf("what was written has row %d", tr.at)
+		if at >= 0 && at < int64(n) != (tr.WriteRow >= 0) {
+			t.Errorf("what was written has row %d", tr.WriteRow)
 		}
 	})
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// wholeValue draws a value behind a name with nothing cut: in one row where it fits, else one element in a row.
-func wholeValue(name string, v any, w int) []string {
+// Unabridged draws a value after a name without omitting anything: on one line if it fits in w cells, and otherwise
+// with one element per line.
+func Unabridged(name string, v any, w int) []string {
 	t := wholeTree{w: max(20, w)}
 	t.draw(name, "  ", v)
 	return t.rows
@@ -21,11 +22,11 @@ type wholeTree struct {
 
 // draw draws a value behind what stands before it; under stands before the rows below.
 func (t *wholeTree) draw(name, under string, v any) {
-	if text := show(v); draw.Width(name+text) <= t.w {
+	if text := Format(v); draw.Width(name+text) <= t.w {
 		t.rows = append(t.rows, name+text)
 		return
 	}
-	if leaf(v) {
+	if IsLeaf(v) {
 		t.long(name, under, value.String(v))
 		return
 	}

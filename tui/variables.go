@@ -127,14 +127,14 @@ func (h *held) hold(names []string, vals []any) {
 const mostHeld = 30
 
 // beside tells in at most w cells what the variables of a line hold: whole variables, as many as fit.
-func (h *held) beside(line, w int, keys *keyColors) string {
+func (h *held) beside(line, w int, keys *KeyColors) string {
 	s := ""
 	for _, n := range h.lines[line] {
 		v, ok := h.vals[n]
 		if !ok {
 			continue
 		}
-		next := n + " = " + draw.Truncate(keys.named(n, v), mostHeld)
+		next := n + " = " + draw.Truncate(keys.FormatNamed(n, v), mostHeld)
 		if s != "" {
 			next = ", " + next
 		}

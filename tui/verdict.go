@@ -40,9 +40,9 @@ func (v *verdictView) compare(want, got string, w int) compared {
 		if len(v.compared) == 0 || len(v.compared) > 1000 {
 			v.compared = map[comparison]compared{}
 		}
-		c.lines = compare(want, got, w)
-		if w < leastSides {
-			_, _, c.cramped = asTrees(want, got, leastSides)
+		c.lines = Compare(want, got, w)
+		if w < MinSideBySide {
+			_, _, c.cramped = AsTrees(want, got, MinSideBySide)
 		}
 		v.compared[key] = c
 	}

@@ -1,11 +1,5 @@
 package tui
 
-import (
-	"context"
-
-	"github.com/ramaworkshop/ramaworkshop/engine/sched"
-)
-
 // WalkDiff calls report for each location at which two values differ, with the formatted keys that lead to it and the
 // formatted values found there. A missing value is reported as "". A collection that exists on only one side is
 // reported as a whole, except for a map or record at the top level, which is reported entry by entry.
@@ -15,15 +9,15 @@ func WalkDiff(was, is any, report func(path []string, was, is string)) {
 
 func walkDiff(report func(path []string, was, is string), was, is any, path []string) {
 	switch {
-	case was != nil && is != nil && ofAKind(was, is):
+	case was != nil && is != nil && SameKind(was, is):
 		for _, e := range pairs(was, is) {
 			w, g := e.of[wantSide], e.of[gotSide]
 			switch {
 			case e.same:
 			case w == nil && g.bare:
-				report(named(path, g, is), "", inSet)
+				report(named(path, g, is), "", Present)
 			case g == nil && w.bare:
-				report(named(path, w, was), inSet, "")
+				report(named(path, w, was), Present, "")
 			case w == nil:
 				walkDiff(report, nil, g.v, named(path, g, is))
 			case g == nil:
@@ -47,22 +41,13 @@ func walkDiff(report func(path []string, was, is string), was, is any, path []st
 	}
 }
 
-// inSet stands for an element of a set, which has no value beside itself.
-const inSet = "present"
+// Present is the value that WalkDiff reports for an element of a set.
+const Present = "present"
 
 // there is a value in words, "" for none.
 func there(v any) string {
 	if v == nil {
 		return ""
 	}
-	return show(v)
-}
-
-// future runs it again with a fault at an entry, and compares both.
-func (r Ran) future(ctx context.Context, f sched.Fault, at int) (*futures, error) {
-	is, err := r.Repeat.Under(ctx, r.Repeat.with(f))
-	if err != nil {
-		return nil, err
-	}
-	return newFutures(r, is, f, at), nil
+	return Format(v)
 }
