@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // How a print hangs together with what came before it.
@@ -63,7 +64,7 @@ func (s story) written(read *journal.Entry) *journal.Entry {
 	for id := read.ID - 1; id > 0; id-- {
 		w := s.entry(id)
 		if w.Kind == journal.Write && w.Module == read.Module && w.Task == read.Task && w.Object == read.Object {
-			if len(w.Path) == 0 || strings.Contains(read.Text, Format(w.Path[0])) {
+			if len(w.Path) == 0 || strings.Contains(read.Text, valueview.Format(w.Path[0])) {
 				return w
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // ClusterObject is a depot or a PState of a module of the cluster, as far as it is shown.
@@ -145,7 +146,7 @@ func (o *ClusterObject) trees(w, h int) []string {
 			}
 			v = value.NewMap(es...)
 		}
-		t := Tree{Width: w, Gutter: "  "}
+		t := valueview.Tree{Width: w, Gutter: "  "}
 		t.Build(v)
 		if rows = append(rows, t.Rows...); len(rows) > h {
 			return nil
@@ -204,16 +205,16 @@ func (p *ClusterPartition) head(task int) string {
 // rows are the latest records, or the first elements, so many at most.
 func (p *ClusterPartition) rows(single bool, most int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
-		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), Format(r)))
+		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), valueview.Format(r)))
 	}
 	es, labels := p.Elems[:min(len(p.Elems), most)], 0
 	for _, e := range es {
-		labels = max(labels, min(draw.Width(Format(e.Key)), MaxKeyWidth))
+		labels = max(labels, min(draw.Width(valueview.Format(e.Key)), valueview.MaxKeyWidth))
 	}
 	for _, e := range es {
-		row := EntryLine(e.Key, e.Value, labels)
+		row := valueview.EntryLine(e.Key, e.Value, labels)
 		if single {
-			row = Format(e.Value)
+			row = valueview.Format(e.Value)
 		}
 		if e.Unmarked() {
 			row += "…"
@@ -258,15 +259,15 @@ func (o *ClusterObject) whole(w int) []string {
 		}
 		lines = append(lines, p.head(task))
 		for i, r := range slices.Backward(p.Records) {
-			lines = append(lines, Unabridged(fmt.Sprintf("#%d ", p.End-int64(len(p.Records)-i)), r, w)...)
+			lines = append(lines, valueview.Unabridged(fmt.Sprintf("#%d ", p.End-int64(len(p.Records)-i)), r, w)...)
 		}
 		lines = append(lines, p.fails(w)...)
 		for _, e := range p.Elems {
-			name := Format(e.Key) + ": "
+			name := valueview.Format(e.Key) + ": "
 			if o.Single {
 				name = ""
 			}
-			lines = append(lines, Unabridged(name, e.Value, w)...)
+			lines = append(lines, valueview.Unabridged(name, e.Value, w)...)
 			if e.Unmarked() {
 				lines = append(lines, draw.Muted.Render("  …"))
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // story is a journal's entries, to be told.
@@ -42,7 +43,7 @@ func (s story) record(e *journal.Entry) *journal.Entry {
 // telling tells of a story's entries, with the keys of the run in their colours; without keys there are none.
 type telling struct {
 	story
-	keys *KeyColors
+	keys *valueview.KeyColors
 }
 
 // describe says in one line what an entry tells of. The task and the kind are not in it: they
@@ -325,7 +326,7 @@ const (
 func changedWithin(old, now any) (path []any, was, is any) {
 	for range deepWithin {
 		a, b := asMap(old), asMap(now)
-		if a == nil || b == nil || !SameKind(old, now) || b.Len() > mostWithin || b.Len() < a.Len() {
+		if a == nil || b == nil || !valueview.SameKind(old, now) || b.Len() > mostWithin || b.Len() < a.Len() {
 			break
 		}
 		differ, more := 0, 0
@@ -364,7 +365,7 @@ func (t telling) place(e *journal.Entry) string {
 	s := ""
 	for i, k := range e.Path {
 		if e.Container == journal.InList && i == len(e.Path)-1 {
-			s += " › " + Format(k) // its place in the list
+			s += " › " + valueview.Format(k) // its place in the list
 		} else {
 			s += " › " + t.keys.FormatKey(k)
 		}

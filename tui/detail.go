@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // What a pane has no room for, opened: the partitions of depots and PStates, an entry, the cluster.
@@ -30,7 +31,7 @@ type opened struct{ *journal.Record }
 func (r opened) Label() string { return "#" + strconv.Itoa(int(r.Offset)) + " " + fate(*r.Record) }
 
 // partitionsOutline is a branch for each task that has records, or events that wait, and for the selected one.
-func partitionsOutline(s telling, m *journal.Module, selected int) *Outline {
+func partitionsOutline(s telling, m *journal.Module, selected int) *valueview.Outline {
 	tasks := map[int]bool{selected: true}
 	for _, d := range m.Depots {
 		for task, rs := range d.Records {
@@ -40,7 +41,7 @@ func partitionsOutline(s telling, m *journal.Module, selected int) *Outline {
 	for task, es := range m.Waiting {
 		tasks[task] = tasks[task] || len(es) > 0
 	}
-	o := &Outline{}
+	o := &valueview.Outline{}
 	at := -1
 	for _, task := range slices.Sorted(maps.Keys(tasks)) {
 		if task < 0 || !tasks[task] {
@@ -54,7 +55,7 @@ func partitionsOutline(s telling, m *journal.Module, selected int) *Outline {
 			at = len(o.Roots)
 		}
 		key := taskBranch{task, " · " + plural.Count(records, "record")}
-		o.Roots = append(o.Roots, Branch{Key: key, Value: Group(func() []Branch {
+		o.Roots = append(o.Roots, valueview.Branch{Key: key, Value: valueview.Group(func() []valueview.Branch {
 			return partitionBranches(s, m, task)
 		})})
 	}
@@ -73,8 +74,8 @@ func (v *partitionsView) selected() int {
 }
 
 // partitionBranches are the records of a task, by depot where there are several, and the events that wait.
-func partitionBranches(s telling, m *journal.Module, task int) []Branch {
-	out := []Branch{}
+func partitionBranches(s telling, m *journal.Module, task int) []valueview.Branch {
+	out := []valueview.Branch{}
 	for _, name := range depotNames(m) {
 		d := m.Depots[name]
 		if d.Count(task) == 0 {
@@ -84,11 +85,11 @@ func partitionBranches(s telling, m *journal.Module, task int) []Branch {
 			out = recordBranches(d, task)
 			break
 		}
-		head := Caption(name + draw.Muted.Render(" · "+plural.Count(d.Count(task), "record")))
-		out = append(out, Branch{Key: head, Expanded: true, Value: Group(func() []Branch { return recordBranches(d, task) })})
+		head := valueview.Caption(name + draw.Muted.Render(" · "+plural.Count(d.Count(task), "record")))
+		out = append(out, valueview.Branch{Key: head, Expanded: true, Value: valueview.Group(func() []valueview.Branch { return recordBranches(d, task) })})
 	}
 	for _, e := range m.Waiting[task] {
-		out = append(out, Branch{Value: Lines(func(w int) []string {
+		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string {
 			say := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
 			return draw.Wrap(say, w)
 		})})
@@ -96,16 +97,16 @@ func partitionBranches(s telling, m *journal.Module, task int) []Branch {
 	return out
 }
 
-func recordBranches(d *journal.Depot, task int) []Branch {
+func recordBranches(d *journal.Depot, task int) []valueview.Branch {
 	rs := d.Records[task]
-	out := make([]Branch, 0, len(rs))
+	out := make([]valueview.Branch, 0, len(rs))
 	if n := d.Left[task]; n > 0 {
-		out = append(out, Branch{Value: Lines(func(w int) []string { return draw.Wrap(olderRecords(n), w) })})
+		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string { return draw.Wrap(olderRecords(n), w) })})
 	}
 	for i := range rs {
-		out = append(out, Branch{Key: opened{&rs[i]}, Value: rs[i].Value})
+		out = append(out, valueview.Branch{Key: opened{&rs[i]}, Value: rs[i].Value})
 		if why := rs[i].Failed; why != "" {
-			out = append(out, Branch{Value: Lines(func(w int) []string {
+			out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string {
 				return draw.Indent(draw.Wrap(draw.Sanitize(why), w-4), "    ")
 			})})
 		}
@@ -130,42 +131,42 @@ func fate(r journal.Record) string {
 }
 
 // pstateOutline is a branch for each task that holds something.
-func pstateOutline(p *journal.PState, selected way) *Outline {
-	o := &Outline{}
+func pstateOutline(p *journal.PState, selected way) *valueview.Outline {
+	o := &valueview.Outline{}
 	at := -1
 	for _, t := range slices.Sorted(maps.Keys(p.Tasks)) {
 		v := p.Tasks[t]
-		if v == nil || IsEmpty(v) {
+		if v == nil || valueview.IsEmpty(v) {
 			continue
 		}
 		if t == selected.task {
 			at = len(o.Roots)
 		}
-		o.Roots = append(o.Roots, Branch{Key: taskBranch{t, ": "}, Value: v})
+		o.Roots = append(o.Roots, valueview.Branch{Key: taskBranch{t, ": "}, Value: v})
 	}
 	if at >= 0 {
 		o.SelectPath(at, selected.path)
 	}
 	if len(o.Roots) == 0 {
-		o.Roots = []Branch{{Key: Caption("Empty on all tasks.")}}
+		o.Roots = []valueview.Branch{{Key: valueview.Caption("Empty on all tasks.")}}
 	}
 	return o
 }
 
 // entryOutline tells all that an entry has to tell.
-func entryOutline(s telling, e *journal.Entry, src *source) *Outline {
-	o := &Outline{Roots: []Branch{{Value: Lines(func(w int) []string { return entryHead(s, e, src, w) })}}}
+func entryOutline(s telling, e *journal.Entry, src *source) *valueview.Outline {
+	o := &valueview.Outline{Roots: []valueview.Branch{{Value: valueview.Lines(func(w int) []string { return entryHead(s, e, src, w) })}}}
 	add := func(name string, v any) {
-		b := Branch{Key: Caption(name), Value: v, Expanded: !IsLeaf(v)}
+		b := valueview.Branch{Key: valueview.Caption(name), Value: v, Expanded: !valueview.IsLeaf(v)}
 		if v == nil {
-			b = Branch{Key: Caption(name + "nil")}
+			b = valueview.Branch{Key: valueview.Caption(name + "nil")}
 		}
 		o.Roots = append(o.Roots, b)
 	}
 	if steps := s.stepsOf(e); len(steps) > 0 {
-		o.Roots = append(o.Roots, Branch{Key: Caption(draw.Title.Render("path")), Expanded: true, Value: Group(func() []Branch {
+		o.Roots = append(o.Roots, valueview.Branch{Key: valueview.Caption(draw.Title.Render("path")), Expanded: true, Value: valueview.Group(func() []valueview.Branch {
 			return stepBranches(steps)
-		})}, Branch{Key: Caption("")})
+		})}, valueview.Branch{Key: valueview.Caption("")})
 	}
 	for i, name := range e.Names {
 		if i < len(e.Vals) {
@@ -188,7 +189,7 @@ func entryOutline(s telling, e *journal.Entry, src *source) *Outline {
 		}
 	}
 	if e.Text != "" {
-		o.Roots = append(o.Roots, Branch{Value: Lines(func(w int) []string {
+		o.Roots = append(o.Roots, valueview.Branch{Value: valueview.Lines(func(w int) []string {
 			return append([]string{""}, draw.Wrap(draw.Sanitize(e.Text), w)...)
 		})})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // The two futures.
@@ -78,7 +79,7 @@ func (f *futures) compareEnds() {
 					v[isSide] = is.PStates[ps].Tasks[t]
 				}
 				if v[wasSide] != nil || v[isSide] != nil {
-					WalkDiff(v[wasSide], v[isSide], func(path []string, was, is string) {
+					valueview.WalkDiff(v[wasSide], v[isSide], func(path []string, was, is string) {
 						f.places = append(f.places, spot{ps, strings.Join(path, " › "), t, [2]string{was, is}})
 					})
 				}
@@ -102,7 +103,7 @@ func (f *futures) nearestFirst() {
 			if e.Kind == journal.Write && f.hit != nil && s.record(e) == s.entry(f.hit.ID) {
 				var path []string
 				for _, k := range e.Path {
-					path = append(path, Format(k))
+					path = append(path, valueview.Format(k))
 				}
 				wrote[at{e.Object, strings.Join(path, " › "), e.Task}] = true
 			}

@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // What a fault has changed, in sentences: as far as the journals of both runs tell it.
@@ -101,7 +102,7 @@ func (f *futures) tellEnds(differ, same string) string {
 		at += " › " + p.path
 	}
 	is := orNothing(p.of[isSide])
-	if p.of[isSide] != "" && is != Present {
+	if p.of[isSide] != "" && is != valueview.Present {
 		is = "as " + is
 	}
 	s := differ + " " + at + " ends up " + is + " (" + orNothing(p.of[wasSide]) + " without the fault)."
@@ -167,5 +168,5 @@ func orNothing(s string) string {
 	if s == "" {
 		return "missing"
 	}
-	return draw.Truncate(s, SentenceWidth)
+	return draw.Truncate(s, valueview.SentenceWidth)
 }

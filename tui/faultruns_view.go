@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // futuresView shows two futures: beside each other where there is room for that, else one of them.
@@ -161,11 +162,11 @@ func (v *futuresView) heads(w int, both bool) string {
 	if !both {
 		return style(wasSide) + " " + style(isSide)
 	}
-	return draw.Fit(style(wasSide), columnOf(w)+SideGap) + style(isSide)
+	return draw.Fit(style(wasSide), columnOf(w)+valueview.SideGap) + style(isSide)
 }
 
 // columnOf is how wide each of two columns is.
-func columnOf(w int) int { return (w - SideGap) / 2 }
+func columnOf(w int) int { return (w - valueview.SideGap) / 2 }
 
 // row draws a row.
 func (v *futuresView) row(i, w int, both bool) string {
@@ -226,12 +227,12 @@ func (v *futuresView) placeRow(p spot, w int, both, here bool) string {
 		if p.of[side] == "" {
 			return draw.Muted.Render("missing")
 		}
-		return SideStyle(side).Render(p.of[side])
+		return valueview.SideStyle(side).Render(p.of[side])
 	}
 	sign := " " + draw.Changed.Render(draw.DifferGlyph) + " "
 	if !both {
 		name = draw.Truncate(name, w*2/3)
-		room := (w - 2 - draw.Width(name) - SideGap) / 2
+		room := (w - 2 - draw.Width(name) - valueview.SideGap) / 2
 		return v.mark(here) + name + draw.Truncate(value(wasSide), room) + sign + draw.Truncate(value(isSide), room)
 	}
 	col := columnOf(w)
@@ -249,8 +250,8 @@ func (v *futuresView) happened(a twins, w int, both, here bool) string {
 		sign = " " + draw.Changed.Render("+") + " "
 	}
 	if !both {
-		text := v.told(a, v.side, w-2-SideGap)
-		return v.mark(here) + draw.Fit(text, w-2-SideGap) + sign
+		text := v.told(a, v.side, w-2-valueview.SideGap)
+		return v.mark(here) + draw.Fit(text, w-2-valueview.SideGap) + sign
 	}
 	col := columnOf(w)
 	return v.mark(here) + draw.Fit(v.told(a, wasSide, col-2), col-2) + sign + v.told(a, isSide, col)
@@ -274,5 +275,5 @@ func (v *futuresView) told(a twins, side, w int) string {
 	if a.same() {
 		return draw.Muted.Render(text)
 	}
-	return SideStyle(side).Render(text)
+	return valueview.SideStyle(side).Render(text)
 }

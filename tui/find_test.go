@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 func (h *harness) typed(s string) *harness { return h.press(strings.Split(s, "")...) }
@@ -52,7 +53,7 @@ func TestWhole(t *testing.T) {
 	h.press("4", "enter").has("Contents of $$counts").press("esc")
 	h.press("5", "g", "enter").has("entry 1 of")
 	long := strings.Repeat("0123456789", 50)
-	got := tuitest.PlainLines(Unabridged("#7 ", value.NewMap(value.Entry{K: "long", V: long}), 40))
+	got := tuitest.PlainLines(valueview.Unabridged("#7 ", value.NewMap(value.Entry{K: "long", V: long}), 40))
 	if strings.Count(strings.Join(strings.Fields(got), ""), "0123456789") != 50 {
 		t.Errorf("something is missing in %q", got)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // The glossary: the words that lessons define, those on the screen first.
@@ -54,18 +55,18 @@ func (b lessonBranch) Label() string {
 }
 
 // glossary has the terms of the screen, and below them all others by the alphabet.
-func (m *model) glossary(here []lessons.Term) *Outline {
+func (m *model) glossary(here []lessons.Term) *valueview.Outline {
 	md := &markdown.Renderer{Backticks: m.set.plainCode}
-	branchOf := func(t lessons.Term) Branch {
-		return Branch{Key: termBranch{t}, Value: Group(func() []Branch {
-			out := []Branch{{Value: Lines(func(w int) []string { return md.Render(t.Text, w) })}}
+	branchOf := func(t lessons.Term) valueview.Branch {
+		return valueview.Branch{Key: termBranch{t}, Value: valueview.Group(func() []valueview.Branch {
+			out := []valueview.Branch{{Value: valueview.Lines(func(w int) []string { return md.Render(t.Text, w) })}}
 			if m.course != nil && m.course.find(item{lesson: t.Lesson}.id()) >= 0 {
-				out = append(out, Branch{Key: lessonBranch{t.Lesson}, Value: Group(func() []Branch { return nil })})
+				out = append(out, valueview.Branch{Key: lessonBranch{t.Lesson}, Value: valueview.Group(func() []valueview.Branch { return nil })})
 			}
-			return append(out, Branch{Key: Caption("")})
+			return append(out, valueview.Branch{Key: valueview.Caption("")})
 		})}
 	}
-	o := &Outline{Collapsed: true}
+	o := &valueview.Outline{Collapsed: true}
 	seen := map[string]bool{}
 	for _, t := range here {
 		seen[t.Word] = true
@@ -77,7 +78,7 @@ func (m *model) glossary(here []lessons.Term) *Outline {
 	})
 	if len(here) > 0 && len(rest) > 0 {
 		o.Roots[0].Expanded = len(here) == 1
-		o.Roots = append(o.Roots, Branch{Key: Caption("")}, Branch{Key: Caption(draw.Muted.Render("Other terms"))})
+		o.Roots = append(o.Roots, valueview.Branch{Key: valueview.Caption("")}, valueview.Branch{Key: valueview.Caption(draw.Muted.Render("Other terms"))})
 	}
 	for _, t := range rest {
 		o.Roots = append(o.Roots, branchOf(t))
@@ -86,7 +87,7 @@ func (m *model) glossary(here []lessons.Term) *Outline {
 }
 
 // selectedLesson returns the lesson that the selected row links to, or nil.
-func selectedLesson(o *Outline) *lessons.Lesson {
+func selectedLesson(o *valueview.Outline) *lessons.Lesson {
 	if b := o.Selected(); b != nil {
 		if l, ok := b.Key.(lessonBranch); ok {
 			return l.Lesson

@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -61,8 +62,8 @@ func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
 		}
 		return o
 	}
-	o.lead = DiffPrefixWidth
-	lines := DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
+	o.lead = valueview.DiffPrefixWidth
+	lines := valueview.DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
 	o.text = func(w int) []string {
 		head := append(typed(w), draw.Wrap("Diff from your file (-) to the solution (+). Other solutions may also be "+
 			"correct.", min(w, draw.ProseWidth))...)

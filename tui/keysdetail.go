@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // wholeAction opens what is selected in the focused pane.
@@ -34,14 +35,14 @@ func wholeAction() *action {
 
 // outlineKeys are the actions of what was opened.
 func outlineKeys() []*action {
-	act := func(id, short, long string, rank int, do func(o *Outline), keys ...string) *action {
+	act := func(id, short, long string, rank int, do func(o *valueview.Outline), keys ...string) *action {
 		return &action{
 			id: "outline." + id, keys: keys, in: onWhole, short: short, long: long, rank: rank,
 			do: func(m *model) tea.Cmd { do(m.over.outline); return nil },
 		}
 	}
 	enter := act("enter", "open", "expand or collapse the row; in a search, go to the selected "+
-		"match", 1, (*Outline).Activate, "enter")
+		"match", 1, (*valueview.Outline).Activate, "enter")
 	enter.do = func(m *model) tea.Cmd {
 		o := m.over.outline
 		if l := selectedLesson(o); l != nil {
@@ -59,8 +60,8 @@ func outlineKeys() []*action {
 	}
 	return []*action{
 		enter,
-		act("right", "", "expand", 0, func(o *Outline) { o.SetExpanded(true) }, "right", "l"),
-		act("left", "", "collapse the row, or go to its parent", 0, (*Outline).CollapseOrParent, "left", "h"),
+		act("right", "", "expand", 0, func(o *valueview.Outline) { o.SetExpanded(true) }, "right", "l"),
+		act("left", "", "collapse the row, or go to its parent", 0, (*valueview.Outline).CollapseOrParent, "left", "h"),
 		{
 			id: "outline.copy", keys: []string{"y"}, in: onWhole, long: "copy the selection",
 			do: func(m *model) tea.Cmd {
@@ -80,7 +81,7 @@ func outlineKeys() []*action {
 }
 
 // searchMsg says that there is time to go on with a search.
-type searchMsg struct{ of *Search }
+type searchMsg struct{ of *valueview.Search }
 
 // goOnSearching keeps a search going that is not through.
 func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
@@ -102,21 +103,21 @@ func (m *model) searching() tea.Cmd {
 
 // whole is what the selected row of the focused pane is about, and its title; nil without anything. It is made when it
 // is called: the footer asks at each frame whether there is something.
-func (m *model) whole() (title string, of func() *Outline) {
+func (m *model) whole() (title string, of func() *valueview.Outline) {
 	b := m.bench
 	mod, here := b.travel.module(""), b.travel.here()
 	switch {
 	case b.focus == clusterPane && b.cluster.shown != nil && b.cluster.shown.Err == nil:
-		return b.cluster.shown.Name + " (snapshot)", func() *Outline { return textOutline(b.cluster.shown.whole) }
+		return b.cluster.shown.Name + " (snapshot)", func() *valueview.Outline { return textOutline(b.cluster.shown.whole) }
 	case b.focus == clusterPane && b.cluster.answers():
 		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
-		return "Cluster at " + at, func() *Outline { return textOutline(b.cluster.whole) }
+		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.whole) }
 	case b.focus == journalPane && here != nil && !b.journal.output:
-		return b.travel.position(), func() *Outline { return entryOutline(b.travel.telling(), here, b.source) }
+		return b.travel.position(), func() *valueview.Outline { return entryOutline(b.travel.telling(), here, b.source) }
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil
 	case b.focus == partitionsPane:
-		return "Partitions of " + mod.Name, func() *Outline {
+		return "Partitions of " + mod.Name, func() *valueview.Outline {
 			return partitionsOutline(b.travel.telling(), mod, b.partitions.selected())
 		}
 	}
@@ -125,8 +126,10 @@ func (m *model) whole() (title string, of func() *Outline) {
 		return "", nil
 	}
 	p := mod.PStates[names[b.pstates.object%len(names)]]
-	return "Contents of " + p.Name, func() *Outline { return pstateOutline(p, b.pstates.selected()) }
+	return "Contents of " + p.Name, func() *valueview.Outline { return pstateOutline(p, b.pstates.selected()) }
 }
 
 // textOutline returns an outline that shows only lines of text.
-func textOutline(text Lines) *Outline { return &Outline{Roots: []Branch{{Value: text}}} }
+func textOutline(text valueview.Lines) *valueview.Outline {
+	return &valueview.Outline{Roots: []valueview.Branch{{Value: text}}}
+}

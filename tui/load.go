@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // loads counts what the tasks of the modules did up to a position. To another one it goes from where it is, so that
@@ -258,7 +259,7 @@ func (w *route) called(name func(at string) string) string {
 }
 
 // brief prints a key for a sentence.
-func brief(v any) string { return draw.Truncate(Format(v), 24) }
+func brief(v any) string { return draw.Truncate(valueview.Format(v), 24) }
 
 // shareOf is how many of all something is, in words where there is one.
 func shareOf(n, all int) string {

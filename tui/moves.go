@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // move moves d lines, rows, checks or entries, whatever has the focus.
@@ -266,7 +267,7 @@ func (b *bench) copied(a *attempt) (what, text string) {
 		if m := b.travel.module(""); m != nil && e != nil {
 			if names := pstateNames(m); len(names) > 0 {
 				p := m.PStates[names[b.pstates.object%len(names)]]
-				return "the contents of task " + strconv.Itoa(e.Task), Format(p.Tasks[e.Task])
+				return "the contents of task " + strconv.Itoa(e.Task), valueview.Format(p.Tasks[e.Task])
 			}
 		}
 	case clusterPane:

@@ -8,10 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // opening opens an outline over a screen.
-func (h *harness) opening(o *Outline) *harness {
+func (h *harness) opening(o *valueview.Outline) *harness {
 	h.lay(&overlay{kind: onWhole, title: "X", wide: true, outline: o, find: o.Find})
 	h.draw()
 	return h
@@ -28,7 +29,7 @@ func users(n int) *value.Map {
 // A value opens with all of it in view where there is room, and folds.
 func TestOutline(t *testing.T) {
 	v := value.MapOf("a", value.MapOf("long", strings.Repeat("word ", 30), "n", int64(1)), "b", value.NewList(int64(1), "x"))
-	h := newHarness(t, 80, 24).opening(&Outline{Roots: []Branch{{Key: Caption("it: "), Value: v}}})
+	h := newHarness(t, 80, 24).opening(&valueview.Outline{Roots: []valueview.Branch{{Key: valueview.Caption("it: "), Value: v}}})
 	h.has("▸ - it: 2 elements", `- "a": 2 elements`, `+ "long": "word word`, `"n": 1`, `"b": [1 "x"]`)
 	h.press("down", "down", "enter").has(`- "long": 150 characters`, "    word word word").press("left", "left")
 	h.has(`▸   - "a": 2 elements`).press("enter").has(`+ "a": {"long"`)
@@ -43,7 +44,7 @@ func TestOutline(t *testing.T) {
 
 // What one looks for is found in keys and values, folded ones, too, and enter goes there.
 func TestOutlineFinds(t *testing.T) {
-	h := newHarness(t, 80, 24).opening(&Outline{Roots: []Branch{{Key: Caption("users: "), Value: users(100_000)}}})
+	h := newHarness(t, 80, 24).opening(&valueview.Outline{Roots: []valueview.Branch{{Key: valueview.Caption("users: "), Value: users(100_000)}}})
 	h.press("/").typed("name 7777").has("find: name 7777▏ · 11 found", `users › "user007777" › "name"`)
 	h.press("enter").has("X · “name 7777”: 11 found").press("down", "enter").has(`▸       "name": "Name 77770"`, `"user077770": 2 elements`)
 	h.press("/").typed(`USER09999`).has("· 10 found").press("esc").has(`"user077770"`)
@@ -56,7 +57,7 @@ func TestOutlineFinds(t *testing.T) {
 // Nothing that is not seen is printed, however long it is.
 func TestOutlineOfLongThings(t *testing.T) {
 	text := strings.Repeat("0123456789 漢字 and so on\n", 40_000) + "the end"
-	h := newHarness(t, 80, 24).opening(&Outline{Roots: []Branch{{Key: Caption("text: "), Value: text}, {Key: Caption("n: "), Value: int64(1)}}})
+	h := newHarness(t, 80, 24).opening(&valueview.Outline{Roots: []valueview.Branch{{Key: valueview.Caption("text: "), Value: text}, {Key: valueview.Caption("n: "), Value: int64(1)}}})
 	h.has("▸ + text: ", "n: 1").press("enter").has("- text: 960007 characters", "0123456789 漢字 and so on")
 	h.press("G", "up").has("▸     the end").press("/").typed("the end").press("enter", "enter").has("▸     the end")
 }

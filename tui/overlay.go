@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // overlay is a text that lies over a screen until it is closed.
@@ -16,8 +17,8 @@ type overlay struct {
 	kind    scope // onHelp, onHints, onSolution, onNotes, onNames, onWhole, onFaults or onFutures
 	title   string
 	text    func(w int) []string
-	wide    bool     // it takes the whole width
-	outline *Outline // what is shown instead of text
+	wide    bool               // it takes the whole width
+	outline *valueview.Outline // what is shown instead of text
 	both    *futuresView
 
 	// Long lines scroll sideways. prose is how many lines at the top stay in place then, and lead how many cells of all

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // partitionsView shows every task of a module: what its depot partitions hold, which events wait
@@ -325,7 +326,7 @@ func (t *travel) keyLabel(e *journal.Entry, w int) string {
 	if e.Key == nil {
 		return ""
 	}
-	return t.keyStyle(e.Key).Render(draw.Truncate(Format(e.Key), w))
+	return t.keyStyle(e.Key).Render(draw.Truncate(valueview.Format(e.Key), w))
 }
 
 // keyStyle is the colour of a message: that of its key.
@@ -380,7 +381,7 @@ func short(n int) string {
 
 // tail shows a depot partition's records in w cells, the latest first, with what became of them: of
 // the latest that is seen even where its value is cut.
-func tail(rs []journal.Record, e *journal.Entry, keys *KeyColors, w int) string {
+func tail(rs []journal.Record, e *journal.Entry, keys *valueview.KeyColors, w int) string {
 	var out []string
 	used := 0
 	room := w - 2 // before the sign

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // What each navigator of a path visited, up to what was selected or changed.
@@ -82,7 +83,7 @@ func (b stepBranch) several() string {
 }
 
 // places prints the first places, behind how many there are.
-func (b stepBranch) places(keys *KeyColors) string {
+func (b stepBranch) places(keys *valueview.KeyColors) string {
 	if b.Visited == 0 || b.Nav == "None" {
 		return ""
 	}
@@ -101,25 +102,25 @@ func (b stepBranch) places(keys *KeyColors) string {
 }
 
 // stepBranches are the steps, each of them with the places below it.
-func stepBranches(steps []path.Step) []Branch {
-	var out []Branch
+func stepBranches(steps []path.Step) []valueview.Branch {
+	var out []valueview.Branch
 	before := 1
 	for _, s := range steps {
 		if s.Nav == "None" {
 			s.First = nil // nothing is left there
 		}
-		b := Branch{Key: stepBranch{s, before}}
+		b := valueview.Branch{Key: stepBranch{s, before}}
 		if before = s.Visited; s.Visited == 1 && len(s.First) == 1 {
 			b.Value = s.First[0]
 		} else {
 			first := s.First
-			b.Value = Group(func() []Branch {
-				subs := make([]Branch, len(first), len(first)+1)
+			b.Value = valueview.Group(func() []valueview.Branch {
+				subs := make([]valueview.Branch, len(first), len(first)+1)
 				for i, v := range first {
-					subs[i] = Branch{Key: Index(i), Value: v}
+					subs[i] = valueview.Branch{Key: valueview.Index(i), Value: v}
 				}
 				if more := s.Visited - len(first); more > 0 && len(first) > 0 {
-					subs = append(subs, Branch{Key: Caption(draw.Muted.Render("… " + strconv.Itoa(more) + " more"))})
+					subs = append(subs, valueview.Branch{Key: valueview.Caption(draw.Muted.Render("… " + strconv.Itoa(more) + " more"))})
 				}
 				return subs
 			})

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -106,7 +107,7 @@ func (p *plain) checkWords(c checks, a *attempt) {
 	}
 	p.say("Check failed: %s.", c.Name)
 	if c.Want != "" || c.Got != "" {
-		for _, l := range DescribeComparison(c.Want, c.Got) {
+		for _, l := range valueview.DescribeComparison(c.Want, c.Got) {
 			p.say("  %s", l)
 		}
 	}
@@ -262,7 +263,7 @@ func (p *plain) solution([]string) error {
 	}
 	p.say("Diff from your file to the solution. Lines with a minus are only in your file, and lines with a plus are " +
 		"only in the solution.")
-	for _, l := range DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution)))) {
+	for _, l := range valueview.DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution)))) {
 		fmt.Fprintln(p.out, spoken(l))
 	}
 	return nil

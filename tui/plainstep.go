@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // stepWords go through a recorded run.
@@ -147,7 +148,7 @@ func (p *plain) partitions([]string) error {
 				} else if r.Failed != "" {
 					state = "failed"
 				}
-				p.say("  task %d, #%d: %s, %s", task, r.Offset, Format(r.Value), state)
+				p.say("  task %d, #%d: %s, %s", task, r.Offset, valueview.Format(r.Value), state)
 			}
 		}
 	}
@@ -172,9 +173,9 @@ func (p *plain) pstates([]string) error {
 		p.say("%s:", name)
 		held := false
 		for _, task := range slices.Sorted(maps.Keys(ps.Tasks)) {
-			if v := ps.Tasks[task]; v != nil && !IsEmpty(v) {
+			if v := ps.Tasks[task]; v != nil && !valueview.IsEmpty(v) {
 				held = true
-				p.say("  task %d: %s", task, Format(v))
+				p.say("  task %d: %s", task, valueview.Format(v))
 			}
 		}
 		if !held {

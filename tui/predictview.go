@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 func (m *model) predicting() bool { return m.screen == benchScreen && m.bench.predict != nil }
@@ -79,7 +80,7 @@ func (m *model) predicted(said string) {
 		sign = "✗ "
 	}
 	if e := b.predict.last.entry; e != nil { // the journal ends here
-		say = "The program printed " + draw.Truncate(draw.OneLine(e.Text), SentenceWidth) + ". "
+		say = "The program printed " + draw.Truncate(draw.OneLine(e.Text), valueview.SentenceWidth) + ". "
 	}
 	say = sign + say
 	m.notice = say + m.closePredict()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -35,7 +36,7 @@ func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 // PrintDiff writes how the lines of one text become those of another: - goes, + comes.
 func PrintDiff(w io.Writer, from, to string) error {
 	out := printer(w)
-	for _, l := range DiffLines(workshop.Diff(draw.SplitLines(from), draw.SplitLines(to))) {
+	for _, l := range valueview.DiffLines(workshop.Diff(draw.SplitLines(from), draw.SplitLines(to))) {
 		if _, err := fmt.Fprintln(out, l); err != nil {
 			return err
 		}
@@ -50,13 +51,13 @@ func Comparer(w io.Writer, indented int, plainly bool) func(want, got string) []
 	cells := printWidth(w) - indented
 	return func(want, got string) []string {
 		if plainly {
-			return DescribeComparison(want, got)
+			return valueview.DescribeComparison(want, got)
 		}
-		a, b, ok := AsTrees(want, got, cells)
-		if !ok || cells < MinSideBySide {
-			return []string{"want " + Flatten(want), "got  " + Flatten(got)}
+		a, b, ok := valueview.AsTrees(want, got, cells)
+		if !ok || cells < valueview.MinSideBySide {
+			return []string{"want " + valueview.Flatten(want), "got  " + valueview.Flatten(got)}
 		}
-		lines := SideBySide(a, b, cells)
+		lines := valueview.SideBySide(a, b, cells)
 		for i, l := range lines {
 			lines[i] = ansi.Strip(l)
 		}

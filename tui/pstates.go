@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // pstatesView shows a PState as trees, one for each task that holds something, with what was
@@ -126,14 +127,14 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 	}
 	for _, task := range slices.Sorted(maps.Keys(tasks)) {
 		here := e != nil && e.Task == task && (hasTask(e) || isTestPState(e.Module))
-		tr := Tree{Width: w, Gutter: "  ", All: v.all, Limit: mostInTree, MoreHint: " (f to expand)", Keys: t.keys}
+		tr := valueview.Tree{Width: w, Gutter: "  ", All: v.all, Limit: mostInTree, MoreHint: " (f to expand)", Keys: t.keys}
 		if v.all {
 			tr.MoreHint = " (enter to show all)"
 		}
 		if here && e.Kind == journal.Write && e.Object == p.Name {
 			tr.Write = e
 		}
-		empty := IsEmpty(tasks[task]) || tasks[task] == nil
+		empty := valueview.IsEmpty(tasks[task]) || tasks[task] == nil
 		if empty && tr.Write == nil && !(here && read) {
 			continue
 		}
@@ -172,7 +173,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 const mostInTree = 1000
 
 // taskLine is a task with all that it holds, in one row.
-func taskLine(p *journal.PState, task int, keys *KeyColors) string {
+func taskLine(p *journal.PState, task int, keys *valueview.KeyColors) string {
 	return draw.Pad(taskHead(p, task, false, false), len("task 10")) + "  " + keys.Format(p.Tasks[task])
 }
 

@@ -5,17 +5,18 @@ import (
 	"io"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // PrintValue writes a value as a command prints it: in one line where it fits, else as a tree. all leaves nothing of a
 // long one out.
 func PrintValue(w io.Writer, v any, all bool) error {
 	out, cells := printer(w), printWidth(w)
-	if line := Format(v); draw.Width(line) <= cells || IsLeaf(v) {
+	if line := valueview.Format(v); draw.Width(line) <= cells || valueview.IsLeaf(v) {
 		_, err := fmt.Fprintln(out, line)
 		return err
 	}
-	t := Tree{Width: cells, All: all}
+	t := valueview.Tree{Width: cells, All: all}
 	t.Build(v)
 	for _, l := range t.Rows {
 		if _, err := fmt.Fprintln(out, l); err != nil {

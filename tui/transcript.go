@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // talk is what was typed at a prompt of the screens, and what came of it. Several goroutines write to it; a
@@ -63,7 +64,7 @@ func (t *talk) print(text string) {
 			last = t.parts[n-1]
 		}
 		ended := last != nil && strings.HasSuffix(last.Text, "\n")
-		if last == nil || ended && strings.Count(last.Text, "\n") >= printedLines || len(last.Text) > MaxFormatted {
+		if last == nil || ended && strings.Count(last.Text, "\n") >= printedLines || len(last.Text) > valueview.MaxFormatted {
 			last = &said{Said: Said{Kind: SaidPrinted}}
 			t.parts = append(t.parts, last)
 		}
@@ -149,7 +150,7 @@ func (s *said) render(w int) []string {
 
 // shortened is a line with as many rows as it needs, up to lineRows. size is how many bytes all of it has.
 func shortened(line string, size, w int) []string {
-	text := line[:min(len(line), MaxFormatted)]
+	text := line[:min(len(line), valueview.MaxFormatted)]
 	rows := draw.Wrap(draw.Sanitize(strings.ToValidUTF8(text, "")), w)
 	if len(rows) > lineRows {
 		rows = append(rows[:lineRows-1:lineRows-1], draw.Muted.Render("… "+strconv.Itoa(size)+" bytes total"))
@@ -164,7 +165,7 @@ func typedLines(text string, w int) (out []string) {
 		lines = lines[:typedRows]
 	}
 	for i, l := range lines {
-		lines[i] = l[:min(len(l), MaxFormatted)]
+		lines[i] = l[:min(len(l), valueview.MaxFormatted)]
 	}
 	for i, l := range draw.HighlightGo(strings.Join(lines, "\n")) {
 		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), lineRows, w-2), promptAt(i))...)
@@ -177,11 +178,11 @@ func typedLines(text string, w int) (out []string) {
 
 // valueLines draws a value in one row, or as a tree.
 func valueLines(v any, w int) []string {
-	line := Format(v)
+	line := valueview.Format(v)
 	if draw.Width(line) <= w {
 		return []string{line}
 	}
-	if IsLeaf(v) {
+	if valueview.IsLeaf(v) {
 		size := len(line)
 		if text, ok := v.(string); ok {
 			size = len(text)
@@ -191,7 +192,7 @@ func valueLines(v any, w int) []string {
 		return shortened(line, size, w)
 	}
 	left := valueBytes
-	t := Tree{Width: w}
+	t := valueview.Tree{Width: w}
 	t.Build(value.Unmarked(value.Beginning(v, &left)))
 	rows := t.Rows
 	if len(rows) > valueRows || left <= 0 {
@@ -204,7 +205,7 @@ func valueLines(v any, w int) []string {
 func wrongLines(text string, w int) (out []string) {
 	lines := draw.SplitLines(text)
 	for i := 0; i < len(lines); i++ {
-		l := draw.Sanitize(lines[i][:min(len(lines[i]), MaxFormatted)])
+		l := draw.Sanitize(lines[i][:min(len(lines[i]), valueview.MaxFormatted)])
 		if i+1 == len(lines) {
 			out = append(out, draw.Wrap(l, w)...)
 			continue

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // travel is a position in a journal: what the panes show is the fold of the entries up to it.
@@ -16,7 +17,7 @@ type travel struct {
 	whole story
 	n     int // how many entries are applied
 	fold  *journal.Fold
-	keys  *KeyColors
+	keys  *valueview.KeyColors
 	// before makes the state that the journal begins with, where it is only a part of what happened.
 	before []*journal.Entry
 	// cut says that the journal ends before what happened does, "" where it has all of it.
@@ -42,7 +43,7 @@ func newTravel(entries []*journal.Entry) *travel { return newTravelFrom(nil, ent
 // newTravelFrom goes through entries that began with the state that others make.
 func newTravelFrom(before, entries []*journal.Entry) *travel {
 	t := &travel{
-		whole: entries, before: before, keys: NewKeyColors(entries), touched: map[string]map[int]bool{},
+		whole: entries, before: before, keys: valueview.NewKeyColors(entries), touched: map[string]map[int]bool{},
 	}
 	t.begin()
 	t.uncover()

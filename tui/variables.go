@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // held is what the variables of an event hold right now, and on which lines of the program it used them. An event that
@@ -127,7 +128,7 @@ func (h *held) hold(names []string, vals []any) {
 const mostHeld = 30
 
 // beside tells in at most w cells what the variables of a line hold: whole variables, as many as fit.
-func (h *held) beside(line, w int, keys *KeyColors) string {
+func (h *held) beside(line, w int, keys *valueview.KeyColors) string {
 	s := ""
 	for _, n := range h.lines[line] {
 		v, ok := h.vals[n]

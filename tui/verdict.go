@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // verdictView shows the checks of a verdict. One of them is selected.
@@ -40,9 +41,9 @@ func (v *verdictView) compare(want, got string, w int) compared {
 		if len(v.compared) == 0 || len(v.compared) > 1000 {
 			v.compared = map[comparison]compared{}
 		}
-		c.lines = Compare(want, got, w)
-		if w < MinSideBySide {
-			_, _, c.cramped = AsTrees(want, got, MinSideBySide)
+		c.lines = valueview.Compare(want, got, w)
+		if w < valueview.MinSideBySide {
+			_, _, c.cramped = valueview.AsTrees(want, got, valueview.MinSideBySide)
 		}
 		v.compared[key] = c
 	}

@@ -1,4 +1,4 @@
-package tui
+package valueview
 
 // WalkDiff calls report for each location at which two values differ, with the formatted keys that lead to it and the
 // formatted values found there. A missing value is reported as "". A collection that exists on only one side is

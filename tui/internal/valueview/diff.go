@@ -1,4 +1,4 @@
-package tui
+package valueview
 
 import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"

@@ -1,4 +1,4 @@
-package tui
+package valueview
 
 import (
 	"strings"
