@@ -12,17 +12,18 @@ import (
 
 // How a print hangs together with what came before it.
 const (
-	because = "because"
+	// Because is the word with which Causes introduces the actual causes of a print.
+	Because = "because"
 	after   = "after"
 )
 
-// mostCauses is how many entries tell why something printed.
-const mostCauses = 3
+// MaxCauses is the maximum number of entries that Causes returns.
+const MaxCauses = 3
 
-// causes is the entries that led to a print, the nearest first, as far as the journal tells: what
-// bound the variables that it names, what wrote the PStates that those were read from, and how the
-// event came to its task. Where that is nothing it is the entry of the event before, and word says so.
-func (s story) causes(e *journal.Entry, src *source) (word string, es []*journal.Entry) {
+// Causes returns up to MaxCauses entries that explain a print, nearest first: the bindings of its variables, the writes
+// to the PStates that they were read from, and the hops of its event. The word is Because. If there are no such
+// entries, Causes returns "after" and the previous entry of the same event.
+func (s Entries) Causes(e *journal.Entry, src *SourceFile) (word string, es []*journal.Entry) {
 	if e.Event == 0 {
 		es = s.beforeGo(e, src)
 	} else {
@@ -31,18 +32,18 @@ func (s story) causes(e *journal.Entry, src *source) (word string, es []*journal
 		c.follow(e.ID, e.Event)
 		es = c.out
 	}
-	if before := s.entry(e.ID - 1); len(es) == 0 && before != nil && before.Event == e.Event && e.Event > 0 {
+	if before := s.ByID(e.ID - 1); len(es) == 0 && before != nil && before.Event == e.Event && e.Event > 0 {
 		return after, []*journal.Entry{before}
 	}
-	return because, es[:min(len(es), mostCauses)]
+	return Because, es[:min(len(es), MaxCauses)]
 }
 
 // beforeGo is what a client was told before the program printed by itself: since its print before,
 // the latest.
-func (s story) beforeGo(e *journal.Entry, src *source) []*journal.Entry {
+func (s Entries) beforeGo(e *journal.Entry, src *SourceFile) []*journal.Entry {
 	c := lookback{story: s, src: src, want: map[string]bool{}}
-	for id := e.ID - 1; id > 0 && len(c.out) < mostCauses; id-- {
-		switch b := s.entry(id); {
+	for id := e.ID - 1; id > 0 && len(c.out) < MaxCauses; id-- {
+		switch b := s.ByID(id); {
 		case b.Kind == journal.Print && b.Event == 0:
 			return c.out
 		case b.Kind == journal.Select:
@@ -60,9 +61,9 @@ func (s story) beforeGo(e *journal.Entry, src *source) []*journal.Entry {
 }
 
 // written is the last write to what a client reads, nil when the journal does not show it.
-func (s story) written(read *journal.Entry) *journal.Entry {
+func (s Entries) written(read *journal.Entry) *journal.Entry {
 	for id := read.ID - 1; id > 0; id-- {
-		w := s.entry(id)
+		w := s.ByID(id)
 		if w.Kind == journal.Write && w.Module == read.Module && w.Task == read.Task && w.Object == read.Object {
 			if len(w.Path) == 0 || strings.Contains(read.Text, valueview.Format(w.Path[0])) {
 				return w
@@ -74,8 +75,8 @@ func (s story) written(read *journal.Entry) *journal.Entry {
 
 // lookback looks back from an entry.
 type lookback struct {
-	story story
-	src   *source
+	story Entries
+	src   *SourceFile
 	want  map[string]bool // variables and PStates
 	out   []*journal.Entry
 }
@@ -92,17 +93,17 @@ func (c *lookback) wants(at string, bound []string) {
 // follow goes back from an entry of an event to where its record came from.
 func (c *lookback) follow(before, event int64) {
 	for {
-		begin := c.story.entry(event)
+		begin := c.story.ByID(event)
 		if begin == nil {
 			return
 		}
 		for id := before - 1; id > event; id-- {
-			if b := c.story.entry(id); b.Event == event && c.explains(b) {
+			if b := c.story.ByID(id); b.Event == event && c.explains(b) {
 				c.out = append(c.out, b)
 				c.wants(b.At, b.Names)
 			}
 		}
-		cause := c.story.entry(begin.Cause)
+		cause := c.story.ByID(begin.Cause)
 		if cause == nil {
 			return
 		}
@@ -132,9 +133,9 @@ func (c *lookback) explains(e *journal.Entry) bool {
 var nameInCode = regexp.MustCompile(`"((?:\*|%|\$\$)[^"\s]+)"`)
 
 // names are the variables and PStates that a statement names.
-func (s *source) names(at string) []string {
+func (s *SourceFile) names(at string) []string {
 	var out []string
-	for _, m := range nameInCode.FindAllStringSubmatch(s.whole(at), -1) {
+	for _, m := range nameInCode.FindAllStringSubmatch(s.StatementAt(at), -1) {
 		out = append(out, m[1])
 	}
 	return out
@@ -143,15 +144,15 @@ func (s *source) names(at string) []string {
 // wholeLines is over how many lines a statement is read.
 const wholeLines = 4
 
-// whole is the text of the statement at a place: to where its brackets are closed, and what is called
-// on its value.
-func (s *source) whole(at string) string {
-	n := s.lineAt(at)
+// StatementAt returns the statement at a position on one line, including any methods called on its result. It reads at
+// most four lines of source.
+func (s *SourceFile) StatementAt(at string) string {
+	n := s.LineAt(at)
 	if n == 0 {
 		return ""
 	}
 	text := strings.Join(s.raw[n-1:min(n-1+wholeLines, len(s.raw))], "\n")
-	if p, _ := parsePlace(at); p.col > 0 && p.col <= len(s.raw[n-1]) {
+	if p, _ := ParseLocation(at); p.col > 0 && p.col <= len(s.raw[n-1]) {
 		text = text[p.col-1:]
 	}
 	depth := 0
@@ -169,5 +170,5 @@ func (s *source) whole(at string) string {
 	return draw.OneLine(text)
 }
 
-// mostTold is how many lines told may have.
-const mostTold = 3 + mostCauses
+// MaxExplanation is the maximum number of lines in the explanation of an entry.
+const MaxExplanation = 3 + MaxCauses

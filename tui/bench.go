@@ -20,11 +20,11 @@ type bench struct {
 	from     *bench              // where the prompt is whose last call this goes through, nil for none
 
 	arrangement
-	travel  *travel
-	source  *source
+	travel  *Travel
+	source  *SourceFile
 	output  string      // what the program printed, when that is known as a whole
 	playing int         // the number of the play that is under way, 0 for none
-	predict *prediction // nil while nothing is predicted
+	predict *Prediction // nil while nothing is predicted
 	answer  draw.Input  // what is typed as the next print
 	ofMain  bool        // it is Main that ran, and not the grader
 	failed  bool        // and it failed
@@ -33,10 +33,10 @@ type bench struct {
 	ran *ranMsg
 
 	versions versions       // of the files, where it is a run of some
-	again    runAgain       // runs what is shown once more, nil when that cannot be done
+	again    RerunFunc      // runs what is shown once more, nil when that cannot be done
 	skipped  []journal.Work // what it was told to skip
 	repeat   *Repeat        // how it is made again with something that goes wrong, nil when it cannot be
-	futures  *futures       // what came of that last
+	futures  *FaultRuns     // what came of that last
 
 	main       int // the number of the Main that runs, 0 for none
 	cancelMain context.CancelFunc
@@ -46,10 +46,10 @@ type bench struct {
 
 	task       taskView
 	verdict    verdictView
-	partitions partitionsView
-	pstates    pstatesView
-	journal    journalView
-	text       sourceView
+	partitions PartitionsView
+	pstates    PStatesView
+	journal    JournalView
+	text       SourceView
 	cluster    clusterView
 
 	askedSolution bool // s was pressed while hints were left
@@ -70,7 +70,7 @@ func panesWith(cluster bool) []paneID {
 
 func newBench(title string, panes []paneID) *bench {
 	return &bench{
-		title: title, travel: newTravel(nil),
+		title: title, travel: NewTravel(nil),
 		arrangement: arrangement{panes: panes, focus: panes[0], shown: map[paneID]bool{}},
 	}
 }
@@ -112,7 +112,7 @@ func (b *bench) choose(id paneID) {
 
 // showSource focuses the program. Of one without modules only the journal has more to show.
 func (b *bench) showSource() {
-	if len(b.travel.modules) == 0 {
+	if len(b.travel.Modules) == 0 {
 		b.turnTo(journalPane)
 	}
 	b.turnTo(sourcePane)
@@ -125,53 +125,53 @@ func (b *bench) cycle(d int) {
 }
 
 // record shows another run: its end, where the outcome is.
-func (b *bench) record(t *travel, s *source, output string) {
+func (b *bench) record(t *Travel, s *SourceFile, output string) {
 	b.travel, b.source, b.output, b.playing, b.ofMain = t, s, output, 0, false
 	b.predict, b.below, b.asking, b.failed = nil, 0, false, false
 	b.again, b.skipped, b.ran, b.repeat, b.futures = nil, nil, nil, nil, nil
-	b.journal.out = draw.Scroll{}
+	b.journal.OutputScroll = draw.Scroll{}
 	b.moved()
 }
 
 // repeats says how the run that is shown is made again.
-func (b *bench) repeats(r *Repeat) { b.repeat, b.travel.cut = r, r.cut() }
+func (b *bench) repeats(r *Repeat) { b.repeat, b.travel.Truncated = r, r.Truncated() }
 
 // ended says what comes behind the last entry.
 func (b *bench) ended() string {
-	if b.repeat == nil && b.travel.cut != "" {
-		return "End of the journal. " + b.travel.cut
+	if b.repeat == nil && b.travel.Truncated != "" {
+		return "End of the journal. " + b.travel.Truncated
 	}
-	return b.repeat.ended()
+	return b.repeat.EndMessage()
 }
 
 // goTo moves the stepper.
 func (b *bench) goTo(n int) {
-	b.travel.goTo(n)
+	b.travel.GoTo(n)
 	b.moved()
 }
 
 // moved lets the panes follow the position.
 func (b *bench) moved() {
-	b.text.mark = 0
-	b.pstates.turnTo(b.travel)
-	b.partitions.turnTo(b.travel)
+	b.text.Mark = 0
+	b.pstates.ShowCurrent(b.travel)
+	b.partitions.ShowCurrent(b.travel)
 }
 
 // printed is what the journal pane shows as output.
-func (m *model) printed() printed {
+func (m *model) printed() Output {
 	b := m.bench
-	p := printed{who: "the program", text: b.output, none: "No output.", end: b.failed}
-	if p.text == "" {
-		p.text, p.end = b.travel.printed(), true
+	p := Output{Program: "the program", Text: b.output, Placeholder: "No output.", Tail: b.failed}
+	if p.Text == "" {
+		p.Text, p.Tail = b.travel.Output(), true
 	}
-	if b.repeat.cut() != "" {
-		p.none = "No output so far. " + b.repeat.cut()
+	if b.repeat.Truncated() != "" {
+		p.Placeholder = "No output so far. " + b.repeat.Truncated()
 	}
 	switch {
 	case b.ofMain:
-		p.who = "Main"
+		p.Program = "Main"
 	case m.hasMain():
-		p.who, p.none = "the graded run", "No output. Grading does not run Main; press x to run it."
+		p.Program, p.Placeholder = "the graded run", "No output. Grading does not run Main; press x to run it."
 	}
 	return p
 }
@@ -185,11 +185,11 @@ func (b *bench) take(a *attempt) {
 // recordGraded shows the run that was graded.
 func (b *bench) recordGraded(a *attempt) {
 	if b.ofMain {
-		b.journal.output = false
+		b.journal.ShowOutput = false
 	}
-	b.record(newTravel(a.story()), a.source, a.output())
+	b.record(NewTravel(a.story()), a.source, a.output())
 	if a.status() == grade.Passed { // else the end is near what is wrong
-		b.travel.restAtFirst()
+		b.travel.StartAtFirstPart()
 		b.moved()
 	}
 }
@@ -198,14 +198,14 @@ func (b *bench) recordGraded(a *attempt) {
 func (b *bench) line(a *attempt) int {
 	if b.focus == verdictPane || b.focus == taskPane {
 		if c := b.verdict.selected(a); c != nil && c.Status != grade.Passed {
-			if p, ok := parsePlace(c.At); ok {
-				return p.line
+			if p, ok := ParseLocation(c.At); ok {
+				return p.Line
 			}
 		}
 		return 0
 	}
-	if b.focus == sourcePane && b.text.mark > 0 {
-		return b.text.mark
+	if b.focus == sourcePane && b.text.Mark > 0 {
+		return b.text.Mark
 	}
-	return b.source.line(b.travel.here())
+	return b.source.LineOf(b.travel.Current())
 }

@@ -18,7 +18,7 @@ type rate struct {
 
 // rates are charts for a width, kept until it changes.
 type rates struct {
-	of    *travel
+	of    *Travel
 	width int
 	all   []rate
 }
@@ -37,19 +37,19 @@ const (
 )
 
 // curved reports whether a run is long enough for a chart of w cells.
-func (t *travel) curved(w int) bool { return !t.covered && w > 0 && len(t.whole) >= leastInCell*w }
+func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= leastInCell*w }
 
-func newRates(t *travel, w int) rates {
+func newRates(t *Travel, w int) rates {
 	r := rates{of: t, width: w, all: make([]rate, len(ratedKinds))}
 	if w <= 0 {
 		return r
 	}
-	n := len(t.whole)
+	n := len(t.All)
 	around := calmInCell * w / max(1, n) / 2
 	for i := range r.all {
 		r.all[i] = rate{kind: ratedKinds[i].kind, cells: make([]int, w)}
 	}
-	for i, e := range t.whole {
+	for i, e := range t.All {
 		for j := range r.all {
 			if r.all[j].kind == e.Kind {
 				at := i * w / n
@@ -87,21 +87,21 @@ func (r rate) chart(here int) string {
 }
 
 // cell is the cell of a line of w that stands for the position.
-func (t *travel) cell(w int) int {
-	if len(t.whole) == 0 {
+func (t *Travel) cell(w int) int {
+	if len(t.All) == 0 {
 		return 0
 	}
-	return min(w-1, t.n*w/len(t.whole))
+	return min(w-1, t.Pos*w/len(t.All))
 }
 
-// position is the entry, from 1, that a cell of a line of w stands for.
-func (t *travel) positionOf(x, w int) int {
-	return min(len(t.whole), (x*len(t.whole)+(w-1)/2)/max(1, w-1))
+// PositionAt returns the position that cell x of a progress bar of w cells represents.
+func (t *Travel) PositionAt(x, w int) int {
+	return min(len(t.All), (x*len(t.All)+(w-1)/2)/max(1, w-1))
 }
 
-// wayLine is a rule that is bold up to the position.
-func (t *travel) wayLine(w int) string {
-	n := t.n * w / max(1, len(t.whole))
+// ProgressBar draws a rule of w cells that is bold up to the position.
+func (t *Travel) ProgressBar(w int) string {
+	n := t.Pos * w / max(1, len(t.All))
 	if n == 0 {
 		return draw.Border.Render(draw.Rule(w))
 	}

@@ -21,8 +21,8 @@ func TestRates(t *testing.T) {
 		}
 		es = append(es, journal.Entry{Kind: k, Object: "$$p", Path: []any{"a"}, New: int64(i), Offset: int64(i)})
 	}
-	tr := newTravel(tuitest.Journal(1, es...))
-	tr.goTo(500)
+	tr := NewTravel(tuitest.Journal(1, es...))
+	tr.GoTo(500)
 	r := newRates(tr, 20)
 	for i, want := range []string{"▇▇▇▇┃▇▇▇▇▇▁▁▁▁▁▁▁▁▁▁", "▁▁▁▁┃▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁", "▁▁▁▁┃▁▁▁▁▁▇▇▇▇▇▇▇▇▇▇"} {
 		if got := ansi.Strip(r.all[i].chart(tr.cell(20))); got != want {
@@ -30,13 +30,13 @@ func TestRates(t *testing.T) {
 		}
 	}
 	for _, w := range []int{1, 2, 80, 5000} {
-		for _, n := range []int{0, 1, 500, len(tr.whole)} {
-			tr.goTo(n)
-			if got := draw.Width(tr.wayLine(w)); got != w {
+		for _, n := range []int{0, 1, 500, len(tr.All)} {
+			tr.GoTo(n)
+			if got := draw.Width(tr.ProgressBar(w)); got != w {
 				t.Errorf("the line is %d wide, not %d", got, w)
 			}
 		}
-		if a, z := tr.positionOf(0, w), tr.positionOf(w-1, w); w > 1 && (a != 0 || z != len(tr.whole)) {
+		if a, z := tr.PositionAt(0, w), tr.PositionAt(w-1, w); w > 1 && (a != 0 || z != len(tr.All)) {
 			t.Errorf("on %d cells the ends stand for %d and %d", w, a, z)
 		}
 	}

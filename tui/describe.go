@@ -14,11 +14,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// story is a journal's entries, to be told.
-type story []*journal.Entry
+// Entries is a journal. The entry with ID n is at index n-1.
+type Entries []*journal.Entry
 
-// entry returns the entry of that id, nil when there is none.
-func (s story) entry(id int64) *journal.Entry {
+// ByID returns the entry with an ID, or nil if there is none.
+func (s Entries) ByID(id int64) *journal.Entry {
 	if id < 1 || id > int64(len(s)) {
 		return nil
 	}
@@ -26,13 +26,13 @@ func (s story) entry(id int64) *journal.Entry {
 }
 
 // record returns the append of the record that an entry comes of, nil where there is none.
-func (s story) record(e *journal.Entry) *journal.Entry {
+func (s Entries) record(e *journal.Entry) *journal.Entry {
 	for e != nil && e.Kind != journal.Append {
 		switch {
 		case e.Kind == journal.Event && e.Cause < e.ID:
-			e = s.entry(e.Cause)
+			e = s.ByID(e.Cause)
 		case e.Event > 0 && e.Event < e.ID:
-			e = s.entry(e.Event)
+			e = s.ByID(e.Event)
 		default:
 			return nil
 		}
@@ -40,20 +40,22 @@ func (s story) record(e *journal.Entry) *journal.Entry {
 	return e
 }
 
-// telling tells of a story's entries, with the keys of the run in their colours; without keys there are none.
-type telling struct {
-	story
-	keys *valueview.KeyColors
+// Describer describes entries, with the keys of the run in colour.
+type Describer struct {
+	Entries
+	// Keys colours partitioning keys. It may be nil.
+	Keys *valueview.KeyColors
 }
 
-// describe says in one line what an entry tells of. The task and the kind are not in it: they
-// stand in columns of their own.
-func (s story) describe(e *journal.Entry) string { return telling{story: s}.describe(e) }
+// Describe returns a one-line description of an entry, without colours. It omits the task and the kind, which have
+// their own columns.
+func (s Entries) Describe(e *journal.Entry) string { return Describer{Entries: s}.Describe(e) }
 
-// telling tells what can be seen of the run.
-func (t *travel) telling() telling { return telling{t.story, t.keys} }
+// Describer returns a Describer for the visible entries.
+func (t *Travel) Describer() Describer { return Describer{t.Visible, t.Keys} }
 
-func (t telling) describe(e *journal.Entry) string {
+// Describe is like Entries.Describe, but colours keys.
+func (t Describer) Describe(e *journal.Entry) string {
 	switch e.Kind {
 	case journal.Launch:
 		return fmt.Sprintf("%s launched with %s on %s: %s", e.Module, plural.Count(e.To, "task"),
@@ -64,9 +66,9 @@ func (t telling) describe(e *journal.Entry) string {
 		if e.Removed {
 			return fmt.Sprintf("%s #%d removed by a migration", e.Object, e.Offset)
 		}
-		return fmt.Sprintf("%s #%d migrated to %s", e.Object, e.Offset, t.keys.Format(e.New))
+		return fmt.Sprintf("%s #%d migrated to %s", e.Object, e.Offset, t.Keys.Format(e.New))
 	case journal.Append:
-		return fmt.Sprintf("%s #%d appended: %s  (%s)", e.Object, e.Offset, t.keys.Format(e.New), t.why(e))
+		return fmt.Sprintf("%s #%d appended: %s  (%s)", e.Object, e.Offset, t.Keys.Format(e.New), t.why(e))
 	case journal.Event:
 		return t.event(e)
 	case journal.Bind:
@@ -80,7 +82,7 @@ func (t telling) describe(e *journal.Entry) string {
 	case journal.Unchanged:
 		return "no change: the path matches nothing in " + e.Object
 	case journal.AckReturn:
-		return "returns " + t.keys.Format(e.New) + " to the client"
+		return "returns " + t.Keys.Format(e.New) + " to the client"
 	case journal.Commit:
 		return fmt.Sprintf("topology %s commits: its writes to %s are now visible", e.Topology, strings.Join(e.Names, ", "))
 	case journal.Discard:
@@ -106,30 +108,30 @@ func (t telling) describe(e *journal.Entry) string {
 		if e.Text != "" {
 			return fmt.Sprintf("query %s fails: %s", e.Topology, draw.OneLine(e.Text))
 		}
-		return fmt.Sprintf("query %s returns %s", e.Topology, t.keys.Format(e.New))
+		return fmt.Sprintf("query %s returns %s", e.Topology, t.Keys.Format(e.New))
 	case journal.Rows:
 		return t.waiting(e)
 	case journal.Run:
 		return "dataflow runs outside a module"
 	case journal.Select:
-		return fmt.Sprintf("a client reads %s at %s: %s", e.Object, t.keys.FormatPath(e.Text), t.results(e.Vals))
+		return fmt.Sprintf("a client reads %s at %s: %s", e.Object, t.Keys.FormatPath(e.Text), t.results(e.Vals))
 	}
 	return ""
 }
 
 // fails says what came of an attempt to process a record.
-func (t telling) fails(e *journal.Entry) string {
+func (t Describer) fails(e *journal.Entry) string {
 	next, again := e.Key.(int64)
 	f := journal.Failing{Attempts: e.To, At: e.At, Text: e.Text, GivenUp: !again, NextMillis: next}
-	return fmt.Sprintf("%s #%d %s (topology %s): %s", e.Object, e.Offset, attempts(f, e.Millis), e.Topology,
+	return fmt.Sprintf("%s #%d %s (topology %s): %s", e.Object, e.Offset, DescribeAttempts(f, e.Millis), e.Topology,
 		draw.OneLine(e.Text))
 }
 
 // waiting says which rows of a Batch wait for others.
-func (t telling) waiting(e *journal.Entry) string {
+func (t Describer) waiting(e *journal.Entry) string {
 	vals := make([]string, len(e.Vals))
 	for i, v := range e.Vals {
-		vals[i] = t.keys.Format(v)
+		vals[i] = t.Keys.Format(v)
 	}
 	s := e.Object + " holds "
 	if len(vals) == 0 {
@@ -143,7 +145,7 @@ func (t telling) waiting(e *journal.Entry) string {
 }
 
 // fault says what has gone wrong, because somebody wanted to see what comes of it.
-func (s story) fault(e *journal.Entry) string {
+func (s Entries) fault(e *journal.Entry) string {
 	of := e.Text + ": the message sent at entry " + strconv.Itoa(int(e.Cause))
 	switch sched.FaultKind(e.Why) {
 	case sched.Lose:
@@ -160,8 +162,8 @@ func (s story) fault(e *journal.Entry) string {
 }
 
 // knowsAgain reports whether a fault doubles a message of a microbatch, which takes each once.
-func (s story) knowsAgain(e *journal.Entry) bool {
-	hop := s.entry(e.Cause)
+func (s Entries) knowsAgain(e *journal.Entry) bool {
+	hop := s.ByID(e.Cause)
 	return e.Why == string(sched.Double) && hop != nil && slices.ContainsFunc(s[:hop.ID], func(o *journal.Entry) bool {
 		return o.Kind == journal.Phase && o.Module == hop.Module && o.Topology == hop.Topology
 	})
@@ -194,13 +196,13 @@ func phase(e *journal.Entry) string {
 const mostAsked = 50
 
 // asked reports whether an event is a part of a query.
-func (s story) asked(e *journal.Entry) bool {
+func (s Entries) asked(e *journal.Entry) bool {
 	for range mostAsked {
-		c := s.entry(e.Cause)
+		c := s.ByID(e.Cause)
 		if c == nil || c.Kind != journal.Hop || c.ID >= e.ID {
 			return c != nil && c.Kind == journal.Ask
 		}
-		if e = s.entry(c.Event); e == nil || e.Kind != journal.Event {
+		if e = s.ByID(c.Event); e == nil || e.Kind != journal.Event {
 			return false
 		}
 	}
@@ -208,12 +210,12 @@ func (s story) asked(e *journal.Entry) bool {
 }
 
 // event says what a task begins.
-func (t telling) event(e *journal.Entry) string {
+func (t Describer) event(e *journal.Entry) string {
 	name := "topology " + e.Topology
 	if t.asked(e) {
 		name = "query " + e.Topology
 	}
-	switch c := t.entry(e.Cause); {
+	switch c := t.ByID(e.Cause); {
 	case c == nil && e.Offset < 0:
 		return name + " continues here"
 	case c == nil:
@@ -240,20 +242,20 @@ func texts(vs []any, sep string) string {
 }
 
 // why says how the partition of a record was found.
-func (t telling) why(e *journal.Entry) string {
+func (t Describer) why(e *journal.Entry) string {
 	if e.Key == nil {
 		return fmt.Sprintf("%s: task %d", e.Why, e.To)
 	}
-	return fmt.Sprintf("%s: %s → task %d", e.Why, t.keys.FormatKey(e.Key), e.To)
+	return fmt.Sprintf("%s: %s → task %d", e.Why, t.Keys.FormatKey(e.Key), e.To)
 }
 
-func (t telling) bindings(e *journal.Entry) string {
+func (t Describer) bindings(e *journal.Entry) string {
 	var out []string
 	for i, n := range e.Names {
 		if i >= len(e.Vals) {
 			continue
 		}
-		said := t.keys.FormatNamed(n, e.Vals[i])
+		said := t.Keys.FormatNamed(n, e.Vals[i])
 		if of, ok := e.Vals[i].(string); ok && strings.HasPrefix(n, "%") { // no text, but what a microbatch has
 			said = strings.Trim(of, "<>")
 		}
@@ -263,10 +265,10 @@ func (t telling) bindings(e *journal.Entry) string {
 }
 
 // hop says where an event goes on and why: HashPartition *k1 = "a" → task 12.
-func (t telling) hop(e *journal.Entry) string {
+func (t Describer) hop(e *journal.Entry) string {
 	s := e.Why
 	if e.Key != nil {
-		s += " " + keyVar(e) + t.keys.FormatKey(e.Key)
+		s += " " + keyVar(e) + t.Keys.FormatKey(e.Key)
 	}
 	s += fmt.Sprintf(" → task %d", e.To)
 	if e.To == e.Task {
@@ -289,15 +291,15 @@ func keyVar(e *journal.Entry) string {
 	return name
 }
 
-// carries says which variables travel with a hop.
-func (t telling) carries(e *journal.Entry) string {
+// Carrying describes the variables that a hop carries.
+func (t Describer) Carrying(e *journal.Entry) string {
 	if len(e.Names) == 0 {
 		return "carrying no variables"
 	}
 	return "carrying " + t.bindings(e)
 }
 
-func (t telling) wrote(e *journal.Entry) string {
+func (t Describer) wrote(e *journal.Entry) string {
 	at := e.Object + t.place(e)
 	switch {
 	case e.Container == journal.InSet && e.Removed:
@@ -307,13 +309,13 @@ func (t telling) wrote(e *journal.Entry) string {
 	case e.Container == journal.InSet:
 		return at + " added to the set"
 	case e.Removed:
-		return fmt.Sprintf("%s: removed, was %s", at, t.keys.Format(e.Old))
+		return fmt.Sprintf("%s: removed, was %s", at, t.Keys.Format(e.Old))
 	}
 	path, old, now := changedWithin(e.Old, e.New)
 	for _, k := range path {
-		at += " › " + t.keys.FormatKey(k)
+		at += " › " + t.Keys.FormatKey(k)
 	}
-	return fmt.Sprintf("%s: %s → %s", at, t.keys.Format(old), t.keys.Format(now))
+	return fmt.Sprintf("%s: %s → %s", at, t.Keys.Format(old), t.Keys.Format(now))
 }
 
 const (
@@ -361,19 +363,19 @@ func asMap(v any) *value.Map {
 }
 
 // place is where in a PState an entry wrote.
-func (t telling) place(e *journal.Entry) string {
+func (t Describer) place(e *journal.Entry) string {
 	s := ""
 	for i, k := range e.Path {
 		if e.Container == journal.InList && i == len(e.Path)-1 {
 			s += " › " + valueview.Format(k) // its place in the list
 		} else {
-			s += " › " + t.keys.FormatKey(k)
+			s += " › " + t.Keys.FormatKey(k)
 		}
 	}
 	return s
 }
 
-func (t telling) acked(e *journal.Entry) string {
+func (t Describer) acked(e *journal.Entry) string {
 	if e.Text != "" {
 		return fmt.Sprintf("%s #%d failed: %s", e.Object, e.Offset, draw.OneLine(e.Text))
 	}
@@ -387,13 +389,13 @@ func (t telling) acked(e *journal.Entry) string {
 	return s
 }
 
-func (t telling) results(vs []any) string {
+func (t Describer) results(vs []any) string {
 	if len(vs) == 0 {
 		return "nothing"
 	}
 	out := make([]string, len(vs))
 	for i, v := range vs {
-		out[i] = t.keys.Format(v)
+		out[i] = t.Keys.Format(v)
 	}
 	return strings.Join(out, ", ")
 }

@@ -12,17 +12,17 @@ import (
 // Every kind of entry is told in a line.
 func TestDescribe(t *testing.T) {
 	for k := journal.Launch; k <= journal.Rewritten; k++ {
-		s := story{{ID: 1, Kind: k, Module: "M", Object: "$$p", Topology: "t", Text: "a\nb", Why: "HashPartition", Key: "k"}}
-		if got := s.describe(s[0]); strings.Contains(got, "\n") || got == "" && k != journal.Bind {
+		s := Entries{{ID: 1, Kind: k, Module: "M", Object: "$$p", Topology: "t", Text: "a\nb", Why: "HashPartition", Key: "k"}}
+		if got := s.Describe(s[0]); strings.Contains(got, "\n") || got == "" && k != journal.Bind {
 			t.Errorf("%s: %q", k, got)
 		}
 	}
 	h := &journal.Entry{Why: "HashPartition", Key: "a", Names: []string{"*k1", "*k2"}, Vals: []any{"a", "b"}, Task: 3, To: 11}
-	if got := (telling{}).hop(h); got != `HashPartition *k1 = "a" → task 11` {
+	if got := (Describer{}).hop(h); got != `HashPartition *k1 = "a" → task 11` {
 		t.Errorf("got %q", got)
 	}
 	h.Vals[1], h.To = "a", 3 // which of the two it was is not known
-	if got := (telling{}).hop(h); got != `HashPartition "a" → task 3 (same task)` {
+	if got := (Describer{}).hop(h); got != `HashPartition "a" → task 3 (same task)` {
 		t.Errorf("got %q", got)
 	}
 }
@@ -35,7 +35,7 @@ func TestSetWrites(t *testing.T) {
 	for want, e := range map[string]*journal.Entry{
 		`$$s › "x" added to the set`: &joins, `$$s › "x" is already in the set`: &again, `$$s › "x" removed from the set`: &leaves,
 	} {
-		if got := (story{e}).describe(e); got != want {
+		if got := (Entries{e}).Describe(e); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
@@ -61,7 +61,7 @@ func TestChangedWithin(t *testing.T) {
 			t.Fatal(err, err2)
 		}
 		e := &journal.Entry{Kind: journal.Write, Object: "$$p", Path: []any{"k"}, Old: old, New: now}
-		if got := (story{e}).describe(e); got != c.want {
+		if got := (Entries{e}).Describe(e); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
 		}
 	}
@@ -70,7 +70,7 @@ func TestChangedWithin(t *testing.T) {
 // The events of a query are called that, also behind hops; what an event comes from stands first, where it is not cut.
 func TestEventsOfQueries(t *testing.T) {
 	t.Parallel()
-	s := story(tuitest.Journal(2,
+	s := Entries(tuitest.Journal(2,
 		journal.Entry{Kind: journal.Ask, Topology: "q", Vals: []any{"a"}},
 		journal.Entry{Kind: journal.Event, Topology: "q", Cause: 2},
 		journal.Entry{Kind: journal.Hop, Topology: "q", Event: 3, To: 1},
@@ -84,7 +84,7 @@ func TestEventsOfQueries(t *testing.T) {
 		3: "query q starts here", 5: "from task 0: query q continues here", 7: "topology s starts processing *d #0",
 		9: "topology s continues on the same task",
 	} {
-		if got := s.describe(s.entry(id)); got != want {
+		if got := s.Describe(s.ByID(id)); got != want {
 			t.Errorf("entry %d: got %q, want %q", id, got, want)
 		}
 	}

@@ -30,8 +30,8 @@ type opened struct{ *journal.Record }
 // Label implements valueview.Labeler.
 func (r opened) Label() string { return "#" + strconv.Itoa(int(r.Offset)) + " " + fate(*r.Record) }
 
-// partitionsOutline is a branch for each task that has records, or events that wait, and for the selected one.
-func partitionsOutline(s telling, m *journal.Module, selected int) *valueview.Outline {
+// PartitionsOutline returns an outline of the records and queued events of each task, opened at the selected task.
+func PartitionsOutline(s Describer, m *journal.Module, selected int) *valueview.Outline {
 	tasks := map[int]bool{selected: true}
 	for _, d := range m.Depots {
 		for task, rs := range d.Records {
@@ -65,16 +65,16 @@ func partitionsOutline(s telling, m *journal.Module, selected int) *valueview.Ou
 	return o
 }
 
-// selected is the task of the selected row, -1 where it stands for several.
-func (v *partitionsView) selected() int {
-	if v.pick.Row < len(v.lanes) {
-		return max(-1, v.lanes[v.pick.Row])
+// SelectedTask returns the task of the selected lane, or -1 if the row represents several tasks.
+func (v *PartitionsView) SelectedTask() int {
+	if v.Selection.Row < len(v.lanes) {
+		return max(-1, v.lanes[v.Selection.Row])
 	}
 	return -1
 }
 
 // partitionBranches are the records of a task, by depot where there are several, and the events that wait.
-func partitionBranches(s telling, m *journal.Module, task int) []valueview.Branch {
+func partitionBranches(s Describer, m *journal.Module, task int) []valueview.Branch {
 	out := []valueview.Branch{}
 	for _, name := range depotNames(m) {
 		d := m.Depots[name]
@@ -90,7 +90,7 @@ func partitionBranches(s telling, m *journal.Module, task int) []valueview.Branc
 	}
 	for _, e := range m.Waiting[task] {
 		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string {
-			say := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.describe(e) + ", " + s.carries(e)
+			say := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.Describe(e) + ", " + s.Carrying(e)
 			return draw.Wrap(say, w)
 		})})
 	}
@@ -101,7 +101,7 @@ func recordBranches(d *journal.Depot, task int) []valueview.Branch {
 	rs := d.Records[task]
 	out := make([]valueview.Branch, 0, len(rs))
 	if n := d.Left[task]; n > 0 {
-		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string { return draw.Wrap(olderRecords(n), w) })})
+		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string { return draw.Wrap(OlderRecords(n), w) })})
 	}
 	for i := range rs {
 		out = append(out, valueview.Branch{Key: opened{&rs[i]}, Value: rs[i].Value})
@@ -114,8 +114,8 @@ func recordBranches(d *journal.Depot, task int) []valueview.Branch {
 	return out
 }
 
-// olderRecords says that there are more records than can be shown.
-func olderRecords(n int) string { return plural.Count(n, "older record") + " not shown" }
+// OlderRecords returns the notice that n older records of a depot partition are not shown.
+func OlderRecords(n int) string { return plural.Count(n, "older record") + " not shown" }
 
 // fate is the sign of what became of a record.
 func fate(r journal.Record) string {
@@ -130,8 +130,8 @@ func fate(r journal.Record) string {
 	return "  "
 }
 
-// pstateOutline is a branch for each task that holds something.
-func pstateOutline(p *journal.PState, selected way) *valueview.Outline {
+// PStateOutline returns an outline of a PState's non-empty partitions, opened at the selected location.
+func PStateOutline(p *journal.PState, selected PStatePath) *valueview.Outline {
 	o := &valueview.Outline{}
 	at := -1
 	for _, t := range slices.Sorted(maps.Keys(p.Tasks)) {
@@ -153,8 +153,8 @@ func pstateOutline(p *journal.PState, selected way) *valueview.Outline {
 	return o
 }
 
-// entryOutline tells all that an entry has to tell.
-func entryOutline(s telling, e *journal.Entry, src *source) *valueview.Outline {
+// EntryOutline returns an outline of everything that an entry records.
+func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Outline {
 	o := &valueview.Outline{Roots: []valueview.Branch{{Value: valueview.Lines(func(w int) []string { return entryHead(s, e, src, w) })}}}
 	add := func(name string, v any) {
 		b := valueview.Branch{Key: valueview.Caption(name), Value: v, Expanded: !valueview.IsLeaf(v)}
@@ -197,14 +197,14 @@ func entryOutline(s telling, e *journal.Entry, src *source) *valueview.Outline {
 }
 
 // entryHead is what happened, and the statement.
-func entryHead(s telling, e *journal.Entry, src *source, w int) []string {
-	lines := draw.Wrap(s.describe(e), w)
-	if len(lines) > mostTold {
-		lines = append(lines[:mostTold], "…")
+func entryHead(s Describer, e *journal.Entry, src *SourceFile, w int) []string {
+	lines := draw.Wrap(s.Describe(e), w)
+	if len(lines) > MaxExplanation {
+		lines = append(lines[:MaxExplanation], "…")
 	}
 	if e.At != "" {
 		at := draw.Muted.Render(e.At)
-		if text := src.whole(e.At); text != "" {
+		if text := src.StatementAt(e.At); text != "" {
 			at += "  " + draw.Code.Render(text)
 		}
 		lines = append(append(lines, ""), draw.Wrap(at, w)...)

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// attempts says how often a record failed, and what is next.
-func attempts(f journal.Failing, now int64) string {
+// DescribeAttempts describes how often a record has failed and when it is retried. The time now is in milliseconds.
+func DescribeAttempts(f journal.Failing, now int64) string {
 	s := "failed once"
 	if f.Attempts > 1 {
 		s = fmt.Sprintf("failed %d times", f.Attempts)
@@ -38,25 +38,25 @@ func in(millis int64) string {
 
 // failures says what fails here, in lines that stand under the partitions, about as many as most. With
 // canSkip it says which record is skipped.
-func failures(t *travel, m *journal.Module, w, most int, canSkip bool) []string {
+func failures(t *Travel, m *journal.Module, w, most int, canSkip bool) []string {
 	if len(m.Failing) == 0 {
 		return nil
 	}
 	var out []string
-	now := t.now()
-	next, _ := t.failing()
+	now := t.Now()
+	next, _ := t.FailingRecord()
 	for i, f := range m.Failing {
 		if left := len(m.Failing) - i; i > 0 && len(out)+2 > most {
 			return append(out, draw.Failure.Render(draw.Truncate("✗ "+plural.Count(left, "more record"), w)))
 		}
-		text := fmt.Sprintf("%s #%d of task %d %s", f.Depot, f.Offset, f.Task, attempts(f, now))
+		text := fmt.Sprintf("%s #%d of task %d %s", f.Depot, f.Offset, f.Task, DescribeAttempts(f, now))
 		if canSkip && f.Work == next.Work {
 			text += " · K to skip"
 		}
 		for _, l := range draw.Indent(draw.Wrap(text, w-2), "✗ ") {
 			out = append(out, draw.Failure.Render(l))
 		}
-		for _, l := range draw.TruncateLines(draw.Wrap(reason(f), w-2), reasonLines, w-2) {
+		for _, l := range draw.TruncateLines(draw.Wrap(FailureReason(f), w-2), reasonLines, w-2) {
 			out = append(out, draw.Muted.Render("  "+l))
 		}
 	}
@@ -65,31 +65,32 @@ func failures(t *travel, m *journal.Module, w, most int, canSkip bool) []string 
 
 const reasonLines = 3 // of each error
 
-// reason is the error of the last attempt, with its place.
-func reason(f journal.Failing) string {
+// FailureReason returns the error of a record's last attempt, preceded by its source position if that is known.
+func FailureReason(f journal.Failing) string {
 	if f.At == "" {
 		return draw.OneLine(f.Text)
 	}
 	return f.At + ": " + draw.OneLine(f.Text)
 }
 
-// now is the time here: that of the last entry that has one.
-func (t *travel) now() int64 {
-	for n := t.n; n > 0; n-- {
-		if at := t.whole[n-1].Millis; at != 0 {
+// Now returns the time, in milliseconds, of the most recent entry that has one.
+func (t *Travel) Now() int64 {
+	for n := t.Pos; n > 0; n-- {
+		if at := t.All[n-1].Millis; at != 0 {
 			return at
 		}
 	}
 	return 0
 }
 
-// failing is the record that a skip is about: that of the entry here, else the one that has failed longest.
-func (t *travel) failing() (f journal.Failing, ok bool) {
-	m := t.module("")
+// FailingRecord returns the record that a skip would apply to: that of the current entry if it is failing, and
+// otherwise the one that has been failing longest.
+func (t *Travel) FailingRecord() (f journal.Failing, ok bool) {
+	m := t.Module("")
 	if m == nil || len(m.Failing) == 0 {
 		return f, false
 	}
-	if e := t.here(); e != nil {
+	if e := t.Current(); e != nil {
 		i := slices.IndexFunc(m.Failing, func(f journal.Failing) bool {
 			return f.Task == e.Task && f.Offset == e.Offset && (e.Object == f.Depot || e.Kind == journal.Event)
 		})
@@ -100,9 +101,9 @@ func (t *travel) failing() (f journal.Failing, ok bool) {
 	return m.Failing[0], true
 }
 
-// skipped is how many entries there are up to the one that skips a record, the last of them; 0 without one.
-func (t *travel) skipped(w journal.Work) int {
-	for i, e := range slices.Backward(t.whole) {
+// SkipPosition returns the position of the last entry that skips a record, or 0 if there is none.
+func (t *Travel) SkipPosition(w journal.Work) int {
+	for i, e := range slices.Backward(t.All) {
 		if e.Kind == journal.Skip && e.Work() == w {
 			return i + 1
 		}

@@ -101,12 +101,12 @@ func TestSkipTheOneHere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := newTravel(ran.Journal)
-	first, ok := tr.failing()
-	if tr.seek(-1, journal.Fail); !ok || first.Attempts != 2 {
+	tr := NewTravel(ran.Journal)
+	first, ok := tr.FailingRecord()
+	if tr.Seek(-1, journal.Fail); !ok || first.Attempts != 2 {
 		t.Fatalf("the oldest is %+v", first)
 	}
-	if last, _ := tr.failing(); last.Work == first.Work || last.Attempts != 1 {
+	if last, _ := tr.FailingRecord(); last.Work == first.Work || last.Attempts != 1 {
 		t.Errorf("the one here is %+v", last)
 	}
 }
@@ -114,7 +114,7 @@ func TestSkipTheOneHere(t *testing.T) {
 // A record of a graded run is not skipped, and what cannot be repeated says so; Main can.
 func TestSkipInAnExercise(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	fails := func(again runAgain) Ran {
+	fails := func(again RerunFunc) Ran {
 		ran, err := ordersRun(t.Context(), nil)
 		if err != nil {
 			t.Fatal(err)
@@ -123,7 +123,7 @@ func TestSkipInAnExercise(t *testing.T) {
 		return ran
 	}
 	h.press("K").has("No record is failing at this entry.")
-	h.bench.record(newTravel(fails(nil).Journal), newSource("orders.go", ordersText), "")
+	h.bench.record(NewTravel(fails(nil).Journal), NewSourceFile("orders.go", ordersText), "")
 	h.press("3", "K").has("Records cannot be skipped in the graded run. Press x to run Main")
 	h.set.runMain = func(context.Context, string) (Ran, error) { return fails(nil), nil }
 	h.press("x", "3", "K").has("this program cannot be rerun")

@@ -28,7 +28,7 @@ type causer struct {
 }
 
 // names gives all entries of a run their names.
-func (s story) names() []cause {
+func (s Entries) names() []cause {
 	c := causer{
 		names: make([]cause, 0, len(s)), times: map[cause]int{}, records: map[ofRecord]cause{}, last: map[[2]string]cause{},
 	}
@@ -100,30 +100,32 @@ func (c *causer) name(e *journal.Entry) cause {
 	return name
 }
 
-// twins is a row of two runs beside each other: the positions, from 1, of what happened in both, or 0 where it did not.
-type twins struct {
-	of [2]int
+// AlignedRow pairs an entry of one run with its counterpart in the other.
+type AlignedRow struct {
+	// Pos holds the entry's position in each run, or 0 if that run has no such entry.
+	Pos [2]int
 	// differs says that both have it, and that it is not the same.
 	differs bool
 }
 
-func (a twins) same() bool { return a.of[0] > 0 && a.of[1] > 0 && !a.differs }
+// Identical reports whether both runs have the entry, with the same description.
+func (a AlignedRow) Identical() bool { return a.Pos[0] > 0 && a.Pos[1] > 0 && !a.differs }
 
 // align puts what happened in both runs into one row, in the order of the first. What only the second has stands behind
 // what came before it there.
-func align(was, is story) []twins {
+func align(was, is Entries) []AlignedRow {
 	at := make(map[cause]int, len(is))
 	for i, n := range is.names() {
 		at[n] = i + 1
 	}
 	paired := make([]int, len(is)+1)
-	rows := make([]twins, 0, len(was))
+	rows := make([]AlignedRow, 0, len(was))
 	for i, n := range was.names() {
 		j := at[n]
-		rows = append(rows, twins{of: [2]int{i + 1, j}})
+		rows = append(rows, AlignedRow{Pos: [2]int{i + 1, j}})
 		if j > 0 {
 			paired[j] = i + 1
-			rows[i].differs = was.describe(was[i]) != is.describe(is[j-1])
+			rows[i].differs = was.Describe(was[i]) != is.Describe(is[j-1])
 		}
 	}
 	behind := map[int][]int{} // by the position in the first run
@@ -138,10 +140,10 @@ func align(was, is story) []twins {
 	if len(behind) == 0 {
 		return rows
 	}
-	out := make([]twins, 0, len(rows)+len(is))
+	out := make([]AlignedRow, 0, len(rows)+len(is))
 	add := func(i int) {
 		for _, j := range behind[i] {
-			out = append(out, twins{of: [2]int{0, j}})
+			out = append(out, AlignedRow{Pos: [2]int{0, j}})
 		}
 	}
 	add(0)
@@ -152,8 +154,9 @@ func align(was, is story) []twins {
 	return out
 }
 
-// like is the position of what another run has at a position, or of what came before that there.
-func (s story) like(other story, n int) int {
+// MatchPosition returns the position in s that corresponds to position n of another run of the same program. If that
+// entry has no counterpart, the nearest earlier entry that has one is used.
+func (s Entries) MatchPosition(other Entries, n int) int {
 	at := make(map[cause]int, len(s))
 	for i, name := range s.names() {
 		at[name] = i + 1

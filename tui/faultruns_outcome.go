@@ -26,8 +26,8 @@ func when(f sched.Fault) string {
 	return "If task " + strconv.Itoa(f.Task) + " crashes after write " + strconv.Itoa(f.N) + ","
 }
 
-// head is what a column with the second run is called.
-func (f *futures) head() string {
+// Label names the run with the fault, for example "with hop 2 lost".
+func (f *FaultRuns) Label() string {
 	hop := "with hop " + strconv.Itoa(f.fault.N)
 	switch f.fault.Kind {
 	case sched.Lose:
@@ -41,8 +41,8 @@ func (f *futures) head() string {
 }
 
 // tell says what came of the fault.
-func (f *futures) tell() []string {
-	was, is := f.ran[wasSide].Repeat.Wrong, f.ran[isSide].Repeat.Wrong
+func (f *FaultRuns) tell() []string {
+	was, is := f.Runs[Original].Repeat.Wrong, f.Runs[Faulty].Repeat.Wrong
 	record, why := f.tellRecord()
 	var out []string
 	also := func(s string) {
@@ -70,8 +70,8 @@ func (f *futures) tell() []string {
 }
 
 // tellDropped says that a message that came twice was taken once.
-func (f *futures) tellDropped() string {
-	s := f.of[isSide]
+func (f *FaultRuns) tellDropped() string {
+	s := f.Journals[Faulty]
 	for _, e := range s {
 		if e.Kind == journal.Fault && e.Text == f.fault.String() && s.knowsAgain(e) {
 			return "The duplicate was dropped: a microbatch processes each message exactly once."
@@ -85,28 +85,28 @@ const mostWrong = 200
 
 // tellEnds says where the PStates differ in the end: the first place, and how many others there are. The sentence
 // begins with differ, or with same where they do not.
-func (f *futures) tellEnds(differ, same string) string {
+func (f *FaultRuns) tellEnds(differ, same string) string {
 	if f.cut {
 		return when(f.fault) + " the final state of the PStates is unknown, because the journal is truncated. Use fewer " +
 			"records so that the whole run fits in the journal."
 	}
-	if len(f.places) == 0 && len(f.same) == 0 {
+	if len(f.Differences) == 0 && len(f.SamePStates) == 0 {
 		return same + " nothing changes: neither run writes to a PState."
 	}
-	if len(f.places) == 0 {
+	if len(f.Differences) == 0 {
 		return same + " every PState ends up the same as in the original run."
 	}
-	p := f.places[0]
-	at := p.pstate
-	if p.path != "" {
-		at += " › " + p.path
+	p := f.Differences[0]
+	at := p.PState
+	if p.Path != "" {
+		at += " › " + p.Path
 	}
-	is := orNothing(p.of[isSide])
-	if p.of[isSide] != "" && is != valueview.Present {
+	is := OrMissing(p.Values[Faulty])
+	if p.Values[Faulty] != "" && is != valueview.Present {
 		is = "as " + is
 	}
-	s := differ + " " + at + " ends up " + is + " (" + orNothing(p.of[wasSide]) + " without the fault)."
-	switch more := len(f.places) - 1; {
+	s := differ + " " + at + " ends up " + is + " (" + OrMissing(p.Values[Original]) + " without the fault)."
+	switch more := len(f.Differences) - 1; {
 	case more == 1:
 		s += " 1 other value also differs."
 	case more > 1:
@@ -116,13 +116,13 @@ func (f *futures) tellEnds(differ, same string) string {
 }
 
 // tellRecord says what became of the record that the fault is about, and why an attempt failed.
-func (f *futures) tellRecord() (said, why string) {
+func (f *FaultRuns) tellRecord() (said, why string) {
 	if f.hit == nil {
 		return "", ""
 	}
 	failed, again, done := false, false, false
-	s := f.of[isSide]
-	for _, e := range s[min(f.at, len(s)):] {
+	s := f.Journals[Faulty]
+	for _, e := range s[min(f.Fork, len(s)):] {
 		if e.Module != f.hit.Module || e.Partition != f.hit.Partition || e.Offset != f.hit.Offset {
 			continue
 		}
@@ -164,7 +164,8 @@ func (f *futures) tellRecord() (said, why string) {
 	return said + draw.FullStop(said), why
 }
 
-func orNothing(s string) string {
+// OrMissing shortens a value of a Difference for use in a sentence, and returns "missing" for "".
+func OrMissing(s string) string {
 	if s == "" {
 		return "missing"
 	}

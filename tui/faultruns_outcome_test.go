@@ -88,7 +88,7 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 				hops++
 			}
 		}
-		got := newFutures(was, is, c.fault, at).outcome
+		got := NewFaultRuns(was, is, c.fault, at).Outcome
 		if len(got) < len(c.want) {
 			t.Errorf("%v: %q", c.fault, got)
 			continue
@@ -99,8 +99,8 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 			}
 		}
 		for _, e := range is.Journal {
-			if e.Kind == journal.Fault && c.micro != strings.Contains(story(is.Journal).describe(e), "drops the duplicate") {
-				t.Errorf("%v is told as %s", c.fault, story(is.Journal).describe(e))
+			if e.Kind == journal.Fault && c.micro != strings.Contains(Entries(is.Journal).Describe(e), "drops the duplicate") {
+				t.Errorf("%v is told as %s", c.fault, Entries(is.Journal).Describe(e))
 			}
 		}
 	}
@@ -109,8 +109,8 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 // The comparison shows four-digit task numbers in full.
 func TestTaskNumbersInComparison(t *testing.T) {
 	ran := Ran{Journal: tuitest.Clicks(4096, 3), Repeat: &Repeat{}}
-	v := newFuturesView(newFutures(ran, ran, sched.Fault{}, 0))
-	if got := v.told(twins{of: [2]int{2, 2}}, isSide, 60); !strings.Contains(got, "t4095 append") {
+	v := NewFaultRunsView(NewFaultRuns(ran, ran, sched.Fault{}, 0))
+	if got := v.told(AlignedRow{Pos: [2]int{2, 2}}, Faulty, 60); !strings.Contains(got, "t4095 append") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -128,14 +128,14 @@ func TestAlign(t *testing.T) {
 			t.Fatal(err)
 		}
 		seen := [2]map[int]bool{{}, {}}
-		for _, r := range newFutures(was, is, sched.Fault{}, 0).rows {
-			for side, n := range r.of {
+		for _, r := range NewFaultRuns(was, is, sched.Fault{}, 0).Rows {
+			for side, n := range r.Pos {
 				if n > 0 && seen[side][n] {
 					t.Errorf("%s: entry %d is there twice", faults, n)
 				}
 				seen[side][n] = true
 			}
-			if a, b := r.of[0], r.of[1]; a > 0 && b > 0 && was.Journal[a-1].Kind != is.Journal[b-1].Kind {
+			if a, b := r.Pos[0], r.Pos[1]; a > 0 && b > 0 && was.Journal[a-1].Kind != is.Journal[b-1].Kind {
 				t.Errorf("%s: %v beside %v", faults, was.Journal[a-1], is.Journal[b-1])
 			}
 		}
@@ -145,8 +145,8 @@ func TestAlign(t *testing.T) {
 			}
 		}
 	}
-	for _, r := range newFutures(was, was, sched.Fault{}, 0).rows {
-		if !r.same() || r.of[0] != r.of[1] {
+	for _, r := range NewFaultRuns(was, was, sched.Fault{}, 0).Rows {
+		if !r.Identical() || r.Pos[0] != r.Pos[1] {
 			t.Errorf("a run differs from itself: %+v", r)
 		}
 	}
@@ -163,13 +163,13 @@ func TestFaultsHaveEntries(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said []string
-		s := story(ran.Journal)
+		s := Entries(ran.Journal)
 		for _, e := range s {
 			if e.Kind != journal.Fault {
 				continue
 			}
-			said = append(said, s.describe(e))
-			if hop := s.entry(e.Cause); e.Why != string(sched.Stop) && (hop == nil || hop.Kind != journal.Hop || hop.To != e.Task) {
+			said = append(said, s.Describe(e))
+			if hop := s.ByID(e.Cause); e.Why != string(sched.Stop) && (hop == nil || hop.Kind != journal.Hop || hop.To != e.Task) {
 				t.Errorf("%s: entry %d is no hop to task %d", faults, e.Cause, e.Task)
 			}
 		}
@@ -213,16 +213,16 @@ func TestFuturesOfCutJournals(t *testing.T) {
 		t.Fatal(err)
 	}
 	was.Repeat.Cut, is.Repeat.Cut = "There were more.", "There were more."
-	fs := newFutures(was, is, sched.Fault{Kind: sched.Lose, Task: sched.AnyTask, N: 1}, 1)
-	if len(fs.places) > 0 || len(fs.same) > 0 || !strings.Contains(fs.outcome[0], "is unknown, because the journal is truncated") {
-		t.Errorf("told of the end: %v, %v, %v", fs.places, fs.same, fs.outcome)
+	fs := NewFaultRuns(was, is, sched.Fault{Kind: sched.Lose, Task: sched.AnyTask, N: 1}, 1)
+	if len(fs.Differences) > 0 || len(fs.SamePStates) > 0 || !strings.Contains(fs.Outcome[0], "is unknown, because the journal is truncated") {
+		t.Errorf("told of the end: %v, %v, %v", fs.Differences, fs.SamePStates, fs.Outcome)
 	}
-	for _, said := range fs.outcome {
+	for _, said := range fs.Outcome {
 		if strings.Contains(said, "never acknowledged") || strings.Contains(said, "when the run ended") {
 			t.Errorf("said %q", said)
 		}
 	}
-	if last := fs.rows[len(fs.rows)-1]; last.of[wasSide] == 0 || last.of[isSide] == 0 {
+	if last := fs.Rows[len(fs.Rows)-1]; last.Pos[Original] == 0 || last.Pos[Faulty] == 0 {
 		t.Errorf("the last row is of one run only: %v", last)
 	}
 }

@@ -9,12 +9,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// futuresView shows two futures: beside each other where there is room for that, else one of them.
-type futuresView struct {
-	*futures
-	side   int  // which is chosen
-	alone  bool // there is only room for that one
-	cursor int  // the row, of those below the sentences
+// FaultRunsView shows FaultRuns side by side, or one run at a time on a narrow screen.
+type FaultRunsView struct {
+	*FaultRuns
+	// Side is the selected run: Original or Faulty.
+	Side int
+	// Single reports whether only the selected run is shown.
+	Single bool
+	cursor int // the row, of those below the sentences
 	top    int
 	folds  []folds // what happened
 
@@ -36,9 +38,10 @@ const futuresWidth = 100
 // most places of PStates that are listed; the sentence tells how many there are.
 const mostUnlike = 50
 
-func newFuturesView(f *futures) *futuresView {
-	v := &futuresView{futures: f, side: isSide}
-	for _, s := range f.of {
+// NewFaultRunsView returns a view in which the run with the fault is selected.
+func NewFaultRunsView(f *FaultRuns) *FaultRunsView {
+	v := &FaultRunsView{FaultRuns: f, Side: Faulty}
+	for _, s := range f.Journals {
 		for _, e := range s {
 			v.highest = max(v.highest, e.Task)
 		}
@@ -48,10 +51,10 @@ func newFuturesView(f *futures) *futuresView {
 }
 
 // fold lists what happened: where the runs are the same for long, how long. Alone, a run has nothing of the other.
-func (v *futuresView) fold() {
-	near := make([]bool, len(v.rows))
-	for i, r := range v.rows {
-		if !r.same() {
+func (v *FaultRunsView) fold() {
+	near := make([]bool, len(v.Rows))
+	for i, r := range v.Rows {
+		if !r.Identical() {
 			for j := max(0, i-besideFold); j < min(len(near), i+besideFold+1); j++ {
 				near[j] = true
 			}
@@ -63,16 +66,16 @@ func (v *futuresView) fold() {
 		for !near[i] && i+n < len(near) && !near[i+n] {
 			n++
 		}
-		if !v.alone || v.rows[i].of[v.side] > 0 {
+		if !v.Single || v.Rows[i].Pos[v.Side] > 0 {
 			v.folds = append(v.folds, folds{i, n})
 		}
 		i += n
 	}
 }
 
-// choose shows a side, alone or not, and stays where it is in the run.
-func (v *futuresView) choose(side int, alone bool) {
-	if side == v.side && alone == v.alone {
+// Select sets Side and Single, and keeps the cursor at the same point of the run.
+func (v *FaultRunsView) Select(side int, alone bool) {
+	if side == v.Side && alone == v.Single {
 		return
 	}
 	at := 0
@@ -80,7 +83,7 @@ func (v *futuresView) choose(side int, alone bool) {
 	if i >= 0 && i < len(v.folds) {
 		at = v.folds[i].row
 	}
-	v.side, v.alone = side, alone
+	v.Side, v.Single = side, alone
 	if v.fold(); i >= 0 {
 		n := 0
 		for n+1 < len(v.folds) && v.folds[n+1].row <= at {
@@ -88,21 +91,23 @@ func (v *futuresView) choose(side int, alone bool) {
 		}
 		v.cursor = v.ends() + 1 + n
 	}
-	v.by(0)
+	v.Move(0)
 }
 
 // ends is how many rows tell what PStates hold in the end: a head, those where they differ, and one for all others.
-func (v *futuresView) ends() int { return 1 + min(len(v.places), mostUnlike) + 1 }
+func (v *FaultRunsView) ends() int { return 1 + min(len(v.Differences), mostUnlike) + 1 }
 
 // count is how many rows there are: those of the end, a head and what happened.
-func (v *futuresView) count() int { return v.ends() + 1 + len(v.folds) }
+func (v *FaultRunsView) count() int { return v.ends() + 1 + len(v.folds) }
 
-func (v *futuresView) by(d int) { v.cursor = max(0, min(v.cursor+d, v.count()-1)) }
+// Move moves the cursor down by d rows, or up if d is negative.
+func (v *FaultRunsView) Move(d int) { v.cursor = max(0, min(v.cursor+d, v.count()-1)) }
 
-// seek goes to the next row, or the one before, where the runs differ, and reports whether there is one.
-func (v *futuresView) seek(d int) bool {
+// SeekDifference moves to the next (d = 1) or previous (d = -1) group of differing entries, and reports whether there
+// is one.
+func (v *FaultRunsView) SeekDifference(d int) bool {
 	first := v.ends() + 1
-	differs := func(i int) bool { return i >= 0 && i < len(v.folds) && !v.rows[v.folds[i].row].same() }
+	differs := func(i int) bool { return i >= 0 && i < len(v.folds) && !v.Rows[v.folds[i].row].Identical() }
 	i := max(v.cursor-first, -1)
 	for i += d; i >= 0 && i < len(v.folds); i += d {
 		if differs(i) && !differs(i-1) {
@@ -113,20 +118,20 @@ func (v *futuresView) seek(d int) bool {
 	return false
 }
 
-// entry is the position of what the cursor is on in the chosen run, 0 where that is no entry of it.
-func (v *futuresView) entry() int {
+// SelectedPosition returns the position, in the selected run, of the entry under the cursor, or 0 if there is none.
+func (v *FaultRunsView) SelectedPosition() int {
 	if i := v.cursor - v.ends() - 1; i >= 0 && i < len(v.folds) {
-		return v.rows[v.folds[i].row].of[v.side]
+		return v.Rows[v.folds[i].row].Pos[v.Side]
 	}
 	return 0
 }
 
-// Render draws both, on all of the window but its last line.
-func (v *futuresView) Render(w, h int) []string {
+// Render draws the comparison in a frame that covers a window of w by h cells except for its last line.
+func (v *FaultRunsView) Render(w, h int) []string {
 	inner, both := w-4, w >= futuresWidth
-	v.choose(v.side, !both)
+	v.Select(v.Side, !both)
 	var out []string
-	for _, s := range v.outcome {
+	for _, s := range v.Outcome {
 		out = append(out, draw.Wrap(s, inner)...)
 	}
 	out = draw.TruncateLines(out, max(2, h/4), inner)
@@ -151,31 +156,31 @@ func (v *futuresView) Render(w, h int) []string {
 }
 
 // heads names the columns.
-func (v *futuresView) heads(w int, both bool) string {
-	names := [2]string{"original run", v.head()}
+func (v *FaultRunsView) heads(w int, both bool) string {
+	names := [2]string{"original run", v.Label()}
 	style := func(side int) string {
-		if side == v.side {
+		if side == v.Side {
 			return draw.Focused.Render(" " + names[side] + " ")
 		}
 		return draw.Muted.Render(" " + names[side] + " ")
 	}
 	if !both {
-		return style(wasSide) + " " + style(isSide)
+		return style(Original) + " " + style(Faulty)
 	}
-	return draw.Fit(style(wasSide), columnOf(w)+valueview.SideGap) + style(isSide)
+	return draw.Fit(style(Original), columnOf(w)+valueview.SideGap) + style(Faulty)
 }
 
 // columnOf is how wide each of two columns is.
 func columnOf(w int) int { return (w - valueview.SideGap) / 2 }
 
 // row draws a row.
-func (v *futuresView) row(i, w int, both bool) string {
+func (v *FaultRunsView) row(i, w int, both bool) string {
 	here := i == v.cursor
 	switch n := v.ends(); {
 	case i == 0:
 		return v.title("Final state", here)
 	case i < n-1:
-		return v.placeRow(v.places[i-1], w, both, here)
+		return v.placeRow(v.Differences[i-1], w, both, here)
 	case i == n-1:
 		return v.mark(here) + draw.Muted.Render(draw.Truncate(v.alike(), w-2))
 	case i == n:
@@ -183,96 +188,96 @@ func (v *futuresView) row(i, w int, both bool) string {
 	default:
 		at := v.folds[i-n-1]
 		if at.more > 1 {
-			return v.mark(here) + draw.Muted.Render("… "+entriesCount(at.more)+", identical in both runs")
+			return v.mark(here) + draw.Muted.Render("… "+CountEntries(at.more)+", identical in both runs")
 		}
-		return v.happened(v.rows[at.row], w, both, here)
+		return v.happened(v.Rows[at.row], w, both, here)
 	}
 }
 
-func (v *futuresView) mark(here bool) string {
+func (v *FaultRunsView) mark(here bool) string {
 	if here {
 		return draw.Current.Render(draw.HereGlyph) + " "
 	}
 	return "  "
 }
 
-func (v *futuresView) title(s string, here bool) string { return v.mark(here) + draw.Title.Render(s) }
+func (v *FaultRunsView) title(s string, here bool) string { return v.mark(here) + draw.Title.Render(s) }
 
 // alike says which PStates are.
-func (v *futuresView) alike() string {
+func (v *FaultRunsView) alike() string {
 	more := ""
-	if n := len(v.places) - mostUnlike; n > 0 {
+	if n := len(v.Differences) - mostUnlike; n > 0 {
 		more = "… " + plural.Count(n, "more difference") + ". "
 	}
-	switch len(v.same) {
+	switch len(v.SamePStates) {
 	case 0:
 		if v.cut {
 			return "Unknown: the journal is truncated."
 		}
 		return more
 	case 1:
-		return more + "Identical in both runs: " + v.same[0]
+		return more + "Identical in both runs: " + v.SamePStates[0]
 	}
-	return more + "Identical in both runs: " + strings.Join(v.same, ", ")
+	return more + "Identical in both runs: " + strings.Join(v.SamePStates, ", ")
 }
 
 // placeRow is what both runs have at a place in the end.
-func (v *futuresView) placeRow(p spot, w int, both, here bool) string {
-	name := p.pstate
-	if p.path != "" {
-		name += " " + p.path
+func (v *FaultRunsView) placeRow(p Difference, w int, both, here bool) string {
+	name := p.PState
+	if p.Path != "" {
+		name += " " + p.Path
 	}
 	name += ": "
 	value := func(side int) string {
-		if p.of[side] == "" {
+		if p.Values[side] == "" {
 			return draw.Muted.Render("missing")
 		}
-		return valueview.SideStyle(side).Render(p.of[side])
+		return valueview.SideStyle(side).Render(p.Values[side])
 	}
 	sign := " " + draw.Changed.Render(draw.DifferGlyph) + " "
 	if !both {
 		name = draw.Truncate(name, w*2/3)
 		room := (w - 2 - draw.Width(name) - valueview.SideGap) / 2
-		return v.mark(here) + name + draw.Truncate(value(wasSide), room) + sign + draw.Truncate(value(isSide), room)
+		return v.mark(here) + name + draw.Truncate(value(Original), room) + sign + draw.Truncate(value(Faulty), room)
 	}
 	col := columnOf(w)
 	name = draw.Truncate(name, col*2/3)
-	return v.mark(here) + draw.Fit(name+value(wasSide), col-2) + sign + draw.Truncate(name+value(isSide), col)
+	return v.mark(here) + draw.Fit(name+value(Original), col-2) + sign + draw.Truncate(name+value(Faulty), col)
 }
 
 // happened is an entry, or two that are the same.
-func (v *futuresView) happened(a twins, w int, both, here bool) string {
+func (v *FaultRunsView) happened(a AlignedRow, w int, both, here bool) string {
 	sign := "   "
 	switch {
 	case a.differs:
 		sign = " " + draw.Changed.Render(draw.DifferGlyph) + " "
-	case !both && !a.same():
+	case !both && !a.Identical():
 		sign = " " + draw.Changed.Render("+") + " "
 	}
 	if !both {
-		text := v.told(a, v.side, w-2-valueview.SideGap)
+		text := v.told(a, v.Side, w-2-valueview.SideGap)
 		return v.mark(here) + draw.Fit(text, w-2-valueview.SideGap) + sign
 	}
 	col := columnOf(w)
-	return v.mark(here) + draw.Fit(v.told(a, wasSide, col-2), col-2) + sign + v.told(a, isSide, col)
+	return v.mark(here) + draw.Fit(v.told(a, Original, col-2), col-2) + sign + v.told(a, Faulty, col)
 }
 
 // told is what happened in a run, in w cells.
-func (v *futuresView) told(a twins, side, w int) string {
-	n := a.of[side]
-	s := v.of[side]
-	digits := len(strconv.Itoa(max(len(v.of[wasSide]), len(v.of[isSide]))))
+func (v *FaultRunsView) told(a AlignedRow, side, w int) string {
+	n := a.Pos[side]
+	s := v.Journals[side]
+	digits := len(strconv.Itoa(max(len(v.Journals[Original]), len(v.Journals[Faulty]))))
 	if n == 0 {
 		return draw.Muted.Render(draw.AlignRight("·", digits))
 	}
 	e := s[n-1]
 	at := ""
-	if hasTask(e) {
+	if HasTask(e) {
 		at = "t" + strconv.Itoa(e.Task)
 	}
 	taskWidth := len("t ") + max(2, len(strconv.Itoa(v.highest)))
-	text := draw.Truncate(draw.AlignRight(strconv.Itoa(n), digits)+" "+draw.Pad(at, taskWidth)+draw.Pad(e.Kind.String(), 6)+" "+s.describe(e), w)
-	if a.same() {
+	text := draw.Truncate(draw.AlignRight(strconv.Itoa(n), digits)+" "+draw.Pad(at, taskWidth)+draw.Pad(e.Kind.String(), 6)+" "+s.Describe(e), w)
+	if a.Identical() {
 		return draw.Muted.Render(text)
 	}
 	return valueview.SideStyle(side).Render(text)

@@ -62,7 +62,7 @@ func (b *bench) root() *bench {
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
-	switch say := b.source.name + " has " + m.staleSays() + "."; {
+	switch say := b.source.Name + " has " + m.staleSays() + "."; {
 	case b != m.bench || m.prompts: // the title says it, when that is seen again
 	case b.versions.stale():
 		m.notice = say
@@ -108,13 +108,13 @@ func (m *model) showAnew(ran Ran) {
 		}
 		return
 	}
-	b.record(newTravel(ran.Journal), newSource(b.source.name, ran.Text), "")
+	b.record(NewTravel(ran.Journal), NewSourceFile(b.source.Name, ran.Text), "")
 	b.again, b.versions.ran = ran.Again, ran.Files
 	b.repeats(ran.Repeat)
 	b.goTo(0)
-	b.text.Top = b.source.body()
-	m.notice = b.source.name + " was rerun. Press → to step through it."
+	b.text.Top = b.source.BodyStart()
+	m.notice = b.source.Name + " was rerun. Press → to step through it."
 	if wrong != "" {
-		m.notice = b.source.name + " was rerun and ended with an error: " + wrong
+		m.notice = b.source.Name + " was rerun and ended with an error: " + wrong
 	}
 }

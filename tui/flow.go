@@ -119,8 +119,8 @@ func (m *model) leave() {
 		m.notice = "Stopping Main. The run so far will appear shortly."
 	case b.stopMain():
 		m.notice = "Main was stopped."
-	case b.journal.filter != "":
-		b.journal.filter = ""
+	case b.journal.Filter != "":
+		b.journal.Filter = ""
 	case b.zoom:
 		b.zoom = false
 	case b.from != nil:
@@ -164,7 +164,7 @@ func (m *model) dropFilter() {
 		return
 	}
 	if m.bench != nil {
-		m.bench.journal.filter = ""
+		m.bench.journal.Filter = ""
 	}
 }
 

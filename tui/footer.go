@@ -54,7 +54,7 @@ func (m *model) rankOf(a *action, likely string) int {
 		return -1
 	case a.section == stepperSection && m.scope()&(onTask|onVerdict|onCluster) != 0:
 		return a.rank + 12
-	case a.id == "module" && m.bench.travel.atRest() && !m.bench.travel.atEnd():
+	case a.id == "module" && m.bench.travel.AtInitial() && !m.bench.travel.AtEnd():
 		return 1 // it was not gone through yet, and there is more than is seen
 	case a.id == "pane.right" && m.scope()&onTask != 0:
 		return 4 // a line that is cut is one to be typed

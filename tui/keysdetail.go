@@ -26,7 +26,7 @@ func wholeAction() *action {
 			m.bench.playing = 0
 			title, whole := m.whole()
 			of := whole()
-			of.Keys = m.bench.travel.keys
+			of.Keys = m.bench.travel.Keys
 			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: of, find: of.Find})
 			return nil
 		},
@@ -105,28 +105,28 @@ func (m *model) searching() tea.Cmd {
 // is called: the footer asks at each frame whether there is something.
 func (m *model) whole() (title string, of func() *valueview.Outline) {
 	b := m.bench
-	mod, here := b.travel.module(""), b.travel.here()
+	mod, here := b.travel.Module(""), b.travel.Current()
 	switch {
 	case b.focus == clusterPane && b.cluster.shown != nil && b.cluster.shown.Err == nil:
 		return b.cluster.shown.Name + " (snapshot)", func() *valueview.Outline { return textOutline(b.cluster.shown.whole) }
 	case b.focus == clusterPane && b.cluster.answers():
 		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
 		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.whole) }
-	case b.focus == journalPane && here != nil && !b.journal.output:
-		return b.travel.position(), func() *valueview.Outline { return entryOutline(b.travel.telling(), here, b.source) }
+	case b.focus == journalPane && here != nil && !b.journal.ShowOutput:
+		return b.travel.Status(), func() *valueview.Outline { return EntryOutline(b.travel.Describer(), here, b.source) }
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil
 	case b.focus == partitionsPane:
 		return "Partitions of " + mod.Name, func() *valueview.Outline {
-			return partitionsOutline(b.travel.telling(), mod, b.partitions.selected())
+			return PartitionsOutline(b.travel.Describer(), mod, b.partitions.SelectedTask())
 		}
 	}
-	names := pstateNames(mod)
+	names := PStateNames(mod)
 	if len(names) == 0 {
 		return "", nil
 	}
-	p := mod.PStates[names[b.pstates.object%len(names)]]
-	return "Contents of " + p.Name, func() *valueview.Outline { return pstateOutline(p, b.pstates.selected()) }
+	p := mod.PStates[names[b.pstates.Object%len(names)]]
+	return "Contents of " + p.Name, func() *valueview.Outline { return PStateOutline(p, b.pstates.SelectedPath()) }
 }
 
 // textOutline returns an outline that shows only lines of text.

@@ -37,14 +37,14 @@ func faultKeys() []*action {
 			id: "fault." + string(c.kind), keys: []string{c.key}, in: onFaults, short: string(c.kind), rank: 1, long: c.does,
 			why: func(m *model) string {
 				b := m.bench
-				if _, ok := b.repeat.chance(b.travel.whole, b.travel.here(), c.kind); !ok {
+				if _, ok := b.repeat.FaultAt(b.travel.All, b.travel.Current(), c.kind); !ok {
 					return c.impossible + nextChance(b.repeat, b.travel, c.kind)
 				}
 				return ""
 			},
 			do: func(m *model) tea.Cmd {
 				b := m.bench
-				f, _ := b.repeat.chance(b.travel.whole, b.travel.here(), c.kind)
+				f, _ := b.repeat.FaultAt(b.travel.All, b.travel.Current(), c.kind)
 				return m.startFuture(f)
 			},
 		})
@@ -53,12 +53,15 @@ func faultKeys() []*action {
 		id: "fault.next", keys: []string{"n"}, in: onFaults, short: "next hop", rank: 2,
 		long: "go to the next hop between tasks (after the last hop, go to the first)",
 		why: func(m *model) string {
-			if m.bench.repeat.turn(m.bench.travel.n, sched.Lose) == 0 {
+			if m.bench.repeat.CycleFault(m.bench.travel.Pos, sched.Lose) == 0 {
 				return "This run has no hops between tasks."
 			}
 			return ""
 		},
-		do: func(m *model) tea.Cmd { m.bench.goTo(m.bench.repeat.turn(m.bench.travel.n, sched.Lose)); return nil },
+		do: func(m *model) tea.Cmd {
+			m.bench.goTo(m.bench.repeat.CycleFault(m.bench.travel.Pos, sched.Lose))
+			return nil
+		},
 	}, &action{
 		id: "fault.again", keys: []string{"f"}, in: onFaults, short: "compare", rank: 3,
 		long: "reopen the last comparison",
@@ -76,7 +79,7 @@ func faultKeys() []*action {
 func futuresKeys() []*action {
 	seek := func(d int, none string) func(m *model) tea.Cmd {
 		return func(m *model) tea.Cmd {
-			if !m.over.both.seek(d) {
+			if !m.over.both.SeekDifference(d) {
 				m.notice = none
 			}
 			return nil
@@ -94,7 +97,7 @@ func futuresKeys() []*action {
 		{
 			id: "futures.other", keys: []string{"tab"}, in: onFutures, short: "switch run", rank: 2,
 			long: "switch to the other run",
-			do:   func(m *model) tea.Cmd { m.over.both.choose(1-m.over.both.side, m.over.both.alone); return nil },
+			do:   func(m *model) tea.Cmd { m.over.both.Select(1-m.over.both.Side, m.over.both.Single); return nil },
 		},
 		{
 			id: "futures.step", keys: []string{"s"}, in: onFutures, short: "step through", rank: 3,
@@ -105,8 +108,8 @@ func futuresKeys() []*action {
 			id: "futures.copy", keys: []string{"y"}, in: onFutures, short: "copy command", rank: 4,
 			long: "copy the command that reproduces the run with the fault",
 			do: func(m *model) tea.Cmd {
-				m.notice = "Copied: " + m.over.both.command
-				return tea.SetClipboard(m.over.both.command)
+				m.notice = "Copied: " + m.over.both.Command
+				return tea.SetClipboard(m.over.both.Command)
 			},
 		},
 	}
@@ -116,7 +119,7 @@ func futuresKeys() []*action {
 func (m *model) faultReason() string {
 	b := m.bench
 	switch {
-	case b.travel.empty():
+	case b.travel.IsEmpty():
 		return noJournal(m)
 	case b.main != 0:
 		return "Wait for the program to finish."
@@ -141,16 +144,16 @@ func (m *model) openFaults() tea.Cmd {
 // faultLines are the choices at the entry where the stepper is.
 func (m *model) faultLines(w int) []string {
 	b := m.bench
-	e := b.travel.here()
-	lines := []string{draw.Muted.Render(draw.Truncate(b.travel.position(), w))}
+	e := b.travel.Current()
+	lines := []string{draw.Muted.Render(draw.Truncate(b.travel.Status(), w))}
 	if e != nil {
-		lines = append(lines, draw.Truncate(b.travel.story.describe(e), w))
+		lines = append(lines, draw.Truncate(b.travel.Visible.Describe(e), w))
 	}
 	lines = append(lines, "")
 	why := map[string]bool{}
 	var cannot []string
 	for _, c := range faultChoices {
-		f, ok := b.repeat.chance(b.travel.whole, e, c.kind)
+		f, ok := b.repeat.FaultAt(b.travel.All, e, c.kind)
 		if !ok {
 			if !why[c.impossible] {
 				cannot = append(cannot, draw.Wrap(c.impossible+nextChance(b.repeat, b.travel, c.kind), w)...)
@@ -178,7 +181,7 @@ type futureMsg struct {
 	seq int
 	// both are the futures; nil when it ran event by event for the first time, in ran, where what was shown is the entry
 	// at.
-	both *futures
+	both *FaultRuns
 	ran  Ran
 	at   int
 	err  error
@@ -196,16 +199,16 @@ func (m *model) startFuture(f sched.Fault) tea.Cmd {
 	if f.N > 0 {
 		m.notice = draw.BusyGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
 	}
-	seq, was, at := m.runs, b.run(), b.travel.n
+	seq, was, at := m.runs, b.run(), b.travel.Pos
 	return m.jobs.do(func(context.Context) tea.Msg {
 		defer cancel()
 		msg := futureMsg{seq: seq}
 		if f.N == 0 {
 			if msg.ran, msg.err = was.Repeat.Under(ctx, ""); msg.err == nil {
-				msg.at = story(msg.ran.Journal).like(was.Journal, at)
+				msg.at = Entries(msg.ran.Journal).MatchPosition(was.Journal, at)
 			}
 		} else {
-			msg.both, msg.err = was.future(ctx, f, at)
+			msg.both, msg.err = was.WithFault(ctx, f, at)
 		}
 		if ctx.Err() != nil {
 			return nil
@@ -216,7 +219,7 @@ func (m *model) startFuture(f sched.Fault) tea.Cmd {
 
 // run is the one that is shown.
 func (b *bench) run() Ran {
-	return Ran{Output: b.output, Journal: b.travel.whole, Again: b.again, Repeat: b.repeat}
+	return Ran{Output: b.output, Journal: b.travel.All, Again: b.again, Repeat: b.repeat}
 }
 
 // showFuture shows both futures.
@@ -250,7 +253,7 @@ func (m *model) goOnIn(ran Ran, at int) {
 	b := m.bench
 	src, ofMain, kept := b.source, b.ofMain, b.ran
 	both := b.futures
-	b.record(newTravel(ran.Journal), src, ran.printed())
+	b.record(NewTravel(ran.Journal), src, ran.FullOutput())
 	b.ofMain, b.failed, b.ran = ofMain, ran.Repeat.Wrong != "", kept
 	b.again, b.futures = ran.Again, both
 	b.repeats(ran.Repeat)
@@ -258,20 +261,20 @@ func (m *model) goOnIn(ran Ran, at int) {
 }
 
 func (m *model) layFutures() {
-	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: newFuturesView(m.bench.futures)})
+	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: NewFaultRunsView(m.bench.futures)})
 }
 
 // stepFuture goes on in the stepper with the chosen future.
 func (m *model) stepFuture() {
 	v := m.over.both
 	m.over = nil
-	at := v.entry()
+	at := v.SelectedPosition()
 	if at == 0 {
-		at = min(v.at, len(v.of[v.side]))
+		at = min(v.Fork, len(v.Journals[v.Side]))
 	}
-	m.goOnIn(v.ran[v.side], at)
+	m.goOnIn(v.Runs[v.Side], at)
 	m.notice = "This is the original run."
-	if v.side == isSide {
-		m.notice = "This is the run " + v.head() + ". Press F to inject another fault, or F and then f to compare the runs."
+	if v.Side == Faulty {
+		m.notice = "This is the run " + v.Label() + ". Press F to inject another fault, or F and then f to compare the runs."
 	}
 }

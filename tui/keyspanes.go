@@ -30,7 +30,7 @@ func paneKeys() []*action {
 			id: "leave", keys: []string{"esc", "b"}, in: onStepper, short: "back", rank: 12,
 			long: "go back: clear the filter, turn off zoom, or leave the exercise",
 			why: func(m *model) string {
-				if b := m.bench; b.exercise == nil && b.from == nil && !b.zoom && b.main == 0 && b.journal.filter == "" {
+				if b := m.bench; b.exercise == nil && b.from == nil && !b.zoom && b.main == 0 && b.journal.Filter == "" {
 					return "Nothing to go back to. Press q to quit."
 				}
 				return ""
@@ -58,14 +58,14 @@ func paneKeys() []*action {
 		},
 		{
 			id: "unfold", keys: []string{"f"}, in: onPStates, long: "expand or collapse long collections",
-			do: func(m *model) tea.Cmd { m.bench.pstates.all = !m.bench.pstates.all; return nil },
+			do: func(m *model) tea.Cmd { m.bench.pstates.All = !m.bench.pstates.All; return nil },
 		},
 		{
 			id: "journal.filter", keys: []string{"/"}, in: onJournal, short: "find", rank: 9,
 			long: "filter the journal entries",
 			do: func(m *model) tea.Cmd {
-				m.bench.journal.output = false
-				m.filter = draw.NewInput(m.bench.journal.filter)
+				m.bench.journal.ShowOutput = false
+				m.filter = draw.NewInput(m.bench.journal.Filter)
 				return nil
 			},
 		},
@@ -130,7 +130,7 @@ func stepperKeys() []*action {
 	}
 	seek := func(d int, kind journal.Kind, none string) func(b *bench) string {
 		return func(b *bench) string {
-			if !b.travel.seek(d, kind) {
+			if !b.travel.Seek(d, kind) {
 				return none
 			}
 			return ""
@@ -138,17 +138,17 @@ func stepperKeys() []*action {
 	}
 	return []*action{
 		step("back", "back", "step back one journal entry", 1, func(b *bench) string {
-			if b.travel.n == 0 {
+			if b.travel.Pos == 0 {
 				return "Already at the start of the run."
 			}
-			b.travel.by(-1)
+			b.travel.Step(-1)
 			return ""
 		}, "left", ","),
 		step("on", "step", "step forward one journal entry", 2, func(b *bench) string {
-			if b.travel.atEnd() {
+			if b.travel.AtEnd() {
 				return b.ended() + " Press 0 to return to the start."
 			}
-			b.travel.by(1)
+			b.travel.Step(1)
 			return ""
 		}, "right", "."),
 		step("event.back", "", "go to the previous event", 0,
@@ -164,9 +164,9 @@ func stepperKeys() []*action {
 		step("write.on", "write", "go to the next write", 11,
 			seek(1, journal.Write, "No more writes."), "}"),
 		step("first", "", "go to the start of the run", 0,
-			func(b *bench) string { b.travel.goTo(0); return "" }, "0"),
+			func(b *bench) string { b.travel.GoTo(0); return "" }, "0"),
 		step("last", "", "go to the last entry", 0,
-			func(b *bench) string { b.travel.end(); return "" }, "$"),
+			func(b *bench) string { b.travel.GoToEnd(); return "" }, "$"),
 		{
 			id: "play", keys: []string{"r", "space"}, in: onStepper, short: "play", rank: 12,
 			long: "play or pause the run", why: noJournal,
@@ -182,15 +182,15 @@ func stepperKeys() []*action {
 			id: "module", keys: []string{"m"}, in: onStepper, short: "next launch", rank: 9,
 			long: "go to the next module launch",
 			why: func(m *model) string {
-				if m.bench.travel.launches < 2 {
+				if m.bench.travel.Launches < 2 {
 					return "This run launches only one module."
 				}
 				return noJournal(m)
 			},
 			do: func(m *model) tea.Cmd {
-				if !m.bench.travel.seek(1, journal.Launch) {
-					m.bench.travel.goTo(0)
-					m.bench.travel.seek(1, journal.Launch)
+				if !m.bench.travel.Seek(1, journal.Launch) {
+					m.bench.travel.GoTo(0)
+					m.bench.travel.Seek(1, journal.Launch)
 				}
 				m.bench.moved()
 				return nil
@@ -200,11 +200,11 @@ func stepperKeys() []*action {
 }
 
 func noJournal(m *model) string {
-	if !m.bench.travel.empty() {
+	if !m.bench.travel.IsEmpty() {
 		return ""
 	}
 	if why := m.nothingRecorded(); why != "" {
 		return why
 	}
-	return nothingYet(m.bench.travel)
+	return NoModuleMessage(m.bench.travel)
 }

@@ -9,7 +9,7 @@ func predictKeys() []*action {
 			id: "predict." + id, keys: []string{key}, in: onPredict, short: short, rank: rank, long: long,
 			do: func(m *model) tea.Cmd {
 				if m.notice = at(m.bench); m.notice == "" {
-					m.bench.goTo(m.bench.travel.n + d)
+					m.bench.goTo(m.bench.travel.Pos + d)
 				}
 				return nil
 			},
@@ -37,16 +37,16 @@ func predictKeys() []*action {
 		{
 			id: "predict.nothing", keys: []string{"ctrl+n"}, in: onPredict, short: "no more output", rank: 2,
 			long: "predict that there is no more output",
-			do:   func(m *model) tea.Cmd { m.predicted(nothingMore); return nil },
+			do:   func(m *model) tea.Cmd { m.predicted(NothingMore); return nil },
 		},
 		step("on", "step", "step forward, but not past the next line of output", 4, 1, func(b *bench) string {
-			if b.travel.atEnd() {
+			if b.travel.AtEnd() {
 				return "Predict the next line, or press ctrl+n if there is none."
 			}
 			return ""
 		}, "right"),
 		step("back", "back", "step back one journal entry", 5, -1, func(b *bench) string {
-			if b.travel.n == 0 {
+			if b.travel.Pos == 0 {
 				return "Already at the start of the run."
 			}
 			return ""

@@ -16,14 +16,14 @@ import (
 // loads counts what the tasks of the modules did up to a position. To another one it goes from where it is, so that
 // a step costs a step.
 type loads struct {
-	story story
+	story Entries
 	at    int
-	of    []*load // by entry: that of its module
+	of    []*Load // by entry: that of its module
 	came  []*brought
 }
 
-// load is what the tasks of a module did since it was launched or updated.
-type load struct {
+// Load counts the work of each task of a module since its launch or last update.
+type Load struct {
 	events, records, writes []int // by task
 	all                     int   // events
 	routes                  []*route
@@ -47,10 +47,10 @@ type brought struct {
 }
 
 // newLoads finds out which route each event of a story has come. before it modules were launched.
-func newLoads(before, s story) *loads {
-	l := &loads{story: s, of: make([]*load, len(s)), came: make([]*brought, len(s))}
+func newLoads(before, s Entries) *loads {
+	l := &loads{story: s, of: make([]*Load, len(s)), came: make([]*brought, len(s))}
 	type place struct {
-		of             *load
+		of             *Load
 		why, at, depot string
 	}
 	type key struct {
@@ -58,11 +58,11 @@ func newLoads(before, s story) *loads {
 		id    any
 		task  int
 	}
-	runs, routes, keys := map[string]*load{}, map[place]*route{}, map[key]*brought{}
+	runs, routes, keys := map[string]*Load{}, map[place]*route{}, map[key]*brought{}
 	launch := func(e *journal.Entry) {
 		if e.Kind == journal.Launch || e.Kind == journal.Updated {
 			n := max(0, e.To)
-			runs[e.Module] = &load{events: make([]int, n), records: make([]int, n), writes: make([]int, n)}
+			runs[e.Module] = &Load{events: make([]int, n), records: make([]int, n), writes: make([]int, n)}
 		}
 	}
 	for _, e := range before {
@@ -75,7 +75,7 @@ func newLoads(before, s story) *loads {
 			continue
 		}
 		l.of[i] = of
-		c := s.entry(e.Cause)
+		c := s.ByID(e.Cause)
 		if e.Kind != journal.Event || c == nil || c.Kind != journal.Hop && c.Kind != journal.Append {
 			continue
 		}
@@ -142,14 +142,14 @@ func (l *loads) count(i, d int) {
 	}
 }
 
-// loads are those of the module that is shown, nil before its launch.
-func (t *travel) load(m *journal.Module) *load {
+// Load returns the load of a module at the position, or nil before its launch. The result is valid until the next call.
+func (t *Travel) Load(m *journal.Module) *Load {
 	if t.counted == nil {
-		t.counted = newLoads(t.before, t.whole)
+		t.counted = newLoads(t.before, t.All)
 	}
-	t.counted.goTo(t.n)
-	for n := t.n; n > 0; n-- {
-		if of := t.counted.of[n-1]; of != nil && t.whole[n-1].Module == m.Name {
+	t.counted.goTo(t.Pos)
+	for n := t.Pos; n > 0; n-- {
+		if of := t.counted.of[n-1]; of != nil && t.All[n-1].Module == m.Name {
 			return of
 		}
 	}
@@ -157,7 +157,7 @@ func (t *travel) load(m *journal.Module) *load {
 }
 
 // most is how many events the task with the most has had.
-func (l *load) most() int {
+func (l *Load) most() int {
 	if l == nil || len(l.events) == 0 {
 		return 0
 	}
@@ -168,7 +168,7 @@ func (l *load) most() int {
 const tooFew = 20
 
 // busiest is the task with the most events, -1 when they lie as evenly as they do by chance.
-func (l *load) busiest() int {
+func (l *Load) busiest() int {
 	if l == nil || l.all < tooFew || len(l.events) < 2 {
 		return -1
 	}
@@ -188,9 +188,9 @@ func (l *load) busiest() int {
 	return at
 }
 
-// told says which task has much more to do than others, and why, as far as the partitioners show it; "" where there
-// is nothing to say. name is what a statement calls the key, "" when that is not known.
-func (l *load) told(name func(at string) string) string {
+// DescribeSkew names a task that has run far more events than the others, and the likely cause. It returns "" if the
+// load is even or l is nil. The function name, which may be nil, is as for PartitionsView.KeyName.
+func (l *Load) DescribeSkew(name func(at string) string) string {
 	task := l.busiest()
 	if task < 0 {
 		return ""
@@ -280,8 +280,9 @@ func shareOf(n, all int) string {
 	return strconv.Itoa(n*100/all) + "% of all"
 }
 
-// keyName is the variable that a statement names, when it is one only: that of a HashPartition is its key.
-func (s *source) keyName(at string) string {
+// KeyName returns the variable in the statement at a position, or "" unless there is exactly one. For a HashPartition,
+// this variable is the key.
+func (s *SourceFile) KeyName(at string) string {
 	name := ""
 	for _, n := range s.names(at) {
 		if strings.HasPrefix(n, "*") {

@@ -21,7 +21,7 @@ func TestLoadIsTold(t *testing.T) {
 		}
 		return es
 	}
-	src := newSource("main.go", "package main\n\n\t\tHashPartition(\"*country\"),\n")
+	src := NewSourceFile("main.go", "package main\n\n\t\tHashPartition(\"*country\"),\n")
 	for _, c := range []struct {
 		name  string
 		tasks int
@@ -66,8 +66,8 @@ func TestLoadIsTold(t *testing.T) {
 			"all events ran on task 0",
 		},
 	} {
-		tr := newTravel(tuitest.Journal(c.tasks, c.es...))
-		if got := tr.load(tr.module("")).told(src.keyName); got != c.want {
+		tr := NewTravel(tuitest.Journal(c.tasks, c.es...))
+		if got := tr.Load(tr.Module("")).DescribeSkew(src.KeyName); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}

@@ -143,12 +143,12 @@ func (m *model) ranMain(msg ranMsg) {
 		m.showAnew(msg.ran)
 		return
 	}
-	src := newSource(fileName, string(msg.text))
+	src := NewSourceFile(fileName, string(msg.text))
 	if b.exercise == nil {
 		b.versions.ran = msg.ran.Files
-		src = newSource(b.source.name, msg.ran.Text)
+		src = NewSourceFile(b.source.Name, msg.ran.Text)
 	}
-	b.record(newTravel(msg.ran.Journal), src, msg.ran.printed())
+	b.record(NewTravel(msg.ran.Journal), src, msg.ran.FullOutput())
 	b.ofMain, b.failed, b.ran = b.exercise != nil, msg.ran.Wrong != "", &msg
 	b.again, b.skipped = msg.ran.Again, msg.skip
 	b.repeats(msg.ran.Repeat)
@@ -171,6 +171,6 @@ func (m *model) ranMain(msg ranMsg) {
 			m.notice = "Main failed before it printed anything, so there is nothing to predict."
 		}
 	}
-	b.journal.output = true
+	b.journal.ShowOutput = true
 	b.turnTo(journalPane)
 }

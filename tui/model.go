@@ -294,7 +294,7 @@ func (m *model) typed() {
 	case m.predicting():
 		m.notice = ""
 	case m.filter != nil:
-		m.bench.journal.filter = m.filter.String()
+		m.bench.journal.Filter = m.filter.String()
 	}
 }
 

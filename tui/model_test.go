@@ -174,7 +174,7 @@ var scenes = map[string]func(h *harness){
 	},
 	"wide": func(h *harness) {
 		h.open(countsID)
-		h.bench.record(newTravel(wideStory()), newSource("main.go", "package main\n\t\t// 漢字\n"), "a\tb\n")
+		h.bench.record(NewTravel(wideStory()), NewSourceFile("main.go", "package main\n\t\t// 漢字\n"), "a\tb\n")
 		h.press("4")
 	},
 }
@@ -209,7 +209,7 @@ func TestEverySizeFits(t *testing.T) {
 func TestLayout(t *testing.T) {
 	t.Parallel()
 	for _, panes := range [][]paneID{exercisePanes, stepPanes} {
-		for _, a := range []arrangement{{}, {zoom: true}, {asking: true}, {asking: true, below: mostTold}, {deploys: true}} {
+		for _, a := range []arrangement{{}, {zoom: true}, {asking: true}, {asking: true, below: MaxExplanation}, {deploys: true}} {
 			for _, focus := range panes {
 				b := newBench("", panes)
 				b.asking, b.deploys = a.asking, a.deploys
@@ -338,24 +338,24 @@ func TestAnyKeys(t *testing.T) {
 func TestTravel(t *testing.T) {
 	t.Parallel()
 	es := mendedVerdict().Journal
-	there, back := newTravel(es), newTravel(es)
-	there.goTo(0)
+	there, back := NewTravel(es), NewTravel(es)
+	there.GoTo(0)
 	var forward []string
-	see := func(tr *travel) string {
-		var v partitionsView
-		var p pstatesView
-		p.turnTo(tr)
-		return tr.position() + strings.Join(v.Render(80, 40, tr), "\n") + strings.Join(p.Render(80, 40, tr), "\n")
+	see := func(tr *Travel) string {
+		var v PartitionsView
+		var p PStatesView
+		p.ShowCurrent(tr)
+		return tr.Status() + strings.Join(v.Render(80, 40, tr), "\n") + strings.Join(p.Render(80, 40, tr), "\n")
 	}
 	for range len(es) + 1 {
 		forward = append(forward, see(there))
-		there.by(1)
+		there.Step(1)
 	}
 	for n := len(es); n >= 0; n-- {
 		if got := see(back); got != forward[n] {
 			t.Fatalf("at %d: got\n%s\nwant\n%s", n, got, forward[n])
 		}
-		back.by(-1)
+		back.Step(-1)
 	}
 }
 
@@ -392,14 +392,14 @@ func TestPlayStops(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.press("r")
 	seq := h.bench.playing
-	if seq == 0 || h.bench.travel.n != 0 {
-		t.Fatalf("playing %d at %d", seq, h.bench.travel.n)
+	if seq == 0 || h.bench.travel.Pos != 0 {
+		t.Fatalf("playing %d at %d", seq, h.bench.travel.Pos)
 	}
 	h.send(playMsg{seq}, playMsg{seq}, playMsg{seq - 1})
 	h.has("entry 2 of", "playing")
 	h.press("space")
 	h.send(playMsg{seq})
-	if h.bench.travel.n != 2 || h.bench.playing != 0 {
+	if h.bench.travel.Pos != 2 || h.bench.playing != 0 {
 		t.Error("it does not stop")
 	}
 	h.press("r").press("right")
@@ -427,12 +427,12 @@ func TestMouse(t *testing.T) {
 	}
 	h.press("g")
 	click(at("2 t14"))
-	if h.bench.travel.n != 2 {
-		t.Errorf("a click on an entry goes to %d", h.bench.travel.n)
+	if h.bench.travel.Pos != 2 {
+		t.Errorf("a click on an entry goes to %d", h.bench.travel.Pos)
 	}
 	_, strip := at("entry 2 of")
 	click(60, strip-1)
-	if got, all := h.bench.travel.n, len(h.bench.travel.whole); got != all/2 && got != all/2+1 {
+	if got, all := h.bench.travel.Pos, len(h.bench.travel.All); got != all/2 && got != all/2+1 {
 		t.Errorf("a click on the middle of the way goes to %d of %d", got, all)
 	}
 	click(0, strip-1)
@@ -486,14 +486,14 @@ func TestJobsEnd(t *testing.T) {
 func TestLoadsGoBack(t *testing.T) {
 	t.Parallel()
 	es := mendedVerdict().Journal
-	back := newTravel(es)
+	back := NewTravel(es)
 	for n := len(es); n > 0; n-- {
-		back.goTo(n)
-		got := back.load(back.module(""))
-		there := newTravel(es)
-		there.goTo(n)
-		want := there.load(there.module(""))
-		if got == nil || !reflect.DeepEqual(got, want) || got.told(nil) != want.told(nil) {
+		back.GoTo(n)
+		got := back.Load(back.Module(""))
+		there := NewTravel(es)
+		there.GoTo(n)
+		want := there.Load(there.Module(""))
+		if got == nil || !reflect.DeepEqual(got, want) || got.DescribeSkew(nil) != want.DescribeSkew(nil) {
 			t.Fatalf("at %d: %v, not %v", n, got, want)
 		}
 	}

@@ -90,7 +90,7 @@ func (m *model) clickBench(at tea.Mouse) {
 	}
 	if r := f.way(); r.has(at.X, at.Y) && m.steps() {
 		b.playing = 0
-		b.goTo(b.travel.positionOf(at.X, r.w))
+		b.goTo(b.travel.PositionAt(at.X, r.w))
 		return
 	}
 	p, ok := m.paneAt(at.X, at.Y)
@@ -105,8 +105,8 @@ func (m *model) clickBench(at tea.Mouse) {
 	}
 	b.turnTo(p.id)
 	row := at.Y - p.inner().y
-	if p.id == journalPane && row > 0 && !b.journal.output {
-		if list := b.journal.list(b.travel.story); b.journal.Top+row-1 < len(list) {
+	if p.id == journalPane && row > 0 && !b.journal.ShowOutput {
+		if list := b.journal.Positions(b.travel.Visible); b.journal.Top+row-1 < len(list) {
 			b.playing = 0
 			b.goTo(list[b.journal.Top+row-1])
 		}

@@ -43,16 +43,16 @@ func (b *bench) move(d int, id paneID, a *attempt) {
 	case verdictPane:
 		b.verdict.move(d, a)
 	case journalPane:
-		if b.journal.output {
-			b.journal.out.By(d)
+		if b.journal.ShowOutput {
+			b.journal.OutputScroll.By(d)
 			return
 		}
 		b.playing = 0
-		b.goTo(b.journal.step(b.travel.story, b.travel.n, d))
+		b.goTo(b.journal.Step(b.travel.Visible, b.travel.Pos, d))
 	case partitionsPane:
-		b.partitions.pick.Move(d)
+		b.partitions.Selection.Move(d)
 	case pstatesPane:
-		b.pstates.pick.Move(d)
+		b.pstates.Selection.Move(d)
 	default:
 		b.scrollOf(id).By(d)
 	}
@@ -62,7 +62,7 @@ func (b *bench) move(d int, id paneID, a *attempt) {
 func (b *bench) scrollOf(id paneID) *draw.Scroll {
 	return map[paneID]*draw.Scroll{
 		taskPane: &b.task.Scroll, verdictPane: &b.verdict.Scroll, partitionsPane: &b.partitions.Scroll,
-		pstatesPane: &b.pstates.Scroll, journalPane: b.journal.scrolled(), sourcePane: &b.text.Scroll,
+		pstatesPane: &b.pstates.Scroll, journalPane: b.journal.ActiveScroll(), sourcePane: &b.text.Scroll,
 		clusterPane: &b.cluster.Scroll,
 	}[id]
 }
@@ -77,11 +77,11 @@ func (b *bench) sideways(d int) {
 func (b *bench) otherObject() {
 	switch b.focus {
 	case partitionsPane:
-		b.partitions.object++
+		b.partitions.Object++
 	case pstatesPane:
-		b.pstates.object++
+		b.pstates.Object++
 	case journalPane:
-		b.journal.output = !b.journal.output
+		b.journal.ShowOutput = !b.journal.ShowOutput
 	case clusterPane:
 		b.cluster.other()
 	}
@@ -90,14 +90,14 @@ func (b *bench) otherObject() {
 // otherReason says why there is nothing else to show in the focused pane.
 func (m *model) otherReason() string {
 	b := m.bench
-	mod := b.travel.module("")
+	mod := b.travel.Module("")
 	switch {
 	case b.focus == journalPane, b.focus == clusterPane:
 	case mod == nil:
 		return "No module is running at this entry."
-	case b.focus == partitionsPane && len(b.partitions.depots(mod, m.focused().w-2)) == len(mod.Depots):
+	case b.focus == partitionsPane && len(b.partitions.VisibleDepots(mod, m.focused().w-2)) == len(mod.Depots):
 		return "All depots are already shown."
-	case b.focus == pstatesPane && len(pstateNames(mod)) < 2:
+	case b.focus == pstatesPane && len(PStateNames(mod)) < 2:
 		return "There is no other PState."
 	}
 	return ""
@@ -129,11 +129,11 @@ func (m *model) play() tea.Cmd {
 		return nil
 	}
 	if m.set.noMotion {
-		b.goTo(b.travel.limit)
+		b.goTo(b.travel.Limit)
 		m.notice = "Jumped to the last entry because animation is turned off."
 		return nil
 	}
-	if b.travel.atEnd() {
+	if b.travel.AtEnd() {
 		b.goTo(0)
 	}
 	m.runs++
@@ -147,8 +147,8 @@ func (m *model) playOn(seq int) tea.Cmd {
 	if b == nil || b.playing != seq {
 		return nil
 	}
-	b.goTo(b.travel.n + m.pace().entries)
-	if b.travel.atEnd() {
+	b.goTo(b.travel.Pos + m.pace().entries)
+	if b.travel.AtEnd() {
 		b.playing = 0
 		return nil
 	}
@@ -162,7 +162,7 @@ func (m *model) checkReason() string {
 	switch {
 	case c == nil:
 		return "No check is selected."
-	case a.story().entry(a.event(*c)) == nil && a.source.lineAt(c.At) == 0:
+	case a.story().ByID(a.event(*c)) == nil && a.source.LineAt(c.At) == 0:
 		return "This check applies to the whole run. Panes 3 to 5 show what happened."
 	}
 	return ""
@@ -174,9 +174,9 @@ func (m *model) showCheck() {
 	b, a := m.bench, m.try()
 	c := b.verdict.selected(a)
 	b.playing = 0
-	e := a.story().entry(a.event(*c))
+	e := a.story().ByID(a.event(*c))
 	if e == nil {
-		b.text.mark = a.source.lineAt(c.At)
+		b.text.Mark = a.source.LineAt(c.At)
 		b.turnTo(sourcePane)
 		m.notice = "The check refers to this line. Press e to edit it, or 2 for the verdict."
 		return
@@ -253,20 +253,20 @@ func (m *model) copied() (what, text string) {
 }
 
 func (b *bench) copied(a *attempt) (what, text string) {
-	e := b.travel.here()
+	e := b.travel.Current()
 	switch b.focus {
 	case taskPane:
 		return "the path", b.file
 	case verdictPane:
 		return "the finding", finding(b.verdict.selected(a))
 	case sourcePane:
-		if s := b.source.statement(e); s != "" {
+		if s := b.source.TextOf(e); s != "" {
 			return "the statement", e.At + "  " + s
 		}
 	case pstatesPane:
-		if m := b.travel.module(""); m != nil && e != nil {
-			if names := pstateNames(m); len(names) > 0 {
-				p := m.PStates[names[b.pstates.object%len(names)]]
+		if m := b.travel.Module(""); m != nil && e != nil {
+			if names := PStateNames(m); len(names) > 0 {
+				p := m.PStates[names[b.pstates.Object%len(names)]]
 				return "the contents of task " + strconv.Itoa(e.Task), valueview.Format(p.Tasks[e.Task])
 			}
 		}
@@ -276,7 +276,7 @@ func (b *bench) copied(a *attempt) (what, text string) {
 		}
 	default:
 		if e != nil {
-			return "the entry", fmt.Sprintf("%s: %s", b.travel.position(), b.travel.story.describe(e))
+			return "the entry", fmt.Sprintf("%s: %s", b.travel.Status(), b.travel.Visible.Describe(e))
 		}
 	}
 	return "", ""

@@ -66,20 +66,20 @@ func TestOutlineOfLongThings(t *testing.T) {
 func TestPicks(t *testing.T) {
 	h := newHarness(t, 120, 40).open(countsID)
 	h.save(countsID, solution(h)).press("3", "0", "]", "]")
-	e := h.bench.travel.here()
-	if e.Kind != journal.Append || h.bench.partitions.selected() != e.Task {
-		t.Fatalf("selected is task %d at %+v", h.bench.partitions.selected(), e)
+	e := h.bench.travel.Current()
+	if e.Kind != journal.Append || h.bench.partitions.SelectedTask() != e.Task {
+		t.Fatalf("selected is task %d at %+v", h.bench.partitions.SelectedTask(), e)
 	}
 	h.press("up")
-	if got := h.bench.partitions.selected(); got != e.Task-1 {
+	if got := h.bench.partitions.SelectedTask(); got != e.Task-1 {
 		t.Errorf("up selects task %d from %d", got, e.Task)
 	}
 	h.has(draw.EntryGlyph).press("enter").has(fmt.Sprintf("▸ - task %d · ", e.Task-1)).press("esc", "right", "left")
-	if got := h.bench.partitions.selected(); got != e.Task {
+	if got := h.bench.partitions.SelectedTask(); got != e.Task {
 		t.Errorf("after a step task %d is selected, and the entry is on %d", got, e.Task)
 	}
 	h.press("4", "$", "{", "enter").has("Contents of $$counts", "▸ ")
-	w := h.bench.travel.here()
+	w := h.bench.travel.Current()
 	if got := h.over.outline.Selected(); !value.Equal(got.Key, w.Path[0]) {
 		t.Errorf("opened at %q, and written was %v", got.Name(), w.Path)
 	}
@@ -94,7 +94,7 @@ func TestManyPartitions(t *testing.T) {
 	}
 	r.Add(journal.Entry{Kind: journal.Append, Module: "M", Task: 4000, Object: "*e", New: "other"})
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(newTravel(r.Entries()), nil, "")
+	h.bench.record(NewTravel(r.Entries()), nil, "")
 	h.press("3", "enter").has("▸ - task 4000 · 2 records", "- *d · 1 record", `#0   {"id": 4000}`, `#0   "other"`, "row 4001 of")
 	h.press("/").typed("4321").has("· 2 found", `task 4321 › *d › #0 › "id": 4321`).press("enter", "down", "enter").has(`▸         "id": 4321`)
 }

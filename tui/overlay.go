@@ -19,7 +19,7 @@ type overlay struct {
 	text    func(w int) []string
 	wide    bool               // it takes the whole width
 	outline *valueview.Outline // what is shown instead of text
-	both    *futuresView
+	both    *FaultRunsView
 
 	// Long lines scroll sideways. prose is how many lines at the top stay in place then, and lead how many cells of all
 	// others; cut says that lines which are seen go on.
@@ -65,7 +65,7 @@ func (o *overlay) by(d int) {
 	case o.outline != nil:
 		o.outline.Move(d)
 	case o.both != nil:
-		o.both.by(d)
+		o.both.Move(d)
 	default:
 		o.Scroll.By(d)
 	}

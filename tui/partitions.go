@@ -15,29 +15,33 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// partitionsView shows every task of a module: what its depot partitions hold, which events wait
-// for it, and where an event goes on.
-type partitionsView struct {
+// PartitionsView is the pane that shows each task of a module as a lane, with its queued events, its load and its depot
+// partitions.
+type PartitionsView struct {
 	draw.Scroll
-	pick   draw.Selection
-	lanes  []int // as drawn last: the task of each row, or how many tasks it stands for
-	skips  bool  // a record that fails can be skipped
-	object int   // which depot is shown, of several that do not fit beside each other
+	// Selection is the selected lane.
+	Selection draw.Selection
+	lanes     []int // as drawn last: the task of each row, or how many tasks it stands for
+	// CanSkip enables the hint that a failing record can be skipped.
+	CanSkip bool
+	// Object selects the depot to show if not all fit. It is taken modulo the number of depots.
+	Object int
 	rates  rates
-	flight flight // what goes from lane to lane
-	// names is what the statement at a place calls the key that it goes by, "" when that is not known.
-	names func(at string) string
+	// Animation moves messages between the lanes.
+	Animation Animation
+	// KeyName returns the name of the key variable of the statement at a source position, or "". It may be nil.
+	KeyName func(at string) string
 }
 
-// turnTo shows the depot of the record that an entry is about, where there is room for one only.
-func (v *partitionsView) turnTo(t *travel) {
-	e := t.here()
+// ShowCurrent selects the depot of the record that the current entry belongs to.
+func (v *PartitionsView) ShowCurrent(t *Travel) {
+	e := t.Current()
 	if e != nil && e.Kind != journal.Ack {
-		e = t.story.record(e)
+		e = t.Visible.record(e)
 	}
-	if m := t.module(""); e != nil && m != nil {
+	if m := t.Module(""); e != nil && m != nil {
 		if i := slices.Index(depotNames(m), e.Object); i >= 0 {
-			v.object = i
+			v.Object = i
 		}
 	}
 }
@@ -52,9 +56,9 @@ func depotNames(m *journal.Module) []string {
 	return out
 }
 
-// Render draws the tasks.
-func (v *partitionsView) Render(w, h int, t *travel) []string {
-	m := t.module("")
+// Render draws the pane in w by h cells.
+func (v *PartitionsView) Render(w, h int, t *Travel) []string {
+	m := t.Module("")
 	if m == nil {
 		return ahead(t, w)
 	}
@@ -63,9 +67,9 @@ func (v *partitionsView) Render(w, h int, t *travel) []string {
 		return draw.Wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
 	}
 	c := v.columns(m, w)
-	load := t.load(m)
+	load := t.Load(m)
 	said := v.said(load, w, h)
-	under := append(fills(m, w, max(2, h/4)), failures(t, m, w, max(2, h/3), v.skips)...)
+	under := append(fills(m, w, max(2, h/4)), failures(t, m, w, max(2, h/3), v.CanSkip)...)
 	body := max(1, h-1-len(said)-len(under))
 
 	v.lanes = shownTasks(m, t, m.Tasks > manyTasks)
@@ -73,12 +77,12 @@ func (v *partitionsView) Render(w, h int, t *travel) []string {
 		v.lanes = shownTasks(m, t, true)
 	}
 	at := -1
-	if e := t.here(); e != nil && hasTask(e) {
+	if e := t.Current(); e != nil && HasTask(e) {
 		at = slices.Index(v.lanes, e.Task)
 	}
-	v.Follow(t.n, at, len(v.lanes), body)
-	v.pick.Follow(&v.Scroll, t.n, at, len(v.lanes), body)
-	lines := append([]string{c.header(m, v.object, w)}, v.pick.Mark(v.draw(body, at, m, t, load, c), v.Top, at)...)
+	v.Follow(t.Pos, at, len(v.lanes), body)
+	v.Selection.Follow(&v.Scroll, t.Pos, at, len(v.lanes), body)
+	lines := append([]string{c.header(m, v.Object, w)}, v.Selection.Mark(v.drawLanes(body, at, m, t, load, c), v.Top, at)...)
 	if room := body - len(v.lanes); room > 0 && len(said) > 0 {
 		said = append([]string{""}, said...)
 		body--
@@ -92,8 +96,8 @@ func (v *partitionsView) Render(w, h int, t *travel) []string {
 }
 
 // said is what there is to say of the load, in two lines at most.
-func (v *partitionsView) said(l *load, w, h int) []string {
-	told := l.told(v.names)
+func (v *PartitionsView) said(l *Load, w, h int) []string {
+	told := l.DescribeSkew(v.KeyName)
 	if told == "" {
 		return nil
 	}
@@ -105,14 +109,14 @@ func (v *partitionsView) said(l *load, w, h int) []string {
 }
 
 // more is what has room below the lanes: how the records lie on them, and how the run went.
-func (v *partitionsView) more(room int, m *journal.Module, t *travel, c columns, w int) []string {
+func (v *PartitionsView) more(room int, m *journal.Module, t *Travel, c columns, w int) []string {
 	var out []string
 	for _, d := range c.depots {
 		if len(out)+2 <= room {
 			if len(out) == 0 {
 				out = append(out, "")
 			}
-			out = append(out, draw.Muted.Render(draw.Truncate(spread(d, m.Tasks), w)))
+			out = append(out, draw.Muted.Render(draw.Truncate(DescribeSpread(d, m.Tasks), w)))
 		}
 	}
 	if !t.curved(w-nameWidth) || len(out)+len(ratedKinds)+1 > room {
@@ -124,7 +128,7 @@ func (v *partitionsView) more(room int, m *journal.Module, t *travel, c columns,
 const nameWidth = len("records ") // before a chart
 
 // charts are how often records, events and writes came.
-func (v *partitionsView) charts(t *travel, w int) []string {
+func (v *PartitionsView) charts(t *Travel, w int) []string {
 	if v.rates.of != t || v.rates.width != w-nameWidth {
 		v.rates = newRates(t, w-nameWidth)
 	}
@@ -137,24 +141,24 @@ func (v *partitionsView) charts(t *travel, w int) []string {
 	return out
 }
 
-// nothingYet is what panes show before the first launch.
-func nothingYet(t *travel) string {
-	if t.empty() {
+// NoModuleMessage explains why there is no module to show at the position.
+func NoModuleMessage(t *Travel) string {
+	if t.IsEmpty() {
 		return "No run recorded: the program launched no module."
 	}
-	if len(t.modules) == 0 {
+	if len(t.Modules) == 0 {
 		return "The program launches no module, so this pane is empty."
 	}
 	return "No module is running yet. Press → to step forward."
 }
 
 // ahead is what there is to see before the first launch: how much is going to happen, and how one gets there.
-func ahead(t *travel, w int) []string {
-	if t.n > 0 || t.covered || t.empty() || len(t.modules) == 0 {
-		return draw.Wrap(nothingYet(t), w)
+func ahead(t *Travel, w int) []string {
+	if t.Pos > 0 || t.Covered || t.IsEmpty() || len(t.Modules) == 0 {
+		return draw.Wrap(NoModuleMessage(t), w)
 	}
 	count := map[journal.Kind]int{}
-	for _, e := range t.whole {
+	for _, e := range t.All {
 		count[e.Kind]++
 	}
 	var much []string
@@ -173,7 +177,7 @@ func ahead(t *travel, w int) []string {
 	if n := len(much); n > 1 {
 		say += " It contains " + strings.Join(much[:n-1], ", ") + " and " + much[n-1] + "."
 	}
-	out := append(draw.Wrap(strings.TrimSpace(say+" "+t.cut), w), "")
+	out := append(draw.Wrap(strings.TrimSpace(say+" "+t.Truncated), w), "")
 	for _, k := range [][2]string{
 		{"→", "next entry"}, {"]", "next append"}, {"}", "next write"}, {"r", "play the run"},
 	} {
@@ -207,7 +211,7 @@ func (c columns) before() int {
 }
 
 // columns divides w cells. Of the depots as many are shown as have room beside each other.
-func (v *partitionsView) columns(m *journal.Module, w int) columns {
+func (v *PartitionsView) columns(m *journal.Module, w int) columns {
 	c := columns{number: max(2, len(strconv.Itoa(m.Tasks-1))), waits: 5, bar: 4}
 	for _, name := range depotNames(m) {
 		c.depots = append(c.depots, m.Depots[name])
@@ -221,13 +225,14 @@ func (v *partitionsView) columns(m *journal.Module, w int) columns {
 		return c
 	}
 	if (w-c.before())/n < leastDepot {
-		c.depots = c.depots[v.object%n : v.object%n+1]
+		c.depots = c.depots[v.Object%n : v.Object%n+1]
 	}
 	c.depot = max(1, (w-c.before())/len(c.depots)-1)
 	return c
 }
 
-func (v *partitionsView) depots(m *journal.Module, w int) []*journal.Depot {
+// VisibleDepots returns the depots that are shown at a width of w cells.
+func (v *PartitionsView) VisibleDepots(m *journal.Module, w int) []*journal.Depot {
 	return v.columns(m, w).depots
 }
 
@@ -250,21 +255,21 @@ func (c columns) header(m *journal.Module, object, w int) string {
 	return draw.Muted.Render(draw.Truncate(line, w))
 }
 
-// draw draws the lanes that are seen; at is the row of the entry.
-func (v *partitionsView) draw(
-	body, at int, m *journal.Module, t *travel, l *load, c columns,
+// drawLanes draws the lanes that are seen; at is the row of the entry.
+func (v *PartitionsView) drawLanes(
+	body, at int, m *journal.Module, t *Travel, l *Load, c columns,
 ) []string {
 	way, _ := t.crossing()
 	far := way
-	if v.pick.Focused && v.pick.Row != at {
+	if v.Selection.Focused && v.Selection.Row != at {
 		far = noCrossing // the learner looks at other lanes than those
 	}
 	seen := inView(v.lanes, v.Top, body, far)
 	arrows := gutter(seen, way)
-	passing := v.flight.over(seen)
+	passing := v.Animation.over(seen)
 	c.most, c.busiest = l.most(), l.busiest()
 	here := -1
-	if e := t.here(); e != nil && hasTask(e) {
+	if e := t.Current(); e != nil && HasTask(e) {
 		here = e.Task
 	}
 	out := make([]string, len(seen))
@@ -279,7 +284,7 @@ func (v *partitionsView) draw(
 		if task == here {
 			mark, number = draw.Current.Render(draw.HereGlyph)+" ", draw.Current.Render(number)
 		}
-		waits := c.waiting(m.Waiting[task], t, &v.flight)
+		waits := c.waiting(m.Waiting[task], t, &v.Animation)
 		if p := passing[i]; p != nil {
 			arrow = t.keyStyle(p.entry.Key).Render(draw.QueuedGlyph) + " "
 			if waits == "" {
@@ -288,14 +293,14 @@ func (v *partitionsView) draw(
 		}
 		out[i] = mark + number + " " + arrow + " " + draw.Fit(waits, c.waits) + " " + c.load(l, task) + " "
 		for _, d := range c.depots {
-			out[i] += draw.Fit(tail(d.Records[task], t.here(), t.keys, c.depot), c.depot) + " "
+			out[i] += draw.Fit(tail(d.Records[task], t.Current(), t.Keys, c.depot), c.depot) + " "
 		}
 	}
 	return out
 }
 
 // waiting shows the events that wait for a task, each in the colour of its key, and the key of the first.
-func (c columns) waiting(hops []*journal.Entry, t *travel, f *flight) string {
+func (c columns) waiting(hops []*journal.Entry, t *Travel, f *Animation) string {
 	s, n := "", 0
 	var first *journal.Entry
 	for _, h := range hops {
@@ -322,7 +327,7 @@ func (c columns) waiting(hops []*journal.Entry, t *travel, f *flight) string {
 const mostSigns = 3
 
 // keyLabel is the key that a message goes by, in its colour.
-func (t *travel) keyLabel(e *journal.Entry, w int) string {
+func (t *Travel) keyLabel(e *journal.Entry, w int) string {
 	if e.Key == nil {
 		return ""
 	}
@@ -330,15 +335,15 @@ func (t *travel) keyLabel(e *journal.Entry, w int) string {
 }
 
 // keyStyle is the colour of a message: that of its key.
-func (t *travel) keyStyle(key any) lipgloss.Style {
-	if s, ok := t.keys.Style(key); ok {
+func (t *Travel) keyStyle(key any) lipgloss.Style {
+	if s, ok := t.Keys.Style(key); ok {
 		return s
 	}
 	return draw.Arrow
 }
 
 // load is a bar that is full for the task with the most events.
-func (c columns) load(l *load, task int) string {
+func (c columns) load(l *Load, task int) string {
 	n := 0
 	if l != nil && task < len(l.events) {
 		n = l.events[task]
@@ -413,8 +418,8 @@ func tail(rs []journal.Record, e *journal.Entry, keys *valueview.KeyColors, w in
 	return strings.Join(out, "  ")
 }
 
-// spread says how evenly a depot's records lie on the tasks.
-func spread(d *journal.Depot, tasks int) string {
+// DescribeSpread describes how evenly a depot's records are distributed over the tasks.
+func DescribeSpread(d *journal.Depot, tasks int) string {
 	counts := make([]int, tasks)
 	total, on := 0, 0
 	for task := range counts {

@@ -20,22 +20,22 @@ type crossing struct {
 var noCrossing = crossing{from: -1}
 
 // crossing is what the entry here sends, or what the event that begins here has come with.
-func (t *travel) crossing() (c crossing, ok bool) {
-	e := t.here()
+func (t *Travel) crossing() (c crossing, ok bool) {
+	e := t.Current()
 	if e == nil {
 		return noCrossing, false
 	}
 	switch e.Kind {
 	case journal.Event:
-		if e = t.story.entry(e.Cause); e == nil || e.Kind != journal.Hop {
+		if e = t.Visible.ByID(e.Cause); e == nil || e.Kind != journal.Hop {
 			return noCrossing, false
 		}
 		return crossing{e.Task, []int{e.To}}, true
 	case journal.Append:
-		return crossing{t.story.sender(e), []int{e.Task}}, true
+		return crossing{t.Visible.sender(e), []int{e.Task}}, true
 	case journal.Hop:
 		c = crossing{e.Task, []int{e.To}}
-		for _, other := range t.story.sentWith(e) {
+		for _, other := range t.Visible.sentWith(e) {
 			c.to = append(c.to, other.To)
 		}
 		return c, true
@@ -44,9 +44,9 @@ func (t *travel) crossing() (c crossing, ok bool) {
 }
 
 // sender is the task whose event appended a record, -1 for a client.
-func (s story) sender(e *journal.Entry) int {
-	cause := s.entry(e.Cause)
-	if cause == nil || cause.ID >= e.ID || cause.Module != e.Module || !hasTask(cause) {
+func (s Entries) sender(e *journal.Entry) int {
+	cause := s.ByID(e.Cause)
+	if cause == nil || cause.ID >= e.ID || cause.Module != e.Module || !HasTask(cause) {
 		return -1
 	}
 	return cause.Task
@@ -54,11 +54,11 @@ func (s story) sender(e *journal.Entry) int {
 
 // sentWith are the hops that the same statement of the same event made right before one: an AllPartition sends one
 // to every task.
-func (s story) sentWith(e *journal.Entry) []*journal.Entry {
+func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 	var out []*journal.Entry
 	of := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }
 	for id := e.ID - 1; e.At != ""; id-- {
-		h := s.entry(id)
+		h := s.ByID(id)
 		if h == nil || h.Kind != journal.Hop || of(h) != of(e) {
 			break
 		}
@@ -71,7 +71,7 @@ func (s story) sentWith(e *journal.Entry) []*journal.Entry {
 const manyTasks = 16
 
 // shownTasks are the tasks that get a row; -n stands for n tasks where nothing happens, which are put together.
-func shownTasks(m *journal.Module, t *travel, together bool) []int {
+func shownTasks(m *journal.Module, t *Travel, together bool) []int {
 	var out []int
 	touched := t.touched[m.Name]
 	for task := range m.Tasks {

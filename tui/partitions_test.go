@@ -51,10 +51,10 @@ func TestPartitionRows(t *testing.T) {
 		4: {"▸ 40 ↺  ▤▤"},
 		5: {"   3 ┐", "▸ 40 └▶ ▤ "},
 	}
-	tr := newTravel(r.Entries())
+	tr := NewTravel(r.Entries())
 	for n := 1; n <= len(r.Entries()); n++ {
-		tr.goTo(n)
-		var v partitionsView
+		tr.GoTo(n)
+		var v PartitionsView
 		got := tuitest.PlainLines(v.Render(60, 30, tr))
 		for _, w := range want[n] {
 			if !strings.Contains(got, w) {
@@ -120,7 +120,7 @@ func TestFills(t *testing.T) {
 			Kind: journal.Rows, Task: task, Topology: "count", At: "main.go:3:1", Object: "join 1 by *user", To: n,
 		}
 	}
-	tr := newTravel(tuitest.Journal(4, phase(journal.PhaseWorks), rows(0, 1), rows(3, 2), rows(3, 40),
+	tr := NewTravel(tuitest.Journal(4, phase(journal.PhaseWorks), rows(0, 1), rows(3, 2), rows(3, 40),
 		journal.Entry{Kind: journal.Hop, Topology: "count", At: "main.go:3:1", Why: "round 2 of the Batch, over join 1"},
 		phase(journal.PhaseCommits), phase(journal.PhaseDone), phase(journal.PhaseFailed)))
 	const works = "▰▱▱    microbatch 2 of topology count starts with 9 records"
@@ -135,13 +135,13 @@ func TestFills(t *testing.T) {
 		8: "▰▰▰    microbatch 2 of topology count is complete",
 		9: "✗      microbatch 2 of topology count fails, rolls back and is retried:",
 	} {
-		tr.goTo(n)
-		if got := tuitest.PlainLines(fills(tr.module(""), 100, 5)); got != want {
+		tr.GoTo(n)
+		if got := tuitest.PlainLines(fills(tr.Module(""), 100, 5)); got != want {
 			t.Errorf("at %d: got\n%s\nwant\n%s", n, got, want)
 		}
 	}
-	tr.goTo(5)
-	if got := tuitest.PlainLines(fills(tr.module(""), 36, 3)); !strings.HasSuffix(got, "\n…") || strings.Count(got, "\n") != 2 {
+	tr.GoTo(5)
+	if got := tuitest.PlainLines(fills(tr.Module(""), 36, 3)); !strings.HasSuffix(got, "\n…") || strings.Count(got, "\n") != 2 {
 		t.Errorf("on three short lines:\n%s", got)
 	}
 }
@@ -149,13 +149,13 @@ func TestFills(t *testing.T) {
 // Only the visible lanes are drawn. A distant lane is not added unless a message goes to it.
 func TestVisibleLanes(t *testing.T) {
 	t.Parallel()
-	tr := newTravel(tuitest.Clicks(64, 64))
-	var v partitionsView
-	v.pick.Focused = true
+	tr := NewTravel(tuitest.Clicks(64, 64))
+	var v PartitionsView
+	v.Selection.Focused = true
 	v.Render(78, 17, tr)
-	v.pick.Move(1000)
+	v.Selection.Move(1000)
 	v.Render(78, 17, tr)
-	rows := v.draw(10, -1, tr.module(""), tr, nil, columns{number: 2, waits: 5, bar: 4})
+	rows := v.drawLanes(10, -1, tr.Module(""), tr, nil, columns{number: 2, waits: 5, bar: 4})
 	if strings.Contains(tuitest.PlainLines(rows), "  0 ") || !slices.ContainsFunc(rows, func(r string) bool { return strings.Contains(r, "54") }) {
 		t.Errorf("task 0 stands above those that are seen:\n%s", tuitest.PlainLines(rows))
 	}

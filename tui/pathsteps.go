@@ -16,12 +16,12 @@ import (
 
 // stepsOf are the steps of the path that an entry is about. Of several writes, or variables, of one path the first has
 // them.
-func (s story) stepsOf(e *journal.Entry) []path.Step {
+func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	if e == nil {
 		return nil
 	}
 	for id := e.ID; id > 0 && id > e.ID-mostWrites; id-- {
-		other := s.entry(id)
+		other := s.ByID(id)
 		switch {
 		case other == nil || other.Module != e.Module:
 		case other.Kind == journal.Event && other.Task == e.Task:
@@ -131,8 +131,8 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 }
 
 // stepLines tell the steps of the path here in a pane, in so many lines at most.
-func stepLines(t *travel, w, most int) []string {
-	steps := t.story.stepsOf(t.here())
+func stepLines(t *Travel, w, most int) []string {
+	steps := t.Visible.stepsOf(t.Current())
 	if len(steps) == 0 || most < 3 {
 		return nil
 	}
@@ -144,7 +144,7 @@ func stepLines(t *travel, w, most int) []string {
 		if len(out) == most-1 && i < len(steps)-1 {
 			return append(out, draw.Muted.Render("  … "+strconv.Itoa(len(steps)-i)+" more steps"))
 		}
-		out = append(out, draw.Truncate("  "+b.Label()+b.places(t.keys), w))
+		out = append(out, draw.Truncate("  "+b.Label()+b.places(t.Keys), w))
 	}
 	return out
 }

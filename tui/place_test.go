@@ -98,7 +98,7 @@ func TestGradedRunRestsAtItsFirstPart(t *testing.T) {
 	h.press("m").has("entry 1 of 4")
 	v.Status = grade.NotYet
 	h.try().finish(v, nil)
-	if h.bench.take(h.try()); !h.bench.travel.atEnd() {
+	if h.bench.take(h.try()); !h.bench.travel.AtEnd() {
 		t.Error("a run that is not right yet does not rest at its end, where it is wrong")
 	}
 }
@@ -106,7 +106,7 @@ func TestGradedRunRestsAtItsFirstPart(t *testing.T) {
 // The list of entries shows the one that the stepper is at, whatever was listed, or read, meanwhile.
 func TestJournalStaysWithItsEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("5", "$")
-	at := strconv.Itoa(h.bench.travel.n) + " "
+	at := strconv.Itoa(h.bench.travel.Pos) + " "
 	for _, keys := range [][]string{{"/", "l", "a", "u", "n", "c", "h", "enter", "esc"}, {"o", "o"}} {
 		if h.press(keys...); !strings.Contains(h.text(), draw.HereGlyph+" "+at) {
 			t.Errorf("%v: the entry is not in\n%s", keys, h.text())
@@ -117,10 +117,10 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 // A line that goes on has its key in the footer, and no other is pushed aside.
 func TestLongLinesOfPanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.source = newSource("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
+	h.bench.source = NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
 	h.press("6").has("short", "L scroll right").press("L", "L", "L", "L").has("xend").press("L").has("Cannot scroll further right.", "xend")
 	h.press("H", "H", "H").has("short")
-	h.bench.source = newSource("main.go", "short\nlines\n")
+	h.bench.source = NewSourceFile("main.go", "short\nlines\n")
 	h.draw()
 	h.press("L").has("Cannot scroll further right.", "short", "lines")
 }

@@ -4,21 +4,21 @@ import "slices"
 
 // failing says which records fail here, and why.
 func (p *plain) failing([]string) error {
-	m := p.travel.module("")
+	m := p.travel.Module("")
 	if m == nil || len(m.Failing) == 0 {
 		p.say("No record is failing at this entry.")
 		return nil
 	}
 	for i, f := range m.Failing {
 		p.say("%d. %s #%d of task %d, in topology %s: %s. %s", i+1, f.Depot, f.Offset, f.Task, f.Topology,
-			attempts(f, p.travel.now()), reason(f))
+			DescribeAttempts(f, p.travel.Now()), FailureReason(f))
 	}
 	return nil
 }
 
 // skipRecord runs the program again, and skips a record that fails here.
 func (p *plain) skipRecord(args []string) error {
-	m := p.travel.module("")
+	m := p.travel.Module("")
 	n := number(args, 1)
 	switch {
 	case m == nil || len(m.Failing) == 0:
@@ -40,13 +40,13 @@ func (p *plain) skipRecord(args []string) error {
 	}
 	src := p.source
 	if ran.Text != "" {
-		src = newSource(src.name, ran.Text)
+		src = NewSourceFile(src.Name, ran.Text)
 	}
-	p.record(ran.Journal, src, ran.printed())
+	p.record(ran.Journal, src, ran.FullOutput())
 	p.again, p.repeat = ran.Again, ran.Repeat
-	if n := p.travel.skipped(w); n > 0 {
+	if n := p.travel.SkipPosition(w); n > 0 {
 		p.skipped = skip
-		p.travel.goTo(n)
+		p.travel.GoTo(n)
 		p.here()
 		return nil
 	}

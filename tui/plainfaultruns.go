@@ -27,19 +27,19 @@ func (p *plain) fault(args []string) error {
 		if string(c.kind) != strings.ToLower(args[0]) {
 			continue
 		}
-		f, ok := p.repeat.chance(p.travel.whole, p.travel.here(), c.kind)
+		f, ok := p.repeat.FaultAt(p.travel.All, p.travel.Current(), c.kind)
 		if !ok {
 			p.say("%s%s", c.impossible, nextChance(p.repeat, p.travel, c.kind))
 			return nil
 		}
 		p.say(`Rerunning with the fault "%s".`, f)
-		was := Ran{Output: p.printed, Journal: p.travel.whole, Again: p.again, Repeat: p.repeat}
-		both, err := was.future(p.ctx, f, p.travel.n)
+		was := Ran{Output: p.printed, Journal: p.travel.All, Again: p.again, Repeat: p.repeat}
+		both, err := was.WithFault(p.ctx, f, p.travel.Pos)
 		if err != nil {
 			p.say("The rerun failed: %v", err)
 			return nil
 		}
-		p.futures, p.side = both, wasSide
+		p.futures, p.side = both, Original
 		p.tellFutures(both)
 		return nil
 	}
@@ -55,7 +55,7 @@ func (p *plain) inOrder() bool {
 		p.say("The rerun failed: %v", err)
 		return false
 	}
-	at := story(ran.Journal).like(p.travel.whole, p.travel.n)
+	at := Entries(ran.Journal).MatchPosition(p.travel.All, p.travel.Pos)
 	p.goOnIn(ran, at)
 	if len(p.repeat.Chances) == 0 {
 		p.say("No fault can be injected: the simulated run stores nothing and has no hops between tasks.")
@@ -67,9 +67,9 @@ func (p *plain) inOrder() bool {
 // goOnIn goes on in another run of the same program, at an entry.
 func (p *plain) goOnIn(ran Ran, at int) {
 	both, side := p.futures, p.side
-	p.record(ran.Journal, p.source, ran.printed())
+	p.record(ran.Journal, p.source, ran.FullOutput())
 	p.again, p.repeat, p.futures, p.side = ran.Again, ran.Repeat, both, side
-	p.travel.goTo(at)
+	p.travel.GoTo(at)
 	p.here()
 }
 
@@ -77,8 +77,8 @@ func (p *plain) goOnIn(ran Ran, at int) {
 func (p *plain) faults() {
 	said := map[string]bool{}
 	for _, c := range faultChoices {
-		if f, ok := p.repeat.chance(p.travel.whole, p.travel.here(), c.kind); ok {
-			p.say("fault %s: %s. To reproduce: %s", c.kind, c.does, p.repeat.command(p.repeat.with(f)))
+		if f, ok := p.repeat.FaultAt(p.travel.All, p.travel.Current(), c.kind); ok {
+			p.say("fault %s: %s. To reproduce: %s", c.kind, c.does, p.repeat.CommandWith(p.repeat.FaultsWith(f)))
 		} else if !said[c.impossible] {
 			said[c.impossible] = true
 			p.say("%s%s", c.impossible, nextChance(p.repeat, p.travel, c.kind))
@@ -87,33 +87,33 @@ func (p *plain) faults() {
 }
 
 // tellFutures says where two futures differ.
-func (p *plain) tellFutures(f *futures) {
-	for _, s := range f.outcome {
+func (p *plain) tellFutures(f *FaultRuns) {
+	for _, s := range f.Outcome {
 		p.say("%s", s)
 	}
-	for i, at := range f.places {
+	for i, at := range f.Differences {
 		if i == mostSpoken {
-			p.say("And %s in the PStates.", plural.Count(len(f.places)-i, "more difference"))
+			p.say("And %s in the PStates.", plural.Count(len(f.Differences)-i, "more difference"))
 			break
 		}
-		where := at.pstate
-		if at.path != "" {
-			where += " at " + at.path
+		where := at.PState
+		if at.Path != "" {
+			where += " at " + at.Path
 		}
 		p.say("Final state of %s on task %d: %s in the original run, and %s in the new run "+
-			"(%s).", where, at.task, orNothing(at.of[wasSide]),
-			orNothing(at.of[isSide]), f.head())
+			"(%s).", where, at.Task, OrMissing(at.Values[Original]),
+			OrMissing(at.Values[Faulty]), f.Label())
 	}
 	p.say("Entries that occur in only one run:")
 	told := 0
-	for _, r := range f.rows {
-		for side, n := range r.of {
-			if n == 0 || r.of[1-side] != 0 {
+	for _, r := range f.Rows {
+		for side, n := range r.Pos {
+			if n == 0 || r.Pos[1-side] != 0 {
 				continue
 			}
 			if told++; told <= mostSpoken {
-				e := f.of[side][n-1]
-				p.say("  %s, entry %d, %s: %s", [2]string{"without the fault", f.head()}[side], n, e.Kind, f.of[side].describe(e))
+				e := f.Journals[side][n-1]
+				p.say("  %s, entry %d, %s: %s", [2]string{"without the fault", f.Label()}[side], n, e.Kind, f.Journals[side].Describe(e))
 			}
 		}
 	}
@@ -123,7 +123,7 @@ func (p *plain) tellFutures(f *futures) {
 	case told > mostSpoken:
 		p.say("  and %d more.", told-mostSpoken)
 	}
-	p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, f.head(), f.command)
+	p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, f.Label(), f.Command)
 }
 
 // future goes through the other of two futures, from where they part.
@@ -133,19 +133,19 @@ func (p *plain) future([]string) error {
 		return nil
 	}
 	p.side = 1 - p.side
-	p.say("This is the run %s.", [2]string{"without the fault", p.futures.head()}[p.side])
-	p.goOnIn(p.futures.ran[p.side], min(p.futures.at, len(p.futures.of[p.side])))
+	p.say("This is the run %s.", [2]string{"without the fault", p.futures.Label()}[p.side])
+	p.goOnIn(p.futures.Runs[p.side], min(p.futures.Fork, len(p.futures.Journals[p.side])))
 	return nil
 }
 
 // nextChance says where the next place is for a fault.
-func nextChance(r *Repeat, t *travel, kind sched.FaultKind) string {
-	say, n := " Try entry ", r.next(t.n, kind)
+func nextChance(r *Repeat, t *Travel, kind sched.FaultKind) string {
+	say, n := " Try entry ", r.NextFault(t.Pos, kind)
 	if n == 0 {
-		say, n = " Go back to entry ", r.next(0, kind)
+		say, n = " Go back to entry ", r.NextFault(0, kind)
 	}
 	if n == 0 {
 		return " This fault cannot be injected at any other entry in this run."
 	}
-	return say + strconv.Itoa(n) + " (" + t.whole[n-1].Kind.String() + ")."
+	return say + strconv.Itoa(n) + " (" + t.All[n-1].Kind.String() + ")."
 }

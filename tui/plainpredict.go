@@ -15,11 +15,11 @@ func (p *plain) startPredict([]string) error {
 			}
 		}
 	}
-	if p.travel.empty() && p.printed == "" {
+	if p.travel.IsEmpty() && p.printed == "" {
 		p.say("%s", p.nothing())
 		return nil
 	}
-	pr, err := newPrediction(p.travel, p.repeat)
+	pr, err := NewPrediction(p.travel, p.repeat)
 	if err != nil {
 		p.say("%s.", draw.Capitalize(err.Error()))
 		return p.output(nil)
@@ -40,49 +40,49 @@ func (p *plain) predicted(line string) error {
 	case said == "":
 		p.say(`Type the next line of output, or "nothing more".`)
 		return nil
-	case isWord && p.predict.expects(said): // a print that looks like a word
+	case isWord && p.predict.Expects(said): // a print that looks like a word
 	case isWord && word == "quit":
 		return p.endPredict()
 	case isWord:
 		err := p.command(strings.Fields(word))
-		if p.predict != nil && p.travel.atEnd() {
+		if p.predict != nil && p.travel.AtEnd() {
 			p.say(`Predict the next line of output, or type "nothing more".`)
 		}
 		return err
 	}
-	p.predict.say(said)
+	p.predict.Answer(said)
 	p.told()
-	if p.predict.over {
+	if p.predict.Done {
 		return p.endPredict()
 	}
-	p.say("%s correct so far.", p.predict.score())
+	p.say("%s correct so far.", p.predict.Score())
 	p.say("What is printed next?")
 	return nil
 }
 
 // told says what came of the last answer.
 func (p *plain) told() {
-	g := p.predict.last
+	g := p.predict.Last
 	switch {
-	case g.entry == nil && g.right:
+	case g.Entry == nil && g.Correct:
 		p.say("Correct: there is no more output.")
-	case g.entry == nil:
+	case g.Entry == nil:
 		p.say("Incorrect: there is no more output.")
-	case g.right:
-		p.say("Correct: %s", draw.OneLine(g.entry.Text))
+	case g.Correct:
+		p.say("Correct: %s", draw.OneLine(g.Entry.Text))
 	default:
-		p.say("Incorrect. The program printed: %s", draw.OneLine(g.entry.Text))
-		p.say("  You predicted: %s", g.said)
-		if s := p.source.whole(g.entry.At); s != "" {
-			p.say("  Statement at %s: %s", g.entry.At, s)
+		p.say("Incorrect. The program printed: %s", draw.OneLine(g.Entry.Text))
+		p.say("  You predicted: %s", g.Text)
+		if s := p.source.StatementAt(g.Entry.At); s != "" {
+			p.say("  Statement at %s: %s", g.Entry.At, s)
 		}
-		word, causes := p.travel.whole.causes(g.entry, p.source)
-		if word == because {
+		word, causes := p.travel.All.Causes(g.Entry, p.source)
+		if word == Because {
 			word = "because of"
 		}
 		for _, e := range causes {
-			said := p.travel.whole.describe(e)
-			if s := p.source.whole(e.At); s != "" {
+			said := p.travel.All.Describe(e)
+			if s := p.source.StatementAt(e.At); s != "" {
 				said += ", at " + e.At + ": " + s
 			}
 			p.say("  %s entry %d: %s", draw.Capitalize(word), e.ID, said)
@@ -92,8 +92,8 @@ func (p *plain) told() {
 
 // endPredict says the score. It is the end where predicting was all that was asked for.
 func (p *plain) endPredict() error {
-	p.say("%s", p.predict.summary())
-	p.predict.end()
+	p.say("%s", p.predict.Summary())
+	p.predict.End()
 	p.predict = nil
 	if p.predictOnly {
 		return errQuit

@@ -20,7 +20,7 @@ func stepWords() []word {
 			if len(args) > 0 && args[0] == "back" {
 				d = -1
 			}
-			if !p.travel.seek(d, kind) {
+			if !p.travel.Seek(d, kind) {
 				p.say("Nothing further in that direction.")
 				return nil
 			}
@@ -30,8 +30,8 @@ func stepWords() []word {
 	}
 	by := func(d int) func(p *plain, args []string) error {
 		return func(p *plain, args []string) error {
-			n := p.travel.n
-			if p.travel.by(d * number(args, 1)); p.travel.n == n {
+			n := p.travel.Pos
+			if p.travel.Step(d * number(args, 1)); p.travel.Pos == n {
 				p.say("Nothing further in that direction.")
 				return nil
 			}
@@ -41,7 +41,7 @@ func stepWords() []word {
 	}
 	goTo := func(at func(p *plain, args []string) int) func(p *plain, args []string) error {
 		return func(p *plain, args []string) error {
-			p.travel.goTo(at(p, args))
+			p.travel.GoTo(at(p, args))
 			p.here()
 			return nil
 		}
@@ -57,10 +57,10 @@ func stepWords() []word {
 			do: seek(journal.Write)},
 		{name: "first", run: true, does: "go to the start of the run", do: goTo(func(*plain, []string) int { return 0 })},
 		{name: "last", run: true, does: "go to the last entry", do: goTo(func(p *plain, _ []string) int {
-			return p.travel.limit
+			return p.travel.Limit
 		})},
 		{name: "at", args: "N", run: true, does: "go to entry N", do: goTo(func(p *plain, args []string) int {
-			return number(args, p.travel.n)
+			return number(args, p.travel.Pos)
 		})},
 		{name: "predict", does: "predict the output, one line at a time", do: (*plain).startPredict},
 		{name: "partitions", run: true, does: "show the depot partitions at this entry", do: (*plain).partitions},
@@ -80,24 +80,24 @@ func stepWords() []word {
 
 // here says where in the run this is and what happened.
 func (p *plain) here() {
-	e := p.travel.here()
-	p.say("%s.", draw.Capitalize(p.travel.position()))
-	if r := p.repeat; r != nil && r.Wrong+r.Cut != "" && !p.travel.covered && p.travel.atEnd() {
-		defer func() { p.say("%s", r.ended()) }()
+	e := p.travel.Current()
+	p.say("%s.", draw.Capitalize(p.travel.Status()))
+	if r := p.repeat; r != nil && r.Wrong+r.Cut != "" && !p.travel.Covered && p.travel.AtEnd() {
+		defer func() { p.say("%s", r.EndMessage()) }()
 	}
 	if e == nil {
 		return
 	}
-	said := p.travel.story.describe(e)
+	said := p.travel.Visible.Describe(e)
 	switch e.Kind {
 	case journal.Print:
 		p.say("Printed: %s", said)
 	case journal.Hop:
-		p.say("%s, %s.", draw.Capitalize(said), telling{}.carries(e))
+		p.say("%s, %s.", draw.Capitalize(said), Describer{}.Carrying(e))
 	default:
 		p.say("%s.", draw.Capitalize(said))
 	}
-	if s := p.source.statement(e); s != "" {
+	if s := p.source.TextOf(e); s != "" {
 		p.say("Statement at %s: %s", e.At, s)
 	}
 }
@@ -111,20 +111,20 @@ func (p *plain) nothing() string {
 }
 
 func (p *plain) journal(args []string) error {
-	for i := max(0, p.travel.n-number(args, 10)); i < p.travel.n; i++ {
-		e := p.travel.story[i]
+	for i := max(0, p.travel.Pos-number(args, 10)); i < p.travel.Pos; i++ {
+		e := p.travel.Visible[i]
 		place := ""
-		if hasTask(e) {
+		if HasTask(e) {
 			place = "task " + strconv.Itoa(e.Task) + ", "
 		}
-		p.say("%d, %s%s: %s", i+1, place, e.Kind, p.travel.story.describe(e))
+		p.say("%d, %s%s: %s", i+1, place, e.Kind, p.travel.Visible.Describe(e))
 	}
 	return nil
 }
 
 // partitions says what every depot partition that holds something holds.
 func (p *plain) partitions([]string) error {
-	m := p.travel.module("")
+	m := p.travel.Module("")
 	if m == nil {
 		p.say("No module is running yet.")
 		return nil
@@ -134,10 +134,10 @@ func (p *plain) partitions([]string) error {
 		if d == nil {
 			continue
 		}
-		p.say("%s.", spread(d, m.Tasks))
+		p.say("%s.", DescribeSpread(d, m.Tasks))
 		for _, task := range slices.Sorted(maps.Keys(d.Records)) {
 			if n := d.Left[task]; n > 0 {
-				p.say("  task %d: %s", task, olderRecords(n))
+				p.say("  task %d: %s", task, OlderRecords(n))
 			}
 			for _, r := range d.Records[task] {
 				state := "in progress"
@@ -155,7 +155,7 @@ func (p *plain) partitions([]string) error {
 	for _, task := range slices.Sorted(maps.Keys(m.Waiting)) {
 		p.say("  %s for task %d", plural.Count(len(m.Waiting[task]), "event")+" queued", task)
 	}
-	if s := p.travel.load(m).told(p.source.keyName); s != "" {
+	if s := p.travel.Load(m).DescribeSkew(p.source.KeyName); s != "" {
 		p.say("%s.", draw.Capitalize(s))
 	}
 	return nil
@@ -163,12 +163,12 @@ func (p *plain) partitions([]string) error {
 
 // pstates says what every partition that holds something holds.
 func (p *plain) pstates([]string) error {
-	m := p.travel.module("")
+	m := p.travel.Module("")
 	if m == nil {
 		p.say("No module is running yet.")
 		return nil
 	}
-	for _, name := range pstateNames(m) {
+	for _, name := range PStateNames(m) {
 		ps := m.PStates[name]
 		p.say("%s:", name)
 		held := false
@@ -188,7 +188,7 @@ func (p *plain) pstates([]string) error {
 func (p *plain) output([]string) error {
 	s := p.printed
 	if s == "" || p.predict != nil {
-		s = p.travel.printed()
+		s = p.travel.Output()
 	}
 	if s == "" {
 		p.say("No output.")
@@ -201,9 +201,9 @@ func (p *plain) output([]string) error {
 }
 
 // record takes a run to go through.
-func (p *plain) record(s story, src *source, printed string) {
-	p.travel, p.source, p.printed, p.predict = newTravel(s), src, printed, nil
-	p.again, p.repeat, p.futures, p.side = nil, nil, nil, wasSide
+func (p *plain) record(s Entries, src *SourceFile, printed string) {
+	p.travel, p.source, p.printed, p.predict = NewTravel(s), src, printed, nil
+	p.again, p.repeat, p.futures, p.side = nil, nil, nil, Original
 }
 
 // runMain runs the Main of the file. What happens in it can be gone through.
@@ -249,7 +249,7 @@ func (p *plain) ran(e *exercises.Exercise, run mainRunner) bool {
 		p.say("Could not run Main: %v", err)
 		return false
 	}
-	p.record(ran.Journal, newSource(fileName, string(text)), ran.printed())
+	p.record(ran.Journal, NewSourceFile(fileName, string(text)), ran.FullOutput())
 	p.again, p.skipped, p.repeat = ran.Again, nil, ran.Repeat
 	return true
 }

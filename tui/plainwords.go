@@ -55,7 +55,7 @@ func (p *plain) command(fields []string) error {
 		if w.name != name || w.course && p.shop == nil {
 			continue
 		}
-		if w.run && p.travel.empty() {
+		if w.run && p.travel.IsEmpty() {
 			p.say("%s", p.nothing())
 			return nil
 		}

@@ -22,7 +22,7 @@ var paces = []pace{
 
 // String says how many entries a second that is.
 func (p pace) String() string {
-	return entriesCount(p.entries*int(time.Second/p.every)) + "/s"
+	return CountEntries(p.entries*int(time.Second/p.every)) + "/s"
 }
 
 func (m *model) pace() pace { return paces[usualPace+m.faster] }
@@ -76,12 +76,12 @@ func (m *model) fly(msg tea.Msg) tea.Cmd {
 	if b == nil {
 		return nil
 	}
-	f := &b.partitions.flight
+	f := &b.partitions.Animation
 	if next, ok := msg.(flyMsg); ok {
 		if !f.Advance(next.seq) {
 			return nil
 		}
-		return m.nextFrame(f.seq)
+		return m.nextFrame(f.Seq)
 	}
 	_, key := msg.(tea.KeyPressMsg)
 	from, forward := f.Follow(b.travel, key)
@@ -95,7 +95,7 @@ func (m *model) fly(msg tea.Msg) tea.Cmd {
 	if !f.Start(from, frames) {
 		return nil
 	}
-	return m.nextFrame(f.seq)
+	return m.nextFrame(f.Seq)
 }
 
 func (m *model) nextFrame(seq int) tea.Cmd {

@@ -36,10 +36,10 @@ func TestFlight(t *testing.T) {
 		return nil
 	}
 	h.screen, h.bench = benchScreen, newBench("", stepPanes)
-	h.bench.record(newTravel(flightRun()), newSource("main.go", "package main\n"), "")
+	h.bench.record(NewTravel(flightRun()), NewSourceFile("main.go", "package main\n"), "")
 	h.bench.goTo(3)
 	h.send(noticeMsg(""))
-	f := &h.bench.partitions.flight
+	f := &h.bench.partitions.Animation
 	// lane is the row on which the message is, "" when it has come to a stand.
 	lane := func() string {
 		for _, l := range strings.Split(h.text(), "\n") {
@@ -51,9 +51,9 @@ func TestFlight(t *testing.T) {
 	}
 	h.press("right")
 	var lanes []string
-	for f.flies() {
+	for f.Running() {
 		lanes = append(lanes, lane())
-		h.send(flyMsg{f.seq})
+		h.send(flyMsg{f.Seq})
 	}
 	if want := []string{"▸  1", "2", "3", "3", "4", "5"}; !slices.Equal(lanes, want) {
 		t.Errorf("it flies over the lanes %q, not %q", lanes, want)
@@ -67,12 +67,12 @@ func TestFlight(t *testing.T) {
 	}
 	h.has(`5 └▶ ▤ "alice"`)
 
-	h.press("left", "right").send(flyMsg{f.seq})
+	h.press("left", "right").send(flyMsg{f.Seq})
 	if lane() == "" {
 		t.Fatal("it does not fly again")
 	}
 	h.press("?", "esc")
-	if lane() != "" || f.flies() {
+	if lane() != "" || f.Running() {
 		t.Error("a key does not end the flight")
 	}
 
@@ -82,7 +82,7 @@ func TestFlight(t *testing.T) {
 	}
 	h.set.noMotion = true
 	h.press("left", "right")
-	if f.flies() {
+	if f.Running() {
 		t.Error("something moves")
 	}
 	h.has("7 └▶ ▤", "0 ┌▶ ▤", "3 ├▶ ▤", "▸  5 ┤▶ ▤")
@@ -108,7 +108,7 @@ func TestPace(t *testing.T) {
 	h.has("Already at the minimum speed: 1 entry/s.").press("r", "0")
 	h.faster = len(paces) - 1 - usualPace
 	h.press("r").send(playMsg{h.bench.playing})
-	if !h.bench.travel.atEnd() {
-		t.Errorf("it is at %d", h.bench.travel.n)
+	if !h.bench.travel.AtEnd() {
+		t.Errorf("it is at %d", h.bench.travel.Pos)
 	}
 }

@@ -11,119 +11,127 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// prediction is a run whose prints the learner predicts. Until a print is predicted, neither it nor
-// what comes after it can be seen.
-type prediction struct {
-	t    *travel
-	cut  string // says that the journal ends before the run does, "" where it has all of it
-	next int    // the entry, from 1, that prints next, 0 when nothing more does
+// Prediction is a quiz in which the user predicts each print of a run. A print and the entries after it are hidden
+// until the user has answered.
+type Prediction struct {
+	t   *Travel
+	cut string // says that the journal ends before the run does, "" where it has all of it
+	// Next is the position of the next print, or 0 if there is none.
+	Next int
 
-	asked, right int
-	over         bool   // what is said of the end was taken
-	last         *guess // nil before the first
+	// Asked and Correct count the prints that the user has answered, and the correct answers.
+	Asked, Correct int
+	// Done reports whether the quiz has reached the end of the run.
+	Done bool
+	// Last is the most recent answer, or nil.
+	Last *Guess
 }
 
-// guess is what the learner said, and what came of it.
-type guess struct {
-	said  string
-	right bool
-	entry *journal.Entry // what printed, nil when nothing more did
+// Guess is an answer in a Prediction, with its result.
+type Guess struct {
+	// Text is the answer.
+	Text string
+	// Correct reports whether the answer matched.
+	Correct bool
+	// Entry is the print that the answer was for, or nil if there were no more prints.
+	Entry *journal.Entry
 }
 
-// ErrNoPrints is the reason why a run cannot be predicted.
+// ErrNoPrints means that a run cannot be predicted because it prints nothing.
 var ErrNoPrints = errors.New("this run prints nothing, so there is nothing to predict")
 
-// ErrPrintsLater is the reason where the journal ends before the run does.
+// ErrPrintsLater means that a run cannot be predicted because its journal is truncated before any print.
 var ErrPrintsLater = errors.New("this run prints nothing before its journal is truncated, so there is nothing to " +
 	"predict; use fewer records so that the whole run fits in the journal")
 
-// newPrediction begins where the run is, or before its first entry when no print comes after that.
-func newPrediction(t *travel, r *Repeat) (*prediction, error) {
-	p := &prediction{t: t, cut: r.cut()}
-	if p.next = p.printAfter(t.n); p.next == 0 {
-		p.next = p.printAfter(0)
+// NewPrediction starts a quiz at the position of t, or at the beginning if no print follows that position. The Repeat
+// may be nil. The error is ErrNoPrints or ErrPrintsLater.
+func NewPrediction(t *Travel, r *Repeat) (*Prediction, error) {
+	p := &Prediction{t: t, cut: r.Truncated()}
+	if p.Next = p.printAfter(t.Pos); p.Next == 0 {
+		p.Next = p.printAfter(0)
 		switch {
-		case p.next == 0 && p.cut != "":
+		case p.Next == 0 && p.cut != "":
 			return nil, ErrPrintsLater
-		case p.next == 0:
+		case p.Next == 0:
 			return nil, ErrNoPrints
 		}
-		t.goTo(0)
+		t.GoTo(0)
 	}
-	t.cover(p.next - 1)
+	t.cover(p.Next - 1)
 	return p, nil
 }
 
 // printAfter is the first entry after n that prints something to be seen, 0 when there is none.
-func (p *prediction) printAfter(n int) int {
-	for i := n; i < len(p.t.whole); i++ {
-		if e := p.t.whole[i]; e.Kind == journal.Print && strings.TrimSpace(e.Text) != "" {
+func (p *Prediction) printAfter(n int) int {
+	for i := n; i < len(p.t.All); i++ {
+		if e := p.t.All[i]; e.Kind == journal.Print && strings.TrimSpace(e.Text) != "" {
 			return i + 1
 		}
 	}
 	return 0
 }
 
-// expects reports whether this prints next.
-func (p *prediction) expects(said string) bool {
-	return p.next > 0 && alike(said, p.t.whole[p.next-1].Text)
+// Expects reports whether an answer matches the next print, ignoring commas, quotes and extra spaces.
+func (p *Prediction) Expects(said string) bool {
+	return p.Next > 0 && alike(said, p.t.All[p.Next-1].Text)
 }
 
-// say takes what the learner says, and goes on to what prints.
-func (p *prediction) say(said string) {
-	g := &guess{said: draw.OneLine(said)}
-	p.last = g
-	if p.next == 0 {
-		g.right, p.over = isNothing(said), true
-		p.end()
+// Answer scores an answer and moves to the print that it was for.
+func (p *Prediction) Answer(said string) {
+	g := &Guess{Text: draw.OneLine(said)}
+	p.Last = g
+	if p.Next == 0 {
+		g.Correct, p.Done = isNothing(said), true
+		p.End()
 		return
 	}
-	g.entry = p.t.whole[p.next-1]
-	g.right = p.expects(said)
-	p.asked++
-	if g.right {
-		p.right++
+	g.Entry = p.t.All[p.Next-1]
+	g.Correct = p.Expects(said)
+	p.Asked++
+	if g.Correct {
+		p.Correct++
 	}
-	at := p.next
-	if p.next = p.printAfter(at); p.next > 0 {
-		p.t.cover(p.next - 1)
+	at := p.Next
+	if p.Next = p.printAfter(at); p.Next > 0 {
+		p.t.cover(p.Next - 1)
 	} else {
-		p.t.cover(len(p.t.whole))
+		p.t.cover(len(p.t.All))
 	}
-	p.t.goTo(at)
-	if p.next == 0 && p.cut != "" { // what prints then nobody can tell
-		p.over = true
-		p.end()
+	p.t.GoTo(at)
+	if p.Next == 0 && p.cut != "" { // what prints then nobody can tell
+		p.Done = true
+		p.End()
 	}
 }
 
-// end shows everything again.
-func (p *prediction) end() { p.t.uncover() }
+// End reveals the whole journal.
+func (p *Prediction) End() { p.t.uncover() }
 
-// score is how many prints were predicted so far.
-func (p *prediction) score() string { return strconv.Itoa(p.right) + " of " + strconv.Itoa(p.asked) }
+// Score returns the score so far, for example "3 of 4".
+func (p *Prediction) Score() string { return strconv.Itoa(p.Correct) + " of " + strconv.Itoa(p.Asked) }
 
-// summary is the score at the end, in a sentence, behind the reason when the journal ends before the run does.
-func (p *prediction) summary() string {
-	if p.over && p.cut != "" {
+// Summary returns the final score as a sentence. It also explains if a truncated journal ended the quiz.
+func (p *Prediction) Summary() string {
+	if p.Done && p.cut != "" {
 		return "Later output cannot be predicted. " + p.cut + " " + p.scored()
 	}
 	return p.scored()
 }
 
-func (p *prediction) scored() string {
-	if p.asked == 0 {
+func (p *Prediction) scored() string {
+	if p.Asked == 0 {
 		return "You made no predictions."
 	}
-	return "You predicted " + strconv.Itoa(p.right) + " of " + plural.Count(p.asked, "line") + " correctly."
+	return "You predicted " + strconv.Itoa(p.Correct) + " of " + plural.Count(p.Asked, "line") + " correctly."
 }
 
-// nothingMore is what is said when the run ends without another print.
-const nothingMore = "nothing more"
+// NothingMore is the correct answer when the run has no more prints.
+const NothingMore = "nothing more"
 
 func isNothing(said string) bool {
 	s := strings.ToLower(strings.TrimRight(bare(said), "."))
-	return s == nothingMore || s == "nothing"
+	return s == NothingMore || s == "nothing"
 }
 
 // alike reports whether a print was predicted: spaces, commas and quotes do not count.

@@ -11,73 +11,73 @@ import (
 
 // Nothing that was not predicted can be seen, however the learner steps.
 func TestPredictionHides(t *testing.T) {
-	tr := newTravel(wordsRun())
-	p, err := newPrediction(tr, nil)
+	tr := NewTravel(wordsRun())
+	p, err := NewPrediction(tr, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if tr.n != 0 || len(tr.story) != 0 {
-		t.Errorf("it begins at %d with %d entries", tr.n, len(tr.story))
+	if tr.Pos != 0 || len(tr.Visible) != 0 {
+		t.Errorf("it begins at %d with %d entries", tr.Pos, len(tr.Visible))
 	}
 	for range 100 {
-		tr.by(1)
+		tr.Step(1)
 	}
-	if got := tr.printed(); got != "" || !tr.atEnd() || strings.Contains(tr.position(), " of ") {
-		t.Errorf("printed %q, %s", got, tr.position())
+	if got := tr.Output(); got != "" || !tr.AtEnd() || strings.Contains(tr.Status(), " of ") {
+		t.Errorf("printed %q, %s", got, tr.Status())
 	}
-	p.say("a 1")
-	n := tr.n
-	tr.by(-5)
-	tr.end()
-	tr.goTo(n)
-	if got := tr.printed(); got != "a 1\n" || p.score() != "1 of 1" {
-		t.Errorf("printed %q, %s", got, p.score())
+	p.Answer("a 1")
+	n := tr.Pos
+	tr.Step(-5)
+	tr.GoToEnd()
+	tr.GoTo(n)
+	if got := tr.Output(); got != "a 1\n" || p.Score() != "1 of 1" {
+		t.Errorf("printed %q, %s", got, p.Score())
 	}
-	p.say("nothing more") // too early
-	p.say("a 2")
-	p.say("a is counted 2 times")
-	if p.over || p.next != 0 || p.score() != "3 of 4" {
+	p.Answer("nothing more") // too early
+	p.Answer("a 2")
+	p.Answer("a is counted 2 times")
+	if p.Done || p.Next != 0 || p.Score() != "3 of 4" {
 		t.Errorf("%+v", p)
 	}
-	tr.end()
-	if p.say("nothing more"); !p.over || !p.last.right || tr.covered || p.summary() != "You predicted 3 of 4 lines correctly." {
-		t.Errorf("%+v, %s", p, p.summary())
+	tr.GoToEnd()
+	if p.Answer("nothing more"); !p.Done || !p.Last.Correct || tr.Covered || p.Summary() != "You predicted 3 of 4 lines correctly." {
+		t.Errorf("%+v, %s", p, p.Summary())
 	}
 }
 
 // Predicting begins where the stepper is; what was printed before is not asked for.
 func TestPredictionFromHere(t *testing.T) {
-	tr := newTravel(wordsRun())
-	tr.goTo(0)
-	p, _ := newPrediction(tr, nil)
-	at := p.next
-	p.end()
-	tr.goTo(at)
-	if p, _ = newPrediction(tr, nil); tr.n != at || p.next <= at {
-		t.Errorf("it goes on from %d, asking for %d", tr.n, p.next)
+	tr := NewTravel(wordsRun())
+	tr.GoTo(0)
+	p, _ := NewPrediction(tr, nil)
+	at := p.Next
+	p.End()
+	tr.GoTo(at)
+	if p, _ = NewPrediction(tr, nil); tr.Pos != at || p.Next <= at {
+		t.Errorf("it goes on from %d, asking for %d", tr.Pos, p.Next)
 	}
-	p.end()
-	tr.end()
-	if p, _ = newPrediction(tr, nil); tr.n != 0 || p.next != at {
-		t.Errorf("at the end it goes on from %d, asking for %d", tr.n, p.next)
+	p.End()
+	tr.GoToEnd()
+	if p, _ = NewPrediction(tr, nil); tr.Pos != 0 || p.Next != at {
+		t.Errorf("at the end it goes on from %d, asking for %d", tr.Pos, p.Next)
 	}
-	if _, err := newPrediction(newTravel(mendedVerdict().Journal), nil); err != ErrNoPrints {
+	if _, err := NewPrediction(NewTravel(mendedVerdict().Journal), nil); err != ErrNoPrints {
 		t.Errorf("got %v", err)
 	}
 }
 
 // Why something printed is told from the print backwards.
 func TestBecause(t *testing.T) {
-	f := func(s story, src *source, text, want string) {
+	f := func(s Entries, src *SourceFile, text, want string) {
 		t.Helper()
 		for i := len(s); i > 0; i-- {
-			e := s.entry(int64(i))
+			e := s.ByID(int64(i))
 			if e.Text != text+"\n" {
 				continue
 			}
-			word, causes := s.causes(e, src)
+			word, causes := s.Causes(e, src)
 			for _, c := range causes {
-				word += "\n" + s.describe(c)
+				word += "\n" + s.Describe(c)
 			}
 			if word != want {
 				t.Errorf("%s: got\n%s\nwant\n%s", text, word, want)
@@ -86,15 +86,15 @@ func TestBecause(t *testing.T) {
 		}
 		t.Errorf("%s is not printed", text)
 	}
-	words := newSource("words.go", wordsText)
+	words := NewSourceFile("words.go", wordsText)
 	f(wordsRun(), words, "a 2", "because\n*n = 2\n$$counts › \"a\": 1 → 2\nHashPartition *word = \"a\" → task 0")
 	f(wordsRun(), words, "a is counted 2 times",
 		"because\na client reads $$counts at Key(\"a\"): 2\n$$counts › \"a\": 1 → 2\nHashPartition *word = \"a\" → task 0")
 	f(wordsRun(), nil, "b 1",
 		"because\nHashPartition *word = \"b\" → task 0\n*lines #0 appended: [\"a\" \"b\" \"a\"]  (Random: task 2)")
 	alone := aloneRun(t)
-	f(alone, newSource("alone.go", aloneText), "B 2", "because\n*v = 2")
-	f(alone, newSource("alone.go", aloneText), "between", "after\nB 1")
+	f(alone, NewSourceFile("alone.go", aloneText), "B 2", "because\n*v = 2")
+	f(alone, NewSourceFile("alone.go", aloneText), "between", "after\nB 1")
 }
 
 func TestPredictInWorkshop(t *testing.T) {
@@ -170,21 +170,21 @@ func TestPlainPredict(t *testing.T) {
 // Where the journal ends before the run does, nothing is judged that comes after it.
 func TestPredictionEndsWithTheJournal(t *testing.T) {
 	cut := &Repeat{Cut: "The journal holds the first 7 entries; 9 more were left out."}
-	tr := newTravel(wordsRun())
-	p, err := newPrediction(tr, cut)
+	tr := NewTravel(wordsRun())
+	p, err := NewPrediction(tr, cut)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for range 100 {
-		if p.over {
+		if p.Done {
 			break
 		}
-		p.say(tr.whole[p.next-1].Text)
+		p.Answer(tr.All[p.Next-1].Text)
 	}
-	if s := p.summary(); !p.over || !p.last.right || p.right != p.asked || !strings.Contains(s, "9 more were left out") {
-		t.Errorf("at the end of the journal: over %v, right %v, %s", p.over, p.last.right, s)
+	if s := p.Summary(); !p.Done || !p.Last.Correct || p.Correct != p.Asked || !strings.Contains(s, "9 more were left out") {
+		t.Errorf("at the end of the journal: over %v, right %v, %s", p.Done, p.Last.Correct, s)
 	}
-	if _, err := newPrediction(newTravel(mendedVerdict().Journal), cut); err != ErrPrintsLater {
+	if _, err := NewPrediction(NewTravel(mendedVerdict().Journal), cut); err != ErrPrintsLater {
 		t.Errorf("without a print in the journal: %v", err)
 	}
 }
@@ -199,7 +199,7 @@ func TestLastEntrySaysHowItEnded(t *testing.T) {
 		{&Repeat{Wrong: "main.go:3:1: boom\nmore"}, "This is the last entry. The program ended with an error: main.go:3:1: boom."},
 		{&Repeat{Cut: "There were more."}, "End of the journal. There were more."},
 	} {
-		if got := c.r.ended(); got != c.want {
+		if got := c.r.EndMessage(); got != c.want {
 			t.Errorf("%+v: %q, want %q", c.r, got, c.want)
 		}
 	}

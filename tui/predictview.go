@@ -52,15 +52,15 @@ const predictHello = "Type the next line of output. Press → to step toward the
 // startPredict begins where the stepper is.
 func (b *bench) startPredict() error {
 	b.playing = 0
-	p, err := newPrediction(b.travel, b.repeat)
+	p, err := NewPrediction(b.travel, b.repeat)
 	if err != nil {
 		return err
 	}
 	b.predict, b.answer, b.below, b.asking = p, draw.Input{}, 0, true
-	b.journal.output, b.journal.filter, b.zoom = false, "", false
+	b.journal.ShowOutput, b.journal.Filter, b.zoom = false, "", false
 	b.showSource()
-	if b.moved(); b.travel.n == 0 {
-		b.text.Top = b.source.body()
+	if b.moved(); b.travel.Pos == 0 {
+		b.text.Top = b.source.BodyStart()
 	}
 	return nil
 }
@@ -68,18 +68,18 @@ func (b *bench) startPredict() error {
 // predicted takes what the learner says.
 func (m *model) predicted(said string) {
 	b := m.bench
-	b.predict.say(said)
+	b.predict.Answer(said)
 	b.answer = draw.Input{}
 	b.below = len(b.told(m.w))
 	b.moved()
-	if !b.predict.over {
+	if !b.predict.Done {
 		return
 	}
 	sign, say := "✓ ", "There is no more output. "
-	if !b.predict.last.right {
+	if !b.predict.Last.Correct {
 		sign = "✗ "
 	}
-	if e := b.predict.last.entry; e != nil { // the journal ends here
+	if e := b.predict.Last.Entry; e != nil { // the journal ends here
 		say = "The program printed " + draw.Truncate(draw.OneLine(e.Text), valueview.SentenceWidth) + ". "
 	}
 	say = sign + say
@@ -91,11 +91,11 @@ func (m *model) endPredict() { m.notice = m.closePredict() }
 
 func (m *model) closePredict() (say string) {
 	b := m.bench
-	say = b.predict.summary() + " Press w to try again."
+	say = b.predict.Summary() + " Press w to try again."
 	if b.failed {
 		say += " Main failed: press 5 and then o to see the error."
 	}
-	b.predict.end()
+	b.predict.End()
 	b.predict, b.below, b.asking = nil, 0, false
 	return say
 }
@@ -108,16 +108,16 @@ func (m *model) predictStrip(w int) []string {
 	for _, l := range b.told(w) {
 		lines = append(lines, draw.Fit(" "+l, w))
 	}
-	at := draw.Muted.Render(b.travel.position())
-	if e := b.travel.here(); e != nil {
-		at += "  " + b.travel.telling().describe(e)
+	at := draw.Muted.Render(b.travel.Status())
+	if e := b.travel.Current(); e != nil {
+		at += "  " + b.travel.Describer().Describe(e)
 	}
 	if m.notice != "" {
 		at = draw.Notice.Render(m.notice)
 	}
 	score := ""
-	if b.predict.asked > 0 {
-		score = "  " + b.predict.score() + " correct "
+	if b.predict.Asked > 0 {
+		score = "  " + b.predict.Score() + " correct "
 	}
 	return append(lines, draw.Justify(" "+at, draw.Title.Render(score), w),
 		draw.Fit(" "+b.answer.Render("What is printed next? ", w-2), w))
@@ -125,30 +125,30 @@ func (m *model) predictStrip(w int) []string {
 
 // told says what came of the last answer: for a wrong one, what printed and why.
 func (b *bench) told(w int) []string {
-	g := b.predict.last
-	if g == nil || g.entry == nil {
+	g := b.predict.Last
+	if g == nil || g.Entry == nil {
 		return nil
 	}
-	text := draw.OneLine(g.entry.Text)
-	at := draw.Muted.Render("  " + g.entry.At)
-	if g.right {
+	text := draw.OneLine(g.Entry.Text)
+	at := draw.Muted.Render("  " + g.Entry.At)
+	if g.Correct {
 		return []string{draw.Justify(draw.Success.Render("✓ printed   ")+text, at, w-2)}
 	}
 	lines := []string{
 		draw.Justify(draw.Failure.Render("✗ printed   ")+draw.Selected.Render(text), at, w-2),
-		draw.Truncate("  predicted "+g.said, w-2),
+		draw.Truncate("  predicted "+g.Text, w-2),
 	}
-	if s := b.source.whole(g.entry.At); s != "" {
+	if s := b.source.StatementAt(g.Entry.At); s != "" {
 		lines = append(lines, draw.Truncate("  line      "+draw.Code.Render(s), w-2))
 	}
-	word, causes := b.travel.whole.causes(g.entry, b.source)
-	tell := telling{story: b.travel.whole, keys: b.travel.keys}
+	word, causes := b.travel.All.Causes(g.Entry, b.source)
+	tell := Describer{Entries: b.travel.All, Keys: b.travel.Keys}
 	for _, e := range causes {
 		at := "  entry " + strconv.Itoa(int(e.ID))
-		if n := b.source.line(e); n > 0 {
+		if n := b.source.LineOf(e); n > 0 {
 			at = "  line " + strconv.Itoa(n) + "," + at[1:]
 		}
-		lines = append(lines, draw.Justify("  "+draw.Fit(word, 10)+tell.describe(e), draw.Muted.Render(at), w-2))
+		lines = append(lines, draw.Justify("  "+draw.Fit(word, 10)+tell.Describe(e), draw.Muted.Render(at), w-2))
 		word = ""
 	}
 	return lines

@@ -11,45 +11,47 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// pstatesView shows a PState as trees, one for each task that holds something, with what was
-// written just now marked.
-type pstatesView struct {
+// PStatesView is the pane that shows a PState as one tree per task, and highlights the current write.
+type PStatesView struct {
 	draw.Scroll
-	pick   draw.Selection
-	ways   []way // as drawn last: where each row leads
-	object int
-	// all says that long maps are not shortened.
-	all bool
+	// Selection is the selected row.
+	Selection draw.Selection
+	ways      []PStatePath // as drawn last: where each row leads
+	// Object selects the PState to show. It is taken modulo the number of PStates.
+	Object int
+	// All expands long collections.
+	All bool
 }
 
-// way is a place in a PState: that of a task as a whole, or what a path of keys leads to.
-type way struct {
+// PStatePath is a location in a PState: a task, and the keys that lead to a value in its partition.
+type PStatePath struct {
 	task int
 	path []any
 }
 
-// selected is where the selected row leads.
-func (v *pstatesView) selected() way {
-	if v.pick.Row >= 0 && v.pick.Row < len(v.ways) {
-		return v.ways[v.pick.Row]
+// SelectedPath returns the location that the selected row shows.
+func (v *PStatesView) SelectedPath() PStatePath {
+	if v.Selection.Row >= 0 && v.Selection.Row < len(v.ways) {
+		return v.ways[v.Selection.Row]
 	}
-	return way{task: -1}
+	return PStatePath{task: -1}
 }
 
-// turnTo shows the PState that an entry writes or reads.
-func (v *pstatesView) turnTo(t *travel) {
-	e := t.here()
+// ShowCurrent selects the PState that the current entry reads or writes.
+func (v *PStatesView) ShowCurrent(t *Travel) {
+	e := t.Current()
 	if e == nil || e.Kind != journal.Write && e.Kind != journal.Select && e.Kind != journal.Unchanged {
 		return
 	}
-	if m := t.module(""); m != nil {
-		if i := slices.Index(pstateNames(m), e.Object); i >= 0 {
-			v.object = i
+	if m := t.Module(""); m != nil {
+		if i := slices.Index(PStateNames(m), e.Object); i >= 0 {
+			v.Object = i
 		}
 	}
 }
 
-func pstateNames(m *journal.Module) []string {
+// PStateNames returns the names of a module's PStates, in the order of m.Objects.
+func PStateNames(m *journal.Module) []string {
 	var out []string
 	for _, name := range m.Objects() {
 		if m.PStates[name] != nil {
@@ -59,23 +61,23 @@ func pstateNames(m *journal.Module) []string {
 	return out
 }
 
-// Render draws the trees.
-func (v *pstatesView) Render(w, h int, t *travel) []string {
-	m := t.module("")
+// Render draws the pane in w by h cells.
+func (v *PStatesView) Render(w, h int, t *Travel) []string {
+	m := t.Module("")
 	if m == nil {
-		return draw.Wrap(nothingYet(t), w)
+		return draw.Wrap(NoModuleMessage(t), w)
 	}
-	names := pstateNames(m)
+	names := PStateNames(m)
 	if len(names) == 0 {
 		return draw.Wrap(m.Name+" has no PStates.", w)
 	}
-	p := m.PStates[names[v.object%len(names)]]
+	p := m.PStates[names[v.Object%len(names)]]
 	header := p.Name
 	if isTestPState(m.Name) {
 		header = m.Name
 	}
 	if len(names) > 1 {
-		header += fmt.Sprintf(" · %d of %d, o for next", v.object%len(names)+1, len(names))
+		header += fmt.Sprintf(" · %d of %d, o for next", v.Object%len(names)+1, len(names))
 	}
 	steps := stepLines(t, w, h/3)
 	body := max(1, h-1-len(steps))
@@ -92,14 +94,14 @@ func (v *pstatesView) Render(w, h int, t *travel) []string {
 	if len(rows) == 0 {
 		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", "Empty on all tasks.", ""}, steps...)
 	}
-	v.FollowRange(t.n, at, to, len(rows), body)
-	v.pick.Follow(&v.Scroll, t.n, at, len(rows), body)
+	v.FollowRange(t.Pos, at, to, len(rows), body)
+	v.Selection.Follow(&v.Scroll, t.Pos, at, len(rows), body)
 	for i := v.Top; i < min(v.Top+body, len(rows)); i++ {
 		if rows[i] == "" {
-			rows[i] = taskLine(p, v.ways[i].task, t.keys)
+			rows[i] = taskLine(p, v.ways[i].task, t.Keys)
 		}
 	}
-	seen := v.pick.Mark(v.Visible(rows, w, body), v.Top, at)
+	seen := v.Selection.Mark(v.Visible(rows, w, body), v.Top, at)
 	if len(steps) > 0 {
 		seen = append(seen, make([]string, max(0, min(1, body-len(seen))))...)
 	}
@@ -117,18 +119,18 @@ const (
 
 // rows draws the tasks that hold something, and the one where something is written or read; what was
 // written is in the rows from at to to, -1 for none.
-func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (rows []string, at, to int) {
+func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (rows []string, at, to int) {
 	at, to, v.ways = -1, -1, nil
-	e := t.here()
+	e := t.Current()
 	tasks := maps.Clone(p.Tasks)
 	read := e != nil && e.Kind == journal.Select && e.Object == p.Name
 	if read {
 		tasks[e.Task] = p.Tasks[e.Task]
 	}
 	for _, task := range slices.Sorted(maps.Keys(tasks)) {
-		here := e != nil && e.Task == task && (hasTask(e) || isTestPState(e.Module))
-		tr := valueview.Tree{Width: w, Gutter: "  ", All: v.all, Limit: mostInTree, MoreHint: " (f to expand)", Keys: t.keys}
-		if v.all {
+		here := e != nil && e.Task == task && (HasTask(e) || isTestPState(e.Module))
+		tr := valueview.Tree{Width: w, Gutter: "  ", All: v.All, Limit: mostInTree, MoreHint: " (f to expand)", Keys: t.Keys}
+		if v.All {
 			tr.MoreHint = " (enter to show all)"
 		}
 		if here && e.Kind == journal.Write && e.Object == p.Name {
@@ -141,10 +143,10 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 		if !here && how != roomy {
 			line := ""
 			if how == dense {
-				line = taskLine(p, task, t.keys)
+				line = taskLine(p, task, t.Keys)
 			}
 			if draw.Width(line) <= w {
-				rows, v.ways = append(rows, line), append(v.ways, way{task: task})
+				rows, v.ways = append(rows, line), append(v.ways, PStatePath{task: task})
 				continue
 			}
 		}
@@ -152,7 +154,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 		if e != nil && isTestPState(e.Module) {
 			head = aloneHead(here && read)
 		}
-		rows, v.ways = append(rows, head), append(v.ways, way{task: task})
+		rows, v.ways = append(rows, head), append(v.ways, PStatePath{task: task})
 		if tr.Build(tasks[task]); len(tr.Rows) == 0 || empty && tr.Write == nil {
 			tr.Rows, tr.Paths = []string{draw.Muted.Render("  empty")}, [][]any{nil}
 		}
@@ -163,7 +165,7 @@ func (v *pstatesView) rows(p *journal.PState, t *travel, w int, how density) (ro
 		}
 		rows = append(rows, tr.Rows...)
 		for _, path := range tr.Paths {
-			v.ways = append(v.ways, way{task, path})
+			v.ways = append(v.ways, PStatePath{task, path})
 		}
 	}
 	return rows, at, to

@@ -41,11 +41,11 @@ func TestPStateRows(t *testing.T) {
 		13: "▸ \"y\"  + new",
 		14: "▸ \"y\"  already present",
 	}
-	tr := newTravel(r.Entries())
+	tr := NewTravel(r.Entries())
 	for n := range len(r.Entries()) + 1 {
-		tr.goTo(n)
-		var v pstatesView
-		v.turnTo(tr)
+		tr.GoTo(n)
+		var v PStatesView
+		v.ShowCurrent(tr)
 		if got := tuitest.PlainLines(v.Render(60, 30, tr)); !strings.Contains(got, want[n]) {
 			t.Errorf("at %d:\n%s\nlacks\n%s", n, got, want[n])
 		}
@@ -63,8 +63,8 @@ func TestTightPStates(t *testing.T) {
 			r.Add(journal.Entry{Kind: journal.Write, Module: "M", Task: i, Object: "$$m", Path: []any{k}, New: int64(i)})
 		}
 	}
-	tr := newTravel(r.Entries())
-	var v pstatesView
+	tr := NewTravel(r.Entries())
+	var v PStatesView
 	const opened = "task 11 · uncommitted\n  \"a\":  11\n▸ \"bb\": nil → 11"
 	for h, want := range map[int]string{
 		40: "task 10 · uncommitted\n  \"a\":  10\n  \"bb\": 10\n" + opened,
@@ -85,13 +85,13 @@ func TestLongMap(t *testing.T) {
 		r.Add(journal.Entry{Kind: journal.Write, Module: "M", Object: "$$m", Path: []any{int64(i)}, New: int64(i)})
 	}
 	r.Add(journal.Entry{Kind: journal.Write, Module: "M", Object: "$$m", Path: []any{int64(30)}, Old: int64(30), New: int64(0)})
-	tr := newTravel(r.Entries())
-	v := pstatesView{}
+	tr := NewTravel(r.Entries())
+	v := PStatesView{}
 	if got := tuitest.PlainLines(v.Render(60, 40, tr)); !strings.Contains(got, "43 more (f to expand)") ||
 		!strings.Contains(got, "▸ 30: 30 → 0") || strings.Contains(got, "  29: 29") {
 		t.Errorf("got\n%s", got)
 	}
-	v.all = true
+	v.All = true
 	if got := tuitest.PlainLines(v.Render(60, 80, tr)); strings.Contains(got, "more") || !strings.Contains(got, "  29: 29") {
 		t.Errorf("got\n%s", got)
 	}
@@ -110,8 +110,8 @@ func BenchmarkPStates(b *testing.B) {
 					Kind: journal.Write, Module: "M", Task: i % c.tasks, Object: "$$m", Path: []any{k}, New: int64(i),
 				})
 			}
-			tr := newTravel(r.Entries())
-			var v pstatesView
+			tr := NewTravel(r.Entries())
+			var v PStatesView
 			for b.Loop() {
 				v.Render(60, 30, tr)
 			}
@@ -128,9 +128,9 @@ func TestCrowdedPStates(t *testing.T) {
 			r.Add(journal.Entry{Kind: journal.Write, Module: "M", Task: i, Object: "$$m", Path: []any{k}, New: int64(i)})
 		}
 	}
-	tr := newTravel(r.Entries())
-	tr.goTo(2 + 2*200)
-	var v pstatesView
+	tr := NewTravel(r.Entries())
+	tr.GoTo(2 + 2*200)
+	var v PStatesView
 	got := tuitest.PlainLines(v.Render(60, 8, tr))
 	want := "task 199 · uncommitted  {\"a\": 199, \"b\": 199}\ntask 200 · uncommitted\n▸ \"a\": nil → 200"
 	if !strings.Contains(got, want) {

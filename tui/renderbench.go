@@ -23,7 +23,7 @@ func (m *model) renderBench() []string {
 		lines[r.y] = draw.Border.Render(draw.Rule(r.w))
 	}
 	if r := f.way(); r.h > 0 && m.steps() {
-		lines[r.y] = b.travel.wayLine(r.w)
+		lines[r.y] = b.travel.ProgressBar(r.w)
 	}
 	for i, l := range m.strip(f.strip.w) {
 		lines[f.strip.y+i] = l
@@ -146,7 +146,7 @@ func (m *model) paneLines(id paneID, w, h int) []string {
 		return b.cluster.Render(w, h, m.inFolder())
 	case journalPane:
 		lines := b.journal.Render(w, h, b.travel, m.printed())
-		if nothing != "" && !b.journal.output {
+		if nothing != "" && !b.journal.ShowOutput {
 			return append(lines[:1:1], append([]string{""}, draw.Wrap(nothing, w)...)...)
 		}
 		return lines
@@ -155,11 +155,11 @@ func (m *model) paneLines(id paneID, w, h int) []string {
 	case nothing != "":
 		return draw.Wrap(nothing, w)
 	case id == partitionsPane:
-		b.partitions.pick.Focused = b.focus == id
-		b.partitions.skips, b.partitions.names = b.again != nil && b.main == 0, b.source.keyName
+		b.partitions.Selection.Focused = b.focus == id
+		b.partitions.CanSkip, b.partitions.KeyName = b.again != nil && b.main == 0, b.source.KeyName
 		return b.partitions.Render(w, h, b.travel)
 	}
-	b.pstates.pick.Focused = b.focus == id
+	b.pstates.Selection.Focused = b.focus == id
 	return b.pstates.Render(w, h, b.travel)
 }
 
@@ -172,22 +172,22 @@ func (m *model) strip(w int) []string {
 	if m.filter != nil && m.over == nil {
 		return []string{"", draw.Fit(" "+m.filter.Render("find: ", w-2), w)}
 	}
-	if (m.reading() || b.travel.empty()) && b.focus == clusterPane && b.cluster.object == 0 && b.cluster.answers() {
+	if (m.reading() || b.travel.IsEmpty()) && b.focus == clusterPane && b.cluster.object == 0 && b.cluster.answers() {
 		say := "Press o to browse the modules' depots and PStates."
 		return []string{"", draw.Fit(" "+draw.Muted.Render(say), w)}
 	}
-	if b.travel.empty() {
+	if b.travel.IsEmpty() {
 		return []string{"", ""} // the panes say why
 	}
 	if m.reading() {
 		how := "View it in panes 3 to 6. Step with → and ←."
-		if n := b.travel.launches; n > 1 {
+		if n := b.travel.Launches; n > 1 {
 			how = "View it in panes 3 to 6. Step with → and ←, or switch among " + strconv.Itoa(n) + " launches with m."
 		}
 		return []string{draw.Fit(" "+draw.Muted.Render(m.recorded()), w), draw.Fit(" "+draw.Muted.Render(how), w)}
 	}
-	e := b.travel.here()
-	first := draw.Title.Render(b.travel.position())
+	e := b.travel.Current()
+	first := draw.Title.Render(b.travel.Status())
 	if b.ofMain {
 		first = draw.Muted.Render("Main · ") + first
 	}
@@ -198,16 +198,16 @@ func (m *model) strip(w int) []string {
 		return []string{draw.Fit(" "+first, w), draw.Fit(" Press → to step to the first entry.", w)}
 	}
 	at := draw.Muted.Render(e.At)
-	if s := b.source.statement(e); s != "" {
+	if s := b.source.TextOf(e); s != "" {
 		at = draw.Muted.Render(e.At+"  ") + draw.Code.Render(s)
-	} else if b.source.lacks(e.At) {
-		at = draw.Muted.Render("outside " + b.source.name) // what the grader does itself
+	} else if b.source.IsElsewhere(e.At) {
+		at = draw.Muted.Render("outside " + b.source.Name) // what the grader does itself
 	}
-	said := b.travel.telling().describe(e)
+	said := b.travel.Describer().Describe(e)
 	if e.Kind == journal.Hop {
-		said += draw.Muted.Render(", " + b.travel.telling().carries(e))
+		said += draw.Muted.Render(", " + b.travel.Describer().Carrying(e))
 	}
-	if left := b.travel.cut; left != "" && b.travel.atEnd() {
+	if left := b.travel.Truncated; left != "" && b.travel.AtEnd() {
 		if room := w - 2 - draw.Width(left) - 2; draw.Width(said) <= room {
 			said = draw.Justify(said, draw.Notice.Render(left), w-2)
 		} else {
@@ -226,7 +226,7 @@ func (m *model) strip(w int) []string {
 func (m *model) reading() bool {
 	b := m.bench
 	alone := len(layout(m.w, m.h, b.arrangement).panes) == 1
-	return alone && b.travel.atRest() && (b.focus == taskPane || b.focus == verdictPane || b.focus == clusterPane)
+	return alone && b.travel.AtInitial() && (b.focus == taskPane || b.focus == verdictPane || b.focus == clusterPane)
 }
 
 // recorded says what there is to step through.
@@ -238,14 +238,14 @@ func (m *model) recorded() string {
 	case m.try().untouched:
 		of = "the start file"
 	}
-	return "Recorded a run of " + of + ": " + entriesCount(len(m.bench.travel.story)) + "."
+	return "Recorded a run of " + of + ": " + CountEntries(len(m.bench.travel.Visible)) + "."
 }
 
 // nothingRecorded says why an exercise has no run to step through, "" when it has one.
 func (m *model) nothingRecorded() string {
 	b, say := m.bench, nothingRan(m.try())
 	switch {
-	case b.exercise == nil || !b.travel.empty():
+	case b.exercise == nil || !b.travel.IsEmpty():
 		return ""
 	case b.ofMain:
 		say = "Main launched no module, so there is nothing to step through."
@@ -261,5 +261,5 @@ func (m *model) nothingRecorded() string {
 // steps reports whether the position in a run is of interest, and its end no secret.
 func (m *model) steps() bool {
 	t := m.bench.travel
-	return !t.empty() && !t.covered && !m.reading()
+	return !t.IsEmpty() && !t.Covered && !m.reading()
 }

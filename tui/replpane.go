@@ -287,12 +287,12 @@ func (m *model) showSteps(msg stepsMsg) {
 		return
 	}
 	b := newBench(msg.o.Title, stepPanes)
-	b.record(newTravelFrom(msg.o.Before, msg.o.Entries), newSource(msg.o.Source.Name, msg.o.Source.Text), "")
-	b.from, b.travel.cut = m.bench, msg.o.Note
+	b.record(NewTravelFrom(msg.o.Before, msg.o.Entries), NewSourceFile(msg.o.Source.Name, msg.o.Source.Text), "")
+	b.from, b.travel.Truncated = m.bench, msg.o.Note
 	m.bench, m.prompts = b, false
 	b.goTo(0)
-	b.text.Top = b.source.body()
-	if len(b.travel.modules) == 0 {
+	b.text.Top = b.source.BodyStart()
+	if len(b.travel.Modules) == 0 {
 		b.showSource()
 	}
 	m.notice = strings.TrimSpace(msg.o.Note + " Press → to step through the call, or esc to return to the prompt.")

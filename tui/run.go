@@ -79,7 +79,7 @@ type StepOptions struct {
 	// nothing does.
 	Predict bool
 	// Again runs the program once more; nil when that cannot be done.
-	Again runAgain
+	Again RerunFunc
 	// Enough is that of Options, for Again.
 	Enough error
 	// Ran are the files that ran, and Reread reads them as they are saved now, to tell when they have changed; nil for no
@@ -151,15 +151,15 @@ func Step(ctx context.Context, o StepOptions) error {
 	m := newModel(set, &jobs{ctx: ctx})
 	m.progress = &progress{}
 	m.screen, m.bench = benchScreen, newBench(o.Title, stepPanes)
-	m.bench.record(newTravelFrom(o.Before, o.Entries), newSource(o.Source.Name, o.Source.Text), "")
+	m.bench.record(NewTravelFrom(o.Before, o.Entries), NewSourceFile(o.Source.Name, o.Source.Text), "")
 	m.bench.again, m.bench.file, m.notice = o.Again, o.File, o.Note
 	m.bench.versions = versions{ran: o.Ran, read: o.Reread}
 	if m.bench.repeats(o.Repeat); o.Repeat == nil {
-		m.bench.travel.cut = o.Note
+		m.bench.travel.Truncated = o.Note
 	}
 	m.bench.goTo(0)
-	m.bench.text.Top = m.bench.source.body()
-	if len(m.bench.travel.modules) == 0 {
+	m.bench.text.Top = m.bench.source.BodyStart()
+	if len(m.bench.travel.Modules) == 0 {
 		m.bench.showSource()
 	}
 	if o.Predict {

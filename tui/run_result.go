@@ -10,59 +10,59 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// runAgain runs a program once more as it ran, and skips records of it as soon as they fail.
-type runAgain func(ctx context.Context, skip []journal.Work) (Ran, error)
+// RerunFunc runs a program again, and skips the given records as soon as they fail.
+type RerunFunc func(ctx context.Context, skip []journal.Work) (Ran, error)
 
-// Ran is what came of running the Main of a file.
+// Ran is the result of running a program's Main.
 type Ran struct {
-	// Output is what it printed.
+	// Output is what the program printed.
 	Output string
-	// Wrong says what went wrong, in lines; "" when nothing did.
+	// Wrong describes the failure, possibly in several lines. It is "" if the program succeeded.
 	Wrong   string
 	Journal []*journal.Entry
-	// Text is the program's, where a file is stepped through that is no exercise's, and Files are all that ran.
+	// Text is the program's source if it is not an exercise, and Files are all the files that ran.
 	Text  string
 	Files []exercises.File
-	// Again runs it once more; nil when that cannot be done.
-	Again runAgain
-	// Repeat is how it is made again with something that goes wrong; nil when it cannot be.
+	// Again reruns the program with skipped records. It is nil if that is not possible.
+	Again RerunFunc
+	// Repeat reruns the program with faults. It is nil if that is not possible.
 	Repeat *Repeat
 }
 
-// printed is what there is to read about a run.
-func (r Ran) printed() string {
+// FullOutput returns the output, followed by the description of the failure.
+func (r Ran) FullOutput() string {
 	if r.Wrong == "" || r.Output == "" || strings.HasSuffix(r.Output, "\n") {
 		return r.Output + r.Wrong
 	}
 	return r.Output + "\n" + r.Wrong
 }
 
-// Repeat is how a run is made once more.
+// Repeat describes how a run ended, and how to repeat it with injected faults.
 type Repeat struct {
-	// Chances are where something can go wrong in it; nil where it did not run event by event.
+	// Chances lists where faults can be injected. It is nil if the run was not simulated.
 	Chances []sched.Chance
-	// Faults is what went wrong in it, in the words of rama.Faults; "" for nothing.
+	// Faults lists the faults injected into the run, in the syntax of rama.Faults.
 	Faults string
-	// Wrong is the error that it ended with, "" without one.
+	// Wrong is the error that the run ended with, or "".
 	Wrong string
-	// Cut says that the journal ends before the run does, "" where it has all of it.
+	// Cut explains why the journal ends before the run does. It is "" for a complete journal.
 	Cut string
-	// Under runs it event by event, with such faults.
+	// Under runs the program as a simulation with the given faults.
 	Under func(ctx context.Context, faults string) (Ran, error)
-	// Command is what one types in a shell for that, up to the faults.
+	// Command is the shell command that repeats the run, without the --faults flag.
 	Command string
 }
 
-// cut says that the journal of a run ends before that does.
-func (r *Repeat) cut() string {
+// Truncated returns Cut, or "" if r is nil.
+func (r *Repeat) Truncated() string {
 	if r == nil {
 		return ""
 	}
 	return r.Cut
 }
 
-// ended says how the run ended, at the last entry of its journal.
-func (r *Repeat) ended() string {
+// EndMessage describes how the run ended, for display at the last entry. The receiver may be nil.
+func (r *Repeat) EndMessage() string {
 	s := "This is the last entry."
 	if r == nil {
 		return s
@@ -76,16 +76,16 @@ func (r *Repeat) ended() string {
 	return s
 }
 
-// command is what one types for a run with faults.
-func (r *Repeat) command(faults string) string { return r.Command + " --faults '" + faults + "'" }
+// CommandWith returns the shell command that repeats the run with the given faults.
+func (r *Repeat) CommandWith(faults string) string { return r.Command + " --faults '" + faults + "'" }
 
-// chance is where a fault of a kind can be at an entry; ok is false where it cannot.
-func (r *Repeat) chance(s story, e *journal.Entry, kind sched.FaultKind) (f sched.Fault, ok bool) {
+// FaultAt returns the fault of a kind that can be injected at an entry, and whether there is one.
+func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f sched.Fault, ok bool) {
 	if e == nil {
 		return f, false
 	}
 	id := e.ID
-	if c := s.entry(e.Cause); kind != sched.Stop && e.Kind == journal.Event && c != nil && c.Kind == journal.Hop {
+	if c := s.ByID(e.Cause); kind != sched.Stop && e.Kind == journal.Event && c != nil && c.Kind == journal.Hop {
 		id = c.ID // whose event this is
 	}
 	for _, c := range r.Chances {
@@ -100,8 +100,8 @@ func (r *Repeat) chance(s story, e *journal.Entry, kind sched.FaultKind) (f sche
 	return f, ok
 }
 
-// next is the position of the first entry behind another one where a fault of a kind can be, 0 without one.
-func (r *Repeat) next(n int, kind sched.FaultKind) int {
+// NextFault returns the first position after n at which a fault of a kind can be injected, or 0.
+func (r *Repeat) NextFault(n int, kind sched.FaultKind) int {
 	next := 0
 	for _, c := range r.Chances {
 		at, can := int(c.From), c.From <= c.To && (kind == sched.Stop) != (c.Task == sched.AnyTask)
@@ -112,16 +112,16 @@ func (r *Repeat) next(n int, kind sched.FaultKind) int {
 	return next
 }
 
-// turn is next, and behind the last the first one: after a run one is at its end.
-func (r *Repeat) turn(n int, kind sched.FaultKind) int {
-	if next := r.next(n, kind); next > 0 {
+// CycleFault is like NextFault, but wraps around to the beginning of the run.
+func (r *Repeat) CycleFault(n int, kind sched.FaultKind) int {
+	if next := r.NextFault(n, kind); next > 0 {
 		return next
 	}
-	return r.next(0, kind)
+	return r.NextFault(0, kind)
 }
 
-// with adds a fault to those of the run.
-func (r *Repeat) with(f sched.Fault) string {
+// FaultsWith returns Faults with f appended.
+func (r *Repeat) FaultsWith(f sched.Fault) string {
 	if r.Faults == "" {
 		return f.String()
 	}

@@ -11,9 +11,9 @@ import (
 // skipReason says why no record can be skipped.
 func (m *model) skipReason() string {
 	b := m.bench
-	_, fails := b.travel.failing()
+	_, fails := b.travel.FailingRecord()
 	switch {
-	case b.travel.empty():
+	case b.travel.IsEmpty():
 		return noJournal(m)
 	case b.main != 0:
 		return "Wait for Main to finish."
@@ -30,7 +30,7 @@ func (m *model) skipReason() string {
 // skipRecord runs the program again, and skips the record that fails here as soon as it does.
 func (m *model) skipRecord() tea.Cmd {
 	b := m.bench
-	f, _ := b.travel.failing()
+	f, _ := b.travel.FailingRecord()
 	skip := append(slices.Clone(b.skipped), f.Work)
 	again := b.again
 	return m.startRun(func(ctx context.Context, _ string) (Ran, error) { return again(ctx, skip) }, skip)
@@ -41,7 +41,7 @@ func (m *model) tellSkip() {
 	b := m.bench
 	w := b.skipped[len(b.skipped)-1]
 	name := fmt.Sprintf("%s #%d of partition %d", w.Depot, w.Offset, w.Partition)
-	if n := b.travel.skipped(w); n > 0 {
+	if n := b.travel.SkipPosition(w); n > 0 {
 		b.goTo(n)
 		b.turnTo(partitionsPane)
 		m.notice = "Reran the program: " + name + " was skipped. Press → to continue."

@@ -9,63 +9,64 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// source is the text of the program that a journal is of.
-type source struct {
-	name  string
+// SourceFile is the source of the program that produced a journal.
+type SourceFile struct {
+	// Name is the base name of the file.
+	Name  string
 	lines []string // coloured
 	plain []string
 	raw   []string // as in the file, for columns
 }
 
-func newSource(name, text string) *source {
-	s := &source{name: filepath.Base(name), lines: draw.HighlightGo(text)}
+// NewSourceFile returns a SourceFile for the text of a file, with syntax highlighting.
+func NewSourceFile(name, text string) *SourceFile {
+	s := &SourceFile{Name: filepath.Base(name), lines: draw.HighlightGo(text)}
 	s.plain, s.raw = draw.SplitLines(draw.Sanitize(text)), draw.SplitLines(text)
 	return s
 }
 
-// line returns the number of the line, from 1, that an entry's statement begins on, 0 when it is
-// not in this file.
-func (s *source) line(e *journal.Entry) int {
+// LineOf returns the line, counted from 1, on which an entry's statement begins, or 0 if it is not in this file. The
+// file and the entry may be nil.
+func (s *SourceFile) LineOf(e *journal.Entry) int {
 	if s == nil || e == nil {
 		return 0
 	}
-	return s.lineAt(e.At)
+	return s.LineAt(e.At)
 }
 
-// lineAt returns the number of the line of a place such as main.go:12:3, 0 when it is not in this
-// file.
-func (s *source) lineAt(at string) int {
-	p, ok := parsePlace(at)
-	if s == nil || !ok || p.file != s.name || p.line > len(s.plain) {
+// LineAt returns the line of a position such as "main.go:12:3", or 0 if it is not in this file.
+func (s *SourceFile) LineAt(at string) int {
+	p, ok := ParseLocation(at)
+	if s == nil || !ok || p.file != s.Name || p.Line > len(s.plain) {
 		return 0
 	}
-	return p.line
+	return p.Line
 }
 
-// lacks reports whether a place is in another file.
-func (s *source) lacks(at string) bool {
-	p, ok := parsePlace(at)
-	return s != nil && ok && p.file != s.name
+// IsElsewhere reports whether a position is in a different file.
+func (s *SourceFile) IsElsewhere(at string) bool {
+	p, ok := ParseLocation(at)
+	return s != nil && ok && p.file != s.Name
 }
 
-// at is the text of the line of a place.
-func (s *source) at(at string) string {
-	if n := s.lineAt(at); n > 0 {
+// TextAt returns the text of the line at a position, or "" if it is not in this file.
+func (s *SourceFile) TextAt(at string) string {
+	if n := s.LineAt(at); n > 0 {
 		return draw.OneLine(s.plain[n-1])
 	}
 	return ""
 }
 
-// statement is the text of the line of an entry's statement.
-func (s *source) statement(e *journal.Entry) string {
+// TextOf returns the text of the line on which an entry's statement begins, or "".
+func (s *SourceFile) TextOf(e *journal.Entry) string {
 	if e == nil {
 		return ""
 	}
-	return s.at(e.At)
+	return s.TextAt(e.At)
 }
 
-// body is the index of the first line after the imports, 0 where there are none.
-func (s *source) body() int {
+// BodyStart returns the index of the first line after the imports, or 0 if there is no import block.
+func (s *SourceFile) BodyStart() int {
 	for i, l := range s.plain {
 		if l == ")" {
 			return min(i+2, len(s.plain)-1)
@@ -80,30 +81,31 @@ func (s *source) body() int {
 // heldGap is between a line and what its variables hold.
 const heldGap = "   "
 
-// sourceView shows the program, with the statement of the entry marked.
-type sourceView struct {
+// SourceView is the pane that shows the program and marks the statement of the current entry.
+type SourceView struct {
 	draw.Scroll
-	mark int // the line to look at instead, 0 for none
+	// Mark is a line to mark instead of the current statement, or 0.
+	Mark int
 }
 
-// Render draws the program, and beside its lines what their variables hold.
-func (v *sourceView) Render(w, h int, s *source, t *travel) []string {
+// Render draws the pane in w by h cells, with the values of the current event's variables beside their lines.
+func (v *SourceView) Render(w, h int, s *SourceFile, t *Travel) []string {
 	if s == nil {
 		return draw.Wrap("No source to show: the file has not been graded yet.", w)
 	}
-	at := s.line(t.here())
-	if v.mark > 0 {
-		at = v.mark
+	at := s.LineOf(t.Current())
+	if v.Mark > 0 {
+		at = v.Mark
 	}
 	digits := len(strconv.Itoa(len(s.lines)))
 	v.Follow(at, at-1, len(s.lines), h)
-	now, room := t.held(s), w-digits-4
+	now, room := t.variables(s), w-digits-4
 	var out []string
 	v.Overflow = 0
 	for i := v.Top; i < min(v.Top+h, len(s.lines)); i++ {
 		text := v.Clip(s.lines[i], room)
 		if left := room - draw.Width(text) - len(heldGap); left > 0 {
-			if vals := now.beside(i+1, left, t.keys); vals != "" {
+			if vals := now.beside(i+1, left, t.Keys); vals != "" {
 				text += heldGap + vals
 			}
 		}

@@ -72,7 +72,7 @@ func BenchmarkKeyToFrame(b *testing.B) {
 			{"on", func(*model) tea.Msg { return keyPress("right") }},
 			{"back", func(*model) tea.Msg { return keyPress("left") }},
 			{"play", func(m *model) tea.Msg { return playMsg{m.bench.playing} }},
-			{"fly", func(m *model) tea.Msg { return flyMsg{m.bench.partitions.flight.seq} }},
+			{"fly", func(m *model) tea.Msg { return flyMsg{m.bench.partitions.Animation.Seq} }},
 		} {
 			b.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(b *testing.B) {
 				set := newSettings([]string{"HOME=/", "TERM=xterm-256color"}, "", false, true)
@@ -82,7 +82,7 @@ func BenchmarkKeyToFrame(b *testing.B) {
 				m.screen, m.bench = benchScreen, newBench("", stepPanes)
 				m.Update(tea.ColorProfileMsg{Profile: colorprofile.TrueColor})
 				m.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
-				m.bench.record(newTravel(es), newSource("main.go", "package main\n\n\n"), "")
+				m.bench.record(NewTravel(es), NewSourceFile("main.go", "package main\n\n\n"), "")
 				m.bench.goTo(len(es) / 2)
 				if c.name == "play" {
 					m.Update(keyPress("r"))
@@ -90,7 +90,7 @@ func BenchmarkKeyToFrame(b *testing.B) {
 				m.Update(noticeMsg(""))
 				var took []time.Duration
 				for b.Loop() {
-					if c.name == "fly" && !m.bench.partitions.flight.flies() {
+					if c.name == "fly" && !m.bench.partitions.Animation.Running() {
 						m.Update(keyPress("}"))
 					}
 					began := time.Now()

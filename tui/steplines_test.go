@@ -14,7 +14,7 @@ import (
 // The summary of a path keeps to its width and height.
 func TestStepLines(t *testing.T) {
 	long := value.NewList(strings.Repeat("x", 500))
-	lines := stepLines(newTravel([]*journal.Entry{{ID: 1, Kind: journal.Select, Steps: []path.Step{
+	lines := stepLines(NewTravel([]*journal.Entry{{ID: 1, Kind: journal.Select, Steps: []path.Step{
 		{Nav: "All", Visited: 1, First: []any{long}}, {Nav: "All", Visited: 1, First: []any{"x"}}, {Nav: "Stay"}, {Nav: "Stay"},
 	}}}), 40, 4)
 	if len(lines) != 4 || !strings.Contains(tuitest.PlainLines(lines), "… 2 more steps") || draw.Width(lines[1]) > 40 {

@@ -10,25 +10,32 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// travel is a position in a journal: what the panes show is the fold of the entries up to it.
-// Going forward applies entries; going back takes them back.
-type travel struct {
-	story story // what can be seen: all of it, unless it is covered
-	whole story
-	n     int // how many entries are applied
-	fold  *journal.Fold
-	keys  *valueview.KeyColors
+// Travel is a position in a journal, together with the state that the entries up to that position produce. Moving
+// forward applies entries, and moving back undoes them.
+type Travel struct {
+	// Visible holds the entries that the user may see: all of them, unless Covered is set.
+	Visible Entries
+	// All holds every entry of the journal.
+	All Entries
+	// Pos is the number of entries applied. Change it only with GoTo and the methods that call it.
+	Pos  int
+	fold *journal.Fold
+	// Keys colours the partitioning keys of the run.
+	Keys *valueview.KeyColors
 	// before makes the state that the journal begins with, where it is only a part of what happened.
 	before []*journal.Entry
-	// cut says that the journal ends before what happened does, "" where it has all of it.
-	cut string
+	// Truncated explains why the journal ends before the run does. It is "" for a complete journal.
+	Truncated string
 
-	// While it is covered the run can be gone through up to limit, and what was not seen yet is hidden.
-	covered bool
-	limit   int
+	// Covered is set during a Prediction, which hides the entries that the user has not reached yet.
+	Covered bool
+	// Limit is the highest position that can be reached.
+	Limit int
 
-	modules  []string // in the order of their launches
-	launches int      // how many there were: of one module there may be several
+	// Modules lists the names of the modules in launch order.
+	Modules []string
+	// Launches is the number of launches. A module may be launched more than once.
+	Launches int
 	// rest is where a run is at first: at its end, or at that of its first part. A grader launches the module that an
 	// exercise is about, and often more behind it.
 	rest    int
@@ -37,13 +44,13 @@ type travel struct {
 	counted *loads                  // nil until somebody asks
 }
 
-// newTravel begins at the end, with the outcome.
-func newTravel(entries []*journal.Entry) *travel { return newTravelFrom(nil, entries) }
+// NewTravel returns a Travel positioned at the end of the entries.
+func NewTravel(entries []*journal.Entry) *Travel { return NewTravelFrom(nil, entries) }
 
-// newTravelFrom goes through entries that began with the state that others make.
-func newTravelFrom(before, entries []*journal.Entry) *travel {
-	t := &travel{
-		whole: entries, before: before, keys: valueview.NewKeyColors(entries), touched: map[string]map[int]bool{},
+// NewTravelFrom is like NewTravel for a part of a journal. The entries in before produce the initial state.
+func NewTravelFrom(before, entries []*journal.Entry) *Travel {
+	t := &Travel{
+		All: entries, before: before, Keys: valueview.NewKeyColors(entries), touched: map[string]map[int]bool{},
 	}
 	t.begin()
 	t.uncover()
@@ -54,19 +61,20 @@ func newTravelFrom(before, entries []*journal.Entry) *travel {
 		t.survey(e)
 	}
 	t.rest = len(entries)
-	t.goTo(len(entries))
+	t.GoTo(len(entries))
 	return t
 }
 
-// restAtFirst rests where the first part of the run ends: before something is launched after modules have worked.
-func (t *travel) restAtFirst() {
+// StartAtFirstPart moves the initial position to just before the first launch that follows an append, query or read.
+// Graders often launch further modules after the one that an exercise is about.
+func (t *Travel) StartAtFirstPart() {
 	worked := false
-	for i, e := range t.whole {
+	for i, e := range t.All {
 		switch e.Kind {
 		case journal.Launch:
 			if worked {
 				t.rest = i
-				t.goTo(i)
+				t.GoTo(i)
 				return
 			}
 		case journal.Append, journal.Ask, journal.Select:
@@ -76,100 +84,107 @@ func (t *travel) restAtFirst() {
 }
 
 // begin goes to before the first entry.
-func (t *travel) begin() {
-	t.fold, t.n = journal.At(t.before, len(t.before)), 0
+func (t *Travel) begin() {
+	t.fold, t.Pos = journal.At(t.before, len(t.before)), 0
 	t.fold.Last = nil
 	t.fold.Remember()
 }
 
-// goTo applies the first n entries.
-func (t *travel) goTo(n int) {
-	n = max(0, min(n, t.limit))
-	if n > len(t.story) {
-		t.story = t.whole[:n]
+// GoTo moves to position n, clamped to the range from 0 to Limit.
+func (t *Travel) GoTo(n int) {
+	n = max(0, min(n, t.Limit))
+	if n > len(t.Visible) {
+		t.Visible = t.All[:n]
 	}
-	for ; t.n > n; t.n-- {
+	for ; t.Pos > n; t.Pos-- {
 		t.fold.Back()
 	}
-	for ; t.n < n; t.n++ {
-		t.fold.Apply(t.story[t.n])
+	for ; t.Pos < n; t.Pos++ {
+		t.fold.Apply(t.Visible[t.Pos])
 	}
 }
 
-func (t *travel) by(d int)    { t.goTo(t.n + d) }
-func (t *travel) end()        { t.goTo(t.limit) }
-func (t *travel) empty() bool { return len(t.whole) == 0 }
-func (t *travel) atEnd() bool { return t.n == t.limit }
+// Step moves forward by d entries, or back if d is negative.
+func (t *Travel) Step(d int) { t.GoTo(t.Pos + d) }
 
-// atRest reports whether nobody has moved yet.
-func (t *travel) atRest() bool { return t.n == t.rest }
+// GoToEnd moves to Limit.
+func (t *Travel) GoToEnd() { t.GoTo(t.Limit) }
+
+// IsEmpty reports whether the journal has no entries.
+func (t *Travel) IsEmpty() bool { return len(t.All) == 0 }
+
+// AtEnd reports whether the position is Limit.
+func (t *Travel) AtEnd() bool { return t.Pos == t.Limit }
+
+// AtInitial reports whether the position is the one at which the run was opened.
+func (t *Travel) AtInitial() bool { return t.Pos == t.rest }
 
 // cover hides what comes after the position, and ends the way at an entry.
-func (t *travel) cover(limit int) { t.story, t.covered, t.limit = t.whole[:t.n], true, limit }
+func (t *Travel) cover(limit int) { t.Visible, t.Covered, t.Limit = t.All[:t.Pos], true, limit }
 
-func (t *travel) uncover() { t.story, t.covered, t.limit = t.whole, false, len(t.whole) }
+func (t *Travel) uncover() { t.Visible, t.Covered, t.Limit = t.All, false, len(t.All) }
 
-// here is the entry that was applied last, nil before the first.
-func (t *travel) here() *journal.Entry { return t.fold.Last }
+// Current returns the last entry applied, or nil at position 0.
+func (t *Travel) Current() *journal.Entry { return t.fold.Last }
 
-// seek goes to the nearest entry of a kind after or before the position, and reports whether
-// there is one.
-func (t *travel) seek(d int, kind journal.Kind) bool {
-	for n := t.n + d; n >= 1 && n <= t.limit; n += d {
-		if t.whole[n-1].Kind == kind {
-			t.goTo(n)
+// Seek moves to the next (d = 1) or previous (d = -1) entry of a kind, and reports whether there is one.
+func (t *Travel) Seek(d int, kind journal.Kind) bool {
+	for n := t.Pos + d; n >= 1 && n <= t.Limit; n += d {
+		if t.All[n-1].Kind == kind {
+			t.GoTo(n)
 			return true
 		}
 	}
 	return false
 }
 
-// position is the line that says where in the journal this is.
-func (t *travel) position() string {
-	e := t.here()
+// Status describes the position, for example "entry 3 of 20 · task 1 · write".
+func (t *Travel) Status() string {
+	e := t.Current()
 	switch {
-	case t.empty():
+	case t.IsEmpty():
 		return "no run recorded"
-	case e == nil && t.covered:
+	case e == nil && t.Covered:
 		return "start of the run"
 	case e == nil:
-		return fmt.Sprintf("start of the run · %s", entriesCount(len(t.story)))
+		return fmt.Sprintf("start of the run · %s", CountEntries(len(t.Visible)))
 	}
-	s := "entry " + strconv.Itoa(t.n)
-	if !t.covered {
-		s += " of " + strconv.Itoa(len(t.story))
+	s := "entry " + strconv.Itoa(t.Pos)
+	if !t.Covered {
+		s += " of " + strconv.Itoa(len(t.Visible))
 	}
-	if hasTask(e) {
+	if HasTask(e) {
 		s += " · task " + strconv.Itoa(e.Task)
 	}
 	return s + " · " + e.Kind.String()
 }
 
-// hasTask reports whether an entry happened on a task, and not outside of all.
-func hasTask(e *journal.Entry) bool {
+// HasTask reports whether an entry happened on a task.
+func HasTask(e *journal.Entry) bool {
 	return e.Module != "" && !isTestPState(e.Module) && e.Kind != journal.Launch && e.Kind != journal.Updated
 }
 
-func entriesCount(n int) string {
+// CountEntries returns "1 entry" or, for example, "2 entries".
+func CountEntries(n int) string {
 	if n == 1 {
 		return "1 entry"
 	}
 	return strconv.Itoa(n) + " entries"
 }
 
-// module is the part of the fold that belongs to the module of that name; without it, that of
-// the entry here, or of the last one before it that has one; nil before a launch.
-func (t *travel) module(name string) *journal.Module {
+// Module returns the state of the named module. If there is no such module, as for "", it returns that of the most
+// recent entry that has a module. It returns nil before the first launch.
+func (t *Travel) Module(name string) *journal.Module {
 	if m := t.fold.Modules[name]; m != nil {
 		return m
 	}
-	for n := t.n; n > 0; n-- {
-		if name := t.whole[n-1].Module; name != "" {
+	for n := t.Pos; n > 0; n-- {
+		if name := t.All[n-1].Module; name != "" {
 			return t.fold.Modules[name]
 		}
 	}
 	if len(t.before) > 0 { // the first that is going to do something
-		for _, e := range t.whole {
+		for _, e := range t.All {
 			if e.Module != "" {
 				return t.fold.Modules[e.Module]
 			}
@@ -180,14 +195,14 @@ func (t *travel) module(name string) *journal.Module {
 
 // survey notes in which modules, and on which of their tasks, something happens in the whole
 // journal, so that the rows of a pane stay where they are while the position moves.
-func (t *travel) survey(e *journal.Entry) {
+func (t *Travel) survey(e *journal.Entry) {
 	tasks := t.touched[e.Module]
 	if e.Kind == journal.Launch {
-		t.launches++
+		t.Launches++
 	}
-	if !hasTask(e) && e.Module != "" {
+	if !HasTask(e) && e.Module != "" {
 		if tasks == nil {
-			t.modules = append(t.modules, e.Module)
+			t.Modules = append(t.Modules, e.Module)
 			t.touched[e.Module] = map[int]bool{}
 		}
 		return
@@ -202,21 +217,23 @@ func (t *travel) survey(e *journal.Entry) {
 	t.highest = max(t.highest, e.Task)
 }
 
-// filePlace is a position in a file, "main.go:12:3".
-type filePlace struct {
-	file      string
-	line, col int
+// Location is a position in a source file.
+type Location struct {
+	file string
+	// Line and col count from 1.
+	Line, col int
 }
 
-func parsePlace(at string) (filePlace, bool) {
+// ParseLocation parses a position such as "main.go:12:3". The column is optional.
+func ParseLocation(at string) (Location, bool) {
 	parts := strings.Split(at, ":")
 	if len(parts) < 2 {
-		return filePlace{}, false
+		return Location{}, false
 	}
-	p := filePlace{file: filepath.Base(parts[0])}
+	p := Location{file: filepath.Base(parts[0])}
 	var err error
-	if p.line, err = strconv.Atoi(parts[1]); err != nil || p.line < 1 {
-		return filePlace{}, false
+	if p.Line, err = strconv.Atoi(parts[1]); err != nil || p.Line < 1 {
+		return Location{}, false
 	}
 	if len(parts) > 2 {
 		p.col, _ = strconv.Atoi(parts[2])

@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// held is what the variables of an event hold right now, and on which lines of the program it used them. An event that
-// came from another task brought some of its variables along; the lines that it ran there belong to it, too.
-type held struct {
+// variables holds the current values of an event's variables, and the source lines on which the event used them. It
+// includes the lines that the event ran on other tasks before a hop.
+type variables struct {
 	vals  map[string]any
 	lines map[int][]string // by line: the variables, each once
 }
@@ -19,10 +19,10 @@ type held struct {
 // mostHops is over how many hops an event is followed back.
 const mostHops = 16
 
-// held finds out what is held where the stepper is.
-func (t *travel) held(s *source) held {
-	h := held{map[string]any{}, map[int][]string{}}
-	e := t.here()
+// variables returns the variables of the current event.
+func (t *Travel) variables(s *SourceFile) variables {
+	h := variables{map[string]any{}, map[int][]string{}}
+	e := t.Current()
 	if s == nil || e == nil {
 		return h
 	}
@@ -33,15 +33,15 @@ func (t *travel) held(s *source) held {
 	for n := 0; event > 0 && n <= mostHops; n++ {
 		now := n == 0 // what variables held elsewhere they hold here only when they came along
 		for id := before - 1; id > event; id-- {
-			if b := t.story.entry(id); b != nil && b.Event == event {
+			if b := t.Visible.ByID(id); b != nil && b.Event == event {
 				h.ran(b, s, now)
 			}
 		}
-		begin := t.story.entry(event)
+		begin := t.Visible.ByID(event)
 		if begin == nil {
 			break
 		}
-		hop := t.story.entry(begin.Cause)
+		hop := t.Visible.ByID(begin.Cause)
 		if hop == nil || hop.Kind != journal.Hop || hop.ID >= event {
 			break
 		}
@@ -54,11 +54,11 @@ func (t *travel) held(s *source) held {
 }
 
 // ran takes an entry of the event, the latest first.
-func (h *held) ran(e *journal.Entry, s *source, now bool) {
+func (h *variables) ran(e *journal.Entry, s *SourceFile, now bool) {
 	if e.Kind == journal.Bind && now {
 		h.hold(e.Names, e.Vals)
 	}
-	line := s.line(e)
+	line := s.LineOf(e)
 	if line == 0 {
 		return
 	}
@@ -72,7 +72,7 @@ func (h *held) ran(e *journal.Entry, s *source, now bool) {
 }
 
 // named are the names in quotes on a line.
-func (s *source) named(line int) []string {
+func (s *SourceFile) named(line int) []string {
 	var names []string
 	for _, m := range nameInCode.FindAllStringSubmatch(s.raw[line-1], -1) {
 		names = append(names, m[1])
@@ -82,7 +82,7 @@ func (s *source) named(line int) []string {
 
 // filters are the lines of the Filters right behind the statement of a line: they decide whether the event goes on, and
 // leave no entry.
-func (s *source) filters(line int) []int {
+func (s *SourceFile) filters(line int) []int {
 	var out []int
 	depth := func(l string) int { return len(l) - len(strings.TrimLeft(l, "\t ")) }
 	in, filter := depth(s.raw[line-1]), false
@@ -107,7 +107,7 @@ func (s *source) filters(line int) []int {
 }
 
 // use notes which variables a line has.
-func (h *held) use(line int, names []string) {
+func (h *variables) use(line int, names []string) {
 	for _, n := range names {
 		if strings.HasPrefix(n, "*") && !slices.Contains(h.lines[line], n) {
 			h.lines[line] = append(h.lines[line], n)
@@ -116,7 +116,7 @@ func (h *held) use(line int, names []string) {
 }
 
 // hold keeps the latest value of each variable.
-func (h *held) hold(names []string, vals []any) {
+func (h *variables) hold(names []string, vals []any) {
 	for i, n := range names {
 		if _, later := h.vals[n]; !later && i < len(vals) {
 			h.vals[n] = vals[i]
@@ -128,7 +128,7 @@ func (h *held) hold(names []string, vals []any) {
 const mostHeld = 30
 
 // beside tells in at most w cells what the variables of a line hold: whole variables, as many as fit.
-func (h *held) beside(line, w int, keys *valueview.KeyColors) string {
+func (h *variables) beside(line, w int, keys *valueview.KeyColors) string {
 	s := ""
 	for _, n := range h.lines[line] {
 		v, ok := h.vals[n]

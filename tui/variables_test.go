@@ -41,7 +41,7 @@ func heldRun() []*journal.Entry {
 
 // What a line's variables hold stands beside it from when it ran until they are not held any more.
 func TestHeld(t *testing.T) {
-	tr, src := newTravel(heldRun()), newSource("a.go", heldText)
+	tr, src := NewTravel(heldRun()), NewSourceFile("a.go", heldText)
 	for _, c := range []struct {
 		n    int
 		want []string // beside each line
@@ -52,20 +52,20 @@ func TestHeld(t *testing.T) {
 		{7, []string{`*k1 = "alice", *k2 = "us"`, `*k1 = "alice"`, `*k1 = "alice", *n = 2`, "", ""}},
 		{10, []string{`*k2 = "us"`, "", "", `*k2 = "us"`, `*k2 = "us"`}},
 	} {
-		tr.goTo(c.n)
-		now := tr.held(src)
+		tr.GoTo(c.n)
+		now := tr.variables(src)
 		for i, want := range c.want {
-			if got := ansi.Strip(now.beside(i+1, 60, tr.keys)); got != want {
+			if got := ansi.Strip(now.beside(i+1, 60, tr.Keys)); got != want {
 				t.Errorf("entry %d, line %d: %s, want %s", c.n, i+1, got, want)
 			}
 		}
 	}
-	tr.goTo(7)
-	now := tr.held(src)
-	if got := ansi.Strip(now.beside(3, 16, tr.keys)); got != `*k1 = "alice", …` {
+	tr.GoTo(7)
+	now := tr.variables(src)
+	if got := ansi.Strip(now.beside(3, 16, tr.Keys)); got != `*k1 = "alice", …` {
 		t.Errorf("where there is little room: %q", got)
 	}
-	v := &sourceView{}
+	v := &SourceView{}
 	if got := ansi.Strip(strings.Join(v.Render(80, 8, src, tr), "\n")); !strings.Contains(got, `.Out("*n"),   *k1 = "alice", *n = 2`) {
 		t.Errorf("the pane is\n%s", got)
 	}
@@ -73,7 +73,7 @@ func TestHeld(t *testing.T) {
 
 // A Filter leaves no entry, and decides: what its variables hold stands beside it, too.
 func TestHeldByFilters(t *testing.T) {
-	src := newSource("a.go", `s.Source("*d", Keys("*k1", "*k2"),
+	src := NewSourceFile("a.go", `s.Source("*d", Keys("*k1", "*k2"),
 	Filter("*k1"),
 	Filter(Or(ops.IsNil("*k1"),
 		ops.Gt("*k2", 1))),
@@ -82,11 +82,11 @@ func TestHeldByFilters(t *testing.T) {
 	LocalTransform("$$p", Key("*k2"), Term(ops.Inc)),
 	Filter("*k1"),
 )`)
-	tr := newTravel(heldRun())
-	tr.goTo(3)
-	now := tr.held(src)
+	tr := NewTravel(heldRun())
+	tr.GoTo(3)
+	now := tr.variables(src)
 	for line, want := range map[int]string{2: `*k1 = "alice"`, 3: `*k1 = "alice"`, 4: `*k2 = "us"`, 6: `*k2 = "us"`, 7: "", 8: ""} {
-		if got := ansi.Strip(now.beside(line, 60, tr.keys)); got != want {
+		if got := ansi.Strip(now.beside(line, 60, tr.Keys)); got != want {
 			t.Errorf("line %d: %s, want %s", line, got, want)
 		}
 	}

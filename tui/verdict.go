@@ -191,12 +191,12 @@ func whereFrom(c checks, a *attempt, w int) []string {
 	var out []string
 	if c.At != "" {
 		at := draw.Code.Render(c.At)
-		if s := a.source.at(c.At); s != "" {
+		if s := a.source.TextAt(c.At); s != "" {
 			at += "  " + s
 		}
 		out = append(out, draw.Truncate(at, w))
 	}
-	if e := a.story().entry(a.event(c)); e != nil {
+	if e := a.story().ByID(a.event(c)); e != nil {
 		at := draw.Muted.Render(wroteBy(e)) + "  " + draw.Key.Render("enter") + draw.Muted.Render(" to jump")
 		out = append(out, draw.Wrap(at, w)...)
 	}
