@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // attempt is the latest grading of an exercise's file.
@@ -29,14 +30,14 @@ type attempt struct {
 	verdict   *exercises.Verdict
 	err       error // what is wrong with the machine
 	unread    error // why there is no file to grade
-	source    *SourceFile
+	source    *stepper.SourceFile
 }
 
 // finish takes what came of grading the text.
 func (a *attempt) finish(v *exercises.Verdict, err error) {
 	a.grading, a.seconds, a.cancel = false, 0, nil
 	a.done, a.verdict, a.err, a.unread = a.text, v, err, nil
-	a.source = NewSourceFile(fileName, string(a.done))
+	a.source = stepper.NewSourceFile(fileName, string(a.done))
 }
 
 // saved takes what was saved beside the file: where that has changed, the file is graded again.
@@ -80,7 +81,7 @@ func (a *attempt) sameAs(v *exercises.Verdict) bool {
 const fileName = "main.go"
 
 // story is what happened in the run that the verdict is about.
-func (a *attempt) story() Entries {
+func (a *attempt) story() stepper.Entries {
 	if a == nil || a.verdict == nil {
 		return nil
 	}

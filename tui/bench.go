@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // bench is the workbench: an exercise with its panes, or, without one, a recorded run to step
@@ -20,23 +21,23 @@ type bench struct {
 	from     *bench              // where the prompt is whose last call this goes through, nil for none
 
 	arrangement
-	travel  *Travel
-	source  *SourceFile
-	output  string      // what the program printed, when that is known as a whole
-	playing int         // the number of the play that is under way, 0 for none
-	predict *Prediction // nil while nothing is predicted
-	answer  draw.Input  // what is typed as the next print
-	ofMain  bool        // it is Main that ran, and not the grader
-	failed  bool        // and it failed
+	travel  *stepper.Travel
+	source  *stepper.SourceFile
+	output  string              // what the program printed, when that is known as a whole
+	playing int                 // the number of the play that is under way, 0 for none
+	predict *stepper.Prediction // nil while nothing is predicted
+	answer  draw.Input          // what is typed as the next print
+	ofMain  bool                // it is Main that ran, and not the grader
+	failed  bool                // and it failed
 	// ran is the run of Main that is being read: no verdict takes its place. nil when another file was saved since, or a
 	// verdict was asked for.
 	ran *ranMsg
 
-	versions versions       // of the files, where it is a run of some
-	again    RerunFunc      // runs what is shown once more, nil when that cannot be done
-	skipped  []journal.Work // what it was told to skip
-	repeat   *Repeat        // how it is made again with something that goes wrong, nil when it cannot be
-	futures  *FaultRuns     // what came of that last
+	versions versions           // of the files, where it is a run of some
+	again    stepper.RerunFunc  // runs what is shown once more, nil when that cannot be done
+	skipped  []journal.Work     // what it was told to skip
+	repeat   *Repeat            // how it is made again with something that goes wrong, nil when it cannot be
+	futures  *stepper.FaultRuns // what came of that last
 
 	main       int // the number of the Main that runs, 0 for none
 	cancelMain context.CancelFunc
@@ -46,10 +47,10 @@ type bench struct {
 
 	task       taskView
 	verdict    verdictView
-	partitions PartitionsView
-	pstates    PStatesView
-	journal    JournalView
-	text       SourceView
+	partitions stepper.PartitionsView
+	pstates    stepper.PStatesView
+	journal    stepper.JournalView
+	text       stepper.SourceView
 	cluster    clusterView
 
 	askedSolution bool // s was pressed while hints were left
@@ -70,7 +71,7 @@ func panesWith(cluster bool) []paneID {
 
 func newBench(title string, panes []paneID) *bench {
 	return &bench{
-		title: title, travel: NewTravel(nil),
+		title: title, travel: stepper.NewTravel(nil),
 		arrangement: arrangement{panes: panes, focus: panes[0], shown: map[paneID]bool{}},
 	}
 }
@@ -125,7 +126,7 @@ func (b *bench) cycle(d int) {
 }
 
 // record shows another run: its end, where the outcome is.
-func (b *bench) record(t *Travel, s *SourceFile, output string) {
+func (b *bench) record(t *stepper.Travel, s *stepper.SourceFile, output string) {
 	b.travel, b.source, b.output, b.playing, b.ofMain = t, s, output, 0, false
 	b.predict, b.below, b.asking, b.failed = nil, 0, false, false
 	b.again, b.skipped, b.ran, b.repeat, b.futures = nil, nil, nil, nil, nil
@@ -158,9 +159,9 @@ func (b *bench) moved() {
 }
 
 // printed is what the journal pane shows as output.
-func (m *model) printed() Output {
+func (m *model) printed() stepper.Output {
 	b := m.bench
-	p := Output{Program: "the program", Text: b.output, Placeholder: "No output.", Tail: b.failed}
+	p := stepper.Output{Program: "the program", Text: b.output, Placeholder: "No output.", Tail: b.failed}
 	if p.Text == "" {
 		p.Text, p.Tail = b.travel.Output(), true
 	}
@@ -187,7 +188,7 @@ func (b *bench) recordGraded(a *attempt) {
 	if b.ofMain {
 		b.journal.ShowOutput = false
 	}
-	b.record(NewTravel(a.story()), a.source, a.output())
+	b.record(stepper.NewTravel(a.story()), a.source, a.output())
 	if a.status() == grade.Passed { // else the end is near what is wrong
 		b.travel.StartAtFirstPart()
 		b.moved()
@@ -198,7 +199,7 @@ func (b *bench) recordGraded(a *attempt) {
 func (b *bench) line(a *attempt) int {
 	if b.focus == verdictPane || b.focus == taskPane {
 		if c := b.verdict.selected(a); c != nil && c.Status != grade.Passed {
-			if p, ok := ParseLocation(c.At); ok {
+			if p, ok := stepper.ParseLocation(c.At); ok {
 				return p.Line
 			}
 		}

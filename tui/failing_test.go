@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 const ordersText = `package main
@@ -101,7 +102,7 @@ func TestSkipTheOneHere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := NewTravel(ran.Journal)
+	tr := stepper.NewTravel(ran.Journal)
 	first, ok := tr.FailingRecord()
 	if tr.Seek(-1, journal.Fail); !ok || first.Attempts != 2 {
 		t.Fatalf("the oldest is %+v", first)
@@ -114,7 +115,7 @@ func TestSkipTheOneHere(t *testing.T) {
 // A record of a graded run is not skipped, and what cannot be repeated says so; Main can.
 func TestSkipInAnExercise(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	fails := func(again RerunFunc) Ran {
+	fails := func(again stepper.RerunFunc) Ran {
 		ran, err := ordersRun(t.Context(), nil)
 		if err != nil {
 			t.Fatal(err)
@@ -123,7 +124,7 @@ func TestSkipInAnExercise(t *testing.T) {
 		return ran
 	}
 	h.press("K").has("No record is failing at this entry.")
-	h.bench.record(NewTravel(fails(nil).Journal), NewSourceFile("orders.go", ordersText), "")
+	h.bench.record(stepper.NewTravel(fails(nil).Journal), stepper.NewSourceFile("orders.go", ordersText), "")
 	h.press("3", "K").has("Records cannot be skipped in the graded run. Press x to run Main")
 	h.set.runMain = func(context.Context, string) (Ran, error) { return fails(nil), nil }
 	h.press("x", "3", "K").has("this program cannot be rerun")

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 const movesText = `package main
@@ -128,7 +129,7 @@ func TestAlign(t *testing.T) {
 			t.Fatal(err)
 		}
 		seen := [2]map[int]bool{{}, {}}
-		for _, r := range NewFaultRuns(was, is, sched.Fault{}, 0).Rows {
+		for _, r := range stepper.NewFaultRuns(was, is, sched.Fault{}, 0).Rows {
 			for side, n := range r.Pos {
 				if n > 0 && seen[side][n] {
 					t.Errorf("%s: entry %d is there twice", faults, n)
@@ -145,7 +146,7 @@ func TestAlign(t *testing.T) {
 			}
 		}
 	}
-	for _, r := range NewFaultRuns(was, was, sched.Fault{}, 0).Rows {
+	for _, r := range stepper.NewFaultRuns(was, was, sched.Fault{}, 0).Rows {
 		if !r.Identical() || r.Pos[0] != r.Pos[1] {
 			t.Errorf("a run differs from itself: %+v", r)
 		}
@@ -163,7 +164,7 @@ func TestFaultsHaveEntries(t *testing.T) {
 			t.Fatal(err)
 		}
 		var said []string
-		s := Entries(ran.Journal)
+		s := stepper.Entries(ran.Journal)
 		for _, e := range s {
 			if e.Kind != journal.Fault {
 				continue
@@ -213,7 +214,7 @@ func TestFuturesOfCutJournals(t *testing.T) {
 		t.Fatal(err)
 	}
 	was.Repeat.Cut, is.Repeat.Cut = "There were more.", "There were more."
-	fs := NewFaultRuns(was, is, sched.Fault{Kind: sched.Lose, Task: sched.AnyTask, N: 1}, 1)
+	fs := stepper.NewFaultRuns(was, is, sched.Fault{Kind: sched.Lose, Task: sched.AnyTask, N: 1}, 1)
 	if len(fs.Differences) > 0 || len(fs.SamePStates) > 0 || !strings.Contains(fs.Outcome[0], "is unknown, because the journal is truncated") {
 		t.Errorf("told of the end: %v, %v, %v", fs.Differences, fs.SamePStates, fs.Outcome)
 	}
@@ -222,7 +223,7 @@ func TestFuturesOfCutJournals(t *testing.T) {
 			t.Errorf("said %q", said)
 		}
 	}
-	if last := fs.Rows[len(fs.Rows)-1]; last.Pos[Original] == 0 || last.Pos[Faulty] == 0 {
+	if last := fs.Rows[len(fs.Rows)-1]; last.Pos[stepper.Original] == 0 || last.Pos[stepper.Faulty] == 0 {
 		t.Errorf("the last row is of one run only: %v", last)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // A recorded run stays on the screen when its file is saved with another text. That is told, with the key that runs it.
@@ -108,7 +109,7 @@ func (m *model) showAnew(ran Ran) {
 		}
 		return
 	}
-	b.record(NewTravel(ran.Journal), NewSourceFile(b.source.Name, ran.Text), "")
+	b.record(stepper.NewTravel(ran.Journal), stepper.NewSourceFile(b.source.Name, ran.Text), "")
 	b.again, b.versions.ran = ran.Again, ran.Files
 	b.repeats(ran.Repeat)
 	b.goTo(0)

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -29,7 +30,7 @@ func TestSavedWhileStepping(t *testing.T) {
 	}
 	save("package first\n")
 	ran, _ := read()
-	var again RerunFunc
+	var again stepper.RerunFunc
 	again = func(_ context.Context, skip []journal.Work) (Ran, error) {
 		files, err := read()
 		text := string(files[0].Text)
@@ -62,7 +63,7 @@ func TestSavedWhileStepping(t *testing.T) {
 func TestJournalPlaces(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(NewTravel(tuitest.Clicks(4, 100)), NewSourceFile("main.go", ""), "")
+	h.bench.record(stepper.NewTravel(tuitest.Clicks(4, 100)), stepper.NewSourceFile("main.go", ""), "")
 	h.press("$", "5", "o").has("line 99").press("o").has("▸ 201").press("o", "g").has("line 0 ").press("G").has("line 99")
 	h.press("o").has("▸ 201", "line 99").press("g").has("▸   1").press("G").has("▸ 201")
 	h.press("0").has(" 1  ", "line 0").press("end").has("entry 201 of 201").press("g", "o")
@@ -80,7 +81,7 @@ func TestTaskNumbers(t *testing.T) {
 	t.Parallel()
 	for _, w := range []int{60, 80, 120} {
 		h := newHarness(t, w, 24).open(countsID)
-		h.bench.record(NewTravel(tuitest.Clicks(4096, 3)), NewSourceFile("main.go", ""), "")
+		h.bench.record(stepper.NewTravel(tuitest.Clicks(4096, 3)), stepper.NewSourceFile("main.go", ""), "")
 		h.press("5", "g")
 		want := "t4095 append"
 		if w == 80 {
@@ -94,7 +95,7 @@ func TestTaskNumbers(t *testing.T) {
 func TestScrolledLanes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(NewTravel(tuitest.Clicks(64, 64)), NewSourceFile("main.go", ""), "")
+	h.bench.record(stepper.NewTravel(tuitest.Clicks(64, 64)), stepper.NewSourceFile("main.go", ""), "")
 	h.press("3", "G")
 	h.has("▸ 63")
 }
@@ -123,7 +124,7 @@ func TestSuspendEverywhere(t *testing.T) {
 func TestNoRowOfTheEntry(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(NewTravel(tuitest.Clicks(8, 8)), NewSourceFile("main.go", ""), "")
+	h.bench.record(stepper.NewTravel(tuitest.Clicks(8, 8)), stepper.NewSourceFile("main.go", ""), "")
 	pane := func() string { return strings.Join(strings.Split(h.text(), "\n")[3:20], "\n") }
 	if h.press("3", "0", "right"); strings.Contains(pane(), draw.HereGlyph) {
 		t.Errorf("a launch is marked on a task:\n%s", pane())

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -113,20 +114,20 @@ func (m *model) whole() (title string, of func() *valueview.Outline) {
 		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
 		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.whole) }
 	case b.focus == journalPane && here != nil && !b.journal.ShowOutput:
-		return b.travel.Status(), func() *valueview.Outline { return EntryOutline(b.travel.Describer(), here, b.source) }
+		return b.travel.Status(), func() *valueview.Outline { return stepper.EntryOutline(b.travel.Describer(), here, b.source) }
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil
 	case b.focus == partitionsPane:
 		return "Partitions of " + mod.Name, func() *valueview.Outline {
-			return PartitionsOutline(b.travel.Describer(), mod, b.partitions.SelectedTask())
+			return stepper.PartitionsOutline(b.travel.Describer(), mod, b.partitions.SelectedTask())
 		}
 	}
-	names := PStateNames(mod)
+	names := stepper.PStateNames(mod)
 	if len(names) == 0 {
 		return "", nil
 	}
 	p := mod.PStates[names[b.pstates.Object%len(names)]]
-	return "Contents of " + p.Name, func() *valueview.Outline { return PStateOutline(p, b.pstates.SelectedPath()) }
+	return "Contents of " + p.Name, func() *valueview.Outline { return stepper.PStateOutline(p, b.pstates.SelectedPath()) }
 }
 
 // textOutline returns an outline that shows only lines of text.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // faultChoices are what can go wrong, with their keys.
@@ -181,7 +182,7 @@ type futureMsg struct {
 	seq int
 	// both are the futures; nil when it ran event by event for the first time, in ran, where what was shown is the entry
 	// at.
-	both *FaultRuns
+	both *stepper.FaultRuns
 	ran  Ran
 	at   int
 	err  error
@@ -205,7 +206,7 @@ func (m *model) startFuture(f sched.Fault) tea.Cmd {
 		msg := futureMsg{seq: seq}
 		if f.N == 0 {
 			if msg.ran, msg.err = was.Repeat.Under(ctx, ""); msg.err == nil {
-				msg.at = Entries(msg.ran.Journal).MatchPosition(was.Journal, at)
+				msg.at = stepper.Entries(msg.ran.Journal).MatchPosition(was.Journal, at)
 			}
 		} else {
 			msg.both, msg.err = was.WithFault(ctx, f, at)
@@ -253,7 +254,7 @@ func (m *model) goOnIn(ran Ran, at int) {
 	b := m.bench
 	src, ofMain, kept := b.source, b.ofMain, b.ran
 	both := b.futures
-	b.record(NewTravel(ran.Journal), src, ran.FullOutput())
+	b.record(stepper.NewTravel(ran.Journal), src, ran.FullOutput())
 	b.ofMain, b.failed, b.ran = ofMain, ran.Repeat.Wrong != "", kept
 	b.again, b.futures = ran.Again, both
 	b.repeats(ran.Repeat)
@@ -261,7 +262,7 @@ func (m *model) goOnIn(ran Ran, at int) {
 }
 
 func (m *model) layFutures() {
-	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: NewFaultRunsView(m.bench.futures)})
+	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: stepper.NewFaultRunsView(m.bench.futures)})
 }
 
 // stepFuture goes on in the stepper with the chosen future.
@@ -274,7 +275,7 @@ func (m *model) stepFuture() {
 	}
 	m.goOnIn(v.Runs[v.Side], at)
 	m.notice = "This is the original run."
-	if v.Side == Faulty {
+	if v.Side == stepper.Faulty {
 		m.notice = "This is the run " + v.Label() + ". Press F to inject another fault, or F and then f to compare the runs."
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // paneKeys are the actions of the workbench's panes.
@@ -206,5 +207,5 @@ func noJournal(m *model) string {
 	if why := m.nothingRecorded(); why != "" {
 		return why
 	}
-	return NoModuleMessage(m.bench.travel)
+	return stepper.NoModuleMessage(m.bench.travel)
 }

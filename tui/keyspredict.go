@@ -1,6 +1,10 @@
 package tui
 
-import tea "charm.land/bubbletea/v2"
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+)
 
 // predictKeys are the actions while the next print is typed.
 func predictKeys() []*action {
@@ -37,7 +41,7 @@ func predictKeys() []*action {
 		{
 			id: "predict.nothing", keys: []string{"ctrl+n"}, in: onPredict, short: "no more output", rank: 2,
 			long: "predict that there is no more output",
-			do:   func(m *model) tea.Cmd { m.predicted(NothingMore); return nil },
+			do:   func(m *model) tea.Cmd { m.predicted(stepper.NothingMore); return nil },
 		},
 		step("on", "step", "step forward, but not past the next line of output", 4, 1, func(b *bench) string {
 			if b.travel.AtEnd() {

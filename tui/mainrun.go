@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // mainRunner runs the Main of a file.
@@ -143,12 +144,12 @@ func (m *model) ranMain(msg ranMsg) {
 		m.showAnew(msg.ran)
 		return
 	}
-	src := NewSourceFile(fileName, string(msg.text))
+	src := stepper.NewSourceFile(fileName, string(msg.text))
 	if b.exercise == nil {
 		b.versions.ran = msg.ran.Files
-		src = NewSourceFile(b.source.Name, msg.ran.Text)
+		src = stepper.NewSourceFile(b.source.Name, msg.ran.Text)
 	}
-	b.record(NewTravel(msg.ran.Journal), src, msg.ran.FullOutput())
+	b.record(stepper.NewTravel(msg.ran.Journal), src, msg.ran.FullOutput())
 	b.ofMain, b.failed, b.ran = b.exercise != nil, msg.ran.Wrong != "", &msg
 	b.again, b.skipped = msg.ran.Again, msg.skip
 	b.repeats(msg.ran.Repeat)

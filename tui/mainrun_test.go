@@ -69,7 +69,9 @@ func TestMainStaysWhenGraded(t *testing.T) {
 
 func TestRunMainFails(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.set.runMain = func(context.Context, string) (Ran, error) { return Ran{Output: "a", Wrong: "main.go:1:1: no"}, nil }
+	h.set.runMain = func(context.Context, string) (Ran, error) {
+		return Ran{Output: "a", Wrong: "main.go:1:1: no"}, nil
+	}
 	h.press("x").has(" a ", " main.go:1:1: no")
 	h.set.runMain = func(context.Context, string) (Ran, error) { return Ran{}, errors.New("no processes") }
 	h.press("x").has("Could not run Main: no processes")

@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -174,7 +175,7 @@ var scenes = map[string]func(h *harness){
 	},
 	"wide": func(h *harness) {
 		h.open(countsID)
-		h.bench.record(NewTravel(wideStory()), NewSourceFile("main.go", "package main\n\t\t// 漢字\n"), "a\tb\n")
+		h.bench.record(stepper.NewTravel(wideStory()), stepper.NewSourceFile("main.go", "package main\n\t\t// 漢字\n"), "a\tb\n")
 		h.press("4")
 	},
 }
@@ -209,7 +210,7 @@ func TestEverySizeFits(t *testing.T) {
 func TestLayout(t *testing.T) {
 	t.Parallel()
 	for _, panes := range [][]paneID{exercisePanes, stepPanes} {
-		for _, a := range []arrangement{{}, {zoom: true}, {asking: true}, {asking: true, below: MaxExplanation}, {deploys: true}} {
+		for _, a := range []arrangement{{}, {zoom: true}, {asking: true}, {asking: true, below: stepper.MaxExplanation}, {deploys: true}} {
 			for _, focus := range panes {
 				b := newBench("", panes)
 				b.asking, b.deploys = a.asking, a.deploys
@@ -338,12 +339,12 @@ func TestAnyKeys(t *testing.T) {
 func TestTravel(t *testing.T) {
 	t.Parallel()
 	es := mendedVerdict().Journal
-	there, back := NewTravel(es), NewTravel(es)
+	there, back := stepper.NewTravel(es), stepper.NewTravel(es)
 	there.GoTo(0)
 	var forward []string
-	see := func(tr *Travel) string {
-		var v PartitionsView
-		var p PStatesView
+	see := func(tr *stepper.Travel) string {
+		var v stepper.PartitionsView
+		var p stepper.PStatesView
 		p.ShowCurrent(tr)
 		return tr.Status() + strings.Join(v.Render(80, 40, tr), "\n") + strings.Join(p.Render(80, 40, tr), "\n")
 	}
@@ -486,11 +487,11 @@ func TestJobsEnd(t *testing.T) {
 func TestLoadsGoBack(t *testing.T) {
 	t.Parallel()
 	es := mendedVerdict().Journal
-	back := NewTravel(es)
+	back := stepper.NewTravel(es)
 	for n := len(es); n > 0; n-- {
 		back.GoTo(n)
 		got := back.Load(back.Module(""))
-		there := NewTravel(es)
+		there := stepper.NewTravel(es)
 		there.GoTo(n)
 		want := there.Load(there.Module(""))
 		if got == nil || !reflect.DeepEqual(got, want) || got.DescribeSkew(nil) != want.DescribeSkew(nil) {

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -97,7 +98,7 @@ func (m *model) otherReason() string {
 		return "No module is running at this entry."
 	case b.focus == partitionsPane && len(b.partitions.VisibleDepots(mod, m.focused().w-2)) == len(mod.Depots):
 		return "All depots are already shown."
-	case b.focus == pstatesPane && len(PStateNames(mod)) < 2:
+	case b.focus == pstatesPane && len(stepper.PStateNames(mod)) < 2:
 		return "There is no other PState."
 	}
 	return ""
@@ -265,7 +266,7 @@ func (b *bench) copied(a *attempt) (what, text string) {
 		}
 	case pstatesPane:
 		if m := b.travel.Module(""); m != nil && e != nil {
-			if names := PStateNames(m); len(names) > 0 {
+			if names := stepper.PStateNames(m); len(names) > 0 {
 				p := m.PStates[names[b.pstates.Object%len(names)]]
 				return "the contents of task " + strconv.Itoa(e.Task), valueview.Format(p.Tasks[e.Task])
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -94,7 +95,7 @@ func TestManyPartitions(t *testing.T) {
 	}
 	r.Add(journal.Entry{Kind: journal.Append, Module: "M", Task: 4000, Object: "*e", New: "other"})
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.record(NewTravel(r.Entries()), nil, "")
+	h.bench.record(stepper.NewTravel(r.Entries()), nil, "")
 	h.press("3", "enter").has("▸ - task 4000 · 2 records", "- *d · 1 record", `#0   {"id": 4000}`, `#0   "other"`, "row 4001 of")
 	h.press("/").typed("4321").has("· 2 found", `task 4321 › *d › #0 › "id": 4321`).press("enter", "down", "enter").has(`▸         "id": 4321`)
 }

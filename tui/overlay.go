@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -19,7 +20,7 @@ type overlay struct {
 	text    func(w int) []string
 	wide    bool               // it takes the whole width
 	outline *valueview.Outline // what is shown instead of text
-	both    *FaultRunsView
+	both    *stepper.FaultRunsView
 
 	// Long lines scroll sideways. prose is how many lines at the top stay in place then, and lead how many cells of all
 	// others; cut says that lines which are seen go on.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // What each navigator visits is seen beside the PState, and below the entry of a write or a select.
@@ -31,7 +32,7 @@ func TestStepsOfPaths(t *testing.T) {
 		Kind: journal.Unchanged, Module: "M", Object: "$$p", At: "main.go:4:1",
 		Steps: []path.Step{{Nav: `Must("x")`}, {Nav: "TermVal(1)"}},
 	})
-	h.bench.record(NewTravel(r.Entries()), nil, "")
+	h.bench.record(stepper.NewTravel(r.Entries()), nil, "")
 	h.press("4").has(`Must("x") → nothing`, "no change: the path matches nothing in $$p")
 	h.press("left").has("MapVals → 3 values: 1, 2, 4", "Pred(even) → 2 of 3 match: 2, 4", "None → 2 values removed")
 	h.press("5", "enter").has("- MapVals → 3 values", "0: 1", "None → 2 values removed").press("esc")

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // Who looks ahead, or back, finds what is next where it was; who works there has moved.
@@ -117,10 +118,10 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 // A line that goes on has its key in the footer, and no other is pushed aside.
 func TestLongLinesOfPanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.source = NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
+	h.bench.source = stepper.NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
 	h.press("6").has("short", "L scroll right").press("L", "L", "L", "L").has("xend").press("L").has("Cannot scroll further right.", "xend")
 	h.press("H", "H", "H").has("short")
-	h.bench.source = NewSourceFile("main.go", "short\nlines\n")
+	h.bench.source = stepper.NewSourceFile("main.go", "short\nlines\n")
 	h.draw()
 	h.press("L").has("Cannot scroll further right.", "short", "lines")
 }

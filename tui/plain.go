@@ -17,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // plain is the workshop in lines: words are typed, sentences come back. Nothing is drawn, nothing
@@ -37,24 +38,24 @@ type plain struct {
 	attempt *attempt
 	hinted  bool   // the solution was asked for while hints were left
 	printed string // by the run that is gone through, when that is known as a whole
-	travel  *Travel
-	source  *SourceFile
+	travel  *stepper.Travel
+	source  *stepper.SourceFile
 	md      markdown.Renderer
-	again   RerunFunc // runs it once more, nil when that cannot be done
+	again   stepper.RerunFunc // runs it once more, nil when that cannot be done
 	skipped []journal.Work
-	repeat  *Repeat    // how it is made again with something that goes wrong, nil when it cannot be
-	futures *FaultRuns // what came of that last
-	side    int        // which of them is gone through
+	repeat  *Repeat            // how it is made again with something that goes wrong, nil when it cannot be
+	futures *stepper.FaultRuns // what came of that last
+	side    int                // which of them is gone through
 
-	predict     *Prediction // nil while nothing is predicted
-	predictOnly bool        // the program ends with it
+	predict     *stepper.Prediction // nil while nothing is predicted
+	predictOnly bool                // the program ends with it
 }
 
 // errQuit ends the loop.
 var errQuit = errors.New("quit")
 
 func runPlain(ctx context.Context, t terminal, p *plain) error {
-	p.item, p.travel = -1, NewTravel(nil)
+	p.item, p.travel = -1, stepper.NewTravel(nil)
 	_ = p.grader.Warm() // when it cannot, grading says why
 	passed, all := p.course.tally(p.progress, -1)
 	return p.loop(ctx, t, func() {
@@ -69,12 +70,12 @@ func runPlain(ctx context.Context, t terminal, p *plain) error {
 }
 
 func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) error {
-	p := &plain{set: set, item: -1, travel: NewTravelFrom(o.Before, o.Entries)}
-	p.source = NewSourceFile(o.Source.Name, o.Source.Text)
+	p := &plain{set: set, item: -1, travel: stepper.NewTravelFrom(o.Before, o.Entries)}
+	p.source = stepper.NewSourceFile(o.Source.Name, o.Source.Text)
 	p.again, p.repeat = o.Again, o.Repeat
 	p.travel.GoTo(0)
 	if o.Predict {
-		if _, err := NewPrediction(p.travel, p.repeat); err != nil {
+		if _, err := stepper.NewPrediction(p.travel, p.repeat); err != nil {
 			return err
 		}
 		p.predictOnly = true
@@ -85,7 +86,7 @@ func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) err
 	}
 	return p.loop(ctx, t, func() {
 		p.say(`%s: recorded %s. Type "step" to step through the run. Other commands: journal, help, quit.`, o.Title,
-			CountEntries(len(o.Entries)))
+			stepper.CountEntries(len(o.Entries)))
 		if o.Note != "" {
 			p.say("%s", o.Note)
 		}

@@ -1,6 +1,10 @@
 package tui
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+)
 
 // failing says which records fail here, and why.
 func (p *plain) failing([]string) error {
@@ -11,7 +15,7 @@ func (p *plain) failing([]string) error {
 	}
 	for i, f := range m.Failing {
 		p.say("%d. %s #%d of task %d, in topology %s: %s. %s", i+1, f.Depot, f.Offset, f.Task, f.Topology,
-			DescribeAttempts(f, p.travel.Now()), FailureReason(f))
+			stepper.DescribeAttempts(f, p.travel.Now()), stepper.FailureReason(f))
 	}
 	return nil
 }
@@ -40,7 +44,7 @@ func (p *plain) skipRecord(args []string) error {
 	}
 	src := p.source
 	if ran.Text != "" {
-		src = NewSourceFile(src.Name, ran.Text)
+		src = stepper.NewSourceFile(src.Name, ran.Text)
 	}
 	p.record(ran.Journal, src, ran.FullOutput())
 	p.again, p.repeat = ran.Again, ran.Repeat

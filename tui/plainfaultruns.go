@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // mostSpoken is how many places, and how many entries, are said where two futures differ.
@@ -39,7 +40,7 @@ func (p *plain) fault(args []string) error {
 			p.say("The rerun failed: %v", err)
 			return nil
 		}
-		p.futures, p.side = both, Original
+		p.futures, p.side = both, stepper.Original
 		p.tellFutures(both)
 		return nil
 	}
@@ -55,7 +56,7 @@ func (p *plain) inOrder() bool {
 		p.say("The rerun failed: %v", err)
 		return false
 	}
-	at := Entries(ran.Journal).MatchPosition(p.travel.All, p.travel.Pos)
+	at := stepper.Entries(ran.Journal).MatchPosition(p.travel.All, p.travel.Pos)
 	p.goOnIn(ran, at)
 	if len(p.repeat.Chances) == 0 {
 		p.say("No fault can be injected: the simulated run stores nothing and has no hops between tasks.")
@@ -87,7 +88,7 @@ func (p *plain) faults() {
 }
 
 // tellFutures says where two futures differ.
-func (p *plain) tellFutures(f *FaultRuns) {
+func (p *plain) tellFutures(f *stepper.FaultRuns) {
 	for _, s := range f.Outcome {
 		p.say("%s", s)
 	}
@@ -101,8 +102,8 @@ func (p *plain) tellFutures(f *FaultRuns) {
 			where += " at " + at.Path
 		}
 		p.say("Final state of %s on task %d: %s in the original run, and %s in the new run "+
-			"(%s).", where, at.Task, OrMissing(at.Values[Original]),
-			OrMissing(at.Values[Faulty]), f.Label())
+			"(%s).", where, at.Task, stepper.OrMissing(at.Values[stepper.Original]),
+			stepper.OrMissing(at.Values[stepper.Faulty]), f.Label())
 	}
 	p.say("Entries that occur in only one run:")
 	told := 0
@@ -139,7 +140,7 @@ func (p *plain) future([]string) error {
 }
 
 // nextChance says where the next place is for a fault.
-func nextChance(r *Repeat, t *Travel, kind sched.FaultKind) string {
+func nextChance(r *Repeat, t *stepper.Travel, kind sched.FaultKind) string {
 	say, n := " Try entry ", r.NextFault(t.Pos, kind)
 	if n == 0 {
 		say, n = " Go back to entry ", r.NextFault(0, kind)

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // startPredict begins to predict the run that is gone through, or one of the open exercise's Main.
@@ -19,7 +20,7 @@ func (p *plain) startPredict([]string) error {
 		p.say("%s", p.nothing())
 		return nil
 	}
-	pr, err := NewPrediction(p.travel, p.repeat)
+	pr, err := stepper.NewPrediction(p.travel, p.repeat)
 	if err != nil {
 		p.say("%s.", draw.Capitalize(err.Error()))
 		return p.output(nil)
@@ -77,7 +78,7 @@ func (p *plain) told() {
 			p.say("  Statement at %s: %s", g.Entry.At, s)
 		}
 		word, causes := p.travel.All.Causes(g.Entry, p.source)
-		if word == Because {
+		if word == stepper.Because {
 			word = "because of"
 		}
 		for _, e := range causes {

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -93,7 +94,7 @@ func (p *plain) here() {
 	case journal.Print:
 		p.say("Printed: %s", said)
 	case journal.Hop:
-		p.say("%s, %s.", draw.Capitalize(said), Describer{}.Carrying(e))
+		p.say("%s, %s.", draw.Capitalize(said), stepper.Describer{}.Carrying(e))
 	default:
 		p.say("%s.", draw.Capitalize(said))
 	}
@@ -114,7 +115,7 @@ func (p *plain) journal(args []string) error {
 	for i := max(0, p.travel.Pos-number(args, 10)); i < p.travel.Pos; i++ {
 		e := p.travel.Visible[i]
 		place := ""
-		if HasTask(e) {
+		if stepper.HasTask(e) {
 			place = "task " + strconv.Itoa(e.Task) + ", "
 		}
 		p.say("%d, %s%s: %s", i+1, place, e.Kind, p.travel.Visible.Describe(e))
@@ -134,10 +135,10 @@ func (p *plain) partitions([]string) error {
 		if d == nil {
 			continue
 		}
-		p.say("%s.", DescribeSpread(d, m.Tasks))
+		p.say("%s.", stepper.DescribeSpread(d, m.Tasks))
 		for _, task := range slices.Sorted(maps.Keys(d.Records)) {
 			if n := d.Left[task]; n > 0 {
-				p.say("  task %d: %s", task, OlderRecords(n))
+				p.say("  task %d: %s", task, stepper.OlderRecords(n))
 			}
 			for _, r := range d.Records[task] {
 				state := "in progress"
@@ -168,7 +169,7 @@ func (p *plain) pstates([]string) error {
 		p.say("No module is running yet.")
 		return nil
 	}
-	for _, name := range PStateNames(m) {
+	for _, name := range stepper.PStateNames(m) {
 		ps := m.PStates[name]
 		p.say("%s:", name)
 		held := false
@@ -201,9 +202,9 @@ func (p *plain) output([]string) error {
 }
 
 // record takes a run to go through.
-func (p *plain) record(s Entries, src *SourceFile, printed string) {
-	p.travel, p.source, p.printed, p.predict = NewTravel(s), src, printed, nil
-	p.again, p.repeat, p.futures, p.side = nil, nil, nil, Original
+func (p *plain) record(s stepper.Entries, src *stepper.SourceFile, printed string) {
+	p.travel, p.source, p.printed, p.predict = stepper.NewTravel(s), src, printed, nil
+	p.again, p.repeat, p.futures, p.side = nil, nil, nil, stepper.Original
 }
 
 // runMain runs the Main of the file. What happens in it can be gone through.
@@ -249,7 +250,7 @@ func (p *plain) ran(e *exercises.Exercise, run mainRunner) bool {
 		p.say("Could not run Main: %v", err)
 		return false
 	}
-	p.record(ran.Journal, NewSourceFile(fileName, string(text)), ran.FullOutput())
+	p.record(ran.Journal, stepper.NewSourceFile(fileName, string(text)), ran.FullOutput())
 	p.again, p.skipped, p.repeat = ran.Again, nil, ran.Repeat
 	return true
 }

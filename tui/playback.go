@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // pace is how fast the entries are played.
@@ -22,7 +24,7 @@ var paces = []pace{
 
 // String says how many entries a second that is.
 func (p pace) String() string {
-	return CountEntries(p.entries*int(time.Second/p.every)) + "/s"
+	return stepper.CountEntries(p.entries*int(time.Second/p.every)) + "/s"
 }
 
 func (m *model) pace() pace { return paces[usualPace+m.faster] }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -36,7 +37,7 @@ func TestFlight(t *testing.T) {
 		return nil
 	}
 	h.screen, h.bench = benchScreen, newBench("", stepPanes)
-	h.bench.record(NewTravel(flightRun()), NewSourceFile("main.go", "package main\n"), "")
+	h.bench.record(stepper.NewTravel(flightRun()), stepper.NewSourceFile("main.go", "package main\n"), "")
 	h.bench.goTo(3)
 	h.send(noticeMsg(""))
 	f := &h.bench.partitions.Animation

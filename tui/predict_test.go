@@ -6,13 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // Nothing that was not predicted can be seen, however the learner steps.
 func TestPredictionHides(t *testing.T) {
-	tr := NewTravel(wordsRun())
-	p, err := NewPrediction(tr, nil)
+	tr := stepper.NewTravel(wordsRun())
+	p, err := stepper.NewPrediction(tr, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,28 +48,28 @@ func TestPredictionHides(t *testing.T) {
 
 // Predicting begins where the stepper is; what was printed before is not asked for.
 func TestPredictionFromHere(t *testing.T) {
-	tr := NewTravel(wordsRun())
+	tr := stepper.NewTravel(wordsRun())
 	tr.GoTo(0)
-	p, _ := NewPrediction(tr, nil)
+	p, _ := stepper.NewPrediction(tr, nil)
 	at := p.Next
 	p.End()
 	tr.GoTo(at)
-	if p, _ = NewPrediction(tr, nil); tr.Pos != at || p.Next <= at {
+	if p, _ = stepper.NewPrediction(tr, nil); tr.Pos != at || p.Next <= at {
 		t.Errorf("it goes on from %d, asking for %d", tr.Pos, p.Next)
 	}
 	p.End()
 	tr.GoToEnd()
-	if p, _ = NewPrediction(tr, nil); tr.Pos != 0 || p.Next != at {
+	if p, _ = stepper.NewPrediction(tr, nil); tr.Pos != 0 || p.Next != at {
 		t.Errorf("at the end it goes on from %d, asking for %d", tr.Pos, p.Next)
 	}
-	if _, err := NewPrediction(NewTravel(mendedVerdict().Journal), nil); err != ErrNoPrints {
+	if _, err := stepper.NewPrediction(stepper.NewTravel(mendedVerdict().Journal), nil); err != ErrNoPrints {
 		t.Errorf("got %v", err)
 	}
 }
 
 // Why something printed is told from the print backwards.
 func TestBecause(t *testing.T) {
-	f := func(s Entries, src *SourceFile, text, want string) {
+	f := func(s stepper.Entries, src *stepper.SourceFile, text, want string) {
 		t.Helper()
 		for i := len(s); i > 0; i-- {
 			e := s.ByID(int64(i))
@@ -86,15 +87,15 @@ func TestBecause(t *testing.T) {
 		}
 		t.Errorf("%s is not printed", text)
 	}
-	words := NewSourceFile("words.go", wordsText)
+	words := stepper.NewSourceFile("words.go", wordsText)
 	f(wordsRun(), words, "a 2", "because\n*n = 2\n$$counts › \"a\": 1 → 2\nHashPartition *word = \"a\" → task 0")
 	f(wordsRun(), words, "a is counted 2 times",
 		"because\na client reads $$counts at Key(\"a\"): 2\n$$counts › \"a\": 1 → 2\nHashPartition *word = \"a\" → task 0")
 	f(wordsRun(), nil, "b 1",
 		"because\nHashPartition *word = \"b\" → task 0\n*lines #0 appended: [\"a\" \"b\" \"a\"]  (Random: task 2)")
 	alone := aloneRun(t)
-	f(alone, NewSourceFile("alone.go", aloneText), "B 2", "because\n*v = 2")
-	f(alone, NewSourceFile("alone.go", aloneText), "between", "after\nB 1")
+	f(alone, stepper.NewSourceFile("alone.go", aloneText), "B 2", "because\n*v = 2")
+	f(alone, stepper.NewSourceFile("alone.go", aloneText), "between", "after\nB 1")
 }
 
 func TestPredictInWorkshop(t *testing.T) {
@@ -123,7 +124,9 @@ func TestPredictInWorkshop(t *testing.T) {
 
 func TestPredictMainFails(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.set.stepMain = func(_ context.Context, _ string) (Ran, error) { return Ran{Wrong: "main.go:1:1: no"}, nil }
+	h.set.stepMain = func(_ context.Context, _ string) (Ran, error) {
+		return Ran{Wrong: "main.go:1:1: no"}, nil
+	}
 	h.press("w").has(" main.go:1:1: no", "Main failed before it printed anything")
 	h.set.stepMain = func(context.Context, string) (Ran, error) {
 		return Ran{Output: "a 1\n", Wrong: "main.go:1:1: no", Journal: wordsRun()}, nil
@@ -170,8 +173,8 @@ func TestPlainPredict(t *testing.T) {
 // Where the journal ends before the run does, nothing is judged that comes after it.
 func TestPredictionEndsWithTheJournal(t *testing.T) {
 	cut := &Repeat{Cut: "The journal holds the first 7 entries; 9 more were left out."}
-	tr := NewTravel(wordsRun())
-	p, err := NewPrediction(tr, cut)
+	tr := stepper.NewTravel(wordsRun())
+	p, err := stepper.NewPrediction(tr, cut)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -184,7 +187,7 @@ func TestPredictionEndsWithTheJournal(t *testing.T) {
 	if s := p.Summary(); !p.Done || !p.Last.Correct || p.Correct != p.Asked || !strings.Contains(s, "9 more were left out") {
 		t.Errorf("at the end of the journal: over %v, right %v, %s", p.Done, p.Last.Correct, s)
 	}
-	if _, err := NewPrediction(NewTravel(mendedVerdict().Journal), cut); err != ErrPrintsLater {
+	if _, err := stepper.NewPrediction(stepper.NewTravel(mendedVerdict().Journal), cut); err != ErrPrintsLater {
 		t.Errorf("without a print in the journal: %v", err)
 	}
 }

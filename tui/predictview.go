@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -52,7 +53,7 @@ const predictHello = "Type the next line of output. Press → to step toward the
 // startPredict begins where the stepper is.
 func (b *bench) startPredict() error {
 	b.playing = 0
-	p, err := NewPrediction(b.travel, b.repeat)
+	p, err := stepper.NewPrediction(b.travel, b.repeat)
 	if err != nil {
 		return err
 	}
@@ -142,7 +143,7 @@ func (b *bench) told(w int) []string {
 		lines = append(lines, draw.Truncate("  line      "+draw.Code.Render(s), w-2))
 	}
 	word, causes := b.travel.All.Causes(g.Entry, b.source)
-	tell := Describer{Entries: b.travel.All, Keys: b.travel.Keys}
+	tell := stepper.Describer{Entries: b.travel.All, Keys: b.travel.Keys}
 	for _, e := range causes {
 		at := "  entry " + strconv.Itoa(int(e.ID))
 		if n := b.source.LineOf(e); n > 0 {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // renderBench draws the workbench.
@@ -238,7 +239,7 @@ func (m *model) recorded() string {
 	case m.try().untouched:
 		of = "the start file"
 	}
-	return "Recorded a run of " + of + ": " + CountEntries(len(m.bench.travel.Visible)) + "."
+	return "Recorded a run of " + of + ": " + stepper.CountEntries(len(m.bench.travel.Visible)) + "."
 }
 
 // nothingRecorded says why an exercise has no run to step through, "" when it has one.

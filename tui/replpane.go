@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // replPane is the prompt of the workbench, with what the open file declares. It lies over the panes, and what runs
@@ -287,7 +288,7 @@ func (m *model) showSteps(msg stepsMsg) {
 		return
 	}
 	b := newBench(msg.o.Title, stepPanes)
-	b.record(NewTravelFrom(msg.o.Before, msg.o.Entries), NewSourceFile(msg.o.Source.Name, msg.o.Source.Text), "")
+	b.record(stepper.NewTravelFrom(msg.o.Before, msg.o.Entries), stepper.NewSourceFile(msg.o.Source.Name, msg.o.Source.Text), "")
 	b.from, b.travel.Truncated = m.bench, msg.o.Note
 	m.bench, m.prompts = b, false
 	b.goTo(0)

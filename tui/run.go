@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -79,7 +80,7 @@ type StepOptions struct {
 	// nothing does.
 	Predict bool
 	// Again runs the program once more; nil when that cannot be done.
-	Again RerunFunc
+	Again stepper.RerunFunc
 	// Enough is that of Options, for Again.
 	Enough error
 	// Ran are the files that ran, and Reread reads them as they are saved now, to tell when they have changed; nil for no
@@ -151,7 +152,7 @@ func Step(ctx context.Context, o StepOptions) error {
 	m := newModel(set, &jobs{ctx: ctx})
 	m.progress = &progress{}
 	m.screen, m.bench = benchScreen, newBench(o.Title, stepPanes)
-	m.bench.record(NewTravelFrom(o.Before, o.Entries), NewSourceFile(o.Source.Name, o.Source.Text), "")
+	m.bench.record(stepper.NewTravelFrom(o.Before, o.Entries), stepper.NewSourceFile(o.Source.Name, o.Source.Text), "")
 	m.bench.again, m.bench.file, m.notice = o.Again, o.File, o.Note
 	m.bench.versions = versions{ran: o.Ran, read: o.Reread}
 	if m.bench.repeats(o.Repeat); o.Repeat == nil {

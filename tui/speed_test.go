@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
 // largeRun has 100,000 entries on 5,000 tasks: records, some of them of a megabyte, that go to the task of their user,
@@ -82,7 +83,7 @@ func BenchmarkKeyToFrame(b *testing.B) {
 				m.screen, m.bench = benchScreen, newBench("", stepPanes)
 				m.Update(tea.ColorProfileMsg{Profile: colorprofile.TrueColor})
 				m.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
-				m.bench.record(NewTravel(es), NewSourceFile("main.go", "package main\n\n\n"), "")
+				m.bench.record(stepper.NewTravel(es), stepper.NewSourceFile("main.go", "package main\n\n\n"), "")
 				m.bench.goTo(len(es) / 2)
 				if c.name == "play" {
 					m.Update(keyPress("r"))

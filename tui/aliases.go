@@ -1,0 +1,19 @@
+package tui
+
+import "github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+
+// Types of the stepper that callers need to run programs for it.
+type (
+	// Ran is the result of running a program's Main.
+	Ran = stepper.Ran
+	// Repeat describes how a run ended, and how to repeat it with injected faults.
+	Repeat = stepper.Repeat
+)
+
+// Errors that Step returns when the output of a run cannot be predicted.
+var (
+	// ErrNoPrints means that the run prints nothing.
+	ErrNoPrints = stepper.ErrNoPrints
+	// ErrPrintsLater means that the journal is truncated before the first print.
+	ErrPrintsLater = stepper.ErrPrintsLater
+)

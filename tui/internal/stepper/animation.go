@@ -1,0 +1,111 @@
+package stepper
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+)
+
+// Limits of an animation.
+const (
+	mostSteps  = 100 // the longest jump, in entries, that is animated
+	mostFlying = 16  // the number of messages that are animated at once
+)
+
+// Animation moves the messages that the user has just stepped over from lane to lane. It has no timer: the caller
+// schedules each call of Advance.
+type Animation struct {
+	of *Travel
+	at int // the position
+	// Seq numbers the animations, so that Advance can ignore a tick for an earlier one.
+	Seq           int
+	frame, frames int // it has landed when they are equal
+	sent          []flying
+}
+
+// flying is a message on its way.
+type flying struct {
+	entry    *journal.Entry
+	from, to int
+}
+
+// Running reports whether the animation has frames left.
+func (f *Animation) Running() bool { return f.frame < f.frames }
+
+// Len returns the number of messages in the animation.
+func (f *Animation) Len() int { return len(f.sent) }
+
+// Follow records the position of t. It cancels the running animation if the position has changed or cancel is set. It
+// returns the previous position, and whether t has moved forward by few enough entries to animate them.
+func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
+	from, same := f.at, f.of == t
+	f.of, f.at = t, t.Pos
+	if cancel || !same || from != f.at {
+		f.frame, f.frames, f.sent = 0, 0, nil
+	}
+	return from, same && f.at > from && f.at-from <= mostSteps
+}
+
+// Start begins an animation of the messages sent between from and the position that Follow last recorded. It reports
+// whether there is anything to animate.
+func (f *Animation) Start(from, frames int) bool {
+	if f.sent = f.of.sent(from, f.at); len(f.sent) == 0 || frames < 2 {
+		return false
+	}
+	f.frames = frames
+	f.Seq++
+	return true
+}
+
+// Advance moves animation number seq to its next frame, and reports whether it is still running.
+func (f *Animation) Advance(seq int) bool {
+	if seq != f.Seq || !f.Running() {
+		return false
+	}
+	f.frame++
+	return f.Running()
+}
+
+// has reports whether the message of an entry is being animated.
+func (f *Animation) has(e *journal.Entry) bool {
+	if f.Running() {
+		for _, s := range f.sent {
+			if s.entry == e {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// sent are the messages that went to another task between two positions, the last of them.
+func (t *Travel) sent(from, to int) []flying {
+	var out []flying
+	for n := to; n > from && len(out) < mostFlying; n-- {
+		e := t.All[n-1]
+		f := flying{e, e.Task, e.To}
+		if e.Kind == journal.Append {
+			f = flying{e, t.Visible.sender(e), e.Task}
+		}
+		if (e.Kind == journal.Hop || e.Kind == journal.Append) && f.from >= 0 && f.from != f.to {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+// over returns the messages that fly over the lanes that are seen, by row; nil where there is none.
+func (f *Animation) over(lanes []int) []*flying {
+	out := make([]*flying, len(lanes))
+	if !f.Running() {
+		return out
+	}
+	for i := range f.sent {
+		s := &f.sent[i]
+		from, to := slices.Index(lanes, s.from), slices.Index(lanes, s.to)
+		if from >= 0 && to >= 0 {
+			out[from+(to-from)*(f.frame+1)/f.frames] = s
+		}
+	}
+	return out
+}

@@ -1,0 +1,139 @@
+package stepper
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// The two futures.
+const (
+	Original = iota // without the fault
+	Faulty          // with it
+)
+
+// FaultRuns compares a run with a rerun that has one more fault. Its arrays are indexed by Original and Faulty.
+type FaultRuns struct {
+	fault sched.Fault
+	// Fork is the position after which the runs diverge.
+	Fork int
+	// Runs holds the results of the two runs.
+	Runs [2]Ran
+	// Journals holds their entries.
+	Journals [2]Entries
+	// Command is the shell command that reproduces the run with the fault.
+	Command string
+	// Rows aligns the entries of the two runs.
+	Rows []AlignedRow
+	hit  *journal.Entry // the append of the record that it is about, nil without one
+	// Differences lists the locations at which the final PStates differ.
+	Differences []Difference
+	// SamePStates lists the PStates that end up identical.
+	SamePStates []string
+	cut         bool // a journal ends before its run does: nobody knows the end
+	// Outcome describes the effect of the fault in sentences.
+	Outcome []string
+}
+
+// NewFaultRuns compares the run was with the run is, into which the fault f was injected at position at.
+func NewFaultRuns(was, is Ran, f sched.Fault, at int) *FaultRuns {
+	fs := &FaultRuns{
+		fault: f, Fork: at, Runs: [2]Ran{was, is}, Journals: [2]Entries{was.Journal, is.Journal},
+		Command: was.Repeat.CommandWith(was.Repeat.FaultsWith(f)), Rows: align(was.Journal, is.Journal),
+	}
+	fs.hit = fs.Journals[Original].record(fs.Journals[Original].ByID(int64(at)))
+	if fs.cut = was.Repeat.Truncated() != "" || is.Repeat.Truncated() != ""; fs.cut {
+		fs.cutRows()
+	} else {
+		fs.compareEnds()
+		fs.nearestFirst()
+	}
+	fs.Outcome = fs.tell()
+	return fs
+}
+
+// cutRows leaves out the last entries that only one run has: the other one's journal may have ended before them.
+func (f *FaultRuns) cutRows() {
+	n := len(f.Rows)
+	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {
+		n--
+	}
+	f.Rows = f.Rows[:n]
+}
+
+// Difference is a location in a PState at which two runs end with different values.
+type Difference struct {
+	// PState and Path name the location. Path holds the formatted keys, and is "" for a whole partition.
+	PState, Path string
+	// Task is the task whose partition contains the location.
+	Task int
+	// Values holds the formatted value in each run, or "" if it is missing.
+	Values [2]string
+}
+
+// compareEnds finds where the PStates differ in the end.
+func (f *FaultRuns) compareEnds() {
+	ends := [2]*journal.Fold{journal.At(f.Journals[Original], len(f.Journals[Original])), journal.At(f.Journals[Faulty], len(f.Journals[Faulty]))}
+	for _, name := range slices.Sorted(maps.Keys(ends[Original].Modules)) {
+		was, is := ends[Original].Modules[name], ends[Faulty].Modules[name]
+		for _, ps := range PStateNames(was) {
+			before := len(f.Differences)
+			for t := range was.Tasks {
+				var v [2]any
+				v[Original] = was.PStates[ps].Tasks[t]
+				if is != nil && is.PStates[ps] != nil {
+					v[Faulty] = is.PStates[ps].Tasks[t]
+				}
+				if v[Original] != nil || v[Faulty] != nil {
+					valueview.WalkDiff(v[Original], v[Faulty], func(path []string, was, is string) {
+						f.Differences = append(f.Differences, Difference{ps, strings.Join(path, " › "), t, [2]string{was, is}})
+					})
+				}
+			}
+			if len(f.Differences) == before {
+				f.SamePStates = append(f.SamePStates, ps)
+			}
+		}
+	}
+}
+
+// nearestFirst lists first where the record wrote that the fault is about.
+func (f *FaultRuns) nearestFirst() {
+	type at struct {
+		pstate, path string
+		task         int
+	}
+	wrote := map[at]bool{}
+	for _, s := range f.Journals {
+		for _, e := range s {
+			if e.Kind == journal.Write && f.hit != nil && s.record(e) == s.ByID(f.hit.ID) {
+				var path []string
+				for _, k := range e.Path {
+					path = append(path, valueview.Format(k))
+				}
+				wrote[at{e.Object, strings.Join(path, " › "), e.Task}] = true
+			}
+		}
+	}
+	first := func(p Difference) int {
+		if wrote[at{p.PState, p.Path, p.Task}] {
+			return 0
+		}
+		return 1
+	}
+	slices.SortStableFunc(f.Differences, func(a, b Difference) int { return first(a) - first(b) })
+}
+
+// WithFault reruns the program with an additional fault at position at, and compares the two runs.
+func (r Ran) WithFault(ctx context.Context, f sched.Fault, at int) (*FaultRuns, error) {
+	is, err := r.Repeat.Under(ctx, r.Repeat.FaultsWith(f))
+	if err != nil {
+		return nil, err
+	}
+	return NewFaultRuns(r, is, f, at), nil
+}

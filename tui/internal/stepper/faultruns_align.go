@@ -1,0 +1,170 @@
+package stepper
+
+import (
+	"hash/maphash"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// cause is the name of an entry that says what it comes of: the same thing has the same one in two runs of a program,
+// whatever else happened before it. 0 stands for nothing.
+type cause uint64
+
+var causeSeed = maphash.MakeSeed()
+
+// ofRecord is where a record is.
+type ofRecord struct {
+	module            string
+	partition, offset int64
+}
+
+// causer names entries, in order.
+type causer struct {
+	names   []cause
+	times   map[cause]int
+	records map[ofRecord]cause
+	last    map[[2]string]cause // the last event of a topology of a module
+}
+
+// names gives all entries of a run their names.
+func (s Entries) names() []cause {
+	c := causer{
+		names: make([]cause, 0, len(s)), times: map[cause]int{}, records: map[ofRecord]cause{}, last: map[[2]string]cause{},
+	}
+	for _, e := range s {
+		c.names = append(c.names, c.name(e))
+	}
+	return c.names
+}
+
+func (c *causer) of(id int64) cause {
+	if id < 1 || id > int64(len(c.names)) {
+		return 0
+	}
+	return c.names[id-1]
+}
+
+// name is made of what an entry comes of, of what does not depend on others, and of how often that was there already.
+func (c *causer) name(e *journal.Entry) cause {
+	from := c.of(e.Event)
+	at := ofRecord{e.Module, int64(e.Partition), e.Offset}
+	switch e.Kind {
+	case journal.Event:
+		if from = c.of(e.Cause); from == 0 { // taken up again
+			from = c.records[at]
+		}
+	case journal.Ack, journal.Fail, journal.Skip:
+		from = c.records[at]
+	case journal.Commit, journal.Discard:
+		from = c.last[[2]string{e.Module, e.Topology}]
+	}
+	var h maphash.Hash
+	h.SetSeed(causeSeed)
+	number := func(n uint64) {
+		for range 8 {
+			_ = h.WriteByte(byte(n))
+			n >>= 8
+		}
+	}
+	number(uint64(from))
+	number(uint64(e.Kind))
+	for _, s := range []string{e.Module, e.Topology, e.Object, e.At} {
+		_, _ = h.WriteString(s)
+		_ = h.WriteByte(0)
+	}
+	switch e.Kind {
+	case journal.Append:
+		number(value.Hash(e.New))
+	case journal.Write:
+		for _, k := range e.Path {
+			number(value.Hash(k))
+		}
+	case journal.Hop:
+		number(uint64(e.To))
+	case journal.Phase:
+		_, _ = h.WriteString(e.Why)
+	case journal.Fault:
+		_, _ = h.WriteString(e.Text)
+	}
+	base := cause(h.Sum64())
+	number(uint64(c.times[base]))
+	c.times[base]++
+	name := cause(h.Sum64())
+	switch e.Kind {
+	case journal.Append:
+		c.records[at] = name
+	case journal.Event:
+		c.last[[2]string{e.Module, e.Topology}] = name
+	}
+	return name
+}
+
+// AlignedRow pairs an entry of one run with its counterpart in the other.
+type AlignedRow struct {
+	// Pos holds the entry's position in each run, or 0 if that run has no such entry.
+	Pos [2]int
+	// differs says that both have it, and that it is not the same.
+	differs bool
+}
+
+// Identical reports whether both runs have the entry, with the same description.
+func (a AlignedRow) Identical() bool { return a.Pos[0] > 0 && a.Pos[1] > 0 && !a.differs }
+
+// align puts what happened in both runs into one row, in the order of the first. What only the second has stands behind
+// what came before it there.
+func align(was, is Entries) []AlignedRow {
+	at := make(map[cause]int, len(is))
+	for i, n := range is.names() {
+		at[n] = i + 1
+	}
+	paired := make([]int, len(is)+1)
+	rows := make([]AlignedRow, 0, len(was))
+	for i, n := range was.names() {
+		j := at[n]
+		rows = append(rows, AlignedRow{Pos: [2]int{i + 1, j}})
+		if j > 0 {
+			paired[j] = i + 1
+			rows[i].differs = was.Describe(was[i]) != is.Describe(is[j-1])
+		}
+	}
+	behind := map[int][]int{} // by the position in the first run
+	last := 0
+	for j := 1; j <= len(is); j++ {
+		if paired[j] > 0 {
+			last = paired[j]
+			continue
+		}
+		behind[last] = append(behind[last], j)
+	}
+	if len(behind) == 0 {
+		return rows
+	}
+	out := make([]AlignedRow, 0, len(rows)+len(is))
+	add := func(i int) {
+		for _, j := range behind[i] {
+			out = append(out, AlignedRow{Pos: [2]int{0, j}})
+		}
+	}
+	add(0)
+	for i, r := range rows {
+		out = append(out, r)
+		add(i + 1)
+	}
+	return out
+}
+
+// MatchPosition returns the position in s that corresponds to position n of another run of the same program. If that
+// entry has no counterpart, the nearest earlier entry that has one is used.
+func (s Entries) MatchPosition(other Entries, n int) int {
+	at := make(map[cause]int, len(s))
+	for i, name := range s.names() {
+		at[name] = i + 1
+	}
+	for names := other.names(); n > 0; n-- {
+		if i := at[names[n-1]]; i > 0 {
+			return i
+		}
+	}
+	return 0
+}

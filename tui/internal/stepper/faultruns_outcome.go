@@ -1,0 +1,173 @@
+package stepper
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// What a fault has changed, in sentences: as far as the journals of both runs tell it.
+
+// when is the beginning of a sentence about what comes of a fault.
+func when(f sched.Fault) string {
+	hop := "hop " + strconv.Itoa(f.N)
+	switch f.Kind {
+	case sched.Lose:
+		return "If " + hop + " is lost,"
+	case sched.Double:
+		return "If " + hop + " is duplicated,"
+	case sched.Delay:
+		return "If " + hop + " is delayed,"
+	}
+	return "If task " + strconv.Itoa(f.Task) + " crashes after write " + strconv.Itoa(f.N) + ","
+}
+
+// Label names the run with the fault, for example "with hop 2 lost".
+func (f *FaultRuns) Label() string {
+	hop := "with hop " + strconv.Itoa(f.fault.N)
+	switch f.fault.Kind {
+	case sched.Lose:
+		return hop + " lost"
+	case sched.Double:
+		return hop + " duplicated"
+	case sched.Delay:
+		return hop + " delayed"
+	}
+	return "with task " + strconv.Itoa(f.fault.Task) + " crashing after write " + strconv.Itoa(f.fault.N)
+}
+
+// tell says what came of the fault.
+func (f *FaultRuns) tell() []string {
+	was, is := f.Runs[Original].Repeat.Wrong, f.Runs[Faulty].Repeat.Wrong
+	record, why := f.tellRecord()
+	var out []string
+	also := func(s string) {
+		if s != "" {
+			out = append(out, s)
+		}
+	}
+	if is != "" && was == "" { // what it had not done by then is no work of the fault's
+		said := " the program fails: " + draw.Truncate(draw.FirstLine(is), mostWrong) + draw.FullStop(draw.FirstLine(is))
+		if why != "" && strings.Contains(draw.OneLine(is), why) {
+			said = " the program fails because an append returned an error."
+		}
+		also(when(f.fault) + said)
+		also(record)
+		also(f.tellEnds("When the run ends,", "Even so,"))
+		return out
+	}
+	also(f.tellEnds(when(f.fault), when(f.fault)))
+	also(f.tellDropped())
+	also(record)
+	if is == "" && was != "" {
+		also("The program no longer ends with an error.")
+	}
+	return out
+}
+
+// tellDropped says that a message that came twice was taken once.
+func (f *FaultRuns) tellDropped() string {
+	s := f.Journals[Faulty]
+	for _, e := range s {
+		if e.Kind == journal.Fault && e.Text == f.fault.String() && s.knowsAgain(e) {
+			return "The duplicate was dropped: a microbatch processes each message exactly once."
+		}
+	}
+	return ""
+}
+
+// mostWrong is how many cells of an error are told.
+const mostWrong = 200
+
+// tellEnds says where the PStates differ in the end: the first place, and how many others there are. The sentence
+// begins with differ, or with same where they do not.
+func (f *FaultRuns) tellEnds(differ, same string) string {
+	if f.cut {
+		return when(f.fault) + " the final state of the PStates is unknown, because the journal is truncated. Use fewer " +
+			"records so that the whole run fits in the journal."
+	}
+	if len(f.Differences) == 0 && len(f.SamePStates) == 0 {
+		return same + " nothing changes: neither run writes to a PState."
+	}
+	if len(f.Differences) == 0 {
+		return same + " every PState ends up the same as in the original run."
+	}
+	p := f.Differences[0]
+	at := p.PState
+	if p.Path != "" {
+		at += " › " + p.Path
+	}
+	is := OrMissing(p.Values[Faulty])
+	if p.Values[Faulty] != "" && is != valueview.Present {
+		is = "as " + is
+	}
+	s := differ + " " + at + " ends up " + is + " (" + OrMissing(p.Values[Original]) + " without the fault)."
+	switch more := len(f.Differences) - 1; {
+	case more == 1:
+		s += " 1 other value also differs."
+	case more > 1:
+		s += " " + strconv.Itoa(more) + " other values also differ."
+	}
+	return s
+}
+
+// tellRecord says what became of the record that the fault is about, and why an attempt failed.
+func (f *FaultRuns) tellRecord() (said, why string) {
+	if f.hit == nil {
+		return "", ""
+	}
+	failed, again, done := false, false, false
+	s := f.Journals[Faulty]
+	for _, e := range s[min(f.Fork, len(s)):] {
+		if e.Module != f.hit.Module || e.Partition != f.hit.Partition || e.Offset != f.hit.Offset {
+			continue
+		}
+		switch {
+		case e.Kind == journal.Event:
+			again = again || e.Cause == 0
+		case e.Object != f.hit.Object:
+		case e.Kind == journal.Ack && e.Text == "":
+			done = true
+		case e.Kind == journal.Ack:
+			failed = true
+		case e.Kind == journal.Fail && why == "":
+			why = draw.OneLine(e.Text)
+		}
+	}
+	name := f.hit.Object + " #" + strconv.Itoa(int(f.hit.Offset)) + " of task " + strconv.Itoa(f.hit.Task)
+	switch {
+	case failed && why != "":
+		said = "The append of " + name + " failed: " + draw.Truncate(why, mostWrong)
+	case failed:
+		said = "The append of " + name + " failed"
+	case again:
+		said = name + " was not processed on the first attempt"
+	case done:
+		return "", ""
+	case f.cut:
+		return "", why // the answer may have come behind the journal's end
+	default:
+		return "The append of " + name + " was never acknowledged.", why
+	}
+	switch {
+	case again && done:
+		return said + ". The record was retried and then processed.", why
+	case again && f.cut:
+		return said + ". The record was retried.", why
+	case again:
+		return said + ". The record was retried but was still unprocessed when the run ended.", why
+	}
+	return said + draw.FullStop(said), why
+}
+
+// OrMissing shortens a value of a Difference for use in a sentence, and returns "missing" for "".
+func OrMissing(s string) string {
+	if s == "" {
+		return "missing"
+	}
+	return draw.Truncate(s, valueview.SentenceWidth)
+}

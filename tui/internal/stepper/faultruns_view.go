@@ -1,0 +1,284 @@
+package stepper
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// FaultRunsView shows FaultRuns side by side, or one run at a time on a narrow screen.
+type FaultRunsView struct {
+	*FaultRuns
+	// Side is the selected run: Original or Faulty.
+	Side int
+	// Single reports whether only the selected run is shown.
+	Single bool
+	cursor int // the row, of those below the sentences
+	top    int
+	folds  []folds // what happened
+
+	highest int // the highest number of a task
+}
+
+// folds is a row of both, or, with more than 1, so many in a row that are the same.
+type folds struct {
+	row  int
+	more int
+}
+
+// besideFold is how many rows that are the same are shown before and behind a difference.
+const besideFold = 3
+
+// futuresWidth is from which width on both have room beside each other.
+const futuresWidth = 100
+
+// most places of PStates that are listed; the sentence tells how many there are.
+const mostUnlike = 50
+
+// NewFaultRunsView returns a view in which the run with the fault is selected.
+func NewFaultRunsView(f *FaultRuns) *FaultRunsView {
+	v := &FaultRunsView{FaultRuns: f, Side: Faulty}
+	for _, s := range f.Journals {
+		for _, e := range s {
+			v.highest = max(v.highest, e.Task)
+		}
+	}
+	v.fold()
+	return v
+}
+
+// fold lists what happened: where the runs are the same for long, how long. Alone, a run has nothing of the other.
+func (v *FaultRunsView) fold() {
+	near := make([]bool, len(v.Rows))
+	for i, r := range v.Rows {
+		if !r.Identical() {
+			for j := max(0, i-besideFold); j < min(len(near), i+besideFold+1); j++ {
+				near[j] = true
+			}
+		}
+	}
+	v.folds = v.folds[:0]
+	for i := 0; i < len(near); {
+		n := 1
+		for !near[i] && i+n < len(near) && !near[i+n] {
+			n++
+		}
+		if !v.Single || v.Rows[i].Pos[v.Side] > 0 {
+			v.folds = append(v.folds, folds{i, n})
+		}
+		i += n
+	}
+}
+
+// Select sets Side and Single, and keeps the cursor at the same point of the run.
+func (v *FaultRunsView) Select(side int, alone bool) {
+	if side == v.Side && alone == v.Single {
+		return
+	}
+	at := 0
+	i := v.cursor - v.ends() - 1
+	if i >= 0 && i < len(v.folds) {
+		at = v.folds[i].row
+	}
+	v.Side, v.Single = side, alone
+	if v.fold(); i >= 0 {
+		n := 0
+		for n+1 < len(v.folds) && v.folds[n+1].row <= at {
+			n++
+		}
+		v.cursor = v.ends() + 1 + n
+	}
+	v.Move(0)
+}
+
+// ends is how many rows tell what PStates hold in the end: a head, those where they differ, and one for all others.
+func (v *FaultRunsView) ends() int { return 1 + min(len(v.Differences), mostUnlike) + 1 }
+
+// count is how many rows there are: those of the end, a head and what happened.
+func (v *FaultRunsView) count() int { return v.ends() + 1 + len(v.folds) }
+
+// Move moves the cursor down by d rows, or up if d is negative.
+func (v *FaultRunsView) Move(d int) { v.cursor = max(0, min(v.cursor+d, v.count()-1)) }
+
+// SeekDifference moves to the next (d = 1) or previous (d = -1) group of differing entries, and reports whether there
+// is one.
+func (v *FaultRunsView) SeekDifference(d int) bool {
+	first := v.ends() + 1
+	differs := func(i int) bool { return i >= 0 && i < len(v.folds) && !v.Rows[v.folds[i].row].Identical() }
+	i := max(v.cursor-first, -1)
+	for i += d; i >= 0 && i < len(v.folds); i += d {
+		if differs(i) && !differs(i-1) {
+			v.cursor = first + i
+			return true
+		}
+	}
+	return false
+}
+
+// SelectedPosition returns the position, in the selected run, of the entry under the cursor, or 0 if there is none.
+func (v *FaultRunsView) SelectedPosition() int {
+	if i := v.cursor - v.ends() - 1; i >= 0 && i < len(v.folds) {
+		return v.Rows[v.folds[i].row].Pos[v.Side]
+	}
+	return 0
+}
+
+// Render draws the comparison in a frame that covers a window of w by h cells except for its last line.
+func (v *FaultRunsView) Render(w, h int) []string {
+	inner, both := w-4, w >= futuresWidth
+	v.Select(v.Side, !both)
+	var out []string
+	for _, s := range v.Outcome {
+		out = append(out, draw.Wrap(s, inner)...)
+	}
+	out = draw.TruncateLines(out, max(2, h/4), inner)
+	for i, l := range out {
+		out[i] = draw.Notice.Render(l)
+	}
+	out = append(out, v.heads(inner, both))
+	body := max(1, h-3-len(out))
+	if v.cursor < v.top {
+		v.top = v.cursor
+	}
+	v.top = max(v.top, v.cursor-body+1)
+	v.top = max(0, min(v.top, v.count()-body))
+	for i := v.top; i < min(v.top+body, v.count()); i++ {
+		out = append(out, v.row(i, inner, both))
+	}
+	title := "Compare runs"
+	if !both {
+		title += " · tab to switch"
+	}
+	return draw.Frame(title, out, w, h-1)
+}
+
+// heads names the columns.
+func (v *FaultRunsView) heads(w int, both bool) string {
+	names := [2]string{"original run", v.Label()}
+	style := func(side int) string {
+		if side == v.Side {
+			return draw.Focused.Render(" " + names[side] + " ")
+		}
+		return draw.Muted.Render(" " + names[side] + " ")
+	}
+	if !both {
+		return style(Original) + " " + style(Faulty)
+	}
+	return draw.Fit(style(Original), columnOf(w)+valueview.SideGap) + style(Faulty)
+}
+
+// columnOf is how wide each of two columns is.
+func columnOf(w int) int { return (w - valueview.SideGap) / 2 }
+
+// row draws a row.
+func (v *FaultRunsView) row(i, w int, both bool) string {
+	here := i == v.cursor
+	switch n := v.ends(); {
+	case i == 0:
+		return v.title("Final state", here)
+	case i < n-1:
+		return v.placeRow(v.Differences[i-1], w, both, here)
+	case i == n-1:
+		return v.mark(here) + draw.Muted.Render(draw.Truncate(v.alike(), w-2))
+	case i == n:
+		return v.title("Journal", here)
+	default:
+		at := v.folds[i-n-1]
+		if at.more > 1 {
+			return v.mark(here) + draw.Muted.Render("… "+CountEntries(at.more)+", identical in both runs")
+		}
+		return v.happened(v.Rows[at.row], w, both, here)
+	}
+}
+
+func (v *FaultRunsView) mark(here bool) string {
+	if here {
+		return draw.Current.Render(draw.HereGlyph) + " "
+	}
+	return "  "
+}
+
+func (v *FaultRunsView) title(s string, here bool) string { return v.mark(here) + draw.Title.Render(s) }
+
+// alike says which PStates are.
+func (v *FaultRunsView) alike() string {
+	more := ""
+	if n := len(v.Differences) - mostUnlike; n > 0 {
+		more = "… " + plural.Count(n, "more difference") + ". "
+	}
+	switch len(v.SamePStates) {
+	case 0:
+		if v.cut {
+			return "Unknown: the journal is truncated."
+		}
+		return more
+	case 1:
+		return more + "Identical in both runs: " + v.SamePStates[0]
+	}
+	return more + "Identical in both runs: " + strings.Join(v.SamePStates, ", ")
+}
+
+// placeRow is what both runs have at a place in the end.
+func (v *FaultRunsView) placeRow(p Difference, w int, both, here bool) string {
+	name := p.PState
+	if p.Path != "" {
+		name += " " + p.Path
+	}
+	name += ": "
+	value := func(side int) string {
+		if p.Values[side] == "" {
+			return draw.Muted.Render("missing")
+		}
+		return valueview.SideStyle(side).Render(p.Values[side])
+	}
+	sign := " " + draw.Changed.Render(draw.DifferGlyph) + " "
+	if !both {
+		name = draw.Truncate(name, w*2/3)
+		room := (w - 2 - draw.Width(name) - valueview.SideGap) / 2
+		return v.mark(here) + name + draw.Truncate(value(Original), room) + sign + draw.Truncate(value(Faulty), room)
+	}
+	col := columnOf(w)
+	name = draw.Truncate(name, col*2/3)
+	return v.mark(here) + draw.Fit(name+value(Original), col-2) + sign + draw.Truncate(name+value(Faulty), col)
+}
+
+// happened is an entry, or two that are the same.
+func (v *FaultRunsView) happened(a AlignedRow, w int, both, here bool) string {
+	sign := "   "
+	switch {
+	case a.differs:
+		sign = " " + draw.Changed.Render(draw.DifferGlyph) + " "
+	case !both && !a.Identical():
+		sign = " " + draw.Changed.Render("+") + " "
+	}
+	if !both {
+		text := v.told(a, v.Side, w-2-valueview.SideGap)
+		return v.mark(here) + draw.Fit(text, w-2-valueview.SideGap) + sign
+	}
+	col := columnOf(w)
+	return v.mark(here) + draw.Fit(v.told(a, Original, col-2), col-2) + sign + v.told(a, Faulty, col)
+}
+
+// told is what happened in a run, in w cells.
+func (v *FaultRunsView) told(a AlignedRow, side, w int) string {
+	n := a.Pos[side]
+	s := v.Journals[side]
+	digits := len(strconv.Itoa(max(len(v.Journals[Original]), len(v.Journals[Faulty]))))
+	if n == 0 {
+		return draw.Muted.Render(draw.AlignRight("·", digits))
+	}
+	e := s[n-1]
+	at := ""
+	if HasTask(e) {
+		at = "t" + strconv.Itoa(e.Task)
+	}
+	taskWidth := len("t ") + max(2, len(strconv.Itoa(v.highest)))
+	text := draw.Truncate(draw.AlignRight(strconv.Itoa(n), digits)+" "+draw.Pad(at, taskWidth)+draw.Pad(e.Kind.String(), 6)+" "+s.Describe(e), w)
+	if a.Identical() {
+		return draw.Muted.Render(text)
+	}
+	return valueview.SideStyle(side).Render(text)
+}

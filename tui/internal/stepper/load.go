@@ -1,0 +1,296 @@
+package stepper
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// loads counts what the tasks of the modules did up to a position. To another one it goes from where it is, so that
+// a step costs a step.
+type loads struct {
+	story Entries
+	at    int
+	of    []*Load // by entry: that of its module
+	came  []*brought
+}
+
+// Load counts the work of each task of a module since its launch or last update.
+type Load struct {
+	events, records, writes []int // by task
+	all                     int   // events
+	routes                  []*route
+}
+
+// route is a partitioner, or a depot, that brings events to tasks.
+type route struct {
+	why, at, depot string
+	onTask         []int
+	all            int
+	keys           int // how many different ones there were
+	of             []*brought
+}
+
+// brought is what a route brings for one key, nil where it has none.
+type brought struct {
+	route *route
+	key   any
+	task  int
+	n     int
+}
+
+// newLoads finds out which route each event of a story has come. before it modules were launched.
+func newLoads(before, s Entries) *loads {
+	l := &loads{story: s, of: make([]*Load, len(s)), came: make([]*brought, len(s))}
+	type place struct {
+		of             *Load
+		why, at, depot string
+	}
+	type key struct {
+		route *route
+		id    any
+		task  int
+	}
+	runs, routes, keys := map[string]*Load{}, map[place]*route{}, map[key]*brought{}
+	launch := func(e *journal.Entry) {
+		if e.Kind == journal.Launch || e.Kind == journal.Updated {
+			n := max(0, e.To)
+			runs[e.Module] = &Load{events: make([]int, n), records: make([]int, n), writes: make([]int, n)}
+		}
+	}
+	for _, e := range before {
+		launch(e)
+	}
+	for i, e := range s {
+		launch(e)
+		of := runs[e.Module]
+		if of == nil || e.Task < 0 || e.Task >= len(of.events) {
+			continue
+		}
+		l.of[i] = of
+		c := s.ByID(e.Cause)
+		if e.Kind != journal.Event || c == nil || c.Kind != journal.Hop && c.Kind != journal.Append {
+			continue
+		}
+		p := place{of, c.Why, c.At, c.Object}
+		w := routes[p]
+		if w == nil {
+			w = &route{why: c.Why, at: c.At, depot: c.Object, onTask: make([]int, len(of.events))}
+			routes[p] = w
+			of.routes = append(of.routes, w)
+		}
+		k := key{w, sameness(c.Key), e.Task}
+		if keys[k] == nil {
+			keys[k] = &brought{route: w, key: c.Key, task: e.Task}
+			w.of = append(w.of, keys[k])
+		}
+		l.came[i] = keys[k]
+	}
+	return l
+}
+
+// sameness is equal for equal keys, and can be a key of a Go map.
+func sameness(key any) any {
+	switch key.(type) {
+	case nil, string, int64, float64, bool:
+		return key
+	}
+	return value.Hash(key)
+}
+
+// goTo counts the first n entries.
+func (l *loads) goTo(n int) {
+	for ; l.at < n; l.at++ {
+		l.count(l.at, 1)
+	}
+	for l.at > n {
+		l.at--
+		l.count(l.at, -1)
+	}
+}
+
+func (l *loads) count(i, d int) {
+	of, e := l.of[i], l.story[i]
+	if of == nil {
+		return
+	}
+	switch e.Kind {
+	case journal.Append:
+		of.records[e.Task] += d
+	case journal.Write:
+		of.writes[e.Task] += d
+	case journal.Event:
+		of.events[e.Task] += d
+		of.all += d
+		if k := l.came[i]; k != nil {
+			if k.n == 0 {
+				k.route.keys++
+			}
+			if k.n += d; k.n == 0 {
+				k.route.keys--
+			}
+			k.route.onTask[e.Task] += d
+			k.route.all += d
+		}
+	}
+}
+
+// Load returns the load of a module at the position, or nil before its launch. The result is valid until the next call.
+func (t *Travel) Load(m *journal.Module) *Load {
+	if t.counted == nil {
+		t.counted = newLoads(t.before, t.All)
+	}
+	t.counted.goTo(t.Pos)
+	for n := t.Pos; n > 0; n-- {
+		if of := t.counted.of[n-1]; of != nil && t.All[n-1].Module == m.Name {
+			return of
+		}
+	}
+	return nil
+}
+
+// most is how many events the task with the most has had.
+func (l *Load) most() int {
+	if l == nil || len(l.events) == 0 {
+		return 0
+	}
+	return slices.Max(l.events)
+}
+
+// tooFew is below how many events nothing can be said about how they lie on the tasks.
+const tooFew = 20
+
+// busiest is the task with the most events, -1 when they lie as evenly as they do by chance.
+func (l *Load) busiest() int {
+	if l == nil || l.all < tooFew || len(l.events) < 2 {
+		return -1
+	}
+	at := 0
+	for task, n := range l.events {
+		if n > l.events[at] {
+			at = task
+		}
+	}
+	all, even := float64(l.all), float64(l.all)/float64(len(l.events))
+	most := float64(l.events[at])
+	// Twice its part, or of few tasks half of what the others should have; and no chance: four deviations, and where
+	// most tasks have nothing, a few events more.
+	if most < min(2*even, (even+all)/2) || most < even+4*math.Sqrt(even)+4 {
+		return -1
+	}
+	return at
+}
+
+// DescribeSkew names a task that has run far more events than the others, and the likely cause. It returns "" if the
+// load is even or l is nil. The function name, which may be nil, is as for PartitionsView.KeyName.
+func (l *Load) DescribeSkew(name func(at string) string) string {
+	task := l.busiest()
+	if task < 0 {
+		return ""
+	}
+	s := shareOf(l.events[task], l.all) + " events ran on task " + strconv.Itoa(task)
+	if n := l.events[task]; n*100 < l.all { // of very many tasks
+		s = "task " + strconv.Itoa(task) + " ran " + strconv.Itoa(n*(len(l.events)-1)/(l.all-n)) + " times as many events as the average " +
+			"of the other tasks"
+	}
+	var w *route
+	for _, other := range l.routes {
+		if w == nil || other.onTask[task] > w.onTask[task] {
+			w = other
+		}
+	}
+	if w == nil || 2*w.onTask[task] < l.events[task] {
+		return s
+	}
+	if why := w.told(task, name); why != "" {
+		return s + ": " + why
+	}
+	return s
+}
+
+// told says why so many events come to a task on that route.
+func (w *route) told(task int, name func(at string) string) string {
+	most, there := w.of[0], 0
+	for _, k := range w.of {
+		if k.task == task && k.n > 0 {
+			there++
+			if most.task != task || k.n > most.n {
+				most = k
+			}
+		}
+	}
+	if most.key == nil {
+		switch {
+		case w.depot != "":
+			return strconv.Itoa(w.onTask[task]) + " of " + plural.Count(w.all, "record") + " in " + w.depot + " are on that task"
+		case w.onTask[task] == w.all:
+			return w.why + " sends everything to that task"
+		}
+		return strconv.Itoa(w.onTask[task]) + " of them came from " + w.why
+	}
+	key := w.called(name)
+	switch {
+	case w.keys == 1:
+		return key + " is always " + brief(most.key)
+	case most.n*w.keys >= 3*w.all && 2*most.n >= w.onTask[task]:
+		return key + " is " + brief(most.key) + " in " + strconv.Itoa(most.n) + " of " + plural.Count(w.all, "event")
+	case w.keys <= len(w.onTask):
+		return key + " has only " + strconv.Itoa(w.keys) + " distinct values"
+	}
+	return strconv.Itoa(there) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
+}
+
+// called names what the route goes by.
+func (w *route) called(name func(at string) string) string {
+	if w.depot != "" {
+		return w.why + " of " + w.depot
+	}
+	if name != nil && name(w.at) != "" {
+		return name(w.at)
+	}
+	return "the key of " + w.why
+}
+
+// brief prints a key for a sentence.
+func brief(v any) string { return draw.Truncate(valueview.Format(v), 24) }
+
+// shareOf is how many of all something is, in words where there is one.
+func shareOf(n, all int) string {
+	for _, w := range []struct {
+		n, of int
+		word  string
+	}{{1, 4, "a quarter"}, {1, 3, "a third"}, {1, 2, "half"}, {2, 3, "two thirds"}, {3, 4, "three quarters"}} {
+		switch d := n*w.of - w.n*all; {
+		case d == 0:
+			return w.word + " of all"
+		case max(d, -d)*50 <= all*w.of: // two in a hundred
+			return "about " + w.word + " of all"
+		}
+	}
+	if n == all {
+		return "all"
+	}
+	return strconv.Itoa(n*100/all) + "% of all"
+}
+
+// KeyName returns the variable in the statement at a position, or "" unless there is exactly one. For a HashPartition,
+// this variable is the key.
+func (s *SourceFile) KeyName(at string) string {
+	name := ""
+	for _, n := range s.names(at) {
+		if strings.HasPrefix(n, "*") {
+			if name != "" {
+				return ""
+			}
+			name = n
+		}
+	}
+	return name
+}

@@ -1,0 +1,438 @@
+package stepper
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"charm.land/lipgloss/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// PartitionsView is the pane that shows each task of a module as a lane, with its queued events, its load and its depot
+// partitions.
+type PartitionsView struct {
+	draw.Scroll
+	// Selection is the selected lane.
+	Selection draw.Selection
+	lanes     []int // as drawn last: the task of each row, or how many tasks it stands for
+	// CanSkip enables the hint that a failing record can be skipped.
+	CanSkip bool
+	// Object selects the depot to show if not all fit. It is taken modulo the number of depots.
+	Object int
+	rates  rates
+	// Animation moves messages between the lanes.
+	Animation Animation
+	// KeyName returns the name of the key variable of the statement at a source position, or "". It may be nil.
+	KeyName func(at string) string
+}
+
+// ShowCurrent selects the depot of the record that the current entry belongs to.
+func (v *PartitionsView) ShowCurrent(t *Travel) {
+	e := t.Current()
+	if e != nil && e.Kind != journal.Ack {
+		e = t.Visible.record(e)
+	}
+	if m := t.Module(""); e != nil && m != nil {
+		if i := slices.Index(depotNames(m), e.Object); i >= 0 {
+			v.Object = i
+		}
+	}
+}
+
+func depotNames(m *journal.Module) []string {
+	var out []string
+	for _, name := range m.Objects() {
+		if m.Depots[name] != nil {
+			out = append(out, name)
+		}
+	}
+	return out
+}
+
+// Render draws the pane in w by h cells.
+func (v *PartitionsView) Render(w, h int, t *Travel) []string {
+	m := t.Module("")
+	if m == nil {
+		return ahead(t, w)
+	}
+	if isTestPState(m.Name) {
+		v.lanes = nil
+		return draw.Wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
+	}
+	c := v.columns(m, w)
+	load := t.Load(m)
+	said := v.said(load, w, h)
+	under := append(fills(m, w, max(2, h/4)), failures(t, m, w, max(2, h/3), v.CanSkip)...)
+	body := max(1, h-1-len(said)-len(under))
+
+	v.lanes = shownTasks(m, t, m.Tasks > manyTasks)
+	if len(v.lanes) > body && m.Tasks <= manyTasks {
+		v.lanes = shownTasks(m, t, true)
+	}
+	at := -1
+	if e := t.Current(); e != nil && HasTask(e) {
+		at = slices.Index(v.lanes, e.Task)
+	}
+	v.Follow(t.Pos, at, len(v.lanes), body)
+	v.Selection.Follow(&v.Scroll, t.Pos, at, len(v.lanes), body)
+	lines := append([]string{c.header(m, v.Object, w)}, v.Selection.Mark(v.drawLanes(body, at, m, t, load, c), v.Top, at)...)
+	if room := body - len(v.lanes); room > 0 && len(said) > 0 {
+		said = append([]string{""}, said...)
+		body--
+	}
+	lines = append(lines, said...)
+	lines = append(lines, v.more(body-len(v.lanes), m, t, c, w)...)
+	if len(under) > 0 && len(lines) > 1+len(v.lanes) && len(lines)+len(under) < h {
+		lines = append(lines, "")
+	}
+	return append(lines, under...)
+}
+
+// said is what there is to say of the load, in two lines at most.
+func (v *PartitionsView) said(l *Load, w, h int) []string {
+	told := l.DescribeSkew(v.KeyName)
+	if told == "" {
+		return nil
+	}
+	out := draw.TruncateLines(draw.Wrap(told, w), min(2, h/6), w)
+	for i, s := range out {
+		out[i] = draw.Warning.Render(s)
+	}
+	return out
+}
+
+// more is what has room below the lanes: how the records lie on them, and how the run went.
+func (v *PartitionsView) more(room int, m *journal.Module, t *Travel, c columns, w int) []string {
+	var out []string
+	for _, d := range c.depots {
+		if len(out)+2 <= room {
+			if len(out) == 0 {
+				out = append(out, "")
+			}
+			out = append(out, draw.Muted.Render(draw.Truncate(DescribeSpread(d, m.Tasks), w)))
+		}
+	}
+	if !t.curved(w-nameWidth) || len(out)+len(ratedKinds)+1 > room {
+		return out
+	}
+	return append(append(out, ""), v.charts(t, w)...)
+}
+
+const nameWidth = len("records ") // before a chart
+
+// charts are how often records, events and writes came.
+func (v *PartitionsView) charts(t *Travel, w int) []string {
+	if v.rates.of != t || v.rates.width != w-nameWidth {
+		v.rates = newRates(t, w-nameWidth)
+	}
+	var out []string
+	for i, r := range v.rates.all {
+		if r.most > 0 {
+			out = append(out, draw.Muted.Render(draw.Fit(ratedKinds[i].name, nameWidth))+r.chart(t.cell(w-nameWidth)))
+		}
+	}
+	return out
+}
+
+// NoModuleMessage explains why there is no module to show at the position.
+func NoModuleMessage(t *Travel) string {
+	if t.IsEmpty() {
+		return "No run recorded: the program launched no module."
+	}
+	if len(t.Modules) == 0 {
+		return "The program launches no module, so this pane is empty."
+	}
+	return "No module is running yet. Press → to step forward."
+}
+
+// ahead is what there is to see before the first launch: how much is going to happen, and how one gets there.
+func ahead(t *Travel, w int) []string {
+	if t.Pos > 0 || t.Covered || t.IsEmpty() || len(t.Modules) == 0 {
+		return draw.Wrap(NoModuleMessage(t), w)
+	}
+	count := map[journal.Kind]int{}
+	for _, e := range t.All {
+		count[e.Kind]++
+	}
+	var much []string
+	for _, k := range []struct {
+		kind journal.Kind
+		noun string
+	}{{journal.Append, "record"}, {journal.Hop, "hop"}, {journal.Write, "write"}, {journal.Print, "print"}} {
+		if n := count[k.kind]; n > 0 {
+			much = append(much, plural.Count(n, k.noun))
+		}
+	}
+	if n := count[journal.Ask]; n > 0 {
+		much = append(much, plural.Count(n, "query call"))
+	}
+	say := "This is the start of the run."
+	if n := len(much); n > 1 {
+		say += " It contains " + strings.Join(much[:n-1], ", ") + " and " + much[n-1] + "."
+	}
+	out := append(draw.Wrap(strings.TrimSpace(say+" "+t.Truncated), w), "")
+	for _, k := range [][2]string{
+		{"→", "next entry"}, {"]", "next append"}, {"}", "next write"}, {"r", "play the run"},
+	} {
+		out = append(out, draw.Key.Render(k[0])+"  "+k[1])
+	}
+	return out
+}
+
+// columns are how wide the parts of a lane are: its number, what waits, the load, and the depots. Before those stand
+// the mark of the entry, and the gutter.
+type columns struct {
+	number, waits, bar, count, depot int
+	depots                           []*journal.Depot
+
+	most, busiest int // the most events that a task has had, and the task that has too many, -1 for none
+}
+
+const (
+	markWidth   = 2
+	gutterWidth = 2
+	leastDepot  = 20 // cells below which a depot's records say nothing
+	wideLanes   = 60 // from here on there is room for numbers and keys
+)
+
+func (c columns) before() int {
+	w := markWidth + c.number + 1 + gutterWidth + 1 + c.waits + 1 + c.bar + 1
+	if c.count > 0 {
+		w += c.count + 1
+	}
+	return w
+}
+
+// columns divides w cells. Of the depots as many are shown as have room beside each other.
+func (v *PartitionsView) columns(m *journal.Module, w int) columns {
+	c := columns{number: max(2, len(strconv.Itoa(m.Tasks-1))), waits: 5, bar: 4}
+	for _, name := range depotNames(m) {
+		c.depots = append(c.depots, m.Depots[name])
+	}
+	n := len(c.depots)
+	if wide := (columns{number: c.number, waits: 10, bar: 6, count: 4, depots: c.depots}); w >= wideLanes &&
+		w-wide.before() >= n*leastDepot {
+		c = wide
+	}
+	if n == 0 {
+		return c
+	}
+	if (w-c.before())/n < leastDepot {
+		c.depots = c.depots[v.Object%n : v.Object%n+1]
+	}
+	c.depot = max(1, (w-c.before())/len(c.depots)-1)
+	return c
+}
+
+// VisibleDepots returns the depots that are shown at a width of w cells.
+func (v *PartitionsView) VisibleDepots(m *journal.Module, w int) []*journal.Depot {
+	return v.columns(m, w).depots
+}
+
+func (c columns) header(m *journal.Module, object, w int) string {
+	line := draw.Fit("task", markWidth+c.number+1+gutterWidth+1) + draw.Fit("queue", c.waits+1) +
+		draw.Fit("load", c.before()-markWidth-c.number-1-gutterWidth-1-c.waits-1)
+	total := len(m.Depots)
+	for _, d := range c.depots {
+		name := d.Name
+		if total > len(c.depots) {
+			name += fmt.Sprintf(" · %d of %d, o for next", object%total+1, total)
+		} else if c.depot+1 > len(name)+16 {
+			name += ", newest first"
+		}
+		line += draw.Fit(name, c.depot) + " "
+	}
+	if total == 0 {
+		line += m.Name + " has no depots"
+	}
+	return draw.Muted.Render(draw.Truncate(line, w))
+}
+
+// drawLanes draws the lanes that are seen; at is the row of the entry.
+func (v *PartitionsView) drawLanes(
+	body, at int, m *journal.Module, t *Travel, l *Load, c columns,
+) []string {
+	way, _ := t.crossing()
+	far := way
+	if v.Selection.Focused && v.Selection.Row != at {
+		far = noCrossing // the learner looks at other lanes than those
+	}
+	seen := inView(v.lanes, v.Top, body, far)
+	arrows := gutter(seen, way)
+	passing := v.Animation.over(seen)
+	c.most, c.busiest = l.most(), l.busiest()
+	here := -1
+	if e := t.Current(); e != nil && HasTask(e) {
+		here = e.Task
+	}
+	out := make([]string, len(seen))
+	for i, task := range seen {
+		arrow := draw.Arrow.Render(draw.Fit(arrows[i], gutterWidth))
+		if task < 0 {
+			out[i] = "  " + draw.AlignRight("…", c.number) + " " + arrow + " " +
+				draw.Muted.Render("no activity on "+plural.Count(-task, "task"))
+			continue
+		}
+		mark, number := "  ", draw.AlignRight(strconv.Itoa(task), c.number)
+		if task == here {
+			mark, number = draw.Current.Render(draw.HereGlyph)+" ", draw.Current.Render(number)
+		}
+		waits := c.waiting(m.Waiting[task], t, &v.Animation)
+		if p := passing[i]; p != nil {
+			arrow = t.keyStyle(p.entry.Key).Render(draw.QueuedGlyph) + " "
+			if waits == "" {
+				waits = t.keyLabel(p.entry, c.waits)
+			}
+		}
+		out[i] = mark + number + " " + arrow + " " + draw.Fit(waits, c.waits) + " " + c.load(l, task) + " "
+		for _, d := range c.depots {
+			out[i] += draw.Fit(tail(d.Records[task], t.Current(), t.Keys, c.depot), c.depot) + " "
+		}
+	}
+	return out
+}
+
+// waiting shows the events that wait for a task, each in the colour of its key, and the key of the first.
+func (c columns) waiting(hops []*journal.Entry, t *Travel, f *Animation) string {
+	s, n := "", 0
+	var first *journal.Entry
+	for _, h := range hops {
+		if n == mostSigns+mostFlying || f.has(h) {
+			continue
+		}
+		if n++; n <= mostSigns {
+			s += t.keyStyle(h.Key).Render(draw.QueuedGlyph)
+		}
+		if first == nil {
+			first = h
+		}
+	}
+	if n > mostSigns {
+		return draw.Arrow.Render(draw.QueuedGlyph + strconv.Itoa(len(hops)))
+	}
+	if room := c.waits - n - 1; n > 0 && room >= 4 {
+		s += " " + t.keyLabel(first, room)
+	}
+	return s
+}
+
+// mostSigns is up to how many events have a sign each.
+const mostSigns = 3
+
+// keyLabel is the key that a message goes by, in its colour.
+func (t *Travel) keyLabel(e *journal.Entry, w int) string {
+	if e.Key == nil {
+		return ""
+	}
+	return t.keyStyle(e.Key).Render(draw.Truncate(valueview.Format(e.Key), w))
+}
+
+// keyStyle is the colour of a message: that of its key.
+func (t *Travel) keyStyle(key any) lipgloss.Style {
+	if s, ok := t.Keys.Style(key); ok {
+		return s
+	}
+	return draw.Arrow
+}
+
+// load is a bar that is full for the task with the most events.
+func (c columns) load(l *Load, task int) string {
+	n := 0
+	if l != nil && task < len(l.events) {
+		n = l.events[task]
+	}
+	s := draw.Fit(barOf(n, c.most, c.bar), c.bar)
+	if c.busiest == task {
+		s = draw.Warning.Render(s)
+	} else {
+		s = draw.Muted.Render(s)
+	}
+	if c.count == 0 {
+		return s
+	}
+	count := ""
+	if n > 0 {
+		count = short(n)
+	}
+	return s + " " + draw.Muted.Render(draw.AlignRight(count, c.count))
+}
+
+// barOf shows a share of w cells, in halves of a cell. What there is at all is seen.
+func barOf(n, most, w int) string {
+	if n <= 0 || most <= 0 {
+		return ""
+	}
+	halves := max(1, (n*w*2+most/2)/most)
+	return draw.Repeat("━", halves/2) + draw.Repeat("╸", halves%2)
+}
+
+// short is a number in four cells.
+func short(n int) string {
+	switch {
+	case n < 10_000:
+		return strconv.Itoa(n)
+	case n < 1_000_000:
+		return strconv.Itoa(n/1000) + "k"
+	}
+	return strconv.Itoa(n/1_000_000) + "M"
+}
+
+// tail shows a depot partition's records in w cells, the latest first, with what became of them: of
+// the latest that is seen even where its value is cut.
+func tail(rs []journal.Record, e *journal.Entry, keys *valueview.KeyColors, w int) string {
+	var out []string
+	used := 0
+	room := w - 2 // before the sign
+	if len(rs) > 1 {
+		room -= 2 // it is said that there are more
+	}
+	for _, r := range slices.Backward(rs) {
+		if used > w {
+			break
+		}
+		left := 64 + 16*w // bytes, of which w cells are seen
+		offset, held := fmt.Sprintf("#%d ", r.Offset), keys.Format(value.Beginning(r.Value, &left))
+		text := offset + held
+		switch {
+		case e != nil && e.ID == r.Entry:
+			text = draw.Added.Render("+ " + offset + held)
+		case r.Skipped: // what did not go well stands in front, where it is not cut off
+			text = offset + draw.Muted.Render(draw.SkipGlyph+" ") + held
+		case r.Failed != "" && r.Attempts > 1:
+			text = offset + draw.Failure.Render("✗"+strconv.Itoa(r.Attempts)+" ") + held
+		case r.Failed != "":
+			text = offset + draw.Failure.Render("✗ ") + held
+		case r.Done:
+			text = draw.Truncate(text, room) + draw.Success.Render(" ✓")
+		}
+		out = append(out, text)
+		used += draw.Width(text) + 2
+	}
+	return strings.Join(out, "  ")
+}
+
+// DescribeSpread describes how evenly a depot's records are distributed over the tasks.
+func DescribeSpread(d *journal.Depot, tasks int) string {
+	counts := make([]int, tasks)
+	total, on := 0, 0
+	for task := range counts {
+		if n := d.Count(task); n > 0 {
+			counts[task] = n
+			total += n
+			on++
+		}
+	}
+	if total == 0 {
+		return d.Name + " is empty"
+	}
+	slices.Sort(counts)
+	return fmt.Sprintf("%s: %s on %d of %s; max %d, median %d", d.Name, plural.Count(total, "record"), on,
+		plural.Count(tasks, "task"), counts[tasks-1], counts[tasks/2])
+}

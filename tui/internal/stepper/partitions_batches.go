@@ -1,0 +1,88 @@
+package stepper
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// What fills up while microbatches and Batches run: their phases, and the joins and groups in which rows wait.
+
+const gaugeWidth = 6
+
+// fills draws all that is not empty, in most lines at most.
+func fills(m *journal.Module, w, most int) []string {
+	var out []string
+	for _, name := range slices.Sorted(maps.Keys(m.Batches)) {
+		out = append(out, filled(gauge(m.Batches[name]), phase(m.Batches[name]), w)...)
+	}
+	for _, p := range places(m) {
+		say := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
+		out = append(out, filled(draw.Arrow.Render(draw.Repeat(draw.RowGlyph, min(p.rows, gaugeWidth))), say, w)...)
+	}
+	if len(out) > most {
+		return append(out[:most-1], draw.Muted.Render("…"))
+	}
+	return out
+}
+
+// filled is a gauge with its words, in two lines where one has no room for them.
+func filled(gauge, say string, w int) []string {
+	lines := draw.Wrap(say, w-gaugeWidth-1)
+	if len(lines) > 2 {
+		lines = append(lines[:1], draw.Truncate(lines[1]+" …", w-gaugeWidth-1))
+	}
+	for i := range lines {
+		lines[i] = draw.Muted.Render(lines[i])
+	}
+	return draw.Indent(lines, draw.Fit(gauge, gaugeWidth)+" ")
+}
+
+// gauge is full when a microbatch is done: its dataflow runs, what it wrote is shown, all is in its place.
+func gauge(e *journal.Entry) string {
+	n := map[string]int{journal.PhaseWorks: 1, journal.PhaseCommits: 2, journal.PhaseDone: 3}[e.Why]
+	if e.Why == journal.PhaseFailed {
+		return draw.Failure.Render("✗")
+	}
+	style := draw.Arrow
+	if n == 3 {
+		style = draw.Success
+	}
+	return style.Render(draw.Repeat("▰", n)) + draw.Muted.Render(draw.Repeat("▱", 3-n))
+}
+
+// waitingRows are the rows that wait in a join or a group, on all tasks.
+type waitingRows struct {
+	name        string
+	rows, tasks int
+	since       int64
+}
+
+// places are the joins and groups with rows in them, in the order in which those came.
+func places(m *journal.Module) []waitingRows {
+	of := map[[2]string]*waitingRows{}
+	for at, e := range m.Rows {
+		k := [2]string{at.At, at.Object}
+		p := of[k]
+		if p == nil {
+			p = &waitingRows{name: at.Object, since: e.ID}
+			of[k] = p
+		}
+		p.rows += e.To
+		p.tasks++
+		p.since = min(p.since, e.ID)
+	}
+	var out []waitingRows
+	for _, p := range of {
+		out = append(out, *p)
+	}
+	slices.SortFunc(out, func(a, b waitingRows) int {
+		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.name, b.name))
+	})
+	return out
+}

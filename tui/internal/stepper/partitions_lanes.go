@@ -1,0 +1,172 @@
+package stepper
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// Tasks are lanes, one row each. Between their numbers and what waits for them is the gutter: there what an event
+// sends goes from one lane to others.
+
+// crossing is what goes from one task to others: one message, or those that one statement sends to several tasks.
+type crossing struct {
+	from int // -1 when it comes from outside of the module
+	to   []int
+}
+
+// noCrossing is where nothing goes to another task; the zero value would begin on task 0.
+var noCrossing = crossing{from: -1}
+
+// crossing is what the entry here sends, or what the event that begins here has come with.
+func (t *Travel) crossing() (c crossing, ok bool) {
+	e := t.Current()
+	if e == nil {
+		return noCrossing, false
+	}
+	switch e.Kind {
+	case journal.Event:
+		if e = t.Visible.ByID(e.Cause); e == nil || e.Kind != journal.Hop {
+			return noCrossing, false
+		}
+		return crossing{e.Task, []int{e.To}}, true
+	case journal.Append:
+		return crossing{t.Visible.sender(e), []int{e.Task}}, true
+	case journal.Hop:
+		c = crossing{e.Task, []int{e.To}}
+		for _, other := range t.Visible.sentWith(e) {
+			c.to = append(c.to, other.To)
+		}
+		return c, true
+	}
+	return noCrossing, false
+}
+
+// sender is the task whose event appended a record, -1 for a client.
+func (s Entries) sender(e *journal.Entry) int {
+	cause := s.ByID(e.Cause)
+	if cause == nil || cause.ID >= e.ID || cause.Module != e.Module || !HasTask(cause) {
+		return -1
+	}
+	return cause.Task
+}
+
+// sentWith are the hops that the same statement of the same event made right before one: an AllPartition sends one
+// to every task.
+func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
+	var out []*journal.Entry
+	of := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }
+	for id := e.ID - 1; e.At != ""; id-- {
+		h := s.ByID(id)
+		if h == nil || h.Kind != journal.Hop || of(h) != of(e) {
+			break
+		}
+		out = append(out, h)
+	}
+	return out
+}
+
+// manyTasks is from how many tasks on those without anything are put together.
+const manyTasks = 16
+
+// shownTasks are the tasks that get a row; -n stands for n tasks where nothing happens, which are put together.
+func shownTasks(m *journal.Module, t *Travel, together bool) []int {
+	var out []int
+	touched := t.touched[m.Name]
+	for task := range m.Tasks {
+		switch n := len(out); {
+		case !together || touched[task]:
+			out = append(out, task)
+		case n > 0 && !touched[task-1] && out[n-1] < 0:
+			out[n-1]--
+		case n > 0 && !touched[task-1]:
+			out[n-1] = -2 // the one before has had a row of its own
+		default:
+			out = append(out, task)
+		}
+	}
+	return out
+}
+
+// inView are the lanes that are seen of all: h of them from top on. Where something crosses to one that is not, that
+// one takes the place of the first or the last, so that one sees where it goes.
+func inView(lanes []int, top, h int, c crossing) []int {
+	seen := slices.Clone(lanes[top:min(top+h, len(lanes))])
+	if len(seen) == len(lanes) || len(seen) < 4 {
+		return seen
+	}
+	var above, below []int
+	for _, task := range append([]int{c.from}, c.to...) {
+		switch i := slices.Index(lanes, task); {
+		case i < 0 || i >= top && i < top+len(seen):
+		case i < top:
+			above = append(above, task)
+		default:
+			below = append(below, task)
+		}
+	}
+	// At most a half is given away: the lane of the entry is in the middle.
+	most := len(seen) / 4
+	slices.Sort(above)
+	slices.Sort(below)
+	above, below = slices.Compact(above), slices.Compact(below)
+	copy(seen, above[:min(len(above), most)])
+	if n := min(len(below), most); n > 0 {
+		copy(seen[len(seen)-n:], below[:n])
+	}
+	return seen
+}
+
+// gutter draws the way of a crossing beside the lanes: it comes out of one number and points to the others, so it
+// leaves to the right.
+func gutter(lanes []int, c crossing) []string {
+	out := make([]string, len(lanes))
+	from := slices.Index(lanes, c.from)
+	first, last := from, from
+	goal := make([]bool, len(lanes))
+	for _, task := range c.to {
+		i := slices.Index(lanes, task)
+		if i < 0 {
+			continue
+		}
+		goal[i] = true
+		if from < 0 {
+			out[i] = draw.AppendGlyph
+			continue
+		}
+		first, last = min(first, i), max(last, i)
+	}
+	switch {
+	case from < 0:
+		return out
+	case first == last:
+		if goal[from] {
+			out[from] = draw.SameTaskGlyph
+		}
+		return out
+	}
+	for i := first; i <= last; i++ {
+		up, down := i > first, i < last
+		switch {
+		case i == from && up && down:
+			out[i] = "┤"
+		case i == from && up:
+			out[i] = "┘"
+		case i == from:
+			out[i] = "┐"
+		case !goal[i]:
+			out[i] = "│"
+		case up && down:
+			out[i] = "├"
+		case up:
+			out[i] = "└"
+		default:
+			out[i] = "┌"
+		}
+		if goal[i] {
+			out[i] += "▶"
+		}
+	}
+	return out
+}

@@ -1,0 +1,150 @@
+package stepper
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// What each navigator of a path visited, up to what was selected or changed.
+
+// stepsOf are the steps of the path that an entry is about. Of several writes, or variables, of one path the first has
+// them.
+func (s Entries) stepsOf(e *journal.Entry) []path.Step {
+	if e == nil {
+		return nil
+	}
+	for id := e.ID; id > 0 && id > e.ID-mostWrites; id-- {
+		other := s.ByID(id)
+		switch {
+		case other == nil || other.Module != e.Module:
+		case other.Kind == journal.Event && other.Task == e.Task:
+			return nil
+		case other.Kind == e.Kind && other.Event == e.Event && other.At == e.At && other.Object == e.Object:
+			if len(other.Steps) > 0 {
+				return other.Steps
+			}
+		}
+		if e.Kind != journal.Write && e.Kind != journal.Bind {
+			return nil
+		}
+	}
+	return nil
+}
+
+// mostWrites is how far back the first write of a path is looked for.
+const mostWrites = 1000
+
+// stepBranch is a navigator in an outline.
+type stepBranch struct {
+	path.Step
+	before int // places that it began from
+}
+
+// Label implements valueview.Labeler.
+func (b stepBranch) Label() string {
+	return draw.Code.Render(draw.Sanitize(b.Nav)) + draw.Muted.Render(" → ") + b.say()
+}
+
+// Summary implements valueview.Summarizer.
+func (b stepBranch) Summary() string { return b.places(nil) }
+
+func (b stepBranch) is(names ...string) bool {
+	name, _, _ := strings.Cut(b.Nav, "(")
+	return slices.ContainsFunc(names, func(n string) bool { return strings.HasPrefix(name, n) })
+}
+
+// say tells how many places there are, where that is not seen by what is there.
+func (b stepBranch) say() string {
+	switch {
+	case b.Visited == 0:
+		return "nothing"
+	case b.Nav == "None":
+		return plural.Count(b.Visited, "value") + " removed"
+	case b.is("Term"):
+		return "writes " + b.several()
+	case b.is("Pred", "Selected", "NotSelected", "Must") && b.before > 1:
+		return strconv.Itoa(b.Visited) + " of " + strconv.Itoa(b.before) + " match"
+	}
+	return b.several()
+}
+
+func (b stepBranch) several() string {
+	if b.Visited == 1 {
+		return ""
+	}
+	return plural.Count(b.Visited, "value")
+}
+
+// places prints the first places, behind how many there are.
+func (b stepBranch) places(keys *valueview.KeyColors) string {
+	if b.Visited == 0 || b.Nav == "None" {
+		return ""
+	}
+	out := make([]string, len(b.First))
+	for i, v := range b.First {
+		out[i] = keys.Format(v)
+	}
+	if b.Visited > len(b.First) {
+		out = append(out, "…")
+	}
+	text := strings.Join(out, draw.Muted.Render(", "))
+	if b.say() != "" && b.say() != "writes " && text != "" {
+		return ": " + text
+	}
+	return text
+}
+
+// stepBranches are the steps, each of them with the places below it.
+func stepBranches(steps []path.Step) []valueview.Branch {
+	var out []valueview.Branch
+	before := 1
+	for _, s := range steps {
+		if s.Nav == "None" {
+			s.First = nil // nothing is left there
+		}
+		b := valueview.Branch{Key: stepBranch{s, before}}
+		if before = s.Visited; s.Visited == 1 && len(s.First) == 1 {
+			b.Value = s.First[0]
+		} else {
+			first := s.First
+			b.Value = valueview.Group(func() []valueview.Branch {
+				subs := make([]valueview.Branch, len(first), len(first)+1)
+				for i, v := range first {
+					subs[i] = valueview.Branch{Key: valueview.Index(i), Value: v}
+				}
+				if more := s.Visited - len(first); more > 0 && len(first) > 0 {
+					subs = append(subs, valueview.Branch{Key: valueview.Caption(draw.Muted.Render("… " + strconv.Itoa(more) + " more"))})
+				}
+				return subs
+			})
+		}
+		out = append(out, b)
+	}
+	return out
+}
+
+// stepLines tell the steps of the path here in a pane, in so many lines at most.
+func stepLines(t *Travel, w, most int) []string {
+	steps := t.Visible.stepsOf(t.Current())
+	if len(steps) == 0 || most < 3 {
+		return nil
+	}
+	out := []string{draw.Muted.Render("values visited by the path")}
+	before := 1
+	for i, s := range steps {
+		b := stepBranch{s, before}
+		before = s.Visited
+		if len(out) == most-1 && i < len(steps)-1 {
+			return append(out, draw.Muted.Render("  … "+strconv.Itoa(len(steps)-i)+" more steps"))
+		}
+		out = append(out, draw.Truncate("  "+b.Label()+b.places(t.Keys), w))
+	}
+	return out
+}

@@ -1,0 +1,129 @@
+package stepper
+
+import (
+	"context"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// RerunFunc runs a program again, and skips the given records as soon as they fail.
+type RerunFunc func(ctx context.Context, skip []journal.Work) (Ran, error)
+
+// Ran is the result of running a program's Main.
+type Ran struct {
+	// Output is what the program printed.
+	Output string
+	// Wrong describes the failure, possibly in several lines. It is "" if the program succeeded.
+	Wrong   string
+	Journal []*journal.Entry
+	// Text is the program's source if it is not an exercise, and Files are all the files that ran.
+	Text  string
+	Files []exercises.File
+	// Again reruns the program with skipped records. It is nil if that is not possible.
+	Again RerunFunc
+	// Repeat reruns the program with faults. It is nil if that is not possible.
+	Repeat *Repeat
+}
+
+// FullOutput returns the output, followed by the description of the failure.
+func (r Ran) FullOutput() string {
+	if r.Wrong == "" || r.Output == "" || strings.HasSuffix(r.Output, "\n") {
+		return r.Output + r.Wrong
+	}
+	return r.Output + "\n" + r.Wrong
+}
+
+// Repeat describes how a run ended, and how to repeat it with injected faults.
+type Repeat struct {
+	// Chances lists where faults can be injected. It is nil if the run was not simulated.
+	Chances []sched.Chance
+	// Faults lists the faults injected into the run, in the syntax of rama.Faults.
+	Faults string
+	// Wrong is the error that the run ended with, or "".
+	Wrong string
+	// Cut explains why the journal ends before the run does. It is "" for a complete journal.
+	Cut string
+	// Under runs the program as a simulation with the given faults.
+	Under func(ctx context.Context, faults string) (Ran, error)
+	// Command is the shell command that repeats the run, without the --faults flag.
+	Command string
+}
+
+// Truncated returns Cut, or "" if r is nil.
+func (r *Repeat) Truncated() string {
+	if r == nil {
+		return ""
+	}
+	return r.Cut
+}
+
+// EndMessage describes how the run ended, for display at the last entry. The receiver may be nil.
+func (r *Repeat) EndMessage() string {
+	s := "This is the last entry."
+	if r == nil {
+		return s
+	}
+	if r.Cut != "" {
+		s = "End of the journal. " + r.Cut
+	}
+	if r.Wrong != "" {
+		s += " The program ended with an error: " + draw.Truncate(draw.FirstLine(r.Wrong), mostWrong) + draw.FullStop(draw.FirstLine(r.Wrong))
+	}
+	return s
+}
+
+// CommandWith returns the shell command that repeats the run with the given faults.
+func (r *Repeat) CommandWith(faults string) string { return r.Command + " --faults '" + faults + "'" }
+
+// FaultAt returns the fault of a kind that can be injected at an entry, and whether there is one.
+func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f sched.Fault, ok bool) {
+	if e == nil {
+		return f, false
+	}
+	id := e.ID
+	if c := s.ByID(e.Cause); kind != sched.Stop && e.Kind == journal.Event && c != nil && c.Kind == journal.Hop {
+		id = c.ID // whose event this is
+	}
+	for _, c := range r.Chances {
+		switch {
+		case id < c.From || id > c.To || (kind == sched.Stop) == (c.Task == sched.AnyTask):
+		case kind != sched.Stop:
+			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
+		case !ok || c.Task == e.Task: // a thread may have written on several of its tasks
+			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
+		}
+	}
+	return f, ok
+}
+
+// NextFault returns the first position after n at which a fault of a kind can be injected, or 0.
+func (r *Repeat) NextFault(n int, kind sched.FaultKind) int {
+	next := 0
+	for _, c := range r.Chances {
+		at, can := int(c.From), c.From <= c.To && (kind == sched.Stop) != (c.Task == sched.AnyTask)
+		if can && at > n && (next == 0 || at < next) {
+			next = at
+		}
+	}
+	return next
+}
+
+// CycleFault is like NextFault, but wraps around to the beginning of the run.
+func (r *Repeat) CycleFault(n int, kind sched.FaultKind) int {
+	if next := r.NextFault(n, kind); next > 0 {
+		return next
+	}
+	return r.NextFault(0, kind)
+}
+
+// FaultsWith returns Faults with f appended.
+func (r *Repeat) FaultsWith(f sched.Fault) string {
+	if r.Faults == "" {
+		return f.String()
+	}
+	return r.Faults + "; " + f.String()
+}

@@ -1,0 +1,154 @@
+package stepper
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// variables holds the current values of an event's variables, and the source lines on which the event used them. It
+// includes the lines that the event ran on other tasks before a hop.
+type variables struct {
+	vals  map[string]any
+	lines map[int][]string // by line: the variables, each once
+}
+
+// mostHops is over how many hops an event is followed back.
+const mostHops = 16
+
+// variables returns the variables of the current event.
+func (t *Travel) variables(s *SourceFile) variables {
+	h := variables{map[string]any{}, map[int][]string{}}
+	e := t.Current()
+	if s == nil || e == nil {
+		return h
+	}
+	event, before := e.Event, e.ID+1
+	if e.Kind == journal.Event || e.Kind == journal.Run {
+		event = e.ID
+	}
+	for n := 0; event > 0 && n <= mostHops; n++ {
+		now := n == 0 // what variables held elsewhere they hold here only when they came along
+		for id := before - 1; id > event; id-- {
+			if b := t.Visible.ByID(id); b != nil && b.Event == event {
+				h.ran(b, s, now)
+			}
+		}
+		begin := t.Visible.ByID(event)
+		if begin == nil {
+			break
+		}
+		hop := t.Visible.ByID(begin.Cause)
+		if hop == nil || hop.Kind != journal.Hop || hop.ID >= event {
+			break
+		}
+		if now {
+			h.hold(hop.Names, hop.Vals)
+		}
+		event, before = hop.Event, hop.ID+1
+	}
+	return h
+}
+
+// ran takes an entry of the event, the latest first.
+func (h *variables) ran(e *journal.Entry, s *SourceFile, now bool) {
+	if e.Kind == journal.Bind && now {
+		h.hold(e.Names, e.Vals)
+	}
+	line := s.LineOf(e)
+	if line == 0 {
+		return
+	}
+	h.use(line, s.named(line))
+	if e.Kind == journal.Bind { // what is named on the lines below it
+		h.use(line, e.Names)
+	}
+	for _, l := range s.filters(line) {
+		h.use(l, s.named(l))
+	}
+}
+
+// named are the names in quotes on a line.
+func (s *SourceFile) named(line int) []string {
+	var names []string
+	for _, m := range nameInCode.FindAllStringSubmatch(s.raw[line-1], -1) {
+		names = append(names, m[1])
+	}
+	return names
+}
+
+// filters are the lines of the Filters right behind the statement of a line: they decide whether the event goes on, and
+// leave no entry.
+func (s *SourceFile) filters(line int) []int {
+	var out []int
+	depth := func(l string) int { return len(l) - len(strings.TrimLeft(l, "\t ")) }
+	in, filter := depth(s.raw[line-1]), false
+	for i := line; i < len(s.raw); i++ {
+		switch l := s.raw[i]; {
+		case strings.TrimSpace(l) == "":
+			continue
+		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("): // also the first of a source's statements
+			in, filter = depth(l), true
+		case depth(l) < in:
+			return out
+		case depth(l) == in && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
+			filter = true
+		case depth(l) == in && !strings.HasPrefix(strings.TrimSpace(l), ")"):
+			return out
+		}
+		if filter {
+			out = append(out, i+1)
+		}
+	}
+	return out
+}
+
+// use notes which variables a line has.
+func (h *variables) use(line int, names []string) {
+	for _, n := range names {
+		if strings.HasPrefix(n, "*") && !slices.Contains(h.lines[line], n) {
+			h.lines[line] = append(h.lines[line], n)
+		}
+	}
+}
+
+// hold keeps the latest value of each variable.
+func (h *variables) hold(names []string, vals []any) {
+	for i, n := range names {
+		if _, later := h.vals[n]; !later && i < len(vals) {
+			h.vals[n] = vals[i]
+		}
+	}
+}
+
+// mostHeld is how many cells the value of a variable gets beside its line.
+const mostHeld = 30
+
+// beside tells in at most w cells what the variables of a line hold: whole variables, as many as fit.
+func (h *variables) beside(line, w int, keys *valueview.KeyColors) string {
+	s := ""
+	for _, n := range h.lines[line] {
+		v, ok := h.vals[n]
+		if !ok {
+			continue
+		}
+		next := n + " = " + draw.Truncate(keys.FormatNamed(n, v), mostHeld)
+		if s != "" {
+			next = ", " + next
+		}
+		if draw.Width(s+next) > w {
+			if s != "" {
+				s = draw.Truncate(s+", …", w)
+			}
+			break
+		}
+		s += next
+	}
+	if s == "" {
+		return ""
+	}
+	return draw.WithStyle(draw.Muted, s)
+}
