@@ -51,7 +51,7 @@ type bench struct {
 	pstates    stepper.PStatesView
 	journal    stepper.JournalView
 	text       stepper.SourceView
-	cluster    clusterView
+	cluster    View
 
 	askedSolution bool // s was pressed while hints were left
 }
@@ -106,7 +106,7 @@ func (b *bench) turnTo(id paneID) {
 // choose turns to a pane by its number or title. That of the cluster, chosen once more, shows the nodes again.
 func (b *bench) choose(id paneID) {
 	if id == clusterPane && b.focus == id {
-		b.cluster.back()
+		b.cluster.ShowOverview()
 	}
 	b.turnTo(id)
 }

@@ -15,40 +15,42 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Cluster is the cluster of the workshop folder, as its pane looks at it.
+// Cluster is the source of the data that a View shows. Its methods call their callbacks synchronously.
 type Cluster interface {
-	// Here reports whether the folder has one.
-	Here() bool
-	// Watch tells how it is, now and whenever that changes, until ctx ends. It waits for tell.
-	Watch(ctx context.Context, tell func(ClusterSight))
-	// Object tells what the nth depot or PState of its modules holds, now and about every second, until ctx ends. Behind
-	// the last one they begin anew.
-	Object(ctx context.Context, n int, tell func(ClusterObject))
-	// Changes tells when something on it has changed, appends too. It is closed when ctx has ended.
+	// Exists reports whether the workshop folder has a cluster.
+	Exists() bool
+	// Watch reports the cluster's current state, and then every change, until ctx is cancelled.
+	Watch(ctx context.Context, tell func(Snapshot))
+	// WatchObject reports the contents of the nth depot or PState about once a second, until ctx is cancelled. The index
+	// counts from 0 and wraps around.
+	WatchObject(ctx context.Context, n int, tell func(Object))
+	// Changes returns a channel that signals changes to the cluster, including appends. The channel is closed after ctx is
+	// cancelled.
 	Changes(ctx context.Context) <-chan struct{}
 }
 
-// ClusterSight is how a cluster is at a moment.
-type ClusterSight struct {
+// Snapshot is the state of a cluster at one time.
+type Snapshot struct {
 	At    time.Time
 	Nodes []api.Node
-	// State is nil when the cluster does not answer; Gone says why then.
+	// State is nil if the cluster is unreachable. Err then gives the reason.
 	State *meta.State
-	Gone  error
-	// Health is what the workers of each module tell, nil before they did.
+	Err   error
+	// Health holds the workers' reports by module name. It is nil until the first reports arrive.
 	Health map[string]status.Health
-	// Page is where a browser shows the cluster, "" when that is not known.
-	Page string
+	// WebUI is the URL of the web UI, or "" if it is unknown.
+	WebUI string
 }
 
-// errNoCluster: what to do about it stands beside it in the pane.
-var errNoCluster = errors.New("the workshop folder no longer has a cluster")
+// ErrNoCluster means that the workshop folder has no cluster. A View shows how to start one instead of this error.
+var ErrNoCluster = errors.New("the workshop folder no longer has a cluster")
 
-// folderCluster is the cluster that "ramaworkshop cluster up" starts for a folder.
-type folderCluster struct{ dir string }
+// Local is the Cluster that "ramaworkshop cluster up" starts in a workshop folder.
+type Local struct{ Dir string }
 
-func (f folderCluster) Here() bool {
-	c, err := local.At(f.dir)
+// Exists implements Cluster.
+func (f Local) Exists() bool {
+	c, err := local.At(f.Dir)
 	if err != nil {
 		return false
 	}
@@ -62,13 +64,14 @@ const (
 	nodeSilent = 3 * time.Second        // a node that says nothing for so long is paused, and another one is asked
 )
 
-func (f folderCluster) Watch(ctx context.Context, tell func(ClusterSight)) {
+// Watch implements Cluster.
+func (f Local) Watch(ctx context.Context, tell func(Snapshot)) {
 	for ctx.Err() == nil {
 		answered := false
-		err := f.watchAny(ctx, func(s ClusterSight) { answered = true; tell(s) })
+		err := f.watchAny(ctx, func(s Snapshot) { answered = true; tell(s) })
 		// When the node that was asked is gone, another one may answer at once.
 		if !answered && ctx.Err() == nil {
-			tell(ClusterSight{At: time.Now(), Gone: err})
+			tell(Snapshot{At: time.Now(), Err: err})
 		}
 		select {
 		case <-ctx.Done():
@@ -78,7 +81,7 @@ func (f folderCluster) Watch(ctx context.Context, tell func(ClusterSight)) {
 }
 
 // watchAny watches through a node that runs, until it does not answer any more.
-func (f folderCluster) watchAny(ctx context.Context, tell func(ClusterSight)) error {
+func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
 	address, err := f.address()
 	if err != nil {
 		return err
@@ -97,15 +100,15 @@ func (f folderCluster) watchAny(ctx context.Context, tell func(ClusterSight)) er
 		})
 	})
 	page := f.page(address)
-	return watchNode(ctx, address, healths, func(s ClusterSight) {
-		s.Page = page
+	return watchNode(ctx, address, healths, func(s Snapshot) {
+		s.WebUI = page
 		tell(s)
 	})
 }
 
 // page is where a browser is shown the cluster by the node that is asked at an address.
-func (f folderCluster) page(address string) string {
-	c, err := local.At(f.dir)
+func (f Local) page(address string) string {
+	c, err := local.At(f.Dir)
 	if err != nil {
 		return ""
 	}
@@ -124,7 +127,7 @@ func (f folderCluster) page(address string) string {
 // watchNode watches through the node at an address; healths are what workers tell meanwhile. It returns why that does
 // not go on.
 func watchNode(
-	ctx context.Context, address string, healths <-chan map[string]status.Health, tell func(ClusterSight),
+	ctx context.Context, address string, healths <-chan map[string]status.Health, tell func(Snapshot),
 ) error {
 	node, err := api.Dial(address, nil)
 	if err != nil {
@@ -153,7 +156,7 @@ func watchNode(
 	})
 	again := time.NewTicker(askNodes)
 	defer again.Stop()
-	for now, told := (ClusterSight{}), (ClusterSight{}); ; {
+	for now, told := (Snapshot{}), (Snapshot{}); ; {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
@@ -192,6 +195,6 @@ func observed(ctx context.Context, node *api.Client, state *meta.State) *meta.St
 }
 
 // Changes implements Cluster.
-func (f folderCluster) Changes(ctx context.Context) <-chan struct{} {
-	return workshop.ClusterChanges(ctx, f.dir)
+func (f Local) Changes(ctx context.Context) <-chan struct{} {
+	return workshop.ClusterChanges(ctx, f.Dir)
 }

@@ -21,7 +21,7 @@ import (
 // fakeCluster is a cluster that is as a test says.
 type fakeCluster struct {
 	mu      sync.Mutex
-	now     ClusterSight
+	now     Snapshot
 	here    bool
 	changed chan struct{}
 	watches int // that are under way
@@ -34,13 +34,13 @@ func newFakeCluster() *fakeCluster {
 	return f
 }
 
-func (f *fakeCluster) Here() bool {
+func (f *fakeCluster) Exists() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.here
 }
 
-func (f *fakeCluster) Watch(ctx context.Context, tell func(ClusterSight)) {
+func (f *fakeCluster) Watch(ctx context.Context, tell func(Snapshot)) {
 	f.mu.Lock()
 	f.watches++
 	f.mu.Unlock()
@@ -61,7 +61,7 @@ func (f *fakeCluster) Watch(ctx context.Context, tell func(ClusterSight)) {
 	}
 }
 
-func (f *fakeCluster) Object(ctx context.Context, n int, tell func(ClusterObject)) {
+func (f *fakeCluster) WatchObject(ctx context.Context, n int, tell func(Object)) {
 	look := func(elems ...pstate.PreviewElem) pstate.Preview {
 		return pstate.Preview{Elems: elems, More: len(elems) > 10}
 	}
@@ -73,26 +73,26 @@ func (f *fakeCluster) Object(ctx context.Context, n int, tell func(ClusterObject
 	for i := range 30 {
 		users = append(users, user(i))
 	}
-	all := []ClusterObject{
-		{Module: "Words", Name: "*words", All: 8, Partitions: []ClusterPartition{
+	all := []Object{
+		{Module: "Words", Name: "*words", All: 8, Partitions: []Partition{
 			{End: 7, Records: []any{"c", "d", "e", "f", "g"}}, {}, {Start: 2, End: 3, Records: []any{"hello"}, Failing: []task.FailingRecord{
 				{Topology: "count", Offset: 2, Attempts: 3, Why: &task.Failure{Topology: "count", At: "words.go:7:3", Text: "no number"}},
 			}},
 		}},
-		{Module: "Words", Name: "*empty", All: 1, Partitions: []ClusterPartition{{}}},
+		{Module: "Words", Name: "*empty", All: 1, Partitions: []Partition{{}}},
 		{Module: "Words", Name: "$$users", All: 4, Schema: `MapSchema(String, FixedKeys{"lists": SetSchema(Long).Subindexed(), ` +
-			`"location": String, "name": String})`, Partitions: []ClusterPartition{
+			`"location": String, "name": String})`, Partitions: []Partition{
 			{Preview: look(users...)}, {Preview: look(users[:2]...)}, {Silent: true}, {Preview: look(users[:9]...), Silent: true},
 		}},
-		{Module: "Words", Name: "$$total", All: 1, Schema: "Long", Single: true, Partitions: []ClusterPartition{
+		{Module: "Words", Name: "$$total", All: 1, Schema: "Long", Single: true, Partitions: []Partition{
 			{Preview: look(pstate.PreviewElem{Value: int64(42)})},
 		}},
-		{Module: "Words", Name: "$$few", All: 2, Schema: "MapSchema(String, Map)", Partitions: []ClusterPartition{
+		{Module: "Words", Name: "$$few", All: 2, Schema: "MapSchema(String, Map)", Partitions: []Partition{
 			{Preview: look(user(2))}, {Preview: look(user(4))},
 		}},
 		{Module: "Words", Name: "$$secret", All: 1, Schema: "Long", Err: errors.New("$$secret is private")},
 	}
-	if f.Here() {
+	if f.Exists() {
 		o := all[n%len(all)]
 		o.Nth, o.Of = n%len(all), len(all)
 		tell(o)
@@ -128,7 +128,7 @@ func (f *fakeCluster) watched() int {
 }
 
 // set changes the cluster, s seconds after the beginning. What was seen before stays as it was.
-func (f *fakeCluster) set(s int, change func(now *ClusterSight, words *meta.Module)) {
+func (f *fakeCluster) set(s int, change func(now *Snapshot, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.now = nextSight(f.now, s, change)
@@ -137,15 +137,15 @@ func (f *fakeCluster) set(s int, change func(now *ClusterSight, words *meta.Modu
 }
 
 // nextSight is a sight with a change, of which nothing is shared that the change may touch.
-func nextSight(was ClusterSight, s int, change func(now *ClusterSight, words *meta.Module)) ClusterSight {
-	now := ClusterSight{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
+func nextSight(was Snapshot, s int, change func(now *Snapshot, words *meta.Module)) Snapshot {
+	now := Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
 	now.State = tuitest.NextState(was.State)
 	change(&now, now.State.Modules["Words"])
 	return now
 }
 
-func worker(n int, state meta.WorkerState, incarnation uint64, reason string) func(*ClusterSight, *meta.Module) {
-	return func(_ *ClusterSight, words *meta.Module) {
+func worker(n int, state meta.WorkerState, incarnation uint64, reason string) func(*Snapshot, *meta.Module) {
+	return func(_ *Snapshot, words *meta.Module) {
 		w := &words.Instances[0].Workers[n]
 		w.State, w.Incarnation, w.Reason = state, incarnation, reason
 	}
@@ -175,15 +175,15 @@ func TestCluster(t *testing.T) {
 			f.set(6, worker(1, meta.Starting, 2, "signal: killed"))
 			f.set(7, worker(1, meta.Serving, 2, ""))
 			d.sees("09:00:07").misses("no leader for")
-			f.set(9, func(now *ClusterSight, words *meta.Module) {
+			f.set(9, func(now *Snapshot, words *meta.Module) {
 				now.Nodes[0] = api.Node{Name: "node1", State: "failed"}
 				now.Nodes[1].Leader = true
 				worker(0, meta.Lost, 1, "its node is unavailable")(now, words)
 			})
 			d.sees("node2 is now the leader", "no leader for thread 0").golden(name("cluster-lost"))
 			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
-			f.set(12, func(now *ClusterSight, _ *meta.Module) {
-				*now = ClusterSight{At: tuitest.Clock(12), Gone: errNoCluster}
+			f.set(12, func(now *Snapshot, _ *meta.Module) {
+				*now = Snapshot{At: tuitest.Clock(12), Err: ErrNoCluster}
 			})
 			d.sees("The cluster no longer exists.", "ramaworkshop cluster up").golden(name("cluster-gone"))
 		})
@@ -195,7 +195,7 @@ func TestLostWorkerIsSeen(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])
-		add := func(now *ClusterSight, _ *meta.Module) {
+		add := func(now *Snapshot, _ *meta.Module) {
 			for i, name := range []string{"Accounts", "Bids", "Clicks", "Drafts"} {
 				m := newFakeCluster().now.State.Modules["Words"]
 				m.Name, m.Instances[0].Number = name, uint64(i+2)
@@ -204,7 +204,7 @@ func TestLostWorkerIsSeen(t *testing.T) {
 		}
 		f.set(1, add)
 		d.press("7").sees("Accounts is running")
-		f.set(5, func(now *ClusterSight, words *meta.Module) {
+		f.set(5, func(now *Snapshot, words *meta.Module) {
 			add(now, words)
 			now.Nodes[1].State = "failed"
 			worker(1, meta.Lost, 1, "its node is unavailable")(now, words)
@@ -290,8 +290,8 @@ func TestClusterShowsTrouble(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])
 		d.press("7").sees("worker 1").misses("✗", "ramaworkshop status")
-		f.set(2, func(now *ClusterSight, _ *meta.Module) {
-			now.Page = "http://127.0.0.1:8888"
+		f.set(2, func(now *Snapshot, _ *meta.Module) {
+			now.WebUI = "http://127.0.0.1:8888"
 			now.Health = map[string]status.Health{"Words": {
 				Failing: []status.Failing{
 					{Topology: "count", Depot: "*words", Partition: 2, Offset: 7, Attempts: 3, Why: "words.go:7:3: no number"}, {},

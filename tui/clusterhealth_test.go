@@ -61,8 +61,8 @@ func TestWorkersAreNotCut(t *testing.T) {
 	for range 9 {
 		now.State.Log = append(now.State.Log, now.State.Log[0])
 	}
-	v := clusterView{}
-	v.take(now)
+	v := View{}
+	v.Update(now)
 	for h := 3; h < 40; h++ {
 		lines := v.Render(38, h, "here")
 		text := strings.Join(lines, "\n")
@@ -78,7 +78,7 @@ func TestWorkersAreNotCut(t *testing.T) {
 
 // The pane does not call a module or a worker running unless it is known to be.
 func TestClusterConditions(t *testing.T) {
-	shows := func(change func(s *ClusterSight, m *meta.Module), wants ...string) {
+	shows := func(change func(s *Snapshot, m *meta.Module), wants ...string) {
 		t.Helper()
 		s := healthy()
 		change(&s, s.State.Modules["Words"])
@@ -89,12 +89,12 @@ func TestClusterConditions(t *testing.T) {
 			}
 		}
 	}
-	shows(func(_ *ClusterSight, m *meta.Module) { m.Now().Workers[1].Reason = supervisor.Unresponsive },
+	shows(func(_ *Snapshot, m *meta.Module) { m.Now().Workers[1].Reason = supervisor.Unresponsive },
 		"Words is degraded", "✗ worker 1  node2  not responding  hosts thread")
-	shows(func(s *ClusterSight, _ *meta.Module) {
+	shows(func(s *Snapshot, _ *meta.Module) {
 		s.Health = map[string]status.Health{"Words": {Missing: []status.Missing{{Worker: 1, State: meta.Serving}}}}
 	}, "Words is in an unknown state", "worker 0  node1  running", "worker 1  node2  unknown")
-	shows(func(s *ClusterSight, m *meta.Module) {
+	shows(func(s *Snapshot, m *meta.Module) {
 		m.Name = "Wo\nrds\x1b"
 		for i := range s.Nodes {
 			s.Nodes[i].Leader = false

@@ -46,11 +46,11 @@ type modules interface {
 
 var _ modules = (*client.Opened)(nil)
 
-// Object implements Cluster.
-func (f folderCluster) Object(ctx context.Context, n int, tell func(ClusterObject)) {
+// WatchObject implements Cluster.
+func (f Local) WatchObject(ctx context.Context, n int, tell func(Object)) {
 	for ctx.Err() == nil {
 		if err := f.follow(ctx, n, tell); ctx.Err() == nil {
-			tell(ClusterObject{Err: err})
+			tell(Object{Err: err})
 		}
 		select {
 		case <-ctx.Done():
@@ -60,7 +60,7 @@ func (f folderCluster) Object(ctx context.Context, n int, tell func(ClusterObjec
 }
 
 // follow looks at an object again and again, until the cluster does not answer.
-func (f folderCluster) follow(ctx context.Context, n int, tell func(ClusterObject)) error {
+func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	address, err := f.address()
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func (f folderCluster) follow(ctx context.Context, n int, tell func(ClusterObjec
 		}
 		tell(o)
 		pause := lookEvery
-		if !slices.ContainsFunc(o.Partitions, func(p ClusterPartition) bool { return p.Silent }) {
+		if !slices.ContainsFunc(o.Partitions, func(p Partition) bool { return p.Silent }) {
 			pause = max(pause, 10*time.Since(began)) // so that looking is no load
 		}
 		select {
@@ -102,8 +102,8 @@ type looking struct {
 
 	names      lately[[]string]
 	programs   map[string]*lately[*task.Program]
-	of         *ClusterObject // that is looked at, nil before the first look
-	partitions []lately[ClusterPartition]
+	of         *Object // that is looked at, nil before the first look
+	partitions []lately[Partition]
 	failing    lately[[]task.FailingRecord] // of the module
 }
 
@@ -145,17 +145,17 @@ func (l *lately[A]) answered(soon context.Context) bool {
 }
 
 // look looks at the object as it is now.
-func (l *looking) look(ctx context.Context) (ClusterObject, error) {
+func (l *looking) look(ctx context.Context) (Object, error) {
 	all, err := l.objects(ctx)
 	if err == nil && len(all) == 0 {
-		return ClusterObject{Err: errNoObject}, nil
+		return Object{Err: errNoObject}, nil
 	}
 	if err != nil {
-		return ClusterObject{}, err
+		return Object{}, err
 	}
 	n := -1
 	if l.of != nil {
-		n = slices.IndexFunc(all, func(o ClusterObject) bool { return o.Module == l.of.Module && o.Name == l.of.Name })
+		n = slices.IndexFunc(all, func(o Object) bool { return o.Module == l.of.Module && o.Name == l.of.Name })
 	}
 	if n < 0 {
 		n, l.partitions = l.n%len(all), nil
@@ -167,10 +167,10 @@ func (l *looking) look(ctx context.Context) (ClusterObject, error) {
 		return o, nil
 	}
 	if l.partitions == nil {
-		l.partitions = make([]lately[ClusterPartition], min(o.All, mostPartitions))
+		l.partitions = make([]lately[Partition], min(o.All, mostPartitions))
 	}
 	for i := range l.partitions {
-		l.partitions[i].ask(&l.asking, func() (ClusterPartition, error) { return l.partition(ctx, &o, i) })
+		l.partitions[i].ask(&l.asking, func() (Partition, error) { return l.partition(ctx, &o, i) })
 	}
 	if o.Schema == "" {
 		l.failing.ask(&l.asking, func() ([]task.FailingRecord, error) { return l.fails(ctx, o.Module) })
@@ -209,7 +209,7 @@ func (l *looking) fails(ctx context.Context, module string) (all []task.FailingR
 }
 
 // partition reads a partition of an object.
-func (l *looking) partition(ctx context.Context, o *ClusterObject, i int) (p ClusterPartition, err error) {
+func (l *looking) partition(ctx context.Context, o *Object, i int) (p Partition, err error) {
 	if o.Schema != "" {
 		p.Preview, err = l.c.Preview(ctx, o.Module, o.Name, i, mostElements, elementRoom)
 		return p, err
@@ -223,7 +223,7 @@ func (l *looking) partition(ctx context.Context, o *ClusterObject, i int) (p Clu
 }
 
 // objects lists the depots and PStates of all modules.
-func (l *looking) objects(ctx context.Context) ([]ClusterObject, error) {
+func (l *looking) objects(ctx context.Context) ([]Object, error) {
 	l.names.ask(&l.asking, func() ([]string, error) { return l.c.Modules(ctx) })
 	patience := answersIn
 	if l.of == nil {
@@ -244,16 +244,16 @@ func (l *looking) objects(ctx context.Context) ([]ClusterObject, error) {
 		}
 		l.programs[m].ask(&l.asking, func() (*task.Program, error) { return l.c.Program(m) })
 	}
-	var all []ClusterObject
+	var all []Object
 	for _, m := range names {
 		p := l.programs[m]
 		p.answered(soon)
 		switch {
 		case errors.Is(p.err, engine.ErrModuleNotFound): // since a moment
 		case p.err != nil:
-			all = append(all, ClusterObject{Module: m, Err: p.err})
+			all = append(all, Object{Module: m, Err: p.err})
 		case p.last == nil:
-			all = append(all, ClusterObject{Module: m, Err: errSilent})
+			all = append(all, Object{Module: m, Err: errSilent})
 		default:
 			all = append(all, objectsOf(p.last)...)
 		}
@@ -262,18 +262,18 @@ func (l *looking) objects(ctx context.Context) ([]ClusterObject, error) {
 }
 
 // objectsOf are the depots and PStates of a module that hold something of their own.
-func objectsOf(p *task.Program) []ClusterObject {
-	var all []ClusterObject
+func objectsOf(p *task.Program) []Object {
+	var all []Object
 	for _, d := range p.Depots {
 		if d.Mirror == nil && d.Every == 0 { // a tick depot stores nothing
-			all = append(all, ClusterObject{Module: p.Name, Name: d.Name, All: p.Partitions(d.Global)})
+			all = append(all, Object{Module: p.Name, Name: d.Name, All: p.Partitions(d.Global)})
 		}
 	}
 	for _, s := range p.PStates {
 		if s.Mirror != nil {
 			continue
 		}
-		o := ClusterObject{Module: p.Name, Name: s.Name, All: p.Partitions(s.Global), Schema: "unknown schema"}
+		o := Object{Module: p.Name, Name: s.Name, All: p.Partitions(s.Global), Schema: "unknown schema"}
 		if s.Schema != nil {
 			o.Schema, o.Single = s.Schema.String(), s.Schema.Kind == pstate.ClassSchema
 		}
@@ -286,14 +286,14 @@ func objectsOf(p *task.Program) []ClusterObject {
 }
 
 // address is that of a node that can be asked.
-func (f folderCluster) address() (string, error) {
-	c, err := local.At(f.dir)
+func (f Local) address() (string, error) {
+	c, err := local.At(f.Dir)
 	if err != nil {
 		return "", err
 	}
 	address, err := c.Address()
 	if err == nil && address == "" {
-		err = errNoCluster
+		err = ErrNoCluster
 	}
 	return address, err
 }

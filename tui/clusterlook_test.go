@@ -39,7 +39,7 @@ func TestLookAtPStates(t *testing.T) {
 		t.Cleanup(l.asking.Wait) // when c is closed
 	}
 	begin(0)
-	see := func() ClusterObject {
+	see := func() Object {
 		t.Helper()
 		o, err := l.look(t.Context())
 		if err != nil {
@@ -73,7 +73,7 @@ func TestLookAtPStates(t *testing.T) {
 		t.Errorf("first it sees %+v", o)
 	}
 	begin(1)
-	holds := func(o ClusterObject) (out []string) {
+	holds := func(o Object) (out []string) {
 		for _, p := range o.Partitions {
 			s := ""
 			for _, e := range p.Elems {

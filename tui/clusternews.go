@@ -10,10 +10,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// clusterNews is a line of what happened to a cluster.
-type clusterNews struct {
-	at   time.Time
-	text string
+// Event is an entry in a cluster's history.
+type Event struct {
+	at time.Time
+	// Text describes the event in one line.
+	Text string
 	bad  bool
 }
 
@@ -28,10 +29,10 @@ type workerKey struct {
 
 // changes tells what became of nodes and workers from one sight to the next. fell are the workers that have ended by
 // themselves and do not run again yet.
-func changes(was, now ClusterSight, fell map[workerKey]bool) []clusterNews {
-	var out []clusterNews
+func changes(was, now Snapshot, fell map[workerKey]bool) []Event {
+	var out []Event
 	add := func(bad bool, format string, args ...any) {
-		out = append(out, clusterNews{now.At, escaped(fmt.Sprintf(format, args...)), bad})
+		out = append(out, Event{now.At, escaped(fmt.Sprintf(format, args...)), bad})
 	}
 	for _, n := range now.Nodes {
 		i := slices.IndexFunc(was.Nodes, func(o api.Node) bool { return o.Name == n.Name })
@@ -101,10 +102,10 @@ func workerOf(s *meta.State, module string, instance uint64, worker int) *meta.W
 }
 
 // operations are what people did to a cluster, as news.
-func operations(s *meta.State) []clusterNews {
-	var out []clusterNews
+func operations(s *meta.State) []Event {
+	var out []Event
 	for _, o := range s.Log {
-		n := clusterNews{at: o.At, bad: o.Failed != ""}
+		n := Event{at: o.At, bad: o.Failed != ""}
 		came := "in progress"
 		if o.Ended != nil {
 			came = "done" // by the clocks of two nodes, so that its length may be below 0
@@ -115,16 +116,16 @@ func operations(s *meta.State) []clusterNews {
 		if n.bad {
 			came = "failed: " + o.Failed
 		}
-		n.text = escaped(fmt.Sprintf("%s %s by %s: %s", o.What, o.Module, o.By, came))
+		n.Text = escaped(fmt.Sprintf("%s %s by %s: %s", o.What, o.Module, o.By, came))
 		out = append(out, n)
 	}
 	return out
 }
 
 // latest puts news in order, the latest first.
-func latest(of ...[]clusterNews) []clusterNews {
+func latest(of ...[]Event) []Event {
 	out := slices.Concat(of...)
-	slices.SortStableFunc(out, func(a, b clusterNews) int { return a.at.Compare(b.at) })
+	slices.SortStableFunc(out, func(a, b Event) int { return a.at.Compare(b.at) })
 	slices.Reverse(out)
 	return out
 }

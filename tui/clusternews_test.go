@@ -13,22 +13,22 @@ import (
 func TestClusterChanges(t *testing.T) {
 	for _, c := range []struct {
 		name  string
-		steps []func(*ClusterSight, *meta.Module)
+		steps []func(*Snapshot, *meta.Module)
 		want  string
 	}{
-		{"nothing", []func(*ClusterSight, *meta.Module){setWorker(0, meta.Serving, 1, "")}, ""},
-		{"a worker that is back at once", []func(*ClusterSight, *meta.Module){setWorker(0, meta.Serving, 2, "")},
+		{"nothing", []func(*Snapshot, *meta.Module){setWorker(0, meta.Serving, 1, "")}, ""},
+		{"a worker that is back at once", []func(*Snapshot, *meta.Module){setWorker(0, meta.Serving, 2, "")},
 			"!worker 0 of Words on node1 exited: restarting|worker 0 of Words restarted"},
-		{"a worker that does not come up", []func(*ClusterSight, *meta.Module){
+		{"a worker that does not come up", []func(*Snapshot, *meta.Module){
 			setWorker(0, meta.Down, 1, "no disk"), setWorker(0, meta.Starting, 2, "no disk"),
 			setWorker(0, meta.Down, 2, "still none"), setWorker(0, meta.Serving, 3, "")},
 			"!worker 0 of Words on node1 exited: no disk|!worker 0 of Words on node1 exited: still none|worker 0 of Words restarted"},
-		{"a node that comes, leaves and is forgotten", []func(*ClusterSight, *meta.Module){
-			func(s *ClusterSight, _ *meta.Module) {
+		{"a node that comes, leaves and is forgotten", []func(*Snapshot, *meta.Module){
+			func(s *Snapshot, _ *meta.Module) {
 				s.Nodes = append(s.Nodes, api.Node{Name: "node4", State: "alive"})
 			},
-			func(s *ClusterSight, _ *meta.Module) { s.Nodes[3].State = "left" },
-			func(s *ClusterSight, _ *meta.Module) { s.Nodes = s.Nodes[:3] }},
+			func(s *Snapshot, _ *meta.Module) { s.Nodes[3].State = "left" },
+			func(s *Snapshot, _ *meta.Module) { s.Nodes = s.Nodes[:3] }},
 			"node4 joined|node4 left the cluster"},
 	} {
 		was, fell, got := healthy(), map[workerKey]bool{}, []string{}
@@ -36,9 +36,9 @@ func TestClusterChanges(t *testing.T) {
 			now := nextSnapshot(was, i+1, step)
 			for _, n := range changes(was, now, fell) {
 				if n.bad {
-					n.text = "!" + n.text
+					n.Text = "!" + n.Text
 				}
-				got = append(got, n.text)
+				got = append(got, n.Text)
 			}
 			was = now
 		}
@@ -49,21 +49,21 @@ func TestClusterChanges(t *testing.T) {
 }
 
 // healthy returns a snapshot of tuitest.Cluster.
-func healthy() ClusterSight {
+func healthy() Snapshot {
 	nodes, state := tuitest.Cluster()
-	return ClusterSight{At: tuitest.Clock(0), Nodes: nodes, State: state}
+	return Snapshot{At: tuitest.Clock(0), Nodes: nodes, State: state}
 }
 
 // nextSnapshot returns a copy of a snapshot, taken at second s, to which change has been applied.
-func nextSnapshot(was ClusterSight, s int, change func(now *ClusterSight, words *meta.Module)) ClusterSight {
-	now := ClusterSight{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
+func nextSnapshot(was Snapshot, s int, change func(now *Snapshot, words *meta.Module)) Snapshot {
+	now := Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
 	now.State = tuitest.NextState(was.State)
 	change(&now, now.State.Modules["Words"])
 	return now
 }
 
-func setWorker(n int, state meta.WorkerState, incarnation uint64, reason string) func(*ClusterSight, *meta.Module) {
-	return func(_ *ClusterSight, words *meta.Module) {
+func setWorker(n int, state meta.WorkerState, incarnation uint64, reason string) func(*Snapshot, *meta.Module) {
+	return func(_ *Snapshot, words *meta.Module) {
 		w := &words.Instances[0].Workers[n]
 		w.State, w.Incarnation, w.Reason = state, incarnation, reason
 	}

@@ -13,51 +13,55 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// ClusterObject is a depot or a PState of a module of the cluster, as far as it is shown.
-type ClusterObject struct {
-	// Name is "" for a module of which nothing is known because no worker answers.
+// Object is a sample of the contents of a depot or a PState.
+type Object struct {
+	// Module and Name identify the object. Name is "" if none of the module's workers responds.
 	Module, Name string
-	// Schema is that of a PState, "" for a depot. Single says that each partition is one value.
+	// Schema is a PState's schema, or "" for a depot.
 	Schema string
+	// Single reports whether each partition of the PState is a single value.
 	Single bool
-	// Nth is its number among the Of objects that there are, from 0.
+	// Nth is the object's index, from 0, among the Of objects in the cluster.
 	Nth, Of int
-	// Partitions are the first of so many.
-	Partitions []ClusterPartition
+	// Partitions holds the first partitions, and All is the total number of partitions.
+	Partitions []Partition
 	All        int
-	Err        error // why nothing can be read
+	// Err is the reason why the object cannot be read, or nil.
+	Err error
 }
 
-// ClusterPartition is a partition of a depot or a PState.
-type ClusterPartition struct {
-	// Silent says that its worker does not answer: the rest is what it said last.
+// Partition is a sample of one partition of an Object.
+type Partition struct {
+	// Silent reports that the partition's worker is not responding. The other fields then hold its last response.
 	Silent bool
-	// Start and End are the offsets that a depot's has, End behind the last. Records are the last ones.
+	// Start and End are the first offset of a depot partition and the offset after its last record. Records holds the most
+	// recent records.
 	Start, End int64
 	Records    []any
-	// Failing are those that stream topologies try again.
+	// Failing lists the records that stream topologies have failed to process.
 	Failing []task.FailingRecord
 	// Preview is how a PState's begins.
 	pstate.Preview
 }
 
-// other shows the next object of the cluster. Behind the last one, and one that does not answer, stands the cluster.
-func (v *clusterView) other() {
+// NextObject selects the next depot or PState. After the last one, or one that has not responded, it selects the
+// overview.
+func (v *View) NextObject() {
 	switch {
-	case v.object == 0:
-		v.object = 1
-	case v.shown == nil || v.shown.Nth+1 >= v.shown.Of:
-		v.object = 0
+	case v.ObjectNumber == 0:
+		v.ObjectNumber = 1
+	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
+		v.ObjectNumber = 0
 	default:
-		v.object = v.shown.Nth + 2 // there may be other objects now than when this one was chosen
+		v.ObjectNumber = v.Object.Nth + 2 // there may be other objects now than when this one was chosen
 	}
 	v.Top = 0
 }
 
-// back shows the cluster itself.
-func (v *clusterView) back() {
-	if v.object > 0 {
-		v.object, v.Top = 0, 0
+// ShowOverview selects the overview of the cluster.
+func (v *View) ShowOverview() {
+	if v.ObjectNumber > 0 {
+		v.ObjectNumber, v.Top = 0, 0
 	}
 }
 
@@ -65,7 +69,7 @@ func (v *clusterView) back() {
 const ways = "o next, 7 back to nodes"
 
 // render draws the object.
-func (o *ClusterObject) render(s *draw.Scroll, w, h int) []string {
+func (o *Object) render(s *draw.Scroll, w, h int) []string {
 	title := fmt.Sprintf("%s of %s · %d of %d", value.Escape(o.Name), value.Escape(o.Module), o.Nth+1, o.Of)
 	if o.Name == "" {
 		title = fmt.Sprintf("%s · %d of %d", value.Escape(o.Module), o.Nth+1, o.Of)
@@ -88,7 +92,7 @@ func (o *ClusterObject) render(s *draw.Scroll, w, h int) []string {
 
 // lines draw the partitions that hold something: as much of each as lets all of them be seen at once, where h is enough
 // for that.
-func (o *ClusterObject) lines(w, h int) []string {
+func (o *Object) lines(w, h int) []string {
 	if rows := o.trees(w, h); rows != nil {
 		return rows
 	}
@@ -118,7 +122,7 @@ func (o *ClusterObject) lines(w, h int) []string {
 }
 
 // trees draw what a PState holds as the pane of the PStates does, where h rows are enough for all of it; else nil.
-func (o *ClusterObject) trees(w, h int) []string {
+func (o *Object) trees(w, h int) []string {
 	n := 0
 	for _, p := range o.Partitions {
 		n += len(p.Elems)
@@ -155,7 +159,7 @@ func (o *ClusterObject) trees(w, h int) []string {
 	return rows
 }
 
-func (o *ClusterObject) what() string {
+func (o *Object) what() string {
 	if o.Schema != "" {
 		return "any data"
 	}
@@ -166,7 +170,7 @@ func (o *ClusterObject) what() string {
 const leastElements = 3
 
 // fair is how many elements of each partition have room in h rows.
-func (o *ClusterObject) fair(h int) int {
+func (o *Object) fair(h int) int {
 	most := mostElements
 	for ; most > leastElements; most-- {
 		rows := 0
@@ -185,9 +189,9 @@ func (o *ClusterObject) fair(h int) int {
 	return most
 }
 
-func (p *ClusterPartition) empty() bool { return len(p.Records) == 0 && len(p.Elems) == 0 }
+func (p *Partition) empty() bool { return len(p.Records) == 0 && len(p.Elems) == 0 }
 
-func (p *ClusterPartition) head(task int) string {
+func (p *Partition) head(task int) string {
 	head := draw.Title.Render("task " + strconv.Itoa(task))
 	if n := p.End - p.Start; n > 0 {
 		head += draw.Muted.Render(" · " + plural.Count(int(n), "record"))
@@ -203,7 +207,7 @@ func (p *ClusterPartition) head(task int) string {
 }
 
 // rows are the latest records, or the first elements, so many at most.
-func (p *ClusterPartition) rows(single bool, most int) (rows []string, more bool) {
+func (p *Partition) rows(single bool, most int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
 		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), valueview.Format(r)))
 	}
@@ -228,7 +232,7 @@ func (p *ClusterPartition) rows(single bool, most int) (rows []string, more bool
 const mostFailing = 3
 
 // fails tells which records are tried again, and why.
-func (p *ClusterPartition) fails(w int) []string {
+func (p *Partition) fails(w int) []string {
 	var lines []string
 	for i, r := range p.Failing {
 		if i == mostFailing {
@@ -248,7 +252,8 @@ func (p *ClusterPartition) fails(w int) []string {
 	return lines
 }
 
-func (o *ClusterObject) whole(w int) []string {
+// Unabridged draws everything that was read from the object, for a width of w cells.
+func (o *Object) Unabridged(w int) []string {
 	var lines []string
 	for task, p := range o.Partitions {
 		if p.empty() {

@@ -45,10 +45,10 @@ func TestWatchNode(t *testing.T) {
 	api.Register(server, node, func(context.Context, string) error { return nil })
 	served := make(chan struct{})
 	go func() { defer close(served); _ = server.Serve(l) }()
-	sights, ended := make(chan ClusterSight), make(chan error, 1)
+	sights, ended := make(chan Snapshot), make(chan error, 1)
 	healths := make(chan map[string]status.Health)
 	go func() {
-		ended <- watchNode(t.Context(), l.Addr().String(), healths, func(s ClusterSight) { sights <- s })
+		ended <- watchNode(t.Context(), l.Addr().String(), healths, func(s Snapshot) { sights <- s })
 	}()
 	for version := uint64(1); version <= 3; version++ {
 		node.states <- &meta.State{Version: version}
@@ -100,7 +100,7 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Patience)
 	defer cancel()
 	lost := false
-	err = watchNode(ctx, l.Addr().String(), nil, func(s ClusterSight) {
+	err = watchNode(ctx, l.Addr().String(), nil, func(s Snapshot) {
 		node.state.Store(after.State)
 		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == meta.Lost; lost {
 			cancel()
@@ -113,14 +113,14 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 
 // A folder without a cluster has none, and says so at once.
 func TestFolderWithoutCluster(t *testing.T) {
-	f := folderCluster{dir: t.TempDir()}
-	if f.Here() {
+	f := Local{Dir: t.TempDir()}
+	if f.Exists() {
 		t.Error("a cluster is found where there is none")
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	f.Watch(ctx, func(s ClusterSight) {
-		if !errors.Is(s.Gone, errNoCluster) {
+	f.Watch(ctx, func(s Snapshot) {
+		if !errors.Is(s.Err, ErrNoCluster) {
 			t.Errorf("it sees %+v", s)
 		}
 		cancel()

@@ -20,69 +20,73 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// clusterView shows the cluster of the workshop folder: its nodes, its modules with their workers, which tasks they
-// have and, below, what happened.
-type clusterView struct {
+// View is the pane that shows a cluster's nodes, modules, workers and history, or one of its depots or PStates.
+type View struct {
 	draw.Scroll
-	seen *ClusterSight // nil until something was seen
-	id   string        // of the cluster that news are of: another one may come to its place
-	news []clusterNews
+	// Snapshot is the latest snapshot, or nil before the first.
+	Snapshot *Snapshot
+	id       string // of the cluster that news are of: another one may come to its place
+	news     []Event
 
-	object int            // which depot or PState is shown, from 1; 0 for the cluster itself
-	shown  *ClusterObject // what it holds, nil until something was seen
+	// ObjectNumber selects the depot or PState to show, counting from 1. If it is 0, the overview is shown.
+	ObjectNumber int
+	// Object is the latest sample of the selected object, or nil before the first. The caller sets it.
+	Object *Object
 	fell   map[workerKey]bool
 }
 
-// begin is told when the cluster comes into sight. What changed before is not known to have changed just now.
-func (v *clusterView) begin() { v.seen, v.shown, v.fell = nil, nil, map[workerKey]bool{} }
+// Reset discards the latest snapshot and sample. Call it when a watch starts, so that changes made while nothing was
+// watching are not reported as new events.
+func (v *View) Reset() { v.Snapshot, v.Object, v.fell = nil, nil, map[workerKey]bool{} }
 
-// take shows how the cluster is now.
-func (v *clusterView) take(s ClusterSight) {
+// Update stores a snapshot, and adds its differences from the previous one to the history.
+func (v *View) Update(s Snapshot) {
 	if s.State != nil && s.State.Cluster != v.id {
-		v.begin()
+		v.Reset()
 		v.id, v.news = s.State.Cluster, nil
 	}
-	if s.State != nil && v.answers() {
-		v.news = append(v.news, changes(*v.seen, s, v.fell)...)
+	if s.State != nil && v.Reachable() {
+		v.news = append(v.news, changes(*v.Snapshot, s, v.fell)...)
 		v.news = v.news[max(0, len(v.news)-mostNews):]
 	}
-	v.seen = &s
+	v.Snapshot = &s
 }
 
-// answers reports whether there is something to see.
-func (v *clusterView) answers() bool { return v.seen != nil && v.seen.State != nil }
+// Reachable reports whether the cluster responded in the latest snapshot.
+func (v *View) Reachable() bool { return v.Snapshot != nil && v.Snapshot.State != nil }
 
-// happened is everything that is known to have happened, the latest first.
-func (v *clusterView) happened() []clusterNews {
-	if !v.answers() {
+// History returns the known events, newest first.
+func (v *View) History() []Event {
+	if !v.Reachable() {
 		return nil
 	}
-	return latest(operations(v.seen.State), v.news)
+	return latest(operations(v.Snapshot.State), v.news)
 }
 
-// Render draws the cluster; where says in which folder commands find it.
-func (v *clusterView) Render(w, h int, where string) []string {
+// Render draws the pane in w by h cells. The phrase where, such as "in ~/ramaworkshop", tells the user where to run
+// commands.
+func (v *View) Render(w, h int, where string) []string {
 	switch {
-	case v.shown != nil && v.shown.Module == "":
-		return v.Visible(v.goneLines(v.shown.Err, where, w), w, h)
-	case v.shown != nil:
-		return v.shown.render(&v.Scroll, w, h)
-	case v.object > 0:
+	case v.Object != nil && v.Object.Module == "":
+		return v.Visible(v.goneLines(v.Object.Err, where, w), w, h)
+	case v.Object != nil:
+		return v.Object.render(&v.Scroll, w, h)
+	case v.ObjectNumber > 0:
 		return draw.Wrap(draw.BusyGlyph+" Waiting for the workers to respond. Press 7 to return to the nodes.", w)
-	case v.seen == nil:
+	case v.Snapshot == nil:
 		return []string{draw.Muted.Render(draw.BusyGlyph + " connecting to the cluster")}
-	case v.seen.State == nil:
-		return v.Visible(v.goneLines(v.seen.Gone, where, w), w, h)
+	case v.Snapshot.State == nil:
+		return v.Visible(v.goneLines(v.Snapshot.Err, where, w), w, h)
 	}
-	rows := clusterRows(v.seen, w, everyWorker)
-	happened := v.happened()
+	rows := clusterRows(v.Snapshot, w, everyWorker)
+	happened := v.History()
 	most := h
 	if len(happened) > 0 { // what happened last has room in any case, and the rest of it what the rows leave
 		most = max(1, h-1-min(len(newsLines(happened[0], w)), max(h/3, 3)))
 	}
 	for _, which := range []listed{troubled, briefly} {
 		if len(rows) > most {
-			rows = clusterRows(v.seen, w, which) // so that none of them is below the edge
+			rows = clusterRows(v.Snapshot, w, which) // so that none of them is below the edge
 		}
 	}
 	lines := v.some(rows, w, most)
@@ -103,7 +107,7 @@ func (v *clusterView) Render(w, h int, where string) []string {
 }
 
 // some are the rows that have room in h lines, the last of which says how many are below.
-func (v *clusterView) some(rows []string, w, h int) []string {
+func (v *View) some(rows []string, w, h int) []string {
 	if len(rows) <= h {
 		return v.Visible(rows, w, h)
 	}
@@ -116,8 +120,8 @@ func (v *clusterView) some(rows []string, w, h int) []string {
 }
 
 // goneLines say that there is no cluster to see, and what to do.
-func (v *clusterView) goneLines(why error, where string, w int) []string {
-	if !errors.Is(why, errNoCluster) {
+func (v *View) goneLines(why error, where string, w int) []string {
+	if !errors.Is(why, ErrNoCluster) {
 		return draw.Wrap(draw.Capitalize(escaped(why.Error()))+".", w)
 	}
 	say := "The cluster no longer exists."
@@ -129,13 +133,13 @@ func (v *clusterView) goneLines(why error, where string, w int) []string {
 }
 
 // newsLines draw a line of what happened, on as many rows as it needs.
-func newsLines(n clusterNews, w int) []string {
+func newsLines(n Event, w int) []string {
 	lead, style := "  ", draw.Muted
 	if n.bad {
 		lead, style = "✗ ", draw.Failure
 	}
 	at := n.at.Local().Format(time.TimeOnly) + " "
-	return draw.Indent(draw.Wrap(n.text, w-draw.Width(lead+at)), draw.Muted.Render(at)+style.Render(lead))
+	return draw.Indent(draw.Wrap(n.Text, w-draw.Width(lead+at)), draw.Muted.Render(at)+style.Render(lead))
 }
 
 const workerRuns = status.Condition(meta.Serving)
@@ -169,7 +173,7 @@ const (
 )
 
 // clusterRows draw the nodes, and the modules with their workers.
-func clusterRows(s *ClusterSight, w int, which listed) []string {
+func clusterRows(s *Snapshot, w int, which listed) []string {
 	names := 0
 	for _, n := range s.Nodes {
 		names = max(names, min(draw.Width(value.Escape(n.Name)), w/3))
@@ -182,8 +186,8 @@ func clusterRows(s *ClusterSight, w int, which listed) []string {
 	for _, n := range nodes {
 		rows = append(rows, draw.Truncate(nodeRow(n, nodes.Notes(n), names), w))
 	}
-	if s.Page != "" {
-		rows = append(rows, draw.Wrap("Web UI: "+draw.Code.Render(s.Page), w)...)
+	if s.WebUI != "" {
+		rows = append(rows, draw.Wrap("Web UI: "+draw.Code.Render(s.WebUI), w)...)
 	}
 	modules := ailingFirst(s)
 	if len(modules) == 0 {
@@ -334,7 +338,7 @@ func modulesOf(s *meta.State) []*meta.Module {
 }
 
 // ailingFirst are the modules with those before the others whose workers tell that something is wrong.
-func ailingFirst(s *ClusterSight) []*meta.Module {
+func ailingFirst(s *Snapshot) []*meta.Module {
 	modules := modulesOf(s.State)
 	slices.SortStableFunc(modules, func(a, b *meta.Module) int {
 		return min(1, len(ails(b, s.Health[b.Name]))) - min(1, len(ails(a, s.Health[a.Name])))
@@ -355,10 +359,10 @@ func every[E any](all []E, holds func(E) bool) bool {
 	return !slices.ContainsFunc(all, func(e E) bool { return !holds(e) })
 }
 
-// whole is the cluster with nothing cut.
-func (v *clusterView) whole(w int) []string {
-	lines := append(clusterRows(v.seen, w, nothingCut), draw.Title.Render("History, newest first"))
-	for _, n := range v.happened() {
+// Unabridged draws the overview and the full history for a width of w cells. The cluster must be reachable.
+func (v *View) Unabridged(w int) []string {
+	lines := append(clusterRows(v.Snapshot, w, nothingCut), draw.Title.Render("History, newest first"))
+	for _, n := range v.History() {
 		lines = append(lines, newsLines(n, w)...)
 	}
 	return lines

@@ -39,7 +39,7 @@ func (m *model) findCluster(asked bool) tea.Cmd {
 	if m.cluster == nil {
 		return nil
 	}
-	return m.jobs.do(func(context.Context) tea.Msg { return clusterHereMsg{m.cluster.Here(), asked} })
+	return m.jobs.do(func(context.Context) tea.Msg { return clusterHereMsg{m.cluster.Exists(), asked} })
 }
 
 // foundCluster gives the workbench its pane. One that is there stays, and says that the cluster is gone.
@@ -68,7 +68,7 @@ func (m *model) inFolder() string { return "in " + m.set.env.tilde(m.shop.f.Dir)
 func (m *model) followCluster() tea.Cmd {
 	seen := m.seesCluster()
 	if w := m.watching; w != nil {
-		if seen && w.of == m.bench && w.object == m.bench.cluster.object {
+		if seen && w.of == m.bench && w.object == m.bench.cluster.ObjectNumber {
 			return nil
 		}
 		w.end()
@@ -77,15 +77,15 @@ func (m *model) followCluster() tea.Cmd {
 	if !seen {
 		return nil
 	}
-	w := &clusterWatch{of: m.bench, object: m.bench.cluster.object, seen: make(chan any)}
+	w := &clusterWatch{of: m.bench, object: m.bench.cluster.ObjectNumber, seen: make(chan any)}
 	w.ctx, w.end = context.WithCancel(m.jobs.ctx)
 	m.watching = w
-	m.bench.cluster.begin()
+	m.bench.cluster.Reset()
 	return tea.Batch(m.nextSight(w), m.jobs.do(func(context.Context) tea.Msg {
 		if w.object > 0 {
-			m.cluster.Object(w.ctx, w.object-1, func(o ClusterObject) { w.tell(o) })
+			m.cluster.WatchObject(w.ctx, w.object-1, func(o Object) { w.tell(o) })
 		} else {
-			m.cluster.Watch(w.ctx, func(s ClusterSight) { w.tell(s) })
+			m.cluster.Watch(w.ctx, func(s Snapshot) { w.tell(s) })
 		}
 		return nil
 	}))
@@ -113,10 +113,10 @@ func (m *model) saw(msg sightMsg) tea.Cmd {
 		return nil
 	}
 	switch seen := msg.seen.(type) {
-	case ClusterSight:
-		m.bench.cluster.take(seen)
-	case ClusterObject:
-		m.bench.cluster.shown = &seen
+	case Snapshot:
+		m.bench.cluster.Update(seen)
+	case Object:
+		m.bench.cluster.Object = &seen
 	}
 	return m.nextSight(msg.from)
 }

@@ -103,7 +103,7 @@ func TestDeployScreens(t *testing.T) {
 			t.Parallel()
 			f := newFakeCluster()
 			there := f.now
-			f.now, f.here = ClusterSight{At: tuitest.Clock(0), Gone: errNoCluster}, false
+			f.now, f.here = Snapshot{At: tuitest.Clock(0), Err: ErrNoCluster}, false
 			d := start(t, size[0], size[1], func(o *Options) { o.Cluster = f }).open("sign-up").sees("not yet")
 			d.golden(name("deploy")).press("7").sees("▸7", "There is no cluster yet.", "ramaworkshop cluster up").golden(name("deploy-none"))
 			f.mu.Lock()

@@ -108,11 +108,11 @@ func (m *model) whole() (title string, of func() *valueview.Outline) {
 	b := m.bench
 	mod, here := b.travel.Module(""), b.travel.Current()
 	switch {
-	case b.focus == clusterPane && b.cluster.shown != nil && b.cluster.shown.Err == nil:
-		return b.cluster.shown.Name + " (snapshot)", func() *valueview.Outline { return textOutline(b.cluster.shown.whole) }
-	case b.focus == clusterPane && b.cluster.answers():
-		at := b.cluster.seen.At.Local().Format(time.TimeOnly)
-		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.whole) }
+	case b.focus == clusterPane && b.cluster.Object != nil && b.cluster.Object.Err == nil:
+		return b.cluster.Object.Name + " (snapshot)", func() *valueview.Outline { return textOutline(b.cluster.Object.Unabridged) }
+	case b.focus == clusterPane && b.cluster.Reachable():
+		at := b.cluster.Snapshot.At.Local().Format(time.TimeOnly)
+		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.Unabridged) }
 	case b.focus == journalPane && here != nil && !b.journal.ShowOutput:
 		return b.travel.Status(), func() *valueview.Outline { return stepper.EntryOutline(b.travel.Describer(), here, b.source) }
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:

@@ -84,7 +84,7 @@ func (b *bench) otherObject() {
 	case journalPane:
 		b.journal.ShowOutput = !b.journal.ShowOutput
 	case clusterPane:
-		b.cluster.other()
+		b.cluster.NextObject()
 	}
 }
 
@@ -272,8 +272,8 @@ func (b *bench) copied(a *attempt) (what, text string) {
 			}
 		}
 	case clusterPane:
-		if happened := b.cluster.happened(); len(happened) > 0 {
-			return "the latest event", happened[0].text
+		if happened := b.cluster.History(); len(happened) > 0 {
+			return "the latest event", happened[0].Text
 		}
 	default:
 		if e != nil {

@@ -133,7 +133,7 @@ func Run(ctx context.Context, o Options) error {
 	m := newModel(set, j)
 	m.shop, m.grader, m.course, m.progress = s, o.Grader, c, p
 	if m.cluster = o.Cluster; m.cluster == nil {
-		m.cluster = folderCluster{dir: o.Folder.Dir}
+		m.cluster = Local{Dir: o.Folder.Dir}
 	}
 	m.start()
 	return t.run(ctx, m, cancel)
