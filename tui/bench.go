@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
@@ -51,7 +52,7 @@ type bench struct {
 	pstates    stepper.PStatesView
 	journal    stepper.JournalView
 	text       stepper.SourceView
-	cluster    View
+	cluster    clusterview.View
 
 	askedSolution bool // s was pressed while hints were left
 }

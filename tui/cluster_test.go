@@ -15,13 +15,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // fakeCluster is a cluster that is as a test says.
 type fakeCluster struct {
 	mu      sync.Mutex
-	now     Snapshot
+	now     clusterview.Snapshot
 	here    bool
 	changed chan struct{}
 	watches int // that are under way
@@ -40,7 +41,7 @@ func (f *fakeCluster) Exists() bool {
 	return f.here
 }
 
-func (f *fakeCluster) Watch(ctx context.Context, tell func(Snapshot)) {
+func (f *fakeCluster) Watch(ctx context.Context, tell func(clusterview.Snapshot)) {
 	f.mu.Lock()
 	f.watches++
 	f.mu.Unlock()
@@ -61,7 +62,7 @@ func (f *fakeCluster) Watch(ctx context.Context, tell func(Snapshot)) {
 	}
 }
 
-func (f *fakeCluster) WatchObject(ctx context.Context, n int, tell func(Object)) {
+func (f *fakeCluster) WatchObject(ctx context.Context, n int, tell func(clusterview.Object)) {
 	look := func(elems ...pstate.PreviewElem) pstate.Preview {
 		return pstate.Preview{Elems: elems, More: len(elems) > 10}
 	}
@@ -73,21 +74,21 @@ func (f *fakeCluster) WatchObject(ctx context.Context, n int, tell func(Object))
 	for i := range 30 {
 		users = append(users, user(i))
 	}
-	all := []Object{
-		{Module: "Words", Name: "*words", All: 8, Partitions: []Partition{
+	all := []clusterview.Object{
+		{Module: "Words", Name: "*words", All: 8, Partitions: []clusterview.Partition{
 			{End: 7, Records: []any{"c", "d", "e", "f", "g"}}, {}, {Start: 2, End: 3, Records: []any{"hello"}, Failing: []task.FailingRecord{
 				{Topology: "count", Offset: 2, Attempts: 3, Why: &task.Failure{Topology: "count", At: "words.go:7:3", Text: "no number"}},
 			}},
 		}},
-		{Module: "Words", Name: "*empty", All: 1, Partitions: []Partition{{}}},
+		{Module: "Words", Name: "*empty", All: 1, Partitions: []clusterview.Partition{{}}},
 		{Module: "Words", Name: "$$users", All: 4, Schema: `MapSchema(String, FixedKeys{"lists": SetSchema(Long).Subindexed(), ` +
-			`"location": String, "name": String})`, Partitions: []Partition{
+			`"location": String, "name": String})`, Partitions: []clusterview.Partition{
 			{Preview: look(users...)}, {Preview: look(users[:2]...)}, {Silent: true}, {Preview: look(users[:9]...), Silent: true},
 		}},
-		{Module: "Words", Name: "$$total", All: 1, Schema: "Long", Single: true, Partitions: []Partition{
+		{Module: "Words", Name: "$$total", All: 1, Schema: "Long", Single: true, Partitions: []clusterview.Partition{
 			{Preview: look(pstate.PreviewElem{Value: int64(42)})},
 		}},
-		{Module: "Words", Name: "$$few", All: 2, Schema: "MapSchema(String, Map)", Partitions: []Partition{
+		{Module: "Words", Name: "$$few", All: 2, Schema: "MapSchema(String, Map)", Partitions: []clusterview.Partition{
 			{Preview: look(user(2))}, {Preview: look(user(4))},
 		}},
 		{Module: "Words", Name: "$$secret", All: 1, Schema: "Long", Err: errors.New("$$secret is private")},
@@ -128,7 +129,7 @@ func (f *fakeCluster) watched() int {
 }
 
 // set changes the cluster, s seconds after the beginning. What was seen before stays as it was.
-func (f *fakeCluster) set(s int, change func(now *Snapshot, words *meta.Module)) {
+func (f *fakeCluster) set(s int, change func(now *clusterview.Snapshot, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.now = nextSight(f.now, s, change)
@@ -137,15 +138,15 @@ func (f *fakeCluster) set(s int, change func(now *Snapshot, words *meta.Module))
 }
 
 // nextSight is a sight with a change, of which nothing is shared that the change may touch.
-func nextSight(was Snapshot, s int, change func(now *Snapshot, words *meta.Module)) Snapshot {
-	now := Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
+func nextSight(was clusterview.Snapshot, s int, change func(now *clusterview.Snapshot, words *meta.Module)) clusterview.Snapshot {
+	now := clusterview.Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
 	now.State = tuitest.NextState(was.State)
 	change(&now, now.State.Modules["Words"])
 	return now
 }
 
-func worker(n int, state meta.WorkerState, incarnation uint64, reason string) func(*Snapshot, *meta.Module) {
-	return func(_ *Snapshot, words *meta.Module) {
+func worker(n int, state meta.WorkerState, incarnation uint64, reason string) func(*clusterview.Snapshot, *meta.Module) {
+	return func(_ *clusterview.Snapshot, words *meta.Module) {
 		w := &words.Instances[0].Workers[n]
 		w.State, w.Incarnation, w.Reason = state, incarnation, reason
 	}
@@ -175,15 +176,15 @@ func TestCluster(t *testing.T) {
 			f.set(6, worker(1, meta.Starting, 2, "signal: killed"))
 			f.set(7, worker(1, meta.Serving, 2, ""))
 			d.sees("09:00:07").misses("no leader for")
-			f.set(9, func(now *Snapshot, words *meta.Module) {
+			f.set(9, func(now *clusterview.Snapshot, words *meta.Module) {
 				now.Nodes[0] = api.Node{Name: "node1", State: "failed"}
 				now.Nodes[1].Leader = true
 				worker(0, meta.Lost, 1, "its node is unavailable")(now, words)
 			})
 			d.sees("node2 is now the leader", "no leader for thread 0").golden(name("cluster-lost"))
 			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
-			f.set(12, func(now *Snapshot, _ *meta.Module) {
-				*now = Snapshot{At: tuitest.Clock(12), Err: ErrNoCluster}
+			f.set(12, func(now *clusterview.Snapshot, _ *meta.Module) {
+				*now = clusterview.Snapshot{At: tuitest.Clock(12), Err: clusterview.ErrNoCluster}
 			})
 			d.sees("The cluster no longer exists.", "ramaworkshop cluster up").golden(name("cluster-gone"))
 		})
@@ -195,7 +196,7 @@ func TestLostWorkerIsSeen(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])
-		add := func(now *Snapshot, _ *meta.Module) {
+		add := func(now *clusterview.Snapshot, _ *meta.Module) {
 			for i, name := range []string{"Accounts", "Bids", "Clicks", "Drafts"} {
 				m := newFakeCluster().now.State.Modules["Words"]
 				m.Name, m.Instances[0].Number = name, uint64(i+2)
@@ -204,7 +205,7 @@ func TestLostWorkerIsSeen(t *testing.T) {
 		}
 		f.set(1, add)
 		d.press("7").sees("Accounts is running")
-		f.set(5, func(now *Snapshot, words *meta.Module) {
+		f.set(5, func(now *clusterview.Snapshot, words *meta.Module) {
 			add(now, words)
 			now.Nodes[1].State = "failed"
 			worker(1, meta.Lost, 1, "its node is unavailable")(now, words)
@@ -290,7 +291,7 @@ func TestClusterShowsTrouble(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d, f := withCluster(t, size[0], size[1])
 		d.press("7").sees("worker 1").misses("✗", "ramaworkshop status")
-		f.set(2, func(now *Snapshot, _ *meta.Module) {
+		f.set(2, func(now *clusterview.Snapshot, _ *meta.Module) {
 			now.WebUI = "http://127.0.0.1:8888"
 			now.Health = map[string]status.Health{"Words": {
 				Failing: []status.Failing{

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 )
 
 // How the workbench finds the cluster of the folder, and follows it while its pane is seen.
@@ -83,9 +85,9 @@ func (m *model) followCluster() tea.Cmd {
 	m.bench.cluster.Reset()
 	return tea.Batch(m.nextSight(w), m.jobs.do(func(context.Context) tea.Msg {
 		if w.object > 0 {
-			m.cluster.WatchObject(w.ctx, w.object-1, func(o Object) { w.tell(o) })
+			m.cluster.WatchObject(w.ctx, w.object-1, func(o clusterview.Object) { w.tell(o) })
 		} else {
-			m.cluster.Watch(w.ctx, func(s Snapshot) { w.tell(s) })
+			m.cluster.Watch(w.ctx, func(s clusterview.Snapshot) { w.tell(s) })
 		}
 		return nil
 	}))
@@ -113,9 +115,9 @@ func (m *model) saw(msg sightMsg) tea.Cmd {
 		return nil
 	}
 	switch seen := msg.seen.(type) {
-	case Snapshot:
+	case clusterview.Snapshot:
 		m.bench.cluster.Update(seen)
-	case Object:
+	case clusterview.Object:
 		m.bench.cluster.Object = &seen
 	}
 	return m.nextSight(msg.from)

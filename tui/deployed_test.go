@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
@@ -103,7 +104,7 @@ func TestDeployScreens(t *testing.T) {
 			t.Parallel()
 			f := newFakeCluster()
 			there := f.now
-			f.now, f.here = Snapshot{At: tuitest.Clock(0), Err: ErrNoCluster}, false
+			f.now, f.here = clusterview.Snapshot{At: tuitest.Clock(0), Err: clusterview.ErrNoCluster}, false
 			d := start(t, size[0], size[1], func(o *Options) { o.Cluster = f }).open("sign-up").sees("not yet")
 			d.golden(name("deploy")).press("7").sees("▸7", "There is no cluster yet.", "ramaworkshop cluster up").golden(name("deploy-none"))
 			f.mu.Lock()

@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/colorprofile"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
@@ -38,7 +39,7 @@ type model struct {
 	progress *progress
 	attempts map[string]*attempt
 
-	cluster    Cluster // of the folder, nil for the stepper alone
+	cluster    clusterview.Cluster // of the folder, nil for the stepper alone
 	hasCluster bool
 	watching   *clusterWatch // nil while its pane is not seen
 	pulse      *pulse        // nil while no exercise is open that is done on it

@@ -14,6 +14,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -43,7 +44,7 @@ type Options struct {
 	Lend func(start func() error) (back func(), err error)
 
 	// Cluster is the cluster of the folder, nil for the one that "ramaworkshop cluster up" starts there.
-	Cluster Cluster
+	Cluster clusterview.Cluster
 
 	// In and Out are the terminal; nil means the program's own.
 	In  io.Reader
@@ -133,7 +134,7 @@ func Run(ctx context.Context, o Options) error {
 	m := newModel(set, j)
 	m.shop, m.grader, m.course, m.progress = s, o.Grader, c, p
 	if m.cluster = o.Cluster; m.cluster == nil {
-		m.cluster = Local{Dir: o.Folder.Dir}
+		m.cluster = clusterview.Local{Dir: o.Folder.Dir}
 	}
 	m.start()
 	return t.run(ctx, m, cancel)
