@@ -13,7 +13,7 @@ import (
 type (
 	// clusterHereMsg says whether the folder has a cluster; asked, that the learner wants to see it.
 	clusterHereMsg struct{ here, asked bool }
-	// sightMsg is what a watch has seen: a ClusterSight or a ClusterObject.
+	// sightMsg is what a watch has seen: a clusterview.Snapshot or a clusterview.Object.
 	sightMsg struct {
 		from *clusterWatch
 		seen any
@@ -23,7 +23,7 @@ type (
 // clusterWatch is a watch of the cluster, or of one of its depots and PStates, for a workbench.
 type clusterWatch struct {
 	of     *bench
-	object int // as in clusterView
+	object int // as clusterview.View.ObjectNumber
 	ctx    context.Context
 	end    context.CancelFunc
 	seen   chan any

@@ -1,16 +1,24 @@
-// Package tui is the workshop in a terminal: lessons to read, exercises on a workbench, and a stepper
-// through what happened in a run.
+// Package tui is the workshop's terminal UI: lessons, a workbench for exercises, and a stepper for recorded runs.
+// [Run] starts the whole workshop, and [Step] starts only the stepper.
 //
-// Everything is one Bubble Tea model. Views are plain structs with a Render method; what takes time or
-// touches files is a command that comes back as a message (commands.go). Three ideas carry the rest:
+// The screens share one Bubble Tea model. Views are plain structs with a Render method. Work that takes time or
+// touches files runs as a command and returns a message (commands.go). Three ideas explain the rest:
 //
-//   - The table of actions (keymap.go and the files keys*.go) is what handles keys, and what the footer,
-//     the help, the palette and the documentation are made of.
-//   - layout is a pure function of the size and of which panes are wanted; what is drawn fills the
-//     window exactly.
-//   - A run is its journal. travel is a position in it, and what the panes show is the fold of the
-//     entries up to there: going back is folding less.
+//   - The action table (keymap.go and keys*.go) handles all keys. The footer, the help, the palette and docs/keys.md
+//     are generated from it.
+//   - The function layout depends only on the window size and the arrangement of panes. Each frame fills the window
+//     exactly.
+//   - A run is represented by its journal. The panes show the state at a position in it, a stepper.Travel.
 //
-// Run is the workshop, Step the stepper alone. Where there is no terminal, or a screen reader wants none,
-// the same things are said in lines (plain*.go).
+// Plain mode (plain*.go) offers the same content as lines of text, for screen readers and for output that is not a
+// terminal.
+//
+// Code that does not need the model is in the packages under internal. None of them imports tui, and each imports
+// only packages that are listed before it:
+//
+//   - draw: styled text, themes, scrolling and line input
+//   - markdown: Markdown as terminal lines
+//   - valueview: values as trees, outlines and comparisons
+//   - stepper: a position in a journal, and the panes that show it
+//   - clusterview: the pane that watches a cluster
 package tui

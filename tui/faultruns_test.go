@@ -39,7 +39,7 @@ func movesModule() *rama.ModuleDef {
 	})
 }
 
-//line futures_test.go:47
+//line faultruns_test.go:43
 
 // movesRun moves three chairs, event by event, and goes on when an append fails.
 func movesRun(_ context.Context, faults string) (Ran, error) {

@@ -61,7 +61,8 @@ func (m *model) glossary(here []lessons.Term) *valueview.Outline {
 		return valueview.Branch{Key: termBranch{t}, Value: valueview.Group(func() []valueview.Branch {
 			out := []valueview.Branch{{Value: valueview.Lines(func(w int) []string { return md.Render(t.Text, w) })}}
 			if m.course != nil && m.course.find(item{lesson: t.Lesson}.id()) >= 0 {
-				out = append(out, valueview.Branch{Key: lessonBranch{t.Lesson}, Value: valueview.Group(func() []valueview.Branch { return nil })})
+				out = append(out, valueview.Branch{Key: lessonBranch{t.Lesson},
+					Value: valueview.Group(func() []valueview.Branch { return nil })})
 			}
 			return append(out, valueview.Branch{Key: valueview.Caption("")})
 		})}
@@ -78,7 +79,8 @@ func (m *model) glossary(here []lessons.Term) *valueview.Outline {
 	})
 	if len(here) > 0 && len(rest) > 0 {
 		o.Roots[0].Expanded = len(here) == 1
-		o.Roots = append(o.Roots, valueview.Branch{Key: valueview.Caption("")}, valueview.Branch{Key: valueview.Caption(draw.Muted.Render("Other terms"))})
+		o.Roots = append(o.Roots, valueview.Branch{Key: valueview.Caption("")},
+			valueview.Branch{Key: valueview.Caption(draw.Muted.Render("Other terms"))})
 	}
 	for _, t := range rest {
 		o.Roots = append(o.Roots, branchOf(t))

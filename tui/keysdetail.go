@@ -109,12 +109,16 @@ func (m *model) whole() (title string, of func() *valueview.Outline) {
 	mod, here := b.travel.Module(""), b.travel.Current()
 	switch {
 	case b.focus == clusterPane && b.cluster.Object != nil && b.cluster.Object.Err == nil:
-		return b.cluster.Object.Name + " (snapshot)", func() *valueview.Outline { return textOutline(b.cluster.Object.Unabridged) }
+		return b.cluster.Object.Name + " (snapshot)",
+			func() *valueview.Outline { return textOutline(b.cluster.Object.Unabridged) }
 	case b.focus == clusterPane && b.cluster.Reachable():
 		at := b.cluster.Snapshot.At.Local().Format(time.TimeOnly)
 		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.Unabridged) }
 	case b.focus == journalPane && here != nil && !b.journal.ShowOutput:
-		return b.travel.Status(), func() *valueview.Outline { return stepper.EntryOutline(b.travel.Describer(), here, b.source) }
+		return b.travel.Status(), func() *valueview.Outline {
+			return stepper.EntryOutline(b.travel.Describer(), here,
+				b.source)
+		}
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil
 	case b.focus == partitionsPane:

@@ -263,7 +263,8 @@ func (p *plain) solution([]string) error {
 	}
 	p.say("Diff from your file to the solution. Lines with a minus are only in your file, and lines with a plus are " +
 		"only in the solution.")
-	for _, l := range valueview.DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution)))) {
+	for _, l := range valueview.DiffLines(workshop.Diff(draw.SplitLines(string(text)),
+		draw.SplitLines(string(e.Solution)))) {
 		fmt.Fprintln(p.out, spoken(l))
 	}
 	return nil

@@ -114,7 +114,8 @@ func (p *plain) tellFutures(f *stepper.FaultRuns) {
 			}
 			if told++; told <= mostSpoken {
 				e := f.Journals[side][n-1]
-				p.say("  %s, entry %d, %s: %s", [2]string{"without the fault", f.Label()}[side], n, e.Kind, f.Journals[side].Describe(e))
+				p.say("  %s, entry %d, %s: %s", [2]string{"without the fault", f.Label()}[side], n, e.Kind,
+					f.Journals[side].Describe(e))
 			}
 		}
 	}

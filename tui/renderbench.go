@@ -173,7 +173,8 @@ func (m *model) strip(w int) []string {
 	if m.filter != nil && m.over == nil {
 		return []string{"", draw.Fit(" "+m.filter.Render("find: ", w-2), w)}
 	}
-	if (m.reading() || b.travel.IsEmpty()) && b.focus == clusterPane && b.cluster.ObjectNumber == 0 && b.cluster.Reachable() {
+	if (m.reading() || b.travel.IsEmpty()) && b.focus == clusterPane && b.cluster.ObjectNumber == 0 &&
+		b.cluster.Reachable() {
 		say := "Press o to browse the modules' depots and PStates."
 		return []string{"", draw.Fit(" "+draw.Muted.Render(say), w)}
 	}

@@ -288,7 +288,8 @@ func (m *model) showSteps(msg stepsMsg) {
 		return
 	}
 	b := newBench(msg.o.Title, stepPanes)
-	b.record(stepper.NewTravelFrom(msg.o.Before, msg.o.Entries), stepper.NewSourceFile(msg.o.Source.Name, msg.o.Source.Text), "")
+	b.record(stepper.NewTravelFrom(msg.o.Before, msg.o.Entries),
+		stepper.NewSourceFile(msg.o.Source.Name, msg.o.Source.Text), "")
 	b.from, b.travel.Truncated = m.bench, msg.o.Note
 	m.bench, m.prompts = b, false
 	b.goTo(0)

@@ -263,7 +263,8 @@ func whichOf(m *meta.Module, i *meta.Instance) string {
 func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []string {
 	worker := i.Workers[n]
 	s := workerSigns[c]
-	row := s.style.Render(s.glyph) + " worker " + strconv.Itoa(n) + "  " + draw.Fit(value.Escape(worker.Node), names) + "  " +
+	row := s.style.Render(s.glyph) + " worker " + strconv.Itoa(n) + "  " + draw.Fit(value.Escape(worker.Node), names) +
+		"  " +
 		s.style.Render(draw.Pad(string(c), len("starting")))
 	var has []string
 	for t, g := range i.Assignments {

@@ -46,7 +46,10 @@ type Snapshot struct {
 var ErrNoCluster = errors.New("the workshop folder no longer has a cluster")
 
 // Local is the Cluster that "ramaworkshop cluster up" starts in a workshop folder.
-type Local struct{ Dir string }
+type Local struct {
+	// Dir is the path of the workshop folder.
+	Dir string
+}
 
 // Exists implements Cluster.
 func (f Local) Exists() bool {

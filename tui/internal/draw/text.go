@@ -57,6 +57,8 @@ const (
 	slashes = "/"
 )
 
+// HideHyphens replaces hyphens with a placeholder, so that wrapping does not break a word at a hyphen. RestoreHyphens
+// replaces the placeholders again after wrapping.
 var (
 	HideHyphens    = strings.NewReplacer("-", whole)
 	RestoreHyphens = strings.NewReplacer(whole, "-", breaks, slashes)

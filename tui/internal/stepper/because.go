@@ -17,10 +17,10 @@ const (
 	after   = "after"
 )
 
-// MaxCauses is the maximum number of entries that Causes returns.
-const MaxCauses = 3
+// maxCauses is the maximum number of entries that Causes returns.
+const maxCauses = 3
 
-// Causes returns up to MaxCauses entries that explain a print, nearest first: the bindings of its variables, the writes
+// Causes returns up to three entries that explain a print, nearest first: the bindings of its variables, the writes
 // to the PStates that they were read from, and the hops of its event. The word is Because. If there are no such
 // entries, Causes returns "after" and the previous entry of the same event.
 func (s Entries) Causes(e *journal.Entry, src *SourceFile) (word string, es []*journal.Entry) {
@@ -35,14 +35,14 @@ func (s Entries) Causes(e *journal.Entry, src *SourceFile) (word string, es []*j
 	if before := s.ByID(e.ID - 1); len(es) == 0 && before != nil && before.Event == e.Event && e.Event > 0 {
 		return after, []*journal.Entry{before}
 	}
-	return Because, es[:min(len(es), MaxCauses)]
+	return Because, es[:min(len(es), maxCauses)]
 }
 
 // beforeGo is what a client was told before the program printed by itself: since its print before,
 // the latest.
 func (s Entries) beforeGo(e *journal.Entry, src *SourceFile) []*journal.Entry {
 	c := lookback{story: s, src: src, want: map[string]bool{}}
-	for id := e.ID - 1; id > 0 && len(c.out) < MaxCauses; id-- {
+	for id := e.ID - 1; id > 0 && len(c.out) < maxCauses; id-- {
 		switch b := s.ByID(id); {
 		case b.Kind == journal.Print && b.Event == 0:
 			return c.out
@@ -171,4 +171,4 @@ func (s *SourceFile) StatementAt(at string) string {
 }
 
 // MaxExplanation is the maximum number of lines in the explanation of an entry.
-const MaxExplanation = 3 + MaxCauses
+const MaxExplanation = 3 + maxCauses

@@ -86,11 +86,13 @@ func partitionBranches(s Describer, m *journal.Module, task int) []valueview.Bra
 			break
 		}
 		head := valueview.Caption(name + draw.Muted.Render(" · "+plural.Count(d.Count(task), "record")))
-		out = append(out, valueview.Branch{Key: head, Expanded: true, Value: valueview.Group(func() []valueview.Branch { return recordBranches(d, task) })})
+		out = append(out, valueview.Branch{Key: head, Expanded: true,
+			Value: valueview.Group(func() []valueview.Branch { return recordBranches(d, task) })})
 	}
 	for _, e := range m.Waiting[task] {
 		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string {
-			say := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.Describe(e) + ", " + s.Carrying(e)
+			say := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.Describe(e) + ", " +
+				s.Carrying(e)
 			return draw.Wrap(say, w)
 		})})
 	}
@@ -101,7 +103,10 @@ func recordBranches(d *journal.Depot, task int) []valueview.Branch {
 	rs := d.Records[task]
 	out := make([]valueview.Branch, 0, len(rs))
 	if n := d.Left[task]; n > 0 {
-		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string { return draw.Wrap(OlderRecords(n), w) })})
+		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string {
+			return draw.Wrap(OlderRecords(n),
+				w)
+		})})
 	}
 	for i := range rs {
 		out = append(out, valueview.Branch{Key: opened{&rs[i]}, Value: rs[i].Value})
@@ -155,7 +160,10 @@ func PStateOutline(p *journal.PState, selected PStatePath) *valueview.Outline {
 
 // EntryOutline returns an outline of everything that an entry records.
 func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Outline {
-	o := &valueview.Outline{Roots: []valueview.Branch{{Value: valueview.Lines(func(w int) []string { return entryHead(s, e, src, w) })}}}
+	o := &valueview.Outline{Roots: []valueview.Branch{{Value: valueview.Lines(func(w int) []string {
+		return entryHead(s,
+			e, src, w)
+	})}}}
 	add := func(name string, v any) {
 		b := valueview.Branch{Key: valueview.Caption(name), Value: v, Expanded: !valueview.IsLeaf(v)}
 		if v == nil {
@@ -164,9 +172,10 @@ func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Out
 		o.Roots = append(o.Roots, b)
 	}
 	if steps := s.stepsOf(e); len(steps) > 0 {
-		o.Roots = append(o.Roots, valueview.Branch{Key: valueview.Caption(draw.Title.Render("path")), Expanded: true, Value: valueview.Group(func() []valueview.Branch {
-			return stepBranches(steps)
-		})}, valueview.Branch{Key: valueview.Caption("")})
+		children := valueview.Group(func() []valueview.Branch { return stepBranches(steps) })
+		o.Roots = append(o.Roots,
+			valueview.Branch{Key: valueview.Caption(draw.Title.Render("path")), Expanded: true, Value: children},
+			valueview.Branch{Key: valueview.Caption("")})
 	}
 	for i, name := range e.Names {
 		if i < len(e.Vals) {

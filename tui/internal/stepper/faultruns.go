@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// The two futures.
+// Indexes of the two runs in a FaultRuns.
 const (
 	Original = iota // without the fault
 	Faulty          // with it
@@ -78,7 +78,8 @@ type Difference struct {
 
 // compareEnds finds where the PStates differ in the end.
 func (f *FaultRuns) compareEnds() {
-	ends := [2]*journal.Fold{journal.At(f.Journals[Original], len(f.Journals[Original])), journal.At(f.Journals[Faulty], len(f.Journals[Faulty]))}
+	ends := [2]*journal.Fold{journal.At(f.Journals[Original], len(f.Journals[Original])),
+		journal.At(f.Journals[Faulty], len(f.Journals[Faulty]))}
 	for _, name := range slices.Sorted(maps.Keys(ends[Original].Modules)) {
 		was, is := ends[Original].Modules[name], ends[Faulty].Modules[name]
 		for _, ps := range PStateNames(was) {

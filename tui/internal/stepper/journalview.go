@@ -108,7 +108,8 @@ func journalRow(t *Travel, n, digits, w int) string {
 		task = name + strconv.Itoa(e.Task)
 	}
 	taskWidth := len(name) + max(2, len(strconv.Itoa(t.highest)))
-	row := draw.AlignRight(strconv.Itoa(n), digits) + " " + draw.Pad(task, taskWidth) + " " + draw.Pad(e.Kind.String(), kindWidth) + " "
+	row := draw.AlignRight(strconv.Itoa(n), digits) + " " + draw.Pad(task, taskWidth) + " " +
+		draw.Pad(e.Kind.String(), kindWidth) + " "
 	switch {
 	case n == t.Pos:
 		return draw.Current.Render(draw.HereGlyph+" "+row) + t.Describer().Describe(e)

@@ -82,7 +82,8 @@ func (v *PartitionsView) Render(w, h int, t *Travel) []string {
 	}
 	v.Follow(t.Pos, at, len(v.lanes), body)
 	v.Selection.Follow(&v.Scroll, t.Pos, at, len(v.lanes), body)
-	lines := append([]string{c.header(m, v.Object, w)}, v.Selection.Mark(v.drawLanes(body, at, m, t, load, c), v.Top, at)...)
+	lines := append([]string{c.header(m, v.Object, w)},
+		v.Selection.Mark(v.drawLanes(body, at, m, t, load, c), v.Top, at)...)
 	if room := body - len(v.lanes); room > 0 && len(said) > 0 {
 		said = append([]string{""}, said...)
 		body--

@@ -71,7 +71,8 @@ func (r *Repeat) EndMessage() string {
 		s = "End of the journal. " + r.Cut
 	}
 	if r.Wrong != "" {
-		s += " The program ended with an error: " + draw.Truncate(draw.FirstLine(r.Wrong), mostWrong) + draw.FullStop(draw.FirstLine(r.Wrong))
+		s += " The program ended with an error: " + draw.Truncate(draw.FirstLine(r.Wrong), mostWrong) +
+			draw.FullStop(draw.FirstLine(r.Wrong))
 	}
 	return s
 }

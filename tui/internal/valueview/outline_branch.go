@@ -18,7 +18,7 @@ type Branch struct {
 	subs     []Branch // nil until they are needed
 }
 
-// What stands before a value, when that is no key.
+// Types of Branch.Key other than map keys.
 type (
 	// Caption is a key that is shown verbatim. A branch with a Caption and no value is a line of text.
 	Caption string
@@ -31,7 +31,7 @@ type (
 	Summarizer interface{ Summary() string }
 )
 
-// What an outline has in the place of values.
+// Types of Branch.Value other than data.
 type (
 	// Group is a branch value that produces the branch's children on demand.
 	Group func() []Branch

@@ -365,7 +365,8 @@ func (t *Tree) written(name string, e *journal.Entry) {
 	case e.Old == nil:
 		name += draw.Muted.Render("nil "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Added, t.Keys.Format(e.New))
 	default:
-		name += t.Keys.Format(e.Old) + draw.Muted.Render(" "+draw.ChangeGlyph+" ") + draw.WithStyle(draw.Changed, t.Keys.Format(e.New))
+		name += t.Keys.Format(e.Old) + draw.Muted.Render(" "+draw.ChangeGlyph+" ") +
+			draw.WithStyle(draw.Changed, t.Keys.Format(e.New))
 	}
 	t.row(true, name)
 }

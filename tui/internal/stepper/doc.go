@@ -1,0 +1,15 @@
+// Package stepper moves through the journal of a run, and draws the panes that show the run at one position.
+//
+// A [Travel] is a position in a journal. Position n is the state after the first n entries, so position 0 is the start
+// of the run. [PartitionsView], [PStatesView], [JournalView] and [SourceView] draw that state. A view stores only
+// presentation state, such as its scroll position, and derives its contents from the Travel. Stepping therefore works
+// in both directions, and the contents at a position do not depend on how it was reached. Journal entries are never
+// modified.
+//
+// Two features build on this. A [Prediction] hides the later entries while the user predicts the program's output.
+// [FaultRuns] compares a run with a rerun that has an injected fault; it matches their entries by cause, because a
+// fault shifts their positions.
+//
+// The package handles no keys, starts no goroutines and has no timers. Package tui does all of that, and uses the same
+// descriptions of entries in plain mode.
+package stepper
