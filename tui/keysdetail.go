@@ -116,8 +116,7 @@ func (m *model) whole() (title string, of func() *valueview.Outline) {
 		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.Unabridged) }
 	case b.focus == journalPane && here != nil && !b.journal.ShowOutput:
 		return b.travel.Status(), func() *valueview.Outline {
-			return stepper.EntryOutline(b.travel.Describer(), here,
-				b.source)
+			return stepper.EntryOutline(b.travel.Describer(), here, b.source)
 		}
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil

@@ -264,8 +264,7 @@ func workerRows(i *meta.Instance, n int, c status.Condition, names, w int) []str
 	worker := i.Workers[n]
 	s := workerSigns[c]
 	row := s.style.Render(s.glyph) + " worker " + strconv.Itoa(n) + "  " + draw.Fit(value.Escape(worker.Node), names) +
-		"  " +
-		s.style.Render(draw.Pad(string(c), len("starting")))
+		"  " + s.style.Render(draw.Pad(string(c), len("starting")))
 	var has []string
 	for t, g := range i.Assignments {
 		if g.Worker == n {

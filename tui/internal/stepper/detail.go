@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// What a pane has no room for, opened: the partitions of depots and PStates, an entry, the cluster.
+// The outlines that enter opens for the selected partition, PState value or journal entry.
 
 // taskBranch is the head of what a task has.
 type taskBranch struct {
@@ -104,8 +104,7 @@ func recordBranches(d *journal.Depot, task int) []valueview.Branch {
 	out := make([]valueview.Branch, 0, len(rs))
 	if n := d.Left[task]; n > 0 {
 		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string {
-			return draw.Wrap(OlderRecords(n),
-				w)
+			return draw.Wrap(OlderRecords(n), w)
 		})})
 	}
 	for i := range rs {
@@ -161,8 +160,7 @@ func PStateOutline(p *journal.PState, selected PStatePath) *valueview.Outline {
 // EntryOutline returns an outline of everything that an entry records.
 func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Outline {
 	o := &valueview.Outline{Roots: []valueview.Branch{{Value: valueview.Lines(func(w int) []string {
-		return entryHead(s,
-			e, src, w)
+		return entryHead(s, e, src, w)
 	})}}}
 	add := func(name string, v any) {
 		b := valueview.Branch{Key: valueview.Caption(name), Value: v, Expanded: !valueview.IsLeaf(v)}

@@ -276,8 +276,8 @@ func (v *FaultRunsView) told(a AlignedRow, side, w int) string {
 		at = "t" + strconv.Itoa(e.Task)
 	}
 	taskWidth := len("t ") + max(2, len(strconv.Itoa(v.highest)))
-	text := draw.Truncate(draw.AlignRight(strconv.Itoa(n), digits)+" "+draw.Pad(at, taskWidth)+draw.Pad(e.Kind.String(),
-		6)+" "+s.Describe(e), w)
+	prefix := draw.AlignRight(strconv.Itoa(n), digits) + " " + draw.Pad(at, taskWidth) + draw.Pad(e.Kind.String(), 6)
+	text := draw.Truncate(prefix+" "+s.Describe(e), w)
 	if a.Identical() {
 		return draw.Muted.Render(text)
 	}

@@ -198,8 +198,7 @@ func (l *Load) DescribeSkew(name func(at string) string) string {
 	s := shareOf(l.events[task], l.all) + " events ran on task " + strconv.Itoa(task)
 	if n := l.events[task]; n*100 < l.all { // of very many tasks
 		s = "task " + strconv.Itoa(task) + " ran " + strconv.Itoa(n*(len(l.events)-1)/(l.all-n)) +
-			" times as many events as the average " +
-			"of the other tasks"
+			" times as many events as the average of the other tasks"
 	}
 	var w *route
 	for _, other := range l.routes {

@@ -120,8 +120,8 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 					subs[i] = valueview.Branch{Key: valueview.Index(i), Value: v}
 				}
 				if more := s.Visited - len(first); more > 0 && len(first) > 0 {
-					subs = append(subs, valueview.Branch{Key: valueview.Caption(draw.Muted.Render("… " + strconv.Itoa(more) +
-						" more"))})
+					note := draw.Muted.Render("… " + strconv.Itoa(more) + " more")
+					subs = append(subs, valueview.Branch{Key: valueview.Caption(note)})
 				}
 				return subs
 			})

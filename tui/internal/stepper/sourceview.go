@@ -110,8 +110,8 @@ func (v *SourceView) Render(w, h int, s *SourceFile, t *Travel) []string {
 			}
 		}
 		if i+1 == at {
-			text = draw.WithStyle(draw.CurrentLine, draw.Current.Render(draw.HereGlyph+" "+draw.AlignRight(strconv.Itoa(i+1),
-				digits))+"  "+draw.Fit(text, room))
+			number := draw.Current.Render(draw.HereGlyph + " " + draw.AlignRight(strconv.Itoa(i+1), digits))
+			text = draw.WithStyle(draw.CurrentLine, number+"  "+draw.Fit(text, room))
 		} else {
 			text = "  " + draw.Muted.Render(draw.AlignRight(strconv.Itoa(i+1), digits)) + "  " + text
 		}

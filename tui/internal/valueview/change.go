@@ -52,8 +52,8 @@ func (t *Tree) headed(lit bool, head, say string) {
 func (t *Tree) below(old, now any, under stem) {
 	room := t.Width - draw.Width(t.Gutter) - draw.Width(under.lines) - 2
 	t.row(false, under.lines+"  "+draw.Truncate(t.Keys.Format(old), room))
-	t.row(false, under.lines+draw.Muted.Render(draw.ChangeGlyph)+" "+draw.WithStyle(draw.Changed,
-		draw.Truncate(t.Keys.Format(now), room)))
+	newText := draw.WithStyle(draw.Changed, draw.Truncate(t.Keys.Format(now), room))
+	t.row(false, under.lines+draw.Muted.Render(draw.ChangeGlyph)+" "+newText)
 }
 
 // pairs draws the elements of a collection as they were and are. What is the same is left out, except

@@ -303,8 +303,8 @@ func (r branchRow) line(w int, keys *KeyColors) string {
 	case r.Expanded && grouped:
 		return lead + draw.Key.Render("- ") + draw.Truncate(text, cells)
 	case r.Expanded:
-		return lead + draw.Key.Render("- ") + draw.Truncate(text+draw.Muted.Render(kindOf(r.Value)+plural.Count(size,
-			"element")), cells)
+		summary := draw.Muted.Render(kindOf(r.Value) + plural.Count(size, "element"))
+		return lead + draw.Key.Render("- ") + draw.Truncate(text+summary, cells)
 	case grouped:
 		if k, ok := r.Key.(Summarizer); ok {
 			text += k.Summary()
