@@ -92,7 +92,7 @@ func (c *Cluster) handOver(ctx context.Context, old, heir *running) error {
 
 // Leave ends what this process runs of a module, after what has begun. Who waits for an answer, and who asks from then
 // on, is told to ask its successor in another process. alone says that the module's other processes go on. With
-// task.ErrEndless the process has to end, without Close.
+// sched.ErrEndless the process has to end, without Close.
 func (c *Cluster) Leave(ctx context.Context, module string, alone bool) error {
 	r := (*c.modules.Load())[module]
 	if r == nil {

@@ -234,7 +234,7 @@ type byKey struct{}
 // As lets commands that are given with the context be those of somebody else than who runs this process.
 func As(ctx context.Context, who string) context.Context { return context.WithValue(ctx, byKey{}, who) }
 
-// Do changes the cluster. While nobody leads, it waits; what was refused is a *conductor.Refusal.
+// Do changes the cluster. While nobody leads, it waits; what was refused is a *meta.Refusal.
 func (c *Client) Do(ctx context.Context, a meta.Action) (meta.Answer, error) {
 	by, ok := ctx.Value(byKey{}).(string)
 	if !ok {

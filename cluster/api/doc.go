@@ -5,7 +5,7 @@
 //
 //	c, err := api.Dial("localhost:1973", nil)
 //	nodes, err := c.Supervisors(ctx)
-//	a, err := c.Do(ctx, &conductor.Launch{Module: "todo", Source: source, Tasks: 4, Nodes: nodes})
+//	a, err := c.Do(ctx, &meta.Launch{Module: "todo", Source: source, Tasks: 4, Nodes: nodes})
 //	m, err := c.Settled(ctx, "todo", a)       // it runs, or err says why not
 //
 // It does not talk to workers: their addresses are in the state.

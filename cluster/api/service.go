@@ -100,7 +100,7 @@ type Node struct {
 
 // Order is a command to apply.
 type Order struct {
-	Command json.RawMessage `json:"command"` // as conductor.Command.Encode writes it
+	Command json.RawMessage `json:"command"` // as meta.Command.Encode writes it
 	Hops    int             `json:"hops,omitempty"`
 }
 
@@ -146,7 +146,7 @@ type Process struct {
 	Why   string     `json:"why,omitempty"`
 }
 
-// ConductsQuery asks for a conductor.Progress.
+// ConductsQuery asks for a meta.Progress.
 type ConductsQuery struct{}
 
 // ProfileQuery asks for a profile of that kind; that of the processor lasts for a while.

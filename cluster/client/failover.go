@@ -70,7 +70,7 @@ type choice struct {
 	end   context.CancelFunc
 }
 
-// newFailover returns an anyNode that knows one node until it is started. It has to be closed.
+// newFailover returns a failover that knows one node until it is started. It has to be closed.
 func newFailover(address string, security *tls.Config, p pace) (*failover, error) {
 	a := &failover{
 		home: address, security: security, pace: p, clients: map[string]*api.Client{}, known: map[string]listed{},

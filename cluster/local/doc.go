@@ -2,7 +2,7 @@
 // this machine reaches, with everything it has in one folder.
 //
 //	cluster.json   which nodes there are, and their addresses
-//	cut/           which nodes are cut off from the others (package cut)
+//	cut/           which nodes are cut off from the others (package netfault)
 //	NODE/          the data of a node
 //	NODE.log       what it says
 //

@@ -19,8 +19,8 @@ type Command struct {
 	Do Action
 }
 
-// Action is what a Command does: Found, Launch, Update, Scale, Destroy, Report, Gone, Keep, SetOption, CreateToken,
-// RevokeToken or Note.
+// Action is what a Command does: Found, Launch, Update, Scale, Destroy, Report, Gone, SetMetadata, SetOption,
+// CreateToken, RevokeToken or Note.
 type Action interface {
 	// apply returns the number of the instance that it made, if any. After an error the draft is dropped.
 	apply(d *draft) (instance uint64, err error)

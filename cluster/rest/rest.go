@@ -23,7 +23,7 @@
 //	GET /api/workers?module=MODULE&node=NODE     a list of Worker: what each has counted; both may be left out
 //	GET /api/nodes                               a list of api.Node
 //	GET /api/conductors                          Conductors: who leads, who could, and how far each is
-//	GET /api/operations?module=MODULE            a list of conductor.Operation, the latest first; without a module all
+//	GET /api/operations?module=MODULE            a list of meta.Operation, the latest first; without a module all
 //	GET /api/series?module=MODULE&window=hour    a monitoring.Series: of an hour, day, week, month or year
 //
 // A series is that of a module, with a monitoring.Load for each point. &worker=0 is one of its workers, and node=NODE

@@ -375,7 +375,7 @@ func (w *Worker) ModuleMetadata(ctx context.Context) ([]byte, error) {
 }
 
 // Leave ends the worker's part of the module after what has begun. Who waits for something is told to ask the worker
-// that takes its place. alone says that the module's other workers go on. With task.ErrEndless the process has to end.
+// that takes its place. alone says that the module's other workers go on. With sched.ErrEndless the process has to end.
 func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	w.mu.Lock()
 	w.leaves = true
