@@ -39,10 +39,18 @@ type Exercise struct {
 	// Start is nil where somebody is still writing what it is made of.
 	Start, Solution, Grader []byte
 	helpers                 func() []File
-	// Right holds the correct answers other than the solution. Unread reports the ones that cannot be read.
-	Right []Answer
-	wrong func() ([]Wrong, []error)
-	flaws []error
+	right                   func() ([]Answer, []error)
+	wrong                   func() ([]Wrong, []error)
+	flaws                   []error
+}
+
+// Right returns the correct answers other than the solution. Unread reports the ones that cannot be read.
+func (e *Exercise) Right() []Answer {
+	if e.right == nil {
+		return nil
+	}
+	out, _ := e.right()
+	return out
 }
 
 // Wrong are wrong answers, without those that cannot be read. Only authors need them.
@@ -220,13 +228,15 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	}
 	commands, _ := read("solution.sh")
 	e.Commands = strings.TrimSpace(string(textfile.Text(commands)))
-	var rightErrs []error
-	e.Right, rightErrs = loadRight(fsys, path.Join(dir, "right"), string(e.Solution))
+	e.right = sync.OnceValues(func() ([]Answer, []error) {
+		return loadRight(fsys, path.Join(dir, "right"), string(e.Solution))
+	})
 	e.wrong = sync.OnceValues(func() ([]Wrong, []error) {
 		wrong, errs := loadWrong(fsys, path.Join(dir, "wrong"), string(e.Solution))
 		if len(wrong) > 0 && wrong[0].Commands != "" && e.Commands == "" {
 			errs = append(errs, fmt.Errorf("%s: wrong/ contains shell scripts, but solution.sh is missing", dir))
 		}
+		_, rightErrs := e.right()
 		return wrong, append(errs, rightErrs...)
 	})
 	return e

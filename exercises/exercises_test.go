@@ -126,7 +126,7 @@ func TestRightAnswers(t *testing.T) {
 		t.Fatal(err)
 	}
 	var names []string
-	for _, a := range c.Find("add").Right {
+	for _, a := range c.Find("add").Right() {
 		names = append(names, a.Name)
 		if string(a.Text) != answer {
 			t.Errorf("%s: got %q, want %q", a.Name, a.Text, answer)
@@ -156,8 +156,8 @@ func TestBrokenRightDiff(t *testing.T) {
 		if errs := e.Unread(); len(errs) != 1 || errs[0].Error() != want {
 			t.Errorf("got  %v\nwant %s", errs, want)
 		}
-		if len(e.Flaws()) != 0 || len(e.Right) != 1 || e.Right[0].Name != "good" {
-			t.Errorf("%q: flaws %v, right answers %q", diff, e.Flaws(), e.Right)
+		if len(e.Flaws()) != 0 || len(e.Right()) != 1 || e.Right()[0].Name != "good" {
+			t.Errorf("%q: flaws %v, right answers %q", diff, e.Flaws(), e.Right())
 		}
 	}
 }

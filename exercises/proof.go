@@ -67,7 +67,7 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 			if err := try(e, "solution", e.Solution, isPassed); err != nil {
 				return bad, err
 			}
-			for _, a := range e.Right {
+			for _, a := range e.Right() {
 				if err := try(e, "right/"+a.Name, a.Text, isPassed); err != nil {
 					return bad, err
 				}

@@ -45,7 +45,7 @@ func TestNoSlipsInSolutions(t *testing.T) {
 		if e.Commands != "" { // they need a cluster
 			continue
 		}
-		files := append([]exercises.Answer{{Name: "solution", Text: e.Solution}}, e.Right...)
+		files := append([]exercises.Answer{{Name: "solution", Text: e.Solution}}, e.Right()...)
 		for _, a := range files {
 			if r, ws := gradeHere(t, e, a.Text); len(ws) > 0 || r.Status != grade.Passed {
 				t.Errorf("%s, %s: %s\n%s", e.ID, a.Name, r.Status, strings.Join(ws, "\n"))

@@ -136,7 +136,7 @@ func TestAnswersInBothForms(t *testing.T) {
 	succeeds(t, err)
 	e := first(f)
 	var got []string
-	for _, a := range e.Right {
+	for _, a := range e.Right() {
 		got = append(got, string(a.Text))
 	}
 	for _, w := range e.Wrong() {

@@ -29,7 +29,7 @@ type provedFile struct {
 func checkCatalog(
 	ctx context.Context, w io.Writer, g exercises.Grader, c *checkFlags, all *exercises.Catalog, ids []string,
 ) error {
-	if c.wrong && c.place == nil { // author check reports these itself
+	if (c.wrong || c.solutions) && c.place == nil { // author check reports these itself
 		var unread []error
 		for _, e := range all.Exercises {
 			if len(ids) == 0 || slices.Contains(ids, e.ID) {

@@ -95,7 +95,7 @@ func TestExercisesOnCluster(t *testing.T) {
 				d.gets(w.Finding, e, "wrong/"+w.Name, w.Text, "")
 			}
 		}
-		for _, a := range e.Right {
+		for _, a := range e.Right() {
 			d.gets("", e, "right/"+a.Name, a.Text, "")
 		}
 	}
