@@ -26,8 +26,8 @@ var forbiddenImports = []struct{ from, to, why string }{
 
 // tuiLayers lists the packages of the terminal UI from the bottom up. Each may import only the ones before it.
 var tuiLayers = []string{
-	"tui/internal/draw", "tui/internal/markdown", "tui/internal/valueview", "tui/internal/stepper",
-	"tui/internal/clusterview", "tui",
+	"tui/internal/tuitest", "tui/internal/draw", "tui/internal/markdown", "tui/internal/valueview",
+	"tui/internal/stepper", "tui/internal/clusterview", "tui",
 }
 
 // importGraph returns the imports of each package's non-test files, by the package's directory.
