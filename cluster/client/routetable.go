@@ -2,18 +2,13 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"iter"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/engine"
-	"github.com/ramaworkshop/ramaworkshop/engine/remote"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
@@ -33,141 +28,6 @@ type routeTable struct {
 
 var _ task.Sender = (*routeTable)(nil)
 
-// workerConn is the connection to one worker. It can outlive a routeTable and be reused by the next one.
-type workerConn struct {
-	Worker
-	instance uint64
-	link     *link.Link
-	catalog  chan []byte   // the first message
-	said     chan struct{} // closed when that has come, or never will
-	hush     sync.Once     // closes it
-	conn     atomic.Pointer[remote.Conn]
-	prog     *task.Program
-
-	// taking is held while messages are taken. early are those that came behind the catalog before it was read.
-	taking sync.Mutex
-	early  [][]byte
-	begun  bool
-
-	mu    sync.Mutex
-	table *routeTable
-	gone  error
-}
-
-// connect opens the links to the workers of a place. Those to processes that served before go on.
-func (m *module) connect(ctx context.Context, place *Place, before *routeTable) (*routeTable, error) {
-	v := &routeTable{m: m, place: place}
-	// When the module moves meanwhile, nobody may ever answer here.
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	go func() {
-		defer cancel()
-		for n := 0; ctx.Err() == nil; n++ { // the node that is asked may be gone for a while, too
-			if _, err := m.c.where.Place(ctx, m.name, place.Version); err == nil || errors.Is(err, engine.ErrModuleNotFound) {
-				return
-			}
-			pause(ctx, n)
-		}
-	}()
-	for i, w := range place.Workers {
-		v.conns = append(v.conns, m.way(place.Instance, i, w, before))
-	}
-	if before != nil {
-		for _, w := range before.silent {
-			if w != nil && !slices.Contains(v.conns, w) {
-				w.end(task.ErrCrashed)
-			}
-		}
-	}
-	m.hear(ctx, v)
-	for w := range v.there() {
-		if err := w.greeted(ctx); err != nil {
-			for _, w := range slices.Concat(v.conns, v.silent) {
-				if w != nil && (before == nil || !slices.Contains(before.conns, w)) {
-					w.link.Close()
-				}
-			}
-			return nil, err
-		}
-		v.prog = w.prog
-	}
-	for w := range v.there() {
-		w.mu.Lock()
-		w.table = v
-		w.mu.Unlock()
-	}
-	return v, nil
-}
-
-// way is the way to a worker, nil where it is not there.
-func (m *module) way(instance uint64, i int, w Worker, before *routeTable) *workerConn {
-	if before != nil && i < len(before.conns) {
-		if s := before.silent[i]; s != nil && s.is(instance, w) {
-			return s
-		}
-		if was := before.conns[i]; was != nil && was.is(instance, w) {
-			return was
-		} else if was != nil && was.instance == instance { // it has died, and another process is in its place
-			was.end(task.ErrCrashed)
-		}
-	}
-	if w.Address == "" {
-		return nil
-	}
-	return m.dial(instance, i, w)
-}
-
-// soon is how long the others are waited for when one worker has answered.
-const soon = time.Second
-
-// hear waits for the first words of the workers. One that is silent while others speak may be dead, and nobody has
-// noticed yet: others go on without it. When it speaks after all, the view is made anew.
-func (m *module) hear(ctx context.Context, v *routeTable) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var hearing sync.WaitGroup
-	for w := range v.there() {
-		hearing.Go(func() {
-			select {
-			case <-w.said:
-				time.AfterFunc(soon, cancel)
-			case <-ctx.Done():
-			}
-		})
-	}
-	hearing.Wait()
-	v.silent = make([]*workerConn, len(v.conns))
-	if !slices.ContainsFunc(v.conns, (*workerConn).speaks) {
-		return // whoever asks them first says why
-	}
-	for i, w := range v.conns {
-		if w == nil || w.speaks() {
-			continue
-		}
-		v.conns[i], v.silent[i] = nil, w
-		go func() {
-			if <-w.said; w.speaks() {
-				m.lost(v)
-			}
-		}()
-	}
-}
-
-// speaks reports whether the worker has said something, and has not gone since.
-func (w *workerConn) speaks() bool {
-	if w == nil {
-		return false
-	}
-	select {
-	case <-w.said:
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		return w.gone == nil
-	default:
-		return false
-	}
-}
-
 // there are the ways to workers that are there.
 func (v *routeTable) there() iter.Seq[*workerConn] {
 	return func(yield func(*workerConn) bool) {
@@ -176,115 +36,6 @@ func (v *routeTable) there() iter.Seq[*workerConn] {
 				return
 			}
 		}
-	}
-}
-
-func (m *module) dial(instance uint64, i int, worker Worker) *workerConn {
-	w := &workerConn{Worker: worker, instance: instance, catalog: make(chan []byte, 1), said: make(chan struct{})}
-	hello, _ := json.Marshal(Greeting{ // of plain fields
-		Wire: task.WireVersion, Catalog: task.CatalogVersion, Module: m.name, Instance: instance,
-	})
-	w.link = m.c.host.Dial(worker.Address, WorkerID(instance, i), hello, w)
-	return w
-}
-
-// is reports whether the way leads to that process, and is open.
-func (w *workerConn) is(instance uint64, worker Worker) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.gone == nil && w.instance == instance && w.Worker == worker
-}
-
-// greeted waits for the catalog, which is the first that a worker says.
-func (w *workerConn) greeted(ctx context.Context) error {
-	if w.conn.Load() != nil {
-		return nil
-	}
-	select {
-	case <-w.said:
-	case <-ctx.Done():
-		return fmt.Errorf("the worker at %s did not respond: %w", w.Address, ctx.Err())
-	}
-	select {
-	case b := <-w.catalog:
-		p, err := task.DecodeCatalog(b)
-		if err != nil {
-			return fmt.Errorf("worker at %s: %w", w.Address, err)
-		}
-		w.prog = p
-		conn := remote.NewConn(p, w.send, func(task.Message) {})
-		w.taking.Lock()
-		defer w.taking.Unlock()
-		w.conn.Store(conn)
-		for _, b := range w.early {
-			if err := conn.Receive(b); err != nil {
-				return err
-			}
-		}
-		w.early = nil
-		return nil
-	default:
-		return w.gone
-	}
-}
-
-// send sends what the worker gets in any case, or is told that it is too long.
-func (w *workerConn) send(b []byte) error {
-	err := w.link.Send(b)
-	if err != nil && len(b) <= link.Longest {
-		return fmt.Errorf("%w (%w)", task.ErrMoved, err)
-	}
-	return err
-}
-
-// Receive implements link.Handler.
-func (w *workerConn) Receive(l *link.Link, messages [][]byte) {
-	if err := w.take(messages); err != nil {
-		l.Close()
-		w.Gone(l, err)
-	}
-}
-
-func (w *workerConn) take(messages [][]byte) error {
-	w.taking.Lock()
-	defer w.taking.Unlock()
-	for _, b := range messages {
-		conn := w.conn.Load()
-		switch {
-		case !w.begun:
-			w.begun = true
-			w.catalog <- b
-			w.hush.Do(func() { close(w.said) })
-		case conn == nil:
-			w.early = append(w.early, b)
-		default:
-			if err := conn.Receive(b); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// Gone implements link.Handler.
-func (w *workerConn) Gone(_ *link.Link, why error) {
-	w.mu.Lock()
-	if w.gone != nil {
-		w.mu.Unlock()
-		return
-	}
-	w.gone = why
-	v := w.table
-	w.mu.Unlock()
-	w.hush.Do(func() { close(w.said) })
-	if v != nil {
-		v.m.lost(v)
-	}
-	if conn := w.conn.Load(); conn != nil {
-		if !errors.Is(why, task.ErrCrashed) {
-			why = fmt.Errorf("%w (%w)", task.ErrLost, why)
-		}
-		conn.Gone(why)
 	}
 }
 
@@ -360,11 +111,6 @@ func (v *routeTable) end(why error) {
 			w.end(why)
 		}
 	}
-}
-
-func (w *workerConn) end(why error) {
-	w.link.Close()
-	w.Gone(w.link, why)
 }
 
 // pass sends a message, which may have the numbers of another view.

@@ -1,16 +1,12 @@
 package repl
 
 import (
-	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
-
-	"github.com/charmbracelet/x/term"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -102,57 +98,6 @@ func Run(ctx context.Context, t Terminal, o Options) error {
 	return r.lines(ctx, t.In)
 }
 
-// before is what was typed in other sessions.
-func (r *repl) before() []string {
-	texts, err := r.History.Texts()
-	if err != nil {
-		fmt.Fprintln(r.err, "Could not read the input history:", err)
-	}
-	return texts
-}
-
-// prompt runs what is typed in a terminal. Ctrl+c ends what runs, and not the prompt.
-func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
-	keys, back, err := r.term.Interrupts(ctx, true)
-	if err != nil {
-		return err
-	}
-	defer back()
-	fmt.Fprintln(r.out, "Press Tab to complete a name, Ctrl+C to interrupt, or Ctrl+D to exit.\nEnter \"step\" to step "+
-		"through the last call.")
-	last := ""
-	for {
-		text, err := p.Read(ctx)
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if text == "" {
-			continue
-		}
-		if word := r.wordIn(text); word == exitWord {
-			return nil
-		} else if word != "" {
-			if err := r.follow(ctx, word, text, nil); err != nil {
-				return err
-			}
-			continue
-		}
-		if text != last {
-			if err := r.History.Add(text); err != nil {
-				fmt.Fprintln(r.err, "Could not save the input history:", err)
-				r.History = workshop.Typed{}
-			}
-		}
-		last = text
-		if _, err := r.until(ctx, keys, text); err != nil {
-			return err
-		}
-	}
-}
-
 // until runs a text, up to a signal, and says whether all went well.
 func (r *repl) until(ctx context.Context, keys <-chan os.Signal, text string) (ok bool, err error) {
 	running, stop := context.WithCancel(ctx)
@@ -170,94 +115,6 @@ func (r *repl) until(ctx context.Context, keys <-chan os.Signal, text string) (o
 	stop()
 	<-watched
 	return ok, err
-}
-
-// lines runs what comes line by line: from a pipe, or from a terminal that only adds lines. A text with a mistake does
-// not end it: the exit status tells of one.
-func (r *repl) lines(ctx context.Context, in io.Reader) error {
-	asked := r.asks(in)
-	keys, back, err := r.term.Interrupts(ctx, asked)
-	if err != nil {
-		return err
-	}
-	defer back()
-	wrong, text := false, ""
-	come := readLines(in)
-	for {
-		if asked {
-			fmt.Fprint(r.out, map[bool]string{true: "> ", false: ". "}[text == ""])
-		}
-		var l line
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-keys:
-			text = ""
-			fmt.Fprintln(r.out)
-			continue
-		case next, more := <-come:
-			if l = next; !more { // a stepper has read the last one
-				l.err = io.EOF
-			}
-		}
-		if text += l.text; l.err != nil && l.err != io.EOF {
-			return l.err
-		}
-		r.out.open = false
-		if word := r.wordIn(text); word == exitWord {
-			break
-		} else if word != "" {
-			if err := r.follow(ctx, word, text, come); err != nil {
-				return err
-			}
-			if word == stepWord && !asked {
-				fmt.Fprintln(r.out) // behind the stepper's own prompt
-			}
-			text = ""
-		}
-		if strings.TrimSpace(text) != "" && (l.err == io.EOF || program.Whole(text)) {
-			ok, err := r.until(ctx, keys, strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n"))
-			if err != nil {
-				return err
-			}
-			wrong, text = wrong || !ok, ""
-		}
-		if l.err == io.EOF {
-			break
-		}
-	}
-	if wrong && !asked {
-		return ErrFailed
-	}
-	return nil
-}
-
-// asks reports whether somebody types there.
-func (r *repl) asks(in io.Reader) bool {
-	f, ok := in.(*os.File)
-	return ok && term.IsTerminal(f.Fd())
-}
-
-// line is one that was read, or the end of all.
-type line struct {
-	text string
-	err  error
-}
-
-// readLines reads until the end of the input, or of the program: nothing else ends a read.
-func readLines(in io.Reader) <-chan line {
-	out := make(chan line)
-	go func() {
-		defer close(out)
-		for read := bufio.NewReader(in); ; {
-			text, err := read.ReadString('\n')
-			out <- line{text, err}
-			if err != nil {
-				return
-			}
-		}
-	}()
-	return out
 }
 
 // do runs a text, and says whether all went well.
@@ -330,33 +187,4 @@ func (r *repl) step(ctx context.Context, lines <-chan line) error {
 		o.In = in
 	}
 	return tui.Step(ctx, o)
-}
-
-// lineReader hands on lines that were read, up to the one that ends the stepper: what follows is for the prompt.
-type lineReader struct {
-	quit  bool
-	lines <-chan line
-	rest  string
-	done  chan struct{}
-}
-
-// Read implements io.Reader.
-func (l *lineReader) Read(b []byte) (int, error) {
-	if l.rest == "" && l.quit {
-		return 0, io.EOF
-	}
-	if l.rest == "" {
-		select {
-		case next, more := <-l.lines:
-			if l.rest = next.text; !more || l.rest == "" && next.err != nil {
-				return 0, cmp.Or(next.err, io.EOF)
-			}
-			l.quit = strings.TrimSpace(l.rest) == "quit"
-		case <-l.done:
-			return 0, io.EOF
-		}
-	}
-	n := copy(b, l.rest)
-	l.rest = l.rest[n:]
-	return n, nil
 }

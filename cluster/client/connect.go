@@ -1,0 +1,121 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// connect opens the links to the workers of a place. Those to processes that served before go on.
+func (m *module) connect(ctx context.Context, place *Place, before *routeTable) (*routeTable, error) {
+	v := &routeTable{m: m, place: place}
+	// When the module moves meanwhile, nobody may ever answer here.
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	go func() {
+		defer cancel()
+		for n := 0; ctx.Err() == nil; n++ { // the node that is asked may be gone for a while, too
+			if _, err := m.c.where.Place(ctx, m.name, place.Version); err == nil || errors.Is(err, engine.ErrModuleNotFound) {
+				return
+			}
+			pause(ctx, n)
+		}
+	}()
+	for i, w := range place.Workers {
+		v.conns = append(v.conns, m.way(place.Instance, i, w, before))
+	}
+	if before != nil {
+		for _, w := range before.silent {
+			if w != nil && !slices.Contains(v.conns, w) {
+				w.end(task.ErrCrashed)
+			}
+		}
+	}
+	m.hear(ctx, v)
+	for w := range v.there() {
+		if err := w.greeted(ctx); err != nil {
+			for _, w := range slices.Concat(v.conns, v.silent) {
+				if w != nil && (before == nil || !slices.Contains(before.conns, w)) {
+					w.link.Close()
+				}
+			}
+			return nil, err
+		}
+		v.prog = w.prog
+	}
+	for w := range v.there() {
+		w.mu.Lock()
+		w.table = v
+		w.mu.Unlock()
+	}
+	return v, nil
+}
+
+// way is the way to a worker, nil where it is not there.
+func (m *module) way(instance uint64, i int, w Worker, before *routeTable) *workerConn {
+	if before != nil && i < len(before.conns) {
+		if s := before.silent[i]; s != nil && s.is(instance, w) {
+			return s
+		}
+		if was := before.conns[i]; was != nil && was.is(instance, w) {
+			return was
+		} else if was != nil && was.instance == instance { // it has died, and another process is in its place
+			was.end(task.ErrCrashed)
+		}
+	}
+	if w.Address == "" {
+		return nil
+	}
+	return m.dial(instance, i, w)
+}
+
+// soon is how long the others are waited for when one worker has answered.
+const soon = time.Second
+
+// hear waits for the first words of the workers. One that is silent while others speak may be dead, and nobody has
+// noticed yet: others go on without it. When it speaks after all, the view is made anew.
+func (m *module) hear(ctx context.Context, v *routeTable) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var hearing sync.WaitGroup
+	for w := range v.there() {
+		hearing.Go(func() {
+			select {
+			case <-w.said:
+				time.AfterFunc(soon, cancel)
+			case <-ctx.Done():
+			}
+		})
+	}
+	hearing.Wait()
+	v.silent = make([]*workerConn, len(v.conns))
+	if !slices.ContainsFunc(v.conns, (*workerConn).speaks) {
+		return // whoever asks them first says why
+	}
+	for i, w := range v.conns {
+		if w == nil || w.speaks() {
+			continue
+		}
+		v.conns[i], v.silent[i] = nil, w
+		go func() {
+			if <-w.said; w.speaks() {
+				m.lost(v)
+			}
+		}()
+	}
+}
+
+func (m *module) dial(instance uint64, i int, worker Worker) *workerConn {
+	w := &workerConn{Worker: worker, instance: instance, catalog: make(chan []byte, 1), said: make(chan struct{})}
+	hello, _ := json.Marshal(Greeting{ // of plain fields
+		Wire: task.WireVersion, Catalog: task.CatalogVersion, Module: m.name, Instance: instance,
+	})
+	w.link = m.c.host.Dial(worker.Address, WorkerID(instance, i), hello, w)
+	return w
+}

@@ -1,0 +1,154 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine/remote"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// workerConn is the connection to one worker. It can outlive a routeTable and be reused by the next one.
+type workerConn struct {
+	Worker
+	instance uint64
+	link     *link.Link
+	catalog  chan []byte   // the first message
+	said     chan struct{} // closed when that has come, or never will
+	hush     sync.Once     // closes it
+	conn     atomic.Pointer[remote.Conn]
+	prog     *task.Program
+
+	// taking is held while messages are taken. early are those that came behind the catalog before it was read.
+	taking sync.Mutex
+	early  [][]byte
+	begun  bool
+
+	mu    sync.Mutex
+	table *routeTable
+	gone  error
+}
+
+// speaks reports whether the worker has said something, and has not gone since.
+func (w *workerConn) speaks() bool {
+	if w == nil {
+		return false
+	}
+	select {
+	case <-w.said:
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		return w.gone == nil
+	default:
+		return false
+	}
+}
+
+// is reports whether the way leads to that process, and is open.
+func (w *workerConn) is(instance uint64, worker Worker) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.gone == nil && w.instance == instance && w.Worker == worker
+}
+
+// greeted waits for the catalog, which is the first that a worker says.
+func (w *workerConn) greeted(ctx context.Context) error {
+	if w.conn.Load() != nil {
+		return nil
+	}
+	select {
+	case <-w.said:
+	case <-ctx.Done():
+		return fmt.Errorf("the worker at %s did not respond: %w", w.Address, ctx.Err())
+	}
+	select {
+	case b := <-w.catalog:
+		p, err := task.DecodeCatalog(b)
+		if err != nil {
+			return fmt.Errorf("worker at %s: %w", w.Address, err)
+		}
+		w.prog = p
+		conn := remote.NewConn(p, w.send, func(task.Message) {})
+		w.taking.Lock()
+		defer w.taking.Unlock()
+		w.conn.Store(conn)
+		for _, b := range w.early {
+			if err := conn.Receive(b); err != nil {
+				return err
+			}
+		}
+		w.early = nil
+		return nil
+	default:
+		return w.gone
+	}
+}
+
+// send sends what the worker gets in any case, or is told that it is too long.
+func (w *workerConn) send(b []byte) error {
+	err := w.link.Send(b)
+	if err != nil && len(b) <= link.Longest {
+		return fmt.Errorf("%w (%w)", task.ErrMoved, err)
+	}
+	return err
+}
+
+// Receive implements link.Handler.
+func (w *workerConn) Receive(l *link.Link, messages [][]byte) {
+	if err := w.take(messages); err != nil {
+		l.Close()
+		w.Gone(l, err)
+	}
+}
+
+func (w *workerConn) take(messages [][]byte) error {
+	w.taking.Lock()
+	defer w.taking.Unlock()
+	for _, b := range messages {
+		conn := w.conn.Load()
+		switch {
+		case !w.begun:
+			w.begun = true
+			w.catalog <- b
+			w.hush.Do(func() { close(w.said) })
+		case conn == nil:
+			w.early = append(w.early, b)
+		default:
+			if err := conn.Receive(b); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Gone implements link.Handler.
+func (w *workerConn) Gone(_ *link.Link, why error) {
+	w.mu.Lock()
+	if w.gone != nil {
+		w.mu.Unlock()
+		return
+	}
+	w.gone = why
+	v := w.table
+	w.mu.Unlock()
+	w.hush.Do(func() { close(w.said) })
+	if v != nil {
+		v.m.lost(v)
+	}
+	if conn := w.conn.Load(); conn != nil {
+		if !errors.Is(why, task.ErrCrashed) {
+			why = fmt.Errorf("%w (%w)", task.ErrLost, why)
+		}
+		conn.Gone(why)
+	}
+}
+
+func (w *workerConn) end(why error) {
+	w.link.Close()
+	w.Gone(w.link, why)
+}

@@ -1,0 +1,61 @@
+package repl
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/ramaworkshop/ramaworkshop/tui"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+// before is what was typed in other sessions.
+func (r *repl) before() []string {
+	texts, err := r.History.Texts()
+	if err != nil {
+		fmt.Fprintln(r.err, "Could not read the input history:", err)
+	}
+	return texts
+}
+
+// prompt runs what is typed in a terminal. Ctrl+c ends what runs, and not the prompt.
+func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
+	keys, back, err := r.term.Interrupts(ctx, true)
+	if err != nil {
+		return err
+	}
+	defer back()
+	fmt.Fprintln(r.out, "Press Tab to complete a name, Ctrl+C to interrupt, or Ctrl+D to exit.\nEnter \"step\" to step "+
+		"through the last call.")
+	last := ""
+	for {
+		text, err := p.Read(ctx)
+		if err == io.EOF {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if text == "" {
+			continue
+		}
+		if word := r.wordIn(text); word == exitWord {
+			return nil
+		} else if word != "" {
+			if err := r.follow(ctx, word, text, nil); err != nil {
+				return err
+			}
+			continue
+		}
+		if text != last {
+			if err := r.History.Add(text); err != nil {
+				fmt.Fprintln(r.err, "Could not save the input history:", err)
+				r.History = workshop.Typed{}
+			}
+		}
+		last = text
+		if _, err := r.until(ctx, keys, text); err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,132 @@
+package repl
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/charmbracelet/x/term"
+
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+// lines runs what comes line by line: from a pipe, or from a terminal that only adds lines. A text with a mistake does
+// not end it: the exit status tells of one.
+func (r *repl) lines(ctx context.Context, in io.Reader) error {
+	asked := r.asks(in)
+	keys, back, err := r.term.Interrupts(ctx, asked)
+	if err != nil {
+		return err
+	}
+	defer back()
+	wrong, text := false, ""
+	come := readLines(in)
+	for {
+		if asked {
+			fmt.Fprint(r.out, map[bool]string{true: "> ", false: ". "}[text == ""])
+		}
+		var l line
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-keys:
+			text = ""
+			fmt.Fprintln(r.out)
+			continue
+		case next, more := <-come:
+			if l = next; !more { // a stepper has read the last one
+				l.err = io.EOF
+			}
+		}
+		if text += l.text; l.err != nil && l.err != io.EOF {
+			return l.err
+		}
+		r.out.open = false
+		if word := r.wordIn(text); word == exitWord {
+			break
+		} else if word != "" {
+			if err := r.follow(ctx, word, text, come); err != nil {
+				return err
+			}
+			if word == stepWord && !asked {
+				fmt.Fprintln(r.out) // behind the stepper's own prompt
+			}
+			text = ""
+		}
+		if strings.TrimSpace(text) != "" && (l.err == io.EOF || program.Whole(text)) {
+			ok, err := r.until(ctx, keys, strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n"))
+			if err != nil {
+				return err
+			}
+			wrong, text = wrong || !ok, ""
+		}
+		if l.err == io.EOF {
+			break
+		}
+	}
+	if wrong && !asked {
+		return ErrFailed
+	}
+	return nil
+}
+
+// asks reports whether somebody types there.
+func (r *repl) asks(in io.Reader) bool {
+	f, ok := in.(*os.File)
+	return ok && term.IsTerminal(f.Fd())
+}
+
+// line is one that was read, or the end of all.
+type line struct {
+	text string
+	err  error
+}
+
+// readLines reads until the end of the input, or of the program: nothing else ends a read.
+func readLines(in io.Reader) <-chan line {
+	out := make(chan line)
+	go func() {
+		defer close(out)
+		for read := bufio.NewReader(in); ; {
+			text, err := read.ReadString('\n')
+			out <- line{text, err}
+			if err != nil {
+				return
+			}
+		}
+	}()
+	return out
+}
+
+// lineReader hands on lines that were read, up to the one that ends the stepper: what follows is for the prompt.
+type lineReader struct {
+	quit  bool
+	lines <-chan line
+	rest  string
+	done  chan struct{}
+}
+
+// Read implements io.Reader.
+func (l *lineReader) Read(b []byte) (int, error) {
+	if l.rest == "" && l.quit {
+		return 0, io.EOF
+	}
+	if l.rest == "" {
+		select {
+		case next, more := <-l.lines:
+			if l.rest = next.text; !more || l.rest == "" && next.err != nil {
+				return 0, cmp.Or(next.err, io.EOF)
+			}
+			l.quit = strings.TrimSpace(l.rest) == "quit"
+		case <-l.done:
+			return 0, io.EOF
+		}
+	}
+	n := copy(b, l.rest)
+	l.rest = l.rest[n:]
+	return n, nil
+}
