@@ -1,0 +1,53 @@
+package lint
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// quotedGoFile matches a Go file's name or path in backquotes. It does not match patterns or command lines.
+var quotedGoFile = regexp.MustCompile("`([\\w./-]+\\.go)`")
+
+// placeholderFiles are the names that stand for a file that the reader creates.
+var placeholderFiles = []string{"FILE.go", "NAME.go", "wrong.go"}
+
+// TestDocumentedFilesExist checks that each Go file named in the contributor documentation is the suffix of a path in
+// the repository.
+func TestDocumentedFilesExist(t *testing.T) {
+	// goFiles is not enough here: the documentation also names files of exercises.
+	var files []string
+	err := fs.WalkDir(os.DirFS(root), ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if d.IsDir() && name != "." && (d.Name() == "testdata" || strings.HasPrefix(d.Name(), ".")) {
+			return fs.SkipDir
+		}
+		files = append(files, "/"+name)
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, doc := range []string{"docs/architecture.md", "CONTRIBUTING.md"} {
+		text, err := os.ReadFile(filepath.Join(root, doc))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, line := range strings.Split(string(text), "\n") {
+			for _, match := range quotedGoFile.FindAllStringSubmatch(line, -1) {
+				name := match[1]
+				exists := slices.ContainsFunc(files, func(f string) bool { return strings.HasSuffix(f, "/"+name) })
+				if !exists && !slices.Contains(placeholderFiles, path.Base(name)) {
+					t.Errorf("%s:%d: no file matches %s", doc, i+1, name)
+				}
+			}
+		}
+	}
+}
