@@ -191,7 +191,7 @@ func clusterRows(s *Snapshot, w int, which listed) []string {
 	}
 	modules := ailingFirst(s)
 	if len(modules) == 0 {
-		return append(append(rows, "No modules are running. To launch one, run:", ""),
+		return append(append(rows, "", "No modules are running. To launch one, run:", ""),
 			typed("ramaworkshop deploy --action launch --source FILE.go", w)...)
 	}
 	most := map[listed]int{everyWorker: 4, troubled: 4, briefly: 2, nothingCut: math.MaxInt}[which]
@@ -361,7 +361,7 @@ func every[E any](all []E, holds func(E) bool) bool {
 
 // Unabridged draws the overview and the full history for a width of w cells. The cluster must be reachable.
 func (v *View) Unabridged(w int) []string {
-	lines := append(clusterRows(v.Snapshot, w, nothingCut), draw.Title.Render("History, newest first"))
+	lines := append(clusterRows(v.Snapshot, w, nothingCut), "", draw.Title.Render("History, newest first"))
 	for _, n := range v.History() {
 		lines = append(lines, newsLines(n, w)...)
 	}
