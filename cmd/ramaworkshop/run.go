@@ -104,8 +104,11 @@ func (f *flags) runFile(
 			return nil, err
 		}
 	}
-	if address, isLocal := f.programCluster("", file); isLocal { // otherwise the program inherits the environment
+	// A program inherits RAMAWORKSHOP_CLUSTER, so only a local cluster is passed to it.
+	if address, isLocal := f.programCluster("", file); isLocal {
 		o.Cluster = address
+	} else if address == "" {
+		o.Cluster = clusterAround(file) // the folder that --dir names has no cluster
 	}
 	if native {
 		return program.RunNative(ctx, file, o)
