@@ -45,7 +45,7 @@ type Config struct {
 	Skip func(w journal.Work) bool
 	// Elsewhere finds the modules that run in other processes; nil for a cluster in one.
 	Elsewhere Elsewhere
-	// Transport says which threads of a module run in other processes, and takes what is for them; nil when none do.
+	// Transport returns the transport to a module's threads in other processes. It is nil if all threads run in this one.
 	Transport func(p *task.Program) task.Transport
 	// First is above every Thread.Start of the process before, see task.Env.
 	First uint64

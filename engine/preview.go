@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Preview returns the first elements of a partition of a PState, so many at most, and of each what has room in so many
-// bytes of print. What that costs does not grow with the partition.
+// Preview returns the first elements of a PState partition: at most most elements, each limited to about room bytes of
+// printed text. The cost does not depend on the partition's size.
 func (c *Router) Preview(ctx context.Context, module, name string, partition, most, room int) (pstate.Preview, error) {
 	r, i, err := c.pstatePartition(module, name, partition)
 	if err != nil {

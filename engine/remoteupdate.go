@@ -78,7 +78,7 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if err != nil {
 		return nil, err
 	}
-	was, _, err := readKept(m.Name, l.After)
+	was, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +114,7 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 func (c *Router) succeeds(
 	m *Module, l Launch, here *numbers, b, left *storage.Batch, others func(*task.Program) error, journaled bool,
 ) (*task.Program, *numbers, error) {
-	num, ended, err := readKept(m.Name, l.After)
+	num, ended, err := readMetadata(m.Name, l.After)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -151,8 +151,8 @@ func (c *Router) succeeds(
 	return prog, num, nil
 }
 
-// readKept reads what ModuleMetadata has returned: the numbers, and which migrations have ended.
-func readKept(module string, b []byte) (*numbers, *value.List, error) {
+// readMetadata reads what ModuleMetadata has returned: the numbers, and which migrations have ended.
+func readMetadata(module string, b []byte) (*numbers, *value.List, error) {
 	v, err := value.Decode(b)
 	if err != nil {
 		return nil, nil, err

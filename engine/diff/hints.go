@@ -108,7 +108,7 @@ func leadsIntoSet(hs []hint) bool {
 	})
 }
 
-// routingTask is what hints say about the elements of a collection.
+// guide is what hints say about the elements of a collection.
 type guide struct {
 	every  []hint  // for each element
 	at     []keyed // for some

@@ -29,6 +29,12 @@ func (l Layout) TasksOf(thread int) iter.Seq[int] {
 	}
 }
 
+// IndexInThread returns a task's position among the tasks of its thread, from 0.
+func (l Layout) IndexInThread(task int) int { return task / l.Threads }
+
+// MaxTasksPerThread returns the largest number of tasks that one thread runs.
+func (l Layout) MaxTasksPerThread() int { return (l.Tasks + l.Threads - 1) / l.Threads }
+
 // WorkerOf returns the worker that runs a thread.
 func (l Layout) WorkerOf(thread int) int { return thread % l.Workers }
 

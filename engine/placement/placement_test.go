@@ -18,5 +18,10 @@ func TestAssignments(t *testing.T) {
 		if got := slices.Collect(l.TasksOf(thread)); !slices.Equal(got, want) {
 			t.Errorf("thread %d: tasks %v, want %v", thread, got, want)
 		}
+		for i, task := range want {
+			if got := l.IndexInThread(task); got != i || got >= l.MaxTasksPerThread() {
+				t.Errorf("task %d: index %d of at most %d tasks, want %d", task, got, l.MaxTasksPerThread(), i)
+			}
+		}
 	}
 }

@@ -25,8 +25,8 @@ func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }
 
-// Preview returns the first elements of what is committed, so many at most, and of each what has room in so many bytes
-// of print. What that costs does not grow with the partition.
+// Preview returns the first committed elements: at most most elements, each limited to about room bytes of printed
+// text. The cost does not depend on the partition's size.
 func (p *Partition) Preview(most, room int) (g Preview, err error) {
 	root, err := p.root(Committed)
 	if err != nil {

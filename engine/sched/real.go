@@ -73,7 +73,7 @@ func (r *Real) Start(env *task.Env) (Pool, error) {
 	}
 	for _, w := range g.here {
 		w.out = make([][]task.Message, len(g.loops))
-		w.lanes = make([][]task.Message, (env.Program.Tasks+len(g.loops)-1)/len(g.loops))
+		w.lanes = make([][]task.Message, env.Program.Layout(1).MaxTasksPerThread())
 		g.running.Add(1)
 		go w.loop()
 	}
@@ -81,6 +81,7 @@ func (r *Real) Start(env *task.Env) (Pool, error) {
 	return g, nil
 }
 
+// realPool is the Pool of a Real scheduler.
 type realPool struct {
 	clock   *Real
 	env     *task.Env
@@ -344,8 +345,9 @@ func (w *threadLoop) sort(ms []task.Message) {
 	if len(ms) < 2 {
 		return
 	}
+	layout := w.g.env.Program.Layout(1)
 	for _, m := range ms {
-		i := m.Dest() / len(w.g.loops)
+		i := layout.IndexInThread(m.Dest())
 		if len(w.lanes[i]) == 0 {
 			w.used = append(w.used, i)
 		}

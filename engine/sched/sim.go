@@ -68,7 +68,7 @@ func (s *Sim) pass(to int64) {
 	s.shown.Store(to + s.ahead)
 }
 
-// simPool is the threads of one module in a simulation.
+// simPool is the Pool of a simulation.
 type simPool struct {
 	sim     *Sim
 	env     *task.Env

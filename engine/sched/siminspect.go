@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// inspector is a module of a simulation for who only looks: what is asked of it is answered between two turns, and no
-// time passes for that, nothing is lost, and nobody's turn comes sooner or later.
+// inspector answers read-only messages between two turns of a simulation. No time passes, no fault is injected, and the
+// order of the turns does not change.
 type inspector struct {
 	*simPool
 	until time.Time
@@ -30,7 +30,7 @@ func (g *simPool) Inspector(until time.Time) task.Sender { return &inspector{g, 
 // Busy implements Pool. It returns nil, because a simulation can be inspected only between turns.
 func (g *simPool) Busy(time.Duration) []task.Busy { return nil }
 
-// Stats returns what the threads have counted, nothing where a turn does not end within a time.
+// Stats implements Pool. It returns nil if a turn does not end in time.
 func (g *simPool) Stats(within time.Duration) []task.Stats {
 	var out []task.Stats
 	g.sim.look(time.Now().Add(within), func() {

@@ -65,9 +65,9 @@ func (f *mirrorReader) forget(before int64) {
 	f.kept = f.kept[n:]
 }
 
-// openFar makes a share of each partition of a mirror that the task reads. The first of them is that of the source, and
+// openMirror makes a share of each partition of a mirror that the task reads. The first of them is that of the source, and
 // the others come behind all sources.
-func (m *microbatch) openFar(i int, src *Source) error {
+func (m *microbatch) openMirror(i int, src *Source) error {
 	partitions, err := m.t.mirrored(src.Depot)
 	if err != nil {
 		return err

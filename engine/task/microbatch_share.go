@@ -68,7 +68,7 @@ func (m *microbatch) openShares() error {
 				return err
 			}
 		} else if p.Depots[src.Depot].Mirror != nil {
-			if err := m.openFar(i, src); err != nil {
+			if err := m.openMirror(i, src); err != nil {
 				return err
 			}
 		}

@@ -13,7 +13,8 @@ import (
 // roomBytes is what they may have in the memory of a thread.
 const roomBytes = 32 << 20
 
-// openSpill deletes what threads before this one have left, also those of a launch that had more of them.
+// openSpill sets the memory limit for the rows of batch blocks. It deletes the rows that earlier threads spilled,
+// including those of a launch with more threads.
 func (th *Thread) openSpill() error {
 	db, p := th.env.Spill, th.env.Program
 	if th.room.Most = th.env.Room; th.room.Most == 0 {

@@ -23,7 +23,7 @@ type wire struct {
 
 	reads bool
 	b     []byte // what is left to read, or what is written
-	// routed is that the message goes inside of a Route, in which there is no other.
+	// routed is set while the message inside a Route is encoded. Routes cannot be nested.
 	routed bool
 	err    error
 }
