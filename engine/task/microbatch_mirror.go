@@ -65,8 +65,8 @@ func (f *mirrorReader) forget(before int64) {
 	f.kept = f.kept[n:]
 }
 
-// openMirror makes a share of each partition of a mirror that the task reads. The first of them is that of the source, and
-// the others come behind all sources.
+// openMirror makes a share of each partition of a mirror that the task reads. The first of them is that of the source,
+// and the others come behind all sources.
 func (m *microbatch) openMirror(i int, src *Source) error {
 	partitions, err := m.t.mirrored(src.Depot)
 	if err != nil {
