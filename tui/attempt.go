@@ -1,9 +1,11 @@
 package tui
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -17,7 +19,8 @@ type attempt struct {
 	text    []byte           // the file that is, or was, graded
 	beside  []exercises.File // what was graded with it
 	grading bool
-	seconds int // for how long it is being graded
+	seconds int       // for how long it is being graded
+	readAt  time.Time // the latest time at which the file was read
 	cancel  context.CancelFunc
 	seq     int // which save: an older one's verdict is dropped
 
@@ -45,6 +48,16 @@ func (a *attempt) saved(beside []exercises.File) {
 	if !slices.EqualFunc(a.beside, beside, exercises.File.Equal) {
 		a.beside, a.text, a.done = beside, nil, nil
 	}
+}
+
+// outdated records that the file contained text at the given time. It reports whether a later read has found something
+// else. The watcher and the model's commands read the file concurrently, so their results can arrive in either order.
+func (a *attempt) outdated(text []byte, at time.Time) bool {
+	if at.Before(a.readAt) {
+		return !bytes.Equal(text, a.text)
+	}
+	a.readAt = at
+	return false
 }
 
 // missing takes that there is no file to grade.

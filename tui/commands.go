@@ -31,7 +31,8 @@ type (
 		exercise *exercises.Exercise
 		text     []byte
 		err      error
-		say      string // what was done to it
+		say      string    // what was done to it
+		at       time.Time // when it was read
 	}
 	gradedMsg struct {
 		exercise *exercises.Exercise
@@ -97,8 +98,9 @@ func (m *model) nextSave(saved <-chan workshop.Saved) tea.Cmd {
 
 func (m *model) readFile(e *exercises.Exercise, say string) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg {
+		at := time.Now()
 		text, err := m.shop.f.Read(e)
-		return fileMsg{e, text, err, say}
+		return fileMsg{e, text, err, say, at}
 	})
 }
 

@@ -197,6 +197,9 @@ func (m *model) opened(msg fileMsg) tea.Cmd {
 		m.take(msg.exercise, a)
 		return nil
 	}
+	if a.outdated(msg.text, msg.at) {
+		return m.readFile(msg.exercise, "")
+	}
 	return m.gradeOnce(msg.exercise, msg.text)
 }
 

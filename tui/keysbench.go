@@ -2,6 +2,7 @@ package tui
 
 import (
 	"context"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -76,7 +77,7 @@ func fileKeys() []*action {
 				e := m.bench.exercise
 				return m.edit(m.bench.file, m.bench.line(m.attempt(e)), func(wrong string) tea.Msg {
 					text, err := m.shop.f.Read(e)
-					return editedMsg{fileMsg{e, text, err, wrong}}
+					return editedMsg{fileMsg{e, text, err, wrong, time.Now()}}
 				})
 			},
 		},

@@ -182,9 +182,12 @@ func (m *model) handleFolder(msg tea.Msg) tea.Cmd {
 			return m.nextSave(m.set.saved) // it begins; it is graded when it is opened
 		}
 		if msg.Err != nil {
-			return tea.Batch(m.opened(fileMsg{msg.Exercise, nil, msg.Err, ""}), m.nextSave(m.set.saved))
+			return tea.Batch(m.opened(fileMsg{msg.Exercise, nil, msg.Err, "", msg.At}), m.nextSave(m.set.saved))
 		}
-		m.attempt(msg.Exercise).saved(msg.Beside)
+		a := m.attempt(msg.Exercise)
+		if a.saved(msg.Beside); a.outdated(msg.Text, msg.At) {
+			return tea.Batch(m.readFile(msg.Exercise, ""), m.reread(msg.Exercise), m.nextSave(m.set.saved))
+		}
 		return tea.Batch(m.saved(msg.Exercise, msg.Text), m.reread(msg.Exercise), m.nextSave(m.set.saved))
 	case editedMsg:
 		return m.edited(msg)

@@ -27,6 +27,8 @@ type Saved struct {
 	Beside   []exercises.File
 	Start    bool
 	Err      error
+	// At is when the files were read. They may have changed again by the time the Saved is received.
+	At time.Time
 }
 
 // Watch tells of saved files until the context ends, and then closes the channel. Files that
@@ -114,12 +116,13 @@ func (w *watcher) loop(ctx context.Context) {
 func (w *watcher) look(ctx context.Context) {
 	w.watchDirs()
 	for _, e := range w.f.Catalog.Exercises {
+		at := time.Now()
 		now, err := readSave(w.f.File(e))
 		if err != nil || now.same(w.last[e.ID]) {
 			continue // gone, or being replaced just now; or nothing new
 		}
 		w.last[e.ID] = now
-		s := Saved{Exercise: e, Text: now.main, Beside: now.beside, Err: now.err}
+		s := Saved{Exercise: e, Text: now.main, Beside: now.beside, Err: now.err, At: at}
 		s.Start = now.err == nil && now.equal(w.f.start(e))
 		select {
 		case w.out <- s:
