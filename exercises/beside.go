@@ -48,7 +48,7 @@ func Beside(path string) ([]File, error) {
 			continue
 		}
 		if size += len(read[name]); size > textfile.MaxFile {
-			return nil, &textfile.TooLargeError{dir, int64(size)}
+			return nil, &textfile.TooLargeError{Path: dir, Size: int64(size)}
 		}
 		out = append(out, File{name, read[name]})
 	}
