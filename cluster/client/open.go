@@ -57,7 +57,9 @@ func open(ctx context.Context, address string, security *tls.Config, p pace) (*O
 	founded, cancel := context.WithTimeout(ctx, founding)
 	defer cancel()
 	if err := nodes.start(founded); err != nil {
-		return nil, errors.Join(err, nodes.close())
+		// The error is not joined with that of close: run prints the parts of a joined error without their wrappers.
+		_ = nodes.close()
+		return nil, err
 	}
 	o := &Opened{nodes: nodes}
 	self := link.Peer{ID: "client " + uuid.NewString(), Incarnation: 1}

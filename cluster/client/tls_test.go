@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -47,6 +48,9 @@ func TestAdviceForPrograms(t *testing.T) {
 		if !errors.Is(err, api.ErrUnreachable) || !strings.Contains(err.Error(), c.want) ||
 			!strings.Contains(err.Error(), l.Addr().String()) || strings.Contains(err.Error(), "--") {
 			t.Errorf("the error is %v, want %s", err, c.want)
+		}
+		if printed := dataflow.Mistakes(err); len(printed) != 1 || printed[0].Text != err.Error() {
+			t.Errorf("run prints %v, want %v", printed, err)
 		}
 	}
 }

@@ -73,8 +73,8 @@ func newRepl(f *flags) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load")
 	cmd.Flags().StringVar(&cluster, "cluster", "",
-		"node address for the predefined cluster variable c (default: RAMAWORKSHOP_CLUSTER, or the workshop folder's "+
-			"cluster)")
+		"node address for the predefined cluster variable c (default: the cluster of --dir, RAMAWORKSHOP_CLUSTER, or "+
+			"the workshop folder's cluster)")
 	return cmd
 }
 
