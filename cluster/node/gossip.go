@@ -58,6 +58,8 @@ type members struct {
 	address string
 	// foreign are the names of members whose probes a node of another cluster answers. Gossip takes them for alive.
 	foreign map[string]bool
+	// closed is set before close waits for spreads, so that set adds no goroutine to it afterward.
+	closed bool
 }
 
 // The tags of a node. They travel with gossip, and have 512 bytes together.
@@ -344,7 +346,7 @@ func (s serfLog) Write(line []byte) (int, error) {
 func (m *members) set(tag, value string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.tags[tag] == value {
+	if m.tags[tag] == value || m.closed {
 		return
 	}
 	m.tags = maps.Clone(m.tags)
@@ -363,6 +365,9 @@ func (m *members) set(tag, value string) {
 
 // close ends it without a word to the others.
 func (m *members) close() error {
+	m.mu.Lock()
+	m.closed = true
+	m.mu.Unlock()
 	err := m.serf.Shutdown()
 	m.spreads.Wait()
 	return err
