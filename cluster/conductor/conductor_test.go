@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) {
 	// Raft never answers some of what it was asked when it is shut down, so what waits for that stays.
-	goleak.VerifyTestMain(m,
+	suite.MainWithoutLeaks(m,
 		goleak.IgnoreAnyFunction("github.com/ramaworkshop/ramaworkshop/cluster/conductor.(*Conductor).wait.func1"))
 }
 

@@ -10,10 +10,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"go.uber.org/goleak"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { suite.MainWithoutLeaks(m) }
 
 // A taker is a handler that keeps what it is told.
 type taker struct {

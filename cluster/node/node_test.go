@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	// Raft never answers some of what it was asked when it is shut down, so what waits for that stays.
-	goleak.VerifyTestMain(m,
+	suite.MainWithoutLeaks(m,
 		goleak.IgnoreAnyFunction("github.com/ramaworkshop/ramaworkshop/cluster/conductor.(*Conductor).wait.func1"))
 }
 

@@ -16,9 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
 const asWorker, asNode = "SUPERVISOR_TEST_WORKER", "SUPERVISOR_TEST_NODE"
@@ -30,7 +29,7 @@ func TestMain(m *testing.M) {
 	case os.Getenv(asNode) != "":
 		node(os.Getenv(asNode))
 	default:
-		goleak.VerifyTestMain(m)
+		suite.MainWithoutLeaks(m)
 	}
 }
 

@@ -3,7 +3,7 @@ package clusterview
 import (
 	"testing"
 
-	"go.uber.org/goleak"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { suite.MainWithoutLeaks(m) }

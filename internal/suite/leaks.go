@@ -1,0 +1,35 @@
+package suite
+
+import (
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"go.uber.org/goleak"
+)
+
+// MainWithoutLeaks runs a package's tests from TestMain and exits. It fails if the tests leave a goroutine running.
+//
+// It replaces goleak.VerifyTestMain, which waits for less than half a second. That is too short on a loaded machine,
+// and for libraries whose goroutines outlive Close: a gossip probe ends only when it times out, after up to 4 seconds.
+func MainWithoutLeaks(m *testing.M, options ...goleak.Option) {
+	if code := m.Run(); code != 0 {
+		os.Exit(code)
+	}
+	if err := findLeaks(Patience, options...); err != nil {
+		fmt.Fprintf(os.Stderr, "goleak: %v after the last test: %v\n", Patience, err)
+		os.Exit(1)
+	}
+	os.Exit(0)
+}
+
+// findLeaks waits up to limit for all other goroutines to end, and describes those that remain.
+func findLeaks(limit time.Duration, options ...goleak.Option) error {
+	for end := time.Now().Add(limit); ; {
+		// Find sleeps between its own attempts.
+		if err := goleak.Find(options...); err == nil || time.Now().After(end) {
+			return err
+		}
+	}
+}
