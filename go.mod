@@ -37,6 +37,7 @@ require (
 	github.com/tinylib/msgp v1.6.5 // MessagePack, without reflection
 	github.com/traefik/yaegi v0.16.1 // interprets learners' programs
 	github.com/yuin/goldmark v1.8.8 // Markdown of lessons
+	go.etcd.io/raft/v3 v3.7.0 // replicas of a worker: Raft without goroutines or clocks, so it also runs in the simulator
 	go.opentelemetry.io/otel v1.47.0 // traces for whoever has a collector, in the form that all of them take
 	go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracehttp v1.47.0 // the same: how they get there
 	go.opentelemetry.io/otel/sdk v1.47.0 // the same: queues, limits and the variables of the environment
@@ -86,7 +87,7 @@ require (
 	github.com/xo/terminfo v0.0.0-20220910002029-abceb7e1c41e // indirect
 	golang.org/x/exp v0.0.0-20231006140011-7918f672742d // indirect
 	golang.org/x/sync v0.24.0 // indirect
-	google.golang.org/protobuf v1.36.12 // tests: the same
+	google.golang.org/protobuf v1.36.12 // the encoding of etcd/raft's messages
 )
 
 require (

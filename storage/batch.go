@@ -26,6 +26,25 @@ func (b *Batch) Empty() bool { return b.p.Empty() }
 // Len returns the number of writes.
 func (b *Batch) Len() int { return int(b.p.Count()) }
 
+// Size returns the size of the encoded batch in bytes.
+func (b *Batch) Size() int { return b.p.Len() }
+
+// Bytes returns the encoded batch. The slice is valid until the batch is changed or applied.
+func (b *Batch) Bytes() []byte { return b.p.Repr() }
+
+// Add appends the writes of an encoded batch. It copies them.
+func (b *Batch) Add(encoded []byte) error {
+	var from pebble.Batch
+	err := from.SetRepr(encoded)
+	if err == nil {
+		err = b.p.Apply(&from, nil)
+	}
+	if err != nil {
+		return damage("decode batch", err)
+	}
+	return nil
+}
+
 // Each calls f for every write, in order; a deleted key has val nil, a deleted range has its
 // upper bound as val and ranged true.
 func (b *Batch) Each(f func(key, val []byte, ranged bool)) {

@@ -29,6 +29,8 @@ type Options struct {
 	Fault func() error
 	// Tap, when given, is shown each batch before it is applied, from the goroutine of Apply.
 	Tap func(b *Batch)
+	// Disk, when given, holds Dir instead of the machine's file system.
+	Disk *MemoryDisk
 
 	fs vfs.FS // of tests; nil means the machine's
 }
@@ -41,6 +43,9 @@ type DB struct {
 	fail  *failure
 	level levels
 	reads atomic.Int64 // of damaged data
+	files vfs.FS
+	dir   string    // absolute; "" in memory
+	log   Committer // set in a handle, see Through
 
 	copying sync.Mutex // held by what changes copies
 	copies  atomic.Pointer[[]*Copy]
@@ -85,6 +90,9 @@ func Open(o Options) (*DB, error) {
 	} else {
 		po.CacheSize = 64 << 20
 		var err error
+		if o.Disk != nil {
+			o.fs = o.Disk.fs
+		}
 		if o.fs == nil { // the process may go to another folder later
 			o.fs = vfs.Default
 			o.Dir, err = filepath.Abs(o.Dir)
@@ -99,6 +107,7 @@ func Open(o Options) (*DB, error) {
 		isNew = lerr != nil || len(names) == 0
 		po.FS = &disk{o.fs, o.Dir, db.fail}
 	}
+	db.files, db.dir = po.FS, o.Dir
 	var err error
 	db.p, err = pebble.Open(o.Dir, po)
 	if s := db.fail.first.Load(); s != nil {
@@ -136,8 +145,9 @@ func begins(disk vfs.FS, dir string) error {
 	if data == "" {
 		return nil
 	}
-	return fmt.Errorf("the directory contains data (such as %s), but its %smanifest.* file is missing: restore all "+
-		"files of the directory, including empty ones, from the same backup; the directory was not modified", data, markers)
+	return corrupt{fmt.Errorf("the directory contains data (such as %s), but its %smanifest.* file is missing: restore "+
+		"all files of the directory, including empty ones, from the same backup; the directory was not modified", data,
+		markers)}
 }
 
 func explainOpen(err error) error {
@@ -151,8 +161,8 @@ func explainOpen(err error) error {
 	case errors.Is(err, syscall.ENOSPC):
 		return fmt.Errorf("%w: free some disk space and try again", err)
 	case errors.Is(err, pebble.ErrCorruption), spoilt.MatchString(err.Error()):
-		return fmt.Errorf("a file in the directory is corrupt or missing (%w): restore all files of the directory from the "+
-			"same backup", err)
+		return corrupt{fmt.Errorf("a file in the directory is corrupt or missing (%w): restore all files of the directory "+
+			"from the same backup", err)}
 	}
 	return err
 }
@@ -180,6 +190,9 @@ func (db *DB) Stopped() <-chan struct{} { return db.fail.told }
 // Close flushes and closes; it may be called twice. Nothing is left in logs alone, which people take for what may be
 // deleted. The folder of a DB that has stopped is free, too: opened again it has all that Apply has returned from.
 func (db *DB) Close() error {
+	if db.log != nil { // a handle does not own the store
+		return nil
+	}
 	db.closing.Do(func() {
 		before := db.fail.get()
 		var err error
@@ -210,7 +223,13 @@ func (db *DB) Iter(lower, upper []byte) (*Iter, error) { return db.iter(db.p, lo
 
 // Apply makes the batch visible as a whole; on disk it returns when it is durable. The batch
 // is empty again afterwards.
-func (db *DB) Apply(b *Batch) error {
+func (db *DB) Apply(b *Batch) error { return db.apply(b, db.write) }
+
+// ApplyUnsynced is Apply without the wait for the disk. A crash can lose the batch, but only together with all batches
+// that were applied after it.
+func (db *DB) ApplyUnsynced(b *Batch) error { return db.apply(b, pebble.NoSync) }
+
+func (db *DB) apply(b *Batch, write *pebble.WriteOptions) error {
 	if err := db.fail.get(); err != nil {
 		return err
 	}
@@ -226,7 +245,11 @@ func (db *DB) Apply(b *Batch) error {
 		db.opts.Tap(b)
 	}
 	db.level.wait(db)
-	if err := db.p.Apply(b.p, db.write); err != nil {
+	if db.log != nil {
+		if err := db.log.Commit(b.Bytes()); err != nil {
+			return fmt.Errorf("%w; %w", db.fail.set(err), ErrUnsure)
+		}
+	} else if err := db.p.Apply(b.p, write); err != nil {
 		return db.fail.set(err)
 	}
 	if copies := db.copies.Load(); copies != nil {

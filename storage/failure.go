@@ -53,6 +53,14 @@ func (logger) Fatalf(format string, args ...any) {
 	panic("storage: fatal error in Pebble: " + fmt.Sprintf(format, args...))
 }
 
+// ErrCorrupt matches the error of Open for a directory whose files are corrupt or incomplete.
+var ErrCorrupt = errors.New("the data directory is corrupt")
+
+// corrupt makes an error match ErrCorrupt without changing its text.
+type corrupt struct{ error }
+
+func (c corrupt) Unwrap() []error { return []error{c.error, ErrCorrupt} }
+
 // damage makes the errors of reads say which file is damaged.
 func damage(doing string, err error) error {
 	var u *unreadable

@@ -6,11 +6,16 @@ import "encoding/binary"
 //
 //	0x01 name                             what the process keeps of itself (metadata)
 //	0x02 module:4 task:2 space:1 ...      what a task keeps, by module and task
+//	0x03 name                             state that the replicas of a worker share: applied index, members, fences
+//	0x04                                  the index and term of the entry that precedes a replica's Raft log
+//	0x04 index:8                          an entry of that log
+//	0x05 name                             state of one replica: its ID and its vote
 //
 // and in a task, after the byte of the space:
 //
 //	depot       object:2 offset:8         a record: when it was appended, and the value
 //	depot info  object:2                  the first offset that is there
+//	            object:2 client:8 seq:8   the offsets of a client's recent appends, to recognize retries
 //	rows        object:2 node:1 keys...   a row of a PState
 //	sizes       object:2 node:1 keys...   that a subindexed structure exists, and its size
 //	progress    topology:2 source:2       how far a topology has come with a depot partition
@@ -31,6 +36,10 @@ import "encoding/binary"
 const (
 	spaceMeta = 0x01
 	spaceTask = 0x02
+
+	spaceGroup   = 0x03
+	spaceLog     = 0x04
+	spaceReplica = 0x05
 )
 
 // Space is a kind of data that a task keeps.
@@ -49,6 +58,15 @@ const (
 
 // MetaKey is the key of a piece of metadata.
 func MetaKey(name string) []byte { return append([]byte{spaceMeta}, name...) }
+
+// GroupKey is the key of a piece of state that all replicas of a worker share.
+func GroupKey(name string) []byte { return append([]byte{spaceGroup}, name...) }
+
+// LogPrefix starts all keys of a replica's Raft log.
+func LogPrefix() []byte { return []byte{spaceLog} }
+
+// ReplicaKey is the key of a piece of state that belongs to one replica. A snapshot neither contains nor replaces it.
+func ReplicaKey(name string) []byte { return append([]byte{spaceReplica}, name...) }
 
 // ModulePrefix starts all keys of a module.
 func ModulePrefix(module uint32) []byte {

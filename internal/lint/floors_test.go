@@ -72,6 +72,7 @@ var floors = map[string]int{
 	"internal/textfile":      1,
 	"internal/plural":        1,
 	"engine/sched":           2,
+	"engine/replica":         2,
 	"cmd/ramaworkshop":       8,
 
 	// Tools of the repository: they may read everything, and nothing imports them.
@@ -84,6 +85,7 @@ var floors = map[string]int{
 var doors = map[string]string{
 	"github.com/cockroachdb/pebble": "storage",
 	"github.com/traefik/yaegi":      "interp",
+	"go.etcd.io/raft":               "engine/replica",
 	"charm.land":                    "tui",
 	"github.com/spf13/cobra":        "cmd/ramaworkshop",
 	"github.com/benbjohnson":        "engine/value",

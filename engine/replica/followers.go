@@ -1,0 +1,40 @@
+package replica
+
+import (
+	"math"
+
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/tracker"
+)
+
+// followers returns the other members in the order of their IDs, or nil if this replica does not lead.
+func (n *Node) followers() []Follower {
+	if n.role != raft.StateLeader {
+		return nil
+	}
+	var out []Follower
+	n.raw.WithProgress(func(id uint64, kind raft.ProgressType, p tracker.Progress) {
+		if id == n.id {
+			return
+		}
+		at, heard := n.contact[id]
+		f := Follower{
+			ID: id, Voter: kind == raft.ProgressTypePeer, Match: p.Match, Active: heard && n.now-at < activeFor,
+			Snapshot: p.State == tracker.StateSnapshot,
+		}
+		f.Current = f.Active && p.State == tracker.StateReplicate && p.Match >= n.recentCommit[0]
+		out = append(out, f)
+	})
+	return out
+}
+
+// slowestFollower returns the lowest index after which an active follower still needs the log.
+func (n *Node) slowestFollower() uint64 {
+	index := uint64(math.MaxUint64)
+	for _, f := range n.followers() {
+		if f.Active {
+			index = min(index, max(f.Match, n.snapshotAt[f.ID]))
+		}
+	}
+	return index
+}

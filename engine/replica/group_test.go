@@ -1,0 +1,328 @@
+package replica
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"hash"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// group simulates replicas, their disks and the network between them, one millisecond at a time.
+type group struct {
+	t       *testing.T
+	rng     *rand.Rand
+	now     int64
+	cfg     Config
+	members Members
+	nodes   map[uint64]*member
+	wire    []packet
+	// loss is the probability that a message is lost, and also that it is duplicated.
+	loss  float64
+	trace hash.Hash
+
+	proposed int
+	acked    []int
+	leaders  map[uint64]uint64 // by term
+	// chunks counts the chunks of snapshots that were sent.
+	chunks int
+}
+
+type member struct {
+	*Node // nil while it is down
+	disk  *storage.MemoryDisk
+	db    *storage.DB
+	// jobs are running, and end at the given times.
+	jobs     [2]*Job
+	ends     [2]int64
+	isolated bool
+	hung     bool // its log writes do not end
+}
+
+type packet struct {
+	Message
+	from uint64
+	at   int64
+}
+
+// newGroup returns a group in which replica 1 is about to add the others.
+func newGroup(t *testing.T, seed uint64, size int) *group {
+	g := &group{
+		t: t, rng: rand.New(rand.NewPCG(seed, 1)), cfg: Config{KeepLog: 4 << 10, PartSize: 512},
+		nodes: map[uint64]*member{}, leaders: map[uint64]uint64{}, trace: sha256.New(),
+	}
+	t.Cleanup(func() {
+		for id := range g.nodes {
+			g.stop(id)
+		}
+	})
+	var ids []uint64
+	for range size {
+		ids = append(ids, g.add())
+	}
+	g.want(ids...)
+	return g
+}
+
+func (g *group) must(err error) {
+	g.t.Helper()
+	if err != nil {
+		g.t.Fatalf("at %d ms: %v", g.now, err)
+	}
+}
+
+func (g *group) ids() []uint64 { return slices.Sorted(maps.Keys(g.nodes)) }
+
+// add starts a replica with an empty disk.
+func (g *group) add() uint64 {
+	id := uint64(len(g.nodes) + 1)
+	g.nodes[id] = &member{disk: storage.NewMemoryDisk()}
+	g.start(id)
+	return id
+}
+
+func (g *group) start(id uint64) {
+	m := g.nodes[id]
+	if m.Node != nil {
+		return
+	}
+	var err error
+	m.db, err = storage.Open(storage.Options{Dir: "/data", Disk: m.disk})
+	g.must(err)
+	stored, err := StoredID(m.db)
+	g.must(err)
+	if stored == 0 {
+		g.must(Init(m.db, id, id == 1))
+	}
+	cfg := g.cfg
+	cfg.DB, cfg.Rand = m.db, g.rng
+	m.Node, err = Open(cfg, g.now)
+	g.must(err)
+	m.SetMembers(g.now, g.members)
+}
+
+func (g *group) stop(id uint64) {
+	if m := g.nodes[id]; m.Node != nil {
+		m.Close()
+		g.must(m.db.Close())
+		m.Node, m.jobs = nil, [2]*Job{}
+	}
+}
+
+// crash stops a replica, and keeps the given percentage of what it has not synced.
+func (g *group) crash(id uint64, keep int) {
+	m := g.nodes[id]
+	if m.Node == nil {
+		return
+	}
+	for _, j := range m.jobs {
+		if j != nil && g.rng.IntN(2) == 0 { // it is written, but nobody learns of that
+			j.Run()
+		}
+	}
+	disk := m.disk.Crash(keep, rand.New(rand.NewPCG(g.rng.Uint64(), 0)))
+	g.stop(id)
+	m.disk = disk
+}
+
+func (g *group) want(ids ...uint64) {
+	g.members = Members{g.members.Generation + 1, ids}
+	for _, id := range g.ids() {
+		if m := g.nodes[id]; m.Node != nil {
+			m.SetMembers(g.now, g.members)
+		}
+	}
+}
+
+// step simulates one millisecond.
+func (g *group) step() {
+	g.now++
+	wire := g.wire
+	g.wire = nil
+	for _, p := range wire {
+		if to := g.nodes[p.To]; p.at > g.now {
+			g.wire = append(g.wire, p)
+		} else if to.Node != nil && !to.isolated && !g.nodes[p.from].isolated {
+			g.must(to.Step(g.now, p.Data))
+		}
+	}
+	for id := uint64(1); id <= uint64(len(g.nodes)); id++ {
+		if m := g.nodes[id]; m.Node != nil {
+			g.run(id, m)
+		}
+	}
+}
+
+func (g *group) run(id uint64, m *member) {
+	m.Tick(g.now)
+	for lane, j := range m.jobs {
+		if j == nil {
+			if m.jobs[lane] = m.Take(g.now, Lane(lane)); m.jobs[lane] != nil {
+				m.ends[lane] = g.now + g.rng.Int64N(4)
+			}
+		} else if m.ends[lane] <= g.now && (!m.hung || Lane(lane) != LogLane) {
+			j.Run()
+			m.jobs[lane] = nil
+			m.Finish(g.now, j)
+		}
+	}
+	g.must(m.Err())
+	if term := m.Leading(); term != 0 {
+		if other := g.leaders[term]; other != 0 && other != id {
+			g.t.Fatalf("replicas %d and %d both lead in term %d", other, id, term)
+		}
+		if g.leaders[term] = id; g.now%50 == 0 && m.Status().Unwanted {
+			m.HandOver(g.now, 0)
+		}
+	}
+	for _, out := range m.Outbox() {
+		fmt.Fprintf(g.trace, "%d %d %d %s", g.now, id, out.To, out.Data)
+		if out.Data[1] == chunkMessage {
+			g.chunks++
+		}
+		for again := g.rng.Float64() >= g.loss; again; again = g.rng.Float64() < g.loss {
+			g.wire = append(g.wire, packet{out, id, g.now + 1 + g.rng.Int64N(3)})
+		}
+	}
+}
+
+func (g *group) pass(millis int) {
+	for range millis {
+		g.step()
+	}
+}
+
+// until runs the simulation until a condition holds, and returns how long that took.
+func (g *group) until(what string, holds func() bool) int64 {
+	g.t.Helper()
+	began := g.now
+	for !holds() {
+		if g.step(); g.now-began > 120_000 {
+			for _, id := range g.ids() {
+				if m := g.nodes[id]; m.Node != nil {
+					g.t.Logf("%+v", m.Status())
+				}
+			}
+			g.t.Fatalf("not reached in two simulated minutes: %s", what)
+		}
+	}
+	return g.now - began
+}
+
+// leader returns the replica that leads in the highest term, or nil.
+func (g *group) leader() (best *member) {
+	for _, m := range g.nodes {
+		if m.Node != nil && m.Leading() != 0 && (best == nil || m.Leading() > best.Leading()) {
+			best = m
+		}
+	}
+	return best
+}
+
+// settle waits until the group has the wanted members, all of which have applied the whole log.
+func (g *group) settle() *member {
+	g.t.Helper()
+	g.until("the group settles", func() bool {
+		l := g.leader()
+		return l != nil && l.Status().Settled == g.members.Generation &&
+			!slices.ContainsFunc(g.members.IDs, func(id uint64) bool { return g.nodes[id].applied.index != l.last })
+	})
+	return g.leader()
+}
+
+func firstKey(n int) []byte { return storage.MetaKey(fmt.Sprint("first ", n)) }
+func lastKey(n int) []byte  { return storage.MetaKey(fmt.Sprint("last ", n)) }
+
+// write proposes a batch with two keys, between which there are size bytes.
+func (g *group) write(m *member, size int) {
+	g.proposed++
+	n := g.proposed
+	b := storage.NewDetachedBatch()
+	b.Set(firstKey(n), nil)
+	b.Set(storage.MetaKey("padding"), bytes.Repeat([]byte{byte(n)}, size))
+	b.Set(lastKey(n), nil)
+	m.Propose(g.now, m.Leading(), m.Split(b.Bytes()), func() {
+		if !g.has(m, lastKey(n)) {
+			g.t.Errorf("write %d was acknowledged before it was applied", n)
+		}
+		g.acked = append(g.acked, n)
+	})
+}
+
+// commit writes through the current leader and waits for the acknowledgement.
+func (g *group) commit(size int) {
+	g.t.Helper()
+	acked, term := len(g.acked), uint64(0)
+	g.until("a write is acknowledged", func() bool {
+		if l := g.leader(); l != nil && l.Leading() > term {
+			term = l.Leading()
+			g.write(l, size)
+		}
+		return len(g.acked) > acked
+	})
+}
+
+// read checks that a confirmed read sees the last acknowledged write.
+func (g *group) read(m *member) {
+	if len(g.acked) == 0 {
+		return
+	}
+	n := g.acked[len(g.acked)-1]
+	saw := g.has(m, lastKey(n))
+	m.Confirm(g.now, m.Leading(), func() {
+		if !saw {
+			g.t.Errorf("replica %d confirmed a read that missed write %d", m.id, n)
+		}
+	})
+}
+
+func (g *group) has(m *member, key []byte) bool {
+	_, found, err := m.db.Get(nil, key)
+	g.must(err)
+	return found
+}
+
+func (g *group) contents(m *member) string {
+	export, err := m.db.Export()
+	g.must(err)
+	defer export.Close()
+	var b bytes.Buffer
+	_, err = export.Next(func(key, val []byte) bool {
+		fmt.Fprintf(&b, "%q=%x\n", key, val)
+		return true
+	})
+	g.must(err)
+	return b.String()
+}
+
+// verify repairs all faults, and checks that all members have the same data, with every acknowledged write in it.
+func (g *group) verify() {
+	g.t.Helper()
+	g.loss = 0
+	for _, id := range g.ids() {
+		g.nodes[id].isolated, g.nodes[id].hung = false, false
+		g.start(id)
+	}
+	l := g.settle()
+	want := g.contents(l)
+	for _, id := range g.members.IDs {
+		if g.contents(g.nodes[id]) != want {
+			g.t.Errorf("replica %d differs from the leader", id)
+		}
+	}
+	for _, n := range g.acked {
+		if !g.has(l, lastKey(n)) {
+			g.t.Errorf("acknowledged write %d is lost", n)
+		}
+	}
+	for n := range g.proposed + 1 {
+		if g.has(l, firstKey(n)) != g.has(l, lastKey(n)) {
+			g.t.Errorf("write %d was applied in part", n)
+		}
+	}
+}

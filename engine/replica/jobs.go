@@ -1,0 +1,277 @@
+package replica
+
+import (
+	"errors"
+	"slices"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// Lane is a sequence of jobs. At most one job of a lane runs at a time.
+type Lane int
+
+// The lanes.
+const (
+	LogLane   Lane = iota // writes the log and the vote, and installs snapshots
+	ApplyLane             // applies committed entries to the data
+)
+
+// Job is disk work. The driver takes it from the Node, runs it, and passes it to Finish.
+type Job struct {
+	lane Lane
+	run  func() error
+	done func()
+	err  error
+}
+
+// Run does the work. It may be called concurrently with the Node's methods.
+func (j *Job) Run() { j.err = j.run() }
+
+// lanes is the queued and running disk work.
+type lanes struct {
+	appends []logWrite
+	commits []committed
+	applies []*pb.Message // for Raft, once the commits have been applied
+	running [2]bool
+	// unappliedChanges counts the membership changes that Raft uses already but that are not in the store yet.
+	unappliedChanges int
+	// truncated is set if the stored log begins earlier than the indexed one.
+	truncated bool
+	// parts is the beginning of a batch whose last entry has not been applied, and partsTerm is the term of its entries.
+	parts     []byte
+	partsTerm uint64
+}
+
+// logWrite is a request from Raft, with the hard state at the time of the request.
+type logWrite struct {
+	*pb.Message
+	hard hardState
+}
+
+// committed is an entry to apply. members is set if the entry changes the membership.
+type committed struct {
+	*pb.Entry
+	members *membership
+}
+
+func (n *Node) queueAppend(m *pb.Message) {
+	if !raft.IsEmptySnap(m.GetSnapshot()) {
+		n.installing, n.incoming = n.incoming, nil
+		n.members, n.last = n.installing.state.membership, n.installing.state.index
+	}
+	if es := m.GetEntries(); len(es) > 0 {
+		n.last = es[len(es)-1].GetIndex()
+	}
+	n.appends = append(n.appends, logWrite{m, n.hard})
+}
+
+// queueApply passes membership changes to Raft at once. If that were left to the job, a change could overwrite the
+// membership of a snapshot that arrives in the meantime.
+func (n *Node) queueApply(m *pb.Message) {
+	for _, e := range m.GetEntries() {
+		c := committed{Entry: e}
+		if e.GetType() == pb.EntryConfChangeV2 {
+			change := &pb.ConfChangeV2{}
+			check(unreadable(n.cfg.DB, proto.Unmarshal(e.GetData(), change)))
+			n.members.conf = n.raw.ApplyConfChange(change)
+			readNumbers(change.GetContext(), &n.members.generation) // empty when Raft leaves a joint configuration
+			c.members = new(n.members)
+			n.unappliedChanges++
+		}
+		n.commits = append(n.commits, c)
+	}
+	n.applies = append(n.applies, m.GetResponses()...)
+}
+
+// HasJob reports whether Take would return a job.
+func (n *Node) HasJob(lane Lane) bool {
+	switch {
+	case n.err != nil || n.running[lane]:
+		return false
+	case lane == ApplyLane:
+		return len(n.commits) > 0
+	case len(n.appends) == 0:
+		return false
+	}
+	// A snapshot waits for the entries that precede it. Raft commits no further entries until it is installed.
+	return raft.IsEmptySnap(n.appends[0].GetSnapshot()) || len(n.commits) == 0 && !n.running[ApplyLane]
+}
+
+// Take returns the next job of a lane, or nil.
+func (n *Node) Take(now int64, lane Lane) *Job {
+	if !n.HasJob(lane) {
+		return nil
+	}
+	n.now, n.running[lane] = now, true
+	if lane == ApplyLane {
+		return n.applyJob()
+	}
+	return n.logJob()
+}
+
+// Finish takes back a job that has run.
+func (n *Node) Finish(now int64, j *Job) {
+	n.running[j.lane] = false
+	n.do(now, func() {
+		check(j.err)
+		j.done()
+	})
+}
+
+// logJob combines the queued log writes, up to the next snapshot, into one synced batch.
+func (n *Node) logJob() *Job {
+	count := 1
+	for count < len(n.appends) && raft.IsEmptySnap(n.appends[count].GetSnapshot()) {
+		count++
+	}
+	writes := n.appends[:count]
+	n.appends = slices.Clone(n.appends[count:])
+
+	db, stored, hard := n.cfg.DB, n.stored, writes[count-1].hard
+	before, last, truncated := n.log.before, n.log.last(), n.truncated
+	var snapshot *incoming
+	if !raft.IsEmptySnap(writes[0].GetSnapshot()) {
+		snapshot, last, truncated = n.installing, n.installing.state.index, false
+	}
+	size := 0
+	for _, w := range writes {
+		for _, e := range w.GetEntries() {
+			size += entrySize(e)
+		}
+	}
+	// A new commit index alone is not worth a sync: the leader sends it again.
+	needed := size > 0 || hard.term != stored.term || hard.vote != stored.vote
+	if needed || snapshot != nil {
+		n.stored, n.truncated = hard, false
+	}
+	n.writeBegins(size)
+
+	run := func() error {
+		b := db.NewBatch()
+		defer b.Close()
+		if snapshot != nil {
+			// The term must be durable first. The old commit index stays, because it still refers to the old log.
+			b.Set(voteKey, hardState{hard.term, hard.vote, stored.commit}.encode())
+			if err := db.Apply(b); err != nil {
+				return err
+			}
+			if err := snapshot.tables.Install(); err != nil {
+				return err
+			}
+		} else if !needed {
+			return nil
+		}
+		if truncated {
+			b.DeleteRange(entryKey(0), entryKey(before.index+1))
+			b.Set(storage.LogPrefix(), numbers(nil, before.index, before.term))
+		}
+		var buf []byte
+		for _, w := range writes {
+			for i, e := range w.GetEntries() {
+				if i == 0 && e.GetIndex() <= last {
+					b.DeleteRange(entryKey(e.GetIndex()), entryKey(last+1))
+				}
+				buf, last = encodeEntry(buf[:0], e), e.GetIndex()
+				b.Set(entryKey(last), buf)
+			}
+		}
+		b.Set(voteKey, hard.encode())
+		return db.Apply(b)
+	}
+	return &Job{lane: LogLane, run: run, done: func() {
+		if snapshot != nil {
+			*n.log = logStore{db: db, before: snapshot.state.position}
+			n.applied, n.parts, n.installing, n.truncated = snapshot.state, nil, nil, false
+		}
+		for _, w := range writes {
+			if es := w.GetEntries(); len(es) > 0 {
+				n.log.appended(es)
+			}
+		}
+		for _, w := range writes {
+			for _, m := range w.GetResponses() {
+				n.send(m)
+			}
+		}
+	}}
+}
+
+// applyJob applies the committed entries in one unsynced batch. The applied index advances only to the end of a whole
+// proposal, so that a restart or a snapshot never begins in the middle of one.
+func (n *Node) applyJob() *Job {
+	db, entries, responses := n.cfg.DB, n.commits, n.applies
+	state, parts, partsTerm := n.applied, n.parts, n.partsTerm
+	n.commits, n.applies = nil, nil
+	var terms []uint64 // of the proposals that are complete
+	changes := 0
+
+	run := func() error {
+		b := db.NewBatch()
+		defer b.Close()
+		from := state.index
+		for _, e := range entries {
+			if e.GetTerm() != partsTerm { // the rest of an unfinished proposal was lost with its leader
+				parts, partsTerm = nil, e.GetTerm()
+			}
+			data := e.GetData()
+			switch {
+			case e.members != nil:
+				state.membership = *e.members
+				changes++
+			case len(data) == 0: // the first entry of a term
+			case data[0] != format:
+				return errFormat(data[0])
+			case len(data) < partHeader:
+				return unreadable(db, errors.New("an entry of its log is truncated"))
+			case data[1] == morePart:
+				parts = append(parts, data[partHeader:]...)
+				continue
+			default:
+				if data = data[partHeader:]; parts != nil {
+					data, parts = append(parts, data...), nil
+				}
+				if err := b.Add(data); err != nil {
+					return unreadable(db, err)
+				}
+				terms = append(terms, e.GetTerm())
+			}
+			state.position = position{e.GetIndex(), e.GetTerm()}
+		}
+		if state.index > from {
+			b.Set(appliedKey, state.encode())
+		}
+		return db.ApplyUnsynced(b)
+	}
+	return &Job{lane: ApplyLane, run: run, done: func() {
+		n.applied, n.parts, n.partsTerm = state, parts, partsTerm
+		n.unappliedChanges -= changes
+		for _, term := range terms {
+			n.proposalApplied(term)
+		}
+		for _, m := range responses {
+			n.send(m)
+		}
+		n.truncateLog()
+	}}
+}
+
+// truncateLog shortens the log when it is a quarter longer than Config.KeepLog. The next log write deletes the entries.
+// That write follows the applied data in the store's write-ahead log, so it cannot survive a crash without that data.
+func (n *Node) truncateLog() {
+	n.log.trimCache(n.applied.index)
+	keep := n.cfg.KeepLog
+	if n.log.size <= keep+keep/4 {
+		return
+	}
+	limit := n.applied.index
+	if n.log.size < 8*keep { // otherwise a follower that is catching up has to start again with a snapshot
+		limit = min(limit, n.slowestFollower())
+	}
+	before := n.log.before
+	n.log.truncate(keep, limit)
+	n.truncated = n.truncated || n.log.before != before
+}

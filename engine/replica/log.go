@@ -1,0 +1,199 @@
+package replica
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// logStore is Raft's view of the stored log. It only reads: jobs write the log, and then update this index.
+type logStore struct {
+	db *storage.DB
+	// before precedes the first entry.
+	before position
+	// entries describes every stored entry, and size is their total size.
+	entries []entryInfo
+	size    int64
+	// cache holds the last entries, so that Raft rarely reads from the store.
+	cache      []*pb.Entry
+	cacheBytes int
+}
+
+type entryInfo struct {
+	term uint64
+	size int32
+}
+
+const (
+	// entryOverhead approximates the size of an entry's key and header.
+	entryOverhead = 32
+	// cacheLimit is how many bytes of applied entries stay in memory.
+	cacheLimit = 4 << 20
+)
+
+func entryKey(index uint64) []byte { return binary.BigEndian.AppendUint64(storage.LogPrefix(), index) }
+
+func entrySize(e *pb.Entry) int { return len(e.GetData()) + entryOverhead }
+
+func encodeEntry(b []byte, e *pb.Entry) []byte {
+	return append(numbers(b, e.GetTerm(), uint64(e.GetType())), e.GetData()...)
+}
+
+// openLog indexes the stored log.
+func openLog(db *storage.DB) (*logStore, error) {
+	l := &logStore{db: db}
+	if err := loadNumbers(db, storage.LogPrefix(), &l.before.index, &l.before.term); err != nil {
+		return nil, err
+	}
+	return l, l.scan(l.before.index+1, storage.After(storage.LogPrefix()), func(e *pb.Entry) bool {
+		l.add(e)
+		return true
+	})
+}
+
+// scan visits consecutive stored entries. Their data is valid only during the call.
+func (l *logStore) scan(index uint64, end []byte, visit func(e *pb.Entry) bool) error {
+	it, err := l.db.Iter(entryKey(index), end)
+	if err != nil {
+		return unreadable(l.db, err)
+	}
+	for ok := it.First(); ok; ok, index = it.Next(), index+1 {
+		var term, kind uint64
+		data, decoded := readNumbers(it.Value(), &term, &kind)
+		if !decoded || !bytes.Equal(it.Key(), entryKey(index)) {
+			return errors.Join(errMissing(index), it.Close())
+		}
+		if !visit(&pb.Entry{Index: new(index), Term: &term, Type: pb.EntryType(kind).Enum(), Data: data}) {
+			break
+		}
+	}
+	return unreadable(l.db, it.Close())
+}
+
+func errMissing(index uint64) error {
+	return fmt.Errorf("%w: entry %d of its log is missing", ErrDamaged, index)
+}
+
+func (l *logStore) last() uint64 { return l.before.index + uint64(len(l.entries)) }
+
+func (l *logStore) add(e *pb.Entry) {
+	l.entries = append(l.entries, entryInfo{e.GetTerm(), int32(entrySize(e))})
+	l.size += int64(entrySize(e))
+}
+
+// appended records that entries have been written. They replace all entries from their first index on.
+func (l *logStore) appended(es []*pb.Entry) {
+	if keep := es[0].GetIndex() - l.before.index - 1; keep < uint64(len(l.entries)) {
+		for _, e := range l.entries[keep:] {
+			l.size -= int64(e.size)
+		}
+		l.entries, l.cache, l.cacheBytes = l.entries[:keep], nil, 0
+	}
+	for _, e := range es {
+		l.add(e)
+		l.cache = append(l.cache, e)
+		l.cacheBytes += entrySize(e)
+	}
+}
+
+// trimCache drops applied entries from memory.
+func (l *logStore) trimCache(applied uint64) {
+	for l.cacheBytes > cacheLimit && l.cache[0].GetIndex() <= applied {
+		l.cacheBytes -= entrySize(l.cache[0])
+		l.cache[0] = nil
+		l.cache = l.cache[1:]
+	}
+}
+
+// truncate forgets the oldest entries until the log has at most size bytes, but none after the index limit.
+func (l *logStore) truncate(size int64, limit uint64) {
+	for l.size > size && l.before.index < limit {
+		l.before = position{l.before.index + 1, l.entries[0].term}
+		l.size -= int64(l.entries[0].size)
+		l.entries = l.entries[1:]
+	}
+}
+
+// Entries implements raft.Storage.
+func (l *logStore) Entries(lo, hi, maxSize uint64) ([]*pb.Entry, error) {
+	if lo <= l.before.index {
+		return nil, raft.ErrCompacted
+	}
+	if hi > l.last()+1 {
+		return nil, raft.ErrUnavailable
+	}
+	size := uint64(0)
+	for i := lo; i < hi; i++ {
+		if size += uint64(l.entries[i-l.before.index-1].size); size > maxSize && i > lo {
+			hi = i
+		}
+	}
+	out := make([]*pb.Entry, 0, hi-lo)
+	cached := l.last() + 1 - uint64(len(l.cache))
+	if stored := min(hi, cached); lo < stored {
+		err := l.scan(lo, entryKey(stored), func(e *pb.Entry) bool {
+			e.Data = bytes.Clone(e.Data)
+			out = append(out, e)
+			return true
+		})
+		if lo += uint64(len(out)); err == nil && lo < stored {
+			err = errMissing(lo)
+		}
+		if err != nil {
+			panic(fatal{err}) // Raft would take an error for a truncated log, and send a snapshot of a damaged store
+		}
+	}
+	if lo < hi {
+		out = append(out, l.cache[lo-cached:hi-cached]...)
+	}
+	return out, nil
+}
+
+// Term implements raft.Storage.
+func (l *logStore) Term(i uint64) (uint64, error) {
+	switch {
+	case i < l.before.index:
+		return 0, raft.ErrCompacted
+	case i == l.before.index:
+		return l.before.term, nil
+	case i > l.last():
+		return 0, raft.ErrUnavailable
+	}
+	return l.entries[i-l.before.index-1].term, nil
+}
+
+// LastIndex implements raft.Storage.
+func (l *logStore) LastIndex() (uint64, error) { return l.last(), nil }
+
+// FirstIndex implements raft.Storage.
+func (l *logStore) FirstIndex() (uint64, error) { return l.before.index + 1, nil }
+
+// raftStorage adds the methods of raft.Storage that need the rest of the Node.
+type raftStorage struct {
+	*logStore
+	n *Node
+}
+
+// InitialState implements raft.Storage.
+func (s raftStorage) InitialState() (*pb.HardState, *pb.ConfState, error) {
+	h := s.n.hard
+	return &pb.HardState{Term: &h.term, Vote: &h.vote, Commit: &h.commit}, s.n.applied.conf, nil
+}
+
+// Snapshot implements raft.Storage. The result only triggers a transfer, which determines its own position.
+func (s raftStorage) Snapshot() (*pb.Snapshot, error) {
+	if s.n.unappliedChanges > 0 { // the store would not list a new member yet
+		return nil, raft.ErrSnapshotTemporarilyUnavailable
+	}
+	return s.n.applied.snapshot(), nil
+}
+
+func (a applied) snapshot() *pb.Snapshot {
+	return &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: &a.index, Term: &a.term, ConfState: a.conf}}
+}

@@ -1,0 +1,143 @@
+package replica
+
+import (
+	"slices"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+)
+
+// Members is the set of replicas that a group should have.
+type Members struct {
+	// Generation increases with every change of the set. A leader ignores a set that is older than its group's.
+	Generation uint64
+	IDs        []uint64
+}
+
+// SetMembers sets the membership that the replica works toward while it leads. It adds the missing replicas as
+// learners. When they have caught up, it promotes them and removes the unwanted voters in one joint change. A leader
+// does not remove itself: see Status.Unwanted.
+func (n *Node) SetMembers(now int64, m Members) {
+	n.do(now, func() {
+		n.wanted = m
+		n.changeMembers()
+	})
+}
+
+// stable reports whether this replica leads, no change is in progress, and the wanted members are current.
+func (n *Node) stable() bool {
+	return n.leading != 0 && len(n.wanted.IDs) > 0 && n.wanted.Generation >= n.members.generation &&
+		len(n.members.conf.GetVotersOutgoing()) == 0 && n.unappliedChanges == 0 && n.applied.index >= n.changedAt
+}
+
+func (n *Node) changeMembers() {
+	if !n.stable() {
+		return
+	}
+	changes := n.nextChanges()
+	if len(changes) == 0 {
+		return
+	}
+	if n.raw.ProposeConfChange(&pb.ConfChangeV2{Changes: changes, Context: numbers(nil, n.wanted.Generation)}) == nil {
+		n.drain()
+		n.changedAt = n.last
+	}
+}
+
+// nextChanges returns the next step toward the wanted members.
+func (n *Node) nextChanges() []*pb.ConfChangeSingle {
+	var learners, voters []*pb.ConfChangeSingle
+	change := func(list *[]*pb.ConfChangeSingle, kind pb.ConfChangeType, id uint64) {
+		*list = append(*list, &pb.ConfChangeSingle{Type: kind.Enum(), NodeId: &id})
+	}
+	followers, caughtUp := n.followers(), true
+	for _, id := range n.wanted.IDs {
+		if id != n.id && !slices.ContainsFunc(followers, func(f Follower) bool { return f.ID == id }) {
+			change(&learners, pb.ConfChangeAddLearnerNode, id)
+		}
+	}
+	for _, f := range followers {
+		switch wanted := slices.Contains(n.wanted.IDs, f.ID); {
+		case !wanted && !f.Voter:
+			change(&learners, pb.ConfChangeRemoveNode, f.ID)
+		case !wanted:
+			change(&voters, pb.ConfChangeRemoveNode, f.ID)
+		case !f.Voter:
+			change(&voters, pb.ConfChangeAddNode, f.ID)
+			caughtUp = caughtUp && f.Current
+		}
+	}
+	if len(learners) > 0 || !caughtUp {
+		return learners
+	}
+	return voters
+}
+
+// Role is a replica's role in its group.
+type Role string
+
+// The roles.
+const (
+	RoleLeader    Role = "leader"
+	RoleCandidate Role = "candidate"
+	RoleFollower  Role = "follower"
+	RoleLearner   Role = "learner" // it receives the log, or waits to be added, but does not vote
+)
+
+// Status describes a replica.
+type Status struct {
+	ID   uint64
+	Role Role
+	// Term is the current term. Vote is the replica's vote in it, and Leader is its leader; both may be 0.
+	Term, Vote, Leader uint64
+	// Last, Commit and Applied are log indexes.
+	Last, Commit, Applied uint64
+
+	// The other fields are set only on a leader.
+
+	Followers []Follower
+	// Settled is the Generation of the wanted Members if the group consists of exactly those voters, and otherwise 0.
+	Settled uint64
+	// Unwanted is set if all wanted members are voters and the leader is not among them. It should call HandOver.
+	Unwanted bool
+}
+
+// Follower is what a leader knows about another member.
+type Follower struct {
+	ID    uint64
+	Voter bool
+	// Match is the last index that the follower has stored, as far as the leader knows.
+	Match uint64
+	// Active is set if the follower has responded recently, and Current if it also keeps up with the log.
+	Active, Current bool
+	// Snapshot is set while it is receiving a snapshot.
+	Snapshot bool
+}
+
+// Term returns the current term. It is cheaper than Status.
+func (n *Node) Term() uint64 { return n.hard.term }
+
+// Status returns the replica's current state.
+func (n *Node) Status() Status {
+	s := Status{
+		ID: n.id, Role: RoleLearner, Term: n.hard.term, Vote: n.hard.vote, Leader: n.leader,
+		Last: n.last, Commit: n.hard.commit, Applied: n.applied.index,
+	}
+	conf := n.members.conf
+	switch {
+	case n.role == raft.StateLeader:
+		s.Role, s.Followers = RoleLeader, n.followers()
+	case n.role != raft.StateFollower:
+		s.Role = RoleCandidate
+	case slices.Contains(conf.GetVoters(), n.id) || slices.Contains(conf.GetVotersOutgoing(), n.id):
+		s.Role = RoleFollower
+	}
+	missing := func(id uint64) bool { return !slices.Contains(conf.GetVoters(), id) }
+	if n.stable() && !slices.ContainsFunc(n.wanted.IDs, missing) {
+		s.Unwanted = !slices.Contains(n.wanted.IDs, n.id)
+		if len(conf.GetVoters()) == len(n.wanted.IDs) && len(conf.GetLearners()) == 0 {
+			s.Settled = n.wanted.Generation
+		}
+	}
+	return s
+}

@@ -1,0 +1,263 @@
+package replica
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"math/rand/v2"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// Config configures a Node.
+type Config struct {
+	// DB is a store on which Init has been called.
+	DB *storage.DB
+	// Rand randomizes election timeouts.
+	Rand *rand.Rand
+	// Preferred makes the replica campaign early after it starts, so that it usually wins the group's first election.
+	Preferred bool
+	// KeepLog is how many bytes of applied entries are kept for replicas that fall behind. The default is 64 MB.
+	KeepLog int64
+	// PartSize is the maximum size of an entry's data, and the size of a snapshot's chunks. The default is 1 MB.
+	PartSize int
+}
+
+// Node is one replica. Its methods must not be called concurrently. All times are in milliseconds on a monotonic clock.
+type Node struct {
+	cfg Config
+	id  uint64
+	raw *raft.RawNode
+	log *logStore
+	now int64
+	err error
+
+	// Raft's state as of the last Ready.
+	role    raft.StateType
+	leader  uint64
+	hard    hardState
+	last    uint64 // includes entries that are not stored yet
+	members membership
+
+	// stored is the hard state on disk, and applied describes the data on disk.
+	stored  hardState
+	applied applied
+
+	lanes
+	timers
+	leadership
+	snapshots
+	outbox []Message
+}
+
+// Message is an encoded message for another replica. Messages may be lost, duplicated and reordered.
+type Message struct {
+	To uint64
+	// Bulk marks entries and snapshots. They should use their own connection, so that they do not delay heartbeats.
+	Bulk bool
+	Data []byte
+}
+
+// The second byte of a message.
+const (
+	raftMessage = iota
+	chunkMessage
+	chunkAck
+)
+
+// ErrMalformed is returned by Step for bytes that no Node has sent.
+var ErrMalformed = errors.New("malformed message between replicas")
+
+// Open loads a replica from its store. The replica starts as a follower.
+func Open(cfg Config, now int64) (*Node, error) {
+	cfg.KeepLog, cfg.PartSize = cmp.Or(cfg.KeepLog, 64<<20), cmp.Or(cfg.PartSize, 1<<20)
+	n := &Node{cfg: cfg, now: now}
+	if err := n.load(); err != nil {
+		return nil, err
+	}
+	n.do(now, func() {
+		raw, err := raft.NewRawNode(&raft.Config{
+			ID: n.id, Storage: raftStorage{n.log, n}, Applied: n.applied.index,
+			Logger:       logger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
+			ElectionTick: quorumTicks, HeartbeatTick: 1, CheckQuorum: true, PreVote: true,
+			MaxSizePerMsg: uint64(cfg.PartSize), MaxCommittedSizePerReady: 8 * uint64(cfg.PartSize),
+			MaxInflightMsgs: 256, MaxInflightBytes: 8 * uint64(cfg.PartSize),
+			AsyncStorageWrites: true, DisableProposalForwarding: true, StepDownOnRemoval: true,
+		})
+		check(err)
+		n.raw = raw
+		n.startTimers()
+	})
+	return n, n.err
+}
+
+func (n *Node) load() (err error) {
+	db := n.cfg.DB
+	if n.id, err = StoredID(db); err != nil {
+		return err
+	} else if n.id == 0 {
+		return fmt.Errorf("%w: the store has no replica ID", ErrDamaged)
+	}
+	if err := loadNumbers(db, voteKey, &n.stored.term, &n.stored.vote, &n.stored.commit); err != nil {
+		return err
+	}
+	b, _, err := db.Get(nil, appliedKey)
+	if err != nil {
+		return unreadable(db, err)
+	}
+	if n.applied, err = decodeApplied(b); err != nil {
+		return err
+	}
+	if n.log, err = openLog(db); err != nil {
+		return err
+	}
+	n.hard, n.last, n.members = n.stored, n.log.last(), n.applied.membership
+	n.hard.commit = max(n.hard.commit, n.applied.index) // the commit index is written only along with other changes
+	if n.hard.commit > n.last {
+		return errMissing(n.last + 1)
+	}
+	return nil
+}
+
+// Err returns the error that has stopped the replica, or nil. A stopped replica ignores all calls.
+func (n *Node) Err() error { return n.err }
+
+// Close releases the snapshots in transit. No Job may be running.
+func (n *Node) Close() {
+	n.err = cmp.Or(n.err, errors.New("the replica is closed"))
+	n.endTransfers()
+	n.discardIncoming()
+}
+
+// Step handles a message from another replica.
+func (n *Node) Step(now int64, data []byte) error {
+	if len(data) < 2 {
+		return ErrMalformed
+	} else if data[0] != format {
+		return errFormat(data[0])
+	}
+	switch kind, body := data[1], data[2:]; kind {
+	case raftMessage:
+		m := &pb.Message{}
+		if proto.Unmarshal(body, m) != nil || m.GetTo() != n.id || m.GetType() == pb.MsgSnap {
+			return ErrMalformed
+		}
+		n.do(now, func() { n.step(m) })
+	case chunkMessage, chunkAck:
+		c, ok := decodeChunk(body)
+		if !ok {
+			return ErrMalformed
+		}
+		if kind == chunkAck {
+			n.do(now, func() { n.chunkAcked(c) })
+		} else {
+			n.do(now, func() { n.receiveChunk(c) })
+		}
+	default:
+		return ErrMalformed
+	}
+	return nil
+}
+
+func (n *Node) step(m *pb.Message) {
+	if n.retired && m.GetType() == pb.MsgTimeoutNow {
+		return
+	}
+	n.noteContact(m)
+	_ = n.raw.Step(m) // fails only for a message from a replica that is no longer a member
+}
+
+// Outbox returns the messages to send, and removes them from the Node.
+func (n *Node) Outbox() []Message {
+	out := n.outbox
+	n.outbox = nil
+	return out
+}
+
+// Unreachable reports that a bulk message to a replica was dropped.
+func (n *Node) Unreachable(now int64, id uint64) { n.do(now, func() { n.raw.ReportUnreachable(id) }) }
+
+// do calls f, and then collects the work that Raft has for us.
+func (n *Node) do(now int64, f func()) {
+	if n.err != nil {
+		return
+	}
+	defer func() {
+		switch r := recover().(type) {
+		case nil:
+		case fatal:
+			n.err, n.outbox, n.leading = r.error, nil, 0
+		default:
+			panic(r)
+		}
+	}()
+	n.now = now
+	f()
+	n.drain()
+}
+
+func (n *Node) drain() {
+	for n.raw.HasReady() {
+		n.handle(n.raw.Ready())
+	}
+	n.updateLeading()
+}
+
+func (n *Node) handle(rd raft.Ready) {
+	if s := rd.SoftState; s != nil {
+		n.role, n.leader = s.RaftState, s.Lead
+	}
+	if !raft.IsEmptyHardState(rd.HardState) {
+		n.hard = hardState{rd.GetTerm(), rd.GetVote(), rd.GetCommit()}
+	}
+	n.updateLeading()
+	for _, m := range rd.Messages {
+		switch m.GetType() {
+		case pb.MsgStorageAppend:
+			n.queueAppend(m)
+		case pb.MsgStorageApply:
+			n.queueApply(m)
+		case pb.MsgSnap:
+			n.startTransfer(m)
+		default:
+			n.send(m)
+		}
+	}
+	for _, r := range rd.ReadStates {
+		n.confirmed(r.RequestCtx)
+	}
+}
+
+// send sends a Raft message, which may be addressed to this replica.
+func (n *Node) send(m *pb.Message) {
+	if m.GetTo() == n.id {
+		_ = n.raw.Step(m) // as in step
+		return
+	}
+	data := marshalAppend([]byte{format, raftMessage}, m)
+	n.outbox = append(n.outbox, Message{To: m.GetTo(), Bulk: m.GetType() == pb.MsgApp, Data: data})
+}
+
+// fatal is a panic that stops the replica with an error. It is the only way out of Raft's callbacks.
+type fatal struct{ error }
+
+func check(err error) {
+	if err != nil {
+		panic(fatal{err})
+	}
+}
+
+// logger discards Raft's log. Raft panics if the stored log contradicts what the replica has acknowledged.
+type logger struct{ *raft.DefaultLogger }
+
+func (l logger) Panic(v ...any) { l.Panicf("%s", fmt.Sprint(v...)) }
+
+func (logger) Panicf(format string, v ...any) {
+	panic(fatal{fmt.Errorf("%w: %s", ErrDamaged, fmt.Sprintf(format, v...))})
+}

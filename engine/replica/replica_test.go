@@ -1,0 +1,257 @@
+package replica
+
+import (
+	"bytes"
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+var (
+	seeds     = flag.Int("seeds", suite.Size(12, 200), "number of simulated runs")
+	firstSeed = flag.Uint64("first-seed", 1, "seed of the first run")
+)
+
+// torment runs a workload under random faults. unsynced lists the percentages of unsynced data that may survive a crash.
+func torment(g *group, unsynced ...int) {
+	g.loss = 0.02
+	for range 6000 {
+		g.step()
+		id := g.ids()[g.rng.IntN(len(g.nodes))]
+		if l := g.leader(); l != nil && g.rng.IntN(3) == 0 {
+			id = l.id
+		}
+		m := g.nodes[id]
+		switch fault := g.rng.IntN(3000); {
+		case fault < 2:
+			g.crash(id, unsynced[g.rng.IntN(len(unsynced))])
+		case fault < 4:
+			m.isolated = true
+		case fault < 5 && len(g.nodes) < 6:
+			ids := slices.Clone(g.members.IDs)
+			ids[g.rng.IntN(len(ids))] = g.add()
+			g.want(ids...)
+		case fault < 35:
+			m.isolated = false
+			g.start(id)
+		case m.Node == nil || m.Leading() == 0:
+		case fault < 36:
+			m.HandOver(g.now, 0)
+		case fault < 300:
+			g.write(m, g.rng.IntN(100))
+		case fault < 400:
+			g.write(m, g.rng.IntN(3000))
+		case fault < 600:
+			g.read(m)
+		}
+	}
+}
+
+func TestSimRandomFaults(t *testing.T) {
+	acked, terms, chunks := 0, 0, 0
+	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			g := newGroup(t, seed, 3)
+			torment(g, 0, 50, 100)
+			g.verify()
+			acked, terms, chunks = acked+len(g.acked), terms+len(g.leaders), chunks+g.chunks
+		})
+	}
+	t.Logf("%d acknowledged writes, %d terms, %d snapshot chunks", acked, terms, chunks)
+	if *seeds >= 10 && (acked < 50**seeds || terms < 2**seeds || chunks < 5**seeds) {
+		t.Error("the runs exercised too little")
+	}
+}
+
+func TestSeedReproducesRun(t *testing.T) {
+	var traces [2][]byte
+	for i := range traces {
+		g := newGroup(t, 7, 3)
+		torment(g, 0)
+		traces[i] = g.trace.Sum(nil)
+	}
+	if !bytes.Equal(traces[0], traces[1]) {
+		t.Error("two runs with the same seed sent different messages")
+	}
+}
+
+func TestFailover(t *testing.T) {
+	g := newGroup(t, 1, 3)
+	var pauses []int64
+	for range 21 {
+		old := g.settle().id
+		g.crash(old, 0)
+		began := g.now
+		g.commit(10)
+		pauses = append(pauses, g.now-began)
+		g.start(old)
+	}
+	if slices.Sort(pauses); pauses[10] > 2*electionTimeout {
+		t.Errorf("the median pause is %d simulated ms: %v", pauses[10], pauses)
+	}
+	g.verify()
+}
+
+func TestIsolatedLeaderNeitherCommitsNorConfirms(t *testing.T) {
+	g := newGroup(t, 1, 3)
+	old := g.settle()
+	old.isolated = true
+	g.write(old, 2000)
+	old.Confirm(g.now, old.Leading(), func() { t.Error("an isolated leader confirmed a read") })
+	g.until("the leader steps down", func() bool { return old.Leading() == 0 })
+	if len(g.acked) > 0 {
+		t.Fatal("an isolated leader acknowledged a write")
+	}
+	g.commit(10)
+	g.verify()
+	if g.has(old, firstKey(1)) {
+		t.Error("the isolated leader's write was applied")
+	}
+}
+
+func TestIsolatedFollowerDoesNotDisturbLeader(t *testing.T) {
+	g := newGroup(t, 1, 3)
+	term := g.settle().Leading()
+	g.nodes[3].isolated = true
+	g.pass(5000)
+	g.verify()
+	if now := g.leader().Leading(); now != term {
+		t.Errorf("the term changed from %d to %d", term, now)
+	}
+}
+
+func TestCatchUp(t *testing.T) {
+	for _, c := range []struct {
+		writes   int
+		snapshot bool
+	}{{5, false}, {300, true}} {
+		g := newGroup(t, 1, 3)
+		l := g.settle()
+		g.stop(3)
+		g.pass(activeFor)
+		for range c.writes {
+			g.commit(100)
+		}
+		stored, err := l.db.Count(storage.LogPrefix(), storage.After(storage.LogPrefix()))
+		if g.must(err); stored > 60 {
+			t.Errorf("after %d writes, the leader stores %d entries", c.writes, stored)
+		}
+		g.chunks = 0
+		if g.verify(); g.chunks > 0 != c.snapshot {
+			t.Errorf("after %d writes, the leader sent %d chunks", c.writes, g.chunks)
+		}
+	}
+}
+
+func TestLeaderWithHungDiskIsReplaced(t *testing.T) {
+	g := newGroup(t, 1, 3)
+	old := g.settle()
+	old.hung = true
+	if g.commit(10); g.leader() == old {
+		t.Error("the replica with the hung disk still leads")
+	}
+	g.verify()
+}
+
+func TestHandOver(t *testing.T) {
+	g := newGroup(t, 1, 3)
+	g.settle().HandOver(g.now, 3)
+	if took := g.until("replica 3 leads", func() bool { return g.nodes[3].Leading() != 0 }); took > electionTimeout/2 {
+		t.Errorf("the handover took %d simulated ms", took)
+	}
+
+	// If the successor is down, the group elects a leader for a new term.
+	g.settle()
+	term := g.leader().Leading()
+	g.stop(2)
+	g.leader().HandOver(g.now, 2)
+	if g.commit(10); g.leader().Leading() <= term {
+		t.Errorf("term %d has a leader for the second time", term)
+	}
+	g.verify()
+}
+
+func TestReplaceMembers(t *testing.T) {
+	g := newGroup(t, 1, 3)
+	g.settle()
+	g.commit(10)
+	stale := g.members
+	g.stop(2)
+	g.want(g.add(), g.add(), 3) // replaces the leader and a dead follower
+	l := g.settle()
+	if l.id == 1 {
+		t.Error("the removed replica still leads")
+	}
+	l.SetMembers(g.now, stale)
+	g.pass(1000)
+	l.SetMembers(g.now, g.members)
+	if got := l.Status().Settled; got != g.members.Generation {
+		t.Errorf("an outdated list changed the group: %+v", l.Status())
+	}
+	g.verify()
+}
+
+func TestNewMemberGetsExistingData(t *testing.T) {
+	g := newGroup(t, 1, 2)
+	b := g.nodes[1].db.NewBatch()
+	scratch := storage.TaskPrefix(1, 0, storage.SpaceScratch)
+	b.Set(firstKey(-1), nil)
+	b.Set(scratch, nil)
+	g.must(g.nodes[1].db.Apply(b))
+	if g.verify(); !g.has(g.nodes[2], firstKey(-1)) || g.has(g.nodes[2], scratch) {
+		t.Errorf("the new member has:\n%s", g.contents(g.nodes[2]))
+	}
+}
+
+func TestDamagedLog(t *testing.T) {
+	for name, lose := range map[string]func(m *member) uint64{
+		"middle": func(m *member) uint64 { return m.last - 1 },
+		"end":    func(m *member) uint64 { return m.last },
+	} {
+		g := newGroup(t, 1, 3)
+		g.settle()
+		g.commit(1000)
+		g.settle()
+		m := g.nodes[3]
+		b := m.db.NewBatch()
+		b.Delete(entryKey(lose(m)))
+		g.must(m.db.Apply(b))
+		if _, err := Open(m.cfg, g.now); !errors.Is(err, ErrDamaged) {
+			t.Errorf("without an entry at the %s of the log: %v", name, err)
+		}
+	}
+}
+
+func TestEmptiedStoreWithOldID(t *testing.T) {
+	g := newGroup(t, 1, 3)
+	l := g.settle()
+	g.stop(3)
+	g.nodes[3].disk = storage.NewMemoryDisk()
+	g.start(3)
+	l.Tick(l.NextTimer())
+	for _, m := range l.Outbox() {
+		if m.To == 3 {
+			g.must(g.nodes[3].Step(g.now, m.Data))
+		}
+	}
+	if err := g.nodes[3].Err(); !errors.Is(err, ErrDamaged) {
+		t.Errorf("after a heartbeat: %v", err)
+	}
+}
+
+func TestMalformedMessages(t *testing.T) {
+	n := newGroup(t, 1, 1).nodes[1]
+	for _, data := range [][]byte{nil, {format}, {format, 9}, {format, raftMessage, 0xff}, {format, chunkMessage, 1}} {
+		if err := n.Step(0, data); !errors.Is(err, ErrMalformed) {
+			t.Errorf("Step(%v) = %v", data, err)
+		}
+	}
+	if err := n.Step(0, []byte{format + 1, 0}); err == nil || n.Err() != nil {
+		t.Errorf("a message of a later release: %v, and the replica's error is %v", err, n.Err())
+	}
+}

@@ -1,0 +1,197 @@
+package replica
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// A snapshot is an export of the leader's store. It travels in chunks, each of which is acknowledged before the next is
+// read. The follower writes them to sorted tables, and passes the snapshot to Raft only when it has all of them.
+
+const (
+	// chunkRetry is the time after which a chunk is sent again, and transferTimeout the time without progress after
+	// which the transfer fails. Both are in milliseconds.
+	chunkRetry, transferTimeout = 1000, 10_000
+)
+
+type snapshots struct {
+	transfers  map[uint64]*transfer // by follower
+	snapshotAt map[uint64]uint64    // the index of the last snapshot for each follower
+	// transferID numbers the transfers. Together with the term, it identifies one.
+	transferID uint64
+	// incoming is being received, and installing has been accepted by Raft.
+	incoming, installing *incoming
+}
+
+// chunk is a part of a snapshot. An acknowledgement is a chunk without data.
+type chunk struct {
+	from, term, transfer, seq uint64
+	// last is 1 for the last chunk. In an acknowledgement, it is 1 if the follower refuses the transfer.
+	last uint64
+	data []byte // an encoded batch with ascending keys
+}
+
+func (c chunk) encode(kind byte) []byte {
+	return append(numbers([]byte{format, kind}, c.from, c.term, c.transfer, c.seq, c.last), c.data...)
+}
+
+func decodeChunk(b []byte) (c chunk, ok bool) {
+	c.data, ok = readNumbers(b, &c.from, &c.term, &c.transfer, &c.seq, &c.last)
+	return c, ok
+}
+
+// transfer is a snapshot that the leader is sending.
+type transfer struct {
+	export           *storage.Export
+	chunk            chunk // the one that is not acknowledged yet
+	sentAt, progress int64
+}
+
+func (n *Node) startTransfer(m *pb.Message) {
+	to := m.GetTo()
+	n.endTransfer(to)
+	export, err := n.cfg.DB.Export()
+	check(unreadable(n.cfg.DB, err))
+	if n.transfers == nil {
+		n.transfers, n.snapshotAt = map[uint64]*transfer{}, map[uint64]uint64{}
+	}
+	n.transferID++
+	n.transfers[to] = &transfer{export: export, chunk: chunk{from: n.id, term: m.GetTerm(), transfer: n.transferID}}
+	n.snapshotAt[to] = m.GetSnapshot().GetMetadata().GetIndex() // the export may be slightly newer
+	n.nextChunk(to)
+}
+
+func (n *Node) nextChunk(to uint64) {
+	t := n.transfers[to]
+	b := storage.NewDetachedBatch()
+	more, err := t.export.Next(func(key, val []byte) bool {
+		b.Set(key, val)
+		return b.Size() < n.cfg.PartSize
+	})
+	check(unreadable(n.cfg.DB, err))
+	t.chunk.seq++
+	if t.chunk.data, t.progress = b.Bytes(), n.now; !more {
+		t.chunk.last = 1
+	}
+	n.sendChunk(to)
+}
+
+func (n *Node) sendChunk(to uint64) {
+	t := n.transfers[to]
+	t.sentAt = n.now
+	n.outbox = append(n.outbox, Message{To: to, Bulk: true, Data: t.chunk.encode(chunkMessage)})
+}
+
+func (n *Node) chunkAcked(ack chunk) {
+	t := n.transfers[ack.from]
+	switch {
+	case t == nil || ack.term != t.chunk.term || ack.transfer != t.chunk.transfer || ack.seq != t.chunk.seq:
+	case ack.last == 1:
+		n.reportTransfer(ack.from, raft.SnapshotFailure)
+	case t.chunk.last == 1:
+		n.reportTransfer(ack.from, raft.SnapshotFinish)
+	default:
+		n.nextChunk(ack.from)
+	}
+}
+
+func (n *Node) retryTransfers() {
+	for _, to := range slices.Sorted(maps.Keys(n.transfers)) {
+		t := n.transfers[to]
+		extra := int64(len(t.chunk.data)) * 1000 / slowBytes // a chunk is as large as its largest record
+		if n.now-t.progress > transferTimeout+extra {
+			n.reportTransfer(to, raft.SnapshotFailure)
+		} else if n.now-t.sentAt > chunkRetry+extra {
+			n.sendChunk(to)
+		}
+	}
+}
+
+func (n *Node) reportTransfer(to uint64, result raft.SnapshotStatus) {
+	n.endTransfer(to)
+	n.raw.ReportSnapshot(to, result)
+}
+
+func (n *Node) endTransfer(to uint64) {
+	if t := n.transfers[to]; t != nil {
+		t.export.Close()
+		delete(n.transfers, to)
+	}
+}
+
+func (n *Node) endTransfers() {
+	for to := range n.transfers {
+		n.endTransfer(to)
+	}
+}
+
+// incoming is a snapshot that a follower is receiving.
+type incoming struct {
+	term, transfer, seq uint64
+	tables              *storage.Import
+	state               applied
+}
+
+func (n *Node) receiveChunk(c chunk) {
+	ack := chunk{from: n.id, term: c.term, transfer: c.transfer, seq: c.seq}
+	if !n.acceptChunk(c) {
+		ack.last = 1
+	}
+	n.outbox = append(n.outbox, Message{To: c.from, Data: ack.encode(chunkAck)})
+}
+
+func (n *Node) acceptChunk(c chunk) bool {
+	in := n.incoming
+	same := in != nil && in.term == c.term && in.transfer == c.transfer
+	switch {
+	case c.term < n.hard.term || n.installing != nil:
+		return false
+	case same && c.seq <= in.seq: // a duplicate
+		return true
+	case same && c.seq == in.seq+1:
+	case !same && c.seq == 1 && (in == nil || in.term < c.term || in.term == c.term && in.transfer < c.transfer):
+		n.discardIncoming()
+		tables, err := n.cfg.DB.Import()
+		check(err)
+		in = &incoming{term: c.term, transfer: c.transfer, tables: tables}
+		n.incoming = in
+	default:
+		return false
+	}
+	in.seq = c.seq
+	b := storage.NewDetachedBatch()
+	if b.Add(c.data) != nil {
+		n.discardIncoming()
+		return false
+	}
+	b.Each(func(key, val []byte, _ bool) {
+		check(in.tables.Set(key, val))
+		if bytes.Equal(key, appliedKey) {
+			var err error
+			in.state, err = decodeApplied(val)
+			check(err)
+		}
+	})
+	if c.last == 1 {
+		check(in.tables.Set(storage.LogPrefix(), numbers(nil, in.state.index, in.state.term)))
+		n.step(&pb.Message{
+			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
+		})
+		n.drain()
+		n.discardIncoming() // unless Raft has accepted it
+	}
+	return true
+}
+
+func (n *Node) discardIncoming() {
+	if n.incoming != nil {
+		n.incoming.tables.Discard()
+		n.incoming = nil
+	}
+}

@@ -1,0 +1,143 @@
+package replica
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// ErrDamaged means that a replica's store has lost data or belongs to another replica. The replica must not take part
+// in its group again, because it may have forgotten votes and acknowledged entries. It must be replaced under a new ID.
+var ErrDamaged = errors.New("the replica's data is damaged")
+
+// format is the first byte of the applied state, of each entry's data and of each message.
+const format = 1
+
+var (
+	appliedKey = storage.GroupKey("applied")
+	idKey      = storage.ReplicaKey("id")
+	voteKey    = storage.ReplicaKey("vote")
+)
+
+// position identifies a log entry.
+type position struct{ index, term uint64 }
+
+// membership is the configuration of a group.
+type membership struct {
+	conf *pb.ConfState
+	// generation is that of the Members for which the last change was proposed.
+	generation uint64
+}
+
+// applied is the state of the group as of the last applied entry. It is stored in the same batch as that entry's data.
+type applied struct {
+	position
+	membership
+}
+
+func (a applied) encode() []byte {
+	return append(numbers([]byte{format}, a.index, a.term, a.generation), marshal(a.conf)...)
+}
+
+// decodeApplied decodes the stored state. An empty value is the state of a replica that has no snapshot yet.
+func decodeApplied(b []byte) (applied, error) {
+	a := applied{membership: membership{conf: &pb.ConfState{}}}
+	if len(b) == 0 {
+		return a, nil
+	}
+	if b[0] != format {
+		return a, errFormat(b[0])
+	}
+	rest, ok := readNumbers(b[1:], &a.index, &a.term, &a.generation)
+	if !ok || proto.Unmarshal(rest, a.conf) != nil {
+		return a, fmt.Errorf("%w: cannot decode its applied state", ErrDamaged)
+	}
+	return a, nil
+}
+
+func errFormat(found byte) error {
+	return fmt.Errorf("the replicated data has format %d, but this release of ramaworkshop supports format %d: run the "+
+		"same release on all nodes", found, format)
+}
+
+// hardState is what Raft requires a replica to remember besides its log.
+type hardState struct{ term, vote, commit uint64 }
+
+func (h hardState) encode() []byte { return numbers(nil, h.term, h.vote, h.commit) }
+
+// bootstrapAt precedes the first entry of a new group's log. With a log that began at 1, new members would get no
+// snapshot, and would miss whatever the store contained before the group existed.
+var bootstrapAt = position{index: 10, term: 1}
+
+// Init assigns a store to the replica with the given ID, which must not be 0. With bootstrap, the replica becomes the
+// only voter of a new group. Otherwise it waits until a leader adds it.
+func Init(db *storage.DB, id uint64, bootstrap bool) error {
+	b := db.NewBatch()
+	defer b.Close()
+	b.Set(idKey, numbers(nil, id))
+	if bootstrap {
+		b.Set(appliedKey, applied{bootstrapAt, membership{conf: &pb.ConfState{Voters: []uint64{id}}}}.encode())
+		b.Set(storage.LogPrefix(), numbers(nil, bootstrapAt.index, bootstrapAt.term))
+		b.Set(voteKey, hardState{term: bootstrapAt.term, commit: bootstrapAt.index}.encode())
+	}
+	return db.Apply(b)
+}
+
+// StoredID returns the ID that Init assigned to a store, or 0.
+func StoredID(db *storage.DB) (id uint64, err error) {
+	err = loadNumbers(db, idKey, &id)
+	return id, err
+}
+
+// loadNumbers reads a value that consists of numbers. It leaves them unchanged if the key does not exist.
+func loadNumbers(db *storage.DB, key []byte, to ...*uint64) error {
+	b, found, err := db.Get(nil, key)
+	if err != nil || !found {
+		return unreadable(db, err)
+	}
+	if _, ok := readNumbers(b, to...); !ok {
+		return fmt.Errorf("%w: cannot decode the key %q", ErrDamaged, key)
+	}
+	return nil
+}
+
+// unreadable classifies the error of a read: unless the store has stopped after a failed write, its files are damaged.
+func unreadable(db *storage.DB, err error) error {
+	if err == nil || db.Err() != nil {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrDamaged, err)
+}
+
+func numbers(b []byte, ns ...uint64) []byte {
+	for _, n := range ns {
+		b = binary.AppendUvarint(b, n)
+	}
+	return b
+}
+
+func readNumbers(b []byte, to ...*uint64) (rest []byte, ok bool) {
+	for _, n := range to {
+		v, size := binary.Uvarint(b)
+		if size <= 0 {
+			return nil, false
+		}
+		*n, b = v, b[size:]
+	}
+	return b, true
+}
+
+func marshal(m proto.Message) []byte { return marshalAppend(nil, m) }
+
+func marshalAppend(b []byte, m proto.Message) []byte {
+	b, err := proto.MarshalOptions{}.MarshalAppend(b, m)
+	if err != nil { // Raft's messages have no required fields and no strings
+		panic(err)
+	}
+	return b
+}

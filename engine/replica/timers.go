@@ -1,0 +1,172 @@
+package replica
+
+import (
+	"math"
+
+	"go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+)
+
+// etcd/raft draws its election timeouts from crypto/rand, which a simulation cannot reproduce. Therefore only a leader
+// calls RawNode.Tick, and the other replicas use the timers in this file. All durations are in milliseconds.
+const (
+	// heartbeat is the interval between a leader's ticks.
+	heartbeat = 60
+	// quorumTicks is the interval, in ticks, at which a leader checks that it has heard from a quorum.
+	quorumTicks = 15
+	// electionTimeout is the silence after which a follower forgets its leader and will vote for another replica. It
+	// campaigns at a random time between one and two timeouts.
+	electionTimeout = 300
+	// activeFor is how long a follower counts as active after its last message.
+	activeFor = 1000
+	// A preferred replica campaigns every eagerRetry during the first eagerFor after it starts.
+	eagerRetry, eagerFor = 50, 1000
+	// soleVoterDelay replaces the election timeout in a group with one voter.
+	soleVoterDelay = 5
+	// lateTimer is the delay of a timer from which the process is assumed to have been paused or starved.
+	lateTimer = 100
+	// A leader resigns if a log write takes longer than slowWrite, plus a second for every slowBytes.
+	slowWrite, slowBytes = 2000, 4 << 20
+
+	never = math.MaxInt64
+)
+
+type timers struct {
+	ticking                      bool // as a leader
+	tickAt, forgetAt, campaignAt int64
+	// resignAt ends a handover that has not succeeded, and writeLimit is the deadline of the running log write.
+	resignAt, writeLimit int64
+	eagerUntil           int64
+	// lostElections counts the elections since the replica last heard from a leader.
+	lostElections int
+	// postponed is set if a late timer was ignored since the last message from a leader.
+	postponed bool
+	retired   bool
+
+	// contact is the time of each member's last message.
+	contact map[uint64]int64
+	// recentCommit holds the commit index at the last few ticks, oldest first.
+	recentCommit [8]uint64
+}
+
+func (n *Node) startTimers() {
+	n.contact = map[uint64]int64{}
+	if n.cfg.Preferred {
+		n.eagerUntil = n.now + eagerFor
+	}
+	n.resetElectionTimer()
+}
+
+func (n *Node) resetElectionTimer() {
+	conf := n.members.conf
+	n.forgetAt = n.now + electionTimeout
+	switch voters := conf.GetVoters(); {
+	case len(voters) == 1 && voters[0] == n.id && len(conf.GetVotersOutgoing()) == 0:
+		n.campaignAt = n.now + soleVoterDelay
+	case n.now < n.eagerUntil:
+		n.campaignAt = n.now + eagerRetry
+	default:
+		// Back off in case the voters' disks need longer than one timeout to store a vote.
+		n.campaignAt = n.now + (electionTimeout+n.cfg.Rand.Int64N(electionTimeout))<<min(n.lostElections/2, 3)
+	}
+}
+
+// updateTimers switches between the timers of a leader and those of the other roles.
+func (n *Node) updateTimers(leads bool) {
+	if leads == n.ticking {
+		return
+	}
+	n.ticking, n.resignAt, n.eagerUntil, n.lostElections = leads, never, 0, 0
+	if !leads {
+		n.resetElectionTimer()
+		return
+	}
+	n.tickAt = n.now + heartbeat
+	for i := range n.recentCommit {
+		n.recentCommit[i] = n.hard.commit
+	}
+}
+
+// noteContact updates the timers for a message that is about to be handled.
+func (n *Node) noteContact(m *pb.Message) {
+	n.contact[m.GetFrom()] = n.now
+	switch t := m.GetType(); {
+	case t == pb.MsgApp || t == pb.MsgHeartbeat || t == pb.MsgSnap:
+		if m.GetTerm() >= n.hard.term {
+			n.eagerUntil, n.lostElections, n.postponed = 0, 0, false
+			n.resetElectionTimer()
+		}
+	case t == pb.MsgVote && m.GetTerm() > n.hard.term, t == pb.MsgTimeoutNow,
+		t == pb.MsgPreVoteResp && !m.GetReject() && n.role == raft.StatePreCandidate:
+		n.eagerUntil = 0 // an election begins, and needs time
+		n.resetElectionTimer()
+	}
+}
+
+func (n *Node) writeBegins(size int) { n.writeLimit = n.now + slowWrite + int64(size)*1000/slowBytes }
+
+// Retire stops the replica from campaigning. It still votes and stores entries.
+func (n *Node) Retire() { n.retired = true }
+
+// NextTimer returns the time at which Tick must be called next. Any other call can change it.
+func (n *Node) NextTimer() int64 {
+	switch {
+	case n.err != nil:
+		return never
+	case n.ticking:
+		return n.tickAt
+	}
+	return min(n.forgetAt, n.campaignAt)
+}
+
+// Tick runs the timers that are due.
+func (n *Node) Tick(now int64) {
+	if due := n.NextTimer(); due <= now {
+		n.do(now, func() {
+			if n.ticking {
+				n.tickLeader()
+			} else {
+				n.tickFollower(due)
+			}
+		})
+	}
+}
+
+func (n *Node) tickLeader() {
+	n.tickAt = n.now + heartbeat
+	// A hung disk does not stop heartbeats, so the followers would never replace this leader.
+	hung := n.running[LogLane] && n.now > n.writeLimit && n.successor() != 0
+	if hung || n.now >= n.resignAt {
+		n.resign()
+		return
+	}
+	copy(n.recentCommit[:], n.recentCommit[1:])
+	n.recentCommit[len(n.recentCommit)-1] = n.hard.commit
+	n.raw.Tick()
+	n.drain()
+	n.retryTransfers()
+	n.changeMembers()
+}
+
+func (n *Node) tickFollower(due int64) {
+	if n.now-due > lateTimer && !n.postponed && n.leader != 0 {
+		n.postponed = true // the leader's messages may be waiting to be read
+		n.resetElectionTimer()
+		return
+	}
+	if n.now >= n.forgetAt {
+		n.forgetAt = never
+		check(n.raw.ForgetLeader())
+	}
+	if n.now < n.campaignAt {
+		return
+	}
+	// A replica that is waiting for its disk may still be storing its vote for the previous campaign.
+	if !n.retired && !n.running[LogLane] && len(n.appends) == 0 {
+		if n.role == raft.StateCandidate {
+			n.lostElections++
+		}
+		check(n.raw.Campaign())
+	}
+	n.resetElectionTimer()
+}

@@ -1,0 +1,34 @@
+package storage
+
+// A Committer replicates the writes of a handle. Its methods may be called from several goroutines, and block.
+type Committer interface {
+	// Commit returns when an encoded batch is durable on a quorum and has been applied to the local store. It must not
+	// keep the slice. After an error, the batch may or may not be committed.
+	Commit(batch []byte) error
+	// Confirm returns when a quorum has confirmed, after the call began, that no other writer has taken over.
+	Confirm() error
+}
+
+// Through returns a handle: a DB that reads from db, but passes its writes to c. The first error of c stops the handle
+// permanently and leaves db running. Closing a handle has no effect.
+func (db *DB) Through(c Committer) *DB {
+	return &DB{p: db.p, opts: Options{Dir: db.opts.Dir}, fail: newFailure(), log: c}
+}
+
+// Replicated reports whether db is a handle.
+func (db *DB) Replicated() bool { return db.log != nil }
+
+// Confirm checks that all reads so far have seen the latest committed data. That is always the case unless db is a
+// handle.
+func (db *DB) Confirm() error {
+	if err := db.fail.get(); err != nil || db.log == nil {
+		return err
+	}
+	if err := db.log.Confirm(); err != nil {
+		return db.fail.set(err)
+	}
+	return nil
+}
+
+// Stop makes all later reads and writes fail, as a failed write does.
+func (db *DB) Stop(cause error) { _ = db.fail.set(cause) } // the caller knows the error

@@ -1,0 +1,135 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
+	"github.com/cockroachdb/pebble/v2/sstable"
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+// Export reads the metadata, the tasks' data and the group state of a store as they were at one moment, in key order.
+// It omits spilled rows. An Export belongs to one goroutine at a time.
+type Export struct {
+	it    *Iter
+	begun bool
+	valid bool
+}
+
+// Export begins an export. The caller must close it before the store is closed.
+func (db *DB) Export() (*Export, error) {
+	// An iterator keeps its view even if an Import replaces the data. A Pebble snapshot does not.
+	it, err := db.Iter([]byte{spaceMeta}, []byte{spaceLog})
+	if err != nil {
+		return nil, err
+	}
+	return &Export{it: it}, nil
+}
+
+// Next calls visit for the following keys until visit returns false. It reports whether any keys are left. The slices
+// are valid only during the call.
+func (e *Export) Next(visit func(key, val []byte) bool) (more bool, err error) {
+	if !e.begun {
+		e.begun, e.valid = true, e.it.First()
+	}
+	for wanted := true; e.valid && wanted; e.valid = e.it.Next() {
+		if _, _, space, ok := TaskOf(e.it.Key()); !ok || space != SpaceScratch {
+			wanted = visit(e.it.Key(), e.it.Value())
+		}
+	}
+	return e.valid, e.err()
+}
+
+func (e *Export) err() error {
+	if err := e.it.p.Error(); err != nil {
+		return damage("export", err)
+	}
+	return nil
+}
+
+// Close releases the export.
+func (e *Export) Close() { _ = e.it.Close() } // Next has reported any error
+
+// Import writes sorted tables that replace everything in a store except the keys of ReplicaKey. A store supports one
+// Import at a time.
+type Import struct {
+	db     *DB
+	tables []string
+	w      *sstable.Writer
+	size   int // of the current table
+}
+
+const (
+	importSuffix = ".import"
+	// importTable is the size from which an Import starts another table.
+	importTable = 64 << 20
+)
+
+// Import begins an import, and deletes the files of any earlier one that was interrupted.
+func (db *DB) Import() (*Import, error) {
+	names, err := db.files.List(db.dir)
+	for _, name := range names {
+		if strings.HasSuffix(name, importSuffix) {
+			err = errors.Join(err, db.files.Remove(db.files.PathJoin(db.dir, name)))
+		}
+	}
+	return &Import{db: db}, err
+}
+
+// Set adds a key. Keys must be added in ascending order.
+func (i *Import) Set(key, val []byte) error {
+	if i.size >= importTable {
+		if err := i.endTable(); err != nil {
+			return err
+		}
+	}
+	if i.w == nil {
+		name := i.db.files.PathJoin(i.db.dir, fmt.Sprint(len(i.tables), importSuffix))
+		f, err := i.db.files.Create(name, vfs.WriteCategoryUnspecified)
+		if err != nil {
+			return err
+		}
+		i.tables = append(i.tables, name)
+		i.w = sstable.NewWriter(objstorageprovider.NewFileWritable(f), sstable.WriterOptions{
+			TableFormat: i.db.p.TableFormat(), FilterPolicy: bloom.FilterPolicy(10),
+		})
+	}
+	i.size += len(key) + len(val)
+	return errors.Join(i.w.Set(key, val), i.db.Err())
+}
+
+func (i *Import) endTable() error {
+	w := i.w
+	if i.w, i.size = nil, 0; w == nil {
+		return nil
+	}
+	return errors.Join(w.Close(), i.db.Err())
+}
+
+// Install atomically and durably replaces the store's contents with the imported keys.
+func (i *Import) Install() error {
+	if err := i.endTable(); err != nil {
+		return err
+	}
+	span := pebble.KeyRange{Start: []byte{spaceMeta}, End: []byte{spaceReplica}}
+	if _, err := i.db.p.IngestAndExcise(context.Background(), i.tables, nil, nil, span); err != nil {
+		return i.db.fail.set(err)
+	}
+	i.tables = nil
+	return i.db.Err()
+}
+
+// Discard deletes the files of an import that was not installed.
+func (i *Import) Discard() {
+	// Errors do not matter here: the next Import deletes what is left.
+	_ = i.endTable()
+	for _, name := range i.tables {
+		_ = i.db.files.Remove(name)
+	}
+	i.tables = nil
+}
