@@ -22,6 +22,9 @@ import (
 type Config struct {
 	// Dir keeps the data on disk; "" in memory.
 	Dir string
+	// Store, if set, is used instead of Dir, and stays open after Close. It is usually a handle on a replicated store.
+	// Spill is then the local store behind it.
+	Store, Spill *storage.DB
 	// Scheduler runs the threads; nil means sched.Real.
 	Scheduler sched.Scheduler
 	// Seed decides what is random; 0 takes a random one.
@@ -80,9 +83,13 @@ func (cfg Config) withDefaults() Config {
 // New makes a cluster.
 func New(cfg Config) (*Cluster, error) {
 	cfg = cfg.withDefaults()
-	db, err := storage.Open(storage.Options{Dir: cfg.Dir, Fault: cfg.Fault, Tap: cfg.Tap})
-	if err != nil {
-		return nil, err
+	db := cfg.Store
+	if db == nil {
+		var err error
+		if db, err = storage.Open(storage.Options{Dir: cfg.Dir, Fault: cfg.Fault, Tap: cfg.Tap}); err != nil {
+			return nil, err
+		}
+		cfg.Spill = db
 	}
 	c := &Cluster{Router: newRouter(cfg), cfg: cfg, db: db, over: make(chan struct{}), left: map[string]*storage.Batch{}}
 	if cfg.Scheduler.RealTime() {
@@ -306,6 +313,8 @@ func (c *Cluster) Close() error {
 	for _, b := range c.left {
 		b.Close()
 	}
-	errs = append(errs, c.db.Close())
+	if c.cfg.Store == nil {
+		errs = append(errs, c.db.Close())
+	}
 	return errors.Join(errs...)
 }

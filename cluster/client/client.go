@@ -29,6 +29,16 @@ type Place struct {
 	Version  uint64
 	Instance uint64
 	Workers  []Worker
+	// Replicas lists the replicas of each worker. It is nil at replication factor 1.
+	Replicas [][]Replica
+	// Provisional is set while the operation that created the instance can still be rolled back.
+	Provisional bool
+}
+
+// Replica is a replica of a worker. Its Address is "" while it is not running.
+type Replica struct {
+	ID      uint64
+	Address string
 }
 
 // Worker is a process that runs a part of a module. The Address is "" while there is none: what is for it waits.

@@ -49,6 +49,7 @@ func (m *module) connect(ctx context.Context, place *Place, before *routeTable) 
 		}
 		v.prog = w.prog
 	}
+	v.deduplicates = v.allDeduplicate(before)
 	for w := range v.there() {
 		w.mu.Lock()
 		w.table = v

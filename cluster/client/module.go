@@ -16,6 +16,7 @@ import (
 type module struct {
 	c    *Cluster
 	name string
+	ids  appendIDs
 
 	mu      sync.Mutex
 	now     *routeTable // nil while nobody serves it
@@ -77,7 +78,9 @@ func (m *module) send(of *routeTable, msg task.Message) {
 // again sends a message once more, which a view has not served. A later view may be serving already: a worker can
 // learn of another one's crash after this process has.
 func (m *module) again(v *routeTable, w waiting) {
-	w.since = time.Time{}
+	if w.since = (time.Time{}); w.call != nil && w.call.lost != nil {
+		w.since = w.call.began
+	}
 	m.mu.Lock()
 	m.lose(v)
 	m.dispatch(&m.waiting, w, m.now)
@@ -180,7 +183,7 @@ func (m *module) serve(v *routeTable) bool {
 		m.mu.Unlock()
 		slices.SortFunc(ws, func(a, b waiting) int { return cmp.Compare(a.n, b.n) })
 		for _, w := range ws {
-			if task.GivenUp(w.m) {
+			if task.Abandoned(task.ReplyOf(w.m)) {
 				task.Refuse(w.m, fmt.Errorf("%w: the caller stopped waiting before a worker became available", task.ErrNotStored))
 				continue
 			}

@@ -22,6 +22,8 @@ type routeTable struct {
 	conns []*workerConn
 	// silent are the connections to workers that have not responded yet. Messages for them wait.
 	silent []*workerConn
+	// deduplicates is set if all workers recognize the retry of an append.
+	deduplicates bool
 	// leaves is set when one of the workers has said that another takes its place.
 	leaves atomic.Bool
 }
@@ -127,6 +129,10 @@ func (v *routeTable) pass(w waiting) {
 		v.m.park(v, w)
 		return
 	}
+	if err := v.identify(&w, way); err != nil {
+		task.Refuse(w.m, err)
+		return
+	}
 	task.Redirect(w.m, func(was task.Reply) task.Reply { return &reply{v, w, was} })
 	way.conn.Load().Send(w.m)
 }
@@ -152,7 +158,7 @@ func (r *reply) Answer(v any, err error) {
 		r.v.leaves.Store(true)
 		r.v.m.again(r.v, waiting{of: r.v, n: r.w.n,
 			m: &task.Await{Task: at.Partition, Depot: depot, Offset: at.Offset, Reply: r.to}})
-	case errors.Is(err, task.ErrMoved), unanswered(err) && !task.Stores(m):
+	case errors.Is(err, task.ErrMoved), unanswered(err) && (!task.Stores(m) || r.w.call.retry(err)):
 		if errors.Is(err, task.ErrMoved) {
 			r.v.leaves.Store(true)
 		}

@@ -14,6 +14,7 @@ type waiting struct {
 	m     task.Message
 	n     uint64 // in the order in which they were sent
 	since time.Time
+	call  *appendCall // set once an append has been sent with an ID
 }
 
 // retryParked is the interval at which waiting messages are looked at.

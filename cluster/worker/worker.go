@@ -142,6 +142,7 @@ func (w *Worker) threads(p *task.Program) task.Transport {
 		if i != w.cfg.Worker {
 			w.peers[i] = &peer{w: w, i: i}
 			w.peers[i].conn = remote.NewConn(p, w.peers[i].send, func(m task.Message) { w.part.Deliver(m) })
+			w.peers[i].conn.NumberCallsFrom(rand.Uint64N(1 << 48))
 			t.Conns[i] = w.peers[i].conn
 		}
 	}

@@ -70,6 +70,8 @@ type Partition struct {
 	mig     *Migration
 	runs    atomic.Pointer[Migration] // while its function runs
 	moving  *moving                   // nil when no records are left to rewrite
+
+	receipts receipts
 }
 
 // Open opens a partition and finds where it ends.
@@ -82,6 +84,9 @@ func Open(db *storage.DB, module uint32, task, object int, name string) (*Partit
 		return nil, err
 	} else if ok && len(b) == 8 {
 		p.start = int64(binary.BigEndian.Uint64(b))
+	}
+	if err := p.loadReceipts(); err != nil {
+		return nil, err
 	}
 	it, err := db.Iter(p.prefix, storage.After(p.prefix))
 	if err != nil {

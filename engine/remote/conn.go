@@ -67,6 +67,10 @@ func NewConn(p *task.Program, send func(b []byte) error, to func(m task.Message)
 	return c
 }
 
+// NumberCallsFrom sets the number of the first call. A worker must not reuse the numbers of its predecessor, because a
+// late answer to one of that worker's calls would match the wrong call.
+func (c *Conn) NumberCallsFrom(n uint64) { c.last = n }
+
 // nameOf gives the function of a path a name to travel by, where it is a built-in one, which named finds.
 func nameOf(f *path.Func) (string, error) {
 	if dataflow.BuiltinFunc(f.Name) != nil {

@@ -10,6 +10,7 @@
 //
 // Invariants:
 //   - No message or answer of a turn is delivered before the turn's batch has been applied.
+//   - On a replicated store, nothing leaves the process before a quorum has committed or confirmed the turn.
 //   - Messages from one task to another arrive in the order in which they were sent.
 //   - A thread runs at most one turn at a time.
 //   - A simulation with the same seed and the same sequence of calls runs the same turns.

@@ -3,6 +3,7 @@ package sched
 import (
 	"context"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -57,7 +58,7 @@ func (r *Real) Start(env *task.Env) (Pool, error) {
 	if r.Now != nil {
 		env.Stamp = func() int64 { return r.Now() * nanosPerMilli }
 	}
-	env.Began, env.InlineQueries = r.NowMillis(), true
+	env.Began, env.InlineQueries, env.TurnBytes = r.NowMillis(), true, turnBytes
 	g := &realPool{clock: r, env: env, began: env.Began - env.Nanos()/nanosPerMilli}
 	env.Post = g.push
 	g.away, g.cancel = context.WithCancel(context.Background())
@@ -97,6 +98,9 @@ type realPool struct {
 }
 
 const nanosPerMilli = int64(time.Millisecond)
+
+// turnBytes limits the records that one turn stores, so that a backlog does not become one huge write.
+const turnBytes = 4 << 20
 
 // now is the time that passes, for the threads.
 func (g *realPool) now() int64 { return g.began + g.env.Nanos()/nanosPerMilli }
@@ -314,7 +318,6 @@ func (w *threadLoop) loop() {
 	defer w.g.running.Done()
 	defer close(w.over)
 	var spare []task.Message
-	answer := func(r task.Reply, v any, err error) { r.Answer(v, err) }
 	for {
 		runtime.Gosched()
 		ms, ok := w.take(spare)
@@ -330,8 +333,12 @@ func (w *threadLoop) loop() {
 		if !w.fate.CompareAndSwap(open, counts) {
 			return
 		}
-		err := w.g.env.DB.Apply(batch)
-		sends := w.th.Finish(err, answer)
+		if rest := ms[w.th.Handled():]; len(rest) > 0 {
+			w.mu.Lock()
+			w.in = slices.Insert(w.in, 0, rest...)
+			w.mu.Unlock()
+		}
+		sends := commitTurn(w.g.env, w.th, batch, task.Reply.Answer)
 		w.deliver(sends)
 		w.th.Recycle(sends)
 		clear(ms)

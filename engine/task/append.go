@@ -2,6 +2,7 @@ package task
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -15,11 +16,14 @@ func (t *Task) append(m *Append) {
 		th.answer(m.Reply, nil, errNoPartition)
 		return
 	}
-	if !t.admits(d, m) {
+	if m.ID.Client != 0 && t.isRetry(d, m) || !t.admits(d, m) {
 		return
 	}
 	off := d.Append(th.batch, th.day(), m.Value)
 	th.depots = append(th.depots, d)
+	if m.ID.Client != 0 {
+		d.AddReceipt(m.ID, off)
+	}
 	entry := t.journal(journal.Entry{
 		Kind: journal.Append, Object: th.env.Program.Depots[m.Depot].Name, Partition: t.ID, Offset: off,
 		New: m.Value, Key: m.Key, To: t.ID, Why: cmp.Or(m.By, th.env.Program.Depots[m.Depot].By), Cause: m.Cause,
@@ -51,4 +55,32 @@ func (t *Task) append(m *Append) {
 	if wait.left--; wait.left == 0 && !wait.closed {
 		wait.answer(Acks{}, nil)
 	}
+}
+
+// isRetry answers an append that must not be stored, because an earlier attempt may have been.
+func (t *Task) isRetry(d *depot.Partition, m *Append) bool {
+	offset, stored, err := d.Receipt(m.ID)
+	switch {
+	case err != nil:
+		t.th.answer(m.Reply, nil, fmt.Errorf("%w: %w", ErrLost, err))
+	case !stored:
+		return false
+	case m.Level != FullAck:
+		t.th.answer(m.Reply, Acks{}, nil)
+	case t.runsAtMostOnce(m.Depot): // such a record counts as processed as soon as it has begun
+		t.th.answer(m.Reply, nil, fmt.Errorf("%w, but it may not have been processed: the first response was lost, and a "+
+			"source of the depot uses NoRetry", ErrStored))
+	default:
+		(&Await{Task: m.Task, Depot: m.Depot, Offset: offset, Reply: m.Reply}).run(t)
+	}
+	return true
+}
+
+func (t *Task) runsAtMostOnce(depot int) bool {
+	for _, r := range t.th.env.Program.find().readers[depot] {
+		if t.streams[r.topology].sources[r.source].Retry == NoRetry {
+			return true
+		}
+	}
+	return false
 }

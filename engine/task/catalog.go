@@ -13,8 +13,8 @@ import (
 // order of their numbers, and what decides where a message goes. It has none of the module's code.
 
 // CatalogVersion is the latest that EncodeCatalog writes and DecodeCatalog reads. Version 1 has no schemas, and
-// versions before 3 have no Source.Types.
-const CatalogVersion = 3
+// versions before 3 have no Source.Types. Version 4 has the same fields as 3, and sets Program.Deduplicates.
+const CatalogVersion = 4
 
 // EncodeCatalog appends the catalog of a program for who reads catalogs up to a version, below 1 for the first.
 func EncodeCatalog(b []byte, p *Program, version int) []byte {
@@ -50,6 +50,7 @@ func DecodeCatalog(b []byte) (*Program, error) {
 	if err := w.end(); err != nil {
 		return nil, err
 	}
+	p.Deduplicates = version > 3
 	if p.Tasks < 1 || p.Threads < 1 || p.Threads > p.Tasks {
 		return nil, ErrCodec
 	}

@@ -32,8 +32,11 @@ func (f *Future) Result() (any, error) { return f.v, f.err }
 // GiveUp says that nobody waits any more.
 func (f *Future) GiveUp() { f.gaveUp.Store(true) }
 
-// GivenUp reports whether who sent a message has given up.
-func GivenUp(m Message) bool {
-	f, ok := ReplyOf(m).(*Future)
-	return ok && f.gaveUp.Load()
+// GivenUp reports whether GiveUp has been called.
+func (f *Future) GivenUp() bool { return f.gaveUp.Load() }
+
+// Abandoned reports whether the caller behind a Reply has stopped waiting.
+func Abandoned(r Reply) bool {
+	f, ok := r.(interface{ GivenUp() bool })
+	return ok && f.GivenUp()
 }

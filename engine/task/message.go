@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
@@ -89,6 +90,8 @@ type Append struct {
 	// By is set for an append of a topology; Cause is then its event in the journal.
 	By    string
 	Cause int64
+	// ID is set by a client that may send the append again.
+	ID depot.AppendID
 
 	wait waiting // of the task that runs it
 	// after is the event of a traced record that appends this one. It travels when that is another module's.

@@ -16,6 +16,8 @@ type Program struct {
 	Threads int
 	// Elsewhere says that this is a catalog: the module runs in other processes.
 	Elsewhere bool
+	// Deduplicates is set in the catalog of a worker that accepts Append.ID.
+	Deduplicates bool
 
 	Depots  []Depot
 	PStates []PState

@@ -87,12 +87,18 @@ func (m *Await) run(t *Task) {
 
 // await makes an append wait for a record that is being processed, or will be.
 func (s *stream) await(src *source, offset int64, w *waiting) {
-	for _, tree := range s.books.Open() {
-		owner, _ := tree.Owner.(*waiting)
-		if tree.Key.Source == src.index && tree.Key.Offset == offset && owner == nil {
+	for _, tree := range append(s.books.Open(), s.ended...) {
+		if tree.Key.Source == src.index && tree.Key.Offset == offset {
+			if before, _ := tree.Owner.(*waiting); before != nil { // an earlier attempt of the same append
+				before.done(s.prog.Name, nil, ErrMoved)
+			}
 			tree.Owner = w
 			return
 		}
+	}
+	if f := src.failing[offset]; f != nil && f.givenUp {
+		w.done(s.prog.Name, nil, f.why)
+		return
 	}
 	if src.owners[offset] != nil { // asked twice: the one before is told to ask again
 		src.disown(offset).done(s.prog.Name, nil, ErrMoved)

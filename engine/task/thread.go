@@ -43,6 +43,9 @@ type Env struct {
 	Post func(m Message)
 	// InlineQueries lets an event of a query run in the same turn as the event that caused it. The scheduler sets it.
 	InlineQueries bool
+	// TurnBytes is the size of a turn's batch from which the turn takes no more messages; 0 means no limit. The scheduler
+	// sets it.
+	TurnBytes int
 	// Began is when the module was started, in milliseconds since 1970. The scheduler sets it.
 	Began int64
 	// Seed makes what is random: the same seed, the same choices.
@@ -261,7 +264,11 @@ func (th *Thread) Run(now int64, msgs []Message) *storage.Batch {
 	for _, m := range th.timers.due(now) {
 		th.event(m)
 	}
-	for _, m := range msgs {
+	for i, m := range msgs {
+		if limit := th.env.TurnBytes; limit > 0 && i > 0 && th.batch.Size() > limit {
+			th.msgs = msgs[:i]
+			break
+		}
 		th.event(m)
 	}
 	for i := 0; i < len(th.near); i++ {
@@ -273,8 +280,15 @@ func (th *Thread) Run(now int64, msgs []Message) *storage.Batch {
 	for _, s := range th.active {
 		s.flush(th.batch)
 	}
+	for _, d := range th.depots {
+		d.SaveReceipts(th.batch, now)
+	}
 	return th.batch
 }
+
+// Handled returns how many of its messages the last Run has handled. The caller passes the others to the next turn.
+// It is valid until Finish.
+func (th *Thread) Handled() int { return len(th.msgs) }
 
 // NextTimer returns when the next timer is due, in milliseconds; ok is false without one.
 func (th *Thread) NextTimer() (at int64, ok bool) { return th.timers.next() }

@@ -49,11 +49,15 @@ func words(t *testing.T) *clustertest.Cluster {
 }
 
 func count(ctx context.Context, c *clustertest.Cluster, word string) (int64, error) {
+	return lookUp(ctx, c, "Words", "$$counts", word)
+}
+
+func lookUp(ctx context.Context, c *clustertest.Cluster, module, pstate, word string) (int64, error) {
 	p, err := path.Compile([]path.Nav{{Name: "Key", Args: []any{word}}})
 	if err != nil {
 		return 0, err
 	}
-	vs, err := c.Select(ctx, "Words", "$$counts", p, nil)
+	vs, err := c.Select(ctx, module, pstate, p, nil)
 	if err != nil || len(vs) == 0 {
 		return 0, err
 	}

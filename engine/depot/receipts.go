@@ -1,0 +1,159 @@
+package depot
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// A receipt maps the ID of an append to the offset of its record, so that a retry is not stored again. Receipts are
+// written in the same batch as their records, as one row for each client and turn. A row is deleted when the client's
+// floor has passed it, or when the client has been idle for receiptLife.
+
+// AppendID identifies an append across retries. The zero value identifies nothing.
+type AppendID struct {
+	// Client is random, and Seq numbers the client's appends.
+	Client, Seq uint64
+	// Floor is the lowest Seq that the client may still retry.
+	Floor uint64
+}
+
+// receiptLife is in milliseconds. It must be much longer than the 30 seconds for which a client retries.
+const receiptLife = 10 * 60_000
+
+// ErrExpired is returned by Receipt for an append that its client no longer retries.
+var ErrExpired = errors.New("the append arrived after its client had stopped retrying it")
+
+type receipts struct {
+	clients map[uint64]*clientReceipts
+	changed []*clientReceipts // in this turn
+	sweepAt int64
+}
+
+type clientReceipts struct {
+	id, floor uint64
+	offsets   map[uint64]int64 // by Seq
+	// rows lists the Seqs in each stored row, and unsaved those of the current turn.
+	rows    [][]uint64
+	unsaved []uint64
+	// idleSince is 0 for a client that was loaded from storage, until the first sweep.
+	idleSince int64
+}
+
+func (r *receipts) client(id uint64) *clientReceipts {
+	c := r.clients[id]
+	if c == nil {
+		if r.clients == nil {
+			r.clients = map[uint64]*clientReceipts{}
+		}
+		c = &clientReceipts{id: id, offsets: map[uint64]int64{}}
+		r.clients[id] = c
+	}
+	return c
+}
+
+func (p *Partition) receiptKey(client, seq uint64) []byte {
+	key := append(make([]byte, 0, len(p.info)+16), p.info...)
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(key, client), seq)
+}
+
+// loadReceipts reads the rows. Each is the client's floor, followed by pairs of a Seq and an offset.
+func (p *Partition) loadReceipts() error {
+	it, err := p.db.Iter(p.receiptKey(0, 0), storage.After(p.info))
+	if err != nil {
+		return err
+	}
+	for ok := it.First(); ok; ok = it.Next() {
+		var ns []uint64
+		b := it.Value()
+		for n, size := binary.Uvarint(b); size > 0; n, size = binary.Uvarint(b) {
+			ns, b = append(ns, n), b[size:]
+		}
+		if len(b) > 0 || len(ns) < 3 || len(ns)%2 == 0 || len(it.Key()) != len(p.info)+16 {
+			return errors.Join(fmt.Errorf("open %s: cannot decode the stored IDs of recent appends", p.name), it.Close())
+		}
+		c := p.receipts.client(binary.BigEndian.Uint64(it.Key()[len(p.info):]))
+		c.floor = max(c.floor, ns[0])
+		var row []uint64
+		for pair := range slices.Chunk(ns[1:], 2) {
+			row, c.offsets[pair[0]] = append(row, pair[0]), int64(pair[1])
+		}
+		c.rows = append(c.rows, row)
+	}
+	return it.Close()
+}
+
+// Receipt returns the offset of an append's record if it is stored already. After ErrExpired that is unknown.
+func (p *Partition) Receipt(id AppendID) (offset int64, stored bool, err error) {
+	c := p.receipts.clients[id.Client]
+	if c == nil {
+		return 0, false, nil
+	}
+	if offset, stored = c.offsets[id.Seq]; !stored && id.Seq < c.floor {
+		err = ErrExpired
+	}
+	return offset, stored, err
+}
+
+// AddReceipt records the offset of an append. SaveReceipts must follow in the same turn.
+func (p *Partition) AddReceipt(id AppendID, offset int64) {
+	c := p.receipts.client(id.Client)
+	if len(c.unsaved) == 0 {
+		p.receipts.changed = append(p.receipts.changed, c)
+	}
+	c.floor, c.offsets[id.Seq], c.unsaved = max(c.floor, id.Floor), offset, append(c.unsaved, id.Seq)
+}
+
+// SaveReceipts writes the receipts of the turn to its batch, and deletes those that are no longer needed. now is a
+// monotonic time in milliseconds.
+func (p *Partition) SaveReceipts(b *storage.Batch, now int64) {
+	r := &p.receipts
+	if len(r.changed) == 0 {
+		return
+	}
+	for _, c := range r.changed {
+		for len(c.rows) > 0 && slices.Max(c.rows[0]) < c.floor {
+			p.deleteReceipts(b, c)
+		}
+		p.buf = binary.AppendUvarint(p.buf[:0], c.floor)
+		for _, seq := range c.unsaved {
+			p.buf = binary.AppendUvarint(binary.AppendUvarint(p.buf, seq), uint64(c.offsets[seq]))
+		}
+		b.Set(p.receiptKey(c.id, c.unsaved[0]), p.buf)
+		c.rows, c.unsaved, c.idleSince = append(c.rows, c.unsaved), nil, now
+	}
+	r.changed = r.changed[:0]
+	if now >= r.sweepAt {
+		p.sweepReceipts(b, now)
+	}
+}
+
+// deleteReceipts deletes a client's oldest row.
+func (p *Partition) deleteReceipts(b *storage.Batch, c *clientReceipts) {
+	b.Delete(p.receiptKey(c.id, c.rows[0][0]))
+	for _, seq := range c.rows[0] {
+		delete(c.offsets, seq)
+	}
+	c.rows[0], c.rows = nil, c.rows[1:]
+}
+
+// sweepReceipts forgets the clients that have been idle for receiptLife.
+func (p *Partition) sweepReceipts(b *storage.Batch, now int64) {
+	r := &p.receipts
+	r.sweepAt = now + receiptLife/10
+	for _, id := range slices.Sorted(maps.Keys(r.clients)) {
+		switch c := r.clients[id]; {
+		case c.idleSince == 0:
+			c.idleSince = now
+		case now-c.idleSince > receiptLife:
+			for len(c.rows) > 0 {
+				p.deleteReceipts(b, c)
+			}
+			delete(r.clients, id)
+		}
+	}
+}

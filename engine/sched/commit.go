@@ -1,0 +1,51 @@
+package sched
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// commitTurn applies a turn's batch and finishes the turn. It passes the answers to out and returns the messages.
+//
+// A replica may have lost its leadership without knowing it, and may then have read stale data. A commit proves that it
+// has not. A turn that wrote nothing must be confirmed by a quorum instead, but only if its results leave the process.
+func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, out func(task.Reply, any, error)) []task.Message {
+	if !b.Empty() || !env.DB.Replicated() {
+		return th.Finish(env.DB.Apply(b), out)
+	}
+	type answer struct {
+		to  task.Reply
+		v   any
+		err error
+	}
+	var answers []answer
+	sends := th.Finish(env.DB.Err(), func(r task.Reply, v any, err error) { answers = append(answers, answer{r, v, err}) })
+	if len(answers) == 0 && !slices.ContainsFunc(sends, func(m task.Message) bool { return leavesProcess(env, m) }) {
+		return sends
+	}
+	confirmed := env.DB.Confirm() == nil
+	for _, a := range answers {
+		if confirmed {
+			out(a.to, a.v, a.err)
+		} else {
+			out(a.to, nil, task.ErrCrashed)
+		}
+	}
+	if confirmed {
+		return sends
+	}
+	for _, m := range sends {
+		task.Refuse(m, task.ErrCrashed)
+	}
+	return sends[:0]
+}
+
+func leavesProcess(env *task.Env, m task.Message) bool {
+	switch m.(type) {
+	case *task.Async, *task.Away:
+		return true
+	}
+	return !env.IsLocal(env.Program.ThreadOf(m.Dest()))
+}

@@ -1,0 +1,141 @@
+package clustertest_test
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// ledger stores numbered records. A stream marks each as seen, on another task, and a microbatch counts them.
+func ledger(t testing.TB) *engine.Module {
+	m, err := ramabridge.Module(Module("Ledger", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*random", Random)
+		setup.DeclareDepot("*routed", PartitionBy(func(v any, n int) int { return len(v.(string)) % n }))
+		s := topologies.Stream("mark")
+		s.DeclarePState("$$seen", MapSchema(String, Long))
+		mb := topologies.Microbatch("count")
+		mb.DeclarePState("$$times", MapSchema(String, Long))
+		for _, depot := range []string{"*random", "*routed"} {
+			s.Source(depot, "*id", HashPartition("*id"), LocalTransform("$$seen", Key("*id"), NilToVal(0), Term(ops.Inc)))
+			mb.Source(depot, "%batch",
+				Invoke("%batch").Out("*id"),
+				HashPartition("*id"),
+				Compound("$$times", M{"*id": aggs.Count()}),
+			)
+		}
+	}))
+	must(t, err)
+	return m
+}
+
+// load appends unique records from several goroutines, and checks that each is visible once it is acknowledged.
+type load struct {
+	c       *clustertest.Cluster
+	stop    atomic.Bool
+	running sync.WaitGroup
+	count   atomic.Int64
+	acked   sync.Map
+}
+
+func startLoad(t *testing.T, c *clustertest.Cluster) *load {
+	l := &load{c: c}
+	for i := range 4 {
+		l.running.Go(func() {
+			for n := 0; !l.stop.Load(); n++ {
+				id := fmt.Sprint(i, " ", n)
+				p, err := c.Append("Ledger", []string{"*random", "*routed"}[i%2], id, task.FullAck)
+				if err == nil {
+					_, err = p.Wait(context.Background())
+				}
+				var seen int64
+				if err == nil {
+					seen, err = lookUp(context.Background(), c, "Ledger", "$$seen", id)
+				}
+				if err != nil || seen == 0 {
+					t.Errorf("record %q was seen %d times: %v", id, seen, err)
+					return
+				}
+				l.acked.Store(id, true)
+				l.count.Add(1)
+			}
+		})
+	}
+	t.Cleanup(l.end)
+	return l
+}
+
+func (l *load) end() {
+	l.stop.Store(true)
+	l.running.Wait()
+}
+
+// progress waits until every goroutine has had the chance to finish an append.
+func (l *load) progress(t *testing.T) {
+	t.Helper()
+	from := l.count.Load()
+	suite.Eventually(t, "appends are acknowledged", func() bool { return l.count.Load() > from+20 || t.Failed() })
+	if t.Failed() {
+		t.FailNow()
+	}
+}
+
+// verify checks that the depots contain exactly the acknowledged records, and that the microbatch counted each once.
+func (l *load) verify(t *testing.T) {
+	t.Helper()
+	l.end()
+	ctx, stored := t.Context(), map[string]int{}
+	for _, depot := range []string{"*random", "*routed"} {
+		for partition := range 4 {
+			offsets, err := l.c.PartitionInfo(ctx, "Ledger", depot, partition)
+			must(t, err)
+			records, err := l.c.Read(ctx, "Ledger", depot, partition, 0, offsets.End)
+			must(t, err)
+			for _, r := range records {
+				stored[r.(string)]++
+			}
+		}
+	}
+	if int64(len(stored)) != l.count.Load() {
+		t.Fatalf("%d different records are stored, and %d were acknowledged", len(stored), l.count.Load())
+	}
+	must(t, l.c.WaitForMicrobatch(ctx, "Ledger", "count", l.count.Load()))
+	for id := range l.acked.Range {
+		times, err := lookUp(ctx, l.c, "Ledger", "$$times", id.(string))
+		if must(t, err); stored[id.(string)] != 1 || times != 1 {
+			t.Fatalf("record %q is stored %d times and counted %d times", id, stored[id.(string)], times)
+		}
+	}
+}
+
+func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
+	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
+	must(t, err)
+	t.Cleanup(func() { c.Close() })
+	must(t, c.Launch(t.Context(), ledger(t), engine.Launch{Tasks: 4, Threads: 2}))
+	l := startLoad(t, c)
+	for i := range suite.Size(4, 40) {
+		l.progress(t)
+		must(t, c.Kill("Ledger", i%2))
+		must(t, c.Revive(t.Context(), "Ledger", i%2))
+	}
+	l.progress(t)
+	l.verify(t)
+}
