@@ -72,6 +72,11 @@ type Greeting struct {
 	Lasts   time.Duration `json:"lasts,omitempty"`
 	// Copy asks for the data of these tasks, for a worker that takes the place of this one with them.
 	Copy []int `json:"copy,omitempty"`
+	// CopyFor is the instance of the worker that asks for the copy.
+	CopyFor uint64 `json:"copy_for,omitempty"`
+	// Replica is the caller's ID on a link between two replicas. Subscribe asks a replica for its Announcements.
+	Replica   uint64 `json:"replica,omitempty"`
+	Subscribe bool   `json:"subscribe,omitempty"`
 }
 
 // WorkerID is what a worker is called on links.
@@ -100,9 +105,15 @@ const patience = 30 * time.Second
 
 // New returns a Cluster that opens its links with host.
 func New(where Map, host *link.Host) *Cluster {
-	c := &Cluster{where: where, host: host, outage: func() error { return nil }, modules: map[string]*module{}}
+	c := &Cluster{host: host, outage: func() error { return nil }, modules: map[string]*module{}}
 	c.alive, c.end = context.WithCancel(context.Background())
+	c.where = &leaders{Map: where, host: host, alive: c.alive, modules: map[string]*tracked{}}
 	return c
+}
+
+// Place is Map.Place, with the current leaders if the module is replicated.
+func (c *Cluster) Place(ctx context.Context, module string, after uint64) (*Place, error) {
+	return c.where.Place(ctx, module, after)
 }
 
 // Module implements engine.Elsewhere: it waits while nobody serves the module.

@@ -47,7 +47,7 @@ type noModule struct{ error }
 
 func (n noModule) Unwrap() []error { return []error{n.error, engine.ErrModuleNotFound} }
 
-// placeOf is nil while no worker serves.
+// placeOf is nil while no worker serves and no replica runs.
 func placeOf(m *meta.Module, version uint64) *Place {
 	i := m.Now()
 	if i == nil || i.Leaving {
@@ -62,6 +62,15 @@ func placeOf(m *meta.Module, version uint64) *Place {
 			some = true
 		}
 		p.Workers = append(p.Workers, at)
+	}
+	for _, group := range i.Replicas {
+		var replicas []Replica
+		for _, r := range group {
+			if r.State == meta.Serving || r.State == meta.Lost { // a lost one may only be cut off from the conductors
+				replicas, some = append(replicas, Replica{r.ID, r.Address}), true
+			}
+		}
+		p.Replicas, p.Provisional = append(p.Replicas, replicas), m.Before != nil && m.Next() == nil
 	}
 	if !some {
 		return nil

@@ -1,6 +1,7 @@
 package deploy
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -46,10 +47,14 @@ func (c *Cluster) Launch(ctx context.Context, s *bundle.Source, name string, l L
 	if err != nil {
 		return nil, err
 	}
-	return c.do(ctx, m.Name, &meta.Launch{
+	launch := meta.Launch{
 		Module: m.Name, Source: s.Pack(), Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication,
 		Args: args, Needs: needs(m), Nodes: nodes,
-	})
+	}
+	if l.Replication > 1 {
+		return c.do(ctx, m.Name, &meta.LaunchReplicated{Launch: launch})
+	}
+	return c.do(ctx, m.Name, &launch)
 }
 
 // Update checks a module against the one of its name that runs, and puts it in its place. del are the depots and
@@ -148,6 +153,9 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 		return nil, err
 	}
 	scale.Nodes = slices.DeleteFunc(scale.Nodes, func(n string) bool { return n == avoid })
+	if now := m.Now(); now != nil && cmp.Or(l.Replication, now.Replication) > 1 {
+		return c.do(ctx, module, &meta.ScaleReplicated{Scale: *scale})
+	}
 	return c.do(ctx, module, scale)
 }
 

@@ -31,7 +31,7 @@ var frames = grpc.StreamDesc{StreamName: method, Handler: serve, ServerStreams: 
 
 // Register lets a host be reached through a gRPC server, which may have other services. The server should be made with
 // ServerOptions. Close the host before the server's GracefulStop, which waits for all links.
-func Register(s *grpc.Server, h *Host) {
+func Register(s *grpc.Server, h Server) {
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: service, HandlerType: (*any)(nil),
 		Streams: []grpc.StreamDesc{frames}}, h)
 }
@@ -97,7 +97,7 @@ func serve(host any, s grpc.ServerStream) error {
 	if p, ok := peer.FromContext(s.Context()); ok {
 		c.remote = p.Addr.String()
 	}
-	go host.(*Host).Serve(c)
+	go host.(Server).Serve(c)
 	<-over
 	return nil
 }

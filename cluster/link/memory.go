@@ -15,7 +15,7 @@ type Memory struct {
 	Fate func(addr string, number int) Fate
 
 	mu    sync.Mutex
-	hosts map[string]*Host
+	hosts map[string]Server
 	pipes map[*pipe]bool
 }
 
@@ -29,11 +29,11 @@ const (
 )
 
 // Listen lets a host be reached at an address, or nobody if h is nil.
-func (m *Memory) Listen(addr string, h *Host) {
+func (m *Memory) Listen(addr string, h Server) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.hosts == nil {
-		m.hosts, m.pipes = map[string]*Host{}, map[*pipe]bool{}
+		m.hosts, m.pipes = map[string]Server{}, map[*pipe]bool{}
 	}
 	m.hosts[addr] = h
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 )
 
@@ -13,6 +14,9 @@ const Format = 1
 
 // withTokens is the format of states with tokens. Earlier releases refuse it, which would lose them.
 const withTokens = Format + 1
+
+// withReplicas is the format of states with replicated modules.
+const withReplicas = Format + 2
 
 type storedCommand struct {
 	Format int             `json:"format"`
@@ -80,6 +84,11 @@ func (s *State) Encode() ([]byte, error) {
 	if len(s.Tokens) > 0 {
 		format = withTokens
 	}
+	for _, m := range s.Modules {
+		if slices.ContainsFunc(m.Instances, (*Instance).Replicated) {
+			format = withReplicas
+		}
+	}
 	return json.Marshal(storedState{format, s, s.sources})
 }
 
@@ -89,7 +98,7 @@ func DecodeState(b []byte) (*State, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return nil, fmt.Errorf("decode cluster state: %w", err)
 	}
-	if err := checkFormat("the cluster state", s.Format, withTokens); err != nil {
+	if err := checkFormat("the cluster state", s.Format, withReplicas); err != nil {
 		return nil, err
 	}
 	if s.State == nil {

@@ -19,8 +19,7 @@ type Command struct {
 	Do Action
 }
 
-// Action is what a Command does: Found, Launch, Update, Scale, Destroy, Report, Gone, SetMetadata, SetOption,
-// CreateToken, RevokeToken or Note.
+// Action is what a Command does. The map actions lists all kinds.
 type Action interface {
 	// apply returns the number of the instance that it made, if any. After an error the draft is dropped.
 	apply(d *draft) (instance uint64, err error)
@@ -41,6 +40,10 @@ var actions = map[string]func() Action{
 	"create-token": func() Action { return &CreateToken{} },
 	"revoke-token": func() Action { return &RevokeToken{} },
 	"note":         func() Action { return &Note{} },
+
+	"launch-replicated": func() Action { return &LaunchReplicated{} },
+	"scale-replicated":  func() Action { return &ScaleReplicated{} },
+	"replace":           func() Action { return &Replace{} },
 }
 
 // Apply returns the state after the command, which is s itself where nothing changes: after an error, which is a

@@ -74,30 +74,16 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	case len(nodes) == 0:
 		return refuse(ErrNodes, "no node is available to run workers: start a node with the supervisor role (see --roles "+
 			`in "ramaworkshop serve --help"), or undo a drain with "ramaworkshop node drain --undo NAME"`)
-	case i.Replication > 1: // however many nodes there are
-		return refuse(ErrNodes, "replication is not supported yet: --replication-factor must be 1")
+	case i.Replication > 1 && !d.replicates:
+		return refuse(ErrNodes, "this client does not support replication: use the same release of ramaworkshop as the nodes")
 	}
-	load := map[string]int{}
-	for _, n := range nodes {
-		load[n] = 0
+	l := d.loadOf(nodes, module) // its own workers end
+	if i.Replication > len(l) {
+		return refuse(ErrNodes, "replication factor %d needs %[1]d nodes, because the replicas of a worker run on distinct "+
+			`nodes, but only %d can run workers: add nodes with "ramaworkshop serve --join", or use a lower factor`,
+			i.Replication, len(l))
 	}
-	for name, m := range d.Modules {
-		for _, other := range m.Instances {
-			for _, w := range other.Workers {
-				if _, ok := load[w.Node]; ok && name != module { // its own workers end
-					load[w.Node]++
-				}
-			}
-		}
-	}
-	i.Workers = nil
-	for range workers {
-		least := slices.MinFunc(slices.Collect(maps.Keys(load)), func(a, b string) int {
-			return cmp.Or(load[a]-load[b], cmp.Compare(a, b))
-		})
-		load[least]++
-		i.Workers = append(i.Workers, Worker{Node: least, State: Starting})
-	}
+	l.assign(i, workers)
 	d.number(i)
 	return nil
 }
@@ -138,6 +124,10 @@ func checkSource(source []byte) error {
 // present returns what is wrong when data of the instance is not there.
 func (i *Instance) present(module string) error {
 	for n, w := range i.Workers {
+		if i.Replicated() && i.Voters(n, Lost) > i.Replication-i.Quorum() {
+			return refuse(ErrNodes, "a majority of the replicas of worker %d of module %s are on unavailable nodes: bring "+
+				"those nodes back first", n, module)
+		}
 		if w.State == Lost {
 			return refuse(ErrNodes, "the data of worker %d of module %s is on node %s, which is unavailable: bring that node "+
 				"back first", n, module,
@@ -189,9 +179,7 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 	if err := next.present(u.Module); err != nil {
 		return 0, err
 	}
-	for n, w := range next.Workers { // the data stays where it is
-		next.Workers[n] = Worker{Node: w.Node, State: Starting}
-	}
+	next.restart() // the data stays where it is
 	if m.Before = nil; u.Back != nil && m.State == Running {
 		m.Before = m.Now().clone()
 		m.Before.Args = u.Back
@@ -246,8 +234,11 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	}
 	next.Store, next.StoreID, next.Args = next.Number, s.StoreID, s.Args
 	m.State, m.Reason, m.Instances = Scaling, "", append(m.Instances, next)
-	d.begin(s.Module, fmt.Sprintf("scale to %s on %s", plural.Count(next.Threads, "thread"),
-		plural.Count(workers, "worker")))
+	what := fmt.Sprintf("scale to %s on %s", plural.Count(next.Threads, "thread"), plural.Count(workers, "worker"))
+	if next.Replication != m.Now().Replication {
+		what += fmt.Sprint(" with replication factor ", next.Replication)
+	}
+	d.begin(s.Module, what)
 	return next.Number, nil
 }
 

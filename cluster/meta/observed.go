@@ -16,10 +16,8 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	for _, name := range slices.Sorted(maps.Keys(s.Modules)) {
 		m, _ := d.edit(name) // it exists
 		for _, i := range m.Instances {
-			for n := range i.Workers {
-				if w := &i.Workers[n]; slices.Contains(lost, w.Node) {
-					w.State, w.Reason = Lost, nodeGone
-				}
+			for _, node := range lost {
+				i.lose(m, node)
 			}
 		}
 		if m.State != Running { // who serves during an operation is for the leader to decide
@@ -27,6 +25,12 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 		}
 		for _, r := range reports {
 			if r.Instance != m.Now().Number || r.Worker < 0 || r.Worker >= len(m.Now().Workers) {
+				continue
+			}
+			if m.Now().Replicated() {
+				if m.Now().observe(&r) {
+					used = append(used, r)
+				}
 				continue
 			}
 			w := &m.Now().Workers[r.Worker]
@@ -37,6 +41,18 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 		}
 	}
 	return &next, used
+}
+
+// observe applies the report of a replica, and reports whether that made a difference.
+func (i *Instance) observe(r *Report) bool {
+	x := i.replica(r)
+	if x == nil || r.precedes(x.Worker) {
+		return false
+	}
+	before := *x
+	x.take(r)
+	i.derive(r.Worker)
+	return *x != before
 }
 
 // lifecycle orders the states of one process. Lost is not among them, because a lost worker can return.

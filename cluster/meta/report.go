@@ -22,6 +22,10 @@ type Report struct {
 	Reason      string      `json:"reason,omitempty"`
 	// Refuses: the worker itself says that it cannot run.
 	Refuses bool `json:"refuses,omitempty"`
+	// Replica is the ID of the reporting replica, or 0. Leads and Damaged are those of a Replica.
+	Replica uint64     `json:"replica,omitempty"`
+	Leads   Leadership `json:"leads,omitzero"`
+	Damaged bool       `json:"damaged,omitempty"`
 }
 
 func (r *Report) apply(d *draft) (uint64, error) {
@@ -34,32 +38,61 @@ func (r *Report) apply(d *draft) (uint64, error) {
 		return 0, refuse(ErrNotFound, "module %s no longer has worker %d of instance %d", r.Module, r.Worker, r.Instance)
 	}
 	i := m.Instances[at]
-	w := &i.Workers[r.Worker]
-	if r.Incarnation < w.Incarnation {
-		return 0, refuse(ErrVersion, "outdated report: worker %d of module %s has restarted since the report was "+
-			"sent", r.Worker, r.Module)
+	if i.Replicated() {
+		err = r.applyToReplica(d, m, i)
+	} else {
+		err = r.applyToWorker(d, m, i)
 	}
-	if r.State == Serving && (w.State != Serving || r.Incarnation != w.Incarnation) {
-		for g := range i.Assignments {
-			if i.Assignments[g].Worker == r.Worker {
-				i.Assignments[g].Epoch++
-			}
-		}
+	if err == nil {
+		d.settle(m)
+	}
+	return 0, err
+}
+
+func (r *Report) applyToWorker(d *draft, m *Module, i *Instance) error {
+	w, before := &i.Workers[r.Worker], i.Workers[r.Worker]
+	if r.Incarnation < w.Incarnation {
+		return r.outdated()
 	}
 	again := w.Incarnation > 0 && r.Incarnation > w.Incarnation
 	w.State, w.Address, w.Incarnation, w.Reason = r.State, r.Address, r.Incarnation, r.Reason
+	i.noteServing(r.Worker, before)
 	switch {
 	case m.copying() && (r.State == Down || r.State == Ended && r.Reason != "" || again):
-		d.fall(m, m.Next(), fmt.Sprintf("%s: stopped while data was being copied (%s); retry the "+
-			"operation", blamed(r.Worker, w.Node),
-			cmp.Or(r.Reason, "the worker restarted")))
-	case r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil:
+		d.fall(m, m.Next(), r.stoppedWhileCopying(w.Node))
+	case r.refusesUpdate(m, i):
 		d.back(m, i, blamed(r.Worker, w.Node)+": "+r.Reason)
 	case r.State == Down:
 		d.fall(m, i, blamed(r.Worker, w.Node)+": "+r.Reason)
 	}
-	d.settle(m)
-	return 0, nil
+	return nil
+}
+
+func (r *Report) outdated() error {
+	return refuse(ErrVersion, "outdated report: worker %d of module %s has restarted since the report was sent", r.Worker,
+		r.Module)
+}
+
+func (r *Report) stoppedWhileCopying(node string) string {
+	return fmt.Sprintf("%s: stopped while data was being copied (%s); retry the operation", blamed(r.Worker, node),
+		cmp.Or(r.Reason, "the worker restarted"))
+}
+
+// refusesUpdate reports whether a worker cannot run the new code of an update that can be rolled back.
+func (r *Report) refusesUpdate(m *Module, i *Instance) bool {
+	return r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil
+}
+
+// noteServing advances the epochs of a worker's threads if another process has begun to serve them.
+func (i *Instance) noteServing(worker int, before Worker) {
+	if w := i.Workers[worker]; w.State != Serving || before.State == Serving && w.Incarnation == before.Incarnation {
+		return
+	}
+	for g := range i.Assignments {
+		if i.Assignments[g].Worker == worker {
+			i.Assignments[g].Epoch++
+		}
+	}
 }
 
 // blamed names the worker because of which something has failed, and blame finds it in the reason for that.
@@ -87,9 +120,8 @@ func (m *Module) copying() bool {
 // back puts the instance before an update in the place of one whose workers cannot run.
 func (d *draft) back(m *Module, i *Instance, why string) {
 	before := m.Before.clone()
-	for n, w := range before.Workers {
-		before.Workers[n] = Worker{Node: w.Node, State: Starting}
-	}
+	before.Replicas = i.clone().Replicas // the groups may have changed since the update began
+	before.restart()
 	before.Assignments, before.Leaving = i.Assignments, false
 	d.number(before)
 	i.Leaving = true
@@ -116,6 +148,7 @@ func (d *draft) fall(m *Module, i *Instance, why string) {
 
 // settle does what follows from the states of a module's workers.
 func (d *draft) settle(m *Module) {
+	defer d.replaceDamaged(m)
 	if next := m.Next(); next != nil && next.all(Prepared, Copied, Serving) {
 		m.Now().Leaving = true
 	}
@@ -154,10 +187,8 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 			if !i.on(g.Node) {
 				continue
 			}
-			for n := range i.Workers {
-				if w := &i.Workers[n]; w.Node == g.Node {
-					w.State, w.Reason = Lost, nodeGone
-				}
+			if !i.lose(m, g.Node) {
+				continue
 			}
 			if m.copying() {
 				i = m.Next()
@@ -169,9 +200,27 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// on reports whether the node has a worker of the instance that is not lost yet.
+// lose marks the processes on a node as Lost. It reports whether an operation that needs the instance has to fail.
+func (i *Instance) lose(m *Module, node string) (fatal bool) {
+	if i.Replicated() {
+		return i.loseReplicas(m, node)
+	}
+	for n := range i.Workers {
+		if w := &i.Workers[n]; w.Node == node {
+			w.State, w.Reason = Lost, nodeGone
+		}
+	}
+	return true
+}
+
+// on reports whether the node has a process of the instance that is not lost yet.
 func (i *Instance) on(node string) bool {
-	return slices.ContainsFunc(i.Workers, func(w Worker) bool { return w.Node == node && w.State != Lost })
+	for r := range i.processes {
+		if r.Node == node && r.State != Lost {
+			return true
+		}
+	}
+	return false
 }
 
 // SetMetadata replaces a module's ModuleMetadata if the stored metadata still has the given Version.

@@ -69,6 +69,8 @@ type Instance struct {
 	Needs       []string        `json:"needs,omitempty"` // modules whose objects it uses
 	Workers     []Worker        `json:"workers"`
 	Assignments []Assignment    `json:"groups"` // by thread
+	// Replicas lists the replicas of each worker. It is nil at replication factor 1.
+	Replicas [][]Replica `json:"replicas,omitempty"`
 	// Leaving: its workers finish what they have begun, and end.
 	Leaving bool `json:"leaving,omitempty"`
 }
@@ -197,6 +199,10 @@ func (i *Instance) all(states ...WorkerState) bool {
 func (i *Instance) clone() *Instance {
 	c := *i
 	c.Workers, c.Assignments = slices.Clone(i.Workers), slices.Clone(i.Assignments)
+	c.Replicas = slices.Clone(i.Replicas)
+	for n, group := range c.Replicas {
+		c.Replicas[n] = slices.Clone(group)
+	}
 	return &c
 }
 
@@ -206,6 +212,8 @@ type draft struct {
 	at        time.Time
 	by        string
 	operation uint64 // that was begun
+	// replicates is set by the actions that accept a replication factor above 1.
+	replicates bool
 }
 
 // edit returns the copy of a module that may be changed.
@@ -284,7 +292,7 @@ func (s *State) Hosts() map[string]bool {
 	hosts := map[string]bool{}
 	for _, m := range s.Modules {
 		for _, i := range m.Instances {
-			for _, w := range i.Workers {
+			for w := range i.processes {
 				hosts[w.Node] = hosts[w.Node] || w.State != Lost
 			}
 		}
@@ -296,7 +304,7 @@ func (s *State) Hosts() map[string]bool {
 func (s *State) ModulesOn(node string) (names []string) {
 	for _, name := range slices.Sorted(maps.Keys(s.Modules)) {
 		if slices.ContainsFunc(s.Modules[name].Instances, func(i *Instance) bool {
-			return slices.ContainsFunc(i.Workers, func(w Worker) bool { return w.Node == node })
+			return slices.Contains(i.Nodes(), node)
 		}) {
 			names = append(names, name)
 		}

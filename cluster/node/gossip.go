@@ -34,7 +34,9 @@ type member struct {
 	Roles    []string
 	Epoch    int64
 	Drained  bool
-	State    string // alive, leaving, left or failed
+	// Replicates is set if the node's release supports replicated modules.
+	Replicates bool
+	State      string // alive, leaving, left or failed
 }
 
 func (m member) alive() bool    { return m.State == "alive" }
@@ -73,6 +75,8 @@ const (
 	tagLeaving = "leaving" // it finishes what it has begun
 	tagEpoch   = "epoch"
 	tagDrained = "drained"
+
+	tagReplicates = "replicates"
 )
 
 // epochTag is an epoch as tags and headers have it. It is empty for 0, which is what earlier releases send.
@@ -94,6 +98,7 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	m := &members{id: who.ID, name: who.Name, events: make(chan serf.Event, 256), log: c.Log, tags: map[string]string{
 		tagID: who.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","), tagCluster: who.Cluster, tagVersion: c.Version,
 		tagFormat: strconv.Itoa(meta.Format), tagEpoch: epochTag(who.Epoch), tagDrained: flagTag(who.Drained),
+		tagReplicates: flagTag(true),
 	}}
 	m.foreign = map[string]bool{}
 	host, port, err := net.SplitHostPort(c.Bind)
@@ -289,7 +294,7 @@ func (m *members) all() []member {
 		out = append(out, member{
 			Name: s.Name, ID: s.Tags[tagID], RPC: s.Tags[tagRPC], Gossip: netAddress(s.Addr, s.Port),
 			Cluster: s.Tags[tagCluster], Version: s.Tags[tagVersion], Roles: strings.Split(s.Tags[tagRoles], ","),
-			Epoch: epoch, Drained: s.Tags[tagDrained] != "", State: state,
+			Epoch: epoch, Drained: s.Tags[tagDrained] != "", Replicates: s.Tags[tagReplicates] != "", State: state,
 		})
 	}
 	slices.SortFunc(out, func(a, b member) int { return strings.Compare(a.Name, b.Name) })

@@ -392,7 +392,7 @@ func TestForeignStore(t *testing.T) {
 	m.launch("words", m)
 	copyDir(t, m.folder.store(1), m.folder.store(2))
 	m.launch("other", m)
-	if lines := must[[]byte](t)(os.ReadFile(filepath.Join(m.folder.worker(2, 0), "lines"))); string(lines) != "other by worker 0\n" {
+	if lines := must[[]byte](t)(os.ReadFile(filepath.Join(m.folder.worker(2, 0, 0), "lines"))); string(lines) != "other by worker 0\n" {
 		t.Errorf("a launch has the data %q", lines)
 	}
 	if !m.logged("unrecognized module data") {

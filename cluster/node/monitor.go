@@ -9,7 +9,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
-	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
@@ -86,9 +85,14 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 		if m.Now() == nil {
 			continue
 		}
-		for i, w := range m.Now().Workers {
-			if w.Node == n.cfg.Name {
-				count := running[supervisor.Key{Instance: m.Now().Number, Worker: i}].Restarts
+		for i := range m.Now().Workers {
+			count, here := 0, false
+			for _, p := range m.Now().Processes(i) {
+				if p.Node == n.cfg.Name {
+					count, here = count+running[keyOf(m.Now(), i, p)].Restarts, true
+				}
+			}
+			if here {
 				out.Restarts = append(out.Restarts, telemetry.Restarts{Module: m.Name, Worker: i, Count: count})
 			}
 		}

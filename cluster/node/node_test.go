@@ -160,7 +160,7 @@ func TestAlone(t *testing.T) {
 		return now.Workers[0].State == meta.Serving && now.Workers[1].State == meta.Serving &&
 			now.Workers[0].Incarnation > m.Now().Workers[0].Incarnation
 	})
-	lines := must[[]byte](t)(os.ReadFile(filepath.Join(n.folder.worker(1, 1), "lines")))
+	lines := must[[]byte](t)(os.ReadFile(filepath.Join(n.folder.worker(1, 1, 0), "lines")))
 	if string(lines) != "one by worker 1\ntwo by worker 1\ntwo by worker 1\n" {
 		t.Errorf("the data is %q", lines)
 	}

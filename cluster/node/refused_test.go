@@ -128,7 +128,7 @@ func TestMissingData(t *testing.T) {
 		n.Close()
 		err := os.RemoveAll(n.folder.modules())
 		if empty {
-			err = errors.Join(err, os.MkdirAll(n.folder.worker(1, 0), 0o755))
+			err = errors.Join(err, os.MkdirAll(n.folder.worker(1, 0, 0), 0o755))
 		}
 		if err != nil {
 			t.Fatal(err)

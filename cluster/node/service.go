@@ -55,6 +55,9 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 		if err != nil {
 			return meta.Answer{}, err
 		}
+		if err := understood(cmd.Do, n.members.all(), c.Members()); err != nil {
+			return meta.Answer{}, err
+		}
 		return c.Apply(ctx, n.stamped(cmd))
 	}
 	return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
@@ -93,9 +96,11 @@ func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	if v.shown != nil { // without it the nodes are known all the same
 		for _, m := range v.shown.Modules {
 			for _, i := range m.Instances {
-				for _, w := range i.Workers {
-					if w.State == meta.Serving {
-						workers[w.Node]++
+				for number := range i.Workers {
+					for _, p := range i.Processes(number) {
+						if p.State == meta.Serving {
+							workers[p.Node]++
+						}
 					}
 				}
 			}
@@ -132,7 +137,13 @@ const mostLines = 10_000
 func (n *Node) Worker(_ context.Context, q *api.WorkerQuery) (*api.Worker, error) {
 	out := &api.Worker{Processes: []api.Process{}}
 	if n.workers != nil {
-		all, latest := n.workers.Processes(supervisor.Key{Instance: q.Instance, Worker: q.Worker})
+		key := supervisor.Key{Instance: q.Instance, Worker: q.Worker}
+		for k := range n.workers.Status() { // the newest replica, if the node has several
+			if k.Instance == key.Instance && k.Worker == key.Worker {
+				key.Replica = max(key.Replica, k.Replica)
+			}
+		}
+		all, latest := n.workers.Processes(key)
 		out.Starts = all
 		for _, p := range latest {
 			out.Processes = append(out.Processes, api.Process(p))

@@ -20,8 +20,14 @@ func (f *folder) store(store uint64) string {
 	return filepath.Join(f.modules(), strconv.FormatUint(store, 10))
 }
 
-func (f *folder) worker(store uint64, worker int) string {
-	return filepath.Join(f.store(store), strconv.Itoa(worker))
+// worker returns the directory of a worker, or of its replica if that is not 0. Earlier releases do not find the
+// directory of a replica, so they cannot write to it without its log.
+func (f *folder) worker(store uint64, worker int, replica uint64) string {
+	name := strconv.Itoa(worker)
+	if replica != 0 {
+		name = fmt.Sprintf("%d.%d", worker, replica)
+	}
+	return filepath.Join(f.store(store), name)
 }
 
 // owner is the content of modules/STORE/owner.json: the launch or scaling that created the store.

@@ -30,6 +30,10 @@ func (n *Node) stamped(c meta.Command) meta.Command {
 		c.At = n.clock.now()
 	case *meta.Launch:
 		do.StoreID = uuid.NewString()
+	case *meta.LaunchReplicated:
+		do.StoreID = uuid.NewString()
+	case *meta.ScaleReplicated:
+		do.StoreID = uuid.NewString()
 	case *meta.Scale:
 		do.StoreID = uuid.NewString()
 	}

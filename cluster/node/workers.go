@@ -83,17 +83,23 @@ type report struct {
 	version uint64 // of the state with it
 }
 
-// each calls do for the workers of this node.
-func (f *following) each(do func(m *meta.Module, i *meta.Instance, number int, w meta.Worker)) {
+// each calls do for the worker processes of this node.
+func (f *following) each(do func(m *meta.Module, i *meta.Instance, number int, w meta.Replica)) {
 	for _, m := range f.state.Modules {
 		for _, i := range m.Instances {
-			for number, w := range i.Workers {
-				if w.Node == f.cfg.Name {
-					do(m, i, number, w)
+			for number := range i.Workers {
+				for _, w := range i.Processes(number) {
+					if w.Node == f.cfg.Name {
+						do(m, i, number, w)
+					}
 				}
 			}
 		}
 	}
+}
+
+func keyOf(i *meta.Instance, worker int, r meta.Replica) supervisor.Key {
+	return supervisor.Key{Instance: i.Number, Worker: worker, Replica: r.ID}
 }
 
 // set tells the supervisor which workers are to run.
@@ -101,8 +107,8 @@ func (f *following) set() {
 	var wants []supervisor.Want
 	f.bare, f.here = map[supervisor.Key]string{}, map[supervisor.Key]bool{}
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
-	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Worker) {
-		k := supervisor.Key{Instance: i.Number, Worker: number}
+	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+		k := keyOf(i, number, w)
 		was := f.started[k].storeID // two recoveries can give one number to different launches
 		f.here[k] = was == "" || i.StoreID == "" || was == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
@@ -117,9 +123,9 @@ func (f *following) set() {
 			busy[was.dir] = true
 		}
 	}
-	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Worker) {
-		k := supervisor.Key{Instance: i.Number, Worker: number}
-		dir := f.folder.worker(i.Store, number)
+	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+		k := keyOf(i, number, w)
+		dir := f.folder.worker(i.Store, number, w.ID)
 		moves := m.State == meta.Scaling && i == m.Next()
 		st, runs := running[k]
 		runs = runs && (st.State != meta.Ended || i.Leaving) // else it is needed again
@@ -131,7 +137,7 @@ func (f *following) set() {
 				Module: m.Name, Instance: i.Number, Worker: number, Hash: i.Source, Args: i.Args, Tasks: i.Tasks,
 				Threads: i.Threads, Workers: len(i.Workers), Dir: dir, Successor: i == m.Next(),
 				Listen: net.JoinHostPort(f.listens, "0"), Ports: f.cfg.ports, Node: f.local,
-				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster,
+				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster, Replica: w.ID,
 			},
 			Log: f.logOf(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,
 			End: m.State == meta.Destroying,
@@ -141,7 +147,8 @@ func (f *following) set() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !runs {
-			err := f.prepareStore(m, i, number, moves || w.Incarnation == 0 && i.Store == i.Number)
+			// A replica checks its own directory, and is replaced if its data is missing.
+			err := f.prepareStore(m, i, dir, w.ID != 0 || moves || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
 			}
@@ -149,7 +156,7 @@ func (f *following) set() {
 				f.bare[k] = err.Error()
 				return
 			}
-			if _, again := f.started[k]; !again && w.Incarnation&counterMask > f.folder.opened {
+			if _, again := f.started[k]; !again && w.ID == 0 && w.Incarnation&counterMask > f.folder.opened {
 				f.log.Warn("starting a worker from an old copy of its data: records that were appended after the copy was made "+
 					"are missing. If the module has several workers, the module's microbatch topologies may stall or process "+
 					"records twice", "module", m.Name,
@@ -162,13 +169,12 @@ func (f *following) set() {
 }
 
 // prepareStore returns why a worker cannot use its directory. isNew says that it has no data yet.
-func (f *following) prepareStore(m *meta.Module, i *meta.Instance, worker int, isNew bool) error {
+func (f *following) prepareStore(m *meta.Module, i *meta.Instance, dir string, isNew bool) error {
 	if !f.cfg.has(RoleSupervisor) {
 		return fmt.Errorf("node %s is running without the supervisor role, so it cannot run the workers assigned to it: "+
 			`restart the node with that role. If you want to remove the role, first move the workers with "ramaworkshop node `+
 			`drain %[1]s"`, f.cfg.Name)
 	}
-	dir := f.folder.worker(i.Store, worker)
 	entries, err := os.ReadDir(dir)
 	empty := err == nil && len(entries) == 0 && m.State != meta.Launching // as at the beginning of a copy
 	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
@@ -230,6 +236,7 @@ func (f *following) clean() {
 			err = errors.Join(err, os.RemoveAll(f.folder.store(store)))
 		}
 	}
+	err = errors.Join(err, f.cleanReplicas())
 	if err == nil && len(unconfirmed) > 0 {
 		err = f.folder.change(func(i *identity) { i.Unconfirmed = nil })
 	}
@@ -243,8 +250,8 @@ func (f *following) clean() {
 func (f *following) report(ctx context.Context) (done bool) {
 	var all, due []meta.Report
 	status := f.workers.Status()
-	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Worker) {
-		k := supervisor.Key{Instance: i.Number, Worker: number}
+	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+		k := keyOf(i, number, w)
 		st, runs := status[k]
 		if why := f.bare[k]; why != "" {
 			st = supervisor.Status{State: meta.Down, Reason: why, Incarnation: w.Incarnation}
@@ -257,11 +264,13 @@ func (f *following) report(ctx context.Context) (done bool) {
 		r := meta.Report{
 			Module: m.Name, Instance: i.Number, Worker: number, Incarnation: max(st.Incarnation, w.Incarnation),
 			State: st.State, Address: f.cfg.advertised(st.Address), Reason: st.Reason, Refuses: st.Refuses,
+			Replica: w.ID, Leads: st.Leads, Damaged: st.Damaged,
 		}
 		all = append(all, r)
 		starts := st.State == meta.Starting
 		same := st.State == w.State && r.Address == w.Address && (starts || st.Incarnation == w.Incarnation) &&
-			(st.State != meta.Serving && f.bare[k] == "" || st.Reason == w.Reason)
+			(st.State != meta.Serving && f.bare[k] == "" || st.Reason == w.Reason) && st.Leads == w.Leads &&
+			st.Damaged == w.Damaged
 		if !same && (!starts || w.State != meta.Down) { // which says why it starts again
 			due = append(due, r)
 		}
@@ -272,7 +281,7 @@ func (f *following) report(ctx context.Context) (done bool) {
 	}
 	done = true
 	for _, r := range due {
-		k := supervisor.Key{Instance: r.Instance, Worker: r.Worker}
+		k := supervisor.Key{Instance: r.Instance, Worker: r.Worker, Replica: r.Replica}
 		if last := f.told[k]; last.Report == r && last.version > f.state.Version {
 			continue
 		}

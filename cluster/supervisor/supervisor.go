@@ -16,6 +16,8 @@ type Spec struct {
 	Instance    uint64 `json:"instance"`
 	Worker      int    `json:"worker"`      // its number, from 0
 	Incarnation uint64 `json:"incarnation"` // larger than that of every process before it in its place
+	// Replica is the ID of the worker's replica that the process runs, or 0 at replication factor 1.
+	Replica uint64 `json:"replica,omitempty"`
 	// Source is what the module was launched with.
 	Source  []byte          `json:"source"`
 	Hash    string          `json:"hash"`
@@ -65,7 +67,10 @@ type Want struct {
 type Key struct {
 	Instance uint64
 	Worker   int
+	Replica  uint64
 }
+
+func (s *Spec) key() Key { return Key{s.Instance, s.Worker, s.Replica} }
 
 // Status is how a worker is.
 type Status struct {
@@ -75,6 +80,9 @@ type Status struct {
 	Reason      string // of Down, and of an end that was none of its own; of Serving, why it was down a moment ago
 	Refuses     bool   // Down, as it says that it cannot run
 	PID         int
+	// Leads and Damaged are what a replica has reported.
+	Leads   meta.Leadership
+	Damaged bool
 	// Restarts counts the restarts of this worker after a crash or a freeze since the node started.
 	Restarts int
 }
@@ -170,7 +178,7 @@ func (s *Supervisor) Set(wants []Want) {
 		gone[k] = w
 	}
 	for _, want := range wants {
-		k := Key{want.Spec.Instance, want.Spec.Worker}
+		k := want.Spec.key()
 		delete(gone, k)
 		w, old := s.workers[k]
 		if old && w.over && given(w.leave) && !want.Leave && !want.End { // it is needed again

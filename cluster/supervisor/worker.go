@@ -29,8 +29,8 @@ type worker struct {
 	// starts is how many processes there were, of which the latest are processes.
 	starts    int
 	processes []Process
-	// refuses: the last process has said itself that it cannot run.
-	refuses bool
+	// lastWord is "failed", "stopped" or "damaged" if the last process has said so.
+	lastWord string
 	// unresponsive: the current process is missing heartbeats. It is guarded by the lock of the Supervisor.
 	unresponsive bool
 	// froze: the last process was killed because it did not respond.
@@ -104,7 +104,8 @@ func (w *worker) run() {
 		}
 		w.set(func(s *Status) {
 			w.ends, w.fault = w.ends+1, reason
-			s.State, s.Reason, s.Refuses, s.Address, s.PID = meta.Down, reason, w.refuses, "", 0
+			s.State, s.Reason, s.Address, s.PID, s.Leads = meta.Down, reason, "", 0, meta.Leadership{}
+			s.Refuses, s.Damaged = w.lastWord == "failed", w.lastWord == "damaged"
 		})
 		select {
 		case <-w.leave:
@@ -124,9 +125,9 @@ func (w *worker) logger() *slog.Logger {
 func (w *worker) gone() {
 	w.set(func(s *Status) {
 		w.over = true
-		s.State, s.Reason, s.Address, s.PID = meta.Ended, w.why, "", 0
+		s.State, s.Reason, s.Address, s.PID, s.Leads = meta.Ended, w.why, "", 0, meta.Leadership{}
 		if given(w.kill) {
-			delete(w.s.workers, Key{w.want.Spec.Instance, w.want.Spec.Worker})
+			delete(w.s.workers, w.want.Spec.key())
 		}
 	})
 }
@@ -137,7 +138,7 @@ const itself = "the process exited with status 0"
 // once runs one process, and returns why it has ended.
 func (w *worker) once(log *logFile) (reason string) {
 	spec := w.want.Spec
-	spec.Heartbeat, w.froze = true, false
+	spec.Heartbeat, w.froze, w.lastWord = true, false, ""
 	var err error
 	if spec.Incarnation, err = w.s.cfg.Incarnation(spec.Instance); err != nil {
 		return err.Error()
@@ -210,7 +211,6 @@ func (w *worker) once(log *logFile) (reason string) {
 	printed.Close()
 	close(ended)
 	around.Wait()
-	w.refuses = failed != ""
 	last := log.last()
 	log.note("incarnation %d exited: %v", spec.Incarnation, cmd.ProcessState)
 	switch {
@@ -328,8 +328,13 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 		case word == "warn" && rest != "":
 			w.warn(log, rest)
 			line = nil
-		case word == "failed" && rest != "":
-			failed = rest
+		case (word == "failed" || word == "stopped" || word == "damaged") && rest != "":
+			w.lastWord, failed = word, rest
+		case word == "leads":
+			var leads meta.Leadership
+			if json.Unmarshal([]byte(rest), &leads) == nil {
+				w.set(func(s *Status) { s.Leads = leads })
+			}
 		case ready:
 		case word == "ready" && rest != "":
 			ready = true

@@ -27,6 +27,8 @@ type Worker struct {
 	Depots     []string     `json:"depots"`
 	Topologies []Topology   `json:"topologies"`
 	Threads    []task.Stats `json:"threads"`
+	// Group is nil at replication factor 1.
+	Group *Group `json:"group,omitempty"`
 }
 
 // Topology is a topology with its kind: stream, microbatch or query.

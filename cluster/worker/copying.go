@@ -30,15 +30,17 @@ const (
 type copying struct {
 	*storage.Copy
 	done chan struct{}
+	// successor is the instance that receives the data.
+	successor uint64
 }
 
 // copy sends the data of some tasks.
-func (w *Worker) copy(l *link.Link, tasks []int) (link.Handler, error) {
+func (w *Worker) copy(l *link.Link, tasks []int, successor uint64) (link.Handler, error) {
 	data, err := w.engine.Copy(w.module, tasks)
 	if err != nil {
 		return nil, err
 	}
-	c := &copying{data, make(chan struct{})}
+	c := &copying{data, make(chan struct{}), successor}
 	w.mu.Lock()
 	w.copies[c] = true
 	w.mu.Unlock()
@@ -113,10 +115,19 @@ func (c *copying) send(ctx context.Context, l *link.Link) error {
 }
 
 // handOver waits until those who copy the data have all of it. Nobody writes to it any more.
-func (w *Worker) handOver(ctx context.Context) {
+func (w *Worker) handOver(ctx context.Context) error {
 	w.mu.Lock()
 	copies := maps.Clone(w.copies)
 	w.mu.Unlock()
+	if w.cfg.Term != nil && len(copies) > 0 {
+		successor := uint64(0)
+		for c := range copies {
+			successor = max(successor, c.successor)
+		}
+		if err := w.cfg.Term.SetNumber(Seal, successor); err != nil {
+			return err
+		}
+	}
 	for c := range copies {
 		c.End()
 	}
@@ -126,6 +137,18 @@ func (w *Worker) handOver(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
+	return nil
+}
+
+// emptyStore returns the store that a copy is written to. The caller closes it.
+func (cfg Config) emptyStore() (*storage.DB, error) {
+	if cfg.Term != nil { // a group is filled only once
+		return cfg.Term.Store, nil
+	}
+	if err := os.RemoveAll(cfg.Dir); err != nil { // what another attempt has left
+		return nil, err
+	}
+	return storage.Open(storage.Options{Dir: cfg.Dir})
 }
 
 // Before is the instance of a module whose workers have the data.
@@ -158,10 +181,7 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 			return fmt.Errorf("worker %d holds part of the data but is not running", had)
 		}
 	}
-	if err := os.RemoveAll(cfg.Dir); err != nil { // what another attempt has left
-		return err
-	}
-	db, err := storage.Open(storage.Options{Dir: cfg.Dir})
+	db, err := cfg.emptyStore()
 	if err != nil {
 		return err
 	}
@@ -172,7 +192,7 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 	f := &fetching{db: db, left: len(wanted), missing: len(wanted), caught: caught, over: make(chan error, 1)}
 	for _, worker := range slices.Sorted(maps.Keys(wanted)) {
 		hello, _ := json.Marshal(client.Greeting{ // of plain fields
-			Wire: task.WireVersion, Module: module, Instance: from.Instance, Copy: wanted[worker],
+			Wire: task.WireVersion, Module: module, Instance: from.Instance, Copy: wanted[worker], CopyFor: cfg.Instance,
 		})
 		l := host.Dial(place.Workers[worker].Address, client.WorkerID(from.Instance, worker), hello, &source{fetching: f})
 		go func() { // a worker that has ended since is not there for ever

@@ -24,6 +24,10 @@ type peer struct {
 	at   client.Worker
 	link *link.Link // nil until it was there for the first time
 	wait [][]byte
+
+	// fence is the lowest incarnation whose messages are accepted. fencing is held for reading while they are delivered.
+	fencing sync.RWMutex
+	fence   uint64
 }
 
 // send fails only for a message that is too long. A message for a link that has ended is lost like one that was sent
@@ -31,6 +35,9 @@ type peer struct {
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.w.ended() {
+		return nil
+	}
 	if p.link == nil {
 		p.wait = append(p.wait, b)
 		return nil

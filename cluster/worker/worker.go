@@ -33,6 +33,8 @@ type Config struct {
 	Incarnation uint64
 	// Dir keeps its data.
 	Dir string
+	// Term replaces Dir if the worker is replicated.
+	Term *Term
 	// Where tells where this module's other workers are, and other modules.
 	Where client.Map
 	// Dial connects to the address of a worker.
@@ -63,6 +65,8 @@ type Worker struct {
 	copies  map[*copying]bool
 	leaves  bool
 
+	storingOption sync.Mutex
+
 	alive context.Context
 	end   context.CancelFunc
 	runs  sync.WaitGroup
@@ -80,11 +84,20 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		Dial: cfg.Dial, Accept: w.accept, Report: cfg.Report,
 	})
 	w.others = client.New(cfg.Where, w.host)
-	var err error
-	w.engine, err = opened(ctx, engine.Config{
+	defer context.AfterFunc(ctx, w.others.Close)() // the launch may be waiting for a mirrored module
+	config := engine.Config{
 		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: others{w.others, m.Name}, Transport: w.threads,
 		First: cfg.Incarnation << 13, Failed: cfg.Failed,
-	})
+	}
+	var err error
+	if cfg.Term != nil {
+		var options []engine.Option
+		options, err = w.loadOptions()
+		config.Store, config.Spill, l.Options = cfg.Term.Store, cfg.Term.Spill, slices.Concat(l.Options, options)
+	}
+	if err == nil {
+		w.engine, err = opened(ctx, config)
+	}
 	if err == nil {
 		err = w.engine.Launch(ctx, m, l)
 	}
@@ -108,8 +121,17 @@ const lingers = 20 * time.Second
 // opened opens the data, and waits while the process before still has it: a node that was away for a while learns at
 // the same time that the one is to end and the other is to run.
 func opened(ctx context.Context, cfg engine.Config) (*engine.Cluster, error) {
+	return whenFree(ctx, func() (*engine.Cluster, error) { return engine.New(cfg) })
+}
+
+// OpenStore opens a worker's directory. It waits while the previous process is still using it.
+func OpenStore(ctx context.Context, dir string) (*storage.DB, error) {
+	return whenFree(ctx, func() (*storage.DB, error) { return storage.Open(storage.Options{Dir: dir}) })
+}
+
+func whenFree[T any](ctx context.Context, open func() (*T, error)) (*T, error) {
 	for late := time.Now().Add(lingers); ; {
-		c, err := engine.New(cfg)
+		c, err := open()
 		if !errors.Is(err, storage.ErrInUse) || time.Now().After(late) {
 			return c, err
 		}
@@ -158,6 +180,12 @@ func (w *Worker) Stopped() <-chan struct{} { return w.engine.Stopped() }
 // Cause is why the disk refuses to write.
 func (w *Worker) Cause() error { return w.engine.Cause() }
 
+// ended reports whether the worker is closed or deposed. It sends nothing then, like a crashed process, so that its
+// callers retry instead of receiving the errors of its threads.
+func (w *Worker) ended() bool {
+	return w.alive.Err() != nil || w.cfg.Term != nil && w.cfg.Term.Alive.Err() != nil
+}
+
 // Host takes the links of others.
 func (w *Worker) Host() *link.Host { return w.host }
 
@@ -197,10 +225,15 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 		return silent{}, nil
 	}
 	if hi.Copy != nil {
-		return w.copy(l, hi.Copy)
+		return w.copy(l, hi.Copy, hi.CopyFor)
 	}
 	if hi.Worker == nil {
-		conn := remote.NewConn(w.part.Program, l.Send, w.part.Send)
+		conn := remote.NewConn(w.part.Program, func(b []byte) error {
+			if w.ended() {
+				return nil
+			}
+			return l.Send(b)
+		}, w.fromClient)
 		w.mu.Lock()
 		w.clients[conn] = true
 		leaves := w.leaves
@@ -221,7 +254,8 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			"is the same. Declare the module's objects in a fixed order. For example, do not declare them in a loop over a "+
 			"Go map, because map iteration order is random", w.module, i, w.cfg.Worker)
 	}
-	return &caller{w, w.peers[i].conn}, nil
+	p, incarnation := w.peers[i], l.Peer().Incarnation
+	return &fenced{caller{w, p.conn}, p, incarnation}, p.admit(incarnation)
 }
 
 func (w *Worker) saveMetadata() {
@@ -229,7 +263,7 @@ func (w *Worker) saveMetadata() {
 	if err == nil {
 		err = w.cfg.SaveMetadata(w.alive, kept)
 	}
-	if err != nil && w.alive.Err() == nil {
+	if err != nil && !w.ended() {
 		w.cfg.Report(err)
 	}
 }
@@ -256,10 +290,14 @@ func (w *Worker) tellBusy(l *link.Link) {
 
 // tellTelemetry answers who asks how the worker is.
 func (w *Worker) tellTelemetry(l *link.Link) {
-	b, _ := json.Marshal(telemetry.Worker{ // of plain fields
+	t := telemetry.Worker{
 		Instance: w.cfg.Instance, Worker: w.cfg.Worker, Workers: w.cfg.Workers, Incarnation: w.cfg.Incarnation,
 		Up: time.Since(w.began),
-	}.Of(w.part))
+	}.Of(w.part)
+	if w.cfg.Term != nil {
+		t.Group = w.cfg.Term.Group()
+	}
+	b, _ := json.Marshal(t) // of plain fields
 	if err := l.Send(b); err != nil {
 		w.cfg.Report(err)
 	}
@@ -323,7 +361,7 @@ func (c *caller) Gone(_ *link.Link, why error) {
 	if client {
 		c.conn.Gone(why)
 	} else {
-		c.conn.Lost(why)
+		c.conn.Lost(fmt.Errorf("%w (%w)", task.ErrLost, why))
 	}
 }
 
@@ -332,7 +370,7 @@ func (w *Worker) follow() {
 	version := uint64(0)
 	settled := false
 	for w.alive.Err() == nil && !(settled && w.cfg.Workers == 1) {
-		place, err := w.cfg.Where.Place(w.alive, w.module, version)
+		place, err := w.others.Place(w.alive, w.module, version)
 		if err != nil {
 			w.pause()
 			continue
@@ -341,7 +379,8 @@ func (w *Worker) follow() {
 		if place.Instance != w.cfg.Instance {
 			continue
 		}
-		if !settled && !slices.ContainsFunc(place.Workers, func(w client.Worker) bool { return w.Address == "" }) {
+		missing := func(w client.Worker) bool { return w.Address == "" }
+		if !settled && !place.Provisional && !slices.ContainsFunc(place.Workers, missing) {
 			if err := w.engine.Settle(w.module); err != nil {
 				w.cfg.Report(err)
 			}
@@ -387,7 +426,7 @@ func (w *Worker) Leave(ctx context.Context, alone bool) error {
 	w.held(ctx)
 	err := w.engine.Leave(ctx, w.module, alone)
 	if err == nil { // else a thread may still write
-		w.handOver(ctx)
+		err = w.handOver(ctx)
 	}
 	w.held(ctx) // of those who have come meanwhile
 	// Some may be gone, which their links do not know.

@@ -42,6 +42,12 @@ func newDeploy(f *flags) *cobra.Command {
 					return fmt.Errorf("--%s is only valid with --action launch; an update keeps the module's current value", name)
 				}
 			}
+			if l.Replication < 1 {
+				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
+			}
+			if !cmd.Flags().Changed("workers") { // one leader for each node of a group
+				l.Workers = max(1, min(l.Threads, l.Replication))
+			}
 			src, err := deployable(f, source, system, module)
 			if err != nil {
 				return err
@@ -86,8 +92,8 @@ func newDeploy(f *flags) *cobra.Command {
 	fs.StringVar(&system, "system-module", "", `name of a built-in module to deploy; only "monitoring" is available`)
 	fs.IntVar(&l.Tasks, "tasks", 4, "number of tasks; must be a power of two, and cannot be changed later")
 	fs.IntVar(&l.Threads, "threads", 1, "total number of task threads")
-	fs.IntVar(&l.Workers, "workers", 1, "number of worker processes")
-	fs.IntVar(&l.Replication, "replication-factor", 1, "number of replicas of each task; only 1 is supported")
+	fs.IntVar(&l.Workers, "workers", 1, "number of workers; with replicas, the default is min(threads, factor)")
+	fs.IntVar(&l.Replication, "replication-factor", 1, "number of replicas of each worker, on distinct nodes")
 	fs.StringSliceVar(&del, "objects-to-delete", nil, "depots and PStates that the update deletes, such as '$$p,*d'")
 	fs.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
@@ -125,8 +131,16 @@ func typed(err error) error {
 }
 
 func deployed(w io.Writer, m status.Row) error {
-	_, err := fmt.Fprintf(w, "Module %s is running: %s, %s, %s.\n", m.Name, plural.Count(m.Tasks, "task"),
-		plural.Count(m.Threads, "thread"), plural.Count(m.Workers, "worker"))
+	replicas := ""
+	if m.Replication > 1 {
+		replicas = fmt.Sprintf(" with %d replicas each", m.Replication)
+	}
+	_, err := fmt.Fprintf(w, "Module %s is running: %s, %s, %s%s.\n", m.Name, plural.Count(m.Tasks, "task"),
+		plural.Count(m.Threads, "thread"), plural.Count(m.Workers, "worker"), replicas)
+	if err == nil && m.Replication == 2 {
+		_, err = fmt.Fprintln(w, "With replication factor 2, the data survives the loss of a node, but a worker stops "+
+			"while either of its replicas is down. Use factor 3 for failover.")
+	}
 	return err
 }
 

@@ -55,9 +55,10 @@ func newNodeDrain() *cobra.Command {
 	undo := false
 	cmd := &cobra.Command{
 		Use: "drain NAME", Short: "Move all workers off a node without downtime", Args: cobra.ExactArgs(1),
-		Long: "Move all workers off a node. The affected modules keep serving requests.\n\nEach affected module is copied " +
-			"to new workers on the other nodes, as with\n\"ramaworkshop scale\". The other nodes need enough disk space for " +
-			"a second copy\nof the module's data.\n\nA drained node gets no new workers until you run this command with " +
+		Long: "Move all workers off a node. The affected modules keep serving requests.\n\nA replicated module gets new " +
+			"replicas on other nodes. Any other module is copied\nto new workers, as with \"ramaworkshop scale\", so the other " +
+			"nodes need enough\ndisk space for a second copy of its data.\n\n" +
+			"A drained node gets no new workers until you run this command with " +
 			"--undo.\nRestarting the node does not undo the drain.",
 		Example: "  ramaworkshop node drain node3\n  ramaworkshop node drain --undo node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -94,14 +95,7 @@ func newNodeDrain() *cobra.Command {
 				return err
 			}
 			defer sayIfNoLeader(cmd, opened.Node())()
-			err = c.Drain(ctx, n, direct, func(m *meta.Module) {
-				var on []string
-				for _, worker := range m.Now().Workers {
-					on = append(on, worker.Node)
-				}
-				slices.Sort(on)
-				fmt.Fprintf(w, "Module %s now runs on %s.\n", cliargs.Quote(m.Name), strings.Join(slices.Compact(on), ", "))
-			})
+			err = c.Drain(ctx, n, direct, func(m *meta.Module) { printMoved(w, m) })
 			if err != nil {
 				return err
 			}
@@ -115,46 +109,86 @@ func newNodeDrain() *cobra.Command {
 	return cmd
 }
 
+func printMoved(w io.Writer, m *meta.Module) {
+	if m.Now() != nil {
+		fmt.Fprintf(w, "Module %s now runs on %s.\n", cliargs.Quote(m.Name), strings.Join(m.Now().Nodes(), ", "))
+	}
+}
+
 func newNodeRemove() *cobra.Command {
 	r := &targetFlags{}
 	cmd := &cobra.Command{
 		Use: "remove NAME", Short: "Remove a stopped or failed node from the cluster", Args: cobra.ExactArgs(1),
 		Long: "Remove a stopped or failed node from the cluster. The node is no longer listed\nand no longer counts toward " +
-			"the quorum. No data is deleted, and the node rejoins\nif you start it again.\n\nIf modules have workers on the " +
-			"node, run \"ramaworkshop node drain\" before you\nstop the node, so that those modules stay available.",
+			"the quorum. The node rejoins if you start it again.\n\nThe node's replicas are rebuilt on other nodes " +
+			"from the remaining replicas. If no\nnode can take them, add one and repeat the command.\n\nIf unreplicated " +
+			"modules have workers on the node, run \"ramaworkshop node drain\"\nbefore you stop the node, so that those " +
+			"modules stay available. Their data is\nnot deleted.",
 		Example: "  ramaworkshop node remove node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := r.dial()
+			name, w := args[0], cmd.OutOrStdout()
+			state, err := removeNode(cmd, r, name)
 			if err != nil {
 				return err
 			}
-			defer c.Close()
-			ctx, cancel := context.WithTimeout(cmd.Context(), 2*looks)
-			defer cancel()
-			n, err := findNode(ctx, c, args[0])
-			if err != nil {
-				return err
-			}
-			defer sayIfNoLeader(cmd, c)()
-			if err := c.Remove(ctx, n.Name); err != nil {
-				return err
-			}
-			seen, err := c.State(ctx, api.StateQuery{Fresh: true})
-			if err != nil {
-				return err
-			}
-			w := cmd.OutOrStdout()
-			fmt.Fprintf(w, "Node %s was removed.\n", n.Name)
-			for _, m := range seen.State.ModulesOn(n.Name) {
+			fmt.Fprintf(w, "Node %s was removed.\n", name)
+			var errs []error
+			for _, m := range state.ModulesOn(name) {
+				if state.Modules[m].Now().Replicated() {
+					errs = append(errs, rebuildReplicas(cmd, r, m, name))
+					continue
+				}
 				fmt.Fprintf(w, "Module %s still has data on the removed node. To keep using the module, start the node again. To "+
 					"delete the module and all its data, run: ramaworkshop destroy %[1]s\n",
 					cliargs.Quote(m))
 			}
-			return nil
+			return errors.Join(errs...)
 		},
 	}
 	r.add(cmd)
 	return cmd
+}
+
+// removeNode removes a node and returns the state after that. It accepts a node that was removed before if modules
+// still have processes on it.
+func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, error) {
+	c, err := r.dial()
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(cmd.Context(), 2*looks)
+	defer cancel()
+	if _, unknown := findNode(ctx, c, name); unknown != nil {
+		if seen, err := c.State(ctx, api.StateQuery{}); err == nil && len(seen.State.ModulesOn(name)) > 0 {
+			return seen.State, nil
+		}
+		return nil, unknown
+	}
+	defer sayIfNoLeader(cmd, c)()
+	if err := c.Remove(ctx, name); err != nil {
+		return nil, err
+	}
+	seen, err := c.State(ctx, api.StateQuery{Fresh: true})
+	if err != nil {
+		return nil, err
+	}
+	return seen.State, nil
+}
+
+// rebuildReplicas replaces a module's replicas on a removed node.
+func rebuildReplicas(cmd *cobra.Command, r *targetFlags, module, node string) error {
+	opened, err := r.open(cmd.Context())
+	if err != nil {
+		return err
+	}
+	defer opened.Close()
+	m, err := (&deploy.Cluster{Opened: opened}).MoveReplicas(cmd.Context(), module, node)
+	if err != nil {
+		return fmt.Errorf("module %s is under-replicated: %w", module, err)
+	}
+	printMoved(cmd.OutOrStdout(), m)
+	return nil
 }
 
 func newNodeRecover() *cobra.Command {

@@ -17,9 +17,9 @@ func newScale() *cobra.Command {
 	asJSON := false
 	cmd := &cobra.Command{
 		Use: "scale", Short: "Change a module's number of threads and workers", Args: cobra.NoArgs,
-		Long: "Change a module's number of threads and workers. The module's data is copied to\nthe new workers while the " +
-			"old workers keep running.\n\nSettings that you omit stay the same. If you omit both --threads and " +
-			"--workers,\nthe command only redistributes the workers, for example onto nodes that you have\nadded. The number " +
+		Long: "Change a module's number of threads and workers, or its replication factor. The\nmodule's data is copied to " +
+			"the new workers while the old workers keep running.\n\nSettings that you omit stay the same. If you omit all of " +
+			"them, the command only\nredistributes the workers, for example onto nodes that you have added. The\nnumber " +
 			"of tasks cannot be changed.",
 		Example: "  ramaworkshop scale --module Words --threads 4 --workers 3",
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -52,7 +52,7 @@ func newScale() *cobra.Command {
 	f.StringVar(&module, "module", "", "name of the module (required)")
 	f.IntVar(&l.Threads, "threads", 0, "total number of task threads (default: unchanged)")
 	f.IntVar(&l.Workers, "workers", 0, "number of worker processes (default: unchanged)")
-	f.IntVar(&l.Replication, "replication-factor", 0, "number of replicas of each task; only 1 is supported")
+	f.IntVar(&l.Replication, "replication-factor", 0, "number of replicas of each worker (default: unchanged)")
 	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	_ = cmd.RegisterFlagCompletionFunc("module", completed(r)) // the flag is there
 	return cmd

@@ -117,6 +117,9 @@ type Follower struct {
 // Term returns the current term. It is cheaper than Status.
 func (n *Node) Term() uint64 { return n.hard.term }
 
+// Leader returns the ID of the leader that the replica knows, or 0. It is cheaper than Status.
+func (n *Node) Leader() uint64 { return n.leader }
+
 // Status returns the replica's current state.
 func (n *Node) Status() Status {
 	s := Status{

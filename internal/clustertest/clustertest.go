@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
@@ -21,11 +23,14 @@ import (
 type Cluster struct {
 	*engine.Router // the client
 	Net            *link.Memory
-	dir            string
-	workers        int
-	print          func(text string)
-	host           *link.Host
-	modules        *client.Cluster
+	// Replication is the replication factor of all modules, if it is above 1. Set it before the first launch.
+	Replication int
+
+	dir     string
+	workers int
+	print   func(text string)
+	host    *link.Host
+	modules *client.Cluster
 
 	places      places
 	mu          sync.Mutex // held by what changes the modules
@@ -38,8 +43,33 @@ type running struct {
 	m       *engine.Module
 	l       engine.Launch
 	workers []*worker.Worker
+	// replicas take the place of workers in a replicated module. They are sorted by worker.
+	replicas []*Replica
 
 	instance uint64
+}
+
+// serving returns the workers, or those of the current leaders.
+func (r *running) serving() []*worker.Worker {
+	if r.replicas == nil {
+		return r.workers
+	}
+	for {
+		if leaders := r.leaders(); len(leaders) == r.l.Workers {
+			return leaders
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
+
+func (r *running) close() (err error) {
+	for _, w := range r.workers {
+		err = errors.Join(err, w.Close())
+	}
+	for _, replica := range r.replicas {
+		err = errors.Join(err, replica.Kill())
+	}
+	return err
 }
 
 // New makes a cluster whose modules run in so many workers. dir keeps their data.
@@ -76,7 +106,7 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 	}
 	l := r.l
 	var err error
-	if l.After, err = r.workers[0].ModuleMetadata(ctx); err != nil {
+	if l.After, err = r.serving()[0].ModuleMetadata(ctx); err != nil {
 		return err
 	}
 	l.Delete = del
@@ -84,7 +114,10 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 		return err
 	}
 	var leaving sync.WaitGroup
-	errs := make([]error, len(r.workers))
+	errs := make([]error, len(r.workers)+len(r.replicas))
+	for i, replica := range r.replicas {
+		leaving.Go(func() { errs[i] = replica.Leave(ctx, false) })
+	}
 	for i, w := range r.workers {
 		leaving.Go(func() { errs[i] = w.Leave(ctx, false) })
 	}
@@ -106,6 +139,14 @@ func (c *Cluster) start(ctx context.Context, m *engine.Module, l engine.Launch) 
 	place := &client.Place{Instance: instance}
 	var ws []*worker.Worker
 	l.Workers = min(c.workers, max(l.Threads, 1))
+	if c.Replication > 1 {
+		r := &running{m: m, l: l, instance: instance}
+		err := c.startReplicas(ctx, r)
+		if err == nil {
+			c.running[m.Name] = r
+		}
+		return err
+	}
 	for i := range l.Workers {
 		w, at, err := c.work(ctx, m, l, instance, i)
 		if err != nil {
@@ -116,7 +157,7 @@ func (c *Cluster) start(ctx context.Context, m *engine.Module, l engine.Launch) 
 		}
 		ws, place.Workers = append(ws, w), append(place.Workers, at)
 	}
-	c.running[m.Name] = &running{m, l, ws, instance}
+	c.running[m.Name] = &running{m: m, l: l, workers: ws, instance: instance}
 	c.places.set(m.Name, place)
 	return nil
 }
@@ -149,7 +190,7 @@ func (c *Cluster) Parts(module string) []engine.Part {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var out []engine.Part
-	for _, w := range c.running[module].workers {
+	for _, w := range c.running[module].serving() {
 		out = append(out, w.Part())
 	}
 	return out
@@ -218,6 +259,11 @@ func (c *Cluster) Destroy(ctx context.Context, module string) error {
 			return err
 		}
 	}
+	if r := c.running[module]; r.replicas != nil {
+		if err := errors.Join(r.close(), os.RemoveAll(filepath.Join(c.dir, module))); err != nil {
+			return err
+		}
+	}
 	delete(c.running, module)
 	c.places.set(module, nil)
 	return nil
@@ -231,9 +277,7 @@ func (c *Cluster) Close() error {
 	c.host.Close()
 	err := c.Router.Close()
 	for _, r := range c.running {
-		for _, w := range r.workers {
-			err = errors.Join(err, w.Close())
-		}
+		err = errors.Join(err, r.close())
 	}
 	c.running = nil
 	return err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -30,6 +31,10 @@ func (p *process) options(ctx context.Context) ([]engine.Option, error) {
 	if err != nil {
 		return nil, err
 	}
+	return optionsOf(m)
+}
+
+func optionsOf(m *meta.Module) ([]engine.Option, error) {
 	out := []engine.Option{}
 	for _, o := range m.Options {
 		v, err := value.FromJSON(o.Value)

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"strings"
 	"sync"
 	"time"
@@ -62,7 +63,7 @@ func Main(ctx context.Context, in io.Reader, out, log io.Writer) error {
 		err = p.run(ctx, out)
 	}
 	if err != nil {
-		fmt.Fprintln(out, "failed", strings.ReplaceAll(err.Error(), "\n", "; "))
+		fmt.Fprintln(out, lastWord(err), strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
 	return nil
 }
@@ -106,9 +107,6 @@ func (p *process) run(ctx context.Context, out io.Writer) error {
 		Tasks: p.spec.Tasks, Threads: p.spec.Threads, Workers: p.spec.Workers, ID: uint32(p.spec.Instance),
 		After: p.args.After, Delete: p.args.Delete,
 	}
-	if launch.Options, err = p.options(ctx); err != nil {
-		return err
-	}
 	cfg := worker.Config{
 		Instance: p.spec.Instance, Worker: p.spec.Worker, Workers: p.spec.Workers, Incarnation: p.spec.Incarnation,
 		Dir: p.spec.Dir, Where: client.Nodes{Client: p.node}, Dial: client.Dial(p.out),
@@ -119,6 +117,12 @@ func (p *process) run(ctx context.Context, out io.Writer) error {
 	cfg.Failed = failures.add
 	if p.spec.Worker == 0 {
 		cfg.SaveMetadata = p.saveMetadata
+	}
+	if p.spec.Replica != 0 {
+		return p.runReplica(ctx, cfg, m, launch, out)
+	}
+	if launch.Options, err = p.options(ctx); err != nil {
+		return err
 	}
 	if p.spec.Successor {
 		if order, err := p.wait(ctx, cfg, out); err != nil || order != "run" {
@@ -168,7 +172,7 @@ func (p *process) wait(ctx context.Context, cfg worker.Config, out io.Writer) (o
 	defer cancel()
 	copied := make(chan error, 1)
 	go func() {
-		copied <- worker.Fetch(ctx, cfg, p.spec.Module, p.spec.Tasks, p.spec.Threads, worker.Before(*p.spec.Before), prepared)
+		copied <- p.fetch(ctx, cfg, prepared)
 	}()
 	select {
 	case err = <-copied:
@@ -184,6 +188,11 @@ func (p *process) wait(ctx context.Context, cfg worker.Config, out io.Writer) (o
 	return p.order(ctx)
 }
 
+// fetch copies the worker's data from the instance that is being scaled.
+func (p *process) fetch(ctx context.Context, cfg worker.Config, prepared func()) error {
+	return worker.Fetch(ctx, cfg, p.spec.Module, p.spec.Tasks, p.spec.Threads, worker.Before(*p.spec.Before), prepared)
+}
+
 // order waits for what the node says.
 func (p *process) order(ctx context.Context) (string, error) {
 	select {
@@ -196,25 +205,12 @@ func (p *process) order(ctx context.Context) (string, error) {
 
 // serve lets others reach the worker, until it is to leave.
 func (p *process) serve(ctx context.Context, w *worker.Worker, out io.Writer) error {
-	l, err := listen(p.spec.Listen, p.spec.Ports)
+	address, stop, err := p.listen(w.Host())
 	if err != nil {
 		return errors.Join(err, w.Close())
 	}
-	options := link.ServerOptions()
-	if p.server != nil {
-		options = append(options, grpc.Creds(credentials.NewTLS(p.server)))
-	}
-	s := grpc.NewServer(options...)
-	link.Register(s, w.Host())
-	var serving sync.WaitGroup
-	serving.Go(func() {
-		if err := s.Serve(l); err != nil {
-			fmt.Fprintln(p.log, err)
-		}
-	})
-	defer serving.Wait()
-	defer s.Stop()
-	fmt.Fprintln(out, "ready", l.Addr())
+	defer stop()
+	fmt.Fprintln(out, "ready", address)
 	for {
 		select {
 		case o := <-p.orders:
@@ -227,6 +223,30 @@ func (p *process) serve(ctx context.Context, w *worker.Worker, out io.Writer) er
 			return nil
 		}
 	}
+}
+
+// listen passes the connections of other processes to a server, until stop is called.
+func (p *process) listen(server link.Server) (address net.Addr, stop func(), err error) {
+	l, err := listen(p.spec.Listen, p.spec.Ports)
+	if err != nil {
+		return nil, nil, err
+	}
+	options := link.ServerOptions()
+	if p.server != nil {
+		options = append(options, grpc.Creds(credentials.NewTLS(p.server)))
+	}
+	s := grpc.NewServer(options...)
+	link.Register(s, server)
+	var serving sync.WaitGroup
+	serving.Go(func() {
+		if err := s.Serve(l); err != nil {
+			fmt.Fprintln(p.log, err)
+		}
+	})
+	return l.Addr(), func() {
+		s.Stop()
+		serving.Wait()
+	}, nil
 }
 
 // logged is a writer for several goroutines.

@@ -1,0 +1,233 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// The conductors know where the replicas of a worker are, but they learn of a new leader late, and not at all while
+// they have no quorum. So a client subscribes to the replicas, which announce when they start and stop serving.
+
+// Announcement is what a replica sends to its subscribers, as JSON.
+type Announcement struct {
+	// Incarnation is that of the worker in the replica's latest term as leader.
+	Incarnation uint64 `json:"incarnation"`
+	Serving     bool   `json:"serving"`
+}
+
+// ReplicaID is what a replica is called on links.
+func ReplicaID(instance uint64, worker int, replica uint64) string {
+	return fmt.Sprintf("replica %d of %s", replica, WorkerID(instance, worker))
+}
+
+// ownVersion marks the versions of places that leaders has assigned.
+const ownVersion = 1 << 63
+
+// leaders is a Map that replaces the workers of replicated modules with their current leaders.
+type leaders struct {
+	Map
+	host  *link.Host
+	alive context.Context
+
+	mu      sync.Mutex
+	version uint64
+	modules map[string]*tracked
+}
+
+// tracked is a replicated module. Its fields are guarded by leaders.mu.
+type tracked struct {
+	name string
+	// reported is the conductors' latest place, and place is the result.
+	reported, place *Place
+	subscriptions   map[replicaAt]*subscription
+	changed         chan struct{}
+}
+
+type replicaAt struct {
+	instance uint64
+	worker   int
+	Replica
+}
+
+// Place implements Map.
+func (l *leaders) Place(ctx context.Context, module string, after uint64) (*Place, error) {
+	for {
+		place, changed := l.current(module)
+		if changed == nil {
+			if after&ownVersion != 0 {
+				after = 0
+			}
+			place, err := l.Map.Place(ctx, module, after)
+			if err != nil || place.Replicas == nil || l.alive.Err() != nil {
+				return place, err
+			}
+			l.track(module, place)
+			continue
+		}
+		served := func(w Worker) bool { return w.Address != "" }
+		if place.Version != after && slices.ContainsFunc(place.Workers, served) {
+			return place, nil
+		}
+		var again <-chan time.Time
+		if slices.Contains(place.Workers, Worker{}) { // a link reconnects without notice
+			again = time.After(retryParked)
+		}
+		select {
+		case <-changed:
+		case <-again:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// current returns the place of a tracked module and a channel that is closed when it changes, or nil for both.
+func (l *leaders) current(module string) (*Place, <-chan struct{}) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	t := l.modules[module]
+	if t == nil {
+		return nil, nil
+	}
+	l.update(t)
+	return t.place, t.changed
+}
+
+func (l *leaders) track(module string, place *Place) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.modules[module] == nil {
+		t := &tracked{name: module, subscriptions: map[replicaAt]*subscription{}, changed: make(chan struct{})}
+		l.modules[module] = t
+		l.subscribe(t, place)
+		go l.follow(t, place.Version)
+	}
+}
+
+// follow watches the conductors' place until the module is gone or no longer replicated. While no node answers, the
+// last place stays in use.
+func (l *leaders) follow(t *tracked, version uint64) {
+	for n := 0; l.alive.Err() == nil; n++ {
+		place, err := l.Map.Place(l.alive, t.name, version)
+		if errors.Is(err, engine.ErrModuleNotFound) || err == nil && place.Replicas == nil {
+			break
+		} else if err != nil {
+			pause(l.alive, n)
+			continue
+		}
+		version, n = place.Version, 0
+		l.mu.Lock()
+		l.subscribe(t, place)
+		l.mu.Unlock()
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, s := range t.subscriptions {
+		s.link.Close()
+	}
+	clear(t.subscriptions)
+	delete(l.modules, t.name)
+	close(t.changed)
+}
+
+// subscribe adjusts the subscriptions to a place. l.mu is held.
+func (l *leaders) subscribe(t *tracked, place *Place) {
+	t.reported = place
+	for at, s := range t.subscriptions {
+		if at.instance != place.Instance || !slices.Contains(place.Replicas[at.worker], at.Replica) {
+			s.link.Close()
+			delete(t.subscriptions, at)
+		}
+	}
+	for worker, replicas := range place.Replicas {
+		for _, r := range replicas {
+			if at := (replicaAt{place.Instance, worker, r}); r.Address != "" && t.subscriptions[at] == nil {
+				t.subscriptions[at] = &subscription{l: l, t: t, at: at}
+				t.subscriptions[at].dial()
+			}
+		}
+	}
+	l.update(t)
+}
+
+// update computes the place again. l.mu is held.
+func (l *leaders) update(t *tracked) {
+	next := *t.reported
+	next.Workers = slices.Clone(next.Workers)
+	latest := make([]*subscription, len(next.Workers))
+	for at, s := range t.subscriptions {
+		if best := latest[at.worker]; s.Incarnation > 0 && (best == nil || s.Incarnation > best.Incarnation) {
+			latest[at.worker] = s
+		}
+	}
+	for i, s := range latest {
+		switch w := &next.Workers[i]; {
+		case s == nil || s.Incarnation < w.Incarnation:
+		case s.Serving && (w.Incarnation > 0 || s.link.Connected()):
+			*w = Worker{s.at.Address, s.Incarnation}
+		default:
+			*w = Worker{}
+		}
+	}
+	if p := t.place; p != nil && p.Instance == next.Instance && p.Provisional == next.Provisional &&
+		slices.Equal(p.Workers, next.Workers) {
+		return
+	}
+	l.version++
+	next.Version, t.place = ownVersion|l.version, &next
+	close(t.changed)
+	t.changed = make(chan struct{})
+}
+
+// subscription is a link to a replica, with the last announcement that came over it.
+type subscription struct {
+	l    *leaders
+	t    *tracked
+	at   replicaAt
+	link *link.Link
+	Announcement
+}
+
+// dial opens the link. l.mu is held.
+func (s *subscription) dial() {
+	hello, _ := json.Marshal(Greeting{ // of plain fields
+		Wire: task.WireVersion, Module: s.t.name, Instance: s.at.instance, Subscribe: true,
+	})
+	s.link = s.l.host.Dial(s.at.Address, ReplicaID(s.at.instance, s.at.worker, s.at.ID), hello, s)
+}
+
+// change calls f and updates the place, unless the subscription has ended.
+func (s *subscription) change(f func()) {
+	s.l.mu.Lock()
+	defer s.l.mu.Unlock()
+	if s.t.subscriptions[s.at] == s {
+		f()
+		s.l.update(s.t)
+	}
+}
+
+// Receive implements link.Handler.
+func (s *subscription) Receive(_ *link.Link, messages [][]byte) {
+	var a Announcement
+	if json.Unmarshal(messages[len(messages)-1], &a) == nil {
+		s.change(func() { s.Announcement = a })
+	}
+}
+
+// Gone implements link.Handler.
+func (s *subscription) Gone(*link.Link, error) {
+	s.change(func() { s.Serving = false })
+	time.AfterFunc(resubscribe, func() { s.change(s.dial) })
+}
+
+// resubscribe is the pause before a replica is dialed again after its link has ended.
+const resubscribe = 200 * time.Millisecond

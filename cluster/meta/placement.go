@@ -1,0 +1,146 @@
+package meta
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// load counts the processes on each node that can take more.
+type load map[string]int
+
+// loadOf returns the load of some nodes, without the processes of one module.
+func (d *draft) loadOf(nodes []string, without string) load {
+	l := load{}
+	for _, n := range nodes {
+		l[n] = 0
+	}
+	for name, m := range d.Modules {
+		for _, i := range m.Instances {
+			for r := range i.processes {
+				if _, ok := l[r.Node]; ok && name != without {
+					l[r.Node]++
+				}
+			}
+		}
+	}
+	return l
+}
+
+// take adds a process to the node with the lowest rank and then the lowest load, and returns that node. It skips the
+// nodes of a group, and returns "" if no node is left.
+func (l load) take(rank map[string]int, group []Replica) (best string) {
+	for n := range l {
+		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
+			continue
+		}
+		if best == "" || cmp.Or(rank[n]-rank[best], l[n]-l[best], cmp.Compare(n, best)) < 0 {
+			best = n
+		}
+	}
+	if best != "" {
+		l[best]++
+	}
+	return best
+}
+
+// assign gives the workers of an instance to nodes. The replicas of a worker get distinct nodes, and the preferred
+// leaders are spread evenly.
+func (l load) assign(i *Instance, workers int) {
+	i.Workers, i.Replicas = nil, nil
+	leaders := map[string]int{}
+	for range workers {
+		w := Worker{Node: l.take(leaders, nil), State: Starting}
+		if i.Workers = append(i.Workers, w); i.Replication == 1 {
+			continue
+		}
+		leaders[w.Node]++
+		group := []Replica{{ID: FirstReplica, Worker: w}}
+		for len(group) < i.Replication {
+			group = append(group, Replica{ID: Generation(group) + 1, Worker: Worker{Node: l.take(nil, group), State: Starting}})
+		}
+		i.Replicas = append(i.Replicas, group)
+	}
+}
+
+// Conductors of earlier releases log a Launch or Scale with a factor above 1 and then refuse it. They would diverge
+// from conductors that accepted it, so replication has its own actions, past which earlier releases do not read.
+
+// LaunchReplicated is a Launch that accepts a replication factor above 1.
+type LaunchReplicated struct{ Launch }
+
+func (l *LaunchReplicated) apply(d *draft) (uint64, error) {
+	d.replicates = true
+	return l.Launch.apply(d)
+}
+
+// ScaleReplicated is a Scale that accepts a replication factor above 1.
+type ScaleReplicated struct{ Scale }
+
+func (s *ScaleReplicated) apply(d *draft) (uint64, error) {
+	d.replicates = true
+	return s.Scale.apply(d)
+}
+
+// Replace moves a module's replicas from a node to other nodes. The module keeps serving meanwhile.
+type Replace struct {
+	Module string   `json:"module"`
+	Node   string   `json:"node"`
+	Nodes  []string `json:"nodes"` // that can take replicas
+}
+
+func (x *Replace) apply(d *draft) (uint64, error) {
+	m, _, err := d.successor(x.Module, false)
+	if err != nil {
+		return 0, err
+	}
+	i, l := m.Now(), d.loadOf(x.Nodes, "")
+	if !i.Replicated() {
+		return 0, refuse(ErrParallelism, "module %s has no replicas: move its workers with \"ramaworkshop scale\"", x.Module)
+	}
+	for n, group := range i.Replicas {
+		at := slices.IndexFunc(group, func(r Replica) bool { return r.Node == x.Node && !r.Leaving })
+		if at < 0 {
+			continue
+		}
+		to := l.take(nil, group)
+		if to == "" {
+			return 0, refuse(ErrNodes, "no node can take the replica of worker %d from node %s, because the %s of a worker "+
+				`need distinct nodes: add a node with "ramaworkshop serve --join", and then repeat the command`, n, x.Node,
+				plural.Count(i.Replication, "replica"))
+		}
+		d.replace(i, n, at, to)
+	}
+	d.did(x.Module, "move replicas off node "+x.Node)
+	return 0, nil
+}
+
+// replace adds a replica that takes the place of another, including its rank as the preferred leader.
+func (d *draft) replace(i *Instance, worker, at int, node string) {
+	group := i.Replicas[worker]
+	// A recovery of the conductors skips values of Last, so it cannot cause an ID to be reused.
+	d.Last = max(d.Last, Generation(group)) + 1
+	group[at].Leaving = true
+	i.Replicas[worker] = slices.Insert(group, at, Replica{
+		ID: d.Last, Worker: Worker{Node: node, State: Starting}, Joining: true,
+	})
+}
+
+// replaceDamaged gives a new replica to each node that has lost the data of one. The old replica keeps its directory
+// until the group has removed it, which needs a quorum.
+func (d *draft) replaceDamaged(m *Module) {
+	if m.State != Running {
+		return
+	}
+	i := m.Now()
+	for n := range i.Replicas {
+		for at := len(i.Replicas[n]) - 1; at >= 0; at-- {
+			if r := i.Replicas[n][at]; r.Damaged && r.Opened > 0 && !r.Leaving {
+				d.replace(i, n, at, r.Node)
+				d.did(m.Name, fmt.Sprintf("replace the damaged replica of worker %d on node %s", n, r.Node))
+			}
+		}
+	}
+}

@@ -1,0 +1,232 @@
+package meta
+
+import (
+	"fmt"
+	"slices"
+)
+
+// A worker of a replicated instance is a Raft group. The conductors decide which replicas should exist, and record what
+// each reports. The group's own log decides who votes and who leads. The instance's Worker is derived from the reports:
+// it describes the leader, so that clients and operations can treat it like an unreplicated worker.
+
+// Replica is a process that keeps a copy of a worker's data.
+type Replica struct {
+	// ID is never reused within a group. It belongs to the replica's directory, and so survives updates.
+	ID uint64 `json:"id"`
+	// Worker describes the process. It is Serving while it takes part in its group, also as a follower.
+	Worker
+	Leads Leadership `json:"leads,omitzero"`
+	// Opened is the last incarnation that has reported opening the directory, or 0.
+	Opened uint64 `json:"opened,omitempty"`
+	// Damaged is set if the last process found the directory missing, corrupt or outdated.
+	Damaged bool `json:"damaged,omitempty"`
+	// Joining is set until a replacement has become a voter. Leaving is set until the replaced replica has been removed.
+	Joining bool `json:"joining,omitempty"`
+	Leaving bool `json:"leaving,omitempty"`
+}
+
+// Leadership is what a replica reports while it leads. It is zero for a follower.
+type Leadership struct {
+	Term uint64 `json:"term"`
+	// State is that of the worker in this term.
+	State WorkerState `json:"state"`
+	// Settled is the Generation that the group's membership has reached, or 0 during a change.
+	Settled uint64 `json:"settled,omitempty"`
+}
+
+// FirstReplica is the ID of the replica that bootstraps its group.
+const FirstReplica = 1
+
+// LeaderIncarnation returns the incarnation of a replicated worker in a term.
+func LeaderIncarnation(instance, term uint64) uint64 { return instance<<32 | term }
+
+// Generation identifies the wanted membership of a group. It is the highest ID, because every change adds a replica.
+func Generation(group []Replica) (generation uint64) {
+	for _, r := range group {
+		generation = max(generation, r.ID)
+	}
+	return generation
+}
+
+// Preferred returns the ID of the replica that should lead a group, so that the module's leaders are spread out.
+func Preferred(group []Replica) uint64 {
+	for _, r := range group {
+		if !r.Leaving {
+			return r.ID
+		}
+	}
+	return 0
+}
+
+// Replicated reports whether the instance's workers have replicas.
+func (i *Instance) Replicated() bool { return i.Replicas != nil }
+
+// Processes returns the replicas of a worker. An unreplicated worker is its own only replica, with the ID 0.
+func (i *Instance) Processes(worker int) []Replica {
+	if i.Replicated() {
+		return i.Replicas[worker]
+	}
+	return []Replica{{Worker: i.Workers[worker]}}
+}
+
+// processes yields the processes of all workers.
+func (i *Instance) processes(yield func(Replica) bool) {
+	for n := range i.Workers {
+		for _, r := range i.Processes(n) {
+			if !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// Nodes returns the sorted names of the nodes that have a process of the instance.
+func (i *Instance) Nodes() (names []string) {
+	for r := range i.processes {
+		names = append(names, r.Node)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Leader returns the replica that leads a worker, or nil. A deposed leader's last report does not count.
+func (i *Instance) Leader(worker int) (leader *Replica) {
+	if !i.Replicated() {
+		return nil
+	}
+	latest := i.Workers[worker].Incarnation
+	for n, r := range i.Replicas[worker] {
+		if at := LeaderIncarnation(i.Number, r.Leads.Term); r.State == Serving && r.Leads.Term > 0 && at >= latest {
+			leader, latest = &i.Replicas[worker][n], at
+		}
+	}
+	return leader
+}
+
+// Quorum returns how many replicas of a worker must be running for the worker to serve.
+func (i *Instance) Quorum() int { return i.Replication/2 + 1 }
+
+// Voters returns how many voting replicas of a worker are in one of the given states.
+func (i *Instance) Voters(worker int, states ...WorkerState) (count int) {
+	for _, r := range i.Processes(worker) {
+		if !r.Joining && slices.Contains(states, r.State) {
+			count++
+		}
+	}
+	return count
+}
+
+// derive updates a replicated Worker from its replicas.
+func (i *Instance) derive(worker int) {
+	w, group := &i.Workers[worker], i.Replicas[worker]
+	if l := i.Leader(worker); l != nil {
+		*w = Worker{l.Node, l.Leads.State, l.Address, LeaderIncarnation(i.Number, l.Leads.Term), l.Reason}
+		return
+	}
+	w.State, w.Address, w.Reason = Starting, "", ""
+	if down := slices.IndexFunc(group, func(r Replica) bool { return r.State == Down }); down >= 0 {
+		w.Reason = fmt.Sprintf("the replica on %s is down: %s", group[down].Node, group[down].Reason)
+	}
+	exists := func(states ...WorkerState) bool {
+		return slices.ContainsFunc(group, func(r Replica) bool { return slices.Contains(states, r.State) })
+	}
+	switch up := i.Voters(worker, Starting, Prepared, Serving); {
+	case !exists(Starting, Prepared, Serving, Down, Ended):
+		w.State, w.Reason = Lost, "the nodes of all its replicas are unavailable"
+	case !exists(Starting, Prepared, Serving, Down):
+		w.State = Ended
+	case i.Voters(worker, Prepared) >= i.Quorum():
+		w.State = Prepared
+	case up < i.Quorum() && !i.Leaving:
+		w.State, w.Reason = Down, fmt.Sprintf("no quorum: it needs %d of its %d replicas, but has %d%s", i.Quorum(),
+			i.Replication, up, because(w.Reason))
+	}
+}
+
+// restart resets the workers of an instance that continues with the data of another.
+func (i *Instance) restart() {
+	for n, w := range i.Workers {
+		i.Workers[n] = Worker{Node: w.Node, State: Starting}
+	}
+	for _, group := range i.Replicas {
+		for n := range group {
+			r := &group[n]
+			if r.Leads, r.Damaged, r.Address, r.Incarnation = (Leadership{}), false, "", 0; r.State != Lost {
+				r.State, r.Reason = Starting, ""
+			}
+		}
+	}
+}
+
+// replica returns the replica that a report is about, or nil.
+func (i *Instance) replica(r *Report) *Replica {
+	if !i.Replicated() {
+		return nil
+	}
+	group := i.Replicas[r.Worker]
+	if at := slices.IndexFunc(group, func(x Replica) bool { return x.ID == r.Replica }); at >= 0 {
+		return &group[at]
+	}
+	return nil
+}
+
+// take updates a replica from its report.
+func (x *Replica) take(r *Report) {
+	x.Worker = Worker{x.Node, r.State, r.Address, r.Incarnation, r.Reason}
+	x.Leads, x.Damaged = r.Leads, r.Damaged
+}
+
+// applyToReplica is Report.apply for a replicated instance.
+func (r *Report) applyToReplica(d *draft, m *Module, i *Instance) error {
+	x := i.replica(r)
+	switch {
+	case x == nil:
+		return refuse(ErrNotFound, "worker %d of module %s has no replica %d", r.Worker, r.Module, r.Replica)
+	case r.Incarnation < x.Incarnation:
+		return r.outdated()
+	}
+	before, led, node := i.Workers[r.Worker], i.Leader(r.Worker) == x, x.Node
+	crashed := r.State == Down || r.State == Ended && r.Reason != "" || x.Incarnation > 0 && r.Incarnation > x.Incarnation
+	if x.take(r); r.State == Serving {
+		x.Opened = r.Incarnation
+	}
+	if group := i.Replicas[r.Worker]; i.Leader(r.Worker) == x && r.Leads.Settled == Generation(group) {
+		group = slices.DeleteFunc(group, func(x Replica) bool { return x.Leaving })
+		for n := range group {
+			group[n].Joining = false
+		}
+		i.Replicas[r.Worker] = group
+	}
+	i.derive(r.Worker)
+	w := i.Workers[r.Worker]
+	i.noteServing(r.Worker, before)
+
+	switch why := blamed(r.Worker, node) + ": " + r.Reason; {
+	case m.copying() && crashed && (i == m.Next() || led):
+		d.fall(m, m.Next(), r.stoppedWhileCopying(node))
+	case m.copying() && i == m.Now() && w.Incarnation != before.Incarnation:
+		d.fall(m, m.Next(), fmt.Sprintf("worker %d changed its leader while data was being copied; retry the operation",
+			r.Worker))
+	case r.refusesUpdate(m, i):
+		d.back(m, i, why)
+	case r.State == Down && (r.Refuses || m.State == Launching || w.State == Down):
+		d.fall(m, i, why)
+	}
+	return nil
+}
+
+// loseReplicas marks the replicas on a node as Lost. It reports whether that prevents the module's current operation.
+func (i *Instance) loseReplicas(m *Module, node string) (fatal bool) {
+	for n, group := range i.Replicas {
+		leader := i.Leader(n)
+		for at := range group {
+			if r := &group[at]; r.Node == node {
+				r.State, r.Reason, r.Leads = Lost, nodeGone, Leadership{}
+				fatal = fatal || m.State == Launching || m.copying() && (i == m.Next() || r == leader)
+			}
+		}
+		i.derive(n)
+		fatal = fatal || i.Workers[n].State == Down || i.Workers[n].State == Lost
+	}
+	return fatal
+}

@@ -1,0 +1,62 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// understood returns a refusal if an action needs replication and a node of the cluster may not support it. A conductor
+// of an earlier release would stop at the action's log entry.
+func understood(a meta.Action, nodes []member, voters []meta.Member) error {
+	switch a.(type) {
+	case *meta.LaunchReplicated, *meta.ScaleReplicated:
+	default:
+		return nil
+	}
+	refuse := func(name, why string) error {
+		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: fmt.Sprintf("replication needs a release that supports it on "+
+			`every node, but node %s %s, or remove it with "ramaworkshop node remove %[1]s"`, name, why)}
+	}
+	for _, m := range nodes {
+		if !m.Replicates {
+			return refuse(m.Name, "runs ramaworkshop "+m.Version+": upgrade that node")
+		}
+	}
+	for _, v := range voters {
+		if !slices.ContainsFunc(nodes, func(m member) bool { return m.ID == v.ID }) {
+			return refuse(nameOf(v, nodes), "is missing and its release is unknown: start that node")
+		}
+	}
+	return nil
+}
+
+// cleanReplicas deletes the directories of replicas that their groups have removed.
+func (f *following) cleanReplicas() (err error) {
+	used := map[string]bool{}
+	f.each(func(_ *meta.Module, i *meta.Instance, number int, r meta.Replica) {
+		used[f.folder.worker(i.Store, number, r.ID)] = true
+	})
+	f.each(func(_ *meta.Module, i *meta.Instance, _ int, r meta.Replica) {
+		if r.ID == 0 {
+			return
+		}
+		entries, _ := os.ReadDir(f.folder.store(i.Store)) // it does not exist before the first start
+		for _, e := range entries {
+			var worker int
+			var id uint64
+			dir := filepath.Join(f.folder.store(i.Store), e.Name())
+			_, other := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
+			// A replica with a higher ID is not removed but unknown, for example after a recovery of the conductors.
+			if other == nil && !used[dir] && dir == f.folder.worker(i.Store, worker, id) && worker >= 0 &&
+				worker < len(i.Replicas) && id < meta.Generation(i.Replicas[worker]) {
+				err = errors.Join(err, os.RemoveAll(dir))
+			}
+		}
+	})
+	return err
+}

@@ -1,0 +1,124 @@
+package process
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker/replicated"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/replica"
+)
+
+// lastWord returns the word with which the process reports an error to its supervisor.
+func lastWord(err error) string {
+	switch {
+	case errors.Is(err, replica.ErrDamaged):
+		return "damaged"
+	case errors.Is(err, replicated.ErrStorage):
+		return "stopped"
+	}
+	return "failed"
+}
+
+// runReplica runs one replica of the worker until it is to leave.
+func (p *process) runReplica(
+	ctx context.Context, w worker.Config, m *engine.Module, launch engine.Launch, out io.Writer,
+) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	run := make(chan struct{})
+	cfg := replicated.Config{
+		ID: p.spec.Replica, Worker: w, Module: m, Launch: launch, Run: run,
+		Leads: func(l meta.Leadership) {
+			b, _ := json.Marshal(l) // of plain fields
+			fmt.Fprintf(out, "leads %s\n", b)
+		},
+		Started: func(started *worker.Worker) func() { return p.sendTraces(ctx, started.Part(), w.Report) },
+	}
+	switch {
+	case p.spec.Successor && p.spec.Before != nil: // a new group, which copies the data through its log
+		cfg.Fill = p.fetch
+	case p.spec.Successor: // the replica of the previous instance still has the directory
+		if order, err := p.wait(ctx, w, out); err != nil || order != "run" {
+			return err
+		}
+	}
+	observed := uint32(0)
+	seen, err := p.node.State(ctx, api.StateQuery{Observed: &observed})
+	if err != nil {
+		return err
+	}
+	group, err := p.group(seen.State)
+	if err != nil {
+		return err
+	}
+	r, err := replicated.Start(ctx, cfg, group)
+	if err != nil {
+		return err
+	}
+	address, stop, err := p.listen(r.Server())
+	if err != nil {
+		return errors.Join(err, r.Close())
+	}
+	defer stop()
+	go p.followGroup(ctx, r, seen)
+	fmt.Fprintln(out, "ready", address)
+	for {
+		select {
+		case o := <-p.orders:
+			if o != "run" {
+				return r.Leave(ctx, o != "leave")
+			}
+			close(run)
+		case <-r.Failed():
+			_ = r.Close() // the failure is the cause
+			return r.Err()
+		case <-ctx.Done(): // at once, as if it had crashed
+			return nil
+		}
+	}
+}
+
+// followGroup passes the changes of the cluster's state to the replica.
+func (p *process) followGroup(ctx context.Context, r *replicated.Replica, seen *api.Seen) {
+	for ctx.Err() == nil {
+		next, err := p.node.Newer(ctx, api.StateQuery{After: seen.State.Version, Observed: &seen.Observed})
+		if err != nil {
+			time.Sleep(100 * time.Millisecond)
+			continue
+		}
+		seen = next
+		if group, err := p.group(seen.State); err == nil { // otherwise the node is about to stop this process
+			r.SetGroup(group)
+		}
+	}
+}
+
+// group returns what a state says about the replica's group.
+func (p *process) group(s *meta.State) (replicated.Group, error) {
+	m, err := s.Module(p.spec.Module)
+	if err != nil {
+		return replicated.Group{}, err
+	}
+	find := func(number uint64) int {
+		return slices.IndexFunc(m.Instances, func(i *meta.Instance) bool { return i.Number == number })
+	}
+	at := find(p.spec.Instance)
+	if at < 0 || p.spec.Worker >= len(m.Instances[at].Replicas) {
+		return replicated.Group{}, fmt.Errorf("module %s no longer has instance %d", m.Name, p.spec.Instance)
+	}
+	i := m.Instances[at]
+	options, err := optionsOf(m)
+	return replicated.Group{
+		Replicas: i.Replicas[p.spec.Worker], Steady: m.State == meta.Running, Options: options,
+		Abandoned: func(instance uint64) bool { return instance <= s.Last && find(instance) < 0 },
+	}, err
+}

@@ -1,0 +1,14 @@
+// Package replicated runs one replica of a worker in real time.
+//
+// A [Replica] drives the Raft state machine of package engine/replica (driver.go) and exchanges its messages with the
+// other replicas over links (transport.go). For each term in which it leads, it runs a new worker.Worker on a storage
+// handle that writes through the log (lead.go). The Replica and that Worker share one address. Clients find the Worker
+// by subscribing to the replicas.
+//
+// The conductors decide which replicas should exist ([Group]), and the leader changes the Raft membership to match.
+//
+// Invariants:
+//   - A term has at most one Worker, and that Worker sends nothing after the term has ended.
+//   - A new group serves only after all its replicas have become voters.
+//   - A replica whose directory has lost data never rejoins under its old ID.
+package replicated

@@ -1,0 +1,263 @@
+package replicated
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/engine/replica"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+)
+
+// Names of numbers in the group's shared state.
+const (
+	// lastInstance is the highest instance that has led the group.
+	lastInstance = "instance"
+	// fillState is one of the two values below if the group's data comes from Config.Fill.
+	fillState = "fill"
+
+	fillBegun, fillDone = 1, 2
+)
+
+// closeLimit is how long the threads of a deposed Worker may take to finish their turns.
+const closeLimit = 10 * time.Second
+
+// lead serves each term in which the replica leads.
+func (r *Replica) lead() {
+	defer close(r.led)
+	for last := uint64(0); ; {
+		s, err := r.driver.await(r.staying, func(s state) bool { return s.term != nil && s.term.number > last })
+		if err != nil {
+			return
+		}
+		last = s.term.number
+		err = (&leader{Replica: r, term: s.term}).run()
+		if errors.Is(err, sched.ErrEndless) {
+			r.left = err
+		} else if err == nil || s.term.alive.Err() != nil || r.staying.Err() != nil {
+			continue
+		}
+		r.fail(err)
+	}
+}
+
+// leader is a replica during one of its terms.
+type leader struct {
+	*Replica
+	term   *term
+	config worker.Config
+
+	reporting sync.Mutex
+	reported  meta.Leadership
+}
+
+// report passes on the leader's progress. An empty state leaves the state unchanged.
+func (l *leader) report(state meta.WorkerState) {
+	l.reporting.Lock()
+	defer l.reporting.Unlock()
+	s, _ := l.driver.watch()
+	next := meta.Leadership{Term: l.term.number, State: cmp.Or(state, l.reported.State), Settled: s.settled}
+	if next != l.reported && l.term.alive.Err() == nil {
+		l.reported = next
+		l.cfg.Leads(next)
+	}
+}
+
+func (l *leader) run() error {
+	// The context of the start also ends if the replica leaves.
+	ctx, cancel := context.WithCancel(l.term.alive)
+	defer cancel()
+	defer context.AfterFunc(l.staying, cancel)()
+	store := l.db.Through(l.term)
+	context.AfterFunc(l.term.alive, func() { store.Stop(errDeposed) })
+	l.config = l.cfg.Worker
+	l.config.Incarnation = meta.LeaderIncarnation(l.config.Instance, l.term.number)
+	l.config.Term = &worker.Term{Store: store, Spill: l.db, Alive: l.term.alive, Group: l.describe}
+
+	l.report(meta.Starting)
+	defer l.cfg.Leads(meta.Leadership{})
+	if err := l.prepare(ctx); err != nil {
+		return err
+	}
+	g, _ := l.watchGroup()
+	launch := l.cfg.Launch
+	launch.Options = g.Options
+	w, err := worker.Start(ctx, l.config, l.cfg.Module, launch)
+	if err != nil {
+		return err
+	}
+	if l.cfg.Started != nil {
+		defer l.cfg.Started(w)()
+	}
+	l.server.SetGuest(w.Host())
+	defer l.server.SetGuest(nil)
+	l.transport.announce(client.Announcement{Incarnation: l.config.Incarnation, Serving: true})
+	l.report(meta.Serving)
+	return l.serve(w)
+}
+
+// prepare waits until the Worker may start.
+func (l *leader) prepare(ctx context.Context) error {
+	shared, instance := l.config.Term, l.config.Instance
+	last, err := shared.Number(lastInstance)
+	switch {
+	case err != nil:
+		return err
+	case last > instance: // this instance could not read what the newer one has migrated
+		return fmt.Errorf("the worker's data was last used by instance %d, which is newer than instance %d", last, instance)
+	case last == 0:
+		_, err = l.driver.await(ctx, func(s state) bool { return s.settled != 0 })
+	}
+	if err == nil && last < instance {
+		err = shared.SetNumber(lastInstance, instance)
+	}
+	if err == nil {
+		err = l.fill(ctx)
+	}
+	if err == nil {
+		err = l.unseal(ctx)
+	}
+	return err
+}
+
+// fill loads the data of a new group. A copy cannot be resumed by another leader.
+func (l *leader) fill(ctx context.Context) error {
+	shared := l.config.Term
+	state, err := shared.Number(fillState)
+	switch {
+	case err != nil:
+		return err
+	case state == fillBegun:
+		return errors.New("the worker's leader changed while its data was being copied")
+	case l.cfg.Fill == nil:
+		return nil
+	case state != fillDone:
+		if err := shared.SetNumber(fillState, fillBegun); err != nil {
+			return err
+		}
+		if err := l.cfg.Fill(ctx, l.config, func() { l.report(meta.Prepared) }); err != nil {
+			return fmt.Errorf("copy data: %w", err)
+		}
+		if err := shared.SetNumber(fillState, fillDone); err != nil {
+			return err
+		}
+	}
+	select {
+	case <-l.cfg.Run:
+		return nil
+	default:
+		l.report(meta.Copied)
+	}
+	select {
+	case <-l.cfg.Run:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// unseal waits until the scaling for which an earlier leader sealed the group has failed. If the scaling succeeds, the
+// replica is stopped instead.
+func (l *leader) unseal(ctx context.Context) error {
+	successor, err := l.config.Term.Number(worker.Seal)
+	for err == nil && successor != 0 {
+		g, changed := l.watchGroup()
+		if g.Abandoned(successor) {
+			return l.config.Term.SetNumber(worker.Seal, 0)
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			err = context.Cause(ctx)
+		}
+	}
+	return err
+}
+
+// serve runs the Worker until the term ends, the replica leaves, or another replica should lead.
+func (l *leader) serve(w *worker.Worker) error {
+	defer l.transport.announce(client.Announcement{Incarnation: l.config.Incarnation})
+	wait := cmp.Or(l.cfg.Rebalance, time.Duration(30+5*l.config.Worker)*time.Second)
+	check := time.NewTicker(wait / 30)
+	defer check.Stop()
+	for currentSince := time.Now(); ; {
+		s, changed := l.driver.watch()
+		l.report("")
+		if s.unwanted && s.term == l.term {
+			return l.handOver(w, 0)
+		}
+		select {
+		case <-changed:
+		case <-check.C:
+			if to := l.preferred(); to == 0 {
+				currentSince = time.Now()
+			} else if time.Since(currentSince) > wait {
+				return l.handOver(w, to)
+			}
+		case <-l.term.alive.Done():
+			return closeDeposed(w.Close)
+		case <-l.staying.Done():
+			if l.alive.Err() != nil {
+				return closeDeposed(w.Close)
+			}
+			return w.Leave(l.term.alive, l.alone)
+		}
+	}
+}
+
+// preferred returns the ID of the preferred leader if that is a follower that could take over now, and otherwise 0.
+func (l *leader) preferred() uint64 {
+	g, _ := l.watchGroup()
+	id := meta.Preferred(g.Replicas)
+	ready := func(f replica.Follower) bool { return f.ID == id && f.Voter && f.Current }
+	if id == l.cfg.ID || !g.Steady || !slices.ContainsFunc(l.driver.status().Followers, ready) {
+		return 0
+	}
+	return id
+}
+
+// handOver finishes the work in progress and transfers the leadership.
+func (l *leader) handOver(w *worker.Worker, to uint64) error {
+	err := w.Leave(l.term.alive, true)
+	l.driver.do(func(n *replica.Node, now int64) {
+		if n.Leading() == l.term.number {
+			n.HandOver(now, to)
+		}
+	})
+	return err
+}
+
+// closeDeposed closes a Worker whose store has failed. If one of its threads is stuck, only an exit can stop it.
+func closeDeposed(closeWorker func() error) error {
+	closed := make(chan struct{})
+	go func() {
+		_ = closeWorker() // its last turns cannot be stored
+		close(closed)
+	}()
+	select {
+	case <-closed:
+		return nil
+	case <-time.After(closeLimit):
+		return fmt.Errorf("the replica lost its leadership, and %w", sched.ErrEndless)
+	}
+}
+
+func (l *leader) describe() *telemetry.Group {
+	s := l.driver.status()
+	g := &telemetry.Group{Term: s.Term, Leader: s.ID, Last: s.Last, Commit: s.Commit, Followers: []telemetry.Follower{}}
+	for _, f := range s.Followers {
+		g.Followers = append(g.Followers, telemetry.Follower{
+			ID: f.ID, Voter: f.Voter, Lag: s.Commit - min(f.Match, s.Commit), Active: f.Active, Current: f.Current,
+			Snapshot: f.Snapshot,
+		})
+	}
+	return g
+}

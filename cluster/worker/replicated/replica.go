@@ -1,0 +1,274 @@
+package replicated
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/replica"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// Config configures a Replica.
+type Config struct {
+	ID uint64
+	// Worker configures the Worker of each term. Its Dir and Incarnation are those of the replica's process.
+	Worker worker.Config
+	Module *engine.Module
+	Launch engine.Launch
+	// Fill, if set, loads the data of a new group through cfg.Term, for example from the workers of another instance. It
+	// may call prepared, which the leader then reports. The Worker starts when Fill has returned and Run is closed.
+	Fill func(ctx context.Context, cfg worker.Config, prepared func()) error
+	Run  <-chan struct{}
+	// Leads is called whenever the replica's leadership changes. It must not block.
+	Leads func(meta.Leadership)
+	// Started, if set, is called for each Worker. The function that it returns is called when the Worker has ended.
+	Started func(*worker.Worker) (ended func())
+	// Rebalance is how long the preferred replica must keep up before it gets the leadership back. The default is 30
+	// seconds, plus 5 for each worker before this one, so that the leaders of a module move one at a time.
+	Rebalance time.Duration
+	// KeepLog is that of replica.Config.
+	KeepLog int64
+}
+
+// Group is what the conductors know about the replicas of a worker.
+type Group struct {
+	Replicas []meta.Replica
+	// Steady is set if no operation on the module is in progress.
+	Steady bool
+	// Abandoned reports whether the scaling that created an instance is known to have failed.
+	Abandoned func(instance uint64) bool
+	// Options are the module's dynamic options.
+	Options []engine.Option
+}
+
+// Replica is a running replica.
+type Replica struct {
+	cfg       Config
+	db        *storage.DB
+	driver    *driver
+	transport *transport
+	server    link.Switch
+
+	// alive ends when the replica fails or is closed, and staying also ends when it is asked to leave.
+	alive, staying context.Context
+	fail           context.CancelCauseFunc
+	leave          context.CancelFunc
+	// alone is the argument of Leave, and left is the error of leaving. led is closed when no Worker will run again.
+	alone bool
+	left  error
+	led   chan struct{}
+	// abandoned ends when the leader has left after this replica was asked to.
+	abandoned  context.Context
+	leaderLeft context.CancelFunc
+	closing    sync.Once
+
+	mu      sync.Mutex
+	group   Group
+	regroup chan struct{} // closed when group changes
+}
+
+// ErrStorage matches the error of a replica that cannot use its disk. The other replicas are not affected.
+var ErrStorage = errors.New("cannot write the replica's data")
+
+var (
+	errClosed = errors.New("the replica is closed")
+
+	openedKey  = storage.ReplicaKey("opened")
+	damagedKey = storage.ReplicaKey("damaged")
+)
+
+// Start opens a replica's directory and joins its group. An error that matches replica.ErrDamaged means that the
+// replica has to be replaced.
+func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
+	at := slices.IndexFunc(g.Replicas, func(r meta.Replica) bool { return r.ID == cfg.ID })
+	if at < 0 {
+		return nil, fmt.Errorf("replica %d is no longer a member of worker %d", cfg.ID, cfg.Worker.Worker)
+	}
+	db, err := worker.OpenStore(ctx, cfg.Worker.Dir)
+	if errors.Is(err, storage.ErrCorrupt) {
+		return nil, fmt.Errorf("%w: a file in %s is corrupt or missing", replica.ErrDamaged, cfg.Worker.Dir)
+	} else if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrStorage, err)
+	}
+	r := &Replica{cfg: cfg, db: db, led: make(chan struct{}), regroup: make(chan struct{})}
+	began := time.Now()
+	var node *replica.Node
+	if err = r.claim(g.Replicas[at].Opened); err == nil {
+		node, err = replica.Open(replica.Config{
+			DB: db, Rand: rand.New(rand.NewPCG(rand.Uint64(), 0)), Preferred: meta.Preferred(g.Replicas) == cfg.ID,
+			KeepLog: cfg.KeepLog,
+		}, 0)
+	}
+	if err != nil {
+		err = r.explain(err)
+		_ = db.Close() // the first error is the cause
+		return nil, err
+	}
+	r.alive, r.fail = context.WithCancelCause(context.Background())
+	r.staying, r.leave = context.WithCancel(r.alive)
+	r.abandoned, r.leaderLeft = context.WithCancel(r.alive)
+	r.transport = newTransport(r)
+	r.server.Main, r.server.Guest = r.transport.host, client.WorkerID(cfg.Worker.Instance, cfg.Worker.Worker)
+	r.driver = &driver{began: began, send: r.transport.send, fail: r.fail, alive: r.alive}
+	r.driver.start(node)
+	r.SetGroup(g)
+	go r.lead()
+	go func() {
+		select {
+		case <-db.Stopped():
+			r.fail(db.Err())
+		case <-r.alive.Done():
+		}
+	}()
+	return r, nil
+}
+
+// claim checks that the store is this replica's and has not lost data. opened is the last incarnation that is known to
+// have opened it, or 0 for a new replica.
+func (r *Replica) claim(opened uint64) error {
+	dir := r.cfg.Worker.Dir
+	id, err := replica.StoredID(r.db)
+	if err != nil {
+		return err
+	}
+	last, _, err := r.db.Get(nil, openedKey)
+	if err != nil {
+		return err
+	}
+	why, damaged, err := r.db.Get(nil, damagedKey)
+	switch incarnation, _ := binary.Uvarint(last); {
+	case err != nil:
+		return err
+	case damaged:
+		return fmt.Errorf("%w: an earlier process reported: %s", replica.ErrDamaged, why)
+	case id == 0 && opened > 0:
+		return fmt.Errorf("%w: it is missing from %s", replica.ErrDamaged, dir)
+	case id != 0 && id != r.cfg.ID:
+		return fmt.Errorf("%w: %s contains the data of replica %d", replica.ErrDamaged, dir, id)
+	case incarnation < opened:
+		return fmt.Errorf("%w: %s is an old copy", replica.ErrDamaged, dir)
+	case id == 0:
+		if err := replica.Init(r.db, r.cfg.ID, r.cfg.ID == meta.FirstReplica); err != nil {
+			return err
+		}
+	}
+	return r.put(openedKey, binary.AppendUvarint(nil, r.cfg.Worker.Incarnation))
+}
+
+func (r *Replica) put(key, val []byte) error {
+	b := r.db.NewBatch()
+	defer b.Close()
+	b.Set(key, val)
+	return r.db.Apply(b)
+}
+
+// explain replaces an error with the failure of the disk, if that has failed.
+func (r *Replica) explain(err error) error {
+	if cause := r.db.Cause(); cause != nil {
+		return fmt.Errorf("%w: %w", ErrStorage, cause)
+	}
+	return err
+}
+
+// Server takes the connections to the replica and to its Worker.
+func (r *Replica) Server() link.Server { return &r.server }
+
+// Failed is closed when the replica has stopped, and Err then returns the reason.
+func (r *Replica) Failed() <-chan struct{} { return r.alive.Done() }
+
+// Err returns why the replica has stopped.
+func (r *Replica) Err() error { return r.explain(context.Cause(r.alive)) }
+
+// SetGroup passes on a change of the group.
+func (r *Replica) SetGroup(g Group) {
+	r.mu.Lock()
+	r.group = g
+	close(r.regroup)
+	r.regroup = make(chan struct{})
+	r.mu.Unlock()
+	r.transport.connect(g.Replicas)
+
+	members := replica.Members{Generation: meta.Generation(g.Replicas)}
+	for _, m := range g.Replicas {
+		if m.Leaving {
+			continue
+		}
+		// Until the conductors know that a replica has a store, they could not tell a lost store from a new one.
+		if m.Opened == 0 {
+			members = replica.Members{}
+			break
+		}
+		members.IDs = append(members.IDs, m.ID)
+	}
+	r.driver.do(func(n *replica.Node, now int64) { n.SetMembers(now, members) })
+}
+
+func (r *Replica) watchGroup() (Group, <-chan struct{}) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.group, r.regroup
+}
+
+const (
+	// handOverLimit is how long a leaving leader waits for its successor.
+	handOverLimit = time.Second
+	// leaderLimit is how long a follower waits for its leader to finish. The supervisor allows 10 seconds.
+	leaderLimit = 8 * time.Second
+)
+
+// Leave finishes the work in progress and closes the replica. With alone, the other replicas keep running, and a leader
+// hands over to one of them. Otherwise they all leave, and a follower stays for as long as its leader needs a quorum.
+// After sched.ErrEndless, the process must exit.
+func (r *Replica) Leave(ctx context.Context, alone bool) error {
+	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
+	r.alone = alone
+	r.leave()
+	select {
+	case <-r.led:
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+	if r.left != nil {
+		return r.left
+	}
+	switch s, _ := r.driver.watch(); {
+	case s.leader == r.cfg.ID && alone:
+		r.driver.do(func(n *replica.Node, now int64) { n.HandOver(now, 0) })
+		soon, cancel := context.WithTimeout(r.alive, handOverLimit)
+		defer cancel()
+		_, _ = r.driver.await(soon, func(s state) bool { return s.leader != 0 && s.leader != r.cfg.ID }) // or they elect one
+	case s.leader != r.cfg.ID && !alone:
+		soon, cancel := context.WithTimeout(r.abandoned, leaderLimit)
+		defer cancel()
+		_, _ = r.driver.await(soon, func(s state) bool { return s.leader == 0 }) // or it is stuck
+	}
+	return r.Close()
+}
+
+// Close stops the replica at once. Its data stays. It may be called twice.
+func (r *Replica) Close() (err error) {
+	r.closing.Do(func() {
+		r.fail(errClosed)
+		<-r.led
+		r.transport.close()
+		r.driver.close()
+		if cause := context.Cause(r.alive); errors.Is(cause, replica.ErrDamaged) {
+			err = r.put(damagedKey, []byte(cause.Error())) // the next process might not notice, and would vote
+		}
+		if r.left == nil { // otherwise a thread may still be reading
+			err = errors.Join(err, r.db.Close())
+		}
+	})
+	return err
+}

@@ -1,0 +1,183 @@
+package replicated
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine/replica"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// transport is a replica's links: two to each other replica, and one from each subscriber.
+type transport struct {
+	r    *Replica
+	host *link.Host
+
+	mu          sync.Mutex
+	routes      map[route]*outgoing
+	subscribers map[*link.Link]bool
+	announced   []byte
+}
+
+// route is a destination. Entries and snapshots have their own link, so that they do not delay heartbeats.
+type route struct {
+	replica uint64
+	bulk    bool
+}
+
+type outgoing struct {
+	t *transport
+	route
+	address string
+	link    *link.Link
+}
+
+const (
+	// mostQueued is how many unacknowledged bytes a link may hold before messages are dropped. Raft sends them again.
+	mostQueued = 16 << 20
+	// redial is the pause before a replica is dialed again after its link has ended.
+	redial = 100 * time.Millisecond
+)
+
+func newTransport(r *Replica) *transport {
+	cfg := r.cfg.Worker
+	t := &transport{r: r, routes: map[route]*outgoing{}, subscribers: map[*link.Link]bool{}}
+	t.host = link.New(link.Options{
+		Self: link.Peer{ID: client.ReplicaID(cfg.Instance, cfg.Worker, r.cfg.ID), Incarnation: cfg.Incarnation},
+		Dial: cfg.Dial, Accept: t.accept, Report: cfg.Report,
+	})
+	return t
+}
+
+// connect opens links to the other replicas, and closes those to addresses that they no longer have.
+func (t *transport) connect(replicas []meta.Replica) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for to, o := range t.routes {
+		if !slices.ContainsFunc(replicas, func(r meta.Replica) bool { return r.ID == to.replica && r.Address == o.address }) {
+			o.link.Close()
+			delete(t.routes, to)
+		}
+	}
+	for _, r := range replicas {
+		for _, to := range []route{{r.ID, false}, {r.ID, true}} {
+			if r.ID != t.r.cfg.ID && r.Address != "" && t.routes[to] == nil {
+				t.routes[to] = &outgoing{t: t, route: to, address: r.Address}
+				t.routes[to].dial()
+			}
+		}
+	}
+}
+
+// dial opens the link. t.mu is held.
+func (o *outgoing) dial() {
+	cfg := &o.t.r.cfg
+	hello, _ := json.Marshal(client.Greeting{ // of plain fields
+		Wire: task.WireVersion, Module: cfg.Module.Name, Instance: cfg.Worker.Instance, Replica: cfg.ID,
+	})
+	o.link = o.t.host.Dial(o.address, client.ReplicaID(cfg.Worker.Instance, cfg.Worker.Worker, o.replica), hello, o)
+}
+
+// Receive implements link.Handler. The other replica responds over its own links.
+func (*outgoing) Receive(*link.Link, [][]byte) {}
+
+// Gone implements link.Handler.
+func (o *outgoing) Gone(*link.Link, error) {
+	time.AfterFunc(redial, func() {
+		o.t.mu.Lock()
+		defer o.t.mu.Unlock()
+		if o.t.routes[o.route] == o {
+			o.dial()
+		}
+	})
+}
+
+// send sends a Raft message, unless the replica is disconnected or does not keep up.
+func (t *transport) send(m replica.Message) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	o := t.routes[route{m.To, m.Bulk}]
+	return o != nil && o.link.Connected() && o.link.Waiting() < mostQueued && o.link.Send(m.Data) == nil
+}
+
+// announce notifies the current and future subscribers.
+func (t *transport) announce(a client.Announcement) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.announced, _ = json.Marshal(a) // of plain fields
+	for l := range t.subscribers {
+		_ = l.Send(t.announced) // it fails only if the subscriber is gone
+	}
+}
+
+func (t *transport) accept(l *link.Link, greeting []byte) (link.Handler, error) {
+	var hi client.Greeting
+	switch err := json.Unmarshal(greeting, &hi); {
+	case err != nil:
+		return nil, fmt.Errorf("invalid replica handshake: %w", err)
+	case hi.Wire != task.WireVersion:
+		return nil, fmt.Errorf("the caller uses version %d of the worker protocol, but this replica uses version %d: run "+
+			"the same release of ramaworkshop on both sides", hi.Wire, task.WireVersion)
+	case hi.Module != t.r.cfg.Module.Name:
+		return nil, fmt.Errorf("this replica belongs to module %s, not %s", t.r.cfg.Module.Name, hi.Module)
+	case !hi.Subscribe:
+		return incoming{t.r, hi.Replica}, nil
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.subscribers[l] = true; t.announced != nil {
+		return subscriber{t}, l.Send(t.announced)
+	}
+	return subscriber{t}, nil
+}
+
+type subscriber struct{ t *transport }
+
+// Receive implements link.Handler.
+func (subscriber) Receive(*link.Link, [][]byte) {}
+
+// Gone implements link.Handler.
+func (s subscriber) Gone(l *link.Link, _ error) {
+	s.t.mu.Lock()
+	defer s.t.mu.Unlock()
+	delete(s.t.subscribers, l)
+}
+
+// incoming is the handler of a link from another replica.
+type incoming struct {
+	r    *Replica
+	from uint64
+}
+
+// Receive implements link.Handler.
+func (in incoming) Receive(l *link.Link, messages [][]byte) {
+	var err error
+	in.r.driver.do(func(n *replica.Node, now int64) {
+		for i := 0; i < len(messages) && err == nil; i++ {
+			err = n.Step(now, messages[i])
+		}
+	})
+	if err != nil {
+		in.r.cfg.Worker.Report(fmt.Errorf("replica %d: %w", in.from, err))
+		l.Close()
+	}
+}
+
+// Gone implements link.Handler.
+func (in incoming) Gone(_ *link.Link, why error) {
+	if s, _ := in.r.driver.watch(); errors.Is(why, link.ErrClosed) && s.leader == in.from && in.r.staying.Err() != nil {
+		in.r.leaderLeft()
+	}
+}
+
+func (t *transport) close() {
+	t.connect(nil)
+	t.host.Close()
+}

@@ -1,0 +1,273 @@
+//go:build unix
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// replicatedTally is the module Tally on node processes, under a load in which no append may fail.
+type replicatedTally struct {
+	*testing.T
+	data, source string
+	nodes        map[string]*served
+	client       *rama.Cluster
+
+	stop    atomic.Bool
+	loading sync.WaitGroup
+	acked   atomic.Int64
+}
+
+func newReplicatedTally(t *testing.T) *replicatedTally {
+	suite.OnlyLong(t)
+	c := &replicatedTally{T: t, data: t.TempDir(), nodes: map[string]*served{}}
+	c.source = filepath.Join(c.data, "tally.go")
+	c.must(os.WriteFile(c.source, []byte(tallySource), 0o644))
+	t.Cleanup(func() {
+		if !t.Failed() {
+			return
+		}
+		logs, _ := filepath.Glob(filepath.Join(c.data, "*", "logs", "*"))
+		for _, name := range logs {
+			b, _ := os.ReadFile(name)
+			t.Logf("%s:\n%s", name, b[max(0, len(b)-1500):])
+		}
+	})
+	for _, name := range []string{"a", "b", "c"} {
+		c.start(name)
+	}
+	if out, err := c.try("deploy", "--action", "launch", "--source", c.source, "--replication-factor", "4"); err == nil ||
+		!strings.Contains(out, "replication factor 4 needs 4 nodes") {
+		t.Errorf("a factor above the number of nodes: %v: %s", err, out)
+	}
+	c.run("2 workers with 3 replicas each",
+		"deploy", "--action", "launch", "--source", c.source, "--threads", "2", "--replication-factor", "3")
+	var err error
+	c.client, err = rama.OpenCluster(t.Context(), c.nodes["a"].address)
+	c.must(err)
+	t.Cleanup(func() {
+		c.stop.Store(true)
+		c.client.Close()
+		c.loading.Wait()
+	})
+	for i := range 2 {
+		c.loading.Go(func() {
+			for n := 0; !c.stop.Load(); n++ {
+				if _, err := c.client.Depot("Tally", "*words").Append(context.Background(), fmt.Sprint(i, " ", n)); err != nil {
+					t.Errorf("append: %v", err)
+					return
+				}
+				c.acked.Add(1)
+			}
+		})
+	}
+	c.progress()
+	return c
+}
+
+func (c *replicatedTally) must(err error) {
+	c.Helper()
+	if err != nil {
+		c.Fatal(err)
+	}
+}
+
+// any returns the first running node, or nil.
+func (c *replicatedTally) any() *served {
+	for _, name := range []string{"a", "b", "c", "d"} {
+		if n := c.nodes[name]; n != nil {
+			return n
+		}
+	}
+	return nil
+}
+
+// start starts a node, and waits until it can run workers. The first two cannot before the cluster has three nodes.
+func (c *replicatedTally) start(name string) {
+	flags := []string{"--data", filepath.Join(c.data, name), "--bootstrap-expect", "3"}
+	if n := c.any(); n != nil {
+		flags = append(flags, "--join", n.joins)
+	}
+	if c.nodes[name] = startNode(c.T, name, flags...); len(c.nodes) >= 3 {
+		c.ask("node "+name+" has joined", func(n *api.Client) bool {
+			nodes, _ := n.Nodes(c.Context())
+			return slices.ContainsFunc(nodes, func(n api.Node) bool { return n.Name == name && n.State == "alive" && n.Voter }) &&
+				len(nodes) >= 3 && !slices.ContainsFunc(nodes, func(n api.Node) bool { return n.State == "missing" })
+		})
+	}
+}
+
+func (c *replicatedTally) signal(name string, s syscall.Signal) {
+	c.must(c.nodes[name].cmd.Process.Signal(s))
+	_ = c.nodes[name].cmd.Wait() // a killed process reports an error
+	delete(c.nodes, name)
+}
+
+func (c *replicatedTally) try(args ...string) (string, error) {
+	out, err := exec.Command("ramaworkshop", append(args, "--cluster", c.any().address)...).CombinedOutput()
+	return string(out), err
+}
+
+func (c *replicatedTally) run(want string, args ...string) {
+	c.Helper()
+	if out, err := c.try(args...); err != nil || !strings.Contains(out, want) {
+		c.Fatalf("%v: %v: %s\nwant: %s", args, err, out, want)
+	}
+}
+
+func (c *replicatedTally) ask(what string, holds func(n *api.Client) bool) {
+	c.Helper()
+	n, err := api.Dial(c.any().address, nil)
+	c.must(err)
+	defer n.Close()
+	suite.Eventually(c, what, func() bool { return holds(n) })
+}
+
+// await waits until the module's instance satisfies a condition, and returns it.
+func (c *replicatedTally) await(what string, holds func(i *meta.Instance) bool) (i *meta.Instance) {
+	c.Helper()
+	c.ask(what, func(n *api.Client) bool {
+		seen, err := n.State(c.Context(), api.StateQuery{Fresh: true})
+		if err != nil {
+			return false
+		}
+		i = seen.State.Modules["Tally"].Now()
+		return holds(i)
+	})
+	return i
+}
+
+// healthy reports whether every worker serves and has exactly its voters.
+func healthy(i *meta.Instance) bool {
+	for n := range i.Workers {
+		if i.Voters(n, meta.Serving) != i.Replication || len(i.Processes(n)) != i.Replication {
+			return false
+		}
+	}
+	return i.Serves()
+}
+
+func (c *replicatedTally) progress() {
+	c.Helper()
+	from := c.acked.Load()
+	suite.Eventually(c, "appends are acknowledged", func() bool { return c.acked.Load() > from+20 || c.Failed() })
+	if c.Failed() {
+		c.FailNow()
+	}
+}
+
+// verify checks that every acknowledged record is stored once and has been processed.
+func (c *replicatedTally) verify() {
+	c.Helper()
+	c.progress()
+	c.stop.Store(true)
+	c.loading.Wait()
+	stored := int64(0)
+	for p := range 4 {
+		info, err := c.client.Depot("Tally", "*words").PartitionInfo(c.Context(), p)
+		c.must(err)
+		stored += int64(info.End)
+	}
+	total, err := c.client.Query("Tally", "total").Invoke(c.Context())
+	if c.must(err); stored != c.acked.Load() || total != c.acked.Load() {
+		c.Errorf("%d records were acknowledged, %d are stored, and %v were processed", c.acked.Load(), stored, total)
+	}
+}
+
+func (c *replicatedTally) directories(node string) []string {
+	names, _ := filepath.Glob(filepath.Join(c.data, node, "modules", "*", "[0-9]*"))
+	return names
+}
+
+func TestReplicatedNodeFailures(t *testing.T) {
+	c := newReplicatedTally(t)
+	i := c.await("all replicas run", healthy)
+	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM} {
+		node, old := i.Workers[0].Node, *i.Leader(0)
+		c.signal(node, signal)
+		c.progress()
+		c.start(node)
+		i = c.await("the node's replicas are back", func(i *meta.Instance) bool {
+			return healthy(i) && i.Leader(0).Leads.Term > old.Leads.Term && i.Replicas[0][old.ID-1].Opened > old.Opened
+		})
+	}
+
+	// A node that returns with an empty disk gets new replicas.
+	c.signal("b", syscall.SIGKILL)
+	c.must(os.RemoveAll(filepath.Join(c.data, "b")))
+	c.start("b")
+	c.await("the lost replicas are replaced", func(i *meta.Instance) bool {
+		return healthy(i) && meta.Generation(i.Replicas[0]) > 3 && meta.Generation(i.Replicas[1]) > 3
+	})
+	suite.Eventually(t, "the old directories are deleted", func() bool { return len(c.directories("b")) == 2 })
+
+	c.signal("c", syscall.SIGKILL)
+	c.progress()
+	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 })
+	if out, err := c.try("node", "remove", "c"); err == nil || !strings.Contains(out, "no node can take the replica") {
+		t.Fatalf("removing a node without a spare: %v: %s", err, out)
+	}
+	c.start("d")
+	c.run("Module Tally now runs on a, b, d.", "node", "remove", "c")
+
+	// The removed node's directory is outdated. It is deleted, and the node can take replicas again.
+	c.start("c")
+	suite.Eventually(t, "the removed replicas are deleted", func() bool { return len(c.directories("c")) == 0 })
+	c.run("Module Tally now runs on b, c, d.", "node", "drain", "a")
+	suite.Eventually(t, "the drained node has no data", func() bool { return len(c.directories("a")) == 0 })
+	c.verify()
+}
+
+func TestReplicatedOperations(t *testing.T) {
+	c := newReplicatedTally(t)
+	update := []string{"deploy", "--action", "update", "--source", c.source}
+	c.run("with 3 replicas each", update...)
+	c.progress()
+
+	broken := filepath.Join(c.data, "broken.go")
+	c.must(os.WriteFile(broken, []byte(strings.Replace(tallySource, `s := topologies.Stream("seen")`,
+		`setup.DeclareObject("*g", func(int) any { panic("no such file") })
+	s := topologies.Stream("seen")`, 1)), 0o644))
+	if out, err := c.try("deploy", "--action", "update", "--source", broken); err == nil ||
+		!strings.Contains(out, "rolled back") {
+		t.Fatalf("an update that cannot start: %v: %s", err, out)
+	}
+	c.progress()
+
+	c.run("3 workers with 3 replicas each.", "scale", "--module", "Tally", "--threads", "4", "--workers", "3")
+	c.progress()
+	c.run("2 workers.", "scale", "--module", "Tally", "--workers", "2", "--replication-factor", "1")
+	c.progress()
+	c.run("2 workers with 3 replicas each.", "scale", "--module", "Tally", "--replication-factor", "3")
+	c.progress()
+
+	// An update needs only a quorum. The missing replicas catch up as the new instance.
+	c.signal("c", syscall.SIGKILL)
+	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 && i.Serves() })
+	c.run("with 3 replicas each", update...)
+	c.start("c")
+	c.await("all replicas run", healthy)
+	c.signal("b", syscall.SIGKILL)
+	c.verify()
+
+	c.run("Destroyed module Tally", "destroy", "Tally")
+	c.start("b")
+	for _, node := range []string{"a", "b", "c"} {
+		suite.Eventually(t, "the data is deleted", func() bool { return len(c.directories(node)) == 0 })
+	}
+}

@@ -1,0 +1,207 @@
+package clustertest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker/replicated"
+)
+
+// Replica is one replica of a worker, through all its processes. Nothing here plays the conductors: the cluster's map
+// lists the replicas but never their leaders.
+type Replica struct {
+	ID     uint64
+	Worker int
+	// Config may be changed before the next Start.
+	Config replicated.Config
+
+	c       *Cluster
+	module  *running
+	process *replicated.Replica // nil while it is stopped
+
+	mu       sync.Mutex
+	leads    meta.Leadership
+	worker   *worker.Worker
+	isolated bool
+	dialed   []link.Conn
+}
+
+func (r *Replica) address() string {
+	return fmt.Sprintf("%s %d.%d of %d", r.module.m.Name, r.Worker, r.ID, r.module.instance)
+}
+
+// startReplicas starts the groups of an instance, and waits until they serve.
+func (c *Cluster) startReplicas(ctx context.Context, m *running) error {
+	place := &client.Place{Instance: m.instance, Workers: make([]client.Worker, m.l.Workers)}
+	for w := range m.l.Workers {
+		place.Replicas = append(place.Replicas, nil)
+		for id := range uint64(c.Replication) {
+			r := &Replica{ID: id + 1, Worker: w, c: c, module: m}
+			r.Config = replicated.Config{
+				ID: r.ID, Module: m.m, Launch: m.l, Leads: r.setLeads, Started: r.started, Rebalance: time.Hour, KeepLog: 64 << 10,
+				Worker: worker.Config{
+					Instance: m.instance, Worker: w, Workers: m.l.Workers, Where: &c.places, Dial: r.dial, Print: c.print,
+					Dir: filepath.Join(c.dir, m.m.Name, fmt.Sprint(w, ".", r.ID)), Report: func(error) {},
+				},
+			}
+			m.replicas = append(m.replicas, r)
+			place.Replicas[w] = append(place.Replicas[w], client.Replica{ID: r.ID, Address: r.address()})
+		}
+	}
+	var err error
+	for _, r := range m.replicas {
+		err = errors.Join(err, r.start(ctx, 0))
+	}
+	for ; err == nil && len(m.leaders()) < m.l.Workers; time.Sleep(time.Millisecond) {
+		err = ctx.Err()
+		for _, r := range m.replicas {
+			err = errors.Join(err, r.process.Err())
+		}
+	}
+	if err != nil {
+		return errors.Join(err, m.close())
+	}
+	c.places.set(m.m.Name, place)
+	return nil
+}
+
+// leaders returns the workers that currently run.
+func (m *running) leaders() (out []*worker.Worker) {
+	for w := range m.l.Workers {
+		if r := m.leader(w); r != nil {
+			r.mu.Lock()
+			out = append(out, r.worker)
+			r.mu.Unlock()
+		}
+	}
+	return slices.DeleteFunc(out, func(w *worker.Worker) bool { return w == nil })
+}
+
+func (m *running) leader(worker int) (best *Replica) {
+	term := uint64(0)
+	for _, r := range m.replicas {
+		if l := r.Leads(); r.Worker == worker && l.State == meta.Serving && l.Term > term {
+			best, term = r, l.Term
+		}
+	}
+	return best
+}
+
+// Replicas returns the replicas of a worker.
+func (c *Cluster) Replicas(module string, worker int) []*Replica {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.running[module].replicas[worker*c.Replication:][:c.Replication]
+}
+
+// Leader returns the replica that serves a worker in the highest term, or nil.
+func (c *Cluster) Leader(module string, worker int) *Replica {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.running[module].leader(worker)
+}
+
+// Leads returns what the replica has last reported.
+func (r *Replica) Leads() meta.Leadership {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.leads
+}
+
+func (r *Replica) setLeads(l meta.Leadership) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.leads = l
+}
+
+func (r *Replica) started(w *worker.Worker) func() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.worker = w
+	return func() {}
+}
+
+// Start starts a replica that was stopped.
+func (r *Replica) Start(ctx context.Context) error {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	return r.start(ctx, r.Config.Worker.Incarnation)
+}
+
+func (r *Replica) start(ctx context.Context, opened uint64) (err error) {
+	g := replicated.Group{Steady: true}
+	for _, other := range r.module.replicas {
+		if other.Worker == r.Worker {
+			g.Replicas = append(g.Replicas, meta.Replica{ID: other.ID, Worker: meta.Worker{Address: other.address()}, Opened: 1})
+		}
+	}
+	own := replicated.Group{Replicas: []meta.Replica{{ID: r.ID, Opened: opened}}}
+	if r.ID != meta.FirstReplica {
+		own.Replicas = slices.Insert(own.Replicas, 0, meta.Replica{ID: meta.FirstReplica})
+	}
+	r.c.incarnation++
+	r.Config.Worker.Incarnation = r.c.incarnation
+	if r.process, err = replicated.Start(ctx, r.Config, own); err != nil {
+		return err
+	}
+	r.process.SetGroup(g)
+	r.Isolate(false)
+	return nil
+}
+
+// Kill stops the replica without a word to anybody.
+func (r *Replica) Kill() error {
+	if r.process == nil {
+		return nil
+	}
+	r.Isolate(true)
+	err := r.process.Close()
+	r.process = nil
+	return err
+}
+
+// Leave stops the replica gracefully.
+func (r *Replica) Leave(ctx context.Context, alone bool) error {
+	if r.process == nil {
+		return nil
+	}
+	return errors.Join(r.process.Leave(ctx, alone), r.Kill())
+}
+
+// Isolate disconnects the replica from all other processes, or reconnects it.
+func (r *Replica) Isolate(on bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.isolated = on; !on {
+		r.c.Net.Listen(r.address(), r.process.Server())
+		return
+	}
+	r.c.Net.Listen(r.address(), nil)
+	r.c.Net.Break(r.address())
+	for _, c := range r.dialed {
+		c.Close()
+	}
+	r.dialed = nil
+}
+
+func (r *Replica) dial(ctx context.Context, address string) (link.Conn, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.isolated {
+		return nil, errors.New("the replica is isolated")
+	}
+	c, err := r.c.Net.Dial(ctx, address)
+	if err == nil {
+		r.dialed = append(r.dialed, c)
+	}
+	return c, err
+}

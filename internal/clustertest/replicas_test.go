@@ -1,0 +1,193 @@
+package clustertest_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/replica"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// replicatedLedger runs the ledger in two workers with three replicas each.
+func replicatedLedger(t *testing.T) *clustertest.Cluster {
+	t.Parallel()
+	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
+	must(t, err)
+	t.Cleanup(func() { must(t, c.Close()) })
+	c.Replication = 3
+	must(t, c.Launch(t.Context(), ledger(t), engine.Launch{Tasks: 4, Threads: 2}))
+	return c
+}
+
+func leader(t *testing.T, c *clustertest.Cluster, worker int) (r *clustertest.Replica) {
+	t.Helper()
+	suite.Eventually(t, "the worker has a leader", func() bool { r = c.Leader("Ledger", worker); return r != nil })
+	return r
+}
+
+// successor waits until another replica leads.
+func successor(t *testing.T, c *clustertest.Cluster, of *clustertest.Replica) {
+	t.Helper()
+	suite.Eventually(t, "another replica leads", func() bool { return leader(t, c, of.Worker) != of })
+}
+
+func TestFailover(t *testing.T) {
+	c := replicatedLedger(t)
+	l := startLoad(t, c)
+	for i := range suite.Size(3, 30) {
+		l.progress(t)
+		switch old := leader(t, c, i%2); i % 3 {
+		case 0:
+			must(t, old.Kill())
+			l.progress(t)
+			must(t, old.Start(t.Context()))
+		case 1:
+			old.Isolate(true)
+			successor(t, c, old)
+			l.progress(t)
+			old.Isolate(false)
+		case 2:
+			must(t, old.Leave(t.Context(), true))
+			l.progress(t)
+			must(t, old.Start(t.Context()))
+		}
+	}
+	l.progress(t)
+	l.verify(t)
+}
+
+func TestUpdateWithReplicaDown(t *testing.T) {
+	c := replicatedLedger(t)
+	l := startLoad(t, c)
+	l.progress(t)
+	must(t, leader(t, c, 0).Kill())
+	l.progress(t)
+	must(t, c.Update(t.Context(), ledger(t), nil))
+	l.progress(t)
+	l.verify(t)
+}
+
+func appendRecord(ctx context.Context, c *clustertest.Cluster, depot, record string) error {
+	p, err := c.Append("Ledger", depot, record, task.AppendAck)
+	if err == nil {
+		_, err = p.Wait(ctx)
+	}
+	return err
+}
+
+// The record spans several log entries, and the log is truncated behind it. The replica that missed it needs a snapshot
+// before the group has a quorum again.
+func TestLargeRecordAndSnapshot(t *testing.T) {
+	c := replicatedLedger(t)
+	first := leader(t, c, 0)
+	behind := c.Replicas("Ledger", 0)[first.ID%3]
+	must(t, behind.Kill())
+	record := strings.Repeat("x", suite.Size(2<<20, 32<<20)) // for task 0
+	must(t, appendRecord(t.Context(), c, "*routed", record))
+	must(t, behind.Start(t.Context()))
+	must(t, first.Kill())
+	must(t, appendRecord(t.Context(), c, "*routed", "next"))
+	got, err := c.Read(t.Context(), "Ledger", "*routed", 0, 0, 2)
+	if must(t, err); got[0] != record || got[1] != "next" {
+		t.Errorf("the depot has %.10q", got)
+	}
+}
+
+func TestNoServiceWithoutQuorum(t *testing.T) {
+	c := replicatedLedger(t)
+	last := leader(t, c, 0)
+	others := []*clustertest.Replica{c.Replicas("Ledger", 0)[last.ID%3], c.Replicas("Ledger", 0)[(last.ID+1)%3]}
+	_, err := c.PartitionInfo(t.Context(), "Ledger", "*routed", 0) // connects the client
+	must(t, errors.Join(err, others[0].Kill(), others[1].Kill()))
+
+	var quorum atomic.Bool
+	done := make(chan error, 2)
+	call := func(what string, f func() error) {
+		err := f()
+		if !quorum.Load() {
+			t.Errorf("%s returned without a quorum: %v", what, err)
+		}
+		done <- err
+	}
+	go call("a read", func() error { _, err := c.PartitionInfo(t.Context(), "Ledger", "*routed", 0); return err })
+	go call("an append", func() error { return appendRecord(t.Context(), c, "*routed", "once") })
+	suite.Eventually(t, "the leader steps down", func() bool { return last.Leads().Term == 0 })
+	quorum.Store(true)
+	must(t, others[0].Start(t.Context()))
+	must(t, errors.Join(<-done, <-done))
+	if offsets, err := c.PartitionInfo(t.Context(), "Ledger", "*routed", 0); offsets.End != 1 || err != nil {
+		t.Errorf("the partition has %d records: %v", offsets.End, err)
+	}
+}
+
+func TestReplicaWithLostDataDoesNotRejoin(t *testing.T) {
+	c := replicatedLedger(t)
+	r := c.Replicas("Ledger", 0)[2]
+	dir, old := r.Config.Worker.Dir, t.TempDir()
+	must(t, errors.Join(r.Kill(), os.CopyFS(old, os.DirFS(dir))))
+	must(t, errors.Join(r.Start(t.Context()), r.Kill()))
+	for _, c := range []struct {
+		want   string
+		damage func() error
+	}{
+		{"is missing from", func() error { return os.RemoveAll(dir) }},
+		{"is an old copy", func() error { return errors.Join(os.RemoveAll(dir), os.CopyFS(dir, os.DirFS(old))) }},
+	} {
+		must(t, c.damage())
+		if err := r.Start(t.Context()); !errors.Is(err, replica.ErrDamaged) || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v, want %q", err, c.want)
+		}
+	}
+}
+
+func TestLeadershipReturnsToPreferredReplica(t *testing.T) {
+	c := replicatedLedger(t)
+	replicas := c.Replicas("Ledger", 0)
+	for _, r := range []*clustertest.Replica{replicas[1], replicas[2], replicas[0]} {
+		r.Config.Rebalance = 300 * time.Millisecond
+		must(t, r.Leave(t.Context(), true))
+		successor(t, c, r)
+		must(t, r.Start(t.Context()))
+	}
+	suite.Eventually(t, "the first replica leads again", func() bool { return leader(t, c, 0) == replicas[0] })
+}
+
+type feed struct{ updates atomic.Int64 }
+
+func (f *feed) Answer(_ any, err error) {
+	if err == nil {
+		f.updates.Add(1)
+	}
+}
+
+func TestWatchAndOptionSurviveFailover(t *testing.T) {
+	c := replicatedLedger(t)
+	p, err := path.Compile([]path.Nav{{Name: "Key", Args: []any{"four"}}})
+	must(t, err)
+	f := &feed{}
+	w, err := c.Watch(t.Context(), "Ledger", "$$seen", p, nil, f)
+	must(t, err)
+	defer w.Close()
+	must(t, c.SetOption(t.Context(), "Ledger", "", "topology.max.retries", int64(7)))
+	for worker := range 2 {
+		must(t, leader(t, c, worker).Kill())
+	}
+	suite.Eventually(t, "the watch is registered again", func() bool { return f.updates.Load() > 1 })
+	before := f.updates.Load()
+	must(t, appendRecord(t.Context(), c, "*routed", "four"))
+	suite.Eventually(t, "the watch gets the change", func() bool { return f.updates.Load() > before })
+	for _, part := range c.Parts("Ledger") {
+		if got := part.Program.Streams[0].Options.MaxRetries; got != 7 {
+			t.Errorf("the new leader allows %d retries", got)
+		}
+	}
+}
