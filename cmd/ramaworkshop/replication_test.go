@@ -42,6 +42,10 @@ func newReplicatedTally(t *testing.T) *replicatedTally {
 		if !t.Failed() {
 			return
 		}
+		for name, n := range c.nodes {
+			said := n.said()
+			t.Logf("node %s:\n%s", name, said[max(0, len(said)-1500):])
+		}
 		logs, _ := filepath.Glob(filepath.Join(c.data, "*", "logs", "*"))
 		for _, name := range logs {
 			b, _ := os.ReadFile(name)
@@ -210,6 +214,7 @@ func TestReplicatedNodeFailures(t *testing.T) {
 	// A node that returns with an empty disk gets new replicas.
 	c.signal("b", syscall.SIGKILL)
 	c.must(os.RemoveAll(filepath.Join(c.data, "b")))
+	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 })
 	c.start("b")
 	c.await("the lost replicas are replaced", func(i *meta.Instance) bool {
 		return healthy(i) && meta.Generation(i.Replicas[0]) > 3 && meta.Generation(i.Replicas[1]) > 3
@@ -241,7 +246,7 @@ func TestReplicatedOperations(t *testing.T) {
 
 	broken := filepath.Join(c.data, "broken.go")
 	c.must(os.WriteFile(broken, []byte(strings.Replace(tallySource, `s := topologies.Stream("seen")`,
-		`setup.DeclareObject("*g", func(int) any { panic("no such file") })
+		`setup.DeclareTaskGlobal("*g", func(int) any { panic("no such file") })
 	s := topologies.Stream("seen")`, 1)), 0o644))
 	if out, err := c.try("deploy", "--action", "update", "--source", broken); err == nil ||
 		!strings.Contains(out, "rolled back") {
