@@ -77,6 +77,9 @@ func damage(doing string, err error) error {
 // People do not notice it; what Pebble does in the background begins again at once, without end.
 const slowed = time.Millisecond
 
+// Damaged reports whether a read, including one by a background compaction, has found corrupt data.
+func (db *DB) Damaged() bool { return db.reads.Load() > 0 }
+
 // damaged is told of each read of damaged data, in the goroutine that reads.
 func (db *DB) damaged(pebble.DataCorruptionInfo) {
 	time.Sleep(slowed * time.Duration(min(db.reads.Add(1), 100)))

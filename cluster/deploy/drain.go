@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -60,57 +59,6 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 			n.Name)
 	}
 	return nil
-}
-
-// leaderless is how long MoveReplicas waits for a worker that has no leader.
-const leaderless = 15 * time.Second
-
-// MoveReplicas replaces a module's replicas on a node with replicas on other nodes, and waits until those are voters.
-// The node does not have to be running.
-func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.Module, error) {
-	nodes, err := c.Node().Supervisors(ctx)
-	if err != nil {
-		return nil, err
-	}
-	done, err := c.Node().Do(ctx, &meta.Replace{Module: module, Node: node, Nodes: nodes})
-	if err != nil {
-		return nil, err
-	}
-	seen, err := c.Node().Newer(ctx, api.StateQuery{After: done.Version - 1})
-	for movedAt := time.Now(); err == nil; {
-		m, gone := seen.State.Module(module)
-		if gone != nil || m.Now() == nil || !slices.Contains(m.Now().Nodes(), node) {
-			return m, gone
-		}
-		if why := obstacle(m.Now()); why == "" {
-			movedAt = time.Now()
-		} else if time.Since(movedAt) > leaderless {
-			return m, fmt.Errorf("cannot move the replicas yet: %s. The move continues by itself once that is fixed; see "+
-				`"ramaworkshop status %s"`, why, module)
-		}
-		select {
-		case <-ctx.Done():
-			return m, context.Cause(ctx)
-		case <-time.After(100 * time.Millisecond):
-		}
-		seen, err = c.Node().State(ctx, api.StateQuery{})
-	}
-	return nil, err
-}
-
-// obstacle returns what keeps the groups of an instance from changing their members, or "".
-func obstacle(i *meta.Instance) string {
-	for n, group := range i.Replicas {
-		if i.Leader(n) == nil {
-			return strings.TrimSuffix(fmt.Sprintf("worker %d has no leader: %s", n, i.Workers[n].Reason), ": ")
-		}
-		for _, r := range group {
-			if r.Joining && !r.Leaving && (r.State == meta.Down || r.State == meta.Lost) {
-				return fmt.Sprintf("the new replica of worker %d on node %s is not running: %s", n, r.Node, r.Reason)
-			}
-		}
-	}
-	return ""
 }
 
 // spreads is how long Mark waits for gossip.

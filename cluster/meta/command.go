@@ -43,6 +43,7 @@ var actions = map[string]func() Action{
 
 	"launch-replicated": func() Action { return &LaunchReplicated{} },
 	"scale-replicated":  func() Action { return &ScaleReplicated{} },
+	"rebuild":           func() Action { return &Rebuild{} },
 	"replace":           func() Action { return &Replace{} },
 }
 

@@ -23,6 +23,8 @@ type Replica struct {
 	// Joining is set until a replacement has become a voter. Leaving is set until the replaced replica has been removed.
 	Joining bool `json:"joining,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
+	// Reset is set on the survivor of a Rebuild until its group is complete again.
+	Reset Reset `json:"reset,omitzero"`
 }
 
 // Leadership is what a replica reports while it leads. It is zero for a follower.
@@ -193,7 +195,7 @@ func (r *Report) applyToReplica(d *draft, m *Module, i *Instance) error {
 	if group := i.Replicas[r.Worker]; i.Leader(r.Worker) == x && r.Leads.Settled == Generation(group) {
 		group = slices.DeleteFunc(group, func(x Replica) bool { return x.Leaving })
 		for n := range group {
-			group[n].Joining = false
+			group[n].Joining, group[n].Reset = false, Reset{}
 		}
 		i.Replicas[r.Worker] = group
 	}

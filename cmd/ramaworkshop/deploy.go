@@ -139,7 +139,7 @@ func deployed(w io.Writer, m status.Row) error {
 		plural.Count(m.Threads, "thread"), plural.Count(m.Workers, "worker"), replicas)
 	if err == nil && m.Replication == 2 {
 		_, err = fmt.Fprintln(w, "With replication factor 2, the data survives the loss of a node, but a worker stops "+
-			"while either of its replicas is down. Use factor 3 for failover.")
+			"while either of its replicas is down. Use factor 3 for automatic failover.")
 	}
 	return err
 }

@@ -276,3 +276,35 @@ func TestReplicatedOperations(t *testing.T) {
 		suite.Eventually(t, "the data is deleted", func() bool { return len(c.directories(node)) == 0 })
 	}
 }
+
+func TestReplicatedMajorityLost(t *testing.T) {
+	c := newReplicatedTally(t)
+	c.verify()
+	if out, err := c.try("rebuild", "Tally"); err == nil || !strings.Contains(out, "there is nothing to rebuild") {
+		t.Fatalf("rebuilding a healthy module: %v: %s", err, out)
+	}
+	c.signal("b", syscall.SIGTERM)
+	for n := range 20 { // without b, a write to a worker succeeds only if a has that worker's whole log
+		_, err := c.client.Depot("Tally", "*words").Append(t.Context(), fmt.Sprint("last ", n))
+		c.must(err)
+		c.acked.Add(1)
+	}
+	c.signal("c", syscall.SIGTERM)
+	for _, node := range []string{"b", "c"} {
+		for _, dir := range c.directories(node) {
+			c.must(os.RemoveAll(dir))
+		}
+		c.start(node)
+	}
+	c.await("no worker has a quorum", func(i *meta.Instance) bool {
+		return !slices.ContainsFunc([]int{0, 1}, func(n int) bool {
+			return len(i.Replicas[n]) != 5 || !strings.HasPrefix(i.Workers[n].Reason, "no quorum")
+		})
+	})
+	c.run("Worker 1 will continue from its replica on node a.", "rebuild", "Tally", "--yes")
+	c.await("all replicas run", healthy)
+	c.signal("a", syscall.SIGKILL)
+	if total, err := c.client.Query("Tally", "total").Invoke(t.Context()); err != nil || total != c.acked.Load() {
+		t.Errorf("after the rebuild, the total is %v: %v", total, err)
+	}
+}

@@ -70,7 +70,7 @@ func newRoot() *cobra.Command {
 	)
 	addGroup(root, "cluster", "Cluster:",
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),
-		newDeploy(f), newScale(), newDestroy(), newAppend(), newSelect(), newQuery(),
+		newDeploy(f), newScale(), newRebuild(), newDestroy(), newAppend(), newSelect(), newQuery(),
 		newDepot(), newPause(), newResume(), newSetOption(), newSkipRecord(),
 	)
 	addGroup(root, "authoring", "Authoring:", newAuthor(), newCourse(f))

@@ -255,3 +255,50 @@ func TestMalformedMessages(t *testing.T) {
 		t.Errorf("a message of a later release: %v, and the replica's error is %v", err, n.Err())
 	}
 }
+
+func TestReset(t *testing.T) {
+	g := newGroup(t, 1, 3)
+	survivor := g.settle()
+	g.commit(10)
+	g.stop(2)
+	g.stop(3)
+	g.want(1, 2, 3, g.add()) // leaves a membership change in the log that is not committed
+	g.until("the leader steps down", func() bool { return survivor.Leading() == 0 })
+	g.want(1, g.add(), g.add())
+	for range 2 { // the second time must not remove the new members
+		g.stop(1)
+		db, err := storage.Open(storage.Options{Dir: "/data", Disk: survivor.disk})
+		g.must(err)
+		g.must(errors.Join(Reset(db, g.members.Generation, 100), db.Close()))
+		g.start(1)
+		if term := g.settle().Leading(); term <= 100 {
+			t.Errorf("the group is in term %d", term)
+		}
+	}
+	g.verify()
+}
+
+// Stores outlive releases. A change of these bytes needs a new format number and a migration.
+func TestStoredFormat(t *testing.T) {
+	g := newGroup(t, 1, 1)
+	m := g.settle()
+	g.commit(0)
+	it, err := m.db.Iter(storage.GroupKey(""), nil)
+	g.must(err)
+	var got string
+	for ok := it.First(); ok; ok = it.Next() {
+		got += fmt.Sprintf("%q %q\n", it.Key(), it.Value())
+	}
+	g.must(it.Close())
+	const want = `"\x03applied" "\x01\f\x02\x00\b\x01"
+"\x04" "\n\x01"
+"\x04\x00\x00\x00\x00\x00\x00\x00\v" "\x02\x00"
+"\x04\x00\x00\x00\x00\x00\x00\x00\f" "\x02\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x03\x00\x00\x00` +
+		`\x01\b\x01first 1\x00\x01\b\x01padding\x00\x01\a\x01last 1\x00"
+"\x05id" "\x01"
+"\x05vote" "\x02\x01\v"
+`
+	if got != want {
+		t.Errorf("the store has:\n%s", got)
+	}
+}

@@ -22,7 +22,7 @@ func lastWord(err error) string {
 	switch {
 	case errors.Is(err, replica.ErrDamaged):
 		return "damaged"
-	case errors.Is(err, replicated.ErrStorage):
+	case errors.Is(err, replicated.ErrStorage), errors.Is(err, replicated.ErrReset):
 		return "stopped"
 	}
 	return "failed"

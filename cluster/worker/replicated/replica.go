@@ -59,6 +59,7 @@ type Replica struct {
 	driver    *driver
 	transport *transport
 	server    link.Switch
+	reset     meta.Reset // that Start has applied
 
 	// alive ends when the replica fails or is closed, and staying also ends when it is asked to leave.
 	alive, staying context.Context
@@ -80,6 +81,9 @@ type Replica struct {
 
 // ErrStorage matches the error of a replica that cannot use its disk. The other replicas are not affected.
 var ErrStorage = errors.New("cannot write the replica's data")
+
+// ErrReset stops a replica that has to be started again as the only voter of its group.
+var ErrReset = errors.New("the replica restarts to rebuild its group")
 
 var (
 	errClosed = errors.New("the replica is closed")
@@ -104,7 +108,10 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	r := &Replica{cfg: cfg, db: db, led: make(chan struct{}), regroup: make(chan struct{})}
 	began := time.Now()
 	var node *replica.Node
-	if err = r.claim(g.Replicas[at].Opened); err == nil {
+	if r.reset, err = g.Replicas[at].Reset, r.claim(g.Replicas[at].Opened); err == nil && r.reset.Term != 0 {
+		err = replica.Reset(db, r.reset.Generation, r.reset.Term)
+	}
+	if err == nil {
 		node, err = replica.Open(replica.Config{
 			DB: db, Rand: rand.New(rand.NewPCG(rand.Uint64(), 0)), Preferred: meta.Preferred(g.Replicas) == cfg.ID,
 			KeepLog: cfg.KeepLog,
@@ -124,14 +131,39 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	r.driver.start(node)
 	r.SetGroup(g)
 	go r.lead()
-	go func() {
+	go r.watchStore()
+	return r, nil
+}
+
+// watchStore stops the replica when its store cannot be written or is corrupt. A store with a corrupt file can still
+// serve its other data, so it stays in use as long as the group would have no quorum without it.
+func (r *Replica) watchStore() {
+	check := time.NewTicker(time.Second)
+	defer check.Stop()
+	for r.alive.Err() == nil {
 		select {
-		case <-db.Stopped():
-			r.fail(db.Err())
+		case <-r.db.Stopped():
+			r.fail(r.db.Err())
+		case <-check.C:
+			if g, _ := r.watchGroup(); r.db.Damaged() && g.quorumWithout(r.cfg.ID) {
+				r.fail(fmt.Errorf("%w: a file in %s is corrupt", replica.ErrDamaged, r.cfg.Worker.Dir))
+			}
 		case <-r.alive.Done():
 		}
-	}()
-	return r, nil
+	}
+}
+
+func (g Group) quorumWithout(id uint64) bool {
+	voters, others := 0, 0
+	for _, r := range g.Replicas {
+		if r.Joining {
+			continue
+		}
+		if voters++; r.ID != id && r.State == meta.Serving {
+			others++
+		}
+	}
+	return others > voters/2
 }
 
 // claim checks that the store is this replica's and has not lost data. opened is the last incarnation that is known to
@@ -198,6 +230,12 @@ func (r *Replica) SetGroup(g Group) {
 	r.regroup = make(chan struct{})
 	r.mu.Unlock()
 	r.transport.connect(g.Replicas)
+	if slices.ContainsFunc(g.Replicas, func(m meta.Replica) bool {
+		return m.ID == r.cfg.ID && m.Reset.Generation > r.reset.Generation
+	}) {
+		r.fail(ErrReset)
+		return
+	}
 
 	members := replica.Members{Generation: meta.Generation(g.Replicas)}
 	for _, m := range g.Replicas {

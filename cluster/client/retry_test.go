@@ -1,0 +1,76 @@
+package client
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+func TestFloorWaitsForOldestOpenAppend(t *testing.T) {
+	var ids appendIDs
+	send := func() (*appendCall, uint64) {
+		id, call := ids.identify(&task.Append{Reply: task.NewFuture()}, nil)
+		return call, id.Floor
+	}
+	first, _ := send()
+	second, _ := send()
+	second.Answer(nil, nil)
+	third, floor := send()
+	if floor != first.seq {
+		t.Errorf("the floor is %d while append %d is open", floor, first.seq)
+	}
+	first.began = first.began.Add(-time.Hour) // it is still waiting for a topology, but will not be retried
+	if id, _ := ids.identify(&task.Append{}, third); id.Floor != third.seq || id.Seq != third.seq {
+		t.Errorf("the retry of append %d has the ID %+v", third.seq, id)
+	}
+}
+
+func TestRetriesAreLimited(t *testing.T) {
+	call := &appendCall{began: time.Now()}
+	attempts := 1
+	for call.retry(task.ErrCrashed) {
+		attempts++
+	}
+	if attempts != mostAttempts {
+		t.Errorf("the append was sent %d times", attempts)
+	}
+	if (&appendCall{began: time.Now().Add(-2 * patience)}).retry(task.ErrLost) {
+		t.Error("an old append is retried")
+	}
+	if (&appendCall{began: time.Now()}).retry(&task.Failure{Cause: task.CauseDied}) {
+		t.Error("an append is retried although its outcome is known")
+	}
+}
+
+func TestFailedRetryLeavesOutcomeUnknown(t *testing.T) {
+	f := task.NewFuture()
+	call := &appendCall{to: f, began: time.Now()}
+	call.retry(task.ErrCrashed)
+	call.Answer(nil, fmt.Errorf("%w: the worker is unavailable", task.ErrNotStored))
+	err := answered(t, f)
+	if _, known := task.AppendOutcome(err); known || !errors.Is(err, task.ErrUnanswered) ||
+		!strings.HasSuffix(err.Error(), "the retry failed: the worker is unavailable") {
+		t.Errorf("the append returns: %v", err)
+	}
+}
+
+func TestWorkerOfEarlierReleaseGetsNoID(t *testing.T) {
+	v := &routeTable{m: &module{}}
+	current, earlier := &workerConn{prog: &task.Program{Deduplicates: true}}, &workerConn{prog: &task.Program{}}
+	direct, routed := &task.Append{Reply: task.NewFuture()}, &task.Append{Reply: task.NewFuture()}
+	w := &waiting{m: direct}
+	if err := errors.Join(v.identify(w, earlier), v.identify(&waiting{m: &task.Route{Message: routed}}, current)); err != nil ||
+		direct.ID.Client != 0 || routed.ID.Client != 0 {
+		t.Errorf("the IDs are %+v and %+v: %v", direct.ID, routed.ID, err)
+	}
+	if err := v.identify(w, current); err != nil || !w.call.retry(task.ErrLost) {
+		t.Fatalf("an append to a current worker cannot be retried: %v", err)
+	}
+	if err := v.identify(w, earlier); !errors.Is(err, task.ErrLost) {
+		t.Errorf("a retry is sent to a worker that would store it again: %v", err)
+	}
+}

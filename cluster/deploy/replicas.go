@@ -1,0 +1,82 @@
+package deploy
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// leaderless is how long a change of replicas may be blocked before the command stops waiting.
+const leaderless = 15 * time.Second
+
+// MoveReplicas replaces a module's replicas on a node with replicas on other nodes, and waits until those are voters.
+// The node does not have to be running.
+func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.Module, error) {
+	nodes, err := c.Node().Supervisors(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return c.changeReplicas(ctx, module, &meta.Replace{Module: module, Node: node, Nodes: nodes},
+		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
+}
+
+// Rebuild makes new groups for the workers of a module that have lost their quorum, and waits until those are complete.
+func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, error) {
+	nodes, err := c.Node().Supervisors(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return c.changeReplicas(ctx, module, &meta.Rebuild{Module: module, Nodes: nodes}, func(i *meta.Instance) bool {
+		return !slices.ContainsFunc(slices.Concat(i.Replicas...), func(r meta.Replica) bool { return r.Reset.Term != 0 })
+	})
+}
+
+// changeReplicas submits an action and waits until the module's instance is finished.
+func (c *Cluster) changeReplicas(
+	ctx context.Context, module string, a meta.Action, finished func(*meta.Instance) bool,
+) (*meta.Module, error) {
+	done, err := c.Node().Do(ctx, a)
+	if err != nil {
+		return nil, err
+	}
+	seen, err := c.Node().Newer(ctx, api.StateQuery{After: done.Version - 1})
+	for movedAt := time.Now(); err == nil; {
+		m, gone := seen.State.Module(module)
+		if gone != nil || m.Now() == nil || finished(m.Now()) {
+			return m, gone
+		}
+		if why := obstacle(m.Now()); why == "" {
+			movedAt = time.Now()
+		} else if time.Since(movedAt) > leaderless {
+			return m, fmt.Errorf("the new replicas are not complete: %s. The change continues once that is fixed; see "+
+				`"ramaworkshop status %s"`, why, module)
+		}
+		select {
+		case <-ctx.Done():
+			return m, context.Cause(ctx)
+		case <-time.After(100 * time.Millisecond):
+		}
+		seen, err = c.Node().State(ctx, api.StateQuery{})
+	}
+	return nil, err
+}
+
+// obstacle returns what keeps the groups of an instance from changing their members, or "".
+func obstacle(i *meta.Instance) string {
+	for n, group := range i.Replicas {
+		if i.Leader(n) == nil {
+			return strings.TrimSuffix(fmt.Sprintf("worker %d has no leader: %s", n, i.Workers[n].Reason), ": ")
+		}
+		for _, r := range group {
+			if r.Joining && !r.Leaving && (r.State == meta.Down || r.State == meta.Lost) {
+				return fmt.Sprintf("the new replica of worker %d on node %s is not running: %s", n, r.Node, r.Reason)
+			}
+		}
+	}
+	return ""
+}

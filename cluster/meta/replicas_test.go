@@ -1,0 +1,251 @@
+package meta
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// replicated is a cluster with the module "m".
+type replicated struct {
+	*testing.T
+	s *State
+}
+
+var fiveNodes = []string{"a", "b", "c", "d", "e"}
+
+// running returns a module with one worker, whose replicas 1, 2 and 3 are on a, b and c. The first leads in term 2.
+func running(t *testing.T) *replicated {
+	c := &replicated{t, &State{}}
+	c.do(&LaunchReplicated{Launch{Module: "m", Source: []byte("x"), Tasks: 4, Replication: 3, Nodes: fiveNodes}})
+	c.say(1, Serving, 1, 2, 3)
+	c.expect(Launching, Starting)
+	c.lead(1, 1, 2, Serving)
+	c.expect(Running, Serving)
+	return c
+}
+
+func (c *replicated) module() *Module { return c.s.Modules["m"] }
+
+func (c *replicated) try(a Action) (err error) {
+	c.Helper()
+	before, _ := c.s.Encode()
+	was := c.s
+	c.s, _, err = c.s.Apply(Command{Do: a})
+	if after, _ := was.Encode(); !bytes.Equal(before, after) {
+		c.Fatalf("%T changed the previous state", a)
+	}
+	return err
+}
+
+func (c *replicated) do(a Action) {
+	c.Helper()
+	if err := c.try(a); err != nil {
+		c.Fatalf("%T: %v", a, err)
+	}
+}
+
+func (c *replicated) refuses(a Action, want string) {
+	c.Helper()
+	if err := c.try(a); err == nil || !strings.Contains(err.Error(), want) {
+		c.Errorf("%T: %v; want %q", a, err, want)
+	}
+}
+
+func report(instance, id uint64, state WorkerState) *Report {
+	return &Report{Module: "m", Instance: instance, Replica: id, Incarnation: 1, State: state, Address: fmt.Sprint(id)}
+}
+
+// say reports the state of replicas of worker 0.
+func (c *replicated) say(instance uint64, state WorkerState, ids ...uint64) {
+	c.Helper()
+	for _, id := range ids {
+		c.do(report(instance, id, state))
+	}
+}
+
+// lead reports a leader whose group has the wanted members.
+func (c *replicated) lead(instance, id, term uint64, state WorkerState) {
+	c.Helper()
+	at := slices.IndexFunc(c.module().Instances, func(i *Instance) bool { return i.Number == instance })
+	r := report(instance, id, Serving)
+	r.Leads = Leadership{term, state, Generation(c.module().Instances[at].Replicas[0])}
+	c.do(r)
+}
+
+func (c *replicated) expect(module ModuleState, worker WorkerState) {
+	c.Helper()
+	if m := c.module(); m.State != module || m.Now().Workers[0].State != worker {
+		c.Fatalf("the module is %s (%s), and its worker is %+v; want %s, %s", m.State, m.Reason, m.Now().Workers[0], module,
+			worker)
+	}
+}
+
+func (c *replicated) expectGroup(want string) {
+	c.Helper()
+	var got []string
+	for _, r := range c.module().Now().Replicas[0] {
+		got = append(got, fmt.Sprint(r.Node, r.ID, map[bool]string{true: "+"}[r.Joining], map[bool]string{true: "-"}[r.Leaving]))
+	}
+	if strings.Join(got, " ") != want {
+		c.Fatalf("the group is %s, want %s", got, want)
+	}
+}
+
+func TestReplicaPlacement(t *testing.T) {
+	for nodes := 2; nodes <= 5; nodes++ {
+		for factor := 2; factor <= nodes; factor++ {
+			c := &replicated{t, &State{}}
+			c.do(&LaunchReplicated{Launch{
+				Module: "m", Source: []byte("x"), Tasks: 8, Threads: 8, Workers: nodes, Replication: factor,
+				Nodes: fiveNodes[:nodes],
+			}})
+			leaders, load := map[string]bool{}, map[string]int{}
+			for _, group := range c.module().Now().Replicas {
+				distinct := map[string]bool{}
+				for _, r := range group {
+					distinct[r.Node] = true
+					load[r.Node]++
+				}
+				if leaders[group[0].Node] = true; len(distinct) != factor {
+					t.Errorf("%d nodes, factor %d: a group is %+v", nodes, factor, group)
+				}
+			}
+			for node, n := range load {
+				if len(leaders) != nodes || n > factor+1 {
+					t.Errorf("%d nodes, factor %d: %d nodes lead, and %s has %d replicas", nodes, factor, len(leaders), node, n)
+				}
+			}
+		}
+	}
+	(&replicated{t, &State{}}).refuses(&LaunchReplicated{Launch{
+		Module: "m", Source: []byte("x"), Tasks: 1, Replication: 3, Nodes: []string{"a", "b", "b"},
+	}}, "replication factor 3 needs 3 nodes")
+}
+
+func TestWorkerFollowsLatestLeader(t *testing.T) {
+	c := running(t)
+	c.lead(1, 2, 3, Serving)
+	c.lead(1, 1, 2, Serving) // a deposed leader that does not know it yet
+	if w := c.module().Now().Workers[0]; w.Node != "b" || w.Address != "2" || w.Incarnation != LeaderIncarnation(1, 3) {
+		t.Errorf("the worker is %+v", w)
+	}
+	c.do(&Gone{Node: "b"})
+	c.expect(Running, Starting)
+	c.do(&Gone{Node: "c"})
+	c.expect(Running, Down)
+	c.refuses(&Update{Module: "m", Source: []byte("y")}, "a majority of the replicas of worker 0")
+	c.refuses(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0") // from an earlier release
+}
+
+func TestUpdateNeedsQuorum(t *testing.T) {
+	c := running(t)
+	c.do(&Gone{Node: "c"})
+	c.do(&Update{Module: "m", Source: []byte("y"), Back: []byte("1")})
+	c.say(2, Prepared, 1)
+	if c.module().Now().Leaving {
+		t.Fatal("the old instance leaves before a quorum is prepared")
+	}
+	c.say(2, Prepared, 2)
+	c.say(1, Ended, 1)
+	if c.module().Next() == nil {
+		t.Fatal("the new instance starts while an old replica has its directory")
+	}
+	c.say(1, Ended, 2)
+	c.say(2, Serving, 1, 2)
+	c.say(2, Down, 3) // a follower's problem is no reason for a rollback
+	c.expect(Updating, Starting)
+	c.lead(2, 2, 3, Serving)
+	c.expect(Running, Serving)
+	if opened := c.module().Now().Replicas[0][2].Opened; opened == 0 {
+		t.Error("the update forgot that the missing replica has data")
+	}
+}
+
+func TestScalingAndFailures(t *testing.T) {
+	for name, f := range map[string]struct {
+		fail  func(c *replicated)
+		fatal bool
+	}{
+		"an old follower crashes": {func(c *replicated) { c.say(1, Down, 2) }, false},
+		"the old leader crashes":  {func(c *replicated) { c.say(1, Down, 1) }, true},
+		"the old leader changes":  {func(c *replicated) { c.lead(1, 2, 3, Starting) }, true},
+		"a new follower crashes":  {func(c *replicated) { c.say(2, Down, 2) }, true},
+		"a node is lost":          {func(c *replicated) { c.do(&Gone{Node: "c"}) }, true},
+	} {
+		c := running(t)
+		c.do(&ScaleReplicated{Scale{Module: "m", Threads: 2, Nodes: fiveNodes}})
+		c.say(2, Serving, 1, 2, 3)
+		c.lead(2, 1, 2, Prepared)
+		if f.fail(c); (c.module().State == Running) != f.fatal || c.module().Now().Leaving == f.fatal {
+			t.Errorf("%s: the module is %s: %s", name, c.module().State, c.module().Reason)
+		}
+	}
+}
+
+func TestReplaceReplicas(t *testing.T) {
+	c := running(t)
+	c.refuses(&Replace{Module: "m", Node: "a", Nodes: fiveNodes[:3]}, "no node can take the replica of worker 0")
+	c.do(&Replace{Module: "m", Node: "a", Nodes: fiveNodes})
+	c.expectGroup("d4+ a1- b2 c3")
+
+	damaged := report(1, 3, Down)
+	damaged.Damaged = true
+	c.do(damaged)
+	c.do(damaged)
+	c.expectGroup("d4+ a1- b2 c5+ c3-")
+	damaged.Replica = 5 // it never had data, so another replacement would not help
+	c.do(damaged)
+
+	outdated := report(1, 1, Serving)
+	outdated.Leads = Leadership{2, Serving, 4}
+	c.do(outdated)
+	c.expectGroup("d4+ a1- b2 c5+ c3-")
+	c.lead(1, 2, 3, Serving)
+	c.expectGroup("d4 b2 c5")
+}
+
+func TestRebuild(t *testing.T) {
+	c := running(t)
+	c.do(&Gone{Node: "a"})
+	c.refuses(&Rebuild{Module: "m", Nodes: fiveNodes[1:]}, "nothing to rebuild")
+	c.do(&Gone{Node: "b"})
+	c.refuses(&Rebuild{Module: "m", Nodes: fiveNodes[2:4]}, "needs 3 nodes")
+	lost, _, _ := c.s.Apply(Command{Do: &Gone{Node: "c"}})
+	(&replicated{t, lost}).refuses(&Rebuild{Module: "m", Nodes: fiveNodes}, "restore it from a backup")
+
+	c.do(&Rebuild{Module: "m", Nodes: fiveNodes[2:]})
+	c.expectGroup("c3 d4+ e5+")
+	if got := c.module().Now().Replicas[0][0].Reset; got != (Reset{5, 2 + skippedTerms}) {
+		t.Errorf("the survivor's reset is %+v", got)
+	}
+	c.refuses(report(1, 1, Serving), "has no replica 1")
+	c.lead(1, 3, 2000, Serving)
+	c.expectGroup("c3 d4 e5")
+}
+
+func TestObservedReplicas(t *testing.T) {
+	c := running(t)
+	moved, leader := report(1, 3, Serving), report(1, 2, Serving)
+	moved.Incarnation, moved.Address, leader.Leads = 2, "elsewhere", Leadership{Term: 3, State: Serving}
+	s, used := c.s.Observed([]Report{*moved, *leader}, []string{"a"})
+	if i := s.Modules["m"].Now(); len(used) != 2 || i.Workers[0].Node != "b" || i.Replicas[0][2].Address != "elsewhere" ||
+		i.Replicas[0][0].State != Lost || c.module().Now().Replicas[0][0].State != Serving {
+		t.Errorf("%d reports were used: %+v", len(used), i)
+	}
+}
+
+// An earlier release must refuse a state with replicas, because it would drop them.
+func TestStateWithReplicasHasItsOwnFormat(t *testing.T) {
+	b, err := running(t).s.Encode()
+	if err != nil || !bytes.HasPrefix(b, []byte(`{"format":3,`)) {
+		t.Fatalf("%s, %v", b, err)
+	}
+	s, err := DecodeState(b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	(&replicated{t, s}).expectGroup("a1 b2 c3")
+}

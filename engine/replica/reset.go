@@ -1,0 +1,39 @@
+package replica
+
+import (
+	"fmt"
+
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// Reset makes a stopped replica the only voter of its group, after a majority of the group has been lost. Committed
+// entries that this replica has not received are lost. None of the other replicas may ever rejoin.
+//
+// generation must be higher than that of all earlier Members, and term higher than all terms of the group. Reset does
+// nothing if the store has reached that generation, so it may be repeated.
+func Reset(db *storage.DB, generation, term uint64) error {
+	n := &Node{cfg: Config{DB: db}}
+	if err := n.load(); err != nil || n.applied.generation >= generation {
+		return err
+	}
+	if n.applied.index == 0 {
+		return fmt.Errorf("%w: it has never received the group's data", ErrDamaged)
+	}
+	b := db.NewBatch()
+	defer b.Close()
+	err := n.log.scan(n.applied.index+1, entryKey(n.last+1), func(e *pb.Entry) bool {
+		if e.GetType() != pb.EntryNormal { // it would bring lost members back
+			b.Set(entryKey(e.GetIndex()), encodeEntry(nil, &pb.Entry{Term: e.Term}))
+		}
+		return true
+	})
+	if err != nil {
+		return err
+	}
+	n.applied.membership = membership{&pb.ConfState{Voters: []uint64{n.id}}, generation}
+	b.Set(appliedKey, n.applied.encode())
+	b.Set(voteKey, hardState{term: max(term, n.hard.term+1), commit: n.hard.commit}.encode())
+	return db.Apply(b)
+}
