@@ -118,18 +118,31 @@ func (c *Cluster) Place(ctx context.Context, module string, after uint64) (*Plac
 
 // Module implements engine.Elsewhere: it waits while nobody serves the module.
 func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
-	c.mu.Lock()
-	m := c.modules[name]
-	if m == nil {
-		m = newModule(c, name)
-		c.modules[name] = m
-	}
-	c.mu.Unlock()
-	v, err := m.view()
+	v, err := c.module(name).view()
 	if err != nil {
 		return nil, nil, err
 	}
 	return v.prog, v, nil
+}
+
+// Assume returns a Sender for messages that were made with a catalog from an earlier time. From then on, Module does
+// not wait while nobody serves the module: it returns that catalog, and the messages wait instead.
+func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
+	m := c.module(name)
+	v := &routeTable{m: m, place: &Place{}, prog: catalog}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.assumed = v
+	return v
+}
+
+func (c *Cluster) module(name string) *module {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.modules[name] == nil {
+		c.modules[name] = newModule(c, name)
+	}
+	return c.modules[name]
 }
 
 // Modules implements engine.Elsewhere.

@@ -26,6 +26,8 @@ type module struct {
 	// parked waits for workers that are missing in the latest view, until the next one.
 	parked []waiting
 	latest *routeTable // the view that serves, is about to, or did last
+	// assumed is used instead of waiting for a view, if it is set. It has no connections.
+	assumed *routeTable
 	// counts says that somebody looks how long they wait.
 	counts bool
 	gone   error
@@ -40,7 +42,7 @@ func newModule(c *Cluster, name string) *module {
 // view returns the module as it is served, and waits until it is.
 func (m *module) view() (*routeTable, error) {
 	m.mu.Lock()
-	v, gone := m.now, m.gone
+	v, gone := cmp.Or(m.now, m.assumed), m.gone
 	m.mu.Unlock()
 	if v != nil || gone != nil {
 		return v, gone

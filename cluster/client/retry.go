@@ -15,9 +15,6 @@ import (
 // An append whose answer is lost is sent again with the same ID. The task recognizes the ID if it has stored the record
 // already, so the record is stored once.
 
-// mostAttempts limits how often an append is sent. A record that crashes its worker must not crash it indefinitely.
-const mostAttempts = 5
-
 // appendIDs numbers a client's appends to one module.
 type appendIDs struct {
 	mu           sync.Mutex
@@ -32,9 +29,8 @@ type appendCall struct {
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// lost is why the first attempt got no answer, and attempts counts those that got none.
-	lost     error
-	attempts int
+	// lost is why an earlier attempt got no answer.
+	lost error
 }
 
 // identify returns the ID for the next attempt of an append. It creates the call if there is none yet.
@@ -62,10 +58,7 @@ func (ids *appendIDs) identify(a *task.Append, call *appendCall) (depot.AppendID
 
 // retry reports whether the append may be sent again after an attempt got no answer. c may be nil.
 func (c *appendCall) retry(why error) bool {
-	if _, known := task.AppendOutcome(why); c == nil || known {
-		return false
-	}
-	if c.attempts++; c.attempts == mostAttempts || time.Since(c.began) > patience {
+	if _, known := task.AppendOutcome(why); c == nil || known || time.Since(c.began) > patience {
 		return false
 	}
 	if c.lost == nil {

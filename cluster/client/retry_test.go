@@ -30,14 +30,6 @@ func TestFloorWaitsForOldestOpenAppend(t *testing.T) {
 }
 
 func TestRetriesAreLimited(t *testing.T) {
-	call := &appendCall{began: time.Now()}
-	attempts := 1
-	for call.retry(task.ErrCrashed) {
-		attempts++
-	}
-	if attempts != mostAttempts {
-		t.Errorf("the append was sent %d times", attempts)
-	}
 	if (&appendCall{began: time.Now().Add(-2 * patience)}).retry(task.ErrLost) {
 		t.Error("an old append is retried")
 	}

@@ -85,8 +85,9 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	})
 	w.others = client.New(cfg.Where, w.host)
 	defer context.AfterFunc(ctx, w.others.Close)() // the launch may be waiting for a mirrored module
+	elsewhere := &others{w: w}
 	config := engine.Config{
-		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: others{w.others, m.Name}, Transport: w.threads,
+		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: elsewhere, Transport: w.threads,
 		First: cfg.Incarnation << 13, Failed: cfg.Failed,
 	}
 	var err error
@@ -99,7 +100,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		w.engine, err = opened(ctx, config)
 	}
 	if err == nil {
-		err = w.engine.Launch(ctx, m, l)
+		err = elsewhere.launch(ctx, m, l)
 	}
 	if err == nil {
 		w.part, err = w.engine.Part(m.Name)
@@ -141,20 +142,6 @@ func whenFree[T any](ctx context.Context, open func() (*T, error)) (*T, error) {
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
-}
-
-// others are the modules that other processes run.
-type others struct {
-	*client.Cluster
-	self string
-}
-
-// Module implements engine.Elsewhere.
-func (o others) Module(name string) (*task.Program, task.Sender, error) {
-	if name == o.self {
-		return nil, nil, engine.ErrModuleNotFound
-	}
-	return o.Cluster.Module(name)
 }
 
 // threads are those of the module, as this worker sees them.

@@ -308,3 +308,20 @@ func TestReplicatedMajorityLost(t *testing.T) {
 		t.Errorf("after the rebuild, the total is %v: %v", total, err)
 	}
 }
+
+// A module that an earlier release stored gets replicas, and then survives the loss of a node.
+func TestReplicatedFromReleasedCluster(t *testing.T) {
+	suite.OnlyLong(t)
+	c := startReleasedCluster(t, "killed")
+	c.eventually("every worker serves", func() bool { return c.total() != "" })
+	c.run("scale", "--module", "Ledger", "--replication-factor", "3")
+	_ = c.nodes[2].cmd.Process.Kill() // it is running
+	c.nodes, c.sites = c.nodes[:2], c.sites[:2]
+	c.checkSent(60)
+	c.checkReceived(40) // the topology is still paused
+	c.pay(61, 68)
+	c.run("resume-topology", "Ledger", "totals")
+	c.eventually("the microbatch topology catches up", func() bool { return c.total() == fmt.Sprint(68*69/2) })
+	c.checkReceived(68)
+	c.checkDepot(68)
+}

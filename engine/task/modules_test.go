@@ -25,6 +25,13 @@ var modules = map[string]func(*Setup, *Topologies){
 		}
 		return k, nil
 	}, "*k").Out("*answer")),
+	// Once is Hop with a source that does not retry.
+	"Once": func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", Random)
+		s := topologies.Stream("t")
+		s.DeclarePState("$$n", MapSchema(String, Long))
+		s.SourceWith(SourceOptions{Depot: "*in", Retry: NoRetry}, "*k", DirectPartition(1), count)
+	},
 	// Mirror counts the records of Local, whose answers to appenders cannot be aggregated.
 	"Mirror": func(setup *Setup, topologies *Topologies) {
 		setup.MirrorDepot("*in", "Local", "*in")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -27,6 +28,7 @@ import (
 //
 //	launch MODULE tasks=N threads=N   opens the threads of a module of modules_test.go
 //	append to=TASK as=NAME            puts an append of the input into the inbox of the task's thread
+//	     seq=N                        gives the append an ID, as a client that retries does
 //	turn thread=N                     runs what is in its inbox and what is due, stores the batch, and sends
 //	     crash=before, crash=after    the thread dies before, or after, the batch is stored, and starts again
 //	preview of=TASK as=NAME           looks into the module's first PState there, as append does
@@ -101,7 +103,11 @@ func (s *script) run(c *rama.Cluster, d *datadriven.TestData) {
 		if err != nil {
 			d.Fatalf(s.t, "%v", err)
 		}
-		s.g.Send(&task.Append{Task: number("to"), Value: v, Reply: named{s, name}})
+		m := &task.Append{Task: number("to"), Value: v, Reply: named{s, name}}
+		if d.HasArg("seq") {
+			m.ID = depot.AppendID{Client: 7, Seq: uint64(number("seq")), Floor: uint64(number("floor"))}
+		}
+		s.g.Send(m)
 	case "preview":
 		var name string
 		d.ScanArgs(s.t, "as", &name)
@@ -310,6 +316,9 @@ func (g *scripted) tellBatch(b *storage.Batch) {
 		case storage.SpaceDepot:
 			v, _ := value.Decode(val[8:])
 			line += fmt.Sprintf(" has %s at %d", value.String(v), binary.BigEndian.Uint64(rest))
+		case storage.SpaceDepotInfo:
+			verb := map[bool]string{true: "has", false: "deletes"}[val != nil]
+			line += fmt.Sprintf(" %s the receipts from append %d on", verb, binary.BigEndian.Uint64(rest[8:]))
 		case storage.SpaceProgress:
 			line += fmt.Sprintf(" has processed what is before %d", binary.BigEndian.Uint64(val))
 			for i := 8; i < len(val); i += 16 {

@@ -96,6 +96,37 @@ func (m *running) leader(worker int) (best *Replica) {
 	return best
 }
 
+// Fetch copies the data of a replicated module to a directory, as a scaling to one worker does. It returns when the
+// leaders have left.
+func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) error {
+	c.mu.Lock()
+	m := c.running[module]
+	c.mu.Unlock()
+	cfg := worker.Config{
+		Instance: m.instance + 1000, Workers: 1, Incarnation: 1, Dir: dir, Where: leaderMap{&c.places, c.modules},
+		Dial: c.Net.Dial,
+	}
+	return worker.Fetch(ctx, cfg, module, m.l.Tasks, 1,
+		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, caught)
+}
+
+// leaderMap is the cluster's map with the leaders of all workers, as the conductors would have it.
+type leaderMap struct {
+	client.Map
+	modules *client.Cluster
+}
+
+// Place implements client.Map.
+func (m leaderMap) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
+	for {
+		p, err := m.modules.Place(ctx, module, after)
+		if err != nil || !slices.Contains(p.Workers, client.Worker{}) {
+			return p, err
+		}
+		after = p.Version
+	}
+}
+
 // Replicas returns the replicas of a worker.
 func (c *Cluster) Replicas(module string, worker int) []*Replica {
 	c.mu.Lock()
@@ -137,14 +168,21 @@ func (r *Replica) Start(ctx context.Context) error {
 	return r.start(ctx, r.Config.Worker.Incarnation)
 }
 
-func (r *Replica) start(ctx context.Context, opened uint64) (err error) {
-	g := replicated.Group{Steady: true}
+// Abandon tells the replica that all scalings have failed.
+func (r *Replica) Abandon() { r.process.SetGroup(r.group(true)) }
+
+func (r *Replica) group(abandoned bool) replicated.Group {
+	g := replicated.Group{Steady: true, Abandoned: func(uint64) bool { return abandoned }}
 	for _, other := range r.module.replicas {
 		if other.Worker == r.Worker {
 			g.Replicas = append(g.Replicas, meta.Replica{ID: other.ID, Worker: meta.Worker{Address: other.address()}, Opened: 1})
 		}
 	}
-	own := replicated.Group{Replicas: []meta.Replica{{ID: r.ID, Opened: opened}}}
+	return g
+}
+
+func (r *Replica) start(ctx context.Context, opened uint64) (err error) {
+	own := replicated.Group{Abandoned: func(uint64) bool { return false }, Replicas: []meta.Replica{{ID: r.ID, Opened: opened}}}
 	if r.ID != meta.FirstReplica {
 		own.Replicas = slices.Insert(own.Replicas, 0, meta.Replica{ID: meta.FirstReplica})
 	}
@@ -153,7 +191,7 @@ func (r *Replica) start(ctx context.Context, opened uint64) (err error) {
 	if r.process, err = replicated.Start(ctx, r.Config, own); err != nil {
 		return err
 	}
-	r.process.SetGroup(g)
+	r.process.SetGroup(r.group(false))
 	r.Isolate(false)
 	return nil
 }

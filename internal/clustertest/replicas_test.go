@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -14,7 +15,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 )
 
 // replicatedLedger runs the ledger in two workers with three replicas each.
@@ -190,4 +194,80 @@ func TestWatchAndOptionSurviveFailover(t *testing.T) {
 			t.Errorf("the new leader allows %d retries", got)
 		}
 	}
+}
+
+// A module fails over while the module that it mirrors is down, and then continues where it had stopped.
+func TestFailoverOfMirror(t *testing.T) {
+	c := replicatedLedger(t)
+	m, err := ramabridge.Module(Module("Copy", func(setup *Setup, topologies *Topologies) {
+		setup.MirrorDepot("*theirs", "Ledger", "*routed")
+		setup.DeclareDepot("*own", Random)
+		mb := topologies.Microbatch("count")
+		mb.DeclarePState("$$times", MapSchema(String, Long))
+		mb.Source("*theirs", "%batch",
+			Invoke("%batch").Out("*id"), HashPartition("*id"), Compound("$$times", M{"*id": aggs.Count()}))
+	}))
+	must(t, err)
+	must(t, appendRecord(t.Context(), c, "*routed", "before the launch"))
+	must(t, c.Launch(t.Context(), m, engine.Launch{Tasks: 2}))
+	must(t, appendRecord(t.Context(), c, "*routed", "first"))
+
+	sources := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
+	for _, r := range sources {
+		must(t, r.Kill())
+	}
+	var old *clustertest.Replica
+	suite.Eventually(t, "the mirror has a leader", func() bool { old = c.Leader("Copy", 0); return old != nil })
+	must(t, old.Kill())
+	p, err := c.Append("Copy", "*own", "record", task.FullAck)
+	must(t, err)
+	_, err = p.Wait(t.Context())
+	must(t, err)
+
+	for _, r := range sources {
+		must(t, r.Start(t.Context()))
+	}
+	must(t, appendRecord(t.Context(), c, "*routed", "second"))
+	must(t, c.WaitForMicrobatch(t.Context(), "Copy", "count", 2))
+	for id, want := range map[string]int64{"before the launch": 0, "first": 1, "second": 1} {
+		if got, err := lookUp(t.Context(), c, "Copy", "$$times", id); got != want || err != nil {
+			t.Errorf("%q was counted %d times: %v", id, got, err)
+		}
+	}
+}
+
+// After a leader has ended the copy for a scaling, its successors must not accept records that the copy would lack.
+func TestSeal(t *testing.T) {
+	suite.OnlyLong(t)
+	c := replicatedLedger(t)
+	caught, copied := make(chan struct{}), make(chan error, 1)
+	go func() { copied <- c.Fetch(t.Context(), "Ledger", t.TempDir(), func() { close(caught) }) }()
+	select {
+	case <-caught:
+	case err := <-copied:
+		t.Fatal(err)
+	}
+	for worker := range 2 {
+		old := leader(t, c, worker)
+		must(t, errors.Join(old.Leave(t.Context(), true), old.Start(t.Context())))
+	}
+	must(t, <-copied)
+
+	// The second failover takes far longer than a leader needs to start serving.
+	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
+	for range 2 {
+		at := -1
+		suite.Eventually(t, "worker 1 has a leader", func() bool {
+			at = slices.IndexFunc(replicas, func(r *clustertest.Replica) bool { return r.Worker == 1 && r.Leads().Term > 0 })
+			return at >= 0
+		})
+		must(t, errors.Join(replicas[at].Kill(), replicas[at].Start(t.Context())))
+	}
+	if c.Leader("Ledger", 0) != nil {
+		t.Fatal("a sealed group serves")
+	}
+	for _, r := range replicas {
+		r.Abandon()
+	}
+	must(t, appendRecord(t.Context(), c, "*routed", "served again"))
 }

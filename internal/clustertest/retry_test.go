@@ -3,6 +3,7 @@ package clustertest_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
 func must(t testing.TB, err error) {
@@ -138,4 +140,41 @@ func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
 	}
 	l.progress(t)
 	l.verify(t)
+}
+
+// The appends arrive faster than they are stored, so turns end at their size limit and pass the rest on.
+func TestLargeBacklogKeepsOrder(t *testing.T) {
+	var largest atomic.Int64
+	release := make(chan struct{})
+	var blocked atomic.Bool
+	c, err := engine.New(engine.Config{Tap: func(b *storage.Batch) {
+		if largest.Store(max(largest.Load(), int64(b.Size()))); blocked.Load() {
+			<-release
+		}
+	}})
+	must(t, err)
+	defer c.Close()
+	m, err := ramabridge.Module(Module("Log", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", Random) }))
+	must(t, err)
+	must(t, c.Launch(t.Context(), m, engine.Launch{Tasks: 1}))
+	blocked.Store(true)
+	var last engine.Pending
+	const records = 12
+	for i := range records {
+		last, err = c.Append("Log", "*in", fmt.Sprint(i, strings.Repeat(" ", 1<<20)), task.AppendAck)
+		must(t, err)
+	}
+	close(release)
+	_, err = last.Wait(t.Context())
+	must(t, err)
+	stored, err := c.Read(t.Context(), "Log", "*in", 0, 0, records)
+	must(t, err)
+	for i, r := range stored {
+		if got := strings.TrimSpace(r.(string)); got != fmt.Sprint(i) {
+			t.Errorf("offset %d has record %s", i, got)
+		}
+	}
+	if size := largest.Load(); size > 5<<20 {
+		t.Errorf("a turn wrote %d bytes", size)
+	}
 }

@@ -1,0 +1,141 @@
+package worker
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"sync"
+	"sync/atomic"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// To start, a module needs the catalogs of the modules that it mirrors and the offsets of their depots. A failover must
+// not wait for those modules: they may be down, or be waiting for this one. So the first leader of an instance stores
+// what it has learned in the group, and later leaders start from that.
+
+const mirrorsName = "mirrors"
+
+// mirrorRecord is what the first leader of an instance has learned about other modules.
+type mirrorRecord struct {
+	Instance uint64            `json:"instance"`
+	Catalogs map[string][]byte `json:"catalogs"`
+	// Offsets are by module, depot number and partition.
+	Offsets map[string]task.Offsets `json:"offsets"`
+}
+
+// others is the engine.Elsewhere of a worker.
+type others struct {
+	w *Worker
+	// launching is set while the record is being written or replayed.
+	launching atomic.Bool
+	replays   bool
+
+	mu       sync.Mutex
+	record   mirrorRecord
+	programs map[string]*task.Program
+}
+
+// Modules implements engine.Elsewhere.
+func (o *others) Modules() []string { return o.w.others.Modules() }
+
+// Module implements engine.Elsewhere.
+func (o *others) Module(name string) (*task.Program, task.Sender, error) {
+	if name == o.w.module {
+		return nil, nil, engine.ErrModuleNotFound
+	}
+	if !o.launching.Load() {
+		return o.w.others.Module(name)
+	}
+	o.mu.Lock()
+	p := o.programs[name]
+	o.mu.Unlock()
+	if p == nil {
+		var err error
+		if p, _, err = o.w.others.Module(name); err != nil {
+			return nil, nil, err
+		}
+		o.mu.Lock()
+		o.programs[name], o.record.Catalogs[name] = p, task.EncodeCatalog(nil, p, task.CatalogVersion)
+		o.mu.Unlock()
+	}
+	return p, offsetsSender{o, name, o.w.others.Assume(name, p)}, nil
+}
+
+// launch launches the worker's module.
+func (o *others) launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
+	term := o.w.cfg.Term
+	if term == nil || len(m.Mirrors) == 0 {
+		return o.w.engine.Launch(ctx, m, l)
+	}
+	if err := o.load(); err != nil {
+		return fmt.Errorf("cannot read what module %s has stored about the modules that it mirrors: %w", m.Name, err)
+	}
+	o.launching.Store(true)
+	err := o.w.engine.Launch(ctx, m, l)
+	if o.launching.Store(false); err != nil || o.replays {
+		return err
+	}
+	o.mu.Lock()
+	b, _ := json.Marshal(o.record) // of plain fields
+	o.mu.Unlock()
+	return term.set(mirrorsName, b)
+}
+
+func (o *others) load() error {
+	b, found, err := o.w.cfg.Term.Store.Get(nil, storage.GroupKey(mirrorsName))
+	if found && err == nil {
+		err = json.Unmarshal(b, &o.record)
+	}
+	if o.replays = o.record.Instance == o.w.cfg.Instance; !o.replays {
+		o.record = mirrorRecord{o.w.cfg.Instance, map[string][]byte{}, map[string]task.Offsets{}}
+	}
+	o.programs = map[string]*task.Program{}
+	for name, catalog := range o.record.Catalogs {
+		if err == nil {
+			o.programs[name], err = task.DecodeCatalog(catalog)
+		}
+	}
+	return err
+}
+
+// offsetsSender records or replays the answers to requests for offsets.
+type offsetsSender struct {
+	o      *others
+	module string
+	to     task.Sender
+}
+
+// Send implements task.Sender.
+func (s offsetsSender) Send(m task.Message) {
+	if info, ok := m.(*task.Info); ok {
+		key := fmt.Sprint(s.module, " ", info.Depot, " ", info.Task)
+		s.o.mu.Lock()
+		offsets, known := s.o.record.Offsets[key]
+		s.o.mu.Unlock()
+		if known {
+			info.Reply.Answer(offsets, nil)
+			return
+		}
+		info.Reply = offsetsReply{s.o, key, info.Reply}
+	}
+	s.to.Send(m)
+}
+
+type offsetsReply struct {
+	o   *others
+	key string
+	to  task.Reply
+}
+
+// Answer implements task.Reply.
+func (r offsetsReply) Answer(v any, err error) {
+	if offsets, ok := v.(task.Offsets); ok {
+		r.o.mu.Lock()
+		r.o.record.Offsets[r.key] = offsets
+		r.o.mu.Unlock()
+	}
+	r.to.Answer(v, err)
+}
