@@ -143,12 +143,28 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 		return fmt.Errorf("launch %s: %w", m.Name, err)
 	}
 	env.Opened = c.taken(b, launched(prog, c.sched.NowMillis()))
-	pool, err := c.sched.Start(env)
-	if err != nil {
+	r := &running{prog: prog, env: env, replication: sched.Replication{Workers: l.Workers, Factor: l.ReplicationFactor}}
+	if err := c.start(r, nil, b); err != nil {
 		return fmt.Errorf("launch %s: %w", m.Name, err)
 	}
-	c.set(m.Name, &running{prog: prog, sender: pool, pool: pool, env: env})
+	c.set(m.Name, r)
 	return nil
+}
+
+// start starts the threads of a module. previous is the pool that they replace, and changes is the batch that
+// r.env.Opened applies. Both may be nil.
+func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch) (err error) {
+	if sim, ok := c.sched.(*sched.Sim); ok && r.replication.Factor > 1 {
+		replication := r.replication
+		if replication.Previous = previous; changes != nil {
+			replication.Changes = slices.Clone(changes.Bytes())
+		}
+		r.pool, err = sim.StartReplicated(r.env, replication)
+	} else {
+		r.pool, err = c.sched.Start(r.env)
+	}
+	r.sender = r.pool
+	return err
 }
 
 // compiled returns the program of a module that is to be launched. b gets what changes in the data that is here.

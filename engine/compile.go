@@ -301,7 +301,7 @@ func (l *Launch) check() error {
 	if l.Workers == 0 {
 		l.Workers = 1
 	}
-	const most = 1 << 12
+	const most, mostReplicas = 1 << 12, 9
 	switch {
 	case l.Tasks < 1 || l.Tasks&(l.Tasks-1) != 0 || l.Tasks > most:
 		return fmt.Errorf("%w: the number of tasks must be a power of two from 1 to %d, but got %d",
@@ -312,6 +312,9 @@ func (l *Launch) check() error {
 	case l.Workers < 1 || l.Workers > l.Threads:
 		return fmt.Errorf("%w: the number of workers (%d) must be from 1 to the number of threads (%d)",
 			ErrParallelism, l.Workers, l.Threads)
+	case l.ReplicationFactor < 0 || l.ReplicationFactor > mostReplicas:
+		return fmt.Errorf("%w: the replication factor must be from 1 to %d, but got %d",
+			ErrParallelism, mostReplicas, l.ReplicationFactor)
 	}
 	return nil
 }

@@ -109,6 +109,9 @@ type Launch struct {
 	// Threads run the tasks; 0 means 1. Workers are the processes around the threads; 0
 	// means 1, and a cluster in this process only counts them.
 	Threads, Workers int
+	// ReplicationFactor is the number of replicas of each worker; 0 means 1. Only a simulation runs several replicas in
+	// one process.
+	ReplicationFactor int
 
 	// ID is what a new module is called in the key space; 0 takes the next free number.
 	ID uint32

@@ -60,6 +60,8 @@ type running struct {
 	// pool and env are nil for a module that runs in other processes. Otherwise pool is also the sender.
 	pool sched.Pool
 	env  *task.Env
+	// replication has the number of workers and replicas that the module was launched with.
+	replication sched.Replication
 }
 
 // set adds or replaces a module, or removes it if r is nil. The caller holds Cluster.mu.

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
+	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
 // Update puts a module in the place of the running one of its name. What has the name that it had
@@ -49,7 +50,7 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 	if err == nil {
 		env.Opened = c.taken(b, updated(prog, c.sched.NowMillis()))
 		env.Seed = topology.Mix(c.random.Add(1)) // another run: no UUID comes again
-		err = c.handOver(ctx, old, &running{prog: prog, env: env})
+		err = c.handOver(ctx, old, &running{prog: prog, env: env, replication: old.replication}, b)
 	}
 	if err != nil {
 		return fmt.Errorf("update %s: %w", m.Name, err)
@@ -59,30 +60,30 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 
 // handOver ends a running module and starts its heir. When that cannot start, as when a task global
 // cannot be made, the old one is started again.
-func (c *Cluster) handOver(ctx context.Context, old, heir *running) error {
+func (c *Cluster) handOver(ctx context.Context, old, heir *running, changes *storage.Batch) error {
 	estate, err := old.pool.Retire(ctx)
 	if estate == nil {
 		return err
 	}
 	name := old.prog.Name
-	start := func(r *running) (err error) {
+	start := func(r *running, changes *storage.Batch) error {
 		r.env.Estate = estate
-		if r.pool, err = c.sched.Start(r.env); err != nil {
+		if err := c.start(r, old.pool, changes); err != nil {
 			return err
 		}
-		r.sender = r.pool
 		old.pool.Pass(estate, r.answers(name, old.prog))
 		c.set(name, r)
 		return nil
 	}
 	if err == nil {
-		if err = start(heir); err == nil {
+		if err = start(heir, changes); err == nil {
 			return nil
 		}
 	}
 	env := *old.env
 	env.Opened = nil
-	if again := start(&running{prog: old.prog, env: &env}); again != nil { // storage has stopped
+	restarted := &running{prog: old.prog, env: &env, replication: old.replication}
+	if again := start(restarted, nil); again != nil { // storage has stopped
 		c.set(name, nil)
 		err = errors.Join(err, again)
 		old.pool.Pass(estate, func(task.Message) error { return err })

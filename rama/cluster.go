@@ -51,6 +51,9 @@ func Seed(n int64) ClusterOption { return seed(n) }
 // it has stored something, with all that it has in memory, and begins again; an event that goes to another task does
 // not arrive, comes twice, or late. "stop task 3 after write 2" and "lose hop 5" happen once, for certain.
 //
+// For a module with a ReplicationFactor above 1, there are also "crash leader", "partition leader" and
+// "partition follower". They accept a position, as in "crash leader of task 3 after write 2".
+//
 // In a test, let Seed go through many numbers: each is another history, and always the same one. What a client asks of
 // a thread that ends is ErrUnanswered. Close says when a fault names what was not there.
 //
@@ -124,7 +127,13 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 
 // Launch says how a module runs: Tasks is a power of two and fixed for good; Threads and
 // Workers are 1 when they are left out.
-type Launch struct{ Tasks, Threads, Workers int }
+type Launch struct {
+	Tasks, Threads, Workers int
+	// ReplicationFactor is the number of replicas of each worker, from 1 (the default) to 9. In a simulation, the replicas
+	// of a worker elect a leader with Raft, and calls are retried after a failover. An in-process cluster that runs in
+	// real time accepts the factor but keeps one copy, because its replicas could only fail together.
+	ReplicationFactor int
+}
 
 // Launch starts a module and returns when it runs. Every mistake in the module is told, as
 // *DefinitionError or *UnboundVarError; other errors are ErrModuleExists, ErrParallelism,
@@ -140,7 +149,9 @@ func (c *Cluster) Launch(ctx context.Context, m *ModuleDef, l Launch) error {
 	if err != nil {
 		return err
 	}
-	return c.c.Launch(ctx, def, engine.Launch{Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers})
+	return c.c.Launch(ctx, def, engine.Launch{
+		Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers, ReplicationFactor: l.ReplicationFactor,
+	})
 }
 
 // Destroy stops a module and deletes its data; without such a module it is ErrModuleNotFound, and

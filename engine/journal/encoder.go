@@ -57,7 +57,7 @@ const (
 )
 
 // codecVersion is the first byte of an encoded entry.
-const codecVersion = 3
+const codecVersion = 4
 
 // Encode appends an entry's encoding.
 func (c *Encoder) Encode(b []byte, e *Entry) []byte {
@@ -81,7 +81,7 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	return value.AppendBody(b, value.NewList(
 		e.ID, int64(e.Kind), e.Millis, e.Module, int64(e.Task), int64(e.Thread), e.Event, e.Cause,
 		e.Topology, e.Object, e.At, int64(e.Partition), e.Offset, e.Why, int64(e.To),
-		e.Removed, e.Cut, int64(e.Container), value.NewList(names...), steps,
+		e.Removed, e.Cut, int64(e.Container), value.NewList(names...), steps, encodeReplicas(e.Replicas),
 	))
 }
 
@@ -234,7 +234,7 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	e.Vals = r.values(vals)
 	places := r.values(r.long())
 	l, _ := r.body().(*value.List)
-	if r.err == nil && l.Len() != 20 {
+	if r.err == nil && l.Len() != 21 {
 		r.err = fmt.Errorf("journal: malformed entry")
 	}
 	if r.err != nil {
@@ -251,6 +251,7 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	}
 	steps, _ := f.next().(*value.List)
 	e.Steps = c.steps(steps, places)
+	e.Replicas = f.replicas()
 	e.Cut = e.Cut || r.cut
 	if f.bad {
 		return nil, nil, fmt.Errorf("journal: malformed entry")

@@ -69,7 +69,11 @@ const (
 	// Fault: something has gone wrong as it was wanted; Text says what. Why is "stop": the machine of the task is
 	// gone, and begins again; or "lose", "double" or "delay": the message of the hop Cause does not come to the
 	// task, comes twice, or late. Vals are the ids of the hops that never arrive.
+	// In a replicated module, Why may also name a fault of a replica; a Replica entry then follows.
 	Fault
+	// Replica: replica To of worker Partition takes a step of an election, or is affected by a fault. Why is one of the
+	// constants in replicas.go, and Replicas includes the worker's whole group.
+	Replica
 )
 
 // Stored is the Why of an Ack for which only microbatch topologies read the depot: they take the record later.
@@ -86,7 +90,7 @@ const (
 
 var kindNames = [...]string{"launch", "append", "event", "bind", "print", "write", "hop",
 	"ack-return", "commit", "discard", "error", "ack", "select", "run", "update", "rewrite",
-	"fail", "skip", "phase", "ask", "answer", "rows", "unchanged", "fault"}
+	"fail", "skip", "phase", "ask", "answer", "rows", "unchanged", "fault", "replica"}
 
 // String returns the kind's name.
 func (k Kind) String() string {
@@ -142,6 +146,9 @@ type Entry struct {
 	// Steps are what each navigator visited, of the path that has read Vals, or led to this write and those that
 	// follow it for the same statement and event. nil where the journal does not tell them.
 	Steps []path.Step
+
+	// Replicas has the states of the replicas that changed since the previous entry. It can be set for any Kind.
+	Replicas []ReplicaState
 
 	// Cut says that a value was too large for the journal: a text in it tells what was left out.
 	Cut bool

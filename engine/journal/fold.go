@@ -33,6 +33,8 @@ type Module struct {
 	// Rows are what waits in the joins and groups of Batches: the last entry of each.
 	Rows map[RowsAt]*Entry
 
+	replicas map[replicaKey]ReplicaState
+
 	order   []string
 	settled map[turn]int64 // the last Commit or Discard
 	past    *past
@@ -104,6 +106,7 @@ func (f *Fold) Apply(e *Entry) {
 		return
 	}
 	f.apply(e)
+	f.noteReplicas(e)
 	if f.past != nil {
 		f.past.end(e)
 	}
@@ -138,7 +141,7 @@ func (f *Fold) apply(e *Entry) {
 		}
 	case Commit, Discard:
 		f.settle(e)
-	case Hop, Event, Fail, Skip, Phase, Rows, Answer, Fault:
+	case Hop, Event, Fail, Skip, Phase, Rows, Answer, Fault, Replica:
 		if m := f.Modules[e.Module]; m != nil {
 			m.apply(e)
 		}
@@ -163,6 +166,8 @@ func (m *Module) apply(e *Entry) {
 		m.skips(e)
 	case Fault:
 		m.lose(func(h *Entry) bool { return slices.Contains(e.Vals, any(h.ID)) })
+	case Replica:
+		m.failOver(e)
 	case Phase:
 		put(m.past, m.Batches, e.Topology, e)
 		m.forget(e.Topology)
@@ -174,7 +179,7 @@ func (f *Fold) launch(e *Entry) {
 		Name: e.Module, Tasks: e.To, Threads: e.Partition,
 		Depots: map[string]*Depot{}, PStates: map[string]*PState{},
 		Waiting: map[int][]*Entry{}, Batches: map[string]*Entry{}, Rows: map[RowsAt]*Entry{},
-		settled: map[turn]int64{}, past: f.past,
+		settled: map[turn]int64{}, replicas: map[replicaKey]ReplicaState{}, past: f.past,
 	}
 	for _, v := range e.Vals {
 		name, _ := v.(string)

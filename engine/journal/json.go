@@ -25,6 +25,16 @@ func (e *Entry) MarshalJSON() ([]byte, error) {
 	if e.Cut {
 		m["cut"] = true
 	}
+	if len(e.Replicas) > 0 {
+		m["replicas"] = e.Replicas
+	}
+	if e.Kind == Replica {
+		m["worker"], m["replica"], m["values"] = e.Partition, e.To, jsonList(e.Vals)
+		if e.Cause != 0 {
+			m["thread"], m["cause"] = e.Thread, e.Cause
+		}
+		return json.Marshal(m)
+	}
 	if e.Kind == Launch || e.Kind == Updated {
 		m["tasks"], m["threads"], m["objects"] = e.To, e.Partition, e.Vals
 		return json.Marshal(m)

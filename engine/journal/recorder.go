@@ -20,6 +20,8 @@ type Recorder struct {
 	sink    func(*Entry)
 	dropped int64
 	at      string // where the latest entry is that has a place, taken or not
+	// replicas holds the states to attach to the next entry.
+	replicas []ReplicaState
 
 	// Steps says that entries of selects and writes tell which places their paths visited. It is set before the
 	// recorder is used.
@@ -57,6 +59,7 @@ func (r *Recorder) Add(e Entry) int64 {
 		r.dropped++
 		return 0
 	}
+	e.Replicas, r.replicas = mergeStates(r.replicas, e.Replicas), nil
 	r.n++
 	e.ID = int64(r.n)
 	if r.sink != nil {

@@ -10,7 +10,7 @@ import (
 func (f *Fold) Entries(most int) (out []*Entry) {
 	for _, name := range slices.Sorted(maps.Keys(f.Modules)) {
 		m := f.Modules[name]
-		e := Entry{Kind: Launch, Module: name, To: m.Tasks, Partition: m.Threads}
+		e := Entry{Kind: Launch, Module: name, To: m.Tasks, Partition: m.Threads, Replicas: slices.Concat(m.Groups()...)}
 		for _, o := range m.order {
 			e.Vals = append(e.Vals, o)
 		}

@@ -6,7 +6,8 @@
 //
 // [Real] (real.go) runs one goroutine per thread. [Sim] (sim.go) runs all threads in the caller's goroutine, with
 // virtual time. A seed determines the order of its turns and the random [Faults] (simfaults.go, simnet.go), and a
-// [Plan] injects specific faults (faultplan.go).
+// [Plan] injects specific faults (faultplan.go). [Sim.StartReplicated] runs each worker as a Raft group
+// (simreplication.go), whose leader can crash or be partitioned (simfailover.go).
 //
 // Invariants:
 //   - No message or answer of a turn is delivered before the turn's batch has been applied.

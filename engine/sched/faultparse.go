@@ -12,6 +12,7 @@ const faultWords = `"stop", "lose", "double" or "delay" for random faults, or a 
 // ParseFaults reads what is to go wrong: faults with semicolons between them.
 //
 //	stop task 3 after write 2; lose hop 5; double; delay
+//	crash leader of task 3 after write 2; partition leader; partition follower of task 0
 func ParseFaults(text string) ([]Fault, error) {
 	var out []Fault
 	for part := range strings.SplitSeq(text, ";") {
@@ -33,7 +34,10 @@ func ParseFaults(text string) ([]Fault, error) {
 func parseFault(text string) (Fault, error) {
 	words := strings.Fields(strings.ToLower(text))
 	f := Fault{Kind: FaultKind(words[0]), Task: AnyTask}
-	rest := words[1:]
+	rest, ofTask := words[1:], "task"
+	if len(rest) > 0 && FaultKind(words[0]+" "+rest[0]).NeedsReplicas() {
+		f.Kind, rest, ofTask = FaultKind(words[0]+" "+rest[0]), rest[1:], "of task"
+	}
 	number := func(name string, from int) (int, bool) {
 		before := strings.Fields(name)
 		if len(rest) <= len(before) || strings.Join(rest[:len(before)], " ") != name {
@@ -47,8 +51,8 @@ func parseFault(text string) (Fault, error) {
 		return n, true
 	}
 	switch f.Kind {
-	case Stop:
-		if t, ok := number("task", 0); ok {
+	case Stop, CrashLeader, PartitionLeader, PartitionFollower:
+		if t, ok := number(ofTask, 0); ok {
 			f.Task = t
 		}
 		f.N, _ = number("after write", 1)
@@ -75,6 +79,11 @@ func instead(text string, rest []string) string {
 		if n, err := strconv.Atoi(rest[len(rest)-1]); err == nil && n < 1 && (what == "hop" || what == "write") {
 			return fmt.Sprintf("%ss are numbered from 1", what)
 		}
+	}
+	if lower := strings.ToLower(text); strings.Contains(lower, "partition") || strings.Contains(lower, "leader") ||
+		strings.Contains(lower, "follower") || strings.Contains(lower, "replica") {
+		return `for a replicated module, use "crash leader", "partition leader" or "partition follower", optionally ` +
+			`followed by a position such as "of task 3 after write 2"`
 	}
 	return "use " + faultWords
 }

@@ -16,6 +16,10 @@ func TestWhatIsNoFault(t *testing.T) {
 		"lose hop 0, double":                 "separate multiple faults with semicolons",
 		"lose double":                        "separate multiple faults with semicolons",
 		"lose the keys":                      `use "stop", "lose", "double" or "delay"`,
+		"partition":                          `use "crash leader", "partition leader" or "partition follower"`,
+		"crash follower":                     `use "crash leader"`,
+		"crash leader task 1":                `such as "of task 3 after write 2"`,
+		"crash leader after write 0":         "writes are numbered from 1",
 		"stop task -1":                       `use "stop"`,
 		",":                                  `use "stop"`,
 		" ; ":                                "no fault specified",
@@ -23,6 +27,19 @@ func TestWhatIsNoFault(t *testing.T) {
 	} {
 		if fs, err := ParseFaults(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, %v; want %s", text, fs, err, want)
+		}
+	}
+}
+
+func TestParseReplicaFaults(t *testing.T) {
+	for text, want := range map[string]Fault{
+		"crash leader":                             {CrashLeader, AnyTask, 0},
+		"crash leader after write 2":               {CrashLeader, AnyTask, 2},
+		"partition leader of task 3 after write 2": {PartitionLeader, 3, 2},
+		"partition follower of task 0":             {PartitionFollower, 0, 0},
+	} {
+		if fs, err := ParseFaults(text); err != nil || len(fs) != 1 || fs[0] != want || want.String() != text {
+			t.Errorf("%q: %v, %v; want %v", text, fs, err, want)
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 // A Fault is something that goes wrong once in a simulation, or, where N is 0, as often as the seed of the Plan wants.
 type Fault struct {
 	Kind FaultKind
-	// Task is the one of Stop, or AnyTask.
+	// Task is the one whose write the fault follows, or AnyTask.
 	Task int
 	// N says after which write of the task it stops, or which hop it is, counted from 1.
 	N int
@@ -31,7 +31,20 @@ const (
 	Lose   FaultKind = "lose"
 	Double FaultKind = "double"
 	Delay  FaultKind = "delay"
+	// CrashLeader, PartitionLeader and PartitionFollower affect one replica of a task's worker, after a write of the task
+	// has been committed. They apply only to replicated modules, in which Stop is the same as CrashLeader.
+	CrashLeader       FaultKind = "crash leader"
+	PartitionLeader   FaultKind = "partition leader"
+	PartitionFollower FaultKind = "partition follower"
 )
+
+var replicaFaults = []FaultKind{CrashLeader, PartitionLeader, PartitionFollower}
+
+// NeedsReplicas reports whether faults of this kind apply only to replicated modules.
+func (k FaultKind) NeedsReplicas() bool { return slices.Contains(replicaFaults, k) }
+
+// AfterWrite reports whether faults of this kind follow a write. The other kinds affect a hop.
+func (k FaultKind) AfterWrite() bool { return k == Stop || k.NeedsReplicas() }
 
 // AnyTask is the Task of a Fault that may be any.
 const AnyTask = -1
@@ -42,6 +55,13 @@ type Chance struct {
 	Task     int // AnyTask for a hop
 	N        int
 	From, To int64
+	// Replicated is set for a write of a replicated module.
+	Replicated bool
+}
+
+// Allows reports whether a fault of a kind can be injected at c.
+func (c Chance) Allows(kind FaultKind) bool {
+	return kind.AfterWrite() == (c.Task != AnyTask) && (c.Replicated || !kind.NeedsReplicas())
 }
 
 // Plan is what is to go wrong in a simulation, and what has. It decides for itself, so that the rest of the history
@@ -60,7 +80,14 @@ type Plan struct {
 	stops    int         // that the seed wanted
 	writes   map[int]int // by task
 	hops     int
-	tasks    int // how many the largest module has
+	tasks    int  // how many the largest module has
+	replicas bool // a replicated module has been launched
+}
+
+func (p *Plan) sawReplicas() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.replicas = true
 }
 
 // NewPlan returns a plan of faults.
@@ -121,13 +148,18 @@ func (p *Plan) Missed(faults []Fault) error {
 			errs = append(errs, fmt.Errorf("%d more faults were not injected", len(missed)-i))
 			break
 		}
+		if f.Kind.NeedsReplicas() && !p.replicas {
+			errs = append(errs, fmt.Errorf("fault %q was not injected: no module is replicated (launch one with "+
+				"ReplicationFactor: 3)", f))
+			continue
+		}
 		if f.Task >= p.tasks && p.tasks > 0 {
 			errs = append(errs, fmt.Errorf("fault %q was not injected: its task does not exist (the highest task number is "+
 				"%d)", f, p.tasks-1))
 			continue
 		}
 		n, what, were := p.hops, "hop", "was"
-		if f.Kind == Stop {
+		if f.Kind.AfterWrite() {
 			n, what = p.written(f.Task), "write"
 		}
 		if n != 1 {
@@ -144,7 +176,7 @@ func (p *Plan) Missed(faults []Fault) error {
 
 func (p *Plan) missed(faults []Fault) []Fault {
 	return slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool {
-		return f.N == 0 || slices.ContainsFunc(p.happened, func(h Fault) bool {
+		return f.N == 0 && (p.replicas || !f.Kind.NeedsReplicas()) || slices.ContainsFunc(p.happened, func(h Fault) bool {
 			return h.Kind == f.Kind && h.N == f.N && (f.Task == AnyTask || h.Task == f.Task)
 		})
 	})
@@ -162,9 +194,9 @@ func (p *Plan) written(task int) int {
 	return most
 }
 
-// wrote is told of what a turn stores, of a module with so many tasks, and whose entries in the journal are those from
-// one to another. It returns a task that stops after it.
-func (p *Plan) wrote(b *storage.Batch, tasks int, from, to int64) (task int, stops bool) {
+// wrote counts the writes of a turn, in a module with the given number of tasks. c describes the turn; its Task and N
+// are ignored. wrote returns the faults that follow the turn.
+func (p *Plan) wrote(b *storage.Batch, tasks int, c Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.tasks = max(p.tasks, tasks)
@@ -178,14 +210,16 @@ func (p *Plan) wrote(b *storage.Batch, tasks int, from, to int64) (task int, sto
 	slices.Sort(wrote)
 	for _, t := range wrote {
 		p.writes[t]++
-		if p.Told != nil {
-			p.Told(Chance{t, p.writes[t], from, to})
+		if c.Task, c.N = t, p.writes[t]; p.Told != nil {
+			p.Told(c)
 		}
-		if p.is(Stop, t, p.writes[t]) {
-			task, stops = t, true
+		for _, kind := range [...]FaultKind{Stop, CrashLeader, PartitionLeader, PartitionFollower} {
+			if c.Allows(kind) && p.is(kind, t, c.N) {
+				faults = append(faults, Fault{kind, t, c.N})
+			}
 		}
 	}
-	return task, stops
+	return faults
 }
 
 // stored is where records and rows are.
@@ -208,7 +242,7 @@ func (p *Plan) is(kind FaultKind, task, n int) bool {
 // likely is how likely something is that the seed decides. A long program does not stop all the time.
 func (p *Plan) likely(kind FaultKind) float64 {
 	switch kind {
-	case Stop:
+	case Stop, CrashLeader, PartitionLeader, PartitionFollower:
 		p.stops++
 		return 1 / (20 + float64(p.stops)/5)
 	case Lose:
@@ -225,7 +259,7 @@ func (p *Plan) hop(entry int64) (times int, late int64) {
 	defer p.mu.Unlock()
 	p.hops++
 	if p.Told != nil {
-		p.Told(Chance{AnyTask, p.hops, entry, entry})
+		p.Told(Chance{Task: AnyTask, N: p.hops, From: entry, To: entry})
 	}
 	times = 1
 	if p.is(Delay, AnyTask, p.hops) {
@@ -243,13 +277,16 @@ func (p *Plan) hop(entry int64) (times int, late int64) {
 // String is the fault in the words that ParseFaults reads.
 func (f Fault) String() string {
 	switch {
-	case f.Kind != Stop && f.N > 0:
+	case !f.Kind.AfterWrite() && f.N > 0:
 		return fmt.Sprintf("%s hop %d", f.Kind, f.N)
-	case f.Kind != Stop:
+	case !f.Kind.AfterWrite():
 		return string(f.Kind)
 	}
-	text := "stop"
+	text := string(f.Kind)
 	if f.Task != AnyTask {
+		if f.Kind.NeedsReplicas() {
+			text += " of"
+		}
 		text += fmt.Sprintf(" task %d", f.Task)
 	}
 	if f.N > 0 {

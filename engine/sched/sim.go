@@ -25,6 +25,8 @@ type Sim struct {
 	Plan *Plan
 	// Gate, when set, is called before each turn and may hold it; false ends the simulation.
 	Gate func() bool
+	// Disabled turns off safeguards of replicated modules, in tests.
+	Disabled Safeguards
 
 	looks  chan func() // of who looks while turns run
 	mu     sync.Mutex
@@ -64,14 +66,23 @@ func NewSim(seed uint64) *Sim {
 }
 
 func (s *Sim) pass(to int64) {
+	for _, g := range s.groups {
+		for _, w := range g.workers() {
+			if to > s.now && !w.quiet() {
+				w.now += to - s.now
+			}
+		}
+	}
 	s.now = to
 	s.shown.Store(to + s.ahead)
 }
 
 // simPool is the Pool of a simulation.
 type simPool struct {
-	sim     *Sim
-	env     *task.Env
+	sim  *Sim
+	env  *task.Env
+	repl *simReplication // nil unless the module is replicated
+	// threads is indexed by thread ID. In a replicated module it lists the threads of all running terms instead.
 	threads []*simThread
 	alone   map[lane]bool // which pairs of a sender and a task have a lane of their own
 	over    bool          // it runs no more
@@ -89,6 +100,19 @@ type simThread struct {
 	began  int64 // how far the time of day was ahead when it started: its own time still is
 	lanes  []lane
 	queues map[lane][]queued
+
+	// The other fields are for replicated modules. waits is set while a turn waits for a quorum: either with its batch
+	// (committing), or with its results.
+	term              *simTerm
+	waits, committing bool
+	results           turnResults
+}
+
+func (t *simThread) env() *task.Env {
+	if t.term != nil {
+		return t.term.env
+	}
+	return t.g.env
 }
 
 func (g *simPool) inbox(th *task.Thread) *simThread {
@@ -98,7 +122,7 @@ func (g *simPool) inbox(th *task.Thread) *simThread {
 // nextTimer is when the next timer of the thread is due, by the time of the simulation.
 func (t *simThread) nextTimer() (at int64, ok bool) {
 	at, ok = t.th.NextTimer()
-	return at - t.began, ok
+	return at - t.began, ok && !t.waits
 }
 
 type queued struct {
@@ -125,17 +149,7 @@ func (s *Sim) InjectedFault() bool { return s.Plan != nil && len(s.Plan.Happened
 func (s *Sim) Start(env *task.Env) (Pool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	g := &simPool{sim: s, env: env, alone: map[lane]bool{}, watches: map[uint64]*simWatch{}}
-	env.Post = func(m task.Message) { // s.mu is held by whoever answers
-		if !g.over && !s.ended {
-			g.post(task.SenderOf(m), m)
-		}
-	}
-	if !s.Ordered {
-		env.Overtime = func() bool { return s.rng.IntN(4) == 0 } // no time passes in an event
-	}
-	s.readWall()
-	env.Began = s.now + s.ahead
+	g := s.newPool(env)
 	threads, err := openThreads(env)
 	if err != nil {
 		return nil, err
@@ -147,6 +161,21 @@ func (s *Sim) Start(env *task.Env) (Pool, error) {
 	return g, nil
 }
 
+func (s *Sim) newPool(env *task.Env) *simPool {
+	g := &simPool{sim: s, env: env, alone: map[lane]bool{}, watches: map[uint64]*simWatch{}}
+	env.Post = func(m task.Message) { // s.mu is held by whoever answers
+		if !g.over && !s.ended {
+			g.post(nil, task.SenderOf(m), m)
+		}
+	}
+	if !s.Ordered {
+		env.Overtime = func() bool { return s.rng.IntN(4) == 0 } // no time passes in an event
+	}
+	s.readWall()
+	env.Began = s.now + s.ahead
+	return g
+}
+
 // Wait implements Scheduler: it runs the simulation until the answer is there.
 func (s *Sim) Wait(ctx context.Context, f *task.Future) (any, error) {
 	s.mu.Lock()
@@ -155,7 +184,9 @@ func (s *Sim) Wait(ctx context.Context, f *task.Future) (any, error) {
 	for {
 		select {
 		case <-f.Done():
-			s.catchUp(ctx, true)
+			if s.catchUp(ctx, true); s.goesOn() {
+				s.stepReplicas(true)
+			}
 			if s.goesOn() && !s.hold && s.idle() { // for who asks again and again until something was tried again
 				s.advance()
 			}
@@ -252,7 +283,7 @@ func (s *Sim) expects() bool {
 			}
 		}
 	}
-	return len(s.late.h) > 0
+	return len(s.late.h) > 0 || slices.ContainsFunc(s.groups, (*simPool).recovering)
 }
 
 func (s *Sim) nextTimer() (at int64, ok bool) {
@@ -263,6 +294,11 @@ func (s *Sim) nextTimer() (at int64, ok bool) {
 		for _, t := range g.threads {
 			if n, has := t.nextTimer(); has && (!ok || n < at) {
 				at, ok = n, true
+			}
+		}
+		for _, w := range g.workers() {
+			if wait, has := w.nextWait(); has && (!ok || s.now+wait < at) {
+				at, ok = s.now+wait, true
 			}
 		}
 	}
@@ -283,17 +319,21 @@ func (s *Sim) turn() bool {
 	for _, o := range strays {
 		o.g.sendAway(o.m)
 	}
+	stepped := s.stepReplicas(s.Ordered)
+	if stepped && s.Ordered { // a caller may have its answer now
+		return true
+	}
 	var ready []*simThread
 	for _, g := range s.groups {
 		for _, t := range g.threads {
-			if at, ok := t.nextTimer(); len(t.lanes) > 0 || ok && at <= s.now {
+			if at, ok := t.nextTimer(); len(t.lanes) > 0 && !t.waits || ok && at <= s.now {
 				ready = append(ready, t)
 			}
 		}
 	}
 	if len(ready) == 0 {
 		if len(s.asyncs) == 0 {
-			return false
+			return stepped
 		}
 		s.callAway(0)
 		return true
@@ -321,13 +361,18 @@ func (s *Sim) turn() bool {
 	t.th.SetClock(now, s.now+s.ahead)
 	before, _ := t.g.env.Journal.Progress()
 	batch := t.th.Run(now, t.take())
-	stopTask, stops := 0, false
+	last, _ := t.g.env.Journal.Progress()
+	if t.term != nil {
+		t.commit(batch, before+1, last)
+		return true
+	}
+	var stops []Fault
 	if s.Plan != nil {
-		last, _ := t.g.env.Journal.Progress()
-		stopTask, stops = s.Plan.wrote(batch, t.g.env.Program.Tasks, before+1, last)
+		stops = s.Plan.wrote(batch, t.g.env.Program.Tasks, Chance{From: before + 1, To: last})
 	}
 	err := t.g.env.DB.Apply(batch)
-	if stops && err == nil {
+	if len(stops) > 0 && err == nil {
+		stopTask := stops[len(stops)-1].Task
 		s.had.Restarts++
 		// It has happened, and nobody hears of it.
 		var lost []any
@@ -336,25 +381,12 @@ func (s *Sim) turn() bool {
 			crashed(m)
 		}
 		t.g.wentWrong(stopTask, 0, append(lost, t.g.threads[t.g.env.Program.ThreadOf(stopTask)].hops()...))
-		if err := t.g.restart(t.g.env.Program.ThreadOf(stopTask)); err != nil {
-			panic("cannot restart a worker: " + err.Error())
-		}
+		mustRestart(t.g.restart(t.g.env.Program.ThreadOf(stopTask)))
 		return true
 	}
-	sends := t.th.Finish(err, func(r task.Reply, v any, err error) {
+	t.g.dispatch(nil, t.th.Finish(err, func(r task.Reply, v any, err error) {
 		r.Answer(task.CopyAnswer(v, err))
-	})
-	for _, m := range sends {
-		if a, ok := m.(*task.Async); ok {
-			s.asyncs = append(s.asyncs, simAsync{t.g, a})
-			continue
-		}
-		if a, ok := m.(*task.Away); ok {
-			t.g.sendAway(a)
-			continue
-		}
-		t.g.post(task.SenderOf(m), m)
-	}
+	}))
 	return true
 }
 
@@ -379,58 +411,9 @@ func (g *simPool) sendAway(a *task.Away) {
 		case o.over:
 			g.sim.strays = append(g.sim.strays, stray{g, a})
 		default:
-			o.post(-2-a.From-int(g.env.Program.ID)<<12, m)
+			o.post(nil, -2-a.From-int(g.env.Program.ID)<<12, m)
 		}
 	})
-}
-
-// oldest says when the message that has waited longest was sent.
-func (t *simThread) oldest() uint64 {
-	n := ^uint64(0)
-	for _, q := range t.queues {
-		n = min(n, q[0].n)
-	}
-	return n
-}
-
-// take chooses what the thread finds in its inbox.
-func (t *simThread) take() []task.Message {
-	s := t.g.sim
-	n := 1
-	if total := t.waiting(); !s.Ordered && total > 1 {
-		n += s.rng.IntN(total)
-	}
-	var out []task.Message
-	for len(out) < n && len(t.lanes) > 0 {
-		i := 0
-		if s.Ordered {
-			for j, l := range t.lanes {
-				if t.queues[l][0].n < t.queues[t.lanes[i]][0].n {
-					i = j
-				}
-			}
-		} else {
-			i = s.rng.IntN(len(t.lanes))
-		}
-		l := t.lanes[i]
-		q := t.queues[l]
-		out = append(out, q[0].m)
-		if len(q) == 1 {
-			delete(t.queues, l)
-			t.lanes = slices.Delete(t.lanes, i, i+1)
-		} else {
-			t.queues[l] = q[1:]
-		}
-	}
-	return out
-}
-
-func (t *simThread) waiting() int {
-	n := 0
-	for _, q := range t.queues {
-		n += len(q)
-	}
-	return n
 }
 
 // Send implements Pool.
@@ -450,7 +433,9 @@ func (g *simPool) Send(m task.Message) {
 		task.Refuse(m, g.stopped)
 	case g.sim.ended:
 		task.Refuse(m, task.ErrClosed)
+	case g.repl != nil:
+		g.repl.client.send(g.trackWatch(m))
 	default:
-		g.post(task.FromClient, g.trackWatch(m))
+		g.post(nil, task.FromClient, g.trackWatch(m))
 	}
 }

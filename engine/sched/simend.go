@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -41,15 +42,22 @@ func (g *simPool) Stop(why error) error {
 // lock is held.
 func (g *simPool) end(why error, rest func(m task.Message), last func(th *task.Thread)) error {
 	s, until := g.sim, g.sim.now+lastMillis
+	if g.repl != nil {
+		g.repl.calm = true
+	}
 	for n := 0; n < lastTurns && !s.ended; n++ {
-		if s.turn() {
+		if s.turn() || g.recovering() && s.now < until && s.awaitReplicas() {
 			continue
 		}
 		if !s.Ordered || !s.goesOn() || s.hold || s.now >= until || !g.owes() || !s.advance() {
 			break
 		}
 	}
-	g.over, g.stopped = true, why
+	g.settleReplicas()
+	if g.over, g.stopped = true, why; g.repl != nil {
+		defer g.stopReplicas()
+		g.repl.client.handOver(rest)
+	}
 	g.sim.asyncs = slices.DeleteFunc(g.sim.asyncs, func(a simAsync) bool { return a.g == g })
 	g.sim.groups = slices.DeleteFunc(g.sim.groups, func(o *simPool) bool { return o == g })
 	for _, t := range g.threads {
@@ -63,9 +71,9 @@ func (g *simPool) end(why error, rest func(m task.Message), last func(th *task.T
 	var first error
 	for _, t := range g.threads {
 		last(t.th)
-		if err := closeThread(g.env, t.th); err != nil && first == nil {
+		if err := closeThread(t.env(), t.th); err != nil && first == nil {
 			first = err
 		}
 	}
-	return first
+	return cmp.Or(first, g.env.DB.Err())
 }

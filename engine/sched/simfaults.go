@@ -37,16 +37,26 @@ type Faults struct {
 	// Clock is that of a turn before which the time of day is set, up to a day forward or back, as by a time
 	// server or after a laptop's sleep.
 	Clock float64
+	// CrashLeader is that of a turn of a replicated module to be one in which the leader of a worker crashes instead, and
+	// Partition that of one in which a replica is partitioned. Both faults end after up to three seconds. In such a
+	// module, Crash, Restart and DieAt also crash leaders, and Drop, Duplicate and Delay also affect Raft's messages.
+	CrashLeader, Partition float64
 }
 
 // Had is how often each of the Faults happened.
-type Had struct{ Crashes, Restarts, Drops, Duplicates, Delays, Clocks int }
+type Had struct {
+	Crashes, Restarts, Drops, Duplicates, Delays, Clocks int
+	LeaderCrashes, Partitions                            int
+	// Failovers counts the leaders that took over from another, and Fenced the late messages that leaders dropped.
+	Failovers, Fenced int
+}
 
 // Plus adds them up.
 func (h Had) Plus(o Had) Had {
 	return Had{
 		h.Crashes + o.Crashes, h.Restarts + o.Restarts, h.Drops + o.Drops, h.Duplicates + o.Duplicates,
-		h.Delays + o.Delays, h.Clocks + o.Clocks,
+		h.Delays + o.Delays, h.Clocks + o.Clocks, h.LeaderCrashes + o.LeaderCrashes, h.Partitions + o.Partitions,
+		h.Failovers + o.Failovers, h.Fenced + o.Fenced,
 	}
 }
 
@@ -68,6 +78,8 @@ func (s *Sim) Calm() {
 func (s *Sim) mayDie(t *simThread) bool {
 	var err error
 	switch g := t.g; {
+	case g.repl != nil:
+		return g.mayFailOver()
 	case s.Faults.DieAt == s.turns && s.Faults.DieThread > 0:
 		s.had.Restarts++
 		err = g.restart(s.Faults.DieThread - 1)
@@ -83,9 +95,7 @@ func (s *Sim) mayDie(t *simThread) bool {
 	default:
 		return false
 	}
-	if err != nil {
-		panic("cannot restart a worker: " + err.Error())
-	}
+	mustRestart(err)
 	return true
 }
 
@@ -127,7 +137,7 @@ func (g *simPool) restart(i int) error {
 	t.die()
 	for to := range g.env.Program.Tasks {
 		if s.Faults.Tell && g.env.Program.ThreadOf(to) != i {
-			g.deliver(lane{task.FromClient, to}, &task.Broken{Task: to})
+			g.deliver(lane{sender: task.FromClient, to: to}, &task.Broken{Task: to})
 		}
 	}
 	return g.begin(i)
@@ -149,7 +159,7 @@ func (g *simPool) wentWrong(task int, cause int64, lost []any) {
 		if g.env.Journal == nil {
 			continue
 		}
-		if f.Kind == Stop {
+		if f.Kind.AfterWrite() {
 			task = f.Task
 		}
 		g.env.Journal.Add(journal.Entry{

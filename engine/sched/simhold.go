@@ -68,8 +68,11 @@ func (s *Sim) catchUp(ctx context.Context, recovering bool) bool {
 
 // skipWaits ends the waits of the microbatch topologies without moving the clock, and reports whether there were any.
 // It is called when no thread has work. With recovering, it also ends the waits that follow a failure: the delay of a
-// message, the backoff before a retry, and the timeout of an attempt that lost a message.
+// message, an election, the backoff before a retry, and the timeout of an attempt that lost a message.
 func (s *Sim) skipWaits(stalls *stallLimit, recovering bool) bool {
+	if recovering && s.skipReplicaWaits() {
+		return true
+	}
 	if recovering && len(s.late.h) > 0 {
 		s.arrive(s.late.h[0].at)
 		return true
@@ -106,11 +109,11 @@ func (s *Sim) hasMicrobatches() bool {
 	return slices.ContainsFunc(s.groups, func(g *simPool) bool { return len(g.env.Program.Microbatches) > 0 })
 }
 
-// threads yields the threads of all modules.
+// threads yields the threads of all modules that are between two turns.
 func (s *Sim) threads(yield func(*task.Thread) bool) {
 	for _, g := range s.groups {
 		for _, t := range g.threads {
-			if !yield(t.th) {
+			if !t.waits && !yield(t.th) {
 				return
 			}
 		}

@@ -20,7 +20,14 @@ func (a *inspector) Send(m task.Message) {
 			task.Refuse(m, task.ErrClosed)
 			return
 		}
-		a.threads[a.env.Program.ThreadOf(m.Dest())].th.Inspect(m)
+		thread := a.env.Program.ThreadOf(m.Dest())
+		if a.repl == nil {
+			a.threads[thread].th.Inspect(m)
+		} else if t := a.workerOf(m.Dest()).current; t != nil && !t.threads[thread].committing {
+			t.threads[thread].th.Inspect(m)
+		} else {
+			task.Refuse(m, task.ErrUnanswered)
+		}
 	})
 }
 
@@ -35,7 +42,7 @@ func (g *simPool) Stats(within time.Duration) []task.Stats {
 	var out []task.Stats
 	g.sim.look(time.Now().Add(within), func() {
 		for _, t := range g.threads {
-			if !g.over {
+			if !g.over && (t.term == nil || t.term == t.term.replica.w.current) {
 				out = append(out, t.th.Stats())
 			}
 		}
@@ -80,6 +87,7 @@ func (s *Sim) shows() {
 func (s *Sim) Finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for n := 0; n < lastTurns && !s.ended && s.turn(); n++ {
+	until := s.now + lastMillis
+	for n := 0; n < lastTurns && !s.ended && (s.turn() || s.now < until && s.awaitReplicas()); n++ {
 	}
 }

@@ -11,13 +11,17 @@ import (
 
 // lane is a way to a thread, from a task or from what is outside: what is on it stays in order, and
 // overtakes what is on others. to is the task that it is for, or every task of the thread.
-type lane struct{ sender, to int }
+type lane struct {
+	sender, to int
+	// term is the sender's term in a replicated module. For a client, it is the term that the client is connected to.
+	term *simTerm
+}
 
 const everyTask = -1
 
 // laneOf is the way of a message, always the same one for a sender and a task.
 func (g *simPool) laneOf(sender int, m task.Message) lane {
-	own := lane{sender, m.Dest()}
+	own := lane{sender: sender, to: m.Dest()}
 	alone, known := g.alone[own]
 	if !known {
 		p := g.sim.Faults.Reorder
@@ -27,14 +31,28 @@ func (g *simPool) laneOf(sender int, m task.Message) lane {
 	if alone {
 		return own
 	}
-	return lane{sender, everyTask}
+	return lane{sender: sender, to: everyTask}
 }
 
 // happens lets the seed decide about a fault.
 func (s *Sim) happens(p float64) bool { return p > 0 && s.rng.Float64() < p }
 
-// post sends a message through the codec and the network.
-func (g *simPool) post(sender int, m task.Message) {
+// dispatch sends the messages of a turn. term is nil unless the module is replicated.
+func (g *simPool) dispatch(term *simTerm, sends []task.Message) {
+	for _, m := range sends {
+		switch m := m.(type) {
+		case *task.Async:
+			g.sim.asyncs = append(g.sim.asyncs, simAsync{g, m})
+		case *task.Away:
+			g.sendAway(m)
+		default:
+			g.post(term, task.SenderOf(m), m)
+		}
+	}
+}
+
+// post sends a message through the codec and the network. For term, see lane.
+func (g *simPool) post(term *simTerm, sender int, m task.Message) {
 	s := g.sim
 	reply, n := task.ReplyOf(m), 1
 	if task.MayBeLost(g.env.Program, sender, m) {
@@ -75,7 +93,7 @@ func (g *simPool) post(sender int, m task.Message) {
 			panic(fmt.Sprintf("cannot decode an encoded message: %v", err))
 		}
 		l := g.laneOf(sender, out)
-		if !s.delay(g, l, out, later) {
+		if l.term = term; !s.delay(g, l, out, later) {
 			g.deliver(l, out)
 		}
 	}
@@ -90,7 +108,12 @@ func (r lostAnswer) Answer(any, error) { r.to.Answer(nil, task.ErrLost) }
 // deliver puts a message into the inbox of its thread.
 func (g *simPool) deliver(l lane, out task.Message) {
 	g.sim.sent++
-	t := g.threads[g.env.Program.ThreadOf(out.Dest())]
+	var t *simThread
+	if g.repl == nil {
+		t = g.threads[g.env.Program.ThreadOf(out.Dest())]
+	} else if t = g.recipient(l, out); t == nil {
+		return
+	}
 	if _, ok := t.queues[l]; !ok {
 		t.lanes = append(t.lanes, l)
 	}

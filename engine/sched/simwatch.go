@@ -15,10 +15,15 @@ type simWatch struct {
 	watch task.Watch // its Feed is the simWatch
 	to    task.Reply
 	lost  bool // in a crash
+	// replaced is set when the watch has been registered with a new leader.
+	replaced bool
 }
 
 // Answer implements Reply.
 func (w *simWatch) Answer(v any, err error) {
+	if w.replaced {
+		return
+	}
 	if errors.Is(err, task.ErrCrashed) {
 		w.lost = true
 		return

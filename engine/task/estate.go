@@ -46,7 +46,7 @@ func (e *Estate) Add(m Message) {
 // own reports whether an answer is for an event of the module itself.
 func (e *Estate) own(r Reply) bool {
 	b, ok := r.(*back)
-	return ok && b.env == e.env
+	return ok && b.env.Program == e.env.Program // in a simulation, each replicated worker has its own Env
 }
 
 func (e *Estate) owe(w *waiting) {

@@ -45,13 +45,48 @@ func Faults(seed int64) sched.Faults {
 	return f
 }
 
+// ReplicaFaults are the faults of a seed for replicated modules. Crashes are rarer than in Faults, because each one
+// reopens a store.
+func ReplicaFaults(seed int64) sched.Faults {
+	f := Faults(seed)
+	f.Crash, f.Restart, f.CrashLeader, f.Partition = 0.002, 0, 0.01, 0.03
+	return f
+}
+
+// Seeds returns the first and the last seed that the flags select. Without the flag -seeds, it selects count seeds.
+func Seeds(count int64) (from, to int64) {
+	if *oneSeed != 0 {
+		return *oneSeed, *oneSeed
+	}
+	flag.Visit(func(f *flag.Flag) {
+		if f.Name == "seeds" {
+			count = *allSeeds
+		}
+	})
+	return *firstSeed, *firstSeed + count - 1
+}
+
+// EachReplicated is like Each, with ReplicaFaults and by default with fewer seeds.
+func EachReplicated(t *testing.T, f func(t *testing.T, seed int64, sim *sched.Sim)) {
+	t.Helper()
+	from, to := Seeds(suite.Size[int64](6, 80))
+	var all sched.Had
+	for seed := from; seed <= to && !t.Failed(); seed++ {
+		all = all.Plus(One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
+			sim.Faults = ReplicaFaults(seed)
+			f(t, seed, sim)
+		}))
+	}
+	t.Logf("faults injected: %+v", all)
+	if to-from >= 5 && !t.Failed() && (all.Partitions == 0 || all.Failovers == 0) {
+		t.Errorf("too few faults were injected for the test to be meaningful: %+v", all)
+	}
+}
+
 // Each runs f with every seed, until one fails. The clusters that f makes run in sim.
 func Each(t *testing.T, f func(t *testing.T, seed int64, sim *sched.Sim)) {
 	t.Helper()
-	from, to := *firstSeed, *firstSeed+*allSeeds-1
-	if *oneSeed != 0 {
-		from, to = *oneSeed, *oneSeed
-	}
+	from, to := Seeds(*allSeeds)
 	var all sched.Had
 	for seed := from; seed <= to && !t.Failed(); seed++ {
 		all = all.Plus(One(t, seed, f))

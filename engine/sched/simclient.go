@@ -1,0 +1,166 @@
+package sched
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// simClient sends a program's requests to the leaders of a replicated module, and retries those that a failover
+// interrupts. An append carries an ID, so that it is stored once.
+type simClient struct {
+	g    *simPool
+	ids  depot.AppendID // the client's ID, and the last Seq
+	open []*simCall     // in the order in which they were made
+}
+
+// simCall is a request that has no answer yet.
+type simCall struct {
+	client *simClient
+	m      task.Message
+	append *task.Append // m or a part of it; nil for other requests
+	to     task.Reply
+	// attempt is the only attempt whose answer counts. It is nil while the call waits for a leader.
+	attempt  *simAttempt
+	attempts int
+}
+
+// simAttempt is the Reply of one attempt.
+type simAttempt struct{ call *simCall }
+
+// maxAttempts limits how often a request is sent, so that a simulation in which every attempt fails still ends.
+const maxAttempts = 100
+
+// newClientIDs returns IDs that no earlier simulation has used on a store, whatever its seed was.
+func newClientIDs(db *storage.DB) (depot.AppendID, error) {
+	key := storage.MetaKey("simulated clients")
+	n, err := loadNumber(db, key)
+	if err != nil {
+		return depot.AppendID{}, err
+	}
+	b := db.NewBatch()
+	defer b.Close()
+	storeNumber(b, key, n+1)
+	return depot.AppendID{Client: n + 1}, db.Apply(b)
+}
+
+// send sends a new request, or one that was open when the module was updated.
+func (c *simClient) send(m task.Message) {
+	reply := task.ReplyOf(m)
+	if _, abandoned := reply.(*simAttempt); abandoned { // by handOver, which passes on the call itself
+		return
+	}
+	if _, watch := reply.(*simWatch); watch || reply == nil { // moveTo registers watches with the next leader
+		if t := c.g.workerOf(m.Dest()).current; t != nil {
+			c.g.post(t, task.FromClient, m)
+		}
+		return
+	}
+	call := &simCall{client: c, m: m, to: reply}
+	if route, ok := m.(*task.Route); ok {
+		m = route.Message
+	}
+	if a, ok := m.(*task.Append); ok && a.By == "" {
+		if call.append = a; a.ID.Client == 0 {
+			c.ids.Seq++
+			a.ID = c.ids
+		}
+	}
+	c.open = append(c.open, call)
+	call.send()
+}
+
+func (c *simCall) send() {
+	g := c.client.g
+	w := g.workerOf(c.m.Dest())
+	to := w.current
+	if c.attempt = nil; to == nil {
+		return
+	}
+	if c.append != nil {
+		oldest := slices.IndexFunc(c.client.open, func(o *simCall) bool { return o.append != nil })
+		c.append.ID.Floor = c.client.open[oldest].append.ID.Seq
+	} else if c.attempts == 0 && !g.sim.Ordered && !task.Stores(c.m) {
+		for _, r := range w.replicas { // a reader may not have heard of the new leader yet
+			if r.term != nil && r.term != w.current && g.sim.rng.IntN(2) == 0 {
+				to = r.term
+			}
+		}
+	}
+	c.attempt = &simAttempt{c}
+	c.attempts++
+	task.Redirect(c.m, func(task.Reply) task.Reply { return c.attempt })
+	g.post(to, task.FromClient, c.m)
+}
+
+// Answer implements task.Reply.
+func (a *simAttempt) Answer(v any, err error) {
+	switch c := a.call; {
+	case c.attempt != a:
+	case interrupted(err) && c.retriable():
+		c.send()
+	default:
+		c.finish(v, err)
+	}
+}
+
+// interrupted reports whether a request failed only because a worker died or a connection was lost.
+func interrupted(err error) bool {
+	if f := (*task.Failure)(nil); errors.As(err, &f) {
+		return f.Cause == task.CauseDied
+	}
+	return errors.Is(err, task.ErrUnanswered)
+}
+
+func (c *simCall) retriable() bool {
+	return (c.append != nil || !task.Stores(c.m)) && c.attempts < maxAttempts && !task.Abandoned(c.to)
+}
+
+func (c *simCall) finish(v any, err error) {
+	c.attempt = nil
+	if i := slices.Index(c.client.open, c); i == 0 {
+		c.client.open = c.client.open[1:]
+	} else {
+		c.client.open = slices.Delete(c.client.open, i, i+1)
+	}
+	c.to.Answer(v, err)
+}
+
+// moveTo sends a worker's open requests and watches to its new leader.
+func (c *simClient) moveTo(t *simTerm) {
+	g, w := c.g, t.replica.w
+	calls := slices.DeleteFunc(slices.Clone(c.open), func(o *simCall) bool { return g.workerOf(o.m.Dest()) != w })
+	if len(calls) > 0 {
+		t.replica.journal(journal.Entry{Why: journal.ReplicaReceives, Vals: []any{int64(len(calls))}})
+	}
+	for _, call := range calls {
+		if call.attempts == 0 || call.retriable() {
+			call.send()
+		} else {
+			call.finish(nil, task.ErrCrashed)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
+		if old := g.watches[id]; old != nil && g.workerOf(old.watch.Task) == w {
+			old.replaced = true
+			watch := *g.trackWatch(&old.watch).(*task.Watch) // an update renumbers the thread's copy
+			t.threads[g.env.Program.ThreadOf(watch.Task)].th.Inspect(&watch)
+		}
+	}
+}
+
+// handOver abandons the current attempts, and passes the open requests to rest in order.
+func (c *simClient) handOver(rest func(m task.Message)) {
+	open := c.open
+	c.open = nil
+	for _, call := range open {
+		call.attempt = nil
+		task.Redirect(call.m, func(task.Reply) task.Reply { return call.to })
+		rest(call.m)
+	}
+}

@@ -1,0 +1,115 @@
+package sched
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+)
+
+// The faults of a replicated module. Every fault ends by itself, so a group always regains its quorum.
+
+// In milliseconds: a fault lasts orderedOutage in a stepper's order, and otherwise from minOutage to maxOutage. The
+// shortest faults end before any replica starts an election.
+const orderedOutage, minOutage, maxOutage = 2000, 100, 3000
+
+func (w *simWorker) outageEnd() int64 {
+	if s := w.g.sim; !s.Ordered {
+		return w.now + minOutage + s.rng.Int64N(maxOutage-minOutage)
+	}
+	return w.now + orderedOutage
+}
+
+// crash stops a replica that is running. It restarts later.
+func (r *simReplica) crash() {
+	r.w.g.sim.had.LeaderCrashes++
+	if r.term != nil {
+		r.term.end()
+	}
+	r.stop()
+	r.restartAt = r.w.outageEnd()
+	r.journal(journal.Entry{Why: journal.ReplicaCrashes})
+}
+
+// partition cuts a replica off from the other replicas and workers, but not from clients. It keeps running. The
+// messages that it has sent and that have not been handled yet arrive after the partition has healed.
+func (r *simReplica) partition() {
+	g := r.w.g
+	g.sim.had.Partitions++
+	r.healAt = r.w.outageEnd()
+	r.journal(journal.Entry{Why: journal.ReplicaPartitioned})
+	var inFlight []blockedMessage
+	for _, t := range g.threads {
+		t.lanes = slices.DeleteFunc(t.lanes, func(l lane) bool {
+			if l.term == nil || l.term.replica != r || t.term.replica.w == r.w {
+				return false
+			}
+			for _, q := range t.queues[l] {
+				inFlight = append(inFlight, blockedMessage{l, q.m})
+			}
+			delete(t.queues, l)
+			return true
+		})
+	}
+	g.repl.blocked = append(inFlight, g.repl.blocked...)
+}
+
+// follower returns a replica other than r, preferably one without a fault.
+func (r *simReplica) follower() *simReplica {
+	others := slices.DeleteFunc(slices.Clone(r.w.replicas), func(o *simReplica) bool { return o == r })
+	return others[max(0, slices.IndexFunc(others, func(o *simReplica) bool { return o.node != nil && !o.partitioned() }))]
+}
+
+// inject injects the faults of a Plan that follow a committed write.
+func (t *simTerm) inject(faults []Fault) {
+	r := t.replica
+	if len(faults) > 0 {
+		r.w.g.wentWrong(faults[0].Task, 0, nil)
+	}
+	for _, f := range faults {
+		switch {
+		case f.Kind == PartitionLeader:
+			r.partition()
+		case f.Kind == PartitionFollower:
+			r.follower().partition()
+		case !t.over:
+			r.crash()
+		}
+	}
+}
+
+// mayFailOver is mayDie for a replicated module. The threads of a worker die together with their leader.
+func (g *simPool) mayFailOver() bool {
+	s, workers := g.sim, g.repl.workers
+	var victims []*simWorker
+	anyWorker := func() *simWorker { return workers[s.rng.IntN(len(workers))] }
+	switch {
+	case s.Faults.DieAt == s.turns && s.Faults.DieThread > 0:
+		s.had.Restarts++
+		victims = append(victims, workers[g.repl.layout.WorkerOf(s.Faults.DieThread-1)])
+	case s.Faults.DieAt == s.turns, !g.repl.calm && s.happens(s.Faults.Crash):
+		s.had.Crashes++
+		victims = workers
+	case g.repl.calm:
+		return false
+	case s.happens(s.Faults.Restart):
+		s.had.Restarts++
+		victims = append(victims, anyWorker())
+	case s.happens(s.Faults.CrashLeader):
+		victims = append(victims, anyWorker())
+	case s.happens(s.Faults.Partition):
+		w := anyWorker()
+		if w.current != nil && s.rng.IntN(2) == 0 {
+			w.current.replica.partition()
+		} else {
+			w.replicas[s.rng.IntN(len(w.replicas))].partition()
+		}
+	default:
+		return false
+	}
+	for _, w := range victims {
+		if w.current != nil {
+			w.current.replica.crash()
+		}
+	}
+	return true
+}

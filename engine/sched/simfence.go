@@ -1,0 +1,98 @@
+package sched
+
+import (
+	"strconv"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// Raft keeps a deposed leader from writing, but messages that it sent earlier can still arrive. Before a leader accepts
+// a message from a new term of another worker, it therefore commits that term. It and all its successors then drop
+// messages from earlier terms.
+
+// fence is what a leader knows about the terms of another worker.
+type fence struct {
+	committed, proposed uint64
+	// dropped is the last term whose dropped messages the journal has mentioned.
+	dropped uint64
+}
+
+type blockedMessage struct {
+	lane lane
+	m    task.Message
+}
+
+func fenceKey(worker int) []byte { return storage.GroupKey("simulated fence " + strconv.Itoa(worker)) }
+
+func (t *simTerm) loadFences() error {
+	for _, w := range t.replica.w.g.repl.workers {
+		n, err := loadNumber(t.replica.db, fenceKey(w.id))
+		if err != nil {
+			return err
+		}
+		t.fences = append(t.fences, fence{committed: n, proposed: n})
+	}
+	return nil
+}
+
+// recipient returns the thread that receives a message of a replicated module. It returns nil if it has blocked or
+// dropped the message.
+func (g *simPool) recipient(l lane, m task.Message) *simThread {
+	w, from := g.workerOf(m.Dest()), l.term
+	to := w.current
+	switch {
+	case from != nil && from.replica.w == w: // within a process, or on a client's connection to it
+		if to = from; to.over {
+			crashed(m)
+			return nil
+		}
+	case to == nil, from != nil && (from.replica.partitioned() || to.replica.partitioned() || !to.knows(from)):
+		g.repl.blocked = append(g.repl.blocked, blockedMessage{l, m})
+		return nil
+	case from != nil && to.fencesOut(from):
+		crashed(m)
+		return nil
+	}
+	return to.threads[g.env.Program.ThreadOf(m.Dest())]
+}
+
+// knows reports whether t has committed the term from, or a later term of that worker. If not, it proposes the term.
+func (t *simTerm) knows(from *simTerm) bool {
+	sender := from.replica.w
+	f := &t.fences[sender.id]
+	if from.n > f.proposed {
+		f.proposed = from.n
+		b := storage.NewDetachedBatch()
+		storeNumber(b, fenceKey(sender.id), from.n)
+		t.propose(proposal{}, b.Bytes(), t.later(func() {
+			f.committed = from.n
+			sender.g.unblock()
+		}))
+	}
+	return from.n <= f.committed
+}
+
+// fencesOut reports whether t drops the messages of the term from.
+func (t *simTerm) fencesOut(from *simTerm) bool {
+	sender := from.replica.w
+	f := &t.fences[sender.id]
+	if from.n >= f.committed || sender.g.sim.Disabled.Fence {
+		return false
+	}
+	if sender.g.sim.had.Fenced++; f.dropped != from.n {
+		f.dropped = from.n
+		t.replica.journal(journal.Entry{Why: journal.ReplicaFences, Vals: []any{int64(sender.id), int64(from.n)}})
+	}
+	return true
+}
+
+// unblock tries again to deliver the blocked messages.
+func (g *simPool) unblock() {
+	blocked := g.repl.blocked
+	g.repl.blocked = nil
+	for _, b := range blocked {
+		g.deliver(b.lane, b.m)
+	}
+}

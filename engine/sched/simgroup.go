@@ -1,0 +1,299 @@
+package sched
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/replica"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// simWorker is the Raft group of one worker, with the network between its replicas and their disks.
+//
+// The group has its own clock, which follows the simulation's clock but stands still while the group is quiet. A quiet
+// group therefore sends no heartbeats: it costs nothing while time passes, and it does not keep the simulation busy.
+type simWorker struct {
+	g        *simPool
+	id       int
+	now      int64
+	replicas []*simReplica
+	events   []replicaEvent
+	// after holds the work that Raft's callbacks leave for react, because they must not call a Node.
+	after []func()
+
+	// current is the term that clients and other workers use. It is nil during a failover.
+	current *simTerm
+	// lastTerm is the highest term in which a replica has taken over.
+	lastTerm uint64
+	// unsettled holds the proposals of lastTerm that are not known to be committed, and proposed numbers all proposals.
+	unsettled []proposal
+	proposed  uint64
+}
+
+// simReplica is one replica. Its db and node are nil while it is down.
+type simReplica struct {
+	w      *simWorker
+	id     uint64
+	disk   *storage.MemoryDisk
+	db     *storage.DB
+	node   *replica.Node
+	status replica.Status
+	term   *simTerm // nil unless it runs the worker's threads
+	// restartAt and healAt end a crash and a partition. They are 0 without one.
+	restartAt, healAt int64
+
+	// followed is the last term whose leader the journal has named for this replica. lagging is set from the end of a
+	// fault until the replica has caught up. preVoting is set until a candidate has increased its term.
+	followed           uint64
+	lagging, preVoting bool
+}
+
+// replicaEvent is a message between two replicas, or, without from, the end of a disk job.
+type replicaEvent struct {
+	at       int64
+	from, to *simReplica
+	data     []byte
+	job      *replica.Job
+}
+
+// create gives the group its replicas, each with a store that contains data.
+func (w *simWorker) create(factor int, data *storage.Batch) error {
+	var voters []uint64
+	for id := range uint64(factor) {
+		voters = append(voters, id+1)
+	}
+	for _, id := range voters {
+		r := &simReplica{w: w, id: id, disk: storage.NewMemoryDisk()}
+		w.replicas = append(w.replicas, r)
+		if err := r.openStore(); err != nil {
+			return err
+		}
+		if err := errors.Join(applyEncoded(r.db, data.Bytes()), replica.InitVoter(r.db, id, voters)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *simReplica) openStore() (err error) {
+	if r.db == nil {
+		r.db, err = storage.Open(storage.Options{Dir: "/replica", Disk: r.disk})
+	}
+	return err
+}
+
+// start starts the replica from its disk. A preferred replica campaigns first.
+func (r *simReplica) start(preferred bool) (err error) {
+	if err := r.openStore(); err != nil {
+		return err
+	}
+	r.node, err = replica.Open(replica.Config{DB: r.db, Rand: r.w.g.sim.rng, Preferred: preferred}, r.w.now)
+	if err == nil {
+		r.status, r.restartAt, r.followed = r.node.Status(), 0, 0
+	}
+	return err
+}
+
+// stop stops the replica as a power failure would. Its disk keeps only synced data: how much of the rest Pebble has
+// written depends on Pebble's goroutines, which a seed cannot reproduce.
+func (r *simReplica) stop() {
+	if r.node != nil {
+		r.node.Close()
+	}
+	if r.db != nil {
+		r.disk = r.disk.Crash(0, nil)
+		r.db.Stop(errors.New("the replica has stopped")) // so that Close does not flush
+		_ = r.db.Close()                                 // its disk has been replaced
+	}
+	r.db, r.node = nil, nil
+	r.w.events = slices.DeleteFunc(r.w.events, func(e replicaEvent) bool { return e.to == r })
+}
+
+// leading returns the term in which the replica may serve, or 0.
+func (r *simReplica) leading() uint64 {
+	if r.node == nil {
+		return 0
+	}
+	return r.node.Leading()
+}
+
+func (r *simReplica) partitioned() bool { return r.healAt != 0 }
+
+// collect schedules the messages and disk jobs that a call of the Node has produced.
+func (r *simReplica) collect() {
+	w, s := r.w, r.w.g.sim
+	if err := r.node.Err(); err != nil {
+		panic("a simulated replica has failed: " + err.Error())
+	}
+	for _, m := range r.node.Outbox() {
+		e := replicaEvent{from: r, to: w.replicas[m.To-1], data: m.Data}
+		if r.partitioned() || w.happens(s.Faults.Drop) {
+			continue
+		}
+		if w.schedule(e); w.happens(s.Faults.Duplicate) {
+			w.schedule(e)
+		}
+	}
+	for _, lane := range []replica.Lane{replica.LogLane, replica.ApplyLane} {
+		if j := r.node.Take(w.now, lane); j != nil {
+			w.schedule(replicaEvent{to: r, job: j})
+		}
+	}
+	before := r.status
+	r.status = r.node.Status()
+	r.journalChange(before)
+}
+
+func (w *simWorker) happens(p float64) bool { return !w.g.repl.calm && w.g.sim.happens(p) }
+
+// maxReplicaDelay limits Faults.MaxDelay for the messages and disk jobs of replicas, in milliseconds. With delays near
+// the election timeout, no leader would last.
+const maxReplicaDelay = 20
+
+func (w *simWorker) schedule(e replicaEvent) {
+	s := w.g.sim
+	if e.at = w.now; w.happens(s.Faults.Delay) {
+		e.at += 1 + s.rng.Int64N(max(1, min(s.Faults.MaxDelay, maxReplicaDelay)))
+	}
+	w.events = append(w.events, e)
+}
+
+// quiet reports whether the group has a leader whose whole log every replica has applied, and nothing else to do.
+func (w *simWorker) quiet() bool {
+	t := w.current
+	if t == nil || t.waiting > 0 || len(w.events) > 0 || len(w.after) > 0 {
+		return false
+	}
+	last := t.replica.status.Last
+	return !slices.ContainsFunc(w.replicas, func(r *simReplica) bool {
+		s := &r.status
+		return r.node == nil || r.partitioned() || s.Term != t.n || s.Leader != t.replica.id || s.Last != last ||
+			s.Applied != last
+	})
+}
+
+// nextWait returns the time until the group's next step. ok is false if the group is quiet.
+func (w *simWorker) nextWait() (wait int64, ok bool) {
+	if w.quiet() {
+		return 0, false
+	} else if len(w.after) > 0 {
+		return 0, true
+	}
+	at := int64(math.MaxInt64)
+	for _, e := range w.events {
+		at = min(at, e.at)
+	}
+	for _, r := range w.replicas {
+		at = min(at, r.nextTimer())
+	}
+	return at - w.now, true
+}
+
+func (r *simReplica) nextTimer() int64 {
+	at := r.restartAt
+	if r.node != nil {
+		at = r.node.NextTimer()
+	}
+	if r.partitioned() {
+		return min(at, r.healAt)
+	}
+	return at
+}
+
+// step handles one event or timer that is due, and reports whether there was one. It does not affect any thread.
+func (w *simWorker) step() bool {
+	if e, ok := w.takeEvent(); ok {
+		switch r := e.to; {
+		case e.job != nil:
+			e.job.Run()
+			r.node.Finish(w.now, e.job)
+			r.collect()
+		case r.node != nil && !r.partitioned() && !e.from.partitioned():
+			mustRestart(r.node.Step(w.now, e.data))
+			r.collect()
+		}
+		return true
+	}
+	for _, r := range w.replicas {
+		switch {
+		case r.nextTimer() > w.now:
+			continue
+		case r.partitioned() && r.healAt <= w.now:
+			r.healAt, r.lagging = 0, true
+			r.journal(journal.Entry{Why: journal.ReplicaReconnects})
+			w.after = append(w.after, w.g.unblock)
+		case r.node == nil:
+			mustRestart(r.start(false))
+			r.lagging = true
+			r.journal(journal.Entry{Why: journal.ReplicaRestarts})
+		default:
+			r.node.Tick(w.now)
+			r.collect()
+		}
+		return true
+	}
+	return false
+}
+
+// takeEvent removes an event that is due. Messages on one connection overtake each other only if they are delayed.
+func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
+	start := 0
+	if s := w.g.sim; !s.Ordered && len(w.events) > 1 {
+		start = s.rng.IntN(len(w.events))
+	}
+	for n := range w.events {
+		if chosen := w.events[(start+n)%len(w.events)]; chosen.at <= w.now {
+			i := slices.IndexFunc(w.events, func(e replicaEvent) bool {
+				return e.at <= w.now && e.from == chosen.from && e.to == chosen.to
+			})
+			e = w.events[i]
+			w.events = slices.Delete(w.events, i, i+1)
+			return e, true
+		}
+	}
+	return e, false
+}
+
+// forceStep takes the next step. If none is due, it moves only this group's clock forward.
+func (w *simWorker) forceStep() {
+	if !w.step() {
+		wait, _ := w.nextWait()
+		w.now += max(1, wait)
+	}
+}
+
+// react finishes the turns that were committed or confirmed, and ends and begins terms.
+func (w *simWorker) react() error {
+	for {
+		for len(w.after) > 0 {
+			f := w.after[0]
+			w.after = w.after[1:]
+			f()
+		}
+		for _, r := range w.replicas {
+			if r.term != nil && r.term.n != r.leading() {
+				r.term.end()
+			}
+		}
+		i := slices.IndexFunc(w.replicas, func(r *simReplica) bool { return r.leading() > w.lastTerm })
+		if i < 0 {
+			return nil
+		}
+		if err := w.replicas[i].takeOver(); err != nil {
+			return err
+		}
+	}
+}
+
+// settle runs the group until it is quiet.
+func (w *simWorker) settle() error {
+	for !w.quiet() {
+		w.forceStep()
+		if err := w.react(); err != nil {
+			return err
+		}
+	}
+	return nil
+}

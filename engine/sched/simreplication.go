@@ -1,0 +1,256 @@
+package sched
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// In a replicated module, each worker is a Raft group (simgroup.go). Its leader runs the worker's threads for one term
+// (simterm.go), and they read only that replica's store. The cluster's own store, Env.DB, receives a copy of every
+// committed batch. That copy is what an update is checked against, and what a cluster on disk keeps.
+
+// Replication describes how the workers of a module are replicated.
+type Replication struct {
+	Workers, Factor int
+	// Previous is the retired pool that the new one replaces, or nil. The replicas restart on its disks.
+	Previous Pool
+	// Changes is the encoded batch that Env.Opened applies to the cluster's store, or nil.
+	Changes []byte
+}
+
+// Safeguards names protections that a test can disable, to show that its checks depend on them.
+type Safeguards struct {
+	// Fence makes a leader drop messages from earlier terms of other workers.
+	Fence bool
+	// Confirmation makes a turn that wrote nothing wait until a quorum has confirmed its leader.
+	Confirmation bool
+}
+
+// simReplication is the state that a replicated simPool has in addition.
+type simReplication struct {
+	layout  placement.Layout
+	workers []*simWorker
+	client  simClient
+	// blocked holds the messages that wait for a leader, for the end of a partition, or for a fence to be committed.
+	blocked []blockedMessage
+	// calm suspends the random faults while the pool starts and ends.
+	calm bool
+	// starting is set until the journal has the launch, and early holds the entries that must follow it.
+	starting bool
+	early    []journal.Entry
+}
+
+// StartReplicated is like Start, but runs each worker as a group of replicas.
+func (s *Sim) StartReplicated(env *task.Env, r Replication) (Pool, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	g := s.newPool(env)
+	g.repl = &simReplication{layout: env.Program.Layout(r.Workers), calm: true, starting: true}
+	g.repl.client.g = g
+	if err := g.startReplicas(r); err != nil {
+		for _, t := range g.threads {
+			t.th.Discard()
+		}
+		g.stopReplicas()
+		return nil, err
+	}
+	s.groups = append(s.groups, g)
+	return g, nil
+}
+
+func (g *simPool) startReplicas(r Replication) error {
+	repl, env := g.repl, g.env
+	if old, ok := r.Previous.(*simPool); ok {
+		repl.workers, repl.client.ids = old.repl.workers, old.repl.client.ids
+	} else if err := g.createGroups(r); err != nil {
+		return err
+	}
+	var before []journal.ReplicaState
+	for _, w := range repl.workers {
+		w.g = g
+		for i, rep := range w.replicas {
+			if err := rep.start(i == w.id%len(w.replicas)); err != nil {
+				return err
+			}
+		}
+		before = append(before, w.states()...)
+		if err := w.settle(); err != nil {
+			return err
+		}
+	}
+	env.Journal.NoteReplicas(before...)
+	if env.Opened != nil {
+		if err := env.Opened(); err != nil {
+			return err
+		}
+	}
+	for _, e := range repl.early {
+		env.Journal.Add(e)
+	}
+	repl.starting, repl.early = false, nil
+	for _, w := range repl.workers {
+		if w.current.env.Estate = nil; r.Changes != nil {
+			if err := w.current.Commit(r.Changes); err != nil {
+				return err
+			}
+		}
+	}
+	g.settleReplicas()
+	env.Estate.Settle()
+	env.Estate, repl.calm = nil, false
+	if p := g.sim.Plan; p != nil {
+		p.sawReplicas()
+	}
+	return nil
+}
+
+// createGroups creates the replicas, and gives each of them what the cluster's store has of its worker's tasks.
+func (g *simPool) createGroups(r Replication) (err error) {
+	if g.repl.client.ids, err = newClientIDs(g.env.DB); err != nil {
+		return err
+	}
+	data := make([]*storage.Batch, r.Workers)
+	for i := range data {
+		data[i] = storage.NewDetachedBatch()
+	}
+	prefix := storage.ModulePrefix(g.env.Program.ID)
+	it, err := g.env.DB.Iter(prefix, storage.After(prefix))
+	if err != nil {
+		return err
+	}
+	for ok := it.First(); ok; ok = it.Next() {
+		_, t, _, _ := storage.TaskOf(it.Key())
+		data[g.repl.layout.WorkerOfTask(t)].Set(it.Key(), it.Value())
+	}
+	if err := it.Close(); err != nil {
+		return err
+	}
+	for id := range r.Workers {
+		w := &simWorker{g: g, id: id}
+		g.repl.workers = append(g.repl.workers, w)
+		if err := w.create(r.Factor, data[id]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// workers returns the replicated workers. An unreplicated module has none.
+func (g *simPool) workers() []*simWorker {
+	if g.repl == nil {
+		return nil
+	}
+	return g.repl.workers
+}
+
+func (g *simPool) workerOf(task int) *simWorker {
+	return g.repl.workers[g.repl.layout.WorkerOfTask(task)]
+}
+
+// recovering reports whether the replicas of a worker have anything left to do.
+func (g *simPool) recovering() bool {
+	return slices.ContainsFunc(g.workers(), func(w *simWorker) bool { return !w.quiet() })
+}
+
+// settleReplicas runs the replicas, but no threads, until every group is quiet.
+func (g *simPool) settleReplicas() {
+	for g.recovering() {
+		for _, w := range g.repl.workers {
+			mustRestart(w.settle())
+		}
+	}
+}
+
+// stopReplicas closes the stores of the replicas. Their disks remain for the pool's successor.
+func (g *simPool) stopReplicas() {
+	for _, w := range g.workers() {
+		w.current, w.events, w.after = nil, nil, nil
+		for _, r := range w.replicas {
+			r.term = nil
+			r.stop()
+		}
+	}
+}
+
+// replicaBurst is the largest number of steps that replicas take between two turns of threads.
+const replicaBurst = 12
+
+// stepReplicas lets replicas take steps that are due, and reports whether they did. With all, they take every such
+// step. Otherwise the seed decides how many they take.
+func (s *Sim) stepReplicas(all bool) (stepped bool) {
+	var due []*simWorker
+	for left := -1; left != 0; left-- {
+		due = due[:0]
+		for _, g := range s.groups {
+			for _, w := range g.workers() {
+				if wait, ok := w.nextWait(); ok && wait <= 0 {
+					due = append(due, w)
+				}
+			}
+		}
+		if len(due) == 0 {
+			break
+		}
+		if !all && !stepped {
+			left = 1 + s.rng.IntN(replicaBurst)
+		}
+		w := due[0]
+		if !s.Ordered {
+			w = due[s.rng.IntN(len(due))]
+		}
+		w.step()
+		mustRestart(w.react())
+		stepped = true
+	}
+	return stepped
+}
+
+// skipReplicaWaits moves the clocks of the groups to their next timers while the simulation's clock stands still. It
+// reports whether any group was waiting.
+func (s *Sim) skipReplicaWaits() (skipped bool) {
+	for _, g := range s.groups {
+		for _, w := range g.workers() {
+			if wait, ok := w.nextWait(); ok {
+				w.now, skipped = w.now+max(0, wait), true
+			}
+		}
+	}
+	return skipped
+}
+
+// awaitReplicas lets the time pass that a recovering group waits for. It reports whether there is such a group.
+func (s *Sim) awaitReplicas() bool {
+	if s.hold {
+		return s.skipReplicaWaits()
+	}
+	return slices.ContainsFunc(s.groups, (*simPool).recovering) && s.advance()
+}
+
+// mustRestart panics if a worker cannot be restarted, for example because the constructor of a task global fails.
+func mustRestart(err error) {
+	if err != nil {
+		panic("cannot restart a worker: " + err.Error())
+	}
+}
+
+// loadNumber reads a number that storeNumber wrote. It returns 0 if the key does not exist.
+func loadNumber(db *storage.DB, key []byte) (uint64, error) {
+	b, _, err := db.Get(nil, key)
+	n, _ := binary.Uvarint(b)
+	return n, err
+}
+
+func storeNumber(b *storage.Batch, key []byte, n uint64) { b.Set(key, binary.AppendUvarint(nil, n)) }
+
+// applyEncoded applies an encoded batch to a store.
+func applyEncoded(db *storage.DB, encoded []byte) error {
+	b := db.NewBatch()
+	defer b.Close()
+	return cmp.Or(b.Add(encoded), db.Apply(b))
+}

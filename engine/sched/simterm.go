@@ -1,0 +1,310 @@
+package sched
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// simTerm is a worker's threads as one leader runs them in one term. A term continues until its own replica notices
+// that it no longer leads, so it can overlap with the next term. It is the Committer and the Transport of its Env.
+type simTerm struct {
+	replica *simReplica
+	n       uint64
+	env     *task.Env
+	threads map[int]*simThread
+	fences  []fence // by worker
+	waiting int     // the number of threads that wait for a quorum
+	over    bool
+}
+
+// proposal is a batch that a leader has appended to its log.
+type proposal struct {
+	n uint64
+	// batch is what the cluster's store receives after the commit. It is nil for a fence.
+	batch []byte
+	// thread ran the turn that wrote the batch, and firstEntry is the turn's first journal entry, or 0 if it has none.
+	thread     int
+	firstEntry int64
+}
+
+// proposalKey holds the number of the last proposal in a store.
+var proposalKey = storage.GroupKey("simulated proposal")
+
+var errTermOver = fmt.Errorf("%w (%w)", task.ErrCrashed, storage.ErrUnsure)
+
+// takeOver starts the worker's threads on a new leader.
+func (r *simReplica) takeOver() error {
+	w, g := r.w, r.w.g
+	if old := w.current; old != nil {
+		old.env.Journal = nil // nothing that it does from now on can take effect
+	}
+	w.current, w.lastTerm = nil, r.leading()
+	if err := r.resolveProposals(); err != nil {
+		return err
+	}
+	t := &simTerm{replica: r, n: w.lastTerm, threads: map[int]*simThread{}}
+	threads, err := t.open()
+	if err != nil {
+		for _, th := range threads {
+			th.Discard()
+		}
+		if r.leading() != t.n {
+			return nil
+		}
+		return err
+	}
+	for _, th := range threads {
+		in := g.inbox(th)
+		in.term, in.began, t.threads[th.ID] = t, t.env.Began-g.sim.now, in
+		g.threads = append(g.threads, in)
+	}
+	w.current, r.term = t, t
+	r.journal(journal.Entry{Why: journal.ReplicaServes})
+	if g.repl.starting {
+		return nil
+	}
+	g.sim.had.Failovers++
+	g.unblock()
+	for to := range g.env.Program.Tasks {
+		if g.workerOf(to) != w {
+			g.deliver(lane{task.FromClient, to, t}, &task.Broken{Task: to})
+		}
+	}
+	g.repl.client.moveTo(t)
+	return nil
+}
+
+// resolveProposals determines which proposals of the previous leader were committed: those in the new leader's store.
+func (r *simReplica) resolveProposals() error {
+	w := r.w
+	last, err := loadNumber(r.db, proposalKey)
+	for _, p := range w.unsettled {
+		e := journal.Entry{Why: journal.ReplicaDiscards, Thread: p.thread, Cause: p.firstEntry}
+		if p.n <= last {
+			e.Why = journal.ReplicaKeeps
+		}
+		if p.firstEntry != 0 {
+			r.journal(e)
+		}
+	}
+	w.committed(last)
+	w.unsettled = nil
+	return err
+}
+
+// open creates the term's Env and opens its threads. After an error, it returns those that are open.
+func (t *simTerm) open() (threads []*task.Thread, err error) {
+	w, g := t.replica.w, t.replica.w.g
+	env := *g.env
+	env.DB, env.Spill, env.Transport, env.Opened = t.replica.db.Through(t), t.replica.db, t, nil
+	env.First, env.Seed = t.n<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.n)
+	// A thread's timers are due at 1 at the earliest. With the clock held at 0, it would not resume unfinished records.
+	env.Began = max(1, g.sim.now+g.sim.ahead)
+	env.Post = func(m task.Message) {
+		if !t.over && !g.over && !g.sim.ended {
+			g.post(t, task.SenderOf(m), m)
+		}
+	}
+	t.env = &env
+	if err := t.loadFences(); err != nil {
+		return nil, err
+	}
+	for i := w.id; i < env.Program.Threads; i += len(g.repl.workers) {
+		th, err := OpenThread(t.env, i)
+		if err != nil {
+			return threads, err
+		}
+		if threads = append(threads, th); g.repl.starting {
+			continue // the program has the current options
+		}
+		// If the cluster's store has stopped, the thread's next turn reports that.
+		if err := th.ReloadOptions(); err != nil && !errors.Is(err, storage.ErrBroken) {
+			return threads, err
+		}
+	}
+	return threads, nil
+}
+
+// end discards the term's threads. Whoever waits for them receives ErrCrashed.
+func (t *simTerm) end() {
+	w, g := t.replica.w, t.replica.w.g
+	t.over, t.replica.term, t.env.Journal = true, nil, nil
+	if w.current == t {
+		w.current = nil
+	}
+	g.sim.asyncs = slices.DeleteFunc(g.sim.asyncs, func(a simAsync) bool {
+		in := t.threads[a.m.Thread().ID]
+		return in != nil && in.th == a.m.Thread()
+	})
+	all := g.threads
+	g.threads = slices.DeleteFunc(slices.Clone(all), func(in *simThread) bool { return in.term == t })
+	for _, in := range all {
+		if in.term != t {
+			continue
+		}
+		if in.committing {
+			in.results = in.finish(errTermOver)
+		}
+		in.results.refuse()
+		in.die()
+	}
+}
+
+// propose appends a batch to the log. Raft calls done, which must not call a Node, when the batch is committed.
+func (t *simTerm) propose(p proposal, batch []byte, done func()) {
+	w, node := t.replica.w, t.replica.node
+	w.proposed++
+	if p.n = w.proposed; t.n == w.lastTerm {
+		w.unsettled = append(w.unsettled, p)
+	}
+	b := storage.NewDetachedBatch()
+	mustRestart(b.Add(batch))
+	storeNumber(b, proposalKey, p.n)
+	node.Propose(w.now, t.n, node.Split(b.Bytes()), func() {
+		w.committed(p.n)
+		done()
+	})
+	t.replica.collect()
+}
+
+// committed copies the proposals up to number n to the cluster's store.
+func (w *simWorker) committed(n uint64) {
+	for ; len(w.unsettled) > 0 && w.unsettled[0].n <= n; w.unsettled = w.unsettled[1:] {
+		if b := w.unsettled[0].batch; b != nil {
+			_ = applyEncoded(w.g.env.DB, b) // an error stops the store, and every later turn reports it
+		}
+	}
+}
+
+// later returns a callback for Raft that runs f after the Node has returned, unless the term is over by then.
+func (t *simTerm) later(f func()) func() {
+	w := t.replica.w
+	return func() {
+		w.after = append(w.after, func() {
+			if !t.over {
+				f()
+			}
+		})
+	}
+}
+
+// Commit implements storage.Committer for the writes that open and close threads. Turns do not block: see commit.
+func (t *simTerm) Commit(batch []byte) error {
+	return t.await(func(done func()) { t.propose(proposal{batch: bytes.Clone(batch)}, batch, done) })
+}
+
+// Confirm implements storage.Committer.
+func (t *simTerm) Confirm() error { return t.await(t.confirm) }
+
+func (t *simTerm) confirm(done func()) {
+	t.replica.node.Confirm(t.replica.w.now, t.n, done)
+	t.replica.collect()
+}
+
+// await runs only this group until a request is done or the term ends.
+func (t *simTerm) await(request func(done func())) error {
+	done := false
+	t.waiting++
+	defer func() { t.waiting-- }()
+	for request(func() { done = true }); !done; t.replica.w.forceStep() {
+		if t.replica.leading() != t.n {
+			return errTermOver
+		}
+	}
+	return nil
+}
+
+// IsLocal implements task.Transport.
+func (t *simTerm) IsLocal(thread int) bool {
+	w := t.replica.w
+	return w.g.repl.layout.WorkerOf(thread) == w.id
+}
+
+// Send implements task.Transport.
+func (t *simTerm) Send(_ int, ms []task.Message) { t.replica.w.g.dispatch(t, ms) }
+
+// Quiet implements task.Transport. A simulation drains all workers together.
+func (t *simTerm) Quiet() bool { return true }
+
+// turnResults is what a finished turn sends.
+type turnResults struct {
+	answers []heldAnswer
+	sends   []task.Message
+}
+
+type heldAnswer struct {
+	to  task.Reply
+	v   any
+	err error
+}
+
+func (r turnResults) refuse() {
+	for _, a := range r.answers {
+		a.to.Answer(nil, task.ErrCrashed)
+	}
+	for _, m := range r.sends {
+		crashed(m)
+	}
+}
+
+func (t *simThread) finish(err error) (r turnResults) {
+	t.committing = false
+	r.sends = t.th.Finish(err, func(to task.Reply, v any, err error) {
+		v, err = task.CopyAnswer(v, err)
+		r.answers = append(r.answers, heldAnswer{to, v, err})
+	})
+	return r
+}
+
+// commit is commitTurn without blocking: the thread waits for the quorum while the simulation continues. The turn's
+// journal entries are those from first to last.
+func (t *simThread) commit(b *storage.Batch, first, last int64) {
+	g, term := t.g, t.term
+	t.waits = true
+	term.waiting++
+	if err := g.env.DB.Err(); b.Empty() || err != nil {
+		t.results = t.finish(err)
+		leaves := len(t.results.answers) > 0 ||
+			slices.ContainsFunc(t.results.sends, func(m task.Message) bool { return leavesProcess(term.env, m) })
+		if leaves && !g.sim.Disabled.Confirmation {
+			term.confirm(term.later(t.release))
+		} else {
+			t.release()
+		}
+		return
+	}
+	p := proposal{batch: bytes.Clone(b.Bytes()), thread: t.th.ID}
+	if first <= last {
+		p.firstEntry = first
+	}
+	t.committing = true
+	term.propose(p, p.batch, term.later(func() {
+		var faults []Fault
+		if plan := g.sim.Plan; plan != nil {
+			faults = plan.wrote(b, g.env.Program.Tasks, Chance{From: first, To: last, Replicated: true})
+		}
+		b.Reset()
+		t.results = t.finish(g.env.DB.Err())
+		if term.inject(faults); !term.over {
+			t.release()
+		}
+	}))
+}
+
+// release sends the results of the thread's turn, and lets the thread take its next turn.
+func (t *simThread) release() {
+	r := t.results
+	t.results, t.waits = turnResults{}, false
+	t.term.waiting--
+	for _, a := range r.answers {
+		a.to.Answer(a.v, a.err)
+	}
+	t.g.dispatch(t.term, r.sends)
+}
