@@ -43,6 +43,10 @@ func movesModule() *rama.ModuleDef {
 
 // movesRun moves three chairs, event by event, and goes on when an append fails.
 func movesRun(_ context.Context, faults string) (Ran, error) {
+	return runMoves(rama.Launch{Tasks: 4, Threads: 2}, faults)
+}
+
+func runMoves(l rama.Launch, faults string) (Ran, error) {
 	countsMu.Lock()
 	defer countsMu.Unlock()
 	if faults == "lose the machine" {
@@ -55,7 +59,8 @@ func movesRun(_ context.Context, faults string) (Ran, error) {
 			return Ran{}, err
 		}
 	}
-	r := &Repeat{Faults: faults, Under: movesRun, Command: "ramaworkshop run moves.go"}
+	r := &Repeat{Faults: faults, Command: "ramaworkshop run moves.go"}
+	r.Under = func(_ context.Context, faults string) (Ran, error) { return runMoves(l, faults) }
 	j, plan := journal.NewRecorder(0, nil), sched.NewPlan(1, wrong)
 	plan.Told = func(c sched.Chance) { r.Chances = append(r.Chances, c) }
 	old := runenv.Set(runenv.Settings{
@@ -68,7 +73,7 @@ func movesRun(_ context.Context, faults string) (Ran, error) {
 	defer runenv.Set(old)
 	ctx := context.Background()
 	c := rama.NewCluster()
-	if err := c.Launch(ctx, movesModule(), rama.Launch{Tasks: 4, Threads: 2}); err != nil {
+	if err := c.Launch(ctx, movesModule(), l); err != nil {
 		return Ran{}, err
 	}
 	for range 3 {

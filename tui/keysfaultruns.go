@@ -21,7 +21,12 @@ var faultChoices = []struct {
 	{sched.Lose, "l", "drop this message so that it never reaches its task", notAHop},
 	{sched.Double, "t", "deliver this message twice", notAHop},
 	{sched.Delay, "d", "delay this message so that later messages overtake it", notAHop},
+	{sched.CrashLeader, "c", "crash the leader after this write; it restarts later", notReplicated},
+	{sched.PartitionLeader, "p", "partition the leader after this write; it keeps running", notReplicated},
+	{sched.PartitionFollower, "o", "partition a follower after this write; it catches up later", notReplicated},
 }
+
+const notReplicated = "A replica can fail only after a durable write of a replicated module."
 
 const notAHop = "This entry is not a hop between tasks, so there is no message to lose, duplicate or delay."
 
@@ -34,8 +39,12 @@ func faultKeys() []*action {
 		do:   func(m *model) tea.Cmd { return m.openFaults() },
 	}}
 	for _, c := range faultChoices {
+		short := string(c.kind)
+		if c.kind.NeedsReplicas() { // the menu lists these where they apply
+			short = ""
+		}
 		out = append(out, &action{
-			id: "fault." + string(c.kind), keys: []string{c.key}, in: onFaults, short: string(c.kind), rank: 1, long: c.does,
+			id: "fault." + string(c.kind), keys: []string{c.key}, in: onFaults, short: short, rank: 1, long: c.does,
 			why: func(m *model) string {
 				b := m.bench
 				if _, ok := b.repeat.FaultAt(b.travel.All, b.travel.Current(), c.kind); !ok {
@@ -156,7 +165,7 @@ func (m *model) faultLines(w int) []string {
 	for _, c := range faultChoices {
 		f, ok := b.repeat.FaultAt(b.travel.All, e, c.kind)
 		if !ok {
-			if !why[c.impossible] {
+			if !why[c.impossible] && b.repeat.Offers(c.kind) {
 				cannot = append(cannot, draw.Wrap(c.impossible+nextChance(b.repeat, b.travel, c.kind), w)...)
 			}
 			why[c.impossible] = true

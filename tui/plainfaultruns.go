@@ -25,7 +25,7 @@ func (p *plain) fault(args []string) error {
 		return nil
 	}
 	for _, c := range faultChoices {
-		if string(c.kind) != strings.ToLower(args[0]) {
+		if string(c.kind) != strings.ToLower(strings.Join(args[:min(len(args), len(strings.Fields(string(c.kind))))], " ")) {
 			continue
 		}
 		f, ok := p.repeat.FaultAt(p.travel.All, p.travel.Current(), c.kind)
@@ -45,6 +45,9 @@ func (p *plain) fault(args []string) error {
 		return nil
 	}
 	p.say(`Unknown fault %q. Use "stop", "lose", "double" or "delay".`, args[0])
+	if p.repeat.Offers(sched.CrashLeader) {
+		p.say(`For replicas, use "crash leader", "partition leader" or "partition follower".`)
+	}
 	return nil
 }
 
@@ -80,7 +83,7 @@ func (p *plain) faults() {
 	for _, c := range faultChoices {
 		if f, ok := p.repeat.FaultAt(p.travel.All, p.travel.Current(), c.kind); ok {
 			p.say("fault %s: %s. To reproduce: %s", c.kind, c.does, p.repeat.CommandWith(p.repeat.FaultsWith(f)))
-		} else if !said[c.impossible] {
+		} else if !said[c.impossible] && p.repeat.Offers(c.kind) {
 			said[c.impossible] = true
 			p.say("%s%s", c.impossible, nextChance(p.repeat, p.travel, c.kind))
 		}

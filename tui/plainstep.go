@@ -56,6 +56,8 @@ func stepWords() []word {
 			do: seek(journal.Append)},
 		{name: "write", args: "[back]", run: true, does: "go to the next or previous write",
 			do: seek(journal.Write)},
+		{name: "election", args: "[back]", run: true, does: "go to the next or previous step of a replica",
+			do: seek(journal.Replica)},
 		{name: "first", run: true, does: "go to the start of the run", do: goTo(func(*plain, []string) int { return 0 })},
 		{name: "last", run: true, does: "go to the last entry", do: goTo(func(p *plain, _ []string) int {
 			return p.travel.Limit
@@ -65,6 +67,8 @@ func stepWords() []word {
 		})},
 		{name: "predict", does: "predict the output, one line at a time", do: (*plain).startPredict},
 		{name: "partitions", run: true, does: "show the depot partitions at this entry", do: (*plain).partitions},
+		{name: "replicas", run: true, does: "show the replicas' roles, terms, votes and logs at this entry",
+			do: (*plain).replicas},
 		{name: "failing", run: true, does: "list the failing records and their errors", do: (*plain).failing},
 		{name: "skip-record", args: "[N]", run: true,
 			does: "rerun the program and skip failing record number N (default 1)", do: (*plain).skipRecord},
@@ -117,6 +121,8 @@ func (p *plain) journal(args []string) error {
 		place := ""
 		if stepper.HasTask(e) {
 			place = "task " + strconv.Itoa(e.Task) + ", "
+		} else if e.Kind == journal.Replica {
+			place = "worker " + strconv.Itoa(e.Partition) + ", "
 		}
 		p.say("%d, %s%s: %s", i+1, place, e.Kind, p.travel.Visible.Describe(e))
 	}
@@ -158,6 +164,26 @@ func (p *plain) partitions([]string) error {
 	}
 	if s := p.travel.Load(m).DescribeSkew(p.source.KeyName); s != "" {
 		p.say("%s.", draw.Capitalize(s))
+	}
+	return nil
+}
+
+// replicas describes every replica of the module.
+func (p *plain) replicas([]string) error {
+	m := p.travel.Module("")
+	if m == nil {
+		p.say("No module is running yet.")
+		return nil
+	}
+	groups := m.Groups()
+	if len(groups) == 0 {
+		p.say("%s is not replicated. To replicate it, set ReplicationFactor in Launch.", m.Name)
+	}
+	for worker, group := range groups {
+		p.say("Worker %d:", worker)
+		for _, s := range group {
+			p.say("  %s.", stepper.DescribeReplicaState(s))
+		}
 	}
 	return nil
 }

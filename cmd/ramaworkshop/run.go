@@ -31,6 +31,8 @@ func newRun(f *flags) *cobra.Command {
 			"main() in package main.\n\nBy default the program uses the real clock and real threads. The following " +
 			"flags\nrun the program in a simulation instead:\n\n  --faults  Injects faults. \"stop\" crashes a machine. " +
 			"\"lose\" drops a message\n            between tasks, \"double\" duplicates it, and \"delay\" delays it.\n  " +
+			"          \"crash leader\", \"partition leader\" and \"partition follower\" affect\n            the replicas " +
+			"of a module whose ReplicationFactor is above 1.\n  " +
 			"--seed    Selects one simulated run. The same seed reproduces the same run,\n            provided that only one " +
 			"goroutine uses the cluster.\n  --seeds   Tries many seeds until Main returns an error or panics, and then\n     " +
 			"       reports the faults that are needed to reproduce the failure.\n\nWith --faults alone, events run in the " +

@@ -95,6 +95,8 @@ func (t Describer) Describe(e *journal.Entry) string {
 		return t.fails(e)
 	case journal.Fault:
 		return t.fault(e)
+	case journal.Replica:
+		return describeReplica(e)
 	case journal.Skip:
 		return fmt.Sprintf("%s #%d skipped: topology %s marks it as processed", e.Object, e.Offset, e.Topology)
 	case journal.Phase:
@@ -157,6 +159,12 @@ func (s Entries) fault(e *journal.Entry) string {
 		return of + " is delivered twice"
 	case sched.Delay:
 		return of + " is delayed"
+	case sched.CrashLeader:
+		return e.Text + ": the write is committed, but the leader cannot respond"
+	case sched.PartitionLeader:
+		return e.Text + ": the write is committed, and then the leader is cut off"
+	case sched.PartitionFollower:
+		return e.Text + ": the leader continues with the other replicas"
 	}
 	return e.Text + ": the machine crashes, loses its memory and restarts"
 }

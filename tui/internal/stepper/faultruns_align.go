@@ -84,6 +84,11 @@ func (c *causer) name(e *journal.Entry) cause {
 		number(uint64(e.To))
 	case journal.Phase:
 		_, _ = h.WriteString(e.Why)
+	case journal.Replica:
+		_, _ = h.WriteString(e.Why)
+		number(uint64(e.Partition))
+		number(uint64(e.To))
+		number(uint64(e.Subject().Term))
 	case journal.Fault:
 		_, _ = h.WriteString(e.Text)
 	}

@@ -1,6 +1,8 @@
 package stepper
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -22,8 +24,20 @@ func when(f sched.Fault) string {
 		return "If " + hop + " is duplicated,"
 	case sched.Delay:
 		return "If " + hop + " is delayed,"
+	case sched.CrashLeader:
+		return "If " + replicaOf(f) + " crashes after write " + strconv.Itoa(f.N) + ","
+	case sched.PartitionLeader, sched.PartitionFollower:
+		return "If " + replicaOf(f) + " is partitioned after write " + strconv.Itoa(f.N) + ","
 	}
 	return "If task " + strconv.Itoa(f.Task) + " crashes after write " + strconv.Itoa(f.N) + ","
+}
+
+// replicaOf names the replica that a fault affects.
+func replicaOf(f sched.Fault) string {
+	if f.Kind == sched.PartitionFollower {
+		return "a follower of task " + strconv.Itoa(f.Task)
+	}
+	return "the leader of task " + strconv.Itoa(f.Task)
 }
 
 // Label names the run with the fault, for example "with hop 2 lost".
@@ -36,6 +50,10 @@ func (f *FaultRuns) Label() string {
 		return hop + " duplicated"
 	case sched.Delay:
 		return hop + " delayed"
+	case sched.CrashLeader:
+		return "with " + replicaOf(f.fault) + " crashed"
+	case sched.PartitionLeader, sched.PartitionFollower:
+		return "with " + replicaOf(f.fault) + " partitioned"
 	}
 	return "with task " + strconv.Itoa(f.fault.Task) + " crashing after write " + strconv.Itoa(f.fault.N)
 }
@@ -62,6 +80,7 @@ func (f *FaultRuns) tell() []string {
 	}
 	also(f.tellEnds(when(f.fault), when(f.fault)))
 	also(f.tellDropped())
+	also(f.tellFailover())
 	also(record)
 	if is == "" && was != "" {
 		also("The program no longer ends with an error.")
@@ -75,6 +94,24 @@ func (f *FaultRuns) tellDropped() string {
 	for _, e := range s {
 		if e.Kind == journal.Fault && e.Text == f.fault.String() && s.knowsAgain(e) {
 			return "The duplicate was dropped: a microbatch processes each message exactly once."
+		}
+	}
+	return ""
+}
+
+// tellFailover says which replica took over after the fault, and when.
+func (f *FaultRuns) tellFailover() string {
+	s := f.Journals[Faulty]
+	i := slices.IndexFunc(s, func(e *journal.Entry) bool { return e.Kind == journal.Fault && e.Text == f.fault.String() })
+	if i < 0 || !f.fault.Kind.AfterWrite() || f.fault.Kind == sched.PartitionFollower || i+1 == len(s) ||
+		s[i+1].Kind != journal.Replica {
+		return ""
+	}
+	failed := s[i+1]
+	for _, e := range s[i:] {
+		if e.Why == journal.ReplicaServes && e.Module == failed.Module && e.Partition == failed.Partition {
+			return fmt.Sprintf("Replica %d takes over in term %d, after %d ms of simulated time.", e.To, e.Subject().Term,
+				e.Millis-failed.Millis)
 		}
 	}
 	return ""

@@ -44,6 +44,8 @@ func listText(s Entries, e *journal.Entry) string {
 	text := e.Kind.String() + " " + s.Describe(e)
 	if HasTask(e) {
 		text = "task " + strconv.Itoa(e.Task) + " " + text
+	} else if e.Kind == journal.Replica {
+		text = "worker " + strconv.Itoa(e.Partition) + " " + text
 	}
 	return text
 }
@@ -106,6 +108,8 @@ func journalRow(t *Travel, n, digits, w int) string {
 	}
 	if HasTask(e) {
 		task = name + strconv.Itoa(e.Task)
+	} else if e.Kind == journal.Replica {
+		task = "w" + strconv.Itoa(e.Partition)
 	}
 	taskWidth := len(name) + max(2, len(strconv.Itoa(t.highest)))
 	row := draw.AlignRight(strconv.Itoa(n), digits) + " " + draw.Pad(task, taskWidth) + " " +

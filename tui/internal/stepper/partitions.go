@@ -70,6 +70,7 @@ func (v *PartitionsView) Render(w, h int, t *Travel) []string {
 	load := t.Load(m)
 	said := v.said(load, w, h)
 	under := append(fills(m, w, max(2, h/4)), failures(t, m, w, max(2, h/3), v.CanSkip)...)
+	under = append(replicaTable(t, m, w, h-1-len(said)-len(under)-min(m.Tasks, leastLanes)), under...)
 	body := max(1, h-1-len(said)-len(under))
 
 	v.lanes = shownTasks(m, t, m.Tasks > manyTasks)
@@ -199,6 +200,7 @@ type columns struct {
 const (
 	markWidth   = 2
 	gutterWidth = 2
+	leastLanes  = 4  // rows that the table of replicas leaves to the lanes
 	leastDepot  = 20 // cells below which a depot's records say nothing
 	wideLanes   = 60 // from here on there is room for numbers and keys
 )

@@ -86,13 +86,13 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 		return f, false
 	}
 	id := e.ID
-	if c := s.ByID(e.Cause); kind != sched.Stop && e.Kind == journal.Event && c != nil && c.Kind == journal.Hop {
+	if c := s.ByID(e.Cause); !kind.AfterWrite() && e.Kind == journal.Event && c != nil && c.Kind == journal.Hop {
 		id = c.ID // whose event this is
 	}
 	for _, c := range r.Chances {
 		switch {
-		case id < c.From || id > c.To || (kind == sched.Stop) == (c.Task == sched.AnyTask):
-		case kind != sched.Stop:
+		case id < c.From || id > c.To || !c.Allows(kind):
+		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
 		case !ok || c.Task == e.Task: // a thread may have written on several of its tasks
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
@@ -101,11 +101,16 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 	return f, ok
 }
 
+// Offers reports whether faults of a kind apply to the run: those of replicas need a replicated module.
+func (r *Repeat) Offers(kind sched.FaultKind) bool {
+	return !kind.NeedsReplicas() || r.NextFault(0, kind) > 0
+}
+
 // NextFault returns the first position after n at which a fault of a kind can be injected, or 0.
 func (r *Repeat) NextFault(n int, kind sched.FaultKind) int {
 	next := 0
 	for _, c := range r.Chances {
-		at, can := int(c.From), c.From <= c.To && (kind == sched.Stop) != (c.Task == sched.AnyTask)
+		at, can := int(c.From), c.From <= c.To && c.Allows(kind)
 		if can && at > n && (next == 0 || at < next) {
 			next = at
 		}

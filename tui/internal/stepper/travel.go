@@ -155,13 +155,16 @@ func (t *Travel) Status() string {
 	}
 	if HasTask(e) {
 		s += " · task " + strconv.Itoa(e.Task)
+	} else if e.Kind == journal.Replica {
+		s += " · worker " + strconv.Itoa(e.Partition)
 	}
 	return s + " · " + e.Kind.String()
 }
 
 // HasTask reports whether an entry happened on a task.
 func HasTask(e *journal.Entry) bool {
-	return e.Module != "" && !isTestPState(e.Module) && e.Kind != journal.Launch && e.Kind != journal.Updated
+	return e.Module != "" && !isTestPState(e.Module) && e.Kind != journal.Launch && e.Kind != journal.Updated &&
+		e.Kind != journal.Replica
 }
 
 // CountEntries returns "1 entry" or, for example, "2 entries".
