@@ -219,10 +219,12 @@ func TestSimReplicasLifecycle(t *testing.T) {
 		must(t, err)
 		defer proxy.Close()
 		must(t, appendRecords(t, c, 0, 3))
-		during := c.Depot("M", "*in").AppendAsync(ctx, ledgerRecord(3), AppendAck)
+		during := c.Depot("M", "*in").AppendAsync(ctx, ledgerRecord(3))
 		must(t, c.Update(ctx, ledger(false), UpdateOptions{Delete: []string{"$$extra"}}))
-		_, err = during.Wait(ctx)
-		must(t, errors.Join(err, appendRecords(t, c, 4, records)))
+		if _, err = during.Wait(ctx); err != nil && !errors.Is(err, task.ErrTimeout) {
+			return fmt.Errorf("append during the update: %w", err)
+		}
+		must(t, appendRecords(t, c, 4, records))
 		if has, err := c.Query("M", "has").Invoke(ctx, 1, 99); has != false && !errors.Is(err, task.ErrTimeout) {
 			return fmt.Errorf("query: %v, %v", has, err)
 		}

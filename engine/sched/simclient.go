@@ -52,6 +52,9 @@ func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 // send sends a new request, or one that was open when the module was updated.
 func (c *simClient) send(m task.Message) {
 	reply := task.ReplyOf(m)
+	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
+		reply = lost.to
+	}
 	if _, abandoned := reply.(*simAttempt); abandoned { // by handOver, which passes on the call itself
 		return
 	}
@@ -61,7 +64,7 @@ func (c *simClient) send(m task.Message) {
 		}
 		return
 	}
-	call := &simCall{client: c, m: m, to: reply}
+	call := &simCall{client: c, m: m, to: task.ReplyOf(m)}
 	if route, ok := m.(*task.Route); ok {
 		m = route.Message
 	}
@@ -109,12 +112,13 @@ func (a *simAttempt) Answer(v any, err error) {
 	}
 }
 
-// interrupted reports whether a request failed only because a worker died or a connection was lost.
+// interrupted reports whether a request failed only because a worker died, a connection was lost, or an earlier attempt
+// arrived late and took its place.
 func interrupted(err error) bool {
 	if f := (*task.Failure)(nil); errors.As(err, &f) {
 		return f.Cause == task.CauseDied
 	}
-	return errors.Is(err, task.ErrUnanswered)
+	return errors.Is(err, task.ErrUnanswered) || errors.Is(err, task.ErrMoved)
 }
 
 func (c *simCall) retriable() bool {
