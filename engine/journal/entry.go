@@ -90,7 +90,7 @@ const (
 
 var kindNames = [...]string{"launch", "append", "event", "bind", "print", "write", "hop",
 	"ack-return", "commit", "discard", "error", "ack", "select", "run", "update", "rewrite",
-	"fail", "skip", "phase", "ask", "answer", "rows", "unchanged", "fault", "replica"}
+	"fail", "skip", "phase", "ask", "answer", "rows", "unchanged", "fault", "raft"}
 
 // String returns the kind's name.
 func (k Kind) String() string {
