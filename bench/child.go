@@ -31,7 +31,10 @@ func startChild(cmd *exec.Cmd) (*child, error) {
 			close(c.done)
 		}
 	}()
-	return c, <-started
+	if err := <-started; err != nil {
+		return nil, err
+	}
+	return c, nil
 }
 
 // stop ends the server with a signal, or, after a while, without asking.

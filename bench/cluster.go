@@ -4,15 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
-	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -54,31 +50,15 @@ func deployed(ctx context.Context, workers int) (*Cluster, func() error, error) 
 func deployedOn(ctx context.Context, cfg node.Config, workers int) (*Cluster, *node.Node, func() error, error) {
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {
-		return nil, nil, nil, err
+		return nil, nil, func() error { return nil }, err
 	}
-	end := func() error { return os.RemoveAll(dir) }
-	exe, err := os.Executable()
-	if err != nil {
+	c := &nodeCluster{}
+	end := func() error { return errors.Join(c.close(), os.RemoveAll(dir)) }
+	if err := c.start(ctx, dir, cfg, 1); err != nil {
 		return nil, nil, end, err
 	}
-	cfg.Name, cfg.Data, cfg.Worker = "bench", filepath.Join(dir, "node"), []string{exe, WorkerArg}
-	n, err := node.Open(cfg)
-	if err != nil {
-		return nil, nil, end, err
-	}
-	end = func() error { return errors.Join(n.Close(), os.RemoveAll(dir)) }
-	opened, err := client.Open(ctx, n.Address(), nil)
-	if err != nil {
-		return nil, nil, end, err
-	}
-	defer opened.Close()
-	source := &bundle.Source{Files: []bundle.File{{Name: "words.go", Text: shipped}}}
-	to := &deploy.Cluster{Opened: opened, Stdout: io.Discard}
-	if _, err := to.Launch(ctx, source, "Words", deploy.Launched{Tasks: 8, Threads: 4, Workers: workers}); err != nil {
-		return nil, nil, end, err
-	}
-	c, err := OpenCluster(ctx, n.Address())
-	return c, n, func() error { return errors.Join(c.Close(), end()) }, err
+	err = c.launch(ctx, shipped, "Words", deploy.Launched{Tasks: 8, Threads: 4, Workers: workers})
+	return c.client, c.nodes[0], end, err
 }
 
 // fromOutside measures appends to workers in processes of their own, on disk, against the same module in this process.
@@ -106,28 +86,40 @@ func fromOutside(workers int, atLeast float64) func(ctx context.Context) (Figure
 		if err := in.Launch(ctx, twoHops, Launch{Tasks: 8, Threads: 4}); err != nil {
 			return f, err
 		}
-		var ours, peer, ratios []float64
-		for i := range 6 {
-			a, err := flood(ctx, out, 40_000)
-			if err != nil {
-				return f, err
-			}
-			b, err := flood(ctx, in, 40_000)
-			if err != nil {
-				return f, err
-			}
-			if i > 0 { // the first one warms up
-				ours, peer, ratios = append(ours, a), append(peer, b), append(ratios, a/b)
-			}
-		}
-		f.Value, f.PeerValue, f.Ratio = median(ours), median(peer), median(ratios)
-		return f, nil
+		err = f.alternate(
+			func() (float64, error) { return flood(ctx, out, 40_000) },
+			func() (float64, error) { return flood(ctx, in, 40_000) })
+		return f, err
 	}
+}
+
+// alternate measures a rate and its baseline in alternating rounds, and sets the figure to the medians.
+func (f *Figure) alternate(measure, baseline func() (float64, error)) error {
+	var ours, peer, ratios []float64
+	for i := range 6 {
+		a, err := measure()
+		if err != nil {
+			return err
+		}
+		b, err := baseline()
+		if err != nil {
+			return err
+		}
+		if i > 0 { // the first one warms up
+			ours, peer, ratios = append(ours, a), append(peer, b), append(ratios, a/b)
+		}
+	}
+	f.Value, f.PeerValue, f.Ratio = median(ours), median(peer), median(ratios)
+	return nil
 }
 
 // flood appends n records, 1,024 at a time, and returns how many there were in a second.
 func flood(ctx context.Context, c *Cluster, n int) (float64, error) {
-	d := c.Depot("Words", "*words")
+	return floodDepot(ctx, c.Depot("Words", "*words"), n)
+}
+
+// floodDepot is flood for the depot of a module with another name.
+func floodDepot(ctx context.Context, d *Depot, n int) (float64, error) {
 	var next atomic.Int64
 	var running sync.WaitGroup
 	errs := make(chan error, 1)

@@ -59,6 +59,9 @@ var Benchmarks = slices.Concat([]Benchmark{
 	{"rest-append", serving(restAppend)},
 	{"monitoring", serving(monitored)},
 	{"first-paint", serving(firstPaint)},
+	{"replicated", serving(fullSize.replicatedAppends)},
+	{"todo-replicated", serving(fullSize.todoReplicated)},
+	{"replica-idle", fullSize.replicaIdle},
 	{"launch", launch},
 	{"step", step},
 	{"hop", hop},
@@ -72,6 +75,11 @@ var Benchmarks = slices.Concat([]Benchmark{
 	{"counter", counter},
 	{"subindexed", subindexed},
 }, growths)
+
+// LongBenchmarks take too long to run with the others. They run only when they are named.
+var LongBenchmarks = []Benchmark{
+	{"false-elections", fullSize.falseElections},
+}
 
 // servingGC is the percentage of GOGC for a process that serves: most of what the engine allocates lives as
 // long as an event, and every collection shows in the slowest answers.
@@ -143,7 +151,9 @@ func number(v float64, unit string) string {
 	switch {
 	case unit == "/s":
 		return fmt.Sprintf("%.0f/s", v)
-	case v >= 100:
+	case unit == "%":
+		return fmt.Sprintf("%.2f%%", v)
+	case v >= 100, unit == termChanges:
 		return fmt.Sprintf("%.0f %s", v, unit)
 	}
 	return fmt.Sprintf("%.1f %s", v, unit)

@@ -49,22 +49,10 @@ func restAppend(ctx context.Context) (f Figure, err error) {
 		_, err := c.Depot("Words", "*words").Append(ctx, record)
 		return err
 	}
-	var ours, peer, ratios []float64
-	for i := range 6 {
-		a, err := inTurn(2000, over)
-		if err != nil {
-			return f, err
-		}
-		b, err := inTurn(2000, direct)
-		if err != nil {
-			return f, err
-		}
-		if i > 0 { // the first one warms up
-			ours, peer, ratios = append(ours, a), append(peer, b), append(ratios, a/b)
-		}
-	}
-	f.Value, f.PeerValue, f.Ratio = median(ours), median(peer), median(ratios)
-	return f, nil
+	err = f.alternate(
+		func() (float64, error) { return inTurn(2000, over) },
+		func() (float64, error) { return inTurn(2000, direct) })
+	return f, err
 }
 
 // inTurn does something n times, and returns how often that is in a second.

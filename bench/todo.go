@@ -2,57 +2,17 @@ package bench
 
 import (
 	"context"
+	_ "embed"
 	"fmt"
 	"math/rand/v2"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
-	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// The commands of a to-do application, as a user's module takes them. Each is the event, too: the
-// depot keeps it.
-type (
-	AddItem struct {
-		List, Item int64
-		Title      string
-		Payload    []byte
-	}
-	ToggleItem struct {
-		List, Item int64
-		Payload    []byte
-	}
-	RenameItem struct {
-		List, Item int64
-		Title      string
-		Payload    []byte
-	}
-)
-
-// todoApp keeps the lists. A command changes an item and raises the version of its list, which the
-// appender gets back.
-var todoApp = Module("TodoApp", func(setup *Setup, topologies *Topologies) {
-	setup.DeclareDepot("*commands", HashBy("list"))
-	s := topologies.Stream("todo")
-	s.DeclarePState("$$lists", MapSchema(Long, FixedKeys{
-		"version": Long,
-		// Nobody asks how many there are; the tables of the peers do not count them, either.
-		"items": MapSchema(Long, FixedKeys{"title": String, "done": Bool}).Subindexed().WithoutSize(),
-	}))
-	s.Source("*commands", "*command",
-		SubSource("*command",
-			On(AddItem{}, Keys("*list", "*item", "*title"),
-				LocalTransform("$$lists", Key("*list", "items", "*item"),
-					TermVal(M{"title": "*title", "done": false}))),
-			On(ToggleItem{}, Keys("*list", "*item"),
-				LocalTransform("$$lists", Key("*list", "items"), Must("*item"), Key("done"), Term(ops.Not))),
-			On(RenameItem{}, Keys("*list", "*item", "*title"),
-				LocalTransform("$$lists", Key("*list", "items"), Must("*item"), Key("title"), TermVal("*title"))),
-		),
-		LocalTransform("$$lists", Key("*list", "version"), NilToVal(0), Term(ops.Inc)),
-		LocalSelect("$$lists", Key("*list", "version")).Out("*version"),
-		AckReturn("*version"),
-	)
-})
+// todoSource is todoApp in the form that is deployed to a cluster of nodes.
+//
+//go:embed todoapp.go
+var todoSource string
 
 // What a command does.
 const (

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ type todoSetup struct {
 	clients, flight int
 	fleet           *fleet
 	loads           loads
+	lasts           time.Duration // of a round; 0 means loadFor
 }
 
 // loadFor is how long a system is under load in a round, without the warm-up.
@@ -50,7 +52,8 @@ func (s *todoSetup) round(ctx context.Context) (err error) {
 			return fmt.Errorf("%s: %w", s.name, err)
 		}
 	}
-	l, err := s.fleet.run(ctx, loadFor/4, loadFor)
+	lasts := cmp.Or(s.lasts, loadFor)
+	l, err := s.fleet.run(ctx, lasts/4, lasts)
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.name, err)
 	}

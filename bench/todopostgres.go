@@ -20,6 +20,8 @@ type postgres struct {
 	bin    string // where its programs are
 	port   int
 	server *child
+	// settings are added to the usual ones.
+	settings []string
 }
 
 // todoTables are the tables and the function of the to-do application.
@@ -64,34 +66,12 @@ func findPostgres() *postgres {
 }
 
 func (p *postgres) start(ctx context.Context, dir string) error {
-	attr, err := childAttr(dir, "postgres", syscall.SIGINT)
-	if err != nil {
-		return err
-	}
 	data := filepath.Join(dir, "data")
-	var out bytes.Buffer
-	initdb := exec.Command(filepath.Join(p.bin, "initdb"), "-D", data, "-A", "trust", "-U", "postgres", "--no-sync",
-		"--locale=C", "-E", "UTF8")
-	initdb.SysProcAttr, initdb.Dir, initdb.Stdout, initdb.Stderr = attr, dir, &out, &out
-	made, err := startChild(initdb)
+	err := p.run(ctx, dir, "initdb", "-D", data, "-A", "trust", "-U", "postgres", "--no-sync", "--locale=C", "-E", "UTF8")
 	if err != nil {
 		return err
 	}
-	if <-made.done; made.err != nil {
-		return fmt.Errorf("initdb: %w: %s", made.err, &out)
-	}
-	if p.port, err = freePort(); err != nil {
-		return err
-	}
-	cmd := exec.Command(filepath.Join(p.bin, "postgres"), "-D", data, "-p", strconv.Itoa(p.port), "-k", dir)
-	for _, set := range []string{
-		"listen_addresses=127.0.0.1", "fsync=on", "synchronous_commit=on", "max_connections=600",
-		"shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "log_min_messages=fatal",
-	} {
-		cmd.Args = append(cmd.Args, "-c", set)
-	}
-	cmd.SysProcAttr, cmd.Dir = attr, dir
-	if p.server, err = startChild(cmd); err != nil {
+	if err := p.serve(dir, data); err != nil {
 		return err
 	}
 	return p.server.ready(ctx, func() error {
@@ -100,9 +80,60 @@ func (p *postgres) start(ctx context.Context, dir string) error {
 			return err
 		}
 		defer c.Close(ctx)
-		_, err = c.Exec(ctx, todoTables).ReadAll()
+		// This session must not wait for standbys: they are created afterwards.
+		_, err = c.Exec(ctx, "set synchronous_commit = local;"+todoTables).ReadAll()
 		return err
 	})
+}
+
+// command prepares one of PostgreSQL's programs to run in dir.
+func (p *postgres) command(dir, program string, args ...string) (cmd *exec.Cmd, err error) {
+	cmd = exec.Command(filepath.Join(p.bin, program), args...)
+	cmd.Dir = dir
+	cmd.SysProcAttr, err = childAttr(dir, "postgres", syscall.SIGINT)
+	return cmd, err
+}
+
+// run runs one of PostgreSQL's programs to completion.
+func (p *postgres) run(ctx context.Context, dir, program string, args ...string) error {
+	cmd, err := p.command(dir, program, args...)
+	if err != nil {
+		return err
+	}
+	var out bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &out
+	c, err := startChild(cmd)
+	if err != nil {
+		return err
+	}
+	select {
+	case <-c.done:
+	case <-ctx.Done():
+		return errors.Join(ctx.Err(), c.stop(syscall.SIGINT))
+	}
+	if c.err != nil {
+		return fmt.Errorf("%s: %w: %s", program, c.err, &out)
+	}
+	return nil
+}
+
+// serve starts the server on a data directory and a free port. It does not wait until the server is ready.
+func (p *postgres) serve(dir, data string) (err error) {
+	if p.port, err = freePort(); err != nil {
+		return err
+	}
+	cmd, err := p.command(dir, "postgres", "-D", data, "-p", strconv.Itoa(p.port), "-k", dir)
+	if err != nil {
+		return err
+	}
+	for _, set := range append([]string{
+		"listen_addresses=127.0.0.1", "fsync=on", "synchronous_commit=on", "max_connections=600",
+		"shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "log_min_messages=fatal",
+	}, p.settings...) {
+		cmd.Args = append(cmd.Args, "-c", set)
+	}
+	p.server, err = startChild(cmd)
+	return err
 }
 
 func (p *postgres) stop() error { return p.server.stop(syscall.SIGINT) }

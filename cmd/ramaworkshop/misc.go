@@ -36,14 +36,16 @@ the platform.`,
 
 func newBench() *cobra.Command {
 	asJSON := false
+	all := slices.Concat(bench.Benchmarks, bench.LongBenchmarks)
 	var names []string
-	for _, b := range bench.Benchmarks {
+	for _, b := range all {
 		names = append(names, b.Name)
 	}
 	cmd := &cobra.Command{
 		Use: "bench [NAME...]", Short: "Run the benchmarks",
 		Long: "Run the benchmarks that you list, or all benchmarks. Each result is printed next\nto a baseline that is " +
-			"measured in the same run.\n\nThe exit status is 1 if a benchmark misses its target.",
+			"measured in the same run.\n\nfalse-elections takes ten minutes, so it runs only if you list it.\n\n" +
+			"The exit status is 1 if a benchmark misses its target.",
 		Example:   "  ramaworkshop bench\n  ramaworkshop bench append-memory --json",
 		ValidArgs: names,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -54,7 +56,11 @@ func newBench() *cobra.Command {
 			}
 			var out []bench.Figure
 			failed := false
-			for _, b := range bench.Benchmarks {
+			chosen := bench.Benchmarks
+			if len(args) > 0 {
+				chosen = all
+			}
+			for _, b := range chosen {
 				if len(args) > 0 && !slices.Contains(args, b.Name) {
 					continue
 				}

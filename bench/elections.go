@@ -1,0 +1,114 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"syscall"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+const (
+	// termChanges is the unit of false-elections.
+	termChanges = "terms"
+	// lightLoad is the number of appends per second in false-elections.
+	lightLoad = 20
+	// busyLoop is a shell script that uses a whole core until its parent exits.
+	busyLoop = `while kill -0 "$PPID"; do :; done`
+)
+
+// falseElections counts the term changes of healthy replicas that compete with two busy loops for the CPU.
+func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
+	f := Figure{
+		Name: "false-elections", Unit: termChanges,
+		What: fmt.Sprintf("new Raft terms of 3 replicated workers in %v, beside two busy loops, at %d appends/s (at most 0)",
+			s.elections, lightLoad),
+	}
+	if _, err := exec.LookPath("sh"); err != nil {
+		f.Skipped = "the busy loops require sh, which is not in PATH"
+		return f, nil
+	}
+	err := s.withReplicas(ctx, func(c *nodeCluster) error {
+		before, err := c.terms(ctx)
+		if err != nil {
+			return err
+		}
+		if err := withBusyLoops(2, func() error { return appendLightly(ctx, c, s.elections, &f) }); err != nil {
+			return err
+		}
+		after, err := c.terms(ctx)
+		if err != nil {
+			return err
+		}
+		if f.Value = float64(after - before); f.Value > 0 {
+			f.Failed = "a worker held an election"
+		}
+		return nil
+	})
+	return f, err
+}
+
+// terms returns the sum of the Raft terms of all workers. It asks the leaders, because the conductors learn of an
+// election only after a delay.
+func (c *nodeCluster) terms(ctx context.Context) (sum uint64, err error) {
+	err = poll(ctx, "the leaders to report their terms", func() (bool, error) {
+		state, i, err := c.instance(ctx, "Words")
+		if err != nil {
+			return false, err
+		}
+		workers := c.admin.Telemetry(ctx, state, func(m *meta.Module, _ meta.Worker) bool { return m.Name == "Words" })
+		sum = 0
+		for _, w := range workers {
+			if w.Group == nil {
+				return false, nil
+			}
+			sum += w.Group.Term
+		}
+		return len(workers) == len(i.Workers), nil
+	})
+	return sum, err
+}
+
+// withBusyLoops calls run while count processes spin. Goroutines would instead starve the nodes in this process.
+func withBusyLoops(count int, run func() error) (err error) {
+	for range count {
+		loop, failed := startChild(exec.Command("sh", "-c", busyLoop))
+		if failed != nil {
+			return failed
+		}
+		defer func() {
+			select {
+			case <-loop.done:
+				if err == nil {
+					err = errors.Join(errors.New("a busy loop exited during the measurement"), loop.err)
+				}
+			default:
+				err = errors.Join(err, loop.stop(syscall.SIGKILL))
+			}
+		}()
+	}
+	return run()
+}
+
+// appendLightly appends lightLoad records per second for a period, one at a time. It notes their number and their
+// highest latency in the figure.
+func appendLightly(ctx context.Context, c *nodeCluster, period time.Duration, f *Figure) error {
+	depot := c.client.Depot("Words", "*words")
+	count, slowest := 0, time.Duration(0)
+	for end := time.Now().Add(period); count == 0 || time.Now().Before(end); count++ {
+		began := time.Now()
+		if _, err := depot.Append(ctx, word{fmt.Sprint("word-", count%1000)}); err != nil {
+			return err
+		}
+		took := time.Since(began)
+		slowest = max(slowest, took)
+		if err := sleep(ctx, time.Second/lightLoad-took); err != nil {
+			return err
+		}
+	}
+	f.note("%d appends, the slowest in %s", count, number(slowest.Seconds()*1e3, "ms"))
+	return nil
+}

@@ -1,0 +1,101 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// replicaIdle measures the CPU use of replicas that have data but no load. The busiest process is the result.
+func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
+	f := Figure{
+		Name: "replica-idle", Unit: "%", AtMost: 1,
+		What: fmt.Sprintf("share of one core that the busiest idle replica process uses over %v", s.idle),
+	}
+	if runtime.GOOS != "linux" {
+		f.Skipped = "reading the CPU time of a process requires Linux"
+		return f, nil
+	}
+	err := s.withReplicas(ctx, func(c *nodeCluster) error {
+		if _, err := flood(ctx, c.client, s.appends/4); err != nil {
+			return err
+		}
+		if err := sleep(ctx, s.idle/6); err != nil { // for the work that follows the load
+			return err
+		}
+		before, err := c.replicas(ctx, "Words", s.balance)
+		if err != nil {
+			return err
+		}
+		shares, err := cpuShares(ctx, before, s.idle)
+		if err != nil {
+			return err
+		}
+		var leader, follower float64
+		for i, p := range before {
+			if p.term != 0 {
+				leader = max(leader, shares[i])
+			} else {
+				follower = max(follower, shares[i])
+			}
+		}
+		f.Value = max(leader, follower)
+		f.note("leader %s, follower %s", number(leader, f.Unit), number(follower, f.Unit))
+		after, err := c.replicas(ctx, "Words", 0)
+		if err == nil && !slices.Equal(before, after) {
+			f.Failed = "a leader changed or a replica restarted during the measurement"
+		}
+		return err
+	})
+	return f, err
+}
+
+// cpuShares returns the percentage of one core that each process uses during the next period.
+func cpuShares(ctx context.Context, processes []replicaProcess, period time.Duration) (shares []float64, err error) {
+	began := time.Now()
+	before := make([]time.Duration, len(processes))
+	for i, p := range processes {
+		if before[i], err = cpuTime(p.pid); err != nil {
+			return nil, err
+		}
+	}
+	if err := sleep(ctx, period); err != nil {
+		return nil, err
+	}
+	for i, p := range processes {
+		after, err := cpuTime(p.pid)
+		if err != nil {
+			return nil, err
+		}
+		shares = append(shares, 100*(after-before[i]).Seconds()/time.Since(began).Seconds())
+	}
+	return shares, nil
+}
+
+// cpuTime returns the user and system time of all threads of a Linux process.
+func cpuTime(pid int) (time.Duration, error) {
+	const tick = 10 * time.Millisecond // USER_HZ is 100 on all architectures that Go supports
+	name := fmt.Sprintf("/proc/%d/stat", pid)
+	b, err := os.ReadFile(name)
+	if err != nil {
+		return 0, err
+	}
+	// Field 2 is the program's name in parentheses, and may contain spaces. utime and stime are fields 14 and 15.
+	stat := string(b)
+	fields := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
+	if len(fields) < 13 {
+		return 0, fmt.Errorf("%s has no CPU times: %q", name, stat)
+	}
+	user, errUser := strconv.ParseInt(fields[11], 10, 64)
+	system, errSystem := strconv.ParseInt(fields[12], 10, 64)
+	if err := errors.Join(errUser, errSystem); err != nil {
+		return 0, fmt.Errorf("%s: %w", name, err)
+	}
+	return time.Duration(user+system) * tick, nil
+}

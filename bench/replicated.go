@@ -1,0 +1,134 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+)
+
+// factor is the replication factor of the replication benchmarks, and their number of nodes.
+const factor = 3
+
+// replicationSize is the amount of work in the replication benchmarks. Tests use a small one.
+type replicationSize struct {
+	appends   int           // in a round of replicated
+	clients   int           // on each side of todo-replicated
+	round     time.Duration // of todo-replicated
+	idle      time.Duration // the period that replica-idle measures
+	elections time.Duration // the period that false-elections measures
+	balance   time.Duration // the longest wait for the preferred replicas to lead
+}
+
+var fullSize = replicationSize{
+	appends: 40_000, clients: 64, round: loadFor, idle: 30 * time.Second, elections: 10 * time.Minute,
+	balance: time.Minute,
+}
+
+// wordsLayout has the number of workers that deploy chooses by default at factor 3.
+func wordsLayout(replication int) deploy.Launched {
+	return deploy.Launched{Tasks: 8, Threads: 4, Workers: 3, Replication: replication}
+}
+
+// withReplicas calls use with a new three-node cluster that runs the module Words at factor 3.
+func (s replicationSize) withReplicas(ctx context.Context, use func(c *nodeCluster) error) (err error) {
+	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
+	if err != nil {
+		return err
+	}
+	c := &nodeCluster{}
+	defer func() { err = errors.Join(err, c.close(), os.RemoveAll(dir)) }()
+	if err := c.start(ctx, dir, node.Config{}, factor); err != nil {
+		return err
+	}
+	if err := c.launch(ctx, shipped, "Words", wordsLayout(factor)); err != nil {
+		return err
+	}
+	if _, err := c.replicas(ctx, "Words", s.balance); err != nil {
+		return err
+	}
+	return use(c)
+}
+
+// replicatedAppends compares appends at factor 3 with appends to a copy of the module at factor 1.
+func (s replicationSize) replicatedAppends(ctx context.Context) (Figure, error) {
+	f := Figure{
+		Name: "replicated", Unit: "/s", AtLeast: 0.4,
+		What: "appends/s with full ack, two hops, 1,024 in flight, to 3 workers at replication factor 3 on one disk",
+		Peer: "the same module, threads and workers at factor 1 on the same three nodes",
+	}
+	err := s.withReplicas(ctx, func(c *nodeCluster) error {
+		const peer = "Unreplicated"
+		if err := c.launch(ctx, strings.ReplaceAll(shipped, "Words", peer), peer, wordsLayout(1)); err != nil {
+			return err
+		}
+		return f.alternate(
+			func() (float64, error) { return flood(ctx, c.client, s.appends) },
+			func() (float64, error) { return floodDepot(ctx, c.client.Depot(peer, "*words"), s.appends) })
+	})
+	return f, err
+}
+
+// todoCluster is todoApp at factor 3. It has one worker, because its baseline has one primary.
+type todoCluster struct{ nodeCluster }
+
+func (c *todoCluster) start(ctx context.Context, dir string) error {
+	if err := c.nodeCluster.start(ctx, dir, node.Config{}, factor); err != nil {
+		return err
+	}
+	layout := deploy.Launched{Tasks: 16, Threads: 2, Workers: 1, Replication: factor}
+	if err := c.launch(ctx, todoSource, "todoApp", layout); err != nil {
+		return err
+	}
+	_, err := c.replicas(ctx, "TodoApp", 0)
+	return err
+}
+
+func (c *todoCluster) connect(context.Context) (todoConn, error) {
+	return &engineConn{depot: c.client.Depot("TodoApp", "*commands")}, nil
+}
+
+func (c *todoCluster) stop() error { return c.close() }
+
+// todoReplicated compares the to-do app at factor 3 with PostgreSQL. Both acknowledge when two of three copies are
+// durable.
+func (s replicationSize) todoReplicated(ctx context.Context) (f Figure, err error) {
+	f = Figure{
+		Name: "todo-replicated", Unit: "/s", AtLeast: 2,
+		What: fmt.Sprintf("TodoApp commands/s at replication factor 3 on one disk, %d clients in a closed loop", s.clients),
+		Peer: fmt.Sprintf("PostgreSQL with two streaming standbys and quorum commit, %d connections", s.clients),
+	}
+	ours := &todoSetup{name: "ours", system: &todoCluster{}, clients: s.clients, flight: 1}
+	systems := []*todoSetup{ours}
+	var quorum *postgresQuorum
+	pg := withPostgres(&f, s.clients, 1)
+	if pg != nil {
+		quorum = newPostgresQuorum(pg.system.(*postgres))
+		pg.system, systems = quorum, append(systems, pg)
+	}
+	for _, system := range systems {
+		system.lasts = s.round
+		defer func() { err = errors.Join(err, system.end()) }()
+		if err := system.begin(ctx, false); err != nil {
+			return f, fmt.Errorf("%s: %w", system.name, err)
+		}
+	}
+	if err := rotate(ctx, systems); err != nil {
+		return f, err
+	}
+	f.Value = ours.loads.rate()
+	f.note("%s", ours.loads.latencies())
+	if pg != nil {
+		if err := quorum.verify(ctx); err != nil {
+			return f, fmt.Errorf("%s: %w", pg.name, err)
+		}
+		f.PeerValue, f.Ratio = pg.loads.rate(), ours.loads.ratio(pg.loads)
+		f.note("%s: %s", pg.name, pg.loads.latencies())
+	}
+	return f, nil
+}
