@@ -56,10 +56,9 @@ func newNodeDrain() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "drain NAME", Short: "Move all workers off a node without downtime", Args: cobra.ExactArgs(1),
 		Long: "Move all workers off a node. The affected modules keep serving requests.\n\nA replicated module gets new " +
-			"replicas on other nodes. Any other module is copied\nto new workers, as with \"ramaworkshop scale\", so the other " +
-			"nodes need enough\ndisk space for a second copy of its data.\n\n" +
-			"A drained node gets no new workers until you run this command with " +
-			"--undo.\nRestarting the node does not undo the drain.",
+			"replicas on other nodes. Any other module is copied\nto new workers, as with \"ramaworkshop scale\", so the " +
+			"other nodes need enough\ndisk space for a second copy of its data.\n\nA drained node gets no new workers until " +
+			"you run this command with --undo.\nRestarting the node does not undo the drain.",
 		Example: "  ramaworkshop node drain node3\n  ramaworkshop node drain --undo node3",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			ctx, w := cmd.Context(), cmd.OutOrStdout()
