@@ -47,6 +47,8 @@ type DB struct {
 	dir   string    // absolute; "" in memory
 	log   Committer // set in a handle, see Through
 
+	writing sync.RWMutex // held for reading by each write, and exclusively by Freeze
+
 	copying sync.Mutex // held by what changes copies
 	copies  atomic.Pointer[[]*Copy]
 
@@ -245,6 +247,8 @@ func (db *DB) apply(b *Batch, write *pebble.WriteOptions) error {
 		db.opts.Tap(b)
 	}
 	db.level.wait(db)
+	db.writing.RLock()
+	defer db.writing.RUnlock()
 	if db.log != nil {
 		if err := db.log.Commit(b.Bytes()); err != nil {
 			return fmt.Errorf("%w; %w", db.fail.set(err), ErrUnsure)

@@ -36,6 +36,8 @@ type Args struct {
 	// After and Delete are those of engine.Launch, for an update.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
+	// Restore is the number of the instance that gets its data from a backup. meta.Restore sets it.
+	Restore uint64 `json:"restore,omitempty"`
 }
 
 // Read reads a Go file, or all of a folder but its tests.

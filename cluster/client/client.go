@@ -74,6 +74,9 @@ type Greeting struct {
 	Copy []int `json:"copy,omitempty"`
 	// CopyFor is the instance of the worker that asks for the copy.
 	CopyFor uint64 `json:"copy_for,omitempty"`
+	// Backup and Restore begin the protocols of package backup.
+	Backup  bool `json:"backup,omitempty"`
+	Restore bool `json:"restore,omitempty"`
 	// Replica is the caller's ID on a link between two replicas. Subscribe asks a replica for its Announcements.
 	Replica   uint64 `json:"replica,omitempty"`
 	Subscribe bool   `json:"subscribe,omitempty"`

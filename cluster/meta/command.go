@@ -44,6 +44,7 @@ var actions = map[string]func() Action{
 	"launch-replicated": func() Action { return &LaunchReplicated{} },
 	"scale-replicated":  func() Action { return &ScaleReplicated{} },
 	"replace":           func() Action { return &Replace{} },
+	"restore":           func() Action { return &Restore{} },
 }
 
 // Apply returns the state after the command, which is s itself where nothing changes: after an error, which is a

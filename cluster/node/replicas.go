@@ -13,13 +13,16 @@ import (
 // understood returns a refusal if an action needs replication and a node of the cluster may not support it. A conductor
 // of an earlier release would stop at the action's log entry.
 func understood(a meta.Action, nodes []member, voters []meta.Member) error {
+	feature := "replication"
 	switch a.(type) {
 	case *meta.LaunchReplicated, *meta.ScaleReplicated:
+	case *meta.Restore: // it was introduced by the same release
+		feature = "restoring a backup"
 	default:
 		return nil
 	}
 	refuse := func(name, why string) error {
-		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: fmt.Sprintf("replication needs a release that supports it on "+
+		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: feature + fmt.Sprintf(" needs a release that supports it on "+
 			`every node, but node %s %s, or remove it with "ramaworkshop node remove %[1]s"`, name, why)}
 	}
 	for _, m := range nodes {

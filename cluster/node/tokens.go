@@ -34,6 +34,8 @@ func (n *Node) stamped(c meta.Command) meta.Command {
 		do.StoreID = uuid.NewString()
 	case *meta.ScaleReplicated:
 		do.StoreID = uuid.NewString()
+	case *meta.Restore:
+		do.StoreID = uuid.NewString()
 	case *meta.Scale:
 		do.StoreID = uuid.NewString()
 	}

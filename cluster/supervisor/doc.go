@@ -5,6 +5,7 @@
 //
 //	prepared           it has checked its module, or copied nearly all data, and waits: only a successor says so
 //	                   (Spec.Successor)
+//	prepared ADDRESS   it waits there for the data of a backup
 //	copied             it has copied all data of the workers before it (Spec.Before)
 //	failed SENTENCE    it cannot run, and why; then it ends
 //	ready ADDRESS      it runs, and is reached there

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/netip"
 	"os"
 	"os/exec"
 	"strings"
@@ -339,8 +340,8 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 		case word == "ready" && rest != "":
 			ready = true
 			w.set(func(s *Status) { s.State, s.Address, s.Reason = meta.Serving, rest, w.remark() })
-		case word == "prepared" && rest == "":
-			w.set(func(s *Status) { s.State, s.Reason = meta.Prepared, "" })
+		case word == "prepared" && (rest == "" || isAddress(rest)):
+			w.set(func(s *Status) { s.State, s.Address, s.Reason = meta.Prepared, rest, "" })
 		case word == "copied" && rest == "":
 			w.set(func(s *Status) { s.State = meta.Copied })
 		}
@@ -349,6 +350,11 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 			return failed
 		}
 	}
+}
+
+func isAddress(s string) bool {
+	_, err := netip.ParseAddrPort(s)
+	return err == nil
 }
 
 // warningsPerMinute is how many failures of one worker reach the node's log in a minute.

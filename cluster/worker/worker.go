@@ -46,6 +46,8 @@ type Config struct {
 	Failed func(task.FailedAttempt)
 	// SaveMetadata is optional. The worker calls it once with the result of Worker.ModuleMetadata.
 	SaveMetadata func(ctx context.Context, kept []byte) error
+	// Expose makes a host reachable at the worker's address, or none if it is nil. Only Restore needs it.
+	Expose func(*link.Host)
 }
 
 // Worker is a running part of a module.
@@ -223,6 +225,9 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 	if hi.Profile != "" {
 		w.runs.Go(func() { w.tellProfile(l, hi) })
 		return silent{}, nil
+	}
+	if hi.Backup {
+		return w.acceptBackup(l), nil
 	}
 	if hi.Copy != nil {
 		return w.copy(l, hi.Copy, hi.CopyFor)

@@ -55,6 +55,7 @@ var floors = map[string]int{
 	"internal/clustertest":   4,
 	"cluster/client":         4,
 	"cluster/worker":         4,
+	"cluster/backup":         4,
 	"interp":                 5,
 	"exercises/grade":        5,
 	"examples":               5,

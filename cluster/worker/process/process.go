@@ -129,6 +129,11 @@ func (p *process) run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 	}
+	if p.restores() {
+		if start, err := p.restore(ctx, cfg, out); !start {
+			return err
+		}
+	}
 	w, err := worker.Start(ctx, cfg, m, launch)
 	if err != nil {
 		return err

@@ -44,6 +44,10 @@ func (p *process) runReplica(
 		Started: func(started *worker.Worker) func() { return p.sendTraces(ctx, started.Part(), w.Report) },
 	}
 	switch {
+	case p.restores(): // no other instance has to leave first
+		now := make(chan struct{})
+		close(now)
+		cfg.Fill, cfg.Run = worker.Restore, now
 	case p.spec.Successor && p.spec.Before != nil: // a new group, which copies the data through its log
 		cfg.Fill = p.fetch
 	case p.spec.Successor: // the replica of the previous instance still has the directory

@@ -79,6 +79,7 @@ func (l *leader) run() error {
 	store := l.db.Through(l.term)
 	context.AfterFunc(l.term.alive, func() { store.Stop(errDeposed) })
 	l.config = l.cfg.Worker
+	l.config.Expose = l.server.SetGuest
 	l.config.Incarnation = meta.LeaderIncarnation(l.config.Instance, l.term.number)
 	l.config.Term = &worker.Term{Store: store, Spill: l.db, Alive: l.term.alive, Group: l.describe}
 

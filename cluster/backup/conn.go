@@ -1,0 +1,264 @@
+package backup
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+)
+
+// Kind is the first byte of a message.
+type Kind byte
+
+// The messages of a backup, in order:
+//
+//	worker  Hello     with the body Protocol
+//	client  Freeze    once all workers have said Hello
+//	worker  Frozen    its writes are blocked, and it has opened an export
+//	client  Resume    once all workers are frozen
+//	worker  Resumed   it was frozen, and the leader, until Resume
+//	client  Have...   hashes of chunks that need not be sent
+//	client  Done
+//	worker  Chunk...
+//	worker  Done      with the MirrorOffsets as JSON
+//
+// The messages of a restore:
+//
+//	worker  Hello
+//	client  Chunk...
+//	client  Done
+//	worker  Done      the chunks are durable
+//	client  Start     once all workers are done
+const (
+	Hello   Kind = 'H'
+	Freeze  Kind = 'f'
+	Frozen  Kind = 'F'
+	Resume  Kind = 'r'
+	Resumed Kind = 'R'
+	Have    Kind = 'h'
+	Chunk   Kind = 'c'
+	Done    Kind = 'd'
+	Start   Kind = 's'
+	// failed carries an error message, and may replace any other message.
+	failed Kind = '!'
+)
+
+// Protocol identifies the version of the messages.
+const Protocol = "backup 1"
+
+// window is how many bytes a sender may have in flight.
+const window = 4 << 20
+
+// Conn is one side of a backup or a restore, and the handler of its link. It belongs to one goroutine at a time, which
+// must close it. A Conn that is not read applies backpressure to the other side.
+type Conn struct {
+	link  *link.Link
+	inbox chan []byte
+	open  context.Context
+	end   context.CancelCauseFunc
+}
+
+// Accept returns the Conn for a link that a client has opened. It is the link's handler.
+func Accept(l *link.Link) *Conn {
+	c := &Conn{link: l, inbox: make(chan []byte)}
+	c.open, c.end = context.WithCancelCause(context.Background())
+	return c
+}
+
+// Receive implements link.Handler.
+func (c *Conn) Receive(_ *link.Link, messages [][]byte) {
+	for _, m := range messages {
+		if len(m) > 0 && Kind(m[0]) == failed {
+			c.end(errors.New(string(m[1:])))
+		}
+		select {
+		case c.inbox <- m:
+		case <-c.open.Done():
+		}
+	}
+}
+
+// Gone implements link.Handler.
+func (c *Conn) Gone(_ *link.Link, why error) { c.end(why) }
+
+// Close ends the link. If err is not nil, it first tries to report that to the other side.
+func (c *Conn) Close(err error) {
+	c.end(link.ErrClosed)
+	if err != nil && c.link.Send(append([]byte{byte(failed)}, err.Error()...)) == nil {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+		_ = c.link.Room(ctx, 0) // otherwise the other side only sees that the link is closed
+	}
+	c.link.Close()
+}
+
+// Next returns the next message.
+func (c *Conn) Next(ctx context.Context) (Kind, []byte, error) {
+	select {
+	case m := <-c.inbox:
+		if len(m) == 0 {
+			return 0, nil, nil
+		} else if Kind(m[0]) != failed {
+			return Kind(m[0]), m[1:], nil
+		}
+	case <-c.open.Done():
+	case <-ctx.Done():
+		return 0, nil, context.Cause(ctx)
+	}
+	return 0, nil, context.Cause(c.open)
+}
+
+// Expect reads a message of the given kind.
+func (c *Conn) Expect(ctx context.Context, want Kind) error {
+	kind, _, err := c.Next(ctx)
+	if err == nil && kind != want {
+		return unexpected(kind)
+	}
+	return err
+}
+
+// Each calls visit for the messages of one kind that precede Done, and returns the body of Done.
+func (c *Conn) Each(ctx context.Context, want Kind, visit func(body []byte) error) ([]byte, error) {
+	for {
+		kind, body, err := c.Next(ctx)
+		switch {
+		case err != nil || kind == Done:
+			return body, err
+		case kind != want:
+			return nil, unexpected(kind)
+		}
+		if err := visit(body); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func unexpected(kind Kind) error {
+	return fmt.Errorf("unexpected message %q: run the same release of ramaworkshop on both sides", byte(kind))
+}
+
+// Send sends a message, and waits while too much data is in flight.
+func (c *Conn) Send(ctx context.Context, kind Kind, body []byte) error {
+	return c.send(ctx, append([]byte{byte(kind)}, body...), window)
+}
+
+func (c *Conn) send(ctx context.Context, message []byte, inFlight int) error {
+	err := c.link.Send(message)
+	if err == nil {
+		err = c.link.Room(ctx, inFlight)
+	}
+	if c.open.Err() != nil { // the other side may have reported why
+		return context.Cause(c.open)
+	} else if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return err
+}
+
+// Flush waits until the other side has read all messages or has closed the link.
+func (c *Conn) Flush(ctx context.Context) { _ = c.link.Room(ctx, 0) }
+
+// A Chunk message consists of the task (2 bytes), the hash, and the chunk's file unless the receiver has it.
+func chunkMessage(task int, name Hash) []byte {
+	return append(binary.BigEndian.AppendUint16([]byte{byte(Chunk)}, uint16(task)), name[:]...)
+}
+
+// SendChunk sends a chunk, or only its hash if that is in have.
+func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, have map[Hash]bool) error {
+	name := Hash(sha256.Sum256(entries))
+	message := chunkMessage(task, name)
+	if !have[name] {
+		message = compress(message, entries)
+	}
+	return c.send(ctx, message, window)
+}
+
+// Received is the content of a Chunk message. File and Entries are empty if only the hash was sent.
+type Received struct {
+	Task          int
+	Name          Hash
+	File, Entries []byte
+}
+
+// ParseChunk decodes and verifies the body of a Chunk message.
+func ParseChunk(body []byte) (r Received, err error) {
+	if len(body) < 2+len(r.Name) {
+		return r, unexpected(Chunk)
+	}
+	r.Task, r.Name, r.File = int(binary.BigEndian.Uint16(body)), Hash(body[2:]), body[2+len(r.Name):]
+	if len(r.File) > 0 {
+		if r.Entries, err = decompress(r.Name, r.File); err != nil {
+			return r, fmt.Errorf("received chunk %s, which %w", r.Name, err)
+		}
+	}
+	return r, nil
+}
+
+// workers are the client's connections to the workers of a module.
+type workers []*Conn
+
+// replyLimit is how long the workers may take to accept their links, and to complete a cut.
+const replyLimit = 10 * time.Second
+
+var errNoReply = fmt.Errorf("no response within %v", replyLimit)
+
+// dial connects to all workers of a place. The caller closes the result, also after an error.
+func dial(ctx context.Context, cluster *client.Cluster, place *client.Place, hi client.Greeting) (workers, error) {
+	all := make(workers, len(place.Workers))
+	for n := range all {
+		all[n] = Accept(nil)
+		all[n].link = cluster.DialWorker(place, n, hi, all[n])
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, replyLimit, errNoReply)
+	defer cancel()
+	for n, c := range all {
+		kind, body, err := c.Next(ctx)
+		if err != nil {
+			return all, fmt.Errorf("connect to worker %d at %s: %w", n, place.Workers[n].Address, err)
+		}
+		if kind != Hello || string(body) != Protocol { // an earlier release sends its catalog, as to any client
+			return all, permanent{fmt.Errorf("worker %d at %s runs a release of ramaworkshop that does not support this "+
+				"command: upgrade its node", n, place.Workers[n].Address)}
+		}
+	}
+	return all, nil
+}
+
+func (all workers) close() {
+	for _, c := range all {
+		c.Close(nil)
+	}
+}
+
+// permanent marks an error that a retry would repeat.
+type permanent struct{ error }
+
+func (p permanent) Unwrap() error { return p.error }
+
+// maxParallel bounds the number of chunks that the client processes at a time.
+const maxParallel = 4
+
+// parallel calls do for the numbers below n. The first error cancels the other calls and is returned.
+func parallel(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	var running sync.WaitGroup
+	slots := make(chan struct{}, maxParallel)
+	for i := 0; i < n && ctx.Err() == nil; i++ {
+		slots <- struct{}{}
+		running.Go(func() {
+			if err := do(ctx, i); err != nil {
+				cancel(err)
+			}
+			<-slots
+		})
+	}
+	running.Wait()
+	return context.Cause(ctx)
+}

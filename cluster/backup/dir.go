@@ -1,0 +1,215 @@
+package backup
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+)
+
+// ErrDamaged matches the error of a backup with a missing, truncated or altered file.
+var ErrDamaged = errors.New("is damaged")
+
+// Dir is the backups of one module in a backup directory.
+type Dir struct {
+	root, module string
+	path         string // the module's subdirectory
+}
+
+const (
+	manifestSuffix = ".manifest"
+	// idLayout formats a time as an ID. IDs sort in the order of their backups.
+	idLayout = "20060102-150405.000"
+)
+
+var (
+	unportable = regexp.MustCompile(`[^\w-]`)
+	moduleDir  = regexp.MustCompile(`^([\w-]+)-[0-9a-f]{8}$`)
+)
+
+// At returns the backups of a module in the directory root, which need not exist.
+func At(root, module string) *Dir {
+	// The hash separates names that differ only in case or in the characters that are replaced.
+	sum := sha256.Sum256([]byte(module))
+	name := fmt.Sprintf("%.64s-%x", unportable.ReplaceAllString(module, "_"), sum[:4])
+	return &Dir{root: root, module: module, path: filepath.Join(root, name)}
+}
+
+// IDs returns the IDs of the backups, oldest first.
+func (d *Dir) IDs() (ids []string, err error) {
+	entries, err := os.ReadDir(d.path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		id, ok := strings.CutSuffix(e.Name(), manifestSuffix)
+		if _, invalid := time.Parse(idLayout, id); ok && invalid == nil {
+			ids = append(ids, id)
+		}
+	}
+	return ids, err
+}
+
+// Manifest reads the manifest of a backup, or of the latest one if id is empty. It never falls back to an older backup.
+func (d *Dir) Manifest(id string) (*Manifest, error) {
+	ids, err := d.IDs()
+	switch {
+	case err != nil:
+		return nil, err
+	case len(ids) == 0:
+		return nil, d.noBackups()
+	case id == "":
+		id = ids[len(ids)-1]
+	case !slices.Contains(ids, id):
+		return nil, fmt.Errorf("module %s has no backup %q in %s; its latest backups are %s", d.module, id, d.root,
+			strings.Join(ids[max(0, len(ids)-10):], ", "))
+	}
+	name := filepath.Join(d.path, id+manifestSuffix)
+	file, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	m, err := decodeManifest(file)
+	switch {
+	case errors.As(err, new(newerFormat)):
+		return nil, fmt.Errorf("%s %w", name, err)
+	case err != nil:
+		return nil, d.damaged(id, name, err)
+	case m.Module != d.module || m.ID != id:
+		return nil, d.damaged(id, name, fmt.Errorf("belongs to backup %s of module %s", m.ID, m.Module))
+	}
+	return m, nil
+}
+
+func (d *Dir) noBackups() error {
+	entries, err := os.ReadDir(d.root)
+	if err != nil {
+		return fmt.Errorf("cannot read the backup directory: %w", err)
+	}
+	var others []string
+	for _, e := range entries {
+		if e.Name() == filepath.Base(d.path) {
+			return fmt.Errorf("%s has no manifest: no backup of module %s was completed, or its manifest was removed",
+				d.path, d.module)
+		} else if m := moduleDir.FindStringSubmatch(e.Name()); m != nil {
+			others = append(others, m[1])
+		}
+	}
+	if others != nil {
+		return fmt.Errorf("%s has no backup of module %s, only of %s", d.root, d.module, strings.Join(others, ", "))
+	}
+	return fmt.Errorf(`%s has no backups: specify the directory that was passed to "ramaworkshop backup --to"`, d.root)
+}
+
+func (d *Dir) damaged(id, file string, problem error) error {
+	return fmt.Errorf("backup %s of module %s %w: %s %w. Replace the file with an intact copy, or select another backup "+
+		"with --id", id, d.module, ErrDamaged, file, problem)
+}
+
+func (d *Dir) chunkFile(name Hash) string {
+	return filepath.Join(d.path, "chunks", name.String()[:2], name.String())
+}
+
+// readChunk returns the verified file of a chunk of a backup.
+func (d *Dir) readChunk(id string, name Hash) ([]byte, error) {
+	file, err := os.ReadFile(d.chunkFile(name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, d.damaged(id, d.chunkFile(name), errors.New("is missing"))
+	} else if err != nil {
+		return nil, err
+	}
+	if _, err := decompress(name, file); err != nil {
+		return nil, d.damaged(id, d.chunkFile(name), err)
+	}
+	return file, nil
+}
+
+// Verify reads and checks all chunks of a backup.
+func (d *Dir) Verify(ctx context.Context, m *Manifest) error {
+	return parallel(ctx, m.Tasks, func(ctx context.Context, task int) error {
+		for _, name := range m.Chunks[task] {
+			if _, err := d.readChunk(m.ID, name); err != nil {
+				return err
+			}
+			if ctx.Err() != nil {
+				return context.Cause(ctx)
+			}
+		}
+		return nil
+	})
+}
+
+// create creates the module's subdirectory durably.
+func (d *Dir) create() error { return makeDir(filepath.Join(d.path, "chunks")) }
+
+func makeDir(dir string) error {
+	err := os.Mkdir(dir, 0o700)
+	if parent := filepath.Dir(dir); errors.Is(err, fs.ErrNotExist) && parent != dir {
+		if err = makeDir(parent); err == nil {
+			err = os.Mkdir(dir, 0o700)
+		}
+	}
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	return supervisor.SyncDir(filepath.Dir(dir))
+}
+
+// writeChunk stores a chunk durably. It replaces any file of that name, which may be damaged.
+func (d *Dir) writeChunk(name Hash, file []byte) error {
+	if err := makeDir(filepath.Dir(d.chunkFile(name))); err != nil {
+		return err
+	}
+	return writeFile(d.chunkFile(name), file)
+}
+
+// commit gives a manifest its ID and stores it, which completes the backup.
+func (d *Dir) commit(m *Manifest) error {
+	ids, err := d.IDs()
+	if err != nil {
+		return err
+	}
+	m.Format, m.ID = Format, m.Time.UTC().Format(idLayout)
+	if n := len(ids); n > 0 && m.ID <= ids[n-1] { // the clock was set back
+		latest, _ := time.Parse(idLayout, ids[n-1]) // IDs has checked it
+		m.ID = latest.Add(time.Millisecond).Format(idLayout)
+	}
+	file, err := m.encode()
+	if err != nil {
+		return err
+	}
+	return writeFile(filepath.Join(d.path, m.ID+manifestSuffix), file)
+}
+
+// writeFile replaces a file atomically and durably.
+func writeFile(name string, content []byte) error {
+	f, err := os.CreateTemp(filepath.Dir(name), "*.tmp")
+	if err != nil {
+		return err
+	}
+	if _, err = f.Write(content); err == nil {
+		err = f.Sync()
+	}
+	if closeErr := f.Close(); err == nil {
+		err = closeErr
+	}
+	if err == nil {
+		err = os.Rename(f.Name(), name)
+	}
+	if err != nil {
+		_ = os.Remove(f.Name()) // the first error is the cause
+		return err
+	}
+	return supervisor.SyncDir(filepath.Dir(name))
+}

@@ -1,0 +1,94 @@
+package backup
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
+)
+
+// Format is the version of the backups that this release writes. Every later release must restore them.
+const Format = 1
+
+// Manifest describes one backup. Its JSON names are part of the format.
+type Manifest struct {
+	Format int       `json:"format"`
+	ID     string    `json:"id"`
+	Time   time.Time `json:"time"`
+	Module string    `json:"module"`
+	// Instance is the instance that was backed up. The module's ID is the number of this or an earlier instance.
+	Instance uint64 `json:"instance"`
+
+	Source  []byte          `json:"source"`
+	Args    json.RawMessage `json:"args,omitempty"`
+	Options []meta.Option   `json:"options,omitempty"`
+	// Metadata is the engine's description of the data: the module's ID, and the numbers and schemas of its objects.
+	Metadata []byte `json:"metadata"`
+
+	Tasks       int `json:"tasks"`
+	Threads     int `json:"threads"`
+	Workers     int `json:"workers"`
+	Replication int `json:"replication_factor"`
+
+	// Needs are the modules whose objects the module mirrors.
+	Needs   []string       `json:"needs,omitempty"`
+	Mirrors []MirrorOffset `json:"mirrors,omitempty"`
+	// Chunks lists the chunks of each task, in key order.
+	Chunks [][]Hash `json:"chunks"`
+}
+
+// MirrorOffset is the offset up to which a topology has read a partition of another module's depot.
+type MirrorOffset struct {
+	Module    string `json:"module"`
+	Depot     string `json:"depot"`
+	Partition int    `json:"partition"`
+	Offset    int64  `json:"offset"`
+}
+
+// Layout returns the placement of the tasks at the time of the backup.
+func (m *Manifest) Layout() placement.Layout {
+	return placement.Layout{Tasks: m.Tasks, Threads: m.Threads, Workers: m.Workers}
+}
+
+// manifestHeader returns the first line of a manifest's file. It is the same in every format.
+func manifestHeader(body []byte) []byte {
+	return fmt.Appendf(nil, "ramaworkshop backup %x\n", sha256.Sum256(body))
+}
+
+func (m *Manifest) encode() ([]byte, error) {
+	body, err := json.Marshal(m)
+	body = append(body, '\n')
+	return append(manifestHeader(body), body...), err
+}
+
+// newerFormat is the error of an intact manifest that this release cannot read.
+type newerFormat int
+
+func (f newerFormat) Error() string {
+	return fmt.Sprintf("has format %d, but this release of ramaworkshop supports formats up to %d: use the release that "+
+		"wrote it, or a newer one", int(f), Format)
+}
+
+func decodeManifest(file []byte) (*Manifest, error) {
+	_, body, _ := bytes.Cut(file, []byte("\n"))
+	if !bytes.HasPrefix(file, manifestHeader(body)) {
+		return nil, errChecksum
+	}
+	m := &Manifest{}
+	err := json.Unmarshal(body, m)
+	switch {
+	case m.Format > Format: // its other fields may have changed their types
+		return nil, newerFormat(m.Format)
+	case err != nil:
+		return nil, fmt.Errorf("is not a valid manifest (%w)", err)
+	case m.Format < 1 || len(m.Chunks) != m.Tasks || len(m.Metadata) == 0 ||
+		min(m.Tasks, m.Threads, m.Workers, m.Replication) < 1:
+		return nil, errors.New("is not a complete manifest")
+	}
+	return m, nil
+}

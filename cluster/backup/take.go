@@ -1,0 +1,218 @@
+package backup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+)
+
+// Summary describes a completed backup. The sizes are those of the compressed chunks, in bytes.
+type Summary struct {
+	Module string    `json:"module"`
+	ID     string    `json:"id"`
+	Time   time.Time `json:"time"`
+	Chunks int       `json:"chunks"`
+	Bytes  int64     `json:"bytes"`
+	// NewChunks and NewBytes count what the workers had to send.
+	NewChunks int64 `json:"new_chunks"`
+	NewBytes  int64 `json:"new_bytes"`
+}
+
+const (
+	maxAttempts = 5
+	// workerLimit is how long an attempt waits for all workers to run.
+	workerLimit = 30 * time.Second
+)
+
+// taker is a backup in progress.
+type taker struct {
+	cluster  *client.Cluster
+	dir      *Dir
+	manifest *Manifest
+	// stored has, for each task, the file sizes of the chunks that are known to be intact.
+	stored              []map[Hash]int
+	newChunks, newBytes atomic.Int64
+}
+
+// Take backs up a running instance. The caller describes the instance in m, with metadata that it has fetched before
+// the call. Take fills in the rest.
+func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*Summary, error) {
+	if err := d.create(); err != nil {
+		return nil, fmt.Errorf("cannot create the backup directory: %w", err)
+	}
+	t := &taker{cluster: cluster, dir: d, manifest: m}
+	if err := t.findStored(ctx); err != nil {
+		return nil, err
+	}
+	for n := 1; ; n++ {
+		err := t.attempt(ctx)
+		if err == nil {
+			break
+		} else if errors.As(err, new(permanent)) || ctx.Err() != nil {
+			return nil, err
+		} else if n == maxAttempts {
+			return nil, fmt.Errorf("%d attempts failed, the last one with: %w", n, err)
+		}
+		pause := 100 * time.Millisecond << n
+		select { // the jitter separates concurrent backups, which block each other
+		case <-time.After(pause + rand.N(pause)):
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+	if err := d.commit(m); err != nil {
+		return nil, fmt.Errorf("cannot write the manifest: %w", err)
+	}
+	s := &Summary{Module: m.Module, ID: m.ID, Time: m.Time, NewChunks: t.newChunks.Load(), NewBytes: t.newBytes.Load()}
+	for task, names := range m.Chunks {
+		for _, name := range names {
+			s.Chunks++
+			s.Bytes += int64(t.stored[task][name])
+		}
+	}
+	return s, nil
+}
+
+// findStored verifies the chunks of the latest readable backup. Those that fail are transferred again.
+func (t *taker) findStored(ctx context.Context) error {
+	ids, err := t.dir.IDs()
+	if err != nil {
+		return err
+	}
+	previous := &Manifest{}
+	for _, id := range slices.Backward(ids) {
+		if m, err := t.dir.Manifest(id); err == nil {
+			previous = m
+			break
+		}
+	}
+	t.stored = make([]map[Hash]int, t.manifest.Tasks)
+	return parallel(ctx, len(t.stored), func(ctx context.Context, task int) error {
+		t.stored[task] = map[Hash]int{}
+		for i := 0; task < previous.Tasks && i < len(previous.Chunks[task]) && ctx.Err() == nil; i++ {
+			name := previous.Chunks[task][i]
+			if file, err := t.dir.readChunk(previous.ID, name); err == nil {
+				t.stored[task][name] = len(file)
+			}
+		}
+		return nil
+	})
+}
+
+func (t *taker) attempt(ctx context.Context) error {
+	m := t.manifest
+	place, err := t.place(ctx)
+	if err != nil {
+		return permanent{err}
+	}
+	all, err := dial(ctx, t.cluster, place, client.Greeting{Module: m.Module, Backup: true})
+	defer all.close()
+	if err == nil {
+		err = all.cut(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	m.Time, m.Chunks = time.Now().UTC(), make([][]Hash, m.Tasks)
+	mirrors := make([][]MirrorOffset, len(all))
+	err = parallel(ctx, len(all), func(ctx context.Context, n int) (err error) {
+		if mirrors[n], err = t.receive(ctx, n, all[n]); err != nil {
+			return fmt.Errorf("copy the data of worker %d: %w", n, err)
+		}
+		return nil
+	})
+	m.Mirrors = slices.Concat(mirrors...)
+	return err
+}
+
+// place waits until all workers of the instance run.
+func (t *taker) place(ctx context.Context) (*client.Place, error) {
+	soon, cancel := context.WithTimeout(ctx, workerLimit)
+	defer cancel()
+	missing := 0
+	for version := uint64(0); ; {
+		place, err := t.cluster.Place(soon, t.manifest.Module, version)
+		switch {
+		case err != nil && ctx.Err() == nil && soon.Err() != nil && !errors.Is(err, engine.ErrModuleNotFound):
+			return nil, fmt.Errorf(`worker %d is not running: retry when "ramaworkshop status %s" shows that all workers `+
+				"are running", missing, t.manifest.Module)
+		case err != nil:
+			return nil, err
+		case place.Instance != t.manifest.Instance:
+			return nil, errors.New("the module was updated or scaled during the backup: retry the command")
+		}
+		missing = slices.IndexFunc(place.Workers, func(w client.Worker) bool { return w.Address == "" })
+		if version = place.Version; missing < 0 {
+			return place, nil
+		}
+	}
+}
+
+// cut makes all workers open an export of the same instant. No worker resumes before the last one has frozen, unless
+// it reports an error.
+func (all workers) cut(ctx context.Context) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, replyLimit, errNoReply)
+	defer cancel()
+	for _, step := range []struct{ request, reply Kind }{{Freeze, Frozen}, {Resume, Resumed}} {
+		for n, c := range all {
+			if err := c.Send(ctx, step.request, nil); err != nil {
+				return fmt.Errorf("pause worker %d: %w", n, err)
+			}
+		}
+		for n, c := range all {
+			if err := c.Expect(ctx, step.reply); err != nil {
+				return fmt.Errorf("pause worker %d: %w", n, err)
+			}
+		}
+	}
+	return nil
+}
+
+// receive stores the chunks of one worker.
+func (t *taker) receive(ctx context.Context, worker int, c *Conn) (mirrors []MirrorOffset, err error) {
+	m := t.manifest
+	owns := func(task int) bool { return task < m.Tasks && m.Layout().WorkerOfTask(task) == worker }
+	for task, stored := range t.stored {
+		if !owns(task) {
+			continue
+		}
+		for name := range stored {
+			if err := c.Send(ctx, Have, name[:]); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if err := c.Send(ctx, Done, nil); err != nil {
+		return nil, err
+	}
+	done, err := c.Each(ctx, Chunk, func(body []byte) error {
+		r, err := ParseChunk(body)
+		switch {
+		case err != nil:
+			return err
+		case !owns(r.Task) || len(r.File) == 0 && t.stored[r.Task][r.Name] == 0:
+			return unexpected(Chunk)
+		case len(r.File) > 0:
+			if err := t.dir.writeChunk(r.Name, r.File); err != nil {
+				return permanent{err}
+			}
+			t.stored[r.Task][r.Name] = len(r.File)
+			t.newChunks.Add(1)
+			t.newBytes.Add(int64(len(r.File)))
+		}
+		m.Chunks[r.Task] = append(m.Chunks[r.Task], r.Name)
+		return nil
+	})
+	if err == nil {
+		err = json.Unmarshal(done, &mirrors)
+	}
+	return mirrors, err
+}

@@ -1,0 +1,18 @@
+package client
+
+import (
+	"encoding/json"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// DialWorker opens a link to a worker, for the purpose that the greeting names. The caller closes the link.
+func (c *Cluster) DialWorker(place *Place, worker int, hi Greeting, h link.Handler) *link.Link {
+	hi.Wire, hi.Instance = task.WireVersion, place.Instance
+	hello, _ := json.Marshal(hi) // of plain fields
+	return c.host.Dial(place.Workers[worker].Address, WorkerID(place.Instance, worker), hello, h)
+}
+
+// Workers returns the part of the client that locates and dials workers.
+func (o *Opened) Workers() *Cluster { return o.modules }

@@ -1,0 +1,190 @@
+package deploy
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+)
+
+// Backup adds a backup of a running module to a directory.
+func (c *Cluster) Backup(ctx context.Context, module, dir string) (*backup.Summary, error) {
+	m, err := c.whole(ctx, module)
+	if err != nil {
+		return nil, err
+	}
+	if m.State != meta.Running {
+		return nil, fmt.Errorf(`cannot back up module %s in the state %q: retry when "ramaworkshop status %[1]s" shows `+
+			"that it is running", module, m.State)
+	}
+	i := m.Now()
+	manifest := &backup.Manifest{
+		Module: module, Instance: i.Number, Options: m.Options, Needs: i.Needs,
+		Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers), Replication: i.Replication,
+	}
+	var summary *backup.Summary
+	if manifest.Args, err = withMetadata(i.Args, nil); err == nil {
+		manifest.Source, err = c.Node().Source(ctx, api.SourceQuery{Hash: i.Source})
+	}
+	if err == nil { // before the cut, so that a migration that the metadata calls finished is finished in the data
+		manifest.Metadata, err = c.ModuleMetadata(ctx, module)
+	}
+	if err == nil {
+		summary, err = backup.Take(ctx, c.Workers(), backup.At(dir, module), manifest)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("back up %s: %w", module, err)
+	}
+	return summary, nil
+}
+
+// withMetadata returns deployment arguments without the traces of earlier operations, and with the given metadata.
+func withMetadata(encoded json.RawMessage, metadata []byte) (json.RawMessage, error) {
+	var args bundle.Args
+	if err := json.Unmarshal(encoded, &args); err != nil {
+		return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
+	}
+	args.After, args.Delete, args.Restore = metadata, nil, 0
+	return json.Marshal(args)
+}
+
+// Restore launches a module from a backup that the caller has verified, and waits until the module runs. The zero
+// fields of l default to the layout of the backup, and l.Tasks is ignored.
+func (c *Cluster) Restore(ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched) (*meta.Module, error) {
+	threads := cmp.Or(l.Threads, b.Threads)
+	action := &meta.Restore{Instance: b.Instance, Options: b.Options, Launch: meta.Launch{
+		Module: b.Module, Source: b.Source, Needs: b.Needs, Tasks: b.Tasks, Threads: threads,
+		Workers: cmp.Or(l.Workers, min(b.Workers, threads)), Replication: cmp.Or(l.Replication, b.Replication),
+	}}
+	err := c.checkRestore(ctx, b)
+	if err == nil {
+		action.Args, err = withMetadata(b.Args, b.Metadata)
+	}
+	if err == nil {
+		action.Nodes, err = c.Node().Supervisors(ctx)
+	}
+	var launched meta.Answer
+	if err == nil {
+		launched, err = c.Node().Do(ctx, action)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("restore %s: %w", b.Module, err)
+	}
+	return c.feed(ctx, d, b, launched)
+}
+
+// checkRestore returns why a backup does not fit the cluster.
+func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
+	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+	if err != nil {
+		return err
+	}
+	if m := seen.State.Modules[b.Module]; m != nil && m.State != meta.Failed {
+		return fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run "ramaworkshop `+
+			`destroy %s" first`, m.State, b.Module)
+	}
+	if len(b.Needs) == 0 {
+		return nil
+	}
+	for _, name := range b.Needs {
+		if m := seen.State.Modules[name]; m == nil || m.State == meta.Failed || m.State == meta.Destroying {
+			return fmt.Errorf("the module depends on module %s, which is not running: restore %[1]s first", name)
+		}
+	}
+	if err := c.checkMirrors(b); err != nil {
+		return err
+	}
+	partitions := map[[2]string][]engine.Partition{}
+	for _, read := range b.Mirrors {
+		depot := [2]string{read.Module, read.Depot}
+		if partitions[depot] == nil {
+			if partitions[depot], err = c.Partitions(ctx, read.Module, read.Depot); err != nil {
+				return err
+			}
+		}
+		var p engine.Partition // a missing partition counts as empty
+		if read.Partition < len(partitions[depot]) {
+			p = partitions[depot][read.Partition]
+		}
+		if p.Err != nil {
+			return p.Err
+		}
+		if read.Offset > p.End {
+			return fmt.Errorf("the backup has read partition %d of depot %s in module %s up to offset %d, but that "+
+				"partition ends at offset %d, so new records would be skipped. Restore %[3]s from a backup that is newer "+
+				"than this one, or select an older backup of %[6]s with --id",
+				read.Partition, read.Depot, read.Module, read.Offset, p.End, b.Module)
+		}
+	}
+	return nil
+}
+
+// checkMirrors checks that the mirrored objects exist, and that the mirrored depots are those that the backup has read.
+func (c *Cluster) checkMirrors(b *backup.Manifest) error {
+	var args bundle.Args
+	if err := json.Unmarshal(b.Args, &args); err != nil {
+		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
+	}
+	source, err := bundle.Unpack(b.Source)
+	if err != nil {
+		return err
+	}
+	m, err := source.Load(args.Module, c.Stdout)
+	if err != nil {
+		return err
+	}
+	changes, err := c.Check(m, engine.Launch{Tasks: b.Tasks, Threads: b.Threads, Workers: b.Workers, After: b.Metadata})
+	if err == nil && len(changes.Gone) > 0 {
+		return errors.New("the module reads a depot of a module that has been launched again since the backup, so the " +
+			"saved offsets do not apply to it: restore that module from its backup first")
+	}
+	return err
+}
+
+// failureLimit is how long a failed transfer waits for the launch to fail, so that the command can be repeated at once.
+const failureLimit = 10 * time.Second
+
+// feed sends a backup to the workers of a launch when all are prepared, and waits for the outcome.
+func (c *Cluster) feed(
+	ctx context.Context, d *backup.Dir, b *backup.Manifest, launched meta.Answer,
+) (*meta.Module, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var sending sync.WaitGroup
+	var sendErr error
+	begun := false
+	m, err := c.Node().Settled(ctx, b.Module, launched, c.Seen, func(m *meta.Module) {
+		i := m.Now()
+		unprepared := func(w meta.Worker) bool { return w.State != meta.Prepared || w.Address == "" }
+		if begun || i == nil || i.Number != launched.Instance || slices.ContainsFunc(i.Workers, unprepared) {
+			return
+		}
+		begun = true
+		place := &client.Place{Instance: i.Number}
+		for _, w := range i.Workers {
+			place.Workers = append(place.Workers, client.Worker{Address: w.Address})
+		}
+		sending.Go(func() {
+			if err := backup.Send(ctx, c.Workers(), d, b, place, i.Threads); err != nil && ctx.Err() == nil {
+				sendErr = err
+				time.AfterFunc(failureLimit, cancel)
+			}
+		})
+	})
+	cancel()
+	if sending.Wait(); sendErr != nil {
+		return nil, fmt.Errorf("restore %s: %w", b.Module, sendErr)
+	}
+	return m, err
+}

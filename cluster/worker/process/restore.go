@@ -1,0 +1,38 @@
+package process
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+)
+
+// restores reports whether the worker's instance gets its data from a backup.
+func (p *process) restores() bool { return p.args.Restore != 0 && p.args.Restore == p.spec.Instance }
+
+// restore receives the data of an unreplicated worker. It reports whether the worker may start, which is not the case
+// after an error or an order to leave.
+func (p *process) restore(ctx context.Context, cfg worker.Config, out io.Writer) (start bool, err error) {
+	server := &link.Switch{Guest: client.WorkerID(cfg.Instance, cfg.Worker)}
+	address, stop, err := p.listen(server)
+	if err != nil {
+		return false, err
+	}
+	defer stop()
+	cfg.Expose = server.SetGuest
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	restored := make(chan error, 1)
+	go func() { restored <- worker.Restore(ctx, cfg, func() { fmt.Fprintln(out, "prepared", address) }) }()
+	select {
+	case err = <-restored:
+		return err == nil, err
+	case <-p.orders:
+		cancel()
+		<-restored
+		return false, nil
+	}
+}

@@ -1,0 +1,114 @@
+package worker
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+const (
+	// clientLimit is how long a worker waits for the client that restores it to connect, and lostLimit to reconnect.
+	clientLimit = time.Minute
+	lostLimit   = 15 * time.Second
+)
+
+// restoredKey exists once a store has all the data of its backup.
+var restoredKey = storage.MetaKey("restored")
+
+// Restore fills a worker's store with the data that a client sends from a backup. It calls prepared when the client
+// can connect through cfg.Expose. If an earlier process has completed the restore, it returns at once. The worker must
+// not start after an error.
+func Restore(ctx context.Context, cfg Config, prepared func()) error {
+	if done, err := cfg.restored(ctx); done || err != nil {
+		return err
+	}
+	db, err := cfg.emptyStore()
+	if err != nil {
+		return err
+	}
+	return errors.Join(awaitBackup(ctx, cfg, db, prepared), db.Close())
+}
+
+func (cfg Config) restored(ctx context.Context) (bool, error) {
+	if cfg.Term != nil { // a group is filled only once
+		return false, nil
+	}
+	db, err := OpenStore(ctx, cfg.Dir)
+	if err != nil {
+		return false, err
+	}
+	_, done, err := db.Get(nil, restoredKey)
+	return done, errors.Join(err, db.Close())
+}
+
+// awaitBackup accepts one client and stores its data.
+func awaitBackup(ctx context.Context, cfg Config, db *storage.DB, prepared func()) error {
+	accepted := make(chan *backup.Conn, 1)
+	var taken atomic.Bool
+	host := link.New(link.Options{
+		Self: link.Peer{ID: client.WorkerID(cfg.Instance, cfg.Worker), Incarnation: cfg.Incarnation},
+		Lost: lostLimit, Report: cfg.Report,
+		Accept: func(l *link.Link, greeting []byte) (link.Handler, error) {
+			var hi client.Greeting
+			if json.Unmarshal(greeting, &hi) != nil || !hi.Restore || taken.Swap(true) {
+				return nil, errors.New("the worker is being restored from a backup")
+			}
+			c := backup.Accept(l)
+			accepted <- c
+			return c, nil
+		},
+	})
+	defer host.Close()
+	cfg.Expose(host)
+	defer cfg.Expose(nil)
+	prepared()
+	select {
+	case c := <-accepted:
+		err := receiveBackup(ctx, c, db)
+		if c.Close(err); errors.Is(err, link.ErrClosed) || errors.Is(err, link.ErrLost) {
+			return errors.New("the restore command disconnected before the restore was complete: run it again")
+		}
+		return err
+	case <-time.After(clientLimit):
+		return fmt.Errorf("the restore command did not connect within %v: run it again", clientLimit)
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func receiveBackup(ctx context.Context, c *backup.Conn, db *storage.DB) error {
+	if err := c.Send(ctx, backup.Hello, []byte(backup.Protocol)); err != nil {
+		return err
+	}
+	b := db.NewBatch()
+	defer b.Close()
+	_, err := c.Each(ctx, backup.Chunk, func(body []byte) error {
+		chunk, err := backup.ParseChunk(body)
+		if err == nil {
+			err = backup.Entries(chunk.Entries, b.Set)
+		}
+		if err == nil {
+			err = db.Apply(b)
+		}
+		return err
+	})
+	if err == nil {
+		err = c.Send(ctx, backup.Done, nil)
+	}
+	if err == nil {
+		err = c.Expect(ctx, backup.Start)
+	}
+	if err != nil {
+		return err
+	}
+	b.Set(restoredKey, nil)
+	return db.Apply(b)
+}

@@ -1,0 +1,141 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+func newBackup() *cobra.Command {
+	r := &targetFlags{}
+	var dir string
+	asJSON := false
+	cmd := &cobra.Command{
+		Use: "backup MODULE", Short: "Back up a running module", Args: cobra.ExactArgs(1),
+		Long: `Back up a running module to a directory on this machine. The backup contains the
+module's source, options and data, and shows all tasks at the same instant.
+
+A directory can hold many backups. Only the data that has changed since the
+module's previous backup in that directory is transferred.`,
+		ValidArgsFunction: completed(r), Example: "  ramaworkshop backup Words --to /srv/backups",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if dir == "" {
+				return errors.New("--to is required: specify the directory for the backup")
+			}
+			opened, err := r.open(cmd.Context())
+			if err != nil {
+				return err
+			}
+			defer opened.Close()
+			defer sayIfNoLeader(cmd, opened.Node())()
+			s, err := (&deploy.Cluster{Opened: opened}).Backup(cmd.Context(), args[0], dir)
+			if err != nil {
+				return err
+			}
+			if asJSON {
+				return printJSON(cmd.OutOrStdout(), s)
+			}
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "Created backup %s of module %s in %s.\nIt has %s in %s, of which "+
+				"%s had to be transferred.\n", s.ID, s.Module, dir, byteSize(s.Bytes), plural.Count(s.Chunks, "chunk"),
+				byteSize(s.NewBytes))
+			return err
+		},
+	}
+	r.add(cmd)
+	cmd.Flags().StringVar(&dir, "to", "", "backup directory; created if it does not exist (required)")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
+	return cmd
+}
+
+func byteSize(n int64) string {
+	switch {
+	case n >= 1<<30:
+		return fmt.Sprintf("%.1f GB", float64(n)/(1<<30))
+	case n >= 1<<20:
+		return fmt.Sprintf("%.1f MB", float64(n)/(1<<20))
+	case n >= 1<<10:
+		return fmt.Sprintf("%.1f KB", float64(n)/(1<<10))
+	}
+	return plural.Count(int(n), "byte")
+}
+
+func newRestore() *cobra.Command {
+	r := &targetFlags{}
+	var dir, id string
+	var l deploy.Launched
+	var check, asJSON bool
+	cmd := &cobra.Command{
+		Use: "restore MODULE", Short: "Launch a module from a backup", Args: cobra.ExactArgs(1),
+		Long: `Launch a module from a backup, with the source, options and data that it had at
+that time. The cluster must not have a module of that name. The whole backup is
+verified before anything is launched.
+
+The command sends the data to the workers, so it must keep running until the
+module has started.`,
+		Example: "  ramaworkshop restore Words --from /srv/backups\n" +
+			"  ramaworkshop restore Words --from /srv/backups --check",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if dir == "" {
+				return errors.New("--from is required: specify the directory that contains the backup")
+			}
+			for _, name := range []string{"threads", "workers", "replication-factor"} {
+				if n, _ := cmd.Flags().GetInt(name); n < 1 && cmd.Flags().Changed(name) {
+					return fmt.Errorf("--%s must be at least 1; omit it to use the value in the backup", name)
+				}
+			}
+			d := backup.At(dir, args[0])
+			b, err := d.Manifest(id)
+			if err == nil {
+				err = d.Verify(cmd.Context(), b)
+			}
+			if err != nil {
+				return err
+			}
+			out := cmd.OutOrStdout()
+			which := fmt.Sprintf("%s (taken at %s)", b.ID, b.Time.Format(time.RFC3339))
+			switch {
+			case check && asJSON:
+				return printJSON(out, map[string]string{"name": b.Module, "backup": b.ID})
+			case check:
+				_, err = fmt.Fprintf(out, "Backup %s of module %s is intact.\n", which, b.Module)
+				return err
+			}
+			opened, err := r.open(cmd.Context())
+			if err != nil {
+				return err
+			}
+			defer opened.Close()
+			defer sayIfNoLeader(cmd, opened.Node())()
+			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
+			m, err := c.Restore(cmd.Context(), d, b, l)
+			if err != nil {
+				return err
+			}
+			if asJSON {
+				return printJSON(out, struct {
+					status.Row
+					Backup string `json:"backup"`
+				}{status.RowOf(m), b.ID})
+			}
+			fmt.Fprintf(out, "Restored backup %s.\n", which)
+			return deployed(out, status.RowOf(m))
+		},
+	}
+	r.add(cmd)
+	f := cmd.Flags()
+	f.StringVar(&dir, "from", "", "backup directory (required)")
+	f.StringVar(&id, "id", "", "ID of the backup (default: the latest)")
+	f.BoolVar(&check, "check", false, "only verify the backup; needs no cluster")
+	f.IntVar(&l.Threads, "threads", 0, "total number of task threads (default: as in the backup)")
+	f.IntVar(&l.Workers, "workers", 0, "number of workers (default: as in the backup)")
+	f.IntVar(&l.Replication, "replication-factor", 0, "number of replicas of each worker (default: as in the backup)")
+	f.BoolVar(&asJSON, "json", false, "print the output as JSON")
+	return cmd
+}

@@ -1,0 +1,35 @@
+package task
+
+import (
+	"bytes"
+	"encoding/binary"
+
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// MirrorOffset interprets a stored row. If the row is a topology's progress on a partition of a mirrored depot, it
+// returns the mirror, the partition, and the offset after the last record that the topology has taken. Otherwise the
+// mirror is nil.
+func (p *Program) MirrorOffset(key, val []byte) (of *Mirror, partition int, offset int64) {
+	_, task, space, _ := storage.TaskOf(key)
+	if space != storage.SpaceProgress || len(val) < 8 {
+		return nil, 0, 0
+	}
+	find := func(topology int, sources []Source) {
+		for _, s := range sources {
+			rest, ok := bytes.CutPrefix(key, ProgressKey(p.ID, task, topology, s.Object))
+			if mirror := p.Depots[s.Depot].Mirror; ok && len(rest) == 2 && mirror != nil {
+				// The rows of appendProgress and of share.save both end with their highest offset.
+				of, partition = mirror, int(binary.BigEndian.Uint16(rest))
+				offset = int64(binary.BigEndian.Uint64(val[len(val)-8:]))
+			}
+		}
+	}
+	for _, s := range p.Streams {
+		find(s.Object, s.Sources)
+	}
+	for _, m := range p.Microbatches {
+		find(m.Object, m.Sources)
+	}
+	return of, partition, offset
+}
