@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -144,12 +143,7 @@ func (c *Cluster) checkMirrors(b *backup.Manifest) error {
 	if err != nil {
 		return err
 	}
-	changes, err := c.Check(m, engine.Launch{Tasks: b.Tasks, Threads: b.Threads, Workers: b.Workers, After: b.Metadata})
-	if err == nil && len(changes.Gone) > 0 {
-		return errors.New("the module reads a depot of a module that has been launched again since the backup, so the " +
-			"saved offsets do not apply to it: restore that module from its backup first")
-	}
-	return err
+	return c.CheckRestore(m, engine.Launch{Tasks: b.Tasks, Threads: b.Threads, Workers: b.Workers, After: b.Metadata})
 }
 
 // failureLimit is how long a failed transfer waits for the launch to fail, so that the command can be repeated at once.

@@ -1,0 +1,273 @@
+//go:build unix
+
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// emptyNodes starts a cluster of one node or of three nodes, without modules.
+func emptyNodes(t *testing.T, nodes int) *replicatedTally {
+	suite.OnlyLong(t)
+	c := &replicatedTally{T: t, data: t.TempDir(), nodes: map[string]*served{}}
+	c.source = c.file("tally.go", tallySource)
+	if nodes == 1 {
+		c.startAlone()
+		return c
+	}
+	for _, name := range []string{"a", "b", "c"} {
+		c.start(name)
+	}
+	return c
+}
+
+func (c *replicatedTally) startAlone() {
+	c.nodes["a"] = startNode(c.T, "a", "--data", filepath.Join(c.data, "a"))
+}
+
+func (c *replicatedTally) file(name, content string) string {
+	name = filepath.Join(c.data, name)
+	c.must(os.WriteFile(name, []byte(content), 0o644))
+	return name
+}
+
+func (c *replicatedTally) backUp(module, dir string) (s backup.Summary) {
+	c.Helper()
+	out, err := c.try("backup", module, "--to", dir, "--json")
+	if err != nil || json.Unmarshal([]byte(out[max(0, strings.Index(out, "{")):]), &s) != nil {
+		c.Fatalf("backup: %v: %s", err, out)
+	}
+	return s
+}
+
+func (c *replicatedTally) refuses(want string, args ...string) {
+	c.Helper()
+	if out, err := c.try(args...); err == nil || !strings.Contains(out, want) {
+		c.Fatalf("%v: %v: %s\nwant a failure with: %s", args, err, out, want)
+	}
+}
+
+func (c *replicatedTally) module(name string) (m *meta.Module) {
+	c.ask("the state is available", func(n *api.Client) bool {
+		seen, err := n.State(c.Context(), api.StateQuery{Fresh: true})
+		if err == nil {
+			m = seen.State.Modules[name]
+		}
+		return err == nil
+	})
+	return m
+}
+
+// tallied waits until Tally has processed all its records, and returns their number.
+func (c *replicatedTally) tallied() (stored int64) {
+	c.Helper()
+	cluster, err := rama.OpenCluster(c.Context(), c.any().address)
+	c.must(err)
+	defer cluster.Close()
+	for p := range 4 {
+		info, err := cluster.Depot("Tally", "*words").PartitionInfo(c.Context(), p)
+		c.must(err)
+		stored += int64(info.End)
+	}
+	suite.Eventually(c, "each stored record is processed", func() bool {
+		total, err := cluster.Query("Tally", "total").Invoke(c.Context())
+		return err == nil && total == stored
+	})
+	return stored
+}
+
+func (c *replicatedTally) hasTally(want int64) {
+	c.Helper()
+	if got := c.tallied(); got != want {
+		c.Fatalf("Tally has %d records, want %d", got, want)
+	}
+}
+
+func TestRestoreUnreplicated(t *testing.T) {
+	old, dir := emptyNodes(t, 1), t.TempDir()
+	old.run("is running", "deploy", "--action", "launch", "--source", old.source, "--threads", "2", "--workers", "2")
+	old.run("", "set-option", "Tally", "topology.stream.timeout.seconds", "77")
+	cluster, err := rama.OpenCluster(t.Context(), old.any().address)
+	old.must(err)
+	defer cluster.Close()
+	const records = 1000
+	random, word := rand.NewChaCha8([32]byte{}), make([]byte, 4000)
+	for range records {
+		_, _ = random.Read(word)
+		_, err := cluster.Depot("Tally", "*words").Append(t.Context(), fmt.Sprintf("%x", word))
+		old.must(err)
+	}
+	first := old.backUp("Tally", dir)
+	old.run("processed", "append", "Tally", "*words", `"one more"`)
+	second := old.backUp("Tally", dir)
+	if first.NewBytes != first.Bytes || second.NewBytes == 0 || second.NewBytes > first.Bytes/3 {
+		t.Errorf("the first backup: %+v\nthe second backup: %+v", first, second)
+	}
+	old.refuses("already exists", "restore", "Tally", "--from", dir)
+	old.signal("a", syscall.SIGTERM)
+
+	// A damaged backup launches nothing. If the damage occurs after the check, the launch fails.
+	c, damaged := emptyNodes(t, 1), filepath.Join(t.TempDir(), "copy")
+	c.must(os.CopyFS(damaged, os.DirFS(dir)))
+	d := backup.At(damaged, "Tally")
+	b, err := d.Manifest("")
+	c.must(err)
+	files, _ := filepath.Glob(filepath.Join(damaged, "*", "chunks", "*", b.Chunks[3][1].String()))
+	c.must(os.Truncate(files[0], 100))
+	if c.refuses("is truncated or altered", "restore", "Tally", "--from", damaged); c.module("Tally") != nil {
+		t.Fatal("a damaged backup was launched")
+	}
+	opened, err := client.Open(t.Context(), c.any().address, nil)
+	c.must(err)
+	defer opened.Close()
+	_, err = (&deploy.Cluster{Opened: opened}).Restore(t.Context(), d, b, deploy.Launched{})
+	if !errors.Is(err, backup.ErrDamaged) {
+		t.Fatalf("an interrupted restore: %v", err)
+	}
+	suite.Eventually(t, "the launch fails", func() bool { return c.module("Tally").State == meta.Failed })
+
+	c.run("2 threads, 2 workers", "restore", "Tally", "--from", dir)
+	c.hasTally(records + 1)
+	if options := c.module("Tally").Options; len(options) != 1 || !strings.HasPrefix(string(options[0].Value), "77") {
+		t.Errorf("the restored options: %+v", options)
+	}
+	for i, step := range [][]string{
+		{"scale", "--module", "Tally", "--workers", "1"}, {"deploy", "--action", "update", "--source", c.source}, nil,
+	} {
+		c.run("processed", "append", "Tally", "*words", fmt.Sprintf(`"step %d"`, i))
+		c.signal("a", syscall.SIGKILL)
+		c.startAlone()
+		if c.hasTally(records + 2 + int64(i)); step != nil {
+			c.run("is running", step...)
+		}
+	}
+	c.run("Destroyed", "destroy", "Tally")
+	c.run("1 thread, 1 worker", "restore", "Tally", "--from", dir, "--id", first.ID, "--threads", "1")
+	c.hasTally(records)
+	c.run("is running", "restore", "Words", "--from", "../../cluster/backup/testdata/format1")
+	c.run("2", "select", "Words", "$$counts", `Key("hello")`)
+}
+
+func TestRestoreReplicated(t *testing.T) {
+	old, dir := newReplicatedTally(t), t.TempDir()
+	before := old.acked.Load()
+	old.backUp("Tally", dir)
+	old.verify()
+	// Another leader has the same chunks.
+	suite.Eventually(t, "a backup of unchanged data transfers nothing", func() bool {
+		return old.backUp("Tally", dir).NewBytes == 0
+	})
+	old.signal(old.await("all replicas run", healthy).Workers[0].Node, syscall.SIGKILL)
+	if s := old.backUp("Tally", dir); s.NewBytes != 0 {
+		t.Errorf("the backup after a failover: %+v", s)
+	}
+	for name := range old.nodes {
+		old.signal(name, syscall.SIGKILL)
+	}
+
+	c := emptyNodes(t, 3)
+	ids, err := backup.At(dir, "Tally").IDs()
+	c.must(err)
+	suite.Eventually(t, "the restore succeeds", func() bool {
+		out, err := c.try("restore", "Tally", "--from", dir, "--id", ids[0])
+		// On a loaded machine, an election can interrupt a restore.
+		if err != nil && !strings.Contains(out, "leader") || err == nil && !strings.Contains(out, "3 replicas each") {
+			t.Fatalf("restore: %v: %s", err, out)
+		}
+		return err == nil
+	})
+	restored := c.tallied()
+	if restored < before || restored > old.acked.Load() {
+		t.Fatalf("%d records were restored, want %d to %d", restored, before, old.acked.Load())
+	}
+	c.run("processed", "append", "Tally", "*words", `"after the restore"`)
+	leader := c.await("all replicas run", healthy).Workers[0].Node
+	c.signal(leader, syscall.SIGKILL)
+	c.hasTally(restored + 1)
+	c.start(leader)
+	c.await("all replicas run", healthy)
+	c.run("is running", "deploy", "--action", "update", "--source", c.source)
+	c.hasTally(restored + 1)
+
+	c.run("Destroyed", "destroy", "Tally")
+	c.run("2 workers.", "restore", "Tally", "--from", dir, "--replication-factor", "1")
+	c.hasTally(old.acked.Load())
+}
+
+// readerSource is formatted with the kind of topology and the code that binds *word.
+const readerSource = `package reader
+
+import (
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
+)
+
+var Reader = Module("Reader", func(setup *Setup, topologies *Topologies) {
+	setup.MirrorDepot("*words", "Words", "*words")
+	t := topologies.%s("read")
+	t.DeclarePState("$$read", MapSchema(String, Long))
+	t.Source("*words", %s, HashPartition("*word"), Compound("$$read", M{"*word": aggs.Count()}))
+})
+`
+
+func TestRestoreMirrors(t *testing.T) {
+	for kind, binds := range map[string]string{"Stream": `"*word"`, "Microbatch": `"%b", Invoke("%b").Out("*word")`} {
+		t.Run(kind, func(t *testing.T) {
+			c, dir := emptyNodes(t, 1), t.TempDir()
+			launch := func(source string) {
+				c.run("is running", "deploy", "--action", "launch", "--source", c.file("module.go", source))
+			}
+			hello := func(count string) {
+				c.run("processed", "append", "Words", "*words", `"hello"`)
+				suite.Eventually(t, "Reader counts "+count, func() bool {
+					out, _ := c.try("select", "Reader", "$$read", `Key("hello")`)
+					return strings.TrimSpace(out) == count
+				})
+			}
+			launch(words)
+			launch(fmt.Sprintf(readerSource, kind, binds))
+			tooOld := c.backUp("Words", dir)
+			hello("1")
+			suite.Eventually(t, "the backup has the progress of Reader", func() bool { // a stream stores it after its writes
+				c.backUp("Reader", dir)
+				b, err := backup.At(dir, "Reader").Manifest("")
+				c.must(err)
+				read := int64(0)
+				for _, m := range b.Mirrors {
+					read += m.Offset
+				}
+				return read == 1
+			})
+			c.backUp("Words", dir)
+			c.run("Destroyed", "destroy", "Reader")
+			c.run("Destroyed", "destroy", "Words")
+
+			c.refuses("restore Words first", "restore", "Reader", "--from", dir)
+			launch(words)
+			c.refuses("has been launched again", "restore", "Reader", "--from", dir)
+			c.run("Destroyed", "destroy", "Words")
+			c.run("is running", "restore", "Words", "--from", dir, "--id", tooOld.ID)
+			c.refuses("up to offset 1, but that partition ends at offset 0", "restore", "Reader", "--from", dir)
+			c.run("Destroyed", "destroy", "Words")
+			c.run("is running", "restore", "Words", "--from", dir)
+			c.run("is running", "restore", "Reader", "--from", dir)
+			hello("2")
+		})
+	}
+}
