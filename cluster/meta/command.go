@@ -45,6 +45,7 @@ var actions = map[string]func() Action{
 	"scale-replicated":  func() Action { return &ScaleReplicated{} },
 	"rebuild":           func() Action { return &Rebuild{} },
 	"replace":           func() Action { return &Replace{} },
+	"restore":           func() Action { return &Restore{} },
 }
 
 // Apply returns the state after the command, which is s itself where nothing changes: after an error, which is a
