@@ -9,6 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
@@ -80,10 +82,16 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 	if s == nil {
 		return out
 	}
+	if err == nil && !out.HasLeader {
+		s = seen.State // which includes the failures that could not be committed
+	}
 	running := n.workers.Status()
 	for _, m := range s.Modules {
 		if m.Now() == nil {
 			continue
+		}
+		if m.Now().Replicated() {
+			out.Replication = append(out.Replication, replicationOf(m, n.cfg.Name, running))
 		}
 		for i := range m.Now().Workers {
 			count, here := 0, false
@@ -94,6 +102,25 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 			}
 			if here {
 				out.Restarts = append(out.Restarts, telemetry.Restarts{Module: m.Name, Worker: i, Count: count})
+			}
+		}
+	}
+	return out
+}
+
+// replicationOf describes a replicated module and its replicas on a node, whose processes are given.
+func replicationOf(m *meta.Module, node string, running map[supervisor.Key]supervisor.Status) telemetry.Replication {
+	i := m.Now()
+	out := telemetry.Replication{Module: m.Name, Factor: i.Replication, UnderReplicated: status.RowOf(m).UnderReplicated}
+	for w, group := range i.Replicas {
+		if i.Leader(w) == nil {
+			out.Leaderless++
+		}
+		for _, r := range group {
+			if r.Node == node {
+				p := running[keyOf(i, w, r)]
+				up := p.State == meta.Serving
+				out.Local = append(out.Local, telemetry.Replica{Worker: w, ID: r.ID, Up: up, Leads: up && p.Leads.Term > 0})
 			}
 		}
 	}

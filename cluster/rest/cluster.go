@@ -135,7 +135,15 @@ func (a *looking) told(module, node string) ([]Worker, error) {
 	})
 	out := []Worker{}
 	for i, w := range ws {
-		out = append(out, Worker{Node: at[i].Node, State: at[i].State, Reason: at[i].Reason, Worker: w})
+		one := Worker{Node: at[i].Node, State: at[i].State, Reason: at[i].Reason, Worker: w}
+		if m := seen.State.Modules[w.Module]; m.Now().Replicated() {
+			e := status.Evidence{NoLeader: seen.Leader == "", Asked: true, Leaders: status.Leaders(m.Now(), ws[i:i+1])}
+			if w.Threads == nil {
+				e.Silent = []int{w.Worker}
+			}
+			one.Replicas = new(e.Group(m, m.Now(), w.Worker))
+		}
+		out = append(out, one)
 	}
 	return out, nil
 }
@@ -145,6 +153,8 @@ type Worker struct {
 	Node   string           `json:"node"`
 	State  meta.WorkerState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
+	// Replicas is nil at replication factor 1. Otherwise Node is that of the latest leader.
+	Replicas *status.Group `json:"replica_group,omitempty"`
 	telemetry.Worker
 }
 
@@ -239,7 +249,7 @@ func (a *looking) number(name string, otherwise int) (int, error) {
 	return n, nil
 }
 
-func (a *looking) nodes() (any, error) { return a.c.Node().Nodes(a.ctx) }
+func (a *looking) nodes() (any, error) { return status.ListNodes(a.ctx, a.c.Node()) }
 
 // Conductors is who keeps what the cluster knows of itself.
 type Conductors struct {

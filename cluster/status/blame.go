@@ -1,7 +1,6 @@
 package status
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -49,7 +48,7 @@ func (h *Health) absent() []Missing {
 func (h *Health) Awaited() string {
 	var all []string
 	for _, m := range h.absent() {
-		all = append(all, fmt.Sprintf("worker %d on %s", m.Worker, m.Node))
+		all = append(all, Named(m.Worker, m.Node))
 	}
 	if len(all) == 0 {
 		return "a retry after a worker was lost"

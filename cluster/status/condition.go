@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
 // Condition is the state of a module or worker as it is shown to people: the recorded state, unless there is reason to
@@ -45,6 +46,8 @@ type Evidence struct {
 	Silent []int
 	// Blocked means that a Go function blocks a task thread.
 	Blocked bool
+	// Leaders holds what the leaders of replicated workers have reported, by worker number.
+	Leaders map[int]*telemetry.Group
 }
 
 // Evidence returns what the answers of the workers of m show. A nil Health means that they were not asked.
@@ -53,7 +56,7 @@ func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 	if h == nil || m.Now() == nil {
 		return e
 	}
-	e.Blocked = len(h.Busy) > 0
+	e.Blocked, e.Leaders = len(h.Busy) > 0, h.leaders
 	for n := range m.Now().Workers {
 		silent := func(w Missing) bool { return w.Worker == n && !w.Partial }
 		if !h.blocked[n] && (h.Silent != "" || slices.ContainsFunc(h.Missing, silent)) {
@@ -63,7 +66,7 @@ func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 	return e
 }
 
-// Worker returns the condition of worker n of a module's current instance.
+// Worker returns the condition of worker n of a module's current instance, without regard to its replicas.
 func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	switch {
 	case frozen(w):
@@ -74,12 +77,17 @@ func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	return Condition(w.State)
 }
 
-// WorkerOf is Worker for any instance of m.
+// WorkerOf returns the condition of worker n of any instance of m.
 func (e Evidence) WorkerOf(m *meta.Module, i *meta.Instance, n int) Condition {
+	return e.about(m, i).workerIn(i, n)
+}
+
+// about returns the evidence that applies to an instance of m. Only the current instance is ever asked.
+func (e Evidence) about(m *meta.Module, i *meta.Instance) Evidence {
 	if i != m.Now() {
-		e = Evidence{NoLeader: e.NoLeader}
+		return Evidence{NoLeader: e.NoLeader}
 	}
-	return e.Worker(n, i.Workers[n])
+	return e
 }
 
 // Row is a module in a list.
@@ -87,8 +95,8 @@ type Row struct {
 	Name   string           `json:"name"`
 	State  meta.ModuleState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Condition is State, except that a running module may be degraded, down or unknown. Detail names the workers that
-	// are not simply running.
+	// Condition is State, except that a running module may be under-replicated, degraded, down or unknown. Detail names
+	// the workers and replicas that are not simply running.
 	Condition Condition `json:"condition"`
 	Detail    string    `json:"detail,omitempty"`
 	// NoLeader means that the row may be out of date.
@@ -105,6 +113,10 @@ type Row struct {
 	Unresponsive int `json:"unresponsive"`
 	// WorkerConditions has the condition of each worker of the current instance.
 	WorkerConditions []Condition `json:"worker_conditions"`
+	// Groups describes the replicas of each worker of the current instance. It is nil at replication factor 1.
+	Groups []Group `json:"replica_groups,omitempty"`
+	// UnderReplicated is the number of workers that serve with fewer working replicas than the replication factor.
+	UnderReplicated int `json:"under_replicated,omitempty"`
 }
 
 // Down is the state of a module that would run if any of its workers did.
@@ -145,7 +157,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 	r.Replication, r.Instance = i.Replication, i.Number
 	var faults, restarts []string
 	for n, w := range i.Workers {
-		c := e.Worker(n, w)
+		c := e.workerIn(i, n)
 		r.WorkerConditions = append(r.WorkerConditions, c)
 		switch {
 		case c == NotResponding:
@@ -156,40 +168,61 @@ func (e Evidence) Row(m *meta.Module) Row {
 			r.Down++
 			r.Back++
 			if c != Unknown {
-				restarts = append(restarts, named(n, w)+" has restarted")
+				restarts = append(restarts, Named(n, NodeOf(i, n))+" has restarted")
 			}
 		}
 		// Workers start and stop by design while a module is launched, updated, scaled or destroyed.
 		failed := c == NotResponding || w.State == meta.Lost || w.State == meta.Down
 		if failed || m.State == meta.Running && (!serves(w) || c == Unknown && e.Asked) {
-			faults = append(faults, named(n, w)+" "+predicate(c))
+			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
 		}
 	}
 	if e.Blocked {
 		faults = append(faults, "a task thread is blocked")
 	}
-	r.Detail = firstOf(append(faults, restarts...))
+	r.Groups = e.Groups(m, i)
+	for _, g := range r.Groups {
+		if g.Condition == UnderReplicated {
+			r.UnderReplicated++
+		}
+	}
+	r.Detail = firstOf(slices.Concat(faults, ReplicaFaults(r.Groups, m.State != meta.Running), restarts))
 	if m.State != meta.Running {
 		return r
 	}
-	if r.Away() == r.Workers {
+	// An election is a short pause, even if it affects every worker.
+	electing := slices.Contains(r.WorkerConditions, Electing)
+	if r.Away() == r.Workers && !electing {
 		r.State = Down
 	}
 	switch unavailable := r.Away() + r.Unresponsive; {
-	case unavailable == r.Workers:
+	case unavailable == r.Workers && !electing:
 		r.Condition = Condition(Down)
 	case unavailable > 0 || e.Blocked:
 		r.Condition = Degraded
 	case slices.Contains(r.WorkerConditions, Unknown):
 		r.Condition = Unknown
+	case r.UnderReplicated > 0:
+		r.Condition = UnderReplicated
 	}
 	return r
 }
 
-func named(n int, w meta.Worker) string { return fmt.Sprintf("worker %d on %s", n, w.Node) }
+// Named returns a phrase such as "worker 1 on node2". The node is "" for a replicated worker without a leader.
+func Named(worker int, node string) string {
+	if node == "" {
+		return fmt.Sprintf("worker %d", worker)
+	}
+	return fmt.Sprintf("worker %d on %s", worker, node)
+}
 
-func predicate(c Condition) string {
+// Predicate completes a sentence about a worker in a condition, such as "is lost".
+func Predicate(c Condition) string {
 	switch c {
+	case Electing:
+		return "is electing a leader"
+	case NoQuorum:
+		return "has no quorum"
 	case Unknown:
 		return "did not respond"
 	case Condition(meta.Ended):
@@ -216,7 +249,7 @@ func (e Evidence) Awaited(m *meta.Module) string {
 	var all []string
 	for n, w := range m.Now().Workers {
 		if !Available(w) || slices.Contains(e.Silent, n) {
-			all = append(all, named(n, w))
+			all = append(all, Named(n, NodeOf(m.Now(), n)))
 		}
 	}
 	return firstOf(all)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -30,12 +31,20 @@ type Health struct {
 	Missing []Missing `json:"missing"`
 
 	blocked map[int]bool // the workers that reported Busy
+	// leaders holds the reports of a replicated module's leaders, and asked its workers at that time.
+	leaders map[int]*telemetry.Group
+	asked   []meta.Worker
+}
+
+// Outdated reports whether a leader of a replicated module has changed since its workers were asked.
+func (h *Health) Outdated(m *meta.Module) bool {
+	return h.asked != nil && (m.Now() == nil || !slices.Equal(h.asked, m.Now().Workers))
 }
 
 // Missing is a worker that has not told how its tasks are.
 type Missing struct {
 	Worker int              `json:"worker"`
-	Node   string           `json:"node"`
+	Node   string           `json:"node"` // "" for a replicated worker without a leader
 	State  meta.WorkerState `json:"state"`
 	Why    string           `json:"why"`
 	// Unavailable means that the cluster knows it to be stopped or frozen, so it was not asked.
@@ -44,7 +53,7 @@ type Missing struct {
 	Partial bool `json:"partial,omitempty"`
 }
 
-func (m Missing) String() string { return fmt.Sprintf("worker %d on %s %s", m.Worker, m.Node, m.Why) }
+func (m Missing) String() string { return Named(m.Worker, m.Node) + " " + m.Why }
 
 // Failing is a record that a stream topology tries again.
 type Failing struct {
@@ -88,6 +97,29 @@ const Answers = 2 * time.Second
 
 // HealthOf asks the workers of a module that run, as long as the context lasts, and no longer than Answers.
 func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
+	i := m.Now()
+	if i == nil || !i.Replicated() {
+		return workerHealth(ctx, c, m)
+	}
+	reports := make(chan []telemetry.Worker, 1)
+	go func() {
+		ctx, cancel := context.WithTimeout(ctx, Answers)
+		defer cancel()
+		only := &meta.State{Modules: map[string]*meta.Module{m.Name: m}}
+		reports <- c.Telemetry(ctx, only, func(_ *meta.Module, w meta.Worker) bool { return Available(w) })
+	}()
+	h := workerHealth(ctx, c, m)
+	h.leaders, h.asked = Leaders(i, <-reports), i.Workers
+	for at := range h.Missing {
+		if w := &h.Missing[at]; leaderless(i, w.Worker) {
+			w.Node, w.Why = "", Predicate(Evidence{}.workerIn(i, w.Worker))
+		}
+	}
+	return h
+}
+
+// workerHealth is HealthOf without the replicas.
+func workerHealth(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, Available) {
 		return silent("no worker is available")
 	}
@@ -261,9 +293,9 @@ func missing(p *task.Program, workers []meta.Worker, late map[int]bool, began ti
 		m := Missing{Worker: i, Node: w.Node, State: w.State, Unavailable: !Available(w)}
 		switch {
 		case frozen(w):
-			m.Why = predicate(NotResponding)
+			m.Why = Predicate(NotResponding)
 		case !serves(w):
-			if m.Why = predicate(Condition(w.State)); w.Reason != "" {
+			if m.Why = Predicate(Condition(w.State)); w.Reason != "" {
 				m.Why += " (" + w.Reason + ")"
 			}
 		case len(silent[i]) == all[i] && all[i] > 0:

@@ -1,10 +1,13 @@
 package status
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
 // Nodes are the nodes of a cluster as one of them lists them.
@@ -68,4 +71,48 @@ func (all Nodes) MissingConductors() []string {
 		return append(out, s+`. If a majority is permanently lost, see "ramaworkshop node recover --help".`)
 	}
 	return append(out, s+`, or remove a permanently lost node with "ramaworkshop node remove NAME".`)
+}
+
+// NodeRow is a node in a list.
+type NodeRow struct {
+	api.Node
+	// Replicas is the number of replicas that are assigned to the node, and Leaders the number of those that lead.
+	Replicas int `json:"replicas,omitempty"`
+	Leaders  int `json:"leading_replicas,omitempty"`
+}
+
+// Rows adds to each node its share of the replicas. The state may be nil.
+func (all Nodes) Rows(s *meta.State) []NodeRow {
+	replicas, leaders := map[string]int{}, map[string]int{}
+	for _, m := range cmp.Or(s, &meta.State{}).Modules {
+		for _, i := range m.Instances {
+			for n, group := range i.Replicas {
+				leaders[NodeOf(i, n)]++
+				for _, r := range group {
+					replicas[r.Node]++
+				}
+			}
+		}
+	}
+	rows := []NodeRow{}
+	for _, n := range all {
+		rows = append(rows, NodeRow{n, replicas[n.Name], leaders[n.Name]})
+	}
+	return rows
+}
+
+// ListNodes asks a node for the nodes of its cluster. If the node does not know the cluster's state yet, the rows have
+// no replicas.
+func ListNodes(ctx context.Context, c *api.Client) ([]NodeRow, error) {
+	nodes, err := c.Nodes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, Answers)
+	defer cancel()
+	var state *meta.State
+	if seen, err := c.StateNow(ctx, api.StateQuery{}); err == nil {
+		state = seen.State
+	}
+	return Nodes(nodes).Rows(state), nil
 }

@@ -89,6 +89,14 @@ func (m Module) WorkerCondition(i *meta.Instance, n int) Condition {
 	return Evidence{NoLeader: m.NoLeader}.Worker(n, i.Workers[n])
 }
 
+// GroupsOf describes the replicas of one of the module's instances. It returns nil at replication factor 1.
+func (m Module) GroupsOf(i *meta.Instance) []Group {
+	if i.Number == m.Instance {
+		return m.Groups
+	}
+	return Evidence{NoLeader: m.NoLeader}.Groups(&meta.Module{}, i)
+}
+
 // Of asks the cluster, and the workers of a module, how the module is.
 func Of(ctx context.Context, c *client.Opened, name string) (Module, error) {
 	seen, err := c.Node().Newer(ctx, api.StateQuery{Log: true})

@@ -1,5 +1,12 @@
 package telemetry
 
+import (
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
 // Group is a replicated worker as its leader sees it.
 type Group struct {
 	Term uint64 `json:"term"`
@@ -23,4 +30,76 @@ type Follower struct {
 	Current bool `json:"current"`
 	// Snapshot is set while it is receiving a snapshot.
 	Snapshot bool `json:"snapshot,omitempty"`
+}
+
+// InSync reports whether the follower votes and keeps up with the leader.
+func (f Follower) InSync() bool { return f.Voter && f.Current }
+
+// Replication is what a node knows about a replicated module without asking the module's workers.
+type Replication struct {
+	Module string
+	Factor int
+	// UnderReplicated and Leaderless count workers, according to the recorded state.
+	UnderReplicated, Leaderless int
+	// Local lists the replicas on this node.
+	Local []Replica
+}
+
+// Replica is a replica process as its node sees it.
+type Replica struct {
+	Worker    int
+	ID        uint64
+	Up, Leads bool
+}
+
+var (
+	ofReplica = []string{"module", "worker", "replica"}
+
+	moduleFactor = desc("module_replication_factor", "Number of replicas that each worker should have.", "module")
+	moduleUnder  = desc("module_under_replicated_workers", "Workers that serve with fewer running replicas than the "+
+		"replication factor.", "module")
+	moduleLeaderless = desc("module_leaderless_workers", "Replicated workers that have no leader.", "module")
+	replicaUp        = desc("replica_up", "Whether the replica on this node is running.", ofReplica...)
+	replicaLeads     = desc("replica_is_leader", "Whether the replica on this node leads its worker.", ofReplica...)
+
+	workerTerm    = desc("worker_term", "Raft term of the worker's leader.", ofWorker...)
+	workerCommit  = desc("worker_commit_index", "Index of the last committed entry in the worker's log.", ofWorker...)
+	workerWorking = desc("worker_working_replicas", "Voting replicas that keep up with the leader, including the "+
+		"leader.", ofWorker...)
+	followerLag    = desc("follower_lag_entries", "Committed entries that the follower has not acknowledged.", ofReplica...)
+	followerActive = desc("follower_active", "Whether the follower has responded to the leader in the last "+
+		"second.", ofReplica...)
+)
+
+// gauges returns a function that sends a gauge whose first label is a module.
+func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc, v float64, labels ...string) {
+	return func(d *prometheus.Desc, v float64, labels ...string) {
+		labels = append([]string{strings.ToValidUTF8(module, "?")}, labels...)
+		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
+	}
+}
+
+func (r Replication) collect(out chan<- prometheus.Metric) {
+	send := gauges(out, r.Module)
+	send(moduleFactor, float64(r.Factor))
+	send(moduleUnder, float64(r.UnderReplicated))
+	send(moduleLeaderless, float64(r.Leaderless))
+	for _, p := range r.Local {
+		worker, id := strconv.Itoa(p.Worker), strconv.FormatUint(p.ID, 10)
+		send(replicaUp, is(p.Up), worker, id)
+		send(replicaLeads, is(p.Leads), worker, id)
+	}
+}
+
+func (g *Group) collect(out chan<- prometheus.Metric, module, worker string) {
+	send, working := gauges(out, module), 1.0
+	for _, f := range g.Followers {
+		id := strconv.FormatUint(f.ID, 10)
+		send(followerLag, float64(f.Lag), worker, id)
+		send(followerActive, is(f.Active), worker, id)
+		working += is(f.InSync())
+	}
+	send(workerTerm, float64(g.Term), worker)
+	send(workerCommit, float64(g.Commit), worker)
+	send(workerWorking, working, worker)
 }

@@ -34,6 +34,7 @@ type Node struct {
 	HasLeader, IsLeader bool
 	LiveNodes           int // including itself
 	Restarts            []Restarts
+	Replication         []Replication
 }
 
 // Restarts is the number of times that a node has restarted a worker after a crash or a freeze.
@@ -58,6 +59,9 @@ func (n Node) Collect(out chan<- prometheus.Metric) {
 	out <- prometheus.MustNewConstMetric(hasLeader, prometheus.GaugeValue, is(n.HasLeader))
 	out <- prometheus.MustNewConstMetric(isLeader, prometheus.GaugeValue, is(n.IsLeader))
 	out <- prometheus.MustNewConstMetric(liveNodes, prometheus.GaugeValue, float64(n.LiveNodes))
+	for _, r := range n.Replication {
+		r.collect(out)
+	}
 	for _, r := range n.Restarts {
 		out <- prometheus.MustNewConstMetric(workerRestarts, prometheus.CounterValue, float64(r.Count),
 			strings.ToValidUTF8(r.Module, "?"), strconv.Itoa(r.Worker))
@@ -144,6 +148,9 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 	send(gauge, workerRuns, w.Up.Seconds(), self)
 	send(gauge, workerMemory, float64(w.Memory), self)
 	send(gauge, workerDisk, float64(w.Disk), self)
+	if w.Group != nil {
+		w.Group.collect(out, w.Module, self)
+	}
 	all := w.Sum()
 	spread(workerTurns, &all.Ran, self)
 	spread(workerStores, &all.Stored, self)

@@ -75,8 +75,7 @@ func (a *asked) modules() (string, any, error) {
 	}
 	for _, n := range a.nodes {
 		if n.State == "failed" {
-			b.Troubles = append(b.Troubles,
-				trouble{Node: n.Name, What: "is not responding: its workers are unavailable until it returns"})
+			b.Troubles = append(b.Troubles, trouble{Node: n.Name, What: nodeFailure(a.seen.State, n.Name)})
 		}
 	}
 	var rows []status.Row
@@ -99,10 +98,18 @@ func (a *asked) modules() (string, any, error) {
 	return "Modules", b, nil
 }
 
+// nodeFailure says what the failure of a node means for its workers.
+func nodeFailure(s *meta.State, node string) string {
+	if slices.ContainsFunc(s.ModulesOn(node), func(m string) bool { return s.Modules[m].Now().Replicated() }) {
+		return "is not responding: until it returns, only its workers that have a quorum of replicas elsewhere are available"
+	}
+	return "is not responding: its workers are unavailable until it returns"
+}
+
 // evidence is what the workers that were asked show about a module. The first rendering of a page waits too briefly
 // for silence to mean anything, and then counts as not having asked.
 func (a *asked) evidence(m *meta.Module, asked []worker) status.Evidence {
-	e := status.Evidence{NoLeader: a.seen.Leader == ""}
+	e := status.Evidence{NoLeader: a.seen.Leader == "", Leaders: map[int]*telemetry.Group{}}
 	if m.Now() == nil {
 		return e
 	}
@@ -111,6 +118,7 @@ func (a *asked) evidence(m *meta.Module, asked []worker) status.Evidence {
 			if e.Asked = true; w.Told.Threads == nil {
 				e.Silent = append(e.Silent, w.Nth)
 			}
+			e.Leaders[w.Nth] = w.Told.Group
 			e.Blocked = e.Blocked || slices.ContainsFunc(w.Told.Threads, telemetry.Blocked)
 		}
 	}
@@ -141,8 +149,10 @@ type nodesBody struct {
 
 type nodeBody struct {
 	api.Node
-	Notes    string
-	Running  []worker
+	Notes   string
+	Running []worker
+	// Followed are the workers that have a replica on the node which does not lead.
+	Followed []worker
 	Charts   charts
 	Profiles []string
 }
@@ -154,10 +164,19 @@ func (a *asked) node() (string, any, error) {
 		return "", nil, fmt.Errorf("%w: the cluster has no node %q", errNoPage, name)
 	}
 	b := nodeBody{Node: a.nodes[i], Notes: a.nodes.Notes(a.nodes[i]), Profiles: telemetry.Profiles}
-	b.Running = a.workersOf(func(w worker) bool { return w.Node == name })
-	b.Running = b.Running[:min(len(b.Running), most)]
-	if err := a.tell(b.Running); err != nil {
+	ws := a.workersOf(func(w worker) bool {
+		return slices.ContainsFunc(w.instance.Processes(w.Nth), func(r meta.Replica) bool { return r.Node == name })
+	})
+	ws = ws[:min(len(ws), most)]
+	if err := a.tell(ws); err != nil {
 		return "", nil, err
+	}
+	for _, w := range ws {
+		if w.Host() == name {
+			b.Running = append(b.Running, w)
+		} else {
+			b.Followed = append(b.Followed, w)
+		}
 	}
 	c, err := a.Open(a.ctx)
 	if err != nil {

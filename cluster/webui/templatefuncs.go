@@ -32,6 +32,8 @@ var funcs = template.FuncMap{
 	"node":     func(name string) string { return "/nodes/" + url.PathEscape(name) },
 	"worker":   func(module string, n int) string { return objectLink(module, "workers", strconv.Itoa(n)) },
 	"blamed":   blamed,
+	"log":      logLink,
+	"replicas": replicasOf,
 	"far":      far,
 	"size":     func(bytes int64) string { return size(float64(bytes)) },
 	"lasted":   func(d time.Duration) string { return d.Round(time.Second).String() },
@@ -90,6 +92,11 @@ func blamed(module, why string) string {
 	if !ok {
 		return ""
 	}
+	return logLink(module, n, node)
+}
+
+// logLink returns the address of the log that a node keeps for a worker or its replica.
+func logLink(module string, n int, node string) string {
 	return objectLink(module, "workers", strconv.Itoa(n)) + "/log?" + url.Values{"node": {node}}.Encode()
 }
 

@@ -28,6 +28,50 @@ type worker struct {
 	Before *telemetry.Worker
 	// Busy is which part of their time its threads run, "" until that is known.
 	Busy string
+	// Group describes its replicas. It is nil at replication factor 1.
+	Group *status.Group
+
+	module   *meta.Module
+	instance *meta.Instance
+}
+
+// Host is the node that runs the worker's threads, or "" if the worker is replicated and has no leader.
+func (w worker) Host() string { return status.NodeOf(w.instance, w.Nth) }
+
+// Shown is the worker's condition, including whether it is under-replicated.
+func (w worker) Shown() status.Condition {
+	if w.Group != nil {
+		return w.Group.Condition
+	}
+	return w.Condition
+}
+
+// Replicas returns the data for the table of the worker's replicas.
+func (w worker) Replicas() replicaTable {
+	if w.Group == nil {
+		return replicaTable{}
+	}
+	return replicasOf(w.Module, []status.Group{*w.Group})
+}
+
+// assess derives the conditions of the worker and its replicas.
+func (w *worker) assess(e status.Evidence) {
+	w.Condition = e.WorkerOf(w.module, w.instance, w.Nth)
+	if w.instance.Replicated() {
+		e.Leaders = map[int]*telemetry.Group{w.Nth: w.Told.Group}
+		w.Group = new(e.Group(w.module, w.instance, w.Nth))
+	}
+}
+
+// replicaTable is the data of the template "replicas".
+type replicaTable struct {
+	Module string
+	Groups []status.Group
+	Advice []string
+}
+
+func replicasOf(module string, groups []status.Group) replicaTable {
+	return replicaTable{module, groups, status.Advice(groups)}
 }
 
 // workersOf are those of the cluster that which wants.
@@ -47,8 +91,10 @@ func (a *asked) workersOf(which func(w worker) bool) []worker {
 
 // workerOf is a worker that has not been asked yet.
 func (a *asked) workerOf(module string, in *meta.Instance, n int) worker {
-	c := status.Evidence{NoLeader: a.seen.Leader == ""}.Worker(n, in.Workers[n])
-	return worker{Module: module, Instance: in.Number, Nth: n, Worker: in.Workers[n], Condition: c}
+	w := worker{Module: module, Instance: in.Number, Nth: n, Worker: in.Workers[n]}
+	w.module, w.instance = a.seen.State.Modules[module], in
+	w.assess(status.Evidence{NoLeader: a.seen.Leader == ""})
+	return w
 }
 
 // tell asks workers how they are.
@@ -77,9 +123,9 @@ func (a *asked) tell(ws []worker) error {
 			w.Told = told[at]
 			w.Before = a.paces.before(&told[at])
 			w.Busy = busy(&w.Told, w.Before)
-			w.Condition = status.Evidence{Asked: true}.Worker(w.Nth, w.Worker)
+			w.assess(status.Evidence{Asked: true})
 		} else if at >= 0 {
-			w.Condition = status.Evidence{Asked: true, Silent: []int{w.Nth}}.Worker(w.Nth, w.Worker)
+			w.assess(status.Evidence{Asked: true, Silent: []int{w.Nth}})
 		}
 	}
 	return nil
@@ -118,7 +164,7 @@ func (a *asked) troublesOf(module string) []telemetry.Trouble {
 func (a *asked) allWorkers() (string, any, error) {
 	all := a.workersOf(func(worker) bool { return true })
 	b := list(a.r.FormValue("find"), all, func(w worker) string {
-		return fmt.Sprint(w.Module, " ", w.Node, " ", w.Condition)
+		return fmt.Sprint(w.Module, " ", w.Host(), " ", w.Shown())
 	})
 	return "Workers", b, a.tell(b.Rows)
 }

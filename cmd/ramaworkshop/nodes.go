@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -53,19 +55,29 @@ func newNodes() *cobra.Command {
 	return asking(&cobra.Command{
 		Use: "nodes", Short: "List the nodes of a cluster", Args: cobra.NoArgs, Example: "  ramaworkshop nodes",
 		Long: "List the nodes of a cluster. The output shows each node's address, state, roles\nand number of workers. It " +
-			"also identifies the leader and any missing conductors.",
-	}, func(ctx context.Context, c *api.Client, _ []string) ([]api.Node, error) {
-		return c.Nodes(ctx)
-	}, func(w io.Writer, nodes []api.Node) error {
-		return printNodes(w, nodes)
-	})
+			"also identifies the leader and any missing conductors.\nIf a module is replicated, it shows how many replicas " +
+			"each node has and leads.",
+	}, func(ctx context.Context, c *api.Client, _ []string) ([]status.NodeRow, error) {
+		return status.ListNodes(ctx, c)
+	}, printNodes)
 }
 
-func printNodes(w io.Writer, nodes status.Nodes) error {
+func printNodes(w io.Writer, rows []status.NodeRow) error {
+	var nodes status.Nodes
+	head := []any{"NAME", "ADDRESS", "STATE", "ROLES", "WORKERS"}
+	for _, r := range rows {
+		nodes = append(nodes, r.Node)
+	}
+	if slices.ContainsFunc(rows, func(r status.NodeRow) bool { return r.Replicas > 0 }) {
+		head = append(head, "REPLICAS", "LEADING")
+	}
 	printNoLeader(w, nodes.NoLeader())
-	t := newTable(w, "NAME", "ADDRESS", "STATE", "ROLES", "WORKERS")
-	for _, n := range nodes {
-		t.row(n.Name, n.Address, n.State+nodes.Notes(n), strings.Join(n.Roles, ", "), n.Workers)
+	t := newTable(w, head...)
+	for _, n := range rows {
+		cells := []any{
+			n.Name, n.Address, n.State + nodes.Notes(n.Node), strings.Join(n.Roles, ", "), n.Workers, n.Replicas, n.Leaders,
+		}
+		t.row(cells[:len(head)]...)
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -112,9 +124,13 @@ func printModules(w io.Writer, l moduleList) error {
 		_, err := fmt.Fprintln(w, "No modules are deployed.")
 		return err
 	}
-	t := newTable(w, "NAME", "STATE", "TASKS", "THREADS", "WORKERS", "INSTANCE")
+	head := []any{"NAME", "STATE", "TASKS", "THREADS", "WORKERS", "INSTANCE"}
+	if slices.ContainsFunc(l.rows, func(r status.Row) bool { return r.Replication > 1 }) {
+		head = append(head, "REPLICATION")
+	}
+	t := newTable(w, head...)
 	for _, r := range l.rows {
-		t.row(r.Name, r.Condition, r.Tasks, r.Threads, r.Workers, r.Instance)
+		t.row([]any{r.Name, r.Condition, r.Tasks, r.Threads, r.Workers, r.Instance, r.Replication}[:len(head)]...)
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -133,8 +149,9 @@ func printModules(w io.Writer, l moduleList) error {
 func newStatus() *cobra.Command {
 	return calling(&cobra.Command{
 		Use: "status MODULE", Short: "Show the status of a module",
-		Long: `Show the status of a module: its workers, depots and PStates, the backlog of
-each topology, failing records, migrations, options and recent operations.`,
+		Long: `Show the status of a module: its workers and their replicas, depots and PStates,
+the backlog of each topology, failing records, migrations, options and recent
+operations.`,
 		Example: "  ramaworkshop status Words",
 	}, 1, 1, func(ctx context.Context, c *client.Opened, args []string) (status.Module, error) {
 		return status.Of(ctx, c, args[0])
@@ -150,21 +167,15 @@ func printStatus(w io.Writer, s status.Module) error {
 	fmt.Fprintln(w)
 	for _, i := range s.Instances {
 		fmt.Fprintf(w, "\nInstance %d: %s on %s", i.Number, plural.Count(i.Tasks, "task"), plural.Count(i.Threads, "thread"))
+		if i.Replicated() {
+			fmt.Fprintf(w, ", replication factor %d", i.Replication)
+		}
 		if i.Leaving {
 			fmt.Fprint(w, " (shutting down)")
 		}
 		fmt.Fprintln(w)
-		t := newTable(w, "WORKER", "NODE", "STATE", "ADDRESS")
-		for n, worker := range i.Workers {
-			t.row(n, worker.Node, s.WorkerCondition(i, n), worker.Address)
-		}
-		if err := t.Flush(); err != nil {
+		if err := printWorkers(w, s, i); err != nil {
 			return err
-		}
-		for n, worker := range i.Workers {
-			if worker.Reason != "" {
-				fmt.Fprintf(w, "  worker %d on %s: %s\n", n, value.Escape(worker.Node), hanging(worker.Reason))
-			}
 		}
 	}
 	printObjects(w, s.Objects)
@@ -187,6 +198,25 @@ func printStatus(w io.Writer, s status.Module) error {
 		}
 		fmt.Fprintf(w, "  %s  %s by %s  %s\n", o.At.Local().Format(time.DateTime), value.Escape(o.What),
 			value.Escape(o.By), came)
+	}
+	return nil
+}
+
+func printWorkers(w io.Writer, s status.Module, i *meta.Instance) error {
+	if i.Replicated() {
+		return printGroups(w, i, s.GroupsOf(i))
+	}
+	t := newTable(w, "WORKER", "NODE", "STATE", "ADDRESS")
+	for n, worker := range i.Workers {
+		t.row(n, worker.Node, s.WorkerCondition(i, n), worker.Address)
+	}
+	if err := t.Flush(); err != nil {
+		return err
+	}
+	for n, worker := range i.Workers {
+		if worker.Reason != "" {
+			fmt.Fprintf(w, "  worker %d on %s: %s\n", n, value.Escape(worker.Node), hanging(worker.Reason))
+		}
 	}
 	return nil
 }

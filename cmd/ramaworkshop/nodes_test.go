@@ -39,7 +39,7 @@ func TestPrintWithoutLeader(t *testing.T) {
 	var modules, module, nodes strings.Builder
 	for _, err := range []error{
 		printModules(&modules, moduleList{status.Rows(seen), true}), printStatus(&module, status.Known(seen, "Bank")),
-		printNodes(&nodes, status.Nodes{{Name: "n1", State: "alive", Voter: true, Drained: true}, {Name: "n2", State: "missing", Voter: true}}),
+		printNodes(&nodes, status.Nodes{{Name: "n1", State: "alive", Voter: true, Drained: true}, {Name: "n2", State: "missing", Voter: true}}.Rows(seen.State)),
 	} {
 		if err != nil {
 			t.Fatal(err)

@@ -54,7 +54,7 @@ func (r *targetFlags) whyWait(ctx context.Context, c *client.Opened, module stri
 		if m := seen.State.Modules[module]; m != nil && m.Now() != nil {
 			for n, w := range m.Now().Workers {
 				if w.State != meta.Serving {
-					out = append(out, r.away(n, w))
+					out = append(out, r.away(m, m.Now(), n))
 				}
 			}
 		}
@@ -89,10 +89,12 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 	var out []string
 	if m := seen.State.Modules[module]; m != nil {
 		for _, i := range m.Instances {
-			for n, w := range i.Workers {
-				if w.State != meta.Ended && w.State != meta.Lost {
-					out = append(out, fmt.Sprintf("Waiting for worker %d on %s to stop, or for that node to be marked as "+
-						"failed.", n, w.Node))
+			for n := range i.Workers {
+				for _, w := range i.Processes(n) {
+					if w.State != meta.Ended && w.State != meta.Lost {
+						out = append(out, fmt.Sprintf("Waiting for worker %d on %s to stop, or for that node to be marked as "+
+							"failed.", n, w.Node))
+					}
 				}
 			}
 		}
@@ -101,7 +103,11 @@ func whyNotDestroyed(ctx context.Context, c *client.Opened, module string) strin
 }
 
 // away says of a worker that it does not run, and what brings it back.
-func (r *targetFlags) away(n int, w meta.Worker) string {
+func (r *targetFlags) away(m *meta.Module, i *meta.Instance, n int) string {
+	if i.Replicated() {
+		return r.groupAway(status.Evidence{}.Group(m, i, n))
+	}
+	w := i.Workers[n]
 	s := fmt.Sprintf("Worker %d on %s is %s", n, w.Node, w.State)
 	if w.Reason != "" {
 		s += ": " + w.Reason
@@ -112,6 +118,24 @@ func (r *targetFlags) away(n int, w meta.Worker) string {
 		s += " The node keeps trying to restart the worker."
 	case meta.Lost:
 		s += " To restart the worker's node, run " + r.bringBack(w.Node) + "."
+	}
+	return s
+}
+
+// groupAway says why a replicated worker is not serving, and what restores its failed replicas.
+func (r *targetFlags) groupAway(g status.Group) string {
+	s := fmt.Sprintf("Worker %d %s", g.Worker, status.Predicate(g.Condition))
+	if g.Working < g.Quorum {
+		s += fmt.Sprintf(": it needs %d of its %d replicas, but has %d", g.Quorum, g.Factor, g.Working)
+	}
+	s += "."
+	for _, x := range g.Replicas {
+		switch {
+		case x.Condition == status.Condition(meta.Lost):
+			s += fmt.Sprintf(" Its replica on %s is lost; to restart that node, run %s.", x.Node, r.bringBack(x.Node))
+		case x.Failed():
+			s += fmt.Sprintf(" Its replica on %s is %s: %s.", x.Node, x.Condition, x.Reason)
+		}
 	}
 	return s
 }
@@ -144,13 +168,15 @@ func (r *targetFlags) sayAway(cmd *cobra.Command) func(m *meta.Module) {
 		if len(m.Instances) == 0 {
 			return
 		}
-		for n, w := range m.Instances[len(m.Instances)-1].Workers {
+		i := m.Instances[len(m.Instances)-1]
+		for n, w := range i.Workers {
 			key := fmt.Sprint(n, w.Node, w.State)
 			if w.State != meta.Lost && w.State != meta.Down || said[key] {
 				continue
 			}
 			said[key] = true
-			fmt.Fprintf(cmd.ErrOrStderr(), "Module %s (state: %s) is waiting for a worker. %s\n", m.Name, m.State, r.away(n, w))
+			fmt.Fprintf(cmd.ErrOrStderr(), "Module %s (state: %s) is waiting for a worker. %s\n", m.Name, m.State,
+				r.away(m, i, n))
 		}
 	}
 }

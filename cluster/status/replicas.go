@@ -1,0 +1,272 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+)
+
+// The conditions of replicated modules and workers.
+const (
+	// UnderReplicated is a module or group that serves with fewer working replicas than its replication factor.
+	UnderReplicated Condition = "under-replicated"
+	// Electing is a worker that has a quorum of running replicas, but no leader.
+	Electing Condition = "electing"
+	// NoQuorum is a worker that has too few running replicas to elect a leader.
+	NoQuorum Condition = "no quorum"
+)
+
+// The conditions of a replica, in addition to those of a process that is not running.
+const (
+	Leader   Condition = "leader"
+	Follower Condition = "follower"
+	// CatchingUp is a follower that responds to the leader, but is behind.
+	CatchingUp Condition = "catching up"
+	// Unreachable is a replica that is recorded as running, but has not responded to its leader in the last second.
+	Unreachable Condition = "unreachable"
+	// Joining is a new replica that does not vote yet.
+	Joining Condition = "joining"
+	// Damaged is a replica whose directory is missing, corrupt or outdated.
+	Damaged Condition = "damaged"
+)
+
+// Group describes the replicas of one worker.
+type Group struct {
+	Worker int `json:"worker"`
+	// Condition is that of the worker, except that a running worker may be UnderReplicated.
+	Condition Condition `json:"condition"`
+	// Leader is the node of the leading replica, or "".
+	Leader string `json:"leader,omitempty"`
+	// Term is that of the latest known leader.
+	Term uint64 `json:"term"`
+	// Commit is the leader's commit index. It is 0 unless the leader was asked and has answered.
+	Commit uint64 `json:"commit_index,omitempty"`
+	// Working is the number of voting replicas that are not known to be unavailable or behind.
+	Working  int       `json:"working"`
+	Factor   int       `json:"replication_factor"`
+	Quorum   int       `json:"quorum"`
+	Replicas []Replica `json:"replicas"`
+}
+
+// Replica describes one member of a Group.
+type Replica struct {
+	ID        uint64    `json:"id"`
+	Node      string    `json:"node"`
+	Condition Condition `json:"condition"`
+	// Reason says why the process is not running, or why it has restarted.
+	Reason string `json:"reason,omitempty"`
+	// Lag is the number of committed entries that a follower has not acknowledged. It is nil if that is not known.
+	Lag *uint64 `json:"lag,omitempty"`
+	// Snapshot is set while the replica is receiving a snapshot.
+	Snapshot bool `json:"snapshot,omitempty"`
+	// Leaving is set if the replica will be removed once its replacement has caught up.
+	Leaving bool `json:"leaving,omitempty"`
+
+	working bool
+}
+
+// Notes returns what follows the condition of a replica, such as ", being replaced".
+func (r Replica) Notes() string {
+	s := ""
+	if r.Snapshot {
+		s += ", receiving a snapshot"
+	}
+	if r.Leaving {
+		s += ", being replaced"
+	}
+	return s
+}
+
+// Failed reports whether the replica is unavailable for another reason than a planned start or stop.
+func (r Replica) Failed() bool {
+	return slices.Contains([]Condition{Damaged, Unreachable, NotResponding, Condition(meta.Down), Condition(meta.Lost)},
+		r.Condition)
+}
+
+// Leaders returns the reports of the leaders of an instance by worker number, for Evidence.Leaders.
+func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Group {
+	out := map[int]*telemetry.Group{}
+	for _, w := range reports {
+		if w.Instance == i.Number && w.Group != nil {
+			out[w.Worker] = w.Group
+		}
+	}
+	return out
+}
+
+// Groups describes the replicas of each worker of an instance of m. It returns nil at replication factor 1.
+func (e Evidence) Groups(m *meta.Module, i *meta.Instance) (groups []Group) {
+	for n := range i.Replicas {
+		groups = append(groups, e.Group(m, i, n))
+	}
+	return groups
+}
+
+// Group describes the replicas of worker n of a replicated instance of m.
+func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
+	e = e.about(m, i)
+	g := Group{
+		Worker: n, Condition: e.workerIn(i, n), Factor: i.Replication, Quorum: i.Quorum(),
+		Term: uint64(uint32(i.Workers[n].Incarnation)), // see meta.LeaderIncarnation
+	}
+	leader, report := i.Leader(n), e.Leaders[n]
+	if leader != nil {
+		g.Leader, g.Term = leader.Node, leader.Leads.Term
+	}
+	if leader == nil || report == nil || report.Term != g.Term { // the report may be that of another leader
+		report = &telemetry.Group{}
+	}
+	g.Commit = report.Commit
+	for _, r := range i.Replicas[n] {
+		var seen *telemetry.Follower
+		if at := slices.IndexFunc(report.Followers, func(f telemetry.Follower) bool { return f.ID == r.ID }); at >= 0 {
+			seen = &report.Followers[at]
+		}
+		out := Replica{ID: r.ID, Node: r.Node, Reason: r.Reason, Leaving: r.Leaving}
+		switch out.Condition = e.replica(r, seen); {
+		case leader == nil || r.ID != leader.ID || out.Condition == NotResponding:
+		case g.Condition == Unknown:
+			out.Condition = Unknown
+		default:
+			out.Condition = Leader
+		}
+		if seen != nil {
+			out.Lag, out.Snapshot = &seen.Lag, seen.Snapshot && seen.Active
+		}
+		if out.working = slices.Contains([]Condition{Leader, Follower, Unknown}, out.Condition); out.working {
+			g.Working++
+		}
+		g.Replicas = append(g.Replicas, out)
+	}
+	if g.Condition == Condition(meta.Serving) && g.Working < g.Factor {
+		g.Condition = UnderReplicated
+	}
+	return g
+}
+
+// replica returns the condition of a replica that does not lead. seen is the leader's report about it, or nil. That
+// report is more recent than the recorded state: the conductors take seconds to detect the loss of a node.
+func (e Evidence) replica(r meta.Replica, seen *telemetry.Follower) Condition {
+	switch {
+	case r.Damaged:
+		return Damaged
+	case frozen(r.Worker):
+		return NotResponding
+	case !serves(r.Worker) && (seen == nil || !seen.Active):
+		return Condition(r.State)
+	case seen == nil && r.Joining, seen != nil && !seen.Voter:
+		return Joining
+	case seen == nil && (r.Leads.Term > 0 || e.NoLeader): // a deposed leader that has not reported since
+		return Unknown
+	case seen == nil || seen.InSync():
+		return Follower
+	case seen.Active:
+		return CatchingUp
+	}
+	return Unreachable
+}
+
+// leaderless reports whether worker n is replicated and has no leader. Its recorded node is then a former leader's.
+func leaderless(i *meta.Instance, n int) bool { return i.Replicated() && i.Leader(n) == nil }
+
+// NodeOf returns the node that runs the threads of worker n, or "" if the worker is replicated and has no leader.
+func NodeOf(i *meta.Instance, n int) string {
+	if leaderless(i, n) {
+		return ""
+	}
+	return i.Workers[n].Node
+}
+
+// workerIn returns the condition of worker n of the instance that the evidence is about.
+func (e Evidence) workerIn(i *meta.Instance, n int) Condition {
+	switch w := i.Workers[n]; {
+	case !leaderless(i, n):
+	case w.State == meta.Down:
+		return NoQuorum
+	case w.State == meta.Starting && w.Incarnation != 0 && !i.Leaving && i.Voters(n, meta.Serving) >= i.Quorum():
+		return Electing
+	}
+	return e.Worker(n, i.Workers[n])
+}
+
+// ReplicaFaults describes the replicas that are not working, such as "3 replicas on node2 are lost". Replicas that
+// share a node and a condition are counted together. During an operation, set failedOnly to omit planned restarts.
+func ReplicaFaults(groups []Group, failedOnly bool) (out []string) {
+	type fault struct {
+		node      string
+		condition Condition
+	}
+	var order []fault
+	workers := map[fault][]int{}
+	for _, g := range groups {
+		for _, r := range g.Replicas {
+			if f := (fault{r.Node, r.Condition}); !r.working && (r.Failed() || !failedOnly) {
+				if workers[f] == nil {
+					order = append(order, f)
+				}
+				workers[f] = append(workers[f], g.Worker)
+			}
+		}
+	}
+	for _, f := range order {
+		if all := workers[f]; len(all) == 1 {
+			out = append(out, fmt.Sprintf("the replica of worker %d on %s is %s", all[0], f.node, f.condition))
+		} else {
+			out = append(out, fmt.Sprintf("%d replicas on %s are %s", len(all), f.node, f.condition))
+		}
+	}
+	return out
+}
+
+// Advice says what happens next to the groups that are not healthy, and what the operator can do.
+func Advice(groups []Group) (out []string) {
+	add := func(s string) {
+		if s != "" && !slices.Contains(out, s) {
+			out = append(out, s)
+		}
+	}
+	for _, g := range groups {
+		stalled := g.Condition == NoQuorum || g.Condition == Condition(meta.Lost)
+		switch {
+		case stalled:
+			add(fmt.Sprintf("A worker cannot serve reads or writes, or replace a replica, until %d of its %d replicas are "+
+				"running with their data.", g.Quorum, g.Factor))
+		case g.Condition == Electing:
+			add("Clients wait during an election, and continue when the new leader has taken over.")
+		}
+		for _, r := range g.Replicas {
+			add(r.advice(stalled))
+		}
+	}
+	return out
+}
+
+// advice says what to do about a replica. stalled means that its group has no quorum.
+func (r Replica) advice(stalled bool) string {
+	switch lost := r.Condition == Condition(meta.Lost); {
+	case lost && stalled:
+		return fmt.Sprintf("Start node %s again.", r.Node)
+	case lost && r.Leaving:
+		return fmt.Sprintf("The replicas on %s are being rebuilt on other nodes.", r.Node)
+	case lost:
+		return fmt.Sprintf(`Start node %s again, and its replicas will catch up. If the node is permanently lost, run `+
+			`"ramaworkshop node remove %[1]s" to rebuild them on other nodes.`, r.Node)
+	case r.Condition == Damaged && stalled:
+		return fmt.Sprintf("The damaged replica on %s does not count toward the quorum.", r.Node)
+	case r.Condition == Damaged && r.Leaving:
+		return fmt.Sprintf("The damaged replica on %s is being rebuilt from the leader. Check that node's disk.", r.Node)
+	case r.Condition == Damaged:
+		return fmt.Sprintf("The data of a replica on %s is unusable. Check that node's disk and the worker's log.", r.Node)
+	case r.Condition == Condition(meta.Down):
+		return fmt.Sprintf("Node %s keeps trying to restart its replica. See the worker's log on that node.", r.Node)
+	case r.Condition == Unreachable, r.Condition == NotResponding:
+		return fmt.Sprintf("Check that node %s is running and that the other nodes can reach it.", r.Node)
+	case r.Condition == Joining && !stalled:
+		return "A joining replica copies the leader's data, and votes once it has caught up. No action is needed."
+	case r.Condition == CatchingUp:
+		return fmt.Sprintf("If the lag on %s does not shrink, check that node's disk and network.", r.Node)
+	}
+	return ""
+}
