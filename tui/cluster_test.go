@@ -181,7 +181,7 @@ func TestCluster(t *testing.T) {
 				now.Nodes[1].Leader = true
 				worker(0, meta.Lost, 1, "its node is unavailable")(now, words)
 			})
-			d.sees("node2 is now the leader", "no leader for thread 0").golden(name("cluster-lost"))
+			d.sees("node2 is now the lead", "no leader for thread 0").golden(name("cluster-lost"))
 			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
 			f.set(12, func(now *clusterview.Snapshot, _ *meta.Module) {
 				*now = clusterview.Snapshot{At: tuitest.Clock(12), Err: clusterview.ErrNoCluster}

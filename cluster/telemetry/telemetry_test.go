@@ -97,10 +97,12 @@ func TestSpread(t *testing.T) {
 func TestMetrics(t *testing.T) {
 	w, silent, large := counted(10), Worker{Module: "Gone"}, counted(10)
 	w.Worker = 1
+	w.Group = &Group{Term: 4, Commit: 90, Followers: []Follower{{ID: 2, Voter: true, Current: true, Active: true}, {ID: 3, Voter: true, Lag: 17}}}
 	large.Module, large.NumTasks = "a\"\n\xff", 512
 	r := httptest.NewRecorder()
 	node := func(context.Context) Node {
-		return Node{HasLeader: true, LiveNodes: 2, Restarts: []Restarts{{"Gone", 0, 3}, {large.Module, 0, 0}}}
+		return Node{HasLeader: true, LiveNodes: 2, Restarts: []Restarts{{"Gone", 0, 3}, {large.Module, 0, 0}},
+			Replication: []Replication{{Module: "Words", Factor: 3, UnderReplicated: 2, Local: []Replica{{1, 1, true, true}, {0, 2, false, false}}}}}
 	}
 	Metrics(node, func(context.Context) []Worker { return []Worker{w, silent, large} }).ServeHTTP(r, httptest.NewRequest("GET", "/", nil))
 	b, err := io.ReadAll(r.Body)
@@ -119,6 +121,12 @@ func TestMetrics(t *testing.T) {
 		`ramaworkshop_depot_records{depot="*words",module="Words",worker="1"} 20`,
 		"ramaworkshop_cluster_has_leader 1", "ramaworkshop_node_is_leader 0", "ramaworkshop_cluster_live_nodes 2",
 		`ramaworkshop_worker_restarts_total{module="Gone",worker="0"} 3`,
+		`ramaworkshop_module_under_replicated_workers{module="Words"} 2`,
+		`ramaworkshop_replica_is_leader{module="Words",replica="1",worker="1"} 1`,
+		`ramaworkshop_replica_up{module="Words",replica="2",worker="0"} 0`,
+		`ramaworkshop_worker_term{module="Words",worker="1"} 4`,
+		`ramaworkshop_worker_working_replicas{module="Words",worker="1"} 2`,
+		`ramaworkshop_follower_lag_entries{module="Words",replica="3",worker="1"} 17`,
 		"go_goroutines ", "process_cpu_seconds_total ",
 	} {
 		if !strings.Contains(string(b), want+"\n") && !strings.Contains(string(b), "\n"+want) {

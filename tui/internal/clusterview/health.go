@@ -18,19 +18,24 @@ import (
 // askHealth is the least time between two questions to the workers, which are asked less often where that takes long.
 const askHealth = 2 * time.Second
 
-// watchHealth tells what the workers of all modules say of their topologies, now and again until ctx ends.
-func watchHealth(ctx context.Context, address string, tell func(map[string]status.Health)) {
+// sampler asks the workers of a cluster in a given state. It also reports whether all of them answered.
+type sampler[S any] func(ctx context.Context, c *client.Opened, s *meta.State) (sample S, complete bool)
+
+// poll sends samples to out until ctx is cancelled. It pauses for at least the given time after each.
+func poll[S any](ctx context.Context, address string, pause time.Duration, sample sampler[S], out chan<- S) {
 	for ctx.Err() == nil {
-		_ = askWorkers(ctx, address, tell) // whoever watches the node tells why it does not answer
+		_ = pollConnected(ctx, address, pause, sample, out) // the watch of the node reports why it does not answer
 		select {
 		case <-ctx.Done():
-		case <-time.After(askHealth):
+		case <-time.After(pause):
 		}
 	}
 }
 
-// askWorkers asks until the cluster does not answer.
-func askWorkers(ctx context.Context, address string, tell func(map[string]status.Health)) error {
+// pollConnected polls until the cluster does not answer.
+func pollConnected[S any](
+	ctx context.Context, address string, pause time.Duration, sample sampler[S], out chan<- S,
+) error {
 	c, err := client.Open(ctx, address, nil)
 	if err != nil {
 		return err
@@ -42,29 +47,36 @@ func askWorkers(ctx context.Context, address string, tell func(map[string]status
 		if err != nil {
 			return err
 		}
-		all, silent := map[string]status.Health{}, false
-		for name, m := range seen.State.Modules {
-			if m.State == meta.Failed || m.State == meta.Destroying || m.State == meta.Launching {
-				continue
-			}
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			h := status.HealthOf(ctx, c, m)
-			h.Objects = nil // which have a view of their own
-			all[name], silent = h, silent || h.Silent != "" || len(h.Missing) > 0
-		}
-		tell(all)
-		pause := askHealth
-		if !silent { // waiting is no load, but asking is
-			pause = max(pause, 10*time.Since(began))
+		s, complete := sample(ctx, c, seen.State)
+		wait := pause
+		if complete { // waiting is no load, but asking is
+			wait = max(wait, 10*time.Since(began))
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(pause):
+		case out <- s:
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(wait):
 		}
 	}
+}
+
+// sampleHealth asks the workers of all modules about their topologies.
+func sampleHealth(ctx context.Context, c *client.Opened, s *meta.State) (all map[string]status.Health, complete bool) {
+	all, complete = map[string]status.Health{}, true
+	for name, m := range s.Modules {
+		if ctx.Err() != nil || m.State == meta.Failed || m.State == meta.Destroying || m.State == meta.Launching {
+			continue
+		}
+		h := status.HealthOf(ctx, c, m)
+		h.Objects = nil // which have a view of their own
+		all[name], complete = h, complete && h.Silent == "" && len(h.Missing) == 0
+	}
+	return all, complete
 }
 
 // escaped makes text from a cluster safe for the screen. Unlike clean, it leaves a trace of each control character.

@@ -16,6 +16,8 @@ type Event struct {
 	// Text describes the event in one line.
 	Text string
 	bad  bool
+	// elected is the worker that got a new leader, if the event is an election.
+	elected workerKey
 }
 
 // mostNews is how many changes are kept that the cluster itself keeps no log of.
@@ -32,7 +34,7 @@ type workerKey struct {
 func changes(was, now Snapshot, fell map[workerKey]bool) []Event {
 	var out []Event
 	add := func(bad bool, format string, args ...any) {
-		out = append(out, Event{now.At, escaped(fmt.Sprintf(format, args...)), bad})
+		out = append(out, Event{at: now.At, Text: escaped(fmt.Sprintf(format, args...)), bad: bad})
 	}
 	for _, n := range now.Nodes {
 		i := slices.IndexFunc(was.Nodes, func(o api.Node) bool { return o.Name == n.Name })
@@ -46,7 +48,7 @@ func changes(was, now Snapshot, fell map[workerKey]bool) []Event {
 			add(n.State == "failed", "%s %s", n.Name, nodeBecame(n.State))
 		}
 		if n.Leader && i >= 0 && !was.Nodes[i].Leader {
-			add(false, "%s is now the leader", n.Name)
+			add(false, "%s is now the lead conductor", n.Name)
 		}
 	}
 	for _, n := range was.Nodes {
@@ -56,11 +58,16 @@ func changes(was, now Snapshot, fell map[workerKey]bool) []Event {
 	}
 	for _, m := range modulesOf(now.State) {
 		for _, i := range m.Instances {
+			old := instanceOf(was.State, m.Name, i.Number)
+			if old == nil || len(old.Workers) != len(i.Workers) {
+				continue
+			}
+			if i.Replicated() {
+				out = append(out, groupChanges(m, old, i, now.At)...)
+				continue
+			}
 			for n, w := range i.Workers {
-				before := workerOf(was.State, m.Name, i.Number, n)
-				if before == nil {
-					continue
-				}
+				before := old.Workers[n]
 				key, who := workerKey{i.Number, n}, fmt.Sprintf("worker %d of %s", n, m.Name)
 				// A worker is started again so soon that it may not be seen to be down.
 				again := w.Incarnation != before.Incarnation && before.State == meta.Serving
@@ -88,14 +95,14 @@ func nodeBecame(state string) string {
 	}[state]
 }
 
-// workerOf is a worker as it was, nil when it was not there.
-func workerOf(s *meta.State, module string, instance uint64, worker int) *meta.Worker {
+// instanceOf returns an instance of a module, or nil if the state does not have it.
+func instanceOf(s *meta.State, module string, instance uint64) *meta.Instance {
 	if s == nil || s.Modules[module] == nil {
 		return nil
 	}
 	for _, i := range s.Modules[module].Instances {
-		if i.Number == instance && worker < len(i.Workers) {
-			return &i.Workers[worker]
+		if i.Number == instance {
+			return i
 		}
 	}
 	return nil

@@ -65,12 +65,13 @@ func TestWorkersAreNotCut(t *testing.T) {
 	v.Update(now)
 	for h := 3; h < 40; h++ {
 		lines := v.Render(38, h, "here")
-		text := strings.Join(lines, "\n")
-		workers := strings.Count(text, "worker 2  node3") + strings.Count(text, "3 workers running")
+		text := ansi.Strip(strings.Join(lines, "\n"))
+		workers := strings.Count(text, "worker 2  node3") + strings.Count(text, "Words/2") + strings.Count(text, "3 workers running") +
+			strings.Count(text, "Words is running")
 		if len(lines) > h || h > 6 && !strings.Contains(text, "launch Words") || workers == 0 && !strings.Contains(text, "more lines") {
 			t.Errorf("in %d lines:\n%s", h, text)
 		}
-		if h == 29 && !strings.Contains(text, "worker 2  node3") {
+		if h == 29 && !strings.Contains(text, "Words/2") {
 			t.Errorf("a pane of 120x36 has no worker 2:\n%s", text)
 		}
 	}
@@ -82,7 +83,9 @@ func TestClusterConditions(t *testing.T) {
 		t.Helper()
 		s := healthy()
 		change(&s, s.State.Modules["Words"])
-		text := ansi.Strip(strings.Join(clusterRows(&s, 120, everyWorker), "\n"))
+		v := View{}
+		v.Update(s)
+		text := ansi.Strip(strings.Join(v.moduleRows(120, everyWorker), "\n"))
 		for _, want := range wants {
 			if !regexp.MustCompile(want).MatchString(text) {
 				t.Errorf("no %s in:\n%s", want, text)

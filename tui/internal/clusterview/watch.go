@@ -38,6 +38,8 @@ type Snapshot struct {
 	Err   error
 	// Health holds the workers' reports by module name. It is nil until the first reports arrive.
 	Health map[string]status.Health
+	// Activity is the latest sample of the workers' counters, or nil before the first.
+	Activity *Activity
 	// WebUI is the URL of the web UI, or "" if it is unknown.
 	WebUI string
 }
@@ -93,17 +95,11 @@ func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
 	defer asking.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	healths := make(chan map[string]status.Health)
-	asking.Go(func() {
-		watchHealth(ctx, address, func(h map[string]status.Health) {
-			select {
-			case healths <- h:
-			case <-ctx.Done():
-			}
-		})
-	})
+	healths, activities := make(chan map[string]status.Health), make(chan *Activity)
+	asking.Go(func() { poll(ctx, address, askHealth, sampleHealth, healths) })
+	asking.Go(func() { poll(ctx, address, askActivity, sampleActivity, activities) })
 	page := f.page(address)
-	return watchNode(ctx, address, healths, func(s Snapshot) {
+	return watchNode(ctx, address, healths, activities, func(s Snapshot) {
 		s.WebUI = page
 		tell(s)
 	})
@@ -127,10 +123,11 @@ func (f Local) page(address string) string {
 	return ""
 }
 
-// watchNode watches through the node at an address; healths are what workers tell meanwhile. It returns why that does
-// not go on.
+// watchNode watches the cluster through the node at an address, and merges in the workers' reports. It returns the
+// reason why the watch has ended.
 func watchNode(
-	ctx context.Context, address string, healths <-chan map[string]status.Health, tell func(Snapshot),
+	ctx context.Context, address string, healths <-chan map[string]status.Health, activities <-chan *Activity,
+	tell func(Snapshot),
 ) error {
 	node, err := api.Dial(address, nil)
 	if err != nil {
@@ -167,6 +164,7 @@ func watchNode(
 			return err
 		case now.State = <-states:
 		case now.Health = <-healths:
+		case now.Activity = <-activities:
 		case <-again.C:
 		}
 		once, end := context.WithTimeout(ctx, nodeSilent)
@@ -179,7 +177,7 @@ func watchNode(
 			return err
 		}
 		if now.State != nil && (now.State != told.State || !reflect.DeepEqual(now.Nodes, told.Nodes) ||
-			!reflect.DeepEqual(now.Health, told.Health)) {
+			!reflect.DeepEqual(now.Health, told.Health) || !reflect.DeepEqual(now.Activity, told.Activity)) {
 			now.At = time.Now()
 			tell(now)
 			told = now

@@ -48,7 +48,7 @@ func TestWatchNode(t *testing.T) {
 	sights, ended := make(chan Snapshot), make(chan error, 1)
 	healths := make(chan map[string]status.Health)
 	go func() {
-		ended <- watchNode(t.Context(), l.Addr().String(), healths, func(s Snapshot) { sights <- s })
+		ended <- watchNode(t.Context(), l.Addr().String(), healths, nil, func(s Snapshot) { sights <- s })
 	}()
 	for version := uint64(1); version <= 3; version++ {
 		node.states <- &meta.State{Version: version}
@@ -100,7 +100,7 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Patience)
 	defer cancel()
 	lost := false
-	err = watchNode(ctx, l.Addr().String(), nil, func(s Snapshot) {
+	err = watchNode(ctx, l.Addr().String(), nil, nil, func(s Snapshot) {
 		node.state.Store(after.State)
 		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == meta.Lost; lost {
 			cancel()

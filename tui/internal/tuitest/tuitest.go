@@ -3,6 +3,7 @@
 package tuitest
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -98,6 +99,10 @@ func NextState(was *meta.State) *meta.State {
 	for _, i := range was.Modules["Words"].Instances {
 		c := *i
 		c.Workers = append([]meta.Worker{}, i.Workers...)
+		c.Replicas = slices.Clone(i.Replicas)
+		for n, group := range c.Replicas {
+			c.Replicas[n] = slices.Clone(group)
+		}
 		words.Instances = append(words.Instances, &c)
 	}
 	state := *was

@@ -1,0 +1,93 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+)
+
+// replicated returns a module with one worker, whose replica on node a leads those on b and c in term 2. The nodes in
+// lost are then marked as lost.
+func replicated(lost ...string) *meta.Module {
+	i := &meta.Instance{Number: 1, Replication: 3, Replicas: make([][]meta.Replica, 1)}
+	for n, node := range []string{"a", "b", "c"} {
+		i.Replicas[0] = append(i.Replicas[0], meta.Replica{ID: uint64(n + 1), Worker: meta.Worker{Node: node, State: meta.Serving}})
+	}
+	i.Replicas[0][0].Leads = meta.Leadership{Term: 2, State: meta.Serving}
+	i.Workers = []meta.Worker{{Node: "a", State: meta.Serving, Incarnation: meta.LeaderIncarnation(1, 2)}}
+	s := &meta.State{Modules: map[string]*meta.Module{"M": {Name: "M", State: meta.Running, Instances: []*meta.Instance{i}}}}
+	s, _ = s.Observed(nil, lost)
+	return s.Modules["M"]
+}
+
+func TestReplicatedConditions(t *testing.T) {
+	reports := func(term uint64, c telemetry.Follower) Evidence {
+		c.ID = 3
+		b := telemetry.Follower{ID: 2, Voter: true, Active: true, Current: true}
+		return Evidence{Asked: true, Leaders: map[int]*telemetry.Group{0: {Term: term, Followers: []telemetry.Follower{b, c}}}}
+	}
+	changed := func(change func(i *meta.Instance)) *meta.Module {
+		m := replicated()
+		change(m.Now())
+		return m
+	}
+	replacement := meta.Replica{ID: 4, Joining: true, Worker: meta.Worker{Node: "d", State: meta.Serving}}
+	for _, c := range []struct {
+		name             string
+		m                *meta.Module
+		known            Evidence
+		want, wantAdvice string
+	}{
+		{"healthy", replicated(), Evidence{}, "3 [leader follower follower] is running", ""},
+		{"lost follower", replicated("c"), Evidence{}, "2 [leader follower lost] is under-replicated: the replica of worker 0 on c is lost",
+			`"ramaworkshop node remove c"`},
+		{"election", replicated("a"), Evidence{}, "2 [lost follower follower] is degraded: worker 0 is electing a leader, the replica " +
+			"of worker 0 on a is lost", "Clients wait during an election"},
+		{"no quorum", replicated("a", "b"), Evidence{}, "1 [lost lost follower] is down: worker 0 has no quorum, the replica of " +
+			"worker 0 on a is lost, the replica of worker 0 on b is lost", "until 2 of its 3 replicas are running with their data. " +
+			"Start node a again. Start node b again."},
+		{"the leader notices first", replicated(), reports(2, telemetry.Follower{Voter: true}),
+			"2 [leader follower unreachable] is under-replicated: the replica of worker 0 on c is unreachable", "Check that node c"},
+		{"the leader sees a return first", replicated("c"), reports(2, telemetry.Follower{Voter: true, Active: true}),
+			"2 [leader follower catching up] is under-replicated: the replica of worker 0 on c is catching up", "If the lag on c"},
+		{"report of another term", replicated(), reports(1, telemetry.Follower{}), "3 [leader follower follower] is running", ""},
+		{"silent leader", replicated(), Evidence{Asked: true, Silent: []int{0}},
+			"3 [unknown follower follower] is in an unknown state: worker 0 on a did not respond", ""},
+		{"no lead conductor", replicated(), Evidence{NoLeader: true}, "3 [unknown unknown unknown] is in an unknown state", ""},
+		{"deposed leader", changed(func(i *meta.Instance) { i.Replicas[0][1].Leads.Term = 1 }), Evidence{},
+			"3 [leader unknown follower] is running", ""},
+		{"drain", changed(func(i *meta.Instance) {
+			i.Replicas[0][2].Leaving = true
+			i.Replicas[0] = append(i.Replicas[0], replacement)
+		}), Evidence{}, "3 [leader follower follower joining] is running; the replica of worker 0 on d is joining", "No action is needed"},
+		{"damaged", changed(func(i *meta.Instance) {
+			r := &i.Replicas[0][2]
+			r.State, r.Damaged, r.Leaving = meta.Down, true, true
+		}), Evidence{}, "2 [leader follower damaged] is under-replicated: the replica of worker 0 on c is damaged", "is being rebuilt"},
+	} {
+		r := c.known.Row(c.m)
+		var conditions []Condition
+		for _, x := range r.Groups[0].Replicas {
+			conditions = append(conditions, x.Condition)
+		}
+		if got := fmt.Sprint(r.Groups[0].Working, " ", conditions, " ", r.Summary()); got != c.want || r.Groups[0].Term != 2 {
+			t.Errorf("%s: %s in term %d, want %s", c.name, got, r.Groups[0].Term, c.want)
+		}
+		if got := strings.Join(Advice(r.Groups), " "); !strings.Contains(got, c.wantAdvice) || c.wantAdvice == "" && got != "" {
+			t.Errorf("%s: the advice is %q, want %q", c.name, got, c.wantAdvice)
+		}
+	}
+}
+
+func TestNodeRows(t *testing.T) {
+	s := &meta.State{Modules: map[string]*meta.Module{"M": replicated(), "N": replicated("a")}}
+	rows := Nodes{{Name: "a"}, {Name: "b"}, {Name: "d"}}.Rows(s)
+	for n, want := range [][2]int{{2, 1}, {2, 0}, {0, 0}} {
+		if got := [2]int{rows[n].Replicas, rows[n].Leaders}; got != want {
+			t.Errorf("node %s has and leads %v replicas, want %v", rows[n].Name, got, want)
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package clusterview
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// Activity is one sample of the counters of all available workers.
+type Activity struct {
+	// Workers has an element for each worker that was asked. One that did not answer has no threads.
+	Workers []telemetry.Worker
+}
+
+// askActivity is the minimum time between two samples.
+const askActivity = time.Second
+
+// sampleActivity asks the workers for their counters. It also reports whether all of them answered.
+func sampleActivity(ctx context.Context, c *client.Opened, s *meta.State) (_ *Activity, complete bool) {
+	ctx, cancel := context.WithTimeout(ctx, status.Answers)
+	defer cancel()
+	a := &Activity{c.Telemetry(ctx, s, func(_ *meta.Module, w meta.Worker) bool { return status.Available(w) })}
+	complete = true
+	for i := range a.Workers {
+		if w := &a.Workers[i]; w.Threads == nil {
+			w.Incarnation, complete = s.Modules[w.Module].Now().Workers[w.Worker].Incarnation, false
+		}
+	}
+	return a, complete
+}
+
+// meter is the latest sample of a worker.
+type meter struct {
+	incarnation uint64
+	silent      bool
+	up          time.Duration
+	// processed and queued count depot records, once for each topology that reads them.
+	processed, queued int64
+	// rate is in records per second. It is valid if rated is set, which takes two samples.
+	rate  float64
+	rated bool
+	group *telemetry.Group
+}
+
+// meters turns samples into rates.
+type meters struct {
+	last    *Activity
+	workers map[workerKey]meter
+	// trends holds the latest rates of each module, oldest first.
+	trends map[string][]float64
+}
+
+// trendLength is the number of samples in a sparkline.
+const trendLength = 16
+
+// add takes a sample, unless it is nil or has been added already.
+func (ms *meters) add(a *Activity) {
+	if a == nil || a == ms.last {
+		return
+	}
+	workers, totals := map[workerKey]meter{}, map[string]float64{}
+	for i := range a.Workers {
+		w := &a.Workers[i]
+		key := workerKey{w.Instance, w.Worker}
+		now := meter{incarnation: w.Incarnation, silent: w.Threads == nil, up: w.Up, group: w.Group}
+		for t, sum := range w.Sum().Topologies {
+			if w.Topologies[t].Kind != telemetry.Query {
+				now.processed, now.queued = now.processed+sum.Records, now.queued+sum.Behind
+			}
+		}
+		// The counters start at zero in each incarnation.
+		if was, ok := ms.workers[key]; ok && !was.silent && was.incarnation == now.incarnation && now.up > was.up {
+			now.rate, now.rated = float64(max(0, now.processed-was.processed))/(now.up-was.up).Seconds(), true
+		}
+		if workers[key] = now; now.rated || ms.trends[w.Module] != nil {
+			totals[w.Module] += now.rate
+		}
+	}
+	trends := map[string][]float64{}
+	for module, total := range totals {
+		all := append(ms.trends[module], total)
+		trends[module] = all[max(0, len(all)-trendLength):]
+	}
+	ms.last, ms.workers, ms.trends = a, workers, trends
+}
+
+// of returns the sample of worker n, if the process that now runs the worker was asked.
+func (ms *meters) of(i *meta.Instance, n int) (meter, bool) {
+	m, ok := ms.workers[workerKey{i.Number, n}]
+	if !ok || !status.Available(i.Workers[n]) || m.incarnation != i.Workers[n].Incarnation {
+		return meter{}, false
+	}
+	return m, true
+}
+
+// refine adds what the samples show about a replicated module. They are more recent than its health.
+func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
+	i := m.Now()
+	if i == nil || !i.Replicated() || ms.last == nil {
+		return e
+	}
+	e.Leaders = map[int]*telemetry.Group{}
+	for n := range i.Workers {
+		if sample, ok := ms.of(i, n); ok {
+			if e.Asked, e.Leaders[n] = true, sample.group; sample.silent && !e.Blocked {
+				e.Silent = append(e.Silent, n)
+			}
+		}
+	}
+	return e
+}
+
+// summary draws the throughput and the backlog of a module. It returns "" if no worker has a rate yet.
+func (ms *meters) summary(m *meta.Module) string {
+	if m.Now() == nil {
+		return ""
+	}
+	total, atLeast := meter{}, ""
+	for n := range m.Now().Workers {
+		sample, ok := ms.of(m.Now(), n)
+		if !ok || sample.silent {
+			atLeast = "≥"
+		}
+		total.rate, total.queued = total.rate+sample.rate, total.queued+sample.queued
+		total.rated = total.rated || sample.rated
+	}
+	if !total.rated {
+		return ""
+	}
+	return draw.Arrow.Render(sparkline(ms.trends[m.Name])) + " " + perSecond(total.rate) + " · " + atLeast +
+		queued(total.queued)
+}
+
+// sparkline draws values as bars, relative to the largest. Only zero gets the lowest bar.
+func sparkline(values []float64) string {
+	bars := []rune("▁▂▃▄▅▆▇")
+	var s strings.Builder
+	for _, v := range values {
+		s.WriteRune(bars[int(math.Ceil(v/max(slices.Max(values), 1)*float64(len(bars)-1)))])
+	}
+	return s.String()
+}
+
+func perSecond(rate float64) string { return abbreviated(math.Ceil(rate)) + "/s" }
+
+func queued(n int64) string { return abbreviated(float64(n)) + " queued" }
+
+// abbreviated formats a count in a few cells: 950, 1.2k, 34k, 5.6M.
+func abbreviated(n float64) string {
+	unit := ""
+	for _, next := range []string{"k", "M", "G"} {
+		if n >= 999.5 {
+			n, unit = n/1000, next
+		}
+	}
+	if unit != "" && n < 9.95 {
+		return fmt.Sprintf("%.1f%s", n, unit)
+	}
+	return fmt.Sprintf("%.0f%s", n, unit)
+}

@@ -1,0 +1,78 @@
+package clusterview
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+)
+
+// electedFor is how long the picture highlights a new leader.
+const electedFor = 5 * time.Second
+
+// justElected reports whether worker n got its leader in the last few seconds.
+func (v *View) justElected(i *meta.Instance, n int) bool {
+	return slices.ContainsFunc(v.news, func(e Event) bool {
+		return e.elected == workerKey{i.Number, n} && v.Snapshot.At.Sub(e.at) < electedFor
+	})
+}
+
+// groupChanges returns the events between two recorded states of a replicated instance of m. The leaders' reports are
+// not used, because a follower that lags for a moment is not an event.
+func groupChanges(m *meta.Module, was, now *meta.Instance, at time.Time) (out []Event) {
+	add := func(bad bool, format string, args ...any) {
+		out = append(out, Event{at: at, Text: escaped(fmt.Sprintf(format, args...)), bad: bad})
+	}
+	before, after := status.Evidence{}.Groups(m, was), status.Evidence{}.Groups(m, now)
+	if now.Leaving || len(before) != len(after) {
+		return nil
+	}
+	for n, g := range after {
+		for _, r := range g.Replicas {
+			old := slices.IndexFunc(before[n].Replicas, func(o status.Replica) bool { return o.ID == r.ID })
+			who := fmt.Sprintf("the replica of worker %d of %s on %s", n, m.Name, r.Node)
+			switch {
+			case old < 0:
+				add(false, "a new replica of worker %d of %s is joining on %s", n, m.Name, r.Node)
+			case before[n].Replicas[old].Condition == r.Condition:
+			case r.Condition == status.Damaged:
+				add(true, "%s is damaged: %s", who, r.Reason)
+			case r.Condition == status.Condition(meta.Down):
+				add(true, "%s exited: %s", who, r.Reason)
+			case before[n].Replicas[old].Condition == status.Joining && r.Condition == status.Follower:
+				add(false, "%s has caught up", who)
+			}
+		}
+	}
+	short := func(g status.Group) bool { return g.Working < g.Factor }
+	failed := status.ReplicaFaults(after, true)
+	switch {
+	case m.State != meta.Running:
+	case len(failed) > 0 && len(status.ReplicaFaults(before, true)) == 0:
+		add(true, "%s is missing replicas: %s", m.Name, strings.Join(failed, ", "))
+	case slices.ContainsFunc(before, short) && !slices.ContainsFunc(after, short):
+		add(false, "all replicas of %s are running", m.Name)
+	}
+	// Elections come last, so that they are listed first.
+	for n, g := range after {
+		who, last := fmt.Sprintf("worker %d of %s", n, m.Name), was.Workers[n]
+		switch {
+		case g.Leader != "" && g.Term != before[n].Term && last.Incarnation != 0:
+			if g.Leader == last.Node {
+				add(false, "%s re-elected %s in term %d", who, g.Leader, g.Term)
+			} else {
+				add(false, "%s elected %s in term %d, replacing %s", who, g.Leader, g.Term, last.Node)
+			}
+			out[len(out)-1].elected = workerKey{now.Number, n}
+		case g.Condition == before[n].Condition:
+		case g.Condition == status.Electing:
+			add(true, "%s is electing a leader", who)
+		case g.Condition == status.NoQuorum, g.Condition == status.Condition(meta.Lost):
+			add(true, "%s has no quorum: %d of %d replicas are running", who, g.Working, g.Factor)
+		}
+	}
+	return out
+}

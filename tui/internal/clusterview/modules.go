@@ -1,0 +1,270 @@
+package clusterview
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// detail is how much the list of modules shows. Each level omits more than the one before.
+type detail int
+
+const (
+	nothingCut  detail = iota // also advice, and every problem in full
+	everyWorker               // every worker, with its threads
+	noThreads                 // every worker, but the threads of a serving one only if they fit on its line
+	troubled                  // serving workers are only counted
+	briefly                   // they are omitted, problems are shortened, and a healthy module has one line
+)
+
+// moduleRows draws the modules with their workers, below the picture of the nodes.
+func (v *View) moduleRows(w int, level detail) (rows []string) {
+	if status.Nodes(v.Snapshot.Nodes).NoLeader() {
+		most := map[bool]int{true: 1, false: math.MaxInt}[level == briefly]
+		rows = draw.Indent(draw.TruncateLines(draw.Wrap(status.NoLeader, w-2), most, w-2), draw.Failure.Render("✗ "))
+	}
+	ailing, healthy := partition(modulesOf(v.Snapshot.State), v.ailing)
+	if len(ailing)+len(healthy) == 0 {
+		return append(append(rows, "", "No modules are running. To launch one, run:", ""),
+			typed("ramaworkshop deploy --action launch --source FILE.go", w)...)
+	}
+	// Modules that need attention come first, because the pane may be too small for all.
+	serving, failing := partition(ailing, allRun)
+	for at, m := range slices.Concat(failing, serving, healthy) {
+		if level == everyWorker || level == nothingCut || at > 0 && (level != briefly || at <= len(ailing)) {
+			rows = append(rows, "")
+		}
+		if level == briefly && at >= len(ailing) && m.State == meta.Running {
+			rows = append(rows, v.headRows(m, w, level)[0])
+		} else {
+			rows = append(rows, v.oneModule(m, w, level)...)
+		}
+	}
+	return rows
+}
+
+// ailing reports whether a module has a problem, or a migration in progress.
+func (v *View) ailing(m *meta.Module) bool {
+	h, _ := v.health(m)
+	return m.Reason != "" || !allRun(m) || len(ails(m, h))+len(moving(h)) > 0 ||
+		v.evidence(m).Row(m).Condition == status.UnderReplicated
+}
+
+// headRows draws a module's condition, its size and its activity.
+func (v *View) headRows(m *meta.Module, w int, level detail) []string {
+	row := v.evidence(m).Row(m)
+	row.Detail = "" // the workers have rows of their own
+	head, size := draw.Title.Render(value.Escape(m.Name))+" "+row.Summary(), ""
+	if i := m.Now(); i != nil {
+		size = draw.Muted.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
+	}
+	activity := v.meters.summary(m)
+	fits := func(parts ...string) bool { return draw.Width(strings.Join(parts, "  ")) <= w }
+	if level > everyWorker && (!fits(head+size) || fits(head, activity) && !fits(head+size, activity)) {
+		size = ""
+	}
+	switch {
+	case activity == "":
+		return draw.Wrap(head+size, w)
+	case fits(head+size, activity):
+		return []string{draw.Justify(head+size, activity, w)}
+	}
+	return append(draw.Wrap(head+size, w), draw.Truncate(activity, w))
+}
+
+func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
+	rows, e := v.headRows(m, w, level), v.evidence(m)
+	if m.Reason != "" {
+		rows = append(rows, draw.Indent(draw.Wrap(escaped(m.Reason), w-2), draw.Failure.Render("✗ "))...)
+	}
+	groups, most := e.Row(m).Groups, 4
+	switch level {
+	case nothingCut:
+		most = math.MaxInt
+	case briefly:
+		most = 2
+	}
+	h, _ := v.health(m)
+	rows = append(rows, healthRows(m, h, w, most)...)
+	for _, i := range m.Instances {
+		if len(m.Instances) > 1 {
+			rows = append(rows, draw.Muted.Render(draw.Truncate(whichOf(m, i), w)))
+		}
+		rows = append(rows, v.instanceRows(m, i, e, w, level)...)
+	}
+	faults := status.ReplicaFaults(groups, m.State != meta.Running)
+	for _, s := range faults {
+		rows = append(rows, draw.Indent(draw.Wrap(escaped(s), w-2), signs[status.UnderReplicated].draw()+" ")...)
+	}
+	switch {
+	case len(faults) == 0:
+	case level == nothingCut:
+		rows = append(rows, replicaDetails(groups, w)...)
+	case level == everyWorker && len(ails(m, h)) == 0: // otherwise healthRows has named the command
+		rows = append(rows, typed("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
+	}
+	return rows
+}
+
+// replicaDetails draws why replicas have failed, and what to do.
+func replicaDetails(groups []status.Group, w int) (rows []string) {
+	var texts []string
+	for _, g := range groups {
+		for _, r := range g.Replicas {
+			if r.Failed() && r.Reason != "" {
+				texts = append(texts, fmt.Sprintf("replica of worker %d on %s: %s", g.Worker, r.Node, r.Reason))
+			}
+		}
+	}
+	for _, s := range append(texts, status.Advice(groups)...) {
+		rows = append(rows, draw.Indent(draw.Wrap(escaped(s), w-2), "  ")...)
+	}
+	return rows
+}
+
+// instanceRows draws the workers of an instance.
+func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence, w int, level detail) (rows []string) {
+	names, serving := 0, 0
+	for _, name := range i.Nodes() {
+		names = max(names, min(draw.Width(value.Escape(name)), w/3))
+	}
+	for n, worker := range i.Workers {
+		c := e.WorkerOf(m, i, n)
+		if level >= troubled && c == workerRuns {
+			serving++
+			continue
+		}
+		s, node := signs[c], cmp.Or(value.Escape(status.NodeOf(i, n)), "-")
+		row := s.draw() + " worker " + strconv.Itoa(n) + "  " + draw.Fit(node, names) + "  " +
+			s.style.Render(draw.Pad(string(c), len("starting")))
+		var facts []string
+		if i.Replicated() {
+			g := e.Group(m, i, n)
+			facts = []string{fmt.Sprint("term ", g.Term), fmt.Sprintf("%d/%d replicas", g.Working, g.Factor)}
+		}
+		if sample, _ := v.meters.of(i, n); sample.rated && (i.Replicated() || sample.queued > 0) {
+			facts = append(facts, queued(sample.queued))
+		}
+		// A replicated worker is leaderless only briefly, and the picture shows why.
+		brief := level > everyWorker && (c == workerRuns || i.Replicated())
+		rows = append(rows, workerRows(row, facts, threadsOf(i, n, c), brief, w)...)
+		if worker.Reason != "" && !(brief && i.Replicated()) {
+			rows = append(rows, draw.Indent(draw.Wrap(escaped(worker.Reason), w-4), "    ")...)
+		}
+	}
+	if serving > 0 && level != briefly {
+		rows = append(rows, signs[workerRuns].draw()+" "+plural.Count(serving, "worker")+" running")
+	}
+	return rows
+}
+
+// workerRows puts facts and threads after a worker's row if they fit, and otherwise below it, unless brief is set.
+func workerRows(row string, facts, threads []string, brief bool, w int) []string {
+	var below []string
+	gap := "  "
+	for _, parts := range [][]string{facts, threads} {
+		switch text := gap + strings.Join(parts, " · "); {
+		case len(parts) == 0:
+		case below == nil && draw.Width(row+text) <= w:
+			row, gap = row+text, " · "
+		case !brief:
+			below = append(below, draw.Indent(wrapParts(parts, w-4), "    ")...)
+		}
+	}
+	return append([]string{draw.Truncate(row, w)}, below...)
+}
+
+// threadsOf describes the threads of worker n, which is in condition c.
+func threadsOf(i *meta.Instance, n int, c status.Condition) (parts []string) {
+	for t, g := range i.Assignments {
+		if g.Worker == n {
+			parts = append(parts, "thread "+strconv.Itoa(t)+": "+tasksOf(i, t))
+		}
+	}
+	switch {
+	case len(parts) == 0:
+	case i.Workers[n].State != meta.Serving:
+		parts[0] = "no leader for " + parts[0]
+	case c != workerRuns:
+		parts[0] = "hosts " + parts[0]
+	default:
+		parts[0] = "leads " + parts[0]
+	}
+	return parts
+}
+
+// whichOf says which one of two instances this is.
+func whichOf(m *meta.Module, i *meta.Instance) string {
+	does := "serving"
+	switch {
+	case i.Leaving:
+		does = "shutting down"
+	case i != m.Now():
+		does = "preparing to take over"
+	}
+	return fmt.Sprintf("instance %d (%s)", i.Number, does)
+}
+
+// wrapParts puts parts on lines, each whole where it fits on one.
+func wrapParts(parts []string, w int) []string {
+	lines := []string{parts[0]}
+	for _, p := range parts[1:] {
+		if last := &lines[len(lines)-1]; draw.Width(*last)+3+draw.Width(p) <= w {
+			*last += " · " + p
+		} else {
+			lines = append(lines, p)
+		}
+	}
+	for i := range lines {
+		lines[i] = draw.Truncate(lines[i], w)
+	}
+	return lines
+}
+
+// tasksOf names the tasks of a thread, the first and the last of many.
+func tasksOf(i *meta.Instance, thread int) string {
+	const most = 6
+	var tasks []string
+	for t := range i.Layout().TasksOf(thread) {
+		tasks = append(tasks, strconv.Itoa(t))
+	}
+	if n := len(tasks); n > most {
+		tasks = append(tasks[:most-2:most-2], "…", tasks[n-1])
+	}
+	if len(tasks) == 1 {
+		return "task " + tasks[0]
+	}
+	return "tasks " + strings.Join(tasks, " ")
+}
+
+// modulesOf returns the modules of a cluster, sorted by name.
+func modulesOf(s *meta.State) (out []*meta.Module) {
+	for _, name := range slices.Sorted(maps.Keys(s.Modules)) {
+		out = append(out, s.Modules[name])
+	}
+	return out
+}
+
+// allRun reports whether all workers of a module run that should.
+func allRun(m *meta.Module) bool {
+	return every(m.Instances, func(i *meta.Instance) bool {
+		return every(i.Workers, func(w meta.Worker) bool {
+			return status.Available(w) || w.State == meta.Ended
+		})
+	})
+}
+
+func every[E any](all []E, holds func(E) bool) bool {
+	return !slices.ContainsFunc(all, func(e E) bool { return !holds(e) })
+}

@@ -1,0 +1,320 @@
+package clusterview
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"charm.land/lipgloss/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// process is a replica or an unreplicated worker, as it appears in the box of its node.
+type process struct {
+	module string // escaped
+	worker int
+	sign   sign
+	// note is the throughput, the lag or the condition. role precedes it if there is enough space.
+	role, note string
+}
+
+// box is a node with its processes.
+type box struct {
+	api.Node
+	notes     string
+	processes []process
+}
+
+// boxes returns the nodes with their processes, in an order that does not depend on their health.
+func (v *View) boxes() []box {
+	nodes := status.Nodes(v.Snapshot.Nodes)
+	on := map[string][]process{}
+	for _, name := range slices.Sorted(maps.Keys(v.Snapshot.State.Modules)) {
+		m := v.Snapshot.State.Modules[name]
+		e := v.evidence(m)
+		for _, i := range m.Instances {
+			for n, w := range i.Workers {
+				if !i.Replicated() {
+					on[w.Node] = append(on[w.Node], v.process(m, i, n, e.WorkerOf(m, i, n)))
+					continue
+				}
+				g := e.Group(m, i, n)
+				for _, r := range g.Replicas {
+					on[r.Node] = append(on[r.Node], v.replica(m, i, g, r))
+				}
+			}
+		}
+	}
+	var out []box
+	for _, n := range nodes {
+		// In the picture, a plain "leader" is that of a worker.
+		notes := strings.Replace(nodes.Notes(n), ", leader", ", lead conductor", 1)
+		out = append(out, box{n, strings.TrimPrefix(notes, ", "), on[n.Name]})
+		delete(on, n.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(on)) { // removed nodes that still have workers
+		out = append(out, box{api.Node{Name: name, State: "missing"}, "", on[name]})
+	}
+	return out
+}
+
+func (v *View) process(m *meta.Module, i *meta.Instance, n int, c status.Condition) process {
+	p := process{module: value.Escape(m.Name), worker: n, sign: signs[c], note: string(c)}
+	if sample, _ := v.meters.of(i, n); sample.rated && (c == workerRuns || c == status.Leader) {
+		p.role, p.note = p.note, perSecond(sample.rate)
+	}
+	return p
+}
+
+func (v *View) replica(m *meta.Module, i *meta.Instance, g status.Group, r status.Replica) process {
+	p := v.process(m, i, g.Worker, r.Condition)
+	switch c := r.Condition; {
+	case c == status.Leader && v.justElected(i, g.Worker):
+		p.sign.style, p.role, p.note = draw.Changed, "", "elected"
+	case c == status.Follower && (g.Condition == status.Electing || g.Condition == status.NoQuorum):
+		p.sign, p.note = signs[status.Electing], string(g.Condition)
+	case c == status.Follower && r.Leaving:
+		p.note = "leaving"
+	case r.Snapshot:
+		p.role, p.note = p.note, "snapshot"
+	case r.Lag != nil && (c == status.Follower || c == status.CatchingUp):
+		p.role, p.note = p.note, "lag "+abbreviated(float64(*r.Lag))
+	}
+	return p
+}
+
+// picture draws the nodes in the most detailed form that fits in w by h cells, or else in the shortest form.
+func (v *View) picture(w, h int) (lines []string) {
+	const fewNodes = 6
+	all := v.boxes()
+	boxed, idle := all, []box(nil)
+	if len(all) > fewNodes {
+		boxed, idle = partition(all, func(b box) bool { return len(b.processes) > 0 })
+	}
+	var legend []string
+	if slices.ContainsFunc(all, func(b box) bool { return slices.ContainsFunc(b.processes, process.replicates) }) {
+		legend = []string{signs[status.Leader].draw() + draw.Muted.Render(" leader  ") + signs[status.Follower].draw() +
+			draw.Muted.Render(" follower")}
+	}
+	for _, form := range []func() []string{
+		func() []string { return append(grid(boxed, 24, w, byProcess), chips(idle, w)...) },
+		func() []string { return append(grid(boxed, 24, w, byProcess), counted(idle, w)...) },
+		func() []string { return append(grid(boxed, 18, w, byModule), counted(idle, w)...) },
+		func() []string { return append(grid(boxed, 15, w, byRole), counted(idle, w)...) },
+		func() []string { return chips(all, w) },
+		func() []string { return counted(all, w) },
+	} {
+		if lines = form(); len(lines)+len(legend) <= h {
+			break
+		}
+	}
+	for _, l := range legend {
+		lines = append(lines, draw.Truncate(l, w))
+	}
+	if v.Snapshot.WebUI == "" {
+		return lines
+	}
+	link := "Web UI: " + draw.Code.Render(v.Snapshot.WebUI)
+	if last := len(lines) - 1; legend != nil && draw.Width(lines[last]+link)+2 <= w {
+		return append(lines[:last], draw.Justify(lines[last], link, w))
+	}
+	return append(lines, draw.Wrap(link, w)...)
+}
+
+// replicates reports whether the process is drawn with a glyph that only replicas have.
+func (p process) replicates() bool {
+	return p.sign.glyph == leaderGlyph || p.sign.glyph == followerGlyph || p.note == string(status.Electing) ||
+		p.note == string(status.NoQuorum)
+}
+
+func partition[E any](all []E, first func(E) bool) (yes, no []E) {
+	for _, e := range all {
+		if first(e) {
+			yes = append(yes, e)
+		} else {
+			no = append(no, e)
+		}
+	}
+	return yes, no
+}
+
+// grid draws boxes side by side, each at least narrowest cells wide if the pane is. content draws the inside of a box.
+func grid(boxes []box, narrowest, w int, content func(b box, w int) []string) (lines []string) {
+	const widest = 48
+	if len(boxes) == 0 {
+		return nil
+	}
+	columns := max(1, w/narrowest)
+	rows := (len(boxes) + columns - 1) / columns
+	columns = (len(boxes) + rows - 1) / rows // four boxes are two and two, not three and one
+	width := min(w/columns, widest)
+	for row := range slices.Chunk(boxes, columns) {
+		insides, height := make([][]string, len(row)), 0
+		for i, b := range row {
+			insides[i] = content(b, width-4)
+			height = max(height, len(insides[i]))
+		}
+		joined := make([]string, height+2)
+		for i, b := range row {
+			for y, l := range b.frame(draw.Box(insides[i], width-4, height), width) {
+				joined[y] += l
+			}
+		}
+		lines = append(lines, joined...)
+	}
+	return lines
+}
+
+// frame draws the border of a box, which is dashed unless the node is alive.
+func (b box) frame(inside []string, w int) []string {
+	style, across, down, state := draw.Muted, "─", "│", ""
+	if b.State != "alive" {
+		style, across, down, state = draw.Failure, "╌", "┆", b.State
+	}
+	edge := func(left, label, right string) string {
+		if label != "" {
+			label = " " + draw.Truncate(label, w-4) + " "
+		}
+		return draw.Truncate(style.Render(left)+label+style.Render(draw.Repeat(across, w-2-draw.Width(label))+right), w)
+	}
+	title := b.mark() + " " + draw.Title.Render(value.Escape(b.Name))
+	notes := b.notes
+	switch {
+	case state == "":
+	case draw.Width(title+" "+state) <= w-4:
+		title += " " + style.Render(state)
+	default:
+		notes = state
+	}
+	lines := []string{edge("┌", title, "┐")}
+	for _, l := range inside {
+		lines = append(lines, draw.Truncate(style.Render(down)+" "+l+" "+style.Render(down), w))
+	}
+	if draw.Width(notes) > w-4 {
+		notes = strings.Replace(notes, "lead conductor", "lead", 1)
+	}
+	if notes != "" {
+		notes = draw.Muted.Render(notes)
+	}
+	return append(lines, edge("└", notes, "┘"))
+}
+
+func (b box) mark() string {
+	if b.State == "alive" {
+		return signs[workerRuns].draw()
+	}
+	return draw.Failure.Render("✗")
+}
+
+// byProcess draws a line for each process, such as "★ Words/0  leader  1.2k/s".
+func byProcess(b box, w int) (lines []string) {
+	const roleWidth, noteWidth = len(status.CatchingUp), len("lag 1.2k")
+	names := 0
+	for _, p := range b.processes {
+		names = max(names, draw.Width(p.module+"/"+strconv.Itoa(p.worker)))
+	}
+	for _, p := range b.processes {
+		right, number := p.note, "/"+strconv.Itoa(p.worker)
+		if 2+names+2+roleWidth+noteWidth <= w {
+			if p.role == "" {
+				right = draw.Pad(p.note, roleWidth+noteWidth)
+			} else {
+				right = draw.Pad(p.role, roleWidth) + draw.AlignRight(p.note, noteWidth)
+			}
+		}
+		// The module's name is shortened first, so that the worker's number and its condition remain.
+		name := draw.Truncate(p.module, max(3, w-3-len(number)-draw.Width(right))) + number
+		if p.sign.glyph == leaderGlyph {
+			name = draw.Title.Render(name)
+		}
+		left := p.sign.draw() + " " + name + " "
+		lines = append(lines, draw.Justify(left, p.sign.style.Render(draw.Truncate(right, w-draw.Width(left))), w))
+	}
+	return lines
+}
+
+// byModule draws a line for each module, such as "Words ★0 ○1 ○2". It counts the workers if their numbers do not fit.
+func byModule(b box, w int) (lines []string) {
+	for rest := b.processes; len(rest) > 0; {
+		module := rest[0].module
+		var own []process
+		own, rest = partition(rest, func(p process) bool { return p.module == module })
+		right := ""
+		for _, p := range own {
+			right += " " + p.sign.style.Render(p.sign.glyph+strconv.Itoa(p.worker))
+		}
+		if draw.Width(right)+min(draw.Width(module), 5) > w {
+			right = " " + tally(box{processes: own})
+		}
+		lines = append(lines, draw.Justify(module, right, w))
+	}
+	return lines
+}
+
+// byRole draws one line that counts the processes.
+func byRole(b box, _ int) []string { return []string{tally(b)} }
+
+// tally counts the processes of some nodes by their glyph, such as "1★ 2○". Failures come first.
+func tally(boxes ...box) string {
+	counts, styles := map[string]int{}, map[string]lipgloss.Style{}
+	for _, b := range boxes {
+		for _, p := range b.processes {
+			counts[p.sign.glyph]++
+			styles[p.sign.glyph] = p.sign.style
+		}
+	}
+	var parts []string
+	for _, glyph := range glyphs {
+		if n := counts[glyph]; n > 0 {
+			parts = append(parts, styles[glyph].Render(fmt.Sprint(n, glyph)))
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+// counted draws the nodes that are not alive, and counts the others.
+func counted(boxes []box, w int) []string {
+	alive, others := partition(boxes, func(b box) bool { return b.State == "alive" })
+	if len(alive) == 0 {
+		return chips(others, w)
+	}
+	count := plural.Count(len(alive), "node") + " alive"
+	if processes := tally(alive...); processes != "" {
+		count += "  " + processes
+	} else {
+		count += " without workers"
+	}
+	return append(chips(others, w), draw.Truncate(alive[0].mark()+" "+count, w))
+}
+
+// chips draws nodes without borders, in as many columns as fit.
+func chips(boxes []box, w int) (lines []string) {
+	var cells []string
+	width := 0
+	for _, b := range boxes {
+		cell := b.mark() + " " + draw.Truncate(value.Escape(b.Name), max(8, w/3))
+		if counts := tally(b); counts != "" {
+			cell += " " + counts
+		}
+		if b.State != "alive" && len(b.processes) == 0 {
+			cell += " " + draw.Failure.Render(b.State)
+		}
+		cells, width = append(cells, cell), max(width, draw.Width(cell)+2)
+	}
+	for row := range slices.Chunk(cells, max(1, (w+2)/max(1, width))) {
+		line := ""
+		for _, cell := range row {
+			line += draw.Pad(cell, width)
+		}
+		lines = append(lines, draw.Truncate(strings.TrimRight(line, " "), w))
+	}
+	return lines
+}

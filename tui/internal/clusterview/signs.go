@@ -1,0 +1,45 @@
+package clusterview
+
+import (
+	"charm.land/lipgloss/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+const workerRuns = status.Condition(meta.Serving)
+
+const leaderGlyph, followerGlyph = "★", "○"
+
+// glyphs lists the glyphs of all signs, the most urgent first.
+var glyphs = []string{"✗", "?", "!", draw.BusyGlyph, leaderGlyph, "●", followerGlyph, "□"}
+
+// sign is the glyph and style of a condition.
+type sign struct {
+	glyph string
+	style lipgloss.Style
+}
+
+func (s sign) draw() string { return s.style.Render(s.glyph) }
+
+var signs = map[status.Condition]sign{
+	workerRuns:                      {"●", draw.Success},
+	status.Leader:                   {leaderGlyph, draw.Success},
+	status.Follower:                 {followerGlyph, draw.Muted},
+	status.Unknown:                  {"?", draw.Warning},
+	status.UnderReplicated:          {"!", draw.Warning},
+	status.Electing:                 {draw.BusyGlyph, draw.Changed},
+	status.Joining:                  {draw.BusyGlyph, draw.Warning},
+	status.CatchingUp:               {draw.BusyGlyph, draw.Warning},
+	status.Condition(meta.Starting): {draw.BusyGlyph, draw.Warning},
+	status.Condition(meta.Prepared): {draw.BusyGlyph, draw.Warning},
+	status.Condition(meta.Copied):   {draw.BusyGlyph, draw.Warning},
+	status.NotResponding:            {"✗", draw.Failure},
+	status.Unreachable:              {"✗", draw.Failure},
+	status.NoQuorum:                 {"✗", draw.Failure},
+	status.Damaged:                  {"✗", draw.Failure},
+	status.Condition(meta.Down):     {"✗", draw.Failure},
+	status.Condition(meta.Lost):     {"✗", draw.Failure},
+	status.Condition(meta.Ended):    {"□", draw.Muted},
+}
