@@ -132,7 +132,8 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 		default:
 			out.Condition = Leader
 		}
-		if seen != nil {
+		// A new leader does not know the position of a follower that it has never heard from.
+		if seen != nil && (seen.Active || seen.Lag < report.Commit) {
 			out.Lag, out.Snapshot = &seen.Lag, seen.Snapshot && seen.Active
 		}
 		if out.working = slices.Contains([]Condition{Leader, Follower, Unknown}, out.Condition); out.working {
@@ -146,15 +147,15 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	return g
 }
 
-// replica returns the condition of a replica that does not lead. seen is the leader's report about it, or nil. That
-// report is more recent than the recorded state: the conductors take seconds to detect the loss of a node.
+// replica returns the condition of a replica that does not lead. seen is the leader's report about it, or nil. The
+// leader notices a failed replica within a second, but the conductors take several to detect the loss of its node.
 func (e Evidence) replica(r meta.Replica, seen *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
 		return Damaged
 	case frozen(r.Worker):
 		return NotResponding
-	case !serves(r.Worker) && (seen == nil || !seen.Active):
+	case !serves(r.Worker):
 		return Condition(r.State)
 	case seen == nil && r.Joining, seen != nil && !seen.Voter:
 		return Joining

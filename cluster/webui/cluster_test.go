@@ -65,6 +65,30 @@ func TestFirstPageReportsFaults(t *testing.T) {
 	}
 }
 
+// The pages of a module and of a worker list the replicas, each with the log of its node.
+func TestReplicaTables(t *testing.T) {
+	in := &meta.Instance{Number: 1, Tasks: 1, Replication: 3, Workers: make([]meta.Worker, 1), Replicas: make([][]meta.Replica, 1)}
+	for n, node := range []string{"a", "b", "<c>"} {
+		in.Replicas[0] = append(in.Replicas[0], meta.Replica{ID: uint64(n + 1), Worker: meta.Worker{Node: node, State: meta.Serving}})
+	}
+	in.Replicas[0][0].Leads = meta.Leadership{Term: 5, State: meta.Serving}
+	state := &meta.State{Modules: map[string]*meta.Module{"Bank": {Name: "Bank", State: meta.Running, Instances: []*meta.Instance{in}}}}
+	state, _ = state.Observed(nil, []string{"<c>"})
+	a, none := &asked{seen: &api.Seen{Leader: "a", State: state}}, charts{Missing: true}
+	for name, body := range map[string]any{
+		"module": moduleBody{Module: status.Known(a.seen, "Bank"), Charts: none},
+		"worker": workerBody{logBody: logBody{worker: a.workerOf("Bank", state.Modules["Bank"].Now(), 0), On: &api.Worker{}}, Charts: none},
+	} {
+		w := httptest.NewRecorder()
+		write(w, http.StatusOK, name, view{Module: "Bank", Body: body})
+		contains(t, w.Body.String(), ">under-replicated<", "2 of 3 replicas working, term 5", ">leader<", ">follower<", ">lost<",
+			"/modules/Bank/workers/0/log?node=b", "node remove <c>")
+		if strings.Contains(w.Body.String(), "<c>") {
+			t.Errorf("the %s page does not escape the name of a node", name)
+		}
+	}
+}
+
 // The page of a topology offers to skip only records that may be at fault.
 func TestNoSkipButtonForLostWorker(t *testing.T) {
 	p := &task.Program{Streams: []task.Stream{{Topology: task.Topology{Name: "ids"}}}}

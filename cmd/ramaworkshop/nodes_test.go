@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -31,6 +32,35 @@ func bankWith(leader string, w meta.Worker) *api.Seen {
 		Name: "Bank", State: meta.Running,
 		Instances: []*meta.Instance{{Workers: []meta.Worker{{Node: "n1", State: meta.Serving}, w}}},
 	}}}}
+}
+
+// The commands show replicas only if there are any, and their advice depends on whether a quorum remains.
+func TestPrintReplicas(t *testing.T) {
+	printed := func(seen *api.Seen) string {
+		var out strings.Builder
+		nodes := status.Nodes{{Name: "n1", State: "alive", Leader: true}}.Rows(seen.State)
+		if err := errors.Join(printModules(&out, moduleList{rows: status.Rows(seen)}), printNodes(&out, nodes),
+			printStatus(&out, status.Known(seen, "Bank"))); err != nil {
+			t.Fatal(err)
+		}
+		return out.String()
+	}
+	seen := bankWith("n1", meta.Worker{})
+	matchesAll(t, printed(seen), `!(?i)replica`)
+	i := seen.State.Modules["Bank"].Now()
+	i.Replication, i.Workers, i.Replicas = 3, i.Workers[:1], make([][]meta.Replica, 1)
+	for n, node := range []string{"n1", "n2", "n3"} {
+		i.Replicas[0] = append(i.Replicas[0], meta.Replica{ID: uint64(n + 1), Worker: meta.Worker{Node: node, State: meta.Serving}})
+	}
+	i.Replicas[0][0].Leads = meta.Leadership{Term: 2, State: meta.Serving}
+	seen.State, _ = seen.State.Observed(nil, []string{"n3"})
+	matchesAll(t, printed(seen), `Bank +under-replicated`, `REPLICAS +LEADING\nn1 .* 1 +1\n`, `0 +n1 +under-replicated +2/3 +2`,
+		`0 +3 +n3 +lost`, `node remove n3`)
+	seen.State, _ = seen.State.Observed(nil, []string{"n1"})
+	matchesAll(t, printed(seen), `0 +- +no quorum +1/3`, `Start node n1 again`, `!node remove`)
+	m := seen.State.Modules["Bank"]
+	matchesAll(t, (&targetFlags{}).away(m, m.Now(), 0), `^Worker 0 has no quorum: it needs 2 of its 3 replicas, but has 1\.`,
+		`replica on n3 is lost; to restart that node, run "ramaworkshop serve"`, `!keeps trying`)
 }
 
 func TestPrintWithoutLeader(t *testing.T) {

@@ -156,11 +156,14 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 		if sample, _ := v.meters.of(i, n); sample.rated && (i.Replicated() || sample.queued > 0) {
 			facts = append(facts, queued(sample.queued))
 		}
-		// A replicated worker is leaderless only briefly, and the picture shows why.
+		threads, reason := threadsOf(i, n, c), worker.Reason
+		if level > everyWorker && i.Replicated() { // the picture shows what has failed
+			threads, reason = nil, ""
+		}
 		brief := level > everyWorker && (c == workerRuns || i.Replicated())
-		rows = append(rows, workerRows(row, facts, threadsOf(i, n, c), brief, w)...)
-		if worker.Reason != "" && !(brief && i.Replicated()) {
-			rows = append(rows, draw.Indent(draw.Wrap(escaped(worker.Reason), w-4), "    ")...)
+		rows = append(rows, workerRows(row, facts, threads, brief, w)...)
+		if reason != "" {
+			rows = append(rows, draw.Indent(draw.Wrap(escaped(reason), w-4), "    ")...)
 		}
 	}
 	if serving > 0 && level != briefly {

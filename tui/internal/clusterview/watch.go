@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"reflect"
-	"slices"
 	"sync"
 	"time"
 
@@ -138,7 +137,7 @@ func watchNode(
 	defer asking.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	states, failed := make(chan *meta.State), make(chan error, 1)
+	states, failed := make(chan *api.Seen), make(chan error, 1)
 	asking.Go(func() {
 		for q := (api.StateQuery{Log: true}); ; {
 			seen, err := node.Newer(ctx, q)
@@ -147,7 +146,7 @@ func watchNode(
 				return
 			}
 			select {
-			case states <- seen.State:
+			case states <- seen:
 			case <-ctx.Done():
 				return
 			}
@@ -156,21 +155,25 @@ func watchNode(
 	})
 	again := time.NewTicker(askNodes)
 	defer again.Stop()
+	var seen *api.Seen
 	for now, told := (Snapshot{}), (Snapshot{}); ; {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case err := <-failed:
 			return err
-		case now.State = <-states:
+		case seen = <-states:
 		case now.Health = <-healths:
 		case now.Activity = <-activities:
 		case <-again.C:
 		}
 		once, end := context.WithTimeout(ctx, nodeSilent)
 		now.Nodes, err = node.Nodes(once)
-		if err == nil && now.State != nil && !slices.ContainsFunc(now.Nodes, func(n api.Node) bool { return n.Leader }) {
-			now.State = observed(once, node, now.State)
+		if err == nil && seen != nil {
+			if seen.Observed != 0 || status.Nodes(now.Nodes).NoLeader() {
+				seen = observed(once, node, seen)
+			}
+			now.State = seen.State
 		}
 		end()
 		if err != nil {
@@ -186,13 +189,14 @@ func watchNode(
 }
 
 // observed returns the node's current view of a state, or the state itself if nothing differs. Without a leader,
-// workers stop and restart while the version stays the same, so waiting for a newer version would miss them.
-func observed(ctx context.Context, node *api.Client, state *meta.State) *meta.State {
+// workers stop and restart while the version stays the same, so waiting for a newer version would miss them. It would
+// also miss the moment, shortly after a leader is elected, when the node drops those observations.
+func observed(ctx context.Context, node *api.Client, was *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
-	if err != nil || seen.State.Version != state.Version || reflect.DeepEqual(seen.State, state) {
-		return state
+	if err != nil || seen.State.Version != was.State.Version || reflect.DeepEqual(seen, was) {
+		return was
 	}
-	return seen.State
+	return seen
 }
 
 // Changes implements Cluster.

@@ -70,7 +70,7 @@ func TestWatchNode(t *testing.T) {
 // leaderlessNode is a node of a cluster without a leader: its state changes, but the version does not.
 type leaderlessNode struct {
 	fakeNode
-	state atomic.Pointer[meta.State]
+	seen atomic.Pointer[api.Seen]
 }
 
 func (n *leaderlessNode) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) {
@@ -78,11 +78,22 @@ func (n *leaderlessNode) State(ctx context.Context, q *api.StateQuery) (*api.See
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
-	return &api.Seen{State: n.state.Load()}, nil
+	return n.seen.Load(), nil
 }
 
 func TestWatchNodeWithoutLeader(t *testing.T) {
 	t.Parallel()
+	watchUnversionedChange(t, false, 0)
+}
+
+// A node keeps its observations for a moment after a leader is elected, and drops them without a new version.
+func TestWatchNodeDropsObservations(t *testing.T) {
+	t.Parallel()
+	watchUnversionedChange(t, true, 1)
+}
+
+// watchUnversionedChange checks that a watch notices a change that follows a state with the given observations.
+func watchUnversionedChange(t *testing.T, leads bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -90,8 +101,8 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	before := healthy()
 	after := nextSnapshot(before, 1, setWorker(0, meta.Lost, 1, "its node is unavailable"))
 	before.State.Version, after.State.Version = 7, 7
-	node := &leaderlessNode{fakeNode: fakeNode{nodes: []api.Node{{Name: "node1", State: "alive"}}}}
-	node.state.Store(before.State)
+	node := &leaderlessNode{fakeNode: fakeNode{nodes: []api.Node{{Name: "node1", State: "alive", Leader: leads}}}}
+	node.seen.Store(&api.Seen{State: before.State, Observed: observations})
 	server := grpc.NewServer()
 	api.Register(server, node, func(context.Context, string) error { return nil })
 	go func() { _ = server.Serve(l) }()
@@ -101,7 +112,7 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	defer cancel()
 	lost := false
 	err = watchNode(ctx, l.Addr().String(), nil, nil, func(s Snapshot) {
-		node.state.Store(after.State)
+		node.seen.Store(&api.Seen{State: after.State})
 		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == meta.Lost; lost {
 			cancel()
 		}
