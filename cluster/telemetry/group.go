@@ -66,7 +66,7 @@ var (
 	workerCommit  = desc("worker_commit_index", "Index of the last committed entry in the worker's log.", ofWorker...)
 	workerWorking = desc("worker_working_replicas", "Voting replicas that keep up with the leader, including the "+
 		"leader.", ofWorker...)
-	followerLag    = desc("follower_lag_entries", "Committed entries that the follower has not acknowledged.", ofReplica...)
+	followerLag    = desc("follower_lag_entries", "Committed entries not acknowledged by the follower.", ofReplica...)
 	followerActive = desc("follower_active", "Whether the follower has responded to the leader in the last "+
 		"second.", ofReplica...)
 )
