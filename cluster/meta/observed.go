@@ -49,6 +49,11 @@ func (i *Instance) observe(r *Report) bool {
 	if x == nil || r.precedes(x.Worker) {
 		return false
 	}
+	earlier := r.Leads.Term == x.Leads.Term &&
+		slices.Index(lifecycle, r.Leads.State) < slices.Index(lifecycle, x.Leads.State)
+	if r.Incarnation == x.Incarnation && (r.Led < x.Leads.Term || earlier) {
+		return false
+	}
 	before := *x
 	x.take(r)
 	i.derive(r.Worker)

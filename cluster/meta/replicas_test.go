@@ -230,6 +230,14 @@ func TestObservedReplicas(t *testing.T) {
 	c := running(t)
 	moved, leader := report(1, 3, Serving), report(1, 2, Serving)
 	moved.Incarnation, moved.Address, leader.Leads = 2, "elsewhere", Leadership{Term: 3, State: Serving}
+	// A report from before the election is outdated, but one from after the term is not.
+	follows := report(1, 1, Serving)
+	for led, want := range map[uint64]WorkerState{0: Serving, 2: Starting} {
+		follows.Led = led
+		if s, _ := c.s.Observed([]Report{*follows}, nil); s.Modules["m"].Now().Workers[0].State != want {
+			t.Errorf("after a report from term %d, the worker is %+v", led, s.Modules["m"].Now().Workers[0])
+		}
+	}
 	s, used := c.s.Observed([]Report{*moved, *leader}, []string{"a"})
 	if i := s.Modules["m"].Now(); len(used) != 2 || i.Workers[0].Node != "b" || i.Replicas[0][2].Address != "elsewhere" ||
 		i.Replicas[0][0].State != Lost || c.module().Now().Replicas[0][0].State != Serving {

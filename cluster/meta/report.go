@@ -26,6 +26,8 @@ type Report struct {
 	Replica uint64     `json:"replica,omitempty"`
 	Leads   Leadership `json:"leads,omitzero"`
 	Damaged bool       `json:"damaged,omitempty"`
+	// Led is the last term in which the process has led. It orders the reports of one process.
+	Led uint64 `json:"led,omitempty"`
 }
 
 func (r *Report) apply(d *draft) (uint64, error) {

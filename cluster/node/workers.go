@@ -264,7 +264,7 @@ func (f *following) report(ctx context.Context) (done bool) {
 		r := meta.Report{
 			Module: m.Name, Instance: i.Number, Worker: number, Incarnation: max(st.Incarnation, w.Incarnation),
 			State: st.State, Address: f.cfg.advertised(st.Address), Reason: st.Reason, Refuses: st.Refuses,
-			Replica: w.ID, Leads: st.Leads, Damaged: st.Damaged,
+			Replica: w.ID, Leads: st.Leads, Led: st.Led, Damaged: st.Damaged,
 		}
 		all = append(all, r)
 		starts := st.State == meta.Starting

@@ -80,7 +80,8 @@ type Status struct {
 	Reason      string // of Down, and of an end that was none of its own; of Serving, why it was down a moment ago
 	Refuses     bool   // Down, as it says that it cannot run
 	PID         int
-	// Leads and Damaged are what a replica has reported.
+	// Leads and Damaged are what a replica has reported, and Led is the last term in which its process has led.
+	Led     uint64
 	Leads   meta.Leadership
 	Damaged bool
 	// Restarts counts the restarts of this worker after a crash or a freeze since the node started.

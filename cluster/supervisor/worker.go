@@ -334,7 +334,7 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 		case word == "leads":
 			var leads meta.Leadership
 			if json.Unmarshal([]byte(rest), &leads) == nil {
-				w.set(func(s *Status) { s.Leads = leads })
+				w.set(func(s *Status) { s.Leads, s.Led = leads, max(s.Led, leads.Term) })
 			}
 		case ready:
 		case word == "ready" && rest != "":
