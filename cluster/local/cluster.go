@@ -39,8 +39,21 @@ type Node struct {
 type Cluster struct {
 	// Command starts a node, as in "ramaworkshop serve"; flags are added.
 	Command []string
-	folder  string
-	dir     string
+	// PortOffset is added to the usual ports, so that a temporary cluster leaves those free.
+	PortOffset int
+	// Network, if set, replaces the loopback interface.
+	Network Network
+
+	folder string
+	dir    string
+}
+
+// A Network gives each node an IP address of its own, on which all ports are free.
+type Network interface {
+	// Host returns the node's IP address.
+	Host(node string) string
+	// Enter returns a command prefix that runs a program, in the same process, with the node's view of the network.
+	Enter(node string) []string
 }
 
 // kept is what stands in cluster.json.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -33,6 +34,60 @@ func (c *Cluster) Kill(ctx context.Context, name string) error {
 			return errEnded(n)
 		}
 		return endOne(ctx, n.PID, kill)
+	})
+}
+
+// KillWorker kills one worker process of a node, which the node then restarts. It refuses any other process.
+func (c *Cluster) KillWorker(ctx context.Context, name string, pid int) error {
+	return c.change(ctx, name, func(_ *kept, n *Node) error {
+		if n.PID == 0 {
+			return errEnded(n)
+		}
+		all, err := processes()
+		if err != nil {
+			return err
+		}
+		if !slices.Contains(all.family(n.PID)[1:], pid) {
+			return fmt.Errorf("process %d is not a worker of %s", pid, name)
+		}
+		return signal([]int{pid}, kill)
+	})
+}
+
+// Terminate shuts a node down gracefully, and waits until its processes have exited. Its data stays.
+func (c *Cluster) Terminate(ctx context.Context, name string) error {
+	return c.change(ctx, name, func(_ *kept, n *Node) error {
+		if n.PID == 0 {
+			return errEnded(n)
+		}
+		all, err := processes()
+		if err != nil {
+			return err
+		}
+		family := all.family(n.PID)
+		if err := signal(family[:1], leave); err != nil {
+			return err
+		}
+		if gone, err := ended(ctx, family, finishes); gone || err != nil {
+			return err
+		}
+		return fmt.Errorf("%s is still running %v after SIGTERM", name, finishes)
+	})
+}
+
+// Wipe deletes the data of a node that is not running, as if its disk had been replaced. Its logs are kept.
+func (c *Cluster) Wipe(ctx context.Context, name string) error {
+	return c.change(ctx, name, func(_ *kept, n *Node) error {
+		if n.PID != 0 {
+			return fmt.Errorf("cannot delete the data of %s because it is running", name)
+		}
+		entries, err := os.ReadDir(c.path(name))
+		for _, e := range entries {
+			if e.Name() != "logs" {
+				err = errors.Join(err, os.RemoveAll(filepath.Join(c.path(name), e.Name())))
+			}
+		}
+		return err
 	})
 }
 

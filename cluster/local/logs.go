@@ -34,11 +34,11 @@ func (c *Cluster) Logs(ctx context.Context, name string, w io.Writer, follow boo
 	}
 	f := &following{w: w, read: map[string]int64{}}
 	for {
-		files, err := filepath.Glob(filepath.Join(escape(c.path(name)), "logs", "*.log"))
+		files, err := c.LogFiles(name)
 		if err != nil {
 			return err
 		}
-		for _, file := range append([]string{c.log(name)}, files...) {
+		for _, file := range files {
 			if err := f.next(file); err != nil {
 				return err
 			}
@@ -55,6 +55,12 @@ func (c *Cluster) Logs(ctx context.Context, name string, w io.Writer, follow boo
 			return fmt.Errorf("the cluster in %s was deleted", c.folder)
 		}
 	}
+}
+
+// LogFiles returns the paths of a node's log and of its workers' logs.
+func (c *Cluster) LogFiles(name string) ([]string, error) {
+	files, err := filepath.Glob(filepath.Join(escape(c.path(name)), "logs", "*.log"))
+	return append([]string{c.log(name)}, files...), err
 }
 
 // escape lets a path stand in a pattern.

@@ -15,7 +15,7 @@ const (
 )
 
 // place gives a node addresses that nobody has, where its own are taken or missing.
-func place(n *Node, others []*Node) error {
+func (c *Cluster) place(n *Node, others []*Node) error {
 	taken := map[string]bool{}
 	for _, o := range others {
 		if o != n {
@@ -27,10 +27,14 @@ func place(n *Node, others []*Node) error {
 		first int
 		udp   bool
 	}{{&n.Bind, gossipPort, true}, {&n.RPC, rpcPort, false}, {&n.HTTP, httpPort, false}} {
+		if c.Network != nil {
+			*a.at = net.JoinHostPort(c.Network.Host(n.Name), strconv.Itoa(a.first))
+			continue
+		}
 		if *a.at != "" && isFree(*a.at, a.udp) {
 			continue
 		}
-		found, err := freeFrom(a.first, portsEach, a.udp, taken)
+		found, err := freeFrom(a.first+c.PortOffset, portsEach, a.udp, taken)
 		if err != nil {
 			return err
 		}

@@ -111,7 +111,7 @@ func (c *Cluster) bring(ctx context.Context, k *kept, some []*Node) (began []str
 	var all []*started
 	for again := missing; len(again) > 0; {
 		for _, n := range again {
-			if err := place(n, k.Nodes); err != nil {
+			if err := c.place(n, k.Nodes); err != nil {
 				return nil, err
 			}
 		}
@@ -149,7 +149,10 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := append(slices.Clone(c.Command[1:]), nodeArgs(c.dir, n.Name)...)
+	args := slices.Concat(c.Command, nodeArgs(c.dir, n.Name))
+	if c.Network != nil {
+		args = slices.Concat(c.Network.Enter(n.Name), args)
+	}
 	args = append(args, "--bind="+n.Bind, "--rpc="+n.RPC, "--http="+n.HTTP, fmt.Sprint("--bootstrap-expect=", n.Expect))
 	var others []string
 	for _, o := range nodes {
@@ -160,7 +163,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 	if len(others) > 0 {
 		args = append(args, "--join="+strings.Join(others, ","))
 	}
-	cmd := exec.Command(c.Command[0], args...)
+	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = c.folder
 	cmd.Stdout, cmd.Stderr = log, log
 	// What the environment says of nodes is meant for others.
