@@ -71,7 +71,7 @@ func newRoot() *cobra.Command {
 	addGroup(root, "cluster", "Cluster:",
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),
 		newDeploy(f), newScale(), newDestroy(), newAppend(), newSelect(), newQuery(),
-		newDepot(), newPause(), newResume(), newSetOption(), newSkipRecord(),
+		newDepot(), newPause(), newResume(), newSetOption(), newSkipRecord(), newTorture(),
 	)
 	addGroup(root, "authoring", "Authoring:", newAuthor(), newCourse(f))
 	addGroup(root, "other", "Other:", newDoctor(f), newBench(), newVersion())

@@ -63,6 +63,7 @@ var floors = map[string]int{
 	"program":                6,
 	"workshop":               6,
 	"cluster/node":           7,
+	"cluster/torture":        7,
 	"tui":                    7,
 	"bench":                  7,
 	"cluster/meta":           2,

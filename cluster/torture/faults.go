@@ -1,0 +1,359 @@
+package torture
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// target is a worker whose leader a fault affects, as one workload uses it.
+type target struct {
+	*load
+	worker int
+}
+
+// ledBy returns, for each workload, a worker that a node leads. It prefers the given worker.
+func (r *run) ledBy(node string, preferred int) (targets []target) {
+	for _, l := range r.loads {
+		for n := range layout.Workers {
+			if worker := (preferred + n) % layout.Workers; r.instance(l.module).Workers[worker].Node == node {
+				targets = append(targets, target{l, worker})
+				break
+			}
+		}
+	}
+	return targets
+}
+
+func (r *run) instance(module string) *meta.Instance { return r.state.Modules[module].Now() }
+
+// inject carries out a step, and undoes the fault. r.state describes a healthy cluster.
+func (r *run) inject(ctx context.Context, s step) error {
+	module := r.loads[s.workload].module
+	node := r.instance(module).Workers[s.worker].Node
+	what := fmt.Sprintf("%s, the leader of worker %d of %s", node, s.worker, module)
+	switch s.fault {
+	case "kill":
+		return r.kill(ctx, s, node, what)
+	case "wipe":
+		r.logf("wipe %s", what)
+		return r.wipe(ctx, node, r.ledBy(node, s.worker))
+	case "restart":
+		return r.rollingRestart(ctx, slices.Index(nodes, node))
+	case oneWay:
+		what += map[bool]string{true: ", which cannot receive", false: ", which cannot send"}[s.variant]
+	}
+	r.logf("%s %s", s.fault, what)
+	return r.silence(ctx, s, node)
+}
+
+// failOver waits until an append that needs its worker is acknowledged for each target. It returns those appends.
+func (r *run) failOver(ctx context.Context, targets []target) ([]op, error) {
+	ops, errs := make([]op, len(targets)), make([]error, len(targets))
+	var probes sync.WaitGroup
+	for i, t := range targets {
+		probes.Go(func() {
+			what := fmt.Sprintf("worker %d of %s to acknowledge an append of workload %s", t.worker, t.module, t.name)
+			errs[i] = await(ctx, what, func(ctx context.Context) error {
+				if ops[i] = (session{t.load, "probe", r.clients[0].Router}).writeTo(ctx, t.worker); ops[i].Error != "" {
+					return errors.New(ops[i].Error)
+				}
+				return nil
+			})
+		})
+	}
+	probes.Wait()
+	for _, err := range errs {
+		if err != nil {
+			return nil, err
+		}
+	}
+	return ops, nil
+}
+
+// mostStarts limits how often a replica's process is killed before its node is. A supervisor doubles the restart delay
+// of a process that keeps exiting, and only a new supervisor starts from the beginning.
+const mostStarts = 4
+
+// kill kills a leader's process or its node, and measures the pause that follows.
+func (r *run) kill(ctx context.Context, s step, node, what string) error {
+	module := r.loads[s.workload].module
+	process, err := r.process(ctx, node, module, s.worker)
+	if err != nil {
+		return err
+	}
+	targets, wholeNode := r.ledBy(node, s.worker), s.variant || process.Starts > mostStarts
+	killed := time.Since(r.began)
+	if wholeNode {
+		r.logf("kill %s", what)
+		err = r.cluster.Kill(ctx, node)
+	} else {
+		r.logf("kill the process on %s", what)
+		targets = slices.DeleteFunc(targets, func(t target) bool { return t.module != module })
+		err = r.cluster.KillWorker(ctx, node, process.Processes[len(process.Processes)-1].PID)
+	}
+	if err != nil {
+		return err
+	}
+	acks, err := r.failOver(ctx, targets)
+	if err != nil {
+		return err
+	}
+	var pauses []string
+	for i, t := range targets {
+		t.pauses = append(t.pauses, acks[i].Return-killed)
+		pauses = append(pauses, fmt.Sprintf("%s %.2fs", t.name, (acks[i].Return-killed).Seconds()))
+	}
+	r.logf("  acknowledged after: %s", strings.Join(pauses, ", "))
+	if wholeNode {
+		return r.start(ctx, node)
+	}
+	return nil
+}
+
+// process asks a node about the processes of its replica of a worker. There is at least one.
+func (r *run) process(ctx context.Context, node, module string, worker int) (*api.Worker, error) {
+	all, err := r.cluster.Nodes()
+	if err != nil {
+		return nil, err
+	}
+	c, err := api.Dial(all[slices.Index(nodes, node)].RPC, nil)
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	var w *api.Worker
+	err = await(ctx, node+" to list its processes", func(ctx context.Context) (err error) {
+		w, err = c.Worker(ctx, api.WorkerQuery{Module: module, Instance: r.instance(module).Number, Worker: worker})
+		if err == nil && len(w.Processes) == 0 {
+			return fmt.Errorf("it has no process for worker %d of %s", worker, module)
+		}
+		return err
+	})
+	return w, err
+}
+
+// start restarts a node. It ran before, so a failure is the cluster's.
+func (r *run) start(ctx context.Context, node string) error {
+	err := r.cluster.Start(ctx, node)
+	if err != nil && ctx.Err() == nil {
+		return violation("hang", "%v", err)
+	}
+	return err
+}
+
+// wipe kills a node and restarts it without its data.
+func (r *run) wipe(ctx context.Context, node string, targets []target) error {
+	if err := r.cluster.Kill(ctx, node); err != nil {
+		return err
+	}
+	if err := r.cluster.Wipe(ctx, node); err != nil {
+		return err
+	}
+	if _, err := r.failOver(ctx, targets); err != nil {
+		return err
+	}
+	// A new node cannot join under a name that another node still considers alive.
+	all, err := r.cluster.Nodes()
+	if err != nil {
+		return err
+	}
+	for _, other := range all {
+		if other.Name == node {
+			continue
+		}
+		c, err := api.Dial(other.RPC, nil)
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+		if err := await(ctx, other.Name+" to detect the failure of "+node, func(ctx context.Context) error {
+			seen, err := c.Nodes(ctx)
+			if slices.ContainsFunc(seen, func(n api.Node) bool { return n.Name == node && n.State == "alive" }) {
+				return errors.New("it lists the node as alive")
+			}
+			return err
+		}); err != nil {
+			return err
+		}
+	}
+	return r.start(ctx, node)
+}
+
+// rollingRestart shuts down and restarts each node in turn.
+func (r *run) rollingRestart(ctx context.Context, first int) error {
+	for n := range nodes {
+		node := nodes[(first+n)%len(nodes)]
+		r.logf("restart %s", node)
+		if err := r.cluster.Terminate(ctx, node); ctx.Err() != nil {
+			return context.Cause(ctx)
+		} else if err != nil {
+			return violation("hang", "%v", err)
+		}
+		if _, err := r.failOver(ctx, r.ledBy(node, 0)); err != nil {
+			return err
+		}
+		if err := r.start(ctx, node); err != nil {
+			return err
+		}
+		if err := r.recover(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+const (
+	// quietTime lets microbatches finish after the clients have stopped.
+	quietTime = 500 * time.Millisecond
+	// staleWindow is how long a deposed leader gets to answer a read.
+	staleWindow = time.Second
+)
+
+// silence pauses or partitions a node, whose leaders therefore stay alive while they are replaced. After the new
+// leaders have acknowledged a write, it asks the old ones for the same key.
+//
+// The fault "depose" makes a stale answer as likely as possible. It stops the clients first, because a thread that is
+// waiting for a commit serves no reads. It pauses the node during the election, so that the old leaders' timers do not
+// expire, and resumes it behind a partition, so that they do not hear of the new term.
+func (r *run) silence(ctx context.Context, s step, node string) error {
+	stale, closeStale := pin(r.state, r.report.injected())
+	defer closeStale()
+	targets := r.ledBy(node, s.worker)
+	for _, t := range targets { // connects to the leaders
+		session{t.load, "pinned", stale}.read(ctx, keyOn(t.worker, t.lastID.Load(), itself))
+	}
+	partitions, pauses := s.fault != "pause", s.fault == "pause" || s.fault == "depose"
+	if s.fault == "depose" {
+		r.running.Lock()
+		defer r.running.Unlock()
+		if err := sleep(ctx, quietTime); err != nil {
+			return err
+		}
+	}
+	if partitions {
+		if err := r.partition(ctx, node, s.fault != oneWay || s.variant, s.fault != oneWay || !s.variant); err != nil {
+			return err
+		}
+	}
+	if pauses {
+		if err := r.cluster.Pause(ctx, node); err != nil {
+			return err
+		}
+	}
+	acks, err := r.failOver(ctx, targets)
+	if err != nil {
+		return err
+	}
+	reading, stopReading := context.WithCancel(ctx)
+	var readers sync.WaitGroup
+	defer readers.Wait()
+	defer stopReading()
+	for i, t := range targets {
+		readers.Go(func() { session{t.load, "pinned", stale}.read(reading, acks[i].Key) })
+	}
+	if err := sleep(ctx, s.linger); err != nil {
+		return err
+	}
+	if pauses {
+		if err := r.cluster.Resume(ctx, node); err != nil {
+			return err
+		}
+	}
+	defer time.AfterFunc(staleWindow, stopReading).Stop()
+	readers.Wait()
+	if partitions {
+		return r.heal(ctx, node)
+	}
+	return nil
+}
+
+// partition blocks the traffic from the other nodes to a node, the traffic in the opposite direction, or both. Without
+// namespaces it is always both, and connections are refused instead of timing out.
+func (r *run) partition(ctx context.Context, node string, inbound, outbound bool) error {
+	if r.network == nil {
+		return r.cluster.Partition(ctx, node)
+	}
+	var errs []error
+	for _, other := range nodes {
+		if other != node && inbound {
+			errs = append(errs, r.network.block(other, node))
+		}
+		if other != node && outbound {
+			errs = append(errs, r.network.block(node, other))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func (r *run) heal(ctx context.Context, node string) error {
+	if r.network == nil {
+		return r.cluster.Heal(ctx, node)
+	}
+	return r.network.unblock()
+}
+
+// recover waits until the cluster is healthy, and stores its state in r.state.
+func (r *run) recover(ctx context.Context) error {
+	return await(ctx, "the cluster to recover", func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+		defer cancel()
+		return r.health(ctx)
+	})
+}
+
+// health returns an error unless all nodes are conductors, and every worker has a leader and current followers.
+func (r *run) health(ctx context.Context) error {
+	c := r.clients[0]
+	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+	if err != nil {
+		return err
+	}
+	r.state = seen.State
+	for name, m := range r.state.Modules {
+		i := m.Now()
+		if i == nil {
+			return fmt.Errorf("module %s is %s: %s", name, m.State, m.Reason)
+		}
+		for n, w := range i.Workers {
+			if w.State != meta.Serving {
+				return fmt.Errorf("worker %d of %s is %s: %s", n, name, w.State, w.Reason)
+			}
+			if up, all := i.Voters(n, meta.Serving), len(i.Processes(n)); up != len(nodes) || all != len(nodes) {
+				return fmt.Errorf("worker %d of %s has %d replicas, of which %d are running voters", n, name, all, up)
+			}
+		}
+	}
+	members, err := c.Node().Nodes(ctx)
+	if err != nil {
+		return err
+	}
+	if len(members) != len(nodes) {
+		return fmt.Errorf("the cluster lists %d nodes", len(members))
+	}
+	for _, n := range members {
+		if n.State != "alive" || !n.Voter {
+			return fmt.Errorf("%s is %s (voter: %t)", n.Name, n.State, n.Voter)
+		}
+	}
+	// The conductors' state may be outdated, so the leaders have the last word.
+	for _, w := range c.Telemetry(ctx, r.state, func(*meta.Module, meta.Worker) bool { return true }) {
+		if w.Group == nil || len(w.Group.Followers) != len(nodes)-1 ||
+			w.Incarnation != r.instance(w.Module).Workers[w.Worker].Incarnation {
+			return fmt.Errorf("the leader of worker %d of %s does not report two followers", w.Worker, w.Module)
+		}
+		for _, f := range w.Group.Followers {
+			if !f.Voter || !f.Current {
+				return fmt.Errorf("replica %d of worker %d of %s has not caught up", f.ID, w.Worker, w.Module)
+			}
+		}
+	}
+	return nil
+}

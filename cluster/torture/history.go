@@ -1,0 +1,126 @@
+package torture
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"sync"
+	"time"
+)
+
+// outcome is what a client knows about an operation.
+type outcome string
+
+const (
+	// acknowledged is the outcome of a successful append or read.
+	acknowledged outcome = "acknowledged"
+	// stored means that the record is in the depot, but may be processed only later.
+	stored outcome = "stored"
+	// rejected means that the record was not stored.
+	rejected outcome = "rejected"
+	// unknown is the outcome of a failed read, of an unanswered append, and of an operation in progress.
+	unknown outcome = "unknown"
+)
+
+// op is an append or a read. Its JSON form is a line of history.jsonl.
+type op struct {
+	Workload string `json:"workload"`
+	Client   string `json:"client"`
+	Key      string `json:"key"`
+	// Depot and Record are set for an append. No two appends have the same Record.
+	Depot  string `json:"depot,omitempty"`
+	Record string `json:"record,omitempty"`
+	// Value is the element that is added, the value that is written, or the amount that is transferred to the key To.
+	// It is 0 for an append that its model ignores.
+	Value int64  `json:"value,omitempty"`
+	To    string `json:"to,omitempty"`
+	// Result is what a read returned.
+	Result []int64 `json:"result,omitempty"`
+	// Call and Return are measured from the start of the run.
+	Call    time.Duration `json:"call_ns"`
+	Return  time.Duration `json:"return_ns"`
+	Outcome outcome       `json:"outcome"`
+	Error   string        `json:"error,omitempty"`
+	// Copies is how often the record was found in the depot at the end of the run.
+	Copies int `json:"copies,omitempty"`
+}
+
+func (o op) isRead() bool { return o.Record == "" }
+
+// doneBy returns the time by which the operation has certainly taken effect.
+func (o op) doneBy() time.Duration {
+	if o.Outcome == acknowledged {
+		return o.Return
+	}
+	return math.MaxInt64
+}
+
+func (o op) String() string {
+	what := "the append of " + o.Record
+	if o.isRead() {
+		what = "the read"
+	}
+	return fmt.Sprintf("%s by client %s (%.3fs to %.3fs, %s)", what, o.Client, o.Call.Seconds(), o.Return.Seconds(),
+		o.Outcome)
+}
+
+// history records the operations of one workload.
+type history struct {
+	began time.Time
+
+	mu    sync.Mutex
+	ops   []*op
+	byKey map[string][]*op
+	// changed has the keys with an operation that has returned since the last call of takeChanged.
+	changed map[string]bool
+}
+
+func newHistory(began time.Time) *history {
+	return &history{began: began, byKey: map[string][]*op{}, changed: map[string]bool{}}
+}
+
+// begin records the call of an operation. The function that it returns records the result.
+func (h *history) begin(o op) (end func(out outcome, result []int64, err error) op) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	o.Call, o.Outcome = time.Since(h.began), unknown
+	h.ops, h.byKey[o.Key] = append(h.ops, &o), append(h.byKey[o.Key], &o)
+	if o.To != "" && o.To != o.Key {
+		h.byKey[o.To] = append(h.byKey[o.To], &o)
+	}
+	return func(out outcome, result []int64, err error) op {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		o.Return, o.Outcome, o.Result, h.changed[o.Key] = time.Since(h.began), out, result, true
+		if err != nil {
+			o.Error = err.Error()
+		}
+		return o
+	}
+}
+
+// of returns the operations on a key, in the order of their calls.
+func (h *history) of(key string) []op {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	ops := make([]op, len(h.byKey[key]))
+	for i, o := range h.byKey[key] {
+		ops[i] = *o
+	}
+	return ops
+}
+
+func (h *history) takeChanged() map[string]bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	keys := h.changed
+	h.changed = map[string]bool{}
+	return keys
+}
+
+// recentKey returns the key of one of the last few operations. The history is not empty.
+func (h *history) recentKey() string {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.ops[len(h.ops)-1-rand.IntN(min(len(h.ops), 8))].Key
+}

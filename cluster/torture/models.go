@@ -1,0 +1,237 @@
+package torture
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+)
+
+// Violation is a broken promise.
+type Violation struct {
+	// Kind is one of lost, duplicated, phantom, stale, nonlinearizable, unbalanced, hang and crash.
+	Kind     string `json:"kind"`
+	Workload string `json:"workload,omitempty"`
+	Key      string `json:"key,omitempty"`
+	Message  string `json:"message"`
+}
+
+func violation(kind, format string, args ...any) *Violation {
+	return &Violation{Kind: kind, Message: fmt.Sprintf(format, args...)}
+}
+
+// Error implements error.
+func (v *Violation) Error() string {
+	where := ""
+	if v.Workload != "" {
+		where = "workload " + v.Workload + ": "
+	}
+	if v.Key != "" {
+		where += "key " + v.Key + ": "
+	}
+	return v.Kind + ": " + where + v.Message
+}
+
+// A model checks the operations on one key, and returns the first violation or nil.
+type model interface {
+	// check accepts operations that are still in progress.
+	check(key string, ops []op) *Violation
+	// final compares a read with the records in the depots, assuming that all of them have been processed.
+	final(key string, ops []op, last op) *Violation
+}
+
+// split returns the appends that may have had an effect, and the successful reads.
+func split(ops []op) (appends, reads []op) {
+	for _, o := range ops {
+		switch {
+		case o.isRead() && o.Outcome == acknowledged:
+			reads = append(reads, o)
+		case !o.isRead() && o.Outcome != rejected && o.Value != 0:
+			appends = append(appends, o)
+		}
+	}
+	return appends, reads
+}
+
+// setModel is a set that only grows. A read returns its elements.
+type setModel struct{}
+
+func (setModel) check(_ string, ops []op) *Violation {
+	appends, reads := split(ops)
+	// added is the append of each element, and witness is the first operation to prove that the element is in the set.
+	added, witness := map[int64]op{}, map[int64]op{}
+	for _, a := range appends {
+		added[a.Value], witness[a.Value] = a, a
+	}
+	for _, r := range reads {
+		for _, e := range r.Result {
+			if a, ok := added[e]; !ok || a.Call > r.Return {
+				return violation("phantom", "%v returned element %d, which had not been added", r, e)
+			}
+			if r.Return < witness[e].doneBy() {
+				witness[e] = r
+			}
+		}
+	}
+	elements := slices.Sorted(maps.Keys(witness))
+	for _, r := range reads {
+		has := map[int64]bool{}
+		for _, e := range r.Result {
+			if has[e] {
+				return violation("duplicated", "%v returned element %d twice", r, e)
+			}
+			has[e] = true
+		}
+		for _, e := range elements {
+			if !has[e] && witness[e].doneBy() < r.Call {
+				return violation("stale", "%v lacks element %d, which %v had confirmed", r, e, witness[e])
+			}
+		}
+	}
+	return nil
+}
+
+func (setModel) final(_ string, ops []op, last op) *Violation {
+	appends, _ := split(ops)
+	for _, a := range appends {
+		if has := slices.Contains(last.Result, a.Value); a.Copies > 0 && !has {
+			return violation("lost", "the final value lacks element %d, although %v is in the depot", a.Value, a)
+		} else if a.Copies == 0 && has {
+			return violation("phantom", "the final value has element %d, although %v is not in the depot", a.Value, a)
+		}
+	}
+	return nil
+}
+
+// registerModel is a linearizable register that starts at 0. A read returns one number.
+type registerModel struct{}
+
+var registerSpec = porcupine.Model{
+	Init: func() any { return int64(0) },
+	Step: func(state, input, _ any) (bool, any) {
+		o := input.(op)
+		if o.isRead() {
+			return o.Result[0] == state, state
+		}
+		return true, o.Value
+	},
+}
+
+func (registerModel) check(_ string, ops []op) *Violation {
+	appends, reads := split(ops)
+	seen := map[int64]bool{}
+	for _, r := range reads {
+		seen[r.Result[0]] = true
+	}
+	// An unacknowledged write that nobody has read can always take effect last. Omitting it bounds the search.
+	appends = slices.DeleteFunc(appends, func(a op) bool { return a.Outcome != acknowledged && !seen[a.Value] })
+	linearizable := func(reads []op) bool {
+		var all []porcupine.Operation
+		for _, o := range slices.Concat(appends, reads) {
+			all = append(all, porcupine.Operation{Input: o, Call: int64(o.Call), Return: int64(o.doneBy())})
+		}
+		return porcupine.CheckOperations(registerSpec, all)
+	}
+	if linearizable(reads) {
+		return nil
+	}
+	first := 0 // the first read that contradicts the writes and the reads before it
+	for last := len(reads) - 1; first < last; {
+		if middle := (first + last) / 2; linearizable(reads[:middle+1]) {
+			first = middle + 1
+		} else {
+			last = middle
+		}
+	}
+	return violation("nonlinearizable", "%v returned %d, which no order of the operations explains", reads[first],
+		reads[first].Result[0])
+}
+
+// final has little to add to check, which also sees the last read.
+func (registerModel) final(_ string, ops []op, last op) *Violation {
+	appends, _ := split(ops)
+	for _, a := range appends {
+		if a.Value == last.Result[0] && a.Copies == 0 {
+			return violation("phantom", "the final value is %d, although %v is not in the depot", a.Value, a)
+		}
+	}
+	return nil
+}
+
+// accountModel is a bank account. A read returns the total that it has sent and the total that it has received. An
+// acknowledged transfer is stored, but its microbatch becomes visible later, and not on all tasks at the same time.
+type accountModel struct{}
+
+// totals adds up the transfers of an account for which counts is true.
+func totals(account string, transfers []op, counts func(op) bool) (sent, received int64) {
+	for _, t := range transfers {
+		if t.Key == account && counts(t) {
+			sent += t.Value
+		}
+		if t.To == account && counts(t) {
+			received += t.Value
+		}
+	}
+	return sent, received
+}
+
+func (accountModel) check(account string, ops []op) *Violation {
+	transfers, reads := split(ops)
+	for _, r := range reads {
+		sent, received := totals(account, transfers, func(t op) bool { return t.Call <= r.Return })
+		if r.Result[0] > sent || r.Result[1] > received {
+			return violation("duplicated", "%v returned %d sent and %d received, but the transfers so far add up to only "+
+				"%d and %d", r, r.Result[0], r.Result[1], sent, received)
+		}
+		for _, before := range reads {
+			if before.Return < r.Call && (r.Result[0] < before.Result[0] || r.Result[1] < before.Result[1]) {
+				return violation("stale", "%v returned the totals %v, but %v had already returned %v", r, r.Result, before,
+					before.Result)
+			}
+		}
+	}
+	return nil
+}
+
+// final implies that the balances of all accounts add up to 0.
+func (accountModel) final(account string, ops []op, last op) *Violation {
+	transfers, _ := split(ops)
+	sent, received := totals(account, transfers, func(t op) bool { return t.Copies > 0 })
+	if last.Result[0] != sent || last.Result[1] != received {
+		return violation("unbalanced", "the account has sent %d and received %d, but its transfers in the depot add up "+
+			"to %d and %d", last.Result[0], last.Result[1], sent, received)
+	}
+	return nil
+}
+
+// checkDepot compares the appends to a depot with its records, which maps each record to its number of copies. It sets
+// the Copies of the appends.
+func checkDepot(depot string, ops []*op, records map[string]int) (found []*Violation) {
+	records = maps.Clone(records)
+	for _, o := range ops {
+		if o.Depot != depot {
+			continue
+		}
+		o.Copies = records[o.Record]
+		delete(records, o.Record)
+		switch {
+		case o.Copies > 1:
+			found = append(found, violation("duplicated", "%v is in depot %s %d times", o, depot, o.Copies))
+		case o.Copies == 0 && (o.Outcome == acknowledged || o.Outcome == stored):
+			found = append(found, violation("lost", "%v is missing from depot %s", o, depot))
+		case o.Copies == 1 && o.Outcome == rejected:
+			found = append(found, violation("phantom", "%v is in depot %s", o, depot))
+		}
+	}
+	for _, record := range slices.Sorted(maps.Keys(records)) {
+		found = append(found, violation("phantom", "depot %s contains %s, which no client appended", depot, record))
+	}
+	return found
+}
+
+// percentile returns the nearest-rank percentile of a non-empty list.
+func percentile(all []time.Duration, percent int) time.Duration {
+	return slices.Sorted(slices.Values(all))[(len(all)*percent+99)/100-1]
+}

@@ -1,0 +1,42 @@
+// Package module is the module that package torture deploys for its bank, set and register workloads.
+package module
+
+import (
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// Torture has one depot and one topology for each workload.
+var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
+	// A transfer is not idempotent, so the totals are correct only if the microbatch processes it exactly once.
+	setup.DeclareDepot("*transfers", HashBy("from"))
+	bank := topologies.Microbatch("bank")
+	bank.DeclarePState("$$accounts", MapSchema(String, FixedKeys{"sent": Long, "received": Long}))
+	bank.Source("*transfers", "%transfers",
+		Invoke("%transfers").Out(Keys("*from", "*to", "*amount")),
+		LocalTransform("$$accounts", Key("*from", "sent"), NilToVal(0), Term(ops.Plus, "*amount")),
+		HashPartition("*to"),
+		LocalTransform("$$accounts", Key("*to", "received"), NilToVal(0), Term(ops.Plus, "*amount")),
+	)
+
+	// An element is stored in the depot of one task, and usually added to a set on another.
+	setup.DeclareDepot("*elements", HashBy("element"))
+	set := topologies.Stream("set")
+	set.DeclarePState("$$sets", MapSchema(String, SetSchema(Long)))
+	set.Source("*elements", Keys("*key", "*element"),
+		HashPartition("*key"),
+		LocalTransform("$$sets", Key("*key"), NoneElem, TermVal("*element")),
+	)
+
+	// A stream may process a write again after a later one. Every value is unique, so $$written makes writes idempotent.
+	setup.DeclareDepot("*writes", HashBy("key"))
+	register := topologies.Stream("register")
+	register.DeclarePState("$$registers", MapSchema(String, Long))
+	register.DeclarePState("$$written", MapSchema(Long, Bool))
+	register.Source("*writes", Keys("*key", "*value"),
+		LocalSelect("$$written", Key("*value")).Out("*written"),
+		Filter(ops.IsNil("*written")),
+		LocalTransform("$$written", Key("*value"), TermVal(true)),
+		LocalTransform("$$registers", Key("*key"), TermVal("*value")),
+	)
+})

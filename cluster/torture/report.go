@@ -1,0 +1,103 @@
+package torture
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+// Report is the result of a run.
+type Report struct {
+	Seed uint64 `json:"seed"`
+	// Command repeats the fault schedule.
+	Command string  `json:"command"`
+	Seconds float64 `json:"seconds"`
+	// Faults counts the faults of each kind.
+	Faults     map[string]int   `json:"faults"`
+	Workloads  []WorkloadReport `json:"workloads"`
+	Violations []*Violation     `json:"violations"`
+	// Evidence is the directory with the history and the logs. It is kept only after a violation.
+	Evidence string `json:"evidence,omitempty"`
+}
+
+// WorkloadReport counts the operations of a workload.
+type WorkloadReport struct {
+	Name string `json:"name"`
+	// Acknowledged, Stored, Rejected and Unknown count appends by their outcome. Stored appends returned an error that
+	// says that the record is in the depot.
+	Acknowledged int `json:"acknowledged"`
+	Stored       int `json:"stored"`
+	Rejected     int `json:"rejected"`
+	Unknown      int `json:"unknown"`
+	// Reads counts the successful reads.
+	Reads int `json:"reads"`
+	// Kills counts the kills of a leader that the workload uses, and Pause describes the pauses after them.
+	Kills int    `json:"kills"`
+	Pause *Pause `json:"pause,omitempty"`
+}
+
+// Pause describes the times from the kill of a leader to the next acknowledgement that needed its worker, in seconds.
+type Pause struct {
+	Median float64 `json:"median"`
+	P99    float64 `json:"p99"`
+	Max    float64 `json:"max"`
+}
+
+func (r *Report) injected() (faults int) {
+	for _, n := range r.Faults {
+		faults += n
+	}
+	return faults
+}
+
+// summary may be called when all clients have stopped.
+func (l *load) summary() WorkloadReport {
+	w := WorkloadReport{Name: l.name, Kills: len(l.pauses)}
+	appends := map[outcome]*int{
+		acknowledged: &w.Acknowledged, stored: &w.Stored, rejected: &w.Rejected, unknown: &w.Unknown,
+	}
+	for _, o := range l.history.ops {
+		if !o.isRead() {
+			*appends[o.Outcome]++
+		} else if o.Outcome == acknowledged {
+			w.Reads++
+		}
+	}
+	if w.Kills > 0 {
+		at := func(percent int) float64 { return percentile(l.pauses, percent).Round(time.Millisecond).Seconds() }
+		w.Pause = &Pause{Median: at(50), P99: at(99), Max: at(100)}
+	}
+	return w
+}
+
+// saveEvidence writes the history, the report and the last known metadata to the run's directory.
+func (r *run) saveEvidence() error {
+	var history []any
+	for _, l := range r.loads {
+		for _, o := range l.history.ops {
+			history = append(history, o)
+		}
+	}
+	return errors.Join(
+		writeJSONLines(filepath.Join(r.dir, "history.jsonl"), history...),
+		writeJSONLines(filepath.Join(r.dir, "report.json"), r.report),
+		writeJSONLines(filepath.Join(r.dir, "metadata.json"), r.state),
+		os.WriteFile(filepath.Join(r.dir, "faults.log"), r.faultLog.Bytes(), 0o644),
+	)
+}
+
+func writeJSONLines(path string, values ...any) error {
+	f, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	w := bufio.NewWriter(f)
+	encoder := json.NewEncoder(w)
+	for i := 0; i < len(values) && err == nil; i++ {
+		err = encoder.Encode(values[i])
+	}
+	return errors.Join(err, w.Flush(), f.Close())
+}

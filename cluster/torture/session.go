@@ -1,0 +1,117 @@
+package torture
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// callLimit is how long a client waits for an operation. It exceeds the 30 seconds for which appends are retried.
+const callLimit = 45 * time.Second
+
+// session is a client of one workload. It records its operations in the workload's history.
+type session struct {
+	*load
+	client string
+	router *engine.Router
+}
+
+// append appends a record and waits for the full acknowledgement. It completes o and returns it.
+func (s session) append(ctx context.Context, o op, depot string, record any) op {
+	v, err := value.From(record)
+	if err != nil {
+		panic(err) // workloads use only plain values
+	}
+	o.Workload, o.Client, o.Depot, o.Record = s.name, s.client, depot, value.String(v)
+	end := s.history.begin(o)
+	ctx, cancel := context.WithTimeout(ctx, callLimit)
+	defer cancel()
+	pending, err := s.router.Append(s.module, depot, v, task.FullAck)
+	if err != nil { // it was never sent
+		return end(rejected, nil, err)
+	}
+	if _, err = pending.Wait(ctx); err == nil {
+		return end(acknowledged, nil, nil)
+	} else if ctx.Err() != nil {
+		pending.GiveUp()
+	}
+	switch kept, known := task.AppendOutcome(err); {
+	case !known:
+		return end(unknown, nil, err)
+	case kept:
+		return end(stored, nil, err)
+	}
+	return end(rejected, nil, err)
+}
+
+// read reads a key.
+func (s session) read(ctx context.Context, key string) op {
+	end := s.history.begin(op{Workload: s.name, Client: s.client, Key: key})
+	ctx, cancel := context.WithTimeout(ctx, callLimit)
+	defer cancel()
+	result, err := s.workload.read(ctx, s, key)
+	if err != nil {
+		return end(unknown, nil, err)
+	}
+	return end(acknowledged, result, nil)
+}
+
+// selectInto converts each value that a path visits to a T. It does not record an operation.
+func selectInto[T any](ctx context.Context, s session, pstate string, navs ...rama.Nav) ([]T, error) {
+	path, err := ramabridge.Path(navs)
+	if err != nil {
+		return nil, err
+	}
+	values, err := s.router.Select(ctx, s.module, pstate, path, nil)
+	if err != nil {
+		return nil, err
+	}
+	out := make([]T, len(values))
+	for i, v := range values {
+		if err := value.Into(v, &out[i]); err != nil {
+			return nil, fmt.Errorf("select from %s: %w", pstate, err)
+		}
+	}
+	return out, nil
+}
+
+// pinned is a client.Map that never changes. An ordinary client follows a new leader within milliseconds, so it would
+// rarely give a deposed leader the chance to serve a stale read. A client on the wrong side of a partition would.
+type pinned struct{ state *meta.State }
+
+// Place implements client.Map.
+func (p pinned) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
+	if after != 0 {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	i := p.state.Modules[module].Now()
+	place := &client.Place{Version: 1, Instance: i.Number}
+	for _, w := range i.Workers {
+		place.Workers = append(place.Workers, client.Worker{Address: w.Address, Incarnation: w.Incarnation})
+	}
+	return place, nil
+}
+
+// Modules implements client.Map. No session lists modules.
+func (pinned) Modules(context.Context) ([]string, error) { return nil, nil }
+
+// pin returns a client that talks only to the leaders of a state. The number distinguishes it from earlier ones.
+func pin(state *meta.State, number int) (router *engine.Router, closeClient func()) {
+	self := link.Peer{ID: fmt.Sprint("pinned client ", number), Incarnation: 1}
+	host := link.New(link.Options{Self: self, Dial: client.Dial(nil)})
+	modules := client.New(pinned{state}, host)
+	return engine.NewRouter(modules), func() {
+		modules.Close()
+		host.Close()
+	}
+}

@@ -1,0 +1,122 @@
+package torture
+
+import (
+	"context"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+const userDepot, listDepot = "*userDepot", "*listDepot"
+
+// The commands of examples/todo, which is a main package and cannot be imported.
+var (
+	createList = value.RecordTypeOf("main.CreateList", "listID", "username", "name")
+	shareList  = value.RecordTypeOf("main.ShareList", "username", "listID", "toUsername")
+	addTodo    = value.RecordTypeOf("main.AddTodo", "listID", "todoID", "content")
+	editTodo   = value.RecordTypeOf("main.EditTodo", "listID", "todoID", "field", "value")
+)
+
+// todo creates and shares lists of the to-do app, and adds and completes items. It omits the commands that move or
+// remove something, because their result depends on the order in which a stream retries them.
+//
+// A list is two sets. The key LIST has the element n for item n, and also -n once the item is completed. The key
+// LIST/owners has the element n if the list was shared with user n.
+type todo struct {
+	setModel
+	mu    sync.Mutex
+	lists map[string]*todoList // those whose creation was acknowledged
+}
+
+// todoList has the acknowledged items of a list that no client has tried to complete.
+type todoList struct{ open []int64 }
+
+const ownersSuffix = "/owners"
+
+func uuidOf(name string) any { return uuid.NewSHA1(uuid.Nil, []byte(name)) }
+
+func (t *todo) write(ctx context.Context, s session, worker int, id int64) op {
+	key, name := keyOn(worker, id, uuidOf), strconv.FormatInt(id, 10)
+	listID, owner, choice := uuidOf(key), "owner of "+key, rand.IntN(4)
+	t.mu.Lock()
+	list, item := t.lists[key], int64(0)
+	if list != nil && len(list.open) > 0 && choice == 0 {
+		item, list.open = list.open[0], list.open[1:]
+	}
+	t.mu.Unlock()
+
+	var o op
+	switch {
+	case list == nil:
+		o = s.append(ctx, op{Key: key}, listDepot, value.NewRecord(createList, listID, owner, name))
+	case item != 0:
+		edit := value.NewRecord(editTodo, listID, uuidOf(strconv.FormatInt(item, 10)), "completed", true)
+		return s.append(ctx, op{Key: key, Value: -item}, listDepot, edit)
+	case choice == 1:
+		return s.append(ctx, op{Key: key + ownersSuffix, Value: id}, userDepot,
+			value.NewRecord(shareList, owner, listID, name))
+	default:
+		o = s.append(ctx, op{Key: key, Value: id}, listDepot, value.NewRecord(addTodo, listID, uuidOf(name), name))
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case o.Outcome != acknowledged:
+	case list != nil:
+		list.open = append(list.open, id)
+	case t.lists[key] == nil:
+		t.lists[key] = &todoList{}
+	}
+	return o
+}
+
+func (*todo) read(ctx context.Context, s session, key string) (elements []int64, err error) {
+	if list, ok := strings.CutSuffix(key, ownersSuffix); ok {
+		owners, err := selectInto[string](ctx, s, "$$lists", rama.Key(uuidOf(list), "owners"), rama.All)
+		for _, owner := range owners {
+			if owner != "owner of "+list {
+				elements = append(elements, elementOf(owner))
+			}
+		}
+		return elements, err
+	}
+	items, err := selectInto[*value.Record](ctx, s, "$$lists", rama.Key(uuidOf(key), "items"), rama.All)
+	for _, item := range items {
+		n := elementOf(value.Text(item.Get("content")))
+		if elements = append(elements, n); item.Get("completed") == true {
+			elements = append(elements, -n)
+		}
+	}
+	return elements, err
+}
+
+// elementOf returns the number in a name. For any other name it returns 0, which the model reports as a phantom.
+func elementOf(name string) int64 {
+	n, _ := strconv.ParseInt(name, 10, 64)
+	return n
+}
+
+// checkTelemetry checks that the app's microbatch topology has counted each record of the list depot once.
+func checkTelemetry(ctx context.Context, s session, records int) error {
+	var counted int64
+	for minute := s.history.began.Unix()/60 - 1; minute <= time.Now().Unix()/60+1; minute++ {
+		counts, err := selectInto[int64](ctx, s, "$$telemetry", rama.Key(minute), rama.MapVals)
+		if err != nil {
+			return err
+		}
+		for _, n := range counts {
+			counted += n
+		}
+	}
+	if counted != int64(records) {
+		return violation("unbalanced", "$$telemetry counts %d commands, but %s has %d", counted, listDepot, records)
+	}
+	return nil
+}

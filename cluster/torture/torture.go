@@ -1,0 +1,248 @@
+package torture
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// nodes are the names that package local gives to three nodes. Each has a replica of every worker.
+var nodes = []string{"node1", "node2", "node3"}
+
+// sessionsPerWorkload is the number of concurrent clients of a workload.
+const sessionsPerWorkload = 6
+
+// run is the state of Run.
+type run struct {
+	Options
+	began    time.Time
+	dir      string
+	report   *Report
+	faultLog bytes.Buffer
+
+	cluster *local.Cluster
+	network *network // nil without namespaces
+	// clients are independent connections, which learn of a new leader at different times.
+	clients []*client.Opened
+	// state is the cluster's metadata at the last health check.
+	state *meta.State
+
+	loads []*load
+	// running is held for reading during each operation of the regular clients, so a fault can hold them up.
+	running  sync.RWMutex
+	stopping atomic.Bool
+	sessions sync.WaitGroup
+}
+
+// Run runs a test until it reaches its limit or finds a violation. An error means that the test could not be carried
+// out. Run stops all processes that it has started, and removes its directory unless the report names it as Evidence.
+// If ctx ends, the report contains only the violations found so far, and is returned together with the cause.
+func Run(ctx context.Context, o Options) (*Report, error) {
+	if err := o.Complete(); err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp("", "ramaworkshop-torture-")
+	if err != nil {
+		return nil, err
+	}
+	r := &run{Options: o, began: time.Now(), dir: dir}
+	r.report = &Report{Seed: o.Seed, Command: o.Command(), Faults: map[string]int{}, Violations: []*Violation{}}
+	for _, name := range o.Workloads {
+		r.loads = append(r.loads, newLoad(name, r.began))
+	}
+	if err = r.setUp(ctx); err == nil {
+		err = r.test(ctx)
+	}
+	err = errors.Join(r.note("", err), r.tearDown())
+
+	r.report.Seconds = time.Since(r.began).Round(time.Millisecond).Seconds()
+	for _, l := range r.loads {
+		r.report.Workloads = append(r.report.Workloads, l.summary())
+	}
+	if len(r.report.Violations) == 0 {
+		return r.report, errors.Join(err, os.RemoveAll(dir))
+	}
+	r.report.Evidence = dir
+	return r.report, errors.Join(err, r.saveEvidence())
+}
+
+// note adds err to the report if it is a Violation, and returns it otherwise.
+func (r *run) note(workload string, err error) error {
+	var v *Violation
+	if !errors.As(err, &v) {
+		return err
+	}
+	if workload != "" {
+		v.Workload = workload
+	}
+	r.report.Violations = append(r.report.Violations, v)
+	return nil
+}
+
+func (r *run) logf(format string, args ...any) {
+	line := fmt.Sprintf("%8.3fs  %s\n", time.Since(r.began).Seconds(), fmt.Sprintf(format, args...))
+	r.faultLog.WriteString(time.Now().Format("15:04:05.000 ") + line)
+	if r.Log != nil {
+		fmt.Fprint(r.Log, line)
+	}
+}
+
+// setUp starts the cluster and launches the modules.
+func (r *run) setUp(ctx context.Context) (err error) {
+	if r.cluster, err = local.At(r.dir); err != nil {
+		return err
+	}
+	// The ports are above those of a learner's cluster, and below the ephemeral range.
+	r.cluster.Command, r.cluster.PortOffset = []string{r.Program, "serve"}, 10_000+100*rand.IntN(130)
+	if r.Namespaces {
+		if r.network, err = newNetwork(); err != nil {
+			return err
+		}
+		r.cluster.Network = r.network
+	}
+	r.logf("start %d nodes in %s", len(nodes), r.dir)
+	started, _, err := r.cluster.Up(ctx, len(nodes))
+	if err != nil {
+		return err
+	}
+	for _, n := range started[:2] {
+		c, err := client.Open(ctx, n.RPC, nil)
+		if err != nil {
+			return err
+		}
+		r.clients = append(r.clients, c)
+	}
+	if err := r.recover(ctx); err != nil {
+		return err
+	}
+	for _, module := range []string{ownModule, todoModule} {
+		if !slices.ContainsFunc(r.loads, func(l *load) bool { return l.module == module }) {
+			continue
+		}
+		source, err := sourceOf(module)
+		if err != nil {
+			return err
+		}
+		r.logf("launch %s", module)
+		if _, err := (&deploy.Cluster{Opened: r.clients[0], Stdout: io.Discard}).Launch(ctx, source, "", deploy.Launched{
+			Tasks: layout.Tasks, Threads: layout.Threads, Workers: layout.Workers, Replication: len(nodes),
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// tearDown ends the sessions and kills the nodes. It does not depend on the run's context, which may have ended.
+func (r *run) tearDown() (err error) {
+	r.stopping.Store(true)
+	for _, c := range r.clients {
+		_ = c.Close() // nothing depends on these connections any more
+	}
+	r.sessions.Wait()
+	if r.network != nil {
+		defer r.network.close()
+	}
+	if r.cluster == nil {
+		return nil
+	}
+	all, err := r.cluster.Nodes()
+	for _, n := range all {
+		if n.PID != 0 {
+			err = errors.Join(err, r.cluster.Kill(context.Background(), n.Name))
+		}
+	}
+	if len(all) == 0 {
+		return err
+	}
+	crashes, unreadable := r.checkLogs()
+	r.report.Violations = append(r.report.Violations, crashes...)
+	return errors.Join(err, unreadable)
+}
+
+// test injects faults under load, and then verifies the final state.
+func (r *run) test(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for _, l := range r.loads {
+		for n := range sessionsPerWorkload {
+			r.sessions.Go(func() { r.work(ctx, session{l, fmt.Sprint(n), r.clients[n%len(r.clients)].Router}) })
+		}
+	}
+	steps, end := newSchedule(r.Options), time.Now().Add(time.Duration(r.Minutes*float64(time.Minute)))
+	for first := true; ; first = false {
+		if r.checkChanged() {
+			return nil
+		}
+		step := steps.next()
+		if err := sleep(ctx, step.delay); err != nil {
+			return err
+		}
+		if err := r.recover(ctx); err != nil {
+			return err
+		}
+		needsKills := slices.ContainsFunc(r.loads, func(l *load) bool { return len(l.pauses) < r.Kills })
+		if !first && (r.Minutes > 0 && time.Now().After(end) || r.Kills > 0 && !needsKills) {
+			break
+		}
+		r.report.Faults[step.fault]++
+		if err := r.inject(ctx, step); err != nil {
+			return err
+		}
+	}
+
+	r.logf("check the depots and the final values")
+	r.stopping.Store(true)
+	r.sessions.Wait()
+	for _, l := range r.loads {
+		found, err := session{l, "final", r.clients[0].Router}.verify(ctx)
+		for _, v := range found {
+			v.Workload = l.name
+		}
+		r.report.Violations = append(r.report.Violations, found...)
+		if err := r.note(l.name, err); err != nil {
+			return err
+		}
+	}
+	r.checkChanged()
+	return nil
+}
+
+// checkChanged checks the new operations, and reports whether the run has found any violation.
+func (r *run) checkChanged() bool {
+	for _, l := range r.loads {
+		r.report.Violations = append(r.report.Violations, l.checkChanged()...)
+	}
+	return len(r.report.Violations) > 0
+}
+
+// work alternates appends and reads until the run stops. A read is of the key that the session or another session has
+// just written, so that reads and writes overlap.
+func (r *run) work(ctx context.Context, s session) {
+	interval := sessionsPerWorkload * time.Second / time.Duration(r.Rate)
+	for reads := false; ; reads = !reads {
+		if sleep(ctx, rand.N(2*interval)) != nil || r.stopping.Load() {
+			return
+		}
+		r.running.RLock()
+		if reads {
+			s.read(ctx, s.history.recentKey())
+		} else {
+			s.writeTo(ctx, rand.IntN(layout.Workers))
+		}
+		r.running.RUnlock()
+	}
+}

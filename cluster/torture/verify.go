@@ -1,0 +1,148 @@
+package torture
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// patience is how long the cluster may take for anything that it must eventually do.
+const patience = 2 * time.Minute
+
+// await calls try until it returns nil. After patience it returns the last error if that is a Violation, and otherwise
+// reports a hang.
+func await(ctx context.Context, what string, try func(ctx context.Context) error) error {
+	limited, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	var last error
+	for pause := 10 * time.Millisecond; ; pause = min(pause*3/2, 200*time.Millisecond) {
+		err := try(limited)
+		if err == nil {
+			return nil
+		}
+		if last == nil || limited.Err() == nil {
+			last = err
+		}
+		if sleep(limited, pause) != nil {
+			break
+		}
+	}
+	switch {
+	case ctx.Err() != nil:
+		return context.Cause(ctx)
+	case errors.As(last, new(*Violation)):
+		return last
+	}
+	return violation("hang", "waited %v for %s: %v", patience, what, last)
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(d):
+		return nil
+	}
+}
+
+// checkChanged checks the keys that have new operations.
+func (l *load) checkChanged() (found []*Violation) {
+	for _, key := range slices.Sorted(maps.Keys(l.history.takeChanged())) {
+		if v := l.check(key, l.history.of(key)); v != nil {
+			v.Workload, v.Key = l.name, key
+			found = append(found, v)
+		}
+	}
+	return found
+}
+
+// records counts the copies of each record in a depot.
+func (s session) records(ctx context.Context, depot string) (map[string]int, error) {
+	const page = 1000
+	records := map[string]int{}
+	for partition := range layout.Tasks {
+		offsets, err := s.router.PartitionInfo(ctx, s.module, depot, partition)
+		if err != nil {
+			return nil, err
+		}
+		for from := offsets.Start; from < offsets.End; from += page {
+			values, err := s.router.Read(ctx, s.module, depot, partition, from, min(from+page, offsets.End))
+			if err != nil {
+				return nil, err
+			}
+			for _, v := range values {
+				records[value.String(v)]++
+			}
+		}
+	}
+	return records, nil
+}
+
+// verify compares the depots and the final values with the history. All other clients have stopped. The error may be
+// another Violation.
+func (s session) verify(ctx context.Context) (found []*Violation, err error) {
+	sizes := map[string]int{}
+	for _, depot := range s.depots {
+		var records map[string]int
+		if err := await(ctx, "the records of depot "+depot, func(ctx context.Context) (err error) {
+			records, err = s.records(ctx, depot)
+			return err
+		}); err != nil {
+			return found, err
+		}
+		found, sizes[depot] = append(found, checkDepot(depot, s.history.ops, records)...), len(records)
+	}
+	if len(found) > 0 { // the final values would only repeat these
+		return found, nil
+	}
+	// Topologies may still be processing, so a wrong value is a violation only if it stays wrong.
+	for _, key := range slices.Sorted(maps.Keys(s.history.byKey)) {
+		if err := await(ctx, "the final value of key "+key, func(ctx context.Context) error {
+			last := s.read(ctx, key)
+			if last.Outcome != acknowledged {
+				return errors.New(last.Error)
+			}
+			if v := s.final(key, s.history.of(key), last); v != nil {
+				v.Key = key
+				return v
+			}
+			return nil
+		}); err != nil {
+			return nil, err
+		}
+	}
+	if s.module == todoModule {
+		err = await(ctx, "$$telemetry", func(ctx context.Context) error { return checkTelemetry(ctx, s, sizes[listDepot]) })
+	}
+	return nil, err
+}
+
+// crashLine matches the first line that the Go runtime prints when a process crashes.
+var crashLine = regexp.MustCompile(`(?m)(^|\s)(panic|fatal error): .*`)
+
+// checkLogs reports the processes that have crashed. Their supervisor restarts them, so clients may not notice.
+func (r *run) checkLogs() (found []*Violation, err error) {
+	for _, node := range nodes {
+		files, err := r.cluster.LogFiles(node)
+		if err != nil {
+			return found, err
+		}
+		for _, file := range files {
+			text, err := os.ReadFile(file)
+			if err != nil {
+				return found, fmt.Errorf("check the logs: %w", err)
+			}
+			if line := crashLine.Find(text); line != nil {
+				found = append(found, violation("crash", "%s contains %q", file, line))
+			}
+		}
+	}
+	return found, nil
+}

@@ -1,0 +1,148 @@
+package torture
+
+import (
+	"context"
+	_ "embed" // for the source of the module
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/examples"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// Workloads are the names of the workloads.
+var Workloads = []string{"bank", "set", "register", "todo"}
+
+// layout is that of every module. With two workers, events cross between Raft groups.
+var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
+
+const (
+	ownModule  = "Torture"
+	todoModule = "TodoAppModule"
+
+	// keyLifetime is the number of appends after which a workload moves on to new keys.
+	keyLifetime = 200
+)
+
+//go:embed module/module.go
+var ownSource string
+
+func sourceOf(module string) (*bundle.Source, error) {
+	if module == ownModule {
+		return &bundle.Source{Files: []bundle.File{{Name: "module.go", Text: ownSource}}}, nil
+	}
+	source := &bundle.Source{}
+	return source, fs.WalkDir(examples.Todo, ".", func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		text, err := examples.Todo.ReadFile(path)
+		source.Files = append(source.Files, bundle.File{Name: d.Name(), Text: string(text)})
+		return err
+	})
+}
+
+// A workload generates operations. Its methods are called concurrently.
+type workload interface {
+	model
+	// write makes one append that cannot be acknowledged without the given worker, which also stores the append's Key.
+	// The id is positive and unique.
+	write(ctx context.Context, s session, worker int, id int64) op
+	// read returns the value of a key, in the form that the model expects.
+	read(ctx context.Context, s session, key string) ([]int64, error)
+}
+
+// load is a running workload.
+type load struct {
+	workload
+	name, module string
+	depots       []string
+	history      *history
+	lastID       atomic.Int64
+	// pauses are the times from each kill of a leader to the next acknowledgement.
+	pauses []time.Duration
+}
+
+func newLoad(name string, began time.Time) *load {
+	l := &load{name: name, module: ownModule, history: newHistory(began)}
+	switch name {
+	case "bank":
+		l.workload, l.depots = bank{}, []string{"*transfers"}
+	case "set":
+		l.workload, l.depots = set{}, []string{"*elements"}
+	case "register":
+		l.workload, l.depots = register{}, []string{"*writes"}
+	case "todo":
+		l.workload, l.depots, l.module = &todo{lists: map[string]*todoList{}}, []string{userDepot, listDepot}, todoModule
+	}
+	return l
+}
+
+// writeTo makes the workload's next append that needs a worker.
+func (s session) writeTo(ctx context.Context, worker int) op {
+	return s.write(ctx, s, worker, s.lastID.Add(1))
+}
+
+func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
+
+// keyOn returns one of the two keys that a worker stores for the append with an id. The function partitionKey returns
+// the value that a key is partitioned by.
+func keyOn(worker int, id int64, partitionKey func(string) any) string {
+	for n, skip := 0, rand.IntN(2); ; n++ {
+		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)
+		if workerOf(partitionKey(key)) != worker {
+			continue
+		}
+		if skip--; skip < 0 {
+			return key
+		}
+	}
+}
+
+func itself(key string) any { return key }
+
+// bank transfers money between accounts in a microbatch topology.
+type bank struct{ accountModel }
+
+func (bank) write(ctx context.Context, s session, worker int, id int64) op {
+	o := op{Key: keyOn(worker, id, itself), To: keyOn(rand.IntN(layout.Workers), id, itself), Value: 1 + rand.Int64N(1000)}
+	return s.append(ctx, o, "*transfers", map[string]any{"id": id, "from": o.Key, "to": o.To, "amount": o.Value})
+}
+
+func (bank) read(ctx context.Context, s session, key string) ([]int64, error) {
+	accounts, err := selectInto[map[string]int64](ctx, s, "$$accounts", rama.Key(key))
+	if err != nil {
+		return nil, err
+	}
+	return []int64{accounts[0]["sent"], accounts[0]["received"]}, nil
+}
+
+// set adds elements to sets in a stream topology with a hop.
+type set struct{ setModel }
+
+func (set) write(ctx context.Context, s session, worker int, id int64) op {
+	key := keyOn(worker, id, itself)
+	return s.append(ctx, op{Key: key, Value: id}, "*elements", map[string]any{"key": key, "element": id})
+}
+
+func (set) read(ctx context.Context, s session, key string) ([]int64, error) {
+	return selectInto[int64](ctx, s, "$$sets", rama.Key(key), rama.All)
+}
+
+// register overwrites values in a stream topology.
+type register struct{ registerModel }
+
+func (register) write(ctx context.Context, s session, worker int, id int64) op {
+	key := keyOn(worker, id, itself)
+	return s.append(ctx, op{Key: key, Value: id}, "*writes", map[string]any{"key": key, "value": id})
+}
+
+func (register) read(ctx context.Context, s session, key string) ([]int64, error) {
+	return selectInto[int64](ctx, s, "$$registers", rama.Key(key), rama.NilToVal(0))
+}

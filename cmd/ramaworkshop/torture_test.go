@@ -1,0 +1,135 @@
+//go:build unix
+
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/local"
+	"github.com/ramaworkshop/ramaworkshop/cluster/torture"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// tortureCommand returns a command with a temporary directory of its own.
+func tortureCommand(t *testing.T, program string, args ...string) (cmd *exec.Cmd, tmp string) {
+	tmp = t.TempDir()
+	cmd = exec.Command(program, append([]string{"torture", "--rate", "30", "--seed", os.Getenv(suite.Variable)}, args...)...)
+	cmd.Env = append(os.Environ(), "TMPDIR="+tmp)
+	return cmd, tmp
+}
+
+// runTorture runs the command and checks its exit status. It also checks that only the evidence of a violation remains.
+func runTorture(t *testing.T, program string, status int, args ...string) (report torture.Report) {
+	t.Helper()
+	cmd, tmp := tortureCommand(t, program, append(args, "--json")...)
+	var log bytes.Buffer
+	cmd.Stderr = &log
+	out, err := cmd.Output()
+	t.Logf("%s%s", &log, out)
+	if cmd.ProcessState.ExitCode() != status {
+		t.Fatalf("got %v, want exit status %d", err, status)
+	}
+	if err := json.Unmarshal(out, &report); err != nil {
+		t.Fatal(err)
+	}
+	if left, _ := filepath.Glob(filepath.Join(tmp, "*")); strings.Join(left, " ") != report.Evidence {
+		t.Errorf("these files remain: %v", left)
+	}
+	return report
+}
+
+func TestTorture(t *testing.T) {
+	suite.OnlyLong(t)
+	// Every round of the schedule has each fault once, so the second kill follows a complete round.
+	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--faults", "kill,pause,partition,depose,wipe,restart",
+		"--workloads", "bank,set,register")
+	if len(report.Faults) != 6 {
+		t.Errorf("faults: %v", report.Faults)
+	}
+	todo := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "todo")
+	for _, w := range append(report.Workloads, todo.Workloads...) {
+		if w.Acknowledged == 0 || w.Reads == 0 || w.Kills != 2 || w.Pause.Median <= 0 {
+			t.Errorf("%+v", w)
+		}
+	}
+}
+
+func TestTortureInNamespaces(t *testing.T) {
+	suite.OnlyLong(t)
+	if runtime.GOOS != "linux" || exec.Command("unshare", "--net", "sh", "-c",
+		"ip link add name hub type bridge && ip link add type veth && nft add table ip probe").Run() != nil {
+		t.Skip("needs Linux, root, iproute2 and nftables")
+	}
+	report := runTorture(t, "ramaworkshop", 0, "--namespaces", "--kills", "2", "--faults", "kill,partition,one-way",
+		"--workloads", "set")
+	if report.Faults["partition"] == 0 || report.Faults["one-way"] == 0 {
+		t.Errorf("faults: %v", report.Faults)
+	}
+}
+
+func TestTortureCatchesStaleReads(t *testing.T) {
+	suite.OnlyLong(t)
+	broken := filepath.Join(t.TempDir(), "ramaworkshop")
+	if out, err := exec.Command("go", "build", "-tags", "broken_readindex", "-o", broken, ".").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	// The run ends at the first violation.
+	report := runTorture(t, broken, 1, "--minutes", "5", "--faults", "depose", "--workloads", "set,register")
+	for _, v := range report.Violations {
+		if v.Kind != "stale" && v.Kind != "nonlinearizable" {
+			t.Errorf("unexpected violation: %v", v)
+		}
+	}
+	for _, name := range []string{"history.jsonl", "faults.log", "report.json", ".cluster/node1.log"} {
+		if info, err := os.Stat(filepath.Join(report.Evidence, name)); err != nil || info.Size() == 0 {
+			t.Errorf("%s is missing or empty: %v", name, err)
+		}
+	}
+}
+
+func TestTortureInterrupted(t *testing.T) {
+	suite.OnlyLong(t)
+	cmd, tmp := tortureCommand(t, "ramaworkshop", "--minutes", "5", "--faults", "pause", "--workloads", "register")
+	log, err := cmd.StderrPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	var nodes []*local.Node
+	for lines := bufio.NewScanner(log); lines.Scan(); {
+		if t.Log(lines.Text()); nodes != nil || !strings.Contains(lines.Text(), "pause node") {
+			continue
+		}
+		dirs, _ := filepath.Glob(filepath.Join(tmp, "*"))
+		c, _ := local.At(dirs[0]) // the path is absolute
+		if !eventually(func() bool {
+			nodes, _ = c.Nodes()
+			return slices.ContainsFunc(nodes, func(n *local.Node) bool { return n.Paused })
+		}) {
+			t.Error("no node was paused")
+		}
+		if err := cmd.Process.Signal(os.Interrupt); err != nil {
+			t.Error(err)
+		}
+	}
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 130 || len(nodes) != 3 {
+		t.Errorf("got %v with %d nodes, want exit status 130", err, len(nodes))
+	}
+	if left, _ := os.ReadDir(tmp); len(left) > 0 {
+		t.Errorf("these files remain: %v", left)
+	}
+	if processes, err := exec.Command("ps", "-A", "-ww", "-o", "args").Output(); err != nil || bytes.Contains(processes, []byte(tmp)) {
+		t.Errorf("nodes are still running, or ps failed (%v):\n%s", err, processes)
+	}
+}
