@@ -14,7 +14,7 @@ import (
 // admit raises the fence to the incarnation of a calling worker, or returns why that worker is refused.
 func (p *peer) admit(incarnation uint64) error {
 	term, name := p.w.cfg.Term, fmt.Sprint("fence ", p.i)
-	if term == nil {
+	if term == nil || !fencesPeers {
 		return nil
 	}
 	p.fencing.Lock()

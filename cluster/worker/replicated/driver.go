@@ -192,6 +192,9 @@ func (t *term) Commit(batch []byte) error {
 
 // Confirm implements storage.Committer.
 func (t *term) Confirm() error {
+	if !confirmsReads {
+		return nil
+	}
 	return t.wait(func(n *replica.Node, now int64, done func()) { n.Confirm(now, t.number, done) })
 }
 

@@ -1,0 +1,5 @@
+//go:build broken_readindex
+
+package replicated
+
+const confirmsReads = false
