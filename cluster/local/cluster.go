@@ -2,6 +2,7 @@ package local
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -43,6 +44,8 @@ type Cluster struct {
 	PortOffset int
 	// Network, if set, replaces the loopback interface.
 	Network Network
+	// TLS is the client's configuration if Command gives the nodes certificates, which they require on a Network.
+	TLS *tls.Config
 
 	folder string
 	dir    string

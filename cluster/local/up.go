@@ -209,7 +209,7 @@ func (c *Cluster) together(ctx context.Context, nodes []*Node, new []*started) e
 		if n.Cut {
 			others = nil
 		}
-		client, err := api.Dial(n.RPC, nil)
+		client, err := api.Dial(n.RPC, c.TLS)
 		if err != nil {
 			return err
 		}

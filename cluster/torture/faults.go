@@ -124,7 +124,7 @@ func (r *run) process(ctx context.Context, node, module string, worker int) (*ap
 	if err != nil {
 		return nil, err
 	}
-	c, err := api.Dial(all[slices.Index(nodes, node)].RPC, nil)
+	c, err := api.Dial(all[slices.Index(nodes, node)].RPC, r.cluster.TLS)
 	if err != nil {
 		return nil, err
 	}
@@ -169,7 +169,7 @@ func (r *run) wipe(ctx context.Context, node string, targets []target) error {
 		if other.Name == node {
 			continue
 		}
-		c, err := api.Dial(other.RPC, nil)
+		c, err := api.Dial(other.RPC, r.cluster.TLS)
 		if err != nil {
 			return err
 		}
@@ -224,7 +224,7 @@ const (
 // waiting for a commit serves no reads. It pauses the node during the election, so that the old leaders' timers do not
 // expire, and resumes it behind a partition, so that they do not hear of the new term.
 func (r *run) silence(ctx context.Context, s step, node string) error {
-	stale, closeStale := pin(r.state, r.report.injected())
+	stale, closeStale := pin(r.state, r.report.injected(), r.cluster.TLS)
 	defer closeStale()
 	targets := r.ledBy(node, s.worker)
 	for _, t := range targets { // connects to the leaders
@@ -256,6 +256,7 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 	var readers sync.WaitGroup
 	defer readers.Wait()
 	defer stopReading()
+	context.AfterFunc(reading, closeStale) // a read that is waiting for a connection ignores its context
 	for i, t := range targets {
 		readers.Go(func() { session{t.load, "pinned", stale}.read(reading, acks[i].Key) })
 	}

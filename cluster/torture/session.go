@@ -2,7 +2,9 @@ package torture
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -106,12 +108,12 @@ func (p pinned) Place(ctx context.Context, module string, after uint64) (*client
 func (pinned) Modules(context.Context) ([]string, error) { return nil, nil }
 
 // pin returns a client that talks only to the leaders of a state. The number distinguishes it from earlier ones.
-func pin(state *meta.State, number int) (router *engine.Router, closeClient func()) {
+func pin(state *meta.State, number int, security *tls.Config) (router *engine.Router, closeClient func()) {
 	self := link.Peer{ID: fmt.Sprint("pinned client ", number), Incarnation: 1}
-	host := link.New(link.Options{Self: self, Dial: client.Dial(nil)})
+	host := link.New(link.Options{Self: self, Dial: client.Dial(security)})
 	modules := client.New(pinned{state}, host)
-	return engine.NewRouter(modules), func() {
+	return engine.NewRouter(modules), sync.OnceFunc(func() {
 		modules.Close()
 		host.Close()
-	}
+	})
 }

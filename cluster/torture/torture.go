@@ -8,11 +8,13 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
@@ -108,18 +110,19 @@ func (r *run) setUp(ctx context.Context) (err error) {
 	// The ports are above those of a learner's cluster, and below the ephemeral range.
 	r.cluster.Command, r.cluster.PortOffset = []string{r.Program, "serve"}, 10_000+100*rand.IntN(130)
 	if r.Namespaces {
-		if r.network, err = newNetwork(); err != nil {
+		if err := r.setUpNetwork(); err != nil {
 			return err
 		}
-		r.cluster.Network = r.network
 	}
+	ctx, cancel := context.WithTimeoutCause(ctx, 2*patience, fmt.Errorf("the cluster did not start within %v", 2*patience))
+	defer cancel()
 	r.logf("start %d nodes in %s", len(nodes), r.dir)
 	started, _, err := r.cluster.Up(ctx, len(nodes))
 	if err != nil {
 		return err
 	}
 	for _, n := range started[:2] {
-		c, err := client.Open(ctx, n.RPC, nil)
+		c, err := client.Open(ctx, n.RPC, r.cluster.TLS)
 		if err != nil {
 			return err
 		}
@@ -144,6 +147,20 @@ func (r *run) setUp(ctx context.Context) (err error) {
 		}
 	}
 	return nil
+}
+
+// setUpNetwork creates the namespaces, and the certificates that nodes require on any address other than loopback.
+func (r *run) setUpNetwork() (err error) {
+	if r.network, err = newNetwork(); err != nil {
+		return err
+	}
+	dir := filepath.Join(r.dir, "tls")
+	if _, err := certs.Create(dir); err != nil {
+		return err
+	}
+	r.cluster.Network, r.cluster.Command = r.network, append(r.cluster.Command, "--tls-dir="+dir)
+	r.cluster.TLS, err = certs.Client(dir)
+	return err
 }
 
 // tearDown ends the sessions and kills the nodes. It does not depend on the run's context, which may have ended.
