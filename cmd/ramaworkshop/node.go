@@ -120,7 +120,7 @@ func newNodeRemove() *cobra.Command {
 		Use: "remove NAME", Short: "Remove a stopped or failed node from the cluster", Args: cobra.ExactArgs(1),
 		Long: "Remove a stopped or failed node from the cluster. The node is no longer listed\nand no longer counts toward " +
 			"the quorum. The node rejoins if you start it\nagain.\n\nThe node's replicas are rebuilt on other nodes " +
-			"from the remaining replicas. If no\nnode can take them, add one and repeat the command.\n\nIf unreplicated " +
+			"from the remaining replicas. If\nno node can take them, add one and repeat the command.\n\nIf unreplicated " +
 			"modules have workers on the node, run \"ramaworkshop node drain\"\nbefore you stop the node, so that those " +
 			"modules stay available. Their data is\nnot deleted.",
 		Example: "  ramaworkshop node remove node3",

@@ -182,7 +182,8 @@ func (r *Replica) group(abandoned bool) replicated.Group {
 }
 
 func (r *Replica) start(ctx context.Context, opened uint64) (err error) {
-	own := replicated.Group{Abandoned: func(uint64) bool { return false }, Replicas: []meta.Replica{{ID: r.ID, Opened: opened}}}
+	own := r.group(false)
+	own.Replicas = []meta.Replica{{ID: r.ID, Opened: opened}}
 	if r.ID != meta.FirstReplica {
 		own.Replicas = slices.Insert(own.Replicas, 0, meta.Replica{ID: meta.FirstReplica})
 	}
