@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"strings"
@@ -22,11 +23,63 @@ type deployer struct {
 	*learner
 	folder *workshop.Folder
 	grader *program.Grader
+	// patience is how long a verdict may take to become the expected one, as replicas recover after a command has returned.
+	patience time.Duration
+}
+
+// newDeployer returns a learner with a new folder, and the exercises of a chapter that are done on a cluster.
+func newDeployer(t *testing.T, chapter string) (d *deployer, all []*exercises.Exercise) {
+	d = &deployer{learner: newLearner(t), grader: program.NewGrader()}
+	t.Cleanup(func() { d.grader.Close() })
+	var err error
+	if d.folder, err = workshop.Open(d.dir); err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range exercises.All().Exercises {
+		if e.Commands != "" && e.Chapter == chapter {
+			all = append(all, e)
+		}
+	}
+	return d, all
+}
+
+// takes does an exercise: first with the wrong commands, then with the right ones, and then with the other files.
+func (d *deployer) takes(e *exercises.Exercise) {
+	d.Helper()
+	for _, w := range e.Wrong() {
+		if w.Commands != "" {
+			d.gets(w.Finding, e, "wrong/"+w.Name, e.Solution, d.does(e, e.Solution, w.Commands))
+		}
+	}
+	d.gets("", e, "solution", e.Solution, d.does(e, e.Solution, e.Commands))
+	for _, w := range e.Wrong() {
+		if w.Commands == "" {
+			d.gets(w.Finding, e, "wrong/"+w.Name, w.Text, "")
+		}
+	}
+	for _, a := range e.Right() {
+		d.gets("", e, "right/"+a.Name, a.Text, "")
+	}
 }
 
 // gets grades a file of an exercise as the cluster is now, and wants that finding: "" is a pass, "*" is any. said is what
 // the commands before it printed.
 func (d *deployer) gets(finding string, e *exercises.Exercise, name string, text []byte, said string) {
+	d.Helper()
+	for end := time.Now().Add(d.patience); ; time.Sleep(time.Second) {
+		problem := d.grades(finding, e, name, text)
+		if problem == "" {
+			return
+		}
+		if !time.Now().Before(end) {
+			d.Errorf("%s, %s: %s; the commands said\n%s", e.ID, name, problem, said)
+			return
+		}
+	}
+}
+
+// grades grades a file once, and returns how the verdict differs from the finding, or "".
+func (d *deployer) grades(finding string, e *exercises.Exercise, name string, text []byte) (problem string) {
 	d.Helper()
 	v, err := d.grader.Grade(d.Context(), e, text, exercises.Options{Folder: d.dir, Timeout: time.Minute})
 	if err != nil {
@@ -41,12 +94,12 @@ func (d *deployer) gets(finding string, e *exercises.Exercise, name string, text
 	}
 	codes := strings.Join(got, " ")
 	if finding == "*" && v.Status == grade.NotYet {
-		return
+		return ""
 	}
 	if codes != finding || v.Status != grade.NotYet && v.Status != grade.Passed {
-		d.Errorf("%s, %s: it is %s %s and finds [%s], want [%s]; the commands said\n%s", e.ID, name, v.Status, v.Reason, codes,
-			finding, said)
+		return fmt.Sprintf("it is %s %s and finds [%s], want [%s]", v.Status, v.Reason, codes, finding)
 	}
+	return ""
 }
 
 // does types commands in the learner's folder, where text is in the file of the exercise. What is wrong may fail: the
@@ -59,6 +112,7 @@ func (d *deployer) does(e *exercises.Exercise, text []byte, commands string) str
 	cmd := exec.CommandContext(d.Context(), "sh", "-c", commands)
 	cmd.Dir = d.dir
 	out, _ := cmd.CombinedOutput()
+	d.Logf("%s\n%s", commands, out)
 	return string(out)
 }
 
@@ -66,38 +120,14 @@ func (d *deployer) does(e *exercises.Exercise, text []byte, commands string) str
 // before does not pass, wrong commands and wrong files get their findings, and the solution passes.
 func TestExercisesOnCluster(t *testing.T) {
 	suite.OnlyLong(t) // .ci/run runs it, too
-	d := &deployer{learner: newLearner(t), grader: program.NewGrader()}
-	defer d.grader.Close()
-	var err error
-	if d.folder, err = workshop.Open(d.dir); err != nil {
-		t.Fatal(err)
-	}
-	var all []*exercises.Exercise
-	for _, e := range exercises.All().Exercises {
-		if e.Commands != "" {
-			all = append(all, e)
-		}
-	}
+	d, all := newDeployer(t, "deploy")
 	d.gets("no-cluster", all[0], "without a cluster", all[0].Start, "")
 	for _, e := range all {
 		d.gets("*", e, "start", e.Start, "")
 		if e.ID == "launch-the-app" { // the environment of a learner's commands names another cluster
 			d.sees("!unset RAMAWORKSHOP_CLUSTER", "check", e.ID)
 		}
-		for _, w := range e.Wrong() {
-			if w.Commands != "" {
-				d.gets(w.Finding, e, "wrong/"+w.Name, e.Solution, d.does(e, e.Solution, w.Commands))
-			}
-		}
-		d.gets("", e, "solution", e.Solution, d.does(e, e.Solution, e.Commands))
-		for _, w := range e.Wrong() {
-			if w.Commands == "" {
-				d.gets(w.Finding, e, "wrong/"+w.Name, w.Text, "")
-			}
-		}
-		for _, a := range e.Right() {
-			d.gets("", e, "right/"+a.Name, a.Text, "")
-		}
+		d.takes(e)
 	}
 	// What comes later takes nothing back, but for what a destroy took that was wrong.
 	for _, e := range all {
@@ -106,6 +136,26 @@ func TestExercisesOnCluster(t *testing.T) {
 		}
 	}
 	d.isTold()
+}
+
+// The chapter Production can be taken from an empty folder. No exercise passes on its answer alone.
+func TestProductionExercisesOnCluster(t *testing.T) {
+	suite.OnlyLong(t)
+	d, all := newDeployer(t, "production")
+	for _, e := range exercises.All().Exercises {
+		if e.Chapter == "production" && e.Commands == "" {
+			d.gets("", e, "solution", e.Solution, "")
+		}
+	}
+	d.gets("no-cluster", all[0], "without a cluster", all[0].Start, "")
+	for _, e := range all {
+		d.patience = 0
+		d.gets("*", e, "the answer without the commands", e.Solution, "")
+		d.patience = waitLimit
+		if d.takes(e); t.Failed() {
+			return // each exercise needs the cluster as the previous one left it
+		}
+	}
 }
 
 // isTold checks that who watches the cluster is told of an append, which changes neither nodes nor modules.

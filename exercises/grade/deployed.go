@@ -28,6 +28,8 @@ type Deployed struct {
 
 	ctx     context.Context
 	address string
+	folder  string
+	state   *meta.State
 }
 
 // Node is a node of the learner's cluster.
@@ -55,7 +57,7 @@ type Worker struct{ Node, State, Reason string }
 
 // Operation is something that was done to a module.
 type Operation struct {
-	What   string // launch, update, scale, destroy or set
+	What   string // the first word of its description, such as launch, update, scale, destroy or set
 	Module string
 	Ended  bool
 	Failed string // why
@@ -123,7 +125,7 @@ func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 		return nil, "nobody-leads", nobodyLeads
 	}
 	d = deployed(nodes, seen, now.State)
-	d.ctx, d.address = t.ctx, address
+	d.ctx, d.address, d.folder = t.ctx, address, at.Folder()
 	if d.Cluster, err = rama.OpenCluster(ctx, address); err != nil {
 		return nil, "cluster-silent", err.Error()
 	}
@@ -149,7 +151,7 @@ func tooFew(nodes []*local.Node) bool {
 
 // deployed puts together what the machine, the nodes and their state tell.
 func deployed(nodes []*local.Node, seen []api.Node, now *meta.State) *Deployed {
-	d := &Deployed{}
+	d := &Deployed{state: now}
 	for _, n := range nodes {
 		node := Node{Name: n.Name, State: "failed", Runs: n.PID != 0, Paused: n.Paused, Cut: n.Cut}
 		if i := slices.IndexFunc(seen, func(s api.Node) bool { return s.Name == n.Name }); i >= 0 {
@@ -188,7 +190,7 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 			continue
 		}
 		switch o.What {
-		case "launch":
+		case "launch", "restore":
 			out.Returned = epochs - 2
 		case "update", "scale":
 			out.Returned -= 2

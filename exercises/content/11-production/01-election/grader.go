@@ -1,0 +1,53 @@
+//go:build exercise
+
+package main
+
+import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
+
+func Grade(t *grade.T) {
+	t.NoError("Main runs", t.In(grade.History{Seed: 1}, Main))
+	elections := t.Elections()
+	var e *grade.Election
+	t.Check("a leader is partitioned, and another is elected", func(k *grade.C) {
+		for i := range elections {
+			if elections[i].Partitioned {
+				e = &elections[i]
+				return
+			}
+		}
+		if len(elections) == 0 {
+			k.Fail("no-replicas", "The run has no election, so the module has no replicas. Set ReplicationFactor in Launch.")
+			return
+		}
+		if last := elections[len(elections)-1]; last.Term > elections[0].Term {
+			k.FailAt("", last.Event, "other-fault", "A new leader was elected, but the previous leader was not partitioned at "+
+				"that moment. This exercise needs the fault \"partition leader\", which keeps the old leader running.")
+			return
+		}
+		k.Fail("no-partition", "The module has replicas, but no leader was elected while the previous leader was "+
+			"partitioned. Use three replicas, and pass a Faults option that partitions the leader to NewCluster.")
+	})
+	if e == nil {
+		return
+	}
+	// The questions do not ask who wins, because the stepper and a seeded run can elect different replicas.
+	ask := func(check, variable string, answer, want int, code, why string) bool {
+		t.Check(check, func(k *grade.C) {
+			if answer == -1 {
+				k.FailAt("", e.Event, "unanswered", "Step to the entry where a replica wins the election after the partition, "+
+					"and set %s.", variable)
+			} else if answer != want {
+				k.FailAt("", e.Event, code, "%s is not %d. %s", variable, answer, why)
+			}
+		})
+		return answer == want
+	}
+	if ask("you found the new term", "NewTerm", NewTerm, e.Term, "other-term",
+		"A candidate starts a new term, higher than every term that it has seen.") &&
+		ask("you counted the leaders", "Leaders", Leaders, e.Leaders, "other-count",
+			"Look at the role of the partitioned replica too. No message about the new term has reached it.") {
+		ask("you counted the uncommitted entries", "Uncommitted", Uncommitted, e.Uncommitted, "other-entries",
+			"Compare the columns log and commit of the partitioned replica. Clients can still reach it, but it cannot "+
+				"commit what they send.")
+	}
+}

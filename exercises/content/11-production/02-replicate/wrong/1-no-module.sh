@@ -1,0 +1,2 @@
+# finding: no-module
+ramaworkshop cluster up --nodes 3

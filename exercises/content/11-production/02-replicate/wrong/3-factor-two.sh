@@ -1,0 +1,2 @@
+# finding: factor-two
+ramaworkshop scale --module TodoAppModule --replication-factor 2

@@ -1,0 +1,4 @@
+# finding: not-replicated
+ramaworkshop destroy TodoAppModule
+ramaworkshop deploy --action launch --source 06-todo-app/remove-list \
+  --tasks 4 --threads 2 --workers 2

@@ -1,0 +1,2 @@
+# finding: no-load
+ramaworkshop status TodoAppModule

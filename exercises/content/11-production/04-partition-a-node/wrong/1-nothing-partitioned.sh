@@ -1,0 +1,2 @@
+# finding: nothing-partitioned
+ramaworkshop cluster up

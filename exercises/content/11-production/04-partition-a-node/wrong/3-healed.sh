@@ -1,0 +1,2 @@
+# finding: nothing-partitioned
+ramaworkshop cluster heal node3

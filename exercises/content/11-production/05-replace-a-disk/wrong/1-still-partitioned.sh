@@ -1,0 +1,2 @@
+# finding: node-partitioned
+ramaworkshop status TodoAppModule

@@ -1,0 +1,2 @@
+# finding: nothing-replaced
+ramaworkshop cluster start node3

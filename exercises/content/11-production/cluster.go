@@ -1,0 +1,155 @@
+//go:build exercise
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+// app is the module that this chapter replicates.
+const app = "TodoAppModule"
+
+// Commands, in lines that fit in a verdict.
+const (
+	launch = `
+  ramaworkshop deploy --action launch --source 06-todo-app/remove-list \
+    --tasks 4 --threads 2 --workers 2 --replication-factor 3`
+	replicate = `
+  ramaworkshop scale --module TodoAppModule --replication-factor 3`
+	status = `
+  ramaworkshop status TodoAppModule`
+	signUp = `
+  ramaworkshop append TodoAppModule '*userDepot' \
+    'CreateUser{NewUUID(), "alice", "Alice"}'`
+)
+
+// readLimit is how long the grader waits for a read.
+const readLimit = 3 * time.Second
+
+// production is the learner's cluster.
+type production struct {
+	t *grade.T
+	*grade.Deployed
+}
+
+func inspect(t *grade.T) production { return production{t, t.Deployed()} }
+
+// check runs a check whose function returns a finding, or "" if it holds. It reports whether the check holds.
+func (p production) check(name string, f func() (code, why string)) bool {
+	code, why := f()
+	p.t.Check(name, func(k *grade.C) {
+		if code != "" {
+			k.Fail(code, "%s", why)
+		}
+	})
+	return code == ""
+}
+
+// replicated checks that the app is running with at least three replicas of each worker.
+func (p production) replicated() bool {
+	return p.check("the app has replication factor 3", func() (code, why string) {
+		m := p.Module(app)
+		factor, _ := p.Replicas(app)
+		switch {
+		case len(p.Nodes) < 3:
+			return "too-few-nodes", fmt.Sprintf("Three replicas need three nodes, but the cluster has %d. Run:\n  "+
+				"ramaworkshop cluster up --nodes 3", len(p.Nodes))
+		case m == nil && p.Elsewhere != "":
+			return "commands-go-elsewhere", fmt.Sprintf("%s is not on the workshop folder's cluster. RAMAWORKSHOP_CLUSTER "+
+				"sends commands to %s instead. Unset that variable, and launch the app:%s", app, p.Elsewhere, launch)
+		case m == nil:
+			return "no-module", "The cluster has no module named " + app + ". In your workshop folder, run:" + launch
+		case m.State == "failed":
+			return "launch-failed", fmt.Sprintf("%s failed to start: %s\nFix that, and repeat the command.", app, m.Reason)
+		case m.State != "running":
+			return "not-ready", fmt.Sprintf("%s is %s. Wait a moment, and then check again.", app, m.State)
+		case factor < 3 && m.Reason != "":
+			return "operation-failed", fmt.Sprintf("The app has replication factor %d, and its last operation failed: "+
+				"%s\nFix that, and then run:%s", factor, m.Reason, replicate)
+		case factor == 2:
+			return "factor-two", "The app has replication factor 2. A majority of two replicas is two, so the app stops " +
+				"when either node fails. Run:" + replicate
+		case factor < 3:
+			return "not-replicated", "The app has replication factor 1, so each task exists on only one node. This " +
+				"command adds replicas and keeps the data:" + replicate
+		}
+		return "", ""
+	})
+}
+
+// absent returns a finding about a node that is not in contact with the others, or "".
+func absent(n grade.Node) (code, why string) {
+	switch {
+	case !n.Runs:
+		return "node-down", fmt.Sprintf("%s is not running. To start it, run:\n  ramaworkshop cluster start %[1]s", n.Name)
+	case n.Paused:
+		return "node-paused", fmt.Sprintf("%s is paused. Run:\n  ramaworkshop cluster resume %[1]s", n.Name)
+	case n.Cut:
+		return "node-partitioned", fmt.Sprintf("%s is partitioned. Run:\n  ramaworkshop cluster heal %[1]s", n.Name)
+	}
+	return "", ""
+}
+
+// complete checks that no worker is under-replicated.
+func (p production) complete() bool {
+	return p.check("every replica is running", func() (code, why string) {
+		_, replicas := p.Replicas(app)
+		for _, r := range replicas {
+			for _, n := range p.Nodes {
+				if code, why := absent(n); code != "" && n.Name == r.Node {
+					return code, "The app is under-replicated. " + why
+				}
+			}
+		}
+		for _, r := range replicas {
+			if !r.Ready {
+				return "under-replicated", fmt.Sprintf("The replica of worker %d on %s is not ready yet. To see its "+
+					"state, run:%s", r.Worker, r.Node, status)
+			}
+		}
+		return "", ""
+	})
+}
+
+// read ends the run if a read of the app has failed.
+func (p production) read(object string, err error) {
+	if err != nil {
+		p.t.Diagnose("unreadable", "The grader could not read %s: %v\nTo see the state of the workers, run:%s", object,
+			err, status)
+		p.t.NoError(object+" can be read", err)
+	}
+}
+
+// aliceSince returns when alice signed up, or the zero time if she has no profile.
+func (p production) aliceSince() time.Time {
+	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
+	defer cancel()
+	got, err := p.Cluster.PState(app, "$$profiles").SelectOne(ctx, Key("alice", "createdAtMillis"))
+	p.read("$$profiles", err)
+	if millis, ok := got.(int64); ok {
+		return time.UnixMilli(millis)
+	}
+	return time.Time{}
+}
+
+// keptAlice checks that alice's profile is older than an event, and so has survived it.
+func (p production) keptAlice(event string, at time.Time) bool {
+	since := p.aliceSince()
+	return p.check("alice's profile has survived "+event, func() (code, why string) {
+		switch {
+		case since.IsZero():
+			return "no-alice", "alice has no profile, so nothing shows that data has survived " + event + ". Sign her " +
+				"up, and then repeat the exercise:" + signUp
+		case since.After(at):
+			return "alice-too-late", "alice signed up after " + event + ", so her profile does not show that data has " +
+				"survived. Now that she has a profile, repeat the exercise."
+		}
+		return "", ""
+	})
+}

@@ -1,0 +1,114 @@
+//go:build exercise
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+const runLoad = `
+  ramaworkshop run 11-production/kill-the-leader`
+
+// observed is the Report that the load generator appends at the end of a run.
+type observed struct {
+	start, end                  time.Time
+	acknowledged, failed, stale int64
+}
+
+func (o observed) during(at time.Time) bool { return at.After(o.start) && at.Before(o.end) }
+
+// records returns the records of a type in a depot of the app. It reads at most the latest 5,000 of a partition.
+func (p production) records(depot, kind string) (out []any) {
+	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
+	defer cancel()
+	d := p.Cluster.Depot(app, depot)
+	for partition := range p.Module(app).Tasks {
+		info, err := d.PartitionInfo(ctx, partition)
+		p.read(depot, err)
+		records, err := d.Read(ctx, partition, max(info.Start, info.End-5000), info.End)
+		p.read(depot, err)
+		for _, r := range records {
+			if grade.Field(r, "username") == "load" && strings.HasPrefix(fmt.Sprint(Value(r)), kind+"{") {
+				out = append(out, r)
+			}
+		}
+	}
+	return out
+}
+
+// lastLoad checks that the load generator has completed a run, and returns the latest report.
+func (p production) lastLoad() (o observed, ok bool) {
+	reports := p.records("*userDepot", "Report")
+	ok = p.check("the load generator has finished a run", func() (code, why string) {
+		if len(reports) == 0 {
+			return "no-load", "The load generator has not stored a report, which it does at the end of a run. If it is " +
+				"not running, start it:" + runLoad
+		}
+		return "", ""
+	})
+	if !ok {
+		return o, false
+	}
+	number := func(field string) int64 {
+		n, _ := grade.Field(reports[len(reports)-1], field).(int64)
+		return n
+	}
+	return observed{
+		time.UnixMilli(number("startMillis")), time.UnixMilli(number("endMillis")),
+		number("acknowledged"), number("failed"), number("stale"),
+	}, true
+}
+
+// failedOver checks that one of the current leaders took over during the load. again says how to repeat the attempt.
+func (p production) failedOver(o observed, again string) bool {
+	return p.check("a new leader took over during the load", func() (code, why string) {
+		leaders, err := p.Leaders(app)
+		if err != nil {
+			return "no-leader", fmt.Sprintf("The grader could not reach all leaders: %v. Wait a few seconds, and then "+
+				"check again.", err)
+		}
+		var lines string
+		for _, l := range leaders {
+			if o.during(l.Since) {
+				return "", ""
+			}
+			lines += fmt.Sprintf("\n  worker %d: %s, since %s", l.Worker, l.Node, l.Since.Format(time.TimeOnly))
+		}
+		return "no-failover", fmt.Sprintf("The last complete load ran from %s to %s, but none of the current leaders "+
+			"took over in that time:%s\n%s", o.start.Format(time.TimeOnly), o.end.Format(time.TimeOnly), lines, again)
+	})
+}
+
+// served checks what the client observed, and compares it with the depot.
+func (p production) served(o observed, again string) bool {
+	if !p.check("no call failed, and no read was stale", func() (code, why string) {
+		if o.failed > 0 || o.stale > 0 || o.acknowledged == 0 {
+			return "calls-failed", fmt.Sprintf("The load generator reported %d acknowledged appends, %d failed calls and "+
+				"%d stale reads. See its output for any errors. %s", o.acknowledged, o.failed, o.stale, again)
+		}
+		return "", ""
+	}) {
+		return false
+	}
+	stored := map[any]int{}
+	for _, r := range p.records("*listDepot", "CreateList") {
+		stored[grade.Field(r, "name")]++
+	}
+	return p.check("every acknowledged append is stored exactly once", func() (code, why string) {
+		for n := range o.acknowledged {
+			if name := fmt.Sprint(o.start.UnixMilli(), "-", n); stored[name] != 1 {
+				return "not-once", fmt.Sprintf("The report counts the list %q as acknowledged, but *listDepot has %d records "+
+					"for it. If you have changed the load generator, restore it:\n  ramaworkshop reset kill-the-leader", name,
+					stored[name])
+			}
+		}
+		return "", ""
+	})
+}

@@ -1,0 +1,47 @@
+package grade
+
+import "github.com/ramaworkshop/ramaworkshop/engine/journal"
+
+// Election is an election that a replica has won in a simulated run. Replicas are numbered from 1.
+type Election struct {
+	// Event is the entry of the journal at which it won.
+	Event                int64
+	Module               string
+	Worker, Winner, Term int
+	// Leaders is the number of the worker's replicas that considered themselves the leader then, including the winner.
+	Leaders int
+	// Partitioned is set if the previous leader was partitioned then.
+	Partitioned bool
+	// Uncommitted is the number of entries in the previous leader's log after its commit index.
+	Uncommitted int
+}
+
+// Elections returns the elections so far, in order. Each worker of a replicated module has one at its launch.
+func (t *T) Elections() []Election {
+	var out []Election
+	t.entries(journal.Replica, func(e *journal.Entry) {
+		if e.Why != journal.ReplicaWins {
+			return
+		}
+		won := Election{Event: e.ID, Module: e.Module, Worker: e.Partition, Winner: e.To, Term: int(e.Subject().Term)}
+		previous := 0
+		for _, o := range out {
+			if o.Module == won.Module && o.Worker == won.Worker {
+				previous = o.Winner
+			}
+		}
+		for _, r := range e.Replicas {
+			if r.Module != won.Module || r.Worker != won.Worker {
+				continue
+			}
+			if r.Role == journal.RoleLeader {
+				won.Leaders++
+			}
+			if r.ID == previous {
+				won.Partitioned, won.Uncommitted = r.Partitioned, int(r.Last-r.Commit)
+			}
+		}
+		out = append(out, won)
+	})
+	return out
+}
