@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"reflect"
-	"slices"
 	"sync"
 	"time"
 
@@ -38,6 +37,8 @@ type Snapshot struct {
 	Err   error
 	// Health holds the workers' reports by module name. It is nil until the first reports arrive.
 	Health map[string]status.Health
+	// Activity is the latest sample of the workers' counters, or nil before the first.
+	Activity *Activity
 	// WebUI is the URL of the web UI, or "" if it is unknown.
 	WebUI string
 }
@@ -93,17 +94,11 @@ func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
 	defer asking.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	healths := make(chan map[string]status.Health)
-	asking.Go(func() {
-		watchHealth(ctx, address, func(h map[string]status.Health) {
-			select {
-			case healths <- h:
-			case <-ctx.Done():
-			}
-		})
-	})
+	healths, activities := make(chan map[string]status.Health), make(chan *Activity)
+	asking.Go(func() { poll(ctx, address, askHealth, sampleHealth, healths) })
+	asking.Go(func() { poll(ctx, address, askActivity, sampleActivity, activities) })
 	page := f.page(address)
-	return watchNode(ctx, address, healths, func(s Snapshot) {
+	return watchNode(ctx, address, healths, activities, func(s Snapshot) {
 		s.WebUI = page
 		tell(s)
 	})
@@ -127,10 +122,11 @@ func (f Local) page(address string) string {
 	return ""
 }
 
-// watchNode watches through the node at an address; healths are what workers tell meanwhile. It returns why that does
-// not go on.
+// watchNode watches the cluster through the node at an address, and merges in the workers' reports. It returns the
+// reason why the watch has ended.
 func watchNode(
-	ctx context.Context, address string, healths <-chan map[string]status.Health, tell func(Snapshot),
+	ctx context.Context, address string, healths <-chan map[string]status.Health, activities <-chan *Activity,
+	tell func(Snapshot),
 ) error {
 	node, err := api.Dial(address, nil)
 	if err != nil {
@@ -141,7 +137,7 @@ func watchNode(
 	defer asking.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	states, failed := make(chan *meta.State), make(chan error, 1)
+	states, failed := make(chan *api.Seen), make(chan error, 1)
 	asking.Go(func() {
 		for q := (api.StateQuery{Log: true}); ; {
 			seen, err := node.Newer(ctx, q)
@@ -150,7 +146,7 @@ func watchNode(
 				return
 			}
 			select {
-			case states <- seen.State:
+			case states <- seen:
 			case <-ctx.Done():
 				return
 			}
@@ -159,27 +155,32 @@ func watchNode(
 	})
 	again := time.NewTicker(askNodes)
 	defer again.Stop()
+	var seen *api.Seen
 	for now, told := (Snapshot{}), (Snapshot{}); ; {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case err := <-failed:
 			return err
-		case now.State = <-states:
+		case seen = <-states:
 		case now.Health = <-healths:
+		case now.Activity = <-activities:
 		case <-again.C:
 		}
 		once, end := context.WithTimeout(ctx, nodeSilent)
 		now.Nodes, err = node.Nodes(once)
-		if err == nil && now.State != nil && !slices.ContainsFunc(now.Nodes, func(n api.Node) bool { return n.Leader }) {
-			now.State = observed(once, node, now.State)
+		if err == nil && seen != nil {
+			if seen.Observed != 0 || status.Nodes(now.Nodes).NoLeader() {
+				seen = observed(once, node, seen)
+			}
+			now.State = seen.State
 		}
 		end()
 		if err != nil {
 			return err
 		}
 		if now.State != nil && (now.State != told.State || !reflect.DeepEqual(now.Nodes, told.Nodes) ||
-			!reflect.DeepEqual(now.Health, told.Health)) {
+			!reflect.DeepEqual(now.Health, told.Health) || !reflect.DeepEqual(now.Activity, told.Activity)) {
 			now.At = time.Now()
 			tell(now)
 			told = now
@@ -188,13 +189,14 @@ func watchNode(
 }
 
 // observed returns the node's current view of a state, or the state itself if nothing differs. Without a leader,
-// workers stop and restart while the version stays the same, so waiting for a newer version would miss them.
-func observed(ctx context.Context, node *api.Client, state *meta.State) *meta.State {
+// workers stop and restart while the version stays the same, so waiting for a newer version would miss them. It would
+// also miss the moment, shortly after a leader is elected, when the node drops those observations.
+func observed(ctx context.Context, node *api.Client, was *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
-	if err != nil || seen.State.Version != state.Version || reflect.DeepEqual(seen.State, state) {
-		return state
+	if err != nil || seen.State.Version != was.State.Version || reflect.DeepEqual(seen, was) {
+		return was
 	}
-	return seen.State
+	return seen
 }
 
 // Changes implements Cluster.
