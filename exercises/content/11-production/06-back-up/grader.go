@@ -1,0 +1,43 @@
+//go:build exercise
+
+package main
+
+import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
+
+const restore = `
+  ramaworkshop restore TodoAppModule --from backups`
+
+func Grade(t *grade.T) {
+	p := inspect(t)
+	changes := p.Changes(app)
+	if p.Module(app) == nil && len(changes) > 0 {
+		p.check("the app was restored from a backup", func() (code, why string) {
+			return "destroyed", "The app has been destroyed. If you have a backup, restore it:" + restore + "\nIf not, " +
+				"launch the app and sign up alice before you repeat the exercise:" + launch + signUp
+		})
+		return
+	}
+	if !p.replicated() || !p.check("the app was restored from a backup", func() (code, why string) {
+		if len(changes) == 0 || changes[0].What != "restore" {
+			return "not-restored", "The running app was launched from source code, not restored. Make sure that you have a " +
+				"backup with alice's profile, destroy the app, and then run:" + restore
+		}
+		return "", ""
+	}) {
+		return
+	}
+	if !p.complete() || !p.keptAlice("the destruction of the app", changes[0].At) {
+		return
+	}
+	t.Check("you know what a restore loses", func(k *grade.C) {
+		k.Choose("Frank", Frank, []grade.Choice{
+			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
+				Why: "The app is restored. To finish, answer the question in your file by setting Frank."},
+			{Name: "OnReplicas", Text: OnReplicas, Code: "replicas-deleted",
+				Why: "Destroying a module deletes all of its replicas. The restored app has only the data in the backup."},
+			{Name: "Replayed", Text: Replayed, Code: "depot-restored",
+				Why: "The depots were restored too. They end where they ended at the time of the backup."},
+			{Name: "Lost", Text: Lost},
+		})
+	})
+}

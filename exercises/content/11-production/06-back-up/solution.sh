@@ -1,0 +1,6 @@
+ramaworkshop backup TodoAppModule --to backups
+ramaworkshop append TodoAppModule '*userDepot' \
+  'CreateUser{NewUUID(), "frank", "Frank"}'
+ramaworkshop destroy TodoAppModule
+ramaworkshop restore TodoAppModule --from backups
+ramaworkshop select TodoAppModule '$$profiles' 'Key("frank", "name")'

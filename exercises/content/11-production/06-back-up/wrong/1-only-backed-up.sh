@@ -1,0 +1,2 @@
+# finding: not-restored
+ramaworkshop backup TodoAppModule --to backups

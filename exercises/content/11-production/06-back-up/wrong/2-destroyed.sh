@@ -1,0 +1,2 @@
+# finding: destroyed
+ramaworkshop destroy TodoAppModule

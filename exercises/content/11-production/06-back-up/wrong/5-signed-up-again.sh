@@ -1,0 +1,2 @@
+# finding: alice-too-late
+ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "alice", "Alice"}'
