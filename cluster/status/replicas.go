@@ -248,11 +248,11 @@ func Advice(groups []Group) (out []string) {
 func (r Replica) advice(stalled bool) string {
 	switch lost := r.Condition == Condition(meta.Lost); {
 	case lost && stalled:
-		return fmt.Sprintf("Start node %s again.", r.Node)
+		return fmt.Sprintf("Start or reconnect node %s.", r.Node)
 	case lost && r.Leaving:
 		return fmt.Sprintf("The replicas on %s are being rebuilt on other nodes.", r.Node)
 	case lost:
-		return fmt.Sprintf(`Start node %s again, and its replicas will catch up. If the node is permanently lost, run `+
+		return fmt.Sprintf(`Start or reconnect node %s, and its replicas will catch up. If it is permanently lost, run `+
 			`"ramaworkshop node remove %[1]s" to rebuild them on other nodes.`, r.Node)
 	case r.Condition == Damaged && stalled:
 		return fmt.Sprintf("The damaged replica on %s does not count toward the quorum.", r.Node)

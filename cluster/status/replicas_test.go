@@ -48,11 +48,11 @@ func TestReplicatedConditions(t *testing.T) {
 			"of worker 0 on a is lost", "Clients wait during an election"},
 		{"no quorum", replicated("a", "b"), Evidence{}, "1 [lost lost follower] is down: worker 0 has no quorum, the replica of " +
 			"worker 0 on a is lost, the replica of worker 0 on b is lost", "until 2 of its 3 replicas are running with their data. " +
-			"Start node a again. Start node b again."},
+			"Start or reconnect node a. Start or reconnect node b."},
 		{"the leader notices first", replicated(), reports(2, telemetry.Follower{Voter: true}),
 			"2 [leader follower unreachable] is under-replicated: the replica of worker 0 on c is unreachable", "Check that node c"},
 		{"report from before a loss", replicated("c"), reports(2, telemetry.Follower{Voter: true, Active: true}),
-			"2 [leader follower lost] is under-replicated: the replica of worker 0 on c is lost", "Start node c"},
+			"2 [leader follower lost] is under-replicated: the replica of worker 0 on c is lost", "Start or reconnect node c"},
 		{"lag", replicated(), reports(2, telemetry.Follower{Voter: true, Active: true}),
 			"2 [leader follower catching up] is under-replicated: the replica of worker 0 on c is catching up", "If the lag on c"},
 		{"report of another term", replicated(), reports(1, telemetry.Follower{}), "3 [leader follower follower] is running", ""},

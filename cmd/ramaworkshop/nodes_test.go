@@ -57,7 +57,7 @@ func TestPrintReplicas(t *testing.T) {
 	matchesAll(t, printed(seen), `Bank +under-replicated`, `REPLICAS +LEADING\nn1 .* 1 +1\n`, `0 +n1 +under-replicated +2/3 +2`,
 		`0 +3 +n3 +lost`, `node remove n3`)
 	seen.State, _ = seen.State.Observed(nil, []string{"n1"})
-	matchesAll(t, printed(seen), `0 +- +no quorum +1/3`, `Start node n1 again`, `!node remove`)
+	matchesAll(t, printed(seen), `0 +- +no quorum +1/3`, `Start or reconnect node n1`, `!node remove`)
 	m := seen.State.Modules["Bank"]
 	matchesAll(t, (&targetFlags{}).away(m, m.Now(), 0), `^Worker 0 has no quorum: it needs 2 of its 3 replicas, but has 1\.`,
 		`replica on n3 is lost; to restart that node, run "ramaworkshop serve"`, `!keeps trying`)
