@@ -62,7 +62,7 @@ func (d *Dir) IDs() (ids []string, err error) {
 // Manifest reads the manifest of a backup, or of the latest one if id is empty. It never falls back to an older backup.
 func (d *Dir) Manifest(id string) (*Manifest, error) {
 	ids, err := d.IDs()
-	switch {
+	switch id = strings.TrimSuffix(id, manifestSuffix); {
 	case err != nil:
 		return nil, err
 	case len(ids) == 0:

@@ -188,7 +188,7 @@ func (c *Cluster) whole(ctx context.Context, module string) (*meta.Module, error
 
 // do gives a command, and waits until it is done.
 func (c *Cluster) do(ctx context.Context, module string, a meta.Action) (*meta.Module, error) {
-	done, err := c.Node().Do(ctx, a)
+	done, err := c.submit(ctx, a)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package deploy
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,6 +26,52 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
 }
 
+// AwaitLosses returns a module once the conductors have marked its replicas on all missing nodes as lost. A new lead
+// conductor first gives the nodes some time to return.
+func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
+	for waited := false; ; waited = true {
+		nodes, err := c.Node().Nodes(ctx)
+		if err != nil {
+			return nil, err
+		}
+		seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+		if err != nil {
+			return nil, err
+		}
+		m, err := seen.State.Module(module)
+		if err != nil || m.Now() == nil {
+			return m, err
+		}
+		replicas := slices.Concat(m.Now().Replicas...)
+		at := slices.IndexFunc(replicas, func(r meta.Replica) bool {
+			return r.State != meta.Lost && !slices.ContainsFunc(nodes, func(n api.Node) bool {
+				return n.Name == r.Node && (n.State == "alive" || n.State == "leaving")
+			})
+		})
+		if at < 0 {
+			return m, nil
+		}
+		if !waited && c.Stdout != nil {
+			fmt.Fprintf(c.Stdout, "Waiting until the conductors declare node %s lost.\n", replicas[at].Node)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-time.After(200 * time.Millisecond):
+		}
+	}
+}
+
+// submit submits an action. It explains the refusal of a conductor that does not know the action.
+func (c *Cluster) submit(ctx context.Context, a meta.Action) (meta.Answer, error) {
+	done, err := c.Node().Do(ctx, a)
+	if errors.Is(err, meta.ErrFormat) {
+		err = errors.New("the lead conductor runs an earlier release of ramaworkshop, which does not support this " +
+			`operation: upgrade all nodes first ("ramaworkshop nodes --json" shows their versions)`)
+	}
+	return done, err
+}
+
 // Rebuild makes new groups for the workers of a module that have lost their quorum, and waits until those are complete.
 func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, error) {
 	nodes, err := c.Node().Supervisors(ctx)
@@ -40,7 +87,7 @@ func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, err
 func (c *Cluster) changeReplicas(
 	ctx context.Context, module string, a meta.Action, finished func(*meta.Instance) bool,
 ) (*meta.Module, error) {
-	done, err := c.Node().Do(ctx, a)
+	done, err := c.submit(ctx, a)
 	if err != nil {
 		return nil, err
 	}

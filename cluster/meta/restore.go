@@ -20,7 +20,7 @@ type Restore struct {
 func (r *Restore) apply(d *draft) (uint64, error) {
 	var args map[string]json.RawMessage
 	if json.Unmarshal(r.Args, &args) != nil || args == nil {
-		return 0, refuse(ErrFormat, "the deployment arguments in the backup of module %s are not a JSON object", r.Module)
+		return 0, refuse(ErrSource, "the deployment arguments in the backup of module %s are not a JSON object", r.Module)
 	}
 	d.replicates, d.Last = true, max(d.Last, r.Instance)
 	number, err := r.Launch.apply(d)

@@ -284,7 +284,7 @@ func (t *tending) lose(ctx context.Context, state *meta.State, nodes []member) e
 		if i < 0 && time.Since(t.since) < returns || i >= 0 && nodes[i].running() {
 			continue
 		}
-		t.log.Warn("the workers of node " + name + " are unavailable until the node returns")
+		t.log.Warn("the workers and replicas on node " + name + " are unavailable until the node returns")
 		if err := t.apply(ctx, &meta.Gone{Node: name}); err != nil {
 			return err
 		}

@@ -238,7 +238,14 @@ func Advice(groups []Group) (out []string) {
 			add("Clients wait during an election, and continue when the new leader has taken over.")
 		}
 		for _, r := range g.Replicas {
-			add(r.advice(stalled))
+			// Without a leader that responds, it is not known whether a replacement makes progress.
+			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
+				g.Condition != Unknown && g.Condition != Electing {
+				add(r.advice(stalled))
+			}
+		}
+		if stalled {
+			add(`If the other replicas are lost permanently, restore a backup or see "ramaworkshop rebuild --help".`)
 		}
 	}
 	return out

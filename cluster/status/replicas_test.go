@@ -23,6 +23,13 @@ func replicated(lost ...string) *meta.Module {
 	return s.Modules["M"]
 }
 
+func TestNoProgressIsClaimedWithoutLeader(t *testing.T) {
+	replicas := []Replica{{Node: "b", Condition: Joining}, {Node: "b", Condition: Damaged, Leaving: true}}
+	if got := Advice([]Group{{Condition: Unknown, Replicas: replicas}}); got != nil {
+		t.Errorf("the advice is %q", got)
+	}
+}
+
 func TestReplicatedConditions(t *testing.T) {
 	reports := func(term uint64, c telemetry.Follower) Evidence {
 		c.ID = 3
@@ -48,7 +55,7 @@ func TestReplicatedConditions(t *testing.T) {
 			"of worker 0 on a is lost", "Clients wait during an election"},
 		{"no quorum", replicated("a", "b"), Evidence{}, "1 [lost lost follower] is down: worker 0 has no quorum, the replica of " +
 			"worker 0 on a is lost, the replica of worker 0 on b is lost", "until 2 of its 3 replicas are running with their data. " +
-			"Start or reconnect node a. Start or reconnect node b."},
+			"Start or reconnect node a. Start or reconnect node b. If the other replicas are lost permanently"},
 		{"the leader notices first", replicated(), reports(2, telemetry.Follower{Voter: true}),
 			"2 [leader follower unreachable] is under-replicated: the replica of worker 0 on c is unreachable", "Check that node c"},
 		{"report from before a loss", replicated("c"), reports(2, telemetry.Follower{Voter: true, Active: true}),

@@ -184,7 +184,7 @@ func rebuildReplicas(cmd *cobra.Command, r *targetFlags, module, node string) er
 	defer opened.Close()
 	m, err := (&deploy.Cluster{Opened: opened}).MoveReplicas(cmd.Context(), module, node)
 	if err != nil {
-		return fmt.Errorf("module %s is under-replicated: %w", module, err)
+		return fmt.Errorf("the replicas of module %s were not rebuilt: %w", module, err)
 	}
 	printMoved(cmd.OutOrStdout(), m)
 	return nil

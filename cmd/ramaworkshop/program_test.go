@@ -35,7 +35,7 @@ func TestOwnProgram(t *testing.T) {
 		}
 		return out
 	}
-	page := read("docs/program.md")
+	page, _, _ := strings.Cut(read("docs/program.md"), "## Replicas and elections") // which shows a screen, not commands
 	words, main, steps := blocks("go", read("README.md")), blocks("go", page), blocks("text", page)
 	if len(words) != 1 || len(main) != 1 || len(steps) != 2 {
 		t.Fatalf("%d, %d and %d blocks", len(words), len(main), len(steps))

@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
 )
 
@@ -27,11 +26,8 @@ func newRebuild() *cobra.Command {
 				return err
 			}
 			defer opened.Close()
-			seen, err := opened.Node().State(ctx, api.StateQuery{Fresh: true})
-			if err != nil {
-				return err
-			}
-			m, err := seen.State.Module(args[0])
+			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr()}
+			m, err := c.AwaitLosses(ctx, args[0])
 			if err != nil {
 				return err
 			}
@@ -49,7 +45,7 @@ func newRebuild() *cobra.Command {
 					return errors.New("rebuild canceled; nothing was changed. To skip the confirmation, add --yes")
 				}
 			}
-			if m, err = (&deploy.Cluster{Opened: opened}).Rebuild(ctx, m.Name); err == nil {
+			if m, err = c.Rebuild(ctx, m.Name); err == nil {
 				printMoved(w, m)
 			}
 			return err

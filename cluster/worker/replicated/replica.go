@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -183,7 +184,7 @@ func (r *Replica) claim(opened uint64) error {
 	case err != nil:
 		return err
 	case damaged:
-		return fmt.Errorf("%w: an earlier process reported: %s", replica.ErrDamaged, why)
+		return fmt.Errorf("%w%s", replica.ErrDamaged, bytes.TrimPrefix(why, []byte(replica.ErrDamaged.Error())))
 	case id == 0 && opened > 0:
 		return fmt.Errorf("%w: it is missing from %s", replica.ErrDamaged, dir)
 	case id != 0 && id != r.cfg.ID:
