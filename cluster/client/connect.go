@@ -41,7 +41,8 @@ func (m *module) connect(ctx context.Context, place *Place, before *routeTable) 
 	for w := range v.there() {
 		if err := w.greeted(ctx); err != nil {
 			for _, w := range slices.Concat(v.conns, v.silent) {
-				if w != nil && (before == nil || !slices.Contains(before.conns, w)) {
+				// The next attempt reuses the connections of before, including those that are still silent.
+				if w != nil && (before == nil || !slices.Contains(before.conns, w) && !slices.Contains(before.silent, w)) {
 					w.link.Close()
 				}
 			}

@@ -185,3 +185,22 @@ func TestAppendWithoutWorkers(t *testing.T) {
 		})
 	}
 }
+
+// When two workers move at once, the attempt to connect to the first can be abandoned. The second must stay reachable.
+func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
+	withShop(t, func(t *testing.T, s *shop) {
+		s.start(0, "a")
+		s.at("a", "b")
+		v := s.view()
+		abandoned, cancel := context.WithCancel(t.Context())
+		cancel()
+		moved := &Place{Instance: 1, Workers: []Worker{{"elsewhere", 2}, {"b", 1}}}
+		before := &routeTable{conns: make([]*workerConn, 2), silent: v.silent}
+		if _, err := v.m.connect(abandoned, moved, before); err == nil {
+			t.Fatal("the attempt succeeded")
+		}
+		s.start(1, "b")
+		v.Send(call(1))
+		s.arrives()
+	})
+}
