@@ -166,9 +166,12 @@ func (g *realPool) last(last func(left []task.Message, th *task.Thread)) error {
 			continue
 		}
 		w.mu.Lock()
-		left := w.in
+		left, closed := w.in, w.emptied
 		w.in, w.emptied = nil, true
 		w.mu.Unlock()
+		if closed { // Stop after Leave: the thread's batch is back in Pebble's pool, and may have another owner
+			continue
+		}
 		last(left, w.th)
 		if err := closeThread(g.env, w.th); err != nil && first == nil {
 			first = err
