@@ -116,7 +116,7 @@ func (l *Link) handled(size int) {
 		l.work.Signal()
 	} else if !l.in.timed {
 		l.in.timed = true
-		l.host.o.After(confirmPause, func() {
+		l.host.o.After(l.host.o.ConfirmPause, func() {
 			l.mu.Lock()
 			l.in.timed, l.in.now = false, true
 			l.mu.Unlock()

@@ -31,6 +31,8 @@ type group struct {
 	leaders  map[uint64]uint64 // by term
 	// chunks counts the chunks of snapshots that were sent.
 	chunks int
+	// sent counts all messages.
+	sent int
 }
 
 type member struct {
@@ -53,7 +55,7 @@ type packet struct {
 // newGroup returns a group in which replica 1 is about to add the others.
 func newGroup(t *testing.T, seed uint64, size int) *group {
 	g := &group{
-		t: t, rng: rand.New(rand.NewPCG(seed, 1)), cfg: Config{KeepLog: 4 << 10, PartSize: 512},
+		t: t, rng: rand.New(rand.NewPCG(seed, 1)), cfg: Config{KeepLog: 4 << 10, PartSize: 512, Coalesce: true},
 		nodes: map[uint64]*member{}, leaders: map[uint64]uint64{}, trace: sha256.New(),
 	}
 	t.Cleanup(func() {
@@ -97,7 +99,7 @@ func (g *group) start(id uint64) {
 	stored, err := StoredID(m.db)
 	g.must(err)
 	if stored == 0 {
-		g.must(Init(m.db, id, id == 1))
+		g.must(Init(m.db, id, map[uint64][]uint64{1: {1}}[id]))
 	}
 	cfg := g.cfg
 	cfg.DB, cfg.Rand = m.db, g.rng
@@ -182,7 +184,7 @@ func (g *group) run(id uint64, m *member) {
 	}
 	for _, out := range m.Outbox() {
 		fmt.Fprintf(g.trace, "%d %d %d %s", g.now, id, out.To, out.Data)
-		if out.Data[1] == chunkMessage {
+		if g.sent++; out.Data[1] == chunkMessage {
 			g.chunks++
 		}
 		for again := g.rng.Float64() >= g.loss; again; again = g.rng.Float64() < g.loss {

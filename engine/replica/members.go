@@ -114,9 +114,6 @@ type Follower struct {
 	Snapshot bool
 }
 
-// Term returns the current term. It is cheaper than Status.
-func (n *Node) Term() uint64 { return n.hard.term }
-
 // Leader returns the ID of the leader that the replica knows, or 0. It is cheaper than Status.
 func (n *Node) Leader() uint64 { return n.leader }
 

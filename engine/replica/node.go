@@ -27,6 +27,8 @@ type Config struct {
 	KeepLog int64
 	// PartSize is the maximum size of an entry's data, and the size of a snapshot's chunks. The default is 1 MB.
 	PartSize int
+	// Coalesce roughly halves the number of messages. Followers then learn of a commit up to one heartbeat later.
+	Coalesce bool
 }
 
 // Node is one replica. Its methods must not be called concurrently. All times are in milliseconds on a monotonic clock.
@@ -53,6 +55,7 @@ type Node struct {
 	timers
 	leadership
 	snapshots
+	coalescing
 	outbox []Message
 }
 
@@ -170,7 +173,10 @@ func (n *Node) step(m *pb.Message) {
 		return
 	}
 	n.noteContact(m)
+	n.classify(m)
 	_ = n.raw.Step(m) // fails only for a message from a replica that is no longer a member
+	n.drain()
+	n.classify(nil)
 }
 
 // Outbox returns the messages to send, and removes them from the Node.
@@ -238,6 +244,9 @@ func (n *Node) handle(rd raft.Ready) {
 func (n *Node) send(m *pb.Message) {
 	if m.GetTo() == n.id {
 		_ = n.raw.Step(m) // as in step
+		return
+	}
+	if n.omits(m) {
 		return
 	}
 	data := marshalAppend([]byte{format, raftMessage}, m)

@@ -158,6 +158,31 @@ func TestLeaderWithHungDiskIsReplaced(t *testing.T) {
 	g.verify()
 }
 
+func TestCoalesceSavesMessages(t *testing.T) {
+	count := func(coalesce bool) (busy, idle int) {
+		g := newGroup(t, 1, 3)
+		for _, m := range g.nodes {
+			m.cfg.Coalesce = coalesce
+		}
+		term := g.settle().Leading()
+		g.sent = 0
+		for range 100 {
+			g.commit(10)
+		}
+		busy, g.sent = g.sent, 0
+		g.pass(10_000)
+		idle = g.sent
+		if g.verify(); g.leader().Leading() != term {
+			t.Errorf("coalesce %t: the term changed from %d to %d", coalesce, term, g.leader().Leading())
+		}
+		return busy, idle
+	}
+	busy, idle := count(true)
+	if allBusy, allIdle := count(false); busy > allBusy*2/3 || idle > allIdle*2/3 {
+		t.Errorf("%d of %d messages under load, and %d of %d when idle", busy, allBusy, idle, allIdle)
+	}
+}
+
 func TestHandOver(t *testing.T) {
 	g := newGroup(t, 1, 3)
 	g.settle().HandOver(g.now, 3)

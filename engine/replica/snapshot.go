@@ -183,7 +183,6 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		n.drain()
 		n.discardIncoming() // unless Raft has accepted it
 	}
 	return true

@@ -74,14 +74,14 @@ func (h hardState) encode() []byte { return numbers(nil, h.term, h.vote, h.commi
 // snapshot, and would miss whatever the store contained before the group existed.
 var bootstrapAt = position{index: 10, term: 1}
 
-// Init assigns a store to the replica with the given ID, which must not be 0. With bootstrap, the replica becomes the
-// only voter of a new group. Otherwise it waits until a leader adds it.
-func Init(db *storage.DB, id uint64, bootstrap bool) error {
+// Init assigns a store to the replica with the given ID, which must not be 0. With voters, the replica starts a new
+// group of those replicas, whose stores must all have the same data. Otherwise it waits until a leader adds it.
+func Init(db *storage.DB, id uint64, voters []uint64) error {
 	b := db.NewBatch()
 	defer b.Close()
 	b.Set(idKey, numbers(nil, id))
-	if bootstrap {
-		b.Set(appliedKey, applied{bootstrapAt, membership{conf: &pb.ConfState{Voters: []uint64{id}}}}.encode())
+	if len(voters) > 0 {
+		b.Set(appliedKey, applied{bootstrapAt, membership{conf: &pb.ConfState{Voters: voters}}}.encode())
 		b.Set(storage.LogPrefix(), numbers(nil, bootstrapAt.index, bootstrapAt.term))
 		b.Set(voteKey, hardState{term: bootstrapAt.term, commit: bootstrapAt.index}.encode())
 	}

@@ -70,7 +70,7 @@ func (w *simWorker) create(factor int, data *storage.Batch) error {
 		if err := r.openStore(); err != nil {
 			return err
 		}
-		if err := errors.Join(applyEncoded(r.db, data.Bytes()), replica.InitVoter(r.db, id, voters)); err != nil {
+		if err := errors.Join(applyEncoded(r.db, data.Bytes()), replica.Init(r.db, id, voters)); err != nil {
 			return err
 		}
 	}

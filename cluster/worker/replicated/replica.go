@@ -115,7 +115,7 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	if err == nil {
 		node, err = replica.Open(replica.Config{
 			DB: db, Rand: rand.New(rand.NewPCG(rand.Uint64(), 0)), Preferred: meta.Preferred(g.Replicas) == cfg.ID,
-			KeepLog: cfg.KeepLog,
+			KeepLog: cfg.KeepLog, Coalesce: true,
 		}, 0)
 	}
 	if err != nil {
@@ -192,7 +192,11 @@ func (r *Replica) claim(opened uint64) error {
 	case incarnation < opened:
 		return fmt.Errorf("%w: %s is an old copy", replica.ErrDamaged, dir)
 	case id == 0:
-		if err := replica.Init(r.db, r.cfg.ID, r.cfg.ID == meta.FirstReplica); err != nil {
+		var voters []uint64
+		if r.cfg.ID == meta.FirstReplica {
+			voters = []uint64{r.cfg.ID}
+		}
+		if err := replica.Init(r.db, r.cfg.ID, voters); err != nil {
 			return err
 		}
 	}
