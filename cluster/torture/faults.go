@@ -36,12 +36,17 @@ func (r *run) instance(module string) *meta.Instance { return r.state.Modules[mo
 
 // inject carries out a step, and undoes the fault. r.state describes a healthy cluster.
 func (r *run) inject(ctx context.Context, s step) error {
+	if s.fault == replay {
+		s.workload = slices.Index(r.Workloads, "set")
+	}
 	module := r.loads[s.workload].module
 	node := r.instance(module).Workers[s.worker].Node
 	what := fmt.Sprintf("%s, the leader of worker %d of %s", node, s.worker, module)
 	switch s.fault {
 	case "kill":
 		return r.kill(ctx, s, node, what)
+	case replay:
+		return r.replay(ctx, s, node, what)
 	case "wipe":
 		r.logf("wipe %s", what)
 		return r.wipe(ctx, node, r.ledBy(node, s.worker))
@@ -108,7 +113,9 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	}
 	var pauses []string
 	for i, t := range targets {
-		t.pauses = append(t.pauses, acks[i].Return-killed)
+		if s.fault == "kill" { // other faults that begin with a kill do not count toward Options.Kills
+			t.pauses = append(t.pauses, acks[i].Return-killed)
+		}
 		pauses = append(pauses, fmt.Sprintf("%s %.2fs", t.name, (acks[i].Return-killed).Seconds()))
 	}
 	r.logf("  acknowledged after: %s", strings.Join(pauses, ", "))

@@ -44,14 +44,15 @@ func (o *Options) Complete() error {
 	if len(o.Workloads) == 0 {
 		o.Workloads = Workloads
 	}
+	hasSet := slices.Contains(o.Workloads, "set")
 	switch {
 	case len(o.Faults) > 0:
 	case o.Kills > 0:
 		o.Faults = []string{"kill"}
-	case o.Namespaces:
-		o.Faults = Faults
 	default:
-		o.Faults = Faults[:len(Faults)-1]
+		o.Faults = slices.DeleteFunc(slices.Clone(Faults), func(fault string) bool {
+			return fault == oneWay && !o.Namespaces || fault == replay && !hasSet
+		})
 	}
 	err := errors.Join(checkNames("workloads", o.Workloads, Workloads), checkNames("faults", o.Faults, Faults))
 	switch {
@@ -59,6 +60,8 @@ func (o *Options) Complete() error {
 		return err
 	case slices.Contains(o.Faults, oneWay) && !o.Namespaces:
 		return errors.New("the fault one-way requires --namespaces")
+	case slices.Contains(o.Faults, replay) && !hasSet:
+		return errors.New("the fault replay requires the workload set: add it to --workloads")
 	case o.Kills > 0 && !slices.Contains(o.Faults, "kill"):
 		return errors.New("--kills requires the fault kill: add it to --faults")
 	}

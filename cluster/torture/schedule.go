@@ -6,9 +6,9 @@ import (
 )
 
 // Faults are the names of the faults. The last one needs network namespaces.
-var Faults = []string{"kill", "pause", "partition", "depose", "wipe", "restart", oneWay}
+var Faults = []string{"kill", "pause", "partition", "depose", "wipe", "restart", replay, oneWay}
 
-const oneWay = "one-way"
+const replay, oneWay = "replay", "one-way"
 
 // step is one entry of the fault schedule. It names its victim by role, because elections are not reproducible.
 type step struct {

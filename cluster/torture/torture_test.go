@@ -30,8 +30,8 @@ func TestSeedDeterminesSchedule(t *testing.T) {
 
 func TestOptions(t *testing.T) {
 	for want, o := range map[string]Options{
-		"--minutes 1 --seed 0 --workloads bank,set,register,todo --faults kill,pause,partition,depose,wipe,restart --rate 1": {Minutes: 1, Rate: 1},
-		"--kills 3 --seed 7 --workloads set --faults kill --rate 1":                                                          {Kills: 3, Seed: 7, Workloads: []string{"set"}, Rate: 1},
+		"--minutes 1 --seed 0 --workloads bank,set,register,todo --faults kill,pause,partition,depose,wipe,restart,replay --rate 1": {Minutes: 1, Rate: 1},
+		"--kills 3 --seed 7 --workloads set --faults kill --rate 1":                                                                 {Kills: 3, Seed: 7, Workloads: []string{"set"}, Rate: 1},
 
 		"one-way --rate 1 --namespaces":       {Minutes: 1, Rate: 1, Namespaces: true},
 		"with --minutes or --kills":           {Rate: 1},
@@ -40,6 +40,8 @@ func TestOptions(t *testing.T) {
 		`invalid value "x" for --workloads`:   {Minutes: 1, Rate: 1, Workloads: []string{"x"}},
 		"--faults lists kill twice":           {Minutes: 1, Rate: 1, Faults: []string{"kill", "kill"}},
 		"fault one-way requires --namespaces": {Minutes: 1, Rate: 1, Faults: []string{oneWay}},
+		"replay requires the workload set":    {Minutes: 1, Rate: 1, Workloads: []string{"bank"}, Faults: []string{replay}},
+		"wipe,restart --rate 1":               {Minutes: 1, Rate: 1, Workloads: []string{"bank"}},
 		"--kills requires the fault kill":     {Kills: 1, Rate: 1, Faults: []string{"pause"}},
 	} {
 		err := o.Complete()

@@ -50,9 +50,9 @@ func runTorture(t *testing.T, program string, status int, args ...string) (repor
 func TestTorture(t *testing.T) {
 	suite.OnlyLong(t)
 	// Every round of the schedule has each fault once, so the second kill follows a complete round.
-	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--faults", "kill,pause,partition,depose,wipe,restart",
-		"--workloads", "bank,set,register")
-	if len(report.Faults) != 6 {
+	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "bank,set,register",
+		"--faults", "kill,pause,partition,depose,wipe,restart,replay")
+	if len(report.Faults) != 7 {
 		t.Errorf("faults: %v", report.Faults)
 	}
 	todo := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "todo")
@@ -76,12 +76,27 @@ func TestTortureInNamespaces(t *testing.T) {
 	}
 }
 
-func TestTortureCatchesStaleReads(t *testing.T) {
-	suite.OnlyLong(t)
+// buildBroken builds the command without the safety mechanism that a build tag removes.
+func buildBroken(t *testing.T, tag string) string {
+	t.Helper()
 	broken := filepath.Join(t.TempDir(), "ramaworkshop")
-	if out, err := exec.Command("go", "build", "-tags", "broken_readindex", "-o", broken, ".").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-tags", tag, "-o", broken, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
+	return broken
+}
+
+func TestTortureCatchesMissingFence(t *testing.T) {
+	suite.OnlyLong(t)
+	report := runTorture(t, buildBroken(t, "broken_fence"), 1, "--minutes", "5", "--faults", "replay", "--workloads", "set")
+	if len(report.Violations) != 1 || report.Violations[0].Kind != "unfenced" {
+		t.Errorf("violations: %v", report.Violations)
+	}
+}
+
+func TestTortureCatchesStaleReads(t *testing.T) {
+	suite.OnlyLong(t)
+	broken := buildBroken(t, "broken_readindex")
 	// The run ends at the first violation.
 	report := runTorture(t, broken, 1, "--minutes", "5", "--faults", "depose", "--workloads", "set,register")
 	for _, v := range report.Violations {

@@ -1,0 +1,135 @@
+package torture
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// replayAttempt limits one connection attempt of a replay. A link's own backoff would miss the start of a term.
+const replayAttempt = 250 * time.Millisecond
+
+// replay tests the fence. It replaces the leader of one worker, and waits until the other worker has accepted a message
+// from the successor. It then kills both leaders, and during the elections connects to the other worker in the name of
+// the first leader, as that leader would after a long pause. Only the stored fence can refuse this connection.
+func (r *run) replay(ctx context.Context, s step, node, what string) error {
+	l, other := r.loads[s.workload], (s.worker+1)%layout.Workers
+	deposed := r.instance(l.module).Workers[s.worker].Incarnation
+	if err := r.kill(ctx, s, node, what); err != nil {
+		return err
+	}
+	probe := session{l, "probe", r.clients[0].Router}
+	if err := await(ctx, "a hop between the workers", func(ctx context.Context) error {
+		element := l.lastID.Add(1)
+		for workerOf(element) != s.worker {
+			element = l.lastID.Add(1)
+		}
+		if o := l.write(ctx, probe, other, element); o.Error != "" {
+			return errors.New(o.Error)
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	if err := r.recover(ctx); err != nil {
+		return err
+	}
+	instance := r.instance(l.module)
+	hello, err := workerGreeting(ctx, l.module, instance, s.worker)
+	if err != nil {
+		return err
+	}
+	r.logf("replay the connection of that leader, and kill the leaders of both workers")
+	var targets []target
+	for worker, w := range instance.Workers {
+		p, err := r.process(ctx, w.Node, l.module, worker)
+		if err == nil {
+			err = r.cluster.KillWorker(ctx, w.Node, p.Processes[len(p.Processes)-1].PID)
+		}
+		if err != nil {
+			return err
+		}
+		targets = append(targets, target{l, worker})
+	}
+
+	self := link.Peer{ID: client.WorkerID(instance.Number, s.worker), Incarnation: deposed}
+	host := link.New(link.Options{Self: self, Dial: client.Dial(r.cluster.TLS)})
+	defer host.Close()
+	dialing, stop := context.WithCancel(ctx)
+	var dialers sync.WaitGroup
+	var accepted atomic.Bool
+	for _, replica := range instance.Replicas[other] {
+		dialers.Go(func() {
+			if connects(dialing, host, replica.Address, client.WorkerID(instance.Number, other), hello) {
+				accepted.Store(true)
+			}
+		})
+	}
+	_, err = r.failOver(ctx, targets)
+	stop()
+	if dialers.Wait(); accepted.Load() {
+		return violation("unfenced", "worker %d of %s accepted a connection from a deposed leader of worker %d, after it "+
+			"had accepted a message from that leader's successor", other, l.module, s.worker)
+	}
+	return err
+}
+
+// workerGreeting returns the handshake that a worker sends to the other workers of its module. The handshake contains a
+// checksum of the compiled module, so this launches the module in memory.
+func workerGreeting(ctx context.Context, module string, instance *meta.Instance, worker int) ([]byte, error) {
+	source, err := sourceOf(module)
+	if err != nil {
+		return nil, err
+	}
+	m, err := source.Load("", io.Discard)
+	if err != nil {
+		return nil, err
+	}
+	c, err := engine.New(engine.Config{})
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	launch := engine.Launch{Tasks: layout.Tasks, Threads: layout.Threads, ID: uint32(instance.Number)}
+	if err := c.Launch(ctx, m, launch); err != nil {
+		return nil, err
+	}
+	part, err := c.Part(module)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(client.Greeting{
+		Wire: task.WireVersion, Module: module, Instance: instance.Number, Worker: &worker, Sum: part.Program.Sum(),
+	})
+}
+
+// connects dials a worker until it accepts or refuses the link, or ctx ends. It reports whether the worker accepted.
+func connects(ctx context.Context, host *link.Host, address, id string, hello []byte) bool {
+	for ctx.Err() == nil {
+		l := host.Dial(address, id, hello, deaf{})
+		attempt, cancel := context.WithTimeout(ctx, replayAttempt)
+		err := l.Ready(attempt)
+		cancel()
+		if l.Close(); err == nil || errors.Is(err, link.ErrRefused) {
+			return err == nil
+		}
+	}
+	return false
+}
+
+// deaf is a link.Handler that ignores everything.
+type deaf struct{}
+
+func (deaf) Receive(*link.Link, [][]byte) {}
+
+func (deaf) Gone(*link.Link, error) {}
