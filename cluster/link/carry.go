@@ -33,7 +33,7 @@ func (l *Link) write(c Conn) error {
 			l.work.Wait()
 		}
 		l.mu.Unlock()
-		for range yields {
+		for i := 0; i < yields && !l.host.o.Batched; i++ {
 			runtime.Gosched()
 		}
 		l.mu.Lock()

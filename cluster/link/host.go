@@ -35,9 +35,9 @@ type Options struct {
 	// Lost is how long a link that was up outlives its connection. 30 seconds, if it is 0. That a machine has fallen
 	// silent is noticed after up to 15 seconds more.
 	Lost time.Duration
-	// ConfirmPause is how long the confirmation of a few messages waits for an outgoing frame that can carry it. The
-	// default is 5 ms. A longer pause saves frames, but delays the sender's Room.
-	ConfirmPause time.Duration
+	// Batched suits a protocol that has its own batching and acknowledgements. A link then sends each message without
+	// waiting for more, and confirms only once a second, which delays the sender's Room.
+	Batched bool
 	// After calls f after a time, in a goroutine of its own, unless stop comes first. time.AfterFunc, if it is nil.
 	After func(d time.Duration, f func()) (stop func() bool)
 	// Random gives numbers from 0 up to 1, which spread the pauses between attempts. Real randomness, if it is nil.
@@ -75,9 +75,6 @@ type caller struct {
 func New(o Options) *Host {
 	if o.Lost == 0 {
 		o.Lost = 30 * time.Second
-	}
-	if o.ConfirmPause == 0 {
-		o.ConfirmPause = confirmPause
 	}
 	if o.After == nil {
 		o.After = func(d time.Duration, f func()) func() bool { return time.AfterFunc(d, f).Stop }

@@ -116,7 +116,11 @@ func (l *Link) handled(size int) {
 		l.work.Signal()
 	} else if !l.in.timed {
 		l.in.timed = true
-		l.host.o.After(l.host.o.ConfirmPause, func() {
+		pause := confirmPause
+		if l.host.o.Batched {
+			pause = time.Second
+		}
+		l.host.o.After(pause, func() {
 			l.mu.Lock()
 			l.in.timed, l.in.now = false, true
 			l.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 
 // answerEvery is how often an idle follower answers heartbeats, in milliseconds. It must be well below the interval in
 // which a leader checks its quorum.
-const answerEvery = 200
+const answerEvery = 250
 
 type coalescing struct {
 	// probing is set while the leader handles a message whose answer may be an empty append that finds lost entries.

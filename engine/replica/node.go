@@ -27,7 +27,8 @@ type Config struct {
 	KeepLog int64
 	// PartSize is the maximum size of an entry's data, and the size of a snapshot's chunks. The default is 1 MB.
 	PartSize int
-	// Coalesce roughly halves the number of messages. Followers then learn of a commit up to one heartbeat later.
+	// Coalesce roughly halves the number of messages. Heartbeats are then less frequent, and followers learn of a commit
+	// up to one heartbeat later. The simulator leaves it off, so that the stepper shows each commit at once.
 	Coalesce bool
 }
 
@@ -88,7 +89,7 @@ func Open(cfg Config, now int64) (*Node, error) {
 		raw, err := raft.NewRawNode(&raft.Config{
 			ID: n.id, Storage: raftStorage{n.log, n}, Applied: n.applied.index,
 			Logger:       logger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
-			ElectionTick: quorumTicks, HeartbeatTick: 1, CheckQuorum: true, PreVote: true,
+			ElectionTick: int(quorumCheck / n.heartbeat()), HeartbeatTick: 1, CheckQuorum: true, PreVote: true,
 			MaxSizePerMsg: uint64(cfg.PartSize), MaxCommittedSizePerReady: 8 * uint64(cfg.PartSize),
 			MaxInflightMsgs: 256, MaxInflightBytes: 8 * uint64(cfg.PartSize),
 			AsyncStorageWrites: true, DisableProposalForwarding: true, StepDownOnRemoval: true,

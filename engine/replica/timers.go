@@ -10,10 +10,10 @@ import (
 // etcd/raft draws its election timeouts from crypto/rand, which a simulation cannot reproduce. Therefore only a leader
 // calls RawNode.Tick, and the other replicas use the timers in this file. All durations are in milliseconds.
 const (
-	// heartbeat is the interval between a leader's ticks.
-	heartbeat = 60
-	// quorumTicks is the interval, in ticks, at which a leader checks that it has heard from a quorum.
-	quorumTicks = 15
+	// heartbeat is the interval between a leader's ticks, and slowHeartbeat replaces it with Config.Coalesce.
+	heartbeat, slowHeartbeat = 60, 100
+	// quorumCheck is the interval at which a leader checks that it has heard from a quorum.
+	quorumCheck = 900
 	// electionTimeout is the silence after which a follower forgets its leader and will vote for another replica. It
 	// campaigns at a random time between one and two timeouts.
 	electionTimeout = 300
@@ -49,6 +49,13 @@ type timers struct {
 	recentCommit [8]uint64
 }
 
+func (n *Node) heartbeat() int64 {
+	if n.cfg.Coalesce {
+		return slowHeartbeat
+	}
+	return heartbeat
+}
+
 func (n *Node) startTimers() {
 	n.contact = map[uint64]int64{}
 	if n.cfg.Preferred {
@@ -81,7 +88,7 @@ func (n *Node) updateTimers(leads bool) {
 		n.resetElectionTimer()
 		return
 	}
-	n.tickAt = n.now + heartbeat
+	n.tickAt = n.now + n.heartbeat()
 	for i := range n.recentCommit {
 		n.recentCommit[i] = n.hard.commit
 	}
@@ -133,7 +140,7 @@ func (n *Node) Tick(now int64) {
 }
 
 func (n *Node) tickLeader() {
-	n.tickAt = n.now + heartbeat
+	n.tickAt = n.now + n.heartbeat()
 	// A hung disk does not stop heartbeats, so the followers would never replace this leader.
 	hung := n.running[LogLane] && n.now > n.writeLimit && n.successor() != 0
 	if hung || n.now >= n.resignAt {

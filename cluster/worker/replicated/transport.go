@@ -44,8 +44,6 @@ const (
 	mostQueued = 16 << 20
 	// redial is the pause before a replica is dialed again after its link has ended.
 	redial = 100 * time.Millisecond
-	// confirmPause is long because Raft has its own acknowledgements, so nothing waits for those of the links.
-	confirmPause = time.Second
 )
 
 func newTransport(r *Replica) *transport {
@@ -53,7 +51,7 @@ func newTransport(r *Replica) *transport {
 	t := &transport{r: r, routes: map[route]*outgoing{}, subscribers: map[*link.Link]bool{}}
 	t.host = link.New(link.Options{
 		Self: link.Peer{ID: client.ReplicaID(cfg.Instance, cfg.Worker, r.cfg.ID), Incarnation: cfg.Incarnation},
-		Dial: cfg.Dial, Accept: t.accept, Report: cfg.Report, ConfirmPause: confirmPause,
+		Dial: cfg.Dial, Accept: t.accept, Report: cfg.Report, Batched: true,
 	})
 	return t
 }
