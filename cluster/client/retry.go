@@ -70,7 +70,11 @@ func (c *appendCall) retry(why error) bool {
 // Answer implements task.Reply. That a retry stored nothing says nothing about the attempt before it.
 func (c *appendCall) Answer(v any, err error) {
 	c.done.Store(true)
-	if kept, _ := task.AppendOutcome(err); err != nil && c.lost != nil && !kept && !unanswered(err) {
+	if err == nil || c.lost == nil {
+		c.to.Answer(v, err)
+		return
+	}
+	if kept, _ := task.AppendOutcome(err); !kept && !unanswered(err) {
 		err = fmt.Errorf("%w; the retry failed: %s", c.lost, strings.TrimPrefix(err.Error(), task.ErrNotStored.Error()+": "))
 	}
 	c.to.Answer(v, err)

@@ -109,11 +109,11 @@ func (c *Conn) try(m task.Message, reply task.Reply) error {
 	if c.held || c.gone != nil {
 		return task.ErrMoved
 	}
-	b := []byte{tells}
+	b := append(make([]byte, 0, 96), tells) // enough for a small append with its ID
 	var id uint64
 	if reply != nil {
 		id = c.expect(m, reply)
-		b = binary.AppendUvarint([]byte{asks}, id)
+		b = binary.AppendUvarint(append(b[:0], asks), id)
 	}
 	if u, ok := m.(*task.Unwatch); ok && !u.Resync {
 		c.unwatched(u.ID)
