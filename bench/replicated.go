@@ -74,14 +74,15 @@ func (s replicationSize) replicatedAppends(ctx context.Context) (Figure, error) 
 	return f, err
 }
 
-// todoCluster is todoApp at factor 3. It has one worker, because its baseline has one primary.
+// todoCluster is todoApp at factor 3. It has one worker, because its baseline has one primary, and one thread, because
+// the replicas and the clients share the machine's cores.
 type todoCluster struct{ nodeCluster }
 
 func (c *todoCluster) start(ctx context.Context, dir string) error {
 	if err := c.nodeCluster.start(ctx, dir, node.Config{}, factor); err != nil {
 		return err
 	}
-	layout := deploy.Launched{Tasks: 16, Threads: 2, Workers: 1, Replication: factor}
+	layout := deploy.Launched{Tasks: 16, Threads: 1, Workers: 1, Replication: factor}
 	if err := c.launch(ctx, todoSource, "todoApp", layout); err != nil {
 		return err
 	}
