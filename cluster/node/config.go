@@ -34,6 +34,8 @@ type Config struct {
 	// over TLS, and everything else, too, with "https://" in front.
 	HTTP  string
 	https bool
+	// HTTPPrefix is the URL path under which a reverse proxy serves the HTTP routes, such as /rama; "" for none.
+	HTTPPrefix string
 	// Join are addresses of gossip of some other nodes. It goes on trying until one answers.
 	Join []string
 	// Expect is how many conductors found the cluster together. With 1 and Join, it waits to be taken in.

@@ -54,6 +54,8 @@ func newServe() *cobra.Command {
 	f.StringVar(&c.Bind, "bind", "127.0.0.1:7946", "listen address for gossip, over TCP and UDP")
 	f.StringVar(&c.RPC, "rpc", "127.0.0.1:1973", "listen address for RPC from nodes, the CLI and Go clients")
 	f.StringVar(&c.HTTP, "http", "127.0.0.1:8888", "listen address for the web UI, the REST API and metrics")
+	f.StringVar(&c.HTTPPrefix, "http-prefix", "",
+		"URL path under which a reverse proxy serves the web UI and the REST API, such as /rama")
 	f.StringVar(&c.Advertise, "advertise", "",
 		"host name or IP address that other machines use to reach this node, for example behind NAT (default: the host "+
 			"that the node listens on)")
