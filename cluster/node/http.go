@@ -52,6 +52,8 @@ func (n *Node) serveHTTP(l net.Listener) {
 	modules := rest.New(n.cluster)
 	mux.Handle("/rest/", d.Require(meta.Read, modules, rest.Error))
 	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Require(meta.Append, modules, rest.Error))
+	mux.Handle("POST /rest/{module}/depot/{name}/appendBatch", d.Require(meta.Append, modules, rest.Error))
+	mux.Handle("GET /openapi.json", d.Require(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
 	mux.Handle("/api/", d.Require(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
 	pages := webui.New(webui.Cluster{
 		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Auth: d,
