@@ -58,7 +58,7 @@ func (o *others) Module(name string) (*task.Program, task.Sender, error) {
 			return nil, nil, err
 		}
 		o.mu.Lock()
-		o.programs[name], o.record.Catalogs[name] = p, task.EncodeCatalog(nil, p, task.CatalogVersion)
+		o.programs[name], o.record.Catalogs[name] = p, task.EncodeCatalog(nil, p, task.StoredCatalogVersion)
 		o.mu.Unlock()
 	}
 	return p, offsetsSender{o, name, o.w.others.Assume(name, p)}, nil

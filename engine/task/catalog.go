@@ -14,7 +14,11 @@ import (
 
 // CatalogVersion is the latest that EncodeCatalog writes and DecodeCatalog reads. Version 1 has no schemas, and
 // versions before 3 have no Source.Types. Version 4 has the same fields as 3, and sets Program.Deduplicates.
-const CatalogVersion = 4
+// Version 5 has the same fields again, and sets Program.Exports.
+const CatalogVersion = 5
+
+// StoredCatalogVersion is the version in which a worker stores catalogs. Replicas of earlier releases read them too.
+const StoredCatalogVersion = 4
 
 // EncodeCatalog appends the catalog of a program for who reads catalogs up to a version, below 1 for the first.
 func EncodeCatalog(b []byte, p *Program, version int) []byte {
@@ -50,7 +54,7 @@ func DecodeCatalog(b []byte) (*Program, error) {
 	if err := w.end(); err != nil {
 		return nil, err
 	}
-	p.Deduplicates = version > 3
+	p.Deduplicates, p.Exports = version > 3, version > 4
 	if p.Tasks < 1 || p.Threads < 1 || p.Threads > p.Tasks {
 		return nil, ErrCodec
 	}

@@ -97,6 +97,8 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Migrations{Task: 1, Reply: f}, "travels asks", "outside"},
 		{&Broken{Task: 1}, "travels", ""},
 		{&Preview{Task: 1, Most: 10, Room: 100, Reply: f}, "travels asks names", "outside"},
+		{&ExportDepot{Task: 1, From: 2, To: 5, Reply: f}, "travels asks names", "outside"},
+		{&ExportPState{Task: 1, After: []any{"k"}, Reply: f}, "travels asks names", "outside"},
 		{&Processed{Topology: 1, N: 3, Reply: f}, "travels asks names", "outside"},
 		{&Pause{Topology: 1, On: true, Reply: f}, "travels asks stores names", "outside"},
 		{&Progress{Task: 1, Topology: 1, Reply: f}, "travels asks names", "outside"},

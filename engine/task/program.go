@@ -18,6 +18,8 @@ type Program struct {
 	Elsewhere bool
 	// Deduplicates is set in the catalog of a worker that accepts Append.ID.
 	Deduplicates bool
+	// Exports is set in the catalog of a worker that accepts ExportDepot and ExportPState.
+	Exports bool
 
 	Depots  []Depot
 	PStates []PState

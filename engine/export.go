@@ -1,0 +1,52 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// DepotPage returns the first records with from ≤ offset < to, and the offset at which to continue. The page is
+// limited in records and in bytes, but covers at least one offset.
+func (c *Router) DepotPage(
+	ctx context.Context, module, name string, partition int, from, to int64,
+) (task.Followed, error) {
+	r, i, err := c.depotPartition(module, name, partition)
+	if err != nil {
+		return task.Followed{}, err
+	}
+	f := task.NewFuture()
+	m := &task.ExportDepot{Task: partition, Depot: i, From: from, To: to, Reply: f}
+	return exportPage[task.Followed](ctx, c, r, m, f)
+}
+
+// PStatePage returns the entries of a partition that follow the entry with the path after, or the first entries if
+// after is empty. The page is limited in entries and in bytes.
+func (c *Router) PStatePage(
+	ctx context.Context, module, name string, partition int, after []any,
+) (task.EntryPage, error) {
+	r, i, err := c.pstatePartition(module, name, partition)
+	if err != nil {
+		return task.EntryPage{}, err
+	}
+	f := task.NewFuture()
+	vs, err := exportPage[[]any](ctx, c, r, &task.ExportPState{Task: partition, PState: i, After: after, Reply: f}, f)
+	if err != nil {
+		return task.EntryPage{}, err
+	}
+	return task.EntryPageOf(vs)
+}
+
+func exportPage[P any](ctx context.Context, c *Router, r *running, m task.Message, f *task.Future) (page P, err error) {
+	if r.prog.Elsewhere && !r.prog.Exports {
+		return page, fmt.Errorf("the workers of module %s run an older release that does not support export: restart "+
+			"their nodes with the release that you are using", r.prog.Name)
+	}
+	r.sender.Send(m)
+	v, err := c.sched.Wait(ctx, f)
+	if err != nil {
+		return page, err
+	}
+	return v.(P), nil
+}

@@ -1,0 +1,86 @@
+package pstate
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// Entry is a part of a partition that is stored as one value, or an empty subindexed structure.
+type Entry struct {
+	// Path has the keys and list indexes that lead to the entry. It is empty if the PState is a single value.
+	Path  []any
+	Value any
+	// InSet reports that the entry is an element of a subindexed set. The element is the last key of Path.
+	InSet bool
+}
+
+// Entries returns committed entries in the order of their paths, starting after the entry with the path after. An empty
+// path starts at the first entry. It stops at most entries, or once they have the given number of bytes when encoded.
+// more is false if no entries remain.
+func (p *Partition) Entries(after []any, most, bytes int) (entries []Entry, more bool, err error) {
+	root, err := p.root(Committed)
+	if err != nil || root == nil {
+		return nil, false, err
+	}
+	top, stored := root.(path.Struct)
+	if !stored {
+		return []Entry{{Value: root}}, false, nil
+	}
+	page := entryPage{most: most, bytes: bytes}
+	err = page.read(top, nil, after)
+	return page.entries, page.full(), err
+}
+
+type entryPage struct {
+	entries     []Entry
+	most, bytes int
+	buf         []byte
+}
+
+func (g *entryPage) full() bool {
+	return len(g.entries) > 0 && (len(g.entries) >= g.most || g.bytes <= 0)
+}
+
+func (g *entryPage) add(e Entry) {
+	g.buf = value.Encode(g.buf[:0], e.Value)
+	for _, k := range e.Path {
+		g.buf = value.Encode(g.buf, k)
+	}
+	g.entries, g.bytes = append(g.entries, e), g.bytes-len(g.buf)
+}
+
+// read adds the entries of the structure at a path. after is relative to that path.
+func (g *entryPage) read(s path.Struct, at, after []any) error {
+	var from path.Bounds
+	if len(after) > 0 {
+		from = path.Bounds{Lo: after[0], HasLo: true, LoOpen: len(after) == 1}
+	}
+	empty := true
+	err := s.Scan(from, false, func(k, v any) (more bool, err error) {
+		empty = false
+		here := append(slices.Clip(at), k)
+		inner, stored := v.(path.Struct)
+		switch {
+		case s.Shape() == path.ShapeSet:
+			g.add(Entry{Path: here, InSet: true})
+		case !stored:
+			g.add(Entry{Path: here, Value: v})
+		case len(after) > 1 && value.Compare(k, after[0]) == 0:
+			err = g.read(inner, here, after[1:])
+		default:
+			err = g.read(inner, here, nil)
+		}
+		return err == nil && !g.full(), err
+	})
+	if err == nil && empty && len(at) > 0 && len(after) == 0 {
+		g.add(Entry{Path: at, Value: emptyValues[s.Shape()]})
+	}
+	return err
+}
+
+var emptyValues = [...]any{
+	path.ShapeMap: value.EmptyMap, path.ShapeSet: value.EmptySet, path.ShapeList: value.EmptyList,
+	path.ShapeFields: value.EmptyMap,
+}

@@ -1,0 +1,120 @@
+package task
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// The size of a page of an export. One event reads a page, so the limits also bound how long it blocks the task.
+const (
+	exportItems = 2000
+	exportBytes = 512 << 10
+)
+
+// ExportDepot asks for the first page of the records with From ≤ offset < To. The answer is a Followed. Only workers
+// that set Program.Exports understand it.
+type ExportDepot struct {
+	Task, Depot int
+	From, To    int64
+	Reply       Reply
+}
+
+// Dest implements Message.
+func (m *ExportDepot) Dest() int { return m.Task }
+
+func (m *ExportDepot) reply() *Reply       { return &m.Reply }
+func (m *ExportDepot) rename(h Heir) error { return h.depot(&m.Depot) }
+
+func (m *ExportDepot) run(t *Task) {
+	d := t.depots[m.Depot]
+	if d == nil {
+		t.th.answer(m.Reply, nil, errNoPartition)
+		return
+	}
+	page := Followed{Next: min(m.To, m.From+exportItems)}
+	var err error
+	if d.Start() <= m.From && m.From < page.Next && page.Next <= d.End() { // otherwise Read explains the range
+		var next int64
+		if next, err = d.Upto(m.From, page.Next, exportBytes); next > m.From {
+			page.Next = next
+		}
+	}
+	if err == nil {
+		page.Records, err = d.Read(m.From, page.Next)
+	}
+	t.th.answer(m.Reply, page, err)
+}
+
+func (m *ExportDepot) fields(w *wire) {
+	integer(w, &m.Task)
+	w.below(&m.Depot, len(w.p.Depots))
+	w.long(&m.From)
+	w.long(&m.To)
+}
+
+// ExportPState asks for the page of a partition that follows the entry with the path After. The answer is a []any
+// for EntryPageOf. Only workers that set Program.Exports understand it.
+type ExportPState struct {
+	Task, PState int
+	After        []any
+	Reply        Reply
+}
+
+// EntryPage is a page of a PState partition. More is false on the last page.
+type EntryPage struct {
+	Entries []pstate.Entry
+	More    bool
+}
+
+// Dest implements Message.
+func (m *ExportPState) Dest() int { return m.Task }
+
+func (m *ExportPState) reply() *Reply       { return &m.Reply }
+func (m *ExportPState) rename(h Heir) error { return h.pstate(&m.PState) }
+
+func (m *ExportPState) run(t *Task) {
+	p := t.pstates[m.PState]
+	if p == nil {
+		t.th.answer(m.Reply, nil, errNoPartition)
+		return
+	}
+	var page EntryPage
+	err := t.th.guard(func() (err error) {
+		page.Entries, page.More, err = p.Entries(m.After, exportItems, exportBytes)
+		return err
+	})
+	t.th.answer(m.Reply, page.values(), err)
+}
+
+func (m *ExportPState) fields(w *wire) {
+	integer(w, &m.Task)
+	w.below(&m.PState, len(w.p.PStates))
+	w.list(&m.After)
+}
+
+// values returns the page as a list: More, and then the path, the value and InSet of each entry.
+func (page EntryPage) values() []any {
+	vs := append(make([]any, 0, 1+3*len(page.Entries)), page.More)
+	for _, e := range page.Entries {
+		vs = append(vs, value.NewList(e.Path...), e.Value, e.InSet)
+	}
+	return vs
+}
+
+// EntryPageOf reads the answer to an ExportPState.
+func EntryPageOf(vs []any) (EntryPage, error) {
+	if len(vs)%3 != 1 {
+		return EntryPage{}, ErrCodec
+	}
+	page := EntryPage{More: vs[0] == true}
+	for e := range slices.Chunk(vs[1:], 3) {
+		path, ok := e[0].(*value.List)
+		if !ok {
+			return EntryPage{}, ErrCodec
+		}
+		page.Entries = append(page.Entries, pstate.Entry{Path: value.ElemsOf(path), Value: e[1], InSet: e[2] == true})
+	}
+	return page, nil
+}
