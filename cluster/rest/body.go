@@ -3,7 +3,6 @@ package rest
 import (
 	"bytes"
 	"compress/gzip"
-	"encoding/binary"
 	"errors"
 	"io"
 	"mime"
@@ -11,9 +10,9 @@ import (
 	"strings"
 	"time"
 	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -85,41 +84,16 @@ func decompress(b []byte, encoding string, limit int64) ([]byte, error) {
 	return b, nil
 }
 
-// toUTF8 removes a byte order mark and converts UTF-16. Without a mark, the zero bytes of the first character identify
-// the encoding, because JSON starts with an ASCII character.
+// toUTF8 converts UTF-16 and removes a byte order mark.
 func toUTF8(b []byte) ([]byte, error) {
-	var err error
-	switch head := string(b[:min(len(b), 4)]); {
-	case len(head) == 4 && (head[:2] == "\x00\x00" || head[1:] == "\x00\x00\x00" || head == "\xff\xfe\x00\x00"):
-		err = badf("the request body starts like UTF-32, which is not supported: send it as UTF-8")
-	case len(head) < 2:
-	case head[:2] == "\xff\xfe", head[1] == 0:
-		b, err = fromUTF16(b, binary.LittleEndian)
-	case head[:2] == "\xfe\xff", head[0] == 0:
-		b, err = fromUTF16(b, binary.BigEndian)
-	}
-	return bytes.TrimPrefix(b, []byte("\ufeff")), err
-}
-
-// fromUTF16 rejects malformed input. The decoders of unicode/utf16 and x/text would replace it with U+FFFD.
-func fromUTF16(b []byte, order binary.ByteOrder) ([]byte, error) {
-	if len(b)%2 != 0 {
-		return nil, badf("the request body starts like UTF-16, but has an odd number of bytes: send it as UTF-8")
-	}
-	out := make([]byte, 0, len(b)/2)
-	for i := 0; i < len(b); i += 2 {
-		r := rune(order.Uint16(b[i:]))
-		if utf16.IsSurrogate(r) {
-			var low rune
-			if i+2 < len(b) {
-				low = rune(order.Uint16(b[i+2:]))
-			}
-			if r = utf16.DecodeRune(r, low); r == unicode.ReplacementChar {
-				return nil, badf("the request body is not valid UTF-16: unpaired surrogate at byte %d", i)
-			}
-			i += 2
+	if len(b) > 1 && (b[0] == 0 || b[1] == 0 || b[0] >= 0xfe) { // otherwise it is UTF-8, and needs no copy
+		r, err := transfer.UTF8(bytes.NewReader(b), "the request body")
+		if err == nil {
+			b, err = io.ReadAll(r)
 		}
-		out = utf8.AppendRune(out, r)
+		if err != nil {
+			return nil, &badRequest{err}
+		}
 	}
-	return out, nil
+	return bytes.TrimPrefix(b, []byte("\ufeff")), nil
 }

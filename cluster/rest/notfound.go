@@ -29,8 +29,9 @@ func (k *known) handle(path string, h http.HandlerFunc) {
 	k.mux.HandleFunc(k.method+" "+path, h)
 }
 
-// otherwise answers all other requests below an address.
+// otherwise adds what describes the routes: the OpenAPI document, and the response to unknown routes below an address.
 func (k *known) otherwise(below string) http.Handler {
+	k.mux.HandleFunc("GET /openapi.json", serveOpenAPI)
 	k.mux.HandleFunc(below, func(w http.ResponseWriter, r *http.Request) {
 		a := Unknown{"unknown route " + r.URL.EscapedPath() + "; encode a slash in a name as %2F", k.all}
 		status := http.StatusNotFound

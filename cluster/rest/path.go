@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -24,7 +25,7 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 	var key *any
 	if len(steps) > 0 {
 		if first, ok := steps[0].(*value.List); ok && first.Len() == 2 && first.At(0) == "pkey" {
-			k, err := special(first.At(1))
+			k, err := transfer.Untag(first.At(1))
 			if err != nil {
 				return nil, nil, &badRequest{err}
 			}
@@ -90,7 +91,7 @@ func step(v any) ([]path.Nav, error) {
 		n := path.Nav{Name: "Pred"}
 		return single(n, takeFunction(&n, "a path", []any{v}))
 	}
-	k, err := special(v)
+	k, err := transfer.Untag(v)
 	return single(path.Nav{Name: "Key", Args: []any{k}}, err)
 }
 
@@ -164,14 +165,14 @@ func take(n *path.Nav, called string, given []any) (err error) {
 			given = value.ElemsOf(l)
 		}
 	}
-	n.Args, err = specials(given)
+	n.Args, err = transfer.UntagAll(given)
 	return err
 }
 
 // isFunction reports whether a value is the name of a function, as "#__fcount".
 func isFunction(v any) bool {
 	s, ok := v.(string)
-	return ok && strings.HasPrefix(s, functionSign)
+	return ok && strings.HasPrefix(s, transfer.FunctionTag)
 }
 
 // takeFunction gives a navigator its function, and the arguments that this gets behind the visited value.
@@ -189,7 +190,7 @@ func takeFunction(n *path.Nav, called string, given []any) (err error) {
 	if len(given) == 0 {
 		return fmt.Errorf(`%s takes a function, as in [%[1]q, "#__fcount"]`, called)
 	}
-	if n.Args, err = specials(given[1:]); err != nil {
+	if n.Args, err = transfer.UntagAll(given[1:]); err != nil {
 		return err
 	}
 	takes := 1 + len(n.Args)
@@ -205,7 +206,7 @@ func functionOf(called string, v any, takes int) (*path.Func, error) {
 	if !isFunction(v) {
 		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, called, value.Brief(v))
 	}
-	name := strings.TrimPrefix(v.(string), functionSign)
+	name := strings.TrimPrefix(v.(string), transfer.FunctionTag)
 	o := function(name)
 	if o == nil {
 		return nil, fmt.Errorf("unknown function %q: expected the Go, Clojure or Java name of a function in package "+
@@ -225,7 +226,7 @@ func functionOf(called string, v any, takes int) (*path.Func, error) {
 func rangeOptions(name, called string, v any) (o path.RangeOptions, err error) {
 	m, ok := v.(*value.Map)
 	if !ok {
-		o.Max, err = special(v)
+		o.Max, err = transfer.Untag(v)
 		return o, err
 	}
 	for k, v := range m.All() {
@@ -239,7 +240,7 @@ func rangeOptions(name, called string, v any) (o path.RangeOptions, err error) {
 		}
 		switch {
 		case option == "maxamt" || option == "max":
-			if o.Max, err = special(v); err != nil {
+			if o.Max, err = transfer.Untag(v); err != nil {
 				return o, err
 			}
 		case isBool && option == "inclusivestart?":

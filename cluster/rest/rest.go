@@ -2,6 +2,7 @@
 // API has them:
 //
 //	POST /rest/MODULE/depot/*DEPOT/append          {"data": ..., "ackLevel": "ack", "appendAck" or "none"}
+//	POST /rest/MODULE/depot/*DEPOT/appendBatch     the same with a list as "data"; the response is a Batch
 //	POST /rest/MODULE/pstate/$$PSTATE/select       a path, as a list of navigators; the answer is a list
 //	POST /rest/MODULE/pstate/$$PSTATE/selectOne    the same, for the one value that it visits
 //	POST /rest/MODULE/query/QUERY/invoke           a list of arguments
@@ -29,6 +30,8 @@
 // A series is that of a module, with a monitoring.Load for each point. &worker=0 is one of its workers, and node=NODE
 // instead of the module a node. &topology=NAME has monitoring.Work, &depot=*NAME monitoring.Records, and &tasks is
 // monitoring.Shares. What workers have counted begins with their processes; a duration there is in nanoseconds.
+//
+// GET /openapi.json describes all of these routes. A new route needs an entry in operations.
 package rest
 
 import (
@@ -53,7 +56,9 @@ func New(open func(ctx context.Context) (*client.Opened, error)) http.Handler {
 	handle := func(pattern string, answer func(r *request) (any, error), failed func(error) any) {
 		all.handle("/rest/{module}/"+pattern, func(w http.ResponseWriter, r *http.Request) {
 			v, err := ask(w, r, open, answer)
-			switch {
+			switch batch, _ := v.(Batch); {
+			case err == nil && batch.Failed > 0:
+				respond(w, http.StatusMultiStatus, v)
 			case err == nil:
 				respond(w, http.StatusOK, v)
 			case wrong(err):
@@ -64,6 +69,7 @@ func New(open func(ctx context.Context) (*client.Opened, error)) http.Handler {
 		})
 	}
 	handle("depot/{name}/append", appendTo, failedAppend)
+	handle("depot/{name}/appendBatch", appendBatch, failedAppend)
 	handle("pstate/{name}/select", func(r *request) (any, error) { return selected(r) }, failedRead)
 	handle("pstate/{name}/selectOne", one, failedRead)
 	handle("query/{name}/invoke", invoke, failedRead)
@@ -113,24 +119,33 @@ func ask(w http.ResponseWriter, r *http.Request, open func(context.Context) (*cl
 var levels = map[string]task.AckLevel{"": task.FullAck, "ack": task.FullAck, "appendAck": task.AppendAck,
 	"none": task.NoAck}
 
-func appendTo(r *request) (any, error) {
+// appendRequest parses the body of an append. example is valid data, for the error message.
+func appendRequest(body []byte, example string) (json.RawMessage, task.AckLevel, error) {
 	var sent struct {
 		Data     json.RawMessage `json:"data"`
 		AckLevel string          `json:"ackLevel"`
 	}
-	err := json.Unmarshal(r.body, &sent)
+	err := json.Unmarshal(body, &sent)
 	if mistyped := (*json.UnmarshalTypeError)(nil); errors.As(err, &mistyped) && mistyped.Field != "" {
-		return nil, badf(`ackLevel must be "ack", "appendAck" or "none", but got a JSON %s`, mistyped.Value)
+		return nil, 0, badf(`ackLevel must be "ack", "appendAck" or "none", but got a JSON %s`, mistyped.Value)
 	}
 	if err != nil || sent.Data == nil {
-		return nil, badf(`the request body must have the form {"data": "hello", "ackLevel": "ack"}, but got `+
-			"%s", shown(r.body))
+		return nil, 0, badf(`the request body must have the form {"data": %s, "ackLevel": "ack"}, but got %s`, example,
+			shown(body))
 	}
 	level, ok := levels[sent.AckLevel]
 	if !ok {
-		return nil, badf(`ackLevel must be "ack", "appendAck" or "none", but got %q`, sent.AckLevel)
+		return nil, 0, badf(`ackLevel must be "ack", "appendAck" or "none", but got %q`, sent.AckLevel)
 	}
-	v, err := read(sent.Data)
+	return sent.Data, level, nil
+}
+
+func appendTo(r *request) (any, error) {
+	data, level, err := appendRequest(r.body, `"hello"`)
+	if err != nil {
+		return nil, err
+	}
+	v, err := read(data)
 	if err != nil {
 		return nil, err
 	}
@@ -154,16 +169,25 @@ func appendTo(r *request) (any, error) {
 		return nil, &unfinished{err}
 	}
 	returned := map[string]any{}
-	if types := program.Unhandled(r.name, v); types != nil {
-		returned["warning"] = fmt.Sprintf("no topology handles this record: the topologies that read %s handle only "+
-			"these types: %s. JSON cannot express them; use the append command or the Go client", r.name,
-			strings.Join(types, ", "))
+	if warning := unhandled(program, r.name, v); warning != "" {
+		returned["warning"] = warning
 	}
 	acks, _ := a.(task.Acks)
 	for _, ack := range acks {
 		returned[ack.Topology] = value.JSON(ack.V)
 	}
 	return returned, nil
+}
+
+// unhandled returns a warning if no topology has a branch for a record, and "" otherwise.
+func unhandled(p *task.Program, depot string, record any) string {
+	types := p.Unhandled(depot, record)
+	if types == nil {
+		return ""
+	}
+	return fmt.Sprintf("no topology handles this record: the topologies that read %s handle only these types: %s. "+
+		`Name the type with the key "#__record", or use the append command or the Go client`, depot,
+		strings.Join(types, ", "))
 }
 
 // unfinished is the error of an append whose record was sent.

@@ -21,7 +21,7 @@ func TestValues(t *testing.T) {
 
 		{`{"#__Ka": 1, "a": 2}`, `two keys of an object decode to the same key, "a"`},
 		{`{"#__hello": 1}`, `to send it as a plain string, write "#__K#__hello"`},
-		{`"#__hello"`, `#__ must be followed by L, S, B, F, C, K or f; to send it as a plain string, write "#__K#__hello"`},
+		{`"#__hello"`, `#__ must be followed by L, S, B, F, C, K, U, Y, X or f; to send it as a plain string, write "#__K#__hello"`},
 		{`["#__fcount"]`, `functions are allowed only in paths; to send it as a plain string, write "#__K#__fcount"`},
 		{`"#__B300"`, `an integer from -128 to 127`}, {`"#__S70000"`, `an integer from -32768 to 32767`},
 		{`"#__L9223372036854775808"`, `from -9223372036854775808 to 9223372036854775807`}, {`"#__Fx"`, `followed by a number`},

@@ -1,0 +1,65 @@
+package rest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// obliging is a cluster in which each record names its own outcome.
+type obliging struct{ transfer.Client }
+
+func (obliging) DepotInfo(context.Context, string, string) (int, error) { return 1, nil }
+func (obliging) Program(string) (*task.Program, error)                  { return &task.Program{}, nil }
+
+func (obliging) Append(_, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
+	if err := map[any]error{"refused": errors.New("refused"), "down": task.ErrNotStored}[v]; err != nil {
+		return nil, err
+	}
+	return outcome{v}, nil
+}
+
+type outcome struct{ v any }
+
+func (outcome) GiveUp() {}
+
+func (o outcome) Wait(context.Context) (any, error) {
+	return task.Acks{{Topology: "t", V: o.v}},
+		map[any]error{"fails": &task.Failure{Topology: "t", Text: "oh"}, "lost": task.ErrLost}[o.v]
+}
+
+func TestBatch(t *testing.T) {
+	for data, want := range map[string][]string{
+		`[]`: {},
+		`["#__L1", "#__?", "refused", "fails", 2, "lost"]`: {
+			`{"stored":true,"returned":{"t":1}}`, `{"stored":false,"error":"nothing was stored: invalid value`,
+			`{"stored":false,"error":"nothing was stored: refused"}`, `{"stored":true,"error":"the record was stored`,
+			`{"stored":true,"returned":{"t":2}}`, `{"stored":null,"error":"the record may or may not`,
+		},
+		`["down", 1]`: {`{"stored":false,"error":`, `{"stored":false,"error":"nothing was stored: the record was not sent`},
+	} {
+		got, err := sendBatch(t.Context(), obliging{}, "M", "*d", []byte(`{"data": `+data+`}`))
+		if err != nil || len(got.Results) != len(want) || got.Failed != strings.Count(strings.Join(want, ""), `"error"`) {
+			t.Fatalf("%s: %+v, %v", data, got, err)
+		}
+		for i, r := range got.Results {
+			if b, err := json.Marshal(r); err != nil || !strings.HasPrefix(string(b), want[i]) {
+				t.Errorf("%s: result %d is %s, want %s", data, i, b, want[i])
+			}
+		}
+	}
+	for data, want := range map[string]string{
+		`5`: "must be a list of records", "[" + strings.Repeat("1,", mostRecords) + "1]": "more than 10000 records",
+	} {
+		_, err := sendBatch(t.Context(), obliging{}, "M", "*d", []byte(`{"data": `+data+`}`))
+		if !wrong(err) || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.20s: %v", data, err)
+		}
+	}
+}

@@ -1,0 +1,202 @@
+package transfer
+
+import (
+	"bytes"
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// Decode reads a value from tagged JSON.
+func Decode(b []byte) (any, error) {
+	v, err := value.FromJSON(b)
+	if err != nil || !bytes.Contains(b, []byte(sign)) && !bytes.Contains(b, []byte(`\u00`)) {
+		return v, err
+	}
+	return Untag(v)
+}
+
+// Untag replaces the tagged strings and objects in a result of value.FromJSON with the values that they express.
+func Untag(v any) (any, error) {
+	switch v := v.(type) {
+	case string:
+		return meant(v)
+	case *value.List:
+		out, err := UntagAll(value.ElemsOf(v))
+		return value.NewList(out...), err
+	case *value.Map:
+		switch {
+		case v.Has(recordKey):
+			return untagRecord(v)
+		case v.Has(setKey):
+			elems, err := untagElements(v, setKey)
+			return value.NewSet(elems...), err
+		case v.Has(listKey):
+			elems, err := untagElements(v, listKey)
+			return value.NewList(elems...), err
+		}
+		var out []any
+		for k, e := range v.All() {
+			out = append(out, k, e)
+		}
+		out, err := UntagAll(out)
+		if err != nil {
+			return nil, err
+		}
+		if m := value.MapOf(out...); m.Len() == v.Len() {
+			return m, nil
+		}
+		return nil, fmt.Errorf("two keys of an object decode to the same key, %s: remove one of "+
+			"them", value.Brief(repeatedKey(out)))
+	}
+	return v, nil
+}
+
+func untagElements(m *value.Map, key string) ([]any, error) {
+	v, _ := m.Get(key)
+	elems, ok := v.(*value.List)
+	if !ok || m.Len() != 1 {
+		return nil, fmt.Errorf("%[1]s must be the only key of its object, and its value must be an array, as in "+
+			"{%[1]q: [1, 2]}", key)
+	}
+	return UntagAll(value.ElemsOf(elems))
+}
+
+func untagRecord(m *value.Map) (any, error) {
+	v, _ := m.Get(recordKey)
+	var names []string // the type, and then its fields
+	head, ok := v.(*value.List)
+	if ok {
+		for e := range head.All() {
+			name, isString := e.(string)
+			names, ok = append(names, name), ok && isString
+		}
+	}
+	if !ok || len(names) == 0 {
+		return nil, fmt.Errorf(`%[1]s must list the name of a type and the names of its fields, as in `+
+			`{%[1]q: ["bank.Deposit", "cents"], "cents": 5}`, recordKey)
+	}
+	fields := names[1:]
+	vals := make([]any, len(fields))
+	for i, name := range fields {
+		if name == recordKey || slices.Contains(fields[:i], name) {
+			return nil, fmt.Errorf("%s has the name %s twice: remove one of them", recordKey, value.Brief(name))
+		}
+		if vals[i], ok = m.Get(name); !ok {
+			return nil, fmt.Errorf("%s lists the field %s, but the object has no such key", recordKey, value.Brief(name))
+		}
+	}
+	for k := range m.All() {
+		if name, _ := k.(string); m.Len() != len(names) && name != recordKey && !slices.Contains(fields, name) {
+			return nil, fmt.Errorf("the object has the key %s, but %s does not list it", value.Brief(k), recordKey)
+		}
+	}
+	vals, err := UntagAll(vals)
+	if err != nil {
+		return nil, err
+	}
+	return value.NewRecord(value.RecordTypeOf(names[0], fields...), vals...), nil
+}
+
+// repeatedKey returns the first key that occurs twice in a list of alternating keys and values.
+func repeatedKey(kvs []any) any {
+	seen := map[string]bool{}
+	for i := 0; i < len(kvs); i += 2 {
+		k := value.String(kvs[i])
+		if seen[k] {
+			return kvs[i]
+		}
+		seen[k] = true
+	}
+	return nil
+}
+
+// UntagAll calls Untag for each value.
+func UntagAll(vs []any) ([]any, error) {
+	out := make([]any, len(vs))
+	for i, v := range vs {
+		var err error
+		if out[i], err = Untag(v); err != nil {
+			return nil, err
+		}
+	}
+	return out, nil
+}
+
+const (
+	// sign starts every tag.
+	sign = "#__"
+	// FunctionTag starts the name of a function in a path. It is an error in a value.
+	FunctionTag = sign + "f"
+	// asText starts a string that is not interpreted further.
+	asText = sign + "K"
+
+	// These keys make an object express another kind of value than a Map.
+	recordKey = sign + "record"
+	setKey    = sign + "set"
+	listKey   = sign + "list"
+)
+
+// bits are those of the whole numbers that Rama tells apart. Here there is one kind of them, and one of others.
+var bits = map[byte]int{'L': 64, 'S': 16, 'B': 8}
+
+// meant is a text, or what one that begins with #__ stands for.
+func meant(text string) (any, error) {
+	rest, ok := strings.CutPrefix(text, sign)
+	if !ok || rest == "" {
+		return text, nil
+	}
+	kind, of := rest[0], rest[1:]
+	why := "#__ must be followed by L, S, B, F, C, K, U, Y, X or f"
+	switch kind {
+	case 'L', 'S', 'B':
+		n, err := strconv.ParseInt(of, 10, bits[kind])
+		if err == nil {
+			return n, nil
+		}
+		most := uint64(1) << (bits[kind] - 1)
+		why = fmt.Sprintf("#__%c must be followed by an integer from -%d to %d", kind, most, most-1)
+	case 'F':
+		n, err := strconv.ParseFloat(of, 64)
+		if err == nil {
+			return n, nil
+		}
+		why = "#__F must be followed by a number"
+	case 'C':
+		if utf8.RuneCountInString(of) == 1 {
+			return of, nil
+		}
+		why = "#__C must be followed by exactly one character"
+	case 'K':
+		return of, nil
+	case 'U':
+		id, err := uuid.Parse(of)
+		if err == nil {
+			return id, nil
+		}
+		why = "#__U must be followed by a UUID"
+	case 'Y':
+		b, err := base64.StdEncoding.DecodeString(of)
+		if err == nil {
+			return b, nil
+		}
+		why = "#__Y must be followed by bytes in base64"
+	case 'X':
+		v, err := value.ParseExact(value.ExactPrefix + of)
+		if err == nil {
+			return v, nil
+		}
+		why = "#__X must be followed by a value in the exact notation"
+	case 'f':
+		why = "functions are allowed only in paths"
+	}
+	return nil, fmt.Errorf("%s: %s; to send it as a plain string, write %q", value.Cut(text, value.Quoted), why,
+		value.Cut(asText+text, value.Quoted))
+}

@@ -1,0 +1,12 @@
+// Package transfer moves data between a module and JSON: bulk appends, exports, and the lossless JSON form of values.
+//
+// Values. [Decode] and [Encode] convert between values and tagged JSON, in which strings and keys that start with #__
+// express the types that JSON lacks. The REST API reads the same form.
+//
+// Import. A [Reader] splits an input into records and numbers them by line, or by element for a top-level array.
+// [Depot.Send] appends records with a window that is limited in records and in bytes. It sends from one goroutine, so
+// the records of a partition keep their order, and it reports one [Outcome] per record, in input order. [Import]
+// combines the two, and summarizes the outcomes as [Ranges] from which an import can resume.
+//
+// Export. [Export] reads one page at a time. Workers limit the size of a page, and hold no state between pages.
+package transfer

@@ -1,0 +1,141 @@
+package transfer
+
+import (
+	"encoding/base64"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// Encode appends v as one line of tagged JSON, which Decode converts back to the same value. The line has no control
+// characters, so it is safe to print.
+func Encode(b []byte, v any) []byte { return encode(b, v, 0) }
+
+// encodeRecord is Encode for a line of its own. It tags a List, which a Reader could mistake for an array of records.
+func encodeRecord(b []byte, v any) []byte {
+	if _, ok := v.(*value.List); ok {
+		return append(encode(append(b, `{"`+listKey+`":`...), v, 1), '}')
+	}
+	return Encode(b, v)
+}
+
+// deepest is the level of JSON at which encode switches to the exact notation. A Set takes two levels, so the JSON of a
+// valid value could otherwise exceed value.MaxDepth.
+const deepest = value.MaxDepth - 8
+
+func encode(b []byte, v any, depth int) []byte {
+	if depth >= deepest {
+		return appendExact(b, v)
+	}
+	switch v := v.(type) {
+	case nil:
+		return append(b, "null"...)
+	case bool, int64:
+		return value.Append(b, v)
+	case float64:
+		if !math.IsNaN(v) && !math.IsInf(v, 0) {
+			return value.Append(b, v)
+		}
+	case *value.List:
+		return appendArray(b, v.All(), depth+1)
+	case *value.Set:
+		return append(appendArray(append(b, `{"`+setKey+`":`...), v.All(), depth+2), '}')
+	case *value.Map:
+		b = append(b, '{')
+		for k, e := range v.All() {
+			b = append(encode(append(appendAsString(b, k), ':'), e, depth+1), ',')
+		}
+		return closeWith(b, '}')
+	case *value.Record:
+		if t := value.TypeOf(v); plainNames(t) {
+			b = appendString(append(b, `{"`+recordKey+`":[`...), "", t.Name)
+			for _, name := range t.Fields {
+				b = appendString(append(b, ','), "", name)
+			}
+			b = append(b, ']')
+			for i, name := range t.Fields {
+				b = encode(append(appendString(append(b, ','), "", name), ':'), v.At(i), depth+1)
+			}
+			return append(b, '}')
+		}
+	}
+	return appendAsString(b, v)
+}
+
+func appendArray(b []byte, elems func(yield func(any) bool), depth int) []byte {
+	b = append(b, '[')
+	for e := range elems {
+		b = append(encode(b, e, depth), ',')
+	}
+	return closeWith(b, ']')
+}
+
+// closeWith replaces the comma after the last element, if there is one, with a bracket.
+func closeWith(b []byte, bracket byte) []byte {
+	if b[len(b)-1] == ',' {
+		b = b[:len(b)-1]
+	}
+	return append(b, bracket)
+}
+
+// plainNames reports whether the fields of a record type can be the keys of an object.
+func plainNames(t *value.RecordType) bool {
+	for i, name := range t.Fields {
+		if !utf8.ValidString(name) || strings.HasPrefix(name, sign) || slices.Contains(t.Fields[:i], name) {
+			return false
+		}
+	}
+	return utf8.ValidString(t.Name)
+}
+
+// appendAsString appends any value as a JSON string, as the key of an object must be.
+func appendAsString(b []byte, v any) []byte {
+	switch v := v.(type) {
+	case string:
+		switch {
+		case !utf8.ValidString(v):
+		case strings.HasPrefix(v, sign):
+			return appendString(b, asText, v)
+		default:
+			return appendString(b, "", v)
+		}
+	case int64:
+		return appendString(b, sign+"L", strconv.FormatInt(v, 10))
+	case float64:
+		return appendString(b, sign+"F", value.String(v))
+	case uuid.UUID:
+		return appendString(b, sign+"U", v.String())
+	case []byte:
+		return append(base64.StdEncoding.AppendEncode(append(b, `"`+sign+"Y"...), v), '"')
+	}
+	return appendExact(b, v)
+}
+
+func appendExact(b []byte, v any) []byte {
+	return appendString(b, sign+"X", strings.TrimPrefix(value.Exact(v), value.ExactPrefix))
+}
+
+// appendString appends a tag and a string of valid UTF-8 as one JSON string.
+func appendString(b []byte, tag, s string) []byte {
+	b = append(append(b, '"'), tag...)
+	copied := 0
+	for i, r := range s {
+		if r >= ' ' && r <= '~' && r != '"' && r != '\\' || r > '~' && !value.IsControl(r) {
+			continue
+		}
+		b, copied = append(b, s[copied:i]...), i+utf8.RuneLen(r)
+		if at := strings.IndexRune("\"\\\n\r\t", r); at >= 0 {
+			b = append(b, '\\', `"\nrt`[at])
+		} else {
+			b = fmt.Appendf(b, `\u%04x`, r) // every control character is below U+10000
+		}
+	}
+	return append(append(b, s[copied:]...), '"')
+}

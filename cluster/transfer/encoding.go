@@ -1,0 +1,135 @@
+package transfer
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+const (
+	bufferSize    = 64 << 10
+	byteOrderMark = "\ufeff"
+)
+
+// archives are the formats that a Reader recognizes only to name them, by their first bytes.
+var archives = map[string]string{
+	"PK\x03\x04": "a ZIP archive", "\x28\xb5\x2f\xfd": "compressed with zstd", "\xfd7zXZ": "compressed with xz",
+	"BZh": "compressed with bzip2",
+}
+
+// decompress undoes gzip, which it recognizes by its first bytes.
+func decompress(in io.Reader) (io.Reader, error) {
+	r := bufio.NewReaderSize(in, bufferSize)
+	if _, err := r.Peek(2); err != nil && err != io.EOF {
+		return nil, err
+	}
+	head, _ := r.Peek(r.Buffered())
+	for magic, what := range archives {
+		if bytes.HasPrefix(head, []byte(magic)) {
+			return nil, fmt.Errorf("the input is %s, which is not supported: unpack it first, or use gzip", what)
+		}
+	}
+	if !bytes.HasPrefix(head, []byte("\x1f\x8b")) {
+		return r, nil
+	}
+	z, err := gzip.NewReader(r)
+	if err != nil {
+		return nil, gzipError(err)
+	}
+	return gzipReader{z}, nil
+}
+
+func gzipError(err error) error { return fmt.Errorf("cannot decompress the input as gzip: %w", err) }
+
+// gzipReader names gzip in its errors.
+type gzipReader struct{ io.Reader }
+
+func (z gzipReader) Read(b []byte) (int, error) {
+	n, err := z.Reader.Read(b)
+	if err != nil && err != io.EOF {
+		err = gzipError(err)
+	}
+	return n, err
+}
+
+// UTF8 returns a reader of JSON text that converts UTF-16 to UTF-8. Without a byte order mark, the zero bytes of the
+// first character identify the encoding, because JSON starts with an ASCII character. A mark is converted, not removed.
+// Errors refer to the input as subject.
+func UTF8(in io.Reader, subject string) (io.Reader, error) {
+	r := bufio.NewReader(in)
+	b, err := r.Peek(2)
+	if len(b) == 2 && (b[0] == 0 || b[1] == 0 || b[0] == 0xff) {
+		b, err = r.Peek(4)
+	}
+	switch head := string(b); {
+	case err != nil && err != io.EOF:
+		return nil, err
+	case len(head) == 4 && (head[:2] == "\x00\x00" || head[1:] == "\x00\x00\x00" || head == "\xff\xfe\x00\x00"):
+		return nil, fmt.Errorf("%s starts like UTF-32, which is not supported: send it as UTF-8", subject)
+	case len(head) < 2:
+	case head[:2] == "\xff\xfe", head[1] == 0:
+		return &utf16Reader{r: r, order: binary.LittleEndian, subject: subject}, nil
+	case head[:2] == "\xfe\xff", head[0] == 0:
+		return &utf16Reader{r: r, order: binary.BigEndian, subject: subject}, nil
+	}
+	return r, nil
+}
+
+// utf16Reader rejects malformed input. The decoders of unicode/utf16 and x/text would replace it with U+FFFD.
+type utf16Reader struct {
+	r       *bufio.Reader
+	order   binary.ByteOrder
+	subject string
+	offset  int64
+	out     bytes.Buffer
+	err     error
+}
+
+func (u *utf16Reader) Read(b []byte) (int, error) {
+	for u.err == nil && (u.out.Len() == 0 || u.out.Len() < len(b) && u.r.Buffered() >= utf8.UTFMax) {
+		u.err = u.convert()
+	}
+	if u.out.Len() == 0 {
+		return 0, u.err
+	}
+	return u.out.Read(b)
+}
+
+// convert converts one character.
+func (u *utf16Reader) convert() error {
+	at := u.offset
+	r, err := u.unit()
+	if err == nil && utf16.IsSurrogate(r) {
+		low, err := u.unit()
+		if err != nil && err != io.EOF {
+			return err
+		}
+		if r = utf16.DecodeRune(r, low); r == unicode.ReplacementChar {
+			return fmt.Errorf("%s is not valid UTF-16: unpaired surrogate at byte %d", u.subject, at)
+		}
+	}
+	if err == nil {
+		u.out.WriteRune(r)
+	}
+	return err
+}
+
+func (u *utf16Reader) unit() (rune, error) {
+	b, err := u.r.Peek(2)
+	if len(b) == 1 && err == io.EOF {
+		err = fmt.Errorf("%s starts like UTF-16, but has an odd number of bytes: send it as UTF-8", u.subject)
+	}
+	if err != nil {
+		return 0, err
+	}
+	r := rune(u.order.Uint16(b))
+	_, err = u.r.Discard(2)
+	u.offset += 2
+	return r, err
+}

@@ -1,0 +1,171 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// Export selects what to export.
+type Export struct {
+	Client Client
+	// Name is the name of a depot or a PState.
+	Module, Name string
+	// Partitions are the partitions to export. If it is empty, all are exported.
+	Partitions []int
+	// Progress is called after each page with the totals so far. It may be nil.
+	Progress func(Exported)
+}
+
+// Exported is the result of an export.
+type Exported struct {
+	Lines int64
+	// Offsets is the number of depot offsets that the export has passed, out of Total. Both are 0 for a PState.
+	Offsets, Total int64
+	// Trimmed is the number of offsets that were trimmed after the export started and before it could read them.
+	Trimmed int64
+}
+
+// Run writes JSON Lines to w. Each write consists of whole lines.
+func (e Export) Run(ctx context.Context, w io.Writer) (Exported, error) {
+	x := &exporter{Export: e, w: w}
+	run := x.depot
+	if strings.HasPrefix(e.Name, "$$") {
+		run = x.pstate
+	}
+	err := run(ctx)
+	return x.done, err
+}
+
+type exporter struct {
+	Export
+	w    io.Writer
+	page []byte
+	done Exported
+}
+
+// partitions returns the selected partitions of an object that has n, in ascending order.
+func (x *exporter) partitions(n int) ([]int, error) {
+	var out []int
+	for _, p := range x.Partitions {
+		if p < 0 || p >= n {
+			return nil, fmt.Errorf("%s has no partition %d: its partitions are 0 to %d", x.Name, p, n-1)
+		}
+	}
+	for p := range n {
+		if len(x.Partitions) == 0 || slices.Contains(x.Partitions, p) {
+			out = append(out, p)
+		}
+	}
+	return out, nil
+}
+
+func (x *exporter) flush(lines int) error {
+	if _, err := x.w.Write(x.page); err != nil {
+		return err
+	}
+	x.page, x.done.Lines = x.page[:0], x.done.Lines+int64(lines)
+	if x.Progress != nil {
+		x.Progress(x.done)
+	}
+	return nil
+}
+
+func (x *exporter) readError(partition int, err error) error {
+	return fmt.Errorf("export partition %d of %s: %w", partition, x.Name, err)
+}
+
+func (x *exporter) depot(ctx context.Context) error {
+	n, err := x.Client.DepotInfo(ctx, x.Module, x.Name)
+	if err != nil {
+		return err
+	}
+	partitions, err := x.partitions(n)
+	if err != nil {
+		return err
+	}
+	offsets := make([]task.Offsets, n)
+	for _, p := range partitions {
+		if offsets[p], err = x.Client.PartitionInfo(ctx, x.Module, x.Name, p); err != nil {
+			return x.readError(p, err)
+		}
+		x.done.Total += offsets[p].End - offsets[p].Start
+	}
+	for _, p := range partitions {
+		if err := x.records(ctx, p, offsets[p].Start, offsets[p].End); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x *exporter) records(ctx context.Context, partition int, from, to int64) error {
+	for from < to {
+		page, err := x.Client.DepotPage(ctx, x.Module, x.Name, partition, from, to)
+		if errors.Is(err, depot.ErrOffset) {
+			if now, e := x.Client.PartitionInfo(ctx, x.Module, x.Name, partition); e == nil && now.Start > from {
+				page, err = task.Followed{Next: min(now.Start, to)}, nil
+				x.done.Trimmed += page.Next - from
+			}
+		}
+		if err != nil {
+			return x.readError(partition, err)
+		}
+		for _, r := range page.Records {
+			x.page = append(encodeRecord(x.page, r.Value), '\n')
+		}
+		x.done.Offsets, from = x.done.Offsets+page.Next-from, page.Next
+		if err := x.flush(len(page.Records)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x *exporter) pstate(ctx context.Context) error {
+	program, err := x.Client.Program(x.Module)
+	if err != nil {
+		return err
+	}
+	global := slices.ContainsFunc(program.PStates, func(s task.PState) bool { return s.Name == x.Name && s.Global })
+	partitions, err := x.partitions(program.Partitions(global))
+	if err != nil {
+		return err
+	}
+	for _, p := range partitions {
+		var after []any
+		for more := true; more; {
+			page, err := x.Client.PStatePage(ctx, x.Module, x.Name, p, after)
+			if err != nil {
+				return x.readError(p, err)
+			}
+			for _, e := range page.Entries {
+				x.page, after = appendEntry(x.page, p, e), e.Path
+			}
+			if err := x.flush(len(page.Entries)); err != nil {
+				return err
+			}
+			more = page.More
+		}
+	}
+	return nil
+}
+
+// appendEntry appends the line of a PState entry.
+func appendEntry(b []byte, partition int, e pstate.Entry) []byte {
+	path, field, v := e.Path, `,"value":`, e.Value
+	if last := len(path) - 1; e.InSet {
+		path, field, v = path[:last], `,"element":`, path[last]
+	}
+	b = strconv.AppendInt(append(b, `{"partition":`...), int64(partition), 10)
+	b = appendArray(append(b, `,"path":`...), slices.Values(path), 2)
+	return append(encode(append(b, field...), v, 1), "}\n"...)
+}

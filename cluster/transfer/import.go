@@ -1,0 +1,67 @@
+package transfer
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// Report is the result of an import. Its ranges count lines or elements, according to the input's format. A range may
+// include blank lines. A record that is in neither Stored nor Unknown was not stored by this import.
+type Report struct {
+	// Records is the number of records in Stored.
+	Records int64  `json:"records"`
+	Stored  Ranges `json:"stored_ranges"`
+	// Unprocessed is the part of Stored for which a topology did not report success.
+	Unprocessed Ranges `json:"unprocessed_ranges"`
+	// Unknown are the records that may or may not be in the depot.
+	Unknown Ranges `json:"unknown_ranges"`
+	// Unhandled is the number of stored records for whose type no topology has a branch. HandledTypes are the types that
+	// have one.
+	Unhandled    int64    `json:"unhandled"`
+	HandledTypes []string `json:"-"`
+	// FailedAt is the first line or element that failed, or 0.
+	FailedAt int64 `json:"failed_at,omitempty"`
+	// Complete reports that the whole input is stored, apart from what was skipped.
+	Complete bool `json:"complete"`
+}
+
+// Import appends the records of r. It stops at the first record that fails, and returns that record's error together
+// with the report. progress is called with the number of stored records, and may be nil.
+func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, progress func(int64)) (Report, error) {
+	var report Report
+	var failure error
+	var wasStored, wasUnknown, wasUnprocessed, missing bool
+	d.KeepGoing = false
+	complete := d.Send(ctx, r.Next, func(o *Outcome) {
+		stored, known := o.Stored()
+		// note extends a range over blank lines if the previous record is in it too.
+		note := func(in *Ranges, is bool, was *bool) {
+			if is {
+				in.add(o.At, *was && !o.afterSkip)
+			}
+			*was = is
+		}
+		note(&report.Stored, stored, &wasStored)
+		note(&report.Unknown, !known, &wasUnknown)
+		note(&report.Unprocessed, stored && o.Err != nil, &wasUnprocessed)
+		if o.Err != nil && failure == nil {
+			report.FailedAt, failure = o.At.From, fmt.Errorf("%s %d: %w", r.Format.Unit(), o.At.From, o.Err)
+		}
+		if !stored {
+			missing = true
+			return
+		}
+		if types := program.Unhandled(d.Name, o.Value); types != nil {
+			report.Unhandled, report.HandledTypes = report.Unhandled+1, types
+		}
+		if report.Records++; progress != nil {
+			progress(report.Records)
+		}
+	})
+	if report.Complete = complete && !missing; failure == nil && !complete {
+		failure = context.Cause(ctx)
+	}
+	return report, failure
+}

@@ -1,0 +1,238 @@
+package transfer
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strconv"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// Format is the layout of an input.
+type Format string
+
+const (
+	// Auto selects Array if the input is a single array, and Lines otherwise.
+	Auto Format = "auto"
+	// Lines is a sequence of records. Each starts on a new line, and may span several lines.
+	Lines Format = "lines"
+	// Array is one array whose elements are the records.
+	Array Format = "array"
+)
+
+// Unit returns what the numbers in a Range count.
+func (f Format) Unit() string {
+	if f == Array {
+		return "element"
+	}
+	return "line"
+}
+
+// Record is a record of an input.
+type Record struct {
+	Value any
+	// At is the record's lines, or its element number.
+	At Range
+	// Size is the length of its JSON.
+	Size int
+	// Err is why the record is invalid. It then has no Value.
+	Err error
+	// afterSkip reports that something was skipped between the previous record and this one.
+	afterSkip bool
+}
+
+// Reader reads records from tagged JSON. It holds one record in memory at a time.
+type Reader struct {
+	// Format is Lines or Array.
+	Format Format
+
+	s       *scanner
+	skip    Ranges
+	element int64 // the number of the last one that was read
+	done    bool
+}
+
+// NewReader detects the input's compression, encoding and, for Auto, its format. The Reader omits the lines or elements
+// in skip.
+func NewReader(in io.Reader, format Format, skip Ranges) (*Reader, error) {
+	in, err := decompress(in)
+	if err == nil {
+		in, err = UTF8(in, "the input")
+	}
+	if err != nil {
+		return nil, err
+	}
+	if format == Auto {
+		var head bytes.Buffer
+		probe := newScanner(io.TeeReader(io.LimitReader(in, lookAhead), &head))
+		if format, err = detect(probe); err != nil {
+			return nil, err
+		}
+		if err := probe.failed(); err != nil {
+			in = failingReader{err}
+		}
+		in = io.MultiReader(&head, in)
+	}
+	return &Reader{Format: format, s: newScanner(in), skip: skip}, nil
+}
+
+type failingReader struct{ err error }
+
+func (r failingReader) Read([]byte) (int, error) { return 0, r.err }
+
+// lookAhead is how many bytes detect may read.
+const lookAhead = 1 << 20
+
+// detect distinguishes an array of records from a sequence of records that starts with a list.
+func detect(s *scanner) (Format, error) {
+	if c, ok := s.skipSpace(); !ok || c != '[' {
+		return Lines, nil
+	}
+	first := s.line
+	complete, _ := s.value() // the Reader reports the error when it gets there
+	next, more := s.skipSpace()
+	switch {
+	case s.unclosed:
+		return Lines, nil
+	case !complete || !more:
+		return Array, nil
+	case s.end == first && (next == '[' || next == '{'):
+		return Lines, nil
+	}
+	return "", fmt.Errorf("the input starts with an array, but continues at line %d, column %d: remove what follows "+
+		"the array, or use --format lines to append the array as one record", s.line, s.column)
+}
+
+// Next returns the next record. ok is false at the end of the input, and after a record with an Err.
+func (r *Reader) Next() (record Record, ok bool) {
+	if r.done {
+		return Record{}, false
+	}
+	if r.Format == Array {
+		record, ok = r.nextElement()
+	} else {
+		record, ok = r.nextLine()
+	}
+	r.done = !ok || record.Err != nil
+	return record, ok
+}
+
+func (r *Reader) nextLine() (record Record, ok bool) {
+	s := r.s
+	for _, ok = s.skipSpace(); ok && r.skip.Has(s.line); _, ok = s.skipSpace() {
+		s.finishLine(0)
+		record.afterSkip = true
+	}
+	line, column := s.line, s.column
+	if !ok {
+		return Record{At: Range{line, line}, Err: s.failed()}, s.failed() != nil
+	}
+	complete, err := s.value()
+	if complete {
+		// Anything else on the line makes the record invalid.
+		for c, ok := s.peek(); ok && (c == ' ' || c == '\t'); c, ok = s.peek() {
+			s.take(c)
+		}
+		s.finishLine(4 * value.Quoted)
+	}
+	record.At, record.Size = Range{line, s.end}, len(s.text)
+	if record.Err = cmp.Or(err, s.failed()); record.Err == nil {
+		record.Value, record.Err = decodeAt(s.text, line, column)
+	}
+	return record, true
+}
+
+func (r *Reader) nextElement() (record Record, ok bool) {
+	s := r.s
+	for {
+		record.At = Range{r.element + 1, r.element + 1}
+		if more, err := r.separator(); !more || err != nil {
+			record.Err = err
+			return record, err != nil
+		}
+		r.element++
+		line, column := s.line, s.column
+		complete, err := s.value()
+		if complete && err == nil && r.skip.Has(r.element) {
+			record.afterSkip = true
+			continue
+		}
+		if record.Size, record.Err = len(s.text), err; err == nil {
+			record.Value, record.Err = decodeAt(s.text, line, column)
+		}
+		if record.Err != nil {
+			return record, true
+		}
+		// A number at the end of a truncated input may be incomplete, so the element counts only with what follows it.
+		if c, ok := s.skipSpace(); !ok || c != ',' && c != ']' {
+			record.Value, record.Err = nil, r.expected("a comma or ] after the element")
+		}
+		return record, true
+	}
+}
+
+// separator consumes what precedes the next element, or the end of the array. It reports whether an element follows.
+func (r *Reader) separator() (more bool, err error) {
+	s := r.s
+	c, ok := s.skipSpace()
+	switch first := r.element == 0; {
+	case first && (!ok || c != '['):
+		return false, r.expected("an array")
+	case !first && (!ok || c != ',' && c != ']'):
+		return false, r.expected("a comma or ]")
+	case c != ']':
+		s.advance()
+		if c, ok = s.skipSpace(); !ok || c == ']' && !first {
+			return false, r.expected("an element")
+		}
+	}
+	if c != ']' {
+		return true, nil
+	}
+	s.advance()
+	if _, ok := s.skipSpace(); ok {
+		return false, r.expected("the end of the input after the array")
+	}
+	return false, s.failed()
+}
+
+func (r *Reader) expected(what string) error {
+	s := r.s
+	if err := s.failed(); err != nil {
+		return err
+	}
+	found := "the input ends"
+	if _, ok := s.peek(); ok {
+		b, _ := s.r.Peek(min(s.r.Buffered(), value.Quoted))
+		found = fmt.Sprintf("found %q", bytes.Runes(b)[0])
+	}
+	return fmt.Errorf("expected %s at line %d, column %d, but %s", what, s.line, s.column, found)
+}
+
+// position matches the position in an error of value.CheckJSON, which is the last match.
+var position = regexp.MustCompile(`(?s)^(.*)line (\d+), column (\d+)(.*)$`)
+
+// decodeAt decodes a value that starts at a line and column of the input. Positions in its error refer to the input.
+func decodeAt(text []byte, line, column int64) (any, error) {
+	v, err := Decode(text)
+	if err == nil {
+		return v, nil
+	}
+	m := position.FindStringSubmatch(err.Error())
+	if m == nil || value.CheckJSON(text) == nil {
+		return nil, err
+	}
+	l, errLine := strconv.ParseInt(m[2], 10, 64)
+	c, errColumn := strconv.ParseInt(m[3], 10, 64)
+	if errors.Join(errLine, errColumn) != nil {
+		return nil, err
+	}
+	if l == 1 {
+		c += column - 1
+	}
+	return nil, fmt.Errorf("%sline %d, column %d%s", m[1], line+l-1, c, m[4])
+}

@@ -1,0 +1,177 @@
+package transfer
+
+import (
+	"bufio"
+	"bytes"
+	"fmt"
+	"io"
+	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// longestRecord limits the JSON of one record. It leaves room for a value of the maximum size in base64.
+const longestRecord = 2 * value.MaxSize
+
+// scanner finds where JSON values end, without validating them. It stops early in malformed JSON, so that a missing
+// quote or bracket does not make it buffer the rest of the input.
+type scanner struct {
+	r *bufio.Reader
+	// line and column are the position of the next byte. Columns count characters.
+	line, column int64
+	last         byte
+	// err is the error that ended the input, which may be io.EOF.
+	err error
+	// text is the most recent value, and end is its last line.
+	text []byte
+	end  int64
+	// unclosed reports that text is one line with an open bracket, and that the next line starts another value.
+	unclosed bool
+}
+
+func newScanner(r io.Reader) *scanner {
+	return &scanner{r: bufio.NewReaderSize(r, bufferSize), line: 1, column: 1}
+}
+
+// peek returns the next byte. ok is false at the end of the input.
+func (s *scanner) peek() (c byte, ok bool) {
+	if s.err != nil {
+		return 0, false
+	}
+	b, err := s.r.Peek(1)
+	if s.err = err; err != nil {
+		return 0, false
+	}
+	return b[0], true
+}
+
+// advance consumes the byte that peek has returned.
+func (s *scanner) advance() {
+	c, _ := s.r.ReadByte() // it is buffered
+	switch {
+	case c == '\n' && s.last == '\r':
+	case isNewline(c):
+		s.line, s.column = s.line+1, 1
+	case utf8.RuneStart(c):
+		s.column++
+	}
+	s.last = c
+}
+
+func isNewline(c byte) bool { return c == '\n' || c == '\r' }
+func isSpace(c byte) bool   { return c == ' ' || c == '\t' || isNewline(c) }
+
+// skipSpace returns the next byte that is not white space. It also skips a byte order mark at the start of any line,
+// because files may have been concatenated.
+func (s *scanner) skipSpace() (c byte, ok bool) {
+	for {
+		if c, ok = s.peek(); !ok {
+			return 0, false
+		}
+		if isSpace(c) {
+			s.advance()
+			continue
+		}
+		if c != byteOrderMark[0] || s.column != 1 {
+			return c, true
+		}
+		if b, _ := s.r.Peek(len(byteOrderMark)); string(b) != byteOrderMark {
+			return c, true
+		}
+		_, _ = s.r.Discard(len(byteOrderMark)) // it is buffered
+	}
+}
+
+// finishLine consumes the rest of the line, and appends up to keep bytes of it to text.
+func (s *scanner) finishLine(keep int) {
+	for c, ok := s.peek(); ok && !isNewline(c); c, ok = s.peek() {
+		if keep > 0 {
+			s.text, keep = append(s.text, c), keep-1
+		}
+		s.advance()
+	}
+}
+
+// failed returns the error that ended the input, unless that was its end.
+func (s *scanner) failed() error {
+	if s.err == io.EOF {
+		return nil
+	}
+	return s.err
+}
+
+// value reads the value that starts at the next byte into text. complete is false if the value is certainly malformed,
+// and text then has enough of the input to show why.
+func (s *scanner) value() (complete bool, err error) {
+	s.text, s.end, s.unclosed = s.text[:0], s.line, false
+	first, depth := s.line, 0
+	afterValue := false // so a comma, a colon or a closing bracket must follow
+	for len(s.text) <= longestRecord {
+		c, ok := s.peek()
+		if !ok {
+			return false, s.failed()
+		}
+		switch {
+		case isSpace(c):
+			s.take(c)
+			continue
+		case c == ',', c == ':':
+			s.take(c)
+			afterValue = false
+		case c == ']', c == '}':
+			s.take(c)
+			depth, afterValue = depth-1, true
+		case afterValue && s.end == first && s.line > first:
+			s.unclosed = true
+			return false, nil
+		case afterValue:
+			s.word(c)
+			return false, s.failed()
+		case c == '[', c == '{':
+			s.take(c)
+			depth++
+		case c == '"':
+			if afterValue = true; !s.quoted() && len(s.text) <= longestRecord {
+				return false, s.failed()
+			}
+		default:
+			s.word(c)
+			afterValue = true
+		}
+		if s.end = s.line; depth <= 0 && len(s.text) <= longestRecord {
+			return true, s.failed()
+		}
+	}
+	return false, fmt.Errorf("the JSON of the record exceeds %d MB: split the record into parts", longestRecord>>20)
+}
+
+func (s *scanner) take(c byte) {
+	s.text = append(s.text, c)
+	s.advance()
+}
+
+// word reads a number or a literal that starts with c.
+func (s *scanner) word(c byte) {
+	for ok := true; ok && len(s.text) <= longestRecord; {
+		s.take(c)
+		c, ok = s.peek()
+		ok = ok && !isSpace(c) && bytes.IndexByte([]byte(`,:[]{}"`), c) < 0
+	}
+}
+
+// quoted reads a string, and reports whether it was closed on its line.
+func (s *scanner) quoted() bool {
+	s.take('"')
+	for escaped := false; len(s.text) <= longestRecord; {
+		c, ok := s.peek()
+		if !ok {
+			return false
+		}
+		s.take(c)
+		if isNewline(c) || c == '"' && !escaped {
+			return c == '"'
+		}
+		escaped = c == '\\' && !escaped
+	}
+	return false
+}

@@ -1,0 +1,190 @@
+package transfer
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// Client is the part of a cluster's client that this package uses. *client.Opened implements it.
+type Client interface {
+	Program(module string) (*task.Program, error)
+	Append(module, depot string, v any, level task.AckLevel) (engine.Pending, error)
+	DepotInfo(ctx context.Context, module, depot string) (partitions int, err error)
+	PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error)
+	DepotPage(ctx context.Context, module, depot string, partition int, from, to int64) (task.Followed, error)
+	PStatePage(ctx context.Context, module, pstate string, partition int, after []any) (task.EntryPage, error)
+}
+
+// The window limits the records that have been sent but not reported. A larger record is sent alone.
+const (
+	windowRecords = 1024
+	windowBytes   = 4 << 20
+)
+
+// Depot is the destination of a series of appends.
+type Depot struct {
+	Client       Client
+	Module, Name string
+	Level        task.AckLevel
+	// Grace is how long Send still waits for the records in flight after its context is canceled.
+	Grace time.Duration
+	// KeepGoing makes Send continue after a record that is invalid, or that a topology fails to process. Send always
+	// stops when the cluster fails to store a record.
+	KeepGoing bool
+}
+
+// Outcome is the result of one append. Its Err is nil after a success.
+type Outcome struct {
+	Record
+	// Sent is false if the record has not left the client.
+	Sent bool
+	// Acks are the topologies' return values.
+	Acks task.Acks
+}
+
+// Stored reports whether the record is in the depot. known is false if the outcome is unknown.
+func (o *Outcome) Stored() (stored, known bool) {
+	if o.Err == nil || !o.Sent {
+		return o.Err == nil, true
+	}
+	return task.AppendOutcome(o.Err)
+}
+
+// Send appends the records that next returns, and calls report for each, in order. After a failure or a cancellation it
+// sends no more records, but still reports those in flight. A record that is not reported has not been sent. complete
+// reports whether Send reached the end of the records.
+//
+// next runs in a goroutine of its own. It may block, and may still be running when Send returns.
+func (d Depot) Send(ctx context.Context, next func() (Record, bool), report func(*Outcome)) (complete bool) {
+	w := &window{flights: make(chan *flight, windowRecords)}
+	w.changed.L = &w.mu
+	if ctx.Err() != nil {
+		return false
+	}
+	waiting, abandon := context.WithCancel(context.WithoutCancel(ctx))
+	defer abandon()
+	defer context.AfterFunc(ctx, func() {
+		w.close(false)
+		time.AfterFunc(d.Grace, abandon)
+	})()
+	go d.feed(w, next)
+	for f := range w.flights {
+		o := f.wait(waiting)
+		if errors.Is(o.Err, context.Canceled) && ctx.Err() != nil {
+			o.Err = context.Cause(ctx)
+		}
+		if stored, _ := o.Stored(); o.Err != nil && (!d.KeepGoing || o.Sent && !stored) {
+			w.close(false)
+		}
+		report(&o)
+		w.release(f)
+	}
+	return w.complete
+}
+
+// feed sends records until the window is closed.
+func (d Depot) feed(w *window, next func() (Record, bool)) {
+	for {
+		r, ok := next()
+		if !ok {
+			w.close(true)
+			return
+		}
+		f := &flight{record: r, err: r.Err, started: make(chan struct{})}
+		if r.Err != nil {
+			close(f.started)
+		}
+		if !w.admit(f) {
+			return
+		}
+		if r.Err == nil {
+			f.pending, f.err = d.Client.Append(d.Module, d.Name, r.Value, d.Level)
+			close(f.started)
+		}
+		if f.err != nil && (!d.KeepGoing || errors.Is(f.err, task.ErrNotStored) || errors.Is(f.err, task.ErrClosed)) {
+			w.close(false)
+			return
+		}
+	}
+}
+
+// flight is an append in the window.
+type flight struct {
+	record Record
+	// started is closed when pending or err is set. Client.Append blocks while the module has no workers.
+	started chan struct{}
+	pending engine.Pending
+	err     error
+}
+
+func (f *flight) wait(ctx context.Context) Outcome {
+	o := Outcome{Record: f.record, Sent: true}
+	select {
+	case <-f.started:
+	case <-ctx.Done():
+	}
+	select {
+	case <-f.started:
+	default: // the record may still be sent
+		o.Err = ctx.Err()
+		return o
+	}
+	if f.err != nil {
+		o.Sent, o.Err = false, f.err
+		return o
+	}
+	answer, err := f.pending.Wait(ctx)
+	if o.Err = err; err != nil {
+		f.pending.GiveUp()
+	}
+	o.Acks, _ = answer.(task.Acks)
+	return o
+}
+
+// window is the queue of the appends in flight.
+type window struct {
+	flights chan *flight
+
+	mu               sync.Mutex
+	changed          sync.Cond
+	records, bytes   int
+	closed, complete bool
+}
+
+// admit waits for space and queues a flight. It returns false if the window is closed.
+func (w *window) admit(f *flight) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for !w.closed && w.records > 0 && (w.records >= windowRecords || w.bytes+f.record.Size > windowBytes) {
+		w.changed.Wait()
+	}
+	if w.closed {
+		return false
+	}
+	w.records, w.bytes = w.records+1, w.bytes+f.record.Size
+	w.flights <- f
+	return true
+}
+
+func (w *window) release(f *flight) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.records, w.bytes = w.records-1, w.bytes-f.record.Size
+	w.changed.Signal()
+}
+
+// close stops admitting flights. Only the first call has an effect.
+func (w *window) close(complete bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !w.closed {
+		w.closed, w.complete = true, complete
+		close(w.flights)
+		w.changed.Signal()
+	}
+}

@@ -1,0 +1,395 @@
+package transfer_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/clustertest"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+func launch(t *testing.T) *clustertest.Cluster {
+	t.Helper()
+	m, err := ramabridge.Module(Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*a", Random, Global)
+		setup.DeclareDepot("*b", Random, Global)
+		setup.DeclareDepot("*keyed", HashBy("k"))
+		setup.DeclareDepot("*routed", PartitionBy(func(v any, n int) int { return int(v.(int64)) % n }))
+		setup.DeclareDepot("*fill", Random, Global)
+		s := topologies.Stream("s")
+		s.DeclarePState("$$last", MapSchema(Long, Long))
+		s.Source("*keyed", Keys("*k", "*n"), LocalTransform("$$last", Key("*k"), TermVal("*n")))
+		f := topologies.Stream("f")
+		f.DeclarePState("$$deep", MapSchema(String, FixedKeys{
+			"list": ListSchema(Object).Subindexed(), "map": MapSchema(Long, SetSchema(Long).Subindexed()).Subindexed(),
+			"name": String,
+		}))
+		f.DeclarePState("$$one", Long, Global)
+		f.DeclarePState("$$private", Long, Private)
+		f.Source("*fill", Keys("*k", "*field", "*v"),
+			LocalTransform("$$deep", Key("*k", "*field"), TermVal("*v")),
+			LocalTransform("$$one", TermVal(7)))
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { c.Close() })
+	if err := c.Launch(t.Context(), m, engine.Launch{Tasks: 2, Threads: 2}); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func load(
+	ctx context.Context, c transfer.Client, depot string, in io.Reader, skip transfer.Ranges, progress func(int64),
+) (transfer.Report, error) {
+	program, err := c.Program("M")
+	if err != nil {
+		return transfer.Report{}, err
+	}
+	r, err := transfer.NewReader(in, transfer.Auto, skip)
+	if err != nil {
+		return transfer.Report{}, err
+	}
+	return transfer.Import(ctx, transfer.Depot{Client: c, Module: "M", Name: depot, Grace: time.Minute}, program, r, progress)
+}
+
+// pages collects an export, and the size of its largest write.
+type pages struct {
+	bytes.Buffer
+	largest int
+}
+
+func (p *pages) Write(b []byte) (int, error) {
+	p.largest = max(p.largest, len(b))
+	return p.Buffer.Write(b)
+}
+
+func export(t *testing.T, c transfer.Client, name string) *pages {
+	t.Helper()
+	var out pages
+	done, err := transfer.Export{Client: c, Module: "M", Name: name}.Run(t.Context(), &out)
+	if err != nil || done.Lines != int64(bytes.Count(out.Bytes(), []byte("\n"))) || done.Offsets != done.Total {
+		t.Fatalf("export %s: %+v, %v", name, done, err)
+	}
+	return &out
+}
+
+func appendAll(t *testing.T, c transfer.Client, depot string, vs ...any) {
+	t.Helper()
+	var all []engine.Pending
+	for _, v := range vs {
+		p, err := c.Append("M", depot, v, task.FullAck)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, p)
+	}
+	for _, p := range all {
+		if _, err := p.Wait(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func keyed(n int) string {
+	var b strings.Builder
+	for i := range n {
+		fmt.Fprintf(&b, "{\"k\":%d,\"n\":%d}\n", i%7, i)
+	}
+	return b.String()
+}
+
+// checkKeyed checks that *keyed has the records of keyed(n) once each, and those of each key in order.
+func checkKeyed(t *testing.T, c transfer.Client, n int) {
+	t.Helper()
+	next, count := []int{0, 1, 2, 3, 4, 5, 6}, 0
+	for line := range strings.Lines(export(t, c, "*keyed").String()) {
+		var k, i int
+		if _, err := fmt.Sscanf(line, `{"k":%d,"n":%d}`, &k, &i); err != nil || i != next[k] {
+			t.Fatalf("got %s, want n = %d; %v", line, next[k], err)
+		}
+		next[k], count = i+7, count+1
+	}
+	if count != n {
+		t.Fatalf("the depot has %d records, want %d", count, n)
+	}
+}
+
+func TestExportedDepotImportsUnchanged(t *testing.T) {
+	c, rng := launch(t), rand.New(rand.NewPCG(3, 4))
+	vs := []any{value.NewList(int64(1))}
+	for range suite.Size(2_500, 30_000) {
+		vs = append(vs, transfer.RandomValue(rng, 3))
+	}
+	for range 12 { // large records after small ones must not make a large page
+		vs = append(vs, strings.Repeat("x", 200<<10))
+	}
+	appendAll(t, c, "*a", vs...)
+	out := export(t, c, "*a")
+	if out.largest > 1<<20 {
+		t.Errorf("a page has %d bytes", out.largest)
+	}
+	if r, err := load(t.Context(), c, "*b", out, nil, nil); err != nil || !r.Complete || r.Records != int64(len(vs)) {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	got, err := c.Read(t.Context(), "M", "*b", 0, 0, int64(len(vs)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, v := range vs {
+		if !bytes.Equal(value.Encode(nil, got[i]), value.Encode(nil, v)) {
+			t.Fatalf("%s became %s", value.Exact(v), value.Exact(got[i]))
+		}
+	}
+}
+
+func TestBadLineAndResume(t *testing.T) {
+	c, lines := launch(t), strings.SplitAfter(keyed(1500), "\n")
+	for _, bad := range []string{"{\"k\": \n", "5\n"} { // invalid JSON, and a record that the partitioner refuses
+		in := "\n" + lines[0] + "\n" + strings.Join(lines[1:1200], "") + bad + strings.Join(lines[1200:], "")
+		skip, want := transfer.Ranges{}, "2-1202"
+		if bad == "5\n" {
+			skip, want = transfer.Ranges{{From: 2, To: 1202}}, ""
+		}
+		r, err := load(t.Context(), c, "*keyed", strings.NewReader(in), skip, nil)
+		if err == nil || !strings.HasPrefix(err.Error(), "line 1203: ") || r.Stored.String() != want || r.Complete ||
+			r.Unknown != nil {
+			t.Fatalf("%+v, %v", r, err)
+		}
+		checkKeyed(t, c, 1200)
+	}
+	fixed := strings.NewReader("\n\n" + strings.Join(lines[:1200], "") + "\n" + strings.Join(lines[1200:], ""))
+	if r, err := load(t.Context(), c, "*keyed", fixed, transfer.Ranges{{From: 2, To: 1202}}, nil); err != nil {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	checkKeyed(t, c, 1500)
+}
+
+func TestProcessingFailure(t *testing.T) {
+	c := launch(t)
+	r, err := load(t.Context(), c, "*keyed", strings.NewReader(keyed(2)+`{"k": 1, "n": "x"}`), nil, nil)
+	if !errors.As(err, new(*task.Failure)) || r.Stored.String() != "1-3" || !r.Unprocessed.Has(3) {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
+
+// An interrupted import reports exactly what it has stored, even while its input blocks.
+func TestInterruptAndResume(t *testing.T) {
+	c, in := launch(t), keyed(3000)
+	silent, _ := io.Pipe()
+	defer silent.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	r, err := load(ctx, c, "*keyed", io.MultiReader(strings.NewReader(in), silent), nil, func(int64) { cancel() })
+	if !errors.Is(err, context.Canceled) || r.Complete || r.Unknown != nil || r.Records == 3000 {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	checkKeyed(t, c, int(r.Records))
+	ctx, cancel = context.WithCancel(t.Context())
+	defer cancel()
+	left := 3000 - r.Records
+	r, err = load(ctx, c, "*keyed", io.MultiReader(strings.NewReader(in), silent), r.Stored, func(n int64) {
+		if n == left {
+			cancel()
+		}
+	})
+	if !errors.Is(err, context.Canceled) || r.Complete {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	checkKeyed(t, c, 3000)
+}
+
+// A worker that crashes and returns causes no loss, duplicate or reordering.
+func TestWorkerCrash(t *testing.T) {
+	c, n := launch(t), suite.Size(4_000, 30_000)
+	_, err := load(t.Context(), c, "*keyed", strings.NewReader(keyed(n)), nil, func(done int64) {
+		if done%2500 == 1000 {
+			if err := errors.Join(c.Kill("M", int(done/2500%2)), c.Revive(t.Context(), "M", int(done/2500%2))); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkKeyed(t, c, n)
+}
+
+func TestOrderWithCustomPartitioner(t *testing.T) {
+	c := launch(t)
+	var in, even, odd strings.Builder
+	for i := range 2000 {
+		fmt.Fprintln(io.MultiWriter(&in, []io.Writer{&even, &odd}[i%2]), i)
+	}
+	if _, err := load(t.Context(), c, "*routed", strings.NewReader(in.String()), nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	if export(t, c, "*routed").String() != even.String()+odd.String() {
+		t.Error("the partitions do not have their records in input order")
+	}
+}
+
+// scripted answers each append with the error that a function returns for it.
+type scripted struct {
+	transfer.Client
+	answer func(ctx context.Context, v any) error
+	sent   atomic.Int64
+}
+
+type scriptedAppend struct {
+	c *scripted
+	v any
+}
+
+func (s *scripted) Append(_, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
+	s.sent.Add(1)
+	return scriptedAppend{s, v}, nil
+}
+
+func (a scriptedAppend) Wait(ctx context.Context) (any, error) { return nil, a.c.answer(ctx, a.v) }
+func (scriptedAppend) GiveUp()                                 {}
+
+func waitFor(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("timed out waiting for", what)
+		}
+	}
+}
+
+func TestMixedOutcomes(t *testing.T) {
+	c := &scripted{}
+	c.answer = func(_ context.Context, v any) error {
+		waitFor(t, "all appends", func() bool { return c.sent.Load() == 7 })
+		return map[any]error{int64(2): task.ErrNotStored, int64(3): task.ErrLost, int64(5): task.ErrCrashed}[v]
+	}
+	r, err := transfer.NewReader(strings.NewReader("1\n2\n3\n\n5\n6\n7\n8\n9\n"), transfer.Auto, transfer.Ranges{{From: 7, To: 7}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := transfer.Import(t.Context(), transfer.Depot{Client: c}, &task.Program{}, r, nil)
+	if !errors.Is(err, task.ErrNotStored) || got.FailedAt != 2 || got.Stored.String() != "1,6,8-9" ||
+		got.Unknown.String() != "3-5" || got.Records != 4 || got.Complete {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+// A cluster that does not respond receives one window of records, whose outcomes are unknown.
+func TestWindow(t *testing.T) {
+	for size, want := range map[int]int64{1: 1024, 1 << 20: 4, 100 << 20: 1} {
+		ctx, cancel := context.WithCancel(t.Context())
+		c := &scripted{}
+		var read atomic.Int64
+		c.answer = func(waiting context.Context, _ any) error {
+			waitFor(t, "a full window", func() bool { return read.Load() > want })
+			cancel()
+			<-waiting.Done()
+			return waiting.Err()
+		}
+		var unknown int64
+		complete := transfer.Depot{Client: c}.Send(ctx, func() (transfer.Record, bool) {
+			read.Add(1)
+			return transfer.Record{Size: size}, true
+		}, func(o *transfer.Outcome) {
+			if _, known := o.Stored(); !known {
+				unknown++
+			}
+		})
+		if cancel(); complete || unknown != want || c.sent.Load() != want {
+			t.Errorf("records of %d bytes: %d sent and %d unknown, want %d", size, c.sent.Load(), unknown, want)
+		}
+	}
+}
+
+// trimmed is a cluster whose depots start at an offset. A real worker trims only after minutes.
+type trimmed struct {
+	transfer.Client
+	start int64
+}
+
+func (c *trimmed) PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error) {
+	o, err := c.Client.PartitionInfo(ctx, module, depot, partition)
+	o.Start = c.start
+	return o, err
+}
+
+func (c *trimmed) DepotPage(ctx context.Context, module, depot string, p int, from, to int64) (task.Followed, error) {
+	if from < c.start {
+		from = -1 // the worker reports an offset before its start
+	}
+	return c.Client.DepotPage(ctx, module, depot, p, from, to)
+}
+
+func TestExportTrimmedDepot(t *testing.T) {
+	c := &trimmed{Client: launch(t), start: 100}
+	var vs []any
+	for i := range int64(2500) {
+		vs = append(vs, i)
+	}
+	appendAll(t, c, "*a", vs...)
+	var out strings.Builder
+	done, err := transfer.Export{Client: c, Module: "M", Name: "*a", Progress: func(transfer.Exported) {
+		c.start = 2498
+		appendAll(t, c, "*a", "appended after the export started")
+	}}.Run(t.Context(), &out)
+	if err != nil || done != (transfer.Exported{Lines: 2002, Offsets: 2400, Total: 2400, Trimmed: 398}) ||
+		!strings.HasPrefix(out.String(), "100\n") || !strings.HasSuffix(out.String(), "\n2099\n2498\n2499\n") {
+		t.Errorf("%+v, %v", done, err)
+	}
+}
+
+func TestExportPState(t *testing.T) {
+	c := launch(t)
+	var want []string
+	line := func(format string, args ...any) {
+		want = append(want, `{"partition":0,"path":`+fmt.Sprintf(format, args...)+"}\n")
+	}
+	var list, set []any
+	for i := range 12 {
+		list = append(list, strings.Repeat("x", 200<<10))
+		line(`["a","list",%d],"value":%q`, i, list[i])
+	}
+	for i := range int64(4500) {
+		set = append(set, i)
+		line(`["a","map",1],"element":%d`, i)
+	}
+	line(`["a","map",2],"value":{"#__set":[]}`)
+	line(`["a","name"],"value":"Ann"`)
+	line(`["b","list"],"value":[]`)
+	put := func(k, field string, v any) any { return value.MapOf("k", k, "field", field, "v", v) }
+	appendAll(t, c, "*fill", put("a", "list", value.NewList(list...)), put("a", "name", "Ann"),
+		put("a", "map", value.MapOf(int64(1), value.NewSet(set...), int64(2), value.EmptySet)),
+		put("b", "list", value.EmptyList))
+	out := export(t, c, "$$deep")
+	if got := slices.Collect(strings.Lines(out.String())); !slices.Equal(got, want) || out.largest > 1<<20 {
+		t.Errorf("got %d lines, want %d; the largest page has %d bytes; the last lines are %.100q", len(got), len(want),
+			out.largest, got[max(0, len(got)-4):])
+	}
+	if got := export(t, c, "$$one").String(); got != `{"partition":0,"path":[],"value":7}`+"\n" {
+		t.Errorf("got %s", got)
+	}
+	if _, err := (transfer.Export{Client: c, Module: "M", Name: "$$private"}).Run(t.Context(), out); !errors.Is(err, task.ErrPrivate) {
+		t.Errorf("a private PState: %v", err)
+	}
+}
