@@ -23,7 +23,7 @@ type Client interface {
 // The window limits the records that have been sent but not reported. A larger record is sent alone.
 const (
 	windowRecords = 1024
-	windowBytes   = 4 << 20
+	windowBytes   = 2 << 20 // of JSON; the values can take twenty times as much memory
 )
 
 // Depot is the destination of a series of appends.
@@ -78,7 +78,7 @@ func (d Depot) Send(ctx context.Context, next func() (Record, bool), report func
 		if errors.Is(o.Err, context.Canceled) && ctx.Err() != nil {
 			o.Err = context.Cause(ctx)
 		}
-		if stored, _ := o.Stored(); o.Err != nil && (!d.KeepGoing || o.Sent && !stored) {
+		if stored, _ := o.Stored(); ctx.Err() != nil || o.Err != nil && (!d.KeepGoing || o.Sent && !stored) {
 			w.close(false)
 		}
 		report(&o)

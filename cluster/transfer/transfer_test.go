@@ -297,7 +297,7 @@ func TestMixedOutcomes(t *testing.T) {
 
 // A cluster that does not respond receives one window of records, whose outcomes are unknown.
 func TestWindow(t *testing.T) {
-	for size, want := range map[int]int64{1: 1024, 1 << 20: 4, 100 << 20: 1} {
+	for size, want := range map[int]int64{1: 1024, 1 << 20: 2, 100 << 20: 1} {
 		ctx, cancel := context.WithCancel(t.Context())
 		c := &scripted{}
 		var read atomic.Int64
