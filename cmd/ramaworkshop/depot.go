@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -61,8 +60,10 @@ type record struct {
 // part is a part of a partition. Its records are read while they are printed: there may be many.
 type part struct {
 	offsets
-	Records reading `json:"records"`
-	fails   int     // of the records that were read
+	// Records is filled only for JSON, by collect.
+	Records []record `json:"records"`
+	read    func(each func(r record) error) error
+	fails   int // of the records that were read
 }
 
 // Lacks implements partial.
@@ -74,26 +75,19 @@ func (p *part) Lacks() string {
 		"module", plural.Count(p.fails, "record"))
 }
 
-// reading calls a function for each record.
-type reading func(each func(r record) error) error
-
-// MarshalJSON implements json.Marshaler.
-func (r reading) MarshalJSON() ([]byte, error) {
-	all := []record{}
-	err := r(func(one record) error {
+// collect reads all records into p.Records.
+func (p *part) collect() error {
+	p.Records = []record{}
+	return p.read(func(one record) error {
 		if one.Error == "" {
 			one.Exact = value.Exact(one.Value.v)
 		}
 		if typed, ok := one.Value.v.(*value.Record); ok {
 			one.Type = typed.TypeName()
 		}
-		all = append(all, one)
+		p.Records = append(p.Records, one)
 		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(all)
 }
 
 // partitions tells the offsets of all partitions.
@@ -135,7 +129,7 @@ func partOf(ctx context.Context, c *client.Opened, module, depot string, partiti
 	from, to = max(from, o.Start), min(to, o.End)
 	const page = 100
 	p := &part{offsets: offsets{Partition: partition, Start: o.Start, End: o.End}}
-	p.Records = func(each func(r record) error) error {
+	p.read = func(each func(r record) error) error {
 		for ; from < to; from += page {
 			rs, err := status.Records(ctx, c, module, depot, partition, from, min(from+page, to))
 			if err != nil {
@@ -183,7 +177,11 @@ func newDepot() *cobra.Command {
 		if !set("to") {
 			to = math.MaxInt64
 		}
-		return partOf(ctx, c, args[0], args[1], partition, from, to)
+		p, err := partOf(ctx, c, args[0], args[1], partition, from, to)
+		if asJSON, _ := cmd.Flags().GetBool("json"); asJSON && err == nil {
+			err = p.collect()
+		}
+		return p, err
 	}, func(cmd *cobra.Command, a any) error {
 		w := cmd.OutOrStdout()
 		if all, ok := a.(spans); ok {
@@ -199,7 +197,7 @@ func newDepot() *cobra.Command {
 		}
 		p := a.(*part)
 		n := 0
-		err := p.Records(func(r record) error {
+		err := p.read(func(r record) error {
 			n++
 			if r.Error != "" {
 				_, err := fmt.Fprintf(w, "%d  -  %s\n", r.Offset, hanging(r.Error))
