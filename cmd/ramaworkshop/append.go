@@ -54,17 +54,20 @@ func newAppend() *cobra.Command {
 	came := ""
 	var sent atomic.Bool
 	var cmd *cobra.Command
+	var bulk importFlags
 	cmd = calling(&cobra.Command{
-		Use: "append MODULE '*DEPOT' JSON", Short: "Append a record to a depot",
+		Use: "append MODULE '*DEPOT' JSON", Short: "Append records to a depot",
 		Long: "Append a record to a depot, wait until the stream topologies have processed it,\nand print the values that " +
 			"the topologies return.\n\nWrite the record as JSON. If the record has a type that the module declares,\nwrite " +
-			"it as a Go literal instead, as in the last example.\n\nExit status:\n\n  0  The record was stored, and the " +
+			"it as a Go literal instead, as in the third example.\n\nExit status:\n\n  0  The record was stored, and the " +
 			"stream topologies have processed it.\n  1  The record was stored, but has not been processed. Do not resend it: " +
 			"that\n     would create a duplicate.\n  2  The record was not stored.\n  3  The outcome is unknown. Resending " +
-			"the record may create a duplicate.",
+			"the record may create a duplicate.\n\n" + importHelp,
 		Example: "  ramaworkshop append Words '*words' '\"hello\"'\n" +
 			"  ramaworkshop append Users '*users' '{\"name\": \"Alice\", \"age\": 30}'\n" +
-			"  ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), \"alice\", \"Alice\"}'",
+			"  ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), \"alice\", \"Alice\"}'\n" +
+			"  ramaworkshop append Users '*users' --file users.jsonl\n" +
+			"  ramaworkshop export Old '*users' | ramaworkshop append New '*users' -",
 	}, 3, 3, func(ctx context.Context, c *client.Opened, args []string) (map[string]any, error) {
 		if err := depotOf(c, args[0], args[1]); err != nil {
 			return nil, err
@@ -110,7 +113,13 @@ func newAppend() *cobra.Command {
 		return nil
 	}, depots)
 	run, misfit := cmd.RunE, cmd.FlagErrorFunc()
+	bulk.add(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if chosen, err := bulk.chosen(cmd, args); err != nil {
+			return failedAppend(err, false)
+		} else if chosen {
+			return bulk.run(cmd, args[0], args[1])
+		}
 		err := run(cmd, args)
 		if errors.Is(err, context.Canceled) {
 			err = context.Cause(cmd.Context())

@@ -77,6 +77,11 @@ func calling[A any](cmd *cobra.Command, least, most int,
 	return cmd
 }
 
+// targetOf returns the flags that calling has added to a command, once they are parsed.
+func targetOf(cmd *cobra.Command) *targetFlags {
+	return &targetFlags{cmd: cmd, cluster: cmd.Flag("cluster").Value.String(), tlsDir: cmd.Flag("tls-dir").Value.String()}
+}
+
 // partial is an answer in which something may be missing: Lacks says what, "" for nothing.
 type partial interface{ Lacks() string }
 

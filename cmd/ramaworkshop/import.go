@@ -1,0 +1,222 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/term"
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+const importHelp = `To import many records, use --file, or pass - instead of JSON to read standard
+input. The input is JSON Lines, one JSON value, or a JSON array of records. It
+may be compressed with gzip. The import stops at the first record that fails,
+lists the lines that were stored, and prints a command that resumes it. The exit
+status then describes the record that failed, or is 3 if any outcome is unknown.`
+
+// importGrace is how long an interrupted import waits for the outcomes of the records in flight.
+const importGrace = 5 * time.Second
+
+// importFlags are the flags of "append" that apply to a file or to standard input.
+type importFlags struct{ file, format, skip, ack string }
+
+var ackLevels = map[string]task.AckLevel{"processed": task.FullAck, "stored": task.AppendAck}
+
+func (f *importFlags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.file, "file", "", "import the records in this file")
+	flags.StringVar(&f.format, "format", "auto", "layout of the imported input: auto, lines or array")
+	flags.StringVar(&f.skip, "skip", "", "lines or array elements to omit from the import, such as 1-40,42")
+	flags.StringVar(&f.ack, "ack", "processed", "state that an import waits for: processed or stored")
+}
+
+// chosen reports whether the command line asks for an import.
+func (f *importFlags) chosen(cmd *cobra.Command, args []string) (bool, error) {
+	set := cmd.Flags().Changed
+	switch {
+	case set("file") && len(args) != 2:
+		return false, fmt.Errorf(`with --file, %q takes MODULE '*DEPOT', but got %q`+
+			"\nExample: ramaworkshop append Users '*users' --file users.jsonl", cmd.CommandPath(), args)
+	case set("file"):
+		return true, nil
+	case len(args) == 3 && args[2] == "-":
+		f.file = "-"
+		return true, nil
+	case set("format") || set("skip") || set("ack"):
+		return false, errors.New("--format, --skip and --ack apply only to an import: use --file, or pass - to read " +
+			"standard input")
+	}
+	return false, nil
+}
+
+// importJob is an import that is ready to start.
+type importJob struct {
+	c       *client.Opened
+	program *task.Program
+	reader  *transfer.Reader
+	skip    transfer.Ranges
+	meter   meter
+}
+
+// prepare checks the arguments, opens the input and connects to the cluster. It can block on either.
+func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *importJob) (err error) {
+	format := transfer.Format(f.format)
+	if !slices.Contains([]transfer.Format{transfer.Auto, transfer.Lines, transfer.Array}, format) {
+		return fmt.Errorf("invalid value %q for --format: expected auto, lines or array", f.format)
+	}
+	if _, ok := ackLevels[f.ack]; !ok {
+		return fmt.Errorf("invalid value %q for --ack: expected processed or stored", f.ack)
+	}
+	if job.skip, err = transfer.ParseRanges(f.skip); err != nil {
+		return fmt.Errorf("invalid value for --skip: %w", err)
+	}
+	in := os.Stdin
+	if f.file != "-" {
+		if in, err = os.Open(f.file); err != nil { // it stays open until the process exits
+			return err
+		}
+	}
+	if info, err := in.Stat(); err == nil && info.Mode().IsRegular() {
+		job.meter.total.Store(info.Size())
+	}
+	target := targetOf(cmd)
+	if job.c, err = target.open(cmd.Context()); err != nil {
+		return err
+	}
+	answered := target.sayWhy(cmd, job.c, module)
+	if err = depotOf(job.c, module, depot); err == nil {
+		_, err = job.c.DepotInfo(cmd.Context(), module, depot)
+	}
+	if err == nil {
+		job.program, err = job.c.Program(module)
+	}
+	if answered(); err == nil {
+		job.reader, err = transfer.NewReader(meteredReader{in, &job.meter}, format, job.skip)
+	}
+	if err != nil {
+		_ = job.c.Close() // the first error is the one to report
+	}
+	return err
+}
+
+// imported is the JSON output of an import.
+type imported struct {
+	Error string `json:"error,omitempty"`
+	Unit  string `json:"unit"`
+	transfer.Report
+	// Resume is the command that appends the remaining records.
+	Resume string `json:"resume,omitempty"`
+}
+
+func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
+	ctx, job := cmd.Context(), &importJob{}
+	if err := unlessInterrupted(ctx, func() error { return f.prepare(cmd, module, depot, job) }); err != nil {
+		if errors.Is(err, context.Canceled) {
+			err = context.Cause(ctx)
+		}
+		return failedAppend(err, false)
+	}
+	defer job.c.Close()
+	hide := func() {}
+	if f.file != "-" || !term.IsTerminal(os.Stdin.Fd()) {
+		hide = job.meter.show("records")
+	}
+	to := transfer.Depot{Client: job.c, Module: module, Name: depot, Level: ackLevels[f.ack], Grace: importGrace}
+	report, err := transfer.Import(ctx, to, job.program, job.reader, job.meter.records.Store)
+	hide()
+	out := imported{Unit: job.reader.Format.Unit(), Report: report}
+	if report.Unhandled > 0 {
+		printLine(cmd.ErrOrStderr(), "No topology handles %s of this import. The topologies that read %s handle only "+
+			`these types: %s. Name a record's type with the key "#__record".`,
+			plural.Count(int(report.Unhandled), "stored record"), depot, strings.Join(report.HandledTypes, ", "))
+	}
+	if err != nil {
+		if !report.Complete {
+			skip := transfer.Union(job.skip, report.Stored, report.Unknown)
+			out.Resume = f.resume(cmd, module, depot, job.reader.Format, skip)
+		}
+		return f.failed(err, out, module, job.skip)
+	}
+	if asJSON, _ := cmd.Flags().GetBool("json"); asJSON {
+		return printJSON(cmd.OutOrStdout(), out)
+	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), "Appended %s to %s.\n", plural.Count(int(report.Records), "record"), depot)
+	return err
+}
+
+// resume returns the command that repeats this import without some lines or elements.
+func (f *importFlags) resume(
+	cmd *cobra.Command, module, depot string, format transfer.Format, skip transfer.Ranges,
+) string {
+	words := []string{module, depot, "--file", f.file}
+	if f.file == "-" {
+		words = []string{module, depot, "-"}
+	}
+	for _, name := range []string{"dir", "cluster", "tls-dir", "ack"} {
+		if flag := cmd.Flag(name); flag.Changed {
+			words = append(words, "--"+name, flag.Value.String())
+		}
+	}
+	if len(skip) > 0 || cmd.Flags().Changed("format") { // the meaning of --skip must not change if the input is edited
+		words = append(words, "--format", string(format))
+	}
+	if len(skip) > 0 {
+		words = append(words, "--skip", skip.String())
+	}
+	line := cmd.CommandPath()
+	for _, w := range words {
+		line += " " + cliargs.Quote(w)
+	}
+	return line
+}
+
+// failed describes an import that has stopped, for people and for scripts.
+func (f *importFlags) failed(err error, out imported, module string, skipped transfer.Ranges) error {
+	out.Error = err.Error()
+	units, code := out.Unit+"s", exitUsage
+	lines := []string{errorText(err)}
+	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
+	if len(skipped) > 0 {
+		add("Skipped: %s %v.", units, skipped)
+	}
+	if out.Records == 0 {
+		add("Stored: nothing.")
+	} else {
+		add("Stored: %s %v (%s).", units, out.Stored, plural.Count(int(out.Records), "record"))
+	}
+	if len(out.Unprocessed) > 0 {
+		add(`Stored, but not processed: %s %v. Run "ramaworkshop status %s" to see whether they are being retried. To `+
+			"import without waiting for the topologies, use --ack stored.", units, out.Unprocessed, cliargs.Quote(module))
+		if out.Unprocessed.Has(out.FailedAt) {
+			code = exitNotYet
+		}
+	}
+	if len(out.Unknown) > 0 {
+		add("Unknown: %s %v. These may or may not have been stored.", units, out.Unknown)
+		code = exitBroken
+	}
+	if out.Resume != "" {
+		how := "run"
+		if f.file == "-" {
+			how = "send the same input to"
+		}
+		add("The other %s were not stored. To append them without duplicates, keep the %s numbers unchanged and %s:\n  %s",
+			units, out.Unit, how, out.Resume)
+	}
+	if len(out.Unknown) > 0 {
+		add("That command omits the unknown %s. To send them again, which can create duplicates, use --skip %s instead.",
+			units, cliargs.Quote(transfer.Union(skipped, out.Stored).String()))
+	}
+	return &failure{errors.New(strings.Join(lines, "\n")), code, out}
+}

@@ -1,0 +1,74 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/charmbracelet/x/term"
+)
+
+// meter is the progress bar of an import or an export.
+type meter struct {
+	records atomic.Int64
+	// done and total may have any unit. If total is 0, there is no bar, only a count.
+	done, total atomic.Int64
+}
+
+// show redraws the meter on standard error, if that is a terminal. The function that it returns erases the meter.
+func (m *meter) show(noun string) (hide func()) {
+	if !term.IsTerminal(os.Stderr.Fd()) {
+		return func() {}
+	}
+	stop, stopped := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(stopped)
+		began, width := time.Now(), 0
+		for tick := time.Tick(200 * time.Millisecond); ; {
+			select {
+			case <-tick:
+				line := m.line(noun, time.Since(began))
+				if columns, _, err := term.GetSize(os.Stderr.Fd()); err == nil && columns > 0 {
+					line = line[:min(len(line), columns-1)]
+				}
+				fmt.Fprintf(os.Stderr, "\r%-*s", width, line)
+				width = len(line)
+			case <-stop:
+				if width > 0 {
+					fmt.Fprintf(os.Stderr, "\r%*s\r", width+len("^C"), "")
+				}
+				return
+			}
+		}
+	}()
+	return func() {
+		close(stop)
+		<-stopped
+	}
+}
+
+func (m *meter) line(noun string, elapsed time.Duration) string {
+	const width = 24
+	n := m.records.Load()
+	line := fmt.Sprintf("%d %s, %.0f/s", n, noun, float64(n)/elapsed.Seconds())
+	if total := m.total.Load(); total > 0 {
+		done := min(m.done.Load(), total)
+		line = fmt.Sprintf("[%-*s] %3d%%  %s", width, strings.Repeat("#", int(width*done/total)), 100*done/total, line)
+	}
+	return line
+}
+
+// meteredReader adds the bytes that it reads to a meter.
+type meteredReader struct {
+	r io.Reader
+	m *meter
+}
+
+func (r meteredReader) Read(b []byte) (int, error) {
+	n, err := r.r.Read(b)
+	r.m.done.Add(int64(n))
+	return n, err
+}
