@@ -1,0 +1,155 @@
+package bench
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
+)
+
+// importRate measures an import of n records per round against the Go client, on the same module.
+func importRate(n int) func(context.Context) (Figure, error) {
+	return func(ctx context.Context) (f Figure, err error) {
+		f = Figure{
+			Name: "import", Unit: "/s", AtLeast: 0.5,
+			What: "records/s imported from JSON Lines with full ack, two hops, on disk, into a 1-worker module",
+			Peer: "the Go client with 1,024 appends in flight",
+		}
+		c, host, end, err := deployedOn(ctx, node.Config{}, 1)
+		defer func() { err = errors.Join(err, end()) }()
+		if err != nil {
+			return f, err
+		}
+		opened, err := client.Open(ctx, host.Address(), nil)
+		if err != nil {
+			return f, err
+		}
+		defer opened.Close()
+		var lines []byte
+		for i := range n {
+			lines = fmt.Appendf(lines, "{\"text\": \"word-%d\"}\n", i%1000)
+		}
+		err = f.alternate(
+			func() (float64, error) { return importLines(ctx, opened, lines, n) },
+			func() (float64, error) { return flood(ctx, c, n) })
+		return f, err
+	}
+}
+
+// importLines imports n records as the append command does, and returns the rate.
+func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (float64, error) {
+	program, err := c.Program("Words")
+	if err != nil {
+		return 0, err
+	}
+	start := time.Now()
+	r, err := transfer.NewReader(bytes.NewReader(lines), transfer.Auto, nil)
+	if err != nil {
+		return 0, err
+	}
+	report, err := transfer.Import(ctx, transfer.Depot{Client: c, Module: "Words", Name: "*words"}, program, r, nil)
+	if err == nil && report.Records != int64(n) {
+		err = fmt.Errorf("imported %d of %d records", report.Records, n)
+	}
+	return float64(n) / time.Since(start).Seconds(), err
+}
+
+// transferMemory runs the append and export commands on about size bytes of JSON Lines, and measures their peak memory.
+func transferMemory(size int) func(context.Context) (Figure, error) {
+	return func(ctx context.Context) (f Figure, err error) {
+		f = Figure{
+			Name: "transfer-memory", Unit: "MB", AtMost: 200,
+			What: fmt.Sprintf("peak resident memory of the append or export command for %d MB of JSON Lines", size>>20),
+		}
+		if _, err := peakMemory(os.Getpid()); err != nil {
+			f.Skipped = "the peak memory of a process is available only on Linux"
+			return f, nil
+		}
+		_, host, end, err := deployedOn(ctx, node.Config{}, 1)
+		defer func() { err = errors.Join(err, end()) }()
+		if err != nil {
+			return f, err
+		}
+		var block []byte
+		for i := range 1000 {
+			block = fmt.Appendf(block, "{\"body\":%q,\"text\":\"word-%d\"}\n", strings.Repeat(fmt.Sprintf("%04d", i), 250), i)
+		}
+		blocks := make([]io.Reader, size/len(block)+1)
+		for i := range blocks {
+			blocks[i] = bytes.NewReader(block)
+		}
+		in, err := commandMemory(ctx, io.MultiReader(blocks...), io.Discard,
+			"append", "--cluster", host.Address(), "Words", "*words", "-")
+		if err != nil {
+			return f, err
+		}
+		var exported byteCounter
+		out, err := commandMemory(ctx, nil, &exported, "export", "--cluster", host.Address(), "Words", "*words")
+		if want := len(blocks) * len(block); err == nil && int(exported) != want {
+			err = fmt.Errorf("imported %d bytes, but exported %d", want, exported)
+		}
+		f.Value, f.Note = max(in, out), fmt.Sprintf("import %.0f MB, export %.0f MB", in, out)
+		return f, err
+	}
+}
+
+type byteCounter int
+
+func (n *byteCounter) Write(b []byte) (int, error) {
+	*n += byteCounter(len(b))
+	return len(b), nil
+}
+
+// commandMemory runs this program with arguments, and returns its peak memory in MB. It polls, because the maximum that
+// wait4 reports includes the memory of the parent.
+func commandMemory(ctx context.Context, stdin io.Reader, stdout io.Writer, args ...string) (peak float64, err error) {
+	exe, err := os.Executable()
+	if err != nil {
+		return 0, err
+	}
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, exe, args...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = stdin, stdout, &stderr
+	cmd.Env = append(os.Environ(), "RAMAWORKSHOP_TLS_DIR=")
+	c, err := startChild(cmd)
+	if err != nil {
+		return 0, err
+	}
+	for tick := time.Tick(5 * time.Millisecond); ; {
+		select {
+		case <-tick:
+			if now, err := peakMemory(cmd.Process.Pid); err == nil { // it fails once the process has exited
+				peak = max(peak, now)
+			}
+		case <-c.done:
+			if c.err != nil {
+				return 0, fmt.Errorf("%s: %w: %s", args[0], c.err, &stderr)
+			}
+			return peak, nil
+		}
+	}
+}
+
+var highWaterMark = regexp.MustCompile(`VmHWM:\s*(\d+) kB`)
+
+// peakMemory returns the highest resident memory of a running process so far, in MB.
+func peakMemory(pid int) (float64, error) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	m := highWaterMark.FindSubmatch(status)
+	if m == nil {
+		return 0, errors.Join(fmt.Errorf("the status of process %d has no VmHWM", pid), err)
+	}
+	kB, err := strconv.ParseFloat(string(m[1]), 64)
+	return kB / 1024, err
+}
