@@ -57,6 +57,7 @@ var Benchmarks = slices.Concat([]Benchmark{
 	{"cluster-2", serving(fromOutside(2, 0.35))},
 	{"select-outside", selectOutside},
 	{"rest-append", serving(restAppend)},
+	{"import", serving(importRate(40_000))},
 	{"monitoring", serving(monitored)},
 	{"first-paint", serving(firstPaint)},
 	{"replicated", serving(fullSize.replicatedAppends)},
@@ -79,6 +80,7 @@ var Benchmarks = slices.Concat([]Benchmark{
 // LongBenchmarks take too long to run with the others. They run only when they are named.
 var LongBenchmarks = []Benchmark{
 	{"false-elections", fullSize.falseElections},
+	{"transfer-memory", transferMemory(1 << 30)},
 }
 
 // servingGC is the percentage of GOGC for a process that serves: most of what the engine allocates lives as

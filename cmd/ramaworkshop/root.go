@@ -71,7 +71,8 @@ func newRoot() *cobra.Command {
 	addGroup(root, "cluster", "Cluster:",
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),
 		newDeploy(f), newScale(), newRebuild(), newDestroy(), newAppend(), newSelect(), newQuery(),
-		newDepot(), newPause(), newResume(), newSetOption(), newSkipRecord(), newBackup(), newRestore(), newTorture(),
+		newDepot(), newExport(),
+		newPause(), newResume(), newSetOption(), newSkipRecord(), newBackup(), newRestore(), newTorture(),
 	)
 	addGroup(root, "authoring", "Authoring:", newAuthor(), newCourse(f))
 	addGroup(root, "other", "Other:", newDoctor(f), newBench(), newVersion())

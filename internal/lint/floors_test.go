@@ -51,6 +51,7 @@ var floors = map[string]int{
 	"cluster/status":         5,
 	"cluster/monitoring":     6,
 	"cluster/rest":           6,
+	"cluster/transfer":       5,
 	"cluster/webui":          6,
 	"internal/clustertest":   4,
 	"cluster/client":         4,
