@@ -103,7 +103,7 @@ func newAuthorNew() *cobra.Command {
 }
 
 func newAuthorCheck() *cobra.Command {
-	seeds := 200
+	seeds, mutants, asJSON := 200, false, false
 	cmd := &cobra.Command{
 		Use: "check COURSE [EXERCISE...]", Short: "Validate the exercises of a course",
 		Long: "Validate the exercises that you list, or all exercises of the course:\n\n  - Each start file (the code that " +
@@ -111,9 +111,24 @@ func newAuthorCheck() *cobra.Command {
 			"other correct answers must pass with every seed (each\n    seed selects a different simulated run). The same " +
 			"answers must also pass\n    when they are compiled with Go instead of interpreted.\n  - Each sample wrong " +
 			"answer must fail for the expected reason.\n\nThe course's text is checked for misspelled words, broken links, " +
-			"unknown names,\nand lines that are too wide for the screen.",
-		Args: cobra.MinimumNArgs(1), Example: "  ramaworkshop author check my-course",
+			"unknown names,\nand lines that are too wide for the screen.\n\n" +
+			"With --mutate, the command tests the graders instead. It makes small changes to\neach solution, such as " +
+			"dropping a partitioner, and lists the changed solutions\n(mutants) that still pass. The exit status is 1 if " +
+			"such a mutant is not listed\nin the exercise's equivalent.txt. You can name chapters as well as exercises,\n" +
+			`and COURSE can be "built-in".`,
+		Args: cobra.MinimumNArgs(1),
+		Example: "  ramaworkshop author check my-course\n  ramaworkshop author check --mutate my-course count-words\n" +
+			"  ramaworkshop author check --mutate built-in streams",
 		RunE: func(cmd *cobra.Command, args []string) error {
+			switch {
+			case mutants && cmd.Flags().Changed("seeds"):
+				return errors.New("--seeds cannot be combined with --mutate: mutants are graded as a learner's save is, " +
+					"with one seed")
+			case mutants:
+				return checkMutants(cmd, args[0], args[1:], asJSON)
+			case asJSON:
+				return errors.New("--json requires --mutate")
+			}
 			course, err := workshop.ReadDraft(args[0])
 			if err != nil {
 				return noCourse(args[0], err)
@@ -162,6 +177,8 @@ func newAuthorCheck() *cobra.Command {
 		},
 	}
 	cmd.Flags().IntVar(&seeds, "seeds", seeds, "number of seeds (simulated runs) for each solution")
+	cmd.Flags().BoolVar(&mutants, "mutate", false, "test the graders with mutants of the solutions")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "with --mutate, print the output as JSON")
 	return cmd
 }
 

@@ -1,0 +1,265 @@
+package mutate
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/scanner"
+	"go/token"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const ramaPath = "github.com/ramaworkshop/ramaworkshop/rama"
+
+// Mutant is a solution with one change.
+type Mutant struct {
+	// Key identifies the mutant within its exercise: "OPERATOR in SCOPE: CHANGE", followed by " #2", " #3" and so on if
+	// the same change is possible more than once in the scope.
+	Key string
+	// Line is the line of the change in the solution.
+	Line int
+	// Diff shows the change on one line, as "git diff --word-diff" does: [-old-]{+new+}.
+	Diff string
+	// Text is the mutated file.
+	Text []byte
+}
+
+// Mutants returns the mutants of a solution in source order. It changes only lines that differ from the start file, and
+// never the function Main.
+func Mutants(start, solution []byte) ([]Mutant, error) {
+	fset := token.NewFileSet()
+	file, err := parser.ParseFile(fset, "solution.go", solution, parser.SkipObjectResolution)
+	if err != nil {
+		return nil, err
+	}
+	s := &source{
+		text: solution, file: file, lines: fset.File(file.Pos()), written: writtenLines(start, solution),
+		packages: map[string]string{}, seen: map[string]int{},
+	}
+	s.readImports()
+	ast.PreorderStack(file, nil, func(n ast.Node, stack []ast.Node) bool {
+		if f, ok := n.(*ast.FuncDecl); ok && f.Recv == nil && (f.Name.Name == "Main" || f.Name.Name == "main") {
+			return false
+		}
+		s.stack = append(stack, n)
+		s.mutate(n)
+		return true
+	})
+	slices.SortStableFunc(s.mutants, func(a, b Mutant) int { return cmp.Compare(a.Line, b.Line) })
+	return s.mutants, nil
+}
+
+// source is a solution while its mutants are generated.
+type source struct {
+	text    []byte
+	file    *ast.File
+	lines   *token.File
+	written []bool // by line number: whether the learner writes the line
+	// packages maps the local name of an imported DSL package to the prefix of its names: "", "ops." or "aggs.".
+	packages map[string]string
+	rama     string // the qualifier of package rama in the file, "" for a dot import
+	// trailer uses the DSL's imports, so that a mutant compiles even if it drops the last use of one.
+	trailer string
+	stack   []ast.Node // from the file to the current node
+	seen    map[string]int
+	mutants []Mutant
+}
+
+func (s *source) readImports() {
+	for _, im := range s.file.Imports {
+		path, _ := strconv.Unquote(im.Path.Value) // the parser has checked the literal
+		pkg, ok := map[string]struct{ name, prefix, member string }{
+			ramaPath: {"rama", "", "Key"}, ramaPath + "/ops": {"ops", "ops.", "Inc"},
+			ramaPath + "/aggs": {"aggs", "aggs.", "Sum"},
+		}[path]
+		if im.Name != nil {
+			pkg.name = im.Name.Name
+		}
+		if !ok || pkg.name == "_" {
+			continue
+		}
+		s.packages[pkg.name] = pkg.prefix
+		qualifier := strings.TrimPrefix(pkg.name+".", "..")
+		if path == ramaPath {
+			s.rama = qualifier
+		}
+		s.trailer += "\nvar _ = " + qualifier + pkg.member + "\n"
+	}
+}
+
+// name returns the name that an expression refers to, as the manual writes it ("Key", "ops.Lt"), or ".Out" for a method
+// or field. It returns "" for other expressions.
+func (s *source) name(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		if id, ok := e.X.(*ast.Ident); ok {
+			if prefix, ok := s.packages[id.Name]; ok {
+				return prefix + e.Sel.Name
+			}
+		}
+		return "." + e.Sel.Name
+	}
+	return ""
+}
+
+// callee returns the name of the function that a node calls, or "" if the node is not a call.
+func (s *source) callee(n ast.Node) string {
+	if call, ok := n.(*ast.CallExpr); ok {
+		return s.name(call.Fun)
+	}
+	return ""
+}
+
+func (s *source) between(from, to token.Pos) string {
+	return string(s.text[s.lines.Offset(from):s.lines.Offset(to)])
+}
+
+// code returns a node's source on one line.
+func (s *source) code(n ast.Node) string { return oneLine(s.between(n.Pos(), n.End())) }
+
+// brief abbreviates a statement to its function and first argument: LocalSelect("$$lists", ...).
+func (s *source) brief(n ast.Node) string {
+	call, ok := n.(*ast.CallExpr)
+	if !ok {
+		return s.code(n)
+	}
+	if method, ok := call.Fun.(*ast.SelectorExpr); ok && s.callee(method.X) != "" {
+		return s.brief(method.X)
+	}
+	if len(call.Args) < 2 {
+		return s.code(n)
+	}
+	return s.code(call.Fun) + "(" + s.code(call.Args[0]) + ", ...)"
+}
+
+// oneLine removes the comments and line breaks from Go source.
+func oneLine(code string) string {
+	var sc scanner.Scanner
+	file := token.NewFileSet().AddFile("", -1, len(code))
+	sc.Init(file, []byte(code), nil, scanner.ScanComments)
+	var kept strings.Builder
+	at := 0
+	for pos, tok, lit := sc.Scan(); tok != token.EOF; pos, tok, lit = sc.Scan() {
+		if tok == token.COMMENT {
+			kept.WriteString(code[at:file.Offset(pos)])
+			at = file.Offset(pos) + len(lit)
+		}
+	}
+	line := strings.Join(strings.Fields(kept.String()+code[at:]), " ")
+	return strings.NewReplacer("( ", "(", ", )", ")", "{ ", "{", ", }", "}").Replace(line)
+}
+
+// scope names the innermost handler, topology source, query or declaration that contains the current node.
+func (s *source) scope() string {
+	for _, n := range slices.Backward(s.stack) {
+		switch n := n.(type) {
+		case *ast.FuncDecl:
+			return n.Name.Name
+		case *ast.ValueSpec:
+			if _, topLevel := s.stack[1].(*ast.GenDecl); topLevel && n == s.stack[2] {
+				return n.Names[0].Name
+			}
+		case *ast.CallExpr:
+			if len(n.Args) == 0 {
+				continue
+			}
+			switch s.callee(n) {
+			case "On":
+				return strings.TrimSuffix(s.code(n.Args[0]), "{}")
+			case ".Source", ".SourceWith", ".Query":
+				if _, rest, ok := strings.Cut(s.code(n.Args[0]), `"`); ok {
+					name, _, _ := strings.Cut(rest, `"`)
+					return name
+				}
+			}
+		}
+	}
+	return "the file"
+}
+
+// edit replaces the source between two positions.
+type edit struct {
+	from, to token.Pos
+	with     string
+	// imports is an import declaration that the new code needs.
+	imports string
+	// also is another position: the edit is made if the learner writes either its line or the line of from.
+	also token.Pos
+}
+
+// add records a mutant, unless the edit is in given code.
+func (s *source) add(operator, change string, e edit) {
+	key := fmt.Sprintf("%s in %s: %s", operator, s.scope(), change)
+	if s.seen[key]++; s.seen[key] > 1 {
+		key += fmt.Sprintf(" #%d", s.seen[key])
+	}
+	line := s.line(e.from)
+	if !s.written[line] && !s.written[s.line(e.also)] {
+		return
+	}
+	header, from, to := s.lines.Offset(s.file.Name.End()), s.lines.Offset(e.from), s.lines.Offset(e.to)
+	text := string(s.text[:header]) + e.imports + string(s.text[header:from]) + e.with + string(s.text[to:]) + s.trailer
+
+	before := s.text[bytes.LastIndexByte(s.text[:from], '\n')+1 : from]
+	after, _, _ := bytes.Cut(s.text[to:], []byte("\n"))
+	diff := string(before)
+	if from < to {
+		diff += "[-" + oneLine(string(s.text[from:to])) + "-]"
+	}
+	if e.with != "" {
+		diff += "{+" + oneLine(e.with) + "+}"
+	}
+	s.mutants = append(s.mutants, Mutant{key, line, strings.TrimSpace(diff + string(after)), []byte(text)})
+}
+
+// line returns the line of a position, or 0 for token.NoPos.
+func (s *source) line(p token.Pos) int { return s.lines.PositionFor(p, false).Line }
+
+// replace records a mutant in which the text between two positions is replaced. The key shows the change in the context
+// of a node that contains it.
+func (s *source) replace(operator string, context ast.Node, from, to token.Pos, with string) {
+	changed := oneLine(s.between(context.Pos(), from) + with + s.between(to, context.End()))
+	s.add(operator, s.code(context)+" -> "+changed, edit{from: from, to: to, with: with})
+}
+
+// writtenLines reports, by line number, which lines of the solution are not in its longest common subsequence with the
+// start file. Indentation is ignored.
+func writtenLines(start, solution []byte) []bool {
+	split := func(text []byte) []string {
+		lines := strings.Split(string(text), "\n")
+		for i, line := range lines {
+			lines[i] = strings.Join(strings.Fields(line), " ")
+		}
+		return lines
+	}
+	given, lines := split(start), split(solution)
+	common := make([][]int, len(given)+1) // common[i][j] is the length for given[i:] and lines[j:]
+	common[len(given)] = make([]int, len(lines)+1)
+	for i := range slices.Backward(given) {
+		common[i] = make([]int, len(lines)+1)
+		for j := range slices.Backward(lines) {
+			if common[i][j] = max(common[i+1][j], common[i][j+1]); given[i] == lines[j] {
+				common[i][j] = common[i+1][j+1] + 1
+			}
+		}
+	}
+	written := make([]bool, len(lines)+1)
+	for i, j := 0, 0; j < len(lines); {
+		switch {
+		case i < len(given) && given[i] == lines[j]:
+			i, j = i+1, j+1
+		case i < len(given) && common[i+1][j] > common[i][j+1]:
+			i++
+		default:
+			j++
+			written[j] = true
+		}
+	}
+	return written
+}

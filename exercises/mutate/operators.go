@@ -1,0 +1,145 @@
+package mutate
+
+import (
+	"go/ast"
+	"go/token"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// swaps are the names that are replaced by another name.
+var swaps = map[string]struct{ operator, with string }{
+	"Key": {"swap-must-key", "Must"}, "Must": {"swap-must-key", "Key"},
+	"ops.Lt": {"shift-bound", "Le"}, "ops.Le": {"shift-bound", "Lt"},
+	"ops.Gt": {"shift-bound", "Ge"}, "ops.Ge": {"shift-bound", "Gt"},
+	"PredLt": {"shift-bound", "PredLe"}, "PredLe": {"shift-bound", "PredLt"},
+	"PredGt": {"shift-bound", "PredGe"}, "PredGe": {"shift-bound", "PredGt"},
+}
+
+var shiftedComparison = map[token.Token]token.Token{
+	token.LSS: token.LEQ, token.LEQ: token.LSS, token.GTR: token.GEQ, token.GEQ: token.GTR,
+}
+
+// pathFilters are the navigators that either stay where they are or stop.
+var pathFilters = strings.Fields("Pred PredEq PredLt PredLe PredGt PredGe Selected NotSelected")
+
+// mutate records the mutants of one node.
+func (s *source) mutate(n ast.Node) {
+	switch n := n.(type) {
+	case *ast.CallExpr:
+		s.mutateCall(n)
+	case *ast.BasicLit:
+		s.shiftConstant(n)
+	case *ast.KeyValueExpr:
+		s.mutateOption(n)
+	case *ast.BinaryExpr:
+		if op, ok := shiftedComparison[n.Op]; ok {
+			s.replace("shift-bound", n, n.OpPos, n.OpPos+token.Pos(len(n.Op.String())), op.String())
+		}
+		if n.Op == token.LAND && !s.isErrorCheck(n) {
+			s.force(n.X, true)
+			s.force(n.Y, true)
+		}
+	case *ast.IfStmt:
+		if !s.isErrorCheck(n.Cond) {
+			s.force(n.Cond, true)
+			s.force(n.Cond, false)
+		}
+	case *ast.AssignStmt:
+		if element, ok := n.Lhs[0].(*ast.IndexExpr); ok && len(n.Lhs) == 1 {
+			discard := "_, _, _ = " + s.code(element.X) + ", " + s.code(element.Index) + ", " // the variables remain used
+			s.add("drop-write", s.code(n), edit{from: n.Pos(), to: n.Rhs[0].Pos(), with: discard})
+		}
+	}
+}
+
+func (s *source) mutateCall(call *ast.CallExpr) {
+	name := s.callee(call)
+	if swap, ok := swaps[name]; ok {
+		from := call.Fun.Pos()
+		if qualified, ok := call.Fun.(*ast.SelectorExpr); ok {
+			from = qualified.Sel.Pos()
+		}
+		s.replace(swap.operator, call, from, call.Fun.End(), swap.with)
+	}
+	if slices.Contains(pathFilters, name) {
+		s.replace("remove-guard", call, call.Pos(), call.End(), s.rama+"Stay")
+	}
+	if len(call.Args) == 0 {
+		return
+	}
+	switch name {
+	case ".DeclareDepot":
+		if len(call.Args) > 1 && s.name(call.Args[1]) != "Random" {
+			p := call.Args[1]
+			s.add("random-depot", s.code(call.Args[0]), edit{from: p.Pos(), to: p.End(), with: s.rama + "Random"})
+		}
+	case "If", "IfExpr", "Case":
+		cond := call.Args[0]
+		s.replace("remove-guard", cond, cond.Pos(), cond.End(), "true")
+		if method, ok := s.stack[len(s.stack)-2].(*ast.SelectorExpr); name != "If" || ok && method.Sel.Name == "Else" {
+			s.replace("remove-guard", cond, cond.Pos(), cond.End(), "false")
+		}
+	case "And":
+		for _, cond := range call.Args {
+			s.replace("remove-guard", cond, cond.Pos(), cond.End(), "true")
+		}
+	}
+	if slices.Contains(blocks, name) {
+		s.dropStatements(call)
+		s.insertHops(call)
+	}
+}
+
+// force makes a Go condition constant. The condition remains in the code, so that its variables are still used.
+func (s *source) force(cond ast.Expr, to bool) {
+	with := "(false && (" + s.code(cond) + "))"
+	if to {
+		with = "(true || (" + s.code(cond) + "))"
+	}
+	s.add("remove-guard", s.code(cond)+" -> "+strconv.FormatBool(to), edit{from: cond.Pos(), to: cond.End(), with: with})
+}
+
+// isErrorCheck reports whether a condition is "err != nil" or "err == nil". Passing errors on is not what an exercise
+// is about, and a grader can rarely make a call fail.
+func (s *source) isErrorCheck(cond ast.Expr) bool {
+	b, ok := cond.(*ast.BinaryExpr)
+	return ok && s.name(b.Y) == "nil" && strings.HasSuffix(strings.ToLower(s.name(b.X)), "err")
+}
+
+// shiftConstant changes an integer by one, in both directions.
+func (s *source) shiftConstant(lit *ast.BasicLit) {
+	n, err := strconv.ParseInt(lit.Value, 0, 64)
+	if lit.Kind != token.INT || err != nil {
+		return
+	}
+	var target, context ast.Node = lit, s.stack[len(s.stack)-2]
+	if sign, ok := context.(*ast.UnaryExpr); ok && sign.Op == token.SUB {
+		n, target, context = -n, sign, s.stack[len(s.stack)-3]
+	}
+	if ret, ok := context.(*ast.ReturnStmt); ok && len(ret.Results) > 1 && s.name(ret.Results[len(ret.Results)-1]) == "err" {
+		return // callers ignore a value that is returned with an error
+	}
+	if s.line(context.Pos()) != s.line(context.End()) {
+		context = target
+	}
+	for _, shifted := range []int64{n - 1, n + 1} {
+		with := strconv.FormatInt(shifted, 10)
+		if _, operand := s.stack[len(s.stack)-2].(*ast.BinaryExpr); operand && shifted < 0 {
+			with = "(" + with + ")" // x-0 must not become x--1
+		}
+		s.replace("shift-bound", context, target.Pos(), target.End(), with)
+	}
+}
+
+// mutateOption changes a field of RangeOptions or SourceOptions.
+func (s *source) mutateOption(kv *ast.KeyValueExpr) {
+	key, value := s.name(kv.Key), s.name(kv.Value)
+	switch {
+	case value == "true" && (strings.HasPrefix(key, "Include") || strings.HasPrefix(key, "Exclude")):
+		s.replace("shift-bound", kv, kv.Value.Pos(), kv.Value.End(), "false")
+	case key == "Retry" && value != "Individual":
+		s.replace("default-retry", kv, kv.Value.Pos(), kv.Value.End(), s.rama+"Individual")
+	}
+}

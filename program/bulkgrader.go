@@ -1,0 +1,112 @@
+package program
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
+)
+
+// BulkGrader grades many files in one child process, which costs far less than starting a child for each. Its verdicts
+// have no output and no journal, and end at the first failed check. A module that does not launch gets the code
+// "definition". Options.Native and Options.Folder are ignored. A BulkGrader is not safe for concurrent use.
+type BulkGrader struct {
+	box    *sandbox.Sandbox
+	child  *sandbox.Run
+	graded int // by the current child
+}
+
+var _ exercises.Grader = (*BulkGrader)(nil)
+
+// filesPerChild bounds what earlier files can leave behind in a child, such as goroutines and interpreted types.
+const filesPerChild = 50
+
+// NewBulkGrader returns a BulkGrader, which the caller must close.
+func NewBulkGrader() *BulkGrader { return &BulkGrader{box: &sandbox.Sandbox{MemoryMB: memoryMB}} }
+
+// Warm implements exercises.Grader: it starts the child.
+func (g *BulkGrader) Warm() (err error) {
+	if g.child == nil { // Grade enforces the deadline of each file
+		g.child, err = g.box.Start(context.Background(), sandbox.Work{Job: "grade-bulk", Deadline: 24 * time.Hour})
+	}
+	return err
+}
+
+// Close stops the child.
+func (g *BulkGrader) Close() error {
+	g.stop()
+	return g.box.Close()
+}
+
+func (g *BulkGrader) stop() {
+	if g.child != nil {
+		g.child.Kill()
+		g.child.Wait()
+	}
+	g.child, g.graded = nil, 0
+}
+
+// Grade implements exercises.Grader.
+func (g *BulkGrader) Grade(
+	ctx context.Context, e *exercises.Exercise, file []byte, o exercises.Options,
+) (*exercises.Verdict, error) {
+	own := append([]exercises.File{{Name: ownFile, Text: file}}, o.Beside...)
+	req, err := json.Marshal(gradeRequest{Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds})
+	if err != nil {
+		return nil, err
+	}
+	if g.graded == filesPerChild {
+		g.stop()
+	}
+	if err := g.Warm(); err != nil {
+		return nil, err
+	}
+	g.graded++
+	start := time.Now()
+	v := exercises.NewVerdict(e)
+	v.Result, err = g.result(ctx, req, cmp.Or(o.Timeout, exercises.DefaultTimeout))
+	if err != nil {
+		g.stop()
+		return nil, err
+	}
+	v.DurationMS = time.Since(start).Milliseconds()
+	return v, nil
+}
+
+// result sends a request to the child and waits for the result.
+func (g *BulkGrader) result(ctx context.Context, req []byte, timeout time.Duration) (grade.Result, error) {
+	unfinished := func(kind sandbox.Kind, message string) (grade.Result, error) {
+		g.stop()
+		if kind == sandbox.Done || kind == sandbox.Broken {
+			return grade.Result{Status: grade.CouldNotJudge, Reason: message}, nil
+		}
+		return exercises.NotRun("it runs to completion", string(kind), dataflow.Mistake{Text: message}), nil
+	}
+	if err := g.child.Send(frameTyped, req); err != nil {
+		return grade.Result{}, fmt.Errorf("send a file to the grading process: %w", err)
+	}
+	deadline := time.NewTimer(timeout)
+	defer deadline.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return grade.Result{}, context.Cause(ctx)
+		case <-deadline.C:
+			return unfinished(sandbox.Deadline, fmt.Sprintf("the program did not finish within %v", timeout))
+		case f, ok := <-g.child.Frames():
+			if !ok {
+				out := g.child.Wait()
+				return unfinished(out.Kind, out.Message)
+			}
+			if f.Kind == frameResult {
+				return decode[grade.Result](f.Data)
+			}
+		}
+	}
+}

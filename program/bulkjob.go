@@ -1,0 +1,112 @@
+package program
+
+import (
+	"context"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/interp"
+	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// bulkJob is the child of a BulkGrader. It answers each gradeRequest that it receives with a grade.Result.
+func bulkJob(ctx context.Context, _ []byte, l *sandbox.Link) error {
+	for f := range l.Recv() {
+		r, err := decode[gradeRequest](f.Data)
+		if err != nil {
+			return err
+		}
+		if err := sendResult(l, shortResult(gradeQuickly(ctx, r, l))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// gradeQuickly grades a file without sending its output or its journal.
+func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Result {
+	runenv.ForgetWarnings()
+	runenv.Set(runenv.Settings{Stdout: io.Discard})
+	own := ownFiles(r.Own)
+	checked, problems := interp.Check(r.files())
+	for _, p := range problems {
+		if p.File != "" && !own.has(p.File) {
+			return grade.Result{Status: grade.CouldNotJudge, Reason: "error in the grader: " + p.Error()}
+		}
+	}
+	if len(problems) > 0 {
+		return exercises.NotRun("it compiles", "compile", mistakes(problems)...)
+	}
+	p, err := load(l, checked, own, io.Discard)
+	if err != nil {
+		return exercises.NotRun("its definitions are valid", "definition", mistakesOf(err)...)
+	}
+	grader, ok := lookup[func(*grade.T)](p, "Grade")
+	if !ok {
+		return grade.Result{Status: grade.CouldNotJudge, Reason: "the grader has no func Grade(t *grade.T)"}
+	}
+	result := grade.Run(ctx, grader, grade.Options{
+		Seeds: r.Seeds,
+		Explain: func(recovered any) (text, at string, inGrader bool) {
+			e := p.Explain(recovered)
+			if cause, ok := e.Value.(error); ok && isDefinition(cause) {
+				return fmt.Sprint(cause), "", false
+			}
+			return e.Message, e.At(), !own.has(e.File)
+		},
+	})
+	if result.Status == grade.NotYet {
+		if err := launchError(ctx, p, r.Own[0], result); err != nil {
+			return exercises.NotRun("its modules launch", "definition", mistakesOf(err)...)
+		}
+	}
+	return result
+}
+
+// launchError returns the error of a module that does not launch, if that error is why a check failed. Graders name
+// their checks freely, so the result alone does not show this.
+func launchError(ctx context.Context, p *interp.Program, file exercises.File, result grade.Result) error {
+	parsed, err := parser.ParseFile(token.NewFileSet(), file.Name, file.Text, parser.SkipObjectResolution)
+	if err != nil {
+		return err
+	}
+	runenv.Set(runenv.Settings{Stdout: io.Discard, Seed: 1})
+	for n := range ast.Preorder(parsed) {
+		spec, ok := n.(*ast.ValueSpec)
+		if !ok {
+			continue
+		}
+		module, ok := lookup[*rama.ModuleDef](p, spec.Names[0].Name)
+		if !ok || module == nil {
+			continue
+		}
+		err := guard(p, func() error {
+			c := rama.NewCluster(rama.Seed(1))
+			defer c.Close()
+			return c.Launch(ctx, module, rama.Launch{Tasks: 2})
+		})
+		if err != nil && slices.ContainsFunc(result.Checks, func(c grade.Check) bool {
+			return strings.Contains(c.Finding, mistakesOf(err)[0].Text)
+		}) {
+			return err
+		}
+	}
+	return nil
+}
+
+// lookup returns a package-level value of a program, if it exists and has type T.
+func lookup[T any](p *interp.Program, name string) (value T, ok bool) {
+	if v, found := p.Lookup(name); found && v.IsValid() {
+		value, ok = v.Interface().(T)
+	}
+	return value, ok
+}
