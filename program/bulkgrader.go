@@ -24,8 +24,8 @@ type BulkGrader struct {
 
 var _ exercises.Grader = (*BulkGrader)(nil)
 
-// filesPerChild bounds what earlier files can leave behind in a child, such as goroutines and interpreted types.
-const filesPerChild = 50
+// filesPerChild bounds the memory and the goroutines that earlier files leave behind in a child.
+const filesPerChild = 8
 
 // NewBulkGrader returns a BulkGrader, which the caller must close.
 func NewBulkGrader() *BulkGrader { return &BulkGrader{box: &sandbox.Sandbox{MemoryMB: memoryMB}} }
@@ -68,12 +68,16 @@ func (g *BulkGrader) Grade(
 		return nil, err
 	}
 	g.graded++
-	start := time.Now()
+	start, reused := time.Now(), g.graded > 1
 	v := exercises.NewVerdict(e)
 	v.Result, err = g.result(ctx, req, cmp.Or(o.Timeout, exercises.DefaultTimeout))
 	if err != nil {
 		g.stop()
 		return nil, err
+	}
+	timedOut := len(v.Checks) > 0 && v.Checks[0].Code == string(sandbox.Deadline)
+	if reused && g.child == nil && !timedOut { // an earlier file may be why the child exited
+		return g.Grade(ctx, e, file, o)
 	}
 	v.DurationMS = time.Since(start).Milliseconds()
 	return v, nil

@@ -6,8 +6,8 @@ import (
 )
 
 // EquivalentFile is the optional file in an exercise's folder that lists the mutants that the task allows. An entry is
-// one or more "mutant: KEY" lines followed by a "reason: TEXT" line. Indented lines continue the reason. Blank lines and
-// lines that start with # are ignored.
+// one or more "mutant: KEY" lines followed by a "reason: TEXT" line. Indented lines continue the reason. Blank lines
+// and lines that start with # are ignored.
 const EquivalentFile = "equivalent.txt"
 
 // equivalent is a mutant in an EquivalentFile.

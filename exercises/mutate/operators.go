@@ -118,7 +118,7 @@ func (s *source) shiftConstant(lit *ast.BasicLit) {
 	if sign, ok := context.(*ast.UnaryExpr); ok && sign.Op == token.SUB {
 		n, target, context = -n, sign, s.stack[len(s.stack)-3]
 	}
-	if ret, ok := context.(*ast.ReturnStmt); ok && len(ret.Results) > 1 && s.name(ret.Results[len(ret.Results)-1]) == "err" {
+	if r, ok := context.(*ast.ReturnStmt); ok && s.name(r.Results[len(r.Results)-1]) == "err" {
 		return // callers ignore a value that is returned with an error
 	}
 	if s.line(context.Pos()) != s.line(context.End()) {

@@ -1,0 +1,21 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// The built-in graders reject every mutant that is not recorded as equivalent.
+func TestCourseMutants(t *testing.T) {
+	suite.OnlyLong(t)
+	var out strings.Builder
+	cmd := newAuthorCheck()
+	cmd.SetArgs([]string{"--mutate", builtInCourse})
+	cmd.SetOut(&out)
+	cmd.SilenceUsage = true
+	if err := cmd.ExecuteContext(t.Context()); err != nil || !strings.Contains(out.String(), " killed") {
+		t.Errorf("%v\n%s", err, &out)
+	}
+}
