@@ -94,7 +94,7 @@ func TestKeysSurviveUnrelatedEdits(t *testing.T) {
 func TestQualifiedImport(t *testing.T) {
 	mutants, err := Mutants(nil, []byte("package main\nimport r \""+ramaPath+"\"\nvar p = r.PredEq(x)\n"))
 	if want := "var p = [-r.PredEq(x)-]{+r.Stay+}"; err != nil || len(mutants) != 1 || mutants[0].Diff != want {
-		t.Errorf("got %q, %v; want one mutant, %s", mutants, err, want)
+		t.Errorf("got %v, %v; want one mutant, %s", mutants, err, want)
 	}
 }
 
