@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -82,6 +83,19 @@ type Plan struct {
 	hops     int
 	tasks    int  // how many the largest module has
 	replicas bool // a replicated module has been launched
+
+	log      siteLog
+	appends  int // the turns that wrote to a depot
+	overtime Overtime
+	turns    atomic.Int64
+	maxTurns int64 // 0 for no limit
+}
+
+// Appends returns the number of turns that have written to a depot.
+func (p *Plan) Appends() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.appends
 }
 
 func (p *Plan) sawReplicas() {
@@ -201,24 +215,32 @@ func (p *Plan) wrote(b *storage.Batch, tasks int, c Chance) (faults []Fault) {
 	defer p.mu.Unlock()
 	p.tasks = max(p.tasks, tasks)
 	var wrote []int
+	appended := false
 	b.Each(func(key, _ []byte, _ bool) {
 		_, t, space, ok := storage.TaskOf(key)
+		appended = appended || ok && space == storage.SpaceDepot
 		if ok && !slices.Contains(wrote, t) && slices.Contains(stored, space) {
 			wrote = append(wrote, t)
 		}
 	})
+	if appended {
+		p.appends++
+	}
 	slices.Sort(wrote)
+	var chances []Chance
 	for _, t := range wrote {
 		p.writes[t]++
 		if c.Task, c.N = t, p.writes[t]; p.Told != nil {
 			p.Told(c)
 		}
+		chances = append(chances, c)
 		for _, kind := range [...]FaultKind{Stop, CrashLeader, PartitionLeader, PartitionFollower} {
 			if c.Allows(kind) && p.is(kind, t, c.N) {
 				faults = append(faults, Fault{kind, t, c.N})
 			}
 		}
 	}
+	p.passed(AnyTask, chances...)
 	return faults
 }
 
@@ -253,13 +275,14 @@ func (p *Plan) likely(kind FaultKind) float64 {
 	return 0.2
 }
 
-// hop says what goes wrong with a hop, which is an entry of the journal: how often it comes, and how late.
-func (p *Plan) hop(entry int64) (times int, late int64) {
+// hop decides how often and how late a hop arrives. entry is its entry in the journal, and to its destination task.
+func (p *Plan) hop(entry int64, to int) (times int, late int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.hops++
+	c := Chance{Task: AnyTask, N: p.hops, From: entry, To: entry}
 	if p.Told != nil {
-		p.Told(Chance{Task: AnyTask, N: p.hops, From: entry, To: entry})
+		p.Told(c)
 	}
 	times = 1
 	if p.is(Delay, AnyTask, p.hops) {
@@ -271,6 +294,7 @@ func (p *Plan) hop(entry int64) (times int, late int64) {
 	if p.is(Lose, AnyTask, p.hops) {
 		times = 0
 	}
+	p.passed(to, c)
 	return times, late
 }
 

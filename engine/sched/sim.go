@@ -44,6 +44,7 @@ type Sim struct {
 	had    Had
 	turns  int64
 	ended  bool
+	gaveUp bool // Finish has waited for retries in vain
 	// handing is how many modules are between Retire and Pass, strays what came for them meanwhile.
 	handing int
 	strays  []stray
@@ -348,7 +349,7 @@ func (s *Sim) turn() bool {
 	} else {
 		t = ready[s.rng.IntN(len(ready))]
 	}
-	if s.Gate != nil && !s.Gate() {
+	if s.Gate != nil && !s.Gate() || s.Plan != nil && !s.Plan.spend() {
 		s.ended = true
 		return false
 	}

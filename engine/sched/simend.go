@@ -49,7 +49,7 @@ func (g *simPool) end(why error, rest func(m task.Message), last func(th *task.T
 		if s.turn() || g.recovering() && s.now < until && s.awaitReplicas() {
 			continue
 		}
-		if !s.Ordered || !s.goesOn() || s.hold || s.now >= until || !g.owes() || !s.advance() {
+		if !s.Ordered || !s.goesOn() || s.hold || s.gaveUp || s.now >= until || !g.owes() || !s.advance() {
 			break
 		}
 	}

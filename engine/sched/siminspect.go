@@ -82,12 +82,3 @@ func (s *Sim) shows() {
 	default:
 	}
 }
-
-// Finish runs what is on its way, as Stop does before it ends a module.
-func (s *Sim) Finish() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	until := s.now + lastMillis
-	for n := 0; n < lastTurns && !s.ended && (s.turn() || s.now < until && s.awaitReplicas()); n++ {
-	}
-}

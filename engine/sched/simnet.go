@@ -71,7 +71,7 @@ func (g *simPool) post(term *simTerm, sender int, m task.Message) {
 	}
 	var later int64
 	if hop, ok := m.(*task.Hop); ok && s.Plan != nil {
-		n, later = s.Plan.hop(hop.Cause)
+		n, later = s.Plan.hop(hop.Cause, hop.Task)
 		if n > 1 && hop.Root.Topology >= len(g.env.Program.Streams) {
 			s.Plan.takesOnce()
 		}

@@ -70,3 +70,13 @@ func (th *Thread) microbatches(yield func(*microbatch) bool) {
 		}
 	}
 }
+
+// HasPendingMicrobatch reports whether a runner on the thread has an attempt that is running or scheduled.
+func (th *Thread) HasPendingMicrobatch() bool {
+	for m := range th.microbatches {
+		if r := m.runner; r != nil && (r.step != resting || r.due != 0 && !r.Paused) {
+			return true
+		}
+	}
+	return false
+}

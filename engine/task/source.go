@@ -86,7 +86,8 @@ type source struct {
 	// is 0, runs alone or has been given up.
 	blocked bool
 	retryAt int64
-	// wakeAt is when the timer that looks for records to begin is due, 0 without one.
+	// If waking is set, a timer that looks for records to begin is due at wakeAt.
+	waking bool
 	wakeAt int64
 	// owners are the appends whose record's next attempt has not begun, by offset.
 	owners map[int64]*waiting
@@ -189,11 +190,10 @@ func (s *stream) crowded(others int) *Failure {
 // wake looks at a time for records of a source to begin.
 func (s *stream) wake(i int, at int64) {
 	src := &s.sources[i]
-	at = max(at, 1)
-	if src.depot == nil || src.wakeAt != 0 && src.wakeAt <= at {
+	if src.depot == nil || src.waking && src.wakeAt <= at {
 		return
 	}
-	src.wakeAt = at
+	src.waking, src.wakeAt = true, at
 	s.t.th.timers.add(at, &wakeUp{s.t.ID, s.index, i, at})
 }
 
@@ -209,10 +209,10 @@ func (s *stream) room() int {
 func (s *stream) catchUp(m *wakeUp) {
 	i, now := m.source, s.t.th.now
 	src := &s.sources[i]
-	if src.wakeAt != m.at { // another time has been set
+	if !src.waking || src.wakeAt != m.at { // another time has been set
 		return
 	}
-	src.wakeAt = 0
+	src.waking = false
 	if src.blocked {
 		if src.retryAt == 0 {
 			return

@@ -65,7 +65,7 @@ func goList(vs []any) []any {
 
 // entries calls f for the entries of a kind.
 func (t *T) entries(k journal.Kind, f func(e *journal.Entry)) {
-	for _, e := range t.journal.Entries() {
+	for _, e := range t.recorded() {
 		if e.Kind == k {
 			f(e)
 		}
@@ -136,7 +136,7 @@ func (t *T) Partitions(module, pstate string) []any {
 	if t.fold == nil {
 		t.fold = journal.NewFold()
 	}
-	for _, e := range t.journal.Entries()[t.fold.N:] {
+	for _, e := range t.recorded()[t.fold.N:] {
 		t.fold.Apply(e)
 	}
 	m := t.fold.Modules[module]

@@ -60,7 +60,7 @@ func (t *T) In(h History, program func(ctx context.Context) error) error {
 
 // recordAnew begins another journal, for all that the run does from now on.
 func (t *T) recordAnew() {
-	steps := t.journal.Steps
+	steps := t.journal.TellsSteps()
 	t.journal, t.fold = journal.NewRecorder(0, nil), nil
 	t.journal.Steps = steps
 	env := runenv.Get()
@@ -172,6 +172,9 @@ func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {
 }
 
 func (t *T) appends() (n int) {
+	if t.trial != nil { // which may have no journal
+		return t.trial.plan.Appends()
+	}
 	t.entries(journal.Append, func(*journal.Entry) { n++ })
 	return n
 }

@@ -33,7 +33,7 @@ func (t *T) reason() (e *journal.Entry, why string) {
 	}
 	rested := map[string]bool{} // microbatch topologies of which a later attempt is known
 	done := map[record]bool{}
-	entries := t.journal.Entries()
+	entries := t.recorded()
 	for i := len(entries) - 1; i >= 0; i-- {
 		e := entries[i]
 		r := record{e.Object, e.Partition, e.Offset}

@@ -29,6 +29,8 @@ type Check struct {
 	At string `json:"at,omitempty"`
 	// Event is the entry of the journal to look at, 0 for none.
 	Event int64 `json:"event,omitempty"`
+	// Faults are the faults with which the check failed in Explore. Event is then the entry of the first of them.
+	Faults string `json:"faults,omitempty"`
 }
 
 // Result is what grading a file came to.

@@ -66,6 +66,9 @@ func (t *T) Slow(most time.Duration) {
 
 func (t *T) simulate(seed uint64) sched.Scheduler {
 	s := sched.NewSim(seed)
+	if t.trial != nil {
+		s.Ordered, s.Plan = true, t.trial.plan
+	}
 	t.attempts = map[string]int{}
 	t.sims = append(t.sims, s)
 	return s

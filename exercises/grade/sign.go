@@ -15,7 +15,7 @@ import (
 // returned; then for a depot that hashes a key with a sign. Fields are texts that are meant, such as the keys of
 // FixedKeys. It reports whether there is one.
 func (t *T) DiagnoseSign(fields ...string) bool {
-	entries := t.journal.Entries()
+	entries := t.recorded()
 	values := map[string][]any{}
 	for _, e := range entries {
 		if e.Kind == journal.Bind {

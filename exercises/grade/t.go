@@ -31,6 +31,9 @@ type T struct {
 	attempts, first map[string]int
 	// explain is that of the Options.
 	explain func(recovered any) (text, at string, grader bool)
+
+	options Options
+	trial   *trial // nil outside a scenario of Explore
 }
 
 // finding is what Diagnose recognised first.
@@ -41,6 +44,9 @@ type finding struct {
 
 // stop ends a run: a check after which nothing else means anything has failed.
 type stop struct{}
+
+// unjudged ends a run without a verdict, for the reason that it holds.
+type unjudged string
 
 // Context is the run's.
 func (t *T) Context() context.Context { return t.ctx }
@@ -106,6 +112,9 @@ func (t *T) Check(name string, f func(c *C)) {
 		}
 	}
 	t.record(c.check)
+	if t.options.FailFast && c.check.Status == NotYet {
+		panic(stop{})
+	}
 }
 
 func (t *T) record(c Check) {
@@ -202,6 +211,10 @@ type Options struct {
 	Explain func(recovered any) (text, at string, grader bool)
 	// Timeout bounds one run; 0 means a minute.
 	Timeout time.Duration
+	// FailFast ends a run at its first failed check.
+	FailFast bool
+	// Progress, if not nil, is called before each run of Explore.
+	Progress func(covered sched.Coverage)
 }
 
 // Run runs a grader with every seed, up to the first that does not pass.
@@ -237,6 +250,7 @@ func runSeed(
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 	t := &T{ctx: ctx, seed: seed, folder: o.Folder, journal: journal.NewRecorder(0, nil), explain: o.Explain}
+	t.options = o
 	t.journal.Steps = o.Journal != nil && len(o.Seeds) == 1 // somebody will look at it
 	env := runenv.Get()
 	env.Seed, env.Journal = seed, t.journal
@@ -265,6 +279,9 @@ func (t *T) run(grader func(t *T), o Options) (reason string) {
 		r := recover()
 		if _, ok := r.(stop); ok || r == nil {
 			return
+		}
+		if why, ok := r.(unjudged); ok {
+			reason = string(why)
 		}
 		if reason == "" {
 			reason = t.panicked(r, o)

@@ -1,0 +1,252 @@
+package sched
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// Search runs a program once for every placement of up to Depth faults, fewest faults first.
+//
+// A site is a hop or a write at which a fault can be injected, and a placement assigns at most one fault to each site.
+// A placement is extended only with the sites that follow its last fault in its own run. The search therefore covers
+// the retries that a fault causes, and runs no placement twice.
+type Search struct {
+	// Seed is the seed of every Plan.
+	Seed uint64
+	// Faults lists the kinds of faults to place. A fault that has a position, such as "lose hop 2", is instead injected
+	// into every run, and does not count towards Depth.
+	Faults []Fault
+	Depth  int
+	// MaxRuns limits the number of runs; 0 means DefaultMaxRuns.
+	MaxRuns int
+}
+
+// DefaultMaxRuns is the default limit of a Search. It also bounds the memory for placements that have not run yet.
+const DefaultMaxRuns = 1_000_000
+
+// A run with faults is abandoned after spareTurns plus turnFactor times the turns of the run without them.
+const spareTurns, turnFactor = 50_000, 20
+
+// Trial is one run of a Search.
+type Trial struct {
+	// Faults is what the run injects.
+	Faults []Fault
+	// Repeat is set when a failed run is repeated. This is the time to record a journal or show the output.
+	Repeat bool
+	// Covered is the progress of the search before this run.
+	Covered Coverage
+
+	search   *Search
+	maxTurns int64
+	plan     *Plan
+}
+
+// NewPlan returns the plan that all simulations of the run must share. A second call starts the run again.
+func (t *Trial) NewPlan() *Plan {
+	t.plan = NewPlan(t.search.Seed, t.Faults)
+	t.plan.RecordSites(t.search.Faults)
+	t.plan.maxTurns = t.maxTurns
+	return t.plan
+}
+
+// Coverage is how far a search got. Its slices are indexed by the number of faults.
+type Coverage struct {
+	// Passed counts the runs that passed. Placements counts all placements, and ends with the depth in progress.
+	Passed, Placements []int
+}
+
+// Runs returns the number of runs that passed.
+func (c Coverage) Runs() (n int) {
+	for _, passed := range c.Passed {
+		n += passed
+	}
+	return n
+}
+
+// String returns, for example, "1 run with no fault, 14 runs with 1 fault, 30 of 212 runs with 2 faults".
+func (c Coverage) String() string {
+	var parts []string
+	for depth := range c.Placements {
+		parts = append(parts, c.level(depth))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// Current describes only the depth in progress, for example "30 of 212 runs with 2 faults".
+func (c Coverage) Current() string { return c.level(len(c.Placements) - 1) }
+
+func (c Coverage) level(depth int) string {
+	runs := plural.Count(c.Placements[depth], "run")
+	if c.Passed[depth] < c.Placements[depth] {
+		runs = fmt.Sprintf("%d of %s", c.Passed[depth], runs)
+	}
+	if depth == 0 {
+		return runs + " with no fault"
+	}
+	return runs + " with " + plural.Count(depth, "fault")
+}
+
+// Verdict is how a search ended.
+type Verdict int
+
+// The verdicts. The zero value does not report success.
+const (
+	// Incomplete: the search reached a limit, or a requested fault cannot occur.
+	Incomplete Verdict = iota
+	// Covered: the program passed with every placement.
+	Covered
+	// Counterexample: the program failed, and passed with every placement of fewer faults.
+	Counterexample
+	// NotDeterministic: two runs differed although their faults were the same, so the coverage is meaningless.
+	NotDeterministic
+)
+
+// SearchResult is the result of a Search.
+type SearchResult struct {
+	Verdict Verdict
+	Coverage
+	// Faults reproduces the last run, unless the verdict is Covered.
+	Faults []Fault
+	// Err is the program's error for a Counterexample, and otherwise the reason for the verdict. It is nil for Covered.
+	Err error
+}
+
+// Tested reports whether at least one run with a placed fault passed.
+func (r SearchResult) Tested() bool { return r.Runs() > 1 }
+
+// Errors in a SearchResult.
+var (
+	ErrRunLimit  = errors.New("the limit on the number of runs was reached")
+	ErrAbandoned = errors.New("the run did not finish")
+	errDiverged  = errors.New("two runs had different hops or writes before their faults differed")
+)
+
+// Validate reports a search that cannot place any fault.
+func (s Search) Validate() error {
+	switch {
+	case s.Depth < 0:
+		return fmt.Errorf("cannot place %d faults: the number must not be negative", s.Depth)
+	case s.Depth > 0 && !slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.N == 0 }):
+		return fmt.Errorf("nothing to search for: every fault in %q already has a position; add a kind of fault "+
+			`without one, such as "stop" or "lose"`, FaultSummary(s.Faults))
+	}
+	return nil
+}
+
+// family is a placement that passed, and the sites with which it is still to be extended.
+type family struct {
+	faults []Fault
+	sites  []site
+}
+
+// Run performs the search, until it finds a counterexample or ctx ends. The function run runs the program with
+// Trial.NewPlan, and returns its error.
+func (s Search) Run(ctx context.Context, run func(t *Trial) error) SearchResult {
+	r := searcher{Search: s, ctx: ctx, run: run, room: cmp.Or(s.MaxRuns, DefaultMaxRuns) - 1}
+	r.Passed, r.Placements = []int{0}, []int{1}
+	if r.Err = s.Validate(); r.Err != nil {
+		return r.SearchResult
+	}
+	fixed := slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.N == 0 })
+	root := r.try(fixed, nil)
+	if root == nil {
+		return r.SearchResult
+	}
+	if r.Err = root.Missed(s.Faults); r.Err != nil {
+		return r.SearchResult
+	}
+	r.maxTurns = spareTurns + turnFactor*root.turns.Load()
+	for depth := 1; depth <= s.Depth && r.found > 0; depth++ {
+		families := r.next
+		r.Passed, r.Placements = append(r.Passed, 0), append(r.Placements, r.found)
+		r.next, r.found = nil, 0
+		for _, f := range families {
+			for _, at := range f.sites {
+				if r.try(append(slices.Clip(f.faults), at.Fault), &at) == nil {
+					return r.SearchResult
+				}
+			}
+		}
+		if r.Passed[depth] < r.Placements[depth] {
+			r.Err = ErrRunLimit
+			return r.SearchResult
+		}
+	}
+	return SearchResult{Verdict: Covered, Coverage: r.Coverage}
+}
+
+// searcher is the state of a running Search.
+type searcher struct {
+	Search
+	SearchResult
+	ctx      context.Context
+	run      func(t *Trial) error
+	maxTurns int64
+	next     []family // the placements of the next depth, as far as MaxRuns permits
+	found    int      // the number of placements of the next depth
+	room     int      // the number of runs that can still be queued
+}
+
+// try runs a placement whose last fault is at the site last, which is nil for the first run. If the run passes, try
+// queues its extensions and returns its plan. Otherwise it sets the result and returns nil.
+func (r *searcher) try(faults []Fault, last *site) *Plan {
+	r.SearchResult.Faults = faults
+	plan, err := r.once(faults, false)
+	if r.ctx.Err() != nil {
+		r.Err = context.Cause(r.ctx)
+		return nil
+	}
+	later, same := plan.sitesAfter(last)
+	switch {
+	case !same:
+		r.Verdict, r.Err = NotDeterministic, errDiverged
+		return nil
+	case err != nil:
+		r.confirm(faults, err)
+		return nil
+	}
+	depth := len(r.Passed) - 1
+	r.Passed[depth]++
+	if depth < r.Depth {
+		r.found += len(later)
+		if later = later[:min(len(later), r.room)]; len(later) > 0 {
+			r.next = append(r.next, family{faults, slices.Clone(later)})
+			r.room -= len(later)
+		}
+	}
+	return plan
+}
+
+// confirm repeats a run that failed with err, and sets the result.
+func (r *searcher) confirm(faults []Fault, err error) {
+	switch _, again := r.once(faults, true); {
+	case r.ctx.Err() != nil:
+		r.Verdict, r.Err = Counterexample, err
+	case again == nil:
+		r.Verdict, r.Err = NotDeterministic, fmt.Errorf("a run passed when it was repeated, after it had failed with: %w", err)
+	default:
+		r.Verdict, r.Err = Counterexample, again
+	}
+}
+
+func (r *searcher) once(faults []Fault, repeat bool) (*Plan, error) {
+	t := &Trial{Faults: faults, Repeat: repeat, Covered: r.Coverage, search: &r.Search, maxTurns: r.maxTurns}
+	if r.ctx.Err() != nil {
+		return nil, nil
+	}
+	err := r.run(t)
+	if t.plan == nil {
+		t.NewPlan()
+	}
+	if t.plan.Abandoned() {
+		err = fmt.Errorf("%w: it was still busy after more than %d times the work of the run without faults", ErrAbandoned,
+			turnFactor)
+	}
+	return t.plan, err
+}

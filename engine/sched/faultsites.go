@@ -1,0 +1,114 @@
+package sched
+
+import "slices"
+
+// site is a fault that a run could have had.
+type site struct {
+	Fault
+	// trace is a digest of the hops and writes of the run, up to and including the site's.
+	trace uint64
+}
+
+// siteLog is the part of a Plan that records sites.
+type siteLog struct {
+	kinds  []Fault // without positions; empty when nothing is recorded
+	sites  []site
+	trace  uint64
+	paused int
+	// injected holds, for each fault in Plan.happened, the trace at its site and the number of sites before it.
+	injected []injection
+}
+
+type injection struct {
+	trace uint64
+	sites int
+}
+
+// RecordSites makes the plan record where the faults that have no position could be injected.
+func (p *Plan) RecordSites(faults []Fault) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.log.kinds = slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return f.N > 0 })
+}
+
+// WithoutSites runs f, and records no sites meanwhile. Hops and writes are still numbered.
+func (p *Plan) WithoutSites(f func()) {
+	pause := func(n int) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.log.paused += n
+	}
+	pause(1)
+	defer pause(-1)
+	f()
+}
+
+// RandomSite returns one of the recorded sites, chosen by the seed, and false if there is none.
+func (p *Plan) RandomSite() (Fault, bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.log.sites) == 0 {
+		return Fault{}, false
+	}
+	return p.log.sites[p.rng.IntN(len(p.log.sites))].Fault, true
+}
+
+// passed records a hop to the task to, or a turn's writes. at has one element for the hop, or one for each task that
+// wrote. The plan has decided on the faults there already.
+func (p *Plan) passed(to int, at ...Chance) {
+	l := &p.log
+	if len(l.kinds) == 0 {
+		return
+	}
+	for _, c := range at {
+		for _, n := range [...]int{to, c.Task, c.N} {
+			l.trace = (l.trace ^ uint64(n+2)) * 0x100000001b3
+		}
+	}
+	taken := len(l.injected) < len(p.happened)
+	for len(l.injected) < len(p.happened) {
+		l.injected = append(l.injected, injection{l.trace, len(l.sites)})
+	}
+	if taken || l.paused > 0 {
+		return
+	}
+	first := len(l.sites)
+	for _, f := range l.kinds {
+		// The tasks of a turn share a thread, so a fault has the same effect after the write of any of them.
+		i := slices.IndexFunc(at, func(c Chance) bool {
+			return c.Allows(f.Kind) && (f.Task == AnyTask || f.Task == c.Task)
+		})
+		if i >= 0 && !slices.ContainsFunc(l.sites[first:], func(s site) bool { return sameEffect(s.Kind, f.Kind) }) {
+			l.sites = append(l.sites, site{Fault{f.Kind, at[i].Task, at[i].N}, l.trace})
+		}
+	}
+}
+
+func sameEffect(a, b FaultKind) bool {
+	crashes := func(k FaultKind) bool { return k == Stop || k == CrashLeader }
+	return a == b || crashes(a) && crashes(b)
+}
+
+// sitesAfter returns the sites that follow the fault at last, or all sites if last is nil. same reports whether the run
+// had the same hops and writes up to that fault as the run that recorded last.
+func (p *Plan) sitesAfter(last *site) (sites []site, same bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if last == nil {
+		return p.log.sites, true
+	}
+	i := slices.Index(p.happened, last.Fault)
+	if i < 0 || p.log.injected[i].trace != last.trace {
+		return nil, false
+	}
+	return p.log.sites[p.log.injected[i].sites:], true
+}
+
+// Abandoned reports whether a Search has ended the plan's simulations because they took too many turns.
+func (p *Plan) Abandoned() bool { return p.maxTurns > 0 && p.turns.Load() > p.maxTurns }
+
+// spend counts a turn, and reports whether it may run.
+func (p *Plan) spend() bool {
+	p.turns.Add(1)
+	return !p.Abandoned()
+}

@@ -1,0 +1,110 @@
+package sched
+
+import "slices"
+
+// Overtime describes how the simulations of a Plan continued after the program had finished with them.
+type Overtime struct {
+	// Millis is the simulated time that passed.
+	Millis int64
+	// Pending is set if work was still pending when the limit was reached.
+	Pending bool
+}
+
+// Overtime returns what Finish did after a fault.
+func (p *Plan) Overtime() Overtime {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.overtime
+}
+
+// Finish runs the messages in flight, as Stop does before it ends a module. After a fault of the Plan, it also lets
+// time pass until the pending retries are done, as in a cluster that outlives the program. It does so even if the
+// program holds the clock.
+func (s *Sim) Finish() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	until := s.now + lastMillis
+	for n := 0; n < lastTurns && !s.ended && (s.turn() || s.now < until && s.awaitReplicas()); n++ {
+	}
+	if !s.InjectedFault() || s.gaveUp || s.ended {
+		return
+	}
+	plan, began := s.Plan, s.now
+	if !s.Ordered { // random faults would delay the retries indefinitely
+		s.Plan = nil
+		defer func() { s.Plan = plan }()
+	}
+	s.gaveUp = !s.awaitRetries()
+	plan.mu.Lock()
+	defer plan.mu.Unlock()
+	plan.overtime = Overtime{max(plan.overtime.Millis, s.now-began), plan.overtime.Pending || s.gaveUp}
+}
+
+// AwaitRetries lets time pass until every record has been processed, and reports whether that happened. It gives up
+// three minutes after the last fault. A held clock does not move.
+func (s *Sim) AwaitRetries() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.hold {
+		return s.awaitRetries()
+	}
+	stalls := stallLimit{max: waitStalls}
+	for n := 0; n < lastTurns && !s.ended && (s.turn() || s.skipWaits(&stalls, true)); n++ {
+	}
+	return !s.pending()
+}
+
+func (s *Sim) awaitRetries() bool {
+	until, faults := s.now+lastMillis, s.faultCount()
+	for n := 0; n < lastTurns && !s.ended; n++ {
+		if s.turn() {
+			continue
+		}
+		if now := s.faultCount(); now > faults {
+			until, faults = s.now+lastMillis, now
+		}
+		if !s.pending() {
+			return true
+		}
+		at, ok := s.nextTimer()
+		if !ok || at > until {
+			s.pass(until)
+			break
+		}
+		s.pass(max(s.now, at))
+	}
+	return false
+}
+
+func (s *Sim) faultCount() int {
+	if s.Plan == nil {
+		return 0
+	}
+	return len(s.Plan.Happened())
+}
+
+// pending reports whether a message is delayed, a worker is failing over, or a topology has records to process.
+func (s *Sim) pending() bool {
+	for th := range s.threads {
+		if th.HasUnprocessed() || th.HasPendingMicrobatch() {
+			return true
+		}
+	}
+	return len(s.late.h) > 0 || slices.ContainsFunc(s.groups, (*simPool).recovering)
+}
+
+// Busy reports whether the simulation is running a turn or an Async function, which may be the caller itself.
+func (s *Sim) Busy() bool {
+	if !s.mu.TryLock() {
+		return true
+	}
+	defer s.mu.Unlock()
+	return s.inCall > 0
+}
+
+// Held reports whether only Advance moves the time; see HoldAt.
+func (s *Sim) Held() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.hold
+}

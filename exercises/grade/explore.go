@@ -1,0 +1,210 @@
+package grade
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+)
+
+// Explore runs a scenario without faults, and then once for every placement of up to k faults, fewest first. faults
+// lists their kinds, as in "stop; lose". It returns the number of runs.
+//
+//	t.Explore("stop; lose", 1, func(t *grade.T) {
+//		c := t.Cluster()
+//		t.WithoutFaults(func() { /* launch the module and append the initial records */ })
+//		t.Deliver(c.Depot("Shop", "*orders"), order)
+//		t.Settle()
+//		t.Check("an order is filled once, even after a crash", ...)
+//	})
+//
+// The scenario gets a new T for each run, with its own clusters and journal, and must behave the same each time.
+//
+// The first run in which a check fails ends the grader. The result then has the journal of that run, and each failed
+// check names the faults and points to the first of them. If a check has failed before the call, Explore ends the
+// grader at once. If the search runs out of time, the result is CouldNotJudge.
+//
+// Runs are faster if the scenario reads the journal (Writes, Hops and so on) only after it has found a wrong result.
+func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
+	if statusOf(t.checks) != Passed {
+		panic(stop{})
+	}
+	kinds, err := sched.ParseFaults(faults)
+	if err != nil {
+		panic(unjudged("the grader failed: Explore: " + err.Error()))
+	}
+	ctx, cancel := withReserve(t.ctx)
+	defer cancel()
+	x := &exploration{parent: t, ctx: ctx, scenario: scenario}
+	r := sched.Search{Seed: t.seed, Faults: kinds, Depth: k}.Run(ctx, x.run)
+	switch r.Verdict {
+	case sched.Covered:
+		return r.Runs()
+	case sched.Incomplete:
+		if errors.Is(r.Err, context.DeadlineExceeded) {
+			r.Err = errors.New("the time limit was reached")
+		}
+		panic(unjudged(fmt.Sprintf("the fault search is incomplete: %v. It covered %s", r.Err, r.Coverage)))
+	case sched.NotDeterministic:
+		t.checks = append(t.checks, Check{
+			Name: "it behaves the same in every simulated run", Status: NotYet, Code: "not-deterministic",
+			Finding: fmt.Sprintf("The module cannot be checked against faults, because it is not deterministic: %v. "+
+				"Check whether it uses math/rand, the time package, the order of a Go map, or a Go variable that keeps "+
+				"its value between runs.", r.Err),
+		})
+	case sched.Counterexample:
+		t.adopt(x.failed, r)
+	}
+	panic(stop{})
+}
+
+// withReserve returns a context that ends early enough to leave time for reporting an incomplete search.
+func withReserve(ctx context.Context) (context.Context, context.CancelFunc) {
+	if end, ok := ctx.Deadline(); ok {
+		return context.WithTimeout(ctx, time.Until(end)*9/10)
+	}
+	return context.WithCancel(ctx)
+}
+
+// WithoutFaults runs f, in which Explore injects no faults. Use it for the setup of a scenario.
+func (t *T) WithoutFaults(f func()) {
+	if t.trial == nil {
+		f()
+		return
+	}
+	t.trial.plan.WithoutSites(f)
+}
+
+// Faults returns the faults of the current run of Explore, such as "lose hop 2", or "" if there are none.
+func (t *T) Faults() string {
+	if t.trial == nil {
+		return ""
+	}
+	return sched.FaultWords(t.trial.faults)
+}
+
+// Settle lets time pass until the clusters of the run have processed every record, including retries. It returns false
+// if a record is still unprocessed three minutes after the last fault. Unlike Pass, it spends no time on idle clusters.
+func (t *T) Settle() bool {
+	done := true
+	for _, s := range t.sims {
+		done = s.AwaitRetries() && done
+	}
+	return done
+}
+
+// trial is what a T knows about its run of Explore.
+type trial struct {
+	plan   *sched.Plan
+	faults []sched.Fault
+	// wantedJournal is set when the scenario asks for the journal.
+	wantedJournal bool
+	// reason is why the scenario could not judge, or "".
+	reason string
+}
+
+// recorded returns the entries of the journal so far.
+func (t *T) recorded() []*journal.Entry {
+	if t.trial != nil {
+		t.trial.wantedJournal = true
+	}
+	return t.journal.Entries()
+}
+
+// exploration is one call of Explore.
+type exploration struct {
+	parent   *T
+	ctx      context.Context
+	scenario func(t *T)
+	// journals is set once a run that passed has asked for its journal.
+	journals bool
+	failed   *T // the last run that failed
+}
+
+var errCheckFailed = errors.New("a check failed")
+
+// run runs the scenario for a search.
+func (x *exploration) run(tr *sched.Trial) error {
+	if progress := x.parent.options.Progress; progress != nil {
+		progress(tr.Covered)
+	}
+	t := x.once(tr, x.journals || tr.Repeat)
+	if t.journal == nil && t.trial.wantedJournal {
+		t = x.once(tr, true)
+	}
+	if t.trial.reason != "" || statusOf(t.checks) != Passed || t.trial.plan.Abandoned() {
+		if x.ctx.Err() == nil {
+			x.failed = t
+		}
+		return errCheckFailed
+	}
+	x.journals = x.journals || t.trial.wantedJournal
+	for _, c := range t.checks {
+		x.parent.record(c)
+	}
+	return nil
+}
+
+func (x *exploration) once(tr *sched.Trial, record bool) *T {
+	p := x.parent
+	t := &T{ctx: x.ctx, seed: p.seed, folder: p.folder, explain: p.explain, options: p.options, slips: p.slips}
+	t.trial = &trial{plan: tr.NewPlan(), faults: tr.Faults}
+	if record {
+		t.journal = journal.NewRecorder(0, nil)
+		t.journal.Steps = tr.Repeat && p.journal.TellsSteps()
+	}
+	env := runenv.Get()
+	env.Journal, env.Scheduler, env.Fail = t.journal, t.simulate, t.failing
+	if !tr.Repeat {
+		env.Stdout = io.Discard
+	}
+	defer runenv.Set(runenv.Set(env))
+	t.trial.reason = t.run(x.scenario, t.options)
+	t.WithoutFaults(func() {
+		for _, c := range t.clusters {
+			c.Close()
+		}
+	})
+	return t
+}
+
+// adopt makes the failed run of a search the result of the grader.
+func (t *T) adopt(failed *T, r sched.SearchResult) {
+	checks := failed.checks
+	switch {
+	case errors.Is(r.Err, sched.ErrAbandoned): // the checks saw a cluster that had been shut down
+		checks = []Check{{
+			Name: "it runs to completion", Status: NotYet, Code: "endless",
+			Finding: "The module never became idle. It was stopped after many times its usual amount of work.",
+		}}
+	case failed.trial.reason != "":
+		panic(unjudged(failed.trial.reason))
+	}
+	t.journal, t.fold = failed.journal, nil
+	entries := t.recorded()
+	first := slices.IndexFunc(entries, func(e *journal.Entry) bool { return e.Kind == journal.Fault })
+	for _, c := range checks {
+		if c.Status == Passed {
+			t.record(c)
+			continue
+		}
+		if c.Faults = failed.Faults(); c.Faults != "" && !strings.Contains(c.Finding, c.Faults) {
+			c.Finding += "\nFaults injected: " + c.Faults + "."
+		}
+		if first >= 0 {
+			c.Event = entries[first].ID
+		}
+		if i := slices.IndexFunc(t.checks, func(o Check) bool { return o.Name == c.Name }); i >= 0 {
+			t.checks[i] = c
+		} else {
+			t.checks = append(t.checks, c)
+		}
+	}
+}

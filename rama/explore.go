@@ -1,0 +1,128 @@
+package rama
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+)
+
+// ExploreFaults runs a scenario without faults, and then once for every placement of up to k faults, fewest first.
+// faults lists their kinds as for Faults, for example "stop; lose". A fault with a position, such as "lose hop 2", is
+// injected into every run. To repeat a counterexample, pass its faults with k = 0.
+//
+//	runs, err := ExploreFaults(t.Context(), "stop; lose", 2, func(ctx context.Context, r *FaultRun) error {
+//		c := r.NewCluster()
+//		...
+//	})
+//
+// The result counts the runs that passed, indexed by their number of faults. The error is nil only if every placement
+// passed. Otherwise it is a *FaultError for the first run that returned an error or panicked, ErrNotDeterministic, or
+// ErrSearchIncomplete. A search is incomplete if ctx ends, after a million runs, or if no fault can be injected.
+//
+// The scenario must behave the same each time, and use its clusters from one goroutine.
+func ExploreFaults(
+	ctx context.Context, faults string, k int, scenario func(ctx context.Context, r *FaultRun) error,
+) (runs []int, err error) {
+	kinds, err := sched.ParseFaults(faults)
+	search := sched.Search{Seed: 1, Faults: kinds, Depth: k}
+	if err == nil {
+		err = search.Validate()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("explore faults: %w", err)
+	}
+	r := search.Run(ctx, func(t *sched.Trial) (err error) {
+		run := &FaultRun{plan: t.NewPlan(), faults: t.Faults}
+		defer run.WithoutFaults(run.close)
+		defer func() {
+			if p := recover(); p != nil {
+				err = fmt.Errorf("panic: %v", p)
+			}
+		}()
+		return scenario(ctx, run)
+	})
+	switch {
+	case r.Verdict == sched.Counterexample:
+		err = &FaultError{Faults: sched.FaultWords(r.Faults), Err: r.Err}
+	case r.Verdict == sched.NotDeterministic:
+		err = fmt.Errorf("%w: %w", ErrNotDeterministic, r.Err)
+	case r.Verdict == sched.Incomplete:
+		err = fmt.Errorf("%w: %w; it covered %s", ErrSearchIncomplete, r.Err, r.Coverage)
+	case k > 0 && !r.Tested():
+		err = fmt.Errorf("%w: the scenario has no hop or write at which %q can be injected", ErrSearchIncomplete, faults)
+	}
+	return r.Passed, err
+}
+
+// Errors of ExploreFaults.
+var (
+	// ErrSearchIncomplete reports that no run failed, but that some placements were not tried.
+	ErrSearchIncomplete = errors.New("the fault search is incomplete")
+	// ErrNotDeterministic reports that two runs with the same faults differed.
+	ErrNotDeterministic = errors.New("the scenario is not deterministic")
+)
+
+// FaultError is a counterexample that ExploreFaults found. The scenario passes with any smaller number of faults.
+type FaultError struct {
+	// Faults is the placement, for example "lose hop 2; stop task 1 after write 3". It is "" if no fault is needed.
+	Faults string
+	// Err is the scenario's error.
+	Err error
+}
+
+// Error implements error.
+func (e *FaultError) Error() string {
+	if e.Faults == "" {
+		return "without faults: " + e.Err.Error()
+	}
+	return fmt.Sprintf("with the faults %q: %v", e.Faults, e.Err)
+}
+
+// Unwrap returns the scenario's error.
+func (e *FaultError) Unwrap() error { return e.Err }
+
+// FaultRun is one run of a scenario of ExploreFaults.
+type FaultRun struct {
+	plan     *sched.Plan
+	faults   []sched.Fault
+	clusters []*Cluster
+}
+
+// NewCluster returns a simulated cluster into which the run's faults are injected. It is closed after the run.
+func (r *FaultRun) NewCluster(opts ...ClusterOption) *Cluster {
+	c := NewCluster(append([]ClusterOption{Seed(1)}, opts...)...)
+	if sim, ok := c.sched.(*sched.Sim); ok {
+		sim.Ordered, sim.Plan = true, r.plan
+		if c.plan != nil {
+			c.plan = r.plan
+			r.plan.Add(*c.wrong)
+		}
+	}
+	r.clusters = append(r.clusters, c)
+	return c
+}
+
+// Faults returns the faults of the run, or "" if it has none.
+func (r *FaultRun) Faults() string { return sched.FaultWords(r.faults) }
+
+// WithoutFaults runs f, in which the search places no faults. Use it for the setup of a scenario.
+func (r *FaultRun) WithoutFaults(f func()) { r.plan.WithoutSites(f) }
+
+// Settle lets simulated time pass until the run's clusters have processed every record, including retries. It returns
+// an error if a record is still unprocessed three minutes after the last fault. It does not move a SimTime.
+func (r *FaultRun) Settle() error {
+	for _, c := range r.clusters {
+		if sim, ok := c.sched.(*sched.Sim); ok && !sim.AwaitRetries() {
+			return errors.New("settle: a record is still unprocessed after waiting for its retries")
+		}
+	}
+	return nil
+}
+
+func (r *FaultRun) close() {
+	for _, c := range r.clusters {
+		_ = c.Close() // the scenario can close a cluster itself to see the error
+	}
+}
