@@ -19,7 +19,7 @@ import (
 // at once. It has to be the first thing that main, or TestMain, does.
 func ServeIfChild() {
 	sandbox.Main(map[string]sandbox.Job{
-		"grade": gradeJob, "run": runJob, "explain": explainJob, "session": sessionJob,
+		"grade": gradeJob, "run": runJob, "explain": explainJob, "session": sessionJob, "grade-bulk": bulkJob,
 	}, ahead)
 }
 
