@@ -55,7 +55,7 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 		return grade.Result{Status: grade.CouldNotJudge, Reason: "the grader has no func Grade(t *grade.T)"}
 	}
 	result := grade.Run(ctx, grader, grade.Options{
-		Seeds: r.Seeds,
+		Seeds: r.Seeds, FailFast: true,
 		Explain: func(recovered any) (text, at string, inGrader bool) {
 			e := p.Explain(recovered)
 			if cause, ok := e.Value.(error); ok && isDefinition(cause) {
