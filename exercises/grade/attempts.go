@@ -1,0 +1,99 @@
+package grade
+
+import (
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// Retried reports whether a topology has started a record or a microbatch more than once since the last launch. Check
+// it before you explain a wrong result with a retry.
+func (t *T) Retried() bool {
+	type record struct {
+		topology, source string
+		partition        int
+		offset           int64
+	}
+	entries := t.recorded()
+	started := map[record]bool{}
+	for _, e := range slices.Backward(entries) {
+		r := record{e.Topology, e.At, e.Partition, e.Offset}
+		switch {
+		case e.Kind == journal.Launch:
+			return false
+		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks:
+			r.partition = 0 // a Phase has the number of records here
+		case e.Kind == journal.Event && e.Offset >= 0 && entry(entries, e.Cause, journal.Hop) == nil:
+		default:
+			continue
+		}
+		if started[r] {
+			return true
+		}
+		started[r] = true
+	}
+	return false
+}
+
+// Failing reports whether a record or a microbatch has failed in the learner's code and has not succeeded since. The
+// finding of the next failed check starts with the error.
+func (t *T) Failing() bool {
+	_, why := t.reason()
+	return why != ""
+}
+
+// HopTo returns the hop that started the event of a write. In a microbatch topology, Invoke counts as a hop. ok is
+// false if the write happened in the first event of a record, or if the journal does not show a hop.
+func (t *T) HopTo(w Write) (h Hop, ok bool) {
+	entries := t.recorded()
+	e := entry(entries, w.Event, journal.Write)
+	if e != nil {
+		e = entry(entries, e.Event, journal.Event)
+	}
+	if e != nil {
+		e = entry(entries, e.Cause, journal.Hop)
+	}
+	if e == nil {
+		return Hop{}, false
+	}
+	return Hop{e.ID, e.Task, e.To, e.At, e.Why, value.ToGo(e.Key)}, true
+}
+
+// entry returns the entry with an ID, or nil if there is none or it has another kind.
+func entry(entries []*journal.Entry, id int64, kind journal.Kind) *journal.Entry {
+	if id < 1 || id > int64(len(entries)) || entries[id-1].Kind != kind {
+		return nil
+	}
+	return entries[id-1]
+}
+
+// Batched reports whether a microbatch topology of the module declares the PState. The name "" matches any PState.
+func (t *T) Batched(m *rama.ModuleDef, pstate string) bool {
+	def, err := ramabridge.Module(m)
+	return err == nil && slices.ContainsFunc(def.Microbatches, func(mb *engine.Topology) bool {
+		return slices.ContainsFunc(mb.PStates, func(p *engine.PState) bool { return pstate == "" || p.Name == pstate })
+	})
+}
+
+// Together pauses the module's microbatch topologies while f runs, so that the records that f appends share one
+// microbatch. Stream topologies keep running.
+func (t *T) Together(c *rama.Cluster, m *rama.ModuleDef, f func()) {
+	def, err := ramabridge.Module(m)
+	if err != nil {
+		t.NoError("the module launches", err)
+	}
+	each := func(command func(topology string) error) {
+		for _, mb := range def.Microbatches {
+			if err := t.Ask(func() error { return command(mb.Name) }); err != nil {
+				t.NoError("microbatch topologies can be paused and resumed", err)
+			}
+		}
+	}
+	each(func(topology string) error { return c.PauseMicrobatch(t.ctx, def.Name, topology) })
+	f()
+	each(func(topology string) error { return c.ResumeMicrobatch(t.ctx, def.Name, topology) })
+}
