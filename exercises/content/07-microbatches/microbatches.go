@@ -13,6 +13,14 @@ const notDropped = "A count is wrong after a microbatch failed and was retried. 
 	"own PStates. It does not roll back Go variables or the PStates of other topologies. A count that depends on such " +
 	"a variable or PState loses the exactly-once guarantee."
 
+// everyFault runs a scenario with every single fault. Lost messages come first, because they are the easiest to follow
+// in the stepper.
+func everyFault(t *grade.T, scenario func(t *grade.T)) {
+	for _, faults := range []string{"lose", "stop", "double; delay"} {
+		t.Explore(faults, 1, scenario)
+	}
+}
+
 // invokedInside is the first hop of an Invoke that stands below another one, in the microbatches behind an event of the
 // journal. An Invoke goes to each task once, and one below it for each record.
 func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {

@@ -3,11 +3,9 @@
 package main
 
 import (
-	"errors"
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -19,29 +17,20 @@ const tasks = 4
 func Grade(t *grade.T) {
 	cuts = 0
 	r := launch(t)
-	r.play(0, plays...)
+	r.play(plays...)
 	r.kind()
 	if !r.failed {
-		r.play(0, plays[2:]...) // another microbatch adds to what the first one has counted
+		r.play(plays[2:]...) // another microbatch adds to what the first one has counted
 	}
 	if !r.failed {
 		r = launch(t)
 		r.anew = true
-		r.play(0, plays[0])
-	}
-	// One play, and a machine that stops before another one of its events each time: in a stream topology there are
-	// three. Then many at once.
-	for stop := 1; stop <= 8 && !r.failed; stop++ {
-		r = launch(t)
-		r.play(stop, plays[(stop+int(t.Seed()))%len(plays)])
-	}
-	for stop := 5; stop <= 20 && !r.failed; stop += 5 {
-		r = launch(t)
-		r.play(stop, plays...)
+		r.play(plays[0])
 	}
 	if r.failed {
 		return
 	}
+	everyFault(t, func(t *grade.T) { launch(t).play(plays[0], plays[2]) })
 	batched := r.batched()
 	t.Check("the topology named count is a microbatch topology", func(k *grade.C) {
 		if !batched {
@@ -51,7 +40,7 @@ func Grade(t *grade.T) {
 				"across tasks. Create a microbatch topology with topologies.Microbatch.")
 		}
 	})
-	if batched {
+	if batched && t.Spread(tasks, "$$songs", "$$listeners") && t.Shares(tasks, "$$songs", "$$listeners") {
 		ask(t)
 	}
 }
@@ -89,14 +78,10 @@ type radio struct {
 	loads  int // how often plays came
 	failed bool
 	anew   bool // the first cluster was right
-	// late are the PStates that had not counted a play when its append returned, as those of microbatches.
-	late map[string]bool
 }
 
 func launch(t *grade.T) *radio {
-	r := &radio{
-		t: t, c: t.Cluster(), want: map[string]map[string]int{"$$songs": {}, "$$listeners": {}}, late: map[string]bool{},
-	}
+	r := &radio{t: t, c: t.Cluster(), want: map[string]map[string]int{"$$songs": {}, "$$listeners": {}}}
 	err := r.c.Launch(t.Context(), Plays, Launch{Tasks: tasks, Threads: 2})
 	if err != nil {
 		r.refused(err)
@@ -111,49 +96,28 @@ func (r *radio) batched() bool {
 	return err == nil
 }
 
-// play lets songs be heard, while a machine stops before an event, if stop is not 0; waits until all is counted, and
-// looks.
-func (r *radio) play(stop int, ps ...Play) {
-	ctx := r.t.Context()
-	var err error
-	deliver := func() {
-		if r.batched() { // so that all of them are in one microbatch
-			err = r.c.PauseMicrobatch(ctx, "Plays", "count")
-		}
+// play appends plays in one microbatch, and checks the counts.
+func (r *radio) play(ps ...Play) {
+	r.loads++
+	r.t.Together(r.c, Plays, func() {
 		for _, p := range ps {
 			r.want["$$songs"][p.Song]++
 			r.want["$$listeners"][p.Listener]++
 			r.all++
-			_, e := r.c.Depot("Plays", "*plays").Append(ctx, p)
-			err = errors.Join(err, e)
-			for _, pstate := range slices.Sorted(maps.Keys(r.want)) {
-				r.late[pstate] = r.late[pstate] || len(r.t.Writes(pstate)) < r.all
+			if _, err := r.t.Deliver(r.c.Depot("Plays", "*plays"), p); r.t.Faults() == "" {
+				r.t.NoError("plays are counted", err)
 			}
 		}
-		if r.batched() {
-			err = errors.Join(err, r.c.ResumeMicrobatch(ctx, "Plays", "count"),
-				r.c.WaitForMicrobatch(ctx, "Plays", "count", r.all))
-		}
-	}
-	stopped := false
-	r.loads++
-	if stop == 0 {
-		deliver()
-	} else {
-		stopped = r.t.Interrupted(stop, deliver)
-	}
-	if !stopped {
-		r.t.NoError("plays are counted", err)
-	}
-	r.t.Pass(time.Second)
-	r.look(stopped)
+	})
+	r.t.Settle()
+	r.look(r.t.Faults() != "")
 }
 
-// look holds all counts against what was played.
+// look compares all counts with what was played.
 func (r *radio) look(stopped bool) {
 	name, when := "each play is counted once", "After playing %d of the test songs"
 	if stopped {
-		name, when = name+", even after a crash", when+" with a crash between two events"
+		name, when = name+", even after a crash", when+" with a fault"
 	}
 	for _, pstate := range []string{"$$songs", "$$listeners"} {
 		for _, key := range []string{"Waterloo", "Yesterday", "Hallelujah", "alice", "bob", "carol", "dave"} {
@@ -172,9 +136,9 @@ func (r *radio) look(stopped bool) {
 			case stopped:
 				r.afterStop(int(n) > want)
 			case r.anew:
-				r.t.Diagnose("stays-in-go", "The song %q was played once on a new cluster, but one of the counts is %v. Your "+
-					"code probably keeps counts in a Go variable. The grader first ran your module on another cluster, where all "+
-					"counts were correct. A new cluster starts with empty PStates, but Go variables keep their values. Go "+
+				r.t.Diagnose("stays-in-go", "The song %q was played once on a new cluster, but one of the counts is %v. The "+
+					"grader first ran your module on another cluster, where all counts were correct. A new cluster starts with "+
+					"empty PStates, but Go variables keep their values. Go "+
 					"variables are also not rolled back when a microbatch fails. Keep counts only in PStates.", plays[0].Song, got)
 			default:
 				r.miscounted(pstate, key, int(n), want)
@@ -190,15 +154,15 @@ func (r *radio) look(stopped bool) {
 
 // kind recognises topologies of another kind or name than is wanted, when all counts are right.
 func (r *radio) kind() {
-	late := r.late["$$songs"] || r.late["$$listeners"]
+	songs, listeners := r.t.Batched(Plays, "$$songs"), r.t.Batched(Plays, "$$listeners")
 	code, text := "", ""
 	switch {
 	case r.failed:
 		return
-	case !r.batched() && late:
+	case !r.batched() && (songs || listeners):
 		code, text = "renamed", "The microbatch topology must still be named count. A topology is identified by its name: "+
 			"clients use the name to wait for the topology, and a module update uses the name to find the topology's PStates."
-	case r.batched() && !(r.late["$$songs"] && r.late["$$listeners"]):
+	case r.batched() && !(songs && listeners):
 		code, text = "half-a-stream", "A stream topology still maintains one of the two counts. If a machine crashes after "+
 			"the count is committed but before the record is acknowledged, the play is counted again. Move both counts into "+
 			"the microbatch topology."
@@ -212,18 +176,22 @@ func (r *radio) kind() {
 // afterStop says why a count is wrong that is right when nothing fails.
 func (r *radio) afterStop(more bool) {
 	switch {
-	case r.batched():
+	case r.batched() && r.t.Retried():
 		r.t.Diagnose("not-dropped", "%s", notDropped)
+	case r.batched(), more && !r.t.Retried():
 	case more:
-		r.t.Diagnose("counted-again", "A play was counted twice after a machine crashed between two of the play's events. "+
+		r.t.Diagnose("counted-again", "A play was counted twice after a fault interrupted it between two of its events. "+
 			"The first event was already committed, and the retry started from the beginning. In a stream topology, no "+
 			"statement order or retry mode keeps both counts exact. Use a microbatch topology instead: a failed microbatch "+
 			"is rolled back completely before it is retried.")
 	default:
-		r.t.Diagnose("dropped", "A play is missing from a count after a machine crashed between two of the play's events. "+
-			"Either the record was not retried (as with NoRetry), or the retry found data from the first attempt and skipped "+
-			"the counting. A stream topology commits each event separately. Use a microbatch topology instead: a failed "+
-			"microbatch is rolled back completely and then retried.")
+		retry := "The record was not retried."
+		if r.t.Retried() {
+			retry = "The record was retried, but the retry did not complete the count."
+		}
+		r.t.Diagnose("dropped", "A play is missing from a count after a fault interrupted it between two of its events. %s "+
+			"A stream topology commits each event separately. Use a microbatch topology instead: a failed microbatch is "+
+			"rolled back completely and then retried.", retry)
 	}
 }
 
@@ -319,10 +287,16 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 			return
 		}
 	}
-	if pstate == "$$listeners" {
+	hop, _ := r.t.HopTo(w)
+	if pstate == "$$listeners" && slices.ContainsFunc(plays, func(p Play) bool { return Equal(hop.Key, p.Song) }) {
 		r.t.DiagnoseAt(w.At, w.Event, "listener-elsewhere", "Your code counts the listener %q on task %d, which is the "+
 			"song's task. But clients read this count from the listener's task. Hop to the listener's task with "+
 			`HashPartition("*listener").`, key, w.Task)
+		return
+	}
+	if hop.Event > 0 && !strings.HasPrefix(hop.Why, "records of") {
+		r.t.DiagnoseAt(w.At, w.Event, "on-another-task", "Your code counts the key %q on task %d, after %s. But clients "+
+			"read this count from task %d, the task for the key.", key, w.Task, hop.Why, grade.TaskOf(key, tasks))
 		return
 	}
 	r.t.DiagnoseAt(w.At, w.Event, "where-they-landed", "Your code counts the key %q on task %d, where the record was "+

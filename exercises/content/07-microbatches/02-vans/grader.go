@@ -31,7 +31,7 @@ func Grade(t *grade.T) {
 		d.send(0, []string{"shoes"})
 		d.send(stop, []string{"tea", "cups", "pots"})
 	}
-	if !d.failed && t.Spread(tasks, "$$parcels") {
+	if !d.failed && t.Spread(tasks, "$$parcels") && t.Shares(tasks, "$$parcels") {
 		ask(t, d.leavesEmpty())
 	}
 }
@@ -77,10 +77,13 @@ type office struct {
 	slow   bool  // parcels take seconds on their way to another task
 	again  bool  // a machine stopped, and the load that is looked at is in its second attempt
 	failed bool
+
+	launched int64 // in milliseconds
 }
 
 func launch(t *grade.T) *office {
 	o := &office{t: t, c: t.Cluster()}
+	o.launched = NowMillis()
 	err := o.c.Launch(t.Context(), Parcels, Launch{Tasks: tasks, Threads: 2})
 	if err != nil && strings.Contains(err.Error(), "*id is not bound") {
 		t.Diagnose("above-invoke", "*id is not bound before Invoke. The statements before Invoke run once per van and have "+
@@ -181,15 +184,14 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 	if len(made) > 0 {
 		place, event = made[0].At, made[0].Event
 	}
-	if at < now/2 {
+	if at != o.launched {
 		k.FailAt(place, event, "no-time", `"leftAtMillis" is %d, but the van left at %d (milliseconds since 1970). Use `+
 			"ops.NowMillis().", at, now)
 		return
 	}
-	k.FailAt(place, event, "time-of-definition", `"leftAtMillis" is %d, but the van left at %d. A plain Go call, such `+
-		"as NowMillis() without the ops. prefix, runs only once, when the module is defined. Use ops.NowMillis(), which "+
-		"returns the current time whenever the statement runs.",
-		at, now)
+	k.FailAt(place, event, "time-of-definition", `"leftAtMillis" is %d, the time of the launch, but the van left at `+
+		"%d. A plain Go call, such as NowMillis() without the ops. prefix, runs only once, when the module is defined. Use "+
+		"ops.NowMillis(), which returns the current time whenever the statement runs.", at, now)
 }
 
 // laterTime is the write that changed for the second time when a van left. Once is right, too: when all is loaded.
@@ -230,16 +232,20 @@ func (o *office) lost(id string, got any, van int64) {
 		}
 		home := grade.TaskOf(id, tasks)
 		rs := o.t.Records("*parcels")
+		hop, _ := o.t.HopTo(w)
 		switch {
 		case w.Task == home:
-			o.t.DiagnoseAt(w.At, w.Event, "own-number", "The van's number is %v, but it must be the microbatch ID, %d. A Go "+
-				"counter gives a different number after a retry or a restart. ops.CurrentMicrobatchID always returns the same "+
-				"ID for the same parcels.", got, van)
-		case rs[len(rs)-1].Why == "Random":
+			o.t.DiagnoseAt(w.At, w.Event, "own-number", "The van's number is %v, but it must be the microbatch ID, %d. Use "+
+				"ops.CurrentMicrobatchID, which returns the same ID for the same parcels, even after a retry or a "+
+				"restart.", got, van)
+		case rs[len(rs)-1].Why == "Random" && strings.HasPrefix(hop.Why, "records of"):
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-where-it-landed", "Your code writes the $$parcels entry for parcel %q on "+
 				"task %d, but clients read it from task %d, the task for that parcel's ID. Invoke emits each parcel on the task "+
 				"that stores the parcel's record. If the depot is partitioned with Random, the record can be stored on any task.",
 				id, w.Task, home)
+		case hop.Why != "GlobalPartition":
+			o.t.DiagnoseAt(w.At, w.Event, "parcel-elsewhere", "Your code writes the $$parcels entry for parcel %q on task %d, "+
+				"but clients read it from task %d, the task for that parcel's ID.", id, w.Task, home)
 		default:
 			o.t.DiagnoseAt(w.At, w.Event, "parcel-on-task-0", "Your code writes the $$parcels entry for parcel %q on task %d, "+
 				"but clients read it from task %d, the task for that parcel's ID. Invoke emits each parcel on the parcel's "+
@@ -268,7 +274,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 	case left == nil:
 		o.t.Diagnose("no-van", "The van has no departure time. Put the statement that creates the van's entry before "+
 			"Invoke, so that the statement runs once per van.")
-	case len(made) > 1:
+	case len(made) > 1 && made[1].At == made[0].At:
 		o.t.DiagnoseAt(made[1].At, made[1].Event, "van-for-each-parcel", "The van's entry was created %d times, and its "+
 			"parcel count was reset each time. The statement that creates the entry runs once per parcel, because it comes "+
 			"after Invoke. Move the statement before Invoke, so that it runs once per microbatch, on task 0.", len(made))

@@ -29,7 +29,8 @@ func Grade(t *grade.T) {
 		{{"NO", "alice", 500}, {"DE", "bob", 300}, {"SE", "carol", 400 + int(t.Seed()%100)}},
 		{{"DE", "alice", 900}, {"NO", "bob", 700}, {"NO", "carol", 800}},
 		{{"NO", "alice", 200}, {"DE", "bob", 100}, {"SE", "carol", 50}},
-		{{"NO", "alice", 600}, {"NO", "alice", 400}, {"SE", "bob", 700}},
+		{{"NO", "alice", 600}, {"NO", "alice", 400}, {"SE", "bob", 700}, {"NO", "alice", 600}},
+		{{"DE", "dave", 1}, {"NO", "carol", 799}, {"DE", "carol", 801}, {"NO", "carol", 2}},
 	} {
 		if s.take(orders); s.failed {
 			return
@@ -42,7 +43,9 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	ask(t)
+	if t.Spread(tasks, "$$countries", "$$customers") && t.Shares(tasks, "$$countries", "$$customers") {
+		ask(t)
+	}
 }
 
 // ask asks a question when all else is right.
@@ -168,7 +171,7 @@ func (s *shop) read(pstate, key string) any {
 		if len(w.Path) == 0 || !Equal(w.Path[0], key) || w.Task == home || s.t.DiagnoseSign() {
 			continue
 		}
-		if tooLate {
+		if tooLate && w.Task == 0 {
 			s.t.DiagnoseAt(w.At, w.Event, "on-task-0", "Your code writes the entry for %q on task 0, but clients read it from "+
 				"task %d, the task for that key. The statements after GlobalPartition run on task 0, so only the write of the "+
 				"overall total belongs after GlobalPartition.",
@@ -227,7 +230,7 @@ func (s *shop) ofCountries() bool {
 }
 
 func (s *shop) ofCustomers() bool {
-	for _, name := range []string{"alice", "bob", "carol"} {
+	for _, name := range []string{"alice", "bob", "carol", "dave"} {
 		c := s.customers[name]
 		if c == nil {
 			continue

@@ -22,8 +22,9 @@ const (
 )
 
 func Grade(t *grade.T) {
-	for stop := 0; stop <= 12; stop += 4 {
+	for stop := 0; stop <= 12; stop += 6 {
 		a := &app{t: t, c: t.Cluster()}
+		a.launched = NowMillis() / minute
 		err := a.c.Launch(t.Context(), TodoAppModule, Launch{Tasks: tasks, Threads: 2})
 		t.NoError("the module launches", err)
 		if !a.listens() {
@@ -45,9 +46,13 @@ func Grade(t *grade.T) {
 		if stop > 0 {
 			continue
 		}
+		for _, offset := range []int64{0, minute - 1} { // the first and the last millisecond of a minute
+			t.Pass(time.Duration(2*minute-NowMillis()%minute+offset) * time.Millisecond)
+			a.lists(0, CreateList{id(10 + int(offset%2)), "alice", "on time"})
+		}
 		a.slow = true // often enough that a minute turns in a hop, with every seed
 		for i := range 10 {
-			t.Pass(5*time.Minute - time.Duration(NowMillis()%minute)*time.Millisecond - slowest)
+			t.Pass(2*time.Minute - time.Duration(NowMillis()%minute)*time.Millisecond - slowest)
 			var commands []any
 			for n := range 8 {
 				commands = append(commands, CreateList{id(20 + 10*i + n), "alice", "more"})
@@ -57,7 +62,9 @@ func Grade(t *grade.T) {
 			}
 		}
 	}
-	ask(t)
+	if t.Shares(tasks, "$$telemetry") {
+		ask(t)
+	}
 }
 
 // ask asks a question when all else is right.
@@ -109,6 +116,8 @@ type app struct {
 	want   map[string]int // what came then
 	slow   bool           // hops take up to slowest, so that a minute turns while commands are on their way
 	failed bool
+
+	launched int64 // the minute of the launch
 }
 
 func (a *app) append(depot string, command any) {
@@ -222,10 +231,14 @@ func (a *app) diagnose(from, to int64, got, want map[string]int, stopped bool) {
 		a.t.DiagnoseAt(w.At, w.Event, "another-unit", "Your code counts the commands under the key %d, but the current "+
 			"minute is %d. A minute is 60,000 milliseconds.", key, to)
 		return
-	case key == from-1 || key == to+1:
+	case key == to+1 || key == from-1 && key != a.launched:
 		a.t.DiagnoseAt(w.At, w.Event, "next-minute", "Your code counts the commands in minute %d, but they arrived in "+
 			"minute %d. Divide the time by 60,000 and discard the remainder. Do not round up or add an offset.",
 			key, to)
+		return
+	case (key < from || key > to) && key != a.launched:
+		a.t.DiagnoseAt(w.At, w.Event, "another-minute", "Your code counts the commands under the key %d, but they arrived "+
+			"in minute %d. The minute is the time in milliseconds divided by 60,000, rounded down.", key, to)
 		return
 	case key < from || key > to:
 		a.t.DiagnoseAt(w.At, w.Event, "time-of-definition", "Your code counts the commands in minute %d, but they arrived "+

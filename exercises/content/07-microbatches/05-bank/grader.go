@@ -4,57 +4,39 @@ package main
 
 import (
 	"fmt"
-	"maps"
-	"slices"
-	"time"
+	"regexp"
+	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-const (
-	branches = 8 // the tasks
-	// quiet is how long it takes until all is done, also what is tried again.
-	quiet = 2 * time.Minute
-)
+const tasks = 8
+
+var misplacedInBatch = regexp.MustCompile(`needs a partitioner|has aggregated the rows of the Batch`)
 
 func Grade(t *grade.T) {
-	b := openBank(t, "")
-	for _, m := range []money{{"alice", "bob", 250}, {"bob", "carol", 100}, {"alice", "bob", 250}, {"carol", "carol", 30}} {
-		b.move(m)
-		if t.Pass(quiet); !b.right(fmt.Sprintf("A transfer of %[2]d cents was made from %[1]s to "+
-			"%[3]s", m.from, m.cents, m.to)) {
+	b := openBank(t)
+	for _, m := range []money{
+		{"alice", "bob", 250}, {"bob", "carol", 100}, {"alice", "bob", 250}, {"carol", "carol", 30}, {"carol", "dave", 100},
+	} {
+		if !b.move(fmt.Sprintf("A transfer of %d cents was made from %s to %s", m.cents, m.from, m.to), m) {
 			return
 		}
 	}
-	if !t.Spread(branches, "$$balances") { // a single event is exact in every topology
+	if !b.move("Six transfers were made in quick succession, three of them identical", money{"dave", "alice", 1},
+		money{"dave", "alice", 1}, money{"alice", "bob", 7}, money{"bob", "alice", 40}, money{"dave", "alice", 1},
+		money{"bob", "bob", 5}) {
 		return
 	}
-	// A machine stops between two events.
-	for n := 2; n <= 8; n += 2 {
-		b := openBank(t, "")
-		t.Interrupted(n, func() {
-			b.move(money{"alice", "bob", 250})
-			t.Pass(quiet)
-		})
-		if !b.right("A machine crashed partway through a transfer of 250 cents from alice to bob") {
-			return
-		}
+	if !t.Spread(tasks, "$$balances") { // a single event is exact in every topology
+		return
 	}
-	for _, faults := range []string{"lose; double", "stop; delay", "stop; lose; double; delay"} {
-		b := openBank(t, faults)
-		for i := range 8 {
-			who := []string{"alice", "bob", "carol"}
-			b.move(money{who[i%3], who[(i+1+i/3)%3], 100 + i})
-		}
-		for tries := 0; tries < 20 && (tries == 0 || !b.done()); tries++ {
-			t.Pass(quiet) // what was lost is missed after a minute, and may be lost again
-		}
-		if !b.right(fmt.Sprintf("Eight transfers were made while faults were injected with Faults(%q)", faults)) {
-			return
-		}
-	}
+	everyFault(t, func(t *grade.T) {
+		openBank(t).move("alice sent 250 cents to bob, and bob sent 100 cents to carol",
+			money{"alice", "bob", 250}, money{"bob", "carol", 100})
+	})
 }
 
 type money struct {
@@ -62,34 +44,44 @@ type money struct {
 	cents    int
 }
 
-// bank is a cluster, and what is to be on it.
+// bank is a cluster and the state that it should have.
 type bank struct {
 	t        *grade.T
 	c        *Cluster
-	faults   string
 	balances map[string]int
 	moved    int
 	last     money
 	times    int
 }
 
-func openBank(t *grade.T, faults string) *bank {
-	b := &bank{t: t, faults: faults, balances: map[string]int{}}
-	if b.c = t.Cluster(); faults != "" {
-		b.c = t.ClusterWith(Faults(faults))
+func openBank(t *grade.T) *bank {
+	b := &bank{t: t, c: t.Cluster(), balances: map[string]int{"alice": 0, "bob": 0, "carol": 0, "dave": 0}}
+	err := b.c.Launch(t.Context(), Bank, Launch{Tasks: tasks, Threads: 4})
+	if err != nil && misplacedInBatch.MatchString(err.Error()) {
+		t.Diagnose("one-batch", "A Batch can aggregate only once, after its last partitioner, but a transfer updates up to "+
+			"three tasks. This exercise does not need a Batch. Remove it, or write a separate Batch for each update.")
 	}
-	t.NoError("the module launches", b.c.Launch(t.Context(), Bank, Launch{Tasks: branches, Threads: 4}))
+	t.NoError("the module launches", err)
 	return b
 }
 
-func (b *bank) move(m money) {
-	// An error is that of a stream topology whose machine stopped: the record is there.
-	b.t.Deliver(b.c.Depot("Bank", "*transfers"), M{"from": m.from, "to": m.to, "cents": m.cents})
-	b.balances[m.from] -= m.cents
-	b.balances[m.to] += m.cents
-	b.moved += m.cents
-	b.times++
-	b.last = m
+// move appends transfers in one microbatch, and checks the result.
+func (b *bank) move(what string, transfers ...money) bool {
+	b.t.Together(b.c, Bank, func() {
+		for _, m := range transfers {
+			_, err := b.t.Deliver(b.c.Depot("Bank", "*transfers"), M{"from": m.from, "to": m.to, "cents": m.cents})
+			if b.t.Faults() == "" {
+				b.t.NoError("transfers can be appended", err)
+			}
+			b.balances[m.from] -= m.cents
+			b.balances[m.to] += m.cents
+			b.moved += m.cents
+			b.times++
+			b.last = m
+		}
+	})
+	b.t.Settle()
+	return b.right(what)
 }
 
 func (b *bank) reads(pstate string, path ...Nav) (got any) {
@@ -103,41 +95,35 @@ func (b *bank) reads(pstate string, path ...Nav) (got any) {
 	return got
 }
 
-// done reports whether as much was moved as there has to be.
-func (b *bank) done() bool {
-	for _, who := range slices.Sorted(maps.Keys(b.balances)) {
-		want := b.balances[who]
-		if !Equal(b.reads("$$balances", Key(who)), want) {
-			return false
-		}
-	}
-	return Equal(b.reads("$$moved", Stay), b.moved)
-}
-
-// right looks at all accounts, and at the one number.
+// right checks all balances and the total.
 func (b *bank) right(what string) (ok bool) {
-	got, sum, all := map[string]any{}, 0, true
-	for _, who := range []string{"alice", "bob", "carol"} {
+	got, sum := map[string]any{}, 0
+	for _, who := range []string{"alice", "bob", "carol", "dave"} {
 		got[who] = b.reads("$$balances", Key(who))
 		n, _ := got[who].(int64)
 		sum += int(n)
-		all = all && Equal(got[who], b.balances[who])
 	}
-	m := b.last
-	b.t.Check("balances", func(k *grade.C) {
+	m, suffix := b.last, ""
+	if b.t.Faults() != "" {
+		suffix = " after any single fault"
+	}
+	b.t.Check("balances"+suffix, func(k *grade.C) {
+		if ok = Equal(got, b.balances); ok {
+			return
+		}
 		from, _ := got[m.from].(int64)
 		to, _ := got[m.to].(int64)
-		at, event, who, task := b.onAnotherTask()
-		switch {
-		case all:
-			ok = true
+		switch at, event, who, task := b.onAnotherTask(); {
+		case suffix != "" && b.t.Retried() && !b.t.Batched(Bank, "$$balances"):
+			k.Fail("moved-again", "%s. A record was retried from the beginning, but a stream topology does not roll back the "+
+				"events that the first attempt committed. A microbatch topology rolls back a failed attempt on all tasks.", what)
 		case event != 0:
 			k.FailAt(at, event, "account-elsewhere", "%s. The balance for %s was written on task %d, but clients read it from "+
 				"the account's task. Hop to that task by passing the account name to HashPartition.", what, who, task)
-		case b.times > 1 || b.faults != "":
-			k.Fail("money-made-or-lost", "%s. The balances are now %v; expected %v. Your balances add up to %d cents. All "+
-				"accounts started at 0, and a transfer must not change the sum.",
-				what, Value(got), Value(b.balances), sum)
+		case b.times > 1 && sum != 0:
+			k.Fail("money-made-or-lost", "%s. The balances now add up to %d cents. All accounts started at 0, and a transfer "+
+				"must not change the sum.", what, sum)
+		case b.times > 1:
 		case from == 0 && to == 0:
 			k.Fail("nothing-moved", "%s, but both balances are still 0.", what)
 		case from == 0 || to == 0:
@@ -146,49 +132,44 @@ func (b *bank) right(what string) (ok bool) {
 		case int(from) == m.cents && int(to) == -m.cents:
 			k.Fail("other-way-round", "%s. Now %s has %d cents and %s has %d, so the money moved in the wrong "+
 				"direction.", what, m.from, from, m.to, to)
-		default:
-			k.Fail("moved-again", "%s. The record was retried from the beginning, but the first attempt's writes were not "+
-				"rolled back, so the balances are now %v. A microbatch topology rolls back a failed attempt on all "+
-				"tasks.", what, Value(got))
 		}
+		k.Equal(got, b.balances, "%s. The balances do not match the transfers.", what)
 	})
 	if !ok {
 		return false
 	}
-	b.t.Check("total transferred", func(k *grade.C) {
+	b.t.Check("total transferred"+suffix, func(k *grade.C) {
 		moved := b.reads("$$moved", Stay)
-		switch {
-		case Equal(moved, b.moved):
+		switch ok = Equal(moved, b.moved); {
+		case ok:
 			return
+		case suffix != "":
 		case Equal(moved, 0):
-			k.Fail("sum-missing", "%s, but $$moved is still 0. The only partition of $$moved is on task 0; hop to that task "+
-				"with GlobalPartition().", what)
+			k.Fail("sum-missing", "%s, but $$moved is still 0. Add each transfer's cents to it on task 0, which stores "+
+				"its only partition.", what)
 		case Equal(moved, m.cents):
-			k.Fail("sum-replaced", "%s. $$moved is %v, the amount of this transfer alone. $$moved must be the total of all "+
-				"transfers.", what,
-				Value(moved))
+			k.Fail("sum-replaced", "%s. $$moved is the amount of the last transfer alone, but it must be the total of all "+
+				"transfers.", what)
 		case Equal(moved, b.times):
-			k.Fail("sum-of-transfers", "%s. $$moved is %v, the number of transfers. $$moved must be the total of all "+
-				"transfers in cents.", what,
-				Value(moved))
-		default:
-			k.Fail("sum-off", "%s. $$moved is %v, but the transfers add up to %d cents. Like the balances, $$moved must "+
-				"include each transfer exactly once.", what,
-				Value(moved), b.moved)
+			k.Fail("sum-of-transfers", "%s. $$moved is the number of transfers, but it must be their total in cents.", what)
 		}
-		ok = false
+		k.Fail("sum-off", "%s. Like the balances, $$moved must include each transfer exactly once.", what)
+		k.Equal(moved, b.moved, "")
 	})
 	return ok
 }
 
-// onAnotherTask finds an account that was written on another task than its own.
+// onAnotherTask finds an account that was written on a task from which no client has read it.
 func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
 	for _, w := range b.t.Writes("$$balances") {
 		if len(w.Path) == 0 {
 			continue
 		}
-		if name, _ := w.Path[0].(string); w.Task != grade.TaskOf(name, branches) {
-			return w.At, w.Event, name, w.Task
+		name, _ := w.Path[0].(string)
+		for _, r := range b.t.Reads("$$balances") {
+			if strings.Contains(r.Path, fmt.Sprintf("%q", name)) && r.Task != w.Task {
+				return w.At, w.Event, name, w.Task
+			}
 		}
 	}
 	return "", 0, "", 0

@@ -14,6 +14,7 @@ import (
 var things = []Item{
 	{"alice", "soup", 300, 2}, {"alice", "bread", 250, 1}, {"dave", "lamp", 900, 1},
 	{"bob", "tea", 400, 3}, {"bob", "cups", 300, 4}, {"bob", "soup", 300, 2}, {"alice", "tea", 400, 4},
+	{"dave", "bag", 0, 2}, {"dave", "pen", 70, 0},
 }
 
 var customers = []string{"alice", "dave", "bob", "carol"}
@@ -79,8 +80,8 @@ func (s *shop) right() bool {
 			s.t.Diagnose("pairs", `The All navigator emits each cart entry as a [name item] pair, and a pair has no "cents" `+
 				"key. Use MapVals to emit only the item.")
 		case strings.Contains(err.Error(), "got nil"):
-			s.t.Diagnose("whole-cart", `Your path selects the whole cart, which is a map of items and has no "cents" key. Add `+
-				`MapVals after Key("*customer") to visit each item.`)
+			s.t.Diagnose("whole-cart", `A value in your calculation is nil. The keys "cents" and "amount" exist only in an `+
+				`item, not in the whole cart. Key("*customer"), MapVals visits each item of a cart.`)
 		case severalResults(err):
 			s.t.Diagnose("result-for-each", "Your query emits one result per item, but it must return a single result. Use an "+
 				"aggregator to combine all rows into one value.")
@@ -189,6 +190,7 @@ func (s *shop) elsewhere(customer string) {
 		same = same && task == begun[customer]
 	}
 	switch {
+	case begun[customer] == home: // the query starts on the right task
 	case same && begun[customer] == 0:
 		s.t.Diagnose("on-task-0", "Your query reads task 0, but the cart for customer %q is on task %d. Only a Global "+
 			"PState is stored entirely on task 0.", customer, home)
@@ -211,7 +213,7 @@ func (s *shop) refused(text string) {
 	case strings.Contains(text, "*total is already bound"):
 		s.t.Diagnose("line-left", `*total is bound twice. Remove Let(0).Out("*total"), which was only a placeholder for `+
 			"the aggregator.")
-	case strings.Contains(text, "cannot move to another task after"):
+	case strings.Contains(text, "cannot move to another task after"), strings.Contains(text, "needs a partitioner"):
 		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows to be on the task where the query started. "+
 			"Put the aggregator after OriginPartition().")
 	case strings.Contains(text, "aggregates all rows of the Batch"):

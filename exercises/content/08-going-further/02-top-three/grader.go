@@ -37,8 +37,11 @@ func Grade(t *grade.T) {
 		return
 	}
 	r.before = r.ranking()[:3]
-	r.play("Imagine", 10)
-	if !r.right() || !t.Spread(tasks, "$$songs") {
+	if r.play("Fernando", 1); !r.right() {
+		return
+	}
+	r.before = nil
+	if r.play("Imagine", 10); !r.right() || !t.Spread(tasks, "$$songs") || !t.Shares(tasks, "$$songs") || !edges(t) {
 		return
 	}
 	t.Check("the answer to Travels is correct", func(k *grade.C) {
@@ -54,6 +57,49 @@ func Grade(t *grade.T) {
 					"its own songs, and any of its three most played songs could be in the overall top three."},
 		})
 	})
+}
+
+// edges checks rankings of fewer than three songs, of songs that share a task, and of songs with equal counts.
+func edges(t *grade.T) (ok bool) {
+	r := &radio{t: t, c: t.Cluster(), plays: map[string]int{}}
+	t.NoError("the module launches", r.c.Launch(t.Context(), Radio, Launch{Tasks: tasks, Threads: 1}))
+	for i, times := range []int{0, 1, 2, 2, 1} {
+		if times > 0 {
+			r.play(HashingKeys(string(rune('A'+i))+" minor ", tasks)[1], times)
+		}
+		got, err := r.c.Query("Radio", "top").Invoke(t.Context())
+		want := r.ranking()[:min(3, i)]
+		t.Check("ties and short rankings are correct", func(k *grade.C) {
+			k.NoError(err)
+			if ok = err == nil && r.ranked(got, want); !ok {
+				k.Fail("short-or-tied", "The play counts are %v. The result must list the three most played songs, or all "+
+					"songs if there are fewer. Songs with equal counts can be in any order.", Value(r.plays))
+				k.Equal(got, want, "")
+			}
+		})
+		if !ok {
+			return false
+		}
+	}
+	return true
+}
+
+// ranked reports whether got differs from want at most in the choice and order of songs with equal counts.
+func (r *radio) ranked(got any, want L) bool {
+	list, isList := got.([]any)
+	seen := map[string]bool{}
+	for i, e := range list {
+		pair, _ := e.([]any)
+		if len(pair) != 2 || i >= len(want) {
+			return false
+		}
+		song, _ := pair[0].(string)
+		if !Equal(pair[1], r.plays[song]) || !Equal(pair[1], want[i].(L)[1]) {
+			return false
+		}
+		seen[song] = true
+	}
+	return (isList || got == nil) && len(seen) == len(want)
 }
 
 // radio is a cluster, and what was played on it.
@@ -75,9 +121,9 @@ func (r *radio) play(song string, times int) {
 	r.t.NoError("plays are counted", r.c.WaitForMicrobatch(r.t.Context(), "Radio", "count", r.all))
 }
 
-// ranking is all songs with their plays, which differ, the one with the most first.
+// ranking returns all songs with their play counts, highest count first.
 func (r *radio) ranking() L {
-	var out L
+	out := L{}
 	for _, song := range slices.Sorted(maps.Keys(r.plays)) {
 		n := r.plays[song]
 		out = append(out, L{song, n})
@@ -90,11 +136,14 @@ func (r *radio) ranking() L {
 func (r *radio) right() bool {
 	t := r.t
 	var got any
-	on0, everywhere := true, false
+	want := r.ranking()[:3]
+	on0, everywhere, wrong := true, false, false
 	for range 5 { // it begins on any task
 		before := len(t.Hops())
-		var err error
-		got, err = r.c.Query("Radio", "top").Invoke(t.Context())
+		result, err := r.c.Query("Radio", "top").Invoke(t.Context())
+		if !wrong { // keep the first wrong result
+			got, wrong = result, !Equal(result, want)
+		}
 		if severalResults(err) {
 			t.Diagnose("result-for-each-song", "Your query emits one result per song, but it must return a single list. "+
 				"aggs.Limit only limits the number of rows; aggs.TopMonotonic builds a list.")
@@ -105,8 +154,7 @@ func (r *radio) right() bool {
 			everywhere = everywhere || h.Why == "AllPartition"
 		}
 	}
-	want := r.ranking()[:3]
-	if !Equal(got, want) {
+	if wrong {
 		r.diagnose(got, on0, everywhere)
 	}
 	t.Check("the top three songs are correct", func(k *grade.C) {
@@ -120,8 +168,8 @@ func (r *radio) right() bool {
 func (r *radio) diagnose(got any, on0, everywhere bool) {
 	t := r.t
 	if r.before != nil && Equal(got, r.before) {
-		t.Diagnose("always-the-same", `The song "Imagine" was played 10 more times and should now be first, but the result `+
-			"did not change. The query must read $$songs each time it is invoked.")
+		t.Diagnose("always-the-same", `The song "Fernando" was played again, but the result still has its old count. `+
+			"The query must return the current contents of $$songs each time it is invoked.")
 		return
 	}
 	list, isList := got.([]any)
@@ -173,7 +221,7 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	least := slices.Clone(ranking)
 	slices.Reverse(least)
 	switch {
-	case !everywhere && len(home) == 1 && on0:
+	case !everywhere && len(home) == 1 && home[0] && on0:
 		t.Diagnose("task-0-only", "Your result contains only songs from task 0. $$songs is not Global, so the songs are "+
 			"spread over all tasks. Use AllPartition to read every task.")
 	case !everywhere && len(home) == 1:
@@ -198,6 +246,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		t.Diagnose("no-sort", "Your query sorts the songs by name instead of by play count. Set the Sort option of "+
 			`aggs.TopMonotonic to a function that returns an element's sort key. For L{"*song", "*plays"}, ops.Last returns `+
 			"the play count.")
+	case Equal(list, ranking[1:4]):
+		t.Diagnose("top-song-missing", "Your result omits the most played song, %v.", Value(ranking[0]))
 	default:
 		t.Diagnose("not-by-plays", "The result is not the three most played songs in descending order. aggs.TopMonotonic "+
 			`ranks the elements by the key that its Sort function returns. For L{"*song", "*plays"}, ops.Last returns the `+

@@ -90,7 +90,18 @@ func (a *app) right() bool {
 	}
 	// Between two events of RemoveList a profile names a list that is not there any more.
 	a.do("*userDepot", ShareList{"bob", done, "carol"}, EditProfileField{"carol", "lists", Set{gone, done}})
-	return a.page("carol", M{done: allDone}) && !a.everywhere()
+	if !a.page("carol", M{done: allDone}) || !a.page("nobody", nil) {
+		return false
+	}
+	// An item is reopened, another is deleted, and an owner leaves a shared list.
+	a.do("*listDepot", EditTodo{done, a.id("tea"), "completed", false}, AddTodo{done, a.id("more tea"), "tea"},
+		DeleteTodo{home, a.id("eggs")})
+	reopened := M{"name": "Done", "open": 2}
+	if !a.page("bob", M{home: M{"name": "To do", "open": 1}, done: reopened}) {
+		return false
+	}
+	a.do("*listDepot", RemoveList{home, "bob"})
+	return a.page("bob", M{done: reopened}) && !a.everywhere()
 }
 
 // everywhere reports whether the pages were looked for on all tasks.
@@ -209,7 +220,7 @@ func (a *app) incomplete(got any, want M) {
 	if len(page) < len(want) {
 		a.t.Diagnose("nothing-open-not-there", "Your result omits a list that has no open items. A select emits once per "+
 			"matching item. If no item matches, the statements after the select do not run. Use Subselect, which collects "+
-			"the matching items and emits once even if there are none.")
+			"the matching items and emits once even if there are none. Note that a new list has no key \"items\" yet.")
 		return
 	}
 	open := func(list string) any { return grade.Field(page[a.id(list)], "open") }
@@ -227,7 +238,7 @@ func (a *app) incomplete(got any, want M) {
 			`item is open if "completed" is false.`)
 	case isText:
 		a.t.Diagnose("open-is-a-text", `"open" is the string %q, but it must be a number.`, text)
-	default:
+	case !Equal(open("home"), 2):
 		a.t.Diagnose("open-is-another-number", `The list "To do" has two open items, but "open" is %v. Use Subselect to `+
 			`collect all items whose "completed" field is false. Then add View(ops.Count) after the Subselect to count `+
 			"them.", Value(open("home")))
@@ -254,6 +265,9 @@ func (a *app) elsewhere(user string, hops []grade.Hop) {
 				`another task. Lists are partitioned by ID, so hop to the list's task with HashPartition("*listID").`, h.To)
 			return
 		}
+	}
+	if slices.ContainsFunc(hops, func(h grade.Hop) bool { return a.isList(h.Key) }) {
+		return
 	}
 	a.t.Diagnose("not-at-the-lists", "Your query stays on task %d, which stores the profile of %q. But lists are "+
 		"partitioned by list ID, so hop to each list's task before you read that list.", home, user)

@@ -34,6 +34,9 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
+	if !t.Spread(8, "$$orders", "$$stock") || !oneSided(t) {
+		return
+	}
 	soups, products := L{"soup", "soup", "hats"}, L{"soup", "lamp"}
 	rows := count(t, ops.Explode(soups).Out("*product"), Gen(), ops.Explode(products).Out("*product"))
 	optional := count(t, ops.Explode(soups).Out("*product"),
@@ -66,6 +69,37 @@ func Grade(t *grade.T) {
 				"the second input and has no match, so it is dropped.", RowsOptional, optional)
 		}
 	})
+}
+
+// oneSided checks the report of a shop that has no data, only orders, or only stock.
+func oneSided(t *grade.T) (ok bool) {
+	for _, shop := range []struct {
+		depot   string
+		records []any
+		want    M
+	}{
+		{"*orders", nil, M{}},
+		{"*orders", L{Order{"alice", "tea", 2}, Order{"dave", "tea", 2}}, M{"tea": M{"ordered": 4, "inStock": 0}}},
+		{"*deliveries", L{Delivery{"tea", 2}, Delivery{"tea", 2}}, M{"tea": M{"ordered": 0, "inStock": 4}}},
+	} {
+		c := t.Cluster()
+		t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 2, Threads: 1}))
+		for _, r := range shop.records {
+			_, err := c.Depot("Shop", shop.depot).Append(t.Context(), r)
+			t.NoError("records can be appended", err)
+		}
+		got, err := c.Query("Shop", "report").Invoke(t.Context())
+		t.NoError("the query report returns a result", err)
+		t.Check("the report is correct without orders or without stock", func(k *grade.C) {
+			if ok = Equal(got, shop.want) || got == nil && len(shop.want) == 0; !ok {
+				k.Equal(got, shop.want, "The shop's only records are %v.", Value(L(shop.records)))
+			}
+		})
+		if !ok {
+			return false
+		}
+	}
+	return true
 }
 
 // count is how many rows a batch has.
@@ -116,8 +150,8 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
 		case strings.Contains(err.Error(), "got a Map"):
 			t.Diagnose("customers-not-products", "Your path is one step too short: All emits one pair per customer, which "+
-				"holds the name and the map of orders. Use two steps: MapVals and then All. MapVals visits each customer's map, and "+
-				"the All navigator then emits each product with its quantity.")
+				"holds the name and the map of orders. Use two steps: MapVals and then All. MapVals visits each customer's "+
+				"map, and the All navigator then emits each product with its quantity.")
 		case strings.Contains(err.Error(), "got nil"):
 			t.Diagnose("adds-nil", "If one input of the join has no matching row, that input's variable is nil, and you "+
 				"cannot add nil to a number. Use Or(%q, 0) to replace nil with 0.", variable(err.Error()))
@@ -129,9 +163,9 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 		if Equal(got, want) {
 			t.Diagnose("always-the-same", "The report did not change after a new order for lamps and a delivery of hats. The "+
 				"query must read $$orders and $$stock each time it is invoked.")
-		} else if tasks == 1 {
+		} else if Equal(now, want) && tasks == 1 { // the diagnoses know only the first report
 			incomplete(t, got)
-		} else {
+		} else if Equal(now, want) {
 			ofOneTask(t, got)
 		}
 		t.Check("the report is correct", func(k *grade.C) {
@@ -173,7 +207,7 @@ func incomplete(t *grade.T, got any) {
 			Value(hats))
 	case Equal(ordered, 10) && Equal(inStock, 6):
 		t.Diagnose("swapped", "The two numbers are swapped. Soup should have 6 ordered and 10 in stock.")
-	case Equal(grade.Field(lamp, "ordered"), 1):
+	case Equal(grade.Field(lamp, "ordered"), 1) && Equal(ordered, 2):
 		t.Diagnose("counts-orders", `In your report, "ordered" counts rows instead of adding up quantities, so it is 1 `+
 			"even for lamps, which nobody ordered. Use aggs.Sum to add up the quantities.")
 	case Equal(inStock, 20):
@@ -197,17 +231,18 @@ func ofOneTask(t *grade.T, got any) {
 			continue
 		}
 		if n, _ := ordered.(int64); n > int64(grade.Field(w, "ordered").(int64)) {
-			t.Diagnose("more-than-ordered", `"ordered" is too high for %q (%d), because orders are read more than once. `+
-				"AllPartition() goes to every task, and a second AllPartition() goes from each of those tasks to every task "+
-				"again.", product, n)
+			t.Diagnose("more-than-ordered", `"ordered" is too high for %q (%d), although it is correct on a single task. `+
+				"Each task must read its orders once. Note that a second AllPartition() in the same input goes from every task "+
+				"to every task again.", product, n)
 			return
 		}
-		t.Diagnose("orders-of-one-task", "Some orders for %q are missing. Your query reads the orders from only one task, "+
-			"but customers are spread over all tasks. Put AllPartition() before the select that reads the orders.", product)
+		t.Diagnose("orders-of-one-task", "Some orders for %q are missing. The report is correct on a single task, "+
+			"but customers are spread over all tasks. The select that reads the orders must follow AllPartition().", product)
 		return
 	}
-	t.Diagnose("stock-of-one-task", "Your report has all the orders but only part of the stock. Gen() returns to the "+
-		"task where the query started, so the second input of the join needs its own AllPartition().")
+	t.Diagnose("stock-of-one-task", "The report is correct on a single task, but not on several tasks. Both inputs "+
+		"of the join must read every task. Gen() returns to the task where the query started, so the second input needs "+
+		"its own AllPartition().")
 }
 
 // refused says why the module is refused.
@@ -215,9 +250,9 @@ func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "*report is already bound"):
 		t.Diagnose("line-left", `*report is bound twice. Remove Let(M{}).Out("*report"), which was only a placeholder.`)
-	case strings.Contains(text, "*product is already bound"):
-		t.Diagnose("no-gen", "*product is bound twice in the same input of the join. Put Gen() between the two selects to "+
-			"make the second PState a separate input. The two inputs are then joined on *product.")
+	case strings.Contains(text, "*product is already bound"), strings.Contains(text, "there is no other input to join"):
+		t.Diagnose("no-gen", "A join needs two inputs. Put Gen() between the two selects to make the second PState a "+
+			"separate input. The two inputs are then joined on *product.")
 	case strings.Contains(text, "is bound only by the input that binds"):
 		name := "*" + strings.TrimLeft(variable(text), "*")
 		t.Diagnose("in-one-source-only", "The variable %s is bound in only one input of the join, so it would be nil for "+
@@ -230,7 +265,7 @@ func refused(t *grade.T, text string) {
 		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a per-row value or "+
 			`inside another aggregator. To nest aggregators in a map, use a template: CompoundOf(M{"*product": `+
 			`M{...}}).Out("*report").`)
-	case strings.Contains(text, "*report is not bound"):
+	case strings.Contains(text, "*report is not bound"), strings.Contains(text, "Compound writes to a PState"):
 		t.Diagnose("no-report", "*report is never bound. Compound writes to a PState and does not return a value. Use "+
 			`CompoundOf(M{...}).Out("*report") to aggregate all rows into one value.`)
 	case strings.Contains(text, "the asterisks are part of the name"):

@@ -27,28 +27,29 @@ func Grade(t *grade.T) {
 	}{
 		{"a card", 20, 100, nil}, {"a book", 500, 100, nil}, {"a lamp", 501, 300, nil}, {"a cake", 2001, 900, nil},
 		{"a piano", 200_000, nil, "it is too heavy"}, {"an idea", 0, nil, "it is empty"},
+		{"a stamp", 1, 100, nil}, {"flour", 1000, 300, nil}, {"boots", 1001, 600, nil}, {"a bike", 20_000, 6000, nil},
+		{"a desk", 20_001, nil, "it is too heavy"}, {"a balloon", -1, nil, "it is empty"}, {"a card", 20, 100, nil},
 	} {
+		refusals := len(t.Writes("$$refused"))
 		_, err := c.Depot("Post", "*items").Append(t.Context(), Item{i.id, i.grams})
 		t.NoError("items can be appended", err)
 		cents, err := c.PState("Post", "$$prices").SelectOne(t.Context(), Key(i.id))
 		t.NoError("$$prices can be read", err)
 		why, err := c.PState("Post", "$$refused").SelectOne(t.Context(), Key(i.id))
 		t.NoError("$$refused can be read", err)
-		if !Equal(cents, i.cents) {
+		if !Equal(cents, i.cents) && i.cents != nil {
 			mispriced(t, i.id, i.grams, cents)
 		}
 		t.Check("each accepted item has the correct price", func(k *grade.C) {
-			k.Equal(cents, i.cents, "The entry in $$prices for %q (%d grams) is wrong. Only accepted items should have a "+
-				"price.", i.id, i.grams)
+			k.Equal(cents, i.cents, "The entry in $$prices for %q (%d grams) is wrong.", i.id, i.grams)
 		})
-		if !Equal(why, i.why) && !t.DiagnoseSign() && why == nil && len(t.Writes("$$refused")) > 0 {
-			w := t.Writes("$$refused")[0]
+		if !Equal(why, i.why) && !t.DiagnoseSign() && why == nil && len(t.Writes("$$refused")) > refusals {
+			w := t.Writes("$$refused")[refusals]
 			t.DiagnoseAt(w.At, w.Event, "refused-elsewhere", "The item %q was refused, but clients find nothing under its ID "+
 				"in $$refused. Your code wrote to the path %v on task %d.", i.id, Value(w.Path), w.Task)
 		} else if !Equal(why, i.why) && why == nil {
-			t.Diagnose("refused-forgotten", "The item %q was refused, but $$refused has no entry with the reason. No "+
-				`statements are attached to the anchor <refused>. Add Hook("<refused>"), and write the reason after the `+
-				"Hook.", i.id)
+			t.Diagnose("refused-forgotten", "The item %q was refused, but $$refused has no entry with the reason. "+
+				`The statement that writes the reason must follow Hook("<refused>").`, i.id)
 		}
 		t.Check("each refused item has the correct reason", func(k *grade.C) {
 			k.Equal(why, i.why, "The entry in $$refused for %q (%d grams) is wrong.", i.id, i.grams)
@@ -57,7 +58,7 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if !writtenOnce(t) {
+	if !writtenOnce(t) || !t.Spread(tasks, "$$prices", "$$refused") || !t.Shares(tasks, "$$prices", "$$refused") {
 		return
 	}
 	t.Check("the answer to Refused is correct", func(k *grade.C) {
@@ -105,9 +106,9 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 	}
 	switch {
 	case cents == nil && grams <= 500:
-		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices. The statements after a Hook run only for "+
-			"items that reach the anchor passed to that Hook. To write the price for both letters and parcels, merge the two "+
-			"branches with Unify, and write the price after the Unify.")
+		t.Diagnose("letters-do-not-arrive", "A letter has no price in $$prices. Check that letters reach the write: the "+
+			"statements after a Hook run only for that Hook's anchor. To write the price for both letters and parcels, merge "+
+			"the two branches with Unify, and write the price after the Unify.")
 	case cents == nil:
 		t.Diagnose("parcels-do-not-arrive", "Your code writes a price for letters, but not for parcels. The write runs "+
 			"only for the anchors that you pass to Unify, so pass the anchors of both branches.")

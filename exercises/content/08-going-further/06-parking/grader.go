@@ -32,9 +32,11 @@ func Grade(t *grade.T) {
 		"parked twice",
 		2, 1, 1, 1, 1, 0, 1, 1) ||
 		!p.right(30*time.Minute, "after all tickets have expired and the first car has parked twice",
-			2, 1, 1, 1, 1, 1, 1, 1) || !launch(t).later() {
+			2, 1, 1, 1, 1, 1, 1, 1) || !launch(t).later() || !launch(t).deadline() || !launch(t).renewed() ||
+		!t.Shares(tasks, "$$fines") {
 		return
 	}
+	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) { launch(t).survives() })
 	t.Check("the answer to MadeUpFor is correct", func(k *grade.C) {
 		switch MadeUpFor {
 		case 0:
@@ -93,22 +95,78 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
 
-// later parks a car when the module has run for hours: its time is not that of the launch.
+// later parks a car long after the launch.
 func (p *parking) later() (ok bool) {
-	p.t.Pass(3 * time.Hour)
-	p.park(60)
-	early := p.fines(10 * time.Minute)[0]
-	late := p.fines(55 * time.Minute)[0]
+	p.t.Pass(10 * time.Minute)
+	p.park(5)
+	early := p.fines(3 * time.Minute)[0]
+	late := p.fines(4 * time.Minute)[0]
 	p.t.Check("a ticket's duration is measured from its purchase time", func(k *grade.C) {
 		if ok = early == 0 && late == 1; ok {
 			return
 		}
-		k.Fail("time-of-launch", "A 60-minute ticket was bought for %q three hours after launch. The car had %s after 10 "+
-			"minutes and %s after 65 minutes. It should have no fines after 10 minutes and 1 fine after 65 minutes. Check "+
+		k.Fail("time-of-launch", "A 5-minute ticket was bought for %q ten minutes after launch. The car had %s after 3 "+
+			"minutes and %s after 7 minutes. It should have no fines after 3 minutes and 1 fine after 7 minutes. Check "+
 			"how the expiration time in $$until is computed. To get the current time, use ops.NowMillis(). Without the ops "+
 			"prefix, the function is called only once, at launch.", cars[0], many(early), many(late))
 	})
 	return ok
+}
+
+// deadline parks two cars whose tickets expire one millisecond before and one millisecond after a tick.
+func (p *parking) deadline() (ok bool) {
+	const ms = time.Millisecond
+	p.t.Pass(time.Minute - ms)
+	p.park(2)
+	p.t.Pass(2 * ms)
+	_, err := p.c.Depot("Parking", "*tickets").Append(p.t.Context(), Ticket{cars[1], 2})
+	p.t.NoError("tickets can be appended", err)
+	early := p.fines(2*time.Minute - ms)[1]
+	first := p.fines(time.Minute - ms)[0]
+	second := p.fines(2 * ms)[1]
+	p.t.Check("a car is fined by the first tick after its ticket expires", func(k *grade.C) {
+		switch {
+		case early != 0:
+			k.Fail("fined-at-the-last-moment", "The car %q was fined 1 ms before its ticket expired.", cars[1])
+		case first != 1 || second != 1:
+			k.Fail("tick-missed", "Two tickets expired just before and just after a tick. One minute after they expired, "+
+				"the first car had %s and the second had %s. Each should have 1 fine.", many(first), many(second))
+		default:
+			ok = true
+		}
+	})
+	return ok
+}
+
+// renewed buys a second ticket before the first one expires.
+func (p *parking) renewed() bool {
+	p.park(2)
+	p.t.Pass(90 * time.Second)
+	p.park(5)
+	got := []int{p.fines(4 * time.Minute)[0], p.fines(3 * time.Minute)[0]}
+	p.t.Check("a new ticket replaces the old one", func(k *grade.C) {
+		k.Equal(got, L{0, 1}, "A car got a 5-minute ticket before its old ticket expired. These are its fines 4 and 7 "+
+			"minutes later.")
+	})
+	return Equal(got, L{0, 1})
+}
+
+// survives lets a ticket expire before a tick that has a fault. A later tick may make up for it.
+func (p *parking) survives() {
+	p.t.WithoutFaults(func() {
+		p.t.Pass(30 * time.Second)
+		p.park(0)
+	})
+	p.t.Pass(time.Minute)
+	p.t.WithoutFaults(func() {
+		got := p.fines(3 * time.Minute)[0]
+		p.t.Check("a car is fined once after any single fault", func(k *grade.C) {
+			if got != 1 {
+				k.Fail("fine-not-atomic", "The ticket for %q expired, and the car has %s. A fault can drop or repeat the "+
+					"statements after a hop. Read the ticket, remove it and add the fine in one event.", cars[0], many(got))
+			}
+		})
+	})
 }
 
 func many(fines int) string {
@@ -135,8 +193,7 @@ func (p *parking) left(fines []int) bool {
 			switch {
 			case !in:
 				k.Fail("all-taken-out", "The car %q still has a valid ticket but is no longer in $$until, so it will never be "+
-					`fined. Your code removed this car while fining another car on the same task. Use Key("*car") to remove only `+
-					"the car that was fined.", car)
+					`fined. Remove only the car that was fined: start the path with Key("*car").`, car)
 			case end == nil:
 				k.Fail("nil-is-there", "The car %q was fined but is still in $$until, with the value nil. Later ticks will fail "+
 					"when they compare that nil with the current time, so no other car on that task will be fined. TermVal(nil) "+
@@ -206,7 +263,7 @@ func (p *parking) diagnose(got, want []int) {
 	case first == 0 && got[0] == 1 && want[0] == 2:
 		p.t.Diagnose("second-fine", "A second ticket for %q expired, but the car's count in $$fines is still 1. Each fine "+
 			"must add 1 to the existing count: NilToVal(0), Term(ops.Inc).", cars[0])
-	case removed:
+	case removed && len(given) == 0:
 		p.t.Diagnose("removed-without-a-fine", "The car was removed from $$until but was not fined. Increment its count in "+
 			"$$fines.")
 	case !Equal(got, make([]int, len(cars))):

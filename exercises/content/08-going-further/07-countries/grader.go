@@ -4,7 +4,6 @@ package main
 
 import (
 	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,23 +14,26 @@ import (
 
 const tasks = 4 // of Shop; Users has 8
 
-var orders = []Order{{"alice", 500}, {"bob", 300}, {"carol", 200}, {"alice", 50}, {"dave", 40}}
+var orders = []Order{{"alice", 500}, {"bob", 300}, {"carol", 200}, {"alice", 50}, {"dave", 40}, {"bob", 300}}
 
 var homes = map[string]string{"alice": "NO", "bob": "DE", "carol": "NO", "dave": "SE"}
 
 func Grade(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module Users launches", c.Launch(t.Context(), Users, Launch{Tasks: 8, Threads: 1}))
+	register := func(names ...string) {
+		for _, name := range names {
+			_, err := c.Depot("Users", "*users").Append(t.Context(), User{name, homes[name]})
+			t.NoError("users can be appended", err)
+		}
+	}
+	register("alice", "bob") // Users already has data when Shop is launched
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
 		refused(t, err.Error())
 	}
 	t.NoError("the module Shop launches", err)
-	for _, name := range slices.Sorted(maps.Keys(homes)) {
-		country := homes[name]
-		_, err := c.Depot("Users", "*users").Append(t.Context(), User{name, country})
-		t.NoError("users can be appended", err)
-	}
+	register("carol", "dave")
 	t.Pass(2 * time.Second) // a module that follows the depot of Users has it by then
 	want := map[string]int{}
 	if !sells(t, c, want) {
@@ -53,10 +55,30 @@ func Grade(t *grade.T) {
 		}
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
-	if !Equal(got, want["DE"]) || !t.Spread(8, "$$countries") { // Users is to stay as it is
-		return
+	if Equal(got, want["DE"]) && t.Spread(8, "$$countries") && // Users must stay as it is
+		t.Shares(tasks, "$$sales") && unknown(t, c, want) {
+		ask(t)
 	}
-	ask(t)
+}
+
+// unknown appends an order of a customer who has no country, and checks that $$sales contains only want.
+func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
+	_, err := t.Deliver(c.Depot("Shop", "*orders"), Order{"mallory", 9})
+	t.Pass(time.Second)
+	got := M{}
+	for _, partition := range t.Partitions("Shop", "$$sales") {
+		sales, _ := partition.(map[any]any)
+		maps.Copy(got, sales)
+	}
+	t.Check("an order from an unknown customer is ignored", func(k *grade.C) {
+		if err != nil || t.Failing() {
+			k.Fail("unknown-customer-fails", `An order from "mallory", who is not in $$countries, could not be processed. `+
+				"For a missing customer, the select emits nil. Use Filter to ignore such an order.")
+		} else if ok = Equal(got, want); !ok {
+			k.Equal(got, want, `These are the contents of $$sales after an order from "mallory", who is not in $$countries.`)
+		}
+	})
+	return ok
 }
 
 // sells lets orders come, and reports whether they count in their countries. want gets the sales that there have to be.
@@ -108,13 +130,10 @@ func diagnose(t *grade.T, country string, got any) {
 		if len(w.Path) == 0 || !Equal(w.Path[0], country) || w.Task == home {
 			continue
 		}
-		for _, h := range t.Hops() {
-			if h.Why == "HashPartition" && homes[text(h.Key)] != "" {
-				t.DiagnoseAt(w.At, w.Event, "by-customer", "Your code writes the sales for %s on task %d, the customer's task, "+
-					"but clients read them from the country's task.",
-					country, w.Task)
-				return
-			}
+		if h, _ := t.HopTo(w); h.Why == "HashPartition" && homes[text(h.Key)] != "" {
+			t.DiagnoseAt(w.At, w.Event, "by-customer", "Your code writes the sales for %s on task %d, the customer's task, "+
+				"but clients read them from the country's task.", country, w.Task)
+			return
 		}
 		t.DiagnoseAt(w.At, w.Event, "where-the-mirror-stands", "Your code writes the sales for %s on task %d, but clients "+
 			"read them from task %d, the country's task. After your code reads the mirror, it may be running on any task of "+
@@ -134,7 +153,7 @@ func diagnose(t *grade.T, country string, got any) {
 	switch {
 	case len(t.Writes("$$sales")) == 0:
 		t.Diagnose("no-sales", "Nothing was written to $$sales.")
-	case !mirrored:
+	case !mirrored && len(t.Writes("$$sales")) == len(orders):
 		t.Diagnose("own-and-empty", "Your module Shop never reads a country from the module Users. If Shop declares a "+
 			"PState with the same name as one in Users, Shop gets a separate, empty PState. Use setup.MirrorPState to refer "+
 			"to another module's PState.")

@@ -37,6 +37,7 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	s.DeclarePState("$$sales", MapSchema(String, Long)) // country, cents
 	s.Source("*orders", Keys("*customer", "*cents"),
 		Select("$$homes", Key("*customer")).Out("*country"),
+		Filter(ops.NotNil("*country")),
 		HashPartition("*country"),
 		LocalTransform("$$sales", Key("*country"), NilToVal(0), Term(ops.Plus, "*cents")),
 	)

@@ -19,6 +19,9 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
+	if !followsEmpty(t, c) {
+		return
+	}
 	t.Check("the answer to Calls is correct", func(k *grade.C) {
 		switch Calls {
 		case 0:
@@ -56,18 +59,7 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 		Change{Room: room, Comes: "carol", Leaves: "alice"},
 		Change{Room: room, Comes: "bob"}, Change{Room: room, Leaves: "bob"}, Change{Room: room, Comes: "bob"},
 		Change{Room: room, Comes: "the last one"})
-	var got []string
-	for end := time.After(3 * time.Second); p != nil && p.Active(); {
-		select {
-		case text := <-told:
-			got = append(got, text)
-			if !strings.Contains(text, "the last one") {
-				continue
-			}
-		case <-end:
-		}
-		break
-	}
+	got := receive(p, told)
 	followed := false
 	if p != nil {
 		followed = Equal(p.Get(), Set{"carol", erin, "bob", "the last one"})
@@ -88,6 +80,49 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 			"joined, and then carol replaced alice. Next, bob left and rejoined. Finally, one more member joined.", room)
 	})
 	return Equal(got, want)
+}
+
+// followsEmpty follows a room that has no entry yet. Its only member leaves, and so does a person who is not a member.
+func followsEmpty(t *grade.T, c *Cluster) bool {
+	told := make(chan string, 100)
+	p, err := Follow(t.Context(), c, "attic", func(text string) { told <- text })
+	t.NoError("Follow returns without an error", err)
+	for _, change := range []Change{
+		{"attic", "alice", ""}, {"attic", "", "bob"}, {"attic", "", "alice"}, {"attic", "bob", ""},
+		{"attic", "the last one", ""},
+	} {
+		_, err := c.Depot("Chat", "*changes").Append(t.Context(), change)
+		t.NoError("changes can be appended", err)
+	}
+	got, want := receive(p, told), []string{"alice comes", "alice leaves", "bob comes", "the last one comes"}
+	if p != nil {
+		p.Close()
+	}
+	t.Check("changes in an empty room are reported", func(k *grade.C) {
+		if Equal(got, want[1:]) {
+			k.Fail("first-member-missed", "Follow was called for a room that had no entry in $$members, and the first member "+
+				"who joined was not reported. That change creates the whole set, so the diff does not describe single elements. "+
+				"Use the callback's new value.")
+		}
+		k.Equal(got, want, "The room was empty when Follow was called. alice joined and left, and then two others joined.")
+	})
+	return Equal(got, want)
+}
+
+// receive returns the messages up to the one about the last member, or up to a timeout.
+func receive(p *Proxy, told chan string) (got []string) {
+	for end := time.After(3 * time.Second); p != nil && p.Active(); {
+		select {
+		case text := <-told:
+			got = append(got, text)
+			if !strings.Contains(text, "the last one") {
+				continue
+			}
+		case <-end:
+		}
+		break
+	}
+	return got
 }
 
 // diagnose says why something else is told than happened. proxy reports whether there is one, and followed whether

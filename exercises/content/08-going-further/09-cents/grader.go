@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,12 +13,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// Prices before the update, and one that is set after it. In a float64, 100 times 19.99 is a little less than it
-// should be, and 100 times 1.1 a little more.
+// Prices before and after the update. In a float64, 100 times 19.99 is a little less than it should be, and 100 times
+// 1.1 a little more.
 var (
-	old   = []Price{{"tea", 2.5}, {"lamp", 19.99}, {"hats", 8}, {"milk", 1.1}, {"villa", 790_000.43}}
+	old = []Price{
+		{"tea", 2.5}, {"lamp", 19.99}, {"hats", 8}, {"milk", 1.1}, {"villa", 790_000.43}, {"nail", 0.01}, {"air", 0},
+	}
 	later = Price{"soup", 3.2}
-	cents = map[string]int{"tea": 250, "lamp": 1999, "hats": 800, "milk": 110, "villa": 79_000_043, "soup": 320}
+	more  = []Price{{"shade", 19.99}, {"cream", 1.1}, {"pin", 0.01}, {"rice", 4}}
+	cents = map[float64]int{
+		2.5: 250, 19.99: 1999, 8: 800, 1.1: 110, 790_000.43: 79_000_043, 0.01: 1, 0: 0, 3.2: 320, 4: 400,
+	}
 )
 
 func Grade(t *grade.T) {
@@ -26,11 +32,7 @@ func Grade(t *grade.T) {
 	for _, p := range old {
 		t.NoError("prices can be set", s.set(p))
 	}
-	// So many others that it takes the module a while to rewrite them all.
-	for i := range 1200 {
-		_, err := s.c.Depot("Shop", "*prices").Append(t.Context(), Price{fmt.Sprint("thing ", i), 1}, AppendAck)
-		t.NoError("prices can be set", err)
-	}
+	t.NoError("prices can be set", s.set(Price{"rice", 3.2})) // changed after the update
 	got, err := s.c.PState("Shop", "$$prices").SelectOne(t.Context(), Key("tea"))
 	t.NoError("prices can be read", err)
 	t.Check("the module Before is unchanged", func(k *grade.C) {
@@ -52,7 +54,13 @@ func Grade(t *grade.T) {
 		s.noLong(err.Error())
 	}
 	t.NoError("a price can be set after the update", err)
-	if !s.right("immediately after the update") {
+	for _, p := range more {
+		if err = s.set(p); err != nil && strings.Contains(err.Error(), "migration") {
+			s.fails(err.Error())
+		}
+		t.NoError("a price can be set after the update", err)
+	}
+	if !s.right("immediately after the update") || !s.idempotent() {
 		return
 	}
 	t.Pass(10 * time.Minute)
@@ -84,13 +92,13 @@ func (s *shop) set(p Price) error {
 
 // right holds the prices that clients read against those that there have to be.
 func (s *shop) right(when string) bool {
-	for _, p := range append([]Price{later}, old...) {
+	for _, p := range slices.Concat([]Price{later}, old, more) {
 		got, err := s.c.PState("Shop", "$$prices").SelectOne(s.t.Context(), Key(p.Product))
 		if err != nil {
 			s.fails(err.Error())
 		}
 		s.t.NoError("prices can be read", err)
-		want := cents[p.Product]
+		want := cents[p.Euros]
 		if !Equal(got, want) {
 			s.wrong(p, got, want)
 		}
@@ -103,6 +111,27 @@ func (s *shop) right(when string) bool {
 		}
 	}
 	return true
+}
+
+// idempotent passes prices in cents to the migration, as a read does while a large PState is being rewritten.
+func (s *shop) idempotent() (ok bool) {
+	s.t.Check("the migration leaves prices in cents unchanged", func(k *grade.C) {
+		for _, price := range []int{320, 1, 0, 79_000_043} {
+			got, migrates, err := s.t.Migrate(After, "$$prices", price)
+			if ok = !migrates || err == nil && Equal(got, price); ok {
+				continue
+			}
+			if err != nil {
+				s.fails(err.Error())
+				k.NoError(err)
+			} else {
+				s.wrong(later, got, price)
+				k.Equal(got, price, "The migration changed a price that was already in cents.")
+			}
+			return
+		}
+	})
+	return ok
 }
 
 // noLong says what toCents makes that is no Long.
@@ -127,6 +156,9 @@ func (s *shop) fails(text string) {
 		s.noLong(text)
 		return
 	}
+	if !strings.Contains(text, "int64") {
+		return
+	}
 	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is already in cents. Until the migration finishes, "+
 		"toCents is called for every price that is read, including prices set after the update. toCents must check the "+
 		"type of its argument. If the price is already in cents, return it unchanged.")
@@ -146,17 +178,17 @@ func (s *shop) wrong(p Price, got any, want int) {
 	case euros:
 		s.t.Diagnose("new-ones-only", "Your module stores new prices in cents, but has not converted the existing prices "+
 			"from euros. A schema that accepts both types does not convert any values. Use Migrated(Long, ...).")
-	case int(n) > want && int(n)%(want*100) == 0:
+	case want > 0 && int(n) > want && int(n)%(want*100) == 0:
 		s.t.Diagnose("made-new-twice", "toCents converted a price that was already in cents. Until the migration finishes, "+
 			"toCents is called for every price that is read, including prices set after the update. toCents must be "+
 			"idempotent: if the price is already in cents, return it unchanged.")
 	case Equal(got, want-1):
-		s.t.Diagnose("cents-cut-off", "The price is one cent too low. The float64 for 19.99 is slightly less than 19.99, "+
-			"and int64(...) truncates the fraction. Apply math.Round before you convert to int64.")
+		s.t.Diagnose("cents-cut-off", "The price is one cent too low. For example, the float64 for 19.99 is slightly "+
+			"less than 19.99, and int64(...) truncates the fraction. Apply math.Round before you convert to int64.")
 	case Equal(got, want+1):
 		s.t.Diagnose("a-cent-more", "The price is one cent too high. In floating point, 1.1 times 100 is slightly more "+
 			"than 110, and math.Ceil rounds that up. Use math.Round, which rounds to the nearest integer.")
-	case Equal(got, (want+50)/100*100):
+	case want > 100 && Equal(got, (want+50)/100*100):
 		s.t.Diagnose("whole-euros", "Your code rounded the price to whole euros. Multiply by 100 first, and then apply "+
 			"math.Round.")
 	}

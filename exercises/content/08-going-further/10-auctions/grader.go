@@ -13,212 +13,337 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-const halls = 4 // the tasks
+const tasks = 4
+
+// There is an item on each task, and the desk shares the bike's task.
+var (
+	names                   = HashingKeys("bike ", tasks)
+	book, bike, chair, lamp = names[0], names[1], names[2], names[3]
+	desk                    = HashingKeys("desk ", tasks)[1]
+)
 
 func Grade(t *grade.T) {
-	h := openAuctions(t, "")
-	names := HashingKeys("bike ", halls) // one on each task
-	bike, chair, lamp, book := names[1], names[2], names[3], names[0]
-	h.offer(bike, 10)
-	h.offer(chair, 10)
-	h.offer(lamp, 30)
-	h.offer(book, 10) // which nobody wants
-	h.bid(bike, "alice", 500)
-	h.bid(bike, "carol", 500)
-	h.bid(bike, "bob", 400)
-	h.bid(chair, "bob", 100)
-	h.bid(chair, "dave", 200)
-	h.bid(lamp, "alice", 100)
-	if !h.sold(5*time.Minute, "Five minutes after the auctions started", M{}) {
+	t.Quiet() // a module with a tick depot may print once a minute
+	if !open(t).winners() || !open(t).later() || !open(t).deadline() || !open(t).unknown() || !open(t).burst() {
 		return
 	}
-	t.Quiet() // ticks go on for hours
-	h.offer(bike, 10)
-	if !h.sold(8*time.Minute, "Three minutes after the 10-minute auctions should have "+
-		"ended", M{bike: "alice", chair: "dave"}) {
-		return
-	}
-	h.bid(bike, "dave", 900)
-	if !h.sold(time.Minute, "After dave bid 900 in an auction that had ended", M{bike: "alice", chair: "dave"}) ||
-		!h.sold(20*time.Minute, "After all auctions had ended", M{bike: "alice", chair: "dave", lamp: "alice"}) {
-		return
-	}
-	if !openAuctions(t, "").later(bike) {
-		return
-	}
-	for _, faults := range []string{"lose; double", "stop; delay"} {
-		h := openAuctions(t, faults)
-		h.offer(bike, 120)
-		h.offer(lamp, 120)
-		for i, who := range []string{"alice", "bob", "carol", "dave"} {
-			h.bid(bike, who, 100+100*i)
-			h.bid(lamp, who, 900-100*i)
-		}
-		if !h.sold(4*time.Hour, fmt.Sprintf("In a run with faults injected by Faults(%q)", faults),
-			M{bike: "dave", lamp: "alice"}) {
-			return
-		}
-	}
+	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) {
+		h := open(t)
+		h.offer(bike, 3)
+		h.bid(bike, "alice", 100)
+		h.bid(bike, "bob", 200)
+		h.bid(bike, "carol", 200)
+		t.WithoutFaults(func() { h.sold(7*time.Minute, "After the auction had ended", M{bike: "bob"}) })
+	})
 }
 
-// hall is a cluster.
+// hall is a cluster and the bids that it has received.
 type hall struct {
 	t      *grade.T
 	c      *Cluster
-	faults string
-	bids   map[any][]string // who has bid, by item
+	starts map[string]int64 // the time at which each item was first appended
+	ends   map[string]int64
+	again  map[string]bool // the items that were appended twice
+	bids   map[string][]bid
+	paused bool // microbatch topologies are paused
 }
 
-func openAuctions(t *grade.T, faults string) *hall {
-	h := &hall{t: t, faults: faults, bids: map[any][]string{}}
-	if h.c = t.Cluster(); faults != "" {
-		h.c = t.ClusterWith(Faults(faults))
+type bid struct {
+	by    string
+	cents int
+	at    int64
+}
+
+func open(t *grade.T) *hall {
+	h := &hall{
+		t: t, c: t.Cluster(), starts: map[string]int64{}, ends: map[string]int64{}, again: map[string]bool{},
+		bids: map[string][]bid{},
 	}
-	t.NoError("the module launches", h.c.Launch(t.Context(), Auctions, Launch{Tasks: halls, Threads: 4}))
+	t.NoError("the module launches", h.c.Launch(t.Context(), Auctions, Launch{Tasks: tasks, Threads: tasks}))
 	return h
 }
 
 func (h *hall) put(depot string, record M) {
-	if _, err := h.t.Deliver(h.c.Depot("Auctions", depot), record); h.faults == "" {
+	if _, err := h.t.Deliver(h.c.Depot("Auctions", depot), record); h.t.Faults() == "" {
 		h.t.NoError("records can be appended", err)
+	}
+	if !h.paused {
+		h.t.Settle()
 	}
 }
 
 func (h *hall) offer(item string, minutes int) {
+	if h.again[item] = h.starts[item] > 0; !h.again[item] {
+		h.starts[item], h.ends[item] = NowMillis(), NowMillis()+int64(minutes)*60_000
+	}
 	h.put("*items", M{"item": item, "minutes": minutes})
 }
 
 func (h *hall) bid(item, by string, cents int) {
+	h.bids[item] = append(h.bids[item], bid{by, cents, NowMillis()})
 	h.put("*bids", M{"item": item, "by": by, "cents": cents})
-	h.bids[item] = append(h.bids[item], by)
 }
 
-// later offers something when the module has run for hours: its time is not that of the launch.
-func (h *hall) later(item string) (ok bool) {
-	h.t.Pass(3 * time.Hour)
-	h.offer(item, 10)
-	h.bid(item, "alice", 500)
-	if !h.sold(5*time.Minute, "Five minutes into an auction that started 3 hours after launch", M{}) {
+// until lets time pass until a time in milliseconds.
+func (h *hall) until(millis int64) { h.t.Pass(time.Duration(millis-NowMillis()) * time.Millisecond) }
+
+// winners runs several auctions at once, with duplicates of their records.
+func (h *hall) winners() bool {
+	for _, item := range []string{bike, chair, desk, book} { // nobody bids for the book
+		h.offer(item, 10)
+	}
+	h.offer(lamp, 20)
+	h.bid(bike, "alice", 500)
+	h.bid(bike, "carol", 500)
+	h.bid(bike, "bob", 400)
+	h.bid(bike, "erin", 499)
+	h.bid(chair, "bob", 100)
+	h.bid(chair, "dave", 101)
+	h.bid(chair, "bob", 100)
+	h.bid(desk, "carol", 1)
+	h.bid(lamp, "alice", 100)
+	if !h.sold(5*time.Minute, "Five minutes after the auctions started", M{}) {
 		return false
 	}
-	h.t.Pass(8 * time.Minute)
-	got, err := h.c.Query("Auctions", "sold").Invoke(h.t.Context())
-	h.t.NoError("the query named sold returns a result", err)
+	h.offer(bike, 10)
+	want := M{bike: "alice", chair: "dave", desk: "carol"}
+	if !h.sold(8*time.Minute, "Three minutes after the 10-minute auctions ended", want) {
+		return false
+	}
+	h.offer(chair, 10)
+	h.bid(bike, "dave", 900)
+	h.bid(chair, "erin", 900)
+	h.bid(book, "erin", 900)
+	if !h.sold(time.Minute, "After more bids in auctions that had ended", want) {
+		return false
+	}
+	want[lamp] = "alice"
+	return h.sold(12*time.Minute, "After all auctions had ended", want)
+}
+
+// later starts an auction long after the launch.
+func (h *hall) later() (ok bool) {
+	h.t.Pass(15 * time.Minute)
+	h.offer(bike, 3)
+	h.bid(bike, "alice", 500)
+	if !h.sold(2*time.Minute, "Two minutes into a 3-minute auction", M{}) {
+		return false
+	}
+	h.t.Pass(4 * time.Minute)
+	got := h.ask()
 	h.t.Check("an auction's duration is measured from its start time", func(k *grade.C) {
-		if ok = Equal(got, M{item: "alice"}); !ok {
-			k.Fail("time-of-launch", "A 10-minute auction for %q started 3 hours after launch, and alice bid immediately. "+
-				`After the auction ended, the "sold" query returned %v instead of %v. Your module computed an end time that was `+
-				"earlier than the start of the auction. To get the current time, use ops.NowMillis(). Without the ops prefix, "+
-				"the function is called only once, at launch.", item, Value(orEmpty(got)), Value(M{item: "alice"}))
+		if ok = Equal(got, M{bike: "alice"}); !ok {
+			k.Fail("time-of-launch", "A 3-minute auction for %q started 15 minutes after launch, and alice bid immediately. "+
+				"She did not win, although auctions that start at launch work. Check how you get the current time: "+
+				"ops.NowMillis() reads the clock for each record, but NowMillis() is called only once, at launch.", bike)
+			k.Equal(got, M{bike: "alice"}, "")
 		}
 	})
 	return ok
 }
 
-func orEmpty(sold any) any {
-	if sold == nil {
-		return M{}
+// deadline bids just before and just after the end of an auction. The end does not coincide with a full minute.
+func (h *hall) deadline() bool {
+	margin := int64(1) // in milliseconds
+	if h.t.Batched(Auctions, "") {
+		margin = 1000 // a microbatch starts some time after the append
 	}
-	return sold
-}
-
-// sold asks after some time, and reports whether the answer is right.
-func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
-	h.t.Pass(after)
-	var got any
-	var err error
-	for range 20 {
-		if got, err = h.c.Query("Auctions", "sold").Invoke(h.t.Context()); err == nil || h.faults == "" {
-			break // else a part of the question was lost
+	h.t.Pass(20 * time.Second)
+	h.offer(bike, 3)
+	latest := NowMillis() + 3*60_000
+	h.bid(bike, "alice", 100)
+	h.until(h.ends[bike] - margin)
+	h.bid(bike, "bob", 200)
+	if !h.sold(0, "Immediately before the auction ended", M{}) {
+		return false
+	}
+	if margin == 1 && latest == h.ends[bike] {
+		// At the end time itself, the auction may be open or closed. It is closed if it already has a winner.
+		if h.until(latest); !Equal(h.ask(), M{}) {
+			h.bid(bike, "dave", 250)
 		}
 	}
+	h.until(latest + margin)
+	h.bid(bike, "carol", 300)
+	h.until(latest + 2*60_000)
+	return h.sold(0, "Two minutes after the auction ended", M{bike: "bob"})
+}
+
+// unknown bids for an item that has no auction, and starts the auction afterward.
+func (h *hall) unknown() (ok bool) {
+	h.bids[bike] = append(h.bids[bike], bid{"alice", 900, NowMillis()})
+	_, err := h.t.Deliver(h.c.Depot("Auctions", "*bids"), M{"item": bike, "by": "alice", "cents": 900})
+	h.t.Pass(time.Second)
+	h.t.Check("a bid for an unknown item does not fail", func(k *grade.C) {
+		if ok = err == nil && !h.t.Failing(); !ok {
+			k.Fail("unknown-item-fails", "A bid for %q, which has no auction, could not be processed. Such a bid must be "+
+				"ignored. For a missing entry, Key selects nil, and Must selects nothing.", bike)
+		}
+	})
+	if !ok || !h.sold(0, "After a bid for an item that has no auction", M{}) {
+		return false
+	}
+	h.offer(bike, 1)
+	h.bid(bike, "bob", 100)
+	return h.sold(3*time.Minute, "After the auction had ended", M{bike: "bob"})
+}
+
+// burst appends many bids in one microbatch, and then many at the same time.
+func (h *hall) burst() bool {
+	t, want := h.t, M{}
+	for _, item := range append(names, desk) {
+		h.offer(item, 2)
+		want[item] = "alice"
+	}
+	h.paused = true
+	t.Together(h.c, Auctions, func() {
+		for _, item := range names {
+			for _, by := range []string{"alice", "bob", "carol", "dave", "erin"} {
+				h.bid(item, by, 100)
+			}
+		}
+	})
+	t.Settle()
+	t.Slow(2 * time.Second)
+	for i, by := range []string{"alice", "bob", "carol", "dave", "erin"} {
+		h.bids[desk] = append(h.bids[desk], bid{by, 500 - i, NowMillis()})
+		h.c.Depot("Auctions", "*bids").AppendAsync(t.Context(), M{"item": desk, "by": by, "cents": 500 - i})
+	}
+	t.Pass(30 * time.Second)
+	t.Slow(0)
+	return h.sold(4*time.Minute, "After many bids in quick succession", want)
+}
+
+// ask invokes the query. An aggregator may return nil instead of an empty map.
+func (h *hall) ask() any {
+	got, err := h.c.Query("Auctions", "sold").Invoke(h.t.Context())
 	h.t.NoError("the query named sold returns a result", err)
-	h.t.Check("the query named sold returns the correct winners", func(k *grade.C) {
-		if ok = Equal(got, want) || len(want) == 0 && got == nil; ok {
+	if got == nil {
+		return M{}
+	}
+	return got
+}
+
+// sold lets time pass, and checks the result of the query.
+func (h *hall) sold(after time.Duration, when string, want M) (ok bool) {
+	h.t.Pass(after)
+	got := h.ask()
+	name := "the query named sold returns the correct winners"
+	if h.t.Faults() != "" {
+		name = "the winners are correct after any single fault"
+	}
+	h.t.Check(name, func(k *grade.C) {
+		if ok = Equal(got, want); ok {
 			return
 		}
 		answer, isMap := got.(map[any]any)
-		if !isMap && got != nil {
-			k.Fail("no-map", `The "sold" query returned %v instead of a map from item to winner. Use CompoundOf to aggregate `+
-				"the rows into one map.", Value(got))
-			return
+		if !isMap && !Equal(got, M{}) {
+			k.Fail("no-map", `The "sold" query must return a map from item to winner. Use CompoundOf to aggregate the rows `+
+				"into one map.")
 		}
+		if h.t.Faults() == "" {
+			h.elsewhere(k, when, answer, want)
+		}
+		extra := false
 		for _, item := range slices.SortedFunc(maps.Keys(answer), Compare) {
-			by := answer[item]
-			name, _ := item.(string)
-			winner, over := want[name]
-			switch bids := h.bids[name]; {
-			case len(bids) == 0:
-				k.Fail("unsold-is-there", `%[3]s, the result of the "sold" query includes %[1]q with the winner %[2]v. That item `+
-					"received no bids, so omit it.", name, Value(by), when)
-			case !over:
-				k.Fail("still-running", `%[2]s, the result of the "sold" query includes %[1]q, whose auction has not ended yet. `+
-					"Include an item only if ops.NowMillis() is later than the item's end time.", name,
-					when)
-			case Equal(by, winner):
-				continue
-			case by == "dave" && len(want) == 2 && winner == "alice" && len(bids) == 4 && h.faults == "":
-				k.Fail("late-bid", `%[2]s, the "sold" query returned dave as the winner of %[1]q. Late bids must be ignored, `+
-					"however high they are.", name, when)
-			case by == "carol" && winner == "alice":
-				k.Fail("equal-bid", `%[2]s, the "sold" query returned carol as the winner of %[1]q. Her bid was equal to `+
-					"alice's, but alice bid first. A new bid must be strictly higher to win.",
-					name, when)
-			default:
-				k.Fail("not-the-highest", `%[3]s, the "sold" query returned %[2]v as the winner of %[1]q, but %[4]v bid more. `+
-					"Compare each new bid with the current highest bid before you write the new bid.", name,
-					Value(by), when, winner)
+			if name, _ := item.(string); !Equal(answer[item], want[name]) || want[name] == nil {
+				h.wrongWinner(k, when, name, answer[item], want[name])
+				extra = true
 			}
-			return
 		}
-		switch {
-		case len(answer) == 0:
-			k.Fail("nothing-sold", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. Check that the data is written `+
-				"and that the query reads it.", Value(got),
-				when, Value(want))
-		case h.comesLater(want):
-			k.Fail("extended", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. An item is missing because a `+
-				"duplicate record restarted its auction, so the auction ends too late. If an auction already exists, keep its "+
-				"original end time.", Value(got), when, Value(want))
-		case h.bidsElsewhere(want, answer) != "":
-			item := h.bidsElsewhere(want, answer)
-			k.Fail("bids-elsewhere", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The query reads all tasks, but `+
-				`the bids for %[4]q never reached the task that stores %[5]q. Use HashBy("item") to partition the bids by item `+
-				"too.", Value(got), when, Value(want), item, item)
-		default:
-			k.Fail("some-tasks-only", `%[2]s, the "sold" query returned %[1]v; expected %[3]v. The items are spread over all `+
-				"tasks, but your query reads only one task. Use AllPartition to read every task.", Value(got), when, Value(want))
+		if !extra && h.t.Faults() == "" {
+			h.missing(k, when, answer, want)
 		}
+		k.Equal(got, want, `%s, the "sold" query returned the wrong result.`, when)
 	})
 	return ok
 }
 
-// bidsElsewhere is an item that is missing though the query looks at all tasks, as its bids never came to its task.
-func (h *hall) bidsElsewhere(want M, answer map[any]any) string {
-	everywhere, came := false, map[any]bool{}
-	for _, hop := range h.t.Hops() {
-		everywhere = everywhere || hop.Why == "AllPartition"
-		came[hop.Key] = true
-	}
-	for _, r := range h.t.Records("*bids") {
-		item, _ := grade.Field(r.Value, "item").(string)
-		if everywhere && want[item] != nil && answer[item] == nil && !came[item] && r.Task != grade.TaskOf(item, halls) {
-			return item
+// bidOf returns a person's first bid for an item.
+func (h *hall) bidOf(item string, by any) (bid, bool) {
+	for _, b := range h.bids[item] {
+		if Equal(b.by, by) {
+			return b, true
 		}
 	}
-	return ""
+	return bid{}, false
 }
 
-// comesLater reports whether all that is wanted is there after some more time, however often one asks.
-func (h *hall) comesLater(want M) bool {
-	h.t.Pass(10 * time.Minute)
-	for range 5 { // a query begins on any task
-		got, _ := h.c.Query("Auctions", "sold").Invoke(h.t.Context())
-		for _, item := range slices.SortedFunc(maps.Keys(want), Compare) {
-			if grade.Field(got, fmt.Sprint(item)) == nil {
-				return false
-			}
+// wrongWinner explains an entry of the result. winner is nil if the item should not be in the result.
+func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
+	what := fmt.Sprintf(`%s, the "sold" query returned %v as the winner of %q`, when, Value(got), item)
+	b, hasBid := h.bidOf(item, got)
+	best, _ := h.bidOf(item, winner)
+	switch end := h.ends[item]; {
+	case end == 0:
+	case len(h.bids[item]) == 0:
+		k.Fail("unsold-is-there", `%s, the result of the "sold" query includes %q. That item received no bids, so omit it.`,
+			when, item)
+	case winner == nil && NowMillis() <= end:
+		k.Fail("still-running", "%s, whose auction has not ended yet. Include an item only if ops.NowMillis() has "+
+			"reached the item's end time.", what)
+	case !hasBid:
+	case b.at < h.starts[item]:
+		k.Fail("early-bid", "%s. That bid arrived before the auction started, so it must be ignored.", what)
+	case b.at > end+60_000:
+		k.Fail("late-bid", "%s. That bid arrived after the auction had ended. Late bids must be ignored, however high "+
+			"they are.", what)
+	case b.at > end:
+		k.Fail("just-too-late", "%s. That bid arrived %d ms after the auction had ended. The query may lag by two minutes, "+
+			"but bidding must close exactly at the end time.", what, b.at-end)
+	case b.at == end:
+		k.Fail("winner-changed", "%s. That bid arrived exactly at the end time, when the query had already named %s as the "+
+			"winner. The bids and the query must agree on when an auction has ended.", what, best.by)
+	case b.cents == best.cents:
+		k.Fail("equal-bid", "%s. That bid was equal to the bid of %s, who bid first. If two bids are equal, the one "+
+			"that was appended first wins.", what, best.by)
+	case best.at >= end-1000:
+		k.Fail("closed-early", "%s, but %s bid more, %d ms before the end. Every bid that arrives before the end time "+
+			"counts.", what, best.by, end-best.at)
+	default:
+		k.Fail("not-the-highest", "%s, who bid %d cents. But %s bid %d cents.", what, b.cents, best.by, best.cents)
+	}
+}
+
+// elsewhere recognizes bids that never reached the task of an item whose result is wrong.
+func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
+	if !h.readsAllTasks() {
+		return
+	}
+	hops := h.t.Hops()
+	for _, r := range h.t.Records("*bids") {
+		item, _ := grade.Field(r.Value, "item").(string)
+		if home := grade.TaskOf(item, tasks); r.Task != home && want[item] != nil && !Equal(answer[item], want[item]) &&
+			!slices.ContainsFunc(hops, func(hop grade.Hop) bool { return Equal(hop.Key, item) }) {
+			k.FailAt("", r.Event, "bids-elsewhere", `%s, the "sold" query has the wrong result for %q. A bid for that item `+
+				`was appended on task %d and never hopped to the item's task, %d. Use HashBy("item") to partition the bids by `+
+				"item too.", when, item, r.Task, home)
 		}
 	}
-	return true
+}
+
+func (h *hall) readsAllTasks() bool {
+	return slices.ContainsFunc(h.t.Hops(), func(hop grade.Hop) bool { return hop.Why == "AllPartition" })
+}
+
+// missing explains why the result lacks items.
+func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
+	item, restarted := "", true
+	for _, key := range slices.SortedFunc(maps.Keys(want), Compare) {
+		if answer[key] == nil {
+			item = key.(string)
+			restarted = restarted && h.again[item]
+		}
+	}
+	what := fmt.Sprintf(`%s, the result of the "sold" query does not include %q.`, when, item)
+	switch {
+	case len(answer) == 0:
+		k.Fail("nothing-sold", "%s Check that the data is written and that the query reads it.", what)
+	case restarted:
+		k.Fail("extended", "%s Only items whose record was appended twice are missing. If an auction already exists, keep "+
+			"its original end time and its bids.", what)
+	case !h.readsAllTasks():
+		k.Fail("some-tasks-only", "%s The items are on different tasks, but the query does not visit all tasks. Use "+
+			"AllPartition to read every task.", what)
+	}
 }

@@ -11,261 +11,253 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-const (
-	tasks = 8
-	// quiet is how long it takes until all is done, also what is tried again.
-	quiet = 2 * time.Minute
-)
+// Two products share a task, and so do alice and dave. State that omits the product or the customer from its key
+// collides.
+var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
-	s := open(t, "")
-	if !s.arrive("a1", 10) || !s.order("o1", "alice", 4, "") || !s.order("o1", "alice", 4, "") || // its answer was lost
-		!s.order("o2", "bob", 8, "sold out") || !s.order("o3", "bob", 6, "") || !s.order("o4", "alice", 1, "sold out") ||
-		!s.arrive("a2", 20) || !s.arrive("a2", 20) || !s.order("o4", "alice", 1, "sold out") || !s.order("o5", "alice", 5, "") {
-		return
-	}
-	if !open(t, "").neverCameIn() {
-		return
-	}
-	// A machine stops between two events of an order.
-	for n := 2; n <= 3; n++ {
-		s := open(t, "")
-		if s.arrive("a1", 10) && !s.interrupted(n) {
-			return
-		}
-	}
-	for _, faults := range []string{"lose; double", "stop; delay", "stop; lose; double; delay"} {
-		s := open(t, faults)
-		s.append("*arrivals", M{"id": "a1", "product": "tea", "amount": 10})
-		s.append("*arrivals", M{"id": "a2", "product": "tea", "amount": 10})
-		for i := range 8 {
-			id := fmt.Sprint("o", i)
-			s.append("*orders", M{"id": id, "product": "tea", "amount": 3, "by": []string{"alice", "bob"}[i%2]})
-		}
-		if !s.adds(20, 3) {
-			return
-		}
-	}
+	s := open(t)
+	_ = s.arrive("a1", tea, 10) && s.order("o1", "alice", tea, 4) && s.order("o1", "alice", tea, 4) &&
+		s.order("o2", "bob", tea, 7) && s.order("o3", "bob", tea, 6) && s.order("o4", "alice", tea, 1) &&
+		s.order("o1", "alice", tea, 4) && // it was filled, although nothing is in stock now
+		s.arrive("a2", tea, 10) && s.arrive("a2", tea, 10) && s.arrive("a1", tea, 10) &&
+		s.order("o4", "alice", tea, 1) && s.order("o5", "alice", tea, 4) && s.order("o2", "bob", tea, 7) &&
+		s.order("o3", "bob", tea, 6) && s.neverStocked(rice) && s.arrive("a3", rice, 1) && s.order("o6", "dave", rice, 1) &&
+		s.order("o7", "dave", rice, 1) && s.arrive("a4", soap, 3) && s.order("o8", "alice", soap, 2) &&
+		open(t).race() && everyFault(t, func(t *grade.T) { open(t).survives() })
 }
 
-// shop is a cluster, and what is to be there.
+// shop is a cluster and the state that it should have.
 type shop struct {
-	t      *grade.T
-	c      *Cluster
-	faults string
-	stock  int
-	orders map[string]Set    // that were filled, by customer
-	known  map[string]string // the answers, by id
+	t         *grade.T
+	c         *Cluster
+	stock     map[string]int
+	arrived   []string        // the IDs in all arrival records
+	filled    map[string]bool // by order ID, for every order that was decided
+	responses map[string]Acks // the first response, by order ID
+	orders    map[string]Set  // the filled orders, by customer
 }
 
-func open(t *grade.T, faults string) *shop {
-	s := &shop{t: t, faults: faults, orders: map[string]Set{"alice": {}, "bob": {}}, known: map[string]string{}}
-	if s.c = t.Cluster(); faults != "" {
-		s.c = t.ClusterWith(Faults(faults))
+func open(t *grade.T) *shop {
+	return &shop{
+		t: t, c: launch(t, Inventory), stock: map[string]int{}, filled: map[string]bool{}, responses: map[string]Acks{},
+		orders: map[string]Set{"alice": {}, "bob": {}, "dave": {}},
 	}
-	t.NoError("the module launches", s.c.Launch(t.Context(), Inventory, Launch{Tasks: tasks, Threads: 4}))
-	return s
 }
 
-func (s *shop) append(depot string, record M) Acks {
-	acks, err := s.t.Deliver(s.c.Depot("Inventory", depot), record)
-	if s.faults == "" {
-		s.t.NoError("records can be appended", err)
+func (s *shop) depot(name string) *Depot { return s.c.Depot("Inventory", name) }
+
+// left returns the stock of a product. A missing entry means that nothing is in stock.
+func (s *shop) left(product string) any {
+	return selectAll(s.t, s.c, "Inventory", "$$stock", Key(product), NilToVal(0))[0]
+}
+
+func (s *shop) ordersOf(by string) L {
+	return selectAll(s.t, s.c, "Inventory", "$$orders", Key(by), All)
+}
+
+// arrive appends an arrival, and checks the stock.
+func (s *shop) arrive(id, product string, amount int) (ok bool) {
+	again, adjacent := false, false
+	for _, earlier := range s.arrived {
+		adjacent = earlier == id
+		again = again || adjacent
 	}
-	return acks
-}
-
-// left is what $$stock has of the tea.
-func (s *shop) left() (got any) {
-	s.t.NoError("$$stock can be read", s.t.Ask(func() (err error) {
-		got, err = s.c.PState("Inventory", "$$stock").SelectOne(s.t.Context(), Key("tea"))
-		return err
-	}))
-	return got
-}
-
-// filled are the orders that somebody has.
-func (s *shop) filled(by string) (got []any) {
-	s.t.NoError("$$orders can be read", s.t.Ask(func() (err error) {
-		got, err = s.c.PState("Inventory", "$$orders").Select(s.t.Context(), Key(by), All)
-		return err
-	}))
-	return got
-}
-
-// arrive lets tea come in, and looks at the stock.
-func (s *shop) arrive(id string, amount int) (ok bool) {
-	_, again := s.known[id]
-	if s.known[id] = ""; !again {
-		s.stock += amount
+	if s.arrived = append(s.arrived, id); !again {
+		s.stock[product] += amount
 	}
-	s.append("*arrivals", M{"id": id, "product": "tea", "amount": amount})
-	s.t.Pass(quiet)
-	got, what := s.left(), fmt.Sprintf("Arrival %[2]s delivered %[1]d units of tea", amount, id)
-	at, event, task := s.strayed("$$stock", "tea")
+	request(s.t, s.depot("*arrivals"), M{"id": id, "product": product, "amount": amount})
+	got, want := s.left(product), s.stock[product]
+	what := fmt.Sprintf("Arrival %s of %q had the amount %d", id, product, amount)
 	s.t.Check("arrivals are added to the stock", func(k *grade.C) {
-		switch {
-		case Equal(got, s.stock):
-			ok = true
-		case event != 0:
-			k.FailAt(at, event, "stock-elsewhere", "%s. The stock was written on task %d, but clients look for a product on "+
-				"the task for the product's name.", what, task)
-		case got == nil:
-			k.Fail("no-stock", `%s, but $$stock has no entry for "tea".`, what)
-		case again:
-			k.Fail("arrived-twice", "%s. This record was a duplicate, but $$stock now has %v, which is more than the shop "+
-				"really has. Store the ID of each arrival record so that you can skip duplicates.", what, Value(got))
-		default:
-			k.Equal(got, s.stock, "%s. $$stock has the wrong amount.", what)
+		if ok = Equal(got, want); ok {
+			return
 		}
+		switch w, stray := strayed(s.t, "$$stock", product); {
+		case stray:
+			k.FailAt(w.At, w.Event, "stock-elsewhere", "%s. The stock was written on task %d, but clients look for a product "+
+				"on the task for the product's name.", what, w.Task)
+		case len(s.t.Writes("$$stock")) == 0:
+			k.Fail("no-stock", "%s, but nothing was written to $$stock.", what)
+		case adjacent && Equal(got, want+amount):
+			k.Fail("arrived-twice", "%s. This record was a duplicate, but it was added to the stock again. Store the ID of "+
+				"each arrival so that you can skip duplicates.", what)
+		case again && Equal(got, want+amount):
+			k.Fail("late-duplicate", "%s. This record was a duplicate that came after another arrival, and it was added to "+
+				"the stock again. A duplicate can come at any time, so keep the IDs of all arrivals.", what)
+		}
+		k.Equal(got, want, "%s. $$stock has the wrong amount.", what)
 	})
 	return ok
 }
 
-// order has somebody order tea, and looks at all of it.
-func (s *shop) order(id, by string, amount int, answer string) (ok bool) {
-	_, again := s.known[id]
-	before := s.stock
-	if s.known[id] = answer; !again && answer == "" {
-		s.stock -= amount
-		s.orders[by] = append(s.orders[by], id)
+// order appends an order, and checks the response, the stock and the customer's orders.
+func (s *shop) order(id, by, product string, amount int) (ok bool) {
+	before := s.stock[product]
+	fill, again := s.filled[id]
+	if !again {
+		if fill = amount <= before; fill {
+			s.stock[product] -= amount
+			s.orders[by] = append(s.orders[by], id)
+		}
+		s.filled[id] = fill
 	}
-	acks := s.append("*orders", M{"id": id, "product": "tea", "amount": amount, "by": by})
-	s.t.Pass(quiet)
-	var told any = ""
-	for _, a := range acks { // whatever the topology is called
-		told = a
+	acks := request(s.t, s.depot("*orders"), M{"id": id, "product": product, "amount": amount, "by": by})
+	if !again {
+		s.responses[id] = acks
 	}
-	got := s.left()
+	s.t.Settle()
+	refused, got, want := responds(acks, "sold out"), s.left(product), s.stock[product]
 	n, _ := got.(int64)
-	what := fmt.Sprintf("%s placed order %s for tea, with amount %d, when the stock was %d", by, id, amount, before)
+	what := fmt.Sprintf("%s placed order %s for %q, with amount %d, when the stock was %d", by, id, product, amount, before)
 	s.t.Check("orders are filled while stock lasts", func(k *grade.C) {
-		switch {
-		case Equal(got, s.stock) && Equal(told, answer):
-			ok = true
+		switch ok = Equal(got, want) && refused != fill && Equal(acks, s.responses[id]); {
+		case ok:
 		case n < 0:
-			k.Fail("sold-too-much", "%s. $$stock is now %d, so the shop has sold more than it had. Check the stock and reduce "+
-				"it in the same event.", what, n)
-		case again && answer == "" && int(n) < s.stock:
+			k.Fail("sold-too-much", "%s. $$stock is now %d, so the shop has sold more than it had.", what, n)
+		case again && fill && int(n) < want:
 			k.Fail("taken-twice", "%s. This was a retry of an order that had already been filled, but your module reduced the "+
 				"stock again. For each order ID, store whether the order was filled or rejected.", what)
-		case again && answer != "" && !Equal(told, answer):
-			k.Fail("changed-its-mind", "%s. This was a retry of an order that had been rejected. More tea has arrived since "+
-				"then, and your module filled the order this time. A retry must get the same response as the first attempt, so "+
-				"store the IDs of rejected orders too.", what)
-		case answer == "" && told == "sold out":
+		case again && !fill && int(n) < want:
+			k.Fail("changed-its-mind", "%s. This was a retry of an order that had been rejected. More goods have arrived "+
+				"since then, and your module filled the order this time. A retry must get the same response as the first "+
+				"attempt, so store the IDs of rejected orders too.", what)
+		case again && Equal(got, want):
+			k.Fail("another-response", "%s. This was a retry, so it must get the same response as the first attempt.", what)
+			k.Equal(acks, s.responses[id], "")
+		case fill && refused:
 			k.Fail("refused-for-nothing", `%s. The append returned "sold out", although there was enough stock.`, what)
-		case answer != "" && told == "":
-			k.Fail("not-told", "%s. The order was not filled, but the append returned nothing, so %s expects a delivery. Use "+
-				`AckReturn("sold out") in a stream topology to report the rejection.`, what, by)
-		case answer != "" && int(n) < before:
-			k.Fail("partly-filled", "%s. The order was rejected, but it still reduced the stock.", what)
-		case int(n) == before && !again:
+		case !fill && int(n) < before:
+			k.Fail("partly-filled", "%s. The order must be rejected, but it reduced the stock.", what)
+		case !fill && !refused:
+			k.Fail("not-told", "%s. The order was not filled, but the append returned %v, so %s expects a delivery. Use "+
+				`AckReturn("sold out") in a stream topology to report the rejection.`, what, Value(acks), by)
+		case fill && int(n) == before:
 			k.Fail("not-taken", "%s. $$stock is still %d. A filled order must reduce the stock.", what, n)
-		default:
-			k.Equal(L{told, got}, L{answer, s.stock}, "%s. The append's result or the remaining stock is wrong. Each pair "+
-				"shows the append's result first, and then the stock.", what)
 		}
+		k.Equal(got, want, "%s. $$stock has the wrong amount.", what)
 	})
-	return ok && s.has(by, what)
+	return ok && s.listed(by, what)
 }
 
-// neverCameIn orders tea of a shop that has never had any.
-func (s *shop) neverCameIn() (ok bool) {
-	acks, err := s.t.Deliver(s.c.Depot("Inventory", "*orders"), M{"id": "o1", "product": "tea", "amount": 2, "by": "alice"})
-	var told any = ""
-	for _, a := range acks {
-		told = a
-	}
+// neverStocked orders a product that has never arrived.
+func (s *shop) neverStocked(product string) (ok bool) {
+	acks, err := s.t.Deliver(s.depot("*orders"), M{"id": "o6", "product": product, "amount": 1, "by": "dave"})
+	s.filled["o6"], s.responses["o6"] = false, acks
 	s.t.Check("an order for a product that was never stocked is rejected", func(k *grade.C) {
-		if ok = err == nil && Equal(told, "sold out"); ok {
+		if ok = err == nil && responds(acks, "sold out"); ok {
 			return
 		}
-		what := fmt.Sprintf("The append returned %v.", Value(told))
+		what := fmt.Sprintf("The append returned %v.", Value(acks))
 		if err != nil {
-			what = "The append failed, and every retry of the order will fail too: " + err.Error()
+			what = "The append failed. If $$stock has no entry for a product, a select returns nil instead of 0. " +
+				"NilToVal(0) in the select's path treats nil as 0."
 		}
-		k.Fail("never-came-in", `alice ordered 2 units of tea before any tea had arrived. The response should be "sold `+
-			"out\", as for any product that is out of stock. %s\nIf $$stock has no entry for a product, a select returns nil "+
-			"instead of 0. Use NilToVal(0) in the select's path to treat nil as 0.", what)
+		k.Fail("never-came-in", `dave ordered %q, which has never arrived. The response must be "sold out", as for any `+
+			"product that is out of stock. %s", product, what)
 	})
 	return ok
 }
 
-// has looks at the orders of a customer.
-func (s *shop) has(by, what string) (ok bool) {
-	got := s.filled(by)
-	at, event, task := s.strayed("$$orders", by)
+// listed checks the orders of a customer.
+func (s *shop) listed(by, what string) (ok bool) {
+	got, want := s.ordersOf(by), s.orders[by]
 	s.t.Check("$$orders lists each customer's filled orders", func(k *grade.C) {
-		switch want := s.orders[by]; {
-		case Equal(Set(got), want) && len(got) == len(want):
-			ok = true
-		case event != 0:
-			k.FailAt(at, event, "order-elsewhere", "%s. The order was written on task %d, but clients look for a customer on "+
-				"the task for the customer's name. Use HashPartition to hop to the customer's task.", what, task)
-		case len(got) > len(want):
-			k.Fail("refused-is-there", "%s. $$orders lists %v for the customer %q, but only these orders were filled: "+
-				"%v.", what, Value(L(got)), by, Value(want))
-		default:
-			k.Fail("order-missing", "%s. $$orders lists %v for the customer %q, but these orders were filled: "+
-				"%v.", what, Value(L(got)), by, Value(want))
+		if ok = Equal(Set(got), want) && len(got) == len(want); ok {
+			return
 		}
+		code := "order-missing"
+		if len(got) > len(want) {
+			code = "refused-is-there"
+		}
+		if w, stray := strayed(s.t, "$$orders", by); stray {
+			k.FailAt(w.At, w.Event, "order-elsewhere", "%s. The order was written on task %d, but clients look for a customer "+
+				"on the task for the customer's name. Use HashPartition to hop to the customer's task.", what, w.Task)
+		}
+		k.Fail(code, "%s. $$orders must list each filled order of %s once, and no other orders.", what, by)
+		k.Equal(got, L(want), "")
 	})
 	return ok
 }
 
-// interrupted orders tea, while a machine stops before the n-th event, and looks at what comes of the second attempt.
-func (s *shop) interrupted(n int) (ok bool) {
-	s.t.Interrupted(n, func() {
-		s.t.Deliver(s.c.Depot("Inventory", "*orders"), M{"id": "o1", "product": "tea", "amount": 4, "by": "alice"})
-		s.t.Pass(quiet)
-	})
-	left, orders := s.left(), s.filled("alice")
-	what := "alice ordered 4 of the 10 units of tea in stock, and her order was retried after a crash partway through " +
-		"processing"
-	s.t.Check("an order is filled once, even after a crash", func(k *grade.C) {
-		switch {
-		case Equal(left, 6) && Equal(orders, L{"o1"}):
-			ok = true
-		case Equal(left, 6):
-			k.Fail("order-lost", "%s. The stock was reduced, but the order is missing from alice's orders. The retry stopped "+
-				"because the order had already been accepted. A retry must not reduce the stock again, but it must still add "+
-				"the order to the customer's orders.", what)
-		default:
-			k.Fail("decided-again", "%s. The stock is now %v, and alice's orders are %v. Update the stock and record whether "+
-				"the order was filled. Make both writes in one event, with no hop between "+
-				"them.", what, Value(left), Value(L(orders)))
-		}
-	})
-	return ok
-}
-
-// adds looks whether nothing was lost and nothing sold twice after things have gone wrong. Which orders were filled is open:
-// some may have come later than others.
-func (s *shop) adds(arrived, each int) (ok bool) {
-	var left int64
-	sold := 0
-	for tries := 0; tries < 20 && (tries == 0 || int(left)+sold*each != arrived || sold*each+each <= arrived); tries++ {
-		s.t.Pass(quiet) // what was lost is missed after a minute, and may be lost again
-		left, _ = s.left().(int64)
-		sold = len(s.filled("alice")) + len(s.filled("bob"))
+// race has five customers order at the same time. The stock is enough for any three of the orders.
+func (s *shop) race() (ok bool) {
+	t := s.t
+	if !s.arrive("a1", tea, 10) {
+		return false
 	}
-	s.t.Check("stock and orders add up, even under faults", func(k *grade.C) {
-		if ok = int(left)+sold*each == arrived && sold*each+each > arrived; !ok {
-			k.Fail("does-not-add-up", "With Faults(%q), the stock and the orders do not add up. %d units of tea arrived, and "+
-				"customers placed 8 orders of %d units each. The stock is now %d, and the number of filled orders is "+
-				"%d.", s.faults, arrived, each, left, sold)
-		}
-	})
-	return ok
-}
-
-// strayed finds a write at a key on another task than the key's own.
-func (s *shop) strayed(pstate, key string) (at string, event int64, task int) {
-	for _, w := range s.t.Writes(pstate) {
-		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != grade.TaskOf(key, tasks) {
-			return w.At, w.Event, w.Task
+	var responses []*Future
+	t.Slow(2 * time.Second)
+	for i, by := range []string{"alice", "bob", "carol", "dave", "erin"} {
+		responses = append(responses,
+			s.depot("*orders").AppendAsync(t.Context(), M{"id": fmt.Sprint("o", i), "product": tea, "amount": 3, "by": by}))
+	}
+	filled := 0
+	for _, r := range responses {
+		acks, err := r.Wait(t.Context())
+		t.NoError("records can be appended", err)
+		if !responds(acks, "sold out") {
+			filled++
 		}
 	}
-	return "", 0, 0
+	t.Slow(0)
+	got, want := M{"filled orders": filled, "stock": s.left(tea)}, M{"filled orders": 3, "stock": 1}
+	t.Check("concurrent orders do not oversell", func(k *grade.C) {
+		if ok = Equal(got, want); !ok {
+			k.Fail("does-not-add-up", "Five customers each ordered 3 units at the same time, when the stock was 10. Other "+
+				"events can run at every hop, so check the stock and reduce it in one event.")
+			k.Equal(got, want, "")
+		}
+	})
+	return ok
+}
+
+// survives runs an arrival and two orders with a fault. The topology must complete each record that was stored,
+// before any client resends it.
+func (s *shop) survives() (ok bool) {
+	t := s.t
+	store(t, s.depot("*arrivals"), M{"id": "a1", "product": tea, "amount": 10})
+	t.Settle()
+	t.Check("an arrival is added once after any single fault", func(k *grade.C) {
+		got := s.left(tea)
+		if ok = Equal(got, 10); !ok {
+			k.Fail("arrival-not-atomic", "10 units of %q arrived. %s Store the arrival's ID and update the stock in one "+
+				"event, with no hop between them.", tea, s.attempts())
+			k.Equal(got, 10, "")
+		}
+	})
+	if !ok {
+		return false
+	}
+	first := M{"id": "o1", "product": tea, "amount": 4, "by": "alice"}
+	store(t, s.depot("*orders"), first)
+	t.Settle()
+	soldOut := L{
+		responds(request(t, s.depot("*orders"), M{"id": "o2", "product": tea, "amount": 7, "by": "alice"}), "sold out"),
+	}
+	left, orders := s.left(tea), s.ordersOf("alice")
+	soldOut = append(soldOut, responds(request(t, s.depot("*orders"), first), "sold out"))
+	t.Check("an order is filled once after any single fault", func(k *grade.C) {
+		got := M{"stock": left, "orders": orders, "sold out": soldOut}
+		want := M{"stock": 6, "orders": L{"o1"}, "sold out": L{true, false}}
+		what := "The stock was 10. alice placed order o1 for 4 units and order o2 for 7 units, and then resent o1."
+		switch ok = Equal(got, want); {
+		case ok:
+		case Equal(left, 6) && len(orders) == 0 && t.Retried():
+			k.Fail("order-lost", "%s The stock was reduced and the record was retried, but o1 is missing from alice's orders. "+
+				"A retry must not reduce the stock again, but it must still add the order to the customer's orders.", what)
+		case Equal(left, 2):
+			k.Fail("decided-again", "%s The stock was reduced twice for o1. %s Reduce the stock and store the decision in one "+
+				"event, with no hop between them.", what, s.attempts())
+		}
+		k.Equal(got, want, "%s %s", what, s.attempts())
+	})
+	return ok
+}
+
+func (s *shop) attempts() string {
+	if s.t.Retried() {
+		return "The topology retried a record after the fault."
+	}
+	return "The topology did not retry any record."
 }

@@ -13,7 +13,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// faults are what goes wrong, as often as a history wants.
+// mostSites is the number of hops and writes up to which every single fault is tried.
+const mostSites = 60
+
+// faults are the kinds of faults to inject.
 const faults = "stop; lose; double; delay"
 
 // again is how one runs Main in a history, in lines that have room in a verdict.
@@ -44,7 +47,7 @@ var numbers = regexp.MustCompile(`-?\d+`)
 func Grade(t *grade.T) {
 	seed := uint64(t.Seed())
 	err := t.In(grade.History{Seed: seed}, Main)
-	ok := false
+	ok, small := false, len(t.Hops())+len(t.Writes("")) <= mostSites
 	t.Check("Main succeeds without faults", func(k *grade.C) {
 		switch n, asGo := comparedAsGo(t, err); {
 		case asGo:
@@ -74,25 +77,39 @@ func Grade(t *grade.T) {
 	if !ok {
 		return
 	}
+	if small {
+		t.Explore(faults, 1, func(t *grade.T) {
+			err := Main(t.Context())
+			t.Check("your module survives every single fault", func(k *grade.C) {
+				explain(k, err, "In a simulated run", t.Faults(),
+					fmt.Sprintf(" To replay the run:\n  ramaworkshop run 09-your-own/own-idea \\\n    --faults '%s'", t.Faults()))
+			})
+		})
+	}
 	h, happened, err := t.Histories(40, faults, Main)
 	t.Check("your module passes the simulated runs with faults", func(k *grade.C) {
-		var failed *TopologyError
-		switch what := "These faults are enough to reproduce the failure: " + h.Faults + "."; {
-		case err == nil && happened == 0:
+		if err == nil && happened == 0 {
 			k.Fail("nothing-goes-wrong", "No faults occurred in 40 simulated runs, because there was too little activity to "+
 				"disrupt. In Main, append more records or launch the module with more tasks.")
-		case err == nil:
-		case errors.Is(err, ErrUnanswered) || errors.As(err, &failed):
-			k.Fail("gives-up", "The function Main stopped with this error: %v. Either a machine crashed before responding, or "+
-				`a record had to be retried. A client should handle both cases, as the lesson's "send" and "wait" functions do. `+
-				"%s To replay the run:%s", err, what,
-				again(h))
-		default:
-			if h.Faults == "" {
-				what = "No fault is needed to reproduce the error: a different order of events is enough."
-			}
-			k.Fail("breaks", "In the simulated run with seed %d, Main returned an error: %v. %s The panes show what happened. "+
-				"To replay the run:%s", h.Seed, err, what, again(h))
 		}
+		explain(k, err, fmt.Sprint("In the simulated run with seed ", h.Seed), h.Faults, " To replay the run:"+again(h))
 	})
+}
+
+// explain fails a check if Main returned an error in a run with the given faults.
+func explain(k *grade.C, err error, run, injected, replay string) {
+	var failed *TopologyError
+	what := "These faults are enough to reproduce the failure: " + injected + "."
+	if injected == "" {
+		what = "No fault is needed to reproduce the error: a different order of events is enough."
+	}
+	switch {
+	case err == nil:
+	case errors.Is(err, ErrUnanswered) || errors.As(err, &failed):
+		k.Fail("gives-up", "The function Main stopped with this error: %v. Either a machine crashed before responding, or "+
+			`a record had to be retried. A client should handle both cases, as the lesson's "send" and "wait" functions do. `+
+			"%s%s", err, what, replay)
+	default:
+		k.Fail("breaks", "%s, Main returned an error: %v. %s The panes show what happened.%s", run, err, what, replay)
+	}
 }

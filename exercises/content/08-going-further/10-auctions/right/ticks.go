@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// In this version, a tick closes the expired auctions once a minute. Only open auctions accept bids.
+// In this version, a tick closes the expired auctions once a minute. A bid does not wait for the tick:
+// it is compared with the end time.
 var Auctions = Module("Auctions", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*items", Random)
 	setup.DeclareDepot("*bids", Random)
@@ -26,7 +27,7 @@ var Auctions = Module("Auctions", func(setup *Setup, topologies *Topologies) {
 	s.Source("*bids", Keys("*item", "*by", "*cents"),
 		HashPartition("*item"),
 		LocalSelect("$$auctions", Must("*item")).Out("*auction"),
-		Filter(ops.Not(ops.Get("*auction", "over"))),
+		Filter(ops.Lt(ops.NowMillis(), ops.Get("*auction", "end"))),
 		Filter(ops.Lt(ops.Get("*auction", "cents", 0), "*cents")),
 		LocalTransform("$$auctions", Key("*item"), MultiPath(
 			Path(Key("by"), TermVal("*by")), Path(Key("cents"), TermVal("*cents")))),

@@ -1,0 +1,104 @@
+//go:build exercise
+
+package main
+
+import (
+	"errors"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+const tasks = 4
+
+// everyFault runs a scenario with every single fault. A failed check ends the grader, so the result is always true.
+// Lost messages come first, because they are the easiest to follow in the stepper.
+func everyFault(t *grade.T, scenario func(t *grade.T)) bool {
+	for _, faults := range []string{"lose", "stop", "double; delay"} {
+		t.Explore(faults, 1, scenario)
+	}
+	return true
+}
+
+// named adds a suffix to the name of a check in a run with a fault.
+func named(t *grade.T, check string) string {
+	if t.Faults() == "" {
+		return check
+	}
+	return check + " after any single fault"
+}
+
+func launch(t *grade.T, m *ModuleDef) *Cluster {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), m, Launch{Tasks: tasks, Threads: tasks}))
+	return c
+}
+
+// nameOn returns a name that hashes to the task that is distance tasks after the task of key.
+func nameOn(prefix, key string, distance int) string {
+	return HashingKeys(prefix+"-", tasks)[(grade.TaskOf(key, tasks)+distance)%tasks]
+}
+
+// store appends a record without waiting for it to be processed. It resends the record if the response is lost.
+func store(t *grade.T, d *Depot, record any) {
+	t.NoError("records can be appended", t.Ask(func() error {
+		_, err := d.Append(t.Context(), record, AppendAck)
+		return err
+	}))
+}
+
+// request appends a record and returns the response. If a fault prevents a response, it resends the record.
+func request(t *grade.T, d *Depot, record any) Acks {
+	acks, err := d.Append(t.Context(), record)
+	if errors.Is(err, ErrUnanswered) || errors.Is(err, ErrTimeout) {
+		t.Settle()
+		acks, err = d.Append(t.Context(), record)
+	}
+	t.NoError("records can be appended", err)
+	return acks
+}
+
+// responds reports whether any topology returned the value.
+func responds(acks Acks, value string) bool {
+	for _, a := range acks {
+		if Equal(a, value) {
+			return true
+		}
+	}
+	return false
+}
+
+// selectAll reads a path of a PState.
+func selectAll(t *grade.T, c *Cluster, module, pstate string, path ...Nav) (got []any) {
+	t.NoError(pstate+" can be read", t.Ask(func() (err error) {
+		got, err = c.PState(module, pstate).Select(t.Context(), path...)
+		return err
+	}))
+	return got
+}
+
+// strayed finds a write of key to a PState on a task other than the one that the latest read of the PState went to.
+func strayed(t *grade.T, pstate, key string) (w grade.Write, ok bool) {
+	reads := t.Reads(pstate)
+	if len(reads) == 0 {
+		return w, false
+	}
+	for _, w := range t.Writes(pstate) {
+		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != reads[len(reads)-1].Task {
+			return w, true
+		}
+	}
+	return w, false
+}
+
+// scattered reports whether the records of a depot that have a value in a field went to more than one partition.
+func scattered(t *grade.T, depot, field, value string) bool {
+	partitions := map[int]bool{}
+	for _, r := range t.Records(depot) {
+		if Equal(grade.Field(r.Value, field), value) {
+			partitions[r.Task] = true
+		}
+	}
+	return len(partitions) > 1
+}
