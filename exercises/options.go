@@ -17,6 +17,9 @@ type Options struct {
 	Native bool
 	// Timeout bounds the whole run; 0 means DefaultTimeout.
 	Timeout time.Duration
+	// Progress, if not nil, receives a line of text several times a second while a long fault search runs. It is called
+	// on the goroutine that called Grade.
+	Progress func(text string)
 }
 
 // DefaultTimeout is how long grading a file may take.

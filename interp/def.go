@@ -28,6 +28,8 @@ type def struct {
 	named   bool              // the names of the DSL stand behind that of its package
 	opened  bool              // it comes from a file
 	ran     bool
+	// dataflow is set for a list of dataflow statements, which is passed to Run.
+	dataflow bool
 
 	// Once they have values, variables are declared by their types alone. What they were made of may change its
 	// meaning, or be gone.
@@ -78,7 +80,14 @@ func (d *def) source(taken map[string]bool) (text string, paths map[string]strin
 		}
 		before = "var " + strings.Join(names, ", ") + " = "
 	}
-	return fmt.Sprintf("%s/*line %s:%d:%d*/%s%s\n", before, d.shown, d.line, col, text, after), d.used(text, taken)
+	call := ""
+	if d.dataflow {
+		if call, after = "Run(", ")"; d.named {
+			call = "rama.Run("
+		}
+		before += fmt.Sprintf("/*line %s:%d:%d*/%s", d.shown, d.line, col, call)
+	}
+	return fmt.Sprintf("%s/*line %s:%d:%d*/%s%s\n", before, d.shown, d.line, col, text, after), d.used(call+text, taken)
 }
 
 // renamed is a declaration without the names that were declared anew.

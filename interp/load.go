@@ -72,8 +72,7 @@ func (c *Checked) load(o LoadOptions, s *Session) (*Program, error) {
 	}
 	p.linked = l
 	l.Host.Begin = p.trace.reset
-	log.Serve(log.Program{Stdout: l.Host.Stdout, Place: p.place, Exit: l.Host.Exit, Panic: l.Host.Panic})
-	slog.Reset()
+	p.resetLoggers()
 	if err := p.evaluate(); err != nil {
 		return nil, c.failed(err)
 	}
@@ -84,6 +83,24 @@ func (c *Checked) load(o LoadOptions, s *Session) (*Program, error) {
 		return nil, err
 	}
 	return p, nil
+}
+
+func (p *Program) resetLoggers() {
+	h := p.linked.Host
+	log.Serve(log.Program{Stdout: h.Stdout, Place: p.place, Exit: h.Exit, Panic: h.Panic})
+	slog.Reset()
+}
+
+// CanRestart reports whether all goroutines of the program have ended.
+func (p *Program) CanRestart() bool { return p.linked.Host.Alone() }
+
+// Restart initializes the package variables again, which is much faster than loading the program again.
+func (p *Program) Restart() error {
+	for _, v := range p.linked.Globals {
+		v.Elem().SetZero()
+	}
+	p.resetLoggers()
+	return p.start()
 }
 
 // place is the file and line of the statement that runs.

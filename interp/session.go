@@ -87,6 +87,9 @@ func Stopped(err error) bool { return errors.Is(err, host.ErrStopped) }
 func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 	ps := pieces(text)
 	for _, p := range ps {
+		if p.isDataflow() {
+			continue
+		}
 		if problems := p.syntax(shown); len(problems) > 0 {
 			return problems, nil
 		}
@@ -106,6 +109,9 @@ func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 			continue
 		case p.first == token.IMPORT:
 			problems = d.importing()
+		case p.isDataflow():
+			d.kind, d.results, d.dataflow = valued, 1, true
+			t, problems, err = s.declare([]*def{d}, false)
 		case p.declares():
 			d.names = p.declarations()
 			if waiting = append(waiting, d); i < len(ps)-1 && ps[i+1].declares() {

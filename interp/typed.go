@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/scanner"
 	"go/token"
+	"slices"
 	"strings"
 )
 
@@ -57,6 +58,9 @@ func Whole(text string) bool {
 	if len(ws) > 0 {
 		last = ws[len(ws)-1].tok
 	}
+	if last == token.COMMA && strings.HasSuffix(strings.TrimRight(text, " \t\r"), "\n") {
+		last = token.SEMICOLON // an empty line ends a list of dataflow statements
+	}
 	return !open && (depth < 0 || depth == 0 && last == token.SEMICOLON || last == token.ILLEGAL)
 }
 
@@ -101,6 +105,23 @@ func pieces(text string) (out []piece) {
 		depth += deeper(w.tok)
 	}
 	return out
+}
+
+// isDataflow reports whether a piece is a list of calls separated by commas, which is how the body of a topology is
+// written. Such a list is not valid Go.
+func (p piece) isDataflow() bool {
+	if !strings.Contains(p.text, ",") {
+		return false
+	}
+	e, err := parser.ParseExpr("Run(" + p.text + ")")
+	call, ok := e.(*ast.CallExpr)
+	if err != nil || !ok || len(call.Args) < 2 && !strings.HasSuffix(p.text, ",") {
+		return false
+	}
+	return slices.ContainsFunc(call.Args, func(e ast.Expr) bool {
+		_, ok := e.(*ast.CallExpr)
+		return ok
+	})
 }
 
 // declares reports whether a piece is a declaration that may stand outside of functions: func (x T) Name() {} is one,

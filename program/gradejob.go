@@ -3,8 +3,10 @@ package program
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -44,6 +46,9 @@ func checkable(files []exercises.File) []interp.File {
 	return out
 }
 
+// progressEvery is how often a grader reports the progress of a fault search. A faster grader reports none.
+const progressEvery = 150 * time.Millisecond
+
 // gradeJob grades a file: its result is a grade.Result.
 func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	r, err := decode[gradeRequest](req)
@@ -75,7 +80,14 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if !ok {
 		return fmt.Errorf("the grader's Grade has type %s; expected func(*grade.T)", v.Type())
 	}
+	report := time.Now().Add(progressEvery)
 	result := grade.Run(ctx, grader, grade.Options{
+		Progress: func(covered sched.Coverage) {
+			if time.Now().After(report) {
+				report = time.Now().Add(progressEvery)
+				_ = sendAs(l, frameSearch, Search{Covered: covered}) // a broken link is reported with the result
+			}
+		},
 		Seeds: r.Seeds, Folder: r.Folder,
 		Journal: func(es []*journal.Entry) {
 			err = sendEntries(l, es)

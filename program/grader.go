@@ -84,6 +84,10 @@ func (g *Grader) interpreted(
 			if err := happened.take(f.Data); err != nil {
 				broken = err
 			}
+		case frameSearch:
+			if s, err := decode[Search](f.Data); err == nil && o.Progress != nil {
+				o.Progress(searching(s.Covered))
+			}
 		case frameLoaded:
 			loaded = true
 		case frameResult:

@@ -63,6 +63,7 @@ const (
 	frameChances                              // where something can go wrong, as JSON
 	framePast                                 // what came of the histories until now, as JSON
 	frameLastWords                            // what is to be known about a program that does not end, as JSON
+	frameSearch                               // the progress of a fault search before one of its runs, as JSON
 )
 
 // stillAt tells where the dataflow of a program is that does not end: the interpreter only knows the statement

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -40,6 +41,11 @@ type RunOptions struct {
 	Histories int
 	// Faults is what goes wrong where it is simulated, in the words of rama.Faults; "" for nothing.
 	Faults string
+	// Explore, if above 0, runs the program with every placement of up to that many of Faults. The runs are Ordered,
+	// unless Histories is 1. Timeout and MaxRuns limit the whole search; a MaxRuns of 0 means sched.DefaultMaxRuns.
+	Explore, MaxRuns int
+	// Progress, if not nil, receives a line of text after each of several runs.
+	Progress func(text string)
 	// Skip are records that are skipped as soon as they fail.
 	Skip []journal.Work
 	// Explain prints what its definitions were compiled to instead; its Main is not run.
@@ -61,6 +67,8 @@ type Outcome struct {
 	Note string
 	// Cut says, also in Note, that the journal ends before the run does; "" where it has all of it.
 	Cut string
+	// Search is the result of Explore. It is nil if the search did not start.
+	Search *Search
 }
 
 // ErrEnough is the cause of a context that ends a program, but not the interest in it: the outcome has what it did.
@@ -83,12 +91,16 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 	defer box.Close()
 	req := runRequest{
 		Own: own, Journal: o.Journal, Ordered: o.Ordered, Seed: o.Seed, Skip: o.Skip, Cluster: o.Cluster,
-		Histories: o.Histories, Faults: o.Faults,
+		Histories: o.Histories, Faults: o.Faults, Explore: o.Explore, MaxRuns: o.MaxRuns,
+	}
+	if o.Histories == 0 && (o.Ordered || o.Explore > 0) {
+		req.Seed = 1
 	}
 	r, err := runOnce(ctx, box, req, o)
 	// The limit is that of one history: as long as some end in it, the others get as much.
 	for err == nil && r.end.Kind == sandbox.Deadline && r.past.Done > req.Past.Done {
 		req.Past = r.past
+		req.Past.Forced = ""
 		r, err = runOnce(ctx, box, req, o)
 	}
 	if err != nil {
@@ -128,8 +140,15 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 		if end.Kind == sandbox.Deadline {
 			does = "timed out"
 		}
+		faults := o.Faults
+		if r.past.Forced != "" {
+			faults += "; " + r.past.Forced
+		}
 		out.Note = fmt.Sprintf("Simulated run %d of %d %s. Reproduce it with %s", done+1, o.Histories, does,
-			again(max(o.Seed, 1)+uint64(done), o.Faults, o.Faults != ""))
+			again(max(o.Seed, 1)+uint64(done), faults, faults != ""))
+	}
+	if r.search != nil {
+		r.search.endedBy(end, out)
 	}
 	out.Mistakes = []dataflow.Mistake{{At: end.Pos, Text: end.Message}}
 	return out, nil
@@ -140,6 +159,7 @@ type ranOnce struct {
 	out              *Outcome
 	end              sandbox.Outcome
 	past             past
+	search           *Search // before the last run that started
 	finished, loaded bool
 }
 
@@ -183,14 +203,24 @@ func runOnce(ctx context.Context, box *sandbox.Sandbox, request runRequest, o Ru
 			if rerr != nil {
 				err = rerr
 			}
-			once.past = p
+			if once.past = p; o.Progress != nil {
+				o.Progress(fmt.Sprintf("Simulating: %d of %d runs passed, with %s", p.Done, o.Histories,
+					plural.Count(p.Faults, "fault")))
+			}
+		case frameSearch:
+			s, rerr := decode[Search](f.Data)
+			if rerr != nil {
+				err = rerr
+			} else if once.search = &s; o.Progress != nil {
+				o.Progress(searching(s.Covered))
+			}
 		case frameResult:
 			r, rerr := decode[runResult](f.Data)
 			if rerr != nil {
 				err = rerr
 			}
 			out.Mistakes, out.Note, once.finished = r.Mistakes, r.Note, true
-			out.Warnings, out.Hindered, out.Cut = r.Warnings, r.Hindered, r.Cut
+			out.Warnings, out.Hindered, out.Cut, out.Search = r.Warnings, r.Hindered, r.Cut, r.Search
 		case frameLastWords:
 			w, rerr := decode[runenv.LastWords](f.Data)
 			if rerr != nil {

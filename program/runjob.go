@@ -31,12 +31,17 @@ type runRequest struct {
 	Histories int
 	Faults    string
 	Past      past
+	// Explore and MaxRuns are those of RunOptions.
+	Explore, MaxRuns int
 }
 
 // past is what came of the histories that went well before those that are asked for.
 type past struct {
 	Done, Faults int
-	Happened     []sched.Fault // of those that are asked for by number
+	// Faultless counts the runs that had no site for a fault. Forced is the fault added to the run in progress, if any.
+	Faultless int
+	Forced    string
+	Happened  []sched.Fault // of those that are asked for by number
 	// Hindered are the topologies that failed at the end of the first history in which some did, which Again repeats.
 	Hindered []dataflow.Mistake
 	Again    string
@@ -58,6 +63,7 @@ type runResult struct {
 	Hindered []dataflow.Mistake `json:"hindered,omitempty"`
 	Note     string             `json:"note,omitempty"`
 	Cut      string             `json:"cut,omitempty"`
+	Search   *Search            `json:"search,omitempty"`
 }
 
 // runJob runs a program: its result is a runResult.
@@ -83,7 +89,7 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	happened := &sender{l: l}
 	if r.Journal {
 		env.Journal = journal.NewRecorder(0, happened.add)
-		env.Journal.Steps = r.Histories == 0
+		env.Journal.Steps = r.Histories <= 1
 		env.Tests = true
 		stdout = printer{stdout, env}
 		go happened.run(ctx) // it ends with the process, which does nothing else
@@ -99,14 +105,26 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	}
 	env.Exits = func() { tellLast(runenv.LastWords{Warnings: runenv.Warnings(), Hindered: hindered()}) }
 	go fails.TellLast(ctx, tellLast) // it ends with the process, too
+	faults, err := r.faults()
+	if err != nil {
+		return sendResult(l, runResult{Mistakes: mistakesOf(err)})
+	}
+	s := &simulator{runRequest: r, link: l, checked: checked, env: env, stdout: stdout, fails: &fails}
+	if r.Journal {
+		s.told = happened.chance
+	}
+	var search *Search
 	switch {
-	case r.Histories > 0:
-		h := histories{runRequest: r, link: l, checked: checked, env: env, stdout: stdout, fails: &fails}
-		if told, err = h.run(ctx); err == nil && r.Histories > 1 {
-			hindered = func() []dataflow.Mistake { return h.Past.Hindered }
+	case r.Explore > 0:
+		if search, told, err = s.explore(ctx, faults); err == nil {
+			hindered = func() []dataflow.Mistake { return nil }
 		}
-	case r.Ordered:
-		told, err = r.ordered(ctx, l, checked, env, stdout, happened)
+	case r.Histories > 1:
+		if told, err = s.histories(ctx, faults); err == nil {
+			hindered = func() []dataflow.Mistake { return s.Past.Hindered }
+		}
+	case r.Histories == 1 || r.Ordered:
+		told, err = s.single(ctx, max(r.Seed, 1), faults)
 	default:
 		runenv.Set(env)
 		err = runMain(ctx, l, checked, r.Own, stdout)
@@ -120,6 +138,7 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	result := runResult{
 		Note:     strings.TrimSpace(told + " " + env.Journal.Note() + " " + happened.note()),
 		Cut:      env.Journal.Note(),
+		Search:   search,
 		Warnings: shortMistakes(runenv.Warnings()),
 	}
 	if err != nil {
@@ -127,29 +146,6 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	}
 	result.Hindered = runenv.Untold(hindered(), result.Mistakes)
 	return sendResult(l, result)
-}
-
-// ordered runs a program event by event in the order of causes: always the same run, up to where something goes wrong.
-func (r runRequest) ordered(
-	ctx context.Context, l *sandbox.Link, checked *interp.Checked, env runenv.Settings, stdout io.Writer, to *sender,
-) (note string, err error) {
-	faults, err := r.faults()
-	if err != nil {
-		return "", err
-	}
-	env.Seed = 1
-	plan := sched.NewPlan(env.Seed, faults)
-	if r.Journal {
-		plan.Told = to.chance
-	}
-	env.Scheduler = func(seed uint64) sched.Scheduler {
-		s := sched.NewSim(seed)
-		s.Ordered, s.Plan = true, plan
-		return s
-	}
-	runenv.Set(env)
-	err = runMain(ctx, l, checked, r.Own, stdout)
-	return wentWrong(plan, faults), err
 }
 
 // where tells where the program is.
@@ -183,6 +179,10 @@ func runMain(
 	if err != nil {
 		return err
 	}
+	return callMain(ctx, p)
+}
+
+func callMain(ctx context.Context, p *interp.Program) error {
 	main, err := p.Main()
 	if err != nil {
 		return err

@@ -3,68 +3,67 @@ package program
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
-	"github.com/ramaworkshop/ramaworkshop/interp"
-	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
-
-// histories runs a program in simulations, each with a seed of its own, until one fails.
-type histories struct {
-	runRequest
-	link    *sandbox.Link
-	checked *interp.Checked
-	env     runenv.Settings
-	stdout  io.Writer
-	fails   *runenv.Hindered // of the history that ran last
-}
 
 // shortening is how long it may take to find out which faults a history needs to fail.
 const shortening = 5 * time.Second
 
-// run returns what is to be known about the histories, and why the one failed that did.
-func (h *histories) run(ctx context.Context) (note string, err error) {
-	faults, err := h.faults()
-	if err != nil {
-		return "", err
-	}
-	first := max(h.Seed, 1)
-	if h.Histories == 1 {
-		_, plan, err := h.one(ctx, first, faults, h.stdout)
-		return wentWrong(plan, faults), err
-	}
+// histories runs the program with one seed after the other, until a run fails. It returns a note on the runs, and the
+// error of the one that failed.
+func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note string, err error) {
 	var plan *sched.Plan
-	for h.Past.Done < h.Histories {
-		seed := first + uint64(h.Past.Done)
-		var happened []sched.Fault
-		happened, plan, err = h.one(ctx, seed, faults, io.Discard)
+	for s.Past.Done < s.Histories {
+		seed, requested := max(s.Seed, 1)+uint64(s.Past.Done), faults
+		plan = sched.NewPlan(seed, faults)
+		plan.RecordSites(faults)
+		err = s.simulate(ctx, seed, plan, false)
+		if err == nil && len(plan.Happened()) == 0 {
+			if f, ok := plan.RandomSite(); ok { // the seed chose no fault, so it is run again with one
+				requested = append(slices.Clip(faults), f)
+				s.Past.Forced = f.String()
+				_ = sendAs(s.link, framePast, s.Past) // a broken link is reported below
+				plan = sched.NewPlan(seed, requested)
+				err = s.simulate(ctx, seed, plan, false)
+			}
+		}
 		if ctx.Err() != nil {
 			return "", ctx.Err()
 		}
 		if err != nil {
-			happened = sched.ReproducingFaults(h.shorten(ctx, seed, happened), faults)
-			nth := fmt.Sprintf("Simulated run %d of %d", h.Past.Done+1, h.Histories)
-			if _, _, same := h.one(ctx, seed, happened, h.stdout); same != nil {
-				return nth + " failed. Reproduce it with " + again(seed, sched.FaultWords(happened), len(happened) > 0), same
-			}
-			return nth + " failed, but passed when it was repeated, so the program is not deterministic. A seed reproduces a " +
-				"run only if a single goroutine uses the cluster.", err
+			return s.reproduce(ctx, seed, plan.Happened(), requested, err)
 		}
-		h.Past.add(faults, happened, plan)
-		if found := h.fails.All(runenv.HinderedWait); len(found) > 0 && h.Past.Again == "" {
-			happened = sched.ReproducingFaults(happened, faults)
-			h.Past.Hindered, h.Past.Again = shortMistakes(found), again(seed, sched.FaultWords(happened), len(happened) > 0)
+		s.Past.add(faults, plan.Happened(), plan)
+		if found := s.fails.All(runenv.HinderedWait); len(found) > 0 && s.Past.Again == "" {
+			needed := sched.ReproducingFaults(plan.Happened(), requested)
+			s.Past.Hindered, s.Past.Again = shortMistakes(found), again(seed, sched.FaultWords(needed), len(needed) > 0)
 		}
-		if err := sendAs(h.link, framePast, h.Past); err != nil {
+		if err := sendAs(s.link, framePast, s.Past); err != nil {
 			return "", err
 		}
 	}
-	return h.Past.sentence(faults, plan), nil
+	return s.Past.sentence(faults, plan), nil
+}
+
+// reproduce repeats a run that failed with err, visibly and with as few of its faults as possible.
+func (s *simulator) reproduce(
+	ctx context.Context, seed uint64, happened, requested []sched.Fault, err error,
+) (note string, _ error) {
+	needed := sched.ReproducingFaults(s.shorten(ctx, seed, happened), requested)
+	if len(needed) == len(happened) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
+		needed = requested // the length of a delay depends on the random choices before it
+	}
+	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)
+	if same := s.simulate(ctx, seed, sched.NewPlan(seed, needed), true); same != nil {
+		return nth + " failed. Reproduce it with " + again(seed, sched.FaultWords(needed), len(needed) > 0), same
+	}
+	return nth + " failed, but passed when it was repeated, so the program is not deterministic. A seed reproduces a " +
+		"run only if a single goroutine uses the cluster.", err
 }
 
 // again are the flags that repeat a history.
@@ -78,7 +77,10 @@ func again(seed uint64, faults string, some bool) string {
 // add counts a history that went well.
 func (p *past) add(faults, happened []sched.Fault, plan *sched.Plan) {
 	p.Done++
-	p.Faults += len(happened)
+	p.Faults, p.Forced = p.Faults+len(happened), ""
+	if len(happened) == 0 {
+		p.Faultless++
+	}
 	for _, f := range faults {
 		if f.N > 0 && !slices.Contains(p.Happened, f) && plan.Missed([]sched.Fault{f}) == nil {
 			p.Happened = append(p.Happened, f)
@@ -101,7 +103,12 @@ func (p *past) sentence(faults []sched.Fault, plan *sched.Plan) string {
 		}
 	}
 	if len(faults) > 0 && p.Faults == 0 {
-		return s + "\nNo fault occurred in any run, so fault handling was not tested."
+		return s + "\nNo fault occurred in any run, so fault handling was not tested: the program has no hop or write at " +
+			"which these faults can be injected."
+	}
+	if len(faults) > 0 && p.Faultless > 0 {
+		return s + fmt.Sprintf("\n%s had no hop or write at which these faults can be injected.",
+			plural.Count(p.Faultless, "run"))
 	}
 	return s
 }
@@ -136,26 +143,8 @@ func wentWrong(plan *sched.Plan, faults []sched.Fault) string {
 	return s
 }
 
-// one runs the program with a seed. It returns what has gone wrong, and the plan that knows what there was.
-func (h *histories) one(
-	ctx context.Context, seed uint64, faults []sched.Fault, stdout io.Writer,
-) (happened []sched.Fault, plan *sched.Plan, err error) {
-	env := h.env
-	env.Seed, env.Stdout = seed, stdout
-	plan = sched.NewPlan(seed, faults)
-	env.Scheduler = func(seed uint64) sched.Scheduler {
-		s := sched.NewSim(seed)
-		s.Plan = plan
-		return s
-	}
-	runenv.Set(env)
-	h.fails.Forget()
-	err = runMain(ctx, h.link, h.checked, h.Own, stdout)
-	return plan.Happened(), plan, err
-}
-
 // shorten leaves out the faults without which a history fails as well: first many at once, then fewer.
-func (h *histories) shorten(ctx context.Context, seed uint64, faults []sched.Fault) []sched.Fault {
+func (s *simulator) shorten(ctx context.Context, seed uint64, faults []sched.Fault) []sched.Fault {
 	end := time.Now().Add(shortening)
 	if limit, ok := ctx.Deadline(); ok { // it runs once more after that
 		end = time.Now().Add(min(shortening, time.Until(limit)/2))
@@ -164,7 +153,7 @@ func (h *histories) shorten(ctx context.Context, seed uint64, faults []sched.Fau
 		if time.Now().After(end) {
 			return false
 		}
-		_, _, err := h.one(ctx, seed, with, io.Discard)
+		err := s.simulate(ctx, seed, sched.NewPlan(seed, with), false)
 		return err != nil && ctx.Err() == nil
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // ExploreFaults runs a scenario without faults, and then once for every placement of up to k faults, fewest first.
@@ -88,7 +89,12 @@ type FaultRun struct {
 	plan     *sched.Plan
 	faults   []sched.Fault
 	clusters []*Cluster
+	uuids    runenv.UUIDs
 }
+
+// NewUUID is like the function NewUUID, but returns the same sequence in every run. Use it for keys, because a random
+// UUID hashes to a different task each time.
+func (r *FaultRun) NewUUID() UUIDValue { return r.uuids.Next(1, 0) }
 
 // NewCluster returns a simulated cluster into which the run's faults are injected. It is closed after the run.
 func (r *FaultRun) NewCluster(opts ...ClusterOption) *Cluster {

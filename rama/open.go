@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // OpenCluster returns a cluster of other processes, by the address of one of its nodes; "" is the cluster of the
@@ -33,6 +34,7 @@ func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the cluster: %w", forPrograms(err, addr))
 	}
+	runenv.UsesRealTime()
 	return &Cluster{c: c, sched: c.Scheduler()}, nil
 }
 

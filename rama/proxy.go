@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/diff"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -95,6 +96,15 @@ type Proxy struct {
 	stale  bool  // one was missed, and the whole value is asked for
 	ended  bool
 	events []proxyEvent
+	// calling is set while the callback is called with events.
+	calling bool
+}
+
+// busy reports whether the callback has changes to handle.
+func (x *Proxy) busy() bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.calling || len(x.events) > 0
 }
 
 // proxyEvent is a change that the callback has not seen.
@@ -125,6 +135,9 @@ func (p *PState) Proxy(ctx context.Context, path []Nav, change func(new, old any
 	x := &Proxy{pstate: p.name, change: change, wake: make(chan struct{}, 1)}
 	if x.w, err = p.c.c.Watch(ctx, p.module, p.name, c, pkey, proxyFeed{x}); err != nil {
 		return nil, err
+	}
+	if sim, ok := p.c.sched.(*sched.Sim); ok && change != nil {
+		runenv.WaitsFor(sim, x.busy)
 	}
 	go x.tell()
 	return x, nil
@@ -184,11 +197,14 @@ func (x *Proxy) tell() {
 	for range x.wake {
 		x.mu.Lock()
 		events, stale, ended := x.events, x.stale, x.ended
-		x.events = nil
+		x.events, x.calling = nil, true
 		x.mu.Unlock()
 		for _, e := range events {
 			x.call(e)
 		}
+		x.mu.Lock()
+		x.calling = false
+		x.mu.Unlock()
 		switch {
 		case ended:
 			return

@@ -37,6 +37,7 @@ func scheduler(env runenv.Settings, simulate func(uint64) sched.Scheduler, seed 
 		simulate = func(n uint64) sched.Scheduler { return sched.NewSim(n) }
 	}
 	if simulate == nil {
+		runenv.UsesRealTime()
 		return nil
 	}
 	s := simulate(seed)

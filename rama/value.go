@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // Parts of dataflow are no values, though they are structs.
@@ -38,8 +39,14 @@ type Record = value.Record
 // UUIDValue is the type of UUIDs.
 type UUIDValue = uuid.UUID
 
-// NewUUID makes a time-ordered UUID (version 7).
-func NewUUID() uuid.UUID { return uuid.Must(uuid.NewV7()) }
+// NewUUID makes a time-ordered UUID (version 7). In the stepper and in a run with faults or a seed, the UUIDs are
+// determined by the seed, so that the run can be reproduced.
+func NewUUID() uuid.UUID {
+	if id, ok := runenv.SeededUUID(); ok {
+		return id
+	}
+	return uuid.Must(uuid.NewV7())
+}
 
 // Lit is a value that stands for itself, also where its text would be a variable: Lit("*x").
 func Lit(v any) any { return value.Lit{V: v} }

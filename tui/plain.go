@@ -73,7 +73,7 @@ func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) err
 	p := &plain{set: set, item: -1, travel: stepper.NewTravelFrom(o.Before, o.Entries)}
 	p.source = stepper.NewSourceFile(o.Source.Name, o.Source.Text)
 	p.again, p.repeat = o.Again, o.Repeat
-	p.travel.GoTo(0)
+	p.travel.GoTo(o.start())
 	if o.Predict {
 		if _, err := stepper.NewPrediction(p.travel, p.repeat); err != nil {
 			return err
@@ -89,6 +89,9 @@ func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) err
 			stepper.CountEntries(len(o.Entries)))
 		if o.Note != "" {
 			p.say("%s", o.Note)
+		}
+		if at := o.start(); at > 0 {
+			p.say("At entry %d, the first fault: %s.", at, o.Entries[at-1].Text)
 		}
 	})
 }

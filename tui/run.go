@@ -104,6 +104,14 @@ type StepOptions struct {
 	Profile       colorprofile.Profile
 }
 
+// start returns the position at which the stepper opens.
+func (o StepOptions) start() int {
+	if o.Predict {
+		return 0
+	}
+	return o.Repeat.FirstFault(o.Entries)
+}
+
 // Source is a program's file.
 type Source struct{ Name, Text string }
 
@@ -159,7 +167,7 @@ func Step(ctx context.Context, o StepOptions) error {
 	if m.bench.repeats(o.Repeat); o.Repeat == nil {
 		m.bench.travel.Truncated = o.Note
 	}
-	m.bench.goTo(0)
+	m.bench.goTo(o.start())
 	m.bench.text.Top = m.bench.source.BodyStart()
 	if len(m.bench.travel.Modules) == 0 {
 		m.bench.showSource()

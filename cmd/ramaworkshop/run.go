@@ -35,11 +35,17 @@ func newRun(f *flags) *cobra.Command {
 			"of a module whose ReplicationFactor is above 1.\n  " +
 			"--seed    Selects one simulated run. The same seed reproduces the same run,\n            provided that only one " +
 			"goroutine uses the cluster.\n  --seeds   Tries many seeds until Main returns an error or panics, and then\n     " +
-			"       reports the faults that are needed to reproduce the failure.\n\nWith --faults alone, events run in the " +
-			"same order as in \"ramaworkshop step\".\nYou can therefore reproduce a fault that you injected in the stepper.",
+			"       reports the faults that are needed to reproduce the failure. Every\n            run has at least one of the faults.\n  " +
+			"--explore Tries every placement of up to K of the faults, fewest first. It\n            reports the " +
+			"shortest counterexample (exit status 1) or the runs\n            that it covered (0). If it reaches " +
+			"--timeout or --max-runs, it\n            reports how far it got (3).\n\nIn a simulation, time.Sleep advances " +
+			"simulated time, and a run with faults\ncontinues until its pending retries are done.\n\n" +
+			"Without --seed and --seeds, events run in the " +
+			"same order as in\n\"ramaworkshop step\". You can therefore reproduce a fault that you injected in\nthe stepper.",
 		Example: "  ramaworkshop run main.go\n" +
 			"  ramaworkshop run main.go --journal run.jsonl\n" +
 			"  ramaworkshop run main.go --faults 'stop task 3 after write 2; lose hop 5'\n" +
+			"  ramaworkshop run main.go --faults 'stop; lose' --explore 2\n" +
 			"  ramaworkshop run main.go --faults 'stop; lose; double; delay' --seeds 1000",
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -47,7 +53,11 @@ func newRun(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			progress := newProgressLine(cmd.ErrOrStderr())
 			o.Stdout, o.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
+			if o.Explore > 0 || o.Histories > 1 {
+				o.Stdout, o.Stderr, o.Progress = progress.before(o.Stdout), progress.before(o.Stderr), progress.show
+			}
 			o.Journal = journalFile != ""
 			set := cmd.Flags().Changed
 			switch {
@@ -63,9 +73,15 @@ func newRun(f *flags) *cobra.Command {
 			case !set("seeds"):
 				o.Ordered = set("faults") // as in the stepper, which says where
 			}
-			out, err := f.runFile(cmd.Context(), file, o, native)
-			if err != nil {
+			if err := checkSearch(o, set); err != nil {
 				return err
+			}
+			out, err := f.runFile(cmd.Context(), file, o, native)
+			if progress.clear(); err != nil {
+				return err
+			}
+			if out.Search != nil {
+				return tellSearch(cmd.ErrOrStderr(), file, o, out)
 			}
 			if o.Journal {
 				note, err := writeJournal(journalFile, out.Journal)
@@ -84,11 +100,64 @@ func newRun(f *flags) *cobra.Command {
 	cmd.Flags().StringVar(&o.Faults, "faults", "", "faults to inject, such as 'stop; lose; double; delay'")
 	cmd.Flags().Uint64Var(&o.Seed, "seed", 0, "simulate one run with this seed (1 or greater)")
 	cmd.Flags().IntVar(&o.Histories, "seeds", 0, "simulate up to this many runs, and stop at the first failure")
-	for _, flag := range []string{"journal", "faults", "seed", "seeds"} {
+	cmd.Flags().IntVar(&o.Explore, "explore", 0, "try every placement of up to `K` of the faults")
+	cmd.Flags().IntVar(&o.MaxRuns, "max-runs", sched.DefaultMaxRuns, "stop --explore after this many runs")
+	cmd.MarkFlagsMutuallyExclusive("explore", "seeds")
+	cmd.MarkFlagsMutuallyExclusive("explore", "journal")
+	for _, flag := range []string{"journal", "faults", "seed", "seeds", "explore"} {
 		cmd.MarkFlagsMutuallyExclusive(flag, "native")
 	}
 	cmd.MarkFlagsMutuallyExclusive("journal", "seeds")
 	return cmd
+}
+
+// checkSearch validates the flags of a fault search. set reports whether a flag was given.
+func checkSearch(o program.RunOptions, set func(flag string) bool) error {
+	switch {
+	case !set("explore") && set("max-runs"):
+		return errors.New("--max-runs requires --explore; to limit random runs, use --seeds")
+	case !set("explore"):
+		return nil
+	case o.Explore < 1:
+		return errors.New("--explore must be at least 1")
+	case o.MaxRuns < 1:
+		return errors.New("--max-runs must be at least 1")
+	case !set("faults"):
+		return errors.New("--explore requires the kinds of faults to place, such as --faults 'stop; lose'")
+	}
+	faults, err := sched.ParseFaults(o.Faults)
+	if err != nil {
+		return err
+	}
+	return sched.Search{Faults: faults, Depth: o.Explore}.Validate()
+}
+
+// tellSearch reports the result of a fault search, and returns its exit status.
+func tellSearch(w io.Writer, file string, o program.RunOptions, out *program.Outcome) error {
+	_ = tellOutcome(w, file, out) // the verdict decides the status
+	s := out.Search
+	if s.HasRun {
+		command := "ramaworkshop step " + shellPath(file) + seedFlag(o)
+		if s.Faults != "" {
+			command += " --faults '" + s.Faults + "'"
+		}
+		fmt.Fprintf(w, "To open this run in the stepper:\n  %s\n", command)
+	}
+	switch s.Verdict {
+	case sched.Covered:
+		return nil
+	case sched.Counterexample:
+		return exit(exitNotYet)
+	}
+	return exit(exitBroken)
+}
+
+// seedFlag returns the flag that selects the schedule of a single run, with a leading space, or "".
+func seedFlag(o program.RunOptions) string {
+	if o.Histories != 1 {
+		return ""
+	}
+	return fmt.Sprint(" --seed ", max(o.Seed, 1))
 }
 
 // noTime refuses a time limit.

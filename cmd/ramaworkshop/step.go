@@ -25,20 +25,29 @@ import (
 )
 
 func newStep(f *flags) *cobra.Command {
-	timeout, predict, noMotion := time.Minute, false, false
+	run := program.RunOptions{Timeout: time.Minute, Journal: true, Ordered: true}
+	predict, noMotion := false, false
 	cmd := &cobra.Command{
 		Use: "step FILE.go", Short: "Run a Go program and step through its events",
 		Long: "Run a Go file in a simulation, and then step forward and backward through the\nrecorded run.\n\nWith " +
 			"--predict, the stepper asks you to predict each line of output before it\nshows that line. If your prediction " +
 			"is wrong, it explains the actual output.\n\nIf the program does not exit, press Ctrl+C to stop it and step " +
 			"through the run\nup to that point. If you save the file while stepping, the stepper notifies you,\nand you can " +
-			"press x to run the new version.",
-		Args:              cobra.ExactArgs(1),
-		Example:           "  ramaworkshop step main.go\n  ramaworkshop step --predict main.go",
+			"press x to run the new version.\n\n--faults and --seed select the same run as in \"ramaworkshop run\". With " +
+			"--faults,\nthe stepper opens at the first fault.",
+		Args: cobra.ExactArgs(1),
+		Example: "  ramaworkshop step main.go\n  ramaworkshop step --predict main.go\n" +
+			"  ramaworkshop step main.go --faults 'lose hop 2'",
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if timeout <= 0 {
-				return noTime(timeout)
+			if run.Timeout <= 0 {
+				return noTime(run.Timeout)
+			}
+			if _, err := sched.ParseFaults(run.Faults); err != nil && cmd.Flags().Changed("faults") {
+				return err
+			}
+			if cmd.Flags().Changed("seed") {
+				run.Seed, run.Histories = max(run.Seed, 1), 1
 			}
 			file, err := f.goFile(args[0])
 			if err != nil {
@@ -52,10 +61,12 @@ func newStep(f *flags) *cobra.Command {
 				Title: file, Plain: f.plain, Predict: predict, Console: f.consoles(), File: file, NoMotion: noMotion,
 				Source: tui.Source{Name: filepath.Base(file), Text: string(text)},
 			}
-			return f.step(cmd, o, timeout)
+			return f.step(cmd, o, run)
 		},
 	}
-	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "stop the program after this duration")
+	cmd.Flags().DurationVar(&run.Timeout, "timeout", run.Timeout, "stop the program after this duration")
+	cmd.Flags().StringVar(&run.Faults, "faults", "", "faults to inject, such as 'stop task 3 after write 2'")
+	cmd.Flags().Uint64Var(&run.Seed, "seed", 0, "use the schedule of this seed instead of running events one at a time")
 	cmd.Flags().BoolVar(&predict, "predict", false, "prompt for a prediction before showing each line of output")
 	cmd.Flags().BoolVar(&noMotion, "no-motion", false, "disable animations")
 	return cmd
@@ -63,7 +74,7 @@ func newStep(f *flags) *cobra.Command {
 
 // step runs the file that o names and goes through what happened. What the run prints and complains
 // of is held back while that is to be predicted.
-func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duration) error {
+func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, again program.RunOptions) error {
 	stdout, stderr, held := cmd.OutOrStdout(), cmd.ErrOrStderr(), &bytes.Buffer{}
 	if o.Predict {
 		stdout, stderr = io.Discard, held
@@ -73,7 +84,7 @@ func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duratio
 	if isScreen(os.Stderr) { // nothing can be shown before the run has ended
 		soon := time.AfterFunc(time.Second, func() {
 			fmt.Fprintf(os.Stderr, "Running %s (timeout %v). "+
-				"Press Ctrl+C to stop it and step through the run so far.\n", o.Title, timeout)
+				"Press Ctrl+C to stop it and step through the run so far.\n", o.Title, again.Timeout)
 		})
 		stop = soon.Stop
 	}
@@ -82,9 +93,9 @@ func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duratio
 	if err != nil {
 		return err
 	}
-	out, err := f.runUntilEnough(cmd.Context(), o.Title, program.RunOptions{
-		Stdout: stdout, Stderr: stderr, Timeout: timeout, Journal: true, Ordered: true,
-	})
+	first := again
+	first.Stdout, first.Stderr = stdout, stderr
+	out, err := f.runUntilEnough(cmd.Context(), o.Title, first)
 	stop()
 	if err != nil {
 		return err
@@ -100,7 +111,6 @@ func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, timeout time.Duratio
 		return exit(exitNotYet)
 	}
 	o.Entries, o.Ran, o.Reread = out.Journal, files, read
-	again := program.RunOptions{Timeout: timeout, Journal: true, Ordered: true}
 	o.Again, o.Repeat = f.runAgain(o.Title, again), f.repeat(o.Title, text, again, out)
 	o.Enough = program.ErrEnough
 	err = tui.Step(cmd.Context(), o)
@@ -184,7 +194,7 @@ func wrong(out *program.Outcome) string {
 func (f *flags) repeat(file, text string, o program.RunOptions, out *program.Outcome) *tui.Repeat {
 	r := &tui.Repeat{
 		Chances: out.Chances, Faults: o.Faults, Wrong: wrong(out), Cut: out.Cut,
-		Command: "ramaworkshop run " + shellPath(file),
+		Command: "ramaworkshop run " + shellPath(file) + seedFlag(o),
 	}
 	if o.Ordered && r.Chances == nil {
 		r.Chances = []sched.Chance{}

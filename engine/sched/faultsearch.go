@@ -229,7 +229,7 @@ func (r *searcher) confirm(faults []Fault, err error) {
 	case r.ctx.Err() != nil:
 		r.Verdict, r.Err = Counterexample, err
 	case again == nil:
-		r.Verdict, r.Err = NotDeterministic, fmt.Errorf("a run passed when it was repeated, after it had failed with: %w", err)
+		r.Verdict, r.Err = NotDeterministic, fmt.Errorf("a run passed when it was repeated, after failing with: %w", err)
 	default:
 		r.Verdict, r.Err = Counterexample, again
 	}

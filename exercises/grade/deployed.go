@@ -76,7 +76,7 @@ func (t *T) Deployed() *Deployed {
 		}
 	})
 	if why != "" {
-		panic(stop{})
+		t.stop("")
 	}
 	return d
 }

@@ -34,11 +34,11 @@ import (
 // Runs are faster if the scenario reads the journal (Writes, Hops and so on) only after it has found a wrong result.
 func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 	if statusOf(t.checks) != Passed {
-		panic(stop{})
+		t.stop("")
 	}
 	kinds, err := sched.ParseFaults(faults)
 	if err != nil {
-		panic(unjudged("the grader failed: Explore: " + err.Error()))
+		t.stop("the grader failed: Explore: " + err.Error())
 	}
 	ctx, cancel := withReserve(t.ctx)
 	defer cancel()
@@ -51,7 +51,7 @@ func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 		if errors.Is(r.Err, context.DeadlineExceeded) {
 			r.Err = errors.New("the time limit was reached")
 		}
-		panic(unjudged(fmt.Sprintf("the fault search is incomplete: %v. It covered %s", r.Err, r.Coverage)))
+		t.stop(fmt.Sprintf("the fault search is incomplete: %v. It covered %s", r.Err, r.Coverage))
 	case sched.NotDeterministic:
 		t.checks = append(t.checks, Check{
 			Name: "it behaves the same in every simulated run", Status: NotYet, Code: "not-deterministic",
@@ -62,7 +62,8 @@ func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 	case sched.Counterexample:
 		t.adopt(x.failed, r)
 	}
-	panic(stop{})
+	t.stop("")
+	return 0
 }
 
 // withReserve returns a context that ends early enough to leave time for reporting an incomplete search.
@@ -185,7 +186,7 @@ func (t *T) adopt(failed *T, r sched.SearchResult) {
 			Finding: "The module never became idle. It was stopped after many times its usual amount of work.",
 		}}
 	case failed.trial.reason != "":
-		panic(unjudged(failed.trial.reason))
+		t.stop(failed.trial.reason)
 	}
 	t.journal, t.fold = failed.journal, nil
 	entries := t.recorded()

@@ -32,6 +32,7 @@ type T struct {
 	// explain is that of the Options.
 	explain func(recovered any) (text, at string, grader bool)
 
+	stopped *string // the argument of stop, nil before
 	options Options
 	trial   *trial // nil outside a scenario of Explore
 }
@@ -42,11 +43,11 @@ type finding struct {
 	event          int64
 }
 
-// stop ends a run: a check after which nothing else means anything has failed.
-type stop struct{}
-
-// unjudged ends a run without a verdict, for the reason that it holds.
-type unjudged string
+// stop ends the run. reason is why it could not judge, or "" if a check has failed after which no other is meaningful.
+func (t *T) stop(reason string) {
+	t.stopped = &reason // the interpreter may wrap the value of a panic
+	panic("the grader has stopped")
+}
 
 // Context is the run's.
 func (t *T) Context() context.Context { return t.ctx }
@@ -113,7 +114,7 @@ func (t *T) Check(name string, f func(c *C)) {
 	}
 	t.record(c.check)
 	if t.options.FailFast && c.check.Status == NotYet {
-		panic(stop{})
+		t.stop("")
 	}
 }
 
@@ -138,7 +139,7 @@ func (t *T) record(c Check) {
 func (t *T) NoError(name string, err error) {
 	t.Check(name, func(c *C) { c.NoError(err) })
 	if err != nil {
-		panic(stop{})
+		t.stop("")
 	}
 }
 
@@ -276,14 +277,9 @@ func runSeed(
 // run runs the grader and returns why it could not judge, "" when it could.
 func (t *T) run(grader func(t *T), o Options) (reason string) {
 	defer func() {
-		r := recover()
-		if _, ok := r.(stop); ok || r == nil {
-			return
-		}
-		if why, ok := r.(unjudged); ok {
-			reason = string(why)
-		}
-		if reason == "" {
+		if r := recover(); t.stopped != nil {
+			reason = *t.stopped
+		} else if r != nil {
 			reason = t.panicked(r, o)
 		}
 	}()

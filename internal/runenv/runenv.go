@@ -58,6 +58,10 @@ type Settings struct {
 
 	clock *sched.Sim // what NowMillis goes by, nil for Time or the machine
 	tests int        // how many TestPStates the journal has
+
+	sims     []*openSim // copied on write
+	realTime bool       // see UsesRealTime
+	uuids    UUIDs
 }
 
 var (

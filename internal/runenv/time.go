@@ -81,13 +81,21 @@ func (t *Time) Close() {
 func GoBy(s *sched.Sim) {
 	mu.Lock()
 	defer mu.Unlock()
-	current.clock = s
+	current.clock, current.sims = s, append(slices.Clip(current.sims), &openSim{Sim: s})
+}
+
+// FinishSims finishes the simulations whose clusters a program has left open.
+func FinishSims() {
+	for _, s := range Get().idleSims() {
+		s.Finish()
+	}
 }
 
 // Leave ends GoBy for a simulation that ends.
 func Leave(s *sched.Sim) {
 	mu.Lock()
 	defer mu.Unlock()
+	current.sims = slices.DeleteFunc(slices.Clone(current.sims), func(o *openSim) bool { return o.Sim == s })
 	if current.clock == s {
 		current.clock = nil
 	}
@@ -104,20 +112,4 @@ func NowMillis() int64 {
 		return e.Time.NowMillis()
 	}
 	return time.Now().UnixMilli()
-}
-
-// shortPause is how long a program pauses at most that looks again and again whether something has become of it.
-const shortPause = 10 * time.Millisecond
-
-// Sleep is time.Sleep for programs that are interpreted. In a history of faults time passes with each answer, so who
-// asks again and again has to wait for nobody but goroutines of the program: a thousand such pauses would make each of
-// a thousand histories take seconds. Who is alone has no such goroutines.
-func Sleep(d time.Duration, alone bool) {
-	if c := Get().clock; c != nil && c.Plan != nil && !c.Ordered && d <= shortPause {
-		if alone {
-			return
-		}
-		d = min(d, time.Microsecond)
-	}
-	time.Sleep(d)
 }

@@ -6,9 +6,7 @@ import (
 	"go/types"
 	"io"
 	"reflect"
-	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/made"
@@ -182,8 +180,8 @@ func (l *linker) symbol(s lower.Sym) reflect.Value {
 	if s.Path == "errors" && s.Name == "As" {
 		return reflect.ValueOf(l.host.ErrorAs)
 	}
-	if s.Path == "time" && s.Name == "Sleep" {
-		return reflect.ValueOf(func(d time.Duration) { runenv.Sleep(d, l.host.Alone()) })
+	if f := l.clock(s); f != nil {
+		return reflect.ValueOf(f)
 	}
 	if p := symbols.Lookup(s.Path); p != nil {
 		return p.Value(s.Name)
@@ -225,6 +223,7 @@ func asInterface(v any, it reflect.Type) reflect.Value {
 // functions are the operations of the host.
 func (l *linker) functions() {
 	h := l.host
+	sel, await := l.blocking()
 	l.vals["Frame"] = reflect.ValueOf((*host.Frame)(nil))
 	for name, f := range map[string]any{
 		"NewFrame": h.NewFrame, "Run": host.Run, "Defer": host.Defer, "Recover": host.Recover,
@@ -233,7 +232,7 @@ func (l *linker) functions() {
 		"AssertFailed": h.AssertFailed, "OutOfRange": h.OutOfRange, "CheckSlice": h.CheckSlice,
 		"Absent": host.Absent, "NegativeShift": h.NegativeShift, "NilMethod": h.NilMethod, "Invoke": h.Invoke,
 		"Implements": h.Implements, "Method": h.Method, "Probe": h.Probe, "Runes": host.Runes,
-		"Select": host.Select, "Clear": host.Clear, "PrintBuiltin": h.PrintBuiltin, "Min": host.Min,
+		"Select": sel, "Await": await, "Clear": host.Clear, "PrintBuiltin": h.PrintBuiltin, "Min": host.Min,
 		"Max": host.Max, "Complex": host.Complex, "Real": host.Real, "Imag": host.Imag,
 		"Exhausted": h.Exhausted,
 		"Stopped":   h.Stopped, "Text": h.Text, "JSONDecode": h.JSONDecode, "NilReceiver": h.NilReceiver,

@@ -208,6 +208,9 @@ func (f *fun) unary(e *ast.UnaryExpr) val {
 func (f *fun) receive(e *ast.UnaryExpr) string {
 	ch := f.channel(e.X)
 	f.risk()
+	if el := f.typ(e.X).Underlying().(*types.Chan).Elem().String(); el == "time.Time" || el == "struct{}" {
+		f.p("Await(%s)", ch) // it may be a timeout, for which simulated time must pass
+	}
 	t := f.temp("<-" + ch)
 	f.dirty = true
 	return f.temp(t)

@@ -2,6 +2,7 @@ package stepper
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -132,4 +133,12 @@ func (r *Repeat) FaultsWith(f sched.Fault) string {
 		return f.String()
 	}
 	return r.Faults + "; " + f.String()
+}
+
+// FirstFault returns the position of the first fault that was requested for the run, or 0. r may be nil.
+func (r *Repeat) FirstFault(entries []*journal.Entry) int {
+	if r == nil || r.Faults == "" {
+		return 0
+	}
+	return 1 + slices.IndexFunc(entries, func(e *journal.Entry) bool { return e.Kind == journal.Fault })
 }

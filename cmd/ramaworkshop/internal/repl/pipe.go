@@ -57,7 +57,7 @@ func (r *repl) lines(ctx context.Context, in io.Reader) error {
 			}
 			text = ""
 		}
-		if strings.TrimSpace(text) != "" && (l.err == io.EOF || program.Whole(text)) {
+		if strings.TrimSpace(text) != "" && (l.err == io.EOF || program.Whole(strings.TrimSuffix(text, "\n"))) {
 			ok, err := r.until(ctx, keys, strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n"))
 			if err != nil {
 				return err

@@ -1,0 +1,266 @@
+package runenv
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+)
+
+// An interpreted program that sleeps while it has a simulated cluster moves the cluster's time. If nothing else can
+// happen meanwhile, the real wait is skipped. The program's own clock is the system clock plus the skipped time.
+//
+// The functions take a parameter alone, which is false if the program has goroutines or timers that need real time.
+
+// openSim is a simulation whose cluster is open.
+type openSim struct {
+	*sched.Sim
+	owed atomic.Int64 // nanoseconds of sleep that have not been passed on yet
+	// callbacks report whether a goroutine of the DSL has work. They are guarded by mu.
+	callbacks []func() bool
+}
+
+// WaitsFor registers a goroutine that calls the program with results of a simulation. Time is not skipped while busy
+// returns true.
+func WaitsFor(sim *sched.Sim, busy func() bool) {
+	mu.Lock()
+	defer mu.Unlock()
+	for _, s := range current.sims {
+		if s.Sim == sim {
+			s.callbacks = append(s.callbacks, busy)
+		}
+	}
+}
+
+// pass lets d pass in the simulations, and waits for the resulting callbacks, for at most d. It stops waiting when
+// ready returns true, and returns the last result of ready.
+func pass(sims []*openSim, d time.Duration, ready func() bool) bool {
+	var callbacks []func() bool
+	for _, s := range sims {
+		s.sleep(d)
+		mu.Lock()
+		callbacks = append(callbacks, s.callbacks...)
+		mu.Unlock()
+	}
+	for end := time.Now().Add(d); ; time.Sleep(time.Microsecond) {
+		busy := slices.ContainsFunc(callbacks, func(busy func() bool) bool { return busy() })
+		if done := ready(); done || !busy || time.Now().After(end) {
+			return done
+		}
+	}
+}
+
+const (
+	// In a seeded run with a Plan, time passes with each answer. Pauses of up to shortPause between two polls are passed
+	// on only when they add up to pauseBatch, so that they do not change the schedule of a seed.
+	shortPause = 10 * time.Millisecond
+	pauseBatch = time.Second
+)
+
+func (s *openSim) batches(d time.Duration) bool {
+	return d <= shortPause && s.Plan != nil && !s.Ordered
+}
+
+func (s *openSim) sleep(d time.Duration) {
+	owed := time.Duration(s.owed.Add(int64(d)))
+	if s.batches(d) && owed < pauseBatch || s.Held() {
+		return
+	}
+	s.owed.Add(-int64(owed.Truncate(time.Millisecond)))
+	s.Advance(owed.Milliseconds())
+}
+
+// UsesRealTime records that the program has a cluster that is not simulated, for which it must really wait.
+func UsesRealTime() {
+	mu.Lock()
+	defer mu.Unlock()
+	current.realTime = true
+}
+
+// idleSims returns the open simulations, or nil if the caller may be running inside one of them.
+func (s Settings) idleSims() []*openSim {
+	if slices.ContainsFunc(s.sims, (*openSim).Busy) {
+		return nil
+	}
+	return s.sims
+}
+
+// Sleep is time.Sleep for an interpreted program.
+func Sleep(d time.Duration, alone bool) {
+	env := Get()
+	sims := env.idleSims()
+	switch {
+	case d <= 0:
+		return
+	case len(sims) > 0 && alone && !env.realTime:
+		pass(sims, d, func() bool { return false })
+		skip(d)
+		return
+	}
+	before := make([]int64, len(sims))
+	for i, s := range sims {
+		before[i] = s.NowMillis()
+	}
+	if n := len(env.sims); n > 0 && env.sims[n-1].batches(d) {
+		time.Sleep(min(d, time.Microsecond))
+	} else {
+		time.Sleep(d)
+	}
+	for i, s := range sims { // other goroutines may have moved the time meanwhile
+		if left := d - time.Duration(s.NowMillis()-before[i])*time.Millisecond; left > 0 {
+			s.sleep(left)
+		}
+	}
+}
+
+// alarm is a timeout of the program. It fires in real time, or earlier if time is skipped.
+type alarm struct {
+	at      time.Time // by Now
+	channel uintptr   // the channel that becomes ready
+	fire    func()
+}
+
+var (
+	skipped atomic.Int64 // nanoseconds
+	alarms  struct {
+		sync.Mutex
+		set map[*alarm]bool
+	}
+)
+
+// Now is time.Now for an interpreted program.
+func Now() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }
+
+// skip moves the program's clock, and fires the alarms that become due.
+func skip(d time.Duration) {
+	skipped.Add(int64(d))
+	for _, a := range alarmsWhere(func(a *alarm) bool { return !a.at.After(Now()) }) {
+		a.fire()
+	}
+}
+
+// alarmsWhere returns the matching alarms, earliest first.
+func alarmsWhere(match func(a *alarm) bool) (out []*alarm) {
+	alarms.Lock()
+	defer alarms.Unlock()
+	for a := range alarms.set {
+		if match(a) {
+			out = append(out, a)
+		}
+	}
+	slices.SortFunc(out, func(a, b *alarm) int { return a.at.Compare(b.at) })
+	return out
+}
+
+// setAlarm calls f once after d, unless stop is called first.
+func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
+	a := &alarm{at: Now().Add(d), channel: reflect.ValueOf(channel).Pointer()}
+	var timer *time.Timer
+	remove := func() (wasSet bool) {
+		alarms.Lock()
+		defer alarms.Unlock()
+		wasSet = alarms.set[a]
+		delete(alarms.set, a)
+		timer.Stop()
+		return wasSet
+	}
+	a.fire = func() {
+		if remove() {
+			f()
+		}
+	}
+	alarms.Lock()
+	defer alarms.Unlock()
+	if alarms.set == nil {
+		alarms.set = map[*alarm]bool{}
+	}
+	alarms.set[a], timer = true, time.AfterFunc(d, a.fire)
+	return func() { remove() }
+}
+
+// maySkip reports whether time may be skipped in this run, now or later.
+func maySkip() bool {
+	env := Get()
+	return !env.realTime && (len(env.sims) > 0 || env.Scheduler != nil)
+}
+
+// After is time.After for an interpreted program.
+func After(d time.Duration) <-chan time.Time {
+	if !maySkip() {
+		return time.After(d)
+	}
+	c := make(chan time.Time, 1)
+	setAlarm(d, c, func() { c <- Now() })
+	return c
+}
+
+// WithTimeout is context.WithTimeout for an interpreted program.
+func WithTimeout(parent context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	if !maySkip() {
+		return context.WithTimeout(parent, d)
+	}
+	timed, cancel := context.WithTimeout(parent, d)
+	inner, expire := context.WithCancelCause(timed)
+	stop := setAlarm(d, inner.Done(), func() { expire(context.DeadlineExceeded) })
+	return skippable{inner, time.Duration(skipped.Load())}, func() {
+		stop()
+		cancel()
+	}
+}
+
+// skippable is a context whose deadline can be reached by skipping time.
+type skippable struct {
+	context.Context
+	ahead time.Duration // of the program's clock, when the context was created
+}
+
+// Deadline implements context.Context.
+func (c skippable) Deadline() (time.Time, bool) {
+	at, ok := c.Context.Deadline()
+	return at.Add(c.ahead), ok
+}
+
+// Err implements context.Context.
+func (c skippable) Err() error {
+	err := c.Context.Err()
+	if err != nil && errors.Is(context.Cause(c.Context), context.DeadlineExceeded) {
+		return context.DeadlineExceeded
+	}
+	return err
+}
+
+// Await is called before a program that is alone blocks on some of the channels. If one of them belongs to After or
+// WithTimeout, Await lets simulated time pass until that timeout, or until ready returns true.
+func Await(channels []any, ready func() bool) {
+	due := alarmsWhere(func(a *alarm) bool {
+		return slices.ContainsFunc(channels, func(c any) bool {
+			v := reflect.ValueOf(c)
+			return v.Kind() == reflect.Chan && v.Pointer() == a.channel
+		})
+	})
+	if len(due) == 0 {
+		return
+	}
+	env := Get()
+	sims := env.idleSims()
+	if len(sims) == 0 || env.realTime || ready() {
+		return
+	}
+	// The remaining time is rounded, so that the simulation does not depend on how fast the program ran.
+	left := (due[0].at.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
+	for step := 2 * shortPause; left > 0; step *= 2 {
+		step = min(step, left)
+		done := pass(sims, step, ready) // before the alarm fires, which must not compete with what happened earlier
+		if skip(step); done {
+			return
+		}
+		left -= step
+	}
+}
+
+const awaitGrain = 10 * time.Millisecond

@@ -1,0 +1,39 @@
+package runenv
+
+import (
+	"encoding/binary"
+	"math/rand/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+)
+
+// UUIDs generates a repeatable, increasing sequence of version 7 UUIDs. The zero value is ready to use.
+type UUIDs struct {
+	millis int64
+	n      uint32
+}
+
+// Next returns the next UUID of the sequence for a seed. millis is the simulated time.
+func (u *UUIDs) Next(seed uint64, millis int64) (id [16]byte) {
+	u.millis, u.n = max(u.millis, millis, sched.SimStart), u.n+1
+	n, random := uint64(u.n), rand.NewPCG(seed, uint64(u.n)).Uint64()
+	// The counter occupies the 12 bits after the version and the 20 bits after the variant.
+	binary.BigEndian.PutUint64(id[:], uint64(u.millis)<<16|0x7000|n>>20)
+	binary.BigEndian.PutUint64(id[8:], 1<<63|(n&0xfffff)<<42|random>>22)
+	return id
+}
+
+// SeededUUID returns the program's next UUID if all its clusters are simulated with a known seed. Random UUIDs would
+// hash to different tasks in each run.
+func SeededUUID() (id [16]byte, ok bool) {
+	mu.Lock()
+	defer mu.Unlock()
+	if current.Scheduler == nil || current.Seed == 0 || current.realTime {
+		return id, false
+	}
+	var millis int64
+	if current.clock != nil {
+		millis = current.clock.NowMillis()
+	}
+	return current.uuids.Next(current.Seed, millis), true
+}

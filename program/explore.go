@@ -1,0 +1,124 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
+)
+
+// Search is the result of a fault search. Outcome.Note describes it.
+type Search struct {
+	Verdict sched.Verdict
+	Covered sched.Coverage
+	// Faults reproduces the run at which the search ended, if HasRun is set.
+	Faults string
+	HasRun bool
+}
+
+// explore searches for faults under which the program fails. The error is that of the counterexample.
+func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *Search, note string, err error) {
+	if end, ok := ctx.Deadline(); ok { // leave time for the report
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, end.Add(-min(time.Until(end)/10, time.Second)))
+		defer cancel()
+	}
+	seed, failsAnyway := max(s.Seed, 1), false
+	search := sched.Search{Seed: seed, Faults: faults, Depth: s.Explore, MaxRuns: s.MaxRuns}
+	r := search.Run(ctx, func(t *sched.Trial) error {
+		// If the run ends the process, this is all that the parent knows.
+		_ = sendAs(s.link, frameSearch, Search{Covered: t.Covered, Faults: sched.FaultWords(t.Faults), HasRun: true})
+		if err := s.simulate(ctx, seed, t.NewPlan(), t.Repeat); err != nil {
+			return err
+		}
+		failing := len(s.fails.All(runenv.HinderedWait)) > 0
+		if t.Covered.Runs() == 0 {
+			failsAnyway = failing
+		}
+		if failing && !failsAnyway {
+			return errors.New("the program returned no error, but a topology never recovered from the faults")
+		}
+		return nil
+	})
+	found = &Search{Verdict: r.Verdict, Covered: r.Coverage, Faults: sched.FaultWords(r.Faults)}
+	switch {
+	case r.Verdict == sched.Counterexample:
+		found.HasRun = true
+		return found, found.failed(), r.Err
+	case r.Verdict == sched.NotDeterministic:
+		note = fmt.Sprintf("The search was abandoned because the program is not deterministic: %v.\nA search requires "+
+			"that one goroutine uses the cluster, and that no decision depends on math/rand, the system clock or the "+
+			"order of a Go map.", r.Err)
+	case errors.Is(r.Err, context.DeadlineExceeded):
+		note = found.timedOut()
+	case errors.Is(r.Err, sched.ErrRunLimit):
+		note = found.incomplete("it reached the limit on the number of runs (--max-runs)")
+	case r.Verdict == sched.Incomplete:
+		note = found.incomplete(r.Err.Error())
+	case !r.Tested():
+		found.Verdict = sched.Incomplete
+		note = fmt.Sprintf("Nothing was tested: the program has no hop or write at which %q can be injected.", s.Faults)
+	default:
+		note = fmt.Sprintf("All %d runs passed: %s.\nThis covers every placement of up to %s.", r.Runs(), r.Coverage,
+			plural.Count(s.Explore, "fault"))
+	}
+	if failsAnyway && r.Verdict == sched.Covered {
+		note += "\nHowever, a topology fails even without faults, so failing topologies were ignored."
+	}
+	return found, note, nil
+}
+
+// searching describes the progress of a search.
+func searching(c sched.Coverage) string { return "Searching for failures: " + c.Current() }
+
+func (s *Search) failed() string {
+	depth := len(s.Covered.Placements) - 1
+	if depth == 0 {
+		return "The program fails before the search has placed any fault."
+	}
+	return fmt.Sprintf("Found a counterexample with %s: %s.\nPassed before it: %s.", plural.Count(depth, "fault"),
+		s.Faults, s.Covered)
+}
+
+func (s *Search) incomplete(why string) string {
+	return fmt.Sprintf("The search is incomplete: %s.\nPassed so far: %s.", why, s.Covered)
+}
+
+func (s *Search) timedOut() string {
+	s.HasRun = true
+	run := "with no fault"
+	if s.Faults != "" {
+		run = fmt.Sprintf("with %q", s.Faults)
+	}
+	return s.incomplete("it reached the time limit (--timeout) during the run " + run)
+}
+
+// endedBy completes the outcome of a search whose process ended during a run.
+func (s *Search) endedBy(end sandbox.Outcome, out *Outcome) {
+	if out.Search = s; end.Kind == sandbox.Deadline {
+		out.Note = s.timedOut()
+	} else {
+		s.Verdict, out.Note = sched.Counterexample, s.failed()
+	}
+}
+
+// overtime describes what happened after the program had finished, or returns "".
+func overtime(o sched.Overtime) string {
+	took := time.Duration(o.Millis) * time.Millisecond
+	switch {
+	case o.Pending:
+		return fmt.Sprintf("The simulation continued for %v after the program, and then stopped waiting: a record was "+
+			"still unprocessed.", took)
+	case took > 0:
+		return fmt.Sprintf("The simulation continued for %v after the program, until pending retries were done.", took)
+	}
+	return ""
+}
+
+func joinLines(a, b string) string { return strings.TrimSpace(a + "\n" + b) }

@@ -1,0 +1,67 @@
+package program
+
+import (
+	"context"
+	"io"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/interp"
+	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
+)
+
+// simulator runs a program in simulations, any number of times.
+type simulator struct {
+	runRequest
+	link    *sandbox.Link
+	checked *interp.Checked
+	env     runenv.Settings
+	stdout  io.Writer
+	fails   *runenv.Hindered // of the last run
+	// told receives the places at which the visible run can have faults; nil without a journal.
+	told func(sched.Chance)
+	// silent is the program of the last run, if its output was discarded. Restarting it is faster than loading it.
+	silent *interp.Program
+}
+
+// simulate runs the program once. Without visible, its output is discarded. Unless the request has a seed for the
+// schedule, events run in the order of their causes.
+func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan, visible bool) error {
+	env, stdout := s.env, s.stdout
+	if env.Seed = seed; visible {
+		plan.Told = s.told
+	} else {
+		env.Stdout, stdout = io.Discard, io.Discard
+	}
+	env.Scheduler = func(seed uint64) sched.Scheduler {
+		sim := sched.NewSim(seed)
+		sim.Ordered, sim.Plan = s.Histories == 0, plan
+		return sim
+	}
+	runenv.Set(env)
+	s.fails.Forget()
+	var err error
+	p := s.silent
+	if s.silent = nil; p != nil && !visible && p.CanRestart() {
+		err = p.Restart()
+	} else {
+		p, err = load(s.link, s.checked, s.Own, stdout)
+	}
+	if err != nil {
+		return err
+	}
+	if !visible {
+		s.silent = p
+	}
+	if err = callMain(ctx, p); ctx.Err() == nil {
+		runenv.FinishSims()
+	}
+	return err
+}
+
+// single performs one visible run with the requested faults, and returns a note on them.
+func (s *simulator) single(ctx context.Context, seed uint64, faults []sched.Fault) (note string, err error) {
+	plan := sched.NewPlan(seed, faults)
+	err = s.simulate(ctx, seed, plan, true)
+	return joinLines(wentWrong(plan, faults), overtime(plan.Overtime())), err
+}
