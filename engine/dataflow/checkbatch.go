@@ -77,8 +77,9 @@ func (c *checker) batch(s *Batch) {
 	body := r.stmts(s.Body)
 	body = append(body, r.stmts(r.last)...)
 	plan, more := batch.New(batch.Block{At: string(s.At), Body: body, Outer: r.outer, Alone: alone})
-	for _, m := range more {
-		if m.Var != "" {
+	// After an error, the planner works with an incomplete graph, so its further errors are mostly consequences.
+	if len(c.errs) == mistakes && len(more) > 0 {
+		if m := more[0]; m.Var != "" {
 			c.fail(&UnboundVarError{m.Var, m.Nearest, m.At, m.Text})
 		} else {
 			c.failf(Pos(m.At), "%s", m.Text)
