@@ -25,8 +25,9 @@ func (t *T) Retried() bool {
 		switch {
 		case e.Kind == journal.Launch:
 			return false
-		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks:
-			r.partition = 0 // a Phase has the number of records here
+		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
+			// Partition is the number of records. Empty microbatches are skipped, because earlier clusters still run them.
+			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && entry(entries, e.Cause, journal.Hop) == nil:
 		default:
 			continue

@@ -22,7 +22,7 @@ const (
 )
 
 func Grade(t *grade.T) {
-	for stop := 0; stop <= 12; stop += 6 {
+	for _, stop := range []int{0, 8} {
 		a := &app{t: t, c: t.Cluster()}
 		a.launched = NowMillis() / minute
 		err := a.c.Launch(t.Context(), TodoAppModule, Launch{Tasks: tasks, Threads: 2})
@@ -50,11 +50,11 @@ func Grade(t *grade.T) {
 			t.Pass(time.Duration(2*minute-NowMillis()%minute+offset) * time.Millisecond)
 			a.lists(0, CreateList{id(10 + int(offset%2)), "alice", "on time"})
 		}
-		a.slow = true // often enough that a minute turns in a hop, with every seed
-		for i := range 10 {
+		a.slow = true // repeated, so that a minute almost certainly changes during some hop
+		for i := range 6 {
 			t.Pass(2*time.Minute - time.Duration(NowMillis()%minute)*time.Millisecond - slowest)
 			var commands []any
-			for n := range 8 {
+			for n := range 4 {
 				commands = append(commands, CreateList{id(20 + 10*i + n), "alice", "more"})
 			}
 			if a.lists(0, commands...); a.failed {

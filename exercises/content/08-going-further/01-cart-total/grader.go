@@ -213,6 +213,9 @@ func (s *shop) refused(text string) {
 	case strings.Contains(text, "*total is already bound"):
 		s.t.Diagnose("line-left", `*total is bound twice. Remove Let(0).Out("*total"), which was only a placeholder for `+
 			"the aggregator.")
+	case strings.Contains(text, "the last partitioner of a query must be OriginPartition"):
+		s.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(), which returns to the "+
+			"task where the query started. Put the aggregator after OriginPartition().")
 	case strings.Contains(text, "cannot move to another task after"), strings.Contains(text, "needs a partitioner"):
 		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows to be on the task where the query started. "+
 			"Put the aggregator after OriginPartition().")
@@ -220,8 +223,5 @@ func (s *shop) refused(text string) {
 		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
 			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+
 			"expression in aggs.Sum.")
-	case strings.Contains(text, "the last partitioner of a query must be OriginPartition"):
-		s.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(), which returns to the "+
-			"task where the query started. Put the aggregator after OriginPartition().")
 	}
 }

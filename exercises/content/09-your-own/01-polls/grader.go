@@ -167,7 +167,7 @@ func (p *polls) counted() (ok bool) {
 // miscounted explains a wrong count.
 func (p *polls) miscounted(poll, choice string, got any, want int) {
 	n, _ := got.(int64)
-	code, text := "miscounted", "Each count must be the number of people whose latest vote in that poll is for that choice."
+	code, text := "miscounted", "A count must be the number of people whose latest vote in the poll is for that choice."
 	switch w, stray := strayed(p.t, "$$counts", poll); {
 	case stray:
 		p.t.DiagnoseAt(w.At, w.Event, "counted-elsewhere", "%s, the count was written on task %d, but clients look for a "+

@@ -109,7 +109,8 @@ func (s *shop) order(id, by, product string, amount int) (ok bool) {
 	s.t.Settle()
 	refused, got, want := responds(acks, "sold out"), s.left(product), s.stock[product]
 	n, _ := got.(int64)
-	what := fmt.Sprintf("%s placed order %s for %q, with amount %d, when the stock was %d", by, id, product, amount, before)
+	what := fmt.Sprintf("%s placed order %s for %q, with amount %d, when the stock was %d",
+		by, id, product, amount, before)
 	s.t.Check("orders are filled while stock lasts", func(k *grade.C) {
 		switch ok = Equal(got, want) && refused != fill && Equal(acks, s.responses[id]); {
 		case ok:
