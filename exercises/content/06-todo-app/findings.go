@@ -66,6 +66,13 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 
 // explain names the mistake that leaves a fault.
 func (r *run) explain(f fault) (code, text string) {
+	if r.way == concurrent {
+		return "race", "is incorrect, although the same handlers work when commands arrive one at a time. " + atomicity
+	}
+	if faults := r.t.Faults(); (strings.HasPrefix(faults, "lose") || strings.HasPrefix(faults, "stop")) && !r.t.Retried() {
+		return "not-retried", "is incorrect after a fault, and the command was never retried. Check the source's Retry " +
+			"option. By default, a source retries a record whose processing was interrupted."
+	}
 	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" {
 		return "sharer-has-left", "is missing a list that bob owns. When alice shared the list, the first attempt made bob " +
 			"an owner but did not update his profile. Then alice removed herself as an owner. The retry checked whether " +
@@ -205,10 +212,10 @@ func (r *run) explainList(f fault) (code, text string) {
 		return "others-removed", "has lost other owners too. Remove only the user who sent the command."
 	case r.handler == "RemoveList" && len(got) < len(want):
 		return "lists-removed", "has lost other lists too. Use SetElem to navigate to the list that you want to remove."
-	case (r.way == interrupted2 || r.way == interrupted3) && f.field == "lists":
-		return "retry-stops-early", "is inconsistent with the list. The first attempt changed the list but crashed before " +
-			"it updated the profile. The retry stopped because the list had already changed. A retry must skip the completed " +
-			"steps and run the remaining steps."
+	case (r.way == interrupted2 || r.way == interrupted3 || r.way == searched) && f.field == "lists" && r.t.Retried():
+		return "retry-stops-early", "is inconsistent with the list. The first attempt was interrupted before it updated " +
+			"the profile, and the retry did not update the profile either. Check whether your handler stops when the list " +
+			"has already changed. A retry must skip the completed steps and run the remaining steps."
 	case r.handler == "RemoveList":
 		return "still-in-profile", "still contains the list, although the user is no longer an owner. Update the profile " +
 			"too. The profile is on a different task from the list."

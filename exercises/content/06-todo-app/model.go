@@ -74,7 +74,7 @@ func (w *world) apply(command any, names map[any]string) (ack any) {
 		}
 	case ShareList:
 		id := names[c.ListID]
-		if l := w.lists[id]; l != nil && w.users[c.Username].lists[id] {
+		if l, u := w.lists[id], w.users[c.Username]; l != nil && u != nil && u.lists[id] {
 			l.owners[c.ToUsername] = true
 			w.users[c.ToUsername].lists[id] = true
 		}
@@ -86,7 +86,9 @@ func (w *world) apply(command any, names map[any]string) (ack any) {
 				delete(w.lists, id)
 			}
 		}
-		delete(w.users[c.Username].lists, id)
+		if u := w.users[c.Username]; u != nil {
+			delete(u.lists, id)
+		}
 	default:
 		w.applyItem(command, names)
 	}

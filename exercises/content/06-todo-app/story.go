@@ -25,7 +25,12 @@ const (
 	again
 	interrupted2 // before the second event of each command, interrupted3 before the third
 	interrupted3
+	unchecked  // once, as a preparation: the next comparison covers the command
+	searched   // in a run of the fault search
+	concurrent // together with other commands
 )
+
+const concurrentCheck = "concurrent commands"
 
 // run is a story on a cluster of its own, compared with what has to be after each command.
 type run struct {
@@ -63,7 +68,7 @@ func gradeUpTo(t *grade.T, last string) {
 	for _, o := range []struct {
 		tasks int
 		way   way
-	}{{4, once}, {8, again}, {4, interrupted2}, {16, interrupted3}} {
+	}{{4, once}, {8, again}} {
 		r := launch(t, o.tasks, level, o.way)
 		r.story()
 		if r.failed {
@@ -74,8 +79,14 @@ func gradeUpTo(t *grade.T, last string) {
 	if !timesDiffer(runs) {
 		return
 	}
+	searchFaults(t, level)
 	r := launch(t, 8, level, interrupted3)
 	r.leaving()
+	if r.failed {
+		return
+	}
+	r = launch(t, 16, level, unchecked)
+	r.races()
 	if r.failed {
 		return
 	}
@@ -134,6 +145,7 @@ func (r *run) story() {
 	r.do(ShareList{"bob", work, "carol"})
 	r.do(ShareList{"bob", home, "carol"})
 	r.do(ShareList{"alice", r.id("nothing"), "carol"})
+	r.do(ShareList{"nobody", home, "dave"})
 	if r.level >= 4 {
 		r.do(EditProfileField{"dave", "lists", Set{gone}})
 		r.do(ShareList{"dave", gone, "carol"})
@@ -157,6 +169,7 @@ func (r *run) story() {
 	r.do(DeleteTodo{home, r.id("lost")})
 	r.do(DeleteTodo{gone, r.id("lost")})
 	r.do(RemoveList{work, "bob"})
+	r.do(RemoveList{work, "nobody"})
 	r.do(RemoveList{home, "bob"})
 	r.do(RemoveList{work, "alice"})
 	r.do(RemoveList{gone, "alice"})
@@ -236,19 +249,24 @@ func (r *run) chance(seed int) {
 // signUp does a CreateUser whose id has that name here. Files from before registrations had an id go on
 // without one, and then nobody can tell who sends it again.
 func (r *run) signUp(registration, username, name string) {
-	c := CreateUser{Username: username, Name: name}
-	r.record = c
-	r.want.registration = ""
-	if has, err := SelectIn(c, Must("registrationID")); err == nil && len(has) == 1 {
-		r.want.registration = registration
-		with, err := TransformIn(c, Key("registrationID"), TermVal(r.id(registration)))
-		if err != nil {
-			panic(err)
-		}
-		r.record = with
-	}
-	r.do(c)
+	r.record = r.registration(registration, username, name)
+	r.do(CreateUser{Username: username, Name: name})
 	r.record = nil
+}
+
+// registration returns the record of a CreateUser, and tells the model the name of its ID.
+func (r *run) registration(id, username, name string) any {
+	c := CreateUser{Username: username, Name: name}
+	r.want.registration = ""
+	if has, err := SelectIn(c, Must("registrationID")); err != nil || len(has) != 1 {
+		return c
+	}
+	r.want.registration = id
+	with, err := TransformIn(c, Key("registrationID"), TermVal(r.id(id)))
+	if err != nil {
+		panic(err)
+	}
+	return with
 }
 
 // do has a command done, as often as the run's way of delivery says, and compares.
@@ -266,6 +284,16 @@ func (r *run) do(command any) {
 		record = r.record
 	}
 	deliver := func() { acks, err = d.Append(r.t.Context(), record) }
+	switch r.way {
+	case searched:
+		r.underFault(record)
+		return
+	case unchecked:
+		deliver()
+		r.t.NoError(r.handler, err)
+		r.want.apply(command, r.names)
+		return
+	}
 	if r.way != interrupted2 && r.way != interrupted3 {
 		deliver()
 	} else if r.t.Interrupted(int(r.way-interrupted2)+2, deliver) {
@@ -323,6 +351,9 @@ func (r *run) check(how string, f func(k *grade.C)) {
 }
 
 func (r *run) checkName(how string) string {
+	if r.way == concurrent {
+		return concurrentCheck
+	}
 	if how == "" {
 		return r.handler
 	}

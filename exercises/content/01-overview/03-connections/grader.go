@@ -36,7 +36,7 @@ func Grade(t *grade.T) {
 				return
 			}
 		}
-		if r.stops == 0 && !t.Shares(r.tasks, "$$open") {
+		if r.stops == 0 && !t.Shares(r.tasks, "$$open") || r.stops > 0 && !r.closedFirst() {
 			return
 		}
 	}
@@ -58,6 +58,27 @@ type run struct {
 }
 
 var servers = []string{"web-1", "web-2", "db"}
+
+// closedFirst delays the first record of a new server in *opened until its record in *closed has been processed.
+func (r *run) closedFirst() (ok bool) {
+	const server = "cache"
+	ctx := r.t.Context()
+	// The appends may fail, because their records can be retried later.
+	r.t.Interrupted(1, func() { r.c.Depot("Connections", "*opened").Append(ctx, server) })
+	r.c.Depot("Connections", "*closed").Append(ctx, server)
+	r.t.Pass(time.Minute)
+	got, err := r.c.PState("Connections", "$$open").SelectOne(ctx, Key(server))
+	r.t.NoError("$$open can be read", err)
+	r.t.Check("open connections are counted"+r.what, func(k *grade.C) {
+		if ok = got == nil || Equal(got, 0); !ok {
+			k.Fail("closed-first", "One connection to a new server was opened and then closed, but the server's count is %v "+
+				"instead of 0. A crash delayed the record in *opened, so the record in *closed was processed first. Records "+
+				"in different depots can be processed in any order. Both sources must treat a missing count as 0, and the "+
+				"count must be allowed to go below 0 for a moment.", Value(got))
+		}
+	})
+	return ok
+}
 
 // happens appends a change, and looks at the counts.
 func (r *run) happens(e change) bool {
@@ -158,8 +179,9 @@ func (r *run) miscounted(what, server string, got any, e change) {
 		r.t.DiagnoseAt(at, event, "counted-elsewhere", "%s, your topology wrote the count on task %d, where the record was "+
 			"appended. However, clients use the hash of the server's name to choose which task to read from. Use "+
 			"HashPartition to move to the server's task before you write, as the Guestbook module does.", what, task)
-	case e.depot == "*opened" && int(n) == want-1:
-		r.t.Diagnose("not-counted", "%s, the count did not change. Add a Source for *opened that writes to $$open.", what)
+	case e.depot == "*opened" && int(n) == want-1 && counted == nil:
+		r.t.Diagnose("not-counted", "%s, the count did not change. A Source for *opened must write to $$open, also for a "+
+			"server that has no count yet.", what)
 	case e.depot == "*closed" && int(n) == want+1:
 		r.t.Diagnose("stays-open", "%s, the connection is still counted as open. A Source for *closed must decrement the "+
 			"count.", what)

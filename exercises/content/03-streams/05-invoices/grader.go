@@ -43,6 +43,26 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
+	t.Explore("stop; lose; double; delay", 1, underFault)
+}
+
+// underFault places an order in a run of the fault search, between two orders without faults.
+func underFault(t *grade.T) {
+	m := &market{t: t, tasks: 4, what: ", after a crash"}
+	m.given, m.least, m.most = map[string]L{}, map[string]int{}, map[string]int{}
+	t.WithoutFaults(func() {
+		m.c = t.Cluster()
+		t.NoError("the module launches", m.c.Launch(t.Context(), Invoices, Launch{Tasks: m.tasks, Threads: 2}))
+		m.takes(order{"north", "alice"})
+		t.Pass(time.Second)
+	})
+	o, what := order{"north", "bob"}, "After bob ordered from the shop north"
+	acks, err := t.Deliver(m.c.Depot("Invoices", "*orders"), o.record())
+	t.Settle()
+	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
+	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
+		t.WithoutFaults(func() { m.takes(order{"north", "carol"}) })
+	}
 }
 
 type order struct{ shop, customer string }
@@ -133,6 +153,9 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 		m.t.Diagnose("nothing-returned", "%s, the append did not return a value. Use AckReturn to send a value to the "+
 			"client that appended the record.", what)
 	case m.t.DiagnoseSign():
+	case got == nil && !m.wroteFor(o.shop):
+		m.t.Diagnose("counter-not-written", "%s, the append returned nil, and nothing was written under the shop's name. "+
+			"Increment the shop's counter, also if the shop has no counter yet.", what)
 	case got == nil:
 		m.t.DiagnoseAt(m.readNil(), 0, "read-too-early", "%s, the append returned nil. Either your code reads the shop's "+
 			"counter before incrementing it, or it reads the counter on the wrong task.", what)
@@ -175,6 +198,11 @@ func (m *market) together() bool {
 		}
 	}
 	return false
+}
+
+// wroteFor reports whether any PState was written at a key.
+func (m *market) wroteFor(key string) bool {
+	return slices.ContainsFunc(m.t.Writes(""), func(w grade.Write) bool { return contains(w.Path, key) })
 }
 
 // readNil finds where nothing was read.
@@ -258,7 +286,7 @@ func (m *market) miscounted(what, customer string, got any) {
 		m.t.DiagnoseAt(at, event, "customer-elsewhere", "%s, the count for customer %s was written on task %d. Clients "+
 			"read a customer's count from the task that the customer's name hashes to. That task can differ from the shop's "+
 			"task. How can the topology move to the customer's task?", what, customer, task)
-	case m.stops > 0 && int(n) < want:
+	case (m.stops > 0 || m.t.Faults() != "") && int(n) < want && !m.t.Retried():
 		m.t.Diagnose("order-lost", "%s, an order from %s was not counted. Its processing was interrupted and never "+
 			"retried. With the default options, a source retries a failed record.", what, customer)
 	case n == 0:

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -39,7 +40,7 @@ func Grade(t *grade.T) {
 	first := ""
 	for _, f := range fields {
 		got, err := store(t, user, f)
-		code, why := explainField(f, got, err)
+		code, why := explainField(f, user, got, err)
 		// One finding can stand beside want and got, the one of the first mistake.
 		if code != "" && first == "" {
 			first = code
@@ -97,7 +98,7 @@ func store(t *grade.T, user string, f field) (any, error) {
 	return p.SelectOne(Key(user))
 }
 
-func explainField(f field, got any, err error) (code, why string) {
+func explainField(f field, user string, got any, err error) (code, why string) {
 	var se *SchemaError
 	switch {
 	case errors.As(err, &se):
@@ -107,6 +108,10 @@ func explainField(f field, got any, err error) (code, why string) {
 		return code, why + " Error: " + err.Error()
 	case err != nil || Equal(got, f.want):
 		return "", ""
+	}
+	if Equal(got, f.before) && strings.Contains(fmt.Sprint(f.path), strconv.Quote(user)) {
+		return "field-not-written", "The user's profile did not change. The path must write the field even if the profile " +
+			"does not have that field yet."
 	}
 	if Equal(got, f.before) {
 		return "another-user", "The user's profile did not change. Use the Go parameter named user as the key, without " +

@@ -39,6 +39,21 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
+	t.Explore("stop; lose; double; delay", 1, underFault)
+}
+
+// underFault sets a price and corrects it in a run of the fault search.
+func underFault(t *grade.T) {
+	s := &site{t: t, tasks: 4, stops: 1, prices: map[string]map[string]map[int]int{"tea": {}}}
+	t.WithoutFaults(func() {
+		s.c = t.Cluster()
+		t.NoError("the module launches", s.c.Launch(t.Context(), Prices, Launch{Tasks: s.tasks, Threads: 2}))
+	})
+	old, now := price{"tea", "north", 3, 300}, price{"tea", "north", 3, 350}
+	s.sets(old)
+	s.sets(now)
+	t.Settle()
+	s.look(fmt.Sprintf("After %v and then corrected the price to %d", old, now.price), now)
 }
 
 // price is what a shop appends.
@@ -69,7 +84,7 @@ func (s *site) sets(p price) bool {
 		shops[p.shop] = map[int]int{}
 	}
 	shops[p.shop][p.day] = p.price
-	_, err := s.c.Depot("Prices", "*prices").Append(s.t.Context(), M{
+	_, err := s.t.Deliver(s.c.Depot("Prices", "*prices"), M{
 		"product": p.product, "shop": p.shop, "day": p.day, "price": p.price,
 	})
 	if s.stops > 0 && err != nil {
@@ -252,6 +267,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case event != 0:
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
+	case s.stops > 0 && !s.t.Retried(): // the findings below do not apply
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+
 			"processed. The two records were in different partitions, and there is no ordering across partitions. If records "+

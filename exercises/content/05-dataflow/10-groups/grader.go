@@ -15,9 +15,7 @@ import (
 
 func Grade(t *grade.T) {
 	for _, o := range []office{
-		{t: t, tasks: 4}, {t: t, tasks: 8, what: ", under concurrent load", rush: true},
-		{t: t, tasks: 8, what: ", after a crash", stops: 2}, {t: t, tasks: 4, what: ", after a crash", stops: 4},
-		{t: t, tasks: 16, what: ", after a crash", stops: 7},
+		{t: t, tasks: 4}, {t: t, tasks: 16, what: ", under concurrent load", rush: true},
 	} {
 		o.c = t.Cluster()
 		err := o.c.Launch(t.Context(), Mail, Launch{Tasks: o.tasks, Threads: 2})
@@ -39,6 +37,25 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
+	t.Explore("stop; lose; double; delay", 1, underFault)
+}
+
+// underFault sends a message to nested groups in a run of the fault search.
+func underFault(t *grade.T) {
+	const text = "mail to all"
+	o := &office{t: t, tasks: 8, what: ", after a crash", members: map[string][]string{}}
+	t.WithoutFaults(func() {
+		o.c = t.Cluster()
+		t.NoError("the module launches", o.c.Launch(t.Context(), Mail, Launch{Tasks: o.tasks, Threads: 2}))
+		for _, m := range [][2]string{{"all", "berlin"}, {"all", "bob"}, {"berlin", "alice"}, {"berlin", "bob"}} {
+			o.puts(m[0], m[1])
+		}
+		t.Pass(time.Second)
+	})
+	o.mails = map[string]L{"alice": {text}, "bob": {text}}
+	t.Deliver(o.c.Depot("Mail", "*mails"), M{"to": "all", "text": text}) // a fault can fail the append
+	t.Settle()
+	o.look("After a message was sent to all", text)
 }
 
 // office is a run of the module: who is in which group, and the mails of each person.
@@ -48,7 +65,6 @@ type office struct {
 	tasks   int
 	what    string
 	rush    bool
-	stops   int // before which event of a mail a machine stops, 0 for none
 	members map[string][]string
 	mails   map[string]L
 	nested  bool // there are groups in groups in groups, many times
@@ -134,27 +150,14 @@ func (o *office) delivers() bool {
 		for person := range o.behind(to) {
 			o.mails[person] = append(o.mails[person], text)
 		}
-		var err error
-		deliver := func() {
-			_, err = o.c.Depot("Mail", "*mails").Append(o.t.Context(), M{"to": to, "text": text})
-		}
-		what := fmt.Sprintf("After a message was sent to %s", to)
-		switch {
-		case o.rush:
+		if o.rush {
 			waiting = append(waiting, o.c.Depot("Mail", "*mails").AppendAsync(o.t.Context(), M{"to": to, "text": text}))
 			continue
-		case o.stops > 0 && o.t.Interrupted(o.stops, deliver):
-			o.t.Pass(time.Second)
-			what += " and a machine crashed during delivery"
-		case o.stops > 0:
-		default:
-			deliver()
 		}
-		if !strings.Contains(what, "crashed") {
-			o.explain(err)
-			o.t.NoError("messages can be appended", err)
-		}
-		if !o.look(what, text) {
+		_, err := o.c.Depot("Mail", "*mails").Append(o.t.Context(), M{"to": to, "text": text})
+		o.explain(err)
+		o.t.NoError("messages can be appended", err)
+		if !o.look("After a message was sent to "+to, text) {
 			return false
 		}
 	}
@@ -301,7 +304,10 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 			"to.", person, stranger)
 	case replaced:
 		d(last, "mails-replaced", "%s has only the most recent message. Earlier messages must be kept.", person)
-	case o.stops > 0 && len(got) < len(want):
+	case o.t.Faults() != "" && len(got) < len(want) && o.t.Retried():
+		d(last, "retry-skips", "%s did not receive the message. The delivery was interrupted, and the retry did not "+
+			"complete it. A retry must deliver to everyone who does not have the message yet.", person)
+	case o.t.Faults() != "" && len(got) < len(want):
 		d(last, "mail-lost", "%s did not receive the message. The delivery was interrupted and never retried. Keep the "+
 			"source's default options, so that a failed record is retried.", person)
 	case len(writes) == 0:

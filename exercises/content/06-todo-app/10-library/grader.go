@@ -30,20 +30,32 @@ func Grade(t *grade.T) {
 		}
 	}
 	for _, command := range []any{Borrow{"Emma", "carol"}, Return{"Emma", "carol"}} {
-		for n := 2; n <= 3; n++ {
-			if !openLibrary(t, "").interrupted(n, command) {
-				return
-			}
-		}
+		underEachFault(t, func(d *desk) { d.interrupted(command) })
 	}
-	if !openLibrary(t, "").hurried() {
+	if !openLibrary(t, "").hurried() || !openLibrary(t, "").neverLent() {
 		return
 	}
+	underEachFault(t, func(d *desk) { // a retry can come after later commands
+		for _, command := range []any{Borrow{"Emma", "carol"}, Return{"Emma", "carol"}, Borrow{"Emma", "bob"}} {
+			d.takes(command)
+		}
+		d.consistent("Emma")
+	})
 	for _, faults := range []string{"lose; double", "stop; delay", "stop; lose; double; delay"} {
 		if !openLibrary(t, faults).inStep() {
 			return
 		}
 	}
+}
+
+// underEachFault runs a scenario under every single fault.
+func underEachFault(t *grade.T, scenario func(d *desk)) {
+	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) {
+		var d *desk
+		t.WithoutFaults(func() { d = openLibrary(t, "") })
+		d.faults = t.Faults()
+		scenario(d)
+	})
 }
 
 // visit is a command, and what its append is to return.
@@ -198,34 +210,67 @@ func (d *desk) rightReaders(what string) (ok bool) {
 	return ok
 }
 
-// interrupted has a machine stop before the n-th event of a command. For a Return the book was lent before.
-func (d *desk) interrupted(n int, command any) bool {
+// interrupted checks one command in a run of the fault search. For a Return, the book is lent first.
+func (d *desk) interrupted(command any) {
 	_, borrows := command.(Borrow)
 	if !borrows {
-		d.takes(Borrow{"Emma", "carol"})
+		d.t.WithoutFaults(func() {
+			d.takes(Borrow{"Emma", "carol"})
+			d.t.Pass(time.Second)
+		})
 	}
-	d.t.Interrupted(n, func() {
-		d.t.Deliver(d.c.Depot("Library", "*desk"), command)
-		d.t.Pass(quiet)
-	})
+	acks := d.takes(command)
+	d.t.Settle()
 	who, books := d.holder("Emma"), d.booksOf("carol")
-	what := fmt.Sprintf("%v was retried after a crash between two of its events", Value(command))
-	ok := false
+	what := fmt.Sprintf("%v was retried after a fault", Value(command))
 	d.t.Check("books and readers are consistent after a crash", func(k *grade.C) {
 		switch {
 		case borrows && who == "carol" && len(books) == 1 || !borrows && who == nil && len(books) == 0:
-			ok = true
+			for _, ack := range acks {
+				k.True(ack != "lent", `The response to %v was "lent", although no one else had the book.`, Value(command))
+			}
+		case !d.t.Retried():
+			k.Fail("not-retried", "The processing of %v was affected by a fault, and the command was not retried. According "+
+				"to $$books, the book is lent to %v. According to $$readers, carol has borrowed %v.", Value(command), Value(who),
+				Value(L(books)))
 		case borrows && who == "carol":
 			k.Fail("borrow-half-done", "%s. $$books says that carol has the book, but the book is missing from her set in "+
-				"$$readers. The first attempt lent the book. The retry stopped because the book was already lent. A retry must "+
-				"still update the reader's set.", what)
+				"$$readers. Check whether your handler stops when the book is already lent. A retry must still update the "+
+				"reader's set.", what)
 		case !borrows && who == nil:
 			k.Fail("return-half-done", "%s. $$books says that no one has the book, but the book is still in carol's set in "+
-				"$$readers. The retry stopped because the book was already returned. A retry must still update the reader's "+
-				"set.", what)
+				"$$readers. Check whether your handler stops when the book is already returned. A retry must still update "+
+				"the reader's set.", what)
 		default:
 			k.Fail("half-done", "%s. According to $$books, the book is lent to %v. According to $$readers, "+
 				"carol has borrowed %v.", what, Value(who), Value(L(books)))
+		}
+	})
+}
+
+// neverLent lets one reader borrow and return books concurrently. In either order, no one else has the book.
+func (d *desk) neverLent() (ok bool) {
+	d.t.Slow(time.Second)
+	var futures []*Future
+	for i := range 6 {
+		book := fmt.Sprint("Volume ", i)
+		for _, command := range []any{Borrow{book, "alice"}, Return{book, "alice"}} {
+			futures = append(futures, d.c.Depot("Library", "*desk").AppendAsync(d.t.Context(), command))
+		}
+	}
+	ok = true
+	for _, f := range futures {
+		acks, err := f.Wait(d.t.Context())
+		d.t.NoError("commands can be appended", err)
+		for _, ack := range acks {
+			ok = ok && ack != "lent"
+		}
+	}
+	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
+		if !ok {
+			k.Fail("lent-to-nobody", `alice borrowed and returned a book concurrently. The response was "lent", although no `+
+				"one else ever had the book. Other events can run at every partitioner, even one that leads to the same task. "+
+				"Lend the book and decide on the response in the same event.")
 		}
 	})
 	return ok
@@ -278,6 +323,11 @@ func (d *desk) inStep() (ok bool) {
 			d.takes(Borrow{book, reader})
 		}
 	}
+	return d.consistent(books...)
+}
+
+// consistent checks that $$books and $$readers agree about some books once all retries are done.
+func (d *desk) consistent(books ...string) (ok bool) {
 	wrong := ""
 	for tries := 0; tries < 20 && (tries == 0 || wrong != ""); tries++ {
 		d.t.Pass(quiet) // what was lost is missed after a minute, and may be lost again

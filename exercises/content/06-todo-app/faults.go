@@ -1,0 +1,93 @@
+//go:build exercise
+
+package main
+
+import (
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+// searchFaults checks each handler against every single fault, starting with the newest handler.
+func searchFaults(t *grade.T, level int) {
+	for i := level - 1; i >= 0; i-- {
+		searchHandler(t, level, handlers[i], false)
+		if handlers[i] == "RemoveList" {
+			searchHandler(t, level, handlers[i], true)
+		}
+	}
+}
+
+// searchHandler runs one command under each fault. shared gives the list a second owner first.
+func searchHandler(t *grade.T, level int, handler string, shared bool) {
+	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) {
+		var r *run
+		var command any
+		t.WithoutFaults(func() {
+			r = launch(t, 4, level, unchecked)
+			command = r.prepare(handler, shared)
+			t.Pass(time.Second)
+		})
+		if r.way = searched; handler == "CreateUser" {
+			r.signUp("carol's", "carol", "Carol")
+		} else {
+			r.do(command)
+		}
+	})
+}
+
+// prepare creates the data that a handler works on, and returns a command for the handler.
+func (r *run) prepare(handler string, shared bool) any {
+	if handler == "CreateUser" {
+		return nil
+	}
+	home, milk, eggs := r.id("home"), r.id("milk"), r.id("eggs")
+	r.signUp("alice's", "alice", "Alice")
+	switch handler {
+	case "EditProfileField":
+		return EditProfileField{"alice", "location", "Oslo"}
+	case "CreateList":
+		return CreateList{home, "alice", "At home"}
+	}
+	r.do(CreateList{home, "alice", "At home"})
+	if handler == "ShareList" || shared {
+		r.signUp("bob's", "bob", "Bob")
+	}
+	if shared {
+		r.do(ShareList{"alice", home, "bob"})
+	}
+	switch handler {
+	case "ShareList":
+		return ShareList{"alice", home, "bob"}
+	case "RemoveList":
+		return RemoveList{home, "alice"}
+	}
+	r.do(AddTodo{home, milk, "milk"})
+	if handler == "AddTodo" {
+		return AddTodo{home, eggs, "eggs"}
+	}
+	r.do(AddTodo{home, eggs, "eggs"})
+	switch handler {
+	case "EditTodo":
+		return EditTodo{home, eggs, "completed", true}
+	case "MoveTodo":
+		return MoveTodo{home, eggs, 0}
+	}
+	return DeleteTodo{home, milk}
+}
+
+// underFault delivers a record in a run of the fault search, and compares the PStates once all retries are done.
+func (r *run) underFault(record any) {
+	const how = "after a crash"
+	acks, err := r.t.Deliver(r.c.Depot("TodoAppModule", r.depot), record)
+	if !r.t.Settle() {
+		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed three minutes after the fault.", r.what) })
+		return
+	}
+	if err == nil && r.want.registration != "" { // without an ID, a retry looks like another registration
+		r.settle(acks, nil, how)
+		return
+	}
+	r.want.apply(r.command, r.names)
+	r.compare(how)
+}

@@ -1,0 +1,102 @@
+//go:build exercise
+
+package main
+
+import (
+	"strings"
+	"time"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+const atomicity = "Other events can run at every partitioner, even one that leads to the same task. A read and the " +
+	"write that depends on it must be in the same event."
+
+// races appends commands concurrently. Except for the registrations, each group has the same result in any order.
+func (r *run) races() {
+	for _, user := range []string{"alice", "bob", "carol"} {
+		r.registerTwice(user)
+	}
+	home, work, fresh := r.id("home"), r.id("work"), r.id("fresh")
+	milk, eggs, bread := r.id("milk"), r.id("eggs"), r.id("bread")
+	r.together(EditProfileField{"alice", "location", "Oslo"}, EditProfileField{"alice", "name", "Alice Jones"})
+	r.together(CreateList{home, "alice", "At home"}, CreateList{work, "alice", "At work"})
+	r.together(ShareList{"alice", home, "bob"}, ShareList{"alice", home, "carol"})
+	r.together(AddTodo{home, milk, "milk"}, AddTodo{home, milk, "milk"})
+	r.do(AddTodo{home, eggs, "eggs"})
+	r.together(EditTodo{home, milk, "completed", true}, AddTodo{home, bread, "bread"})
+	r.together(MoveTodo{home, bread, 0}, EditTodo{home, bread, "content", "rye bread"})
+	r.together(DeleteTodo{home, milk}, DeleteTodo{home, eggs})
+	r.together(RemoveList{home, "alice"}, RemoveList{home, "bob"}, RemoveList{home, "carol"})
+	r.together(RemoveList{fresh, "alice"}, CreateList{fresh, "bob", "Fresh"})
+}
+
+// appendAll appends records without waiting between them, over a slow network. It returns their responses.
+func (r *run) appendAll(records ...any) []any {
+	r.hops = len(r.t.Hops())
+	r.t.Slow(time.Second)
+	var futures []*Future
+	for _, record := range records {
+		r.depot = depotOf(record)
+		futures = append(futures, r.c.Depot("TodoAppModule", r.depot).AppendAsync(r.t.Context(), record))
+	}
+	var responses []any
+	for _, f := range futures {
+		acks, err := f.Wait(r.t.Context())
+		r.t.NoError(concurrentCheck, err)
+		responses = append(responses, acks["core"])
+	}
+	r.t.Slow(0)
+	return responses
+}
+
+// together appends commands concurrently, if all their handlers are written, and compares the PStates.
+func (r *run) together(commands ...any) {
+	var described []string
+	for _, c := range commands {
+		if r.handler, r.what = describe(c, r.names); r.failed || !r.written() {
+			return
+		}
+		described = append(described, r.what)
+	}
+	r.appendAll(commands...)
+	for _, c := range commands {
+		r.command = c
+		r.want.apply(c, r.names)
+	}
+	r.what = strings.Join(described, " and ") + " were appended concurrently"
+	r.compareConcurrent()
+}
+
+// registerTwice lets two people register one username concurrently. Either may win.
+func (r *run) registerTwice(username string) {
+	if r.failed {
+		return
+	}
+	names := []string{"first " + username, "second " + username}
+	responses := r.appendAll(r.registration(names[0], username, names[0]), r.registration(names[1], username, names[1]))
+	r.handler, r.what = "CreateUser", "two people registered the username "+username+" concurrently"
+	if responses[0] == nil && responses[1] == nil {
+		r.failed = true
+		r.t.Check(concurrentCheck, func(k *grade.C) {
+			k.Fail("both-registered", "After %s, neither of them got an error. %s", r.what, atomicity)
+		})
+		return
+	}
+	winner := names[0]
+	if responses[0] != nil {
+		winner = names[1]
+	}
+	r.registration(winner, username, winner)
+	r.command = CreateUser{Username: username, Name: winner}
+	r.want.apply(r.command, r.names)
+	r.compareConcurrent()
+}
+
+func (r *run) compareConcurrent() {
+	r.way = concurrent
+	r.compare("")
+	r.way = unchecked
+}
