@@ -226,9 +226,7 @@ func (d *desk) interrupted(command any) {
 	d.t.Check("books and readers are consistent after a crash", func(k *grade.C) {
 		switch {
 		case borrows && who == "carol" && len(books) == 1 || !borrows && who == nil && len(books) == 0:
-			for _, ack := range acks {
-				k.True(ack != "lent", `The response to %v was "lent", although no one else had the book.`, Value(command))
-			}
+			k.True(!saysLent(acks), `The response to %v was "lent", although no one else had the book.`, Value(command))
 		case !d.t.Retried():
 			k.Fail("not-retried", "The processing of %v was affected by a fault, and the command was not retried. According "+
 				"to $$books, the book is lent to %v. According to $$readers, carol has borrowed %v.", Value(command), Value(who),
@@ -262,9 +260,7 @@ func (d *desk) neverLent() (ok bool) {
 	for _, f := range futures {
 		acks, err := f.Wait(d.t.Context())
 		d.t.NoError("commands can be appended", err)
-		for _, ack := range acks {
-			ok = ok && ack != "lent"
-		}
+		ok = ok && !saysLent(acks)
 	}
 	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
 		if !ok {
@@ -274,6 +270,14 @@ func (d *desk) neverLent() (ok bool) {
 		}
 	})
 	return ok
+}
+
+// saysLent reports whether any topology responded with "lent".
+func saysLent(acks Acks) (lent bool) {
+	for _, ack := range acks {
+		lent = lent || ack == "lent"
+	}
+	return lent
 }
 
 // hurried lets readers borrow books and bring them back at once, before the first command is done.
