@@ -64,9 +64,7 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 			return e.Message, e.At(), !own.has(e.File)
 		},
 	})
-	// The interpreter wraps a panic that passes a defer statement, so Run may not recognize its own way of stopping.
-	if slices.ContainsFunc(result.Checks, func(c grade.Check) bool { return c.Status == grade.NotYet }) {
-		result.Status, result.Reason = grade.NotYet, ""
+	if result.Status == grade.NotYet {
 		if err := launchError(ctx, p, r.Own[0], result); err != nil {
 			return exercises.NotRun("its modules launch", "definition", mistakesOf(err)...)
 		}

@@ -145,7 +145,6 @@ func (r *run) story() {
 	r.do(ShareList{"bob", work, "carol"})
 	r.do(ShareList{"bob", home, "carol"})
 	r.do(ShareList{"alice", r.id("nothing"), "carol"})
-	r.do(ShareList{"nobody", home, "dave"})
 	if r.level >= 4 {
 		r.do(EditProfileField{"dave", "lists", Set{gone}})
 		r.do(ShareList{"dave", gone, "carol"})
@@ -168,6 +167,7 @@ func (r *run) story() {
 	r.do(DeleteTodo{home, r.id("eggs")})
 	r.do(DeleteTodo{home, r.id("lost")})
 	r.do(DeleteTodo{gone, r.id("lost")})
+	r.do(ShareList{"nobody", home, "dave"})
 	r.do(RemoveList{work, "bob"})
 	r.do(RemoveList{work, "nobody"})
 	r.do(RemoveList{home, "bob"})
