@@ -1,8 +1,9 @@
-// Package monitoring keeps what workers count, minute by minute, hour by hour and day by day. The module that does it
-// is one like others, in the folder module; nodes feed it while it runs.
+// Package monitoring stores the workers' metrics as time series. An ordinary module, in the directory module, does the
+// storing, and the nodes send it reports while it runs.
 package monitoring
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"maps"
@@ -39,6 +40,23 @@ type Feed struct {
 // Begun reports whether there was a report.
 func (f *Feed) Begun() bool { return !f.at.IsZero() }
 
+// Wait returns the time until the next report. All nodes report in the middle of the same wall-clock interval, so that
+// each of the finest points receives exactly one report from each node, even if their clocks differ slightly.
+func (f *Feed) Wait(now time.Time) time.Duration {
+	wait := f.Every - (time.Duration(now.UnixNano())+f.Every/2)%f.Every
+	if f.Begun() && now.Add(wait).Sub(f.at) < f.Every/10 { // the timer has fired early by the wall clock
+		wait += f.Every
+	}
+	return wait
+}
+
+// Follower is the usage of a follower on this node.
+type Follower struct {
+	telemetry.Usage
+	// InModule is the number of running followers of its module, on all nodes.
+	InModule int
+}
+
 // worker is a process of a worker.
 type worker struct {
 	instance    uint64
@@ -73,7 +91,7 @@ const mostSeries = 1_000
 
 // Report takes what the workers tell now, and returns what has happened since the last time, as records for the module.
 // Of a worker that had run for long before, that begins now.
-func (f *Feed) Report(now time.Time, workers []telemetry.Worker) []any {
+func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	since := f.Every
 	if f.Begun() {
 		since = now.Sub(f.at)
@@ -100,11 +118,18 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker) []any {
 		}
 		for key, p := range w.Since(before, f.Node) {
 			sums[key] = sums[key].Plus(p)
-			took = max(took, p.Load().Time)
+			if key == telemetry.OfWorker(w.Module, w.Worker) {
+				took = max(took, p.Load().Time)
+			}
+		}
+	}
+	for _, u := range followers {
+		for key, p := range u.During(since, u.InModule, len(followers)) {
+			sums[key] = sums[key].Plus(p)
 		}
 	}
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil { // its workers did that side by side
-		p[0] = took.Milliseconds()
+		p[0] = cmp.Or(took, since).Milliseconds()
 	}
 	f.last, f.at = told, now
 	var out []any

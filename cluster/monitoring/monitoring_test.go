@@ -110,7 +110,7 @@ func TestManySeries(t *testing.T) {
 	for _, r := range rs {
 		n += r.(*value.Map).Len()
 	}
-	if len(rs) != 3 || n != 2504 {
+	if len(rs) != 3 || n != 2505 {
 		t.Errorf("%d records with %d series", len(rs), n)
 	}
 }

@@ -58,6 +58,32 @@ type Records struct {
 	Records  float64   `json:"records"`
 }
 
+// Summary is what a whole module did in a second, and its mean lag, memory and disk usage.
+type Summary struct {
+	At        time.Time `json:"at"`
+	Appended  float64   `json:"appended"`
+	Processed float64   `json:"processed"`
+	Queries   float64   `json:"queries"`
+	Failed    float64   `json:"failed"`
+	Behind    float64   `json:"behind"`
+	Memory    float64   `json:"memory"`
+	Disk      float64   `json:"disk"`
+}
+
+// SummaryAt converts a point of a telemetry.OfSummary series to rates.
+func SummaryAt(at time.Time, p telemetry.Point) Summary {
+	s := p.Summary()
+	each := func(n int64) float64 { return float64(n) / seconds(s.Time) }
+	return Summary{at, each(s.Appended), each(s.Processed), each(s.Queries), each(s.Failed), s.Behind, s.Memory, s.Disk}
+}
+
+// SummaryOf returns the series of a whole module.
+func SummaryOf(ctx context.Context, c engine.Client, module string, w Window) (Series[Summary], error) {
+	return series(ctx, c, telemetry.OfSummary(module), w, func(a at) (Summary, bool) {
+		return SummaryAt(a.began, a.Point), a.Summary().Time > 0
+	})
+}
+
 // Share is which part of its time the mean task ran, and the one that ran most.
 type Share struct {
 	At   time.Time `json:"at"`
@@ -74,52 +100,53 @@ type Shares struct {
 
 // Loads returns the series of a module, a worker or a node: telemetry.OfModule, OfWorker or OfNode.
 func Loads(ctx context.Context, c engine.Client, of telemetry.Key, w Window) (Series[Load], error) {
-	return series(ctx, c, of, w, func(at time.Time, p telemetry.Point) Load {
-		l := p.Load()
+	return series(ctx, c, of, w, func(a at) (Load, bool) {
+		l := a.Load()
 		threads := max(l.Threads, 1) * seconds(l.Time)
 		return Load{
-			at, min(1, l.Ran.Seconds()/threads), min(1, l.Stored.Seconds()/threads), tookOf(l.Storing),
+			a.began, min(1, l.Ran.Seconds()/threads), min(1, l.Stored.Seconds()/threads), tookOf(l.Storing),
 			l.Waiting, l.Memory, l.Disk,
-		}
+		}, l.Time > 0 // otherwise only followers have reported
 	})
 }
 
 // WorkOf returns the series of a topology.
 func WorkOf(ctx context.Context, c engine.Client, module, topology string, w Window) (Series[Work], error) {
-	return series(ctx, c, telemetry.OfTopology(module, topology), w, func(at time.Time, p telemetry.Point) Work {
-		d := p.Work()
+	return series(ctx, c, telemetry.OfTopology(module, topology), w, func(a at) (Work, bool) {
+		d := a.Work()
 		each := func(n int64) float64 { return float64(n) / seconds(d.Time) }
 		return Work{
-			at, each(d.Events), each(d.Hops), each(d.Writes), each(d.Records), each(d.Failed), tookOf(d.Took),
+			a.began, each(d.Events), each(d.Hops), each(d.Writes), each(d.Records), each(d.Failed), tookOf(d.Took),
 			d.Behind, d.Running, d.Failing,
-		}
+		}, true
 	})
 }
 
 // RecordsOf returns the series of a depot.
 func RecordsOf(ctx context.Context, c engine.Client, module, depot string, w Window) (Series[Records], error) {
-	return series(ctx, c, telemetry.OfDepot(module, depot), w, func(at time.Time, p telemetry.Point) Records {
-		r := p.Records()
-		return Records{at, float64(r.Appended) / seconds(r.Time), r.Stored}
+	return series(ctx, c, telemetry.OfDepot(module, depot), w, func(a at) (Records, bool) {
+		r := a.Records()
+		return Records{a.began, float64(r.Appended) / seconds(r.Time), r.Stored}, true
 	})
 }
 
 // SharesOf returns which tasks of a module ran how long.
 func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Shares, error) {
 	var tasks telemetry.Point
-	s, err := series(ctx, c, telemetry.OfTasks(module), w, func(at time.Time, p telemetry.Point) Share {
+	s, err := series(ctx, c, telemetry.OfTasks(module), w, func(a at) (Share, bool) {
+		p := a.Point
 		tasks = tasks.Plus(p)
-		out, sum := Share{At: at}, int64(0)
+		out, sum := Share{At: a.began}, int64(0)
 		for i, micros := range p {
 			if sum += micros; micros > p[out.Task] {
 				out.Task = i
 			}
 		}
 		if len(p) > 0 { // the last point goes on still
-			lasted := float64(min(max(time.Since(at), time.Second), w.Width()).Microseconds())
+			lasted := float64(min(max(time.Since(a.began), Recent.width), a.width).Microseconds())
 			out.Mean, out.Most = float64(sum)/float64(len(p))/lasted, float64(p[out.Task])/lasted
 		}
-		return out
+		return out, true
 	})
 	out, all := Shares{s, make([]float64, len(tasks))}, int64(0)
 	for _, micros := range tasks {
@@ -131,13 +158,21 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 	return out, err
 }
 
+// series reads a series. convert reports whether a point has enough data to be included.
 func series[P any](
-	ctx context.Context, c engine.Client, of telemetry.Key, w Window, told func(at time.Time, p telemetry.Point) P,
+	ctx context.Context, c engine.Client, of telemetry.Key, w Window, convert func(a at) (P, bool),
 ) (Series[P], error) {
 	ps, err := stored(ctx, c, of, w)
+	if err == nil && len(ps) == 0 && w == Recent {
+		if ps, err = stored(ctx, c, of, recentByMinute); len(ps) > 0 {
+			w = recentByMinute
+		}
+	}
 	out := Series[P]{Window: w.Name, Seconds: w.Width().Seconds(), Points: []P{}}
 	for _, p := range ps {
-		out.Points = append(out.Points, told(p.began, p.Point))
+		if point, ok := convert(p); ok {
+			out.Points = append(out.Points, point)
+		}
 	}
 	return out, err
 }

@@ -17,20 +17,28 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 
 // Window is a time up to now, with the width of the points that it is shown with.
 type Window struct {
-	Name string
+	// Name is used in URLs, and Label in text, as in "last 5 minutes".
+	Name, Label string
 	// width is that of stored points, latest how many, and joined how many of them are one.
 	width          time.Duration
 	latest, joined int64
 }
 
-// Windows are those that there are.
+// Windows lists all windows, the default first.
 var Windows = []Window{
-	{"hour", time.Minute, 60, 1},
-	{"day", time.Minute, 24 * 60, 10},
-	{"week", time.Hour, 7 * 24, 1},
-	{"month", time.Hour, 30 * 24, 4},
-	{"year", 24 * time.Hour, 365, 1},
+	{"hour", "hour", time.Minute, 60, 1},
+	{"day", "day", time.Minute, 24 * 60, 10},
+	{"week", "week", time.Hour, 7 * 24, 1},
+	{"month", "month", time.Hour, 30 * 24, 4},
+	{"year", "year", 24 * time.Hour, 365, 1},
+	Recent,
 }
+
+// Recent is the shortest window. It has one point per report.
+var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
+
+// recentByMinute replaces Recent if the deployed module is that of an earlier release, which has no finer points.
+var recentByMinute = Window{Recent.Name, Recent.Label, time.Minute, 5, 1}
 
 // Width is how long a point lasts.
 func (w Window) Width() time.Duration { return w.width * time.Duration(w.joined) }
@@ -45,12 +53,13 @@ func WindowNamed(name string) (Window, error) {
 			return w, nil
 		}
 	}
-	return Window{}, fmt.Errorf("unknown window %q: expected hour, day, week, month or year", name)
+	return Window{}, fmt.Errorf("unknown window %q: expected 5m, hour, day, week, month or year", name)
 }
 
 // at is a point of a series, which began at a time.
 type at struct {
 	began time.Time
+	width time.Duration
 	telemetry.Point
 }
 
@@ -81,7 +90,7 @@ func stored(ctx context.Context, c engine.Client, key telemetry.Key, w Window) (
 		}
 		began := time.UnixMilli(point[0] / width * width)
 		if n := len(out); n == 0 || !out[n-1].began.Equal(began) {
-			out = append(out, at{began, nil})
+			out = append(out, at{began, w.Width(), nil})
 		}
 		last := &out[len(out)-1]
 		last.Point = last.Plus(point[1:])

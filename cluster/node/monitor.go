@@ -143,18 +143,44 @@ func ofThose(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	return ws
 }
 
+// followerUsage asks the followers on this node for their memory and disk usage, and omits those that do not respond.
+func (n *Node) followerUsage(ctx context.Context, s *meta.State) (out []monitoring.Follower) {
+	ctx, cancel := context.WithTimeout(ctx, measured)
+	defer cancel()
+	var here []client.Follower
+	running := map[string]int{}
+	for _, m := range s.Modules {
+		for _, f := range client.Followers(m) {
+			if !status.Available(f.Replica.Worker) {
+				continue
+			}
+			if running[m.Name]++; f.Node == n.cfg.Name {
+				here = append(here, f)
+			}
+		}
+	}
+	c, err := n.cluster(ctx)
+	if err != nil {
+		return nil
+	}
+	for _, u := range c.Usage(ctx, here) {
+		if u.Memory > 0 {
+			out = append(out, monitoring.Follower{Usage: u, InModule: running[u.Module]})
+		}
+	}
+	return out
+}
+
 // monitor feeds the monitoring module with what the workers of this node count, while it runs.
 func (n *Node) monitor(ctx context.Context) {
 	begin := monitoring.Feed{Node: n.cfg.Name, Every: n.cfg.Report}
 	feed := begin
-	every := time.NewTicker(n.cfg.Report)
-	defer every.Stop()
 	failed := ""
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-every.C:
+		case <-time.After(feed.Wait(time.Now())):
 		case <-n.moved:
 			if feed.Begun() {
 				continue
@@ -170,7 +196,10 @@ func (n *Node) monitor(ctx context.Context) {
 			continue
 		}
 		began := time.Now()
-		reports := feed.Report(began, ofThose(s, n.measure(ctx)))
+		followers := make(chan []monitoring.Follower, 1)
+		go func() { followers <- n.followerUsage(ctx, s) }()
+		workers := ofThose(s, n.measure(ctx))
+		reports := feed.Report(began, workers, <-followers...)
 		c, err := n.cluster(ctx)
 		if err == nil {
 			soon, cancel := context.WithTimeout(ctx, n.cfg.Report)

@@ -174,6 +174,8 @@ type Topology struct {
 	// FailingRecords are those of a stream topology, and Microbatch is how one of those is.
 	FailingRecords []status.Failing   `json:"failing_records"`
 	Microbatch     *status.Microbatch `json:"microbatch,omitempty"`
+	// Lags has the lag per partition for each depot that the topology reads.
+	Lags []status.Lag `json:"partition_lag"`
 	// Silent is how many workers have not answered, and are missing in the numbers.
 	Silent int `json:"silent_workers"`
 }
@@ -212,6 +214,7 @@ func (a *looking) topology() (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	out.Lags = status.TopologyLags(m.Lags, name)
 	for _, f := range m.Failing {
 		if f.Topology == name {
 			out.FailingRecords = append(out.FailingRecords, f)

@@ -17,6 +17,8 @@ type Depot struct {
 	status.Object
 	Tick       bool        `json:"tick"` // nothing is stored in it
 	Partitions []Partition `json:"partitions"`
+	// Lags has the lag per partition for each topology of the module that reads the depot.
+	Lags []status.Lag `json:"partition_lag"`
 }
 
 // Partition says which offsets a partition of a depot has: from Start up to, and without, End.
@@ -40,9 +42,17 @@ func (a *looking) depot() (any, error) {
 	}
 	d := &p.Depots[i]
 	out := Depot{Module: p.Name, Object: status.Object{Name: name, Partitioner: d.By, Global: d.Global}, Tick: d.Every > 0}
-	if out.Partitions = []Partition{}; out.Tick {
+	if out.Partitions, out.Lags = []Partition{}, []status.Lag{}; out.Tick {
 		return out, nil
 	}
+	lags := make(chan []status.Lag, 1)
+	go func() {
+		var all []status.Lag
+		if seen, err := a.state(false); err == nil && seen.State.Modules[p.Name] != nil {
+			_, all = status.Backlog(a.ctx, a.c, seen.State.Modules[p.Name])
+		}
+		lags <- status.DepotLags(all, name)
+	}()
 	ctx, cancel := context.WithTimeout(a.ctx, status.Answers)
 	defer cancel()
 	ps, err := a.c.Partitions(ctx, p.Name, name)
@@ -56,6 +66,7 @@ func (a *looking) depot() (any, error) {
 		}
 		out.Partitions = append(out.Partitions, one)
 	}
+	out.Lags = <-lags
 	return out, err
 }
 

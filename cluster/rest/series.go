@@ -32,6 +32,8 @@ func (a *looking) series() (any, error) {
 		return monitoring.WorkOf(a.ctx, a.c, module, topology, w)
 	case depot != "":
 		return monitoring.RecordsOf(a.ctx, a.c, module, depot, w)
+	case a.r.Form.Has("summary"):
+		return monitoring.SummaryOf(a.ctx, a.c, module, w)
 	case a.r.Form.Has("tasks"):
 		return monitoring.SharesOf(a.ctx, a.c, module, w)
 	case a.r.Form.Has("worker"):

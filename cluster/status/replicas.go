@@ -132,8 +132,7 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 		default:
 			out.Condition = Leader
 		}
-		// A new leader does not know the position of a follower that it has never heard from.
-		if seen != nil && (seen.Active || seen.Lag < report.Commit) {
+		if seen != nil && report.KnowsLag(*seen) {
 			out.Lag, out.Snapshot = &seen.Lag, seen.Snapshot && seen.Active
 		}
 		if out.working = slices.Contains([]Condition{Leader, Follower, Unknown}, out.Condition); out.working {

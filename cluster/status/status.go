@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -57,6 +58,8 @@ type Module struct {
 	Options    []meta.Option    `json:"options"`
 	Operations []meta.Operation `json:"operations"` // the latest last
 	Topologies []Topology       `json:"topologies"`
+	// Lags has the lag per partition for each depot that a topology reads.
+	Lags []Lag `json:"partition_lag"`
 	Health
 }
 
@@ -65,7 +68,7 @@ func Known(seen *api.Seen, name string) Module {
 	m := seen.State.Modules[name]
 	out := Module{
 		Row: Evidence{NoLeader: seen.Leader == ""}.Row(m), Instances: m.Instances, Options: m.Options,
-		Topologies: []Topology{}, Health: silent(""),
+		Topologies: []Topology{}, Lags: []Lag{}, Health: silent(""),
 	}
 	for _, o := range seen.State.Log {
 		if o.Module == name {
@@ -108,10 +111,10 @@ func Of(ctx context.Context, c *client.Opened, name string) (Module, error) {
 	}
 	m := Known(seen, name)
 	if len(m.Instances) > 0 {
-		counted := make(chan []Topology, 1)
-		go func() { counted <- topologiesOf(ctx, c, seen.State, name) }()
+		var counting sync.WaitGroup
+		counting.Go(func() { m.Topologies, m.Lags = Backlog(ctx, c, seen.State.Modules[name]) })
 		m.Ask(ctx, c, seen.State.Modules[name])
-		m.Topologies = <-counted
+		counting.Wait()
 	}
 	return m, nil
 }

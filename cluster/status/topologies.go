@@ -2,10 +2,12 @@ package status
 
 import (
 	"context"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // Topology is a topology with what it has to do, on the workers that have answered.
@@ -19,14 +21,32 @@ type Topology struct {
 	Partial bool `json:"partial,omitempty"`
 }
 
-// topologiesOf asks the workers of a module that run; without any of them there is no topology.
-func topologiesOf(ctx context.Context, c *client.Opened, s *meta.State, module string) []Topology {
+// Backlog asks the running workers of a module for the backlog of its topologies, in total and per partition. Both
+// results are empty if no worker is available.
+func Backlog(ctx context.Context, c *client.Opened, m *meta.Module) ([]Topology, []Lag) {
+	if m.Now() == nil || !slices.ContainsFunc(m.Now().Workers, Available) {
+		return []Topology{}, []Lag{}
+	}
 	ctx, cancel := context.WithTimeout(ctx, Answers)
 	defer cancel()
+	reported := make(chan []telemetry.Worker, 1)
+	go func() {
+		only := &meta.State{Modules: map[string]*meta.Module{m.Name: m}}
+		reported <- c.Telemetry(ctx, only, func(_ *meta.Module, w meta.Worker) bool { return Available(w) })
+	}()
+	p, err := Within(ctx, func() (*task.Program, error) { return c.Program(m.Name) })
+	reports, lags := <-reported, []Lag{}
+	if err == nil {
+		lags = LagsOf(ctx, c, p, reports)
+	}
+	return topologiesOf(m, reports), lags
+}
+
+// topologiesOf adds up the reports of a module's workers.
+func topologiesOf(m *meta.Module, reports []telemetry.Worker) []Topology {
 	out := []Topology{}
 	answered := 0
-	asked := func(m *meta.Module, w meta.Worker) bool { return m.Name == module && Available(w) }
-	for _, w := range c.Telemetry(ctx, s, asked) {
+	for _, w := range reports {
 		if w.Threads == nil {
 			continue
 		}
@@ -41,7 +61,7 @@ func topologiesOf(ctx context.Context, c *client.Opened, s *meta.State, module s
 		}
 	}
 	for i := range out {
-		out[i].Partial = answered < len(s.Modules[module].Now().Workers)
+		out[i].Partial = answered < len(m.Now().Workers)
 	}
 	return out
 }

@@ -35,6 +35,10 @@ type Follower struct {
 // InSync reports whether the follower votes and keeps up with the leader.
 func (f Follower) InSync() bool { return f.Voter && f.Current }
 
+// KnowsLag reports whether a follower's Lag is meaningful. A new leader does not know the position of a follower that
+// it has never heard from, and counts its whole log as missing there.
+func (g *Group) KnowsLag(f Follower) bool { return f.Active || f.Lag < g.Commit }
+
 // Replication is what a node knows about a replicated module without asking the module's workers.
 type Replication struct {
 	Module string
@@ -95,7 +99,9 @@ func (g *Group) collect(out chan<- prometheus.Metric, module, worker string) {
 	send, working := gauges(out, module), 1.0
 	for _, f := range g.Followers {
 		id := strconv.FormatUint(f.ID, 10)
-		send(followerLag, float64(f.Lag), worker, id)
+		if g.KnowsLag(f) {
+			send(followerLag, float64(f.Lag), worker, id)
+		}
 		send(followerActive, is(f.Active), worker, id)
 		working += is(f.InSync())
 	}

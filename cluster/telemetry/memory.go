@@ -6,6 +6,18 @@ import (
 	"runtime/metrics"
 )
 
+// Usage is the memory and disk space of a follower, in bytes. A leader reports its own in a Worker.
+type Usage struct {
+	Module string `json:"-"`
+	Node   string `json:"-"`
+	// Memory is 0 if the follower has not responded.
+	Memory int64 `json:"memory"`
+	Disk   int64 `json:"disk"`
+}
+
+// OwnUsage returns the Usage of this process, whose data has the given size.
+func OwnUsage(disk int64) Usage { return Usage{Memory: residentMemory(), Disk: disk} }
+
 // residentMemory returns the resident set size of this process in bytes. Without Linux's /proc it returns the memory
 // that the Go runtime holds, which lacks what the storage engine allocates through cgo.
 func residentMemory() int64 {

@@ -37,6 +37,9 @@ func OfTopology(module, name string) Key { return ofModule("topology", module, n
 // OfDepot is the series of the Records of a depot.
 func OfDepot(module, name string) Key { return ofModule("depot", module, name) }
 
+// OfSummary is the series of the Summary of a module.
+func OfSummary(module string) Key { return ofModule("summary", module, "") }
+
 // OfTasks is the series of how many microseconds each task of a module ran.
 func OfTasks(module string) Key { return ofModule("tasks", module, "") }
 
@@ -50,9 +53,21 @@ type Load struct {
 	Turns       int64
 	// Storing is how long each turn waited for storage.
 	Storing task.Histogram
-	// Waiting messages, and bytes of Memory and Disk, are means.
+	// Waiting messages, and bytes of Memory and Disk, are means. The bytes of a module or a node include its followers.
 	Waiting, Memory, Disk float64
 }
+
+// Summary is what a whole module did for a while.
+type Summary struct {
+	Time time.Duration
+	Totals
+	// Behind, and bytes of Memory and Disk, are means. The bytes include the followers.
+	Behind, Memory, Disk float64
+}
+
+// Totals are the counters of all depots and topologies together. A record is Processed once by each topology that reads
+// it, and Failed counts attempts.
+type Totals struct{ Appended, Processed, Queries, Failed int64 }
 
 // Work is what a topology did for a while. Behind, Running and Failing are means.
 type Work struct {
@@ -108,10 +123,43 @@ func spread(s task.Histogram) []int64 { return append([]int64{s.Sum.Microseconds
 // Load reads a Point of a module, a worker or a node.
 func (p Point) Load() Load {
 	t := taken{p: p}
-	return Load{
+	l := Load{
 		Time: t.time(), Threads: t.mean(), Ran: t.micros(), Turns: t.next(), Storing: t.spread(), Waiting: t.mean(),
-		Memory: t.mean() * kilo, Disk: t.mean() * kilo,
-	}.waited()
+	}
+	l.Memory, l.Disk = t.usage()
+	return l.waited()
+}
+
+// usage reads the bytes of the workers, and adds those of the followers. Followers have their own time, because they
+// keep reporting while a worker has no leader.
+func (t *taken) usage() (memory, disk float64) {
+	memory, disk = t.mean(), t.mean()
+	t.time()
+	return (memory + t.mean()) * kilo, (disk + t.mean()) * kilo
+}
+
+// Summary reads a Point of a module's summary.
+func (p Point) Summary() Summary {
+	t := taken{p: p}
+	s := Summary{Time: t.time(), Totals: Totals{t.next(), t.next(), t.next(), t.next()}, Behind: t.mean()}
+	s.Memory, s.Disk = t.usage()
+	return s
+}
+
+// The positions of the followers' numbers in a Load and in a Summary.
+const loadFollowers, summaryFollowers = 8 + len(task.Histogram{}.Counts), 8
+
+// During returns what a follower adds to the series of its module and its node in an interval. inModule and onNode are
+// the numbers of followers that report to these series.
+func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
+	ms := d.Milliseconds()
+	point := func(at, followers int) Point {
+		return append(make(Point, at), max(1, ms/int64(max(1, followers))), u.Memory/kilo*ms, u.Disk/kilo*ms)
+	}
+	return map[Key]Point{
+		OfModule(u.Module): point(loadFollowers, inModule), OfSummary(u.Module): point(summaryFollowers, inModule),
+		OfNode(u.Node): point(loadFollowers, onNode),
+	}
 }
 
 func (l Load) waited() Load {
@@ -159,12 +207,15 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 	out := map[Key]Point{
 		OfModule(w.Module): load(part, ms), OfWorker(w.Module, w.Worker): load(ms, ms), OfNode(node): load(0, ms),
 	}
+	var all Totals
+	behind := int64(0)
 	for i, d := range now.Depots {
 		var old task.DepotStats
 		if i < len(was.Depots) {
 			old = was.Depots[i]
 		}
 		out[OfDepot(w.Module, w.Depots[i])] = Point{part, d.Appended - old.Appended, d.Records * ms}
+		all.Appended += d.Appended - old.Appended
 	}
 	for i, t := range now.Topologies {
 		var old task.TopologyStats
@@ -175,6 +226,15 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 			t.Failed - old.Failed}
 		p = append(p, spread(less(t.Took, old.Took))...)
 		out[OfTopology(w.Module, w.Topologies[i].Name)] = append(p, t.Behind*ms, int64(t.Running)*ms, int64(t.Failing)*ms)
+		if w.Topologies[i].Kind == Query {
+			all.Queries += t.Records - old.Records
+		} else {
+			all.Processed += t.Records - old.Records
+		}
+		all.Failed, behind = all.Failed+t.Failed-old.Failed, behind+t.Behind
+	}
+	out[OfSummary(w.Module)] = Point{
+		part, all.Appended, all.Processed, all.Queries, all.Failed, behind * ms, w.Memory / kilo * ms, w.Disk / kilo * ms,
 	}
 	out[OfTasks(w.Module)] = w.tasks(before, func(t task.TaskStats) int64 { return t.Ran.Microseconds() })
 	return out

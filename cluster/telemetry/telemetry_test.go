@@ -97,7 +97,7 @@ func TestSpread(t *testing.T) {
 func TestMetrics(t *testing.T) {
 	w, silent, large := counted(10), Worker{Module: "Gone"}, counted(10)
 	w.Worker = 1
-	w.Group = &Group{Term: 4, Commit: 90, Followers: []Follower{{ID: 2, Voter: true, Current: true, Active: true}, {ID: 3, Voter: true, Lag: 17}}}
+	w.Group = &Group{Term: 4, Commit: 90, Followers: []Follower{{ID: 2, Voter: true, Current: true, Active: true}, {ID: 3, Voter: true, Lag: 17}, {ID: 4, Lag: 90}}}
 	large.Module, large.NumTasks = "a\"\n\xff", 512
 	r := httptest.NewRecorder()
 	node := func(context.Context) Node {
@@ -127,11 +127,15 @@ func TestMetrics(t *testing.T) {
 		`ramaworkshop_worker_term{module="Words",worker="1"} 4`,
 		`ramaworkshop_worker_working_replicas{module="Words",worker="1"} 2`,
 		`ramaworkshop_follower_lag_entries{module="Words",replica="3",worker="1"} 17`,
+		`ramaworkshop_follower_active{module="Words",replica="4",worker="1"} 0`,
 		"go_goroutines ", "process_cpu_seconds_total ",
 	} {
 		if !strings.Contains(string(b), want+"\n") && !strings.Contains(string(b), "\n"+want) {
 			t.Errorf("there is no %s", want)
 		}
+	}
+	if strings.Contains(string(b), `lag_entries{module="Words",replica="4"`) {
+		t.Error("a follower that the leader has never heard from has a lag")
 	}
 	if strings.Contains(string(b), `task_events_total{module="a`) {
 		t.Error("each of 512 tasks has metrics")

@@ -19,6 +19,8 @@ type Trouble struct {
 	What     string `json:"what"`
 	// Held: an event holds a thread.
 	Held bool `json:"held,omitempty"`
+	// Lagging is set if the topology has a backlog that it will not process soon.
+	Lagging bool `json:"lagging,omitempty"`
 }
 
 // When something is worth somebody's time.
@@ -124,7 +126,7 @@ func troubles(module string, of []Change) (out []Trouble) {
 		work := sum[OfTopology(module, name)].Work()
 		work.Failing, work.Behind = float64(has[name].Failing), float64(has[name].Behind)
 		if what := wrong(work, kinds[name], known); what != "" {
-			out = append(out, Trouble{Module: module, Topology: name, Worker: -1, What: what})
+			out = append(out, Trouble{Module: module, Topology: name, Worker: -1, What: what, Lagging: known && work.lagging()})
 		}
 	}
 	if at, share := busiest(of, sum[OfTasks(module)]); at >= 0 {
@@ -174,6 +176,10 @@ func busiest(of []Change, ran Point) (at int, share float64) {
 	return at, share
 }
 
+func (w Work) rate() float64 { return float64(w.Records) / max(1e-9, w.Time.Seconds()) }
+
+func (w Work) lagging() bool { return w.Behind >= 100 && w.Behind >= w.rate()*lags.Seconds() }
+
 // wrong says what is wrong with a topology, "" for nothing. Known says whether it is known how much it does.
 func wrong(w Work, kind string, known bool) string {
 	var out []string
@@ -187,9 +193,8 @@ func wrong(w Work, kind string, known bool) string {
 	if kind == Microbatch && w.Failing > 0 {
 		out = append(out, "microbatches are failing and being retried")
 	}
-	rate := float64(w.Records) / max(1e-9, w.Time.Seconds())
-	switch {
-	case !known || w.Behind < 100 || w.Behind < rate*lags.Seconds():
+	switch rate := w.rate(); {
+	case !known || !w.lagging():
 	case rate < 0.1 && kind == Microbatch:
 		out = append(out, fmt.Sprintf("a backlog of %.0f records is not being processed; the topology may be "+
 			"paused", w.Behind))

@@ -86,6 +86,9 @@ func TestMonitoring(t *testing.T) {
 	} {
 		l.comes(path, want)
 	}
+	for _, path := range []string{"", "/topologies/count", "/depots/*words"} {
+		l.comes("/api/modules/Words"+path, `"partition_lag":\[\{"topology":"count","depot":"\*words","partitions":\[0,0\],"total":0\}`)
+	}
 	for _, header := range [][]string{{"Host", "example.org"}, {"Origin", "https://example.org"}} {
 		for _, path := range []string{"/api/modules", "/metrics"} {
 			if got := l.get(path, header...); got[:3] != "403" {
@@ -101,6 +104,7 @@ func TestMonitoring(t *testing.T) {
 		l.comes("/api/series?module=Words&tasks", `"most":[0-9.e-]+,"task":[01]\}\],"tasks":\[[0-9.e-]+,[0-9.e-]+\]`)
 		l.comes("/api/series?module=Words&worker=0", `"memory":[1-9]`)
 		l.comes("/api/series?node=node1", `"memory":[1-9]`)
+		l.comes("/api/series?module=Words&summary&window=5m", `"seconds":10,.*"memory":[1-9]`)
 	}
 	seen()
 	l.sees("Module Monitoring is running", append(deploy, "update")...)

@@ -30,6 +30,23 @@ type Stats struct {
 	// Depots and Topologies are those of the Program, of all tasks of the thread together.
 	Depots     []DepotStats    `json:"depots"`
 	Topologies []TopologyStats `json:"topologies"`
+	// Lags has an entry for each source partition that lags or belongs to a mirror. It is nil in the Stats of an earlier
+	// release.
+	Lags []SourceLag `json:"lags"`
+}
+
+// SourceLag is the progress of one source of a topology in one depot partition.
+type SourceLag struct {
+	// Topology and Depot are indexes into the Stats' lists.
+	Topology  int `json:"topology"`
+	Depot     int `json:"depot"`
+	Partition int `json:"partition"`
+	// Behind is the number of unprocessed records in a partition of the module's own depot.
+	Behind int64 `json:"behind,omitempty"`
+	// Mirror is set if the depot belongs to another module, which alone knows the partition's end offset. The lag is that
+	// offset minus Processed.
+	Mirror    bool  `json:"mirror,omitempty"`
+	Processed int64 `json:"processed,omitempty"`
 }
 
 // TaskStats are the number of messages that a task has handled, and the time that it has spent on them.
@@ -197,6 +214,7 @@ func (th *Thread) Stats() Stats {
 	out := Stats{
 		Thread: th.ID, Turns: th.counting.turns, Ran: th.counting.ran, Stored: th.counting.stored,
 		Depots: make([]DepotStats, len(p.Depots)), Topologies: make([]TopologyStats, p.topologies()),
+		Lags: []SourceLag{},
 	}
 	for _, t := range th.tasks {
 		if t == nil {
@@ -210,7 +228,11 @@ func (th *Thread) Stats() Stats {
 			}
 		}
 		for i, w := range t.parts {
-			w.count(&out.Topologies[i])
+			w.count(&out.Topologies[i], func(l SourceLag) {
+				if l.Topology = i; l.Behind > 0 || l.Mirror {
+					out.Lags = append(out.Lags, l)
+				}
+			})
 		}
 	}
 	return out
@@ -228,29 +250,33 @@ func (m *Measure) Dest() int { return m.Task }
 func (m *Measure) run(t *Task) { m.Report(t.th.Stats()) }
 
 // count implements topologyRuntime: what topologies of all kinds have done.
-func (p *topologyBase) count(to *TopologyStats) { to.Plus(&p.did) }
+func (p *topologyBase) count(to *TopologyStats, _ func(SourceLag)) { to.Plus(&p.did) }
 
 // count implements topologyRuntime.
-func (s *stream) count(to *TopologyStats) {
-	s.topologyBase.count(to)
+func (s *stream) count(to *TopologyStats, lag func(SourceLag)) {
+	s.topologyBase.count(to, lag)
 	to.Running += s.books.Pending()
 	for i := range s.sources {
 		src := &s.sources[i]
 		to.Failing += len(src.failing)
-		if src.depot == nil {
-			continue
-		}
-		next, done := s.books.Progress(i)
-		to.Behind += max(0, src.depot.End()-next)
+		processed, done := s.books.Progress(i)
 		for _, d := range done {
-			to.Behind -= d.To - d.From
+			processed += d.To - d.From
+		}
+		switch {
+		case src.away != nil:
+			lag(SourceLag{Depot: src.Depot, Partition: src.away.partition, Mirror: true, Processed: processed})
+		case src.depot != nil:
+			behind := max(0, src.depot.End()-processed)
+			to.Behind += behind
+			lag(SourceLag{Depot: src.Depot, Partition: s.t.ID, Behind: behind})
 		}
 	}
 }
 
 // count implements topologyRuntime.
-func (m *microbatch) count(to *TopologyStats) {
-	m.topologyBase.count(to)
+func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
+	m.topologyBase.count(to, lag)
 	if m.runner != nil {
 		if m.runner.step != resting {
 			to.Running += int(m.runner.records)
@@ -264,14 +290,20 @@ func (m *microbatch) count(to *TopologyStats) {
 		over = m.root.Key.Offset
 	}
 	for i := range m.shares {
-		if s := &m.shares[i]; s.depot != nil {
-			to.Behind += max(0, s.depot.End()-s.next(over))
+		s := &m.shares[i]
+		if s.depot == nil {
+			continue
 		}
+		l := SourceLag{Depot: s.Depot, Partition: s.partition(m.t), Behind: max(0, s.depot.End()-s.next(over))}
+		if to.Behind += l.Behind; s.mirror != nil {
+			l.Behind, l.Mirror, l.Processed = 0, true, s.next(over)
+		}
+		lag(l)
 	}
 }
 
 // count implements topologyRuntime.
-func (q *query) count(to *TopologyStats) {
-	q.topologyBase.count(to)
+func (q *query) count(to *TopologyStats, lag func(SourceLag)) {
+	q.topologyBase.count(to, lag)
 	to.Running += len(q.asked)
 }

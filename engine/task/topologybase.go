@@ -37,8 +37,8 @@ type topologyRuntime interface {
 	// flush adds what the turn leaves to its batch, and settle ends the turn when that is applied, or is not.
 	flush(b *storage.Batch)
 	settle(storageErr error)
-	// count adds what the topology has done on the task since the thread began.
-	count(to *TopologyStats)
+	// count adds what the topology has done on the task since the thread began, and calls lag for each source partition.
+	count(to *TopologyStats, lag func(SourceLag))
 }
 
 // topologyBase is the state that every kind of topology has on a task: the PStates that it writes, and the output of

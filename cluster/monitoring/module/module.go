@@ -10,13 +10,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A series has a ring of places for each width of its points: the latest minutes, hours and days. A point knows when it
-// began, and whatever is at its place from another round is replaced. So a series never grows, and a clock that jumps
-// costs the few points that are written meanwhile.
+// A series has a ring of places for each width of its points: 10 seconds, a minute, an hour and a day. A point knows
+// when it began, and whatever is at its place from another round is replaced. So a series never grows, and a clock that
+// jumps costs the few points that are written meanwhile.
 var rings = L{
 	L{time.Minute.Milliseconds(), 0, 1500},
 	L{time.Hour.Milliseconds(), 2000, 800},
 	L{24 * time.Hour.Milliseconds(), 3000, 400},
+	L{10 * time.Second.Milliseconds(), 4000, 60},
 }
 
 // forgotten is after how many hours without a report a series is deleted. They are counted while the module runs, and

@@ -1,0 +1,63 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// Follower is a replica that does not lead its worker.
+type Follower struct {
+	meta.Replica
+	Module   string
+	instance uint64
+	worker   int
+}
+
+// Followers returns the followers of a module's current instance, whether or not they are running.
+func Followers(m *meta.Module) (out []Follower) {
+	i := m.Now()
+	if i == nil || i.Leaving {
+		return nil
+	}
+	for n, group := range i.Replicas {
+		leader := i.Leader(n)
+		for _, r := range group {
+			if leader == nil || r.ID != leader.ID {
+				out = append(out, Follower{r, m.Name, i.Number, n})
+			}
+		}
+	}
+	return out
+}
+
+// Usage asks followers for their memory and disk usage, and returns one result for each, in the same order.
+func (o *Opened) Usage(ctx context.Context, followers []Follower) []telemetry.Usage {
+	ctx, cancel := context.WithTimeout(ctx, silence)
+	defer cancel()
+	out := make([]telemetry.Usage, len(followers))
+	askEach(len(out), func(i int) {
+		f := followers[i]
+		out[i] = telemetry.Usage{Module: f.Module, Node: f.Node}
+		if f.Address == "" || ctx.Err() != nil {
+			return
+		}
+		hello, _ := json.Marshal(Greeting{ // of plain fields
+			Wire: task.WireVersion, Module: f.Module, Instance: f.instance, Telemetry: true,
+		})
+		got := make(answer, 1)
+		l := o.modules.host.Dial(f.Address, ReplicaID(f.instance, f.worker, f.ID), hello, got)
+		defer l.Close()
+		select {
+		case a := <-got:
+			if a.err == nil {
+				_ = json.Unmarshal(a.b, &out[i]) // an unreadable response counts as none
+			}
+		case <-ctx.Done():
+		}
+	})
+	return out
+}

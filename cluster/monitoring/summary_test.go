@@ -1,0 +1,92 @@
+package monitoring
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// oneRing is a monitoring module that has added up some reports in the latest point of a single width.
+type oneRing struct {
+	engine.Client
+	width   time.Duration
+	reports []any
+}
+
+func (r oneRing) Invoke(_ context.Context, _, _ string, args []any) (any, error) {
+	var points []any
+	for _, report := range r.reports {
+		if numbers, ok := report.(*value.Map).Get(args[0]); ok && args[1] == r.width.Milliseconds() {
+			points = append(points, value.NewList(append([]any{int64(0)}, value.ElemsOf(numbers.(*value.List))...)...))
+		}
+	}
+	return value.NewList(points...), nil
+}
+
+// The series of a module include its followers on other nodes, even if the leader has run for only part of the time.
+func TestFollowersAreCounted(t *testing.T) {
+	leader := telemetry.Worker{
+		Module: "M", Workers: 1, NumTasks: 1, Up: 2 * time.Second, Memory: 100 << 10, Disk: 10 << 10,
+		Topologies: []telemetry.Topology{{Name: "s", Kind: telemetry.Stream}, {Name: "q", Kind: telemetry.Query}},
+		Threads: []task.Stats{{
+			Tasks:      []task.TaskStats{{Ran: time.Second}},
+			Topologies: []task.TopologyStats{{Records: 40, Failed: 2, Behind: 7}, {Records: 6}},
+		}},
+	}
+	report := func(node string, leaders []telemetry.Worker) []any {
+		f := Feed{Node: node, Every: 10 * time.Second}
+		if leaders != nil {
+			return f.Report(time.Now(), leaders)
+		}
+		return f.Report(time.Now(), nil, Follower{telemetry.Usage{Module: "M", Node: node, Memory: 50 << 10, Disk: 10 << 10}, 2})
+	}
+	c := oneRing{width: Recent.Width(), reports: append(report("b", nil), report("c", nil)...)}
+	if s, err := SummaryOf(t.Context(), c, "M", Recent); err != nil || len(s.Points) != 0 {
+		t.Errorf("without a leader the summary is %+v, %v", s, err)
+	}
+	c.reports = append(c.reports, report("a", []telemetry.Worker{leader})...)
+	want := Summary{At: time.UnixMilli(0), Processed: 20, Queries: 3, Failed: 1, Behind: 7, Memory: 200 << 10, Disk: 30 << 10}
+	if s, err := SummaryOf(t.Context(), c, "M", Recent); err != nil || len(s.Points) != 1 || s.Points[0] != want {
+		t.Errorf("the summary is %+v, %v", s, err)
+	}
+	for key, memory := range map[telemetry.Key]float64{
+		telemetry.OfModule("M"): 200 << 10, telemetry.OfNode("a"): 100 << 10, telemetry.OfNode("b"): 50 << 10,
+	} {
+		if s, err := Loads(t.Context(), c, key, Recent); err != nil || len(s.Points) != 1 || s.Points[0].Memory != memory {
+			t.Errorf("%s is %+v, %v", key, s, err)
+		}
+	}
+
+	// The module of an earlier release has only minutes.
+	c.width = time.Minute
+	if s, err := SummaryOf(t.Context(), c, "M", Recent); err != nil || len(s.Points) != 1 || s.Seconds != 60 {
+		t.Errorf("by the minute, the summary is %+v, %v", s, err)
+	}
+}
+
+// A point that an earlier release has stored has no numbers for followers.
+func TestEarlierPoint(t *testing.T) {
+	p := make(telemetry.Point, 30)
+	p[0], p[28], p[29] = 1000, 5000, 7000
+	if l := p.Load(); l.Memory != 5<<10 || l.Disk != 7<<10 {
+		t.Errorf("%+v", l)
+	}
+}
+
+func TestReportsAreAligned(t *testing.T) {
+	f := Feed{Every: 10 * time.Second}
+	for second, want := range map[int64]time.Duration{100: 5, 104: 1, 105: 10, 109: 6} {
+		if got := f.Wait(time.Unix(second, 0)); got != want*time.Second {
+			t.Errorf("at second %d the wait is %v", second, got)
+		}
+	}
+	early := time.UnixMilli(104_999)
+	if f.Report(early, nil); f.Wait(early) != 10_001*time.Millisecond {
+		t.Errorf("after an early report the wait is %v", f.Wait(early))
+	}
+}

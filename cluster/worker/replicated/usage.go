@@ -1,0 +1,20 @@
+package replicated
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+)
+
+// sendUsage sends the replica's memory and disk usage.
+func (t *transport) sendUsage(l *link.Link) error {
+	t.mu.Lock() // Close ends alive and then takes the lock, before it closes the store
+	defer t.mu.Unlock()
+	if err := context.Cause(t.r.alive); err != nil {
+		return err
+	}
+	b, _ := json.Marshal(telemetry.OwnUsage(t.r.db.Bytes())) // of plain fields
+	return l.Send(b)
+}
