@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -34,6 +35,8 @@ type Authorizer struct {
 	// Cluster returns the cluster's ID, which is part of the cookie's name: a browser does not separate the cookies of two
 	// clusters on one host.
 	Cluster func() string
+	// Prefix limits the cookie to a path, so that other applications behind the same proxy do not receive the token.
+	Prefix string
 }
 
 // Refusal says why a request is not let in. It never has a token in it.
@@ -105,16 +108,22 @@ func (d *Authorizer) cookie() string {
 
 // SetCookie stores a token in the browser until the browser is closed. Scripts and other sites cannot use the cookie.
 func (d *Authorizer) SetCookie(w http.ResponseWriter, r *http.Request, text string) {
-	http.SetCookie(w, &http.Cookie{
-		Name: d.cookie(), Value: strings.TrimSpace(text), Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode,
-		Secure: r.TLS != nil,
-	})
+	d.sendCookie(w, r, strings.TrimSpace(text), 0)
 }
 
 // ClearCookie removes the token from the browser.
 func (d *Authorizer) ClearCookie(w http.ResponseWriter, r *http.Request) {
+	d.sendCookie(w, r, "", -1)
+}
+
+func (d *Authorizer) sendCookie(w http.ResponseWriter, r *http.Request, value string, maxAge int) {
+	secure := r.TLS != nil
+	if origin := r.Header.Get("Origin"); origin != "" { // behind a proxy, only this shows the browser's scheme
+		secure = strings.HasPrefix(origin, "https://")
+	}
 	http.SetCookie(w, &http.Cookie{
-		Name: d.cookie(), Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: r.TLS != nil, MaxAge: -1,
+		Name: d.cookie(), Value: value, Path: cmp.Or(d.Prefix, "/"), HttpOnly: true, SameSite: http.SameSiteStrictMode,
+		Secure: secure, MaxAge: maxAge,
 	})
 }
 

@@ -27,9 +27,10 @@ import (
 // /rest are the modules, under /api the cluster, /metrics is for Prometheus, and everywhere else are pages for people.
 // Where the nodes have certificates, all but the first two need a token.
 func (n *Node) serveHTTP(l net.Listener) {
+	via := proxyOf(n.cfg.HTTPPrefix)
 	var d *auth.Authorizer
 	if n.secure != nil {
-		d = &auth.Authorizer{Tokens: n.tokens, Cluster: func() string { return n.folder.who().Cluster }}
+		d = &auth.Authorizer{Tokens: n.tokens, Cluster: func() string { return n.folder.who().Cluster }, Prefix: via.path}
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { tell(w, n.Err()) })
@@ -57,14 +58,14 @@ func (n *Node) serveHTTP(l net.Listener) {
 	mux.Handle("/api/", d.Require(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
 	pages := webui.New(webui.Cluster{
 		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Auth: d,
-		NotFound: rest.NotFound(),
+		NotFound: rest.NotFound(), Prefix: via.path,
 	})
 	s := newWebServer(l)
 	mux.Handle("/", pages)
 	for _, pattern := range webui.Profiles {
 		mux.Handle(pattern, s.interruptible(pages))
 	}
-	s.Handler, s.TLSConfig = n.onlyHere(s.admit(mux)), n.web
+	s.Handler, s.TLSConfig = via.strip(n.onlyHere(via, s.admit(mux))), n.web
 	s.ReadHeaderTimeout, s.IdleTimeout = 5*time.Second, 2*time.Minute
 	s.ErrorLog = log.New(complaints{n.log}, "", 0)
 	n.stopHTTP = func() { n.drainHTTP(s) }
@@ -72,10 +73,10 @@ func (n *Node) serveHTTP(l net.Listener) {
 	if net.ParseIP(host).IsUnspecified() {
 		host, _, _ = net.SplitHostPort(n.address)
 	}
-	n.page = "http://" + net.JoinHostPort(host, port)
+	n.page = "http://" + net.JoinHostPort(host, port) + via.path
 	serve := s.Serve
 	if n.web != nil {
-		n.page = "https://" + net.JoinHostPort(host, port)
+		n.page = "https://" + net.JoinHostPort(host, port) + via.path
 		serve = func(l net.Listener) error { return s.ServeTLS(l, "", "") }
 	}
 	n.tasks.Go(func() { serve(l) })
@@ -123,19 +124,25 @@ func refuseRequest(w http.ResponseWriter, r *http.Request, message string, statu
 }
 
 // onlyHere refuses pages of other sites, which somebody's browser may have open: their names can lead here, too.
-func (n *Node) onlyHere(next http.Handler) http.Handler {
-	scheme := "http://"
+func (n *Node) onlyHere(via proxy, next http.Handler) http.Handler {
+	scheme := "http"
 	if n.web != nil {
-		scheme = "https://"
+		scheme = "https"
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if why := n.misnamed(hostOf(r.Host)); why != "" {
-			refuseRequest(w, r, why, http.StatusForbidden)
+		why := n.misnamed(hostOf(r.Host))
+		if why != "" && !via.hasHost(hostOf(r.Host)) {
+			refuseRequest(w, r, why+via.advice(), http.StatusForbidden)
 			return
 		}
-		if from := r.Header.Get("Origin"); from != "" && from != scheme+r.Host {
-			refuseRequest(w, r, "cross-origin requests are not allowed", http.StatusForbidden)
-			return
+		from := r.Header.Get("Origin")
+		if own := why == "" && from == scheme+"://"+r.Host; from != "" && !own {
+			if !via.hasOrigin(from, scheme, r) {
+				refuseRequest(w, r, "cross-origin requests are not allowed"+via.advice(), http.StatusForbidden)
+				return
+			}
+			r = r.WithContext(r.Context())
+			_, r.Host, _ = strings.Cut(from, "://") // for the web UI's own cross-origin check
 		}
 		next.ServeHTTP(w, r)
 	})

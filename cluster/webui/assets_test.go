@@ -19,7 +19,7 @@ func TestAssetsAreKept(t *testing.T) {
 		return w
 	}
 	linked := regexp.MustCompile(`"(/assets/[^"]+)"`).FindAllStringSubmatch(get("/nodes").Body.String(), -1)
-	if len(linked) != 3 {
+	if len(linked) != 4 {
 		t.Errorf("the page needs %v", linked)
 	}
 	for _, l := range linked {

@@ -2,17 +2,23 @@ package webui
 
 import (
 	"fmt"
+	"math"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// Charts mark what was done to their module in their window, the latest first, where it belongs.
+// Charts mark the operations on their module in their window, the latest first.
 func TestMarks(t *testing.T) {
-	now := time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)
+	now := time.Date(2026, 12, 24, 11, 59, 59, 0, time.UTC)
 	s := &meta.State{Modules: map[string]*meta.Module{"Shop": {}}}
 	for _, o := range []struct {
 		module, what string
@@ -24,18 +30,99 @@ func TestMarks(t *testing.T) {
 		s.Log = append(s.Log, meta.Operation{Module: o.module, What: o.what, At: now.Add(-o.ago)})
 	}
 	a := &asked{seen: &api.Seen{State: s}}
-	for module, want := range map[string]string{"Shop": "destroy 600, update 300, ", "Words": "update 400, ", "": ""} {
+	for module, want := range map[string]string{"Shop": "destroy 100, update 50, ", "Words": "update 67, ", "": ""} {
 		got := ""
-		for _, m := range a.marks(module, monitoring.Windows[0], now) {
+		for _, m := range a.marks(module, spanOf(now, time.Hour, time.Minute)) {
 			got += fmt.Sprintf("%s %.0f, ", m.What, m.X)
 		}
 		if got != want {
 			t.Errorf("of %q, the marks are %s and not %s", module, got, want)
 		}
 	}
-	for _, w := range monitoring.Windows {
-		if axes[w.Name][0] == "" || axes[w.Name][1] == "" {
-			t.Errorf("the charts of a %s have no axis", w.Name)
+}
+
+func texts(ticks []tick) string {
+	var out []string
+	for _, t := range ticks {
+		out = append(out, t.Text)
+	}
+	return strings.Join(out, ", ")
+}
+
+func TestYAxis(t *testing.T) {
+	for _, c := range []struct {
+		unit unit
+		peak float64
+		want string
+	}{
+		{perSecond, 0, "0/s, 0.5/s, 1/s"}, {perSecond, 1234, "0/s, 500/s, 1000/s, 1500/s"},
+		{perSecond, 70_001, "0/s, 20 k/s, 40 k/s, 60 k/s, 80 k/s"}, {inItems, 0.2, "0, 1"}, {inItems, 3, "0, 1, 2, 3"},
+		{inItems, 1.2e6, "0, 500 k, 1 M, 1.5 M"}, {inPercent, 1, "0%, 50%, 100%"}, {inPercent, 0, "0%, 1%, 2%, 3%"},
+		{inSeconds, 0.0071, "0s, 2ms, 4ms, 6ms, 8ms"}, {inBytes, 1.1e9, "0 B, 500 MB, 1 GB, 1.5 GB"},
+	} {
+		if top, ticks := c.unit.yAxis(c.peak); texts(ticks) != c.want || top < c.peak {
+			t.Errorf("for a peak of %v the axis reaches %v with %s, want %s", c.peak, top, texts(ticks), c.want)
 		}
+	}
+	if got := size(999_900); got != "1 MB" {
+		t.Errorf("999,900 bytes are %s", got)
+	}
+}
+
+// Ticks are at round times of the browser's time zone, even if the node does not know that zone's name.
+func TestTimeAxis(t *testing.T) {
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
+	r.Header.Set("Cookie", zoneCookie+"=Nowhere/Special|330")
+	now := time.Date(2026, 12, 24, 12, 2, 25, 0, time.UTC).In(zoneOf(r))
+	want := map[string]string{
+		"5m": "17:28, 17:29, 17:30, 17:31, 17:32", "hour": "16:45, 17:00, 17:15, 17:30",
+		"day": "18:00, Dec 24, 06:00, 12:00", "week": "Dec 18, Dec 20, Dec 22, Dec 24",
+		"month": "Nov 30, Dec 7, Dec 14, Dec 21", "year": "Jan 2026, Apr 2026, Jul 2026, Oct 2026",
+	}
+	for _, w := range monitoring.Windows {
+		if got := texts(spanOf(now, w.Lasts(), w.Width()).axis().Ticks); got != want[w.Name] {
+			t.Errorf("the ticks of the %s are %s", w.Label, got)
+		}
+	}
+	labels := strings.Split(spanOf(now, 5*time.Minute, 10*time.Second).axis().Labels, "|")
+	if len(labels) != 30 || labels[29] != "17:32:20 UTC+05:30" {
+		t.Errorf("the labels are %q", labels)
+	}
+	for _, bad := range []string{"", "|", "../../x|y", "x|99999"} {
+		if r.Header.Set("Cookie", zoneCookie+"="+bad); zoneOf(r) != time.Local {
+			t.Errorf("%q is the zone %v", bad, zoneOf(r))
+		}
+	}
+}
+
+// A missing point is a gap, not a zero or a connecting line. Points outside the window are dropped.
+func TestGaps(t *testing.T) {
+	s := spanOf(time.Unix(59, 0), time.Minute, 10*time.Second)
+	values := slotted(s, []int64{-10, 0, 10, 40, 60}, func(p int64) time.Time { return time.Unix(p, 0) },
+		func(p int64) float64 { return float64(p) })
+	path, dots := line(values, 50)
+	if got := path + ";" + dots + ";" + inItems.values(values); got != "M0.5 100 1.5 80;M4.5 20h0;0|10|||40|" {
+		t.Error(got)
+	}
+}
+
+func TestLagOfManyPartitions(t *testing.T) {
+	for _, n := range []int{256, 4096} {
+		of := status.Lag{Topology: "count", Depot: "*in", Partitions: make([]*int64, n), Partial: true}
+		for i := 16; i < n; i++ {
+			of.Partitions[i] = new(int64(i % 200))
+			of.Total += *of.Partitions[i]
+		}
+		w := httptest.NewRecorder()
+		lags := lagsOf("M", []status.Lag{of})
+		Cluster{pages: templates}.write(w, http.StatusOK, "topology", view{Module: "M", Body: topologyBody{Lags: lags}})
+		contains(t, w.Body.String(), "The lag of 16 partitions is unknown", "Partition 199 has the highest value: 199",
+			"?task=199", `class="absent"`, `data-values="|`)
+		if l := lags[0]; len(l.Worst) != mostLagging || l.Bars.Axis.Slots != 256 || w.Body.Len() > 30_000 {
+			t.Errorf("%d partitions have %d rows, %d bars and %d bytes", n, len(l.Worst), l.Bars.Axis.Slots, w.Body.Len())
+		}
+	}
+	if b := barsOf(slices.Repeat([]float64{math.NaN()}, 4), "", "", inRecords); b.Plots != nil {
+		t.Error("there are bars without values")
 	}
 }

@@ -2,7 +2,6 @@ package webui
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -27,7 +26,7 @@ type listed[R any] struct {
 func list[R any](find string, all []R, text func(r R) string) listed[R] {
 	out := listed[R]{Find: find, All: len(all)}
 	for _, r := range all {
-		if !strings.Contains(strings.ToLower(text(r)), strings.ToLower(strings.TrimSpace(find))) {
+		if !matches(text(r), find) {
 			continue
 		}
 		if out.Found++; out.Found <= most {
@@ -35,6 +34,10 @@ func list[R any](find string, all []R, text func(r R) string) listed[R] {
 		}
 	}
 	return out
+}
+
+func matches(text, find string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(strings.TrimSpace(find)))
 }
 
 // trouble is something that somebody should look at.
@@ -47,55 +50,10 @@ type trouble struct {
 // mostTroubles are on a page: who has more than that begins with these.
 const mostTroubles = 20
 
-type modulesBody struct {
-	listed[status.Row]
-	Troubles []trouble
-	Latest   []operation
-}
-
 // operation is one of the log; There says whether its module is there, so that a link leads somewhere.
 type operation struct {
 	meta.Operation
 	There bool
-}
-
-func (a *asked) modules() (string, any, error) {
-	b := modulesBody{Latest: a.latest(a.seen.State.Log, 5)}
-	conductors := make(chan []status.Conductor, 1)
-	go func() { conductors <- status.Conductors(a.ctx, a.nodes, a.Dial) }()
-	// Of a large cluster only some workers are asked; the monitoring module has all.
-	ws := a.workersOf(func(w worker) bool { return status.Available(w.Worker) })
-	ws = ws[:min(len(ws), most)]
-	found, _ := a.troubles(ws) // without answers the page shows the recorded state
-	if s := status.Divergence(<-conductors); s != "" {
-		b.Troubles = append(b.Troubles, trouble{What: s})
-	}
-	for _, s := range a.nodes.MissingConductors() {
-		b.Troubles = append(b.Troubles, trouble{What: s})
-	}
-	for _, n := range a.nodes {
-		if n.State == "failed" {
-			b.Troubles = append(b.Troubles, trouble{Node: n.Name, What: nodeFailure(a.seen.State, n.Name)})
-		}
-	}
-	var rows []status.Row
-	for _, name := range slices.Sorted(maps.Keys(a.seen.State.Modules)) {
-		m := a.seen.State.Modules[name]
-		r := a.evidence(m, ws).Row(m)
-		rows = append(rows, r)
-		if r.Reason != "" {
-			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Reason})
-		}
-		if r.Detail != "" {
-			b.Troubles = append(b.Troubles, trouble{Module: name, What: r.Summary(), Predicate: true})
-		}
-	}
-	for _, t := range found {
-		b.Troubles = append(b.Troubles, trouble{Module: t.Module, Topology: t.Topology, What: t.What})
-	}
-	b.Troubles = b.Troubles[:min(len(b.Troubles), mostTroubles)]
-	b.listed = list(a.r.FormValue("find"), rows, func(r status.Row) string { return r.Name + " " + string(r.Condition) })
-	return "Modules", b, nil
 }
 
 // nodeFailure says what the failure of a node means for its workers.

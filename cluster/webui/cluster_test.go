@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"html"
+	"html/template"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -19,6 +21,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
+
+var templates = sync.OnceValue(func() map[string]*template.Template { return parsePages("") })
 
 func contains(t *testing.T, page string, wants ...string) {
 	t.Helper()
@@ -80,7 +84,7 @@ func TestReplicaTables(t *testing.T) {
 		"worker": workerBody{logBody: logBody{worker: a.workerOf("Bank", state.Modules["Bank"].Now(), 0), On: &api.Worker{}}, Charts: none},
 	} {
 		w := httptest.NewRecorder()
-		write(w, http.StatusOK, name, view{Module: "Bank", Body: body})
+		Cluster{pages: templates}.write(w, http.StatusOK, name, view{Module: "Bank", Body: body})
 		contains(t, w.Body.String(), ">under-replicated<", "2 of 3 replicas working, term 5", ">leader<", ">follower<", ">lost<",
 			"/modules/Bank/workers/0/log?node=b", "node remove <c>")
 		if strings.Contains(w.Body.String(), "<c>") {
@@ -95,7 +99,7 @@ func TestNoSkipButtonForLostWorker(t *testing.T) {
 	render := func(blame status.Blame) string {
 		h := status.Health{Failing: []status.Failing{{Topology: "ids", Blame: blame}}, Missing: []status.Missing{{Worker: 1, Node: "b"}}}
 		w := httptest.NewRecorder()
-		write(w, http.StatusOK, "topology", view{Module: "Bank", Body: topologyBody{
+		Cluster{pages: templates}.write(w, http.StatusOK, "topology", view{Module: "Bank", Body: topologyBody{
 			topology: topologies(p, &h)[0], Charts: charts{Missing: true},
 		}})
 		return w.Body.String()

@@ -15,7 +15,7 @@ import (
 )
 
 // large is a cluster of 100 nodes with 1,000 modules, whose workers do not answer.
-func large() http.Handler {
+func large(changes ...func(s *meta.State)) http.Handler {
 	s := &meta.State{Cluster: "large", Modules: map[string]*meta.Module{}}
 	for i := range 1000 {
 		in := &meta.Instance{Number: uint64(i + 1), Tasks: 64, Threads: 8}
@@ -28,13 +28,18 @@ func large() http.Handler {
 		s.Log = append(s.Log, meta.Operation{Number: uint64(i + 1), At: at, By: "ann", What: "launch", Module: name, Ended: &at})
 	}
 	s.Log = append(s.Log, meta.Operation{Number: 1001, By: "ann", What: "destroy", Module: "Gone"})
+	for _, change := range changes {
+		change(s)
+	}
 	var nodes []api.Node
 	for i := range 100 {
 		nodes = append(nodes, api.Node{Name: fmt.Sprint("node", i+1), Address: "127.0.0.1:1", State: "alive",
 			Roles: []string{"conductor", "supervisor"}[1:], Workers: 40})
 	}
 	return New(Cluster{
-		Node: "node1", State: func(context.Context, *api.StateQuery) (*api.Seen, error) { return &api.Seen{State: s}, nil },
+		Node: "node1", State: func(context.Context, *api.StateQuery) (*api.Seen, error) {
+			return &api.Seen{State: s, Leader: "node1"}, nil
+		},
 		Nodes: func(context.Context, *api.NodesQuery) ([]api.Node, error) { return nodes, nil },
 		Open:  func(context.Context) (*client.Opened, error) { return nil, errors.New("nobody answers") },
 	})

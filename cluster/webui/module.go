@@ -2,7 +2,6 @@ package webui
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -41,6 +40,7 @@ type moduleBody struct {
 	Bars       bars
 	Uneven     string
 	Troubles   []telemetry.Trouble
+	Vitals     []vital
 }
 
 // setting is an option that was set, with what it does.
@@ -64,26 +64,6 @@ func (t target) Kind() string {
 
 type choice struct{ Name, Help, Default string }
 
-// within calls a function that may wait for workers that are silent, and gives up when the context ends.
-func within[A any](ctx context.Context, f func() (A, error)) (A, error) {
-	type came struct {
-		a   A
-		err error
-	}
-	done := make(chan came, 1)
-	go func() {
-		a, err := f()
-		done <- came{a, err}
-	}()
-	select {
-	case c := <-done:
-		return c.a, c.err
-	case <-ctx.Done():
-		var none A
-		return none, errors.New("the module's workers have not responded yet")
-	}
-}
-
 // program describes the module that the page is about.
 func (a *asked) program() (*client.Opened, *task.Program, error) {
 	m, err := a.seen.State.Module(a.r.PathValue("module"))
@@ -100,7 +80,7 @@ func (a *asked) program() (*client.Opened, *task.Program, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	p, err := within(a.ctx, func() (*task.Program, error) { return c.Program(m.Name) })
+	p, err := status.Within(a.ctx, func() (*task.Program, error) { return c.Program(m.Name) })
 	return c, p, err
 }
 
@@ -121,13 +101,16 @@ func (a *asked) module() (string, any, error) {
 		b.Ask(a.ctx, c, a.seen.State.Modules[name])
 	case len(b.Instances) > 0:
 		asking.Go(func() {
-			p, err := within(a.ctx, func() (*task.Program, error) { return c.Program(name) })
+			p, err := status.Within(a.ctx, func() (*task.Program, error) { return c.Program(name) })
 			b.Ask(a.ctx, c, a.seen.State.Modules[name])
 			if err == nil {
 				b.Topologies, b.Of, b.Objects = topologies(p, &b.Health), targets(p), status.Objects(p)
 			}
 		})
-		asking.Go(func() { b.Troubles = a.troublesOf(name) })
+		asking.Go(func() {
+			r := a.readingsOf(name)
+			b.Troubles, b.Vitals = r.troubles, r.vitals(a.seen.State.Modules[name], history{})
+		})
 	}
 	b.Latest = a.latest(b.Operations, 10)
 	for _, o := range b.Module.Options {
@@ -135,13 +118,13 @@ func (a *asked) module() (string, any, error) {
 			o.Target, o.Name, string(o.Value), value.String(task.OptionDefault(o.Name)), task.OptionHelp(o.Name),
 		})
 	}
-	b.Charts = a.loads(c, telemetry.OfModule(name))
-	if _, w := a.chosen(); !b.Charts.Missing && b.Charts.Wrong == "" {
-		s, err := within(a.ctx, func() (monitoring.Shares, error) { return monitoring.SharesOf(a.ctx, c, name, w) })
+	b.Charts = a.moduleCharts(c, name)
+	if w := b.Charts.Window; b.Charts.available() {
+		s, err := status.Within(a.ctx, func() (monitoring.Shares, error) { return monitoring.SharesOf(a.ctx, c, name, w) })
 		if err == nil {
-			b.Bars = barsOf(s.Tasks, "Load per task, last "+w.Name, percent)
+			b.Bars = barsOf(s.Tasks, "Share of the load per task, last "+w.Label, "Task", inPercent)
 			if slices.ContainsFunc(s.Points, func(p monitoring.Share) bool { return p.Most > matters }) {
-				b.Uneven = uneven(s.Tasks, "the load in the last "+w.Name)
+				b.Uneven = uneven(s.Tasks, "the load in the last "+w.Label)
 			}
 		}
 	}
@@ -232,6 +215,7 @@ type topologyBody struct {
 	Troubles []telemetry.Trouble
 	Busy     []task.Busy // what holds threads of its module
 	Charts   charts
+	Lags     []lag
 }
 
 func (a *asked) topology() (string, any, error) {
@@ -252,13 +236,18 @@ func (a *asked) topology() (string, any, error) {
 		b.topology, b.Busy = topologies(p, &h)[i], h.Busy
 	})
 	asking.Go(func() {
-		for _, t := range a.troublesOf(p.Name) {
+		r := a.readingsOf(p.Name)
+		if r.lags == nil {
+			r.lags = status.LagsOf(a.ctx, c, p, reportsOf(r.workers))
+		}
+		b.Lags = lagsOf(p.Name, status.TopologyLags(r.lags, name))
+		for _, t := range r.troubles {
 			if t.Topology == name {
 				b.Troubles = append(b.Troubles, t)
 			}
 		}
 	})
-	asking.Go(func() { b.Charts = a.work(c, p.Name, name) })
+	asking.Go(func() { b.Charts = a.work(c, p.Name, of[i]) })
 	asking.Wait()
 	return name, b, nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -69,6 +70,7 @@ type objectBody struct {
 	// Uneven says which task gets most of what comes, and Spread which one has most while nothing comes.
 	Uneven, Spread string
 	Charts         charts
+	Lags           []lag
 }
 
 // each asks about the partitions from 0 to n, some at a time, until the context ends: what has not answered is silent.
@@ -137,17 +139,26 @@ func (a *asked) depot() (string, any, error) {
 		b.Is = "tick depot (stores no records)"
 		return name, b, nil
 	}
+	var asking sync.WaitGroup // what waits for a worker keeps nothing else from the page
+	asking.Go(func() { b.Charts = a.appended(c, p.Name, name) })
+	asking.Go(func() {
+		_, lags := status.Backlog(a.ctx, c, a.seen.State.Modules[p.Name])
+		b.Lags = lagsOf(p.Name, status.DepotLags(lags, name))
+	})
 	all, whole, err := a.partitions(c, p.Name, name)
 	if err != nil {
 		return "", nil, err
 	}
 	b.Partial = !whole
-	var parts []float64
+	var parts, drawn []float64
 	for _, q := range all {
-		parts = append(parts, float64(q.Len()))
+		parts, drawn = append(parts, float64(q.Len())), append(drawn, float64(q.Len()))
+		if q.Silent {
+			drawn[q.Task] = math.NaN()
+		}
 		b.Total += q.Len()
 	}
-	b.Bars = barsOf(parts, "Records per task", short)
+	b.Bars = barsOf(drawn, "Records per task", "Task", inRecords)
 	var now []float64
 	if whole { // else those that were silent would seem to have got all at once
 		now = a.watched.grown(fmt.Sprint(p.Name, "/", name), parts)
@@ -157,8 +168,6 @@ func (a *asked) depot() (string, any, error) {
 	} else if at, share := telemetry.Uneven(parts); at >= 0 && b.Total > 4*int64(b.All) {
 		b.Spread = fmt.Sprintf("Task %d has %s of all stored records.", at, percent(share))
 	}
-	var asking sync.WaitGroup // what waits for a worker keeps nothing else from the page
-	asking.Go(func() { b.Charts = a.appended(c, p.Name, name) })
 	from := int64(-1)
 	_, _ = fmt.Sscan(a.r.FormValue("from"), &from) // what is no number asks for the latest
 	chosen := b.chosen(all)
@@ -181,7 +190,7 @@ func (a *asked) partitions(c *client.Opened, module, depot string) (all []partit
 	if end, ok := a.ctx.Deadline(); ok {
 		defer time.AfterFunc(time.Until(end)/2, cancel).Stop()
 	}
-	ps, err := within(a.ctx, func() ([]engine.Partition, error) { return c.Partitions(ctx, module, depot) })
+	ps, err := status.Within(a.ctx, func() ([]engine.Partition, error) { return c.Partitions(ctx, module, depot) })
 	whole = true
 	for i, p := range ps {
 		all = append(all, partition{Task: i, Silent: p.Err != nil, Offsets: p.Offsets})

@@ -37,7 +37,7 @@ func (c Cluster) profile(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		p := a.problem(err)
 		v.Title, v.Body = "Profiling failed", p
-		write(w, p.Code, "error", v)
+		c.write(w, p.Code, "error", v)
 		return
 	}
 	h := w.Header()

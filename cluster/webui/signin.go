@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -30,7 +31,7 @@ func (a *asked) enter(w http.ResponseWriter, v *view, needs meta.Role) bool {
 			back = a.r.URL.RequestURI()
 		}
 		b := signInBody{Back: back}
-		if len(a.r.Cookies()) > 0 { // it may have been revoked just now
+		if len(a.r.Cookies()) > len(a.r.CookiesNamed(zoneCookie)) { // it may have been revoked just now
 			b.Ended = no.Error()
 		}
 		a.askToken(w, no.Code, b)
@@ -41,7 +42,7 @@ func (a *asked) enter(w http.ResponseWriter, v *view, needs meta.Role) bool {
 	if v.Who = &token; no.Code != http.StatusForbidden {
 		v.Who = nil
 	}
-	write(w, no.Code, "error", *v)
+	a.write(w, no.Code, "error", *v)
 	return false
 }
 
@@ -53,7 +54,7 @@ type signInBody struct {
 }
 
 func (c Cluster) askToken(w http.ResponseWriter, code int, b signInBody) {
-	write(w, code, "sign-in", view{Title: "Sign in", Still: b.Wrong != "", Body: b})
+	c.write(w, code, "sign-in", view{Title: "Sign in", Still: b.Wrong != "", Body: b})
 }
 
 func (c Cluster) signIn(w http.ResponseWriter, r *http.Request) {
@@ -83,7 +84,7 @@ func (c Cluster) signOut(w http.ResponseWriter, r *http.Request) {
 func inside(address string) string {
 	u, err := url.Parse(address)
 	if err != nil || u.IsAbs() || u.Host != "" || !strings.HasPrefix(address, "/") || strings.HasPrefix(address, "//") ||
-		strings.Contains(address, "\\") {
+		strings.Contains(address, "\\") || slices.Contains(strings.Split(u.Path, "/"), "..") {
 		return "/"
 	}
 	return address

@@ -24,15 +24,10 @@ import (
 // funcs are what templates call.
 var funcs = template.FuncMap{
 	"version":  func() string { return version },
-	"asset":    asset,
-	"link":     moduleLink,
+	"route":    moduleLink,
 	"noLeader": func() string { return status.NoLeader },
 	"frees":    status.Frees,
-	"object":   objectLink,
-	"node":     func(name string) string { return "/nodes/" + url.PathEscape(name) },
-	"worker":   func(module string, n int) string { return objectLink(module, "workers", strconv.Itoa(n)) },
 	"blamed":   blamed,
-	"log":      logLink,
 	"replicas": replicasOf,
 	"far":      far,
 	"size":     func(bytes int64) string { return size(float64(bytes)) },
@@ -45,8 +40,20 @@ var funcs = template.FuncMap{
 	"show":     show,
 	"element":  element,
 	"begin":    begin,
-	"top":      func(height float64) float64 { return barHeight - height },
 	"took":     func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() }, // by two clocks
+}
+
+// linkFuncs returns the functions that write URLs. Only they add the prefix; all other code works with plain routes.
+func linkFuncs(prefix string) template.FuncMap {
+	return template.FuncMap{
+		"at":     func(route string) string { return prefix + route },
+		"asset":  func(name string) string { return prefix + asset(name) },
+		"link":   func(module string) string { return prefix + moduleLink(module) },
+		"object": func(module, kind, name string) string { return prefix + objectLink(module, kind, name) },
+		"node":   func(name string) string { return prefix + "/nodes/" + url.PathEscape(name) },
+		"worker": func(module string, n int) string { return prefix + objectLink(module, "workers", strconv.Itoa(n)) },
+		"log":    func(module string, n int, node string) string { return prefix + logLink(module, n, node) },
+	}
 }
 
 // version changes with the script and the styles of the pages.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
@@ -41,7 +42,7 @@ func (a *asked) traces() (string, any, error) {
 		return "", nil, err
 	}
 	of, one := a.record()
-	told, err := within(a.ctx, func() ([]telemetry.Traced, error) { return c.Traces(a.ctx, p.Name, of) })
+	told, err := status.Within(a.ctx, func() ([]telemetry.Traced, error) { return c.Traces(a.ctx, p.Name, of) })
 	if err != nil {
 		return "", nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
@@ -29,7 +30,7 @@ type others struct {
 
 // ask asks the workers of another module for traces; without an answer the page says what it knows.
 func (o *others) ask(module string, of trace.Record) []trace.Trace {
-	told, err := within(o.a.ctx, func() ([]telemetry.Traced, error) { return o.c.Traces(o.a.ctx, module, of) })
+	told, err := status.Within(o.a.ctx, func() ([]telemetry.Traced, error) { return o.c.Traces(o.a.ctx, module, of) })
 	if err != nil {
 		return nil
 	}
@@ -79,7 +80,7 @@ func (o *others) follow(of trace.Record) []elsewhere {
 		if in == nil || !slices.Contains(in.Needs, o.module) {
 			continue
 		}
-		p, err := within(o.a.ctx, func() (*task.Program, error) { return o.c.Program(name) })
+		p, err := status.Within(o.a.ctx, func() (*task.Program, error) { return o.c.Program(name) })
 		if err != nil {
 			continue // it says itself what is wrong with it
 		}

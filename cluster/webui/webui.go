@@ -9,6 +9,7 @@ import (
 	"html/template"
 	"net/http"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
@@ -35,8 +36,14 @@ type Cluster struct {
 	// Auth checks tokens. It is nil if the cluster requires none.
 	Auth *auth.Authorizer
 
-	paces   *paces
-	watched *watched
+	// Prefix is the path that links start with, such as /rama. The caller removes it from requests and adds it to
+	// redirects.
+	Prefix string
+
+	pages     func() map[string]*template.Template
+	paces     *paces
+	watched   *watched
+	histories *histories
 }
 
 const (
@@ -49,9 +56,11 @@ const (
 //go:embed html assets
 var files embed.FS
 
-var pages = func() map[string]*template.Template {
+// parsePages returns the template of each page, with links that start with a prefix.
+func parsePages(prefix string) map[string]*template.Template {
 	out := map[string]*template.Template{}
-	base := template.Must(template.New("").Funcs(funcs).ParseFS(files, "html/base.html", "html/parts.html"))
+	base := template.Must(template.New("").Funcs(funcs).Funcs(linkFuncs(prefix)).
+		ParseFS(files, "html/base.html", "html/parts.html", "html/charts.html"))
 	for _, name := range []string{
 		"modules", "module", "topology", "depot", "pstate", "workers", "worker", "log", "nodes", "node", "conductors",
 		"operations", "traces", "error", "sign-in",
@@ -59,7 +68,7 @@ var pages = func() map[string]*template.Template {
 		out[name] = template.Must(template.Must(base.Clone()).ParseFS(files, "html/"+name+".html"))
 	}
 	return out
-}()
+}
 
 // view is what a page is made of.
 type view struct {
@@ -95,7 +104,8 @@ var Profiles = []string{"GET /modules/{module}/workers/{worker}/profile/{kind}",
 
 // New returns the handler of the pages.
 func New(c Cluster) http.Handler {
-	c.paces, c.watched = &paces{}, &watched{}
+	c.paces, c.watched, c.histories = &paces{}, &watched{}, &histories{of: map[string]cachedHistory{}}
+	c.pages = sync.OnceValue(func() map[string]*template.Template { return parsePages(c.Prefix) })
 	mux := http.NewServeMux()
 	show := func(pattern, name string, body func(a *asked) (title string, body any, err error)) {
 		mux.HandleFunc("GET "+pattern, func(w http.ResponseWriter, r *http.Request) { c.show(w, r, name, body) })
@@ -210,7 +220,7 @@ func (c Cluster) show(
 		p := a.problem(err)
 		code, name, v.Title, v.Body = p.Code, "error", http.StatusText(p.Code), p
 	}
-	write(w, code, name, v)
+	c.write(w, code, name, v)
 }
 
 func codeOf(err error) int {
@@ -224,9 +234,9 @@ func codeOf(err error) int {
 	return http.StatusServiceUnavailable
 }
 
-func write(w http.ResponseWriter, code int, name string, v view) {
+func (c Cluster) write(w http.ResponseWriter, code int, name string, v view) {
 	var b bytes.Buffer
-	if err := pages[name].ExecuteTemplate(&b, "page", v); err != nil {
+	if err := c.pages()[name].ExecuteTemplate(&b, "page", v); err != nil {
 		http.Error(w, fmt.Sprintf("internal error: cannot render the page: %v", err), http.StatusInternalServerError)
 		return
 	}
@@ -277,7 +287,7 @@ func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *asked) 
 	if err != nil {
 		p := a.problem(err)
 		v.Title, v.Still, v.Body = "Request failed", true, p
-		write(w, p.Code, "error", v)
+		c.write(w, p.Code, "error", v)
 		return
 	}
 	back := moduleLink(v.Module)

@@ -104,16 +104,35 @@ func (a *asked) tell(ws []worker) error {
 		return err
 	}
 	type key struct {
-		node        string
+		module      string
 		incarnation uint64
 	}
-	shown := map[key]bool{}
+	byNode := map[string]map[key]bool{}
 	for _, w := range ws {
-		shown[key{w.Node, w.Incarnation}] = true
+		if byNode[w.Node] == nil {
+			byNode[w.Node] = map[key]bool{}
+		}
+		byNode[w.Node][key{w.Module, w.Incarnation}] = true
 	}
-	told := c.Telemetry(a.ctx, a.seen.State, func(_ *meta.Module, w meta.Worker) bool {
-		return shown[key{w.Node, w.Incarnation}] && status.Available(w)
-	})
+	// Telemetry limits its concurrent requests. One call per node keeps the workers of a frozen node from using them all.
+	var told []telemetry.Worker
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	for node, shown := range byNode {
+		only := &meta.State{Modules: map[string]*meta.Module{}}
+		for k := range shown {
+			only.Modules[k.module] = a.seen.State.Modules[k.module]
+		}
+		asking.Go(func() {
+			some := c.Telemetry(a.ctx, only, func(m *meta.Module, w meta.Worker) bool {
+				return w.Node == node && shown[key{m.Name, w.Incarnation}] && status.Available(w)
+			})
+			mu.Lock()
+			defer mu.Unlock()
+			told = append(told, some...)
+		})
+	}
+	asking.Wait()
 	for i := range ws {
 		w := &ws[i]
 		at := slices.IndexFunc(told, func(t telemetry.Worker) bool {
@@ -151,14 +170,9 @@ func (a *asked) troubles(ws []worker) ([]telemetry.Trouble, error) {
 	return found, nil
 }
 
-// troublesOf are those of a module; without an answer the page says what it knows.
-func (a *asked) troublesOf(module string) []telemetry.Trouble {
-	ws := a.workersOf(func(w worker) bool { return w.Module == module })
-	out, err := a.troubles(ws[:min(len(ws), most)])
-	if err != nil {
-		return nil
-	}
-	return out
+// readingsOf surveys one module.
+func (a *asked) readingsOf(module string) *readings {
+	return a.survey([]*meta.Module{a.seen.State.Modules[module]})[module]
 }
 
 func (a *asked) allWorkers() (string, any, error) {

@@ -5,6 +5,11 @@ const parser = new DOMParser()
 const get = id => document.getElementById(id)
 const version = d => d.querySelector("meta[name=version]").content
 
+// The node draws clock times in the browser's time zone.
+const zone = Intl.DateTimeFormat().resolvedOptions().timeZone + "|" + -new Date().getTimezoneOffset()
+const root = document.querySelector("meta[name=root]").content
+document.cookie = `ramaworkshop-zone=${zone}; path=${root}; max-age=31536000; samesite=lax`
+
 function become(now, next) {
 	if (now.nodeType !== next.nodeType || now.nodeName !== next.nodeName || now.id !== next.id) {
 		now.replaceWith(next)
@@ -14,7 +19,8 @@ function become(now, next) {
 		if (now.nodeValue !== next.nodeValue) now.nodeValue = next.nodeValue
 		return
 	}
-	if (now.matches("form, details") && (now.contains(document.activeElement) || now.open)) return
+	if (now.matches("details.live")) next.open = now.open
+	else if (now.matches("form, details") && (now.contains(document.activeElement) || now.open)) return
 	if (now.matches("pre") && !getSelection().isCollapsed && getSelection().containsNode(now, true)) return
 	for (const a of [...now.attributes]) if (!next.hasAttribute(a.name)) now.removeAttribute(a.name)
 	for (const a of next.attributes) if (now.getAttribute(a.name) !== a.value) now.setAttribute(a.name, a.value)
@@ -46,6 +52,7 @@ async function look() {
 		}
 		follow(() => ["cluster", "main"].forEach(id => become(get(id), next.getElementById(id))))
 		document.title = next.title
+		dispatchEvent(new Event("refreshed"))
 		lostSince = 0
 	} catch {
 		if (Date.now() - leaves < every) return // the browser goes to another page

@@ -1,0 +1,93 @@
+package node
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"strings"
+)
+
+// proxy is what --http-prefix says about a reverse proxy in front of the node. The zero value means that there is none.
+type proxy struct {
+	origin string // such as https://ops.example.org, or "" if the flag is only a path
+	path   string // such as /rama, or ""
+}
+
+// proxyOf splits a prefix that checkHTTPPrefix has normalized.
+func proxyOf(prefix string) proxy {
+	u, err := url.Parse(prefix)
+	if err != nil {
+		panic(err) // it has been validated
+	}
+	return proxy{strings.TrimSuffix(prefix, u.Path), u.Path}
+}
+
+// strip removes the path from the requests that have it, so that it does not matter whether the proxy has done so. It
+// adds the path to all redirects.
+func (p proxy) strip(next http.Handler) http.Handler {
+	if p.path == "" {
+		return next
+	}
+	stripped := http.StripPrefix(p.path, next)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w = &prefixedRedirects{w, p.path}
+		switch path := r.URL.EscapedPath(); {
+		case path == p.path:
+			http.Redirect(w, r, (&url.URL{Path: "/", RawQuery: r.URL.RawQuery}).String(), http.StatusTemporaryRedirect)
+		case strings.HasPrefix(path, p.path+"/"):
+			stripped.ServeHTTP(w, r)
+		default:
+			next.ServeHTTP(w, r)
+		}
+	})
+}
+
+// prefixedRedirects adds a prefix to redirects, including those that http.ServeMux sends by itself.
+type prefixedRedirects struct {
+	http.ResponseWriter
+	prefix string
+}
+
+// WriteHeader implements http.ResponseWriter.
+func (w *prefixedRedirects) WriteHeader(code int) {
+	if to := w.Header().Get("Location"); strings.HasPrefix(to, "/") {
+		w.Header().Set("Location", w.prefix+to)
+	}
+	w.ResponseWriter.WriteHeader(code)
+}
+
+// Unwrap supports http.ResponseController.
+func (w *prefixedRedirects) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
+// hasHost reports whether a host name is the proxy's public one. No request header can add a name, because the page of
+// a DNS rebinding attack can set headers.
+func (p proxy) hasHost(host string) bool {
+	_, public, ok := strings.Cut(p.origin, "://")
+	return ok && strings.EqualFold(host, hostOf(public))
+}
+
+// hasOrigin reports whether the Origin of a request is the proxy's. scheme is the node's own. Without a configured
+// origin it relies on headers that the browser or the proxy sets, and that a page of another origin cannot set.
+func (p proxy) hasOrigin(origin, scheme string, r *http.Request) bool {
+	if p.origin != "" || p.path == "" {
+		return origin == p.origin
+	}
+	forwarded := func(header, otherwise string) string {
+		first, _, _ := strings.Cut(r.Header.Get(header), ",") // each proxy of a chain may append a value
+		return cmp.Or(strings.TrimSpace(first), otherwise)
+	}
+	return origin != "null" && r.Header.Get("Sec-Fetch-Site") == "same-origin" ||
+		origin == forwarded("X-Forwarded-Proto", scheme)+"://"+forwarded("X-Forwarded-Host", r.Host)
+}
+
+// advice ends the message of a request that was refused because of its host or origin.
+func (p proxy) advice() string {
+	switch {
+	case p.origin != "":
+		return ". The node's public URL (--http-prefix) is " + p.origin + p.path
+	case p.path != "":
+		return ". If the request came through your reverse proxy, give --http-prefix the proxy's full public URL, such " +
+			"as https://ops.example.org" + p.path
+	}
+	return ""
+}

@@ -1,0 +1,65 @@
+package webui
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+)
+
+// lag is the data of the template "lags": the lag of one topology in the partitions of one depot.
+type lag struct {
+	status.Lag
+	Module        string
+	Says, Unknown string
+	Bars          bars
+	// Worst are the partitions with the highest lag, in descending order.
+	Worst []partitionLag
+}
+
+type partitionLag struct {
+	Partition int
+	Lag       int64
+}
+
+// mostLagging is the number of partitions that the table lists.
+const mostLagging = 10
+
+func lagsOf(module string, all []status.Lag) (out []lag) {
+	for _, of := range all {
+		l, unknown := lag{Lag: of, Module: module}, 0
+		values := make([]float64, len(of.Partitions))
+		for i, n := range of.Partitions {
+			if n == nil {
+				values[i] = math.NaN()
+				unknown++
+			} else if values[i] = float64(*n); *n > 0 {
+				l.Worst = append(l.Worst, partitionLag{i, *n})
+			}
+		}
+		partitions := many(int64(len(values)), "partition")
+		switch {
+		case unknown == len(values):
+			l.Unknown = "the lag is unknown, because no worker has reported it."
+		case of.Total > 0 && of.Partial:
+			l.Says = fmt.Sprintf("a lag of at least %s.", many(of.Total, "record"))
+		case of.Total > 0:
+			l.Says = fmt.Sprintf("a lag of %s in %d of %s.", many(of.Total, "record"), len(l.Worst), partitions)
+		default:
+			l.Says = fmt.Sprintf("no lag in %s.", many(int64(len(values)-unknown), "partition"))
+		}
+		if unknown < len(values) { // also without lag, or the page would jump whenever the topology catches up
+			l.Bars = drawBars(values, "Lag (records)", "Partition", inRecords)
+		}
+		if unknown > 0 && unknown < len(values) {
+			l.Unknown = fmt.Sprintf("The lag of %s is unknown.", many(int64(unknown), "partition"))
+			l.Bars.Says += " Shading marks the partitions whose lag is unknown."
+		}
+		slices.SortStableFunc(l.Worst, func(a, b partitionLag) int { return cmp.Compare(b.Lag, a.Lag) })
+		l.Worst = l.Worst[:min(len(l.Worst), mostLagging)]
+		out = append(out, l)
+	}
+	return out
+}

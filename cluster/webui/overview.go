@@ -1,0 +1,157 @@
+package webui
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+)
+
+// mostModules is the number of modules on the first page.
+const mostModules = 100
+
+type modulesBody struct {
+	listed[moduleRow]
+	Troubles []trouble
+	// More is the number of troubles that are not listed, and Unasked the number of modules that were not surveyed.
+	More, Unasked int
+	Latest        []operation
+	NoHistory     bool
+}
+
+type moduleRow struct {
+	status.Row
+	Vitals   []vital
+	module   *meta.Module
+	readings *readings
+}
+
+// The urgency of a module, which orders the first page.
+const (
+	unavailable = iota
+	impaired
+	troubled
+	changing
+	healthy
+)
+
+func (r moduleRow) urgency() int {
+	switch {
+	case r.Condition == status.Condition(status.Down), r.State == meta.Failed:
+		return unavailable
+	case r.Condition == status.Degraded:
+		return impaired
+	case r.Reason != "", r.Detail != "", r.Condition == status.Unknown, len(r.readings.troubles) > 0:
+		return troubled
+	case r.State != meta.Running:
+		return changing
+	}
+	return healthy
+}
+
+// Attention reports whether the module has a problem.
+func (r moduleRow) Attention() bool { return r.urgency() < changing }
+
+func (r moduleRow) searchText() string { return r.Name + " " + string(r.Condition) }
+
+func sortModules(rows []moduleRow) {
+	slices.SortFunc(rows, func(a, b moduleRow) int {
+		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), strings.Compare(a.Name, b.Name))
+	})
+}
+
+// modules is the first page. It asks the conductors, the workers and the monitoring module at the same time.
+func (a *asked) modules() (string, any, error) {
+	find, recorded := a.r.FormValue("find"), status.Evidence{NoLeader: a.seen.Leader == ""}
+	var rows []moduleRow
+	for m := range maps.Values(a.seen.State.Modules) {
+		rows = append(rows, moduleRow{Row: recorded.Row(m), module: m, readings: &readings{}})
+	}
+	sortModules(rows)
+	// In a large cluster, the modules that match the search and are recorded as unhealthy are asked first.
+	var shown, others []*meta.Module
+	for _, r := range rows {
+		if matches(r.searchText(), find) && len(shown) < mostModules {
+			shown = append(shown, r.module)
+		} else {
+			others = append(others, r.module)
+		}
+	}
+	var conductors []status.Conductor
+	var past map[string]history
+	var asking sync.WaitGroup
+	asking.Go(func() { conductors = status.Conductors(a.ctx, a.nodes, a.Dial) })
+	asking.Go(func() { past = a.historiesOf(shown) })
+	surveyed := a.survey(slices.Concat(shown, others))
+	asking.Wait()
+	for i := range rows {
+		if r := &rows[i]; surveyed[r.Name] != nil {
+			r.readings = surveyed[r.Name]
+			r.Row = a.evidence(r.module, r.readings.workers).Row(r.module)
+		}
+	}
+	sortModules(rows)
+	b := modulesBody{
+		listed: list(find, rows, moduleRow.searchText), Troubles: a.problems(conductors, rows),
+		Unasked: len(rows) - len(surveyed), Latest: a.latest(a.seen.State.Log, 5), NoHistory: a.newCharts().Missing,
+	}
+	if b.More = max(0, len(b.Troubles)-mostTroubles); b.More > 0 {
+		b.Troubles = b.Troubles[:mostTroubles]
+	}
+	b.Rows = b.Rows[:min(len(b.Rows), mostModules)]
+	for i, r := range b.Rows {
+		b.Rows[i].Vitals = r.readings.vitals(r.module, past[r.Name])
+	}
+	return "Modules", b, nil
+}
+
+// historiesOf returns the recent history of some modules, or nil if the monitoring module is unavailable.
+func (a *asked) historiesOf(modules []*meta.Module) map[string]history {
+	if charts := a.newCharts(); !charts.available() {
+		return nil
+	}
+	c, err := a.Open(a.ctx)
+	if err != nil {
+		return nil
+	}
+	var names []string
+	for _, m := range modules {
+		names = append(names, m.Name)
+	}
+	return a.histories.get(a.ctx, names, func(ctx context.Context, module string) (history, error) {
+		return monitoring.SummaryOf(ctx, c, module, monitoring.Recent)
+	})
+}
+
+// problems lists the problems of the cluster, and then those of the modules.
+func (a *asked) problems(conductors []status.Conductor, rows []moduleRow) (out []trouble) {
+	if s := status.Divergence(conductors); s != "" {
+		out = append(out, trouble{What: s})
+	}
+	for _, s := range a.nodes.MissingConductors() {
+		out = append(out, trouble{What: s})
+	}
+	for _, n := range a.nodes {
+		if n.State == "failed" {
+			out = append(out, trouble{Node: n.Name, What: nodeFailure(a.seen.State, n.Name)})
+		}
+	}
+	for _, r := range rows {
+		if r.Reason != "" {
+			out = append(out, trouble{Module: r.Name, What: r.Reason})
+		}
+		if r.Detail != "" {
+			out = append(out, trouble{Module: r.Name, What: r.Summary(), Predicate: true})
+		}
+		for _, t := range r.readings.troubles {
+			out = append(out, trouble{Module: t.Module, Topology: t.Topology, What: t.What})
+		}
+	}
+	return out
+}

@@ -1,0 +1,243 @@
+package webui
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A plot divides its x axis into equal slots, such as minutes or partitions. A series has one value for each slot, or
+// NaN if there is no data. Paths use the slot number as x and run from 0 (top) to 100 (bottom), and ticks are placed in
+// percent, so that a plot fits any width without distorting its text.
+
+// plots is the data of the template "plots": some plots with the same x axis.
+type plots struct {
+	Axis  xAxis
+	Plots []plot
+	Marks []change
+	Bars  bool
+}
+
+type plot struct {
+	Title, Peak string
+	Ticks       []tick // of the y axis, from 0 upward
+	Series      []series
+	// Absent is the path that shades the bars whose value is unknown.
+	Absent string
+}
+
+type series struct {
+	Name, Now string
+	// Path is the line or the bars, and Dots the values that have no neighbor to connect to.
+	Path, Dots string
+	// Values has the text of each slot, separated by "|". The script shows it under the pointer.
+	Values string
+}
+
+type xAxis struct {
+	Slots  int
+	Labels string // of the slots, separated by "|"
+	Ticks  []tick
+}
+
+type tick struct {
+	At   float64 // percent
+	Text string
+}
+
+// unit is how the values of a plot are written.
+type unit struct {
+	write func(v float64) string
+	// least is the lowest top of the y axis, so that negligible values look negligible, and finest its smallest step.
+	least, finest float64
+}
+
+var (
+	perSecond = unit{rate, 1, 0}
+	inItems   = unit{short, 1, 1}
+	inRecords = unit{func(v float64) string { return grouped(int64(v)) }, 1, 1}
+	inPercent = unit{percent, 0.03, 0.01}
+	inSeconds = unit{lasted, 0.001, 0}
+	inBytes   = unit{size, 1000, 0}
+)
+
+// mostSteps is the largest number of intervals on an axis.
+const mostSteps = 4
+
+// roundStep returns the smallest step of the form 1, 2 or 5 times a power of ten that reaches top in mostSteps.
+func roundStep(top float64) float64 {
+	power := math.Pow(10, math.Floor(math.Log10(top/mostSteps)))
+	for _, n := range []float64{1, 2, 5} {
+		if n*power*mostSteps >= top*(1-1e-9) {
+			return n * power
+		}
+	}
+	return 10 * power
+}
+
+// yAxis returns the top of an axis that starts at 0 and includes peak, and its ticks.
+func (u unit) yAxis(peak float64) (top float64, ticks []tick) {
+	peak = max(peak, u.least)
+	step := max(roundStep(peak), u.finest)
+	steps := math.Ceil(peak/step - 1e-9)
+	for i := 0.0; i <= steps; i++ {
+		ticks = append(ticks, tick{round(100*(1-i/steps), 2), u.write(i * step)})
+	}
+	return steps * step, ticks
+}
+
+func round(v float64, decimals int) float64 {
+	return math.Round(v*math.Pow10(decimals)) / math.Pow10(decimals)
+}
+
+func peakOf(values []float64) (peak float64) {
+	for _, v := range values {
+		if v > peak { // which NaN is not
+			peak = v
+		}
+	}
+	return peak
+}
+
+func (u unit) values(of []float64) string {
+	texts := make([]string, len(of))
+	for i, v := range of {
+		if !math.IsNaN(v) {
+			texts[i] = u.write(v)
+		}
+	}
+	return strings.Join(texts, "|")
+}
+
+// line returns the path of a series, which has a gap wherever a value is missing, and the path of its isolated values.
+func line(values []float64, top float64) (path, dots string) {
+	var p, d strings.Builder
+	missing := func(i int) bool { return i < 0 || i == len(values) || math.IsNaN(values[i]) }
+	for i, v := range values {
+		if missing(i) {
+			continue
+		}
+		at := fmt.Sprintf("%d.5 %g", i, round(100*(1-v/top), 1))
+		switch {
+		case !missing(i - 1):
+			p.WriteString(" " + at)
+		case !missing(i + 1):
+			p.WriteString("M" + at)
+		default:
+			d.WriteString("M" + at + "h0")
+		}
+	}
+	return p.String(), d.String()
+}
+
+// bars shows a value for each task or partition.
+type bars struct {
+	plots
+	Says string
+}
+
+// mostBars is the largest number of bars. Beyond it, a bar shows the highest value of several parts.
+const mostBars = 256
+
+// barsOf draws one value for each part, such as "Task". It draws nothing if there is nothing to compare.
+func barsOf(values []float64, title, part string, u unit) bars {
+	if peakOf(values) <= 0 {
+		return bars{}
+	}
+	return drawBars(values, title, part, u)
+}
+
+// drawBars is like barsOf, but also draws values that are all 0.
+func drawBars(values []float64, title, part string, u unit) bars {
+	if len(values) < 2 {
+		return bars{}
+	}
+	peak := peakOf(values)
+	each := (len(values) + mostBars - 1) / mostBars
+	top, ticks := u.yAxis(peak)
+	var heights []float64
+	var labels []string
+	var path, absent strings.Builder
+	for some := range slices.Chunk(values, each) {
+		i, height := len(heights), peakOf(some)
+		label := fmt.Sprint(part, " ", i*each)
+		if len(some) > 1 {
+			label = fmt.Sprintf("%ss %d to %d", part, i*each, i*each+len(some)-1)
+		}
+		if slices.ContainsFunc(some, math.IsNaN) {
+			if fmt.Fprintf(&absent, "M%d 0h1v100h-1z", i); height == 0 {
+				height = math.NaN()
+			}
+		}
+		if height > 0 { // even the smallest value stays visible
+			fmt.Fprintf(&path, "M%d.1 100h.8V%gh-.8z", i, min(99, round(100*(1-height/top), 1)))
+		}
+		heights, labels = append(heights, height), append(labels, label)
+	}
+	axis := xAxis{Slots: len(heights), Labels: strings.Join(labels, "|")}
+	for n := 0; n < len(values); n += max(1, len(values)/8) {
+		axis.Ticks = append(axis.Ticks, tick{round(100*(float64(n/each)+0.5)/float64(axis.Slots), 2), strconv.Itoa(n)})
+	}
+	drawn := series{Path: path.String(), Values: u.values(heights)}
+	b := bars{
+		plots{Axis: axis, Plots: []plot{{title, u.write(peak), ticks, []series{drawn}, absent.String()}}, Bars: true},
+		fmt.Sprintf("%s %d has the highest value: %s.", part, slices.Index(values, peak), u.write(peak)),
+	}
+	if peak == 0 {
+		b.Says = "All known values are 0."
+	}
+	if each > 1 {
+		b.Says += fmt.Sprintf(" Each bar covers %d %ss and shows the highest value among them.", each,
+			strings.ToLower(part))
+	}
+	return b
+}
+
+func rate(v float64) string { return short(v) + "/s" }
+
+// short writes a number with about three significant digits.
+func short(v float64) string {
+	switch {
+	case v >= 1e9:
+		return fmt.Sprintf("%.0f M", v/1e6)
+	case v >= 999_500:
+		return fmt.Sprintf("%g M", round(v/1e6, 2))
+	case v >= 1e4:
+		return fmt.Sprintf("%.3g k", v/1e3)
+	case v >= 10:
+		return fmt.Sprintf("%.0f", v)
+	case v > 0 && v < 0.001:
+		return "<0.001"
+	}
+	return fmt.Sprintf("%.2g", v)
+}
+
+func percent(v float64) string {
+	if v < 0.1 {
+		return fmt.Sprintf("%g%%", round(100*v, 1))
+	}
+	return fmt.Sprintf("%.0f%%", 100*v)
+}
+
+func lasted(v float64) string {
+	d := time.Duration(math.Round(v * float64(time.Second)))
+	for _, unit := range []time.Duration{time.Second, time.Millisecond, time.Microsecond} {
+		if d >= unit {
+			return d.Round(unit / 10).String()
+		}
+	}
+	return d.String()
+}
+
+func size(v float64) string {
+	for _, unit := range []string{"B", "kB", "MB", "GB"} {
+		if v < 999.5 {
+			return fmt.Sprintf("%.3g %s", v, unit)
+		}
+		v /= 1000
+	}
+	return fmt.Sprintf("%.3g TB", v)
+}

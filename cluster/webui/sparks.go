@@ -1,0 +1,107 @@
+package webui
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+)
+
+type history = monitoring.Series[monitoring.Summary]
+
+// spark is a sparkline of the last five minutes.
+type spark struct {
+	Slots            int
+	Path, Dots, Peak string
+}
+
+// sparkOf returns nil if there is no history.
+func sparkOf(h history, u unit, value func(monitoring.Summary) float64) *spark {
+	if len(h.Points) == 0 {
+		return nil
+	}
+	s := spanOf(time.Now(), monitoring.Recent.Lasts(), time.Duration(h.Seconds)*time.Second)
+	values := slotted(s, h.Points, func(p monitoring.Summary) time.Time { return p.At }, value)
+	out := &spark{Slots: s.slots, Peak: u.write(peakOf(values))}
+	if out.Path, out.Dots = line(values, max(peakOf(values), u.least)); out.Path+out.Dots == "" {
+		return nil
+	}
+	return out
+}
+
+// histories caches the recent history of modules. However many browsers show the first page, the node runs one
+// refresh at a time, and queries the monitoring module at most once per module and point.
+type histories struct {
+	mu         sync.Mutex
+	of         map[string]cachedHistory
+	refreshing chan struct{} // closed when the running refresh ends; nil if there is none
+}
+
+type cachedHistory struct {
+	history
+	fetched time.Time
+}
+
+// get returns the histories of some modules. If the context ends before the outdated ones have been fetched, it returns
+// what it has, and the refresh continues for the next request.
+func (h *histories) get(
+	ctx context.Context, modules []string, fetch func(ctx context.Context, module string) (history, error),
+) map[string]history {
+	h.mu.Lock()
+	maps.DeleteFunc(h.of, func(_ string, c cachedHistory) bool { return time.Since(c.fetched) > forgets })
+	outdated := slices.DeleteFunc(slices.Clone(modules), func(m string) bool {
+		return time.Since(h.of[m].fetched) < monitoring.Recent.Width()
+	})
+	if h.refreshing == nil && len(outdated) > 0 {
+		h.refreshing = make(chan struct{})
+		go h.refresh(context.WithoutCancel(ctx), outdated, fetch)
+	}
+	refreshing := h.refreshing
+	h.mu.Unlock()
+	if len(outdated) > 0 {
+		select {
+		case <-refreshing:
+		case <-ctx.Done():
+		}
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	out := map[string]history{}
+	for _, m := range modules {
+		out[m] = h.of[m].history
+	}
+	return out
+}
+
+func (h *histories) refresh(
+	ctx context.Context, modules []string, fetch func(ctx context.Context, module string) (history, error),
+) {
+	ctx, cancel := context.WithTimeout(ctx, monitoring.Recent.Width())
+	defer cancel()
+	var fetching sync.WaitGroup
+	free := make(chan struct{}, mostLookups)
+	for _, m := range modules {
+		if free <- struct{}{}; ctx.Err() != nil {
+			break
+		}
+		fetching.Go(func() {
+			defer func() { <-free }()
+			got, err := status.Within(ctx, func() (history, error) { return fetch(ctx, m) })
+			h.mu.Lock()
+			defer h.mu.Unlock()
+			if err != nil { // the old points still show, followed by a gap
+				got = h.of[m].history
+			}
+			h.of[m] = cachedHistory{got, time.Now()}
+		})
+	}
+	fetching.Wait()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	close(h.refreshing)
+	h.refreshing = nil
+}

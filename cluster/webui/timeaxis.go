@@ -1,0 +1,111 @@
+package webui
+
+import (
+	"math"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// zoneCookie is set by the script to the browser's time zone and its current offset in minutes: Europe/Berlin|60.
+const zoneCookie = "ramaworkshop-zone"
+
+// zoneOf returns the time zone of the browser, or that of the node if the browser has not sent one.
+func zoneOf(r *http.Request) *time.Location {
+	c, err := r.Cookie(zoneCookie)
+	if err != nil {
+		return time.Local
+	}
+	name, offset, _ := strings.Cut(c.Value, "|")
+	if zone, err := time.LoadLocation(name); err == nil && name != "" {
+		return zone
+	}
+	minutes, err := strconv.Atoi(offset) // the node may have no time zone database
+	if err != nil || minutes < -24*60 || minutes > 24*60 {
+		return time.Local
+	}
+	return time.FixedZone("", minutes*60)
+}
+
+// zoneName returns the abbreviation of a time's zone, or a name such as UTC+05:30 if it has none.
+func zoneName(t time.Time) string {
+	if name, _ := t.Zone(); name != "" && name[0] != '+' && name[0] != '-' {
+		return name
+	}
+	return t.Format("UTC-07:00")
+}
+
+// span is the time range of a plot. Its last slot contains the current time.
+type span struct {
+	start time.Time
+	width time.Duration
+	slots int
+}
+
+// spanOf aligns the slots with the points of the monitoring module. The span is in the time zone of now.
+func spanOf(now time.Time, lasts, width time.Duration) span {
+	last := time.UnixMilli(now.UnixMilli() / width.Milliseconds() * width.Milliseconds())
+	return span{last.Add(width - lasts).In(now.Location()), width, int(lasts / width)}
+}
+
+func (s span) lasts() time.Duration { return s.width * time.Duration(s.slots) }
+
+// percent returns the position of a time.
+func (s span) percent(t time.Time) float64 {
+	return round(100*float64(t.Sub(s.start))/float64(s.lasts()), 2)
+}
+
+// slotted returns one value for each slot of a span, and NaN for the slots that have no point.
+func slotted[P any](s span, points []P, at func(P) time.Time, value func(P) float64) []float64 {
+	out := make([]float64, s.slots)
+	for i := range out {
+		out[i] = math.NaN()
+	}
+	for _, p := range points {
+		if d := at(p).Sub(s.start); d >= 0 && d < s.lasts() {
+			out[d/s.width] = value(p)
+		}
+	}
+	return out
+}
+
+// axis returns the labels of the slots, and ticks at round clock times.
+func (s span) axis() xAxis {
+	layout := "Jan 2 15:04 "
+	if s.width < time.Minute {
+		layout = "15:04:05 "
+	}
+	labels := make([]string, s.slots)
+	for i := range labels {
+		t := s.start.Add(time.Duration(i) * s.width)
+		labels[i] = t.Format(layout) + zoneName(t)
+	}
+	out := xAxis{Slots: s.slots, Labels: strings.Join(labels, "|")}
+	step := 15 * time.Minute // every time zone is a multiple of this from UTC
+	if s.lasts() < time.Hour {
+		step = time.Minute
+	}
+	for t := s.start.Truncate(step); t.Sub(s.start) < s.lasts(); t = t.Add(step) {
+		if text := s.tickText(t); text != "" && s.percent(t) >= 0 && s.percent(t) < 96 { // later labels would overflow
+			out.Ticks = append(out.Ticks, tick{s.percent(t), text})
+		}
+	}
+	return out
+}
+
+// tickText returns the label of the tick at a time, or "" if there is no tick.
+func (s span) tickText(t time.Time) string {
+	const day = 24 * time.Hour
+	hour, minute, _ := t.Clock()
+	switch lasts := s.lasts(); {
+	case lasts <= time.Hour, lasts <= day && minute == 0 && hour%6 == 0 && hour > 0:
+		return t.Format("15:04")
+	case hour != 0 || minute != 0:
+	case lasts <= day, lasts <= 7*day && t.YearDay()%2 == 0, lasts > 7*day && lasts <= 31*day && t.Weekday() == time.Monday:
+		return t.Format("Jan 2")
+	case lasts > 31*day && t.Day() == 1 && t.Month()%3 == 1:
+		return t.Format("Jan 2006")
+	}
+	return ""
+}

@@ -1,0 +1,220 @@
+package webui
+
+import (
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
+	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+const (
+	// mostSurveyed is the number of worker and replica processes that one page asks, unless one module has more.
+	mostSurveyed = 500
+	// mostLookups is the number of modules for which a page fetches history or mirror offsets at the same time.
+	mostLookups = 8
+	// young is the uptime below which a worker's counters since its start count as its current rates.
+	young = 20 * time.Second
+)
+
+// vital is one of a module's key figures.
+type vital struct {
+	Name, Text, Note string
+	Unknown, Bad     bool
+	Spark            *spark
+}
+
+// readings is what the processes of one module have reported. The zero value means that none was asked.
+type readings struct {
+	workers   []worker // the available ones
+	followers []telemetry.Usage
+	troubles  []telemetry.Trouble
+	// lags is set only if the module reads a mirror, whose lag the workers cannot count.
+	lags []status.Lag
+}
+
+// survey asks the workers and followers of some modules, in order, until it reaches mostSurveyed.
+func (a *asked) survey(modules []*meta.Module) map[string]*readings {
+	out := map[string]*readings{}
+	var ws []worker
+	followers, processes := map[string][]client.Follower{}, 0 // by node
+	for _, m := range modules {
+		if processes >= mostSurveyed {
+			break
+		}
+		out[m.Name] = &readings{}
+		if m.Now() == nil {
+			continue
+		}
+		for n, w := range m.Now().Workers {
+			if status.Available(w) {
+				ws, processes = append(ws, a.workerOf(m.Name, m.Now(), n)), processes+1
+			}
+		}
+		for _, f := range client.Followers(m) {
+			if status.Available(f.Worker) {
+				followers[f.Node], processes = append(followers[f.Node], f), processes+1
+			}
+		}
+	}
+	var asking sync.WaitGroup
+	var mu sync.Mutex
+	c, err := a.Open(a.ctx) // without it the page shows the recorded state
+	if err == nil {
+		for _, onNode := range followers { // see tell
+			asking.Go(func() {
+				usage := c.Usage(a.ctx, onNode)
+				mu.Lock()
+				defer mu.Unlock()
+				for _, u := range usage {
+					out[u.Module].followers = append(out[u.Module].followers, u)
+				}
+			})
+		}
+	}
+	found, _ := a.troubles(ws) // it fails only if Open does
+	for _, t := range found {
+		out[t.Module].troubles = append(out[t.Module].troubles, t)
+	}
+	for _, w := range ws {
+		out[w.Module].workers = append(out[w.Module].workers, w)
+	}
+	free := make(chan struct{}, mostLookups)
+	for name, r := range out {
+		if err == nil && r.readsMirror() {
+			asking.Go(func() {
+				free <- struct{}{}
+				defer func() { <-free }()
+				if p, err := status.Within(a.ctx, func() (*task.Program, error) { return c.Program(name) }); err == nil {
+					r.lags = status.LagsOf(a.ctx, c, p, reportsOf(r.workers))
+				}
+			})
+		}
+	}
+	asking.Wait()
+	return out
+}
+
+func reportsOf(ws []worker) (out []telemetry.Worker) {
+	for _, w := range ws {
+		out = append(out, w.Told)
+	}
+	return out
+}
+
+func (r *readings) readsMirror() bool {
+	for _, w := range r.workers {
+		for _, th := range w.Told.Threads {
+			if slices.ContainsFunc(th.Lags, func(l task.SourceLag) bool { return l.Mirror }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// totals is the sum of a module's readings.
+type totals struct {
+	monitoring.Summary
+	failing int64
+	// The numbers of workers that have responded, and whose rates are known, and of followers that have responded.
+	responded, rated, followers int
+	// lagPartial is set if a responding worker could not count all of its lag.
+	lagPartial bool
+}
+
+func (r *readings) totals() (t totals) {
+	for _, w := range r.workers {
+		if w.Told.Threads == nil {
+			continue
+		}
+		t.responded++
+		t.Memory, t.Disk = t.Memory+float64(w.Told.Memory), t.Disk+float64(w.Told.Disk)
+		t.lagPartial = t.lagPartial || slices.ContainsFunc(w.Told.Threads, func(s task.Stats) bool { return s.Late })
+		for _, s := range w.Told.Sum().Topologies {
+			t.Behind, t.failing = t.Behind+float64(s.Behind), t.failing+int64(s.Failing)
+		}
+		if w.Before == nil && w.Told.Up > young {
+			continue
+		}
+		w.Told.Workers = 1 // each worker has its own interval
+		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
+		t.rated++
+		t.Appended, t.Processed = t.Appended+s.Appended, t.Processed+s.Processed
+		t.Queries, t.Failed = t.Queries+s.Queries, t.Failed+s.Failed
+	}
+	for _, u := range r.followers {
+		if u.Memory > 0 {
+			t.followers++
+			t.Memory, t.Disk = t.Memory+float64(u.Memory), t.Disk+float64(u.Disk)
+		}
+	}
+	if r.readsMirror() {
+		t.Behind, t.lagPartial = 0, r.lags == nil
+		for _, l := range r.lags {
+			t.Behind, t.lagPartial = t.Behind+float64(l.Total), t.lagPartial || l.Partial
+		}
+	}
+	return t
+}
+
+// vitals returns a module's throughput, lag, failures, disk usage and memory. history may be empty.
+func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.Summary]) []vital {
+	type point = monitoring.Summary
+	t, workers, processes := r.totals(), 0, 0
+	if i := m.Now(); i != nil {
+		for n := range i.Workers {
+			workers, processes = workers+1, processes+len(i.Processes(n))
+		}
+	}
+	of := func(name string, u unit, complete bool, value func(point) float64) vital {
+		v := vital{Name: name, Text: u.write(value(t.Summary)), Spark: sparkOf(history, u, value)}
+		if !complete || workers == 0 {
+			if v.Text = "≥ " + v.Text; value(t.Summary) == 0 {
+				v.Text, v.Unknown = "unknown", true
+			}
+		}
+		return v
+	}
+	throughput := of("Throughput", perSecond, t.rated == workers, func(p point) float64 { return p.Processed })
+	lag := of("Lag", inItems, t.responded == workers && !t.lagPartial, func(p point) float64 { return p.Behind })
+	failures := of("Failures", perSecond, t.rated == workers, func(p point) float64 { return p.Failed })
+	disk := of("Disk", inBytes, t.responded+t.followers == processes, func(p point) float64 { return p.Disk })
+	memory := of("Memory", inBytes, t.responded+t.followers == processes, func(p point) float64 { return p.Memory })
+	if t.rated == 0 && t.responded > 0 { // a rate needs a second reading
+		throughput.Text, failures.Text = "measuring…", "measuring…"
+	}
+	var notes []string
+	if t.Appended > 0 {
+		notes = append(notes, rate(t.Appended)+" appended")
+	}
+	if t.Queries > 0 {
+		notes = append(notes, rate(t.Queries)+" queries")
+	}
+	throughput.Note = strings.Join(notes, ", ")
+	if failures.Bad = t.Failed > 0 || t.failing > 0; t.failing > 0 {
+		// Retries back off, so the rate alone can be 0 while records are stuck.
+		if !failures.Unknown {
+			failures.Note = failures.Text + " failed attempts"
+		}
+		failures.Text = grouped(t.failing) + " failing"
+	}
+	lag.Bad = t.Behind > 0 && slices.ContainsFunc(r.troubles, func(t telemetry.Trouble) bool { return t.Lagging })
+	if r.readsMirror() { // the history lacks the lag in mirrors
+		lag.Spark = nil
+	}
+	if answered := t.responded + t.followers; processes > workers && answered > 0 {
+		disk.Note = many(int64(processes), "replica")
+		if answered < processes {
+			disk.Note = grouped(int64(answered)) + " of " + disk.Note
+		}
+		memory.Note = disk.Note
+	}
+	return []vital{throughput, lag, failures, disk, memory}
+}

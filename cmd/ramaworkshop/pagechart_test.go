@@ -1,0 +1,91 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// tip waits until the tooltip of the charts matches a JavaScript regular expression.
+func (b *tab) tip(pattern string) {
+	b.Helper()
+	script := fmt.Sprintf(`+(tip => /%s/.test(tip.hidden ? "hidden" : tip.textContent))(document.getElementById("tip"))`, pattern)
+	if !eventually(func() bool { return b.number(script) == 1 }) {
+		text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string](`document.getElementById("tip").outerHTML`))
+		b.Fatalf("the tooltip does not match %s: %s", pattern, text)
+	}
+}
+
+// Charts show their values under the pointer and with the arrow keys, in the browser's time zone, across refreshes.
+func TestBrowserCharts(t *testing.T) {
+	suite.OnlyLong(t)
+	t.Setenv("TZ", "UTC")
+	l, site := withPages(t)
+	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
+	l.sees("", "pause-topology", "Visits <b>", "total")
+	for range 3 {
+		l.sees("stored", "append", "Visits <b>", "*visits", `"home"`)
+	}
+	t.Setenv("TZ", "Asia/Kolkata")
+	b := newBrowser(t, 390)
+	b.do(chromedp.Navigate(site + "/modules/" + url.PathEscape("Visits <b>") + "/topologies/total?window=5m"))
+	b.sees("UTC+05:30")
+	b.sees("a lag of 3 records in 1 of 4 partitions")
+	if !eventually(func() bool { return b.number(`+(document.querySelectorAll("figure")[1]?.querySelector("b")?.textContent === "3")`) == 1 }) {
+		t.Fatal("the chart does not show the lag")
+	}
+
+	const lag = `document.querySelectorAll(".plot")[1]`
+	b.number(lag + `.scrollIntoView({block: "center"}), 0`)
+	box := func(field string) float64 { return b.number(lag + ".getBoundingClientRect()." + field) }
+	b.do(chromedp.MouseEvent("mouseMoved", box("left")+2, box("top")+20))
+	b.tip(`^\d\d:\d\d:\d0 \S+\nno data$`) // five minutes ago
+	b.do(chromedp.MouseEvent("mouseMoved", 1, 1))
+	b.tip("^hidden$")
+
+	b.number(lag + ".focus(), 0")
+	b.tip(`\n3$`)
+	b.do(chromedp.KeyEvent(kb.Home))
+	b.tip(`\nno data$`)
+	b.do(chromedp.KeyEvent("\t"))
+	b.tip(`\nmedian: .*\np99: `)
+
+	b.number(`document.querySelector(".bars .plot").focus(), 0`)
+	b.do(chromedp.KeyEvent(kb.ArrowRight))
+	b.number("look().then(() => 0)")
+	b.tip(`^Partition 1\n[03]$`)
+	b.sees("Lag per partition") // the tooltip does not widen the page
+	b.do(chromedp.KeyEvent(kb.Escape))
+	b.tip("^hidden$")
+
+	b.goes(to{"Modules", "Sparklines"})
+	if !eventually(func() bool { return b.number(`document.querySelectorAll("tr[id*=Visits] .spark").length`) == 5 }) {
+		t.Error("the first page has no sparklines")
+	}
+}
+
+// Without the monitoring module, the first page has figures for all replicas, and marks them when a node is down.
+func TestFirstPageCountsReplicas(t *testing.T) {
+	suite.OnlyLong(t)
+	t.Parallel()
+	l := newLearner(t)
+	l.up(3)
+	source := filepath.Join(t.TempDir(), "visits.go")
+	if err := os.WriteFile(source, []byte(visited), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	l.sees("is running", "deploy", "--action", "launch", "--source", source, "--tasks", "2", "--threads", "1", "--workers", "1",
+		"--replication-factor", "3")
+	l.comes("/", `"Lag"><span>0<.*"Disk"><span>[\d.]+ .?B</span><small>3 replicas<.*"Memory"><span>[\d.]+ .?B</span>`)
+	l.sees("Killed node3", "cluster", "kill", "node3")
+	l.comes("/", `class="attention".*"Memory"><span>≥ [\d.]+ .?B</span><small>2 of 3 replicas<`)
+}

@@ -1,0 +1,154 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"html"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+const proxyPrefix = "/ops/rama"
+
+// withPrefix starts a node that requires tokens and has a prefix, and launches a module whose name needs escaping.
+func withPrefix(t *testing.T) (node *url.URL, token string) {
+	site, run := guardedNode(t, "--http-prefix", proxyPrefix+"/")
+	node, err := url.Parse(strings.TrimSuffix(site, proxyPrefix))
+	source := filepath.Join(t.TempDir(), "visits.go")
+	if err == nil {
+		err = os.WriteFile(source, []byte(strings.Replace(visited, "Visits <b>", "Visits a/b", 1)), 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	token, _ = run("token", "create", "--role", "admin", "--name", "admin")
+	for _, what := range [][]string{{"--source", source, "--tasks", "4"}, {"--system-module", "monitoring", "--tasks", "1"}} {
+		if out, said := run(append([]string{"deploy", "--action", "launch"}, what...)...); !strings.Contains(out+said, "is running") {
+			t.Fatal(out, said)
+		}
+	}
+	return node, strings.TrimSpace(token)
+}
+
+// proxyTo starts a reverse proxy that terminates TLS. A request outside the prefix fails the test.
+func proxyTo(t *testing.T, node *url.URL, strips bool) *httptest.Server {
+	var forward http.Handler = &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+		r.SetURL(node)
+		r.SetXForwarded()
+	}}
+	if strips {
+		forward = http.StripPrefix(proxyPrefix, forward)
+	}
+	proxy := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, proxyPrefix+"/") {
+			forward.ServeHTTP(w, r)
+		} else if http.NotFound(w, r); r.URL.Path != "/favicon.ico" {
+			t.Errorf("%s %s is outside the prefix", r.Method, r.URL)
+		}
+	}))
+	t.Cleanup(proxy.Close)
+	return proxy
+}
+
+// Every link, asset, form and redirect stays behind a reverse proxy, whether or not the proxy strips the prefix.
+func TestPagesBehindProxy(t *testing.T) {
+	suite.OnlyLong(t)
+	t.Parallel()
+	node, token := withPrefix(t)
+	module := url.PathEscape("Visits a/b")
+	for _, strips := range []bool{false, true} {
+		proxy := proxyTo(t, node, strips)
+		c, site := proxy.Client(), proxy.URL+proxyPrefix
+		c.Jar, _ = cookiejar.New(nil) // it has no errors
+		// send returns the final URL, and the status followed by the body.
+		send := func(method, to, body, origin string) (*url.URL, string) {
+			r, err := http.NewRequestWithContext(t.Context(), method, to, strings.NewReader(body))
+			if err != nil {
+				t.Fatal(err)
+			}
+			r.Header.Set("X-Again", "1")
+			r.Header.Set("Origin", origin)
+			if r.Header.Set("Content-Type", "application/x-www-form-urlencoded"); strings.HasPrefix(body, "{") {
+				r.Header.Set("Content-Type", "application/json")
+			}
+			got, err := c.Do(r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer got.Body.Close()
+			b, err := io.ReadAll(got.Body)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return got.Request.URL, fmt.Sprint(got.StatusCode, " ", string(b))
+		}
+		for _, step := range []struct{ method, path, body, want string }{
+			{"GET", "/healthz", "", "^200 ok"},
+			{"GET", "/nodes", "", `^401 .*action="/ops/rama/sign-in".*name="back" value="/nodes"`},
+			{"POST", "/sign-in", "back=/nodes&token=" + token, "^200 .*<h1>Nodes"},
+			{"POST", "/modules/" + module + "/options", "of=*visits&option=depot.trace.one.in&value=1", "^200 .*<h1>Visits"},
+			{"POST", "/rest/" + module + "/depot/*visits/append", `{"data":"home"}`, "^200 "},
+			{"GET", "/api/modules/" + module, "", `^200 .*"partition_lag":\[\{"topology":"count","depot":"\*visits"`},
+			{"GET", "/metrics", "", "^200 # HELP"},
+		} {
+			if _, got := send(step.method, site+step.path, step.body, proxy.URL); !regexp.MustCompile("(?s)" + step.want).MatchString(got) {
+				t.Fatalf("%s %s is %s", step.method, step.path, got)
+			}
+		}
+		if _, got := send("POST", site+"/sign-out", "", "https://other.example.org"); got[:3] != "403" {
+			t.Errorf("a form of another site gets %s", got)
+		}
+		links, seen := regexp.MustCompile(`(href|src|action)="([^"#]+)`), map[string]bool{site + "/": true}
+		traced := false
+		for next := []string{site + "/"}; len(next) > 0; next = next[1:] {
+			at, page := send("GET", next[0], "", "")
+			if traced = traced || at.Query().Has("offset"); page[:3] != "200" {
+				t.Errorf("%s is %.300s", at, page)
+			}
+			for _, m := range links.FindAllStringSubmatch(page, -1) {
+				to, err := at.Parse(html.UnescapeString(m[2]))
+				if err != nil || !strings.HasPrefix(to.String(), site+"/") {
+					t.Errorf("%s has %s", at, m[0])
+				} else if m[1] != "action" && !seen[to.String()] && !strings.HasSuffix(to.Path, "/cpu") {
+					seen[to.String()], next = true, append(next, to.String())
+				}
+			}
+		}
+		if len(seen) < 40 || !traced {
+			t.Errorf("the crawl has found %d URLs; a trace is among them: %v", len(seen), traced)
+		}
+		if _, got := send("POST", site+"/sign-out", "", proxy.URL); got[:3] != "401" {
+			t.Errorf("after signing out the first page is %.300s", got)
+		}
+	}
+}
+
+// Behind a proxy, a browser signs in, submits forms and keeps refreshing the page.
+func TestBrowserBehindProxy(t *testing.T) {
+	b := newBrowser(t, 1280)
+	node, token := withPrefix(t)
+	b.do(chromedp.Navigate(proxyTo(t, node, true).URL + proxyPrefix + "/"))
+	b.do(chromedp.SendKeys(chromedp.CSS("input[name=token]"), token))
+	b.goes(to{"Sign in", "Throughput"}, to{"Visits", "microbatch"}, to{"total", "reads *visits"}, to{"Pause", "It is paused"})
+	status := b.number(`fetch(document.querySelector("meta[name=root]").content + "rest/Visits%20a%2Fb/depot/*visits/append",
+		{method: "POST", headers: {"Content-Type": "application/json"}, body: '{"data": "home"}'}).then(r => r.status)`)
+	if status != http.StatusOK {
+		t.Errorf("an append gets %v", status)
+	}
+	b.sees("a lag of 1 record in 1 of 4 partitions") // without another click
+	b.goes(to{"Sign out", "Anyone with a certificate"})
+}
