@@ -16,7 +16,7 @@ type Lag struct {
 	Depot    string `json:"depot"`
 	// MirrorOf is the module that owns the depot, if Depot is a mirror.
 	MirrorOf string `json:"mirror_of,omitempty"`
-	// Partitions has nil for a partition whose lag is unknown. It is empty if the owner of a mirrored depot is unavailable.
+	// Partitions has nil for a partition whose lag is unknown. It is empty if a mirror's owner is unavailable.
 	Partitions []*int64 `json:"partitions"`
 	// Total is the sum of the known partitions, and Partial is set if those are not all.
 	Total   int64 `json:"total"`

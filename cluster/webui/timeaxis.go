@@ -102,7 +102,8 @@ func (s span) tickText(t time.Time) string {
 	case lasts <= time.Hour, lasts <= day && minute == 0 && hour%6 == 0 && hour > 0:
 		return t.Format("15:04")
 	case hour != 0 || minute != 0:
-	case lasts <= day, lasts <= 7*day && t.YearDay()%2 == 0, lasts > 7*day && lasts <= 31*day && t.Weekday() == time.Monday:
+	case lasts <= day, lasts <= 7*day && t.YearDay()%2 == 0,
+		lasts > 7*day && lasts <= 31*day && t.Weekday() == time.Monday:
 		return t.Format("Jan 2")
 	case lasts > 31*day && t.Day() == 1 && t.Month()%3 == 1:
 		return t.Format("Jan 2006")

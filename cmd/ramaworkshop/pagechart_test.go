@@ -40,7 +40,9 @@ func TestBrowserCharts(t *testing.T) {
 	b.do(chromedp.Navigate(site + "/modules/" + url.PathEscape("Visits <b>") + "/topologies/total?window=5m"))
 	b.sees("UTC+05:30")
 	b.sees("a lag of 3 records in 1 of 4 partitions")
-	if !eventually(func() bool { return b.number(`+(document.querySelectorAll("figure")[1]?.querySelector("b")?.textContent === "3")`) == 1 }) {
+	if !eventually(func() bool {
+		return b.number(`+(document.querySelectorAll("figure")[1]?.querySelector("b")?.textContent === "3")`) == 1
+	}) {
 		t.Fatal("the chart does not show the lag")
 	}
 
