@@ -21,6 +21,8 @@ type Module struct {
 	Globals      []TaskGlobal
 	Mirrors      []Mirror
 	Options      []Option
+	// Settings are the keys of the settings that the module's definition has read.
+	Settings []string
 	// Errs are mistakes that were met while the module was built.
 	Errs []error
 }

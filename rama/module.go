@@ -19,7 +19,8 @@ type ModuleDef struct {
 	Name   string
 	Define func(*Setup, *Topologies)
 
-	at dataflow.Pos
+	at                dataflow.Pos
+	settings, secrets map[string]string
 }
 
 // Module defines a module. define is called at each launch: setup declares depots, topologies
@@ -30,9 +31,9 @@ type ModuleDef struct {
 //		topologies.Stream("greet").Source("*names", "*name", ops.Println("hello", "*name"))
 //	})
 func Module(name string, define func(setup *Setup, topologies *Topologies)) *ModuleDef {
-	m := &ModuleDef{name, define, placeOf(name)}
+	m := &ModuleDef{Name: name, Define: define, at: placeOf(name)}
 	runenv.Defined(func() (dataflow.Plan, error) {
-		def, err := m.build()
+		def, err := m.buildWith(inputs{noSecrets: true, noSettings: true})
 		if err != nil {
 			return dataflow.Plan{}, err
 		}
@@ -49,6 +50,13 @@ func init() {
 		}
 		return m.build()
 	}
+	ramabridge.Deployed = func(def any, d ramabridge.Deployment) (*engine.Module, error) {
+		m, ok := def.(*ModuleDef)
+		if !ok {
+			return nil, ramabridge.ErrNone
+		}
+		return m.deployed(d)
+	}
 	ramabridge.Path = func(navs any) (*path.Compiled, error) {
 		ns, ok := navs.([]Nav)
 		if !ok {
@@ -59,7 +67,15 @@ func init() {
 }
 
 // build calls the module's function and collects what it declares.
-func (m *ModuleDef) build() (out *engine.Module, err error) {
+func (m *ModuleDef) build() (*engine.Module, error) {
+	if m == nil {
+		return m.buildWith(inputs{})
+	}
+	return m.buildWith(inputs{settings: m.settings, secrets: m.secrets})
+}
+
+// buildWith is build with the settings and secrets that the function can read.
+func (m *ModuleDef) buildWith(in inputs) (out *engine.Module, err error) {
 	if m == nil || m.Define == nil {
 		return nil, fmt.Errorf("the module is nil: define it with Module")
 	}
@@ -80,7 +96,7 @@ func (m *ModuleDef) build() (out *engine.Module, err error) {
 			err = fmt.Errorf("module %s: %w", m.Name, dataflow.PanicError(r))
 		}
 	}()
-	m.Define(&Setup{out}, &Topologies{out})
+	m.Define(&Setup{out, &in}, &Topologies{out})
 	return out, nil
 }
 
@@ -224,7 +240,10 @@ func PartitionBy(fn func(v any, n int) int) DepotPartitioner {
 }
 
 // Setup declares what belongs to a module and to no topology.
-type Setup struct{ m *engine.Module }
+type Setup struct {
+	m  *engine.Module
+	in *inputs
+}
 
 func (s *Setup) failf(at dataflow.Pos, format string, args ...any) {
 	s.m.Errs = append(s.m.Errs, &DefinitionError{At: string(at), Reason: fmt.Sprintf(format, args...)})

@@ -112,7 +112,7 @@ func (t *StreamTopology) SourceWith(o SourceOptions, binding any, body ...Stmt) 
 }
 
 func (t declared) source(at dataflow.Pos, o SourceOptions, binding any, body []Stmt) {
-	fail := func(err error) { (&Setup{t.m}).failf(at, "source on %s: %v", o.Depot, err) }
+	fail := func(err error) { (&Setup{m: t.m}).failf(at, "source on %s: %v", o.Depot, err) }
 	src := engine.Source{
 		Depot: o.Depot, At: at, In: bind(binding), Body: nodes("Source", 2, body), ID: o.ID, Retry: o.Retry.mode,
 	}

@@ -193,7 +193,7 @@ func EmitTo(stream string, vs ...any) *Expr {
 
 // Async calls a Go function, whose first parameter is a context, away from the task's thread, and
 // emits its result. The event ends, and goes on when the function returns; it fails when the function
-// fails, or takes longer than 30 seconds.
+// fails, or takes longer than 30 seconds. Options such as topology.stream.async.timeout.seconds change that limit.
 func Async(fn any, vs ...any) *Expr {
 	g, err := dataflow.NewGoFunc(fn)
 	if err == nil && !g.TakesContext() {

@@ -70,7 +70,7 @@ func (t declared) pstate(name string, s Schema, opts []Option) {
 	p := &engine.PState{At: placeOf(name)}
 	p.Name = name
 	fail := func(format string, args ...any) {
-		(&Setup{t.m}).failf(p.At, format, args...)
+		(&Setup{m: t.m}).failf(p.At, format, args...)
 	}
 	p.Schema = schemaIn(s)
 	for _, o := range opts {
@@ -88,7 +88,7 @@ func (t declared) pstate(name string, s Schema, opts []Option) {
 			fn := o.fn
 			p.KeyPartitioner = func(n int, key any) int { return fn(n, value.ToGo(key)) }
 		default:
-			(&Setup{t.m}).failf(argumentAt(o, p.At), "%s", noOption(o, "a PState"))
+			(&Setup{m: t.m}).failf(argumentAt(o, p.At), "%s", noOption(o, "a PState"))
 		}
 	}
 	t.s.PStates = append(t.s.PStates, p)
@@ -110,7 +110,7 @@ func (t *MicrobatchTopology) SourceWith(o SourceOptions, frag string, body ...St
 
 func (t *MicrobatchTopology) batch(at dataflow.Pos, o SourceOptions, frag string, body []Stmt) {
 	fail := func(format string, args ...any) {
-		(&Setup{t.m}).failf(at, "source on %s: %s", o.Depot, fmt.Sprintf(format, args...))
+		(&Setup{m: t.m}).failf(at, "source on %s: %s", o.Depot, fmt.Sprintf(format, args...))
 	}
 	if !strings.HasPrefix(frag, "%") || !dataflow.IsVar(frag) {
 		fail("a microbatch source binds a whole batch of records, so it needs a fragment variable (a name that starts with "+

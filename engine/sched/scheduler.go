@@ -103,16 +103,14 @@ func closeThread(env *task.Env, th *task.Thread) error {
 	return env.DB.Apply(b)
 }
 
-// asyncLimit is how long the function of an Async may run.
-const asyncLimit = 30 * time.Second
-
 // runAsync calls the function of an Async with a timeout.
 func runAsync(ctx context.Context, a *task.Async) (any, error) {
-	ctx, cancel := context.WithTimeout(ctx, asyncLimit)
+	limit := time.Duration(a.TimeoutMillis) * time.Millisecond
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	v, err := a.Run(ctx)
 	if ctx.Err() == context.DeadlineExceeded {
-		err = fmt.Errorf("the function passed to Async timed out after %v", asyncLimit)
+		err = fmt.Errorf("the function passed to Async timed out after %v (option %s)", limit, a.Option)
 	}
 	return v, err
 }

@@ -12,6 +12,9 @@ type Async struct {
 	call func(ctx context.Context) (any, error)
 	back *back
 	from *Thread
+	// TimeoutMillis is how long the function may run, and Option is the name of the option that sets it.
+	TimeoutMillis int64
+	Option        string
 }
 
 // Dest implements Message.
@@ -32,7 +35,16 @@ func (m *Async) Complete(v any, err error) { m.back.Answer([]any{v}, err) }
 func (h *host) Async(
 	at dataflow.Pos, f func(ctx context.Context) (any, error), m *dataflow.Message,
 ) error {
-	h.p.hops = append(h.p.hops, &Async{f, h.later(at, "Async", m), h.th})
+	a := &Async{call: f, back: h.later(at, "Async", m), from: h.th}
+	switch t, i := h.t, h.p.index; {
+	case i < len(t.streams):
+		a.TimeoutMillis, a.Option = t.streams[i].opt.AsyncMillis, streamAsyncTimeout
+	case i < len(t.streams)+len(t.batches):
+		a.TimeoutMillis, a.Option = t.batches[i-len(t.streams)].opt.AsyncMillis, microbatchAsyncTimeout
+	default:
+		a.TimeoutMillis, a.Option = t.parts[i].(*query).opt.AsyncMillis, queryAsyncTimeout
+	}
+	h.p.hops = append(h.p.hops, a)
 	return nil
 }
 

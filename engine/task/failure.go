@@ -6,6 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
 // Failure is why an event failed, as data: it travels between tasks and to clients.
@@ -93,7 +94,7 @@ func failureOf(topology string, err error) *Failure {
 	}
 	at, err := dataflow.Apart(err)
 	f = &Failure{Topology: topology, At: string(at)}
-	f.Text = err.Error()
+	f.Text = redact.String(err.Error())
 	var pe *path.Error
 	switch {
 	case errors.As(err, &f.Schema):

@@ -20,6 +20,8 @@ type StreamOptions struct {
 	TimeoutMillis int64
 	// MaxRetries is how often a record is tried again; below 0 without end.
 	MaxRetries int
+	// AsyncMillis is how long the function of an Async may run.
+	AsyncMillis int64
 }
 
 // DepotOptions are the dynamic options of a depot.
@@ -52,17 +54,29 @@ type MicrobatchOptions struct {
 	ForceDelay int64
 	// Timeout is how long nothing may happen in an attempt before it is given up.
 	Timeout int64
+	// AsyncMillis is how long the function of an Async may run.
+	AsyncMillis int64
 }
 
 // QueryOptions are the dynamic options of a query topology.
 type QueryOptions struct {
 	Timeout int64 // of a query, in milliseconds
+	// AsyncMillis is how long the function of an Async may run.
+	AsyncMillis int64
 }
+
+// The names of the options that set AsyncMillis.
+const (
+	streamAsyncTimeout     = "topology.stream.async.timeout.seconds"
+	microbatchAsyncTimeout = "topology.microbatch.async.timeout.seconds"
+	queryAsyncTimeout      = "topology.query.async.timeout.seconds"
+)
 
 // The defaults, and what else has a number: the original's are not published.
 const (
 	defaultMaxExecuting  = 10_000
 	defaultTimeoutMillis = 60_000 // twice what the function of an Async may take
+	defaultAsyncMillis   = 30_000
 	defaultMaxPending    = 10_000
 	defaultExcess        = 0.2
 	defaultMaxRecords    = 1_000
@@ -83,6 +97,7 @@ const (
 func DefaultStreamOptions() StreamOptions {
 	return StreamOptions{
 		MaxExecuting: defaultMaxExecuting, TimeoutMillis: defaultTimeoutMillis, MaxRetries: -1,
+		AsyncMillis: defaultAsyncMillis,
 	}
 }
 
@@ -96,11 +111,13 @@ func DefaultDepotOptions() DepotOptions {
 
 // DefaultMicrobatchOptions are those of a topology for which nothing is set.
 func DefaultMicrobatchOptions() MicrobatchOptions {
-	return MicrobatchOptions{Poll: 200, EmptySleep: 60_000, Timeout: 60_000}
+	return MicrobatchOptions{Poll: 200, EmptySleep: 60_000, Timeout: 60_000, AsyncMillis: defaultAsyncMillis}
 }
 
 // DefaultQueryOptions are those of a topology for which nothing is set.
-func DefaultQueryOptions() QueryOptions { return QueryOptions{Timeout: 30_000} }
+func DefaultQueryOptions() QueryOptions {
+	return QueryOptions{Timeout: 30_000, AsyncMillis: defaultAsyncMillis}
+}
 
 // option is a dynamic option by name; it is one of a topology, or one of a depot.
 type option struct {
@@ -155,12 +172,9 @@ var options = []option{
 		return whole(v, 1, &o.MaxExecuting)
 	}},
 	{name: "topology.stream.timeout.seconds", stream: func(o *StreamOptions, v any) error {
-		s, err := number(v, 0.001)
-		if err == nil {
-			o.TimeoutMillis = int64(math.Round(s * 1000))
-		}
-		return err
+		return seconds(v, &o.TimeoutMillis)
 	}},
+	{name: streamAsyncTimeout, stream: func(o *StreamOptions, v any) error { return seconds(v, &o.AsyncMillis) }},
 	{name: "topology.max.retries", stream: func(o *StreamOptions, v any) error {
 		return whole(v, -1, &o.MaxRetries)
 	}},
@@ -192,6 +206,7 @@ var options = []option{
 	{name: "topology.query.timeout.millis", query: func(o *QueryOptions, v any) error {
 		return whole(v, 1, &o.Timeout)
 	}},
+	{name: queryAsyncTimeout, query: func(o *QueryOptions, v any) error { return seconds(v, &o.AsyncMillis) }},
 	{name: "topology.microbatch.poll.new.data.frequency.millis", microbatch: func(o *MicrobatchOptions, v any) error {
 		return whole(v, 0, &o.Poll)
 	}},
@@ -202,11 +217,10 @@ var options = []option{
 		return whole(v, 0, &o.ForceDelay)
 	}},
 	{name: "topology.microbatch.phase.timeout.seconds", microbatch: func(o *MicrobatchOptions, v any) error {
-		s, err := number(v, 0.001)
-		if err == nil {
-			o.Timeout = int64(math.Round(s * 1000))
-		}
-		return err
+		return seconds(v, &o.Timeout)
+	}},
+	{name: microbatchAsyncTimeout, microbatch: func(o *MicrobatchOptions, v any) error {
+		return seconds(v, &o.AsyncMillis)
 	}},
 }
 
@@ -239,6 +253,15 @@ func number(v any, low float64) (float64, error) {
 		return 0, fmt.Errorf("a number of at least %v, not %s", low, shown(v))
 	}
 	return f, nil
+}
+
+// seconds stores a positive number of seconds as milliseconds.
+func seconds(v any, millis *int64) error {
+	s, err := number(v, 0.001)
+	if err == nil {
+		*millis = int64(math.Round(s * 1000))
+	}
+	return err
 }
 
 func truth(v any, to *bool) error {

@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
 // What is done for a record that is traced leaves spans. They wait in the thread until its turn has ended, and go into
@@ -111,7 +112,7 @@ func (t *Task) traceAnswer(w *waiting, err error) {
 	of := t.recordAt(w.depot, t.ID, w.offset)
 	s := trace.Span{ID: of.Of(1), Parent: theAppend(of), Kind: trace.Answer, Task: t.ID}
 	if err != nil {
-		s.Failed = err.Error()
+		s.Failed = redact.String(err.Error())
 	}
 	t.th.trace(of, s)
 }
@@ -163,7 +164,7 @@ func (s *stream) traceAttempt(tree *topology.Tree, ended bool, why error) {
 		span.Ended = max(span.Began, s.t.th.stamp())
 	}
 	if why != nil {
-		span.Failed = why.Error()
+		span.Failed = redact.String(why.Error())
 	}
 	s.t.th.trace(of, span)
 }

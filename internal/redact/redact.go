@@ -1,0 +1,159 @@
+// Package redact replaces the values of secrets in text that is logged or reported.
+//
+// A secret is an environment variable of a node whose name starts with [Prefix]. Redaction finds a value as it is and
+// in the encodings that error messages commonly apply: URL escaping, and Go and JSON quoting. It protects against
+// accidents, not against a module that sets out to reveal a secret.
+package redact
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"io"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+)
+
+// Prefix starts the name of each environment variable that holds a secret.
+const Prefix = "RAMAWORKSHOP_SECRET_"
+
+// shortest is the length of the shortest text that is redacted. Shorter ones occur in most messages by chance.
+const shortest = 4
+
+// Label returns the text that replaces the value of a secret.
+func Label(name string) string { return "[secret " + name + "]" }
+
+// A Set redacts some secrets. It is immutable, and the nil Set redacts nothing.
+type Set struct {
+	labels   map[string]string // by the text that they replace
+	replacer *strings.Replacer
+}
+
+// FromEnviron returns the secrets among variables in the form of os.Environ.
+func FromEnviron(env []string) (s *Set) {
+	for _, v := range env {
+		key, value, _ := strings.Cut(v, "=")
+		if name, ok := strings.CutPrefix(key, Prefix); ok {
+			s = s.With(name, value)
+		}
+	}
+	return s
+}
+
+// With returns a Set that also redacts another secret.
+func (s *Set) With(name, value string) *Set {
+	labels := map[string]string{}
+	if s != nil {
+		maps.Copy(labels, s.labels)
+	}
+	known := len(labels)
+	quoted := strconv.Quote(value)
+	encoded, _ := json.Marshal(value) // of a string
+	forms := []string{
+		url.QueryEscape(value), url.PathEscape(value), (&url.URL{Path: value}).EscapedPath(), quoted[1 : len(quoted)-1],
+		string(encoded[1 : len(encoded)-1]),
+	}
+	for line := range strings.Lines(value) { // logs are processed line by line
+		forms = append(forms, strings.TrimSpace(line))
+	}
+	for _, form := range forms {
+		if len(form) >= shortest && len(value) >= shortest {
+			labels[form] = cmp.Or(labels[form], Label(name))
+		}
+	}
+	if len(labels) == known {
+		return s
+	}
+	var pairs []string
+	longestFirst := func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) }
+	for _, form := range slices.SortedFunc(maps.Keys(labels), longestFirst) {
+		pairs = append(pairs, form, labels[form])
+	}
+	for _, label := range labels { // a message may be redacted twice, and a label may contain a value
+		pairs = append(pairs, label, label)
+	}
+	return &Set{labels, strings.NewReplacer(pairs...)}
+}
+
+// String returns text without the values of the secrets.
+func (s *Set) String(text string) string {
+	if s == nil {
+		return text
+	}
+	return s.replacer.Replace(text)
+}
+
+// pending returns the length of the longest end of b that more bytes could extend to a secret.
+func (s *Set) pending(b []byte) (n int) {
+	for form := range s.labels {
+		for k := min(len(form)-1, len(b)); k > n; k-- {
+			if string(b[len(b)-k:]) == form[:k] {
+				n = k
+			}
+		}
+	}
+	return n
+}
+
+// boundary returns the highest offset in b, up to end, that is not inside a secret.
+func (s *Set) boundary(b []byte, end int) int {
+	for form := range s.labels {
+		from := max(0, end-len(form)+1)
+		if at := bytes.Index(b[from:], []byte(form)); at >= 0 && from+at < end {
+			return s.boundary(b, from+at)
+		}
+	}
+	return end
+}
+
+// A Writer redacts a stream, in which a secret may be split between writes.
+type Writer struct {
+	set  *Set
+	to   io.Writer
+	held []byte
+}
+
+// Writer returns a Writer that writes to another one. It must be flushed at the end of the stream.
+func (s *Set) Writer(to io.Writer) *Writer { return &Writer{set: s, to: to} }
+
+// Write implements io.Writer. It holds back the bytes that may be the start of a secret.
+func (w *Writer) Write(p []byte) (int, error) {
+	if w.set == nil {
+		return w.to.Write(p)
+	}
+	w.held = append(w.held, p...)
+	return len(p), w.release(w.set.boundary(w.held, len(w.held)-w.set.pending(w.held)))
+}
+
+// Flush writes the bytes that were held back.
+func (w *Writer) Flush() error { return w.release(len(w.held)) }
+
+func (w *Writer) release(n int) error {
+	if n == 0 {
+		return nil
+	}
+	_, err := io.WriteString(w.to, w.set.String(string(w.held[:n])))
+	w.held = slices.Delete(w.held, 0, n)
+	return err
+}
+
+// read holds the secrets that the modules of this process have read.
+var (
+	read   atomic.Pointer[Set]
+	adding sync.Mutex
+)
+
+// Add makes [String] redact a secret for the rest of the process.
+func Add(name, value string) {
+	adding.Lock()
+	defer adding.Unlock()
+	read.Store(read.Load().With(name, value))
+}
+
+// String returns text without the values of the secrets that were passed to [Add].
+func String(text string) string { return read.Load().String(text) }

@@ -1,0 +1,158 @@
+package rama
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
+)
+
+// WithSettings returns a copy of the module that has these settings in addition to its current ones. It does for an
+// in-process cluster what "deploy --set" does for a deployed module.
+//
+//	err := cluster.Launch(ctx, Hooks.WithSettings(map[string]string{"url": server.URL}), Launch{Tasks: 4})
+func (m *ModuleDef) WithSettings(settings map[string]string) *ModuleDef {
+	return m.with(settings, nil)
+}
+
+// WithSecrets returns a copy of the module that reads these secrets instead of environment variables. It is for
+// tests: a deployed module always reads its secrets from the environment of its node.
+func (m *ModuleDef) WithSecrets(secrets map[string]string) *ModuleDef {
+	return m.with(nil, secrets)
+}
+
+func (m *ModuleDef) with(settings, secrets map[string]string) *ModuleDef {
+	if m == nil {
+		return nil
+	}
+	merged := func(old, more map[string]string) map[string]string {
+		all := map[string]string{}
+		maps.Copy(all, old)
+		maps.Copy(all, more)
+		return all
+	}
+	c := *m
+	c.settings, c.secrets = merged(m.settings, settings), merged(m.secrets, secrets)
+	return &c
+}
+
+// inputs are what one call of a module's function can read.
+type inputs struct {
+	settings, secrets map[string]string
+	// A module that is only inspected has no secrets, and one that is only explained has no settings either.
+	noSecrets, noSettings bool
+	node                  string // "" outside a worker
+}
+
+// deployed builds the module as a deployment configures it.
+func (m *ModuleDef) deployed(d ramabridge.Deployment) (*engine.Module, error) {
+	in := inputs{noSecrets: d.Node == "", node: d.Node}
+	if m = m.WithSettings(d.Settings); m != nil {
+		in.settings = m.settings
+	}
+	return m.buildWith(in)
+}
+
+var (
+	settingKey = regexp.MustCompile(`^[A-Za-z0-9][\w.-]*$`)
+	secretName = regexp.MustCompile(`^[A-Z][A-Z0-9_]*$`)
+)
+
+// Setting returns the value of a setting, or fallback if the deployment does not set it. Settings come from
+// "deploy --set key=value", or from ModuleDef.WithSettings. They are visible to everyone who can see the module's
+// status, so use Secret for credentials.
+//
+//	region := setup.Setting("region", "eu")
+func (s *Setup) Setting(key, fallback string) string {
+	if v, ok := s.setting(key); ok {
+		return v
+	}
+	return fallback
+}
+
+// RequiredSetting returns the value of a setting that has no default. Without a value, the launch or update fails.
+func (s *Setup) RequiredSetting(key string) string {
+	v, ok := s.setting(key)
+	if !ok && !s.in.noSettings {
+		s.failf(placeOf(key), "the setting %q is required: deploy the module with --set %[1]s=VALUE, or use WithSettings "+
+			"in a program", key)
+	}
+	return v
+}
+
+func (s *Setup) setting(key string) (value string, ok bool) {
+	if !settingKey.MatchString(key) {
+		s.failf(placeOf(key), "invalid setting key %q: use letters, digits, periods, hyphens and underscores, such as "+
+			"webhook.url", key)
+		return "", true
+	}
+	if !slices.Contains(s.m.Settings, key) {
+		s.m.Settings = append(s.m.Settings, key)
+	}
+	value, ok = s.in.settings[key]
+	return value, ok
+}
+
+// Secret returns the secret in the environment variable RAMAWORKSHOP_SECRET_name of the node that runs the worker, or
+// the one from ModuleDef.WithSecrets. If the variable is missing or empty, the launch or update fails.
+//
+// The deploy command also calls the module's function, to check it, and there every secret is empty. Therefore call
+// Reveal in the Go function that uses the secret, not in the function that defines the module.
+//
+//	token := setup.Secret("WEBHOOK_TOKEN")
+func (s *Setup) Secret(name string) Secret {
+	if !secretName.MatchString(name) {
+		s.failf(placeOf(name), "invalid secret name %q: use uppercase letters, digits and underscores, such as API_TOKEN",
+			name)
+		return Secret{}
+	}
+	if s.in.noSecrets {
+		return Secret{name: name}
+	}
+	variable := redact.Prefix + name
+	v, ok := s.in.secrets[name]
+	if !ok {
+		v = os.Getenv(variable)
+	}
+	switch {
+	case ok || v != "":
+	case s.in.node != "":
+		s.failf(placeOf(name), "secret %s is not set on node %s: restart the node with the environment variable %s", name,
+			s.in.node, variable)
+	default:
+		s.failf(placeOf(name), "secret %s is not set: set the environment variable %s, or use WithSecrets", name, variable)
+	}
+	redact.Add(name, v)
+	return Secret{name, &v}
+}
+
+// Secret is a credential that a module has read with Setup.Secret. It prints as "[secret NAME]", and its value is
+// replaced by the same text in failure messages and worker logs. A value that the module writes to a depot or PState,
+// or returns from a query, is not protected.
+type Secret struct {
+	name  string
+	value *string // package fmt prints an address for a Secret in an unexported field
+}
+
+// Reveal returns the value of the secret.
+func (s Secret) Reveal() string {
+	if s.value == nil {
+		return ""
+	}
+	return *s.value
+}
+
+// String returns "[secret NAME]".
+func (s Secret) String() string { return redact.Label(s.name) }
+
+// Format prints the result of String, whatever the verb.
+func (s Secret) Format(f fmt.State, _ rune) { io.WriteString(f, s.String()) }
+
+// MarshalText returns the result of String, so that JSON and structured logs do not contain the value.
+func (s Secret) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
