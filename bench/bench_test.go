@@ -5,6 +5,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
@@ -12,7 +13,7 @@ import (
 func TestMain(m *testing.M) {
 	program.ServeIfChild()
 	if len(os.Args) == 2 && os.Args[1] == WorkerArg {
-		if err := process.Main(context.Background(), os.Stdin, os.Stdout, os.Stderr); err != nil {
+		if err := process.Main(context.Background(), bundle.LoadPacked, os.Stdin, os.Stdout, os.Stderr); err != nil {
 			os.Exit(1)
 		}
 		return

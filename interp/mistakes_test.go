@@ -32,7 +32,10 @@ func TestMistakesAreShown(t *testing.T) {
 }
 
 // neverSaid are for what no program can do.
-var neverSaid = []string{"%T is not a valid argument", "%T is not a statement"}
+var neverSaid = []string{
+	"%T is not a valid argument", "%T is not a statement",
+	"secret %s is not set on node %s: restart the node with the environment variable %s", // only in a worker
+}
 
 // definitionSentences are the texts with which packages refuse dataflow: those of failf and invalid, and
 // the reasons why something is no argument, no call or no output.

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os/user"
-	"slices"
 	"strings"
 	"time"
 
@@ -27,10 +26,11 @@ type Client struct {
 	// Conn is the connection, for other services of the node.
 	Conn *grpc.ClientConn
 	// By is who gives commands, for the log of operations: at first, who runs this process.
-	By      string
-	address string
-	secure  bool
-	probed  probe
+	By       string
+	address  string
+	secure   bool
+	security *tls.Config
+	probed   probe
 }
 
 const (
@@ -58,7 +58,7 @@ func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Clien
 	if err != nil {
 		return nil, fmt.Errorf("invalid node address %q (expected HOST:PORT, such as localhost:1973): %w", address, err)
 	}
-	c := &Client{Conn: conn, address: address, secure: security != nil}
+	c := &Client{Conn: conn, address: address, secure: security != nil, security: security}
 	if u, err := user.Current(); err == nil {
 		c.By = u.Username
 	}
@@ -68,14 +68,14 @@ func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Clien
 // Close ends the connection.
 func (c *Client) Close() error { return c.Conn.Close() }
 
-func call[A any](ctx context.Context, c *Client, name string, q any) (A, error) {
+func call[A any](ctx context.Context, c *Client, name string, q any, opts ...grpc.CallOption) (A, error) {
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, answered)
 		defer cancel()
 	}
 	var a answer[A]
-	if err := c.Conn.Invoke(ctx, "/"+service+"/"+name, q, &a); err != nil {
+	if err := c.Conn.Invoke(ctx, "/"+service+"/"+name, q, &a, opts...); err != nil {
 		return a.Value, c.explain(ctx, err)
 	}
 	if a.Refused != nil {
@@ -162,7 +162,7 @@ func (c *Client) Supervisors(ctx context.Context) ([]string, error) {
 	nodes, err := c.Nodes(ctx)
 	var out []string
 	for _, n := range nodes {
-		if n.State == "alive" && !n.Drained && slices.Contains(n.Roles, "supervisor") {
+		if n.Available() {
 			out = append(out, n.Name)
 		}
 	}
@@ -229,6 +229,18 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
+// OrderAsOwner is Order. If the command involves a compiled module, it also proves that this process may give it.
+func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
+	a, err := c.Order(ctx, q)
+	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {
+		return a, err
+	}
+	if q.Proof, err = c.Prove(ctx); err != nil {
+		return a, err
+	}
+	return c.Order(ctx, q)
+}
+
 type byKey struct{}
 
 // As lets commands that are given with the context be those of somebody else than who runs this process.
@@ -245,7 +257,7 @@ func (c *Client) Do(ctx context.Context, a meta.Action) (meta.Answer, error) {
 		return meta.Answer{}, err
 	}
 	return patiently(ctx, func(ctx context.Context) (meta.Answer, error) {
-		return c.Order(ctx, Order{Command: cmd})
+		return c.OrderAsOwner(ctx, Order{Command: cmd})
 	})
 }
 

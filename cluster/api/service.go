@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"google.golang.org/grpc"
@@ -44,6 +45,17 @@ type Service interface {
 	Remove(ctx context.Context, q *Removal) (Empty, error)
 	// Leave is called by a stopping conductor of an earlier release.
 	Leave(ctx context.Context, q *Leaver) (Empty, error)
+
+	// SecretFile returns the name of the file from which a caller without a certificate computes its Proof.
+	SecretFile(ctx context.Context, q *Empty) (string, error)
+	// Upload returns the function that stores a binary on this node, or nil if the node has an intact copy.
+	Upload(ctx context.Context, q *BinaryQuery) (store func(content io.Reader) error, err error)
+	// Download opens this node's copy of a binary.
+	Download(ctx context.Context, q *BinaryQuery) (io.ReadCloser, error)
+	// Ship uploads this node's copy of a binary to another node.
+	Ship(ctx context.Context, q *Shipment) (Empty, error)
+	// Inspect runs a binary on this node to describe or check its module.
+	Inspect(ctx context.Context, q *Inspection) (*Inspected, error)
 }
 
 // StateQuery asks for a State.
@@ -96,12 +108,18 @@ type Node struct {
 	Voter bool `json:"voter,omitempty"`
 	// Drained is set for a node that takes no new workers.
 	Drained bool `json:"drained,omitempty"`
+	// Platform is the node's GOOS/GOARCH, and Protocol its Protocol. Nodes of earlier releases have neither.
+	Platform string `json:"platform,omitempty"`
+	Protocol string `json:"protocol,omitempty"`
+	// AllowNative is set for a node that runs compiled modules.
+	AllowNative bool `json:"allow_native,omitempty"`
 }
 
 // Order is a command to apply.
 type Order struct {
 	Command json.RawMessage `json:"command"` // as meta.Command.Encode writes it
 	Hops    int             `json:"hops,omitempty"`
+	Proof   string          `json:"proof,omitempty"` // as in BinaryQuery
 }
 
 // SourceQuery asks for a source by its hash.
@@ -216,8 +234,9 @@ func Register(s *grpc.Server, node Service, mayCall func(ctx context.Context, me
 		method("Source", Service.Source), method("Log", Service.Log), method("Vouch", Service.Vouch),
 		method("Worker", Service.Worker), method("Conducts", Service.Conducts), method("Profile", Service.Profile),
 		method("Leave", Service.Leave), method("Survey", Service.Survey), method("Drain", Service.Drain),
-		method("Remove", Service.Remove),
-	}}, g)
+		method("Remove", Service.Remove), method("SecretFile", Service.SecretFile), method("Ship", Service.Ship),
+		method("Inspect", Service.Inspect),
+	}, Streams: transfers}, g)
 }
 
 type guarded struct {

@@ -107,7 +107,7 @@ func write(t *testing.T, d *Dir, at time.Time, val string) *Manifest {
 		Module: d.module, Time: at, Metadata: []byte{1}, Tasks: 1, Threads: 1, Workers: 1, Replication: 1,
 		Chunks: [][]Hash{{sha256.Sum256(chunk)}},
 	}
-	must(t, d.create())
+	must(t, d.Create())
 	must(t, d.writeChunk(m.Chunks[0][0], compress(nil, chunk)))
 	must(t, d.commit(m))
 	return m
@@ -163,14 +163,14 @@ func TestSelectingBackups(t *testing.T) {
 			t.Errorf("ID %q selects backup %s, want %s", id, got.ID, want.ID)
 		}
 	}
-	second.Format++
+	second.Format = Format + 1
 	file, err := second.encode()
 	must(t, err)
 	must(t, writeFile(filepath.Join(d.path, second.ID+manifestSuffix), file))
 	unfinished := At(d.root, "Unfinished")
-	must(t, unfinished.create())
+	must(t, unfinished.Create())
 	for want, err := range map[string]error{
-		"supports formats up to 1":         verify(d, ""),
+		"supports formats up to 2":         verify(d, ""),
 		"latest backups are " + first.ID:   verify(d, "yesterday"),
 		"only of Unfinished, ___Words":     verify(At(d.root, "Other"), ""),
 		"has no manifest":                  verify(unfinished, ""),

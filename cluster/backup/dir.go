@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/binaries"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
@@ -133,8 +134,21 @@ func (d *Dir) readChunk(id string, name Hash) ([]byte, error) {
 	return file, nil
 }
 
-// Verify reads and checks all chunks of a backup.
+// Binaries returns the binaries that the backups of a compiled module share.
+func (d *Dir) Binaries() binaries.Store {
+	return binaries.Store{Dir: filepath.Join(d.path, "binaries")}
+}
+
+// Verify reads and checks the binary and all chunks of a backup.
 func (d *Dir) Verify(ctx context.Context, m *Manifest) error {
+	if m.Binary != nil {
+		err := d.Binaries().Verify(*m.Binary)
+		if errors.Is(err, binaries.ErrMissing) || errors.Is(err, binaries.ErrCorrupt) {
+			return d.damaged(m.ID, d.Binaries().Path(*m.Binary), err)
+		} else if err != nil {
+			return err
+		}
+	}
 	return parallel(ctx, m.Tasks, func(ctx context.Context, task int) error {
 		for _, name := range m.Chunks[task] {
 			if _, err := d.readChunk(m.ID, name); err != nil {
@@ -148,8 +162,13 @@ func (d *Dir) Verify(ctx context.Context, m *Manifest) error {
 	})
 }
 
-// create creates the module's subdirectory durably.
-func (d *Dir) create() error { return makeDir(filepath.Join(d.path, "chunks")) }
+// Create creates the module's subdirectory durably, unless it exists.
+func (d *Dir) Create() error {
+	if err := makeDir(filepath.Join(d.path, "chunks")); err != nil {
+		return fmt.Errorf("cannot create the backup directory: %w", err)
+	}
+	return nil
+}
 
 func makeDir(dir string) error {
 	err := os.Mkdir(dir, 0o700)
@@ -181,6 +200,9 @@ func (d *Dir) commit(m *Manifest) error {
 		return err
 	}
 	m.Format, m.ID = Format, m.Time.UTC().Format(idLayout)
+	if m.Plain() {
+		m.Format = plainFormat
+	}
 	if n := len(ids); n > 0 && m.ID <= ids[n-1] { // the clock was set back
 		latest, _ := time.Parse(idLayout, ids[n-1]) // IDs has checked it
 		m.ID = latest.Add(time.Millisecond).Format(idLayout)

@@ -12,8 +12,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 )
 
-// Format is the version of the backups that this release writes. Every later release must restore them.
-const Format = 1
+// Format is the newest version of the backups that this release writes. Every later release must restore them.
+const Format = 2
+
+// plainFormat is the version of a backup without settings and without a binary, which earlier releases can restore.
+const plainFormat = 1
 
 // Manifest describes one backup. Its JSON names are part of the format.
 type Manifest struct {
@@ -27,6 +30,8 @@ type Manifest struct {
 	Source  []byte          `json:"source"`
 	Args    json.RawMessage `json:"args,omitempty"`
 	Options []meta.Option   `json:"options,omitempty"`
+	// The binary of a compiled module is in Dir.Binaries.
+	meta.Deployment
 	// Metadata is the engine's description of the data: the module's ID, and the numbers and schemas of its objects.
 	Metadata []byte `json:"metadata"`
 

@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// Summary describes a completed backup. The sizes are those of the compressed chunks, in bytes.
+// Summary describes a completed backup. The sizes are those of the compressed chunks and the binary, in bytes.
 type Summary struct {
 	Module string    `json:"module"`
 	ID     string    `json:"id"`
@@ -45,8 +45,8 @@ type taker struct {
 // Take backs up a running instance. The caller describes the instance in m, with metadata that it has fetched before
 // the call. Take fills in the rest.
 func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*Summary, error) {
-	if err := d.create(); err != nil {
-		return nil, fmt.Errorf("cannot create the backup directory: %w", err)
+	if err := d.Create(); err != nil {
+		return nil, err
 	}
 	t := &taker{cluster: cluster, dir: d, manifest: m}
 	if err := t.findStored(ctx); err != nil {

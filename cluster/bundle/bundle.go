@@ -2,42 +2,36 @@ package bundle
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/inspect"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
-	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp"
+	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // Source is what is shipped of a module: the Go files of its package.
 type Source struct {
 	Files []File `json:"files"`
+	// Renamed is that of inspect.Declarations, for a compiled module.
+	Renamed map[string]string `json:"renamed,omitempty"`
+	// Configure, if set, is called by Load with the module's name, before the module's function runs.
+	Configure func(module string) (ramabridge.Deployment, error) `json:"-"`
 }
 
 // File is one of them.
 type File struct {
 	Name string `json:"name"`
 	Text string `json:"text"`
-}
-
-// Args are what the workers of a module are told besides its source.
-type Args struct {
-	// Module is the name of the package variable that holds it.
-	Module string `json:"module"`
-	// After and Delete are those of engine.Launch, for an update.
-	After  []byte   `json:"after,omitempty"`
-	Delete []string `json:"delete,omitempty"`
-	// Restore is the number of the instance that gets its data from a backup. meta.Restore sets it.
-	Restore uint64 `json:"restore,omitempty"`
 }
 
 // Read reads a Go file, or all of a folder but its tests.
@@ -110,8 +104,18 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	}
 	done, crashed, over := make(chan loaded, 1), make(chan error), make(chan struct{})
 	defer close(over)
+	late := time.NewTimer(defining)
+	defer late.Stop()
+	configure := func(module string) (d ramabridge.Deployment, err error) {
+		if s.Configure != nil {
+			late.Stop() // it may wait for the cluster, which is not the module's fault
+			d, err = s.Configure(module)
+			late.Reset(defining)
+		}
+		return d, err
+	}
 	go func() {
-		m, err := s.load(name, stdout, func(why error) {
+		m, err := s.load(name, stdout, configure, func(why error) {
 			select {
 			case crashed <- why:
 				select {} // who loads ends the process
@@ -127,7 +131,7 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 		return l.m, l.err
 	case why := <-crashed:
 		return nil, why
-	case <-time.After(defining): // the process ends soon, and with it what still runs
+	case <-late.C: // the process ends soon, and with it what still runs
 		return nil, fmt.Errorf("loading the module timed out after %v: check for an infinite loop in an init function, in "+
 			"a package variable's initializer, or in the function that defines the module", defining)
 	}
@@ -137,7 +141,9 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 var defining = 20 * time.Second
 
 // load is Load without an end. crash is told of a panic in a goroutine of the program, and does not return.
-func (s *Source) load(name string, stdout io.Writer, crash func(why error)) (*engine.Module, error) {
+func (s *Source) load(
+	name string, stdout io.Writer, configure func(module string) (ramabridge.Deployment, error), crash func(why error),
+) (*engine.Module, error) {
 	var files []interp.File
 	for _, f := range s.Files {
 		files = append(files, interp.File{Name: f.Name, Text: []byte(f.Text)})
@@ -156,45 +162,31 @@ func (s *Source) load(name string, stdout io.Writer, crash func(why error)) (*en
 		e := p.Explain(recovered)
 		return e.Message + dataflow.InFunctions(e.Stack), dataflow.Pos(e.At())
 	}
-	return module(p, name)
-}
-
-// errNoModule is a source without a module.
-var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +
-	`Words = Module("Words", func(setup *Setup, topologies *Topologies) { ... })`)
-
-func module(p *interp.Program, name string) (*engine.Module, error) {
-	own := name[strings.LastIndex(name, ".")+1:]
-	found := map[string]any{}
-	var names []string
+	modules := map[string]*rama.ModuleDef{}
 	for _, n := range p.Variables() {
-		if v, ok := p.Lookup(n); ok && v.Type().String() == "*rama.ModuleDef" {
-			found[n] = v.Interface()
-			names = append(names, n)
+		if v, ok := p.Lookup(n); ok && v.Type() == reflect.TypeFor[*rama.ModuleDef]() {
+			modules[n] = v.Interface().(*rama.ModuleDef)
 		}
 	}
-	switch {
-	case len(names) == 0:
-		return nil, errNoModule
-	case own == "" && len(names) == 1:
-		own = names[0]
-	case own == "":
-		return nil, fmt.Errorf("the source defines several modules (%s): select one with --module",
-			strings.Join(names, ", "))
+	def, err := inspect.Select(modules, name)
+	if err != nil {
+		return nil, err
 	}
-	def, ok := found[own]
-	if !ok {
-		if like := near.Name(own, names); like != "" {
-			return nil, fmt.Errorf("module %s not found in the source; did you mean --module %s?", own, like)
+	var d ramabridge.Deployment
+	if def != nil {
+		if d, err = configure(def.Name); err != nil {
+			return nil, err
 		}
-		return nil, fmt.Errorf("module %s not found in the source, which defines %s", own, strings.Join(names, ", "))
 	}
-	return ramabridge.Module(def)
+	return ramabridge.Deployed(def, d)
 }
 
-// SavedMetadata is the copy of a module's metadata that a worker saves to the conductors when it starts. It allows an
-// update of a module whose workers can no longer run.
-type SavedMetadata struct {
-	Instance uint64 `json:"instance"`
-	Metadata []byte `json:"kept"`
+// LoadPacked loads the module of a worker. It is a process.Loader.
+func LoadPacked(packed []byte, name string, d ramabridge.Deployment, stdout io.Writer) (*engine.Module, error) {
+	s, err := Unpack(packed)
+	if err != nil {
+		return nil, err
+	}
+	s.Configure = func(string) (ramabridge.Deployment, error) { return d, nil }
+	return s.Load(name, stdout)
 }

@@ -2,9 +2,8 @@
 //
 // The CLI reads a package's Go files into a [Source], loads it to check the module, and packs it for the conductors.
 // Each worker unpacks the same bytes and loads them with the interpreter. [Source.LoadNeeded] leaves out the files that
-// the module does not use. [Args] and [SavedMetadata] are the other data that the CLI and the workers exchange through
-// the conductors.
+// the module does not use. The Source of a compiled module only declares its types, for records typed in a shell.
 //
-// Packing is deterministic, so a source can be identified by its hash. The packed form and the JSON encodings are
-// stored formats, which later releases must be able to read.
+// Packing is deterministic, so a source can be identified by its hash. The packed form is a stored format,
+// which later releases must be able to read.
 package bundle

@@ -78,7 +78,7 @@ func (s *Source) needed(name string) (less *Source, without []string) {
 	if !some {
 		return s, nil
 	}
-	less = &Source{}
+	less = &Source{Configure: s.Configure}
 	for i, f := range s.Files {
 		if taken[i] {
 			less.Files = append(less.Files, f)

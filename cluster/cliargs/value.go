@@ -48,7 +48,7 @@ func Value(text string, source func() (*bundle.Source, error)) (any, error) {
 
 // written reads a value as programs write it.
 func written(text string, of *bundle.Source) (any, error) {
-	v, problems, err := evaluate("", text, "", of)
+	v, problems, err := evaluate("", of.Local(text), "", of)
 	if len(problems) > 0 {
 		if err := unquoted("invalid value", text, problems, nil); err != nil {
 			return nil, err
@@ -61,7 +61,7 @@ func written(text string, of *bundle.Source) (any, error) {
 	if err != nil {
 		return nil, fmt.Errorf("invalid value %s: %w", value.Cut(text, value.Quoted), err)
 	}
-	return v, nil
+	return of.Original(v), nil
 }
 
 // noJSON says how a text is typed that is no JSON.

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
 	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/inspect"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
@@ -30,27 +31,40 @@ func (c *Cluster) Backup(ctx context.Context, module, dir string) (*backup.Summa
 	i := m.Now()
 	manifest := &backup.Manifest{
 		Module: module, Instance: i.Number, Options: m.Options, Needs: i.Needs,
-		Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers), Replication: i.Replication,
+		Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers), Replication: i.Replication, Deployment: i.Deployment,
 	}
+	d := backup.At(dir, module)
 	var summary *backup.Summary
 	if manifest.Args, err = withMetadata(i.Args, nil); err == nil {
 		manifest.Source, err = c.Node().Source(ctx, api.SourceQuery{Hash: i.Source})
+	}
+	copied := false
+	if err == nil && i.Binary != nil && d.Binaries().Verify(*i.Binary) != nil {
+		if err = d.Create(); err == nil {
+			copied, err = true, c.download(ctx, i, d.Binaries())
+		}
 	}
 	if err == nil { // before the cut, so that a migration that the metadata calls finished is finished in the data
 		manifest.Metadata, err = c.ModuleMetadata(ctx, module)
 	}
 	if err == nil {
-		summary, err = backup.Take(ctx, c.Workers(), backup.At(dir, module), manifest)
+		summary, err = backup.Take(ctx, c.Workers(), d, manifest)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("back up %s: %w", module, err)
+	}
+	if i.Binary != nil {
+		summary.Bytes += i.Binary.Size
+	}
+	if copied {
+		summary.NewBytes += i.Binary.Size
 	}
 	return summary, nil
 }
 
 // withMetadata returns deployment arguments without the traces of earlier operations, and with the given metadata.
 func withMetadata(encoded json.RawMessage, metadata []byte) (json.RawMessage, error) {
-	var args bundle.Args
+	var args meta.Args
 	if err := json.Unmarshal(encoded, &args); err != nil {
 		return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
@@ -60,22 +74,35 @@ func withMetadata(encoded json.RawMessage, metadata []byte) (json.RawMessage, er
 
 // Restore launches a module from a backup that the caller has verified, and waits until the module runs. The zero
 // fields of l default to the layout of the backup, and l.Tasks is ignored.
-func (c *Cluster) Restore(ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched) (*meta.Module, error) {
+func (c *Cluster) Restore(
+	ctx context.Context, d *backup.Dir, b *backup.Manifest, l Launched, changes Changes,
+) (*meta.Module, error) {
 	threads := cmp.Or(l.Threads, b.Threads)
 	action := &meta.Restore{Instance: b.Instance, Options: b.Options, Launch: meta.Launch{
 		Module: b.Module, Source: b.Source, Needs: b.Needs, Tasks: b.Tasks, Threads: threads,
 		Workers: cmp.Or(l.Workers, min(b.Workers, threads)), Replication: cmp.Or(l.Replication, b.Replication),
 	}}
+	m := &checked{}
 	err := c.checkRestore(ctx, b)
+	if err == nil {
+		action.Settings, err = changes.apply(b.Settings)
+	}
+	if err == nil && (len(b.Needs) > 0 || b.Binary != nil || !changes.empty()) {
+		m, err = c.checkCode(ctx, d, b, action.Settings)
+	}
+	if err == nil {
+		err = c.checkOffsets(ctx, b)
+	}
 	if err == nil {
 		action.Args, err = withMetadata(b.Args, b.Metadata)
 	}
 	if err == nil {
-		action.Nodes, err = c.Node().Supervisors(ctx)
+		action.Binary = m.binary
+		action.Nodes, err = m.nodes(ctx, c)
 	}
 	var launched meta.Answer
 	if err == nil {
-		launched, err = c.Node().Do(ctx, action)
+		launched, err = c.submit(ctx, action)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("restore %s: %w", b.Module, err)
@@ -93,17 +120,16 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 		return fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run "ramaworkshop `+
 			`destroy %s" first`, m.State, b.Module)
 	}
-	if len(b.Needs) == 0 {
-		return nil
-	}
 	for _, name := range b.Needs {
 		if m := seen.State.Modules[name]; m == nil || m.State == meta.Failed || m.State == meta.Destroying {
 			return fmt.Errorf("the module depends on module %s, which is not running: restore %[1]s first", name)
 		}
 	}
-	if err := c.checkMirrors(b); err != nil {
-		return err
-	}
+	return nil
+}
+
+// checkOffsets checks that the mirrored depots have the records that the backup has read.
+func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, read := range b.Mirrors {
 		depot := [2]string{read.Module, read.Depot}
@@ -129,21 +155,27 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkMirrors checks that the mirrored objects exist, and that the mirrored depots are those that the backup has read.
-func (c *Cluster) checkMirrors(b *backup.Manifest) error {
-	var args bundle.Args
-	if err := json.Unmarshal(b.Args, &args); err != nil {
-		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
-	}
-	source, err := bundle.Unpack(b.Source)
+// checkCode checks that the mirrored objects exist, that the mirrored depots are those that the backup has read, and
+// that the module accepts its settings. It also stores the binary of a compiled module on the nodes.
+func (c *Cluster) checkCode(
+	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,
+) (*checked, error) {
+	var args meta.Args
+	err := json.Unmarshal(b.Args, &args)
 	if err != nil {
-		return err
+		return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	m, err := source.Load(args.Module, c.Stdout)
-	if err != nil {
-		return err
+	code := &Code{Variable: args.Module}
+	if b.Binary != nil {
+		code.Executable, code.Platform = d.Binaries().Path(*b.Binary), b.Binary.Platform
+	} else if code.Source, err = bundle.Unpack(b.Source); err != nil {
+		return nil, err
 	}
-	return c.CheckRestore(m, engine.Launch{Tasks: b.Tasks, Threads: b.Threads, Workers: b.Workers, After: b.Metadata})
+	return c.check(ctx, code, func(string) (*inspect.Check, error) {
+		return &inspect.Check{
+			Settings: settings, Tasks: b.Tasks, Threads: b.Threads, Workers: b.Workers, After: b.Metadata, Restore: true,
+		}, nil
+	})
 }
 
 // failureLimit is how long a failed transfer waits for the launch to fail, so that the command can be repeated at once.

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/inspect"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
-	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
 // Cluster is what modules are brought to.
@@ -30,74 +30,66 @@ type Launched struct {
 	Tasks, Threads, Workers, Replication int
 }
 
-// Launch checks a module, ships its source, and waits until it runs. name is that of its variable.
+// Launch is LaunchCode for an interpreted module without settings. name is that of its variable.
 func (c *Cluster) Launch(ctx context.Context, s *bundle.Source, name string, l Launched) (*meta.Module, error) {
-	m, s, err := s.LoadNeeded(name, c.Stdout)
+	return c.LaunchCode(ctx, &Code{Source: s, Variable: name}, l)
+}
+
+// LaunchCode checks a module, ships its code, and waits until it runs.
+func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta.Module, error) {
+	settings, err := code.Settings.apply(nil)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := c.Check(m, engine.Launch{Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers}); err != nil {
-		return nil, err
-	}
-	nodes, err := c.Node().Supervisors(ctx)
+	m, err := c.check(ctx, code, func(string) (*inspect.Check, error) {
+		return &inspect.Check{Settings: settings, Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers}, nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	args, err := json.Marshal(bundle.Args{Module: name})
+	nodes, err := m.nodes(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	args, err := json.Marshal(meta.Args{Module: code.Variable})
 	if err != nil {
 		return nil, err
 	}
 	launch := meta.Launch{
-		Module: m.Name, Source: s.Pack(), Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication,
-		Args: args, Needs: needs(m), Nodes: nodes,
+		Module: m.name, Source: m.source, Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication,
+		Args: args, Needs: m.Needs, Nodes: nodes, Deployment: meta.Deployment{Binary: m.binary, Settings: settings},
 	}
 	if l.Replication > 1 {
-		return c.do(ctx, m.Name, &meta.LaunchReplicated{Launch: launch})
+		return c.do(ctx, m.name, &meta.LaunchReplicated{Launch: launch})
 	}
-	return c.do(ctx, m.Name, &launch)
+	return c.do(ctx, m.name, &launch)
 }
 
 // Update checks a module against the one of its name that runs, and puts it in its place. del are the depots and
 // PStates whose data is deleted. It also returns which topologies and sources are gone with it, or new.
-func (c *Cluster) Update(
-	ctx context.Context, s *bundle.Source, name string, del []string,
-) (*meta.Module, []Reading, error) {
-	m, s, err := s.LoadNeeded(name, c.Stdout)
+func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.Module, []Reading, error) {
+	var state *meta.State
+	var check *inspect.Check
+	m, err := c.check(ctx, code, func(module string) (_ *inspect.Check, err error) {
+		state, check, err = c.planUpdate(ctx, module, code.Settings, del)
+		return check, err
+	})
 	if err != nil {
 		return nil, nil, err
 	}
-	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+	args, err := json.Marshal(meta.Args{Module: code.Variable, After: check.After, Delete: del})
 	if err != nil {
 		return nil, nil, err
 	}
-	now, err := seen.State.Module(m.Name)
-	if err != nil {
-		return nil, nil, err
-	}
-	i := now.Now()
-	if i == nil {
-		return nil, nil, fmt.Errorf("update %s: the module is not running: %s", m.Name, now.Reason)
-	}
-	kept, err := c.metadata(ctx, now)
-	if err != nil {
-		return nil, nil, fmt.Errorf("update %s: %w", m.Name, err)
-	}
-	l := engine.Launch{Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers), After: kept, Delete: del}
-	changes, err := c.Check(m, l)
-	if err != nil {
-		return nil, nil, err
-	}
-	args, err := json.Marshal(bundle.Args{Module: name, After: kept, Delete: del})
-	if err != nil {
-		return nil, nil, err
-	}
-	update := &meta.Update{Module: m.Name, Source: s.Pack(), Args: args, Needs: needs(m)}
-	if !m.Migrates() { // else the module before could not read what is migrated
-		var back bundle.Args
-		if err := json.Unmarshal(i.Args, &back); err != nil {
-			return nil, nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.Name, err)
+	now := state.Modules[m.name]
+	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
+	update.Binary, update.Settings = m.binary, check.Settings
+	if !m.Migrates { // else the module before could not read what is migrated
+		var back meta.Args
+		if err := json.Unmarshal(now.Now().Args, &back); err != nil {
+			return nil, nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)
 		}
-		back.After, back.Delete = kept, nil
+		back.After, back.Delete = check.After, nil
 		if update.Back, err = json.Marshal(back); err != nil {
 			return nil, nil, err
 		}
@@ -107,16 +99,42 @@ func (c *Cluster) Update(
 		action = &meta.Mend{Update: *update}
 	}
 	left := func() map[string]int64 { return nil }
-	if ends(changes) {
-		left = c.left(ctx, seen.State, m.Name)
+	if ends(m.Readings) {
+		left = c.left(ctx, state, m.name)
 	}
-	done, err := c.do(ctx, m.Name, action)
+	done, err := c.do(ctx, m.name, action)
 	was := left()
 	if err != nil && done != nil && done.State == meta.Running {
 		err = fmt.Errorf("%w\nThe previous version is still running, and its data is intact. Fix the problem or retry the "+
 			"update", err)
 	}
-	return done, readings(changes, was), err
+	return done, readings(m.Readings, was), err
+}
+
+// planUpdate returns the current state of the cluster, and what an update of a module has to be checked for.
+func (c *Cluster) planUpdate(
+	ctx context.Context, module string, changes Changes, del []string,
+) (*meta.State, *inspect.Check, error) {
+	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+	if err != nil {
+		return nil, nil, err
+	}
+	now, err := seen.State.Module(module)
+	if err != nil {
+		return nil, nil, err
+	}
+	i := now.Now()
+	if i == nil {
+		return nil, nil, fmt.Errorf("update %s: the module is not running: %s", module, now.Reason)
+	}
+	check := &inspect.Check{Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers), Delete: del}
+	if check.Settings, err = changes.apply(i.Settings); err != nil {
+		return nil, nil, err
+	}
+	if check.After, err = c.metadata(ctx, now); err != nil {
+		return nil, nil, fmt.Errorf("update %s: %w", module, err)
+	}
+	return seen.State, check, nil
 }
 
 // Scale lets a module run with other threads and workers, and waits until it does. What is 0 stays as it is.
@@ -132,7 +150,7 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 	}
 	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
 	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() { // else it is refused
-		var args bundle.Args
+		var args meta.Args
 		if err := json.Unmarshal(now.Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)
 		}
@@ -198,17 +216,4 @@ func (c *Cluster) do(ctx context.Context, module string, a meta.Action) (*meta.M
 			"progress.\n", module)
 	}
 	return m, err
-}
-
-// needs are the modules whose objects a module mirrors.
-func needs(m *engine.Module) []string {
-	var out []string
-	seen := map[string]bool{}
-	for _, mirror := range m.Mirrors {
-		if !seen[mirror.Module] {
-			out = append(out, mirror.Module)
-		}
-		seen[mirror.Module] = true
-	}
-	return out
 }

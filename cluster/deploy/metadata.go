@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
@@ -13,7 +12,7 @@ import (
 // conductors' copy if no worker is running.
 func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) {
 	if m.Stuck() != nil && !m.Now().Served() { // the data is still as the update before had to fit it
-		var args bundle.Args
+		var args meta.Args
 		if err := json.Unmarshal(m.Now().Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 		}
@@ -24,7 +23,7 @@ func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) 
 		if err != nil {
 			return nil, err
 		}
-		var by bundle.SavedMetadata
+		var by meta.SavedMetadata
 		if now := later.Now(); now != nil && !now.ServesSome() && json.Unmarshal(later.Metadata.Bytes, &by) == nil &&
 			by.Instance == now.Number {
 			return by.Metadata, nil

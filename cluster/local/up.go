@@ -13,6 +13,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
 const (
@@ -154,6 +155,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 		args = slices.Concat(c.Network.Enter(n.Name), args)
 	}
 	args = append(args, "--bind="+n.Bind, "--rpc="+n.RPC, "--http="+n.HTTP, fmt.Sprint("--bootstrap-expect=", n.Expect))
+	args = append(args, "--allow-native") // only the owner of the folder can use it
 	var others []string
 	for _, o := range nodes {
 		if o != n && o.Bind != "" {
@@ -166,8 +168,10 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*started, error) {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = c.folder
 	cmd.Stdout, cmd.Stderr = log, log
-	// What the environment says of nodes is meant for others.
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "RAMAWORKSHOP_") })
+	// What the environment says of nodes is meant for others, except for secrets.
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
+		return strings.HasPrefix(v, "RAMAWORKSHOP_") && !strings.HasPrefix(v, redact.Prefix)
+	})
 	cmd.Env = append(cmd.Env, netfault.Variable+"="+n.Name+"="+c.path("cut"))
 	detach(cmd)
 	if err := cmd.Start(); err != nil {

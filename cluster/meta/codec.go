@@ -18,6 +18,9 @@ const withTokens = Format + 1
 // withReplicas is the format of states with replicated modules.
 const withReplicas = Format + 2
 
+// withDeployments is the format of commands and states with settings or binaries.
+const withDeployments = Format + 3
+
 type storedCommand struct {
 	Format int             `json:"format"`
 	Do     string          `json:"do"`
@@ -30,6 +33,9 @@ type storedCommand struct {
 // Encode writes the command for DecodeCommand.
 func (c Command) Encode() ([]byte, error) {
 	s := storedCommand{Format: Format, ID: c.ID, By: c.By, At: c.At.UTC()}
+	if d := DeploymentOf(c.Do); d.Binary != nil || d.Settings != nil {
+		s.Format = withDeployments
+	}
 	for name, blank := range actions {
 		if reflect.TypeOf(blank()) == reflect.TypeOf(c.Do) {
 			s.Do = name
@@ -48,7 +54,7 @@ func DecodeCommand(b []byte) (Command, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return Command{}, fmt.Errorf("decode command: %w", err)
 	}
-	if err := checkFormat("the command", s.Format, Format); err != nil {
+	if err := checkFormat("the command", s.Format, withDeployments); err != nil {
 		return Command{}, err
 	}
 	blank := actions[s.Do]
@@ -86,7 +92,12 @@ func (s *State) Encode() ([]byte, error) {
 	}
 	for _, m := range s.Modules {
 		if slices.ContainsFunc(m.Instances, (*Instance).Replicated) {
-			format = withReplicas
+			format = max(format, withReplicas)
+		}
+		for d := range m.Deployments {
+			if !d.Plain() {
+				format = withDeployments
+			}
 		}
 	}
 	return json.Marshal(storedState{format, s, s.sources})
@@ -98,7 +109,7 @@ func DecodeState(b []byte) (*State, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return nil, fmt.Errorf("decode cluster state: %w", err)
 	}
-	if err := checkFormat("the cluster state", s.Format, withReplicas); err != nil {
+	if err := checkFormat("the cluster state", s.Format, withDeployments); err != nil {
 		return nil, err
 	}
 	if s.State == nil {

@@ -76,6 +76,11 @@ func (s *State) Apply(c Command) (*State, Answer, error) {
 	return &next, a, nil
 }
 
+// Applied reports whether the command with that ID has taken effect, so that Apply would only repeat its answer.
+func (s *State) Applied(id string) bool {
+	return id != "" && slices.ContainsFunc(s.Done, func(d Done) bool { return d.ID == id })
+}
+
 // Hash is the name of a source: its SHA-256.
 func Hash(source []byte) string {
 	sum := sha256.Sum256(source)

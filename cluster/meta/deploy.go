@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"unicode/utf8"
 
@@ -23,6 +24,7 @@ type Launch struct {
 	Needs       []string        `json:"needs,omitempty"`    // modules whose objects it uses
 	Nodes       []string        `json:"nodes"`              // that are there and run workers
 	StoreID     string          `json:"store_id,omitempty"` // set by the leader
+	Deployment
 }
 
 const (
@@ -40,7 +42,7 @@ func (l *Launch) apply(d *draft) (uint64, error) {
 		return 0, refuse(ErrExists, "module %s already exists (state: %s): update it, destroy it first, or use a different "+
 			"name", l.Module, m.State)
 	}
-	if err := checkSource(l.Source); err != nil {
+	if err := cmp.Or(checkSource(l.Source), l.Check()); err != nil {
 		return 0, err
 	}
 	if err := d.checkNeeds(l.Module, l.Needs); err != nil {
@@ -48,6 +50,7 @@ func (l *Launch) apply(d *draft) (uint64, error) {
 	}
 	i := &Instance{
 		Tasks: l.Tasks, Threads: max(l.Threads, 1), Replication: max(l.Replication, 1), Args: l.Args, Needs: l.Needs,
+		Deployment: l.Deployment,
 	}
 	if err := d.place(l.Module, i, max(l.Workers, 1), l.Nodes); err != nil {
 		return 0, err
@@ -155,6 +158,7 @@ type Update struct {
 	// Back is what the workers of the module before are told when the new ones cannot run. Without it they do not come
 	// back once they have ended.
 	Back json.RawMessage `json:"back,omitempty"`
+	Deployment
 }
 
 func (u *Update) apply(d *draft) (uint64, error) { return u.after(d, false) }
@@ -170,7 +174,7 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := checkSource(u.Source); err != nil {
+	if err := cmp.Or(checkSource(u.Source), u.Check()); err != nil {
 		return 0, err
 	}
 	if err := d.checkNeeds(u.Module, u.Needs); err != nil {
@@ -184,7 +188,12 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 		m.Before = m.Now().clone()
 		m.Before.Args = u.Back
 	}
-	next.Args, next.Needs = u.Args, u.Needs
+	next.Args, next.Needs, next.Binary = u.Args, u.Needs, u.Binary
+	if len(u.Settings) > 0 {
+		next.Settings = u.Settings
+	} else if u.Settings != nil {
+		next.Settings = nil
+	}
 	next.Source = d.keepSource(u.Source)
 	d.number(next)
 	if m.State != Running {
@@ -192,7 +201,7 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 	}
 	m.State, m.Reason, m.Instances = Updating, "", append(m.Instances, next)
 	d.begin(u.Module, "update")
-	d.Log[len(d.Log)-1].SameSource = next.Source == m.Now().Source
+	d.Log[len(d.Log)-1].SameSource = next.Source == m.Now().Source && reflect.DeepEqual(next.Binary, m.Now().Binary)
 	return next.Number, nil
 }
 

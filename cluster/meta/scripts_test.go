@@ -139,6 +139,12 @@ func describe(out *strings.Builder, s *State) {
 				}
 				out.WriteString(";")
 			}
+			if i.Binary != nil {
+				fmt.Fprintf(out, " binary %.4s", i.Binary.Hash)
+			}
+			if i.Settings != nil {
+				fmt.Fprintf(out, " settings %v", i.Settings)
+			}
 			if i.Leaving {
 				out.WriteString(" leaving")
 			}

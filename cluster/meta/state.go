@@ -69,6 +69,7 @@ type Instance struct {
 	Needs       []string        `json:"needs,omitempty"` // modules whose objects it uses
 	Workers     []Worker        `json:"workers"`
 	Assignments []Assignment    `json:"groups"` // by thread
+	Deployment
 	// Replicas lists the replicas of each worker. It is nil at replication factor 1.
 	Replicas [][]Replica `json:"replicas,omitempty"`
 	// Leaving: its workers finish what they have begun, and end.

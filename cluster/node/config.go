@@ -47,6 +47,8 @@ type Config struct {
 	Log             *slog.Logger
 	// Worker is the command of a worker process.
 	Worker []string
+	// AllowNative lets the node store and execute the binaries of compiled modules.
+	AllowNative bool
 
 	// Election is how long nobody hears of a leader before there is another one, ReplaceAfter how long a conductor is
 	// gone before another node replaces it. 0 means 500 ms and 5 minutes.
@@ -86,6 +88,9 @@ func (c *Config) check() error {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
 	var errs []error
+	if err := c.checkHTTPPrefix(); err != nil {
+		errs = append(errs, err)
+	}
 	if c.Name == "" || len(c.Name) > 100 || strings.ContainsFunc(c.Name, func(r rune) bool {
 		return r != '-' && r != '.' && r != '_' && (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z')
 	}) {

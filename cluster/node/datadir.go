@@ -21,6 +21,8 @@ import (
 //	node/                   its own store, which also locks the folder: who it is, and the conductor's log
 //	modules/STORE/WORKER/   the data of a worker, by the number of the instance that began it
 //	modules/STORE/owner.json  the launch that the data belongs to
+//	binaries/SHA256         the executable of a compiled module
+//	native-secret           what callers without a certificate need to manage compiled modules
 //	orphaned/               data of launches that the cluster does not know
 //	started-ID              the marker by which a copy of the folder is detected
 //	logs/MODULE-WORKER.log  what the worker prints

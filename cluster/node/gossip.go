@@ -20,6 +20,7 @@ import (
 	"github.com/hashicorp/memberlist"
 	"github.com/hashicorp/serf/serf"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
@@ -37,6 +38,9 @@ type member struct {
 	// Replicates is set if the node's release supports replicated modules.
 	Replicates bool
 	State      string // alive, leaving, left or failed
+	// Platform, Protocol and AllowNative are those of api.Node.
+	Platform, Protocol string
+	AllowNative        bool
 }
 
 func (m member) alive() bool    { return m.State == "alive" }
@@ -77,6 +81,9 @@ const (
 	tagDrained = "drained"
 
 	tagReplicates = "replicates"
+	tagPlatform   = "platform"
+	tagProtocol   = "protocol"
+	tagNative     = "native"
 )
 
 // epochTag is an epoch as tags and headers have it. It is empty for 0, which is what earlier releases send.
@@ -98,7 +105,7 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	m := &members{id: who.ID, name: who.Name, events: make(chan serf.Event, 256), log: c.Log, tags: map[string]string{
 		tagID: who.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","), tagCluster: who.Cluster, tagVersion: c.Version,
 		tagFormat: strconv.Itoa(meta.Format), tagEpoch: epochTag(who.Epoch), tagDrained: flagTag(who.Drained),
-		tagReplicates: flagTag(true),
+		tagReplicates: flagTag(true), tagPlatform: platform, tagProtocol: api.Protocol, tagNative: flagTag(c.AllowNative),
 	}}
 	m.foreign = map[string]bool{}
 	host, port, err := net.SplitHostPort(c.Bind)
@@ -295,6 +302,7 @@ func (m *members) all() []member {
 			Name: s.Name, ID: s.Tags[tagID], RPC: s.Tags[tagRPC], Gossip: netAddress(s.Addr, s.Port),
 			Cluster: s.Tags[tagCluster], Version: s.Tags[tagVersion], Roles: strings.Split(s.Tags[tagRoles], ","),
 			Epoch: epoch, Drained: s.Tags[tagDrained] != "", Replicates: s.Tags[tagReplicates] != "", State: state,
+			Platform: s.Tags[tagPlatform], Protocol: s.Tags[tagProtocol], AllowNative: s.Tags[tagNative] != "",
 		})
 	}
 	slices.SortFunc(out, func(a, b member) int { return strings.Compare(a.Name, b.Name) })

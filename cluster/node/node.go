@@ -51,6 +51,10 @@ type Node struct {
 	stopHTTP func()                     // drains the HTTP server; nil without one
 	known    atomic.Pointer[meta.State] // the last that its workers have followed
 
+	secret    []byte        // the content of api.SecretName; nil with certificates
+	admitting sync.Mutex    // held by the leader while it checks and applies a deployment
+	fetching  chan struct{} // full while a binary is fetched
+
 	ctx    context.Context // of everything that runs in the background
 	cancel context.CancelCauseFunc
 	tasks  sync.WaitGroup
@@ -70,7 +74,7 @@ func Open(cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{cfg: cfg, log: cfg.Log, clock: newClock(), peers: map[string]*api.Client{}, poke: make(chan struct{}, 1)}
-	n.moved = make(chan struct{}, 1)
+	n.moved, n.fetching = make(chan struct{}, 1), make(chan struct{}, 1)
 	n.ctx, n.cancel = context.WithCancelCause(context.Background())
 	if err := n.open(); err != nil {
 		n.stop()
@@ -133,6 +137,9 @@ func (n *Node) open() (err error) {
 	if err := n.folder.detectCopy(); err != nil {
 		return err
 	}
+	if err := n.createSecret(); err != nil {
+		return err
+	}
 	saved, err := n.folder.savedState()
 	if err != nil {
 		return err
@@ -174,6 +181,7 @@ func (n *Node) open() (err error) {
 		Command: cfg.Worker, Log: n.log, Incarnation: n.folder.incarnation, FreezeLimit: cfg.WorkerTimeout,
 	})
 	n.run(n.follow)
+	n.run(n.collectBinaries)
 	if cfg.has(RoleSupervisor) {
 		n.run(n.monitor)
 	}

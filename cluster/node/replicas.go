@@ -10,15 +10,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// understood returns a refusal if an action needs replication and a node of the cluster may not support it. A conductor
-// of an earlier release would stop at the action's log entry.
+// understood returns a refusal if an action needs a feature that a node of the cluster may not support. A conductor of
+// an earlier release would stop at the action's log entry.
 func understood(a meta.Action, nodes []member, voters []meta.Member) error {
-	feature := "replication"
+	feature, supports := "", func(m member) bool { return m.Replicates }
 	switch a.(type) {
 	case *meta.LaunchReplicated, *meta.ScaleReplicated:
+		feature = "replication"
 	case *meta.Restore: // it was introduced by the same release
 		feature = "restoring a backup"
-	default:
+	}
+	if d := meta.DeploymentOf(a); d.Binary != nil || d.Settings != nil {
+		feature, supports = "deploying with --native or --set", func(m member) bool { return m.Protocol != "" }
+	}
+	if feature == "" {
 		return nil
 	}
 	refuse := func(name, why string) error {
@@ -26,7 +31,7 @@ func understood(a meta.Action, nodes []member, voters []meta.Member) error {
 			`every node, but node %s %s, or remove it with "ramaworkshop node remove %[1]s"`, name, why)}
 	}
 	for _, m := range nodes {
-		if !m.Replicates {
+		if !supports(m) {
 			return refuse(m.Name, "runs ramaworkshop "+m.Version+": upgrade that node")
 		}
 	}

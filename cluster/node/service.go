@@ -50,6 +50,7 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 
 // Do implements api.Service.
 func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
+	denied := n.authorize(ctx, q.Proof)
 	if c := n.conductor(); c != nil && c.Leads() {
 		cmd, err := meta.DecodeCommand(q.Command)
 		if err != nil {
@@ -58,10 +59,25 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 		if err := understood(cmd.Do, n.members.all(), c.Members()); err != nil {
 			return meta.Answer{}, err
 		}
+		if module, _ := meta.Placement(cmd.Do); module != "" {
+			n.admitting.Lock() // the module must not change between the check and the command
+			defer n.admitting.Unlock()
+			s, err := c.Fresh(ctx)
+			if err == nil && !s.Applied(cmd.ID) {
+				err = admit(cmd.Do, s, n.members.all(), denied)
+			}
+			if err != nil {
+				return meta.Answer{}, err
+			}
+		}
 		return c.Apply(ctx, n.stamped(cmd))
 	}
 	return elsewhere(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
-		return p.Order(ctx, api.Order{Command: q.Command, Hops: q.Hops + 1})
+		order := api.Order{Command: q.Command, Hops: q.Hops + 1}
+		if denied != nil { // the command must not gain this node's rights
+			return p.Order(ctx, order)
+		}
+		return p.OrderAsOwner(ctx, order)
 	})
 }
 
@@ -113,11 +129,10 @@ func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	out := []api.Node{}
 	nodes := n.members.all()
 	for _, m := range nodes {
-		out = append(out, api.Node{
-			Name: m.Name, Address: m.RPC, State: m.State, Roles: m.Roles, Workers: workers[m.Name],
-			Leader: m.ID == v.leader.ID && v.ready(), Version: m.Version, Drained: m.Drained,
-			Voter: slices.ContainsFunc(voters, func(v meta.Member) bool { return v.ID == m.ID }),
-		})
+		node := m.describe()
+		node.Workers, node.Leader = workers[m.Name], m.ID == v.leader.ID && v.ready()
+		node.Voter = slices.ContainsFunc(voters, func(v meta.Member) bool { return v.ID == m.ID })
+		out = append(out, node)
 	}
 	for _, v := range voters {
 		if !slices.ContainsFunc(nodes, func(m member) bool { return m.ID == v.ID }) {

@@ -137,10 +137,10 @@ func (f *following) set() {
 				Module: m.Name, Instance: i.Number, Worker: number, Hash: i.Source, Args: i.Args, Tasks: i.Tasks,
 				Threads: i.Threads, Workers: len(i.Workers), Dir: dir, Successor: i == m.Next(),
 				Listen: net.JoinHostPort(f.listens, "0"), Ports: f.cfg.ports, Node: f.local,
-				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster, Replica: w.ID,
+				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster, Replica: w.ID, NodeName: f.cfg.Name, Settings: i.Settings,
 			},
 			Log: f.logOf(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,
-			End: m.State == meta.Destroying,
+			End: m.State == meta.Destroying, Command: f.nativeCommand(i.Deployment),
 		}
 		if moves {
 			now := m.Now()

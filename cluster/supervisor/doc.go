@@ -15,7 +15,8 @@
 //	pong               it is responsive: once at the start if Spec.Heartbeat is set, then for each "ping"; not logged
 //	warn SENTENCE      a record or a microbatch has failed; the node's own log gets the line too, with a rate limit
 //
-// What it prints besides, and on standard error, goes to its log. Later it reads
+// What it prints besides, and on standard error, goes to its log, without the values of the node's secrets (package
+// redact). Later it reads
 //
 //	run                the worker before it has ended, and the data is free: open it, then say "ready"
 //	leave              finish what has begun, then end with status 0: all workers of the module do

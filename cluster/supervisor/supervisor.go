@@ -1,14 +1,20 @@
 package supervisor
 
 import (
+	"context"
 	"encoding/json"
 	"log/slog"
+	"os"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
+
+// WorkerArgument is the command-line argument that makes a program run a worker.
+const WorkerArgument = "cluster-worker"
 
 // Spec is what a worker is told.
 type Spec struct {
@@ -39,6 +45,9 @@ type Spec struct {
 	Node    string `json:"node"`
 	TLSDir  string `json:"tls_dir,omitempty"`
 	Cluster string `json:"cluster"`
+	// NodeName is the name of that node, and Settings are those of the instance.
+	NodeName string            `json:"node_name,omitempty"`
+	Settings map[string]string `json:"settings,omitempty"`
 	// Heartbeat asks the worker to announce with "pong" that it answers "ping". The Supervisor sets it.
 	Heartbeat bool `json:"heartbeat,omitempty"`
 }
@@ -53,6 +62,9 @@ type Before struct {
 // Want is a worker that is to run.
 type Want struct {
 	Spec Spec
+	// Command, if set, replaces Config.Command. It is called before each start and may block. Its error counts as a
+	// failed start.
+	Command func(ctx context.Context) ([]string, error)
 	// Log is the file of what it prints.
 	Log string
 	// Run: a successor may open the data.
@@ -131,6 +143,10 @@ type Supervisor struct {
 	cfg     Config
 	starts  starter
 	closing sync.Once
+	env     []string    // of its processes
+	secrets *redact.Set // in env
+	alive   context.Context
+	end     context.CancelFunc // ends alive, in Close
 
 	mu      sync.Mutex
 	workers map[Key]*worker
@@ -154,7 +170,11 @@ func New(cfg Config) *Supervisor {
 	if cfg.LogLen == 0 {
 		cfg.LogLen = 4 << 20
 	}
-	return &Supervisor{cfg: cfg, starts: newStarter(), workers: map[Key]*worker{}, changed: make(chan struct{}, 1)}
+	s := &Supervisor{cfg: cfg, starts: newStarter(), workers: map[Key]*worker{}, changed: make(chan struct{}, 1)}
+	s.env = append(os.Environ(), cfg.Env...)
+	s.secrets = redact.FromEnviron(s.env)
+	s.alive, s.end = context.WithCancel(context.Background())
+	return s
 }
 
 // Changed has something in it after workers have changed.
@@ -245,6 +265,7 @@ func (s *Supervisor) Processes(k Key) (all int, latest []Process) {
 func (s *Supervisor) Close() {
 	s.mu.Lock()
 	s.closed = true
+	s.end()
 	for _, w := range s.workers {
 		w.order(w.alone)
 		w.order(w.leave)

@@ -8,7 +8,6 @@ import (
 	"io"
 	"log/slog"
 	"net/netip"
-	"os"
 	"os/exec"
 	"strings"
 	"sync"
@@ -140,7 +139,11 @@ const itself = "the process exited with status 0"
 func (w *worker) once(log *logFile) (reason string) {
 	spec := w.want.Spec
 	spec.Heartbeat, w.froze, w.lastWord = true, false, ""
-	var err error
+	command, err := w.commandLine()
+	if err != nil {
+		log.note("cannot start: %v", err)
+		return err.Error()
+	}
 	if spec.Incarnation, err = w.s.cfg.Incarnation(spec.Instance); err != nil {
 		return err.Error()
 	}
@@ -158,11 +161,9 @@ func (w *worker) once(log *logFile) (reason string) {
 	})
 	log.note("starting incarnation %d", spec.Incarnation)
 
-	cmd := exec.Command(w.s.cfg.Command[0], w.s.cfg.Command[1:]...)
-	cmd.Env = append(os.Environ(), w.s.cfg.Env...)
-	cmd.Stderr = log
-	cmd.WaitDelay = time.Second // a child of the worker may hold its output
-	prepare(cmd)
+	cmd := w.s.command(command)
+	stderr := w.s.secrets.Writer(log)
+	cmd.Stderr = stderr
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return err.Error()
@@ -209,6 +210,7 @@ func (w *worker) once(log *logFile) (reason string) {
 	around.Go(func() { w.end(cmd, ended) })
 	around.Go(func() { w.lasts(ended) })
 	err = cmd.Wait()
+	_ = stderr.Flush() // the log never fails
 	printed.Close()
 	close(ended)
 	around.Wait()
@@ -315,6 +317,8 @@ const longestLine = 8 << 10
 // listen reads what a process prints. It returns why the process says that it failed.
 func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed string) {
 	lines := bufio.NewReaderSize(out, longestLine)
+	redacted := w.s.secrets.Writer(log)
+	defer redacted.Flush()
 	for ready, part := false, false; ; {
 		beat.deaf.Store(false)
 		line, err := lines.ReadSlice('\n')
@@ -326,11 +330,13 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 		case word == "pong" && rest == "":
 			beat.heard.Store(true)
 			line = nil
+		case word == "":
+			line = nil
 		case word == "warn" && rest != "":
-			w.warn(log, rest)
+			w.warn(log, w.s.secrets.String(rest))
 			line = nil
 		case (word == "failed" || word == "stopped" || word == "damaged") && rest != "":
-			w.lastWord, failed = word, rest
+			w.lastWord, failed = word, w.s.secrets.String(rest)
 		case word == "leads":
 			var leads meta.Leadership
 			if json.Unmarshal([]byte(rest), &leads) == nil {
@@ -345,7 +351,7 @@ func (w *worker) listen(out io.Reader, log *logFile, beat *heartbeat) (failed st
 		case word == "copied" && rest == "":
 			w.set(func(s *Status) { s.State = meta.Copied })
 		}
-		log.Write(line)
+		redacted.Write(line)
 		if part = long; err != nil && !long {
 			return failed
 		}

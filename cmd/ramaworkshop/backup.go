@@ -20,7 +20,8 @@ func newBackup() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "backup MODULE", Short: "Back up a running module", Args: cobra.ExactArgs(1),
 		Long: `Back up a running module to a directory on this machine. The backup contains the
-module's source, options and data, and shows all tasks at the same instant.
+module's source or binary, settings, options and data, and shows all tasks at
+the same instant.
 
 A directory can hold many backups. Only the data that has changed since the
 module's previous backup in that directory is transferred.`,
@@ -70,12 +71,13 @@ func newRestore() *cobra.Command {
 	r := &targetFlags{}
 	var dir, id string
 	var l deploy.Launched
+	var settings settingFlags
 	var check, asJSON bool
 	cmd := &cobra.Command{
 		Use: "restore MODULE", Short: "Launch a module from a backup", Args: cobra.ExactArgs(1),
-		Long: `Launch a module from a backup, with the source, options and data that it had at
-that time. The cluster must not have a module of that name. The whole backup is
-verified before anything is launched.
+		Long: `Launch a module from a backup, with the code, settings, options and data that it
+had at that time. The cluster must not have a module of that name. The whole
+backup is verified before anything is launched.
 
 The command sends the data to the workers, so it must keep running until the
 module has started.`,
@@ -89,6 +91,10 @@ module has started.`,
 				if n, _ := cmd.Flags().GetInt(name); n < 1 && cmd.Flags().Changed(name) {
 					return fmt.Errorf("--%s must be at least 1; omit it to use the value in the backup", name)
 				}
+			}
+			changes, err := settings.changes()
+			if err != nil {
+				return err
 			}
 			d := backup.At(dir, args[0])
 			b, err := d.Manifest(id)
@@ -114,7 +120,7 @@ module has started.`,
 			defer opened.Close()
 			defer sayIfNoLeader(cmd, opened.Node())()
 			c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.sayAway(cmd)}
-			m, err := c.Restore(cmd.Context(), d, b, l)
+			m, err := c.Restore(cmd.Context(), d, b, l, changes)
 			if err != nil {
 				return err
 			}
@@ -133,6 +139,7 @@ module has started.`,
 	f.StringVar(&dir, "from", "", "backup directory (required)")
 	f.StringVar(&id, "id", "", "ID of the backup (default: the latest)")
 	f.BoolVar(&check, "check", false, "only verify the backup; needs no cluster")
+	settings.add(cmd)
 	f.IntVar(&l.Threads, "threads", 0, "total number of task threads (default: as in the backup)")
 	f.IntVar(&l.Workers, "workers", 0, "number of workers (default: as in the backup)")
 	f.IntVar(&l.Replication, "replication-factor", 0, "number of replicas of each worker (default: as in the backup)")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"regexp"
 	"strings"
 
@@ -15,7 +16,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/monitoring"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
-	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -24,14 +24,17 @@ func newDeploy(f *flags) *cobra.Command {
 	var action, source, module, system string
 	var l deploy.Launched
 	var del []string
-	asJSON := false
+	var settings settingFlags
+	var native, asJSON bool
 	cmd := &cobra.Command{
 		Use: "deploy", Short: "Launch or update a module", Args: cobra.NoArgs,
-		Long: "Launch or update a module. The source code is sent to the nodes, which check it\nand run it.\n\nAn update " +
-			"keeps the module's data. If the new version no longer declares one of\nthe module's depots or PStates, you must " +
-			"list that depot or PState in\n--objects-to-delete.",
+		Long: "Launch or update a module. The source code is sent to the nodes, which check it\nand interpret it. With " +
+			"--native, it is compiled with your Go toolchain and go.mod\ninstead, and can import any package.\n\nAn update " +
+			"keeps the module's data and settings. If the new version no longer\ndeclares one of the module's depots or " +
+			"PStates, you must list that depot or\nPState in --objects-to-delete.",
 		Example: "  ramaworkshop deploy --action launch --source words.go --tasks 4 --threads 2\n" +
 			"  ramaworkshop deploy --action update --source words.go\n" +
+			"  ramaworkshop deploy --action launch --native --source ./shop --set region=eu\n" +
 			"  ramaworkshop deploy --action launch --system-module monitoring --tasks 1",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if action != "launch" && action != "update" {
@@ -48,9 +51,31 @@ func newDeploy(f *flags) *cobra.Command {
 			if !cmd.Flags().Changed("workers") { // one leader for each node of a group
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}
-			src, err := deployable(f, source, system, module)
+			if action == "launch" && len(settings.unset) > 0 {
+				return errors.New("--unset is only valid with --action update; a new module has no settings")
+			}
+			if native && system != "" {
+				return errors.New("--system-module cannot be combined with --native")
+			}
+			code := &deploy.Code{Variable: module}
+			var err error
+			if code.Settings, err = settings.changes(); err != nil {
+				return err
+			}
+			if !native || source == "" {
+				code.Source, err = deployable(f, source, system, module)
+			} else if _, err = os.Stat(source); err != nil {
+				err = f.notThere(source, err)
+			}
 			if err != nil {
 				return err
+			}
+			if native {
+				remove, err := compile(cmd, r, source, code)
+				if err != nil {
+					return err
+				}
+				defer remove()
 			}
 			return unlessInterrupted(cmd.Context(), func() error {
 				opened, err := r.open(cmd.Context())
@@ -63,9 +88,9 @@ func newDeploy(f *flags) *cobra.Command {
 				var m *meta.Module
 				var readings []deploy.Reading
 				if action == "launch" {
-					m, err = c.Launch(cmd.Context(), src, module, l)
+					m, err = c.LaunchCode(cmd.Context(), code, l)
 				} else {
-					m, readings, err = c.Update(cmd.Context(), src, module, del)
+					m, readings, err = c.Update(cmd.Context(), code, del)
 					err = typed(err)
 				}
 				if err != nil {
@@ -89,6 +114,8 @@ func newDeploy(f *flags) *cobra.Command {
 	fs.StringVar(&action, "action", "", "launch or update (required)")
 	fs.StringVar(&source, "source", "", "Go file or package directory that defines the module")
 	fs.StringVar(&module, "module", "", "Go variable that holds the module (default: the only module in the source)")
+	fs.BoolVar(&native, "native", false, `compile the module with the Go toolchain; needs "serve --allow-native"`)
+	settings.add(cmd)
 	fs.StringVar(&system, "system-module", "", `name of a built-in module to deploy; only "monitoring" is available`)
 	fs.IntVar(&l.Tasks, "tasks", 4, "number of tasks; must be a power of two, and cannot be changed later")
 	fs.IntVar(&l.Threads, "threads", 1, "total number of task threads")
@@ -123,7 +150,7 @@ var listed = regexp.MustCompile(`list it in UpdateOptions\{Delete: \[\]string\{"
 
 // typed says what is to be typed, where an error says what is to be written in a program.
 func typed(err error) error {
-	if err == nil || !errors.As(err, new(*engine.UpdateError)) {
+	if err == nil || !strings.Contains(err.Error(), "Delete") { // the error of a compiled module is only text
 		return err
 	}
 	text := listed.ReplaceAllString(err.Error(), "delete it with --objects-to-delete '${1}'")

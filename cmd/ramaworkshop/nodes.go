@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -150,8 +151,8 @@ func newStatus() *cobra.Command {
 	return calling(&cobra.Command{
 		Use: "status MODULE", Short: "Show the status of a module",
 		Long: `Show the status of a module: its workers and their replicas, depots and PStates,
-the backlog of each topology, failing records, migrations, options and recent
-operations.`,
+the backlog of each topology, failing records, migrations, settings, options and
+recent operations.`,
 		Example: "  ramaworkshop status Words",
 	}, 1, 1, func(ctx context.Context, c *client.Opened, args []string) (status.Module, error) {
 		return status.Of(ctx, c, args[0])
@@ -174,6 +175,12 @@ func printStatus(w io.Writer, s status.Module) error {
 			fmt.Fprint(w, " (shutting down)")
 		}
 		fmt.Fprintln(w)
+		if b := i.Binary; b != nil {
+			printLine(w, "Compiled for %s: binary %.12s, %s", b.Platform, b.Hash, byteSize(b.Size))
+		}
+		for _, key := range slices.Sorted(maps.Keys(i.Settings)) {
+			printLine(w, "Setting %s = %q", key, i.Settings[key])
+		}
 		if err := printWorkers(w, s, i); err != nil {
 			return err
 		}

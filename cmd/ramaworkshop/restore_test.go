@@ -136,7 +136,7 @@ func TestRestoreUnreplicated(t *testing.T) {
 	opened, err := client.Open(t.Context(), c.any().address, nil)
 	c.must(err)
 	defer opened.Close()
-	_, err = (&deploy.Cluster{Opened: opened}).Restore(t.Context(), d, b, deploy.Launched{})
+	_, err = (&deploy.Cluster{Opened: opened}).Restore(t.Context(), d, b, deploy.Launched{}, deploy.Changes{})
 	if !errors.Is(err, backup.ErrDamaged) {
 		t.Fatalf("an interrupted restore: %v", err)
 	}

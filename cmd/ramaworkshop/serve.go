@@ -55,7 +55,8 @@ func newServe() *cobra.Command {
 	f.StringVar(&c.RPC, "rpc", "127.0.0.1:1973", "listen address for RPC from nodes, the CLI and Go clients")
 	f.StringVar(&c.HTTP, "http", "127.0.0.1:8888", "listen address for the web UI, the REST API and metrics")
 	f.StringVar(&c.HTTPPrefix, "http-prefix", "",
-		"URL path under which a reverse proxy serves the web UI and the REST API, such as /rama")
+		"path or public URL under which a reverse proxy serves the web UI and the REST API, such as /rama or "+
+			"https://ops.example.org/rama")
 	f.StringVar(&c.Advertise, "advertise", "",
 		"host name or IP address that other machines use to reach this node, for example behind NAT (default: the host "+
 			"that the node listens on)")
@@ -69,6 +70,8 @@ func newServe() *cobra.Command {
 		"roles of the node: conductor (stores cluster metadata), supervisor (runs workers), or both")
 	f.StringVar(&c.Encrypt, "encrypt", "", "gossip encryption key, in base64 (default: the key in --tls-dir)")
 	f.StringVar(&c.TLSDir, "tls-dir", "", `directory with the certificates from "ramaworkshop tls init"`)
+	f.BoolVar(&c.AllowNative, "allow-native", false,
+		`run compiled modules ("deploy --native"), whose code has the privileges of the node`)
 	f.StringVar(&logFormat, "log-format", "text", "log format: text or json")
 	f.StringVar(&logLevel, "log-level", "info", "log level: debug, info, warn or error")
 	f.StringVar(&config, "config", "", "configuration file with one NAME = VALUE line per flag")

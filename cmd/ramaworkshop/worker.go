@@ -3,17 +3,19 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 )
 
 // workerCommand is how a node starts a worker: cluster/supervisor says what it is given and has to say.
-const workerCommand = "cluster-worker"
+const workerCommand = supervisor.WorkerArgument
 
 func newWorker() *cobra.Command {
 	return &cobra.Command{
 		Use: workerCommand, Hidden: true, Args: cobra.NoArgs, Short: "Run a worker process (used internally by nodes)",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return process.Main(cmd.Context(), cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
+			return process.Main(cmd.Context(), bundle.LoadPacked, cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr())
 		},
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/diff"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
 // answerKind is a type that answers have.
@@ -156,7 +157,7 @@ func (w *wire) error(err *error) {
 	var f *Failure
 	var s *Stored
 	if !w.reads {
-		text = (*err).Error()
+		text = redact.String((*err).Error())
 		for _, k := range known {
 			if errors.Is(*err, k.err) {
 				names = append(names, k.name)

@@ -1,6 +1,9 @@
 package task
 
-import "github.com/ramaworkshop/ramaworkshop/engine/pstate"
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
+)
 
 // Migrations asks how far the migrations of a module's objects have come on a task. The answer is a []Migrating, in
 // order of declaration, also of those that have come to their end.
@@ -33,7 +36,7 @@ func (m *Migrations) run(t *Task) {
 		}
 		at := Migrating{Object: name, Global: global}
 		at.Moving, err = pstate.ReadMoving(t.th.env.DB, p.ID, t.ID, object, gen)
-		at.Done = at.Done || !on
+		at.Done, at.Err = at.Done || !on, redact.String(at.Err)
 		out = append(out, at)
 	}
 	for _, d := range p.Depots {

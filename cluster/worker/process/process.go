@@ -18,7 +18,6 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
-	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
@@ -27,11 +26,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/otlp"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
+
+// A Loader returns the module that a package variable holds. log receives what the module prints.
+type Loader func(source []byte, variable string, d ramabridge.Deployment, log io.Writer) (*engine.Module, error)
 
 // Main is the main function of a worker process. in and out carry the protocol that package supervisor describes, and
 // log receives all other output.
-func Main(ctx context.Context, in io.Reader, out, log io.Writer) error {
+func Main(ctx context.Context, load Loader, in io.Reader, out, log io.Writer) error {
 	lines := bufio.NewReader(in)
 	first, err := lines.ReadBytes('\n')
 	if err != nil {
@@ -60,7 +64,7 @@ func Main(ctx context.Context, in io.Reader, out, log io.Writer) error {
 		}
 	}()
 	if err == nil {
-		err = p.run(ctx, out)
+		err = p.run(ctx, load, out)
 	}
 	if err != nil {
 		fmt.Fprintln(out, lastWord(err), strings.ReplaceAll(err.Error(), "\n", "; "))
@@ -70,7 +74,7 @@ func Main(ctx context.Context, in io.Reader, out, log io.Writer) error {
 
 type process struct {
 	spec   supervisor.Spec
-	args   bundle.Args
+	args   meta.Args
 	log    io.Writer
 	orders chan string
 	server *tls.Config // nil without certificates
@@ -79,20 +83,20 @@ type process struct {
 }
 
 // run runs the worker until it is to leave.
-func (p *process) run(ctx context.Context, out io.Writer) error {
+func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if err := json.Unmarshal(p.spec.Args, &p.args); err != nil {
 		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
 	if p.spec.Before != nil && p.args.After == nil { // it would not find in the copy what is there
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
-	source, err := bundle.Unpack(p.spec.Source)
+	deployment := ramabridge.Deployment{Settings: p.spec.Settings, Node: p.spec.NodeName}
+	m, err := load(p.spec.Source, p.args.Module, deployment, p.log)
 	if err != nil {
 		return err
 	}
-	m, err := source.Load(p.args.Module, p.log)
-	if err != nil {
-		return err
+	if len(m.Errs) > 0 { // such as a missing secret, which must fail an update before the old workers stop
+		return dataflow.Join(m.Errs...)
 	}
 	if p.spec.TLSDir != "" {
 		if p.server, p.out, err = certs.Node(p.spec.TLSDir); err != nil {
@@ -269,7 +273,7 @@ func (l *logged) Write(b []byte) (int, error) {
 
 // saveMetadata saves the module's metadata to the conductors.
 func (p *process) saveMetadata(ctx context.Context, kept []byte) error {
-	now, _ := json.Marshal(bundle.SavedMetadata{Instance: p.spec.Instance, Metadata: kept}) // of plain fields
+	now, _ := json.Marshal(meta.SavedMetadata{Instance: p.spec.Instance, Metadata: kept}) // of plain fields
 	for {
 		seen, err := p.node.State(ctx, api.StateQuery{Fresh: true})
 		if err == nil {

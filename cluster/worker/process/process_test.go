@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
 )
 
@@ -18,7 +19,7 @@ func TestWorkerFails(t *testing.T) {
 		`{"args": {}, "before": {"instance": 1}}`: "the request to scale the module does not include the module's metadata",
 	} {
 		var out strings.Builder
-		err := process.Main(t.Context(), strings.NewReader(line+"\n"), &out, io.Discard)
+		err := process.Main(t.Context(), bundle.LoadPacked, strings.NewReader(line+"\n"), &out, io.Discard)
 		if said := out.String(); err != nil || !strings.HasPrefix(said, "failed ") || !strings.Contains(said, want) {
 			t.Errorf("%s: it says %q, %v, want failed ...%s...", line, said, err, want)
 		}
@@ -30,7 +31,7 @@ func TestHeartbeatWithPendingOrders(t *testing.T) {
 	in, orders := io.Pipe()
 	printed, out := io.Pipe()
 	done := make(chan error)
-	go func() { done <- process.Main(t.Context(), in, out, io.Discard) }()
+	go func() { done <- process.Main(t.Context(), bundle.LoadPacked, in, out, io.Discard) }()
 	lines := bufio.NewScanner(printed)
 	for _, order := range []string{`{"heartbeat": true}`, "ping", "run\nping", "leave\nping"} {
 		fmt.Fprintln(orders, order)

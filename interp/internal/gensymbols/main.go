@@ -105,7 +105,7 @@ func load(offered []Offer) ([]offeredPackage, error) {
 
 func (o Offer) names(path string) bool {
 	if root, ok := strings.CutSuffix(o.Path, "/..."); ok {
-		return path == root || strings.HasPrefix(path, root+"/")
+		return path == root || strings.HasPrefix(path, root+"/") && !slices.Contains(o.Except, path[len(root)+1:])
 	}
 	return path == o.Path
 }

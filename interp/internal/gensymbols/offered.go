@@ -4,6 +4,8 @@ package main
 // and all below it.
 type Offer struct {
 	Path string
+	// Except lists the packages below Path that are not offered, relative to it.
+	Except []string
 	// GraderOnly packages are offered to files of graders, never to a learner's.
 	GraderOnly bool
 	// Stand is the package that has the values and types, where programs do not get those of Path. It has
@@ -133,6 +135,6 @@ var Offered = []Offer{
 	{Path: "unicode/utf16"},
 	{Path: "unicode/utf8"},
 	{Path: "unique"},
-	{Path: "github.com/ramaworkshop/ramaworkshop/rama/..."},
+	{Path: "github.com/ramaworkshop/ramaworkshop/rama/...", Except: []string{"native"}},
 	{Path: "github.com/ramaworkshop/ramaworkshop/exercises/grade", GraderOnly: true},
 }

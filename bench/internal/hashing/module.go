@@ -1,0 +1,26 @@
+// Package hashing is a module that spends its time in a Go function. The benchmark "native" runs it in process, and
+// also deploys this file compiled.
+package hashing
+
+import . "github.com/ramaworkshop/ramaworkshop/rama"
+
+// version is the line that a redeployment changes.
+const version = 1
+
+// Hashing acknowledges each record with the result of as many rounds of hashing as the record asks for.
+var Hashing = Module("Hashing", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*rounds", Random)
+	topologies.Stream("hash").Source("*rounds", "*n", Call(hash, "*n").Out("*sum"), AckReturn("*sum"))
+})
+
+func hash(rounds int) int64 {
+	var counts [256]int64
+	x := uint64(version)
+	for range rounds {
+		x ^= x << 13
+		x ^= x >> 7
+		x ^= x << 17
+		counts[x&255]++
+	}
+	return counts[x&255]
+}

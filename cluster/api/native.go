@@ -1,0 +1,139 @@
+package api
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/peer"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// Protocol is the version of everything that the binary of a compiled module has to share with a node: the supervisor's
+// protocol, this API, the requests of package inspect, and the messages between workers. A node executes only binaries
+// with its own Protocol. Increase the first number when a binary of the previous release would no longer work.
+var Protocol = fmt.Sprintf("1.%d", task.WireVersion)
+
+// Unfit returns why a node cannot run a deployment, or "" if it can. The text follows the node's name.
+func (n Node) Unfit(d meta.Deployment) string {
+	switch b := d.Binary; {
+	case d.Plain():
+	case n.Protocol == "":
+		return "runs ramaworkshop " + n.Version + ", which supports neither settings nor compiled modules: upgrade that node"
+	case b == nil:
+	case !n.AllowNative:
+		return "does not accept compiled modules: restart that node with --allow-native"
+	case b.Platform != n.Platform:
+		return fmt.Sprintf("runs on %s, but the binary was built for %s", n.Platform, b.Platform)
+	case b.Protocol != n.Protocol:
+		return fmt.Sprintf("runs ramaworkshop %s (protocol %s), but the binary was built against an incompatible release "+
+			"(protocol %s): require the node's release in go.mod, and deploy the module again", n.Version, n.Protocol,
+			b.Protocol)
+	}
+	return ""
+}
+
+// Available reports whether the node can take new workers now.
+func (n Node) Available() bool {
+	return n.State == "alive" && !n.Drained && slices.Contains(n.Roles, "supervisor")
+}
+
+// BinaryQuery names a binary on the node that is asked.
+type BinaryQuery struct {
+	Binary meta.Binary `json:"binary"`
+	// Proof is the result of Client.Prove. The methods of Client set it.
+	Proof string `json:"proof,omitempty"`
+}
+
+// Shipment asks a node to upload its copy of a binary to the node named To.
+type Shipment struct {
+	Binary meta.Binary `json:"binary"`
+	To     string      `json:"to"`
+}
+
+// Inspection asks a node to run a binary with a request of package inspect.
+type Inspection struct {
+	BinaryQuery
+	Request json.RawMessage `json:"request"`
+}
+
+// Inspected is the outcome of an Inspection.
+type Inspected struct {
+	// Response is what the binary has answered. Without one, Failed says how the process ended.
+	Response json.RawMessage `json:"response,omitempty"`
+	Failed   string          `json:"failed,omitempty"`
+	// Output is what the module's code has printed.
+	Output string `json:"output,omitempty"`
+}
+
+// SecretName is the name of the file with the secret of a node without certificates.
+const SecretName = "native-secret"
+
+// Proof shows that a caller can read the secret of the node at an address. It is bound to that address, so a process
+// that poses as a node, and names the file of a real one, cannot use what it receives.
+func Proof(secret []byte, node net.Addr) string {
+	address, _ := netip.ParseAddrPort(node.String()) // of a TCP connection
+	mac := hmac.New(sha256.New, secret)
+	fmt.Fprint(mac, address.Addr().Unmap(), " ", address.Port())
+	return hex.EncodeToString(mac.Sum(nil))
+}
+
+// Prove returns the proof that this process may run native code on the node. It is empty if the client has a
+// certificate, which is the proof then.
+func (c *Client) Prove(ctx context.Context) (string, error) {
+	if c.secure {
+		return "", nil
+	}
+	var node peer.Peer
+	file, err := call[string](ctx, c, "SecretFile", &Empty{}, grpc.Peer(&node))
+	if err != nil {
+		return "", err
+	}
+	secret, err := os.ReadFile(filepath.Join(filepath.Dir(file), SecretName))
+	if err != nil {
+		return "", &meta.Refusal{Kind: meta.ErrUnauthorized.Kind, Text: fmt.Sprintf("only the owner of the node at %s may "+
+			"manage compiled modules, and this user cannot read the node's secret (%v): run the command as the user that "+
+			"runs the node, or give the nodes certificates with --tls-dir", c.address, err)}
+	}
+	return Proof(secret, node.Addr), nil
+}
+
+// Peer returns a client of another node, with the same certificates. The caller closes it.
+func (c *Client) Peer(address string) (*Client, error) { return Dial(address, c.security) }
+
+// transferLimit is how long one node may take to upload a binary to another.
+const transferLimit = 10 * time.Minute
+
+// Ship makes the node that is asked upload its copy of a binary to another node.
+func (c *Client) Ship(ctx context.Context, q Shipment) error {
+	ctx, cancel := context.WithTimeout(ctx, transferLimit)
+	defer cancel()
+	_, err := call[Empty](ctx, c, "Ship", &q)
+	return err
+}
+
+// InspectLimit is how long a binary may take to answer an Inspection.
+const InspectLimit = time.Minute
+
+// Inspect runs a binary that the node has stored.
+func (c *Client) Inspect(ctx context.Context, b meta.Binary, request json.RawMessage) (*Inspected, error) {
+	proof, err := c.Prove(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, InspectLimit+answered)
+	defer cancel()
+	return call[*Inspected](ctx, c, "Inspect", &Inspection{BinaryQuery{b, proof}, request})
+}

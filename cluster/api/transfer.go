@@ -1,0 +1,150 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// A binary is transferred on a stream. The caller sends a BinaryQuery, and the node answers whether a transfer follows.
+// Then one side sends the content in chunks. After an upload, the node answers again when the binary is durable.
+
+// chunkSize is the size of a message with a part of a binary.
+const chunkSize = 1 << 20
+
+var transfers = []grpc.StreamDesc{
+	transfer("Upload", func(node Service, s grpc.ServerStream, q *BinaryQuery) error {
+		store, err := node.Upload(s.Context(), q)
+		if sendErr := reply(s, store != nil, err); store == nil || sendErr != nil {
+			return sendErr
+		}
+		return reply(s, true, store(&chunkReader{receive: s.RecvMsg}))
+	}),
+	transfer("Download", func(node Service, s grpc.ServerStream, q *BinaryQuery) error {
+		content, err := node.Download(s.Context(), q)
+		if err != nil {
+			return reply(s, false, err)
+		}
+		defer content.Close()
+		if err := reply(s, true, nil); err != nil {
+			return err
+		}
+		return sendChunks(s.SendMsg, content)
+	}),
+}
+
+func transfer(name string, serve func(Service, grpc.ServerStream, *BinaryQuery) error) grpc.StreamDesc {
+	return grpc.StreamDesc{StreamName: name, ClientStreams: true, ServerStreams: true,
+		Handler: func(srv any, s grpc.ServerStream) error {
+			g, q := srv.(*guarded), &BinaryQuery{}
+			if err := g.mayCall(s.Context(), name); err != nil {
+				return status.Error(codes.PermissionDenied, err.Error())
+			}
+			if err := s.RecvMsg(q); err != nil {
+				return err
+			}
+			return serve(g.Service, s, q)
+		}}
+}
+
+func reply(s grpc.ServerStream, ok bool, err error) error {
+	a := &answer[bool]{Value: ok}
+	if err != nil && !errors.As(err, &a.Refused) {
+		a.Refused = &meta.Refusal{Kind: meta.ErrSource.Kind, Text: err.Error()}
+	}
+	return s.SendMsg(a)
+}
+
+func sendChunks(send func(any) error, content io.Reader) error {
+	for {
+		chunk := make([]byte, chunkSize) // gRPC keeps it after send returns
+		n, err := content.Read(chunk)
+		if n > 0 {
+			if err := send(chunk[:n]); err != nil {
+				return err
+			}
+		}
+		if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+	}
+}
+
+// chunkReader reads the chunks of a stream.
+type chunkReader struct {
+	receive func(any) error
+	chunk   []byte
+}
+
+// Read implements io.Reader.
+func (r *chunkReader) Read(p []byte) (int, error) {
+	for len(r.chunk) == 0 {
+		if err := r.receive(&r.chunk); err != nil {
+			return 0, err
+		}
+	}
+	n := copy(p, r.chunk)
+	r.chunk = r.chunk[n:]
+	return n, nil
+}
+
+// beginTransfer opens a stream and returns the node's first answer.
+func (c *Client) beginTransfer(ctx context.Context, name string, b meta.Binary) (grpc.ClientStream, bool, error) {
+	proof, err := c.Prove(ctx)
+	if err != nil {
+		return nil, false, err
+	}
+	s, err := c.Conn.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, "/"+service+"/"+name)
+	if err != nil {
+		return nil, false, c.explain(ctx, err)
+	}
+	_ = s.SendMsg(&BinaryQuery{b, proof}) // receiving reports why a stream has failed
+	follows, err := c.awaitReply(ctx, s)
+	return s, follows, err
+}
+
+func (c *Client) awaitReply(ctx context.Context, s grpc.ClientStream) (bool, error) {
+	var a answer[bool]
+	if err := s.RecvMsg(&a); err != nil {
+		return false, c.explain(ctx, err)
+	}
+	if a.Refused != nil {
+		return false, a.Refused
+	}
+	return a.Value, nil
+}
+
+// Upload stores a binary on the node. It sends nothing if the node has an intact copy.
+func (c *Client) Upload(ctx context.Context, b meta.Binary, content io.Reader) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	s, needed, err := c.beginTransfer(ctx, "Upload", b)
+	if !needed {
+		return err
+	}
+	if err := sendChunks(s.SendMsg, content); err != nil && err != io.EOF { // with EOF, the node has ended the stream
+		return err
+	}
+	_ = s.CloseSend() // it never fails
+	_, err = c.awaitReply(ctx, s)
+	return err
+}
+
+// Download passes the node's copy of a binary to store, which has to verify it.
+func (c *Client) Download(ctx context.Context, b meta.Binary, store func(content io.Reader) error) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	s, _, err := c.beginTransfer(ctx, "Download", b)
+	if err != nil {
+		return err
+	}
+	return store(&chunkReader{receive: s.RecvMsg})
+}

@@ -1,0 +1,64 @@
+package bundle
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// The source of a compiled module declares the types of all its packages in one package, so some have other names.
+
+// qualified matches a qualified name, or a literal in which there is none.
+var qualified = regexp.MustCompile(`"(?:\\.|[^"\\])*"|\x60[^\x60]*\x60|'(?:\\.|[^'\\])*'|[\pL_][\pL\d_]*\.[\pL\d_]+`)
+
+// Local returns a Go expression with the names that the source declares: model.User becomes model_User. s may be nil.
+func (s *Source) Local(expression string) string {
+	if s == nil {
+		return expression
+	}
+	return qualified.ReplaceAllStringFunc(expression, func(name string) string {
+		if local := strings.Replace(name, ".", "_", 1); s.Renamed[local] == name {
+			return local
+		}
+		return name
+	})
+}
+
+// Original returns a value of the source's types with the record names that the module uses. s may be nil.
+func (s *Source) Original(v any) any {
+	if s == nil || len(s.Renamed) == 0 {
+		return v
+	}
+	each := func(values []any) []any {
+		out := make([]any, len(values))
+		for i, v := range values {
+			out[i] = s.Original(v)
+		}
+		return out
+	}
+	switch v := v.(type) {
+	case *value.List:
+		return value.NewList(each(value.ElemsOf(v))...)
+	case *value.Set:
+		return value.NewSet(each(slices.Collect(v.All()))...)
+	case *value.Map:
+		out := value.EmptyMap
+		for key, elem := range v.All() {
+			out = out.Set(s.Original(key), s.Original(elem))
+		}
+		return out
+	case *value.Record:
+		t := value.TypeOf(v)
+		var fields []any
+		for i := range t.Fields {
+			fields = append(fields, v.At(i))
+		}
+		if _, local, _ := strings.Cut(t.Name, "."); s.Renamed[local] != "" {
+			t = value.RecordTypeOf(s.Renamed[local], t.Fields...)
+		}
+		return value.NewRecord(t, each(fields)...)
+	}
+	return v
+}

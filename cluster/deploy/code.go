@@ -1,0 +1,132 @@
+package deploy
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
+	"github.com/ramaworkshop/ramaworkshop/cluster/inspect"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+)
+
+// Code is the module that a launch or update deploys. It has either a Source or an Executable.
+type Code struct {
+	Source *bundle.Source
+	// Executable is the file of a compiled module, which was built for Platform.
+	Executable, Platform string
+	// Variable is the package variable that holds the module, or "" for the only one.
+	Variable string
+	Settings Changes
+}
+
+// Changes are changes to the settings of a module.
+type Changes struct {
+	Set   map[string]string
+	Unset []string
+}
+
+func (c Changes) empty() bool { return len(c.Set)+len(c.Unset) == 0 }
+
+// apply returns the changed settings, which are nil if there are none and were none.
+func (c Changes) apply(current map[string]string) (map[string]string, error) {
+	if c.empty() {
+		return current, nil
+	}
+	next := map[string]string{}
+	maps.Copy(next, current)
+	for _, key := range c.Unset {
+		if _, ok := current[key]; !ok {
+			return nil, fmt.Errorf("--unset %s: the module has no such setting%s", key,
+				suggest(key, slices.Sorted(maps.Keys(current)), "its settings are"))
+		}
+		delete(next, key)
+	}
+	maps.Copy(next, c.Set)
+	return next, meta.Deployment{Settings: next}.Check()
+}
+
+// suggest returns the end of a message about an unknown key.
+func suggest(key string, known []string, list string) string {
+	if like := near.Name(key, known); like != "" {
+		return fmt.Sprintf("; did you mean %s?", like)
+	} else if len(known) > 0 {
+		return fmt.Sprintf("; %s %s", list, strings.Join(known, ", "))
+	}
+	return ""
+}
+
+// checked is a module that is ready to be submitted.
+type checked struct {
+	*inspect.Result
+	name   string
+	source []byte
+	binary *meta.Binary
+	// holders are the nodes that have stored the binary.
+	holders []string
+}
+
+// planner returns what a module is to be checked for. Only the module's code knows its name.
+type planner func(module string) (*inspect.Check, error)
+
+// check loads and checks a module. It also stores a compiled module on the nodes.
+func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *checked, err error) {
+	var check *inspect.Check
+	once := func(module string) (_ *inspect.Check, err error) {
+		check, err = plan(module)
+		return check, err
+	}
+	if code.Source != nil {
+		m, err = c.checkSource(code.Source, code.Variable, once)
+	} else {
+		m, err = c.checkExecutable(ctx, code, once)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range slices.Sorted(maps.Keys(check.Settings)) {
+		if !slices.Contains(m.Settings, key) {
+			fmt.Fprintf(c.output(), "Warning: module %s does not read the setting %s%s\n", m.name, key,
+				suggest(key, m.Settings, "it reads"))
+		}
+	}
+	return m, nil
+}
+
+func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (*checked, error) {
+	var check *inspect.Check
+	configured := *s
+	configured.Configure = func(module string) (d ramabridge.Deployment, err error) {
+		if check, err = plan(module); err == nil {
+			d.Settings = check.Settings
+		}
+		return d, err
+	}
+	m, needed, err := configured.LoadNeeded(variable, c.output())
+	if err != nil {
+		return nil, err
+	}
+	result, err := check.Run(c.Router, m)
+	return &checked{Result: result, name: m.Name, source: needed.Pack()}, err
+}
+
+// nodes returns the nodes on which the module may be placed.
+func (m *checked) nodes(ctx context.Context, c *Cluster) ([]string, error) {
+	nodes, err := c.Node().Supervisors(ctx)
+	if m.binary != nil {
+		nodes = slices.DeleteFunc(nodes, func(n string) bool { return !slices.Contains(m.holders, n) })
+	}
+	return nodes, err
+}
+
+func (c *Cluster) output() io.Writer {
+	if c.Stdout == nil {
+		return io.Discard
+	}
+	return c.Stdout
+}

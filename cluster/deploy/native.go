@@ -1,0 +1,240 @@
+package deploy
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/binaries"
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
+	"github.com/ramaworkshop/ramaworkshop/cluster/inspect"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/interp"
+)
+
+// nativeNodes returns the running nodes that accept compiled modules.
+func nativeNodes(ctx context.Context, node *api.Client) ([]api.Node, error) {
+	nodes, err := node.Nodes(ctx)
+	nodes = slices.DeleteFunc(nodes, func(n api.Node) bool {
+		return n.State != "alive" || !n.AllowNative || !slices.Contains(n.Roles, "supervisor")
+	})
+	if err == nil && len(nodes) == 0 {
+		err = errors.New(`no running node accepts compiled modules: start the nodes with "ramaworkshop serve ` +
+			`--allow-native", or restart a local cluster with "ramaworkshop cluster stop" and "ramaworkshop cluster up"`)
+	}
+	return nodes, err
+}
+
+func platformsOf(nodes []api.Node) (platforms []string) {
+	for _, n := range nodes {
+		platforms = append(platforms, n.Platform)
+	}
+	slices.Sort(platforms)
+	return slices.Compact(platforms)
+}
+
+// Platform returns the GOOS/GOARCH for which a compiled module has to be built. goos and goarch may be empty, or select
+// among the platforms of the nodes. It fails if the caller could not deploy the result.
+func Platform(ctx context.Context, node *api.Client, goos, goarch string) (string, error) {
+	nodes, err := nativeNodes(ctx, node)
+	if err == nil {
+		_, err = node.Prove(ctx)
+	}
+	if err != nil {
+		return "", err
+	}
+	all := platformsOf(nodes)
+	chosen := slices.DeleteFunc(slices.Clone(all), func(p string) bool {
+		system, arch, _ := strings.Cut(p, "/")
+		return goos != "" && goos != system || goarch != "" && goarch != arch
+	})
+	switch len(chosen) {
+	case 0:
+		return "", fmt.Errorf("the environment selects another platform (GOOS=%q, GOARCH=%q), but the nodes run on %s: "+
+			"unset GOOS and GOARCH", goos, goarch, strings.Join(all, ", "))
+	case 1:
+		return chosen[0], nil
+	}
+	return "", fmt.Errorf("the nodes run on several platforms (%s), and a compiled module runs on only one: select it "+
+		"with the environment variables GOOS and GOARCH", strings.Join(chosen, ", "))
+}
+
+// staged is a binary that one node has stored.
+type staged struct {
+	binary meta.Binary
+	first  *api.Client
+	nodes  []api.Node // that can run it, the first one first
+	output io.Writer
+}
+
+// stage uploads a binary to one of the nodes that can run it. The caller closes staged.first.
+func (c *Cluster) stage(ctx context.Context, file string, b meta.Binary) (*staged, error) {
+	if err := binaries.Check(b); err != nil {
+		return nil, err
+	}
+	all, err := nativeNodes(ctx, c.Node())
+	if err != nil {
+		return nil, err
+	}
+	s := &staged{binary: b, output: c.output()}
+	s.nodes = slices.DeleteFunc(slices.Clone(all), func(n api.Node) bool { return n.Platform != b.Platform })
+	if len(s.nodes) == 0 {
+		return nil, fmt.Errorf("the binary was built for %s, but the nodes that accept compiled modules run on %s",
+			b.Platform, strings.Join(platformsOf(all), ", "))
+	}
+	var first error
+	for at, n := range s.nodes {
+		if s.first, err = c.Node().Peer(n.Address); err != nil {
+			return nil, err
+		}
+		if err = upload(ctx, s.first, file, b); err == nil {
+			s.nodes[0], s.nodes[at] = n, s.nodes[0]
+			return s, nil
+		}
+		s.first.Close()
+		if first == nil {
+			first = fmt.Errorf("upload the binary to node %s: %w\nNothing was deployed; retry the command", n.Name, err)
+		}
+	}
+	return nil, first
+}
+
+func upload(ctx context.Context, to *api.Client, file string, b meta.Binary) error {
+	f, err := os.Open(file)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return to.Upload(ctx, b, f)
+}
+
+// ask runs the binary on the first node, and notes its protocol.
+func (s *staged) ask(ctx context.Context, q inspect.Request) (*inspect.Response, error) {
+	request, err := json.Marshal(q)
+	if err != nil {
+		return nil, err
+	}
+	node := s.nodes[0]
+	ran, err := s.first.Inspect(ctx, s.binary, request)
+	if err != nil {
+		return nil, fmt.Errorf("run the binary on node %s: %w", node.Name, err)
+	}
+	if ran.Failed != "" {
+		printed := ""
+		if output := strings.TrimSpace(ran.Output); output != "" {
+			printed = ". Its output was:\n" + output
+		}
+		return nil, fmt.Errorf("the binary failed on node %s before it had loaded the module (%s), so nothing was "+
+			"deployed%s", node.Name, ran.Failed, printed)
+	}
+	var r inspect.Response
+	undecodable := json.Unmarshal(ran.Response, &r) // the other fields may differ between protocols
+	s.binary.Protocol = r.Protocol
+	if why := node.Unfit(meta.Deployment{Binary: &s.binary}); why != "" {
+		return nil, fmt.Errorf("node %s %s", node.Name, why)
+	}
+	if q.Check != nil || r.Error != "" { // the first run only repeats what the init functions print
+		fmt.Fprint(s.output, ran.Output)
+	}
+	switch {
+	case undecodable != nil:
+		return nil, fmt.Errorf("cannot decode the response of the binary: %w", undecodable)
+	case r.Error != "":
+		return nil, errors.New(r.Error)
+	case r.Result == nil && q.Check != nil, r.Declarations == nil && q.Check == nil:
+		return nil, errors.New("the response of the binary is incomplete")
+	}
+	return &r, nil
+}
+
+// spread copies the binary from the first node to the others, and returns the nodes that have it. Those must be a
+// majority, so that the binary survives the loss of a node. The others fetch it when they need it.
+func (s *staged) spread(ctx context.Context) (holders []string, err error) {
+	errs := make([]error, len(s.nodes))
+	var copying sync.WaitGroup
+	for at, n := range s.nodes[1:] {
+		copying.Go(func() {
+			if err := s.first.Ship(ctx, api.Shipment{Binary: s.binary, To: n.Name}); err != nil {
+				errs[at+1] = fmt.Errorf("copy the binary from node %s to node %s: %w", s.nodes[0].Name, n.Name, err)
+			}
+		})
+	}
+	copying.Wait()
+	for at, n := range s.nodes {
+		if errs[at] == nil {
+			holders = append(holders, n.Name)
+		}
+	}
+	if 2*len(holders) <= len(s.nodes) {
+		return nil, fmt.Errorf("%w\nOnly %d of %d nodes have the binary, so nothing was deployed; retry the command",
+			errors.Join(errs...), len(holders), len(s.nodes))
+	}
+	for _, err := range errs {
+		if err != nil {
+			fmt.Fprintln(s.output, "Warning:", err)
+		}
+	}
+	return holders, nil
+}
+
+func (c *Cluster) checkExecutable(ctx context.Context, code *Code, plan planner) (*checked, error) {
+	b, err := binaries.Identify(code.Executable)
+	if err != nil {
+		return nil, err
+	}
+	b.Platform = code.Platform
+	s, err := c.stage(ctx, code.Executable, b)
+	if err != nil {
+		return nil, err
+	}
+	defer s.first.Close()
+	described, err := s.ask(ctx, inspect.Request{Variable: code.Variable, Reserved: interp.DSLNames()})
+	if err != nil {
+		return nil, err
+	}
+	check, err := plan(described.Module)
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.ask(ctx, inspect.Request{Variable: code.Variable, Check: check})
+	if err != nil {
+		return nil, err
+	}
+	source := &bundle.Source{
+		Files: []bundle.File{{Name: "types.go", Text: described.Declarations.Text}}, Renamed: described.Declarations.Renamed,
+	}
+	holders, err := s.spread(ctx)
+	return &checked{Result: r.Result, name: r.Module, source: source.Pack(), binary: &s.binary, holders: holders}, err
+}
+
+// download stores a module's binary, from the first node that has an intact copy.
+func (c *Cluster) download(ctx context.Context, i *meta.Instance, store binaries.Store) error {
+	nodes, err := c.Node().Nodes(ctx)
+	if err != nil {
+		return err
+	}
+	var reasons []string
+	for _, n := range nodes {
+		if n.State != "alive" || !n.AllowNative {
+			continue
+		}
+		from, err := c.Node().Peer(n.Address)
+		if err != nil {
+			return err
+		}
+		err = from.Download(ctx, *i.Binary, func(content io.Reader) error { return store.Put(*i.Binary, content) })
+		from.Close()
+		if err == nil || errors.Is(err, meta.ErrUnauthorized) || ctx.Err() != nil {
+			return err
+		}
+		reasons = append(reasons, err.Error())
+	}
+	return fmt.Errorf("cannot copy the module's binary from any node: %s", strings.Join(reasons, "; "))
+}

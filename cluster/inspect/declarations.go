@@ -1,0 +1,153 @@
+package inspect
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// Declarations is a Go file with the types and constants of a compiled module. It has no functions and imports only
+// the DSL, so the CLI can interpret it to read a record such as Follow{From: "ann"}.
+type Declarations struct {
+	Text string `json:"text"`
+	// Renamed maps the names in Text that stand for other ones, such as model_User, to those, such as model.User.
+	Renamed map[string]string `json:"renamed,omitempty"`
+}
+
+// Declare returns the declarations of some types, of the types that they refer to, and of constants by their qualified
+// names. The names of package pkg are kept unless they are reserved.
+func Declare(pkg string, types []reflect.Type, constants map[string]any, reserved []string) *Declarations {
+	d := &declarer{pkg: pkg, names: map[reflect.Type]string{}, taken: map[string]bool{}, renamed: map[string]string{}}
+	for _, name := range append([]string{"rama", "ops", "any"}, reserved...) {
+		d.taken[name] = true
+	}
+	const dsl = "github.com/ramaworkshop/ramaworkshop/rama"
+	fmt.Fprintf(&d.text, "package %s\n\nimport %q\n\nvar _ rama.UUIDValue\n\n", pkg, dsl)
+	for _, t := range types {
+		d.refer(t)
+	}
+	for _, name := range slices.Sorted(maps.Keys(constants)) {
+		v := reflect.ValueOf(constants[name])
+		literal := literalOf(v)
+		if literal == "" {
+			continue
+		}
+		typ := ""
+		if v.Type() != reflect.TypeFor[string]() { // the constant may have been untyped
+			typ = d.refer(v.Type()) + " "
+		}
+		fmt.Fprintf(&d.text, "const %s %s= %s\n", d.identifier(name), typ, literal)
+	}
+	return &Declarations{d.text.String(), d.renamed}
+}
+
+func literalOf(v reflect.Value) string {
+	switch {
+	case v.Kind() == reflect.String:
+		return strconv.Quote(v.String())
+	case v.Kind() == reflect.Bool:
+		return strconv.FormatBool(v.Bool())
+	case v.CanInt():
+		return strconv.FormatInt(v.Int(), 10)
+	case v.CanUint():
+		return strconv.FormatUint(v.Uint(), 10)
+	case v.CanFloat():
+		return strconv.FormatFloat(v.Float(), 'g', -1, 64)
+	}
+	return ""
+}
+
+type declarer struct {
+	pkg     string
+	text    strings.Builder
+	names   map[reflect.Type]string
+	taken   map[string]bool
+	renamed map[string]string
+}
+
+var notInIdentifier = regexp.MustCompile(`[^\pL\p{Nd}_]`)
+
+// identifier returns a new name for a qualified one.
+func (d *declarer) identifier(qualified string) string {
+	name, own := strings.CutPrefix(qualified, d.pkg+".")
+	if !own || d.taken[name] || notInIdentifier.MatchString(name) {
+		for name = notInIdentifier.ReplaceAllString(qualified, "_"); d.taken[name]; {
+			name += "_"
+		}
+		d.renamed[name] = qualified
+	}
+	d.taken[name] = true
+	return name
+}
+
+// refer returns the expression for a type, and declares the type if it has a name.
+func (d *declarer) refer(t reflect.Type) string {
+	switch {
+	case d.names[t] != "":
+		return d.names[t]
+	case t == reflect.TypeFor[uuid.UUID]():
+		return "rama.UUIDValue"
+	case opaque(t):
+		return "any"
+	case t.PkgPath() == "":
+		return d.define(t)
+	}
+	name := d.identifier(t.String())
+	d.names[t] = name
+	definition := d.define(t)
+	fmt.Fprintf(&d.text, "type %s %s\n", name, definition)
+	return name
+}
+
+// opaque reports whether the structure of a type says nothing about the values that it becomes.
+func opaque(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Interface, reflect.Func, reflect.Chan, reflect.UnsafePointer:
+		return true
+	case reflect.Pointer:
+		return t.Name() == "" && opaque(t.Elem())
+	case reflect.Struct:
+		for f := range t.Fields() {
+			if f.IsExported() && t.PkgPath() != reflect.TypeFor[value.List]().PkgPath() {
+				return false
+			}
+		}
+		return t.NumField() > 0
+	}
+	return false
+}
+
+// define returns the underlying type of t, with only the fields that a record has.
+func (d *declarer) define(t reflect.Type) string {
+	switch t.Kind() {
+	case reflect.Pointer:
+		return "*" + d.refer(t.Elem())
+	case reflect.Slice:
+		return "[]" + d.refer(t.Elem())
+	case reflect.Array:
+		return fmt.Sprintf("[%d]%s", t.Len(), d.refer(t.Elem()))
+	case reflect.Map:
+		return fmt.Sprintf("map[%s]%s", d.refer(t.Key()), d.refer(t.Elem()))
+	case reflect.Struct:
+		var fields []string
+		for f := range t.Fields() {
+			switch key := f.Tag.Get("rama"); {
+			case !f.IsExported() || key == "-":
+			case key == "":
+				fields = append(fields, f.Name+" "+d.refer(f.Type))
+			default:
+				fields = append(fields, fmt.Sprintf("%s %s %q", f.Name, d.refer(f.Type), "rama:"+strconv.Quote(key)))
+			}
+		}
+		return "struct{" + strings.Join(fields, "; ") + "}"
+	}
+	return t.Kind().String()
+}

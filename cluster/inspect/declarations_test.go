@@ -1,0 +1,56 @@
+package inspect_test
+
+import (
+	"image"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/bundle"
+	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/cluster/inspect"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/interp"
+)
+
+type (
+	level int
+	// Key is also a name of the DSL.
+	Key        struct{ Name string }
+	Box[T any] struct{ In T }
+	Event      struct {
+		image.Point
+		ID     uuid.UUID `rama:"uid"`
+		Level  level
+		Wait   time.Duration
+		Next   *Event
+		Keys   map[string][]Key
+		Box    Box[int]
+		Any    interface{ String() string }
+		Plain  struct{ N float32 }
+		Skip   chan int `rama:"-"`
+		hidden func()
+	}
+)
+
+// A record that is typed in a shell equals the one that the compiled code makes.
+func TestDeclarations(t *testing.T) {
+	constants := map[string]any{"inspect_test.High": level(3), "model.Name": "a\n"}
+	d := inspect.Declare("inspect_test", []reflect.Type{reflect.TypeFor[Event]()}, constants, interp.DSLNames())
+	source := &bundle.Source{Files: []bundle.File{{Name: "types.go", Text: d.Text}}, Renamed: d.Renamed}
+	got, err := cliargs.Value(`Event{Point: image.Point{X: 1}, Level: High, Wait: 5, Next: &Event{},
+		Keys: map[string][]inspect_test.Key{"image.Point": {{Name: model.Name}}}}`,
+		func() (*bundle.Source, error) { return source, nil })
+	if err != nil {
+		t.Fatalf("%v\n%s", err, d.Text)
+	}
+	want, err := value.From(Event{
+		Point: image.Point{X: 1}, Level: 3, Wait: 5, Next: &Event{}, Keys: map[string][]Key{"image.Point": {{"a\n"}}},
+		hidden: nil,
+	})
+	if err != nil || string(value.Encode(nil, got)) != string(value.Encode(nil, want)) {
+		t.Errorf("got  %s\nwant %s, %v", value.Exact(got), value.Exact(want), err)
+	}
+}

@@ -1,0 +1,123 @@
+// Package inspect checks a module against a cluster before the module is deployed.
+//
+// The CLI checks an interpreted module in its own process, with [Check.Run]. It cannot load a compiled module, which
+// may be built for another platform. Instead a node runs the binary with [Argument] and an [Input], and the binary
+// prints a [Response].
+//
+// The JSON encodings are part of api.Protocol. [Response.Protocol] and the framing never change, so that a binary of
+// any release can be identified.
+package inspect
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
+)
+
+const (
+	// Argument is the command-line argument that makes a binary answer a Request instead of running a worker.
+	Argument = "describe"
+	// ResponsePrefix precedes the Response, which is one line of JSON on standard output.
+	ResponsePrefix = "ramaworkshop-response "
+)
+
+// Input is what a binary reads from standard input.
+type Input struct {
+	// Node is the address of the node that runs the binary, and TLSDir has its certificates.
+	Node    string          `json:"node"`
+	TLSDir  string          `json:"tls_dir,omitempty"`
+	Request json.RawMessage `json:"request"`
+}
+
+// Request asks a binary to describe its module or, with Check, to check it.
+type Request struct {
+	// Variable is the argument of Select.
+	Variable string `json:"variable,omitempty"`
+	// Reserved are the names that the Declarations must not declare.
+	Reserved []string `json:"reserved,omitempty"`
+	Check    *Check   `json:"check,omitempty"`
+}
+
+// Response answers a Request.
+type Response struct {
+	Protocol string `json:"protocol"`
+	Error    string `json:"error,omitempty"`
+	Module   string `json:"module,omitempty"`
+	// Declarations answers a Request without a Check, and Result one with a Check.
+	Declarations *Declarations `json:"declarations,omitempty"`
+	Result       *Result       `json:"result,omitempty"`
+}
+
+// Check is the launch, update or restore that a module is checked for.
+type Check struct {
+	Settings map[string]string `json:"settings,omitempty"`
+	Tasks    int               `json:"tasks"`
+	Threads  int               `json:"threads"`
+	Workers  int               `json:"workers"`
+	// After and Delete are those of engine.Launch. With Restore, After is the metadata in the backup.
+	After   []byte   `json:"after,omitempty"`
+	Delete  []string `json:"delete,omitempty"`
+	Restore bool     `json:"restore,omitempty"`
+}
+
+// Result describes a module that has passed a Check.
+type Result struct {
+	// Needs are the modules whose objects it mirrors.
+	Needs []string `json:"needs,omitempty"`
+	// Settings are the keys that it has read.
+	Settings []string         `json:"settings,omitempty"`
+	Migrates bool             `json:"migrates,omitempty"`
+	Readings *engine.Readings `json:"readings,omitempty"`
+}
+
+// Run checks a module that was defined with c.Settings.
+func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err error) {
+	l := engine.Launch{Tasks: c.Tasks, Threads: c.Threads, Workers: c.Workers, After: c.After, Delete: c.Delete}
+	r = &Result{Settings: m.Settings, Migrates: m.Migrates()}
+	if c.Restore {
+		err = cluster.CheckRestore(m, l)
+	} else {
+		r.Readings, err = cluster.Check(m, l)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, mirror := range m.Mirrors {
+		if !slices.Contains(r.Needs, mirror.Module) {
+			r.Needs = append(r.Needs, mirror.Module)
+		}
+	}
+	return r, nil
+}
+
+var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +
+	`Words = Module("Words", func(setup *Setup, topologies *Topologies) { ... })`)
+
+// Select returns the module in a package variable. The variable's name may be qualified, and may be "" if the package
+// has only one module.
+func Select[M any](modules map[string]M, variable string) (m M, err error) {
+	own := variable[strings.LastIndex(variable, ".")+1:]
+	names := slices.Sorted(maps.Keys(modules))
+	switch {
+	case len(names) == 0:
+		return m, errNoModule
+	case own == "" && len(names) == 1:
+		own = names[0]
+	case own == "":
+		return m, fmt.Errorf("the source defines several modules (%s): select one with --module", strings.Join(names, ", "))
+	}
+	m, ok := modules[own]
+	if ok {
+		return m, nil
+	}
+	if like := near.Name(own, names); like != "" {
+		return m, fmt.Errorf("module %s not found in the source; did you mean --module %s?", own, like)
+	}
+	return m, fmt.Errorf("module %s not found in the source, which defines %s", own, strings.Join(names, ", "))
+}

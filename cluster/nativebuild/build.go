@@ -1,0 +1,153 @@
+// Package nativebuild compiles the package of a module into the binary that nodes run, with the user's Go toolchain.
+//
+// The binary needs a main function that calls package rama/native, and that package's dependencies. [Build] supplies
+// the generated files through an overlay, and the dependencies through a temporary copy of go.mod or go.work.
+//
+// Invariants:
+//   - No file in the user's directories is written.
+//   - The user's own imports resolve exactly as they do for "go build".
+package nativebuild
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	library     = "github.com/ramaworkshop/ramaworkshop"
+	mainPackage = library + "/rama/native"
+)
+
+// The errors of a machine that cannot compile.
+var (
+	ErrToolchain = errors.New("--native needs the Go toolchain")
+	ErrLibrary   = errors.New("compiling in a workshop folder needs the source code of ramaworkshop")
+)
+
+// builder is one build.
+type builder struct {
+	dir  string // of the package
+	temp string
+	// env and flags are passed to every go command.
+	env, flags []string
+	// overlay maps the files of the build to the files with their content, or to "" for those that are left out.
+	overlay map[string]string
+}
+
+// Build compiles a package directory, or a single Go file, for a GOOS/GOARCH. It returns the binary, which is in the
+// directory temp.
+func Build(ctx context.Context, source, platform, temp string) (binary string, err error) {
+	b := &builder{temp: temp, overlay: map[string]string{}}
+	if err := b.locate(source); err != nil {
+		return "", err
+	}
+	if _, err := exec.LookPath("go"); err != nil {
+		return "", fmt.Errorf("%w, but the go command is not in PATH: install Go from https://go.dev/dl/, or omit "+
+			"--native to have the module interpreted", ErrToolchain)
+	}
+	goos, goarch, _ := strings.Cut(platform, "/")
+	// Without cgo, the binary does not depend on the C library of the nodes.
+	b.env = append(b.env, "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED="+cmp.Or(os.Getenv("CGO_ENABLED"), "0"))
+	settings, err := b.settings(ctx)
+	if err != nil {
+		return "", err
+	}
+	packages, err := b.resolve(ctx, settings)
+	if err != nil {
+		return "", err
+	}
+	target, err := b.generate(packages)
+	if err != nil {
+		return "", err
+	}
+	binary = filepath.Join(temp, "module")
+	args := []string{"-buildvcs=false", "-o", binary}
+	if !strings.Contains(settings.GOFLAGS, "-ldflags") {
+		args = append(args, "-ldflags=-s -w") // it links faster, and stack traces and profiles keep their symbols
+	}
+	if _, err := b.run(ctx, "build", append(args, target)...); err != nil {
+		return "", fmt.Errorf("cannot compile %s:\n%w", source, err)
+	}
+	return binary, nil
+}
+
+// locate finds the directory of the source. For a single file, it leaves out the directory's other Go files.
+func (b *builder) locate(source string) error {
+	info, err := os.Stat(source)
+	if err != nil {
+		return err
+	}
+	if b.dir = source; !info.IsDir() {
+		b.dir = filepath.Dir(source)
+	}
+	if b.dir, err = filepath.Abs(b.dir); err != nil {
+		return err
+	}
+	if b.dir, err = filepath.EvalSymlinks(b.dir); err != nil || info.IsDir() { // the overlay needs the go command's paths
+		return err
+	}
+	entries, err := os.ReadDir(b.dir)
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), ".go") && !e.IsDir() && e.Name() != filepath.Base(source) {
+			b.overlay[filepath.Join(b.dir, e.Name())] = ""
+		}
+	}
+	return err
+}
+
+// write creates a file in the temporary directory, and returns its path.
+func (b *builder) write(name string, content []byte) (string, error) {
+	file := filepath.Join(b.temp, name)
+	return file, os.WriteFile(file, content, 0o600)
+}
+
+// run runs "go list" or "go build" with the flags and the overlay of the build.
+func (b *builder) run(ctx context.Context, verb string, args ...string) ([]byte, error) {
+	overlay, _ := json.Marshal(map[string]any{"Replace": b.overlay}) // of strings
+	file, err := b.write("overlay.json", overlay)
+	if err != nil {
+		return nil, err
+	}
+	return b.goCommand(ctx, slices.Concat([]string{verb, "-overlay", file}, b.flags, args)...)
+}
+
+// goCommand runs the go command in the package's directory. Its error has the command's diagnostics.
+func (b *builder) goCommand(ctx context.Context, args ...string) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir, cmd.Env, cmd.WaitDelay = b.dir, append(append(os.Environ(), "PWD="+b.dir), b.env...), time.Second
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	switch {
+	case err == nil:
+		return out, nil
+	case ctx.Err() != nil:
+		return nil, context.Cause(ctx)
+	case stderr.Len() == 0:
+		return nil, fmt.Errorf("go %s: %w", args[0], err)
+	}
+	return nil, errors.New(b.diagnostics(stderr.String()))
+}
+
+// diagnostics returns the output of the go command without package headings, and with the names of the user's files in
+// place of their rewritten copies.
+func (b *builder) diagnostics(output string) string {
+	for file, content := range b.overlay {
+		if relative, err := filepath.Rel(b.dir, content); err == nil && content != "" {
+			own := "." + string(filepath.Separator) + filepath.Base(file)
+			output = strings.NewReplacer(relative, own, content, own).Replace(output)
+		}
+	}
+	lines := strings.Split(strings.TrimSpace(output), "\n")
+	return strings.Join(slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "# ") }), "\n")
+}

@@ -1,0 +1,110 @@
+package nativebuild
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// files returns the content of the files below a directory.
+func files(t *testing.T, dir string) map[string]string {
+	all := map[string]string{}
+	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		text, err := os.ReadFile(path)
+		all[path] = string(text)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+// A stand-in for the library keeps the builds small. Its Main prints what the generated code has passed.
+var layout = map[string]string{
+	"lib/go.mod":       "module " + library + "\ngo 1.26\n",
+	"lib/rama/rama.go": "package rama\ntype ModuleDef struct{}\n",
+	"lib/rama/native/native.go": `package native
+type Package struct { Name string; Variables, Constants map[string]any; Types []any }
+func Main(p Package) {
+	println(p.Name, len(p.Variables), len(p.Types), len(p.Constants))
+}`,
+	"app/go.mod": "module app\ngo 1.26\nrequire " + library + " v0.0.0\nreplace " + library + " => ../lib\n",
+	"app/internal/model/model.go": `package model
+type User struct{}
+type hidden struct{}
+type Role int
+const ( Guest Role = iota; Admin; Huge = 1 << 100 )`,
+	"app/shop/shop.go": `package shop
+import ( "app/internal/model"; "` + library + `/rama" )
+var module, _ = &rama.ModuleDef{}, model.User{}
+type ( order struct{}; number interface{ ~int }; alias number; box[T any] struct{} )
+const p = "p"`,
+	"app/cmd/main.go": "package main\nimport \"" + library + "/rama\"\nvar M *rama.ModuleDef\nfunc main() { panic(1) }\n",
+}
+
+func TestLayouts(t *testing.T) {
+	suite.OnlyLong(t)
+	suite.ShareBuildCache(t)
+	const shop, vendored = "shop 1 3 3\n", "package shop\nimport _ \"" + mainPackage + "\"\n"
+	const broken = "package main\nimport _ \"" + library + "/rama\"\nfunc main() { x() }\n"
+	for name, c := range map[string]struct {
+		source string
+		change map[string]string // "" removes a file
+		vendor bool
+		want   string // the binary's output, or a part of the error
+	}{
+		"package":       {source: "app/shop", want: shop},
+		"package main":  {source: "app/cmd", want: "main 1 0 0\n"},
+		"file":          {"app/cmd/main.go", map[string]string{"app/cmd/other.go": "package other"}, false, "main 1 0 0\n"},
+		"compile error": {"app/cmd", map[string]string{"app/cmd/main.go": broken}, false, ":\n./main.go:3:15: undefined: x"},
+		"workspace": {"app/shop", map[string]string{
+			"app/go.mod": "module app\ngo 1.26\nrequire " + library + " v0.0.0\n",
+			"go.work":    "go 1.26\nuse ./app\nreplace " + library + " => ./lib\n",
+		}, false, shop},
+		"vendor":            {"app/shop", map[string]string{"app/shop/native.go": vendored}, true, shop},
+		"incomplete vendor": {"app/shop", nil, true, `"go mod vendor"`},
+		"old library":       {"app/shop", map[string]string{"lib/rama/native/native.go": ""}, false, "does not support"},
+		"no go.mod":         {"app/cmd", map[string]string{"app/go.mod": ""}, false, `"go mod init NAME"`},
+		"no module":         {source: "app/internal/model", want: "does not import"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir, all := t.TempDir(), maps.Clone(layout)
+			maps.Copy(all, c.change)
+			for name, text := range all {
+				if file := filepath.Join(dir, name); text != "" {
+					if os.MkdirAll(filepath.Dir(file), 0o700) != nil || os.WriteFile(file, []byte(text), 0o600) != nil {
+						t.Fatal("cannot write", file)
+					}
+				}
+			}
+			if c.vendor {
+				if out, err := exec.Command("go", "-C", filepath.Join(dir, "app"), "mod", "vendor").CombinedOutput(); err != nil {
+					t.Fatalf("%s%v", out, err)
+				}
+			}
+			before := files(t, dir)
+			binary, err := Build(t.Context(), filepath.Join(dir, c.source), runtime.GOOS+"/"+runtime.GOARCH, t.TempDir())
+			if !maps.Equal(before, files(t, dir)) {
+				t.Error("the build has changed the user's files")
+			}
+			if err != nil {
+				if !strings.Contains(err.Error(), c.want) {
+					t.Errorf("got %v, want %q", err, c.want)
+				}
+			} else if out, err := exec.Command(binary).CombinedOutput(); err != nil || string(out) != c.want {
+				t.Errorf("the binary prints %q, %v; want %q", out, err, c.want)
+			}
+		})
+	}
+}

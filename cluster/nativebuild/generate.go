@@ -1,0 +1,177 @@
+package nativebuild
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// The names that the generated code adds to the user's package and directory.
+const (
+	generatedFile = "ramaworkshop_native.go"
+	generatedDir  = "ramaworkshop_main"
+	generatedFunc = "RamaworkshopNativeMain"
+	importPrefix  = "ramaworkshop_"
+)
+
+// generate adds the generated code to the overlay, and returns the main package. One file joins the user's package, so
+// that it can refer to unexported names.
+func (b *builder) generate(packages []listed) (target string, err error) {
+	root := packages[len(packages)-1]
+	var imports, variables, named, constants strings.Builder
+	seen := map[string]bool{}
+	for n, p := range slices.Backward(packages) {
+		own := n == len(packages)-1
+		if !own && !partOf(p, root) {
+			continue
+		}
+		d, err := b.scan(p)
+		if err != nil {
+			return "", err
+		}
+		qualifier := ""
+		if own {
+			for _, name := range d.variables {
+				fmt.Fprintf(&variables, "%q: &%[1]s,\n", name)
+			}
+		} else {
+			unexported := func(name string) bool { return !token.IsExported(name) }
+			d.types, d.constants = slices.DeleteFunc(d.types, unexported), slices.DeleteFunc(d.constants, unexported)
+			if qualifier = fmt.Sprintf("%s%d.", importPrefix, n); len(d.types)+len(d.constants) > 0 {
+				fmt.Fprintf(&imports, "import %s%d %q\n", importPrefix, n, p.ImportPath)
+			}
+		}
+		for _, name := range d.types {
+			fmt.Fprintf(&named, "(*%s%s)(nil),\n", qualifier, name)
+		}
+		for _, name := range d.constants {
+			if key := p.Name + "." + name; !seen[key] { // two packages may have the same name
+				seen[key] = true
+				fmt.Fprintf(&constants, "%q: %s%s,\n", key, qualifier, name)
+			}
+		}
+	}
+	function := generatedFunc
+	if root.Name == "main" {
+		function = "main"
+	}
+	text := fmt.Sprintf(`package %[1]s
+import %[2]snative %[3]q
+%[4]s
+func %[5]s() {
+%[2]snative.Main(%[2]snative.Package{Name: %[1]q, Variables: map[string]interface{}{
+%[6]s}, Types: []interface{}{
+%[7]s}, Constants: map[string]interface{}{
+%[8]s}})
+}
+`, root.Name, importPrefix, mainPackage, &imports, function, &variables, &named, &constants)
+	if err := b.lay(filepath.Join(root.Dir, generatedFile), []byte(text)); err != nil || root.Name == "main" {
+		return ".", err
+	}
+	text = fmt.Sprintf("package main\nimport module %q\nfunc main() { module.%s() }\n", root.ImportPath, generatedFunc)
+	return "./" + generatedDir, b.lay(filepath.Join(root.Dir, generatedDir, "main.go"), []byte(text))
+}
+
+// lay gives a file of the build other content.
+func (b *builder) lay(file string, content []byte) (err error) {
+	b.overlay[file], err = b.write(fmt.Sprintf("%d_%s", len(b.overlay), filepath.Base(file)), content)
+	return err
+}
+
+// partOf reports whether a dependency belongs to the application of package root, and root may import it.
+func partOf(p, root listed) bool {
+	below := func(path, parent string) bool { return strings.HasPrefix(path+"/", parent+"/") }
+	if p.Module == nil || !p.Module.Main || p.Module.Path == library && !below(p.ImportPath, root.ImportPath) {
+		return false
+	}
+	at := strings.LastIndex(p.ImportPath+"/", "/internal/")
+	return at < 0 || below(root.ImportPath, p.ImportPath[:at])
+}
+
+// declared are the package-level names that the generated code refers to.
+type declared struct{ variables, types, constants []string }
+
+// scan returns the declarations of a package. It also removes a main function from the build, by renaming it.
+func (b *builder) scan(p listed) (d declared, err error) {
+	specs := map[string]*ast.TypeSpec{}
+	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
+		file := filepath.Join(p.Dir, name)
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return d, err
+		}
+		fset := token.NewFileSet()
+		f, err := parser.ParseFile(fset, name, text, parser.SkipObjectResolution)
+		if err != nil {
+			continue // the compiler reports it
+		}
+		for _, decl := range f.Decls {
+			switch decl := decl.(type) {
+			case *ast.FuncDecl:
+				if p.Name == "main" && decl.Recv == nil && decl.Name.Name == "main" {
+					copy(text[fset.File(decl.Pos()).Offset(decl.Name.Pos()):], "_   ") // all positions stay the same
+					if err := b.lay(file, text); err != nil {
+						return d, err
+					}
+				}
+			case *ast.GenDecl:
+				d.add(decl, specs)
+			}
+		}
+	}
+	d.types = slices.DeleteFunc(d.types, func(name string) bool { return !concrete(name, specs, len(specs)) })
+	return d, nil
+}
+
+func (d *declared) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
+	typed := false // a constant without a value repeats the type of the one before it
+	for _, spec := range decl.Specs {
+		switch spec := spec.(type) {
+		case *ast.TypeSpec:
+			if name := spec.Name.Name; name != "_" && !spec.Assign.IsValid() {
+				d.types, specs[name] = append(d.types, name), spec
+			}
+		case *ast.ValueSpec:
+			if len(spec.Values) > 0 {
+				typed = spec.Type != nil
+			}
+			for n, name := range spec.Names {
+				switch {
+				case name.Name == "_":
+				case decl.Tok == token.VAR:
+					d.variables = append(d.variables, name.Name)
+				case typed || n < len(spec.Values) && isString(spec.Values[n]): // an untyped number may fit no type
+					d.constants = append(d.constants, name.Name)
+				}
+			}
+		}
+	}
+}
+
+func isString(e ast.Expr) bool {
+	literal, ok := e.(*ast.BasicLit)
+	return ok && literal.Kind == token.STRING
+}
+
+// concrete reports whether a type is known to be neither generic nor an interface, which may be only a constraint. It
+// follows at most depth declarations.
+func concrete(name string, specs map[string]*ast.TypeSpec, depth int) bool {
+	spec := specs[name]
+	if spec == nil {
+		predeclared := types.Universe.Lookup(name)
+		return predeclared != nil && predeclared.Type() != nil && !types.IsInterface(predeclared.Type())
+	}
+	switch t := spec.Type.(type) {
+	case *ast.StructType, *ast.ArrayType, *ast.MapType:
+		return spec.TypeParams == nil
+	case *ast.Ident:
+		return spec.TypeParams == nil && depth > 0 && concrete(t.Name, specs, depth-1)
+	}
+	return false
+}

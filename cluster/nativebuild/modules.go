@@ -1,0 +1,198 @@
+package nativebuild
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+)
+
+// settings are those of "go env".
+type settings struct{ GOMOD, GOWORK, GOFLAGS string }
+
+func (b *builder) settings(ctx context.Context) (s settings, err error) {
+	out, err := b.goCommand(ctx, "env", "-json", "GOMOD", "GOWORK", "GOFLAGS")
+	if err == nil {
+		err = json.Unmarshal(out, &s)
+	}
+	if err != nil {
+		return s, fmt.Errorf("cannot run the Go toolchain: %w", err)
+	}
+	if s.GOMOD == "" || s.GOMOD == os.DevNull {
+		return s, fmt.Errorf(`%s is not in a Go module, which --native needs: run "go mod init NAME" and "go mod tidy" `+
+			"there", b.dir)
+	}
+	if s.GOWORK == "off" {
+		s.GOWORK = ""
+	}
+	return s, nil
+}
+
+// listed is a package as "go list" describes it.
+type listed struct {
+	Dir, ImportPath, Name string
+	GoFiles, CgoFiles     []string
+	Module                *struct {
+		Path, Dir string
+		Main      bool
+	}
+}
+
+// list returns the source's package after all packages that it depends on.
+func (b *builder) list(ctx context.Context) (packages []listed, err error) {
+	out, err := b.run(ctx, "list", "-deps", "-json=Dir,ImportPath,Name,GoFiles,CgoFiles,Module", ".")
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the package in %s:\n%w", b.dir, err)
+	}
+	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
+		var p listed
+		if err := d.Decode(&p); err != nil {
+			return nil, fmt.Errorf("cannot decode the output of go list: %w", err)
+		}
+		packages = append(packages, p)
+	}
+	return packages, nil
+}
+
+// resolve lists the packages of the source, and sets the flags with which the go command also finds mainPackage and its
+// dependencies. A tidy go.mod lacks those, because the application does not import them.
+func (b *builder) resolve(ctx context.Context, s settings) ([]listed, error) {
+	text, err := os.ReadFile(s.GOMOD)
+	if err != nil {
+		return nil, err
+	}
+	mod, err := modfile.Parse(s.GOMOD, text, nil)
+	if err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(mod.Replace, isStub) {
+		if err := b.replaceStubs(mod); err != nil {
+			return nil, err
+		}
+		return b.list(ctx)
+	}
+	packages, err := b.list(ctx)
+	if err != nil {
+		return nil, err
+	}
+	at := slices.IndexFunc(packages, func(p listed) bool { return p.ImportPath == library+"/rama" })
+	if at < 0 {
+		return nil, fmt.Errorf("the package in %s does not define a module: it does not import %s/rama", b.dir, library)
+	}
+	dsl := packages[at]
+	_, missing := os.Stat(filepath.Join(dsl.Dir, "native"))
+	vendored := strings.HasSuffix(filepath.ToSlash(dsl.Dir), "/vendor/"+dsl.ImportPath)
+	switch {
+	case missing != nil && vendored:
+		return nil, fmt.Errorf("the vendor directory lacks the package %s, which runs a compiled module: add the line "+
+			"`import _ %[1]q` to a file of your package, and run \"go mod tidy\" and \"go mod vendor\"", mainPackage)
+	case missing != nil:
+		return nil, fmt.Errorf("the release of %s in %s does not support compiled modules: require the release that the "+
+			"nodes run in %s", library, filepath.Dir(dsl.Dir), s.GOMOD)
+	case vendored:
+		return packages, nil
+	}
+	root := filepath.Dir(dsl.Dir)
+	if s.GOWORK != "" {
+		return packages, b.copyWorkspace(s.GOWORK, []string{s.GOWORK + ".sum", filepath.Join(root, "go.sum")})
+	}
+	return packages, b.copyModule(mod, root)
+}
+
+// isStub reports whether a directive replaces the library with the declarations that a workshop folder has for editors.
+func isStub(r *modfile.Replace) bool {
+	return r.Old.Path == library && strings.Contains(filepath.ToSlash(r.New.Path), ".ramaworkshop/stubs/")
+}
+
+// replaceStubs makes the build of a workshop folder use the source from which this program was built.
+func (b *builder) replaceStubs(mod *modfile.File) error {
+	_, file, _, _ := runtime.Caller(0)
+	root := filepath.Dir(filepath.Dir(filepath.Dir(file)))
+	if _, err := os.Stat(filepath.Join(root, "go.mod")); err != nil || !filepath.IsAbs(root) {
+		return fmt.Errorf("%w, which is not in %s: build ramaworkshop from a clone of its repository, or move the module "+
+			"to a Go module that requires %s", ErrLibrary, root, library)
+	}
+	if err := mod.AddReplace(library, "", root, ""); err != nil {
+		return err
+	}
+	b.env = append(b.env, "GOWORK=off")
+	return b.copyModule(mod, root)
+}
+
+// copyModule makes the go command use a copy of go.mod that also has the requirements of the library in the directory
+// root. The go command could find those by itself, but would download other modules to rule out ambiguous imports. The
+// copy of go.sum has the library's checksums, so that no checksum database is needed.
+func (b *builder) copyModule(mod *modfile.File, root string) error {
+	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
+	if err != nil {
+		return err
+	}
+	lib, err := modfile.ParseLax(filepath.Join(root, "go.mod"), text, nil)
+	if err != nil {
+		return err
+	}
+	for _, r := range lib.Require {
+		if !slices.ContainsFunc(mod.Require, func(own *modfile.Require) bool { return own.Mod.Path == r.Mod.Path }) {
+			mod.AddNewRequire(r.Mod.Path, r.Mod.Version, true)
+		}
+	}
+	file, err := b.write("go.mod", modfile.Format(mod.Syntax))
+	b.flags = []string{"-mod=mod", "-modfile=" + file}
+	sums := []string{filepath.Join(filepath.Dir(mod.Syntax.Name), "go.sum"), filepath.Join(root, "go.sum")}
+	return errors.Join(err, b.concatenate("go.sum", sums))
+}
+
+// copyWorkspace makes the go command use a copy of go.work, because it would add checksums to go.work.sum.
+func (b *builder) copyWorkspace(file string, sums []string) error {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	work, err := modfile.ParseWork(file, text, nil)
+	if err != nil {
+		return err
+	}
+	absolute := func(dir string) string {
+		if filepath.IsAbs(dir) {
+			return dir
+		}
+		return filepath.Join(filepath.Dir(file), dir)
+	}
+	var uses []*modfile.Use
+	for _, u := range work.Use {
+		uses = append(uses, &modfile.Use{Path: absolute(u.Path)})
+	}
+	work.SetUse(uses)
+	for _, r := range slices.Clone(work.Replace) {
+		if r.New.Version == "" { // a directory
+			err = errors.Join(err, work.AddReplace(r.Old.Path, r.Old.Version, absolute(r.New.Path), ""))
+		}
+	}
+	work.Cleanup()
+	own, writeErr := b.write("go.work", modfile.Format(work.Syntax))
+	b.env = append(b.env, "GOWORK="+own)
+	return errors.Join(err, writeErr, b.concatenate("go.work.sum", sums))
+}
+
+// concatenate writes a temporary file with the lines of those files that exist.
+func (b *builder) concatenate(name string, files []string) error {
+	var all []byte
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		all = append(append(all, text...), '\n')
+	}
+	_, err := b.write(name, all)
+	return err
+}

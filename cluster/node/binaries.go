@@ -1,0 +1,206 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/binaries"
+	"github.com/ramaworkshop/ramaworkshop/cluster/inspect"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+)
+
+// unusedBinaryAge is how long a binary that no module refers to is kept after its upload. It covers the time until
+// the command that refers to the binary is applied.
+const unusedBinaryAge = 15 * time.Minute
+
+func (f *folder) binaries() binaries.Store {
+	s := binaries.Store{Dir: filepath.Join(f.dir, "binaries")}
+	if runtime.GOOS == "windows" {
+		s.Suffix = ".exe"
+	}
+	return s
+}
+
+// accepts returns why a caller may not store or run a binary on this node. The binary's protocol is not checked,
+// because only running the binary reveals it.
+func (n *Node) accepts(ctx context.Context, q *api.BinaryQuery) error {
+	if err := n.authorize(ctx, q.Proof); err != nil {
+		return err
+	}
+	b := q.Binary
+	b.Protocol = api.Protocol
+	if err := n.canRun(meta.Deployment{Binary: &b}); err != nil {
+		return err
+	}
+	return binaries.Check(b)
+}
+
+// Upload implements api.Service.
+func (n *Node) Upload(ctx context.Context, q *api.BinaryQuery) (store func(io.Reader) error, err error) {
+	if err := n.accepts(ctx, q); err != nil || n.folder.binaries().Renew(q.Binary) == nil {
+		return nil, err
+	}
+	return func(content io.Reader) error {
+		if err := n.folder.binaries().Put(q.Binary, content); err != nil {
+			return fmt.Errorf("node %s cannot store the binary: %w", n.cfg.Name, err)
+		}
+		n.log.Info("stored a binary", "sha256", q.Binary.Hash, "bytes", q.Binary.Size)
+		return nil
+	}, nil
+}
+
+// Download implements api.Service.
+func (n *Node) Download(ctx context.Context, q *api.BinaryQuery) (io.ReadCloser, error) {
+	if err := n.authorize(ctx, q.Proof); err != nil {
+		return nil, err
+	}
+	return n.openBinary(q.Binary)
+}
+
+func (n *Node) verifyBinary(b meta.Binary) error {
+	if err := n.folder.binaries().Verify(b); err != nil {
+		return fmt.Errorf("the copy on node %s %w", n.cfg.Name, err)
+	}
+	return nil
+}
+
+func (n *Node) openBinary(b meta.Binary) (*os.File, error) {
+	if err := n.verifyBinary(b); err != nil {
+		return nil, err
+	}
+	return os.Open(n.folder.binaries().Path(b))
+}
+
+// Ship implements api.Service. It needs no proof: the binary was authorized when this node stored it, and the other
+// node authorizes this one.
+func (n *Node) Ship(ctx context.Context, q *api.Shipment) (api.Empty, error) {
+	nodes := n.members.all()
+	at := slices.IndexFunc(nodes, func(m member) bool { return m.Name == q.To })
+	if at < 0 {
+		return api.Empty{}, fmt.Errorf("node %s has not discovered node %s", n.cfg.Name, q.To)
+	}
+	to, err := n.peer(nodes[at].RPC)
+	if err != nil {
+		return api.Empty{}, err
+	}
+	f, err := n.openBinary(q.Binary)
+	if err != nil {
+		return api.Empty{}, err
+	}
+	defer f.Close()
+	return api.Empty{}, to.Upload(ctx, q.Binary, f)
+}
+
+// Inspect implements api.Service.
+func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, error) {
+	if err := n.accepts(ctx, &q.BinaryQuery); err != nil {
+		return nil, err
+	}
+	if err := n.verifyBinary(q.Binary); err != nil {
+		return nil, err
+	}
+	input, err := json.Marshal(inspect.Input{Node: n.local, TLSDir: n.cfg.TLSDir, Request: q.Request})
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, api.InspectLimit, fmt.Errorf("no response within %v", api.InspectLimit))
+	defer cancel()
+	command := []string{n.folder.binaries().Path(q.Binary), inspect.Argument}
+	line, output, err := n.workers.RunOnce(ctx, command, input, inspect.ResponsePrefix)
+	if err != nil {
+		return &api.Inspected{Output: output, Failed: err.Error()}, nil
+	}
+	return &api.Inspected{Output: output, Response: line}, nil
+}
+
+// nativeCommand returns the supervisor.Want.Command of a deployment.
+func (n *Node) nativeCommand(d meta.Deployment) func(context.Context) ([]string, error) {
+	if d.Binary == nil {
+		return nil
+	}
+	return func(ctx context.Context) ([]string, error) {
+		if err := n.canRun(d); err != nil {
+			return nil, err
+		}
+		if err := n.obtain(ctx, *d.Binary); err != nil {
+			return nil, err
+		}
+		return []string{n.folder.binaries().Path(*d.Binary), supervisor.WorkerArgument}, nil
+	}
+}
+
+// obtain makes sure that the node has an intact copy of a binary, and fetches one from another node if it has not.
+func (n *Node) obtain(ctx context.Context, b meta.Binary) error {
+	store := n.folder.binaries()
+	if store.Verify(b) == nil {
+		return nil
+	}
+	select { // the node's workers share one transfer
+	case n.fetching <- struct{}{}:
+		defer func() { <-n.fetching }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	own := store.Verify(b)
+	if own == nil {
+		return nil
+	}
+	var reasons []string
+	for _, m := range n.members.all() {
+		if m.Name == n.cfg.Name || !m.running() || m.Protocol == "" {
+			continue
+		}
+		p, err := n.peer(m.RPC)
+		if err == nil {
+			err = p.Ship(ctx, api.Shipment{Binary: b, To: n.cfg.Name})
+		}
+		if err == nil {
+			err = n.verifyBinary(b)
+		}
+		if err == nil {
+			n.log.Info("fetched a binary from node "+m.Name, "sha256", b.Hash, "reason", "the local copy "+own.Error())
+			return nil
+		}
+		reasons = append(reasons, err.Error())
+	}
+	if reasons == nil {
+		reasons = []string{"no other node is running"}
+	}
+	return fmt.Errorf("the module's binary %s %w, and no other node could send it (%s): start a node that has the "+
+		"binary, or deploy the module again with --action update --native", store.Path(b), own, strings.Join(reasons, "; "))
+}
+
+// collectBinaries periodically deletes the binaries that no module refers to.
+func (n *Node) collectBinaries(ctx context.Context) {
+	tick := time.NewTicker(time.Minute)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case now := <-tick.C:
+			if err := n.collect(now); err != nil && !errors.Is(err, os.ErrNotExist) {
+				n.log.Warn("could not delete unused binaries", "reason", err)
+			}
+		}
+	}
+}
+
+func (n *Node) collect(now time.Time) error {
+	// Without a leader, the node may not know of the latest deployments.
+	if v, _ := n.view(); v.ready() && v.confirmed && v.leader.ID != "" {
+		return n.folder.binaries().Collect(v.state.Binaries(), now.Add(-unusedBinaryAge))
+	}
+	return nil
+}

@@ -1,0 +1,150 @@
+package node
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/peer"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+// Native code has the node's privileges. Two independent checks protect it:
+//
+//   - A node executes only binaries in its own store, and the only way into the store is Upload, which requires
+//     --allow-native and an authorized caller. Other nodes use Upload too. This check does not rely on the metadata,
+//     because nodes without certificates cannot authenticate each other's Raft traffic.
+//   - The leader accepts a command that involves a binary only from an authorized caller. A node that forwards a
+//     command adds its own proof only if its caller is authorized.
+
+// platform is the GOOS/GOARCH of this node.
+const platform = runtime.GOOS + "/" + runtime.GOARCH
+
+// createSecret gives a node without certificates a new secret, in a file that only its owner can read.
+func (n *Node) createSecret() error {
+	file := filepath.Join(n.folder.dir, api.SecretName)
+	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) { // a copy may have other permissions
+		return err
+	}
+	if n.secure != nil {
+		return nil
+	}
+	n.secret = []byte(rand.Text() + "\n")
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(n.secret)
+	return errors.Join(err, f.Close())
+}
+
+// SecretFile implements api.Service.
+func (n *Node) SecretFile(context.Context, *api.Empty) (string, error) {
+	return filepath.Join(n.folder.dir, api.SecretName), nil
+}
+
+// authorize returns an error unless the caller may run native code.
+func (n *Node) authorize(ctx context.Context, proof string) error {
+	if p, ok := peer.FromContext(ctx); ok {
+		if t, ok := p.AuthInfo.(credentials.TLSInfo); ok && len(t.State.VerifiedChains) > 0 {
+			return nil
+		}
+		if n.secret != nil && hmac.Equal([]byte(proof), []byte(api.Proof(n.secret, p.LocalAddr))) {
+			return nil
+		}
+	}
+	return &meta.Refusal{Kind: meta.ErrUnauthorized.Kind, Text: fmt.Sprintf("node %s refused the request: managing a "+
+		"compiled module requires a client certificate, or read access to the file %s in the node's data directory",
+		n.cfg.Name, api.SecretName)}
+}
+
+// describe returns what the node's tags say about it.
+func (m member) describe() api.Node {
+	return api.Node{
+		Name: m.Name, Address: m.RPC, State: m.State, Roles: m.Roles, Version: m.Version, Drained: m.Drained,
+		Platform: m.Platform, Protocol: m.Protocol, AllowNative: m.AllowNative,
+	}
+}
+
+// canRun returns why this node must not run a deployment.
+func (n *Node) canRun(d meta.Deployment) error {
+	self := api.Node{Version: n.cfg.Version, Platform: platform, Protocol: api.Protocol, AllowNative: n.cfg.AllowNative}
+	if why := self.Unfit(d); why != "" {
+		return unfit(n.cfg.Name, why)
+	}
+	return nil
+}
+
+func unfit(node, why string) error {
+	return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: "node " + node + " " + why}
+}
+
+// admit is the leader's check of an action that launches, updates or moves a module. If the action involves a binary,
+// it returns denied, the result of authorizing the caller. It also removes the nodes that cannot run the module from
+// the action.
+func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
+	name, candidates := meta.Placement(a)
+	d := meta.DeploymentOf(a)
+	native := d.Binary != nil
+	var current []string
+	if m := s.Modules[name]; m != nil && m.Now() != nil {
+		for old := range m.Deployments {
+			native = native || old.Binary != nil
+		}
+		switch a.(type) {
+		case *meta.Scale, *meta.ScaleReplicated, *meta.Replace, *meta.Rebuild:
+			d = m.Now().Deployment
+		case *meta.Update, *meta.Mend:
+			current = m.Now().Nodes()
+		}
+	}
+	if native && denied != nil {
+		return denied
+	}
+	if d.Plain() {
+		return nil
+	}
+	check := func(node string) error {
+		at := slices.IndexFunc(nodes, func(m member) bool { return m.Name == node })
+		if at < 0 {
+			return unfit(node, "is not a member of the cluster")
+		} else if why := nodes[at].describe().Unfit(d); why != "" {
+			return unfit(node, why)
+		}
+		return nil
+	}
+	for _, node := range current {
+		if err := check(node); err != nil {
+			return err
+		}
+	}
+	if candidates == nil {
+		return nil
+	}
+	var first error
+	*candidates = slices.DeleteFunc(*candidates, func(node string) bool {
+		err := check(node)
+		if first == nil {
+			first = err
+		}
+		return err != nil
+	})
+	if first == nil {
+		return nil
+	}
+	// If too few nodes are left, say why the others do not count.
+	if _, _, err := s.Apply(meta.Command{Do: a}); errors.Is(err, meta.ErrNodes) {
+		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: fmt.Sprintf("too few nodes can run module %s: %v", name, first)}
+	}
+	return nil
+}

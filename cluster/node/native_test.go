@@ -1,0 +1,170 @@
+//go:build unix
+
+package node
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/iotest"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// script stands in for the binary of a compiled module.
+const script = "#!/bin/sh\nread spec\necho ready 127.0.0.1:1\nread order\n"
+
+var scriptBinary = meta.Binary{
+	Hash: meta.Hash([]byte(script)), Size: int64(len(script)), Platform: platform, Protocol: api.Protocol,
+}
+
+func nativeLaunch(nodes ...string) meta.Launch {
+	return meta.Launch{
+		Module: "shop", Source: []byte("types"), Args: []byte("{}"), Tasks: 2, Threads: 2, Workers: 2, Nodes: nodes,
+		Deployment: meta.Deployment{Binary: &scriptBinary},
+	}
+}
+
+func wantError(t *testing.T, what string, err error, want string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("%s: got %v, want %q", what, err, want)
+	}
+}
+
+// Only node1 and node2 allow native code. Commands go to a follower, which forwards them.
+func TestNativeAuthorization(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	nodes := three(t, func(c *Config) { c.AllowNative = c.Name != "node3" })
+	lead := leader(t, nodes)
+	follower, first := dialed(t, nodes[(lead+1)%3]), dialed(t, nodes[0])
+	suite.Eventually(t, "all nodes know each other", func() bool {
+		return !slices.ContainsFunc(nodes, func(n *Node) bool { return len(n.members.all()) < 3 })
+	})
+	refused := func(actions ...meta.Action) {
+		t.Helper()
+		for _, n := range nodes {
+			elsewhere := api.Proof(n.secret, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1})
+			c := dialed(t, n)
+			for _, a := range actions {
+				for _, proof := range []string{"", elsewhere} {
+					order := api.Order{Command: must[[]byte](t)(meta.Command{Do: a}.Encode()), Proof: proof}
+					var err error
+					suite.Eventually(t, "a leader answers", func() bool { _, err = c.Order(ctx, order); return !api.Later(err) })
+					if !errors.Is(err, meta.ErrUnauthorized) {
+						t.Errorf("%T through %s with the proof %q: %v", a, n.cfg.Name, proof, err)
+					}
+				}
+			}
+		}
+	}
+	launch := nativeLaunch("node1", "node2", "node3")
+	update := meta.Update{Module: "shop", Source: []byte("types"), Deployment: launch.Deployment}
+	refused(&launch, &meta.LaunchReplicated{Launch: launch}, &meta.Restore{Launch: launch}, &update,
+		&meta.Mend{Update: update})
+
+	secret := filepath.Join(nodes[0].Data(), api.SecretName)
+	if mode := must[os.FileInfo](t)(os.Stat(secret)).Mode(); mode != 0o600 {
+		t.Errorf("the secret has the mode %v", mode)
+	}
+	if err := os.WriteFile(secret, []byte("a guess"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, inspected := first.Inspect(ctx, scriptBinary, nil)
+	for what, err := range map[string]error{
+		"upload": first.Upload(ctx, scriptBinary, strings.NewReader(script)), "inspect": inspected,
+		"download": first.Download(ctx, scriptBinary, func(io.Reader) error { return nil }),
+	} {
+		if !errors.Is(err, meta.ErrUnauthorized) {
+			t.Errorf("%s with a wrong secret: %v", what, err)
+		}
+	}
+	if err := os.WriteFile(secret, nodes[0].secret, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	interrupted := io.MultiReader(strings.NewReader(script[:9]), iotest.ErrReader(errors.New("interrupted")))
+	wantError(t, "interrupted upload", first.Upload(ctx, scriptBinary, interrupted), "interrupted")
+	wantError(t, "short upload", first.Upload(ctx, scriptBinary, strings.NewReader(script[:9])), "after 9 of")
+	suite.Eventually(t, "no partial upload is left", func() bool {
+		left, _ := os.ReadDir(nodes[0].folder.binaries().Dir)
+		return len(left) == 0
+	})
+	wantError(t, "upload to node3", dialed(t, nodes[2]).Upload(ctx, scriptBinary, strings.NewReader(script)),
+		"--allow-native")
+	_, err := nodes[2].nativeCommand(launch.Deployment)(ctx)
+	wantError(t, "start on node3", err, "--allow-native")
+	if err := first.Upload(ctx, scriptBinary, strings.NewReader(script)); err != nil {
+		t.Fatal(err)
+	}
+	for want, change := range map[string]func(*meta.Launch){
+		"node3 does not accept compiled modules": func(l *meta.Launch) { l.Replication = 3 },
+		"was built for plan9/386":                func(l *meta.Launch) { l.Binary.Platform = "plan9/386" },
+		"incompatible release (protocol 0.1)":    func(l *meta.Launch) { l.Binary.Protocol = "0.1" },
+	} {
+		l, b := launch, scriptBinary
+		l.Binary = &b
+		change(&l)
+		_, err := follower.Do(ctx, &meta.LaunchReplicated{Launch: l})
+		wantError(t, "launch", err, want)
+	}
+
+	// node2 fetches the binary from node1.
+	m, err := settled(t, follower, "shop", &launch)
+	if err != nil || !slices.Equal(m.Now().Nodes(), []string{"node1", "node2"}) {
+		t.Fatalf("launch: %+v, %v", m, err)
+	}
+	scale := meta.Scale{Module: "shop", Nodes: []string{"node3"}}
+	refused(&scale, &meta.ScaleReplicated{Scale: scale}, &meta.Update{Module: "shop"}, &meta.Replace{Module: "shop"},
+		&meta.Rebuild{Module: "shop"})
+	_, err = follower.Do(ctx, &scale)
+	wantError(t, "scale to node3", err, "--allow-native")
+
+	later := func() bool {
+		if err := nodes[0].collect(time.Now().Add(time.Hour)); err != nil {
+			t.Fatal(err)
+		}
+		return nodes[0].verifyBinary(scriptBinary) != nil
+	}
+	if must[*api.Seen](t)(first.State(ctx, api.StateQuery{Fresh: true})); later() {
+		t.Error("a binary in use was deleted")
+	}
+	if _, err := settled(t, follower, "shop", &meta.Destroy{Module: "shop"}); err != nil {
+		t.Fatal(err)
+	}
+	suite.Eventually(t, "the unused binary is deleted", later)
+}
+
+// With certificates there is no secret, and a client certificate authorizes.
+func TestNativeWithCertificates(t *testing.T) {
+	t.Parallel()
+	cfg := config(t, "node1")
+	cfg.AllowNative, cfg.TLSDir = true, filepath.Join(t.TempDir(), "tls")
+	if _, err := certs.Create(cfg.TLSDir); err != nil {
+		t.Fatal(err)
+	}
+	n := open(t, cfg)
+	c := must[*api.Client](t)(api.Dial(n.Address(), must2(certs.Client(cfg.TLSDir))))
+	defer c.Close()
+	if err := c.Upload(t.Context(), scriptBinary, strings.NewReader(script)); err != nil {
+		t.Fatal(err)
+	}
+	launch := nativeLaunch("node1")
+	if _, err := settled(t, c, "shop", &launch); err != nil {
+		t.Error(err)
+	}
+	if _, err := os.Stat(filepath.Join(n.Data(), api.SecretName)); err == nil || n.authorize(context.Background(), "") == nil {
+		t.Error("the node has a secret, or authorizes a caller without a certificate")
+	}
+}

@@ -1,0 +1,96 @@
+package supervisor
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"time"
+)
+
+// The limits on what RunOnce keeps of a process's standard output and standard error.
+const longestResponse, longestOutput = 16 << 20, 64 << 10
+
+// RunOnce runs a command in the environment of a worker, with input on its standard input. It returns the rest of the
+// line of standard output that contains prefix, and everything else that the process has printed, without secrets.
+// The error says why there is no such line.
+func (s *Supervisor) RunOnce(
+	ctx context.Context, command []string, input []byte, prefix string,
+) (response []byte, output string, err error) {
+	cmd := s.command(command)
+	stdout, stderr := &limited{most: longestResponse}, &limited{most: longestOutput}
+	redacted := s.secrets.Writer(stderr)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(input), stdout, redacted
+	s.mu.Lock()
+	if s.closed {
+		err = errors.New("the node is shutting down")
+	} else {
+		s.running.Add(1)
+		defer s.running.Done()
+	}
+	s.mu.Unlock()
+	if err == nil {
+		err = s.starts.start(cmd)
+	}
+	if err != nil {
+		return nil, "", fmt.Errorf("cannot start the process: %w", err)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(s.alive, cancel)()
+	release := context.AfterFunc(ctx, func() { stop(cmd) })
+	_ = cmd.Wait() // only the response counts
+	release()
+	_ = redacted.Flush() // limited never fails
+	printed, response, found := bytes.Cut(stdout.kept, []byte(prefix))
+	response, _, complete := bytes.Cut(response, []byte("\n"))
+	output = s.secrets.String(string(printed))
+	output = output[:min(len(output), longestOutput)] + string(stderr.kept)
+	switch {
+	case found && complete:
+		return response, output, nil
+	case ctx.Err() != nil:
+		return nil, output, context.Cause(ctx)
+	}
+	return nil, output, errors.New(cmd.ProcessState.String())
+}
+
+// command prepares a process with the environment of a worker.
+func (s *Supervisor) command(args []string) *exec.Cmd {
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Env = s.env
+	cmd.WaitDelay = time.Second // a child of the process may hold its output
+	prepare(cmd)
+	return cmd
+}
+
+// limited keeps the first bytes that are written to it.
+type limited struct {
+	most int
+	kept []byte
+}
+
+// Write implements io.Writer.
+func (l *limited) Write(p []byte) (int, error) {
+	l.kept = append(l.kept, p[:min(len(p), l.most-len(l.kept))]...)
+	return len(p), nil
+}
+
+// commandLine returns the command of the worker's next process. An order to stop cancels its preparation.
+func (w *worker) commandLine() ([]string, error) {
+	if w.want.Command == nil {
+		return w.s.cfg.Command, nil
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	go func() {
+		select {
+		case <-w.leave:
+		case <-w.kill:
+		case <-ctx.Done():
+		}
+		cancel()
+	}()
+	return w.want.Command(ctx)
+}

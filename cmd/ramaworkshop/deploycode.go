@@ -1,0 +1,65 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/cluster/nativebuild"
+)
+
+// settingFlags are the flags that change the settings of a module.
+type settingFlags struct{ set, unset []string }
+
+func (s *settingFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVar(&s.set, "set", nil,
+		"setting that the module reads in its Setup, as `KEY=VALUE`; can be repeated; not for secrets")
+	cmd.Flags().StringSliceVar(&s.unset, "unset", nil, "`KEY` of a setting to remove; can be repeated")
+}
+
+func (s *settingFlags) changes() (deploy.Changes, error) {
+	c := deploy.Changes{Set: map[string]string{}, Unset: s.unset}
+	for _, pair := range s.set {
+		key, value, ok := strings.Cut(pair, "=")
+		switch old, repeated := c.Set[key]; {
+		case !ok:
+			return c, fmt.Errorf("--set %s: expected KEY=VALUE, such as --set region=eu", pair)
+		case repeated && old != value:
+			return c, fmt.Errorf("--set %s is given twice with different values: keep only one", key)
+		case slices.Contains(s.unset, key):
+			return c, fmt.Errorf("%s is listed in both --set and --unset: keep only one", key)
+		}
+		c.Set[key] = value
+	}
+	return c, meta.Deployment{Settings: c.Set}.Check()
+}
+
+// compile builds a source for the nodes of a cluster, and puts the binary into code. The binary exists until the
+// caller calls remove.
+func compile(cmd *cobra.Command, r *targetFlags, source string, code *deploy.Code) (remove func(), err error) {
+	node, err := r.dial()
+	if err != nil {
+		return nil, err
+	}
+	code.Platform, err = deploy.Platform(cmd.Context(), node, os.Getenv("GOOS"), os.Getenv("GOARCH"))
+	if err := errors.Join(err, node.Close()); err != nil {
+		return nil, err
+	}
+	temp, err := os.MkdirTemp("", "ramaworkshop-")
+	if err != nil {
+		return nil, err
+	}
+	remove = func() { os.RemoveAll(temp) }
+	printLine(cmd.ErrOrStderr(), "Compiling %s for %s.", source, code.Platform)
+	if code.Executable, err = nativebuild.Build(cmd.Context(), source, code.Platform, temp); err != nil {
+		remove()
+		return nil, err
+	}
+	return remove, nil
+}

@@ -1,0 +1,134 @@
+// Package native is the main function of a compiled module. "ramaworkshop deploy --native" generates the code that
+// calls [Main], so applications do not call it themselves. An application that vendors its dependencies imports the
+// package for its presence in the vendor directory:
+//
+//	import _ "github.com/ramaworkshop/ramaworkshop/rama/native"
+//
+// The package links neither the interpreter nor the terminal UI.
+package native
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"reflect"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/inspect"
+	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker/process"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// Package describes the Go package that defines a module.
+type Package struct {
+	// Name is the package's name.
+	Name string
+	// Variables has a pointer to each package variable, by the variable's name.
+	Variables map[string]any
+	// Types has a nil pointer for each type of the application that can occur in records.
+	Types []any
+	// Constants has the application's constants by their qualified names, such as model.Admin.
+	Constants map[string]any
+}
+
+// Main does what the node that started the process has asked for: it runs a worker, or describes the module. It does
+// not return.
+func Main(p Package) {
+	err := errors.New(`this program is a compiled module, which only a node can run: use "ramaworkshop deploy --native"`)
+	if len(os.Args) == 2 && (os.Args[1] == supervisor.WorkerArgument || os.Args[1] == inspect.Argument) {
+		err = p.run(context.Background(), os.Args[1])
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(2)
+	}
+	os.Exit(0)
+}
+
+func (p Package) run(ctx context.Context, mode string) error {
+	out, err := takeStdout() // it carries the node's protocol, which the module's output must not disturb
+	if err != nil {
+		return err
+	}
+	runenv.RegisterTypes(p.Types...)
+	if mode == supervisor.WorkerArgument {
+		fmt.Fprintln(out) // an init function may have left a line unfinished
+		return process.Main(ctx, p.load, os.Stdin, out, os.Stderr)
+	}
+	response := inspect.Response{Protocol: api.Protocol}
+	if err := p.describe(ctx, &response); err != nil {
+		response.Error = err.Error()
+	}
+	fmt.Fprint(out, inspect.ResponsePrefix)
+	return json.NewEncoder(out).Encode(response)
+}
+
+func (p Package) module(variable string) (*rama.ModuleDef, error) {
+	modules := map[string]*rama.ModuleDef{}
+	for name, v := range p.Variables {
+		if m, ok := v.(**rama.ModuleDef); ok && *m != nil {
+			modules[name] = *m
+		}
+	}
+	return inspect.Select(modules, variable)
+}
+
+// load is a process.Loader.
+func (p Package) load(_ []byte, variable string, d ramabridge.Deployment, _ io.Writer) (*engine.Module, error) {
+	def, err := p.module(variable)
+	if err != nil {
+		return nil, err
+	}
+	return ramabridge.Deployed(def, d)
+}
+
+// describe answers the request on standard input.
+func (p Package) describe(ctx context.Context, response *inspect.Response) error {
+	var in inspect.Input
+	var q inspect.Request
+	if err := json.NewDecoder(os.Stdin).Decode(&in); err != nil {
+		return err
+	}
+	if err := json.Unmarshal(in.Request, &q); err != nil {
+		return err
+	}
+	def, err := p.module(q.Variable)
+	if err != nil {
+		return err
+	}
+	if response.Module = def.Name; q.Check == nil {
+		var types []reflect.Type
+		for _, pointer := range p.Types {
+			types = append(types, reflect.TypeOf(pointer).Elem())
+		}
+		response.Declarations = inspect.Declare(p.Name, types, p.Constants, q.Reserved)
+		return nil
+	}
+	m, err := ramabridge.Deployed(def, ramabridge.Deployment{Settings: q.Check.Settings})
+	if err != nil {
+		return err
+	}
+	var security *tls.Config
+	if in.TLSDir != "" {
+		if _, security, err = certs.Node(in.TLSDir); err != nil {
+			return err
+		}
+	}
+	cluster, err := client.Open(ctx, in.Node, security)
+	if err != nil {
+		return err
+	}
+	defer cluster.Close()
+	response.Result, err = q.Check.Run(cluster.Router, m)
+	return err
+}

@@ -1,0 +1,18 @@
+//go:build unix
+
+package native
+
+import (
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// takeStdout returns the process's standard output, and sends later writes to descriptor 1 to standard error.
+func takeStdout() (*os.File, error) {
+	fd, err := unix.FcntlInt(1, unix.F_DUPFD_CLOEXEC, 3)
+	if err != nil {
+		return nil, os.NewSyscallError("fcntl", err)
+	}
+	return os.NewFile(uintptr(fd), "stdout"), os.NewSyscallError("dup2", unix.Dup2(2, 1))
+}
