@@ -69,6 +69,7 @@ type Instance struct {
 	Needs       []string        `json:"needs,omitempty"` // modules whose objects it uses
 	Workers     []Worker        `json:"workers"`
 	Assignments []Assignment    `json:"groups"` // by thread
+	Deployment
 	// Replicas lists the replicas of each worker. It is nil at replication factor 1.
 	Replicas [][]Replica `json:"replicas,omitempty"`
 	// Leaving: its workers finish what they have begun, and end.
@@ -134,6 +135,8 @@ type Operation struct {
 	Module string     `json:"module"` // "" for what is done to the cluster
 	Ended  *time.Time `json:"ended,omitempty"`
 	Failed string     `json:"failed,omitempty"` // why
+	// SameSource is set for an update that deployed the code that was already running.
+	SameSource bool `json:"same_source,omitempty"`
 }
 
 // Done is the answer to a command that changed something.
