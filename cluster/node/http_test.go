@@ -103,6 +103,9 @@ func TestTokens(t *testing.T) {
 		{"read", "POST", "/rest/M/depot/*d/append", `403 Forbidden {"error":"this request requires a token with the append role, but your token has`},
 		{"read", "POST", "/modules/M/options", "403 Forbidden <!doctype html>"},
 		{"append", "POST", "/rest/M/depot/*d/append", "400 Bad Request"},
+		{"read", "POST", "/rest/M/depot/*d/appendBatch", "403 Forbidden"},
+		{"append", "POST", "/rest/M/depot/*d/appendBatch", "400 Bad Request"},
+		{"read", "GET", "/openapi.json", "200 OK {"},
 		{"append", "POST", "/modules/M/options", "403 Forbidden <!doctype html>"},
 		{"admin", "POST", "/modules/M/options", "404 Not Found <!doctype html>"}, // there is no M
 		{"append", "POST", "/M/depot/*d/append", `404 Not Found {"error":"unknown route POST /M/depot/*d/append; the routes of modules start with /rest/","requests":["POST /rest/MODULE/depot/*DEPOT/append"`},

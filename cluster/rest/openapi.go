@@ -77,10 +77,11 @@ var operations = []operation{
 			"topology", "Return the activity of this topology.",
 			"depot", "Return the appends to this depot.",
 			"tasks", "If present, return the load of each task.",
+			"summary", "If present, return the totals of the module.",
 		},
 		results: []any{
 			monitoring.Series[monitoring.Load]{}, monitoring.Series[monitoring.Work]{},
-			monitoring.Series[monitoring.Records]{}, monitoring.Shares{},
+			monitoring.Series[monitoring.Records]{}, monitoring.Shares{}, monitoring.Series[monitoring.Summary]{},
 		}},
 
 	{id: "getHealth", path: "/healthz", summary: "Check that the node works"},

@@ -127,6 +127,8 @@ func (t *transport) accept(l *link.Link, greeting []byte) (link.Handler, error) 
 			"the same release of ramaworkshop on both sides", hi.Wire, task.WireVersion)
 	case hi.Module != t.r.cfg.Module.Name:
 		return nil, fmt.Errorf("this replica belongs to module %s, not %s", t.r.cfg.Module.Name, hi.Module)
+	case hi.Telemetry:
+		return subscriber{t}, t.sendUsage(l)
 	case !hi.Subscribe:
 		return incoming{t.r, hi.Replica}, nil
 	}
