@@ -35,7 +35,8 @@ func newRun(f *flags) *cobra.Command {
 			"of a module whose ReplicationFactor is above 1.\n  " +
 			"--seed    Selects one simulated run. The same seed reproduces the same run,\n            provided that only one " +
 			"goroutine uses the cluster.\n  --seeds   Tries many seeds until Main returns an error or panics, and then\n     " +
-			"       reports the faults that are needed to reproduce the failure. Every\n            run has at least one of the faults.\n  " +
+			"       reports the faults that are needed to reproduce the failure. Every\n" +
+			"            run has at least one of the faults.\n  " +
 			"--explore Tries every placement of up to K of the faults, fewest first. It\n            reports the " +
 			"shortest counterexample (exit status 1) or the runs\n            that it covered (0). If it reaches " +
 			"--timeout or --max-runs, it\n            reports how far it got (3).\n\nIn a simulation, time.Sleep advances " +
