@@ -89,7 +89,7 @@ func (r *simReplica) start(preferred bool) (err error) {
 	if err := r.openStore(); err != nil {
 		return err
 	}
-	r.node, err = replica.Open(replica.Config{DB: r.db, Rand: r.w.g.sim.rng, Preferred: preferred}, r.w.now)
+	r.node, err = replica.Open(replica.Config{DB: r.db, Rand: r.electionRand(), Preferred: preferred}, r.w.now)
 	if err == nil {
 		r.status, r.restartAt, r.followed = r.node.Status(), 0, 0
 	}
