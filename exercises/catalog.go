@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -28,6 +27,8 @@ type Exercise struct {
 	Title   string
 	Task    string // Markdown, with the title as its heading
 	Hints   []string
+	// hintTargets lists, for each hint, the checks and finding codes that it is for.
+	hintTargets [][]string
 
 	// Continues is the exercise whose file this one goes on with, "" for none. Its Start is the
 	// solution of that one, for learners who have no answer of their own.
@@ -315,32 +316,6 @@ func loadFiles(fsys fs.FS, dir, ext string) ([]Answer, error) {
 	}
 	return out, nil
 }
-
-// readText takes exercise.md apart.
-func (e *Exercise) readText(text string) error {
-	d, err := lessons.ParseDocument(text)
-	e.Title = cmp.Or(d.Title, e.ID)
-	if ids := d.Directive("continues"); len(ids) > 0 {
-		e.Continues = ids[0]
-	}
-	var parts []string
-	from := 0
-	for _, at := range hintHeading.FindAllStringIndex(lessons.MaskCode(d.Text), -1) {
-		parts, from = append(parts, d.Text[from:at[0]]), at[1]
-	}
-	parts = append(parts, d.Text[from:])
-	e.Task = strings.TrimSpace(parts[0])
-	for _, h := range parts[1:] {
-		if h = strings.TrimSpace(h); h != "" {
-			e.Hints = append(e.Hints, h)
-		}
-	}
-	return err
-}
-
-// hintHeading matches "## Hint" and variants such as "### hint 2". Text after a colon or dash belongs to the hint.
-var hintHeading = regexp.MustCompile(
-	`(?im)^ {0,3}#{2,6}[\t\p{Zs}]*hints?[\t\p{Zs}#\d]*(?:[:.]|[\t\p{Zs}][-–—]|$)`)
 
 // buildTag keeps Go's tools away from the exercises' files in the repository; a learner's copy
 // does not have it.

@@ -23,6 +23,13 @@
 //	wrong/*.sh    commands that lead to something wrong, with "# finding: CODE" in the first line; each goes on from
 //	              where the one before it left the cluster, and the solution from the last
 //
+// A hint can name the checks and finding codes that it helps with, in a comment below its heading:
+//
+//	## Hint
+//	<!-- for: CountOf, nil-for-zero -->
+//
+// A check is named by its first words. Hints for a failing check are shown first (Exercise.NextHint).
+//
 // An exercise that goes on with the file of one in another chapter names it below its title: <!-- continues: name -->.
 //
 // Go files of the chapter's folder itself are part of the grader of each of its exercises.

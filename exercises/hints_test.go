@@ -2,10 +2,12 @@ package exercises_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
 func TestHintHeadings(t *testing.T) {
@@ -41,5 +43,68 @@ func TestProofreadChecksOnlyVisibleText(t *testing.T) {
 	want := []string{"01-a/chapter.md:6: this line is not valid UTF-8: save the file as UTF-8"}
 	if err != nil || !slices.Equal(found, want) {
 		t.Errorf("got %q, %v", found, err)
+	}
+}
+
+// steps has a general hint, hints for two steps, and a hint for one finding.
+func steps(t *testing.T, lastTarget string) *exercises.Exercise {
+	t.Helper()
+	c, err := exercises.Load(folder(map[string]string{
+		"01-basics/02-add/exercise.md": "# Add\n\n## Hint\ngeneral `<!-- for: x -->`\n\n## Hint\n<!-- for: step 1 -->\none\n" +
+			"## Hint\n## Hint <!-- for: step 2, sums -->\ntwo\n## Hint\n\n<!-- for: " + lastTarget + " -->\n\nthree",
+		"01-basics/02-add/grader.go": `package main
+			func Grade(t *grade.T) { t.Check("sums are right", func(k *grade.C) { k.FailAt("", 0, "off-by-one", "text") }) }`,
+	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c.Find("add")
+}
+
+func TestHintsStartAtTheFailingCheck(t *testing.T) {
+	e := steps(t, "off-by-one")
+	if want := []string{"general `<!-- for: x -->`", "one", "two", "three"}; !slices.Equal(e.Hints, want) {
+		t.Fatalf("hints %q, want %q", e.Hints, want)
+	}
+	pass := func(name string) grade.Check { return grade.Check{Name: name, Status: grade.Passed} }
+	fail := func(name, code string) grade.Check { return grade.Check{Name: name, Status: grade.NotYet, Code: code} }
+	for _, c := range []struct {
+		checks []grade.Check
+		want   []int
+	}{
+		{nil, []int{0, 1, 2, 3}},
+		{[]grade.Check{fail("it compiles", "compile")}, []int{0, 1, 2, 3}},
+		{[]grade.Check{pass("step 1: adds"), fail("step 2: sums", "")}, []int{2, 0, 3, 1}},
+		{[]grade.Check{fail("step 1", ""), fail("step 2", "")}, []int{1, 2, 0, 3}},
+		{[]grade.Check{pass("step 1"), pass("step 2"), fail("step 10", "off-by-one")}, []int{3, 0, 1, 2}},
+	} {
+		var seen []int
+		for next := e.NextHint(nil, c.checks); next >= 0; next = e.NextHint(seen, c.checks) {
+			seen = append(seen, next)
+		}
+		if !slices.Equal(seen, c.want) {
+			t.Errorf("%v: order %v, want %v", c.checks, seen, c.want)
+		}
+	}
+}
+
+func TestHintsMustNameChecksThatExist(t *testing.T) {
+	solution := []grade.Check{{Name: "step 1: adds"}, {Name: "step 2: sums"}}
+	for target, want := range map[string]string{
+		"off-by-one": "", "step 1: adds": "", "off-by-on": `did you mean "off-by-one"?`,
+		"text": `02-add/exercise.md: hint 4 is for "text"`, "step 3": "no such check", "su": "no such check",
+	} {
+		err := steps(t, target).CheckHints(solution)
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", target, err, want)
+		}
+	}
+	for _, e := range exercises.All().Exercises {
+		if e.Commands == "" { // Proof checks the others with their solution's verdict
+			continue
+		}
+		if err := e.CheckHints(nil); err != nil {
+			t.Error(err)
+		}
 	}
 }

@@ -64,7 +64,7 @@ func (p Proof) Check(ctx context.Context, g Grader, c *Catalog) (bad int, err er
 			continue
 		}
 		if p.Solutions {
-			if err := try(e, "solution", e.Solution, isPassed); err != nil {
+			if err := try(e, "solution", e.Solution, isSolution(e)); err != nil {
 				return bad, err
 			}
 			for _, a := range e.Right() {
@@ -107,6 +107,17 @@ func isPassed(v *Verdict) string {
 		return "a correct answer must pass"
 	}
 	return ""
+}
+
+// isSolution requires a pass. The solution runs every check, so its verdict also shows whether the hints name checks
+// that exist.
+func isSolution(e *Exercise) func(v *Verdict) string {
+	return func(v *Verdict) string {
+		if err := e.CheckHints(v.Checks); err != nil && v.Status == grade.Passed {
+			return err.Error()
+		}
+		return isPassed(v)
+	}
 }
 
 // isExplained wants a start file that compiles and is not right, and a finding that says why. One in which

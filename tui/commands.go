@@ -127,7 +127,7 @@ func (m *model) grade(e *exercises.Exercise, text []byte) tea.Cmd {
 		}
 		msg := gradedMsg{exercise: e, seq: seq, beside: beside, verdict: v, err: err}
 		if err == nil {
-			msg.progress, msg.err = m.shop.graded(e, text, beside, v.Status)
+			msg.progress, msg.err = m.shop.graded(e, text, beside, v.Result)
 		}
 		return msg
 	}))

@@ -367,15 +367,14 @@ func reloaded(e *exercises.Exercise, say string) func(m *model) tea.Cmd {
 // nextHint shows one more hint.
 func (m *model) nextHint() tea.Cmd {
 	e := m.bench.exercise
-	n := 0
-	return m.change(func(f *workshop.Folder) (err error) {
-		_, n, err = f.NextHint(e)
+	return m.change(func(f *workshop.Folder) error {
+		_, _, err := f.NextHint(e)
 		return err
 	}, func(m *model) tea.Cmd {
 		if m.bench == nil || m.bench.exercise != e {
 			return nil
 		}
-		m.lay(hintsOverlay(e, n, &markdown.Renderer{Backticks: m.set.plainCode}))
+		m.lay(hintsOverlay(e, m.progress.seen[e.ID], &markdown.Renderer{Backticks: m.set.plainCode}))
 		m.over.Scroll.Top = far // the latest hint is the last
 		return nil
 	})

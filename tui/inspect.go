@@ -27,16 +27,17 @@ func notesOverlay(notes []string) *overlay {
 	}}
 }
 
-// hintsOverlay shows the first n hints, the latest last.
-func hintsOverlay(e *exercises.Exercise, n int, md *markdown.Renderer) *overlay {
+// hintsOverlay shows the hints that were seen, the latest last.
+func hintsOverlay(e *exercises.Exercise, seen []int, md *markdown.Renderer) *overlay {
+	n := len(seen)
 	o := &overlay{kind: onHints, title: fmt.Sprintf("Hint %d of %d", n, len(e.Hints))}
 	o.text = func(w int) []string {
 		var out []string
-		for i, h := range e.Hints[:n] {
+		for i, h := range seen {
 			if n > 1 {
 				out = append(out, draw.Muted.Render("hint "+strconv.Itoa(i+1)), "")
 			}
-			out = append(append(out, md.Render(h, w)...), "")
+			out = append(append(out, md.Render(e.Hints[h], w)...), "")
 		}
 		if n < len(e.Hints) {
 			return append(out, draw.Muted.Render("Press h for the next hint."))

@@ -49,7 +49,7 @@ func (p *plain) gradeAfter(ctx context.Context, e *exercises.Exercise, text []by
 	a := &attempt{text: text}
 	a.finish(v, err)
 	if err == nil {
-		if pr, err := p.shop.graded(e, text, beside, v.Status); err != nil {
+		if pr, err := p.shop.graded(e, text, beside, v.Result); err != nil {
 			p.say("%v", err)
 		} else {
 			p.take(pr)

@@ -21,6 +21,7 @@ type shop struct {
 type progress struct {
 	status map[string]grade.Status
 	hints  map[string]int
+	seen   map[string][]int // which hints those are, in the order in which they were shown
 	undo   map[string]bool
 	redo   map[string]bool
 	start  map[string][]byte // what the exercises begin with that continue another
@@ -43,12 +44,13 @@ func (s *shop) readLocked() (*progress, error) {
 	}
 	p := &progress{
 		status: map[string]grade.Status{}, hints: map[string]int{}, undo: map[string]bool{},
-		redo: map[string]bool{}, start: map[string][]byte{},
+		redo: map[string]bool{}, start: map[string][]byte{}, seen: map[string][]int{},
 	}
 	for _, e := range s.f.Catalog.Exercises {
 		p.status[e.ID] = s.f.Status(stored, e)
 		r := stored.Record(e.ID)
-		p.hints[e.ID] = min(r.Hints, len(e.Hints))
+		p.seen[e.ID] = r.SeenHints(e)
+		p.hints[e.ID] = len(p.seen[e.ID])
 		p.undo[e.ID], p.redo[e.ID] = len(r.Undo) > 0, len(r.Redo) > 0
 		if e.Continues != "" {
 			p.start[e.ID] = s.f.Start(e)
@@ -73,9 +75,9 @@ func (s *shop) do(change func(f *workshop.Folder) error) (*progress, error) {
 
 // graded records a verdict.
 func (s *shop) graded(
-	e *exercises.Exercise, text []byte, beside []exercises.File, st grade.Status,
+	e *exercises.Exercise, text []byte, beside []exercises.File, result grade.Result,
 ) (*progress, error) {
-	return s.do(func(f *workshop.Folder) error { return f.Graded(e, text, st, beside...) })
+	return s.do(func(f *workshop.Folder) error { return f.SaveResult(e, text, result, beside...) })
 }
 
 // The place where the learner was is a file of its own: it changes often, and losing it costs

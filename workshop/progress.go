@@ -40,6 +40,13 @@ type Record struct {
 	Attempts int `json:"attempts,omitempty"`
 	// Hints is how many hints were looked at.
 	Hints int `json:"hints,omitempty"`
+	// HintOrder lists the indexes of those hints, in the order in which they were shown.
+	HintOrder []int `json:"hint_order,omitempty"`
+	// Checks summarizes the last verdict, if that was not a pass.
+	Checks []grade.Check `json:"checks,omitempty"`
+	// FailingSince is the time of the first such verdict, and ActiveAt is the time of the last attempt or hint.
+	FailingSince *time.Time `json:"failing_since,omitempty"`
+	ActiveAt     *time.Time `json:"active_at,omitempty"`
 	// Graded is the version that was graded last.
 	Graded string `json:"graded,omitempty"`
 	// Undo are the versions that resets replaced, the latest last; Redo are those that undos did.
@@ -210,11 +217,11 @@ func (f *Folder) Graded(e *exercises.Exercise, file []byte, s grade.Status, besi
 			// Older releases did not say which version was graded last.
 			if name != r.Graded && (fresh || r.Graded != "" || r.Attempts == 0) {
 				r.Attempts++
+				r.touch()
 			}
 			r.Graded = name
 			if s == Passed && r.PassedAt == nil {
-				now := time.Now().UTC().Truncate(time.Second)
-				r.PassedAt, r.Skipped = &now, false
+				r.PassedAt, r.Skipped = timestamp(), false
 			}
 			return nil
 		})
@@ -224,22 +231,6 @@ func (f *Folder) Graded(e *exercises.Exercise, file []byte, s grade.Status, besi
 // Skip leaves an exercise out for now; it is not a pass.
 func (f *Folder) Skip(e *exercises.Exercise) error {
 	return f.update(e.ID, func(r *Record) { r.Skipped = r.PassedAt == nil })
-}
-
-// NextHint returns the next hint that was not looked at, and which it is, from 1; after the
-// last it is the last again.
-func (f *Folder) NextHint(e *exercises.Exercise) (hint string, n int, err error) {
-	if len(e.Hints) == 0 {
-		return "", 0, fmt.Errorf(`%s has no hints; run "ramaworkshop solution %s" to see a solution`, e.ID, e.ID)
-	}
-	err = f.update(e.ID, func(r *Record) {
-		r.Hints = min(r.Hints+1, len(e.Hints))
-		n = r.Hints
-	})
-	if err != nil {
-		return "", 0, err
-	}
-	return e.Hints[n-1], n, nil
 }
 
 // Next returns the first exercise that is neither passed nor skipped, nil when all are.
@@ -294,6 +285,9 @@ func (f *Folder) Import(b []byte) error {
 				have.PassedAt = r.PassedAt
 			}
 			have.Skipped = (have.Skipped || r.Skipped) && have.PassedAt == nil
+			if r.Hints > have.Hints {
+				have.HintOrder = r.HintOrder
+			}
 			have.Attempts, have.Hints = max(have.Attempts, r.Attempts), max(have.Hints, r.Hints)
 			p.Exercises[id] = have
 		}

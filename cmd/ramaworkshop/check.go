@@ -189,7 +189,7 @@ func gradeFile(
 	if err != nil {
 		return nil, err
 	}
-	return v, folder.Graded(e, file, v.Status, o.Beside...)
+	return v, folder.SaveResult(e, file, v.Result, o.Beside...)
 }
 
 func exitOf(s grade.Status) int {

@@ -12,7 +12,8 @@ import (
 
 func newHint(f *flags) *cobra.Command {
 	return onExercise(f, "hint", "Show the next hint for an exercise",
-		`Show the next hint for an exercise. After you have seen all hints, the last one
+		`Show the next hint for an exercise. Hints for the checks that failed when the
+exercise was last graded come first. After you have seen all hints, the last one
 is repeated.`,
 		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
 			hint, n, err := folder.NextHint(e)

@@ -121,7 +121,7 @@ func watch(
 				told = r.verdict.Checks
 				fmt.Fprintln(w)
 				fmt.Fprint(w, verdictText(folder.Shown(r.saved.Exercise), r.verdict, comparer(w, plainly)))
-				if err := folder.Graded(r.saved.Exercise, r.saved.Text, r.verdict.Status, r.saved.Beside...); err != nil {
+				if err := folder.SaveResult(r.saved.Exercise, r.saved.Text, r.verdict.Result, r.saved.Beside...); err != nil {
 					fmt.Fprintf(w, "Could not save the result: %v\n", err)
 				}
 			}

@@ -1,0 +1,174 @@
+package exercises
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// hintHeading matches "## Hint" and variants such as "### hint 2". Text after a colon or dash belongs to the hint.
+var hintHeading = regexp.MustCompile(
+	`(?im)^ {0,3}#{2,6}[\t\p{Zs}]*hints?[\t\p{Zs}#\d]*(?:[:.]|[\t\p{Zs}][-–—]|$)`)
+
+// readText splits exercise.md into the task and the hints.
+func (e *Exercise) readText(text string) error {
+	text = strings.ReplaceAll(text, "\r\n", "\n")
+	d, err := lessons.ParseDocument(text)
+	e.Title = cmp.Or(d.Title, e.ID)
+	if ids := d.Directive("continues"); len(ids) > 0 {
+		e.Continues = ids[0]
+	}
+	headings := func(s string) [][]int {
+		return hintHeading.FindAllStringIndex(blanked(lessons.MaskCode(s), lessons.Comments(s)), -1)
+	}
+	// section returns the text from an offset to the heading after the ith.
+	section := func(s string, at [][]int, i, from int) string {
+		if i+1 < len(at) {
+			return s[from:at[i+1][0]]
+		}
+		return s[from:]
+	}
+	shown := headings(d.Text)
+	var written [][]int // the same headings in the text that still has its comments
+	if strings.Contains(text, "<!--") {
+		written = headings(text)
+	}
+	e.Task = strings.TrimSpace(section(d.Text, shown, -1, 0))
+	for i, at := range shown {
+		hint := strings.TrimSpace(section(d.Text, shown, i, at[1]))
+		if hint == "" {
+			continue
+		}
+		var targets []string
+		if i < len(written) {
+			part, _ := lessons.ParseDocument(section(text, written, i, written[i][0])) // a hint has no title
+			targets = part.Directive("for")
+		}
+		e.Hints, e.hintTargets = append(e.Hints, hint), append(e.hintTargets, targets)
+	}
+	return err
+}
+
+// NextHint returns the index of the hint to show after the hints in seen, or -1 if none is left. checks are those of
+// the latest verdict. Hints for a failing check come first, and hints for a check that passes come last. Within each
+// group, the order is that of exercise.md.
+func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
+	rank := func(i int) int {
+		switch {
+		case e.isFor(i, checks, grade.NotYet):
+			return 0
+		case e.isFor(i, checks, grade.Passed):
+			return 2
+		}
+		return 1
+	}
+	next := -1
+	for i := range e.Hints {
+		if !slices.Contains(seen, i) && (next < 0 || rank(i) < rank(next)) {
+			next = i
+		}
+	}
+	return next
+}
+
+// isFor reports whether a hint names one of the checks that have the given status.
+func (e *Exercise) isFor(hint int, checks []grade.Check, status grade.Status) bool {
+	return hint < len(e.hintTargets) && slices.ContainsFunc(e.hintTargets[hint], func(target string) bool {
+		return slices.ContainsFunc(checks, func(c grade.Check) bool { return c.Status == status && names(target, c) })
+	})
+}
+
+// names reports whether target is the finding code of a check, its name, or the first words of its name.
+func names(target string, c grade.Check) bool {
+	rest, ok := strings.CutPrefix(c.Name, target)
+	next, _ := utf8.DecodeRuneInString(rest)
+	return target == c.Code || ok && !unicode.IsLetter(next) && !unicode.IsDigit(next)
+}
+
+// CheckHints returns an error if a hint is for a check or a finding code that the exercise does not have. checks are
+// those of the solution's verdict. The others are taken from the wrong answers and from the grader's source.
+func (e *Exercise) CheckHints(checks []grade.Check) error {
+	if len(slices.Concat(e.hintTargets...)) == 0 {
+		return nil
+	}
+	known := slices.Concat(checks, declaredChecks(e.Grader))
+	for _, h := range e.Helpers() {
+		known = append(known, declaredChecks(h.Text)...)
+	}
+	for _, w := range e.Wrong() {
+		known = append(known, grade.Check{Code: w.Finding})
+	}
+	for i, targets := range e.hintTargets {
+		for _, target := range targets {
+			if slices.ContainsFunc(known, func(c grade.Check) bool { return names(target, c) }) {
+				continue
+			}
+			var all []string
+			for _, c := range known {
+				all = append(all, cmp.Or(c.Name, c.Code), cmp.Or(c.Code, c.Name))
+			}
+			advice := "use a finding code, or the first words of a check's name"
+			if like := near.Name(target, all); like != "" {
+				advice = fmt.Sprintf("did you mean %q?", like)
+			}
+			return fmt.Errorf("%s/exercise.md: hint %d is for %q, but the grader has no such check or finding code; %s",
+				e.Dir, i+1, target, advice)
+		}
+	}
+	return nil
+}
+
+// declaredChecks returns the check names and finding codes that a grader's source passes as string literals.
+func declaredChecks(source []byte) (out []grade.Check) {
+	f, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution) // errors are reported elsewhere
+	if f == nil {
+		return nil
+	}
+	ast.Inspect(f, func(n ast.Node) bool {
+		call, ok := n.(*ast.CallExpr)
+		if !ok {
+			return true
+		}
+		method, ok := call.Fun.(*ast.SelectorExpr)
+		if !ok {
+			return true
+		}
+		var c grade.Check
+		switch method.Sel.Name {
+		case "Check", "NoError":
+			c.Name = stringArg(call, 0)
+		case "Fail", "Diagnose":
+			c.Code = stringArg(call, 0)
+		case "FailAt", "DiagnoseAt":
+			c.Code = stringArg(call, 2)
+		}
+		if c != (grade.Check{}) {
+			out = append(out, c)
+		}
+		return true
+	})
+	return out
+}
+
+// stringArg returns an argument that is a string literal, or "" for any other argument.
+func stringArg(call *ast.CallExpr, i int) string {
+	if i < len(call.Args) {
+		if lit, ok := call.Args[i].(*ast.BasicLit); ok && lit.Kind == token.STRING {
+			s, _ := strconv.Unquote(lit.Value) // the parser has accepted it
+			return s
+		}
+	}
+	return ""
+}

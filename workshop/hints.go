@@ -1,0 +1,47 @@
+package workshop
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+)
+
+// NextHint returns a hint that the learner has not seen, and the number of hints seen with it. Hints for the checks
+// that failed at the last grading come first. When all hints have been seen, it repeats the one shown last.
+func (f *Folder) NextHint(e *exercises.Exercise) (hint string, n int, err error) {
+	if len(e.Hints) == 0 {
+		return "", 0, fmt.Errorf(`%s has no hints; run "ramaworkshop solution %s" to see a solution`, e.ID, e.ID)
+	}
+	var seen []int
+	err = f.update(e.ID, func(r *Record) {
+		seen = r.SeenHints(e)
+		if next := e.NextHint(seen, r.Checks); next >= 0 {
+			seen = append(seen, next)
+		}
+		r.Hints, r.HintOrder = len(seen), seen
+		r.touch()
+	})
+	if err != nil {
+		return "", 0, err
+	}
+	return e.Hints[seen[len(seen)-1]], len(seen), nil
+}
+
+// SeenHints returns the indexes of the hints that the learner has seen, in the order in which they were shown. Earlier
+// releases recorded only a count, and showed the hints in the order of the file.
+func (r *Record) SeenHints(e *exercises.Exercise) []int {
+	var seen []int
+	add := func(i int) {
+		if i >= 0 && i < len(e.Hints) && len(seen) < r.Hints && !slices.Contains(seen, i) {
+			seen = append(seen, i)
+		}
+	}
+	for _, i := range r.HintOrder {
+		add(i)
+	}
+	for i := range e.Hints {
+		add(i)
+	}
+	return seen
+}
