@@ -45,6 +45,11 @@ type Exercise struct {
 	flaws                   []error
 }
 
+// TaskIn returns the task for a workshop folder. dir is the folder's path as it is typed in a shell.
+func (e *Exercise) TaskIn(dir string) string {
+	return strings.ReplaceAll(e.Task, "~/ramaworkshop", dir)
+}
+
 // Right returns the correct answers other than the solution. Unread reports the ones that cannot be read.
 func (e *Exercise) Right() []Answer {
 	if e.right == nil {

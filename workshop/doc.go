@@ -4,7 +4,9 @@
 //	ramaworkshop/
 //	  go.mod                       so that an editor knows the DSL, without a network
 //	  03-streams/wrong-counts/main.go
+//	  03-streams/wrong-counts/README.md
 //	  .ramaworkshop/progress.json  what is passed, by exercise
+//	  .ramaworkshop/settings.json  the route, the solutions that are held back, the learner's name
 //	  .ramaworkshop/history/       every version of a file that was graded or reset
 //	  .ramaworkshop/stubs/         the DSL's declarations
 //

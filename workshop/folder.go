@@ -74,6 +74,8 @@ func Open(dir string) (*Folder, error) {
 	if err := f.refresh(); err != nil {
 		return nil, explain(dir, err)
 	}
+	f.writeReadmes()
+	f.checkSettings()
 	return f, nil
 }
 

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -226,40 +225,6 @@ func (f *Folder) Graded(e *exercises.Exercise, file []byte, s grade.Status, besi
 			return nil
 		})
 	})
-}
-
-// Skip leaves an exercise out for now; it is not a pass.
-func (f *Folder) Skip(e *exercises.Exercise) error {
-	return f.update(e.ID, func(r *Record) { r.Skipped = r.PassedAt == nil })
-}
-
-// Next returns the first exercise that is neither passed nor skipped, nil when all are.
-func (f *Folder) Next(p *Progress) *exercises.Exercise { return f.NextAfter(p, nil) }
-
-// NextAfter returns the exercise to go on with after another one: the first behind it that is neither passed nor
-// skipped, else the first of all; nil when there is none.
-func (f *Folder) NextAfter(p *Progress, after *exercises.Exercise) *exercises.Exercise {
-	all := f.Catalog.Exercises
-	from := slices.Index(all, after) + 1
-	for _, e := range slices.Concat(all[from:], all[:from]) {
-		if s := f.Status(p, e); s != Passed && s != Skipped {
-			return e
-		}
-	}
-	return nil
-}
-
-// Export returns the progress as a file that Import takes on another machine.
-func (f *Folder) Export() ([]byte, error) {
-	p, err := f.Progress()
-	if err != nil {
-		return nil, err
-	}
-	for _, r := range p.Exercises {
-		r.Undo, r.Redo, r.Graded = nil, nil, "" // versions of files that the other machine does not have
-	}
-	b, err := json.MarshalIndent(p, "", "  ")
-	return append(b, '\n'), err
 }
 
 // Import adds exported progress to what is here; what is passed in either is passed.

@@ -45,7 +45,7 @@ func summarize(checks []grade.Check) []grade.Check {
 	for i, c := range checks {
 		short := grade.Check{Name: c.Name, Status: c.Status, Code: c.Code}
 		if i == first {
-			short.Finding = string([]rune(c.Finding))
+			short.Finding = c.Finding
 			if text := []rune(c.Finding); len(text) > maxFinding {
 				short.Finding = string(text[:maxFinding-1]) + "…"
 			}

@@ -1,11 +1,14 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -25,33 +28,93 @@ is repeated.`,
 			if err := tui.PrintMarkdown(out, hint, f.plain); err != nil {
 				return err
 			}
-			if n == len(e.Hints) {
+			p, err := folder.Progress()
+			switch {
+			case err != nil || n < len(e.Hints):
+			case slices.Contains(folder.Held(p), e.ID):
+				fmt.Fprintln(out, "\nThat was the last hint.")
+			default:
 				fmt.Fprintf(out, "\nThat was the last hint. To see the solution, run \"ramaworkshop solution %s\".\n", e.ID)
 			}
-			return nil
+			return err
 		})
 }
 
 func newSolution(f *flags) *cobra.Command {
-	return onExercise(f, "solution", "Show the solution as a diff against your file",
-		"Show the reference solution as a diff against your file. Your file is not\nchanged. If the exercise uses a "+
-			"cluster, the output also lists the commands that\nsolve the exercise.",
-		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
-			mine, err := folder.Read(e)
-			if err != nil {
-				return err
-			}
-			out := cmd.OutOrStdout()
-			if e.Commands != "" {
-				fmt.Fprintf(out, "Run these commands in %s:\n\n%s\n\n", folder.Dir, tui.Commands(e))
-			}
-			if string(mine) == string(e.Solution) {
-				fmt.Fprintln(out, "Your file is identical to the solution.")
-				return nil
-			}
-			fmt.Fprintf(out, "Differences between %s (-) and the solution (+):\n\n", folder.Shown(e))
-			return tui.PrintDiff(out, string(mine), string(e.Solution))
-		})
+	cmd := onExercise(f, "solution", "Show the solution as a diff against your file",
+		`Show the reference solution as a diff against your file. Your file is not
+changed. If the exercise uses a cluster, the output also lists the commands that
+solve the exercise.
+
+In a class, --hold hides solutions until the exercise is passed, and --release
+shows them again. Both flags take any number of exercises and chapters, and
+apply to the whole course if you name none. Anyone can release a solution, so
+this is not a security boundary.`, printSolution)
+	cmd.Example += "\n  ramaworkshop solution --hold\n  ramaworkshop solution --release 03-streams"
+	var hold, release bool
+	cmd.Flags().BoolVar(&hold, "hold", false, "hold back solutions in this workshop folder")
+	cmd.Flags().BoolVar(&release, "release", false, "release solutions that are held back")
+	oneExercise, show := cmd.Args, cmd.RunE
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		if hold || release {
+			return nil
+		}
+		return oneExercise(cmd, args)
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		switch {
+		case hold && release:
+			return errors.New("--hold cannot be combined with --release: remove one of them")
+		case hold || release:
+			return holdSolutions(cmd, f, args, hold)
+		}
+		return show(cmd, args)
+	}
+	return cmd
+}
+
+func printSolution(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
+	solution, err := folder.Solution(e)
+	if err != nil {
+		return err
+	}
+	mine, err := folder.Read(e)
+	if err != nil {
+		return err
+	}
+	out := cmd.OutOrStdout()
+	if e.Commands != "" {
+		fmt.Fprintf(out, "Run these commands in %s:\n\n%s\n\n", folder.Dir, tui.Commands(e))
+	}
+	if string(mine) == string(solution) {
+		fmt.Fprintln(out, "Your file is identical to the solution.")
+		return nil
+	}
+	fmt.Fprintf(out, "Differences between %s (-) and the solution (+):\n\n", folder.Shown(e))
+	return tui.PrintDiff(out, string(mine), string(solution))
+}
+
+func holdSolutions(cmd *cobra.Command, f *flags, args []string, hold bool) error {
+	folder, err := f.open(cmd, args...)
+	if err != nil {
+		return err
+	}
+	es := folder.Catalog.Exercises
+	if len(args) > 0 {
+		if es, err = selected(folder, args); err != nil {
+			return err
+		}
+	}
+	if err := folder.HoldSolutions(es, hold); err != nil {
+		return err
+	}
+	f.sayWhere(cmd, folder)
+	format := "Released %s.\n"
+	if hold {
+		format = "Holding back %s. Passing an exercise releases its solution.\n"
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), format, plural.Count(len(es), "solution"))
+	return nil
 }
 
 func newReset(f *flags) *cobra.Command {
@@ -99,37 +162,6 @@ func newRedo(f *flags) *cobra.Command {
 				return err
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "Restored %s to its version before the undo.\n", folder.Shown(e))
-			return nil
-		})
-}
-
-func newSkip(f *flags) *cobra.Command {
-	return onExercise(f, "skip", "Skip an exercise for now",
-		`Skip an exercise and continue with the next one. A skipped exercise does not
-count as passed, and you can return to it at any time.`,
-		func(cmd *cobra.Command, folder *workshop.Folder, e *exercises.Exercise) error {
-			if err := folder.Skip(e); err != nil {
-				return err
-			}
-			p, err := folder.Progress()
-			if err != nil {
-				return err
-			}
-			out := cmd.OutOrStdout()
-			if folder.Status(p, e) == workshop.Passed {
-				fmt.Fprintf(out, "You have already passed %s.\n", e.ID)
-				return nil
-			}
-			fmt.Fprintf(out, "Skipped %s. You can return to it at any time.\n", e.ID)
-			for _, later := range folder.Catalog.Exercises {
-				if folder.Given(later) == e {
-					fmt.Fprintf(out, "Exercise %s builds on the one that you skipped. Its starting code will be the reference "+
-						"solution of the skipped exercise.\n", later.ID)
-				}
-			}
-			if next := folder.NextAfter(p, e); next != nil {
-				fmt.Fprintf(out, "Next: %s, in %s\n", next.ID, folder.Shown(next))
-			}
 			return nil
 		})
 }

@@ -18,6 +18,7 @@ import (
 type listing struct {
 	Version  int              `json:"version"`
 	Dir      string           `json:"dir"`
+	Route    string           `json:"route,omitempty"`
 	Chapters []listingChapter `json:"chapters"`
 }
 
@@ -41,18 +42,22 @@ type listingExercise struct {
 }
 
 func newList(f *flags) *cobra.Command {
-	asJSON := false
+	var asJSON, all bool
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the chapters, lessons and exercises", Args: cobra.NoArgs,
 		Long: `List the chapters, lessons and exercises of the course, with their IDs and the
-status of each exercise.`,
+status of each exercise. If you have chosen a route, only its parts are listed.`,
 		Example: "  ramaworkshop list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			folder, err := f.open(cmd)
 			if err != nil {
 				return err
 			}
-			l, err := list(folder)
+			route := folder.Route()
+			if all {
+				route = nil
+			}
+			l, err := list(folder, route)
 			if err != nil {
 				return err
 			}
@@ -64,6 +69,7 @@ status of each exercise.`,
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
+	cmd.Flags().BoolVar(&all, "all", false, "also list what is not on the chosen route")
 	return cmd
 }
 
@@ -75,21 +81,27 @@ func printJSON(w io.Writer, v any) error {
 	return err
 }
 
-func list(folder *workshop.Folder) (listing, error) {
+func list(folder *workshop.Folder, route *lessons.Route) (listing, error) {
 	l := listing{Version: 1, Dir: folder.Dir}
+	if route != nil {
+		l.Route = route.ID
+	}
 	p, err := folder.Progress()
 	if err != nil {
 		return l, err
 	}
 	for _, c := range folder.Chapters {
+		if !route.HasChapter(c.ID) {
+			continue
+		}
 		lc := listingChapter{ID: c.ID, Title: c.Title}
 		for _, le := range c.Lessons {
+			if !route.HasLesson(c.ID, le.ID) {
+				continue
+			}
 			ll := listingLesson{ID: le.ID, Title: le.Title, Exercises: []listingExercise{}}
-			for _, id := range le.Exercises {
-				if e := folder.Catalog.Find(id); e != nil {
-					ll.Exercises = append(ll.Exercises,
-						listingExercise{e.ID, e.Title, folder.Status(p, e), folder.File(e)})
-				}
+			for _, e := range exercisesOf(folder, route, le) {
+				ll.Exercises = append(ll.Exercises, listingExercise{e.ID, e.Title, folder.Status(p, e), folder.File(e)})
 			}
 			lc.Lessons = append(lc.Lessons, ll)
 		}
@@ -100,7 +112,11 @@ func list(folder *workshop.Folder) (listing, error) {
 
 func printList(w io.Writer, folder *workshop.Folder, l listing) {
 	fmt.Fprintln(w, folder.Dir)
-	for i, c := range l.Chapters {
+	if l.Route != "" {
+		fmt.Fprintf(w, "Route: %s. To list the whole course, use --all.\n", l.Route)
+	}
+	for _, c := range l.Chapters {
+		i := slices.IndexFunc(folder.Chapters, func(other *lessons.Chapter) bool { return other.ID == c.ID })
 		fmt.Fprintf(w, "\n%d. %s\n", i+1, c.Title)
 		for _, le := range c.Lessons {
 			fmt.Fprintf(w, "   %-34s lesson %s\n", le.Title, le.ID)
@@ -126,7 +142,8 @@ func newLesson(f *flags) *cobra.Command {
 				ids := lessonIDs(c.Chapters)
 				for _, other := range ids {
 					if slices.Contains(lessons.Find(c.Chapters, other).Exercises, args[0]) {
-						return fmt.Errorf("%s is an exercise, not a lesson; it belongs to the lesson %s", args[0], other)
+						return fmt.Errorf("%s is an exercise, not a lesson; it belongs to the lesson %s\n"+
+							`To print its task, run "ramaworkshop task %[1]s".`, args[0], other)
 					}
 				}
 				return unknownID("lesson", args[0], ids)

@@ -42,15 +42,24 @@ func newProgress(f *flags) *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
-	cmd.AddCommand(&cobra.Command{
+	name := ""
+	export := &cobra.Command{
 		Use: "export FILE", Short: "Export your progress to a file", Args: cobra.ExactArgs(1),
 		Long: `Write your progress to FILE. To load it into another workshop folder, use
-"ramaworkshop progress import".`,
-		Example: "  ramaworkshop progress export progress.json",
+"ramaworkshop progress import". A teacher reads it with "ramaworkshop class".
+
+The file contains the status of each exercise, times, the exercise that you are
+working on, and the last findings. It does not contain your source files.`,
+		Example: "  ramaworkshop progress export progress.json\n  ramaworkshop progress export --name Ada ada.json",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			folder, err := f.open(cmd)
 			if err != nil {
 				return err
+			}
+			if cmd.Flags().Changed("name") {
+				if err := folder.SetName(name); err != nil {
+					return err
+				}
 			}
 			b, err := folder.Export()
 			if err != nil {
@@ -58,7 +67,9 @@ func newProgress(f *flags) *cobra.Command {
 			}
 			return os.WriteFile(args[0], b, 0o644)
 		},
-	}, &cobra.Command{
+	}
+	export.Flags().StringVar(&name, "name", "", "your `NAME`, for your teacher; later exports also use it")
+	cmd.AddCommand(export, &cobra.Command{
 		Use: "import FILE", Short: "Import progress from a file", Args: cobra.ExactArgs(1),
 		Long: `Merge the progress in FILE into this workshop folder. FILE must have been
 written by "ramaworkshop progress export".`,
@@ -82,6 +93,7 @@ written by "ramaworkshop progress export".`,
 type learned struct {
 	Version   int              `json:"version"`
 	Dir       string           `json:"dir"`
+	Route     string           `json:"route,omitempty"`
 	Passed    int              `json:"passed"`
 	Exercises int              `json:"exercises"`
 	Chapters  []learnedChapter `json:"chapters"`
@@ -91,6 +103,7 @@ type learned struct {
 }
 
 type learnedChapter struct {
+	number   int
 	ID       string         `json:"id"`
 	Title    string         `json:"title"`
 	Statuses []grade.Status `json:"statuses"`
@@ -103,11 +116,17 @@ const hardTries, hardHints = 6, 2
 
 func learnedIn(folder *workshop.Folder, p *workshop.Progress) *learned {
 	l := &learned{Version: 1, Dir: folder.Dir, Again: []string{}}
-	next := folder.Next(p)
-	for _, c := range folder.Chapters {
-		ch := learnedChapter{ID: c.ID, Title: c.Title, Statuses: []grade.Status{}, Words: []string{}}
+	next, route := folder.Next(p), folder.Route()
+	if route != nil {
+		l.Route = route.ID
+	}
+	for i, c := range folder.Chapters {
+		if !route.HasChapter(c.ID) {
+			continue
+		}
+		ch := learnedChapter{number: i + 1, ID: c.ID, Title: c.Title, Statuses: []grade.Status{}, Words: []string{}}
 		for _, le := range c.Lessons {
-			es := exercisesOf(folder, le)
+			es := exercisesOf(folder, route, le)
 			done := 0
 			for _, e := range es {
 				status := folder.Status(p, e)
@@ -136,10 +155,10 @@ func learnedIn(folder *workshop.Folder, p *workshop.Progress) *learned {
 	return l
 }
 
-func exercisesOf(folder *workshop.Folder, l *lessons.Lesson) []*exercises.Exercise {
+func exercisesOf(folder *workshop.Folder, route *lessons.Route, l *lessons.Lesson) []*exercises.Exercise {
 	var out []*exercises.Exercise
 	for _, id := range l.Exercises {
-		if e := folder.Catalog.Find(id); e != nil {
+		if e := folder.Catalog.Find(id); e != nil && route.HasExercise(e.Chapter, e.ID) {
 			out = append(out, e)
 		}
 	}
@@ -152,15 +171,18 @@ func (l *learned) print(w io.Writer) error {
 	for _, c := range l.Chapters {
 		widest, most = max(widest, len([]rune(c.Title))), max(most, len(c.Statuses))
 	}
-	for i, c := range l.Chapters {
+	for _, c := range l.Chapters {
 		marks := ""
 		for _, s := range c.Statuses {
 			marks += tui.StatusGlyph(s)
 		}
-		line := fmt.Sprintf("%2d %-*s  %-*s  %s", i+1, widest, c.Title, most, marks, strings.Join(c.Words, ", "))
+		line := fmt.Sprintf("%2d %-*s  %-*s  %s", c.number, widest, c.Title, most, marks, strings.Join(c.Words, ", "))
 		fmt.Fprintln(w, strings.TrimRight(line, " "))
 	}
 	fmt.Fprintf(w, "\n%d of %s passed.\n", l.Passed, plural.Count(l.Exercises, "exercise"))
+	if l.Route != "" {
+		fmt.Fprintf(w, "Your route is %s; other exercises are not counted.\n", l.Route)
+	}
 	if l.Next != "" {
 		fmt.Fprintf(w, "Read next: ramaworkshop lesson %s\n", l.Next)
 	}

@@ -1,0 +1,218 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+func newClass(f *flags) *cobra.Command {
+	var asJSON, asCSV bool
+	var stuckAfter time.Duration
+	cmd := &cobra.Command{
+		Use: "class FILE...", Short: "Show who is where in a class, and who is stuck", Args: cobra.MinimumNArgs(1),
+		Long: fmt.Sprintf(`Summarize files written by "ramaworkshop progress export". FILE can also be a
+directory of such files. Only the latest export of each learner counts. A file
+that is damaged or is not an export of this course is reported and skipped.
+
+A learner is stuck after %d attempts at their current exercise, or if it had been
+failing for the time given by --stuck-after when they exported their progress.`, workshop.StuckAttempts),
+		Example: "  ramaworkshop class exports\n  ramaworkshop class exports --csv > class.csv",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			switch {
+			case asJSON && asCSV:
+				return errors.New("--csv cannot be combined with --json: remove one of them")
+			case stuckAfter < 0:
+				return errors.New("--stuck-after must not be negative: use a duration such as 10m")
+			}
+			course, err := f.course()
+			if err != nil {
+				return err
+			}
+			class := workshop.ReadClass(course.Catalog, args, stuckAfter)
+			for _, s := range class.Skipped {
+				printLine(cmd.ErrOrStderr(), "Skipped %s: %s.", s.File, s.Reason)
+			}
+			if len(class.Learners) == 0 {
+				return errors.New(`found no progress exports; each learner writes one with "ramaworkshop progress export ` +
+					`--name NAME FILE"`)
+			}
+			w := bufio.NewWriter(cmd.OutOrStdout())
+			switch {
+			case asJSON:
+				err = printJSON(w, struct {
+					Version int `json:"version"`
+					*workshop.Class
+				}{1, class})
+			case asCSV:
+				printClassCSV(w, class)
+			default:
+				printClass(w, class, course.Chapters, time.Now())
+			}
+			return errors.Join(err, w.Flush())
+		},
+	}
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the output as JSON")
+	cmd.Flags().BoolVar(&asCSV, "csv", false, "print one row for each learner as CSV, for a spreadsheet")
+	cmd.Flags().DurationVar(&stuckAfter, "stuck-after", 10*time.Minute,
+		"how long an exercise must fail before the learner counts as stuck")
+	return cmd
+}
+
+const (
+	classWidth     = 80 // columns
+	commonFindings = 5  // how many the table lists
+)
+
+func printClass(w io.Writer, class *workshop.Class, chapters []*lessons.Chapter, now time.Time) {
+	rows := [][]string{{"NAME", "PASSED", "EXERCISE", "STUCK SINCE", "FINDING"}}
+	stuck, inChapter := 0, map[string]int{}
+	var exported []time.Time
+	for _, l := range class.Learners {
+		row := []string{l.Name, strconv.Itoa(l.Passed), "(finished)", "", ""}
+		if at := l.Current; at != nil {
+			row[2], row[4] = at.Exercise, at.Finding.Label()
+			inChapter[at.Chapter]++
+		}
+		if l.Stuck {
+			stuck++
+			row[3] = plural.Count(l.Current.Attempts, "attempt")
+			if since := l.Current.Since; since != nil {
+				row[3] = clockOrDate(*since, now) + " (" + shortMinutes(l.Minutes) + ")"
+			}
+		}
+		if l.ExportedAt != nil {
+			exported = append(exported, *l.ExportedAt)
+		}
+		rows = append(rows, row)
+	}
+	printFitted(w, rows)
+	fmt.Fprintf(w, "\n%s, %d stuck.", plural.Count(len(class.Learners), "learner"), stuck)
+	if n := len(class.Skipped); n > 0 {
+		fmt.Fprintf(w, " %s skipped.", plural.Count(n, "file"))
+	}
+	if len(exported) > 0 {
+		fmt.Fprintf(w, " Oldest export: %s.", clockOrDate(slices.MinFunc(exported, time.Time.Compare), now))
+	}
+	fmt.Fprintln(w)
+	rows = [][]string{{"CHAPTER", "LEARNERS"}}
+	for i, c := range chapters {
+		if n := inChapter[c.ID]; n > 0 {
+			rows = append(rows, []string{fmt.Sprintf("%d %s", i+1, c.Title), strconv.Itoa(n)})
+		}
+	}
+	if len(rows) > 1 {
+		fmt.Fprintln(w)
+		printFitted(w, rows)
+	}
+	if len(class.Findings) > 0 {
+		fmt.Fprintln(w, "\nMost common findings:")
+	}
+	for _, f := range class.Findings[:min(commonFindings, len(class.Findings))] {
+		fmt.Fprintln(w, fitLine(fmt.Sprintf("%4d  %s: %s", f.Learners, f.Exercise, f.Label()), classWidth))
+		if f.Text != "" {
+			fmt.Fprintln(w, fitLine("      "+strings.Join(strings.Fields(f.Text), " "), classWidth))
+		}
+	}
+}
+
+// clockOrDate formats a time of today as a time of day, and any other time as a date.
+func clockOrDate(t, now time.Time) string {
+	if t = t.In(now.Location()); t.Format(time.DateOnly) == now.Format(time.DateOnly) {
+		return t.Format("15:04")
+	}
+	return t.Format("Jan 2")
+}
+
+func shortMinutes(n int) string {
+	switch {
+	case n < 100:
+		return fmt.Sprintf("%dm", n)
+	case n < 48*60:
+		return fmt.Sprintf("%dh", n/60)
+	}
+	return fmt.Sprintf("%dd", n/(24*60))
+}
+
+// fitLine escapes control characters, and truncates the result to a number of columns.
+func fitLine(s string, columns int) string { return ansi.Truncate(value.Escape(s), columns, "…") }
+
+// printFitted prints a table in classWidth columns. If it is too wide, the widest columns are truncated.
+func printFitted(w io.Writer, rows [][]string) {
+	widths := make([]int, len(rows[0]))
+	total := 2 * (len(widths) - 1)
+	for i := range widths {
+		for _, row := range rows {
+			widths[i] = max(widths[i], ansi.StringWidth(fitLine(row[i], classWidth)))
+		}
+		total += widths[i]
+	}
+	for ; total > classWidth; total-- {
+		widths[slices.Index(widths, slices.Max(widths))]--
+	}
+	for _, row := range rows {
+		line := ""
+		for i, cell := range row {
+			cell = fitLine(cell, widths[i])
+			line += cell + strings.Repeat(" ", widths[i]-ansi.StringWidth(cell)+2)
+		}
+		fmt.Fprintln(w, strings.TrimRight(line, " "))
+	}
+}
+
+// printClassCSV starts with a byte order mark, without which Excel does not read the file as UTF-8.
+func printClassCSV(w io.Writer, class *workshop.Class) {
+	fmt.Fprint(w, "\ufeffname,passed,skipped,chapter,exercise,attempts,hints,stuck,since,minutes,finding,check,message,"+
+		"exported_at,file\r\n")
+	stamp := func(t *time.Time) string {
+		if t == nil {
+			return ""
+		}
+		return t.UTC().Format(time.RFC3339)
+	}
+	for _, l := range class.Learners {
+		var at workshop.Position
+		var finding workshop.Finding
+		if l.Current != nil {
+			at = *l.Current
+		}
+		if at.Finding != nil {
+			finding = *at.Finding
+		}
+		fmt.Fprintf(w, "%s,%d,%d,%s,%s,%d,%d,%t,%s,%d,%s,%s,%s,%s,%s\r\n", csvText(l.Name), l.Passed, l.Skipped,
+			csvText(at.Chapter), csvText(at.Exercise), at.Attempts, at.Hints, l.Stuck, stamp(at.Since), l.Minutes,
+			csvText(finding.Code), csvText(finding.Check), csvText(strings.Join(strings.Fields(finding.Text), " ")),
+			stamp(l.ExportedAt), csvText(l.File))
+	}
+}
+
+var (
+	// convertible matches what a spreadsheet may read as a formula, a number, a date or a truth value.
+	convertible = regexp.MustCompile(`(?i)^(\PL|(true|false)$|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|` +
+		`aug(ust)?|sep(t|tember)?|oct(ober)?|nov(ember)?|dec(ember)?)[ ./-]*\d)`)
+	// splitFormula matches a formula that starts a cell if the spreadsheet splits lines at semicolons.
+	splitFormula = regexp.MustCompile(`;([ "]*[=+@-])`)
+)
+
+// csvText returns a quoted CSV field that spreadsheets treat as text. Quotes alone do not prevent conversion, so
+// convertible text also gets a leading apostrophe.
+func csvText(s string) string {
+	if s = splitFormula.ReplaceAllString(value.Escape(s), ";'$1"); convertible.MatchString(s) {
+		s = "'" + s
+	}
+	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
+}

@@ -1,0 +1,184 @@
+package lessons
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Route is a selection of the built-in lessons and exercises, in the order of the course, for a class with limited
+// time. A nil *Route includes everything.
+type Route struct {
+	ID, Title string
+	Blocks    []Block
+}
+
+// Block is the part of a route that lies in one chapter.
+type Block struct {
+	Chapter string
+	Day     int // from 1; 0 if the route is not divided into days
+	// Minutes is an estimate for reading and solving, without breaks. It was not measured with learners.
+	Minutes int
+	// Lessons and Exercises are the IDs of what is included. A block without lessons includes the whole chapter.
+	Lessons, Exercises []string
+}
+
+// FullRoute is the ID of the route that includes the whole course.
+const FullRoute = "full"
+
+// Routes returns the routes through the built-in course. docs/teaching.md describes them.
+func Routes() []*Route { return routes }
+
+var routes = []*Route{
+	{ID: FullRoute, Title: "The whole course", Blocks: []Block{
+		{Chapter: "overview", Minutes: 45},
+		{Chapter: "depots", Minutes: 35},
+		{Chapter: "streams", Minutes: 80},
+		{Chapter: "pstates", Minutes: 110},
+		{Chapter: "dataflow", Minutes: 160},
+		{Chapter: "todo-app", Minutes: 160},
+		{Chapter: "microbatches", Minutes: 110},
+		{Chapter: "going-further", Minutes: 220},
+		{Chapter: "your-own", Minutes: 220},
+		{Chapter: "deploy", Minutes: 130},
+		{Chapter: "production", Minutes: 110},
+	}},
+	{ID: "half-day", Title: "The topics of the original workshop slides", Blocks: []Block{
+		{
+			Chapter: "overview", Minutes: 15,
+			Lessons: []string{"one-platform", "tasks", "first-module", "the-goal"},
+		},
+		{
+			Chapter: "depots", Minutes: 15,
+			Lessons:   []string{"logs", "partitioners"},
+			Exercises: []string{"find-the-partition", "hash-and-global"},
+		},
+		{
+			Chapter: "streams", Minutes: 35,
+			Lessons:   []string{"stream-topologies", "hops", "routing", "depot-partitioning"},
+			Exercises: []string{"find-the-counts", "mend-the-counts", "route-selects", "partition-in-depot"},
+		},
+		{
+			Chapter: "pstates", Minutes: 30,
+			Lessons:   []string{"shapes", "refusals", "selects", "transforms", "subindexing"},
+			Exercises: []string{"build-the-value", "four-queries", "four-edits"},
+		},
+		{
+			Chapter: "dataflow", Minutes: 35,
+			Lessons: []string{
+				"emitting", "functions", "once-and-last", "taking-apart", "branches", "recursion", "loops",
+				"closures", "what-and-where",
+			},
+			Exercises: []string{"arithmetic", "fib", "explode-map"},
+		},
+		{
+			Chapter: "todo-app", Minutes: 70,
+			Lessons: []string{"the-data", "two-places", "ask-first", "items", "order", "the-last-owner"},
+			Exercises: []string{
+				"create-user", "edit-profile-field", "create-list", "share-list", "add-todo", "edit-todo",
+				"move-todo", "delete-todo", "remove-list",
+			},
+		},
+		{
+			Chapter: "microbatches", Minutes: 20,
+			Lessons:   []string{"at-least-once", "once-and-for-each", "aggregators", "beside-the-app"},
+			Exercises: []string{"analytics"},
+		},
+		{
+			Chapter: "deploy", Minutes: 20,
+			Lessons:   []string{"nodes", "launch", "from-a-shell", "update"},
+			Exercises: []string{"three-nodes", "launch-the-app", "sign-up", "first-update"},
+		},
+	}},
+	{ID: "two-day", Title: "From the first module to replication", Blocks: []Block{
+		{Chapter: "overview", Day: 1, Minutes: 45},
+		{Chapter: "depots", Day: 1, Minutes: 35},
+		{Chapter: "streams", Day: 1, Minutes: 80},
+		{
+			Chapter: "pstates", Day: 1, Minutes: 85,
+			Lessons:   []string{"shapes", "refusals", "selects", "transforms", "subindexing"},
+			Exercises: []string{"build-the-value", "schema-errors", "four-queries", "four-edits", "subindex"},
+		},
+		{
+			Chapter: "dataflow", Day: 1, Minutes: 100,
+			Lessons: []string{
+				"emitting", "functions", "once-and-last", "taking-apart", "branches", "who-goes-on", "recursion",
+				"loops", "what-and-where",
+			},
+			Exercises: []string{
+				"predict-the-prints", "arithmetic", "repair-functions", "predict-the-branches", "fib",
+				"explode-map", "predict-the-places",
+			},
+		},
+		{
+			Chapter: "todo-app", Day: 2, Minutes: 120,
+			Lessons: []string{"the-data", "two-places", "ask-first", "items", "order", "the-last-owner"},
+			Exercises: []string{
+				"create-user", "edit-profile-field", "create-list", "share-list", "add-todo", "edit-todo",
+				"move-todo", "delete-todo", "remove-list",
+			},
+		},
+		{
+			Chapter: "microbatches", Day: 2, Minutes: 65,
+			Lessons:   []string{"at-least-once", "once-and-for-each", "aggregators", "beside-the-app"},
+			Exercises: []string{"exactly-once", "orders", "analytics"},
+		},
+		{
+			Chapter: "going-further", Day: 2, Minutes: 40,
+			Lessons:   []string{"next-to-the-data", "migrations"},
+			Exercises: []string{"cart-total", "cents"},
+		},
+		{
+			Chapter: "deploy", Day: 2, Minutes: 75,
+			Lessons: []string{"nodes", "launch", "from-a-shell", "from-a-program", "a-node-dies", "update", "migrate"},
+			Exercises: []string{
+				"three-nodes", "launch-the-app", "sign-up", "shopping", "lose-a-node", "first-update", "places",
+			},
+		},
+		{
+			Chapter: "production", Day: 2, Minutes: 45,
+			Lessons:   []string{"elections", "replicas", "failover"},
+			Exercises: []string{"election", "replicate", "kill-the-leader"},
+		},
+	}},
+}
+
+// HasLesson reports whether a lesson of a chapter is on the route.
+func (r *Route) HasLesson(chapter, id string) bool {
+	return r.has(chapter, func(b Block) bool { return slices.Contains(b.Lessons, id) })
+}
+
+// HasExercise reports whether an exercise of a chapter is on the route.
+func (r *Route) HasExercise(chapter, id string) bool {
+	return r.has(chapter, func(b Block) bool { return slices.Contains(b.Exercises, id) })
+}
+
+// HasChapter reports whether any part of a chapter is on the route.
+func (r *Route) HasChapter(chapter string) bool {
+	return r.has(chapter, func(Block) bool { return true })
+}
+
+func (r *Route) has(chapter string, lists func(b Block) bool) bool {
+	return r == nil || slices.ContainsFunc(r.Blocks, func(b Block) bool {
+		return b.Chapter == chapter && (b.Lessons == nil || lists(b))
+	})
+}
+
+// Minutes returns the estimated time of the whole route.
+func (r *Route) Minutes() (sum int) {
+	for _, b := range r.Blocks {
+		sum += b.Minutes
+	}
+	return sum
+}
+
+// FormatMinutes formats an estimated time, as in "1 h 20 min".
+func FormatMinutes(minutes int) string {
+	switch h, m := minutes/60, minutes%60; {
+	case h == 0:
+		return fmt.Sprintf("%d min", m)
+	case m == 0:
+		return fmt.Sprintf("%d h", h)
+	default:
+		return fmt.Sprintf("%d h %d min", h, m)
+	}
+}

@@ -1,0 +1,122 @@
+package workshop
+
+import (
+	"cmp"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// export is the format of exported progress. Exports of earlier releases have only the fields of Progress.
+type export struct {
+	Progress
+	Name       string     `json:"name,omitempty"`
+	FolderID   string     `json:"folder_id,omitempty"`
+	ExportedAt *time.Time `json:"exported_at,omitempty"`
+	Route      string     `json:"route,omitempty"`
+	// Current is missing if no exercise is left.
+	Current *Position `json:"current,omitempty"`
+}
+
+// Position is the exercise that a learner is working on, or will work on next.
+type Position struct {
+	Exercise string `json:"exercise"`
+	Chapter  string `json:"chapter"`
+	Attempts int    `json:"attempts"`
+	Hints    int    `json:"hints"`
+	// Since is the time of the exercise's first failed verdict, or of the learner's latest pass if that is later.
+	Since   *time.Time `json:"since,omitempty"`
+	Finding *Finding   `json:"finding,omitempty"`
+}
+
+// Finding is the first failed check of an exercise's last verdict.
+type Finding struct {
+	Check string `json:"check"`
+	Code  string `json:"code,omitempty"`
+	Text  string `json:"text,omitempty"`
+}
+
+// Label returns the finding's code, or the name of the check if it has none. It returns "" for nil.
+func (f *Finding) Label() string {
+	if f == nil {
+		return ""
+	}
+	return cmp.Or(f.Code, f.Check)
+}
+
+func (r *Record) finding() *Finding {
+	if i := slices.IndexFunc(r.Checks, failed); i >= 0 {
+		return &Finding{r.Checks[i].Name, r.Checks[i].Code, r.Checks[i].Finding}
+	}
+	return nil
+}
+
+// position returns the open exercise that the learner has worked on since the latest pass. If there is none, it returns
+// the exercise that follows that pass.
+func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Position {
+	var passed, at *exercises.Exercise
+	var passedAt time.Time
+	for _, e := range c.Exercises {
+		if t := p.Record(e.ID).PassedAt; t != nil && !t.Before(passedAt) {
+			passed, passedAt = e, *t
+		}
+	}
+	latest := passedAt
+	for _, e := range c.Exercises {
+		if r := p.Record(e.ID); r.open() && r.ActiveAt != nil && !r.ActiveAt.Before(latest) {
+			at, latest = e, *r.ActiveAt
+		}
+	}
+	if at = cmp.Or(at, p.nextAfter(c, route, passed)); at == nil {
+		return nil
+	}
+	r := p.Record(at.ID)
+	since := r.FailingSince
+	if since != nil && since.Before(passedAt) {
+		since = &passedAt
+	}
+	return &Position{at.ID, at.Chapter, r.Attempts, r.Hints, since, r.finding()}
+}
+
+// maxName is the length limit of a learner's name, in characters.
+const maxName = 100
+
+// SetName sets the name that this export and later ones carry. An empty name removes it.
+func (f *Folder) SetName(name string) error {
+	name = strings.TrimSpace(name)
+	if utf8.RuneCountInString(name) > maxName || value.Escape(name) != name {
+		return fmt.Errorf("invalid name: use one line of at most %d characters, without control characters", maxName)
+	}
+	return f.changeSettings(func(s *settings) { s.Name = name })
+}
+
+// Export returns the progress as a file for Import and ReadClass.
+func (f *Folder) Export() ([]byte, error) {
+	p, err := f.Progress()
+	if err != nil {
+		return nil, err
+	}
+	err = f.changeSettings(func(s *settings) { s.FolderID = cmp.Or(s.FolderID, rand.Text()) })
+	if err != nil && !notWritable(err) { // a read-only folder is exported without an ID
+		return nil, err
+	}
+	s, _ := f.settings() // Open has reported a damaged file
+	out := export{Progress: *p, Name: s.Name, FolderID: s.FolderID, ExportedAt: timestamp()}
+	route := f.Route()
+	if out.Current = p.position(f.Catalog, route); route != nil {
+		out.Route = route.ID
+	}
+	for _, r := range p.Exercises {
+		r.Undo, r.Redo, r.Graded = nil, nil, "" // versions of files that the other machine does not have
+	}
+	b, err := json.MarshalIndent(out, "", "  ")
+	return append(b, '\n'), err
+}

@@ -1,0 +1,97 @@
+package workshop
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// Next returns the first exercise of the route that is neither passed nor skipped, or nil if there is none.
+func (f *Folder) Next(p *Progress) *exercises.Exercise { return f.NextAfter(p, nil) }
+
+// NextAfter is like Next, but starts after the given exercise and wraps around.
+func (f *Folder) NextAfter(p *Progress, after *exercises.Exercise) *exercises.Exercise {
+	return p.nextAfter(f.Catalog, f.Route(), after)
+}
+
+func (p *Progress) nextAfter(c *exercises.Catalog, r *lessons.Route, after *exercises.Exercise) *exercises.Exercise {
+	from := slices.Index(c.Exercises, after) + 1
+	for _, e := range slices.Concat(c.Exercises[from:], c.Exercises[:from]) {
+		if p.Record(e.ID).open() && r.HasExercise(e.Chapter, e.ID) {
+			return e
+		}
+	}
+	return nil
+}
+
+// open reports whether the exercise is neither passed nor skipped.
+func (r *Record) open() bool { return r.PassedAt == nil && !r.Skipped }
+
+// Skip marks exercises as skipped, except for those that are passed.
+func (f *Folder) Skip(es ...*exercises.Exercise) error { return f.setSkipped(es, nil) }
+
+func (f *Folder) setSkipped(skip, reopen []*exercises.Exercise) error {
+	return f.locked(func() error {
+		p, err := f.progress()
+		if err != nil {
+			return err
+		}
+		for _, e := range skip {
+			r := p.Record(e.ID)
+			r.Skipped, p.Exercises[e.ID] = r.PassedAt == nil, r
+		}
+		for _, e := range reopen {
+			p.Record(e.ID).Skipped = false
+		}
+		return f.save(p)
+	})
+}
+
+// SkipTo moves the learner to the start of a chapter. It skips the exercises of earlier chapters, and reopens the
+// skipped exercises of this chapter and later ones. It returns the chapter's first lesson on the route, or nil.
+func (f *Folder) SkipTo(chapter *lessons.Chapter) (*lessons.Lesson, error) {
+	earlier := f.Chapters[:slices.Index(f.Chapters, chapter)]
+	var skip, reopen []*exercises.Exercise
+	for _, e := range f.Catalog.Exercises {
+		if slices.ContainsFunc(earlier, func(c *lessons.Chapter) bool { return c.ID == e.Chapter }) {
+			skip = append(skip, e)
+		} else {
+			reopen = append(reopen, e)
+		}
+	}
+	if err := f.setSkipped(skip, reopen); err != nil {
+		return nil, err
+	}
+	route := f.Route()
+	for _, l := range chapter.Lessons {
+		if route.HasLesson(chapter.ID, l.ID) {
+			return l, f.SetPlace("lesson:" + l.ID)
+		}
+	}
+	return nil, nil
+}
+
+// placeFile stores what was open last. It is separate from the progress, because it changes often and is cheap to lose.
+type placeFile struct {
+	Version int    `json:"version"`
+	Item    string `json:"item"`
+}
+
+const placeName = "place.json"
+
+// Place returns where the learner was last, as "lesson:ID" or "exercise:ID", or "" if that is unknown.
+func (f *Folder) Place() string {
+	var p placeFile
+	if b, err := f.Kept(placeName); err != nil || json.Unmarshal(b, &p) != nil || p.Version != 1 {
+		return ""
+	}
+	return p.Item
+}
+
+// SetPlace stores what Place returns.
+func (f *Folder) SetPlace(item string) error {
+	b, _ := json.Marshal(placeFile{1, item}) // of plain fields
+	return f.Keep(placeName, append(b, '\n'))
+}

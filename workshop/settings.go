@@ -1,0 +1,123 @@
+package workshop
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// settings are the choices that a class makes for a folder. They are not in the progress file, because earlier releases
+// would drop them when they rewrite that file.
+type settings struct {
+	Route string `json:"route,omitempty"`
+	// Held lists the exercises whose solutions are held back.
+	Held []string `json:"held,omitempty"`
+	// Name and FolderID identify the learner in exports. The first export generates the ID.
+	Name     string `json:"name,omitempty"`
+	FolderID string `json:"folder_id,omitempty"`
+}
+
+const settingsFile = "settings.json"
+
+// settings returns the defaults if the file is missing or damaged.
+func (f *Folder) settings() (s settings, err error) {
+	b, err := f.Kept(settingsFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return s, nil
+	}
+	if err == nil {
+		err = json.Unmarshal(textfile.Text(b), &s)
+	}
+	if err != nil {
+		return settings{}, err
+	}
+	return s, nil
+}
+
+// checkSettings leaves a note if the settings cannot be read.
+func (f *Folder) checkSettings() {
+	if _, err := f.settings(); err != nil {
+		f.note(fmt.Sprintf("%s could not be read, so the whole course is listed and no solutions are held back: %v. "+
+			`To replace the file, run "ramaworkshop route %s".`, f.state(settingsFile), err, lessons.FullRoute))
+	}
+}
+
+func (f *Folder) changeSettings(change func(s *settings)) error {
+	return f.locked(func() error {
+		s, _ := f.settings() // Open has reported a damaged file, which is replaced here
+		change(&s)
+		b, _ := json.MarshalIndent(s, "", "  ") // of plain fields
+		return explain(f.Dir, writeChanged(f.state(settingsFile), append(b, '\n')))
+	})
+}
+
+// Routes returns the routes to choose from. Only the built-in course has any.
+func (f *Folder) Routes() []*lessons.Route {
+	if f.Catalog != exercises.All() {
+		return nil
+	}
+	return lessons.Routes()
+}
+
+// Route returns the chosen route, or nil for the whole course.
+func (f *Folder) Route() *lessons.Route {
+	s, _ := f.settings() // Open has reported a damaged file
+	for _, r := range f.Routes() {
+		if r.ID == s.Route && r.ID != lessons.FullRoute {
+			return r
+		}
+	}
+	return nil
+}
+
+// SetRoute chooses a route by its ID. The progress is not affected.
+func (f *Folder) SetRoute(id string) error {
+	var ids []string
+	for _, r := range f.Routes() {
+		ids = append(ids, r.ID)
+	}
+	switch {
+	case id == lessons.FullRoute || slices.Contains(ids, id):
+		return f.changeSettings(func(s *settings) { s.Route = id })
+	case ids == nil:
+		return errors.New("this course has no routes; only the built-in course does")
+	}
+	return fmt.Errorf("unknown route %q; the routes are: %s", id, strings.Join(ids, ", "))
+}
+
+// HoldSolutions holds back the solutions of exercises, or releases them if hold is false. This is a convention for a
+// class, not access control: the learner can run the same command.
+func (f *Folder) HoldSolutions(es []*exercises.Exercise, hold bool) error {
+	return f.changeSettings(func(s *settings) {
+		for _, e := range es {
+			if s.Held = slices.DeleteFunc(s.Held, func(id string) bool { return id == e.ID }); hold {
+				s.Held = append(s.Held, e.ID)
+			}
+		}
+	})
+}
+
+// Held returns the IDs of the exercises whose solutions are hidden. Passing an exercise releases its solution.
+func (f *Folder) Held(p *Progress) []string {
+	s, _ := f.settings() // Open has reported a damaged file
+	return slices.DeleteFunc(s.Held, func(id string) bool { return p.Record(id).PassedAt != nil })
+}
+
+// Solution returns the reference solution of an exercise, or an error if it is held back.
+func (f *Folder) Solution(e *exercises.Exercise) ([]byte, error) {
+	p, err := f.Progress()
+	if err != nil {
+		return nil, err
+	}
+	if slices.Contains(f.Held(p), e.ID) {
+		return nil, fmt.Errorf("the solution of %s is held back until you pass the exercise or your teacher releases it", e.ID)
+	}
+	return e.Solution, nil
+}
