@@ -73,7 +73,7 @@ func panesWith(cluster bool) []paneID {
 func newBench(title string, panes []paneID) *bench {
 	return &bench{
 		title: title, travel: stepper.NewTravel(nil),
-		arrangement: arrangement{panes: panes, focus: panes[0], shown: map[paneID]bool{}},
+		arrangement: arrangement{panes: panes, focus: panes[0], shown: map[paneID]int{}},
 	}
 }
 
@@ -98,10 +98,8 @@ func (b *bench) turnTo(id paneID) {
 		return
 	}
 	b.focus = id
-	for _, other := range b.groupOf(id) {
-		delete(b.shown, other)
-	}
-	b.shown[id] = true
+	b.turns++
+	b.shown[id] = b.turns
 }
 
 // choose turns to a pane by its number or title. That of the cluster, chosen once more, shows the nodes again.

@@ -74,8 +74,8 @@ func TestCommandsAreWhole(t *testing.T) {
 				commands = append(commands, draw.SplitLines(strings.TrimSpace(code))...)
 			}
 		}
-		if len(commands) == 0 && e.ID != "own-module" { // there they are hints
-			t.Errorf("%s has no commands", e.ID)
+		if len(commands) == 0 && !strings.Contains(strings.Join(e.Hints, ""), "```text\nramaworkshop ") {
+			t.Errorf("%s has no commands in its task or its hints", e.ID)
 		}
 		m := h.course.find("exercise:" + e.ID)
 		for _, size := range [][2]int{{80, 24}, {112, 50}, {120, 36}, {120, 50}, {200, 60}} {

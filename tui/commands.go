@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -52,6 +53,7 @@ type (
 		exercise *exercises.Exercise
 		text     []byte
 		err      error
+		progress *progress
 	}
 	noticeMsg string
 	playMsg   struct{ seq int }
@@ -166,8 +168,16 @@ func (m *model) change(f func(f *workshop.Folder) error, after func(m *model) te
 
 func (m *model) readSolution(e *exercises.Exercise) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg {
+		// The solution may have been held back or released by a command since the progress was read.
+		p, err := m.shop.do(func(f *workshop.Folder) error {
+			_, err := f.Solution(e)
+			return err
+		})
+		if err != nil {
+			return noticeMsg(draw.Capitalize(draw.OneLine(err.Error())) + ".")
+		}
 		text, err := m.shop.f.Read(e)
-		return solutionMsg{e, text, err}
+		return solutionMsg{e, text, err, p}
 	})
 }
 

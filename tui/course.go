@@ -34,7 +34,9 @@ func (i item) title() string {
 type course struct {
 	chapters []*lessons.Chapter
 	items    []item
-	texts    []string // of the items, as they are read; nil until something is looked for
+	// route selects the items that are listed and that come next. The others can still be found and opened.
+	route *lessons.Route
+	texts []string // of the items, as they are read; nil until something is looked for
 }
 
 // textOf is the text of an item without its title, in one line as it is read.
@@ -78,6 +80,25 @@ func newCourse(chapters []*lessons.Chapter, catalog *exercises.Catalog) *course 
 	return c
 }
 
+// onRoute reports whether an item is on the chosen route.
+func (c *course) onRoute(n int) bool {
+	it := c.items[n]
+	if it.exercise != nil {
+		return c.route.HasExercise(it.exercise.Chapter, it.exercise.ID)
+	}
+	return c.route.HasLesson(it.lesson.Chapter, it.lesson.ID)
+}
+
+// neighbour returns the nearest item of the route after (d = 1) or before (d = -1) an item, or -1.
+func (c *course) neighbour(at, d int) int {
+	for n := at + d; n >= 0 && n < len(c.items); n += d {
+		if c.onRoute(n) {
+			return n
+		}
+	}
+	return -1
+}
+
 func (c *course) find(id string) int {
 	for n, i := range c.items {
 		if i.id() == id {
@@ -101,14 +122,14 @@ func (c *course) lessonOf(n int) *lessons.Lesson {
 // open behind it. When nothing is open it is where they were.
 func (c *course) next(p *progress) int {
 	at := c.find(p.place)
-	if at >= 0 && c.resumes(at, p) {
+	if at >= 0 && c.onRoute(at) && c.resumes(at, p) {
 		return at
 	}
 	if n := c.after(at, p); n >= 0 {
 		return n
 	}
-	if at < 0 {
-		return len(c.items) - 1
+	if at < 0 || !c.onRoute(at) {
+		return c.neighbour(len(c.items), -1)
 	}
 	return at
 }
@@ -128,17 +149,17 @@ func (c *course) onWay(n int, p *progress) bool {
 // resumes reports whether an item is not done with: an exercise that is open, or a lesson that leads to one.
 func (c *course) resumes(at int, p *progress) bool {
 	for ; at < len(c.items); at++ {
-		if c.items[at].exercise != nil {
+		if c.items[at].exercise != nil && c.onRoute(at) {
 			return c.open(at, p)
 		}
 	}
 	return true // a lesson behind all exercises
 }
 
-// open reports whether an item is an exercise that is neither passed nor skipped.
+// open reports whether an item is an exercise of the route that is neither passed nor skipped.
 func (c *course) open(n int, p *progress) bool {
 	e := c.items[n].exercise
-	return e != nil && !settled(p.status[e.ID])
+	return e != nil && !settled(p.status[e.ID]) && c.onRoute(n)
 }
 
 // after is what follows an item for who is done with it, -1 for nothing. That is the first exercise behind it
@@ -146,17 +167,17 @@ func (c *course) open(n int, p *progress) bool {
 // one is read, too.
 func (c *course) after(at int, p *progress) int {
 	lesson := at >= 0 && c.items[at].exercise == nil
-	behind := func(n int) bool { return c.open(n, p) || lesson && c.items[n].exercise == nil }
+	behind := func(n int) bool { return c.open(n, p) || lesson && c.items[n].exercise == nil && c.onRoute(n) }
 	for n := at + 1; n < len(c.items); n++ {
 		if behind(n) {
 			if at >= 0 && c.allLessons(at+1, n) {
-				return at + 1
+				return c.neighbour(at, 1)
 			}
 			return c.lead(n, at < 0)
 		}
 	}
-	if at+1 < len(c.items) && c.allLessons(at+1, len(c.items)) {
-		return at + 1
+	if n := c.neighbour(at, 1); n >= 0 && c.allLessons(n, len(c.items)) {
+		return n
 	}
 	for n := range at {
 		if c.open(n, p) {
@@ -169,16 +190,19 @@ func (c *course) after(at int, p *progress) int {
 // lead is the first of the lessons right before an item: of all, or of those in its chapter.
 func (c *course) lead(n int, all bool) int {
 	first := n
-	for first > 0 && c.items[first-1].exercise == nil && (all || c.items[first-1].chapter == c.items[n].chapter) {
-		first--
+	for i := c.neighbour(n, -1); i >= 0 && c.items[i].exercise == nil; i = c.neighbour(i, -1) {
+		if !all && c.items[i].chapter != c.items[n].chapter {
+			break
+		}
+		first = i
 	}
 	return first
 }
 
-// allLessons reports whether there are only lessons from one item up to another.
+// allLessons reports whether the route has only lessons from one item up to another.
 func (c *course) allLessons(from, to int) bool {
-	for _, i := range c.items[from:to] {
-		if i.exercise != nil {
+	for n := from; n < to; n++ {
+		if c.items[n].exercise != nil && c.onRoute(n) {
 			return false
 		}
 	}
@@ -200,8 +224,8 @@ func settled(s grade.Status) bool { return s == workshop.Passed || s == workshop
 
 // tally counts the exercises of a chapter, or of all with -1, and those that are passed.
 func (c *course) tally(p *progress, chapter int) (passed, all int) {
-	for _, i := range c.items {
-		if i.exercise == nil || chapter >= 0 && i.chapter != chapter {
+	for n, i := range c.items {
+		if i.exercise == nil || !c.onRoute(n) || chapter >= 0 && i.chapter != chapter {
 			continue
 		}
 		all++

@@ -318,6 +318,10 @@ func (m *model) update(p *progress) {
 	}
 	p.place = m.progress.place
 	m.progress = p
+	if m.course.route != p.route {
+		m.course.route = p.route
+		m.home.turnTo(m.course, m.course.next(p))
+	}
 	if len(p.notes) > 0 {
 		m.lay(notesOverlay(p.notes))
 	}
@@ -374,17 +378,26 @@ func (m *model) nextHint() tea.Cmd {
 		if m.bench == nil || m.bench.exercise != e {
 			return nil
 		}
-		m.lay(hintsOverlay(e, m.progress.seen[e.ID], &markdown.Renderer{Backticks: m.set.plainCode}))
+		m.lay(hintsOverlay(e, m.progress.seen[e.ID], m.offerSolution(), &markdown.Renderer{Backticks: m.set.plainCode}))
 		m.over.Scroll.Top = far // the latest hint is the last
 		return nil
 	})
+}
+
+// offerSolution says how to see the solution of the open exercise.
+func (m *model) offerSolution() string {
+	if m.progress.holds(m.bench.exercise) {
+		return "The solution is held back."
+	}
+	return "Press s to see the solution."
 }
 
 // solution shows the solution. While there are hints left it asks once.
 func (m *model) solution() tea.Cmd {
 	b := m.bench
 	left := len(b.exercise.Hints) - m.progress.hints[b.exercise.ID]
-	if left > 0 && !b.askedSolution && m.progress.status[b.exercise.ID] != workshop.Passed {
+	if left > 0 && !b.askedSolution && m.progress.status[b.exercise.ID] != workshop.Passed &&
+		!m.progress.holds(b.exercise) {
 		b.askedSolution = true
 		m.notice = "You have " + plural.Count(left, "hint") + " left. Press h for a hint, or s again to see the solution."
 		return nil
@@ -393,6 +406,7 @@ func (m *model) solution() tea.Cmd {
 }
 
 func (m *model) showSolution(msg solutionMsg) {
+	m.update(msg.progress)
 	if msg.err != nil {
 		m.notice = draw.OneLine(msg.err.Error())
 		return

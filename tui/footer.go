@@ -12,7 +12,7 @@ import (
 func (m *model) footer() string {
 	var as []*action
 	for _, a := range m.keys.in(m.scope()) {
-		if a.short != "" && a.reason(m) == "" {
+		if a.short != "" && m.offers(a) {
 			as = append(as, a)
 		}
 	}
@@ -47,11 +47,27 @@ func (m *model) footer() string {
 	return " " + s + last
 }
 
+// offers reports whether an action belongs in the footer.
+func (m *model) offers(a *action) bool {
+	switch b := m.bench; {
+	case a.id == "solution" || a.id == "hint.solution":
+		return !m.progress.holds(b.exercise) // the key still works, so that it notices a release
+	case a.id == "fault" && b.exercise != nil && !b.deploys && !b.travel.IsEmpty() && b.main == 0 && m.hasMain():
+		return true // in a run that cannot be repeated, the key explains how to get one that can
+	}
+	return a.reason(m) == ""
+}
+
 // rankOf orders the footer. Who reads the task or the verdict is not stepping now.
 func (m *model) rankOf(a *action, likely string) int {
 	switch {
 	case a.id == likely:
 		return -1
+	case a.id == "fault" && m.bench.exercise != nil:
+		if m.bench.repeat != nil && m.scope()&(onTask|onVerdict|onCluster) == 0 {
+			return 4 // the learner is stepping through a run that can take a fault
+		}
+		return 7
 	case a.section == stepperSection && m.scope()&(onTask|onVerdict|onCluster) != 0:
 		return a.rank + 12
 	case a.id == "module" && m.bench.travel.AtInitial() && !m.bench.travel.AtEnd():

@@ -1,9 +1,12 @@
 package tui
 
 import (
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
@@ -19,6 +22,7 @@ type homeView struct {
 	hits   map[int]draw.Match // where the filter is in the texts of items
 	begun  *lessonView        // where the search was begun, nil for the chapters
 	md     markdown.Renderer  // of the preview
+	fitted fitted             // the last preview
 }
 
 // homeRow is a chapter, or an item of one.
@@ -29,7 +33,7 @@ type homeRow struct {
 
 func newHomeView() homeView { return homeView{open: map[int]bool{}} }
 
-// rows are the rows that are shown. A filter looks into folded chapters, too.
+// rows are the rows that are shown. A filter also searches folded chapters, and what is not on the route.
 func (v *homeView) rows(c *course) []homeRow {
 	var out []homeRow
 	for n, ch := range c.chapters {
@@ -37,11 +41,11 @@ func (v *homeView) rows(c *course) []homeRow {
 		var items []homeRow
 		for i, it := range c.items {
 			_, inText := v.hits[i]
-			if it.chapter == n && (all || inText || v.matches(it.title()+" "+it.id())) {
+			if it.chapter == n && (v.filter != "" || c.onRoute(i)) && (all || inText || v.matches(it.title()+" "+it.id())) {
 				items = append(items, homeRow{n, i})
 			}
 		}
-		if !all && len(items) == 0 {
+		if !all && len(items) == 0 || v.filter == "" && !c.route.HasChapter(ch.ID) {
 			continue
 		}
 		out = append(out, homeRow{n, -1})
@@ -102,6 +106,9 @@ func (v *homeView) selected(c *course) (homeRow, bool) {
 func (v *homeView) turnTo(c *course, item int) {
 	if item < 0 || item >= len(c.items) {
 		return
+	}
+	if !c.onRoute(item) {
+		item = max(c.neighbour(item, -1), 0)
 	}
 	v.filter, v.hits = "", nil
 	v.open[c.items[item].chapter] = true
@@ -231,8 +238,30 @@ func chapterTally(c *course, p *progress, chapter int) string {
 	return draw.Muted.Render(strconv.Itoa(passed) + " of " + strconv.Itoa(all) + " passed")
 }
 
-// preview shows the beginning of what the cursor is on.
-func (v *homeView) preview(w, h int, c *course) []string {
+// fitted caches a result of withoutWide.
+type fitted struct {
+	text, result string
+	w            int
+}
+
+// withoutWide replaces each diagram or code block that would be cut at w cells with a note.
+func (v *homeView) withoutWide(text string, w int) string {
+	if v.fitted.text == text && v.fitted.w == w {
+		return v.fitted.result
+	}
+	v.fitted = fitted{text, text, w}
+	for _, block := range fencedBlock.FindAllString(text, -1) {
+		if slices.ContainsFunc(v.md.Render(block, w), func(l string) bool { return draw.Width(l) > w }) {
+			v.fitted.result = strings.Replace(v.fitted.result, block, "*(A wide diagram. Open this page to see it.)*", 1)
+		}
+	}
+	return v.fitted.result
+}
+
+var fencedBlock = regexp.MustCompile("(?ms)^```.*?^```$")
+
+// preview shows the beginning of what the cursor is on. task returns the text of an exercise.
+func (v *homeView) preview(w, h int, c *course, task func(e *exercises.Exercise) string) []string {
 	r, ok := v.selected(c)
 	if !ok {
 		return nil
@@ -240,8 +269,11 @@ func (v *homeView) preview(w, h int, c *course) []string {
 	text := c.chapters[r.chapter].Intro
 	if r.item >= 0 {
 		text = c.items[r.item].text()
+		if e := c.items[r.item].exercise; e != nil {
+			text = task(e)
+		}
 	}
-	lines := v.md.Render(text, w)
+	lines := v.md.Render(v.withoutWide(text, w), w)
 	if at := lineWith(lines, v.filter); at >= h {
 		lines = lines[at-2:]
 	}

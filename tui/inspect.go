@@ -28,7 +28,7 @@ func notesOverlay(notes []string) *overlay {
 }
 
 // hintsOverlay shows the hints that were seen, the latest last.
-func hintsOverlay(e *exercises.Exercise, seen []int, md *markdown.Renderer) *overlay {
+func hintsOverlay(e *exercises.Exercise, seen []int, offer string, md *markdown.Renderer) *overlay {
 	n := len(seen)
 	o := &overlay{kind: onHints, title: fmt.Sprintf("Hint %d of %d", n, len(e.Hints))}
 	o.text = func(w int) []string {
@@ -42,7 +42,7 @@ func hintsOverlay(e *exercises.Exercise, seen []int, md *markdown.Renderer) *ove
 		if n < len(e.Hints) {
 			return append(out, draw.Muted.Render("Press h for the next hint."))
 		}
-		return append(out, draw.Muted.Render("No more hints. Press s to see the solution."))
+		return append(out, draw.Muted.Render("No more hints. "+offer))
 	}
 	return o
 }

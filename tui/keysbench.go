@@ -29,7 +29,7 @@ func benchKeys() []*action {
 		{
 			id: "previous", keys: []string{"p"}, in: onBench, long: "go to the previous lesson or exercise",
 			why: func(m *model) string { return firstReason(m.bench.item) },
-			do:  func(m *model) tea.Cmd { return m.openItem(m.bench.item - 1) },
+			do:  func(m *model) tea.Cmd { return m.openItem(m.course.neighbour(m.bench.item, -1)) },
 		},
 		{
 			id: "lesson", keys: []string{"l"}, in: onBench, short: "lesson", rank: 9,
@@ -52,7 +52,7 @@ func benchKeys() []*action {
 			long: "show the next hint",
 			why: func(m *model) string {
 				if len(m.bench.exercise.Hints) == 0 {
-					return "This exercise has no hints. Press s to see the solution."
+					return "This exercise has no hints. " + m.offerSolution()
 				}
 				return ""
 			},

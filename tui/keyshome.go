@@ -55,6 +55,17 @@ func homeKeys() []*action {
 			},
 		},
 		{
+			id: "home.route", keys: []string{"r"}, in: onHome, short: "route", rank: 4,
+			long: "switch to the next route: the whole course, half a day or two days",
+			why: func(m *model) string {
+				if len(m.shop.f.Routes()) == 0 {
+					return "This course has no routes."
+				}
+				return ""
+			},
+			do: (*model).nextRoute,
+		},
+		{
 			id: "home.all", keys: []string{"esc"}, in: onHome, long: "clear the filter",
 			why: func(m *model) string {
 				if m.home.filter == "" && m.home.begun == nil {
@@ -93,7 +104,7 @@ func lessonKeys() []*action {
 		{
 			id: "lesson.previous", keys: []string{"p"}, in: onLesson | onMarked, long: "go to the previous lesson or exercise",
 			why: func(m *model) string { return firstReason(m.lesson.item) },
-			do:  func(m *model) tea.Cmd { return m.openItem(m.lesson.item - 1) },
+			do:  func(m *model) tea.Cmd { return m.openItem(m.course.neighbour(m.lesson.item, -1)) },
 		},
 		{
 			id: "lesson.page", keys: []string{"space"}, in: onLesson | onMarked,

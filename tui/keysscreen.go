@@ -155,7 +155,7 @@ func overlayKeys() []*action {
 			why: func(m *model) string {
 				e := m.bench.exercise
 				if m.progress.hints[e.ID] >= len(e.Hints) {
-					return "No more hints. Press s to see the solution."
+					return "No more hints. " + m.offerSolution()
 				}
 				return ""
 			},

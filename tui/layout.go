@@ -6,13 +6,12 @@ const (
 	minHeight = 16
 )
 
-// From these sizes on the workbench has three columns, and two rows of panes in them.
+// From these sizes on, the workbench has columns, then two rows of panes, and for an exercise then three.
 const (
 	columnsWidth  = 112
 	columnsHeight = 20
-	stackedHeight = 44
-	// stackedAlone is that height for a recorded run alone: it has four panes, which are all seen then.
-	stackedAlone = 32
+	stackedHeight = 32
+	tallHeight    = 48
 )
 
 // commandsWidth is what the task needs to show whole lines of a shell, as in a window of 80 columns.
@@ -64,8 +63,9 @@ type frame struct {
 type arrangement struct {
 	panes []paneID
 	focus paneID
-	// shown says which pane of a group is on top.
-	shown map[paneID]bool
+	// shown records in which turn each pane was last focused. The latest pane of a group is on top.
+	shown map[paneID]int
+	turns int
 	zoom  bool
 	// asking says that a print is being predicted: the source gets the most room.
 	asking bool
@@ -91,7 +91,7 @@ var (
 		{{taskPane, verdictPane, sourcePane}}, {{partitionsPane, clusterPane}}, {{pstatesPane, journalPane}},
 	}
 	stackedGroups = [][][]paneID{
-		{{taskPane}, {verdictPane}}, {{partitionsPane, clusterPane}, {sourcePane}}, {{pstatesPane}, {journalPane}},
+		{{partitionsPane, clusterPane}, {sourcePane}}, {{pstatesPane}, {journalPane}},
 	}
 	deployGroups = [][][]paneID{
 		{{taskPane, verdictPane, partitionsPane, pstatesPane, journalPane, sourcePane}}, {{clusterPane}},
@@ -103,6 +103,45 @@ var (
 		{{taskPane, verdictPane, sourcePane}}, {{partitionsPane, pstatesPane, journalPane, clusterPane}},
 	}
 )
+
+// band is a row of panes, and its share of the height in percent.
+type band struct {
+	share  int
+	groups [][]paneID
+}
+
+// In a large window, an exercise shows the task beside the verdict. The partitions get the full width, because a record
+// takes most of it.
+var (
+	stackedBands = []band{
+		{60, [][]paneID{{taskPane, pstatesPane, journalPane}, {verdictPane, sourcePane}}},
+		{40, [][]paneID{{partitionsPane, clusterPane}}},
+	}
+	tallBands = []band{
+		{40, [][]paneID{{taskPane}, {verdictPane}}},
+		{28, [][]paneID{{partitionsPane, clusterPane}}},
+		{32, [][]paneID{{pstatesPane, journalPane}, {sourcePane}}},
+	}
+)
+
+// bandPanes divides a part of the screen into rows of one pane, or of two panes of equal width.
+func bandPanes(r rect, a arrangement, bands []band) (out []placed) {
+	y, share := r.y, 0
+	for _, b := range bands {
+		share += b.share
+		x, h := r.x, r.y+r.h*share/100-y
+		for i, g := range b.groups {
+			p, _ := a.place(g) // an exercise has a pane of every group
+			p.rect = rect{x, y, (r.w + 1 - len(b.groups)) / len(b.groups), h}
+			if i == len(b.groups)-1 {
+				p.w = r.x + r.w - x
+			}
+			out, x = append(out, p), x+p.w+1
+		}
+		y += h
+	}
+	return out
+}
 
 // groups are those of a window that has columns, of one row or stacked.
 func (a arrangement) groups(stacked bool) [][][]paneID {
@@ -134,8 +173,14 @@ func layout(w, h int, a arrangement) frame {
 		top++
 	}
 	if columns {
-		stacked := h >= stackedHeight || h >= stackedAlone && !a.has(taskPane)
-		f.panes = columnPanes(rect{0, top, w, bottom - top}, a, stacked)
+		switch body := (rect{0, top, w, bottom - top}); {
+		case h < stackedHeight || !a.has(taskPane) || a.asking || a.deploys:
+			f.panes = columnPanes(body, a, h >= stackedHeight)
+		case h < tallHeight:
+			f.panes = bandPanes(body, a, stackedBands)
+		default:
+			f.panes = bandPanes(body, a, tallBands)
+		}
 		return f
 	}
 	f.tabs = rect{0, top, w, 1}
@@ -201,7 +246,7 @@ func (a arrangement) place(group []paneID) (placed, bool) {
 		if !a.has(id) {
 			continue
 		}
-		if len(p.group) == 0 || a.shown[id] {
+		if len(p.group) == 0 || a.shown[id] > a.shown[p.id] {
 			p.id = id
 		}
 		p.group = append(p.group, id)
@@ -216,20 +261,6 @@ func (p placed) inner() rect {
 		r.y, r.h = r.y+1, r.h-1
 	}
 	return r
-}
-
-// groupOf returns the panes that share a place with one, in columns of one row.
-func (a arrangement) groupOf(id paneID) []paneID {
-	for _, column := range a.groups(false) {
-		for _, g := range column {
-			for _, p := range g {
-				if p == id {
-					return g
-				}
-			}
-		}
-	}
-	return nil
 }
 
 // way is the rule between the panes and the strip: it shows how far one is in a run, and a click goes elsewhere.

@@ -70,7 +70,7 @@ func (p *plain) gradeAfter(ctx context.Context, e *exercises.Exercise, text []by
 
 func (p *plain) take(pr *progress) {
 	pr.place = p.progress.place
-	p.progress = pr
+	p.progress, p.course.route = pr, pr.route
 	for _, n := range pr.notes {
 		p.say("%s", n)
 	}
@@ -229,7 +229,9 @@ func (p *plain) hint([]string) error {
 	if n > 0 {
 		p.say("Hint %d of %d.", n, len(e.Hints))
 		p.text(text)
-		if n == len(e.Hints) {
+		if n == len(e.Hints) && p.progress.holds(e) {
+			p.say("No more hints.")
+		} else if n == len(e.Hints) {
 			p.say(`No more hints. Type "solution" to see the solution.`)
 		}
 	}
@@ -239,6 +241,10 @@ func (p *plain) hint([]string) error {
 func (p *plain) solution([]string) error {
 	e := p.exercise()
 	if e == nil {
+		return nil
+	}
+	if _, err := p.shop.f.Solution(e); err != nil {
+		p.say("%s.", draw.Capitalize(err.Error()))
 		return nil
 	}
 	left := len(e.Hints) - p.progress.hints[e.ID]

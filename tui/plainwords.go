@@ -29,6 +29,7 @@ func plainWords() []word {
 func courseWords() []word {
 	return []word{
 		{name: "list", course: true, does: "list the chapters, lessons and exercises with their status", do: (*plain).list},
+		{name: "route", args: "[NAME]", course: true, does: "list the routes, or choose one", do: (*plain).route},
 		{name: "next", course: true, does: "go to the next lesson or exercise", do: (*plain).next},
 		{name: "open", args: "ID", course: true, does: "open a lesson or an exercise", do: (*plain).open},
 		{name: "lesson", args: "[ID]", course: true, does: "read a lesson", do: (*plain).lesson},
@@ -80,11 +81,14 @@ func (p *plain) help() {
 
 func (p *plain) list([]string) error {
 	for n, ch := range p.course.chapters {
+		if !p.course.route.HasChapter(ch.ID) {
+			continue
+		}
 		passed, all := p.course.tally(p.progress, n)
 		p.say("Chapter %d, %s: %d of %s passed.", n+1, ch.Title, passed, plural.Count(all, "exercise"))
 		for i, it := range p.course.items {
 			switch {
-			case it.chapter != n:
+			case it.chapter != n || !p.course.onRoute(i):
 			case it.exercise != nil:
 				p.say("  %s: %s.", p.named(i), statusSign(p.progress.status[it.exercise.ID]).word)
 			default:
@@ -191,7 +195,7 @@ func (p *plain) task([]string) error {
 	if e == nil {
 		return nil
 	}
-	p.text(inFolder(e.Task, p.shop.f.Dir, p.set.env))
+	p.text(inFolder(e, p.shop.f.Dir, p.set.env))
 	p.say("File: %s", p.shop.f.File(e))
 	p.say(`Edit and save the file, then type "check". %s`, hintWords(len(e.Hints), p.progress.hints[e.ID]))
 	return nil

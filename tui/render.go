@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -96,7 +97,11 @@ const previewWidth = 110
 
 func (m *model) renderHome() []string {
 	passed, all := m.course.tally(m.progress, -1)
-	head := draw.Justify(draw.Title.Render(" ramaworkshop"), bar(passed, all)+"  "+strconv.Itoa(passed)+" of "+
+	title := draw.Title.Render(" ramaworkshop")
+	if route := m.course.route; route != nil {
+		title += draw.Muted.Render(" · " + route.ID)
+	}
+	head := draw.Justify(title, bar(passed, all)+"  "+strconv.Itoa(passed)+" of "+
 		plural.Count(all, "exercise")+" passed ", m.w)
 	r := m.pageBody()
 	strip := " " + m.homeStrip()
@@ -108,7 +113,7 @@ func (m *model) renderHome() []string {
 	}
 	left := r.w * 45 / 100
 	list := draw.Box(m.home.Render(left, r.h, m.course, m.progress), left, r.h)
-	preview := draw.Box(m.home.preview(r.w-left-3, r.h, m.course), r.w-left-3, r.h)
+	preview := draw.Box(m.home.preview(r.w-left-3, r.h, m.course, m.taskText), r.w-left-3, r.h)
 	for i := range list {
 		list[i] += draw.Border.Render(" │ ") + preview[i]
 	}
@@ -202,12 +207,15 @@ var hostname = sync.OnceValue(func() string {
 	return h
 })
 
+// taskText returns the task of an exercise, with the learner's folder in its commands.
+func (m *model) taskText(e *exercises.Exercise) string { return inFolder(e, m.shop.f.Dir, m.set.env) }
+
 // taskInfo is what the task is shown with.
 func (m *model) taskInfo() taskInfo {
 	e := m.bench.exercise
 	in := taskInfo{
-		text: inFolder(e.Task, m.shop.f.Dir, m.set.env), path: m.set.env.tilde(m.bench.file), editor: m.set.editor,
-		hints: len(e.Hints), seen: m.progress.hints[e.ID],
+		text: m.taskText(e), path: m.set.env.tilde(m.bench.file), editor: m.set.editor,
+		hints: len(e.Hints), seen: m.progress.hints[e.ID], held: m.progress.holds(e),
 	}
 	switch {
 	case !m.hasMain():

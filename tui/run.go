@@ -125,6 +125,7 @@ func Run(ctx context.Context, o Options) error {
 	defer cancel()
 	j := &jobs{ctx: ctx}
 	c := newCourse(o.Folder.Chapters, o.Folder.Catalog)
+	c.route = p.route
 	if len(c.items) == 0 {
 		return errors.New("there are no lessons")
 	}

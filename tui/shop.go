@@ -1,11 +1,12 @@
 package tui
 
 import (
-	"encoding/json"
+	"slices"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -25,10 +26,15 @@ type progress struct {
 	undo   map[string]bool
 	redo   map[string]bool
 	start  map[string][]byte // what the exercises begin with that continue another
+	route  *lessons.Route    // nil for the whole course
+	held   []string          // the exercises whose solutions are held back
 	notes  []string
 	place  string // the item that was open last
 	seq    int    // of two readings the one with the higher number is the later one
 }
+
+// holds reports whether the solution of an exercise is held back.
+func (p *progress) holds(e *exercises.Exercise) bool { return slices.Contains(p.held, e.ID) }
 
 // read reads the progress.
 func (s *shop) read() (*progress, error) {
@@ -56,8 +62,9 @@ func (s *shop) readLocked() (*progress, error) {
 			p.start[e.ID] = s.f.Start(e)
 		}
 	}
+	p.route, p.held = s.f.Route(), s.f.Held(stored)
 	p.notes, s.f.Notes = s.f.Notes, nil
-	p.place = s.place()
+	p.place = s.f.Place()
 	s.reads++
 	p.seq = s.reads
 	return p, nil
@@ -80,33 +87,8 @@ func (s *shop) graded(
 	return s.do(func(f *workshop.Folder) error { return f.SaveResult(e, text, result, beside...) })
 }
 
-// The place where the learner was is a file of its own: it changes often, and losing it costs
-// nothing.
-type placeFile struct {
-	Version int    `json:"version"`
-	Item    string `json:"item"`
-}
-
-const placeName = "place.json"
-
-func (s *shop) place() string {
-	b, err := s.f.Kept(placeName)
-	if err != nil {
-		return ""
-	}
-	var p placeFile
-	if json.Unmarshal(b, &p) != nil || p.Version != 1 {
-		return ""
-	}
-	return p.Item
-}
-
 func (s *shop) setPlace(id string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	b, err := json.Marshal(placeFile{1, id})
-	if err != nil {
-		return err
-	}
-	return s.f.Keep(placeName, append(b, '\n'))
+	return s.f.SetPlace(id)
 }

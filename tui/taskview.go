@@ -5,20 +5,18 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/cliargs"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
-// usualFolder is how tasks name the workshop folder in what one is to type.
-const usualFolder = "~/ramaworkshop"
-
 // inFolder is a task with the folder that the learner has, as one types it in a shell.
-func inFolder(task, dir string, env environment) string {
+func inFolder(e *exercises.Exercise, dir string, env environment) string {
 	short := env.tilde(dir)
 	if rest := strings.TrimPrefix(short, "~"); rest == "" || cliargs.Quote(rest) != rest {
 		short = cliargs.Quote(dir)
 	}
-	return strings.ReplaceAll(task, usualFolder, short)
+	return e.TaskIn(short)
 }
 
 // taskView shows what is to be done, and where the file is.
@@ -35,6 +33,7 @@ type taskInfo struct {
 	editor editor
 	hints  int
 	seen   int    // hints that were looked at
+	held   bool   // the solution is held back
 	run    string // how its Main is run, "" when it has none
 	// runThere is said instead where run has no room on a line, "" for never.
 	runThere string
@@ -78,6 +77,8 @@ func fileLines(in taskInfo, w int) []string {
 
 func hintLine(in taskInfo) string {
 	switch {
+	case in.held && in.seen == in.hints:
+		return strconv.Itoa(in.seen) + " of " + strconv.Itoa(in.hints) + " shown. The solution is held back."
 	case in.hints == 0:
 		return "None. Press s to see the solution."
 	case in.seen == 0:

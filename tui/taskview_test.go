@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
@@ -17,7 +18,7 @@ func TestTaskNamesTheFolder(t *testing.T) {
 		"/srv/course":            "cd /srv/course",
 		"/home/ann/my course":    "cd '/home/ann/my course'",
 	} {
-		if got := inFolder("cd ~/ramaworkshop", dir, env); got != want {
+		if got := inFolder(&exercises.Exercise{Task: "cd ~/ramaworkshop"}, dir, env); got != want {
 			t.Errorf("in %s: %s, want %s", dir, got, want)
 		}
 	}
