@@ -54,7 +54,8 @@ func look(t *grade.T) (d deployed, ok bool) {
 				"the shell where you run commands, unset the variable and launch the app again:\n  unset "+
 				"RAMAWORKSHOP_CLUSTER%s", app, d.Elsewhere, launch)
 		case d.app == nil && len(d.Modules) == 0:
-			k.Fail("no-module", "Your cluster is running but has no modules yet. In your workshop folder, run:%s", launch)
+			k.Fail("no-module", "Your cluster is running but has no modules yet. Launch the to-do app, as the exercise "+
+				"launch-the-app describes.")
 		case d.app == nil:
 			k.Fail("other-module", "Your cluster has a module named %s, but none named %s. A module gets its name from its "+
 				"source code, as in Module(%q, ...). This exercise needs the module from the chapter on the to-do app:%s",
@@ -191,7 +192,7 @@ func (d deployed) noUser(k *grade.C, name string) {
 		return
 	}
 	if len(users) == 0 {
-		k.Fail("nothing-appended", "The app is running, but nothing has been appended to *userDepot yet. Run:%s", command)
+		k.Fail("nothing-appended", "The app is running, but nothing has been appended to *userDepot yet. Sign up %s.", name)
 		return
 	}
 	k.Fail("not-there", "%s has no profile yet. Run:%s", name, command)

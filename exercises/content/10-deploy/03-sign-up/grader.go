@@ -30,7 +30,17 @@ func Grade(t *grade.T) {
 	}
 	t.Check("alice lives in Oslo", func(k *grade.C) {
 		if place == nil {
+			// Only an EditProfileField can have changed the profile, or have failed to.
+			var edits []any
+			var aMap any
 			for _, r := range d.records("*userDepot") {
+				if isA(r, "EditProfileField") {
+					edits = append(edits, r)
+				} else if grade.Field(r, "field") != nil || grade.Field(r, "Field") != nil {
+					aMap = r
+				}
+			}
+			for _, r := range edits {
 				if f := grade.Field(r, "field"); f != nil && f != "location" {
 					k.Fail("other-field", `*userDepot contains the record %v, which edits the field %q instead of "location". If `+
 						"the profile schema has no such field, the record fails and is retried indefinitely. To see how to skip the "+
@@ -38,10 +48,7 @@ func Grade(t *grade.T) {
 					return
 				}
 			}
-			for _, r := range d.records("*userDepot") {
-				if grade.Field(r, "field") == nil {
-					continue
-				}
+			for _, r := range edits {
 				if who, _ := grade.Field(r, "username").(string); who != "alice" {
 					k.Fail("other-user", "*userDepot contains the record %v, which edits the profile of %q. The username must be "+
 						`exactly "alice".`, Value(r), who)
@@ -57,6 +64,12 @@ func Grade(t *grade.T) {
 						"record to *userDepot.", Value(r))
 					return
 				}
+			}
+			if aMap != nil {
+				k.Fail("edit-is-a-map", "*userDepot contains the record %v, which is a map and not an EditProfileField. A "+
+					"record written in JSON becomes a map, and the app ignores it. Write the record as a Go struct literal, as in "+
+					"'EditProfileField{...}'.", Value(aMap))
+				return
 			}
 			k.Fail("no-location", "alice has signed up, but her profile has no location yet. Append an EditProfileField "+
 				"record to set it.")

@@ -14,7 +14,7 @@ const update = `
   ramaworkshop deploy --action update --source 10-deploy/places`
 
 func Grade(t *grade.T) {
-	if !handles(t) || !migrates(t) {
+	if !handles(t) || !migrates(t) || !edits(t) {
 		return
 	}
 	d, ok := look(t)
@@ -80,6 +80,47 @@ func handles(t *grade.T) bool {
 	return ok
 }
 
+// edits tests the EditProfileField handler with the commands of old and new clients.
+func edits(t *grade.T) (ok bool) {
+	c := t.Cluster()
+	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
+	users := c.Depot(app, "*userDepot")
+	_, err := users.Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "bob", Name: "Bob"})
+	t.NoError("users can sign up", err)
+	bergen := M{"city": "Bergen", "country": "Norway"}
+	t.Check("profiles can be edited", func(k *grade.C) {
+		for _, e := range []struct {
+			field       string
+			value, want any
+			code, rule  string
+		}{
+			{"location", "Rome", M{"city": "Rome"}, "old-writer", "A migration converts stored values, but not new writes. " +
+				"The handler must convert a location that arrives as a string."},
+			{"location", bergen, bergen, "place-rejected", "The handler must store a place unchanged."},
+			{"location", "Lima", M{"city": "Lima"}, "old-writer", "A string must replace the whole place."},
+			{"name", "Robert", "Robert", "other-field-rejected", "The handler must convert only the location."},
+		} {
+			edit := EditProfileField{Username: "bob", Field: e.field, Value: e.value}
+			if _, err := users.Append(t.Context(), edit); err != nil {
+				k.Fail(e.code, "In your file, the command %v fails, so a cluster would retry it indefinitely. %s\nError: %v",
+					Value(edit), e.rule, err)
+				return
+			}
+			got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("bob", e.field))
+			if k.NoError(err); !Equal(got, e.want) {
+				k.Fail("edit-not-stored", "In your file, the command %v leaves the %s at %s; expected %s. %s", Value(edit),
+					e.field, quoted(got), quoted(e.want), e.rule)
+				return
+			}
+		}
+		ok = true
+	})
+	return ok
+}
+
+// mapType explains a type assertion that compiles but never succeeds.
+const mapType = "A stored map arrives as map[any]any, not as map[string]any or M."
+
 // migrates tries the function of the learner's file on profiles as the cluster may have them, before an update does.
 func migrates(t *grade.T) bool {
 	ok := true
@@ -107,7 +148,8 @@ func migrates(t *grade.T) bool {
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+
-			"every profile, including those that already have a place and those that have no location.", Value(old), err)
+			"every profile, including those that already have a place and those that have no location. %s",
+			Value(old), err, mapType)
 	}
 	for _, field := range []string{"name", "createdAtMillis", "registrationID"} {
 		if !Equal(grade.Field(made, field), old[field]) {
@@ -121,6 +163,10 @@ func wrong(old M, made any, err error) (code, why string) {
 	city, _ := grade.Field(place, "city").(string)
 	switch was := old["location"].(type) {
 	case string:
+		if Equal(place, was) {
+			return "not-converted", fmt.Sprintf(`Your migration function left the location %q unchanged; expected {"city": `+
+				"%[1]q}. If the function checks the type of the profile, note the type: %s", was, mapType)
+		}
 		if city != was {
 			return "other-place", fmt.Sprintf(`Your migration function converted the location %q to %v; expected {"city": `+
 				"%q}.", was, Value(place), was)

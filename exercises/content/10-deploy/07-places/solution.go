@@ -67,6 +67,14 @@ func withPlace(profile map[any]any) any {
 	return profile
 }
 
+// fieldValue returns what to store in a profile field. Old clients still send a location as a string.
+func fieldValue(field string, value any) any {
+	if city, ok := value.(string); ok && field == "location" {
+		return M{"city": city}
+	}
+	return value
+}
+
 var TodoAppModule = Module("TodoAppModule", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*userDepot", HashBy("username"))
 	setup.DeclareDepot("*listDepot", HashBy("listID"))
@@ -102,7 +110,8 @@ var TodoAppModule = Module("TodoAppModule", func(setup *Setup, topologies *Topol
 		),
 		// 2. Set a field in an existing user's profile.
 		On(EditProfileField{}, Keys("*username", "*field", "*value"),
-			LocalTransform("$$profiles", Must("*username"), Key("*field"), TermVal("*value")),
+			Call(fieldValue, "*field", "*value").Out("*stored"),
+			LocalTransform("$$profiles", Must("*username"), Key("*field"), TermVal("*stored")),
 		),
 		// 4. Let an owner of a list add another owner.
 		On(ShareList{}, Keys("*username", "*listID", "*toUsername"),
@@ -173,7 +182,7 @@ func Main(ctx context.Context) error {
 	for _, command := range []any{
 		CreateUser{signUp, "alice", "Alice"}, CreateUser{signUp, "alice", "Alice"}, CreateUser{NewUUID(), "bob", "Bob"},
 		CreateUser{NewUUID(), "alice", "Mallory"},
-		EditProfileField{"alice", "location", M{"city": "Oslo"}},
+		EditProfileField{"alice", "location", "Oslo"},
 		CreateList{home, "alice", "At home"}, CreateList{work, "bob", "At work"}, ShareList{"alice", home, "bob"},
 		AddTodo{home, milk, "milk"}, AddTodo{home, eggs, "eggs"}, AddTodo{home, eggs, "eggs"},
 		EditTodo{home, milk, "completed", true}, MoveTodo{home, eggs, 0}, DeleteTodo{home, milk},

@@ -13,7 +13,7 @@ func Grade(t *grade.T) {
 		return
 	}
 	ok = false
-	t.Check("the app has 4 threads and 3 workers", func(k *grade.C) {
+	t.Check("the app has a worker for each node and a thread for each task", func(k *grade.C) {
 		m := d.app
 		failed := ""
 		for _, o := range d.Log {
@@ -30,9 +30,8 @@ func Grade(t *grade.T) {
 			k.Fail("scale-failed", "The last attempt to scale the app failed, so it is running as before: "+
 				"%s%s", failed, d.again(scale))
 		case !d.scaled():
-			k.Fail("not-scaled", "The app still has %d threads and %d workers. This command scales it and keeps all "+
-				"data:%s", m.Threads,
-				len(m.Workers), scale)
+			k.Fail("not-scaled", "The app still has %d threads and %d workers. Scale it, so that it keeps its data.",
+				m.Threads, len(m.Workers))
 		default:
 			k.Fail("other-numbers", "The app's thread and worker counts are %d and %d; expected 4 and 3. If you omit a flag, "+
 				"that count stays unchanged. Run:%s", m.Threads, len(m.Workers), scale)

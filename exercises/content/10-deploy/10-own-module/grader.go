@@ -59,6 +59,9 @@ func Grade(t *grade.T) {
 			k.Fail("not-updated", "%s has data, but you have not deployed an update since you launched the module. Change "+
 				"something in your file, and then deploy the update with this command, which keeps all "+
 				"data:%s", d.app.Name, update)
+		case !d.SourceChanged(d.app.Name):
+			k.Fail("same-source", "You updated %s, but with the same source that it was launched with. Change the module, "+
+				"for example by adding a PState. Save the file, and deploy it again:%s", d.app.Name, update)
 		}
 	})
 }
@@ -92,7 +95,7 @@ func (d deployed) furthest() (m *grade.DeployedModule) {
 
 func (d deployed) isUpdated() bool {
 	ok, failed := d.updated()
-	return ok && failed == ""
+	return ok && failed == "" && d.SourceChanged(d.app.Name)
 }
 
 // launched is the place of the module's last launch in the log.

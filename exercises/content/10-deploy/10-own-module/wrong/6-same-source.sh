@@ -1,0 +1,2 @@
+# finding: same-source
+ramaworkshop deploy --action update --source 10-deploy/own-module
