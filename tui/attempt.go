@@ -20,6 +20,7 @@ type attempt struct {
 	beside  []exercises.File // what was graded with it
 	grading bool
 	seconds int       // for how long it is being graded
+	search  string    // the latest progress report of the grader's fault search
 	readAt  time.Time // the latest time at which the file was read
 	cancel  context.CancelFunc
 	seq     int // which save: an older one's verdict is dropped
@@ -193,6 +194,9 @@ func (a *attempt) summary() string {
 
 // working says that it is being graded, and for how long when that is long.
 func (a *attempt) working() string {
+	if a.search != "" {
+		return draw.BusyGlyph + " " + draw.OneLine(a.search)
+	}
 	if a.seconds == 0 {
 		return draw.BusyGlyph + " grading"
 	}

@@ -57,6 +57,14 @@ type (
 	}
 	noticeMsg string
 	playMsg   struct{ seq int }
+	// faultSearchMsg reports the progress of a grader's fault search. Later reports arrive on more.
+	faultSearchMsg struct {
+		exercise *exercises.Exercise
+		seq      int
+		text     string
+		more     <-chan string
+		done     <-chan struct{}
+	}
 	// secondMsg: an exercise's file has been graded for one more second.
 	secondMsg struct {
 		exercise *exercises.Exercise
@@ -116,13 +124,20 @@ func (m *model) grade(e *exercises.Exercise, text []byte) tea.Cmd {
 	ctx, cancel := context.WithCancel(m.jobs.ctx)
 	a.seq++
 	a.text, a.grading, a.seconds, a.cancel = text, true, 0, cancel
-	seq := a.seq
+	a.search = ""
+	seq, reports := a.seq, make(chan string, 1)
+	report := func(text string) {
+		select {
+		case reports <- text:
+		default: // the previous report is not shown yet
+		}
+	}
 	return tea.Batch(m.nextSecond(e, seq), m.jobs.do(func(context.Context) tea.Msg {
 		defer cancel()
 		beside, err := m.shop.f.Beside(e)
 		var v *exercises.Verdict
 		if err == nil {
-			v, err = runGrader(ctx, m.grader, e, text, exercises.Options{Beside: beside, Folder: m.shop.f.Dir})
+			v, err = runGrader(ctx, m.grader, e, text, exercises.Options{Beside: beside, Folder: m.shop.f.Dir, Progress: report})
 		}
 		if ctx.Err() != nil {
 			return nil
@@ -132,7 +147,19 @@ func (m *model) grade(e *exercises.Exercise, text []byte) tea.Cmd {
 			msg.progress, msg.err = m.shop.graded(e, text, beside, v.Result)
 		}
 		return msg
-	}))
+	}), m.nextReport(faultSearchMsg{exercise: e, seq: seq, more: reports, done: ctx.Done()}))
+}
+
+// nextReport waits for the next report of a fault search, or for the end of the grading.
+func (m *model) nextReport(last faultSearchMsg) tea.Cmd {
+	return m.jobs.do(func(context.Context) tea.Msg {
+		select {
+		case last.text = <-last.more:
+			return last
+		case <-last.done:
+			return nil
+		}
+	})
 }
 
 // nextSecond tells that grading takes its time.

@@ -1,5 +1,7 @@
 package tui
 
+import "slices"
+
 // Below this size only a notice is drawn.
 const (
 	minWidth  = 60
@@ -143,12 +145,18 @@ func bandPanes(r rect, a arrangement, bands []band) (out []placed) {
 	return out
 }
 
+// watchesCluster reports whether the cluster was chosen after all panes of the run. It then gets a whole column.
+func (a arrangement) watchesCluster() bool {
+	return a.has(clusterPane) &&
+		!slices.ContainsFunc(stepPanes, func(id paneID) bool { return a.shown[id] >= a.shown[clusterPane] })
+}
+
 // groups are those of a window that has columns, of one row or stacked.
 func (a arrangement) groups(stacked bool) [][][]paneID {
 	switch {
 	case a.asking:
 		return askingGroups
-	case a.deploys && stacked:
+	case stacked && (a.deploys || a.watchesCluster()):
 		return stackedDeployGroups
 	case a.deploys:
 		return deployGroups
@@ -174,7 +182,7 @@ func layout(w, h int, a arrangement) frame {
 	}
 	if columns {
 		switch body := (rect{0, top, w, bottom - top}); {
-		case h < stackedHeight || !a.has(taskPane) || a.asking || a.deploys:
+		case h < stackedHeight || !a.has(taskPane) || a.asking || a.deploys || a.watchesCluster():
 			f.panes = columnPanes(body, a, h >= stackedHeight)
 		case h < tallHeight:
 			f.panes = bandPanes(body, a, stackedBands)

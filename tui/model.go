@@ -203,6 +203,11 @@ func (m *model) handleFolder(msg tea.Msg) tea.Cmd {
 			a.seconds++
 			return m.nextSecond(msg.exercise, msg.seq)
 		}
+	case faultSearchMsg:
+		if a := m.attempt(msg.exercise); a.grading && a.seq == msg.seq {
+			a.search = msg.text
+			return m.nextReport(msg)
+		}
 	case changedMsg:
 		return m.changed(msg)
 	case solutionMsg:

@@ -194,7 +194,7 @@ func TestEverySizeFits(t *testing.T) {
 				for rows := 8; rows <= 60; rows++ {
 					// A part of all sizes for each scene, and all of those that are near a border.
 					border := w == minWidth || w == columnsWidth || rows == minHeight || rows == columnsHeight ||
-						rows == stackedHeight
+						rows == stackedHeight || rows == tallHeight
 					if n++; n%(23*thinned) != 0 && !(border && n%(5*thinned) == 0) {
 						continue
 					}
@@ -274,7 +274,18 @@ func TestEveryPane(t *testing.T) {
 		if scrolls, keys := b.scrollOf(id) != nil, b.scope()&onPanes != 0; paneNames[id] == "" || !scrolls || !keys {
 			t.Errorf("pane %d is called %q, and scrolls: %v, by keys: %v", id, paneNames[id], scrolls, keys)
 		}
-		for _, groups := range [][][][]paneID{columnGroups, stackedGroups, deployGroups, stackedDeployGroups, askingGroups} {
+		layouts := [][][][]paneID{columnGroups, deployGroups, stackedDeployGroups, askingGroups}
+		if slices.Contains(stepPanes, id) {
+			layouts = append(layouts, stackedGroups)
+		}
+		for _, bands := range [][]band{stackedBands, tallBands} {
+			var rows [][][]paneID
+			for _, b := range bands {
+				rows = append(rows, b.groups)
+			}
+			layouts = append(layouts, rows)
+		}
+		for _, groups := range layouts {
 			places := 0
 			for _, group := range slices.Concat(groups...) {
 				if slices.Contains(group, id) {

@@ -24,7 +24,10 @@ func TestTaskNamesTheFolder(t *testing.T) {
 	}
 	h := newHarness(t, 120, 36)
 	h.shop.f.Dir = "/srv/course"
-	h.open("three-nodes").has("cd /srv/course", "ramaworkshop cluster up --nodes 3")
+	h.open("three-nodes").has("cd /srv/course", "ramaworkshop cluster --help")
+	if h.press("esc").has("cd /srv/course"); h.screen != homeScreen {
+		t.Error("the preview of the home screen was not tested")
+	}
 }
 
 // Nothing of the code in any task is cut beside the other panes, and no word of it is lost.

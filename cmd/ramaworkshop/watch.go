@@ -58,7 +58,8 @@ func watch(
 		verdict *exercises.Verdict
 		err     error
 	}
-	results := make(chan graded)
+	results, reports, line := make(chan graded), make(chan string), newProgressLine(w)
+	defer line.clear()
 	cancel := context.CancelFunc(func() {})
 	defer func() { cancel() }()
 	latest, running := (*workshop.Saved)(nil), 0
@@ -70,7 +71,13 @@ func watch(
 		running++
 		go func() {
 			defer stop()
-			v, err := g.Grade(run, s.Exercise, s.Text, exercises.Options{Beside: s.Beside, Folder: folder.Dir})
+			o := exercises.Options{Beside: s.Beside, Folder: folder.Dir, Progress: func(text string) {
+				select {
+				case reports <- text:
+				default: // the loop is busy, and another report follows
+				}
+			}}
+			v, err := g.Grade(run, s.Exercise, s.Text, o)
 			results <- graded{s, v, err}
 		}()
 	}
@@ -104,12 +111,16 @@ func watch(
 			if s.Err != nil {
 				cancel()
 				latest = &s
+				line.clear()
 				fmt.Fprintf(w, "\n%v\n", s.Err)
 				continue
 			}
 			told = nil
 			try(&s)
+		case text := <-reports:
+			line.show(text)
 		case r := <-results:
+			line.clear()
 			running--
 			switch {
 			case r.saved != latest: // there is a newer one
