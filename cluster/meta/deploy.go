@@ -192,6 +192,7 @@ func (u *Update) after(d *draft, mends bool) (uint64, error) {
 	}
 	m.State, m.Reason, m.Instances = Updating, "", append(m.Instances, next)
 	d.begin(u.Module, "update")
+	d.Log[len(d.Log)-1].SameSource = next.Source == m.Now().Source
 	return next.Number, nil
 }
 

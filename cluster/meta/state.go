@@ -134,6 +134,8 @@ type Operation struct {
 	Module string     `json:"module"` // "" for what is done to the cluster
 	Ended  *time.Time `json:"ended,omitempty"`
 	Failed string     `json:"failed,omitempty"` // why
+	// SameSource is set for an update that deployed the code that was already running.
+	SameSource bool `json:"same_source,omitempty"`
 }
 
 // Done is the answer to a command that changed something.
