@@ -12,6 +12,7 @@
 //	              diff -u solution.go answer.go, and the line numbers are optional
 //	right/*.go    other correct answers as whole files, for those that share little with the solution
 //	grader.go     func Grade(t *grade.T)
+//	equivalent.txt  optional: mutants of the solution that the task allows; see package mutate
 //	wrong/*.diff  wrong answers, as changes of the solution; the first line of each, "# finding: CODE", names the
 //	              finding that it has to get, and what follows is as diff -u solution.go wrong.go prints it
 //	wrong/*.go    wrong answers that are written out, with "// finding: CODE" in the first line

@@ -47,7 +47,7 @@ func TestNewcomer(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, nil)
 	d.sees("Welcome! Your files are in ~/ramaworkshop", "One platform for a whole backend").press("enter")
-	d.sees("Press enter to continue reading").press("enter", "enter", "enter").sees("Tasks, threads, workers")
+	d.sees("Press enter to continue reading").press("enter", "G", "enter").sees("Tasks, threads, workers")
 	d.press("n").sees("Predict partitions and threads", "~/ramaworkshop/01-overview/predict-tasks/main.go", "○ not started")
 	d.press("esc").sees("0 of 3 passed", "Predict partitions and threads").open(countsID)
 	d.save(countsID, "package main\n").sees("▸2 Verdict", "want 2", "got nil", "main.go:19").misses("grading")

@@ -59,7 +59,7 @@ type SkippedFile struct {
 	Reason string `json:"reason"`
 }
 
-// StuckAttempts is the number of attempts at an exercise after which a learner counts as stuck, however quick they were.
+// StuckAttempts is the number of attempts at an exercise after which a learner counts as stuck.
 const StuckAttempts = 6
 
 // maxExport is the size limit of an export. One of the whole course is below 200 kB.

@@ -117,7 +117,8 @@ func (f *Folder) Solution(e *exercises.Exercise) ([]byte, error) {
 		return nil, err
 	}
 	if slices.Contains(f.Held(p), e.ID) {
-		return nil, fmt.Errorf("the solution of %s is held back until you pass the exercise or your teacher releases it", e.ID)
+		return nil, fmt.Errorf("the solution of %s is held back until you pass the exercise or your teacher releases it",
+			e.ID)
 	}
 	return e.Solution, nil
 }

@@ -28,7 +28,8 @@ chapter. You can omit it in an exercise's directory.
 
 --to moves you to the start of a chapter. It skips the exercises of all earlier
 chapters, and reopens any skipped exercises from that chapter on.`,
-		Example:           "  ramaworkshop skip mend-the-counts\n  ramaworkshop skip 02-depots fib\n  ramaworkshop skip --to 6",
+		Example: "  ramaworkshop skip mend-the-counts\n  ramaworkshop skip 02-depots fib\n" +
+			"  ramaworkshop skip --to 6",
 		ValidArgsFunction: f.completeExercises,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if cmd.Flags().Changed("to") || workshop.Around(".") != "" {

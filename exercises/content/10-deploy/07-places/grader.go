@@ -165,7 +165,7 @@ func wrong(old M, made any, err error) (code, why string) {
 	case string:
 		if Equal(place, was) {
 			return "not-converted", fmt.Sprintf(`Your migration function left the location %q unchanged; expected {"city": `+
-				"%[1]q}. If the function checks the type of the profile, note the type: %s", was, mapType)
+				"%[1]q}. %s", was, mapType)
 		}
 		if city != was {
 			return "other-place", fmt.Sprintf(`Your migration function converted the location %q to %v; expected {"city": `+
