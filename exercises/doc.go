@@ -12,6 +12,7 @@
 //	              diff -u solution.go answer.go, and the line numbers are optional
 //	right/*.go    other correct answers as whole files, for those that share little with the solution
 //	grader.go     func Grade(t *grade.T)
+//	equivalent.txt  optional: mutants of the solution that the task allows; see package mutate
 //	wrong/*.diff  wrong answers, as changes of the solution; the first line of each, "# finding: CODE", names the
 //	              finding that it has to get, and what follows is as diff -u solution.go wrong.go prints it
 //	wrong/*.go    wrong answers that are written out, with "// finding: CODE" in the first line
@@ -22,6 +23,13 @@
 //	solution.sh   the commands to type, in the learner's folder; solution.go is what their file is then
 //	wrong/*.sh    commands that lead to something wrong, with "# finding: CODE" in the first line; each goes on from
 //	              where the one before it left the cluster, and the solution from the last
+//
+// A hint can name the checks and finding codes that it helps with, in a comment below its heading:
+//
+//	## Hint
+//	<!-- for: CountOf, nil-for-zero -->
+//
+// A check is named by its first words. Hints for a failing check are shown first (Exercise.NextHint).
 //
 // An exercise that goes on with the file of one in another chapter names it below its title: <!-- continues: name -->.
 //

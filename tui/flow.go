@@ -276,7 +276,7 @@ func (m *model) graded(msg gradedMsg) {
 		return
 	}
 	m.take(msg.exercise, a)
-	if byItself && m.notice == "" && m.bench.focus == taskPane {
+	if byItself && m.notice == "" && m.bench.focus == taskPane && !m.sees(verdictPane) {
 		m.notice = statusSign(a.status()).glyph + " " + statusSign(a.status()).word + ". Press 2 for the verdict."
 	}
 	if m.notice == "" && a.sameAs(before) {
@@ -318,6 +318,10 @@ func (m *model) update(p *progress) {
 	}
 	p.place = m.progress.place
 	m.progress = p
+	if m.course.route != p.route {
+		m.course.route = p.route
+		m.home.turnTo(m.course, m.course.next(p))
+	}
 	if len(p.notes) > 0 {
 		m.lay(notesOverlay(p.notes))
 	}
@@ -367,25 +371,33 @@ func reloaded(e *exercises.Exercise, say string) func(m *model) tea.Cmd {
 // nextHint shows one more hint.
 func (m *model) nextHint() tea.Cmd {
 	e := m.bench.exercise
-	n := 0
-	return m.change(func(f *workshop.Folder) (err error) {
-		_, n, err = f.NextHint(e)
+	return m.change(func(f *workshop.Folder) error {
+		_, _, err := f.NextHint(e)
 		return err
 	}, func(m *model) tea.Cmd {
 		if m.bench == nil || m.bench.exercise != e {
 			return nil
 		}
-		m.lay(hintsOverlay(e, n, &markdown.Renderer{Backticks: m.set.plainCode}))
+		m.lay(hintsOverlay(e, m.progress.seen[e.ID], m.offerSolution(), &markdown.Renderer{Backticks: m.set.plainCode}))
 		m.over.Scroll.Top = far // the latest hint is the last
 		return nil
 	})
+}
+
+// offerSolution says how to see the solution of the open exercise.
+func (m *model) offerSolution() string {
+	if m.progress.holds(m.bench.exercise) {
+		return "The solution is held back."
+	}
+	return "Press s to see the solution."
 }
 
 // solution shows the solution. While there are hints left it asks once.
 func (m *model) solution() tea.Cmd {
 	b := m.bench
 	left := len(b.exercise.Hints) - m.progress.hints[b.exercise.ID]
-	if left > 0 && !b.askedSolution && m.progress.status[b.exercise.ID] != workshop.Passed {
+	if left > 0 && !b.askedSolution && m.progress.status[b.exercise.ID] != workshop.Passed &&
+		!m.progress.holds(b.exercise) {
 		b.askedSolution = true
 		m.notice = "You have " + plural.Count(left, "hint") + " left. Press h for a hint, or s again to see the solution."
 		return nil
@@ -394,6 +406,7 @@ func (m *model) solution() tea.Cmd {
 }
 
 func (m *model) showSolution(msg solutionMsg) {
+	m.update(msg.progress)
 	if msg.err != nil {
 		m.notice = draw.OneLine(msg.err.Error())
 		return

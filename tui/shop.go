@@ -1,11 +1,12 @@
 package tui
 
 import (
-	"encoding/json"
+	"slices"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -21,13 +22,19 @@ type shop struct {
 type progress struct {
 	status map[string]grade.Status
 	hints  map[string]int
+	seen   map[string][]int // which hints those are, in the order in which they were shown
 	undo   map[string]bool
 	redo   map[string]bool
 	start  map[string][]byte // what the exercises begin with that continue another
+	route  *lessons.Route    // nil for the whole course
+	held   []string          // the exercises whose solutions are held back
 	notes  []string
 	place  string // the item that was open last
 	seq    int    // of two readings the one with the higher number is the later one
 }
+
+// holds reports whether the solution of an exercise is held back.
+func (p *progress) holds(e *exercises.Exercise) bool { return slices.Contains(p.held, e.ID) }
 
 // read reads the progress.
 func (s *shop) read() (*progress, error) {
@@ -43,19 +50,21 @@ func (s *shop) readLocked() (*progress, error) {
 	}
 	p := &progress{
 		status: map[string]grade.Status{}, hints: map[string]int{}, undo: map[string]bool{},
-		redo: map[string]bool{}, start: map[string][]byte{},
+		redo: map[string]bool{}, start: map[string][]byte{}, seen: map[string][]int{},
 	}
 	for _, e := range s.f.Catalog.Exercises {
 		p.status[e.ID] = s.f.Status(stored, e)
 		r := stored.Record(e.ID)
-		p.hints[e.ID] = min(r.Hints, len(e.Hints))
+		p.seen[e.ID] = r.SeenHints(e)
+		p.hints[e.ID] = len(p.seen[e.ID])
 		p.undo[e.ID], p.redo[e.ID] = len(r.Undo) > 0, len(r.Redo) > 0
 		if e.Continues != "" {
 			p.start[e.ID] = s.f.Start(e)
 		}
 	}
+	p.route, p.held = s.f.Route(), s.f.Held(stored)
 	p.notes, s.f.Notes = s.f.Notes, nil
-	p.place = s.place()
+	p.place = s.f.Place()
 	s.reads++
 	p.seq = s.reads
 	return p, nil
@@ -73,38 +82,13 @@ func (s *shop) do(change func(f *workshop.Folder) error) (*progress, error) {
 
 // graded records a verdict.
 func (s *shop) graded(
-	e *exercises.Exercise, text []byte, beside []exercises.File, st grade.Status,
+	e *exercises.Exercise, text []byte, beside []exercises.File, result grade.Result,
 ) (*progress, error) {
-	return s.do(func(f *workshop.Folder) error { return f.Graded(e, text, st, beside...) })
-}
-
-// The place where the learner was is a file of its own: it changes often, and losing it costs
-// nothing.
-type placeFile struct {
-	Version int    `json:"version"`
-	Item    string `json:"item"`
-}
-
-const placeName = "place.json"
-
-func (s *shop) place() string {
-	b, err := s.f.Kept(placeName)
-	if err != nil {
-		return ""
-	}
-	var p placeFile
-	if json.Unmarshal(b, &p) != nil || p.Version != 1 {
-		return ""
-	}
-	return p.Item
+	return s.do(func(f *workshop.Folder) error { return f.SaveResult(e, text, result, beside...) })
 }
 
 func (s *shop) setPlace(id string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	b, err := json.Marshal(placeFile{1, id})
-	if err != nil {
-		return err
-	}
-	return s.f.Keep(placeName, append(b, '\n'))
+	return s.f.SetPlace(id)
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
@@ -17,13 +18,16 @@ func TestTaskNamesTheFolder(t *testing.T) {
 		"/srv/course":            "cd /srv/course",
 		"/home/ann/my course":    "cd '/home/ann/my course'",
 	} {
-		if got := inFolder("cd ~/ramaworkshop", dir, env); got != want {
+		if got := inFolder(&exercises.Exercise{Task: "cd ~/ramaworkshop"}, dir, env); got != want {
 			t.Errorf("in %s: %s, want %s", dir, got, want)
 		}
 	}
 	h := newHarness(t, 120, 36)
 	h.shop.f.Dir = "/srv/course"
-	h.open("three-nodes").has("cd /srv/course", "ramaworkshop cluster up --nodes 3")
+	h.open("three-nodes").has("cd /srv/course", "ramaworkshop cluster --help")
+	if h.press("esc").has("cd /srv/course"); h.screen != homeScreen {
+		t.Error("the preview of the home screen was not tested")
+	}
 }
 
 // Nothing of the code in any task is cut beside the other panes, and no word of it is lost.
