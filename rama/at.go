@@ -11,10 +11,11 @@ import (
 )
 
 // AtStmt says where a statement comes from, as "file.go:12:3"; the loader of learners' programs
-// puts it around every statement.
+// puts it around every statement. The parts of s that have no position get this one too.
 func AtStmt(at string, s Stmt) Stmt {
 	if !isNil(s) {
 		s.setAt(dataflow.Pos(at))
+		inherited(at).parts(s.node())
 	}
 	return s
 }
@@ -34,6 +35,11 @@ func AtName(at, name string) string {
 	named.Unlock()
 	return name
 }
+
+// AtDeclaration returns the position of the call that declares name, for a macro whose first parameter is that name.
+// The macro passes the position to AtName and AtStmt, or reports it in a DefinitionError, so that errors refer to the
+// macro's caller.
+func AtDeclaration(name string) string { return string(placeOf(name)) }
 
 var named = struct {
 	sync.Mutex
@@ -62,7 +68,7 @@ func here() dataflow.Pos {
 	for {
 		f, more := frames.Next()
 		switch rest, own := strings.CutPrefix(f.Function, ownPath); {
-		case own && (strings.HasPrefix(rest, ".") || strings.HasPrefix(rest, "/")):
+		case own && (strings.HasPrefix(rest, ".") || strings.HasPrefix(rest, "/") && !strings.Contains(rest, "_test.")):
 		case strings.HasPrefix(f.Function, "reflect."), strings.Contains(f.Function, "/yaegi/"):
 			return ""
 		default:

@@ -21,7 +21,7 @@ func About(pkg, of, name string) string {
 // comments are the first sentences of all comments of the stubs, by package, type and name.
 var comments = sync.OnceValue(func() map[string]string {
 	out := map[string]string{}
-	for _, text := range [][]byte{ramaStub, opsStub, aggsStub} {
+	for _, text := range [][]byte{ramaStub, opsStub, aggsStub, helpersStub} {
 		fset := token.NewFileSet()
 		f, err := parser.ParseFile(fset, "stub.go", text, parser.ParseComments)
 		if err != nil {

@@ -19,6 +19,7 @@ import (
 //go:generate go run ../internal/stubgen/cmd stubs/rama.go.txt github.com/ramaworkshop/ramaworkshop/rama
 //go:generate go run ../internal/stubgen/cmd stubs/ops.go.txt github.com/ramaworkshop/ramaworkshop/rama/ops github.com/ramaworkshop/ramaworkshop/rama
 //go:generate go run ../internal/stubgen/cmd stubs/aggs.go.txt github.com/ramaworkshop/ramaworkshop/rama/aggs github.com/ramaworkshop/ramaworkshop/rama
+//go:generate go run ../internal/stubgen/cmd stubs/helpers.go.txt github.com/ramaworkshop/ramaworkshop/rama/helpers github.com/ramaworkshop/ramaworkshop/rama
 var (
 	//go:embed stubs/rama.go.txt
 	ramaStub []byte
@@ -26,6 +27,8 @@ var (
 	opsStub []byte
 	//go:embed stubs/aggs.go.txt
 	aggsStub []byte
+	//go:embed stubs/helpers.go.txt
+	helpersStub []byte
 )
 
 const modulePath = "github.com/ramaworkshop/ramaworkshop"
@@ -48,10 +51,11 @@ replace ` + modulePath + ` => ./.ramaworkshop/stubs/ramaworkshop
 // kept up to date; the declarations always fit this program.
 func (f *Folder) writeModule() error {
 	for name, b := range map[string][]byte{
-		"stubs/ramaworkshop/go.mod":            []byte("module " + modulePath + "\n\ngo 1.18\n"),
-		"stubs/ramaworkshop/rama/rama.go":      ramaStub,
-		"stubs/ramaworkshop/rama/ops/ops.go":   opsStub,
-		"stubs/ramaworkshop/rama/aggs/aggs.go": aggsStub,
+		"stubs/ramaworkshop/go.mod":                  []byte("module " + modulePath + "\n\ngo 1.18\n"),
+		"stubs/ramaworkshop/rama/rama.go":            ramaStub,
+		"stubs/ramaworkshop/rama/ops/ops.go":         opsStub,
+		"stubs/ramaworkshop/rama/aggs/aggs.go":       aggsStub,
+		"stubs/ramaworkshop/rama/helpers/helpers.go": helpersStub,
 	} {
 		if err := writeChanged(f.state(name), b); err != nil {
 			return err

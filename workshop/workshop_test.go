@@ -84,6 +84,7 @@ func TestChapterRenumbered(t *testing.T) {
 func TestDeclarationsAreUpToDate(t *testing.T) {
 	for file, args := range map[string][]string{
 		"rama": {own + "rama"}, "ops": {own + "rama/ops", own + "rama"},
+		"aggs": {own + "rama/aggs", own + "rama"}, "helpers": {own + "rama/helpers", own + "rama"},
 	} {
 		want, err := stubgen.ForEditor(args[0], args[1:]...)
 		if err != nil {

@@ -1,0 +1,72 @@
+package rama
+
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+)
+
+// inherited is the position of a macro call. When an interpreted program calls a compiled macro, the statements that
+// the macro builds have no position of their own, so they inherit this one. Only the kinds of statement that compiled
+// macros use are handled.
+type inherited dataflow.Pos
+
+// parts gives the position to everything inside s that has none.
+func (at inherited) parts(s dataflow.Stmt) {
+	if do, ok := s.(*dataflow.Do); ok {
+		at.body(do.Body)
+	} else if call, ok := s.(*dataflow.Call); ok {
+		at.call(call)
+	}
+}
+
+// take sets *p if it is empty, and reports whether it was.
+func (at inherited) take(p *dataflow.Pos) bool {
+	if *p != "" {
+		return false
+	}
+	*p = dataflow.Pos(at)
+	return true
+}
+
+func (at inherited) body(body []dataflow.Stmt) {
+	for _, s := range body {
+		if branch, ok := s.(*dataflow.If); ok && at.take(&branch.At) {
+			at.args(branch.Cond)
+			at.body(branch.Then)
+			at.body(branch.Else)
+		} else if atomic, ok := s.(*dataflow.Atomic); ok && at.take(&atomic.At) {
+			at.body(atomic.Body)
+		} else if call, ok := s.(*dataflow.Call); !ok || at.take(&call.At) {
+			at.parts(s)
+		}
+	}
+}
+
+func (at inherited) call(c *dataflow.Call) {
+	at.args(c.Args...)
+	if o, ok := c.Op.(dataflow.SelectOp); ok {
+		at.path(o.Path)
+	} else if o, ok := c.Op.(dataflow.TransformOp); ok {
+		at.path(o.Path)
+	}
+}
+
+func (at inherited) path(navs []path.Nav) {
+	for _, n := range navs {
+		at.args(n.Args...)
+		at.args(n.Range.Max)
+		for _, p := range n.Paths {
+			at.path(p)
+		}
+	}
+}
+
+func (at inherited) args(args ...any) {
+	for _, a := range args {
+		if call, ok := a.(*dataflow.Call); ok && at.take(&call.At) {
+			at.call(call)
+		} else if t, ok := a.(*dataflow.Template); ok {
+			at.args(t.Items...)
+		}
+	}
+}

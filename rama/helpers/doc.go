@@ -1,0 +1,53 @@
+// Package helpers provides common building blocks for modules:
+//
+//   - [IDs] generates IDs that are unique in a module.
+//   - [Sets] stores an insertion-ordered set per key, optionally with a size limit. [Newest], [Oldest], [Has] and
+//     [Size] are the paths that read such a set.
+//   - [Scheduler] runs work at a later time.
+//
+// A Declare function declares a helper's PState in a topology, and returns a value whose methods are macros: they
+// return statements for that topology. Like LocalTransform, these statements work on the current task's partition, do
+// not end the event, and emit exactly once.
+//
+//	followers := helpers.DeclareOrderedSets("$$followers", s, String, String)
+//	s.Source("*follows", Keys("*follower", "*followee"),
+//		HashPartition("*followee"),
+//		followers.Add("*followee", "*follower"),
+//	)
+//
+// The package is written with the public DSL only.
+package helpers
+
+import (
+	"fmt"
+	"strings"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// declaration is the call of a Declare function.
+type declaration struct {
+	name string // of the PState
+	at   string // the position of the call
+}
+
+// declare checks the arguments that every Declare function has.
+func declare(name string, t Topology) declaration {
+	d := declaration{name, AtDeclaration(name)}
+	if base, ok := strings.CutPrefix(name, "$$"); !ok || base == "" {
+		d.failf("the name of a helper is the name of its PState, so it must be $$ followed by at least one character, "+
+			"but got %q", name)
+	}
+	if t == nil {
+		d.failf("the topology of %s is nil: pass the result of topologies.Stream or topologies.Microbatch", name)
+	}
+	return d
+}
+
+// failf rejects the module's definition. Launch and Update return the error.
+func (d declaration) failf(format string, args ...any) {
+	panic(&DefinitionError{At: d.at, Reason: fmt.Sprintf(format, args...)})
+}
+
+// named attributes the next declaration of an object to the Declare call, and returns the object's name.
+func (d declaration) named(object string) string { return AtName(d.at, object) }

@@ -1,0 +1,45 @@
+package helpers
+
+import (
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// idSpace is the number of non-negative integers that a float64, and therefore any JSON client, represents exactly.
+const idSpace = int64(1) << 53
+
+// IDs generates Longs that are unique across all tasks, without coordination between the tasks. An ID modulo the number
+// of tasks is the task that generated it.
+type IDs struct {
+	name       string
+	descending bool
+}
+
+// DeclareIDs declares a generator whose IDs are positive and increase on each task. name is the name of a private
+// PState that counts the IDs.
+func DeclareIDs(name string, t Topology) *IDs {
+	t.DeclarePState(declare(name, t).named(name), Long, Private, InitialValue(0))
+	return &IDs{name: name}
+}
+
+// DeclareDescendingIDs is like DeclareIDs, but the IDs start below 2^53 and decrease on each task. A map with these IDs
+// as keys therefore has its newest entry first.
+func DeclareDescendingIDs(name string, t Topology) *IDs {
+	ids := DeclareIDs(name, t)
+	ids.descending = true
+	return ids
+}
+
+// Next binds a new ID to the variable out. If a stream topology retries a record, the retry gets another ID.
+func (g *IDs) Next(out string) Stmt {
+	count := GenVar("*count")
+	base := ops.Times(count, ops.NumTasks())
+	if g.descending {
+		base = ops.Minus(idSpace, base)
+	}
+	return Do(
+		LocalTransform(g.name, Term(ops.Inc)),
+		LocalSelect(g.name, Stay).Out(count),
+		ops.Plus(base, ops.CurrentTaskID()).Out(out),
+	)
+}

@@ -1,0 +1,87 @@
+package helpers
+
+import (
+	"math"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// Has is a path into a PState of Sets. It selects true if key's set has an element with the given ID, and otherwise
+// false.
+func Has(key, id any) []Nav { return Path(Key(key, fieldPositions, id), View(ops.NotNil)) }
+
+// Size is a path into a PState of Sets. It selects the number of elements in key's set.
+func Size(key any) []Nav { return Path(Key(key, fieldPositions), View(ops.Count)) }
+
+// Newest is a path into a PState of Sets. It selects one page of key's set, newest element first.
+//
+// A page is a Map: "elements" is a List of at most n elements, and "cursor" is a Long. Pass 0 as the cursor for the
+// first page, and a page's cursor for the page that follows it. A page with fewer than n elements is the last one.
+func Newest(key, cursor, n any) []Nav {
+	before := cursor
+	if dynamic(cursor) {
+		before = IfExpr(ops.IsZero(Or(cursor, 0)), math.MaxInt64, cursor)
+	} else if cursor == nil || Equal(cursor, 0) {
+		before = math.MaxInt64
+	}
+	return page(key, cursor, SortedMapRangeTo(before, RangeOptions{Max: atMost(n)}), ops.Reverse, ops.First)
+}
+
+// Oldest is like Newest, but selects the oldest element first. The cursor of the last page remains useful: the page
+// that follows it has the elements that were added later.
+func Oldest(key, cursor, n any) []Nav {
+	entries := SortedMapRangeFrom(orZero(cursor), RangeOptions{ExcludeStart: true, Max: atMost(n)})
+	return page(key, cursor, entries, ops.Identity, ops.Last)
+}
+
+// page converts a range of a set's elements to a page. order sorts the elements, and end picks the next cursor from
+// their positions. The path uses only functions of ops, so that a remote cluster evaluates all of it.
+func page(key, cursor any, entries Nav, order, end func(any) *Expr) []Nav {
+	return Path(Key(key, fieldElements), entries,
+		Subselect(MultiPath(
+			Path(Subselect(MapVals), View(order)),
+			Path(Subselect(MapKeys), View(end), NilToVal(orZero(cursor))),
+		)),
+		Transformed(PutVal(L{"elements", "cursor"}), Term(ops.ZipMap)),
+	)
+}
+
+// dynamic reports whether an argument may be a variable or an expression, whose value only dataflow knows.
+func dynamic(v any) bool {
+	switch v.(type) {
+	case string, *Expr:
+		return true
+	}
+	return false
+}
+
+func orZero(cursor any) any {
+	switch {
+	case dynamic(cursor):
+		return Or(cursor, 0)
+	case cursor == nil:
+		return 0
+	}
+	return cursor
+}
+
+// atMost converts a page size to RangeOptions.Max, in which 0 and nil would select the whole set.
+func atMost(n any) any {
+	const none = -1
+	switch {
+	case dynamic(n):
+		return IfExpr(ops.IsPos(n), n, none)
+	case n == nil || Equal(n, 0):
+		return none
+	}
+	return n
+}
+
+// ScheduledAt is a path into the PState of a Scheduler. It selects the time of the pending item with the given ID, or
+// nil. A client chooses the task with PKey.
+func ScheduledAt(id any) []Nav { return Path(Stay, Key(fieldSlots, id), View(ops.First)) }
+
+// Pending is a path into the PState of a Scheduler. It selects the number of pending items on one task. A client
+// chooses the task with PKey.
+func Pending() []Nav { return Path(Stay, Key(fieldSlots), View(ops.Count)) }

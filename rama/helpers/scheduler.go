@@ -1,0 +1,167 @@
+package helpers
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// The fields of a scheduler's PState, besides fieldLast. A slot is a pair [time number]. The number makes the slot
+// unique, and orders the items that have the same time.
+const (
+	fieldQueue = "queue" // slot → [ID item]
+	fieldSlots = "slots" // ID → slot
+)
+
+// keptRecords is the number of processed records that each partition of a scheduler's depot keeps.
+const keptRecords = 1000
+
+// SchedulerOptions configure a Scheduler. A zero field has its default value.
+type SchedulerOptions struct {
+	// Every is the interval between ticks, at which the scheduler looks for due items. The default is one second.
+	Every time.Duration
+	// MaxPerTick is the number of items that each task starts per tick, at most. The default is 1000.
+	MaxPerTick int
+}
+
+// Scheduler stores items until their time has come, and then passes them to a handler. An item stays on the task that
+// scheduled it.
+//
+// In a microbatch topology, each item is handled exactly once. In a stream topology, a due item is moved to a depot
+// that the handler consumes, so it is handled at least once, and is retried like any other record.
+type Scheduler struct {
+	declaration
+	topology   Topology
+	maxPerTick int
+	tick, due  string // depots
+	handled    bool
+}
+
+// DeclareScheduler declares a scheduler for a topology. For the name $$jobs, it declares the PState $$jobs, the tick
+// depot *jobsTick and, for a stream topology, the depot *jobsDue. You must also call Handle.
+func DeclareScheduler(name string, setup *Setup, t Topology, options ...SchedulerOptions) *Scheduler {
+	d := declare(name, t)
+	o := only(d, options)
+	switch {
+	case setup == nil:
+		d.failf("the Setup of %s is nil: pass the first parameter of the module's function", name)
+	case o.MaxPerTick < 0:
+		d.failf("MaxPerTick of %s must not be negative, but got %d", name, o.MaxPerTick)
+	case o.Every != 0 && o.Every < time.Millisecond:
+		d.failf("Every of %s must be at least 1ms, but got %v", name, o.Every)
+	}
+	depot := "*" + strings.TrimPrefix(name, "$$")
+	s := &Scheduler{declaration: d, topology: t, maxPerTick: cmp.Or(o.MaxPerTick, 1000), tick: depot + "Tick"}
+	switch t.(type) {
+	case *MicrobatchTopology:
+	case *StreamTopology:
+		s.due = depot + "Due"
+		setup.DeclareDepot(d.named(s.due), Disallow)
+		setup.SetOption(d.named(s.due), "depot.max.entries.per.partition", keptRecords)
+		setup.SetOption(d.named(s.due), "depot.trim.coordinate.local.topologies", true)
+	default:
+		d.failf("the topology of %s must be the result of topologies.Stream or topologies.Microbatch, but got a %T",
+			name, t)
+	}
+	setup.DeclareTickDepot(d.named(s.tick), cmp.Or(o.Every, time.Second))
+	t.DeclarePState(d.named(name), FixedKeys{
+		fieldQueue: MapSchema(List, List).Subindexed().WithoutSize(),
+		fieldSlots: MapSchema(Object, List).Subindexed(),
+		fieldLast:  Long,
+	})
+	return s
+}
+
+// Schedule stores an item on the current task, to be handled at the first tick at or after a time. The time is a Long,
+// in milliseconds since 1970.
+//
+// id is any value except nil. If the task has a pending item with the same ID, the new item replaces it. An ID that
+// comes from the depot record therefore keeps a retry from scheduling a second item.
+func (s *Scheduler) Schedule(id, millis, item any) Stmt {
+	i, at, it, n := GenVar("*id"), GenVar("*millis"), GenVar("*item"), GenVar("*number")
+	return Do(
+		Let(id).Out(i),
+		Let(millis).Out(at),
+		Let(item).Out(it),
+		Call(s.schedulable, ops.IsNil(i), ops.TypeName(at)),
+		s.Cancel(i),
+		LocalSelect(s.name, Key(fieldLast), NilToVal(0), View(ops.Inc)).Out(n),
+		LocalTransform(s.name, MultiPath(
+			Path(Key(fieldQueue, L{at, n}), TermVal(L{i, it})),
+			Path(Key(fieldSlots, i), TermVal(L{at, n})),
+			Path(Key(fieldLast), TermVal(n)),
+		)),
+	)
+}
+
+// schedulable rejects an item that would never be handled.
+func (s *Scheduler) schedulable(nilID bool, timeType string) error {
+	switch {
+	case !s.handled:
+		return fmt.Errorf("%s has no handler: call its Handle method in the module's definition", s.name)
+	case nilID:
+		return fmt.Errorf("cannot schedule an item in %s: its ID is nil", s.name)
+	case timeType != "Long":
+		return fmt.Errorf("cannot schedule an item in %s: the time must be a Long (milliseconds since 1970), but its "+
+			"type is %s", s.name, timeType)
+	}
+	return nil
+}
+
+// Cancel removes the pending item with the given ID from the current task, if the task has one. In a stream topology,
+// Cancel does not stop an item that a tick has already found due.
+func (s *Scheduler) Cancel(id any) Stmt {
+	i, slot := GenVar("*id"), GenVar("*slot")
+	return Do(
+		Let(id).Out(i),
+		LocalSelect(s.name, Key(fieldSlots, i)).Out(slot),
+		If(slot, s.delete(i, slot)),
+	)
+}
+
+func (s *Scheduler) delete(id, slot string) Stmt {
+	return LocalTransform(s.name, MultiPath(Path(Key(fieldQueue, slot), None), Path(Key(fieldSlots, id), None)))
+}
+
+// Handle sets the statements that run for each due item. Call it once. binding is a variable for the item, or Keys to
+// destructure the item. The body starts on the task that scheduled the item. It may use partitioners, emit any number
+// of times, and schedule further items.
+func (s *Scheduler) Handle(binding any, body ...Stmt) {
+	call := declaration{s.name, cmp.Or(AtDeclaration(""), s.at)} // an interpreted call has no position
+	if s.handled {
+		call.failf("Handle is called twice for %s: a scheduler has one handler", s.name)
+	}
+	s.handled = true
+
+	slot, id, item, pending := GenVar("*slot"), GenVar("*id"), GenVar("*item"), GenVar("*pending")
+	source := func(body ...Stmt) Stmt { return AtStmt(call.at, Do(body...)) }
+	dueItems := Do(
+		AllPartition(),
+		// [now+1] sorts before every slot of that millisecond. Unlike SortedMapRangeTo, this range takes its Max
+		// entries from the start.
+		LocalSelect(s.name, Key(fieldQueue),
+			SortedMapRange(L{}, L{ops.Inc(ops.NowMillis())}, RangeOptions{Max: s.maxPerTick}), All,
+		).Out(Elems(slot, Elems(id, item))),
+	)
+	// The slot is gone if the item has been taken, canceled or replaced since the tick found it.
+	take := func() Stmt {
+		return Do(LocalSelect(s.name, Key(fieldQueue, slot), View(ops.NotNil)).Out(pending), If(pending, s.delete(id, slot)))
+	}
+	handle := Do(Let(item).Out(binding), Do(body...))
+
+	switch t := s.topology.(type) {
+	case *MicrobatchTopology:
+		tick := GenVar("%tick")
+		t.Source(call.named(s.tick), tick, source(Invoke(tick), dueItems, take(), Filter(pending), handle))
+	case *StreamTopology:
+		// An item leaves the queue only after it is durable in the depot. Both sources remove it. The first does not
+		// wait for a backlog of records. The second commits before the handler runs, so that a failing handler cannot
+		// roll the removal back and make every tick append the item again.
+		t.Source(call.named(s.tick), GenVar("*tick"), source(dueItems, DepotAppend(s.due, L{slot, id, item}), take()))
+		t.Source(call.named(s.due), Elems(slot, id, item), source(take(), DirectPartition(ops.CurrentTaskID()), handle))
+	}
+}

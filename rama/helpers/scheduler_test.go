@@ -1,0 +1,145 @@
+package helpers_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/helpers"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// jobs is a module whose records are [ID time item]. A nil time cancels.
+func jobs(kind string, o helpers.SchedulerOptions, handler func(*helpers.Scheduler) Stmt) *ModuleDef {
+	return module(kind, func(setup *Setup, t Topology) Stmt {
+		s := helpers.DeclareScheduler("$$jobs", setup, t, o)
+		declareLog(t)
+		s.Handle("*job", handler(s))
+		return Do(Let("*record").Out(Elems("*name", "*at", "*what")),
+			If("*at", s.Schedule("*name", "*at", "*what")).Else(s.Cancel("*name")))
+	})
+}
+
+func TestScheduler(t *testing.T) {
+	for _, kind := range []string{stream, microbatch} {
+		t.Run(kind, func(t *testing.T) {
+			h, clock := timed(t, jobs(kind, helpers.SchedulerOptions{Every: time.Minute, MaxPerTick: 2},
+				func(s *helpers.Scheduler) Stmt {
+					return Do(log("*job"), Filter(ops.Eq("*job", "repeat")), s.Schedule("r", 0, "again"))
+				}))
+			const minute = 60_000
+			h.append(L{"z", 2 * minute, "first"}, L{"a", 2 * minute, "second"}, L{"m", 2*minute - 1, "earliest"},
+				L{"x", 1, "canceled"}, L{"x", nil, nil}, L{"unknown", nil, nil},
+				L{"r", 1, "replaced"}, L{"r", 3*minute + 1, "repeat"})
+			clock.Advance(time.Second)
+			h.expect(4, "$$jobs", 0, helpers.Pending()...)
+			h.expect(2*minute, "$$jobs", 0, helpers.ScheduledAt("z")...)
+			h.expect(nil, "$$jobs", 0, helpers.ScheduledAt("x")...)
+			want := L{}
+			for _, handled := range []L{{}, {"earliest", "first"}, {"second"}, {"repeat"}, {"again"}, {}} {
+				clock.Advance(time.Minute)
+				want = append(want, handled...)
+				h.expect(want, "$$log", 0, logged...)
+			}
+			h.expect(0, "$$jobs", 0, helpers.Pending()...)
+		})
+	}
+}
+
+// An item whose handler fails is retried as one record. It does not block the queue, and ticks do not multiply it.
+func TestFailingHandler(t *testing.T) {
+	for hops := range 3 {
+		broken := true
+		h, clock := timed(t, jobs(stream, helpers.SchedulerOptions{MaxPerTick: 2}, func(*helpers.Scheduler) Stmt {
+			var body []Stmt
+			for range hops {
+				body = append(body, GlobalPartition())
+			}
+			return Do(Do(body...), Assert(Call(func(job string) bool { return job != "bad" || !broken }, "*job"), "broken"),
+				log("*job"))
+		}))
+		h.append(L{1, 0, "bad"}, L{2, 0, "good"}, L{3, 0, "good"})
+		clock.Advance(time.Minute)
+		h.expect(L{"good", "good"}, "$$log", 0, logged...)
+		if p, err := h.c.Depot("M", "*jobsDue").Read(t.Context(), 0, 3, 4); err == nil {
+			t.Errorf("an item was appended twice: %v", p)
+		}
+		broken = false
+		clock.Advance(2 * time.Minute)
+		h.expect(L{"good", "good", "bad"}, "$$log", 0, logged...)
+		clock.Close()
+	}
+}
+
+// entry is what a task logs: "schedule" or "cancel" for a record, "start" and "finish" in the handler.
+type entry struct {
+	Op   string
+	Name string // the ID
+	Job  int64  // unique for each call of Schedule
+	Part int    // of the two branches that finish a job
+}
+
+func TestSimScheduler(t *testing.T) {
+	underFaults(t, func(t *testing.T, kind string, l Launch, seed int64, sim *sched.Sim) {
+		sim.Faults.Clock = 0 // this fault sets the clock back by up to two days, which rightly postpones the items
+		h := launch(t, module(kind, func(setup *Setup, t Topology) Stmt {
+			s := helpers.DeclareScheduler("$$jobs", setup, t, helpers.SchedulerOptions{Every: 5 * time.Second, MaxPerTick: 3})
+			ids := helpers.DeclareIDs("$$ids", t)
+			declareLog(t)
+			note := func(op string, part any) Stmt { return log(M{"op": op, "name": "*name", "job": "*job", "part": part}) }
+			s.Handle(Elems("*name", "*job"), note("start", 0),
+				ops.Range(0, 2).Out("*part"), ShufflePartition(), note("finish", "*part"))
+			return Do(Let("*record").Out(Elems("*name", "*delay")), HashPartition("*name"), ids.Next("*job"),
+				If("*delay", s.Schedule("*name", ops.Plus(ops.NowMillis(), "*delay"), L{"*name", "*job"}), note("schedule", 0)).
+					Else(s.Cancel("*name"), note("cancel", 0)))
+		}), l)
+		rng := rand.New(rand.NewPCG(uint64(seed), 2))
+		for range 40 {
+			var delay any = rng.IntN(8000)
+			if rng.IntN(6) == 0 {
+				delay = nil
+			}
+			h.append(L{fmt.Sprint("job", rng.IntN(20)), delay})
+			sim.Advance(rng.Int64N(1500))
+		}
+		sim.Advance(20_000)
+		settle(sim)
+
+		pending, started, finished := map[string]int64{}, map[int64]bool{}, map[[2]int64]int{}
+		for _, key := range HashingKeys("k", tasks) {
+			var entries []entry
+			h.read(&entries, "$$log", key, logged...)
+			for _, e := range entries {
+				switch e.Op {
+				case "schedule":
+					pending[e.Name] = e.Job
+				case "cancel":
+					delete(pending, e.Name)
+				case "finish":
+					finished[[2]int64{e.Job, int64(e.Part)}]++
+				case "start":
+					started[e.Job] = true
+					if pending[e.Name] == e.Job {
+						delete(pending, e.Name)
+					} else if kind == microbatch {
+						t.Fatalf("%+v was not pending", e)
+					}
+				}
+			}
+			h.expect(0, "$$jobs", key, helpers.Pending()...)
+		}
+		if len(pending) > 0 || len(started) == 0 {
+			t.Fatalf("%d jobs were started, and these never were: %v", len(started), pending)
+		}
+		for job := range started {
+			for part := range int64(2) {
+				if n := finished[[2]int64{job, part}]; n == 0 || n > 1 && kind == microbatch {
+					t.Fatalf("part %d of job %d was finished %d times", part, job, n)
+				}
+			}
+		}
+	})
+}

@@ -1,0 +1,144 @@
+package helpers
+
+import (
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// The fields that are stored for each key. An element's position is its number in insertion order, from 1.
+const (
+	fieldElements  = "elements"  // position → element
+	fieldPositions = "positions" // ID → position
+	fieldLast      = "last"      // the last position that was assigned
+	fieldEvicted   = "evicted"   // the last position that was evicted
+)
+
+// maxEvictions bounds the work of one Add after an update has lowered the limit.
+const maxEvictions = 100
+
+// Sets stores one insertion-ordered set per key. Read the sets with Newest, Oldest, Has and Size.
+type Sets struct {
+	name  string
+	id    any // the function that returns an element's ID
+	limit int // 0 for none
+}
+
+// SetOptions make a set identify its elements by an ID, such as a field of a record. By default, an element is its own
+// ID.
+type SetOptions struct {
+	// ID returns the ID of an element. It is a Go function, a RamaFn or a function of package ops.
+	ID any
+	// IDClass is the class of the IDs.
+	IDClass Schema
+}
+
+// DeclareOrderedSets declares a PState with one set per key. key and element are classes, such as String.
+func DeclareOrderedSets(name string, t Topology, key, element Schema, options ...SetOptions) *Sets {
+	return declareSets(declare(name, t), t, key, element, options)
+}
+
+// DeclareBoundedSets is like DeclareOrderedSets, but a set holds at most limit elements. Adding an element to a full
+// set evicts the oldest one.
+func DeclareBoundedSets(name string, t Topology, key, element Schema, limit int, options ...SetOptions) *Sets {
+	d := declare(name, t)
+	if limit < 1 {
+		d.failf("the limit of %s must be at least 1, but got %d; for sets without a limit, use DeclareOrderedSets",
+			name, limit)
+	}
+	s := declareSets(d, t, key, element, options)
+	s.limit = limit
+	return s
+}
+
+func declareSets(d declaration, t Topology, key, element Schema, options []SetOptions) *Sets {
+	o := only(d, options)
+	switch {
+	case (o.ID == nil) != (o.IDClass == nil):
+		d.failf("the options of %s set only one of ID and IDClass: set both, or neither", d.name)
+	case o.ID == nil:
+		o = SetOptions{ID: ops.Identity, IDClass: element}
+	}
+	t.DeclarePState(d.named(d.name), MapSchema(key, FixedKeys{
+		fieldElements:  MapSchema(Long, element).Subindexed().WithoutSize(),
+		fieldPositions: MapSchema(o.IDClass, Long).Subindexed(),
+		fieldLast:      Long,
+		fieldEvicted:   Long,
+	}))
+	return &Sets{name: d.name, id: o.ID}
+}
+
+// only returns the optional last argument of a Declare function.
+func only[T any](d declaration, options []T) (o T) {
+	if len(options) > 1 {
+		d.failf("%s is declared with %d option structs: combine them into one", d.name, len(options))
+	}
+	if len(options) == 1 {
+		o = options[0]
+	}
+	return o
+}
+
+// Add makes element the newest element of key's set. If the set already has an element with the same ID, Add replaces
+// that element and keeps its position, so a repeated Add does not change the order.
+func (s *Sets) Add(key, element any) Stmt {
+	k, e, id := GenVar("*key"), GenVar("*element"), GenVar("*id")
+	known, position := GenVar("*known"), GenVar("*position")
+	return Do(
+		Let(key).Out(k),
+		Let(element).Out(e),
+		Call(s.id, e).Out(id),
+		If(ops.IsNil(id), Throw("cannot add to "+s.name+": the element or its ID is nil")),
+		LocalSelect(s.name, Key(k, fieldPositions, id)).Out(known),
+		If(known,
+			LocalTransform(s.name, Key(k, fieldElements, known), TermVal(e)),
+		).Else(
+			LocalSelect(s.name, Key(k, fieldLast), NilToVal(0), View(ops.Inc)).Out(position),
+			LocalTransform(s.name, Key(k), MultiPath(
+				Path(Key(fieldElements, position), TermVal(e)),
+				Path(Key(fieldPositions, id), TermVal(position)),
+				Path(Key(fieldLast), TermVal(position)),
+			)),
+			s.evict(k),
+		),
+	)
+}
+
+// evict removes the oldest elements of a set that exceeds the limit.
+func (s *Sets) evict(k string) Stmt {
+	if s.limit == 0 {
+		return Do()
+	}
+	size, evicted, position, e := GenVar("*size"), GenVar("*evicted"), GenVar("*position"), GenVar("*element")
+	excess := ops.Min(ops.Minus(size, s.limit), maxEvictions)
+	return Atomic(
+		LocalSelect(s.name, Size(k)...).Out(size),
+		Filter(ops.Gt(size, s.limit)),
+		// The scan starts after the last eviction, so that storage need not skip the rows that were deleted before.
+		LocalSelect(s.name, Key(k, fieldEvicted), NilToVal(0)).Out(evicted),
+		LocalSelect(s.name, Key(k, fieldElements),
+			SortedMapRangeFrom(evicted, RangeOptions{ExcludeStart: true, Max: excess}), All).Out(Elems(position, e)),
+		s.delete(k, Call(s.id, e), position),
+		LocalTransform(s.name, Key(k, fieldEvicted), TermVal(position)),
+	)
+}
+
+// Remove removes the element with the given ID from key's set, if the set has one.
+func (s *Sets) Remove(key, id any) Stmt {
+	k, i, position := GenVar("*key"), GenVar("*id"), GenVar("*position")
+	return Do(
+		Let(key).Out(k),
+		Let(id).Out(i),
+		LocalSelect(s.name, Key(k, fieldPositions, i)).Out(position),
+		If(position, s.delete(k, i, position)),
+	)
+}
+
+func (s *Sets) delete(k string, id any, position string) Stmt {
+	return LocalTransform(s.name, Key(k), MultiPath(
+		Path(Key(fieldElements, position), None),
+		Path(Key(fieldPositions, id), None),
+	))
+}
+
+// Clear removes key and its whole set. Cursors into that set become invalid.
+func (s *Sets) Clear(key any) Stmt { return LocalTransform(s.name, Key(key), None) }
