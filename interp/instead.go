@@ -48,7 +48,7 @@ var instead = map[string]string{
 	"golang.org/x/sync/errgroup": "external Go modules are not available; use sync.WaitGroup to wait for goroutines",
 	"github.com/google/uuid": "external Go modules are not available; generate a rama.UUIDValue with rama.NewUUID, or " +
 		"with ops.NewUUID in dataflow",
-	"github.com/ramaworkshop/ramaworkshop": "use the packages rama, rama/ops and rama/aggs",
+	"github.com/ramaworkshop/ramaworkshop": "use the packages rama, rama/ops, rama/aggs and rama/helpers",
 }
 
 const noFiles = "programs have no file access; keep the contents in a string and read it with strings.NewReader"

@@ -36,10 +36,17 @@ func (at inherited) body(body []dataflow.Stmt) {
 			at.body(branch.Else)
 		} else if atomic, ok := s.(*dataflow.Atomic); ok && at.take(&atomic.At) {
 			at.body(atomic.Body)
-		} else if call, ok := s.(*dataflow.Call); !ok || at.take(&call.At) {
+		} else if call, ok := s.(*dataflow.Call); !ok || !isInvalid(call) && at.take(&call.At) {
 			at.parts(s)
 		}
 	}
+}
+
+// isInvalid reports whether a call stands for a mistake, such as a nil statement. The check reports such a call at the
+// preceding statement, which is more precise.
+func isInvalid(c *dataflow.Call) bool {
+	_, ok := c.Op.(dataflow.InvalidOp)
+	return ok
 }
 
 func (at inherited) call(c *dataflow.Call) {

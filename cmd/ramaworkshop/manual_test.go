@@ -209,6 +209,31 @@ func Main(ctx context.Context) error {
 	return c.Close()
 }
 `, "60\n"},
+	{"helpers", strings.Replace(manualHead, "import (", `import ("github.com/ramaworkshop/ramaworkshop/rama/helpers"`, 1) + `
+func Main(ctx context.Context) error {
+	clock := StartSimTime()
+	defer clock.Close()
+	c := NewCluster()
+	defer c.Close()
+	check(c.Launch(ctx, Module("Shop", func(setup *Setup, topologies *Topologies) {
+		for _, depot := range []string{"*orders", "*views", "*carts"} {
+			setup.DeclareDepot(depot, HashBy("user"))
+		}
+		s := topologies.Stream("shop")
+		SAMPLE helpers.DeclareIDs
+		SAMPLE helpers.DeclareBoundedSets
+		SAMPLE helpers.DeclareScheduler
+	}), Launch{Tasks: 1}))
+	for _, depot := range []string{"*orders", "*views", "*carts"} {
+		acks, err := c.Depot("Shop", depot).Append(ctx, M{"user": "alice", "product": "tea"})
+		fmt.Println(acks["shop"], err)
+	}
+	SAMPLE helpers.Newest
+	fmt.Println(page, err)
+	clock.Advance(2 * time.Minute)
+	return nil
+}
+`, "1 <nil>\n<nil> <nil>\n<nil> <nil>\n{[tea] 1} <nil>\nremind alice\n"},
 	{"update", launched(stream+`setup.DeclareDepot("*old", Random)
 	s.DeclarePState("$$old", Long)`, `next := Module("Words", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", HashBy(ops.Identity))

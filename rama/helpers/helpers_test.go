@@ -121,9 +121,12 @@ func underFaults(t *testing.T, test func(t *testing.T, kind string, l Launch, se
 		})
 		t.Run(kind+" replicated", func(t *testing.T) {
 			suite.OnlyLong(t)
-			simtest.EachReplicated(t, func(t *testing.T, seed int64, sim *sched.Sim) {
-				test(t, kind, Launch{Tasks: tasks, Threads: 2, Workers: 2, ReplicationFactor: 3}, seed, sim)
-			})
+			for seed, last := simtest.Seeds(12); seed <= last && !t.Failed(); seed++ {
+				simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
+					sim.Faults = simtest.ReplicaFaults(seed)
+					test(t, kind, Launch{Tasks: tasks, Threads: 2, Workers: 2, ReplicationFactor: 3}, seed, sim)
+				})
+			}
 		})
 	}
 }

@@ -1,6 +1,7 @@
 package helpers_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -71,6 +72,30 @@ func TestFailingHandler(t *testing.T) {
 		clock.Advance(2 * time.Minute)
 		h.expect(L{"good", "good", "bad"}, "$$log", 0, logged...)
 		clock.Close()
+	}
+}
+
+// The scheduler's depot is trimmed, but not past a failing item. A throttled topology gets each item once.
+func TestBacklogInHandler(t *testing.T) {
+	const items = 1500
+	broken := true
+	h, clock := timed(t, module(stream, func(setup *Setup, t Topology) Stmt {
+		setup.SetOption("t", "topology.stream.max.executing.per.task", 50)
+		s := helpers.DeclareScheduler("$$jobs", setup, t, helpers.SchedulerOptions{Every: time.Minute})
+		declareLog(t)
+		s.Handle("*n", Assert(Call(func(n int) bool { return n > 0 || !broken }, "*n"), "broken"), log("*n"))
+		return Do(ops.Range(ops.First("*record"), ops.Last("*record")).Out("*n"), s.Schedule("*n", 0, "*n"))
+	}))
+	handled := Path(Key("entries"), View(ops.Count))
+	h.append(L{0, items})
+	clock.Advance(30 * time.Minute)
+	h.expect(items-1, "$$log", 0, handled...)
+	broken = false
+	h.append(L{items, items + 1})
+	clock.Advance(30 * time.Minute)
+	h.expect(items+1, "$$log", 0, handled...)
+	if _, err := h.c.Depot("M", "*jobsDue").Read(t.Context(), 0, 0, 1); !errors.Is(err, ErrOffset) {
+		t.Errorf("reading the first record: got %v, want ErrOffset", err)
 	}
 }
 
