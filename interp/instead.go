@@ -89,7 +89,14 @@ func insteadOf(p string, deployed bool) string {
 func importSentence(p string, deployed bool) string {
 	said := fmt.Sprintf("package %q cannot be imported here", p)
 	first, _, _ := strings.Cut(p, "/")
+	orNative := ""
+	if deployed {
+		orNative = "; or deploy with --native, which compiles the module and allows any import"
+	}
 	if s := insteadOf(p, deployed); s != "" {
+		if first == "net" || first == "database" || p == "os" || p == "crypto/tls" {
+			s += orNative
+		}
 		return said + ": " + s
 	}
 	if like := likePackage(p); like != "" {
@@ -104,9 +111,9 @@ func importSentence(p string, deployed bool) string {
 	case strings.HasPrefix(p, ".") || strings.HasPrefix(p, "/"):
 		return said + ": " + own
 	case strings.Contains(first, "."):
-		return said + ": only the DSL and standard library packages are available, and " + own
+		return said + ": only the DSL and standard library packages are available, and " + own + orNative
 	case first != p && !comesWithGo(first):
-		return said + ": " + own
+		return said + ": " + own + orNative
 	}
 	return said + "; the available packages are: " + strings.Join(shortPackages(), ", ")
 }

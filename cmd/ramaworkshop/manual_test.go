@@ -148,7 +148,7 @@ func Main(context.Context) error {
 	appendTo(ctx, c, "*words", "two", "two")
 	fmt.Print(<-lines, <-lines, <-lines)`), "<nil> <nil> resync = nil\n1 <nil> value = 1\n2 1 value = 2\n"},
 	{"select into", launched(counting, `appendTo(ctx, c, "*words", "two", "two")
-	SAMPLE SelectInto
+	SAMPLE SelectInto(ctx, &n
 	fmt.Println(n, err)`), "2 <nil>\n"},
 	{"ack level", launched(`SAMPLE SetOption`, `SAMPLE AppendAck)
 	fmt.Println(err)`), "<nil>\n"},

@@ -146,7 +146,7 @@ func line() string {
 func TestErrorsReferToTheCaller(t *testing.T) {
 	type sets = *helpers.Sets
 	type scheduler = *helpers.Scheduler
-	noClass := helpers.SetOptions{ID: ops.First}
+	id := helpers.SetOptions{ID: ops.First}
 	tooOften, negative := helpers.SchedulerOptions{Every: 5}, helpers.SchedulerOptions{MaxPerTick: -1}
 	declared := func(any) Stmt { return Do() }
 	withSets := func(use func(sets) Stmt) func(*Setup, Topology) Stmt {
@@ -163,7 +163,7 @@ func TestErrorsReferToTheCaller(t *testing.T) {
 		{line(), func(_ *Setup, t Topology) Stmt { return declared(helpers.DeclareIDs("ids", t)) }, "must be $$ followed"},
 		{line(), func(*Setup, Topology) Stmt { return declared(helpers.DeclareIDs("$$ids", nil)) }, "is nil"},
 		{line(), func(_ *Setup, t Topology) Stmt { return declared(helpers.DeclareBoundedSets("$$s", t, Long, Long, 0)) }, "at least 1"},
-		{line(), func(_ *Setup, t Topology) Stmt { return declared(helpers.DeclareOrderedSets("$$s", t, Long, Long, noClass)) }, "IDClass"},
+		{line(), func(_ *Setup, t Topology) Stmt { return declared(helpers.DeclareOrderedSets("$$s", t, Long, Long, id)) }, "IDClass"},
 		{line(), func(s *Setup, t Topology) Stmt { return declared(helpers.DeclareScheduler("$$s", s, t, tooOften)) }, "at least 1ms"},
 		{line(), func(s *Setup, t Topology) Stmt { return declared(helpers.DeclareScheduler("$$s", s, t, negative)) }, "negative"},
 		{line(), withSets(func(s sets) Stmt { return s.Add("a", "*typo") }), "*typo"},
