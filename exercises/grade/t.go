@@ -31,6 +31,10 @@ type T struct {
 	attempts, first map[string]int
 	// explain is that of the Options.
 	explain func(recovered any) (text, at string, grader bool)
+
+	stopped *string // the argument of stop, nil before
+	options Options
+	trial   *trial // nil outside a scenario of Explore
 }
 
 // finding is what Diagnose recognised first.
@@ -39,8 +43,11 @@ type finding struct {
 	event          int64
 }
 
-// stop ends a run: a check after which nothing else means anything has failed.
-type stop struct{}
+// stop ends the run. reason is why it could not judge, or "" if a check has failed after which no other is meaningful.
+func (t *T) stop(reason string) {
+	t.stopped = &reason // the interpreter may wrap the value of a panic
+	panic("the grader has stopped")
+}
 
 // Context is the run's.
 func (t *T) Context() context.Context { return t.ctx }
@@ -106,6 +113,9 @@ func (t *T) Check(name string, f func(c *C)) {
 		}
 	}
 	t.record(c.check)
+	if t.options.FailFast && c.check.Status == NotYet {
+		t.stop("")
+	}
 }
 
 func (t *T) record(c Check) {
@@ -129,7 +139,7 @@ func (t *T) record(c Check) {
 func (t *T) NoError(name string, err error) {
 	t.Check(name, func(c *C) { c.NoError(err) })
 	if err != nil {
-		panic(stop{})
+		t.stop("")
 	}
 }
 
@@ -202,6 +212,10 @@ type Options struct {
 	Explain func(recovered any) (text, at string, grader bool)
 	// Timeout bounds one run; 0 means a minute.
 	Timeout time.Duration
+	// FailFast ends a run at its first failed check.
+	FailFast bool
+	// Progress, if not nil, is called before each run of Explore.
+	Progress func(covered sched.Coverage)
 }
 
 // Run runs a grader with every seed, up to the first that does not pass.
@@ -237,6 +251,7 @@ func runSeed(
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 	t := &T{ctx: ctx, seed: seed, folder: o.Folder, journal: journal.NewRecorder(0, nil), explain: o.Explain}
+	t.options = o
 	t.journal.Steps = o.Journal != nil && len(o.Seeds) == 1 // somebody will look at it
 	env := runenv.Get()
 	env.Seed, env.Journal = seed, t.journal
@@ -262,11 +277,9 @@ func runSeed(
 // run runs the grader and returns why it could not judge, "" when it could.
 func (t *T) run(grader func(t *T), o Options) (reason string) {
 	defer func() {
-		r := recover()
-		if _, ok := r.(stop); ok || r == nil {
-			return
-		}
-		if reason == "" {
+		if r := recover(); t.stopped != nil {
+			reason = *t.stopped
+		} else if r != nil {
 			reason = t.panicked(r, o)
 		}
 	}()
