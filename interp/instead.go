@@ -48,7 +48,7 @@ var instead = map[string]string{
 	"golang.org/x/sync/errgroup": "external Go modules are not available; use sync.WaitGroup to wait for goroutines",
 	"github.com/google/uuid": "external Go modules are not available; generate a rama.UUIDValue with rama.NewUUID, or " +
 		"with ops.NewUUID in dataflow",
-	"github.com/ramaworkshop/ramaworkshop": "use the packages rama, rama/ops and rama/aggs",
+	"github.com/ramaworkshop/ramaworkshop": "use the packages rama, rama/ops, rama/aggs and rama/helpers",
 }
 
 const noFiles = "programs have no file access; keep the contents in a string and read it with strings.NewReader"
@@ -89,7 +89,14 @@ func insteadOf(p string, deployed bool) string {
 func importSentence(p string, deployed bool) string {
 	said := fmt.Sprintf("package %q cannot be imported here", p)
 	first, _, _ := strings.Cut(p, "/")
+	orNative := ""
+	if deployed {
+		orNative = "; or deploy with --native, which compiles the module and allows any import"
+	}
 	if s := insteadOf(p, deployed); s != "" {
+		if first == "net" || first == "database" || p == "os" || p == "crypto/tls" {
+			s += orNative
+		}
 		return said + ": " + s
 	}
 	if like := likePackage(p); like != "" {
@@ -104,9 +111,9 @@ func importSentence(p string, deployed bool) string {
 	case strings.HasPrefix(p, ".") || strings.HasPrefix(p, "/"):
 		return said + ": " + own
 	case strings.Contains(first, "."):
-		return said + ": only the DSL and standard library packages are available, and " + own
+		return said + ": only the DSL and standard library packages are available, and " + own + orNative
 	case first != p && !comesWithGo(first):
-		return said + ": " + own
+		return said + ": " + own + orNative
 	}
 	return said + "; the available packages are: " + strings.Join(shortPackages(), ", ")
 }

@@ -148,7 +148,7 @@ func Main(context.Context) error {
 	appendTo(ctx, c, "*words", "two", "two")
 	fmt.Print(<-lines, <-lines, <-lines)`), "<nil> <nil> resync = nil\n1 <nil> value = 1\n2 1 value = 2\n"},
 	{"select into", launched(counting, `appendTo(ctx, c, "*words", "two", "two")
-	SAMPLE SelectInto
+	SAMPLE SelectInto(ctx, &n
 	fmt.Println(n, err)`), "2 <nil>\n"},
 	{"ack level", launched(`SAMPLE SetOption`, `SAMPLE AppendAck)
 	fmt.Println(err)`), "<nil>\n"},
@@ -209,6 +209,31 @@ func Main(ctx context.Context) error {
 	return c.Close()
 }
 `, "60\n"},
+	{"helpers", strings.Replace(manualHead, "import (", `import ("github.com/ramaworkshop/ramaworkshop/rama/helpers"`, 1) + `
+func Main(ctx context.Context) error {
+	clock := StartSimTime()
+	defer clock.Close()
+	c := NewCluster()
+	defer c.Close()
+	check(c.Launch(ctx, Module("Shop", func(setup *Setup, topologies *Topologies) {
+		for _, depot := range []string{"*orders", "*views", "*carts"} {
+			setup.DeclareDepot(depot, HashBy("user"))
+		}
+		s := topologies.Stream("shop")
+		SAMPLE helpers.DeclareIDs
+		SAMPLE helpers.DeclareBoundedSets
+		SAMPLE helpers.DeclareScheduler
+	}), Launch{Tasks: 1}))
+	for _, depot := range []string{"*orders", "*views", "*carts"} {
+		acks, err := c.Depot("Shop", depot).Append(ctx, M{"user": "alice", "product": "tea"})
+		fmt.Println(acks["shop"], err)
+	}
+	SAMPLE helpers.Newest
+	fmt.Println(page, err)
+	clock.Advance(2 * time.Minute)
+	return nil
+}
+`, "1 <nil>\n<nil> <nil>\n<nil> <nil>\n{[tea] 1} <nil>\nremind alice\n"},
 	{"update", launched(stream+`setup.DeclareDepot("*old", Random)
 	s.DeclarePState("$$old", Long)`, `next := Module("Words", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", HashBy(ops.Identity))
