@@ -44,6 +44,7 @@ type Benchmark struct {
 var Benchmarks = slices.Concat([]Benchmark{
 	{"save-verdict", saveVerdict},
 	{"cold-check", coldCheck},
+	{"explore-todo", exploreTodo},
 	{"append-memory", serving(appendInMemory)},
 	{"append-disk", serving(appendOnDisk)},
 	{"two-hops", serving(twoHopsInMemory)},
@@ -81,6 +82,8 @@ var Benchmarks = slices.Concat([]Benchmark{
 var LongBenchmarks = []Benchmark{
 	{"false-elections", fullSize.falseElections},
 	{"transfer-memory", transferMemory(1 << 30)},
+	{"native", fullNative.functions},
+	{"redeploy", fullNative.redeploy},
 }
 
 // servingGC is the percentage of GOGC for a process that serves: most of what the engine allocates lives as

@@ -67,12 +67,13 @@ func newRoot() *cobra.Command {
 	addGroup(root, "learning", "Learning:",
 		newList(f), newLesson(f), newNames(f), newCheck(f), newWatch(f), newHint(f), newSolution(f), newReset(f),
 		newUndo(f), newRedo(f), newSkip(f), newRun(f), newStep(f), newExplain(f), newProgress(f), newRepl(f),
+		newTask(f), newRoute(f), newClass(f),
 	)
 	addGroup(root, "cluster", "Cluster:",
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),
 		newDeploy(f), newScale(), newRebuild(), newDestroy(), newAppend(), newSelect(), newQuery(),
-		newDepot(), newExport(),
-		newPause(), newResume(), newSetOption(), newSkipRecord(), newBackup(), newRestore(), newTorture(),
+		newDepot(), newExport(), newPause(), newResume(), newSetOption(), newSkipRecord(), newBackup(), newRestore(),
+		newTorture(),
 	)
 	addGroup(root, "authoring", "Authoring:", newAuthor(), newCourse(f))
 	addGroup(root, "other", "Other:", newDoctor(f), newBench(), newVersion())

@@ -98,6 +98,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if len(m.Errs) > 0 { // such as a missing secret, which must fail an update before the old workers stop
 		return dataflow.Join(m.Errs...)
 	}
+	worker.KeepHeadroom()
 	if p.spec.TLSDir != "" {
 		if p.server, p.out, err = certs.Node(p.spec.TLSDir); err != nil {
 			return err

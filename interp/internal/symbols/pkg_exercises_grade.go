@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "cc1fd5138e58631a",
+		API:        "9f1a803eea3f1404",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),
