@@ -39,6 +39,7 @@ func TestSymbolsAreUpToDate(t *testing.T) {
 			t.Fatalf("load %s: %v", p.PkgPath, p.Errors[0])
 		}
 		switch s := symbols.Lookup(p.PkgPath); {
+		case s == nil && p.PkgPath == ourModule+"/rama/native": // only compiled modules use it
 		case s == nil:
 			t.Errorf("%s cannot be imported by programs: %s", p.PkgPath, regenerate)
 		case s.API != fingerprint.Of(p.Types):

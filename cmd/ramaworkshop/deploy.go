@@ -29,7 +29,7 @@ func newDeploy(f *flags) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "deploy", Short: "Launch or update a module", Args: cobra.NoArgs,
 		Long: "Launch or update a module. The source code is sent to the nodes, which check it\nand interpret it. With " +
-			"--native, it is compiled with your Go toolchain and go.mod\ninstead, and can import any package.\n\nAn update " +
+			"--native, it is compiled with your Go toolchain and\ngo.mod instead, and can import any package.\n\nAn update " +
 			"keeps the module's data and settings. If the new version no longer\ndeclares one of the module's depots or " +
 			"PStates, you must list that depot or\nPState in --objects-to-delete.",
 		Example: "  ramaworkshop deploy --action launch --source words.go --tasks 4 --threads 2\n" +
