@@ -1,0 +1,227 @@
+//go:build unix
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/ramaworkshop/ramaworkshop/examples/social"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// shareGoCaches lets commands with another HOME use this machine's Go caches, and no network.
+func shareGoCaches(t *testing.T) {
+	t.Helper()
+	for _, name := range []string{"GOCACHE", "GOMODCACHE"} {
+		out, err := exec.CommandContext(t.Context(), "go", "env", name).Output()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Setenv(name, strings.TrimSpace(string(out)))
+	}
+	t.Setenv("GOPROXY", "off")
+	t.Setenv("GOWORK", "off")
+}
+
+// repositoryPath returns the absolute path of a file in this repository.
+func repositoryPath(t *testing.T, name string) string {
+	t.Helper()
+	path, err := filepath.Abs(filepath.Join("../..", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// The social example, compiled and at factor 3, keeps delivering posts and webhooks while a node is down.
+func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
+	suite.OnlyLong(t)
+	const key = "the signing key of this test"
+	var mu sync.Mutex
+	refused, delivered := map[string]bool{}, map[string]bool{} // by idempotency key
+	accepting := true
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, err := io.ReadAll(r.Body)
+		if err != nil {
+			return // the sender was killed
+		}
+		if r.Header.Get("X-Signature") != social.Signature(key, body) {
+			t.Errorf("wrong signature for %s", body)
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		if id := r.Header.Get("Idempotency-Key"); accepting {
+			delivered[id] = true
+		} else {
+			refused[id] = true
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	}))
+	defer server.Close()
+	accept := func(yes bool) {
+		mu.Lock()
+		defer mu.Unlock()
+		accepting = yes
+	}
+	await := func(what string, calls map[string]bool, n int) {
+		t.Helper()
+		suite.Eventually(t, fmt.Sprint(n, " webhook calls ", what), func() bool {
+			mu.Lock()
+			defer mu.Unlock()
+			return len(calls) == n
+		})
+	}
+
+	shareGoCaches(t)
+	t.Setenv("RAMAWORKSHOP_SECRET_WEBHOOK_KEY", key)
+	l := newLearner(t)
+	l.up(3)
+	// Three workers have a leader on each node, so that killing any node causes a failover.
+	l.sees("Social", "deploy", "--native", "--action", "launch", "--source", repositoryPath(t, "examples/social"),
+		"--threads", "3", "--replication-factor", "3", "--set", "webhook.url="+server.URL, "--set", "fanout.chunk=1")
+
+	// The module's records are idempotent, so an append with an unknown outcome can be repeated.
+	send := func(depot, format string, args ...any) {
+		t.Helper()
+		var out string
+		var err error
+		if !eventually(func() bool {
+			out, err = l.types("append", "Social", depot, fmt.Sprintf(format, args...), "--dir", l.dir)
+			return err == nil
+		}) {
+			t.Fatalf("append to %s: %v\n%s", depot, err, out)
+		}
+	}
+	authors := []string{"alice", "carol", "dave", "erin", "frank", "grace"}
+	post := func(text string) {
+		t.Helper()
+		for _, author := range authors {
+			send("*posts", `NewPost{Author: %q, Text: %q, Key: %[2]q}`, author, text)
+		}
+	}
+	for _, author := range authors {
+		send("*signUps", `SignUp{Name: %q, Key: "1"}`, author)
+		for _, follower := range []string{"zoe", "bob"} {
+			send("*follows", `Follow{Follower: %q, Followee: %q}`, follower, author)
+		}
+	}
+	post("before")
+	await("before the failure", delivered, len(authors))
+
+	// The node dies with undelivered events in its outbox.
+	accept(false)
+	post("during")
+	await("to be refused", refused, len(authors))
+	l.sees("node2", "cluster", "kill", "node2")
+	accept(true)
+	post("after")
+	await("in total", delivered, 3*len(authors))
+
+	// bob is in the second chunk of each post.
+	var out string
+	if !eventually(func() bool {
+		out, _ = l.types("query", "Social", "timeline", `"bob"`, "0", "100", "--json", "--dir", l.dir)
+		return json.Valid([]byte(out)) && strings.Count(out, `"author"`) == 3*len(authors)
+	}) {
+		t.Errorf("bob's timeline should have %d posts:\n%s", 3*len(authors), out)
+	}
+}
+
+// The code and the commands of the lesson "Your own repository" work in the order in which the lesson gives them.
+func TestLessonYourRepository(t *testing.T) {
+	suite.OnlyLong(t)
+	shareGoCaches(t)
+	read := func(path string) string {
+		b, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(b)
+	}
+	l := newLearner(t)
+	l.up(3)
+	home := filepath.Dir(l.dir)
+	if err := os.Symlink(l.dir, filepath.Join(home, "ramaworkshop")); err != nil { // the default workshop folder
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	write := func(name, text string) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	fixed := false
+	var transcript strings.Builder
+	run := func(line string) {
+		if sub, ok := strings.CutPrefix(line, "cd "); ok {
+			dir = filepath.Join(dir, sub)
+			return
+		}
+		if line == "go mod tidy" { // which needs the network; the repository's requirements have the same effect
+			mod, err := modfile.Parse("go.mod", []byte(read(repositoryPath(t, "go.mod"))), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			line = "go mod edit -require " + mod.Module.Mod.Path + "@v0.0.0"
+			for _, r := range mod.Require {
+				line += " -require " + r.Mod.String()
+			}
+			write("go.sum", read(repositoryPath(t, "go.sum")))
+		}
+		cmd := exec.CommandContext(t.Context(), "sh", "-c",
+			strings.ReplaceAll(line, "../ramaworkshop", "'"+repositoryPath(t, ".")+"'"))
+		cmd.Dir, cmd.Env = dir, append(os.Environ(), "HOME="+home)
+		out, err := cmd.CombinedOutput()
+		if line == "go test" && !fixed {
+			if err == nil || !strings.Contains(string(out), "with the faults") || !strings.Contains(string(out), "has 2 visits") {
+				t.Fatalf("the first go test should find a double count: %v\n%s", err, out)
+			}
+		} else if err != nil {
+			t.Fatalf("%s: %v\n%s", line, err, out)
+		}
+		fmt.Fprintf(&transcript, "$ %.80s\n%s", line, out)
+	}
+
+	lesson := read(repositoryPath(t, "lessons/content/11-production/07-your-repository.md"))
+	for _, block := range regexp.MustCompile("(?s)```(\\w+)\n(.*?)```").FindAllStringSubmatch(lesson, -1) {
+		kind, text := block[1], block[2]
+		first, _, _ := strings.Cut(text, "\n")
+		switch name, isFile := strings.CutPrefix(first, "// "); {
+		case kind == "text":
+			for line := range strings.Lines(strings.ReplaceAll(text, "\\\n", "")) {
+				run(strings.TrimSpace(line))
+			}
+		case isFile:
+			write(name, text)
+		default:
+			fixed = true
+			write("guestbook.go", strings.NewReplacer("\tsetup.DeclareDepot(\"*visits\", Random)\n", text,
+				"\t\tHashPartition(\"*name\"),\n", "").Replace(read(filepath.Join(dir, "guestbook.go"))))
+		}
+	}
+	t.Log(transcript.String())
+	for _, want := range []string{`"alice"\W+value\W+2\b`, `"bob"\W+value\W+1\b`} {
+		if !regexp.MustCompile(want).MatchString(transcript.String()) {
+			t.Errorf("the export of $$visits does not match %s", want)
+		}
+	}
+	if saved := read(filepath.Join(dir, "saved.jsonl")); strings.Count(saved, "\n") != 4 {
+		t.Errorf("saved.jsonl should have four records:\n%s", saved)
+	}
+	run(`ramaworkshop append Guestbook '*visits' --file saved.jsonl`)
+	l.seesSoon("4", "select", "Guestbook", "$$visits", `Key("alice")`)
+	l.seesSoon("1", "select", "Guestbook", "$$visits", `Key("robot")`) // ignored only before the update
+}
