@@ -122,3 +122,7 @@ require (
 	google.golang.org/genproto/googleapis/api v0.0.0-20261208174415-ec42e8b014cb // indirect
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20261202194610-22e8acf14972 // indirect
 )
+
+// Pebble's dependencies require this version, which still contains the packages of the later modules
+// genproto/googleapis/*. In an application with a go.work, their imports would be ambiguous.
+exclude google.golang.org/genproto v0.0.0-20230410155749-daa745c078e1
