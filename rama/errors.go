@@ -36,8 +36,8 @@ var (
 	ErrThrottled = engine.ErrThrottled
 	// ErrTimeout: the events of a record did not end in time.
 	ErrTimeout = engine.ErrTimeout
-	// ErrUnanswered: a worker of a cluster of other processes died, or was lost, before it answered. A record that was
-	// appended may be in the depot or not; appended again, it may be there twice.
+	// ErrUnanswered: a worker of a cluster of other processes crashed or became unreachable, and the client's own retries
+	// have failed too. The record may or may not be in the depot, so appending it again can create a duplicate.
 	ErrUnanswered = task.ErrUnanswered
 	// ErrClosed: the cluster is closed.
 	ErrClosed = task.ErrClosed

@@ -13,9 +13,13 @@ import (
 // faults lists their kinds as for Faults, for example "stop; lose". A fault with a position, such as "lose hop 2", is
 // injected into every run. To repeat a counterexample, pass its faults with k = 0.
 //
-//	runs, err := ExploreFaults(t.Context(), "stop; lose", 2, func(ctx context.Context, r *FaultRun) error {
+//	runs, err := ExploreFaults(ctx, "stop; lose", 2, func(ctx context.Context, r *FaultRun) error {
 //		c := r.NewCluster()
-//		...
+//		if err := c.Launch(ctx, Words, Launch{Tasks: 4}); err != nil {
+//			return err
+//		}
+//		c.Depot("Words", "*words").Append(ctx, "hello")
+//		return r.Settle() // and then check the PStates
 //	})
 //
 // The result counts the runs that passed, indexed by their number of faults. The error is nil only if every placement

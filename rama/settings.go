@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
@@ -16,7 +17,7 @@ import (
 // WithSettings returns a copy of the module that has these settings in addition to its current ones. It does for an
 // in-process cluster what "deploy --set" does for a deployed module.
 //
-//	err := cluster.Launch(ctx, Hooks.WithSettings(map[string]string{"url": server.URL}), Launch{Tasks: 4})
+//	err := cluster.Launch(ctx, Words.WithSettings(map[string]string{"region": "us"}), Launch{Tasks: 4})
 func (m *ModuleDef) WithSettings(settings map[string]string) *ModuleDef {
 	return m.with(settings, nil)
 }
@@ -80,8 +81,12 @@ func (s *Setup) Setting(key, fallback string) string {
 func (s *Setup) RequiredSetting(key string) string {
 	v, ok := s.setting(key)
 	if !ok && !s.in.noSettings {
-		s.failf(placeOf(key), "the setting %q is required: deploy the module with --set %[1]s=VALUE, or use WithSettings "+
-			"in a program", key)
+		similar := ""
+		if like := near.Name(key, slices.Sorted(maps.Keys(s.in.settings))); like != "" {
+			similar = fmt.Sprintf(" (%q is set, but that is a different key)", like)
+		}
+		s.failf(placeOf(key), "the setting %q is required%s: deploy the module with --set %[1]s=VALUE, or use "+
+			"WithSettings in a program", key, similar)
 	}
 	return v
 }

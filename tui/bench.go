@@ -191,6 +191,8 @@ func (b *bench) recordGraded(a *attempt) {
 	if a.status() == grade.Passed { // else the end is near what is wrong
 		b.travel.StartAtFirstPart()
 		b.moved()
+	} else if cs := a.checks(); len(cs) > 0 && cs[0].Faults != "" && a.story().ByID(cs[0].Event) != nil {
+		b.goTo(int(cs[0].Event))
 	}
 }
 

@@ -42,6 +42,13 @@ func TestTreeScreens(t *testing.T) {
 	}
 }
 
+func TestFailedFaultSearchOpensAtFault(t *testing.T) {
+	g := program.NewGrader()
+	defer g.Close()
+	d := start(t, 120, 36, func(o *Options) { o.Grader = g }).open("inventory")
+	d.save("inventory", d.wrongAnswer("inventory", "hop-before-stock")).sees("not yet · ", " · fault")
+}
+
 // What wrong answers of the to-do app have written, at the entry that the finding names, and a step
 // before it.
 func TestTodoScreens(t *testing.T) {

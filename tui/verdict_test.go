@@ -121,7 +121,8 @@ func TestTheEnd(t *testing.T) {
 	}
 	h.update(p)
 	last := all[len(all)-1]
-	h.open(last.ID).save(last.ID, solution(h)).has("✓ passed. This was the last exercise. Press esc to return")
+	h.open(last.ID).save(last.ID, solution(h)).has("✓ passed. Press n to continue.")
+	h.press("n").has("Production · ", "repository") // only a lesson follows
 	h.press("esc").has("Course complete", "--faults", "docs/program.md").press("n").has("You have passed or skipped every exercise.")
 	h.press("esc").has("You have completed the course", "--faults", "docs/program.md")
 	if strings.Contains(h.text(), "← next") {

@@ -4,7 +4,11 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +16,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
@@ -96,6 +101,28 @@ func (f *Folder) SetName(name string) error {
 		return fmt.Errorf("invalid name: use one line of at most %d characters, without control characters", maxName)
 	}
 	return f.changeSettings(func(s *settings) { s.Name = name })
+}
+
+// SaveExport writes the result of Export to a file. It replaces an earlier export, but no other data.
+func SaveExport(file string, content []byte) error {
+	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+		var old Progress
+		if info.Size() <= maxExport {
+			b, err := os.ReadFile(file)
+			if err != nil {
+				return err
+			}
+			_ = json.Unmarshal(textfile.Text(b), &old) // other data leaves it empty
+		}
+		if old.Version < 1 || old.Exercises == nil {
+			return fmt.Errorf("%s exists and is not a progress export: choose another name, or delete the file first", file)
+		}
+	}
+	err := os.WriteFile(file, content, 0o644)
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("cannot write %s: the directory %s does not exist; create it first", file, filepath.Dir(file))
+	}
+	return err
 }
 
 // Export returns the progress as a file for Import and ReadClass.

@@ -72,6 +72,10 @@ func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.M
 	var check *inspect.Check
 	m, err := c.check(ctx, code, func(module string) (_ *inspect.Check, err error) {
 		state, check, err = c.planUpdate(ctx, module, code.Settings, del)
+		if err == nil && code.Source != nil && state.Modules[module].Now().Binary != nil {
+			fmt.Fprintf(c.output(), "Note: the running version of %s is compiled, but this update is interpreted. To "+
+				"compile it, add --native.\n", module)
+		}
 		return check, err
 	})
 	if err != nil {

@@ -16,7 +16,8 @@ type Report struct {
 	// Unprocessed is the part of Stored for which a topology did not report success.
 	Unprocessed Ranges `json:"unprocessed_ranges"`
 	// Unknown are the records that may or may not be in the depot.
-	Unknown Ranges `json:"unknown_ranges"`
+	Unknown        Ranges `json:"unknown_ranges"`
+	UnknownRecords int64  `json:"unknown_records"`
 	// Unhandled is the number of stored records for whose type no topology has a branch. HandledTypes are the types that
 	// have one.
 	Unhandled    int64    `json:"unhandled"`
@@ -48,6 +49,9 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 		note(&report.Unprocessed, stored && o.Err != nil, &wasUnprocessed)
 		if o.Err != nil && failure == nil {
 			report.FailedAt, failure = o.At.From, fmt.Errorf("%s %d: %w", r.Format.Unit(), o.At.From, o.Err)
+		}
+		if !known {
+			report.UnknownRecords++
 		}
 		if !stored {
 			missing = true

@@ -143,8 +143,13 @@ func (r *Reader) nextLine() (record Record, ok bool) {
 	if record.Err = cmp.Or(err, s.failed()); record.Err == nil {
 		record.Value, record.Err = decodeAt(s.text, line, column)
 	}
+	if record.Err != nil && line == 1 && tableHeader.Match(s.text) {
+		record.Err = errors.New("expected JSON, but found a list of names, as in a CSV file: convert the input to JSON Lines")
+	}
 	return record, true
 }
+
+var tableHeader = regexp.MustCompile(`^"?\pL[\pL\d _.-]*"?[,;\t]`)
 
 func (r *Reader) nextElement() (record Record, ok bool) {
 	s := r.s

@@ -58,6 +58,7 @@ func TestReader(t *testing.T) {
 	}{
 		{in: "", want: "line"},
 		{in: "7", want: "line 1=7"},
+		{in: "name,age\nAda,36\n", want: "line 1!expected JSON, but found a list of names, as in a CSV file…"},
 		{in: "\ufeff\"a\" \r\n\r\n \t\r\n{\"b\": \"]\\\"\"}\r\n\ufeffnull\r2.0", want: `line 1="a" 4={"b": "]\""} 5=nil 6=2.0`},
 		{in: "{\n \"a\": [\n1]\n}\n{\n}\n", want: `line 1-4={"a": [1]} 5-6={}`},
 		{in: inUTF16("\ufeff\"😀\"\r\n2", binary.LittleEndian), want: `line 1="😀" 2=2`},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -74,6 +75,9 @@ func newAppend() *cobra.Command {
 		}
 		v, err := cliargs.Value(args[2], sourceOf(ctx, c, args[0]))
 		if err != nil {
+			if info, missing := os.Stat(args[2]); missing == nil && info.Mode().IsRegular() {
+				err = fmt.Errorf("%s is a file, not a value; to import its records, use --file %[1]s", cliargs.Quote(args[2]))
+			}
 			return nil, err
 		}
 		program, err := c.Program(args[0])

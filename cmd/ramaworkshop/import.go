@@ -184,26 +184,65 @@ func (f *importFlags) resume(
 // failed describes an import that has stopped, for people and for scripts.
 func (f *importFlags) failed(err error, out imported, module string, skipped transfer.Ranges) error {
 	out.Error = err.Error()
+	text, code := f.report(err, out, module, skipped, transfer.Ranges.String)
+	if short, _ := f.report(err, out, module, skipped, abbreviated); short != text {
+		if file, err := saveReport(text); err == nil {
+			text = short + "\nThe complete lists are in " + file + "."
+		}
+	}
+	return &failure{errors.New(text), code, out}
+}
+
+// mostRanges is the length from which a list of ranges would bury the rest of a report.
+const mostRanges = 12
+
+func abbreviated(rs transfer.Ranges) string {
+	if len(rs) <= mostRanges {
+		return rs.String()
+	}
+	return fmt.Sprintf("%v,… (%d more ranges)", rs[:3], len(rs)-3)
+}
+
+func saveReport(text string) (file string, err error) {
+	f, err := os.CreateTemp("", "ramaworkshop-import-*.txt")
+	if err != nil {
+		return "", err
+	}
+	_, err = fmt.Fprintln(f, text)
+	return f.Name(), errors.Join(err, f.Close())
+}
+
+// report returns the text and the exit status of an import that has stopped. The resume command is never abbreviated.
+func (f *importFlags) report(
+	err error, out imported, module string, skipped transfer.Ranges, list func(transfer.Ranges) string,
+) (text string, code int) {
 	units, code := out.Unit+"s", exitUsage
+	named := func(rs transfer.Ranges) string {
+		if len(rs) == 1 && rs[0].From == rs[0].To {
+			return out.Unit + " " + list(rs)
+		}
+		return units + " " + list(rs)
+	}
 	lines := []string{errorText(err)}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	if len(skipped) > 0 {
-		add("Skipped: %s %v.", units, skipped)
+		add("Skipped: %s.", named(skipped))
 	}
 	if out.Records == 0 {
 		add("Stored: nothing.")
 	} else {
-		add("Stored: %s %v (%s).", units, out.Stored, plural.Count(int(out.Records), "record"))
+		add("Stored: %s (%s).", named(out.Stored), plural.Count(int(out.Records), "record"))
 	}
 	if len(out.Unprocessed) > 0 {
-		add(`Stored, but not processed: %s %v. Run "ramaworkshop status %s" to see whether they are being retried. To `+
-			"import without waiting for the topologies, use --ack stored.", units, out.Unprocessed, cliargs.Quote(module))
+		add(`Stored, but not processed: %s. Run "ramaworkshop status %s" to see whether they are being retried. To `+
+			"import without waiting for the topologies, use --ack stored.", named(out.Unprocessed), cliargs.Quote(module))
 		if out.Unprocessed.Has(out.FailedAt) {
 			code = exitNotYet
 		}
 	}
 	if len(out.Unknown) > 0 {
-		add("Unknown: %s %v. These may or may not have been stored.", units, out.Unknown)
+		add("Unknown: %s (%s). These may or may not have been stored.", named(out.Unknown),
+			plural.Count(int(out.UnknownRecords), "record"))
 		code = exitBroken
 	}
 	if out.Resume != "" {
@@ -216,7 +255,7 @@ func (f *importFlags) failed(err error, out imported, module string, skipped tra
 	}
 	if len(out.Unknown) > 0 {
 		add("That command omits the unknown %s. To send them again, which can create duplicates, use --skip %s instead.",
-			units, cliargs.Quote(transfer.Union(skipped, out.Stored).String()))
+			units, cliargs.Quote(list(transfer.Union(skipped, out.Stored))))
 	}
-	return &failure{errors.New(strings.Join(lines, "\n")), code, out}
+	return strings.Join(lines, "\n"), code
 }

@@ -234,6 +234,10 @@ func Main(ctx context.Context) error {
 	return nil
 }
 `, "1 <nil>\n<nil> <nil>\n<nil> <nil>\n{[tea] 1} <nil>\nremind alice\n"},
+	{"fault search", strings.Replace(launched(counting, `
+	t := struct{ Context func() context.Context }{func() context.Context { return ctx }}
+	SAMPLE ExploreFaults
+	fmt.Println(len(runs), err)`), `"fmt"`, `"errors"; "fmt"`, 1), "2 <nil>\n"},
 	{"update", launched(stream+`setup.DeclareDepot("*old", Random)
 	s.DeclarePState("$$old", Long)`, `next := Module("Words", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", HashBy(ops.Identity))

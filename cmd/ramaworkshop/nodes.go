@@ -162,7 +162,11 @@ recent operations.`,
 func printStatus(w io.Writer, s status.Module) error {
 	printNoLeader(w, s.NoLeader)
 	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
-	if s.Reason != "" {
+	switch {
+	case s.Reason == "":
+	case s.State == meta.Running && s.Condition != status.Condition(s.State): // it does not explain the condition
+		fmt.Fprintf(w, "\nEarlier, %s", hanging(s.Reason))
+	default:
 		fmt.Fprintf(w, ": %s", hanging(s.Reason))
 	}
 	fmt.Fprintln(w)

@@ -65,7 +65,7 @@ working on, and the last findings. It does not contain your source files.`,
 			if err != nil {
 				return err
 			}
-			return os.WriteFile(args[0], b, 0o644)
+			return workshop.SaveExport(args[0], b)
 		},
 	}
 	export.Flags().StringVar(&name, "name", "", "your `NAME`, for your teacher; later exports also use it")

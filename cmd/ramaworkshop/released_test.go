@@ -23,6 +23,9 @@ func commandLine() []string {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		add(append([]any{c.CommandPath()}, fields(c.Use)[1:]...)...)
+		if one, many := strings.CutSuffix(c.Use, "..."); many { // "ID..." also takes a single ID
+			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
+		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) { add(c.CommandPath(), "--"+f.Name, f.Value.Type()) })
 		for _, sub := range c.Commands() {
 			walk(sub)

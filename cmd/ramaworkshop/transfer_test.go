@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/creack/pty"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/transfer"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -163,5 +165,23 @@ func TestImportAndExport(t *testing.T) {
 	}
 	if out := l.shellPrints(`(ramaworkshop export Ledger '*numbers'; echo $? >&2) | head -n 1 >/dev/null`, 0); out != "141\n" {
 		t.Errorf("after a broken pipe, export prints %q", out)
+	}
+}
+
+func TestLongImportReportIsSaved(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("TMPDIR", dir)
+	out := imported{Unit: "line", Resume: "resume"}
+	for line := int64(1); line < 200; line += 2 {
+		out.Stored = append(out.Stored, transfer.Range{From: line, To: line})
+		out.Unknown = append(out.Unknown, transfer.Range{From: line + 1, To: line + 1})
+	}
+	out.Records, out.UnknownRecords = 100, 100
+	text := (&importFlags{file: "f"}).failed(errors.New("no quorum"), out, "M", nil).Error()
+	_, file, _ := strings.Cut(text, "The complete lists are in ")
+	saved, err := os.ReadFile(strings.TrimSuffix(file, "."))
+	if !strings.Contains(text, "Unknown: lines 2,4,6,… (97 more ranges) (100 records)") || err != nil ||
+		!strings.Contains(string(saved), out.Unknown.String()) {
+		t.Errorf("the report is\n%s\nand the saved one is\n%s\n%v", text, saved, err)
 	}
 }
