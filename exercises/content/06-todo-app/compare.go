@@ -22,6 +22,7 @@ type fault struct {
 	key       string // of a list by its name
 	field     string
 	got, want any
+	unchanged bool // the entry is the same as at the previous comparison
 	// What to look at: a write of that key on that task, or the append.
 	at    string
 	event int64
@@ -86,7 +87,7 @@ func shown(v any) any {
 // strayed says that the event left the task where it should have written.
 func (r *run) strayed(f fault) string {
 	hops := r.t.Hops()[r.hops:]
-	if f.kind != differs || f.field != "items" || len(hops) == 0 || hops[0].To == f.task {
+	if r.plain || f.kind != differs || f.field != "items" || len(hops) == 0 || hops[0].To == f.task {
 		return ""
 	}
 	return fmt.Sprintf(" The event hopped to task %d, which does not store this list. The depot is partitioned by list "+
@@ -100,7 +101,8 @@ type partition struct {
 	task   int
 	keys   map[string]bool // by their names
 	have   map[string]any
-	stray  any // a key that is at home on another task, nil for none
+	same   map[string]bool // unchanged since the previous comparison
+	stray  any             // a key that is at home on another task, nil for none
 }
 
 func (r *run) toCompare() []partition {
@@ -119,6 +121,7 @@ func (r *run) toCompare() []partition {
 				continue
 			}
 			in := partition{pstate: p, task: task, keys: map[string]bool{}, have: map[string]any{}}
+			in.same = map[string]bool{}
 			for _, name := range touched {
 				in.keys[name] = true
 			}
@@ -133,7 +136,7 @@ func (r *run) toCompare() []partition {
 				if !in.keys[name] && Equal(before[k], v) {
 					continue
 				}
-				in.keys[name], in.have[name] = true, v
+				in.keys[name], in.have[name], in.same[name] = true, v, Equal(before[k], v)
 				if grade.TaskOf(k, r.tasks) != task {
 					in.stray = k
 				}
@@ -211,8 +214,11 @@ func (r *run) inPartition(p partition) fault {
 		if f.kind == fine {
 			f = r.inTime(p.pstate+" "+k, v)
 		}
+		if f.kind == fine && p.pstate == "$$profiles" {
+			f = r.inRegistration(k, v)
+		}
 		if f.kind != fine {
-			f.pstate, f.task, f.key = p.pstate, p.task, k
+			f.pstate, f.task, f.key, f.unchanged = p.pstate, p.task, k, p.same[k]
 			return f
 		}
 	}
@@ -239,6 +245,15 @@ func (r *run) inValue(got, want M) fault {
 		}
 	}
 	return fault{}
+}
+
+// inRegistration checks that a profile that stores a registration ID has the one that created it.
+func (r *run) inRegistration(username string, profile any) fault {
+	got, want := r.named(grade.Field(profile, "registrationID")), r.want.users[username].registration
+	if got == nil || want == "" || got == want {
+		return fault{}
+	}
+	return fault{kind: differs, field: "registrationID", got: got, want: want}
 }
 
 // inTime wants a time in milliseconds, and the same one as the first time.

@@ -64,8 +64,40 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 		"expect.", r.what)
 }
 
+// unexpected is the finding for a wrong value whose cause the run does not show.
+func unexpected(f fault) (code, text string) {
+	if f.field == "items" {
+		return "unexpected-value", "are not the expected ones."
+	}
+	return "unexpected-value", "does not have the expected value."
+}
+
+// symptom is the finding for a fault in a scenario with unusual data. It describes the fault without naming a cause.
+func (r *run) symptom(f fault) (code, text string) {
+	code, text = unexpected(f)
+	value := grade.Field(r.command, "value")
+	switch {
+	case r.way == concurrent:
+		return "neither-order", text + " The result matches neither order of the two commands. " + atomicity
+	case r.note != "":
+		return "late-repeat", text
+	case f.kind == missing:
+		return "entry-missing", "is missing."
+	case f.unchanged && value == "":
+		return "empty-string-ignored", "did not change. The empty string is a valid value."
+	case f.unchanged && value == false:
+		return "false-ignored", "did not change. false is a valid value."
+	case r.handler == "AddTodo" && f.field == "items":
+		return "unexpected-items", text + " A record is a duplicate if, and only if, the list has an item with its ID."
+	}
+	return code, text
+}
+
 // explain names the mistake that leaves a fault.
 func (r *run) explain(f fault) (code, text string) {
+	if r.plain && f.kind != elsewhere {
+		return r.symptom(f)
+	}
 	if r.way == concurrent {
 		return "race", "is incorrect, although the same handlers work when commands arrive one at a time. " + atomicity
 	}
@@ -73,7 +105,7 @@ func (r *run) explain(f fault) (code, text string) {
 		return "not-retried", "is incorrect after a fault, and the command was never retried. Check the source's Retry " +
 			"option. By default, a source retries a record whose processing was interrupted."
 	}
-	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" {
+	if r.meanwhile != nil && f.pstate == "$$profiles" && f.key == "bob" && !r.want.users["alice"].lists["home"] {
 		return "sharer-has-left", "is missing a list that bob owns. When alice shared the list, the first attempt made bob " +
 			"an owner but did not update his profile. Then alice removed herself as an owner. The retry checked whether " +
 			"alice is an owner and stopped. The profile update must not depend on that check. After the statement that adds " +
@@ -179,8 +211,15 @@ func (r *run) explainUser(f fault) (code, text string) {
 		if f.got == nil {
 			return "nothing-written", "is not set."
 		}
+		if r.created["$$profiles "+f.key] == nil { // the profile is new
+			return unexpected(f)
+		}
 		if r.cameAgain() {
 			return registeredOver()
+		}
+		if f.field == "registrationID" {
+			return "registration-id-changed", "has changed. It must remain the ID of the registration that created the " +
+				"profile. If the profile already exists, write nothing."
 		}
 		return "user-overwritten", "has changed. The user already existed, and a different registration overwrote the " +
 			"profile. Check whether the profile exists before you write."
@@ -193,6 +232,8 @@ func (r *run) explainUser(f fault) (code, text string) {
 	case Equal(f.got, c.Value):
 		return "another-field", fmt.Sprintf("has changed, but the command edits the field %q. The field name is in the "+
 			"variable *field, which you can pass to Key.", c.Field)
+	case f.got != nil:
+		return unexpected(f)
 	}
 	return "profile-replaced", "is missing, because the whole profile was replaced by one with a single field. Navigate " +
 		"to the field, and replace only its value."

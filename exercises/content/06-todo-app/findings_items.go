@@ -101,8 +101,13 @@ func (r *run) explainEdit(c EditTodo, f fault, got, want []string) (code, text s
 	case wrongField != "":
 		return "another-field", fmt.Sprintf("include an item whose field %q has changed, but the command edits the field "+
 			"%q. The field name is in the variable *field.", wrongField, c.Field)
-	case own && wrong == 1:
+	case own && wrong == 1 && f.unchanged:
 		return "nothing-written", "do not show the edit: the item is unchanged."
+	case own && wrong == 1 && r.resent:
+		return "edit-not-idempotent", "have changed again, although they were correct after the first delivery. The " +
+			"handler must be idempotent: set the field to *value, regardless of its old value."
+	case own && wrong == 1:
+		return unexpected(f)
 	case wrong > 1 && !own:
 		return "all-edited", "have all changed. Edit only the item with the command's todoID. Use Selected, which tests " +
 			"the ID while the path stays at the item."

@@ -4,6 +4,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -37,6 +39,20 @@ type list struct {
 }
 
 func newWorld() *world { return &world{users: map[string]*user{}, lists: map[string]*list{}} }
+
+// copied returns a world to which commands can be applied without changing w.
+func (w *world) copied() *world {
+	out := newWorld()
+	for _, name := range slices.Sorted(maps.Keys(w.users)) {
+		u := w.users[name]
+		out.users[name] = &user{maps.Clone(u.fields), maps.Clone(u.lists), u.registration}
+	}
+	for _, name := range slices.Sorted(maps.Keys(w.lists)) {
+		l := w.lists[name]
+		out.lists[name] = &list{l.name, slices.Clone(l.items), maps.Clone(l.owners)}
+	}
+	return out
+}
 
 // apply does a command, and returns what its appender has to get, nil for nothing.
 func (w *world) apply(command any, names map[any]string) (ack any) {

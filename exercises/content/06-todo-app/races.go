@@ -41,6 +41,9 @@ func (r *run) appendAll(records ...any) []any {
 	for _, record := range records {
 		r.depot = depotOf(record)
 		futures = append(futures, r.c.Depot("TodoAppModule", r.depot).AppendAsync(r.t.Context(), record))
+		if r.gap > 0 {
+			r.t.Pass(r.gap)
+		}
 	}
 	var responses []any
 	for _, f := range futures {
@@ -54,20 +57,28 @@ func (r *run) appendAll(records ...any) []any {
 
 // together appends commands concurrently, if all their handlers are written, and compares the PStates.
 func (r *run) together(commands ...any) {
-	var described []string
-	for _, c := range commands {
-		if r.handler, r.what = describe(c, r.names); r.failed || !r.written() {
-			return
-		}
-		described = append(described, r.what)
+	if !r.describeAll(commands...) {
+		return
 	}
 	r.appendAll(commands...)
 	for _, c := range commands {
 		r.command = c
 		r.want.apply(c, r.names)
 	}
-	r.what = strings.Join(described, " and ") + " were appended concurrently"
 	r.compareConcurrent()
+}
+
+// describeAll describes concurrent commands for a finding. It returns false if they are not to be appended.
+func (r *run) describeAll(commands ...any) bool {
+	var described []string
+	for _, c := range commands {
+		if r.handler, r.what = describe(c, r.names); r.failed || !r.written() {
+			return false
+		}
+		described = append(described, r.what)
+	}
+	r.what = strings.Join(described, " and ") + " were appended concurrently"
+	return true
 }
 
 // registerTwice lets two people register one username concurrently. Either may win.

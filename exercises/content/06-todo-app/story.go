@@ -45,6 +45,9 @@ type run struct {
 	created map[string]any   // the times that were seen first, by PState and key
 	fine    map[string][]any // what was in the partitions of a PState when they were compared
 	failed  bool
+	plain   bool          // findings name no cause
+	note    string        // added to the description of the next commands
+	gap     time.Duration // between concurrent appends
 
 	// The command that is looked at.
 	command   any
@@ -53,7 +56,8 @@ type run struct {
 	depot     string
 	handler   string
 	what      string
-	hops      int // how many there were before it
+	hops      int  // how many there were before it
+	resent    bool // its first delivery had the correct result
 }
 
 // gradeUpTo checks the first handlers, as many as there are up to the named one.
@@ -91,15 +95,21 @@ func gradeUpTo(t *grade.T, last string) {
 		return
 	}
 	r = launch(t, 2, level, once)
-	r.chance(int(t.Seed()))
+	if r.chance(int(t.Seed())); !r.failed {
+		checkEdges(t, level)
+	}
 }
 
-func launch(t *grade.T, tasks, level int, w way) *run {
-	r := &run{
+func newRun(t *grade.T, tasks, level int, w way) *run {
+	return &run{
 		t: t, c: t.Cluster(), tasks: tasks, level: level, way: w, want: newWorld(),
 		names: map[any]string{}, ids: map[string]UUIDValue{}, created: map[string]any{},
 		fine: map[string][]any{},
 	}
+}
+
+func launch(t *grade.T, tasks, level int, w way) *run {
+	r := newRun(t, tasks, level, w)
 	t.NoError("the module launches", r.c.Launch(t.Context(), TodoAppModule, Launch{Tasks: tasks, Threads: 2}))
 	return r
 }
@@ -192,6 +202,14 @@ func (r *run) leaving() {
 	r.do(ShareList{"alice", home, "bob"})
 }
 
+// bobIsOwner reports whether the interrupted ShareList of leaving has reached the list. If it has not, a retry after
+// alice has left is right to do nothing.
+func (r *run) bobIsOwner() bool {
+	lists := r.c.PState("TodoAppModule", "$$lists")
+	owners, err := lists.Select(r.t.Context(), Key(r.id("home"), "owners"), SetElem("bob"))
+	return err == nil && len(owners) > 0
+}
+
 // chance is a story that the seed decides, with every way of delivery.
 func (r *run) chance(seed int) {
 	users := []string{"alice", "bob", "carol"}
@@ -275,7 +293,12 @@ func (r *run) do(command any) {
 	if r.failed || !r.written() {
 		return
 	}
-	r.command, r.depot, r.hops = command, depotOf(command), len(r.t.Hops())
+	r.command, r.depot, r.resent = command, depotOf(command), false
+	if r.plain {
+		r.what += details(command) + r.note
+	} else {
+		r.hops = len(r.t.Hops())
+	}
 	d := r.c.Depot("TodoAppModule", r.depot)
 	var acks Acks
 	var err error
@@ -299,7 +322,7 @@ func (r *run) do(command any) {
 	} else if r.t.Interrupted(int(r.way-interrupted2)+2, deliver) {
 		r.what += " (retried after a crash between two of its events)"
 		r.want.apply(command, r.names)
-		if r.meanwhile != nil {
+		if r.meanwhile != nil && r.bobIsOwner() {
 			_, err := r.c.Depot("TodoAppModule", depotOf(r.meanwhile)).Append(r.t.Context(), r.meanwhile)
 			r.t.NoError("the user who shared a list can leave it", err)
 			r.want.apply(r.meanwhile, r.names)
@@ -312,7 +335,7 @@ func (r *run) do(command any) {
 	if r.way == again && !r.failed {
 		r.t.Pass(50 * time.Millisecond)
 		deliver()
-		r.what += " (delivered a second time)"
+		r.what, r.resent = r.what+" (delivered a second time)", true
 		r.settle(acks, err, "delivered twice")
 	}
 }
@@ -339,6 +362,9 @@ func (r *run) settle(acks Acks, err error, how string) {
 	r.compare(how)
 	if signsUp && !r.failed && !Equal(acks["core"], ack) {
 		code, text := r.wrongAck(acks["core"], ack, known)
+		if r.plain {
+			code, text = "unexpected-response", fmt.Sprintf("After %s, the append returned the wrong value.", r.what)
+		}
 		r.t.Diagnose(code, "%s", text)
 		r.check(how, func(k *grade.C) { k.Equal(acks["core"], ack, "%s", text) })
 	}

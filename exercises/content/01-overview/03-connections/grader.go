@@ -25,7 +25,9 @@ func Grade(t *grade.T) {
 		r.written = len(t.Writes("$$open"))
 		r.least, r.most = map[string]int{}, map[string]int{}
 		if r.slow {
-			r.together()
+			if r.together() {
+				r.similarNames()
+			}
 			return
 		}
 		for _, e := range []change{
@@ -117,7 +119,7 @@ func (r *run) expect(e change, again bool) {
 }
 
 // together appends many changes at a time, over a slow network.
-func (r *run) together() {
+func (r *run) together() bool {
 	var waiting []*Future
 	r.t.Slow(time.Second)
 	for i := 0; i < 12; i++ {
@@ -133,7 +135,35 @@ func (r *run) together() {
 		r.t.NoError("connections can be appended", err)
 	}
 	r.t.Slow(0)
-	r.look("After 9 connections were opened and 3 were closed concurrently", change{})
+	return r.look("After 9 connections were opened and 3 were closed concurrently", change{})
+}
+
+// similarNames counts up and back to 0 for servers with similar names, and reads all their counts after each step.
+func (r *run) similarNames() {
+	names, open := []string{"app-1", "APP-1", "app-10"}, map[string]int{}
+	for _, step := range []struct{ server, by int }{{0, 20}, {1, 1}, {2, 2}, {1, -1}, {0, -20}, {0, 1}} {
+		server, depot := names[step.server], "*opened"
+		if step.by < 0 {
+			depot = "*closed"
+		}
+		for range max(step.by, -step.by) {
+			_, err := r.c.Depot("Connections", depot).Append(r.t.Context(), server)
+			r.t.NoError("connections can be appended", err)
+		}
+		open[server] += step.by
+		for _, name := range names {
+			got, err := r.c.PState("Connections", "$$open").SelectOne(r.t.Context(), Key(name))
+			r.t.NoError("$$open can be read", err)
+			if Equal(got, open[name]) || got == nil && open[name] == 0 {
+				continue
+			}
+			r.t.Check("open connections are counted", func(k *grade.C) {
+				k.Fail("unexpected-value", "After %q was appended to %s, the count for %q is incorrect.", server, depot, name)
+				k.Equal(got, open[name], "")
+			})
+			return
+		}
+	}
 }
 
 // look holds all counts against what has happened.

@@ -20,6 +20,44 @@ func Grade(t *grade.T) {
 		if !b.read("nobody", "Before any transfers") || !b.transfers() {
 			return
 		}
+		if b.again {
+			b.unusual()
+		}
+	}
+}
+
+// unusual tests a long statement, a late duplicate, an amount of 0, and IDs and accounts that differ only in case.
+func (b *bank) unusual() {
+	send := func(r M) {
+		_, err := b.c.Depot("Bank", "*transfers").Append(b.t.Context(), r)
+		b.t.NoError("transfers can be appended", err)
+	}
+	add := func(id, account string, amount int) {
+		r := M{"id": id, "account": account, "amount": amount}
+		b.sent[account] = append(b.sent[account], r)
+		send(r)
+	}
+	add("x", "alice", 0)
+	add("X", "alice", 0)
+	for i, account := range []string{"Alice", "ALICE", "alice2", "ali"} {
+		add(fmt.Sprint("y", i), account, 5)
+	}
+	for i := range 110 {
+		add(fmt.Sprint("u", 110-i), "bob", i%3)
+	}
+	send(b.sent["bob"][0].(M))
+	for _, account := range []string{"alice", "Alice", "ali", "bob", "nobody"} {
+		got, err := Statement(b.t.Context(), b.c, account)
+		b.t.NoError("statements can be read", err)
+		if want := b.sent[account]; len(got)+len(want) > 0 && !Equal(L(got), want) {
+			b.t.Check("statements are in order", func(k *grade.C) {
+				k.Fail("unexpected-value", "After more transfers, the statement for %q is incorrect. It has %d records; "+
+					"expected %d.", account, len(got), len(want))
+				k.Equal(ids(got), ids(want), "")
+				k.Equal(L(got), want, "")
+			})
+			return
+		}
 	}
 }
 

@@ -44,6 +44,45 @@ func Grade(t *grade.T) {
 		}
 	}
 	t.Explore("stop; lose; double; delay", 1, underFault)
+	similarOrders(t)
+}
+
+// similarOrders tests identical orders in a row, and names that differ only in case.
+func similarOrders(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), Invoices, Launch{Tasks: 1, Threads: 1}))
+	orders := []order{{"North", "alice"}, {"north", "Alice"}, {"nort", "halice"}, {"north", "north"}}
+	for range 20 {
+		orders = append(orders, order{"north", "alice"})
+	}
+	numbers, counts := map[string]int{}, map[string]int{}
+	for _, o := range orders {
+		acks, err := c.Depot("Invoices", "*orders").Append(t.Context(), o.record())
+		t.NoError("orders can be appended", err)
+		count, err := c.PState("Invoices", "$$orders").SelectOne(t.Context(), Key(o.customer))
+		t.NoError("$$orders can be read", err)
+		numbers[o.shop]++
+		counts[o.customer]++
+		got := M{"invoice number": numberIn(acks), "customer's orders": count}
+		want := M{"invoice number": numbers[o.shop], "customer's orders": counts[o.customer]}
+		if !Equal(got, want) {
+			t.Check("orders get correct invoice numbers", func(k *grade.C) {
+				k.Fail("unexpected-value", "After %q ordered from the shop %q, the result is incorrect.", o.customer, o.shop)
+				k.Equal(got, want, "")
+			})
+			return
+		}
+	}
+}
+
+// numberIn returns the value that a topology returned, or nil.
+func numberIn(acks Acks) (number any) {
+	for _, topology := range slices.Sorted(maps.Keys(acks)) {
+		if v := acks[topology]; v != nil {
+			number = v
+		}
+	}
+	return number
 }
 
 // underFault places an order in a run of the fault search, between two orders without faults.
@@ -126,13 +165,7 @@ func (m *market) spread() bool {
 
 // numbered looks at the number that an order got.
 func (m *market) numbered(what string, o order, acks Acks) bool {
-	var got any
-	for _, topology := range slices.Sorted(maps.Keys(acks)) {
-		v := acks[topology]
-		if v != nil {
-			got = v
-		}
-	}
+	got := numberIn(acks)
 	before := m.given[o.shop]
 	m.given[o.shop] = append(before, got)
 	want, all := len(before)+1, 0
@@ -245,6 +278,17 @@ func (m *market) rushes() bool {
 		}
 	}
 	m.t.Slow(0)
+	for _, shop := range []string{"north", "south"} {
+		for n := range len(m.given[shop]) {
+			if contains(m.given[shop], 1) && !contains(m.given[shop], n+1) { // a later run explains a wrong first number
+				m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
+					k.Fail("number-skipped", "After 24 concurrent orders without any failure, the shop %s has skipped the "+
+						"number %d. Its orders got %v.", shop, n+1, Value(m.given[shop]))
+				})
+				return false
+			}
+		}
+	}
 	return m.counted("After 24 concurrent orders")
 }
 

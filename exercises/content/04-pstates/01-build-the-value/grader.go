@@ -60,6 +60,27 @@ func Grade(t *grade.T) {
 			}
 		}
 	})
+	besideEachList(t)
+}
+
+// besideEachList builds on a value that has other entries, some of them empty, in both inner maps.
+func besideEachList(t *grade.T) {
+	neighbours := func() M {
+		return M{"a0": M{"c1": L{0}, "A1": L{}}, "b0": M{"a1": L{""}, "b1": L{}}, "A0": M{"a1": L{1}}, "": M{}}
+	}
+	want := neighbours()
+	for _, p := range places {
+		want[p.outer].(M)[p.inner] = p.list
+	}
+	got, err := builtOn(t, neighbours())
+	t.NoError("Build returns no error", err)
+	t.Check("Build preserves existing data", func(k *grade.C) {
+		if !Equal(got, want) {
+			k.Fail("neighbours-changed", "Build must write the three lists and change nothing else. Before Build, the PState "+
+				"contained %v.", Value(neighbours()))
+			k.Equal(got, want, "")
+		}
+	})
 }
 
 // without is a schema for the three lists that refuses one of them.

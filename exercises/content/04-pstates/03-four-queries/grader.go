@@ -35,6 +35,10 @@ func Grade(t *grade.T) {
 	first := ""
 	for _, q := range queries {
 		one, two := ask(t, q, shown), ask(t, q, other)
+		if two.right() {
+			two.p.Close()
+			two = askOf(t, NewTestPState(Tree), q, unusualTree())
+		}
 		defer one.p.Close()
 		defer two.p.Close()
 		code, why := explainQuery(q, one, two)
@@ -70,9 +74,12 @@ type answer struct {
 
 func (a answer) right() bool { return a.err == nil && Equal(a.got, a.want) }
 
-func ask(t *grade.T, q query, tree M) answer {
+func ask(t *grade.T, q query, tree M) answer { return askOf(t, t.TestPState(Tree), q, tree) }
+
+// askOf writes a tree to the PState seen, runs a query on it, and closes it.
+func askOf(t *grade.T, seen *TestPState, q query, tree M) answer {
 	// Paths to compare with are tried on a PState of their own, which leaves no trace.
-	p, seen := NewTestPState(Tree), t.TestPState(Tree)
+	p := NewTestPState(Tree)
 	defer seen.Close()
 	t.NoError("the value can be written", errors.Join(p.Transform(TermVal(tree)), seen.Transform(TermVal(tree))))
 	a := answer{tree: tree, p: p, want: q.want(tree)}
@@ -98,7 +105,7 @@ func explainQuery(q query, shown, other answer) (code, why string) {
 	case code != "":
 	case shown.right():
 		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
-			"Check whether it hard-codes keys or indexes that only the example has."
+			"Compare the expected and the actual result for that value."
 	case uses(q, "Key(\""):
 		return "names-keys", "Your path hard-codes a key, so it visits only that key. It must " +
 			"select " + q.asked + ", regardless of which keys the maps have. MapVals visits all values of a map."
@@ -179,6 +186,18 @@ func otherTree(n int) M {
 		"l":    M{},
 		"m":    M{"c1": L{"p", "q", "r"}, "d1": L{-2 * n}, "e1": L{n, n, n + 7}, "f1": L{7, 5}},
 		"zeta": M{"a1": L{0, -3, "4", ""}},
+	}
+}
+
+// unusualTree has a long list, equal lists, zero values, a large number, and keys that differ only in case.
+func unusualTree() M {
+	long := L{}
+	for i := range 24 {
+		long = append(long, i%5)
+	}
+	return M{
+		"":  M{"": L{false, "", 0}, "A": long, "a": L{2, 2, 2}},
+		"a": M{"a": L{2, 2, 2}, "b": L{1 << 40, 1<<53 + 1}, "c": L{true}},
 	}
 }
 

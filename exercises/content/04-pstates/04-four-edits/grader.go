@@ -34,6 +34,9 @@ func Grade(t *grade.T) {
 		for n := 0; n < 5 && two.right(); n++ {
 			two = apply(NewTestPState(Tree), e, treeOfLength(n))
 		}
+		if two.right() {
+			two = apply(NewTestPState(Tree), e, unusualTree())
+		}
 		code, why := explainEdit(e, one, two)
 		// One finding can be diagnosed for all checks, the one of the first mistake; the checks of
 		// others name theirs.
@@ -118,7 +121,7 @@ func explainEdit(e edit, shown, other edited) (code, why string) {
 		return "transform-fails", "The transform failed, so nothing was changed: " + a.err.Error()
 	case shown.right():
 		return "only-the-shown", "The path works for the example value but not for another value with the same schema. " +
-			"Check whether it hard-codes a key or index that is correct only for the example."
+			"Compare the expected and the actual result for that value."
 	case Equal(a.got, a.tree):
 		return "nothing-changed", "The value is unchanged, because the path does not visit anything."
 	default:
@@ -134,6 +137,20 @@ func anotherTree(n int) M {
 		"b0": M{"b1": L{3, "b1"}, "c1": L{n, L{3}}},
 		"k0": M{"b1": L{}, "e1": L{3}},
 		"z0": M{},
+	}
+}
+
+// unusualTree has a long list, zero values, elements that the edits add, and keys that resemble those in the task.
+func unusualTree() M {
+	long := L{}
+	for i := range 24 {
+		long = append(long, i%4)
+	}
+	return M{
+		"":   M{"": L{"", false, nil, -3, 3, 3}, "B1": L{"!"}, "b10": L{"!", "!"}},
+		"b0": M{"C1": L{}, "c1": L{"z", "z"}},
+		"b1": M{"a1": long, "b1": L{1}},
+		"c0": M{"b1": L{0}},
 	}
 }
 
@@ -279,6 +296,8 @@ func bangMistake(a edited) (code, why string) {
 	case a.made(append(lists, Last, TermVal("!"))...):
 		return "last-replaced", `"!" replaced the last element, because Last visits an existing element. AfterElem visits ` +
 			"the empty position after it."
+	case !Equal(a.got, a.tree) && a.made(append(lists, Selected(All), AfterElem, TermVal("!"))...):
+		return "empty-lists-skipped", `"!" was appended only to the lists that have elements. Empty lists must get it too.`
 	case a.made(append(lists, TermVal(L{"!"}))...):
 		return "lists-replaced", `Each list now contains only "!", because TermVal replaced the whole list. Navigate to ` +
 			"the position after the last element."

@@ -40,6 +40,40 @@ func Grade(t *grade.T) {
 		}
 	}
 	t.Explore("stop; lose; double; delay", 1, underFault)
+	unusualPrices(t)
+}
+
+// unusualPrices tests zero values, equal prices, corrections in both directions, many shops, and names that differ only
+// in case or that are equal when concatenated.
+func unusualPrices(t *grade.T) {
+	s := &site{t: t, c: t.Cluster(), tasks: 4}
+	s.prices = map[string]map[string]map[int]int{"tea": {}, "Tea": {}, "te": {}}
+	t.NoError("the module launches", s.c.Launch(t.Context(), Prices, Launch{Tasks: s.tasks, Threads: 2}))
+	all := []price{
+		{"tea", "north", 9, 350}, {"tea", "North", 9, 350}, {"Tea", "north", 9, 200}, {"te", "anorth", 9, 100},
+		{"tea", "north", 9, 0}, {"tea", "north", 9, 350}, {"tea", "north", 0, 350}, {"tea", "north", 1000, 350},
+		{"tea", "north", 100, 300}, {"tea", "north", 10, 350}, {"tea", "north", 9, 340},
+	}
+	for i := range 12 {
+		all = append(all, price{"te", fmt.Sprint("shop ", i), 20 + i, 100})
+	}
+	for i := range 24 {
+		s.sets(price{"Tea", "north", 10 + i, 201 + i})
+	}
+	for _, p := range all {
+		s.sets(p)
+		for _, day := range []int{p.day, 10, 20_000} {
+			got, err := s.c.PState("Prices", "$$prices").Select(t.Context(), PricesOn(p.product, day)...)
+			t.NoError("clients can select with the path from PricesOn", err)
+			if want := s.on(p.product, day); !sameElements(got, want) {
+				t.Check(s.name(), func(k *grade.C) {
+					k.Fail("unexpected-value", "After %v, the prices for %q on day %d are incorrect.", p, p.product, day)
+					k.Equal(L(got), want, "")
+				})
+				return
+			}
+		}
+	}
 }
 
 // underFault sets a price and corrects it in a run of the fault search.
@@ -173,7 +207,7 @@ func numbers(v any) int {
 func (s *site) on(product string, day int) L {
 	var all []int
 	for _, days := range s.prices[product] {
-		if _, p := latest(days, day); p > 0 {
+		if d, p := latest(days, day); d >= 0 {
 			all = append(all, p)
 		}
 	}
@@ -185,8 +219,9 @@ func (s *site) on(product string, day int) L {
 	return out
 }
 
-// latest returns the last day up to another one that has a price.
+// latest returns the last day up to another one that has a price, or -1.
 func latest(days map[int]int, to int) (day, price int) {
+	day = -1
 	for d, p := range days {
 		if d <= to && d >= day {
 			day, price = d, p

@@ -33,6 +33,7 @@ func Grade(t *grade.T) {
 		{m: M{2: L{n}, 10: M{"in": n}, -1: nil}, want: L{L{-1, nil}, L{2, L{n}}, L{10, M{"in": n}}}},
 		{m: M{}, want: L{}},
 		{m: nil, want: L{}},
+		{m: M{"": false, "A": 0, "a": 0, "b": L{}}, want: L{L{"", false}, L{"A", 0}, L{"a", 0}, L{"b", L{}}}},
 	}
 	answers = ask(t, answers)
 	diagnose(t, answers)

@@ -38,6 +38,53 @@ func Grade(t *grade.T) {
 		}
 	}
 	t.Explore("stop; lose; double; delay", 1, underFault)
+	unusualMail(t)
+}
+
+// unusualMail tests a large group, a member who joins between messages, an empty text, a late duplicate, and names and
+// texts that differ only in case.
+func unusualMail(t *grade.T) {
+	o := &office{t: t, c: t.Cluster(), tasks: 2, members: map[string][]string{}, mails: map[string]L{}}
+	t.NoError("the module launches", o.c.Launch(t.Context(), Mail, Launch{Tasks: o.tasks, Threads: 2}))
+	everyone := []string{"alice", "Alice", "Ops", "bob"}
+	for i := range 16 {
+		everyone = append(everyone, fmt.Sprint("person ", i))
+		o.puts("all", everyone[4+i])
+	}
+	for _, m := range [][2]string{{"all", "ops"}, {"ops", "alice"}, {"ops", "Alice"}, {"OPS", "bob"}} {
+		o.puts(m[0], m[1])
+	}
+	send := func(to, text string) {
+		_, err := o.c.Depot("Mail", "*mails").Append(t.Context(), M{"to": to, "text": text})
+		t.NoError("messages can be appended", err)
+		reached := o.behind(to)
+		for _, person := range everyone {
+			if reached[person] && !contains(o.mails[person], text) {
+				o.mails[person] = append(o.mails[person], text)
+			}
+		}
+	}
+	send("all", "cake")
+	o.puts("ops", "bob")
+	send("all", "Cake")
+	send("ops", "")
+	send("Ops", "hello")
+	for i := range 12 {
+		send("alice", fmt.Sprint("note ", i))
+	}
+	send("alice", "note 0")
+	for _, person := range everyone {
+		got, err := o.c.PState("Mail", "$$inbox").Select(t.Context(), Key(person), All)
+		t.NoError("$$inbox can be read", err)
+		if want := o.mails[person]; len(got) != len(want) || !sameMails(got, want) {
+			t.Check("people receive their messages", func(k *grade.C) {
+				k.Fail("unexpected-value", "The inbox of %q is incorrect. The scenario has a large group, a member who joins "+
+					"between two messages, an empty text, a resent message, and names and texts that differ only in case.", person)
+				k.Equal(L(got), want, "")
+			})
+			return
+		}
+	}
 }
 
 // underFault sends a message to nested groups in a run of the fault search.

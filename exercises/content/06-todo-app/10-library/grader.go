@@ -46,6 +46,17 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
+	checkLibraryEdges(t)
+}
+
+// apply applies a command to the model.
+func (d *desk) apply(book, reader string, borrows bool) {
+	switch had := d.lentTo[book]; {
+	case borrows && had == "":
+		d.lentTo[book] = reader
+	case !borrows && had == reader:
+		delete(d.lentTo, book)
+	}
 }
 
 // underEachFault runs a scenario under every single fault.
@@ -111,12 +122,7 @@ func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
 	had := d.lentTo[book]
 	_, borrows := v.command.(Borrow)
-	switch {
-	case borrows && had == "":
-		d.lentTo[book] = reader
-	case !borrows && had == reader:
-		delete(d.lentTo, book)
-	}
+	d.apply(book, reader, borrows)
 	acks := d.takes(v.command)
 	d.t.Pass(quiet)
 	what := fmt.Sprintf("%v was appended while the book was available", Value(v.command))
@@ -335,19 +341,7 @@ func (d *desk) consistent(books ...string) (ok bool) {
 	wrong := ""
 	for tries := 0; tries < 20 && (tries == 0 || wrong != ""); tries++ {
 		d.t.Pass(quiet) // what was lost is missed after a minute, and may be lost again
-		wrong = ""
-		for _, book := range books {
-			for _, reader := range d.readers {
-				has := false
-				for _, b := range d.booksOf(reader) {
-					has = has || b == book
-				}
-				if who := d.holder(book); has != (who == reader) {
-					wrong = fmt.Sprintf("$$books has %v as the reader of %q, but in $$readers %s has "+
-						"%v", Value(who), book, reader, Value(L(d.booksOf(reader))))
-				}
-			}
-		}
+		wrong = d.disagreement(books...)
 	}
 	d.t.Check("books and readers are consistent under faults", func(k *grade.C) {
 		if ok = wrong == ""; !ok {
@@ -356,6 +350,23 @@ func (d *desk) consistent(books ...string) (ok bool) {
 		}
 	})
 	return ok
+}
+
+// disagreement describes where $$books and $$readers contradict each other about some books, or returns "".
+func (d *desk) disagreement(books ...string) (wrong string) {
+	for _, book := range books {
+		for _, reader := range d.readers {
+			has := false
+			for _, b := range d.booksOf(reader) {
+				has = has || b == book
+			}
+			if who := d.holder(book); has != (who == reader) {
+				wrong = fmt.Sprintf("$$books has %v as the reader of %q, but in $$readers %s has "+
+					"%v", Value(who), book, reader, Value(L(d.booksOf(reader))))
+			}
+		}
+	}
+	return wrong
 }
 
 // strayed finds a write at a key on another task than the key's own.

@@ -1,0 +1,218 @@
+//go:build exercise
+
+package main
+
+import (
+	"fmt"
+	"time"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+// checkEdges runs the scenarios with unusual data. Their findings show the expected and the actual value, and no cause.
+func checkEdges(t *grade.T, level int) {
+	for _, scenario := range []func(r *run){func(r *run) { r.edges() }, func(r *run) { r.overlaps() }} {
+		r := launch(t, 4, level, once)
+		r.plain = true
+		if scenario(r); r.failed {
+			return
+		}
+	}
+	if level >= 3 {
+		existingLists(t, level)
+	}
+}
+
+// edges uses zero values, equal contents, keys that differ only in case, and resends after the data has changed.
+func (r *run) edges() {
+	r.signUp("alice's", "alice", "")
+	r.signUp("Alice's", "Alice", "")
+	r.signUp("bob's", "bob", "alice")
+	r.signUp("somebody's", "alice", "Somebody")
+	for _, value := range []string{"Oslo", "oslo", "", " Oslo ", "Oslo"} {
+		r.do(EditProfileField{"Alice", "location", value})
+		r.do(EditProfileField{"bob", "name", value})
+	}
+	r.do(EditProfileField{"ALICE", "location", "Oslo"})
+	r.do(EditProfileField{"bob", "name", ""})
+	r.signUp("another Bob's", "bob", "Bob")
+	r.signUp("bob's", "bob", "alice")
+
+	home, twin := r.id("home"), r.id("twin")
+	r.do(CreateList{home, "alice", ""})
+	r.do(CreateList{twin, "alice", ""})
+	r.do(CreateList{home, "Alice", "Taken"})
+	r.do(CreateList{home, "alice", "Renamed"})
+	r.do(ShareList{"Alice", home, "bob"})
+	r.do(ShareList{"alice", home, "alice"})
+	r.do(ShareList{"alice", home, "Alice"})
+	r.do(CreateList{home, "alice", ""})
+	r.itemEdges(home, twin)
+	r.large(twin)
+	r.do(RemoveList{home, "Alice"})
+	r.do(ShareList{"Alice", home, "bob"})
+	r.do(ShareList{"alice", home, "Alice"})
+	r.do(RemoveList{home, "alice"})
+	r.do(RemoveList{home, "Alice"})
+	r.do(AddTodo{home, r.id("first"), "milk"})
+	r.do(CreateList{home, "bob", "New"})
+}
+
+func (r *run) itemEdges(home, twin UUIDValue) {
+	first, second, blank := r.id("first"), r.id("second"), r.id("blank")
+	for _, command := range []any{
+		AddTodo{home, first, "milk"}, AddTodo{home, second, "milk"}, AddTodo{home, blank, ""}, AddTodo{home, blank, ""},
+		AddTodo{twin, first, "milk"}, AddTodo{home, first, "oat milk"},
+		EditTodo{home, second, "completed", true}, EditTodo{home, second, "completed", true},
+		AddTodo{home, second, "milk"}, EditTodo{home, second, "content", ""}, AddTodo{home, second, "milk"},
+		EditTodo{home, second, "content", "milk"}, MoveTodo{home, second, 0}, AddTodo{home, second, "milk"},
+		EditTodo{home, second, "completed", false}, EditTodo{home, first, "completed", false},
+		MoveTodo{home, first, 2}, MoveTodo{home, blank, 0}, EditTodo{home, blank, "completed", true},
+		DeleteTodo{home, first}, EditTodo{home, first, "content", "milk"}, DeleteTodo{home, blank},
+		DeleteTodo{home, second}, DeleteTodo{home, second}, MoveTodo{home, second, 0}, AddTodo{home, r.id("new"), " Tea "},
+	} {
+		r.do(command)
+	}
+}
+
+// large gives a list many owners and items, and a user many lists.
+func (r *run) large(list UUIDValue) {
+	item := func(i int) UUIDValue { return r.id(fmt.Sprint("item ", i)) }
+	r.way = unchecked
+	for i := 0; i < 12 && r.level >= 3; i++ {
+		user := fmt.Sprint("user ", i)
+		r.signUp(user+"'s", user, "User")
+		r.do(CreateList{r.id(fmt.Sprint("list ", i)), "bob", "List"})
+	}
+	for i := range 12 {
+		r.do(ShareList{"alice", list, fmt.Sprint("user ", i)})
+	}
+	for i := range 24 {
+		r.do(AddTodo{list, item(i), "item"})
+	}
+	r.way = once
+	for _, command := range []any{
+		CreateList{r.id("last"), "bob", "List"}, ShareList{"user 9", list, "bob"},
+		AddTodo{list, item(0), "item"}, AddTodo{list, item(23), "item"}, EditTodo{list, item(22), "completed", true},
+		MoveTodo{list, item(1), 23}, MoveTodo{list, item(22), 1}, DeleteTodo{list, item(23)}, RemoveList{list, "user 9"},
+	} {
+		r.do(command)
+	}
+}
+
+// overlaps appends pairs of commands whose result depends on their order.
+func (r *run) overlaps() {
+	r.way = unchecked
+	r.signUp("alice's", "alice", "Alice")
+	r.signUp("bob's", "bob", "Bob")
+	home, milk, eggs, tea := r.id("home"), r.id("milk"), r.id("eggs"), r.id("tea")
+	r.eitherOrder(0, CreateList{home, "alice", "Of Alice"}, CreateList{home, "bob", "Of Bob"})
+	r.eitherOrder(0, AddTodo{home, milk, "milk"}, AddTodo{home, eggs, "eggs"})
+	r.do(AddTodo{home, tea, "tea"})
+	r.eitherOrder(0, EditTodo{home, tea, "content", "green tea"}, EditTodo{home, tea, "completed", true})
+	r.eitherOrder(0, EditTodo{home, tea, "content", "black tea"}, MoveTodo{home, tea, 0})
+	r.eitherOrder(0, MoveTodo{home, milk, 0}, MoveTodo{home, eggs, 0})
+	r.eitherOrder(0, DeleteTodo{home, tea}, MoveTodo{home, tea, 0})
+	r.eitherOrder(0, MoveTodo{home, milk, 0}, DeleteTodo{home, milk})
+	for i := 0; i < 12 && r.level == len(handlers); i++ {
+		list := r.id(fmt.Sprint("list ", i))
+		r.do(CreateList{list, "alice", "List"})
+		gap := time.Duration(i+2) * 100 * time.Millisecond
+		r.eitherOrder(gap, ShareList{"alice", list, "bob"}, RemoveList{list, "alice"})
+	}
+}
+
+// eitherOrder appends two commands for one list, the second after a gap, and accepts the result of either order.
+func (r *run) eitherOrder(gap time.Duration, a, b any) {
+	if !r.describeAll(a, b) {
+		return
+	}
+	r.gap = gap
+	r.appendAll(a, b)
+	id := grade.Field(a, "listID")
+	name := r.names[id]
+	lists, _ := r.t.Partitions("TodoAppModule", "$$lists")[r.home("$$lists", name)].(map[any]any)
+	got := r.readable(lists[id])
+	trial, want := r.want.copied(), M{}
+	trial.apply(b, r.names)
+	trial.apply(a, r.names)
+	if l := trial.lists[name]; l != nil {
+		want = l.list()
+	}
+	if Equal(got, want) {
+		a, b = b, a
+	}
+	r.want.apply(a, r.names)
+	r.want.apply(b, r.names)
+	r.command = b
+	r.compareConcurrent()
+}
+
+// listLoader stores lists as they are given. It sets up states that the handlers written so far cannot produce.
+var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologies) {
+	setup.DeclareDepot("*listDepot", HashBy("listID"))
+	s := topologies.Stream("core")
+	s.DeclarePState("$$lists", MapSchema(UUID, FixedKeys{
+		"name": String, "createdAtMillis": Long,
+		"items":  ListSchema(ClassOf(TodoItem{})),
+		"owners": SetSchema(String).Subindexed(),
+	}))
+	s.Source("*listDepot", Keys("*listID", "*list"), LocalTransform("$$lists", Key("*listID"), TermVal("*list")))
+})
+
+// existingLists repeats commands after others have changed their list, even if those others have no handler yet. It
+// loads the lists with listLoader, and then updates that module to the learner's.
+func existingLists(t *grade.T, level int) {
+	const loading = "the grader can store lists"
+	r := newRun(t, 4, level, unchecked)
+	r.plain = true
+	if err := r.c.Launch(t.Context(), listLoader, Launch{Tasks: r.tasks, Threads: 2}); err != nil {
+		t.NoError(loading, err)
+	}
+	milk := r.id("milk")
+	load := func(name string, owners ...string) UUIDValue {
+		l := &list{name, L{M{"todoID": "milk", "content": "oat milk", "completed": true}}, map[string]bool{}}
+		for _, owner := range owners {
+			l.owners[owner] = true
+		}
+		r.want.lists[name] = l
+		if _, err := r.c.Depot("TodoAppModule", "*listDepot").Append(t.Context(), M{"listID": r.id(name), "list": M{
+			"name": name, "createdAtMillis": int64(1_500_000_000_000), "owners": setOf(l.owners),
+			"items": L{TodoItem{TodoID: milk, Content: "oat milk", Completed: true}},
+		}}); err != nil {
+			t.NoError(loading, err)
+		}
+		return r.id(name)
+	}
+	shared, left := load("shared", "alice", "bob"), load("left", "bob")
+	if r.c.Update(t.Context(), TodoAppModule) != nil {
+		return // the learner has changed the schema of $$lists, which the task allows
+	}
+	r.signUp("alice's", "alice", "Alice")
+	r.signUp("bob's", "bob", "Bob")
+	r.way = once
+	r.note = " (a retry: the first attempt did not update the profile, and the list has since gained an owner and an item)"
+	r.do(CreateList{shared, "alice", "shared"})
+	r.note = " (a resend: alice has since left the list)"
+	r.do(CreateList{left, "alice", "left"})
+	if level >= 4 {
+		r.note = " (a retry: the first attempt made bob an owner but did not update his profile, and alice has since " +
+			"left the list)"
+		r.want.users["bob"].lists["left"] = true
+		r.do(ShareList{"alice", left, "bob"})
+	}
+	r.note = " (a resend: the item has since been edited and completed)"
+	r.do(AddTodo{shared, milk, "milk"})
+}
+
+// details returns the data of a command that describe leaves out.
+func details(command any) string {
+	for _, field := range []string{"name", "content", "value"} {
+		if v := grade.Field(command, field); v != nil {
+			return fmt.Sprintf(" with the %s %#v", field, v)
+		}
+	}
+	return ""
+}

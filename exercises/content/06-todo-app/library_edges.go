@@ -1,0 +1,161 @@
+//go:build exercise
+
+package main
+
+import (
+	"fmt"
+	"time"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+// checkLibraryEdges runs the library's scenarios with races, late retries and unusual data.
+func checkLibraryEdges(t *grade.T) {
+	if openLibrary(t, "").contested() && openLibrary(t, "").lateRetries() {
+		openLibrary(t, "").sequence()
+	}
+}
+
+// contested lets all readers borrow the same books concurrently. Then each book is returned twice, as if the Return
+// were resent, while other readers ask for it one after another.
+func (d *desk) contested() (ok bool) {
+	const name = "books and readers are consistent when commands overlap"
+	var books []string
+	waiting := []string{"dave", "erin", "frank", "grace"}
+	d.readers = append(d.readers, waiting...)
+	for i := range 8 {
+		book := fmt.Sprint("Volume ", i)
+		books = append(books, book)
+		var winners []string
+		for j, acks := range d.atOnce(0, Borrow{book, "alice"}, Borrow{book, "bob"}, Borrow{book, "carol"}) {
+			if !saysLent(acks) {
+				winners = append(winners, d.readers[j])
+			}
+		}
+		who := d.holder(book)
+		if len(winners) != 1 || who != winners[0] {
+			d.t.Check(name, func(k *grade.C) {
+				k.Fail("borrowed-at-once", "alice, bob and carol borrowed %q concurrently. Exactly one of them must get the "+
+					`book, and the others must get the response "lent". The readers who did not get "lent" are %v, and $$books `+
+					"has %v as the reader. Other events can run at every partitioner, so check and write $$books in one event.",
+					book, winners, Value(who))
+			})
+			return false
+		}
+		commands := []any{Return{book, winners[0]}, Return{book, winners[0]}}
+		for _, reader := range waiting {
+			commands = append(commands, Borrow{book, reader})
+		}
+		d.atOnce(200*time.Millisecond, commands...)
+	}
+	wrong := d.disagreement(books...)
+	d.t.Check(name, func(k *grade.C) {
+		if wrong != "" {
+			k.Fail("inconsistent-overlap", "Several readers borrowed and returned the same books concurrently, without "+
+				"faults. Afterwards, %s.", wrong)
+		}
+	})
+	return wrong == ""
+}
+
+// atOnce appends commands at intervals of gap over a slow network, and returns their responses.
+func (d *desk) atOnce(gap time.Duration, commands ...any) (responses []Acks) {
+	d.t.Slow(time.Second)
+	var futures []*Future
+	for _, command := range commands {
+		futures = append(futures, d.c.Depot("Library", "*desk").AppendAsync(d.t.Context(), command))
+		if gap > 0 {
+			d.t.Pass(gap)
+		}
+	}
+	for _, f := range futures {
+		acks, err := f.Wait(d.t.Context())
+		d.t.NoError("commands can be appended", err)
+		responses = append(responses, acks)
+	}
+	d.t.Slow(0)
+	d.t.Settle()
+	return responses
+}
+
+// lateRetries interrupts a command, and lets the book change hands before the command is retried.
+func (d *desk) lateRetries() (ok bool) {
+	for i := range 6 {
+		book := fmt.Sprint("Volume ", i)
+		commands := []any{Borrow{book, "carol"}, Return{book, "carol"}, Borrow{book, "bob"}}
+		for j, command := range commands {
+			// The append fails if its record is interrupted or waits for a retry.
+			deliver := func() { d.c.Depot("Library", "*desk").Append(d.t.Context(), command) }
+			if j == i%2 {
+				d.t.Interrupted(2+i/2, deliver)
+			} else {
+				deliver()
+			}
+		}
+		d.t.Settle()
+		wrong := d.disagreement(book)
+		d.t.Check("books and readers are consistent after a crash", func(k *grade.C) {
+			if wrong != "" {
+				k.Fail("late-retry", "carol borrowed and returned a book, and then bob borrowed it. A crash interrupted %v, "+
+					"and the later commands were appended before its retry. Afterwards, %s. A retry must complete the remaining "+
+					"steps, even if someone else has the book by then.", Value(commands[i%2]), wrong)
+			}
+		})
+		if wrong != "" {
+			return false
+		}
+	}
+	return true
+}
+
+// sequence compares the module with a model, for a reader with many books and for names that differ only in case.
+func (d *desk) sequence() {
+	books := []string{"Emma", "emma", "alice", ""}
+	d.readers = []string{"alice", "Alice", "Emma"}
+	var commands []any
+	for i := range 12 {
+		books = append(books, fmt.Sprint("Volume ", i))
+		commands = append(commands, Borrow{books[4+i], "alice"})
+	}
+	state := uint32(d.t.Seed())
+	pick := func(n int) int {
+		state = state*1664525 + 1013904223
+		return int(state>>16) % n
+	}
+	commands = append(commands, Borrow{"Emma", "alice"}, Borrow{"emma", "Alice"}, Borrow{"Emma", "Alice"},
+		Return{"Emma", "Alice"}, Return{"emma", "Alice"}, Borrow{"emma", "Alice"})
+	for range 24 {
+		book, reader := books[pick(5)], d.readers[pick(3)]
+		commands = append(commands, []any{Borrow{book, reader}, Return{book, reader}}[pick(2)])
+	}
+	for _, command := range commands {
+		book, reader := fmt.Sprint(grade.Field(command, "book")), fmt.Sprint(grade.Field(command, "reader"))
+		had := d.lentTo[book]
+		_, borrows := command.(Borrow)
+		d.apply(book, reader, borrows)
+		acks := d.takes(command)
+		d.t.Settle()
+		got := M{"lent": saysLent(acks), "reader": d.holder(book), "books of " + reader: Set(d.booksOf(reader))}
+		has := Set{}
+		for _, b := range books {
+			if d.lentTo[b] == reader {
+				has = append(has, b)
+			}
+		}
+		want := M{"lent": borrows && had != "" && had != reader, "reader": nil, "books of " + reader: has}
+		if who := d.lentTo[book]; who != "" {
+			want["reader"] = who
+		}
+		d.t.Check("a longer sequence of commands has the expected results", func(k *grade.C) {
+			if !Equal(got, want) {
+				k.Fail("unexpected-value", "After %v, the response or the PStates are incorrect.", Value(command))
+				k.Equal(got, want, "")
+			}
+		})
+		if !Equal(got, want) {
+			return
+		}
+	}
+}
