@@ -4,6 +4,8 @@ package main
 
 import (
 	"errors"
+	"maps"
+	"slices"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -61,8 +63,8 @@ func request(t *grade.T, d *Depot, record any) Acks {
 
 // responds reports whether any topology returned the value.
 func responds(acks Acks, value string) bool {
-	for _, a := range acks {
-		if Equal(a, value) {
+	for _, topology := range slices.Sorted(maps.Keys(acks)) {
+		if Equal(acks[topology], value) {
 			return true
 		}
 	}

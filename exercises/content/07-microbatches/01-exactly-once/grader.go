@@ -40,7 +40,8 @@ func Grade(t *grade.T) {
 				"across tasks. Create a microbatch topology with topologies.Microbatch.")
 		}
 	})
-	if batched && t.Spread(tasks, "$$songs", "$$listeners") && t.Shares(tasks, "$$songs", "$$listeners") {
+	if batched && t.Spread(tasks, "$$songs", "$$listeners") && t.Shares(tasks, "$$songs", "$$listeners") &&
+		separately(t, manyPlays) {
 		ask(t)
 	}
 }
@@ -327,5 +328,30 @@ func (r *radio) refused(err error) {
 		r.t.Diagnose("not-invoked", "*song is not bound. A microbatch source runs once per microbatch, and the variable "+
 			`%%plays represents all records in that microbatch. Use Invoke("%%plays").Out(Keys("*song", "*listener")) to `+
 			"emit and destructure each play.")
+	}
+}
+
+// manyPlays compares the counts of many plays with a model. Songs and listeners have the same names.
+func manyPlays(t *grade.T) {
+	c, pick, names := launch(t).c, picker(t), append([]string{""}, lookalikes...)
+	songs, listeners := map[string]int{}, map[string]int{}
+	for round := range 2 {
+		t.Together(c, Plays, func() {
+			for i := range len(names) + round*plenty {
+				p := Play{"ann", "ann"}
+				if i < len(names) {
+					p = Play{names[i], names[(i+round*pick(3))%len(names)]}
+				}
+				feed(t, c.Depot("Plays", "*plays"), p)
+				songs[p.Song]++
+				listeners[p.Listener]++
+			}
+		})
+		t.Settle()
+	}
+	m := comparison{t, "many plays are counted", "Over 100 plays were appended, with similar and empty names."}
+	for _, name := range names {
+		m.stored(c.PState("Plays", "$$songs"), "$$songs", name, songs[name])
+		m.stored(c.PState("Plays", "$$listeners"), "$$listeners", name, listeners[name])
 	}
 }

@@ -31,7 +31,7 @@ func Grade(t *grade.T) {
 		d.send(0, []string{"shoes"})
 		d.send(stop, []string{"tea", "cups", "pots"})
 	}
-	if !d.failed && t.Spread(tasks, "$$parcels") && t.Shares(tasks, "$$parcels") {
+	if !d.failed && t.Spread(tasks, "$$parcels") && t.Shares(tasks, "$$parcels") && separately(t, manyParcels) {
 		ask(t, d.leavesEmpty())
 	}
 }
@@ -342,4 +342,35 @@ func (o *office) fails(err error) {
 	o.t.DiagnoseAt(at, 0, "not-on-task-0", "$$vans is Global and must be written on task 0, but this statement runs on "+
 		"the parcel's task. If the statement should run once per van, move it before Invoke, where the code runs on task "+
 		"0. If it should run once per parcel, put GlobalPartition before it.")
+}
+
+// manyParcels sends a large load and several small ones, and then checks every van and parcel.
+func manyParcels(t *grade.T) {
+	c := launch(t).c
+	loads := [][]string{append([]string{""}, lookalikes...), nil, {"ANN"}, {"x", "y"}}
+	for i := range plenty {
+		loads[1] = append(loads[1], fmt.Sprint("parcel ", i))
+	}
+	var vans []int64
+	for _, load := range loads {
+		t.Together(c, Parcels, func() {
+			info, err := c.MicrobatchInfo(t.Context(), "Parcels", "vans")
+			t.NoError("the topology can be paused", err)
+			vans = append(vans, info.ID+1)
+			for i, id := range load {
+				feed(t, c.Depot("Parcels", "*parcels"), Parcel{id, []string{"Bergen", ""}[i%2]})
+			}
+			t.Pass(25 * time.Hour)
+		})
+		t.Settle()
+	}
+	m := comparison{t, "earlier vans and parcels are kept", "Four vans left on four days, one with over 100 parcels."}
+	for i, load := range loads {
+		got, err := c.PState("Parcels", "$$vans").SelectOne(t.Context(), Key(vans[i], "parcels"))
+		t.NoError("$$vans can be read", err)
+		m.equal(got, len(load), "$$vans has the wrong parcel count for van %d.", vans[i])
+		for _, id := range load {
+			m.stored(c.PState("Parcels", "$$parcels"), "$$parcels", id, vans[i])
+		}
+	}
 }

@@ -43,7 +43,8 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if t.Spread(tasks, "$$countries", "$$customers") && t.Shares(tasks, "$$countries", "$$customers") {
+	if t.Spread(tasks, "$$countries", "$$customers") && t.Shares(tasks, "$$countries", "$$customers") &&
+		separately(t, manyOrders) {
 		ask(t)
 	}
 }
@@ -75,6 +76,7 @@ type shop struct {
 	cents     int
 	each      Set   // the cents of each order
 	latest    int   // the cents of the orders that came last
+	size      int   // the number of those orders
 	stop      int   // before which event of their first attempt a machine stops, 0 for none
 	again     bool  // it did
 	begun     int64 // the last hop before they came
@@ -96,7 +98,7 @@ func (s *shop) take(orders []Order) {
 	}
 	info, err := s.c.MicrobatchInfo(ctx, "Shop", "statistics")
 	s.t.NoError("the topology can be paused", err)
-	s.latest = 0
+	s.latest, s.size = 0, len(orders)
 	for _, o := range orders {
 		_, err := s.c.Depot("Shop", "*orders").Append(ctx, o)
 		s.t.NoError("orders can be appended", err)
@@ -300,6 +302,10 @@ func (s *shop) ofAll() {
 	case got == nil:
 		s.t.Diagnose("cents-missing", "$$cents is empty. This PState holds a single value with no key, so use Into to "+
 			"write an aggregator's result to it.")
+	case s.returnsToTask0():
+		s.t.Diagnose("total-across-hops", "$$cents is wrong, and each order hops to task 0 more than once. Other orders "+
+			"are processed at every hop, so a total that was read before a hop is out of date after it. Update $$cents in "+
+			`one event, for example with aggs.Sum("*cents").`)
 	case s.latest < s.cents && Equal(got, s.latest):
 		s.t.Diagnose("latest-only", "$$cents contains only the total of the latest microbatch, without the earlier orders. "+
 			"Add each microbatch's total to the existing value.")
@@ -311,6 +317,17 @@ func (s *shop) ofAll() {
 			`aggs.Sum("*cents").`)
 	}
 	s.check("total of all orders", got, s.cents, "$$cents should be the total of all orders in cents.")
+}
+
+// returnsToTask0 reports whether the latest orders took at least two global hops each.
+func (s *shop) returnsToTask0() bool {
+	hops := 0
+	for _, h := range s.t.Hops() {
+		if h.Event > s.begun && h.Why == "GlobalPartition" {
+			hops++
+		}
+	}
+	return !s.again && hops >= 2*s.size
 }
 
 // fails says why a microbatch fails again and again.
@@ -333,4 +350,46 @@ func (s *shop) fails(text string) {
 			return
 		}
 	}
+}
+
+// manyOrders compares the statistics of many orders with a model. Countries and customers have the same names.
+func manyOrders(t *grade.T) {
+	c, pick, names := t.Cluster(), picker(t), append([]string{""}, lookalikes...)
+	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2}))
+	orders := []Order{{"free", "free", 0}, {"ann", "Ann", huge}, {"ann", "Ann", huge + 2}}
+	for _, name := range names {
+		orders = append(orders, Order{name, name, pick(3)}, Order{name, "ann", 9 + pick(3)})
+	}
+	for range plenty {
+		orders = append(orders, Order{"ann", "ann", pick(3)})
+	}
+	for _, batch := range [][]Order{orders[:15], orders[15:]} {
+		t.Together(c, Shop, func() {
+			for _, o := range batch {
+				feed(t, c.Depot("Shop", "*orders"), o)
+			}
+		})
+		t.Settle()
+	}
+	m := comparison{t, "many orders are counted",
+		"Over 100 orders were appended, with similar names and with amounts from 0 to very large."}
+	total := 0
+	for _, name := range append([]string{"free"}, names...) {
+		count, cents, of := 0, 0, customer{}
+		for _, o := range orders {
+			if o.Country == name {
+				count, cents = count+1, cents+o.Cents
+			}
+			if o.Customer == name {
+				of.orders, of.largest, of.countries = of.orders+1, max(of.largest, o.Cents), append(of.countries, o.Country)
+			}
+		}
+		total += cents
+		m.stored(c.PState("Shop", "$$countries"), "$$countries", name, L{count, cents})
+		m.stored(c.PState("Shop", "$$customers"), "$$customers", name,
+			M{"orders": of.orders, "largest": of.largest, "countries": of.countries})
+	}
+	got, err := c.PState("Shop", "$$cents").SelectOne(t.Context(), Stay)
+	t.NoError("$$cents can be read", err)
+	m.equal(got, total, "$$cents has the wrong total.")
 }

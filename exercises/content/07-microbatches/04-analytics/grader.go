@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -62,7 +63,7 @@ func Grade(t *grade.T) {
 			}
 		}
 	}
-	if t.Shares(tasks, "$$telemetry") {
+	if t.Shares(tasks, "$$telemetry") && separately(t, manyCommands) {
 		ask(t)
 	}
 }
@@ -367,5 +368,34 @@ func (a *app) fails(text string) {
 			a.t.Diagnose(m.code, "%s", m.why)
 			return
 		}
+	}
+}
+
+// manyCommands counts repeated commands and commands that have no effect, on several days, and then checks each day.
+func manyCommands(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: tasks, Threads: 2}))
+	commands := []any{
+		CreateList{id(1), "alice", ""}, AddTodo{id(1), id(2), ""}, EditTodo{id(1), id(2), "completed", false},
+		MoveTodo{id(1), id(2), -1}, RemoveList{id(3), "nobody"}, AddTodo{id(3), id(4), "no such list"},
+	}
+	deletions := []int{plenty, 1, 2, 3, 4}
+	var minutes []int64
+	for day, n := range deletions {
+		t.Together(c, TodoAppModule, func() {
+			t.Pass(24*time.Hour + time.Duration(day)*time.Minute - time.Duration(NowMillis()%minute)*time.Millisecond)
+			minutes = append(minutes, NowMillis()/minute)
+			feed(t, c.Depot(module, "*listDepot"), slices.Concat(commands, commands)...)
+			for range n {
+				feed(t, c.Depot(module, "*listDepot"), DeleteTodo{id(1), id(2)})
+			}
+		})
+		t.Settle()
+	}
+	m := comparison{t, "every command is counted, and old minutes are kept",
+		"Commands arrived on five days. Some were repeated, and some had no effect on the lists."}
+	for day, n := range deletions {
+		m.stored(c.PState(module, "$$telemetry"), "$$telemetry", minutes[day],
+			M{"CreateList": 2, "AddTodo": 4, "EditTodo": 2, "MoveTodo": 2, "RemoveList": 2, "DeleteTodo": n})
 	}
 }

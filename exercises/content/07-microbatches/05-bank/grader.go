@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -37,6 +38,7 @@ func Grade(t *grade.T) {
 		openBank(t).move("alice sent 250 cents to bob, and bob sent 100 cents to carol",
 			money{"alice", "bob", 250}, money{"bob", "carol", 100})
 	})
+	separately(t, manyTransfers)
 }
 
 type money struct {
@@ -173,4 +175,32 @@ func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
 		}
 	}
 	return "", 0, "", 0
+}
+
+// manyTransfers compares the result of many transfers with a model.
+func manyTransfers(t *grade.T) {
+	c, pick := openBank(t).c, picker(t)
+	balances, moved := map[string]int{}, 0
+	transfer := func(from, to string, cents int) {
+		feed(t, c.Depot("Bank", "*transfers"), M{"from": from, "to": to, "cents": cents})
+		balances[from] -= cents
+		balances[to] += cents
+		moved += cents
+	}
+	transfer("ann", "Ann", huge)
+	t.Settle()
+	t.Together(c, Bank, func() {
+		t.Pass(40 * 24 * time.Hour)
+		for i := range plenty {
+			transfer(lookalikes[max(0, i-plenty+len(lookalikes))], lookalikes[pick(len(lookalikes))], pick(4))
+		}
+	})
+	t.Settle()
+	m := comparison{t, "many transfers are booked",
+		"Over 100 transfers were made, between accounts with similar names and with amounts from 0 to very large."}
+	b := &bank{t: t, c: c}
+	for _, name := range lookalikes {
+		m.equal(b.reads("$$balances", Key(name)), balances[name], "$$balances has the wrong value for %q.", name)
+	}
+	m.equal(b.reads("$$moved", Stay), moved, "$$moved has the wrong total.")
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -24,7 +25,7 @@ func Grade(t *grade.T) {
 		return // on one task everything is in its place, so this is about what is added up
 	}
 	s := &shop{t: t, tasks: 16}
-	if !s.right() || !t.Spread(s.tasks, "$$carts") {
+	if !s.right() || !t.Spread(s.tasks, "$$carts") || !separately(t, largeCarts) {
 		return
 	}
 	atTheCart := grade.Choice{Name: "AtTheCart", Text: AtTheCart}
@@ -100,7 +101,7 @@ func (s *shop) right() bool {
 			continue
 		}
 		if s.tasks == 1 {
-			s.miscounted(customer, got)
+			s.miscounted()
 		} else {
 			s.elsewhere(customer)
 		}
@@ -136,8 +137,32 @@ func (s *shop) begins() map[string]int {
 	return out
 }
 
-// miscounted says why a total is wrong where everything is on one task.
-func (s *shop) miscounted(customer string, got any) {
+// miscounted names a mistake only if it explains the totals of all carts.
+func (s *shop) miscounted() {
+	filled := customers[:3]
+	explained := map[string]int{}
+	for _, customer := range filled {
+		got, _ := s.c.Query("Shop", "total").Invoke(s.t.Context(), customer)
+		for _, m := range mistakes(customer) {
+			if !Equal(got, m.got) {
+				continue
+			}
+			if explained[m.code]++; explained[m.code] == len(filled) {
+				s.t.Diagnose(m.code, "%s", m.why)
+			}
+		}
+	}
+	s.t.Diagnose("wrong-total", "The total must be the sum of each item's price multiplied by its quantity. A price or "+
+		"a quantity can be 0.")
+}
+
+// mistake is a common mistake and the total that it produces.
+type mistake struct {
+	got       int
+	code, why string
+}
+
+func mistakes(customer string) []mistake {
 	count, cents, amounts, largest, all := 0, 0, 0, 0, 0
 	once, seen := 0, map[int]bool{} // of things that cost the same, one
 	for _, i := range things {
@@ -153,10 +178,7 @@ func (s *shop) miscounted(customer string, got any) {
 			seen[i.Cents*i.Amount] = true
 		}
 	}
-	for _, m := range []struct {
-		got       int
-		code, why string
-	}{
+	return []mistake{
 		{0, "nothing-added", "Your query returns 0 for a cart that is not empty. Emit each item with LocalSelect, and add " +
 			"up the costs with an aggregator after OriginPartition."},
 		{all, "all-carts", "Your query returns the total of all carts on the task, because the path visits every customer. " +
@@ -173,11 +195,6 @@ func (s *shop) miscounted(customer string, got any) {
 			"Collecting the costs in a set or as map keys removes duplicates. Use aggs.Sum, which adds up all rows."},
 		{largest, "one-thing", "Your query returns the cost of only one item. Use aggs.Sum to add up the costs of all " +
 			"items."},
-	} {
-		if Equal(got, m.got) {
-			s.t.Diagnose(m.code, "%s", m.why)
-			return
-		}
 	}
 }
 
@@ -223,5 +240,31 @@ func (s *shop) refused(text string) {
 		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
 			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+
 			"expression in aggs.Sum.")
+	}
+}
+
+// largeCarts compares the totals of a large cart and of customers with similar names with a model.
+func largeCarts(t *grade.T) {
+	c, pick, names := t.Cluster(), picker(t), append([]string{""}, lookalikes...)
+	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 2, Threads: 1}))
+	totals := map[string]int{}
+	add := func(i Item) {
+		feed(t, c.Depot("Shop", "*items"), i)
+		totals[i.Customer] += i.Cents * i.Amount
+	}
+	for i := range plenty {
+		add(Item{"ann", fmt.Sprint("item ", i), 1 + pick(3), 1 + i})
+	}
+	for i, name := range names {
+		add(Item{name, "tea", 100 + i, 1})
+		add(Item{"anna", name, 7, 2})
+	}
+	add(Item{"Ann", "yacht", huge, 3})
+	m := comparison{t, "large carts have the correct total",
+		"One cart has over 100 items, one has a very high price, and some names are similar or empty."}
+	for _, name := range append(names, "ANN") {
+		got, err := c.Query("Shop", "total").Invoke(t.Context(), name)
+		t.NoError("the query named total returns a result", err)
+		m.equal(got, totals[name], "The total for customer %q is wrong.", name)
 	}
 }

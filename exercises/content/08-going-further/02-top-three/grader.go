@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -41,7 +42,8 @@ func Grade(t *grade.T) {
 		return
 	}
 	r.before = nil
-	if r.play("Imagine", 10); !r.right() || !t.Spread(tasks, "$$songs") || !t.Shares(tasks, "$$songs") || !edges(t) {
+	if r.play("Imagine", 10); !r.right() || !t.Spread(tasks, "$$songs") || !t.Shares(tasks, "$$songs") || !edges(t) ||
+		!separately(t, manySongs) {
 		return
 	}
 	t.Check("the answer to Travels is correct", func(k *grade.C) {
@@ -253,4 +255,22 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 			`ranks the elements by the key that its Sort function returns. For L{"*song", "*plays"}, ops.Last returns the `+
 			"play count.")
 	}
+}
+
+// manySongs ranks many songs on one task. The leaders come first, in the middle and last in key order.
+func manySongs(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))
+	t.Together(c, Radio, func() {
+		for i := range plenty {
+			feed(t, c.Depot("Radio", "*plays"), fmt.Sprint("song ", i), "zoo")
+		}
+		feed(t, c.Depot("Radio", "*plays"), "", "", "", "Zoo", "Zoo", "Zoo", "Zoo", "zoo ", "zoo ")
+	})
+	t.Settle()
+	got, err := c.Query("Radio", "top").Invoke(t.Context())
+	t.NoError("the query named top returns a result", err)
+	m := comparison{t, "the top three of many songs are correct",
+		"Over 100 songs were played, some with similar or empty titles."}
+	m.equal(got, L{L{"zoo", plenty}, L{"Zoo", 4}, L{"", 3}}, "The ranking is wrong.")
 }

@@ -23,7 +23,7 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if !t.Spread(16, "$$profiles", "$$lists") {
+	if !t.Spread(16, "$$profiles", "$$lists") || !separately(t, manyLists) {
 		return
 	}
 	t.Check("the answer to Selects is correct", func(k *grade.C) {
@@ -143,7 +143,7 @@ func (a *app) do(depot string, commands ...any) {
 
 // page holds the page of a user against what has to be on it.
 func (a *app) page(user string, want any) bool {
-	before := len(a.t.Hops())
+	before, binds := len(a.t.Hops()), len(a.t.Binds())
 	got, err := a.c.Query(module, "myLists").Invoke(a.t.Context(), user)
 	if severalResults(err) {
 		a.t.Diagnose("result-for-each-list", "Your query emits one result per list, but it must return a single result. "+
@@ -156,7 +156,7 @@ func (a *app) page(user string, want any) bool {
 	}
 	if a.tasks == 1 {
 		expected, _ := want.(M)
-		a.incomplete(got, expected)
+		a.incomplete(got, expected, a.t.Binds()[binds:])
 	} else {
 		a.elsewhere(user, a.t.Hops()[before:])
 	}
@@ -168,7 +168,7 @@ func (a *app) page(user string, want any) bool {
 }
 
 // incomplete says why a page is wrong where everything is on one task.
-func (a *app) incomplete(got any, want M) {
+func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 	page, isMap := got.(map[any]any)
 	if !isMap && got != nil {
 		a.t.Diagnose("no-map", "The result must be a map from each list ID to that list's details. Build it with "+
@@ -211,11 +211,20 @@ func (a *app) incomplete(got any, want M) {
 		return
 	}
 	for _, name := range []string{"trip", "home"} {
-		if id := a.id(name); want[id] != nil && page[id] == nil {
+		id := a.id(name)
+		if want[id] == nil || page[id] != nil {
+			continue
+		}
+		if slices.ContainsFunc(binds, func(b grade.Bind) bool {
+			return slices.ContainsFunc(b.Values, func(v any) bool { return Equal(v, id) })
+		}) {
+			a.t.Diagnose("list-dropped", "Your query read the ID of the list %q from the profile, but the result does not "+
+				"contain that list.", grade.Field(want[id], "name"))
+		} else {
 			a.t.Diagnose("not-all-lists", "Your result contains only %d of the %d lists in the profile. To emit every list "+
 				`ID, add the All navigator after the key "lists".`, len(page), len(want))
-			return
 		}
+		return
 	}
 	if len(page) < len(want) {
 		a.t.Diagnose("nothing-open-not-there", "Your result omits a list that has no open items. A select emits once per "+
@@ -271,4 +280,27 @@ func (a *app) elsewhere(user string, hops []grade.Hop) {
 	}
 	a.t.Diagnose("not-at-the-lists", "Your query stays on task %d, which stores the profile of %q. But lists are "+
 		"partitioned by list ID, so hop to each list's task before you read that list.", home, user)
+}
+
+// manyLists checks a page with many lists, a list with many items, and empty or similar names.
+func manyLists(t *grade.T) {
+	a := &app{t: t, c: t.Cluster()}
+	t.NoError("the module launches", a.c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 2, Threads: 1}))
+	id := func(kind, n int) UUIDValue { return UUIDValue{14: byte(kind), 15: byte(n)} }
+	a.do("*userDepot", CreateUser{id(0, 1), "ann", ""}, CreateUser{id(0, 2), "Ann", ""})
+	want, lists := M{}, a.c.Depot(module, "*listDepot")
+	for i := range plenty {
+		name := []string{"", "Home", "home "}[i%3]
+		feed(t, lists, CreateList{id(1, i), "ann", name}, AddTodo{id(1, 0), id(2, i), name})
+		want[id(1, i)] = M{"name": name, "open": 0}
+	}
+	a.do("*listDepot", EditTodo{id(1, 0), id(2, 50), "completed", true}, CreateList{id(3, 0), "Ann", "Work"})
+	want[id(1, 0)] = M{"name": "", "open": plenty - 1}
+	m := comparison{t, "large pages and unnamed lists are correct",
+		`The user "ann" has over 100 lists, some with an empty name and one with over 100 items. "Ann" has one list.`}
+	for i, user := range []string{"ann", "Ann"} {
+		got, err := a.c.Query(module, "myLists").Invoke(t.Context(), user)
+		t.NoError("the query myLists returns a result", err)
+		m.entries(got, []M{want, {id(3, 0): M{"name": "Work", "open": 0}}}[i], fmt.Sprintf("The page of %q", user))
+	}
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -34,7 +35,7 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if !t.Spread(8, "$$orders", "$$stock") || !oneSided(t) {
+	if !t.Spread(8, "$$orders", "$$stock") || !oneSided(t) || !separately(t, manyProducts) {
 		return
 	}
 	soups, products := L{"soup", "soup", "hats"}, L{"soup", "lamp"}
@@ -288,4 +289,36 @@ func variable(text string) string {
 		}
 	}
 	return "x"
+}
+
+// manyProducts compares a large report with a model.
+func manyProducts(t *grade.T) {
+	c, pick := t.Cluster(), picker(t)
+	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 1, Threads: 1}))
+	want, ordered := M{}, 0
+	order := func(o Order) { feed(t, c.Depot("Shop", "*orders"), o) }
+	deliver := func(d Delivery) { feed(t, c.Depot("Shop", "*deliveries"), d) }
+	for i := range plenty {
+		product, amount := fmt.Sprint("product ", i), i%3
+		deliver(Delivery{product, amount})
+		order(Order{fmt.Sprint("customer ", i), "tea", amount})
+		want[product], ordered = M{"ordered": 0, "inStock": amount}, ordered+amount
+	}
+	for _, product := range append([]string{""}, lookalikes...) {
+		amount, stock := pick(3), pick(3)
+		order(Order{"ann", product, amount})
+		order(Order{product + "!", product, amount})
+		deliver(Delivery{product, stock})
+		want[product] = M{"ordered": 2 * amount, "inStock": stock}
+	}
+	order(Order{"ann", "cancelled", 0})
+	order(Order{"ann", "sand", huge})
+	deliver(Delivery{"sand", huge})
+	want["tea"], want["cancelled"] = M{"ordered": ordered, "inStock": 0}, M{"ordered": 0, "inStock": 0}
+	want["sand"] = M{"ordered": huge, "inStock": huge}
+	got, err := c.Query("Shop", "report").Invoke(t.Context())
+	t.NoError("the query report returns a result", err)
+	m := comparison{t, "a large report is correct",
+		"The shop has over 100 products and customers, with similar names and with quantities from 0 to very large."}
+	m.entries(got, want, "The report")
 }

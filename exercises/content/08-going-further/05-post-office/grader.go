@@ -3,6 +3,8 @@
 package main
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -19,6 +21,7 @@ func Grade(t *grade.T) {
 		refused(t, err.Error())
 	}
 	t.NoError("the module launches", err)
+	priced := map[string]bool{}
 	for _, i := range []struct {
 		id    string
 		grams int
@@ -37,9 +40,13 @@ func Grade(t *grade.T) {
 		t.NoError("$$prices can be read", err)
 		why, err := c.PState("Post", "$$refused").SelectOne(t.Context(), Key(i.id))
 		t.NoError("$$refused can be read", err)
-		if !Equal(cents, i.cents) && i.cents != nil {
+		if !Equal(cents, i.cents) && priced[i.id] {
+			t.Diagnose("priced-again", "The price for %q was correct, but it changed when the same record was appended "+
+				"again. A record can be retried, so writing its price twice must have the same effect as writing it once.", i.id)
+		} else if !Equal(cents, i.cents) && i.cents != nil {
 			mispriced(t, i.id, i.grams, cents)
 		}
+		priced[i.id] = true
 		t.Check("each accepted item has the correct price", func(k *grade.C) {
 			k.Equal(cents, i.cents, "The entry in $$prices for %q (%d grams) is wrong.", i.id, i.grams)
 		})
@@ -58,7 +65,8 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if !writtenOnce(t) || !t.Spread(tasks, "$$prices", "$$refused") || !t.Shares(tasks, "$$prices", "$$refused") {
+	if !writtenOnce(t) || !t.Spread(tasks, "$$prices", "$$refused") || !t.Shares(tasks, "$$prices", "$$refused") ||
+		!separately(t, manyItems) {
 		return
 	}
 	t.Check("the answer to Refused is correct", func(k *grade.C) {
@@ -145,5 +153,36 @@ func refused(t *grade.T, text string) {
 		t.Diagnose("meet-too-early", "The variable %s is not bound at this point. After Unify or Hook, you can use only "+
 			"variables that were bound before the anchors. The anchors <letter> and <parcel> come before the statements that "+
 			"bind the price. Add a new Anchor after each of those statements, and pass the new anchors to Unify.", name)
+	}
+}
+
+// manyItems mails items of every price twice, and then checks all of them.
+func manyItems(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), Post, Launch{Tasks: 1, Threads: 1}))
+	var items []any
+	for i, id := range append([]string{""}, lookalikes...) {
+		items = append(items, Item{id, []int{1 + 45*i, 1000 * i, huge}[i%3]})
+	}
+	for kilos := range 22 {
+		items = append(items, Item{fmt.Sprint(kilos, " kg"), 1000 * kilos})
+	}
+	feed(t, c.Depot("Post", "*items"), slices.Concat(items, items)...)
+	m := comparison{t, "all items keep their price or reason", "Items of many weights were each appended twice."}
+	for _, item := range items {
+		i := item.(Item)
+		var cents, why any
+		switch {
+		case i.Grams == 0:
+			why = "it is empty"
+		case i.Grams <= 500:
+			cents = 100
+		case i.Grams <= 20_000:
+			cents = i.Grams / 1000 * 300
+		default:
+			why = "it is too heavy"
+		}
+		m.stored(c.PState("Post", "$$prices"), "$$prices", i.ID, cents)
+		m.stored(c.PState("Post", "$$refused"), "$$refused", i.ID, why)
 	}
 }

@@ -37,6 +37,7 @@ func Grade(t *grade.T) {
 		return
 	}
 	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) { launch(t).survives() })
+	separately(t, manyCars)
 	t.Check("the answer to MadeUpFor is correct", func(k *grade.C) {
 		switch MadeUpFor {
 		case 0:
@@ -161,7 +162,12 @@ func (p *parking) survives() {
 	p.t.WithoutFaults(func() {
 		got := p.fines(3 * time.Minute)[0]
 		p.t.Check("a car is fined once after any single fault", func(k *grade.C) {
-			if got != 1 {
+			until, err := p.c.PState("Parking", "$$until").SelectOne(p.t.Context(), Key(cars[0]))
+			if k.NoError(err); got == 0 && until != nil {
+				k.Fail("not-caught-up", "The ticket for %q expired, and a fault interrupted the next tick. Three ticks later, "+
+					"the car is still in $$until and has no fine. A tick must also fine the cars that earlier ticks missed.",
+					cars[0])
+			} else if got != 1 {
 				k.Fail("fine-not-atomic", "The ticket for %q expired, and the car has %s. A fault can drop or repeat the "+
 					"statements after a hop. Read the ticket, remove it and add the fine in one event.", cars[0], many(got))
 			}
@@ -335,4 +341,42 @@ func (p *parking) everywhere(before int) int {
 		}
 	}
 	return n
+}
+
+// manyCars lets one tick find many expired tickets on one task. Some expired long ago, as after an outage.
+func manyCars(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), Parking, Launch{Tasks: 1, Threads: 1}))
+	t.Pass(20 * time.Second)
+	const year = 365 * 24 * 60
+	tickets := []Ticket{{"", 0}, {"expired an hour ago", -60}, {"expired a year ago", -year}}
+	for i, car := range lookalikes {
+		tickets = append(tickets, Ticket{car, i % 2 * year})
+	}
+	for i := range plenty {
+		tickets = append(tickets, Ticket{fmt.Sprint("car ", i), 0})
+	}
+	for _, ticket := range tickets {
+		feed(t, c.Depot("Parking", "*tickets"), ticket)
+	}
+	t.Pass(time.Minute)
+	m := comparison{t, "one tick fines every car whose ticket has expired",
+		"A tick found over 100 expired tickets. Some had expired long before, as after an outage."}
+	for _, ticket := range tickets {
+		fines, err := c.PState("Parking", "$$fines").SelectOne(t.Context(), Key(ticket.Car), NilToVal(0))
+		t.NoError("$$fines can be read", err)
+		until, err := c.PState("Parking", "$$until").SelectOne(t.Context(), Key(ticket.Car))
+		t.NoError("$$until can be read", err)
+		want := M{"fines": 1, "in $$until": false}
+		if ticket.Minutes > 0 {
+			want = M{"fines": 0, "in $$until": true}
+		}
+		m.equal(M{"fines": fines, "in $$until": until != nil}, want, "The result for the car %q is wrong.", ticket.Car)
+	}
+	for range 11 {
+		feed(t, c.Depot("Parking", "*tickets"), Ticket{"ann", 0})
+		t.Pass(time.Minute)
+	}
+	m.after = "Twelve tickets of one car expired, one after the other."
+	m.stored(c.PState("Parking", "$$fines"), "$$fines", "ann", 12)
 }

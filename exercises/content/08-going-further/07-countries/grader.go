@@ -56,7 +56,7 @@ func Grade(t *grade.T) {
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
 	if Equal(got, want["DE"]) && t.Spread(8, "$$countries") && // Users must stay as it is
-		t.Shares(tasks, "$$sales") && unknown(t, c, want) {
+		t.Shares(tasks, "$$sales") && unknown(t, c, want) && concurrent(t, c, want["SE"]) && separately(t, manyOrders) {
 		ask(t)
 	}
 }
@@ -187,5 +187,49 @@ func refused(t *grade.T, why string) {
 	case strings.Contains(why, "$$") && strings.Contains(why, "is not bound"):
 		t.Diagnose("not-named", "The module Shop has no PState with that name. To use another module's PState, first "+
 			"declare a mirror with setup.MirrorPState.")
+	}
+}
+
+// concurrent appends orders for one country without waiting for earlier ones to be processed.
+func concurrent(t *grade.T, c *Cluster, before int) bool {
+	feed(t, c.Depot("Users", "*users"), User{"bob", "SE"}, User{"carol", "SE"})
+	t.Pass(2 * time.Second)
+	t.Slow(2 * time.Second)
+	for i := range 12 {
+		c.Depot("Shop", "*orders").AppendAsync(t.Context(), Order{[]string{"bob", "carol", "dave"}[i%3], 1})
+	}
+	t.Pass(30 * time.Second)
+	t.Slow(0)
+	m := comparison{t, "concurrent orders are all added",
+		"Twelve orders of 1 cent arrived at the same time. Other events can run at every hop."}
+	return m.stored(c.PState("Shop", "$$sales"), "$$sales", "SE", before+12)
+}
+
+// manyOrders compares the sales with a model, while customers with similar names register and move.
+func manyOrders(t *grade.T) {
+	c, pick, countries := t.Cluster(), picker(t), []string{"NO", "no", "NO ", "", "ann"}
+	t.NoError("the module Users launches", c.Launch(t.Context(), Users, Launch{Tasks: 2, Threads: 1}))
+	t.NoError("the module Shop launches", c.Launch(t.Context(), Shop, Launch{Tasks: 1, Threads: 1}))
+	homes, sales := map[string]string{}, map[string]int{}
+	order := func(customer string, cents int) {
+		feed(t, c.Depot("Shop", "*orders"), Order{customer, cents})
+		if country, known := homes[customer]; known {
+			sales[country] += cents
+		}
+	}
+	for round := range 3 {
+		for i, name := range append([]string{""}, lookalikes...) {
+			order(name, 1+pick(3)) // in the first round, the customer is unknown
+			homes[name] = countries[(i+round)%len(countries)]
+			feed(t, c.Depot("Users", "*users"), User{name, homes[name]})
+			t.Pass(2 * time.Second)
+			order(name, pick(3))
+		}
+	}
+	order("ann", huge)
+	m := comparison{t, "sales are correct while customers register and move",
+		"Customers with similar names ordered, registered, moved and ordered again. One amount was very large."}
+	for _, country := range countries {
+		m.stored(c.PState("Shop", "$$sales"), "$$sales", country, sales[country])
 	}
 }

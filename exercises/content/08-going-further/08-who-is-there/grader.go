@@ -3,6 +3,8 @@
 package main
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,7 +21,7 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if !followsEmpty(t, c) {
+	if !followsEmpty(t, c) || !followsTwo(t, c) {
 		return
 	}
 	t.Check("the answer to Calls is correct", func(k *grade.C) {
@@ -204,4 +206,49 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 			}
 		}
 	}
+}
+
+// followsTwo follows two rooms with similar names at once. One of them gets many members.
+func followsTwo(t *grade.T, c *Cluster) bool {
+	rooms, pick := []string{"Hall", "hall"}, picker(t)
+	names := append([]string{"100%d", "a leaves", "[x y]", "*who"}, lookalikes...)
+	var proxies []*Proxy
+	var told []chan string
+	for _, room := range rooms {
+		messages := make(chan string, 1<<15)
+		p, err := Follow(t.Context(), c, room, func(text string) { messages <- text })
+		t.NoError("Follow returns without an error", err)
+		proxies, told = append(proxies, p), append(told, messages)
+	}
+	want, present := make([][]string, len(rooms)), map[Change]bool{}
+	toggle := func(room int, name string) {
+		joins := Change{Room: rooms[room], Comes: name}
+		change, text := joins, name+" comes"
+		if present[joins] {
+			change, text = Change{Room: rooms[room], Leaves: name}, name+" leaves"
+		}
+		present[joins] = !present[joins]
+		feed(t, c.Depot("Chat", "*changes"), change)
+		want[room] = append(want[room], text)
+	}
+	for i := range plenty {
+		toggle(0, fmt.Sprint("guest ", i))
+	}
+	for _, name := range slices.Concat(names, names) {
+		toggle(1, name)
+		toggle(pick(2), names[pick(len(names))])
+	}
+	m, ok := comparison{t, "two rooms can be followed at once",
+		"Follow was called for two rooms. Over 100 members joined and left, some with similar names."}, true
+	for room, p := range proxies {
+		toggle(room, "the last one")
+		got := append(receive(p, told[room]), "(no more messages)")
+		if p != nil {
+			p.Close()
+		}
+		for i, text := range want[room] {
+			ok = ok && m.equal(got[i], text, "Message %d for the room %q is wrong.", i+1, rooms[room])
+		}
+	}
+	return ok
 }

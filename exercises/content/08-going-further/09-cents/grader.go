@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -64,7 +65,7 @@ func Grade(t *grade.T) {
 		return
 	}
 	t.Pass(10 * time.Minute)
-	if !s.right("ten minutes after the update") {
+	if !s.right("ten minutes after the update") || !separately(t, manyPrices) {
 		return
 	}
 	t.Check("the answer to ClientsWait is correct", func(k *grade.C) {
@@ -116,7 +117,7 @@ func (s *shop) right(when string) bool {
 // idempotent passes prices in cents to the migration, as a read does while a large PState is being rewritten.
 func (s *shop) idempotent() (ok bool) {
 	s.t.Check("the migration leaves prices in cents unchanged", func(k *grade.C) {
-		for _, price := range []int{320, 1, 0, 79_000_043} {
+		for _, price := range []int{320, 1, 0, 79_000_043, huge} {
 			got, migrates, err := s.t.Migrate(After, "$$prices", price)
 			if ok = !migrates || err == nil && Equal(got, price); ok {
 				continue
@@ -182,15 +183,18 @@ func (s *shop) wrong(p Price, got any, want int) {
 		s.t.Diagnose("made-new-twice", "toCents converted a price that was already in cents. Until the migration finishes, "+
 			"toCents is called for every price that is read, including prices set after the update. toCents must be "+
 			"idempotent: if the price is already in cents, return it unchanged.")
-	case Equal(got, want-1):
+	case Equal(got, want-1) && p.Euros == 19.99:
 		s.t.Diagnose("cents-cut-off", "The price is one cent too low. For example, the float64 for 19.99 is slightly "+
 			"less than 19.99, and int64(...) truncates the fraction. Apply math.Round before you convert to int64.")
-	case Equal(got, want+1):
+	case Equal(got, want+1) && p.Euros == 1.1:
 		s.t.Diagnose("a-cent-more", "The price is one cent too high. In floating point, 1.1 times 100 is slightly more "+
 			"than 110, and math.Ceil rounds that up. Use math.Round, which rounds to the nearest integer.")
 	case want > 100 && Equal(got, (want+50)/100*100):
 		s.t.Diagnose("whole-euros", "Your code rounded the price to whole euros. Multiply by 100 first, and then apply "+
 			"math.Round.")
+	default:
+		s.t.Diagnose("wrong-price", "The price of %s is %v euros, which is %d cents, but clients get %v.", p.Product,
+			strconv.FormatFloat(p.Euros, 'f', -1, 64), want, Value(got))
 	}
 }
 
@@ -204,5 +208,31 @@ func refused(t *grade.T, text string) {
 	case strings.Contains(text, "stored values may not match"):
 		t.Diagnose("does-not-fit", "The stored prices are Doubles, which do not match the new schema. Replace Long with "+
 			`Migrated(Long, "cents", toCents) to specify how to convert them.`)
+	}
+}
+
+// manyPrices sets the same prices before and after the update, and compares them with a model.
+func manyPrices(t *grade.T) {
+	c, pick := t.Cluster(), picker(t)
+	t.NoError("the module launches", c.Launch(t.Context(), Before, Launch{Tasks: 2}))
+	prices := []int{29, 57, 115, 435, 10_000, 1_000_000, 9_000_000_000_007}
+	for range 30 {
+		prices = append(prices, pick(100_000))
+	}
+	set := func(when string) {
+		for _, price := range prices {
+			feed(t, c.Depot("Shop", "*prices"), Price{fmt.Sprint(when, price), float64(price) / 100})
+		}
+	}
+	set("old ")
+	t.NoError("the module can be updated", c.Update(t.Context(), After))
+	set("new ")
+	m := comparison{t, "small and large prices are converted", "Prices were set before and after the update."}
+	for _, price := range prices {
+		for _, when := range []string{"old ", "new "} {
+			got, err := c.PState("Shop", "$$prices").SelectOne(t.Context(), Key(fmt.Sprint(when, price)))
+			t.NoError("prices can be read", err)
+			m.equal(got, price, "The %sprice of %.2f euros was converted wrongly.", when, float64(price)/100)
+		}
 	}
 }

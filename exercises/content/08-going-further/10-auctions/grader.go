@@ -35,6 +35,8 @@ func Grade(t *grade.T) {
 		h.bid(bike, "carol", 200)
 		t.WithoutFaults(func() { h.sold(7*time.Minute, "After the auction had ended", M{bike: "bob"}) })
 	})
+	t.Explore("delay", 1, ties)
+	_ = separately(t, manyAuctions) && separately(t, longAuction)
 }
 
 // hall is a cluster and the bids that it has received.
@@ -346,4 +348,100 @@ func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
 		k.Fail("some-tasks-only", "%s The items are on different tasks, but the query does not visit all tasks. Use "+
 			"AllPartition to read every task.", what)
 	}
+}
+
+// ties appends two equal bids in a known order, without waiting for the first one to be processed.
+func ties(t *grade.T) {
+	h, bidders := open(t), HashingKeys("bidder ", tasks)
+	t.WithoutFaults(func() {
+		h.offer(bike, 2)
+		h.offer(chair, 2)
+	})
+	want := M{bike: bidders[0], chair: bidders[3]}
+	t.Together(h.c, Auctions, func() {
+		for i, item := range []string{bike, bike, chair, chair} {
+			record := M{"item": item, "by": bidders[[]int{0, 3, 3, 0}[i]], "cents": 100}
+			_, err := h.c.Depot("Auctions", "*bids").Append(t.Context(), record, AppendAck)
+			t.NoError("records can be appended", err)
+		}
+	})
+	t.Settle()
+	t.WithoutFaults(func() {
+		t.Pass(4 * time.Minute)
+		got := h.ask()
+		t.Check("of two equal bids in quick succession, the first wins", func(k *grade.C) {
+			if Equal(got, want) {
+				return
+			}
+			if bids := t.Records("*bids"); len(bids) == 4 && bids[0].Task != bids[1].Task {
+				k.Fail("bids-reordered", "Each auction received two equal bids, and the first bid did not always win. The bids "+
+					"for one item went to different partitions of *bids, and a depot preserves order only within a partition.")
+			}
+			k.Equal(got, want, "Each auction received two equal bids. The bid that was appended first must win.")
+		})
+	})
+}
+
+// singleHall launches the module on one task, where all items share a partition.
+func singleHall(t *grade.T) (h *hall, items, bids *Depot) {
+	h = &hall{t: t, c: t.Cluster()}
+	t.NoError("the module launches", h.c.Launch(t.Context(), Auctions, Launch{Tasks: 1, Threads: 1}))
+	return h, h.c.Depot("Auctions", "*items"), h.c.Depot("Auctions", "*bids")
+}
+
+// manyAuctions compares the winners of many auctions with a model.
+func manyAuctions(t *grade.T) {
+	h, items, bids := singleHall(t)
+	pick, all := picker(t), slices.Clone(lookalikes)
+	for i := range plenty {
+		all = append(all, fmt.Sprint("lot ", i))
+	}
+	want, highest := M{}, map[string]int{}
+	place := func(item, by string, cents int) {
+		feed(t, bids, M{"item": item, "by": by, "cents": cents})
+		if cents > highest[item] {
+			want[item], highest[item] = by, cents
+		}
+	}
+	t.Together(h.c, Auctions, func() {
+		for _, item := range all {
+			feed(t, items, M{"item": item, "minutes": 1})
+		}
+	})
+	t.Settle()
+	t.Together(h.c, Auctions, func() {
+		for i, item := range all {
+			place(item, lookalikes[i%len(lookalikes)], 9)
+			place(lookalikes[pick(len(lookalikes))], lookalikes[pick(3)], 1+pick(12))
+			place("lot 0", fmt.Sprint("bidder ", i), 10+i)
+		}
+		place("lot 1", "bob", huge-1)
+		place("lot 1", "carol", huge)
+		for i, by := range []string{"bob", "carol", "bob", "bob", "carol"} { // bob raises his bid, then bids less
+			place("lot 2", by, []int{20, 30, 40, 10, 35}[i])
+		}
+	})
+	t.Pass(3*time.Minute + time.Second)
+	m := comparison{t, "many auctions have the correct winners",
+		"Over 100 auctions ended, with similar names, repeated bidders and very large bids."}
+	m.entries(h.ask(), want, `The result of "sold"`)
+}
+
+// longAuction runs an auction for a day, and resends the record of an auction that ended a day earlier.
+func longAuction(t *grade.T) {
+	h, items, bids := singleHall(t)
+	feed(t, items, M{"item": bike, "minutes": 1}, M{"item": lamp, "minutes": 25*60 + 2}, M{"item": book, "minutes": 1})
+	t.Settle()
+	feed(t, bids, M{"item": bike, "by": "alice", "cents": 5}, M{"item": lamp, "by": "alice", "cents": 5})
+	t.Pass(3 * time.Minute)
+	t.Together(h.c, Auctions, func() { t.Pass(25*time.Hour - 3*time.Minute) })
+	feed(t, items, M{"item": bike, "minutes": 1}, M{"item": book, "minutes": 1})
+	t.Settle()
+	for _, item := range []string{bike, book, lamp} {
+		feed(t, bids, M{"item": item, "by": "bob", "cents": 6})
+	}
+	t.Pass(5 * time.Minute)
+	m := comparison{t, "the winners are correct a day later", "A day after two auctions had ended, their records were " +
+		"resent. Then bob made the highest bid in both, and in a third auction that was still open."}
+	m.entries(h.ask(), M{bike: "alice", lamp: "bob"}, `The result of "sold"`)
 }

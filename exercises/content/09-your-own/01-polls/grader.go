@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -39,6 +40,7 @@ func Grade(t *grade.T) {
 	p.burst(8, "soup", "rice", "pizza")
 	t.Slow(0)
 	everyFault(t, func(t *grade.T) { open(t).burst(1, "soup", "pizza") })
+	separately(t, manyVotes)
 }
 
 type vote struct{ poll, by, choice string }
@@ -236,4 +238,55 @@ func (p *polls) unlisted(by string, got []any, want Set) {
 		code, text = "polls-replaced", "Only the latest poll is listed. Use NoneElem to add an element to the existing set."
 	}
 	p.t.Diagnose(code, "%s, $$voters has the wrong polls for %s. %s", p.what, by, text)
+}
+
+// manyVotes compares the result of many votes with a model. Some people vote again 40 days later.
+func manyVotes(t *grade.T) {
+	p := &polls{t: t, c: singleTask(t, Polls), choices: map[string]map[string]string{}}
+	pick, choices := picker(t), []string{"soup", "Soup", "soup ", ""}
+	var votes []vote
+	for _, pair := range ambiguous() {
+		votes = append(votes, vote{pair[0], pair[1], "soup"})
+	}
+	for i, name := range lookalikes {
+		votes = append(votes, vote{name, "ann", choices[i%4]}, vote{"ann", name, choices[i%4]})
+	}
+	for i := range plenty {
+		votes = append(votes, vote{"ann", fmt.Sprint("voter ", i), "soup"}, vote{fmt.Sprint("poll ", i), "ann", "soup"})
+	}
+	cast := func(votes []vote) {
+		t.Together(p.c, Polls, func() {
+			for _, v := range votes {
+				feed(t, p.c.Depot("Polls", "*votes"), p.expect(v))
+			}
+		})
+		t.Settle()
+	}
+	cast(votes)
+	idle(t, p.c, Polls)
+	var again []vote
+	for _, v := range votes[30:70] {
+		again = append(again, vote{v.poll, v.by, choices[pick(4)]}, vote{"ann", "ann", choices[pick(4)]})
+	}
+	cast(again)
+	m := comparison{t, "many votes are counted", "Over 100 people voted in over 100 polls, with similar names and " +
+		"choices. Some voted again 40 days later."}
+	voted := map[string]Set{}
+	for _, poll := range slices.Sorted(maps.Keys(p.choices)) {
+		want := map[string]int{}
+		for _, by := range slices.Sorted(maps.Keys(p.choices[poll])) {
+			want[p.choices[poll][by]]++
+			voted[by] = append(voted[by], poll)
+		}
+		for _, choice := range choices {
+			if want[choice] > 0 || !strings.HasPrefix(poll, "poll ") {
+				m.equal(p.count(poll, choice), want[choice], "$$counts has the wrong count for %q in the poll %q.", choice, poll)
+			}
+		}
+	}
+	for _, by := range slices.Sorted(maps.Keys(voted)) {
+		got := selectAll(t, p.c, "Polls", "$$voters", Key(by), All)
+		slices.SortFunc(got, Compare)
+		m.equal(L(got), L(voted[by]), "$$voters has the wrong polls for %q.", by)
+	}
 }

@@ -30,7 +30,7 @@ func Grade(t *grade.T) {
 		everyFault(t, func(t *grade.T) {
 			l := open(t)
 			_ = l.claim("go", "https://go.dev") && l.claim("go", "https://go.com") && l.click("go", "go")
-		})
+		}) && separately(t, manyLinks)
 }
 
 // links is a cluster and the state that it should have.
@@ -188,4 +188,57 @@ func (l *links) miscounted(k *grade.C, code string, got any, want int) {
 
 func (l *links) read(pstate, key string) any {
 	return selectAll(l.t, l.c, "Links", pstate, Key(key))[0]
+}
+
+// manyLinks compares many links with a model. Their codes are requested again 40 days later.
+func manyLinks(t *grade.T) {
+	const url = "https://go.dev/doc"
+	c, urls, clicks := singleTask(t, Links), map[string]string{}, map[string]int{}
+	m := comparison{t, "many links with similar codes and URLs are kept apart",
+		"Over 100 codes were claimed. Some were clicked, and requested again 40 days later."}
+	claim := func(code, url string) {
+		if _, claimed := urls[code]; !claimed {
+			urls[code] = url
+		}
+		acks := request(t, c.Depot("Links", "*links"), M{"code": code, "url": url})
+		m.equal(M{"taken": responds(acks, "taken")}, M{"taken": urls[code] != url},
+			"The code %q belongs to %q, and a request for %q got the wrong response.", code, urls[code], url)
+	}
+	click := func(code string, times int) {
+		for range times {
+			feed(t, c.Depot("Links", "*clicks"), code)
+		}
+		clicks[code] += times
+	}
+	similar := []string{
+		url, "https://go.dev/Doc", url + "/", url + "?a", url + "#a", "http://go.dev/doc", "https://go.dev/dod", "", url,
+	}
+	for i, code := range lookalikes {
+		claim(code, similar[i%len(similar)])
+	}
+	for i := range plenty {
+		claim(fmt.Sprint("code ", i), url)
+	}
+	for round := range 2 {
+		t.Together(c, Links, func() {
+			for i, code := range lookalikes {
+				click(code, 1+i%3)
+			}
+			click("ann", round*plenty)
+		})
+		if round == 0 {
+			idle(t, c, Links)
+			for i, other := range similar {
+				claim("ann", other)
+				claim(lookalikes[i], url)
+			}
+		}
+	}
+	t.Settle()
+	for _, code := range slices.Sorted(maps.Keys(urls)) {
+		m.stored(c.PState("Links", "$$links"), "$$links", code, urls[code])
+	}
+	for _, code := range lookalikes {
+		m.stored(c.PState("Links", "$$clicks"), "$$clicks", code, clicks[code])
+	}
 }

@@ -27,7 +27,7 @@ func Grade(t *grade.T) {
 		c.says(kitchen, "m1", "Tea?") && c.joins("alice", garden) && c.joins("alice", attic) && c.joins("bob", kitchen) &&
 		c.joins("dave", garden) && c.joins("alice", kitchen) && c.says(kitchen, "m5", "Cake?") &&
 		c.says(attic, "m6", "Tea?") && c.silent() && c.burst() &&
-		everyFault(t, func(t *grade.T) { open(t).survives() })
+		everyFault(t, func(t *grade.T) { open(t).survives() }) && open(t).crowd() && separately(t, manyMessages)
 }
 
 // chat is a cluster and the state that it should have.
@@ -231,4 +231,79 @@ func (c *chat) survives() (ok bool) {
 		}
 	})
 	return ok
+}
+
+// crowd has people join rooms while messages are sent there.
+func (c *chat) crowd() bool {
+	t, rooms := c.t, HashingKeys("hall ", tasks)
+	t.Slow(2 * time.Second)
+	t.Together(c.c, Chat, func() {
+		for _, room := range rooms {
+			for _, who := range people {
+				store(t, c.c.Depot("Chat", "*joins"), M{"who": who, "room": room})
+				store(t, c.c.Depot("Chat", "*messages"), M{"room": room, "id": room + who, "text": "Hi " + who})
+				c.rooms[who], c.said[room] = append(c.rooms[who], room), append(c.said[room], "Hi "+who)
+			}
+		}
+	})
+	t.Settle()
+	t.Slow(0)
+	return c.overviews("People joined rooms while messages were being sent there")
+}
+
+// manyMessages compares many rooms and messages with a model. Some messages are resent 40 days later.
+func manyMessages(t *grade.T) {
+	c := &chat{t: t, c: singleTask(t, Chat), said: map[string][]string{}, ids: map[string]bool{}}
+	pick, texts, joined := picker(t), []string{"", "Tea?", "tea?", " Tea? "}, map[string][]string{}
+	say := func(room, id, text string) {
+		feed(t, c.c.Depot("Chat", "*messages"), M{"room": room, "id": id, "text": text})
+		if !c.ids[id] {
+			c.said[room], c.ids[id] = append(c.said[room], text), true
+		}
+	}
+	join := func(who, room string) {
+		feed(t, c.c.Depot("Chat", "*joins"), M{"who": who, "room": room})
+		joined[who] = append(joined[who], room)
+	}
+	t.Together(c.c, Chat, func() {
+		for _, pair := range ambiguous() {
+			say(pair[0], pair[1], pair[1])
+			join(pair[1], pair[0])
+			join("ann", pair[0])
+		}
+		for i, name := range lookalikes {
+			say("ann", name, texts[pick(4)])
+			say(name, fmt.Sprint("first ", i), texts[i%4])
+			join(name, name)
+		}
+		for i := range plenty {
+			say("ann", fmt.Sprint("m", i), fmt.Sprint("Tea ", i))
+		}
+	})
+	idle(t, c.c, Chat)
+	say("ann", "m0", "Tea 0")
+	say("ann", "late", "")
+	say("ann", "m1", "Tea 1")
+	say("Ann", "first 1", "Coffee?")
+	join("Ann", "ann")
+	t.Settle()
+	t.Check("many messages are stored once", func(k *grade.C) {
+		list, _ := c.ask("room", "ann").([]any)
+		if i := slices.Index(list, any("Tea 0")); i >= 0 && slices.Contains(list[i+1:], any("Tea 0")) {
+			k.Fail("old-duplicate", "Message m0 was resent after 40 days and over 100 other messages, and the room now has "+
+				"it twice. A duplicate can arrive at any time, so keep the IDs of all messages.")
+		}
+	})
+	m := comparison{t, "many messages are stored once", "Over 100 messages were sent, with similar IDs and some empty " +
+		"texts. After 40 days, three IDs were sent again, one of them with a different text."}
+	for _, room := range slices.Sorted(maps.Keys(c.said)) {
+		m.equal(c.ask("room", room), c.said[room], "The room query returned the wrong result for %q.", room)
+	}
+	for _, who := range slices.Sorted(maps.Keys(joined)) {
+		want := M{}
+		for _, room := range joined[who] {
+			want[room] = c.said[room][len(c.said[room])-1]
+		}
+		m.entries(c.ask("overview", who), want, fmt.Sprintf("The overview for %q", who))
+	}
 }

@@ -4,6 +4,9 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -24,7 +27,8 @@ func Grade(t *grade.T) {
 		s.order("o4", "alice", tea, 1) && s.order("o5", "alice", tea, 4) && s.order("o2", "bob", tea, 7) &&
 		s.order("o3", "bob", tea, 6) && s.neverStocked(rice) && s.arrive("a3", rice, 1) && s.order("o6", "dave", rice, 1) &&
 		s.order("o7", "dave", rice, 1) && s.arrive("a4", soap, 3) && s.order("o8", "alice", soap, 2) &&
-		open(t).race() && everyFault(t, func(t *grade.T) { open(t).survives() })
+		open(t).race() && everyFault(t, func(t *grade.T) { open(t).survives() }) && open(t).duplicates() &&
+		separately(t, manyOrders)
 }
 
 // shop is a cluster and the state that it should have.
@@ -261,4 +265,88 @@ func (s *shop) attempts() string {
 		return "The topology retried a record after the fault."
 	}
 	return "The topology did not retry any record."
+}
+
+// duplicates appends copies of several arrivals at the same time, and then copies of several orders.
+func (s *shop) duplicates() bool {
+	t := s.t
+	m := comparison{t, "concurrent duplicates count once",
+		"Three arrivals of 10 and then three orders for 2 were each sent three times, without waiting for responses."}
+	for round, depot := range []string{"*arrivals", "*orders"} {
+		t.Slow(2 * time.Second)
+		for i := range 9 {
+			record := M{"id": fmt.Sprint("a", i/3), "product": tea, "amount": 10}
+			if depot == "*orders" {
+				record = M{"id": fmt.Sprint("o", i/3), "product": tea, "amount": 2, "by": "alice"}
+			}
+			s.depot(depot).AppendAsync(t.Context(), record)
+		}
+		t.Pass(30 * time.Second)
+		t.Slow(0)
+		if !m.equal(s.left(tea), 30-6*round, "$$stock has the wrong amount after the records in %s.", depot) {
+			return false
+		}
+	}
+	got := s.ordersOf("alice")
+	slices.SortFunc(got, Compare)
+	return m.equal(got, L{"o0", "o1", "o2"}, "$$orders has the wrong orders for alice.")
+}
+
+// manyOrders compares many orders and arrivals with a model. Some records are resent 40 days later.
+func manyOrders(t *grade.T) {
+	s := &shop{t: t, c: singleTask(t, Inventory), stock: map[string]int{}, filled: map[string]bool{}}
+	pick, arrived, orders := picker(t), map[string]bool{}, map[string][]string{}
+	m := comparison{t, "many orders are filled once",
+		"Over 100 orders and arrivals were appended, with similar IDs and names. Some were resent after 40 days."}
+	arrive := func(id, product string, amount int) {
+		feed(t, s.depot("*arrivals"), M{"id": id, "product": product, "amount": amount})
+		if !arrived[id] {
+			s.stock[product], arrived[id] = s.stock[product]+amount, true
+		}
+	}
+	order := func(id, by, product string, amount int) {
+		if _, again := s.filled[id]; !again {
+			if s.filled[id] = amount <= s.stock[product]; s.filled[id] {
+				s.stock[product], orders[by] = s.stock[product]-amount, append(orders[by], id)
+			}
+		}
+		acks := request(t, s.depot("*orders"), M{"id": id, "product": product, "amount": amount, "by": by})
+		m.equal(M{"sold out": responds(acks, "sold out")}, M{"sold out": !s.filled[id]},
+			"The order %q for %q got the wrong response.", id, product)
+	}
+	for _, pair := range ambiguous() {
+		arrive(pair[1], pair[0], 3)
+	}
+	for _, pair := range ambiguous() { // the same collisions, with other IDs
+		product, id := strings.ToUpper(pair[0]), strings.ToUpper(pair[1])
+		arrive("for "+id, product, 3)
+		order(id, "bob", product, 1)
+	}
+	for _, name := range lookalikes {
+		arrive("in "+name, "ann", 1)
+		arrive("new "+name, name, 1+pick(3))
+		order(name, name, "ann", 1)
+		order("out "+name, "Ann", name, 1+pick(3))
+	}
+	arrive("big", "sand", huge-1)
+	order("too big", "bob", "sand", huge)
+	order("small", "bob", "sand", 1)
+	trade := func(n int) {
+		for i := range n {
+			order(fmt.Sprint("o", i), "ann", tea, 1) // the first one is rejected
+			arrive(fmt.Sprint("in", i), tea, 2)
+		}
+	}
+	trade(plenty)
+	idle(t, s.c, Inventory)
+	trade(3)
+	t.Settle()
+	for _, product := range slices.Sorted(maps.Keys(s.stock)) {
+		m.equal(s.left(product), s.stock[product], "$$stock has the wrong amount for %q.", product)
+	}
+	for _, by := range slices.Sorted(maps.Keys(orders)) {
+		got := s.ordersOf(by)
+		slices.SortFunc(got, Compare)
+		m.equal(got, slices.Sorted(slices.Values(orders[by])), "$$orders has the wrong orders for %q.", by)
+	}
 }

@@ -14,7 +14,7 @@ import (
 // it is compared with the end time.
 var Auctions = Module("Auctions", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*items", Random)
-	setup.DeclareDepot("*bids", Random)
+	setup.DeclareDepot("*bids", HashBy("item"))
 	setup.DeclareTickDepot("*tick", time.Minute)
 
 	s := topologies.Stream("core")
