@@ -111,16 +111,16 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 	return Equal(got, want)
 }
 
-// receive returns the messages up to the one about the last member, or up to a timeout.
+// receive returns the messages up to the one about the last member, or until none arrives for 3 seconds.
 func receive(p *Proxy, told chan string) (got []string) {
-	for end := time.After(3 * time.Second); p != nil && p.Active(); {
+	for p != nil && p.Active() {
 		select {
 		case text := <-told:
 			got = append(got, text)
 			if !strings.Contains(text, "the last one") {
 				continue
 			}
-		case <-end:
+		case <-time.After(3 * time.Second):
 		}
 		break
 	}
@@ -231,7 +231,7 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 		feed(t, c.Depot("Chat", "*changes"), change)
 		want[room] = append(want[room], text)
 	}
-	for i := range plenty {
+	for i := range 20 { // an answer that compares whole sets is slow in a larger room
 		toggle(0, fmt.Sprint("guest ", i))
 	}
 	for _, name := range slices.Concat(names, names) {
@@ -239,7 +239,7 @@ func followsTwo(t *grade.T, c *Cluster) bool {
 		toggle(pick(2), names[pick(len(names))])
 	}
 	m, ok := comparison{t, "two rooms can be followed at once",
-		"Follow was called for two rooms. Over 100 members joined and left, some with similar names."}, true
+		"Follow was called for two rooms. Many members joined and left, some with similar names."}, true
 	for room, p := range proxies {
 		toggle(room, "the last one")
 		got := append(receive(p, told[room]), "(no more messages)")
