@@ -82,6 +82,7 @@ var Benchmarks = slices.Concat([]Benchmark{
 var LongBenchmarks = []Benchmark{
 	{"false-elections", fullSize.falseElections},
 	{"transfer-memory", transferMemory(1 << 30)},
+	{"save-all", saveAll},
 	{"native", fullNative.functions},
 	{"redeploy", fullNative.redeploy},
 }

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -26,58 +25,16 @@ func saveVerdict(ctx context.Context) (Figure, error) {
 		Name: "save-verdict", What: "median time in watch mode from saving a stream exercise until it is graded",
 		Unit: "ms", AtMost: 150,
 	}
-	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
-	if err != nil {
-		return f, err
-	}
-	defer os.RemoveAll(dir)
-	folder, err := workshop.Open(dir)
-	if err != nil {
-		return f, err
-	}
-	e := folder.Catalog.Find(measuredExercise)
+	e := exercises.All().Find(measuredExercise)
 	g := program.NewGrader()
 	defer g.Close()
-	if err := g.Warm(); err != nil {
-		return f, err
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	saves, err := folder.Watch(ctx)
+	timed, err := timeSaves(ctx, g, []*exercises.Exercise{e}, 21)
 	if err != nil {
 		return f, err
 	}
-	var took []float64
-	for i := range 21 {
-		text := append(append([]byte{}, e.Solution...), fmt.Sprintf("\n// save %d\n", i)...)
-		// A learner does not save twice in the time that the next child takes to get ready.
-		time.Sleep(150 * time.Millisecond)
-		start := time.Now()
-		if err := os.WriteFile(folder.File(e), text, 0o644); err != nil {
-			return f, err
-		}
-		saved, ok := <-saves
-		if !ok {
-			return f, ctx.Err()
-		}
-		v, err := g.Grade(ctx, saved.Exercise, saved.Text, exercises.Options{})
-		if err == nil && v.Status != grade.Passed {
-			err = fmt.Errorf("the solution did not pass: %+v", v.Result)
-		}
-		if err == nil {
-			err = folder.Graded(e, saved.Text, v.Status)
-		}
-		if err != nil {
-			return f, err
-		}
-		took = append(took, millis(start))
-	}
-	f.Value = median(took)
-	cancel()
-	for range saves { // closed when the watcher has ended
-	}
+	f.Value = timed[0].median
 	start := time.Now()
-	_, err = g.Grade(context.WithoutCancel(ctx), e, e.Solution, exercises.Options{Native: true})
+	_, err = g.Grade(ctx, e, e.Solution, exercises.Options{Native: true})
 	switch {
 	case errors.Is(err, exercises.ErrNoToolchain):
 		f.Note = "no baseline: " + err.Error()

@@ -80,7 +80,7 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if !ok {
 		return fmt.Errorf("the grader's Grade has type %s; expected func(*grade.T)", v.Type())
 	}
-	report := time.Now().Add(progressEvery)
+	report := time.Now().Add(progressEvery / 2) // loading the files has taken time too
 	result := grade.Run(ctx, grader, grade.Options{
 		Progress: func(covered sched.Coverage) {
 			if time.Now().After(report) {

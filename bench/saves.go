@@ -1,0 +1,115 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+// saveTime is the time from saving the solution of an exercise to its recorded verdict.
+type saveTime struct {
+	id     string
+	median float64 // in milliseconds
+	// searches is set if the grader reported the progress of a fault search.
+	searches bool
+}
+
+// timeSaves saves each solution several times in a watched workshop folder.
+func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise, times int) ([]saveTime, error) {
+	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	folder, err := workshop.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	if err := g.Warm(); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	saves, err := folder.Watch(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer func() {
+		cancel()
+		for range saves { // closed when the watcher has ended
+		}
+	}()
+	var out []saveTime
+	for _, e := range all {
+		var took []float64
+		var searches atomic.Bool
+		for i := range times {
+			text := fmt.Appendf(slices.Clone(e.Solution), "\n// save %d\n", i)
+			// A learner does not save twice in the time that the next child takes to get ready.
+			time.Sleep(150 * time.Millisecond)
+			start := time.Now()
+			if err := os.WriteFile(folder.File(e), text, 0o644); err != nil {
+				return nil, err
+			}
+			saved, ok := <-saves
+			if !ok {
+				return nil, ctx.Err()
+			}
+			v, err := g.Grade(ctx, saved.Exercise, saved.Text, exercises.Options{
+				Progress: func(string) { searches.Store(true) },
+			})
+			if err == nil && v.Status != grade.Passed {
+				err = fmt.Errorf("the solution of %s did not pass: %+v", e.ID, v.Result)
+			}
+			if err == nil {
+				err = folder.Graded(e, saved.Text, v.Status)
+			}
+			if err != nil {
+				return nil, err
+			}
+			took = append(took, millis(start))
+		}
+		out = append(out, saveTime{e.ID, median(took), searches.Load()})
+	}
+	return out, nil
+}
+
+// saveAll measures saveVerdict for every exercise that needs no cluster.
+func saveAll(ctx context.Context) (Figure, error) {
+	const searchLimit = 2000
+	f := Figure{
+		Name: "save-all", Unit: "ms", AtMost: 150,
+		What: "median time from save to verdict of the slowest exercise that shows no progress of a fault search",
+	}
+	g := program.NewGrader()
+	defer g.Close()
+	local := slices.DeleteFunc(slices.Clone(exercises.All().Exercises),
+		func(e *exercises.Exercise) bool { return e.Commands != "" })
+	timed, err := timeSaves(ctx, g, local, 3)
+	if err != nil {
+		return f, err
+	}
+	slices.SortFunc(timed, func(a, b saveTime) int { return cmp.Compare(b.median, a.median) })
+	f.note("median of %d exercises %.0f ms", len(timed), timed[len(timed)/2].median)
+	for _, t := range timed {
+		switch {
+		case t.searches && t.median > searchLimit:
+			f.Failed = fmt.Sprintf("the fault search of %s takes longer than %d ms", t.id, searchLimit)
+		case !t.searches:
+			f.Value = max(f.Value, t.median)
+		}
+		if t.median > f.AtMost {
+			f.note("%s %.0f ms%s", t.id, t.median, map[bool]string{true: " with progress"}[t.searches])
+		}
+	}
+	return f, nil
+}
