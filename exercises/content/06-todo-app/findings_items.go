@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -30,6 +31,8 @@ func (r *run) explainItems(f fault) (code, text string) {
 			"stored like any other value. Use None to remove the element."
 	case count(got, id) > count(want, id) && len(got) > len(want):
 		return "not-removed", "still include the item."
+	case !slices.ContainsFunc(want, func(id string) bool { return count(got, id) == 0 }):
+		return "unexpected-items", "are not the expected ones. The other items must keep their order and their values."
 	}
 	return "another-item", "are missing an item that should not have been deleted. Delete only the item with the " +
 		"command's todoID."

@@ -15,6 +15,7 @@ import (
 func checkLibraryEdges(t *grade.T) {
 	if openLibrary(t, "").contested() && openLibrary(t, "").lateRetries() {
 		openLibrary(t, "").sequence()
+		openLibrary(t, "").exchanges()
 	}
 }
 
@@ -155,6 +156,27 @@ func (d *desk) sequence() {
 			}
 		})
 		if !Equal(got, want) {
+			return
+		}
+	}
+}
+
+// exchanges lets readers borrow a book while the return of their only other book is in progress.
+func (d *desk) exchanges() {
+	for i := range 16 {
+		reader, old, next := fmt.Sprint("reader ", i), fmt.Sprint("Volume ", i), fmt.Sprint("Sequel ", i)
+		d.readers = []string{reader}
+		d.takes(Borrow{old, reader})
+		d.t.Settle()
+		d.atOnce(time.Duration(1+i%8)*250*time.Millisecond, Return{old, reader}, Borrow{next, reader})
+		wrong := d.disagreement(old, next)
+		d.t.Check("books and readers are consistent when commands overlap", func(k *grade.C) {
+			if wrong != "" {
+				k.Fail("inconsistent-exchange", "A reader returned one book and borrowed another concurrently, without "+
+					"faults. Afterwards, %s.", wrong)
+			}
+		})
+		if wrong != "" {
 			return
 		}
 	}

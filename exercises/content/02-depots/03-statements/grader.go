@@ -162,6 +162,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	case twice != "":
 		return "transfer-twice", fmt.Sprintf("The bank statement lists %s twice, because the client got no acknowledgment "+
 			"and retried the append. Use the ID to detect duplicates.", twice)
+	case len(missing) == 0 && len(got) == len(want) && b.together(account):
+		return "reordered", "The bank statement has all the transfers, but in the wrong order. The account's records are " +
+			"in one partition, so return them in the order in which Read returns them."
 	case len(missing) == 0 && len(got) == len(want) && strings.HasPrefix(r.Why, "HashBy"):
 		return "hashed-by-another", fmt.Sprintf("The bank statement has all the transfers, but in the wrong order. The "+
 			"depot hashes the value %v instead of the account, so an account's transfers are spread over several partitions. "+
@@ -252,4 +255,15 @@ func (b *bank) explain(err error) {
 			b.t.Diagnose(m.code, "%s\nError: %v", m.text, err)
 		}
 	}
+}
+
+// together reports whether all records of an account are in one partition.
+func (b *bank) together(account string) bool {
+	partitions := map[int]bool{}
+	for _, r := range b.t.Records("*transfers") {
+		if Equal(grade.Field(r.Value, "account"), account) {
+			partitions[r.Task] = true
+		}
+	}
+	return len(partitions) == 1
 }

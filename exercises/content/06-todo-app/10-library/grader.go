@@ -167,7 +167,7 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 	}
 	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
 		switch {
-		case Equal(told, v.answer):
+		case saysLent(acks) == (v.answer == "lent"): // the task leaves other responses open
 			ok = true
 		case told == "":
 			k.Fail("not-told", "%s. The append returned nothing, so the client assumes that the book was borrowed "+

@@ -234,8 +234,8 @@ func (r *radio) miscounted(pstate, key string, got, want int) {
 			return
 		}
 		if got < want && w.Old != nil && after <= before || got == 1 {
-			r.t.DiagnoseAt(w.At, w.Event, "not-added-up", "Expected %d plays of %q, but %s has %d. Your code does not add new "+
-				"plays to the existing count. End the path with NilToVal(0), Term(ops.Inc).", want, key, pstate, got)
+			r.t.DiagnoseAt(w.At, w.Event, "not-added-up", "Expected %d plays of %q, but %s has %d. A write did not increase "+
+				"the count. Read and increment it in one event: NilToVal(0), Term(ops.Inc).", want, key, pstate, got)
 			return
 		}
 	}

@@ -292,7 +292,7 @@ func (o *office) miscounted(left, parcels any, want int, made, counted []grade.W
 			`statement that uses Key("*van", "parcels"). Put that statement after GlobalPartition.`, want)
 	case o.invoked(counted[0]) && n > 1:
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "some-only", `The van has %d parcels, but "parcels" is %d. The `+
-			"counting statement must run for every parcel that Invoke emits.", want, n)
+			"count must increase by 1 for every parcel that Invoke emits.", want, n)
 	case o.invoked(counted[0]):
 		o.t.DiagnoseAt(counted[0].At, counted[0].Event, "not-added-up", `The van has %d parcels, but "parcels" is %d. Each `+
 			"parcel must add 1 to the existing count: end the path with NilToVal(0), Term(ops.Inc).", want, n)

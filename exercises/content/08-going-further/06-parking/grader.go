@@ -38,6 +38,7 @@ func Grade(t *grade.T) {
 	}
 	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) { launch(t).survives() })
 	separately(t, manyCars)
+	separately(t, renewedDuringTick)
 	t.Check("the answer to MadeUpFor is correct", func(k *grade.C) {
 		switch MadeUpFor {
 		case 0:
@@ -379,4 +380,32 @@ func manyCars(t *grade.T) {
 	}
 	m.after = "Twelve tickets of one car expired, one after the other."
 	m.stored(c.PState("Parking", "$$fines"), "$$fines", "ann", 12)
+}
+
+// renewedDuringTick buys new tickets while a tick is processing the expired ones on a slow network.
+func renewedDuringTick(t *grade.T) {
+	p := launch(t)
+	t.Pass(30 * time.Second)
+	p.park(make([]int, len(cars))...)
+	t.Slow(2 * time.Second)
+	t.Pass(30 * time.Second)
+	for _, car := range cars {
+		t.Pass(500 * time.Millisecond)
+		p.c.Depot("Parking", "*tickets").AppendAsync(t.Context(), Ticket{car, 60})
+	}
+	t.Pass(30 * time.Second)
+	t.Slow(0)
+	for _, car := range cars {
+		until, err := p.c.PState("Parking", "$$until").SelectOne(t.Context(), Key(car))
+		t.NoError("$$until can be read", err)
+		t.Check("a tick does not remove a new ticket", func(k *grade.C) {
+			if until == nil {
+				k.Fail("new-ticket-removed", "The car %q got a new 60-minute ticket while a tick was in progress, but it is "+
+					"no longer in $$until. Other events can run at every hop, so check and remove a ticket in one event.", car)
+			}
+		})
+		if until == nil {
+			return
+		}
+	}
 }

@@ -45,6 +45,7 @@ func Grade(t *grade.T) {
 	t.Pass(2 * time.Second)
 	_, err = c.Depot("Shop", "*orders").Append(t.Context(), Order{"alice", 7})
 	t.NoError("orders can be appended", err)
+	t.Settle()
 	want["DE"] += 7
 	got, err := c.PState("Shop", "$$sales").SelectOne(t.Context(), Key("DE"))
 	t.NoError("$$sales can be read", err)
@@ -88,6 +89,7 @@ func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 		t.NoError("orders can be appended", err)
 		want[homes[o.Customer]] += o.Cents
 	}
+	t.Settle() // a microbatch topology processes orders after their appends return
 	for _, country := range []string{"NO", "DE", "SE"} {
 		got, err := c.PState("Shop", "$$sales").SelectOne(t.Context(), Key(country))
 		t.NoError("$$sales can be read", err)
@@ -213,6 +215,7 @@ func manyOrders(t *grade.T) {
 	homes, sales := map[string]string{}, map[string]int{}
 	order := func(customer string, cents int) {
 		feed(t, c.Depot("Shop", "*orders"), Order{customer, cents})
+		t.Settle()
 		if country, known := homes[customer]; known {
 			sales[country] += cents
 		}

@@ -428,6 +428,7 @@ func manyAuctions(t *grade.T) {
 }
 
 // longAuction runs an auction for a day, and resends the record of an auction that ended a day earlier.
+// It checks the winners again 40 days later.
 func longAuction(t *grade.T) {
 	h, items, bids := singleHall(t)
 	feed(t, items, M{"item": bike, "minutes": 1}, M{"item": lamp, "minutes": 25*60 + 2}, M{"item": book, "minutes": 1})
@@ -444,4 +445,14 @@ func longAuction(t *grade.T) {
 	m := comparison{t, "the winners are correct a day later", "A day after two auctions had ended, their records were " +
 		"resent. Then bob made the highest bid in both, and in a third auction that was still open."}
 	m.entries(h.ask(), M{bike: "alice", lamp: "bob"}, `The result of "sold"`)
+	t.Together(h.c, Auctions, func() { t.Pass(40 * 24 * time.Hour) })
+	t.Pass(3 * time.Minute)
+	got, want := h.ask(), M{bike: "alice", lamp: "bob"}
+	t.Check("sold items stay in the result", func(k *grade.C) {
+		if !Equal(got, want) {
+			k.Fail("result-not-kept", `The result of "sold" was correct, but it has changed 40 days later. An auction `+
+				"must stay in the result permanently.")
+			k.Equal(got, want, "")
+		}
+	})
 }

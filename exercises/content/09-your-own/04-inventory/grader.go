@@ -28,7 +28,7 @@ func Grade(t *grade.T) {
 		s.order("o3", "bob", tea, 6) && s.neverStocked(rice) && s.arrive("a3", rice, 1) && s.order("o6", "dave", rice, 1) &&
 		s.order("o7", "dave", rice, 1) && s.arrive("a4", soap, 3) && s.order("o8", "alice", soap, 2) &&
 		open(t).race() && everyFault(t, func(t *grade.T) { open(t).survives() }) && open(t).duplicates() &&
-		separately(t, manyOrders)
+		separately(t, manyOrders) && separately(t, resentDuringArrival)
 }
 
 // shop is a cluster and the state that it should have.
@@ -348,5 +348,43 @@ func manyOrders(t *grade.T) {
 		got := s.ordersOf(by)
 		slices.SortFunc(got, Compare)
 		m.equal(got, slices.Sorted(slices.Values(orders[by])), "$$orders has the wrong orders for %q.", by)
+	}
+}
+
+// resentDuringArrival sends an order, the goods for it and a copy of the order without waiting for responses. The
+// order may be filled or rejected, but every response and the stock must agree.
+func resentDuringArrival(t *grade.T) {
+	s := open(t)
+	for i := range 12 {
+		product := fmt.Sprint("product ", i)
+		order := M{"id": fmt.Sprint("o", i), "product": product, "amount": 1, "by": "alice"}
+		t.Slow(2 * time.Second)
+		first := s.depot("*orders").AppendAsync(t.Context(), order)
+		t.Pass(300 * time.Millisecond)
+		s.depot("*arrivals").AppendAsync(t.Context(), M{"id": fmt.Sprint("a", i), "product": product, "amount": 1})
+		t.Pass(300 * time.Millisecond)
+		var soldOut L
+		for _, response := range []*Future{first, s.depot("*orders").AppendAsync(t.Context(), order)} {
+			acks, err := response.Wait(t.Context())
+			t.NoError("records can be appended", err)
+			soldOut = append(soldOut, responds(acks, "sold out"))
+		}
+		t.Slow(0)
+		t.Settle()
+		soldOut = append(soldOut, responds(request(t, s.depot("*orders"), order), "sold out"))
+		left := s.left(product)
+		rejected := Equal(left, 1)
+		ok := Equal(soldOut, L{rejected, rejected, rejected})
+		t.Check("concurrent copies of an order get the same response", func(k *grade.C) {
+			if !ok {
+				k.Fail("copies-disagree", "An order for 1 unit, an arrival of 1 unit and a copy of the order were sent "+
+					"without waiting for responses. Then the order was sent a third time. The stock is now %v, and the "+
+					"three responses do not all agree with it.", left)
+				k.Equal(M{"sold out": soldOut}, M{"sold out": L{rejected, rejected, rejected}}, "")
+			}
+		})
+		if !ok {
+			return
+		}
 	}
 }
