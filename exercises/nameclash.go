@@ -133,6 +133,13 @@ func renamed(fset *token.FileSet, files []*ast.File, taken map[string]bool) [][]
 			}
 		}
 		ast.Inspect(f, func(n ast.Node) bool {
+			// The checker skips the keys of a literal whose type is imported, such as M{desk: 1}, because they might be
+			// fields. An unexported name cannot be.
+			if pair, ok := n.(*ast.KeyValueExpr); ok {
+				if key, ok := pair.Key.(*ast.Ident); ok && !key.IsExported() && info.Uses[key] == nil {
+					_, info.Uses[key] = pkg.Scope().Innermost(key.Pos()).LookupParent(key.Name, key.Pos())
+				}
+			}
 			id, ok := n.(*ast.Ident)
 			if !ok || !taken[id.Name] || id.Name == "Grade" {
 				return true
