@@ -148,7 +148,9 @@ func TestHindered(t *testing.T) {
 // What a simulation lets go wrong is tried again, and no topology that fails.
 func TestNotHinderedByFaults(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
-	text := strings.NewReplacer("KEY", "String", "DEPOT", "*streamed", "END", "info.Failed == 0").Replace(pages)
+	// A crash can also hit the thread that is answering MicrobatchInfo, so the program retries that call.
+	text := strings.NewReplacer("KEY", "String", "DEPOT", "*streamed", "err != nil || END",
+		"err == nil && info.Failed == 0").Replace(pages)
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}

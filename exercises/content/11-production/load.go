@@ -82,7 +82,8 @@ func (p production) failedOver(o observed, again string) bool {
 			lines += fmt.Sprintf("\n  worker %d: %s, since %s", l.Worker, l.Node, l.Since.Format(time.TimeOnly))
 		}
 		return "no-failover", fmt.Sprintf("The last complete load ran from %s to %s, but none of the current leaders "+
-			"took over in that time:%s\n%s", o.start.Format(time.TimeOnly), o.end.Format(time.TimeOnly), lines, again)
+			"took over in that time:%s\nThe grader sees only the latest change of each leader, and a leadership returns to "+
+			"its preferred node 30 seconds after that node has restarted.\n%s", o.start.Format(time.TimeOnly), o.end.Format(time.TimeOnly), lines, again)
 	})
 }
 
