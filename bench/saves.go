@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -61,6 +62,9 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 				return nil, err
 			}
 			saved, ok := <-saves
+			for ok && (saved.Exercise.ID != e.ID || !bytes.Equal(saved.Text, text)) { // a pass changes the next exercise's file
+				saved, ok = <-saves
+			}
 			if !ok {
 				return nil, ctx.Err()
 			}
