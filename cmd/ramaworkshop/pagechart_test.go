@@ -30,6 +30,7 @@ func TestBrowserCharts(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Setenv("TZ", "UTC")
 	l, site := withPages(t)
+	l.comes("/", `"Lag"><span>0<`) // otherwise the pause could leave the record of withPages unprocessed
 	l.sees("Monitoring is running", "deploy", "--action", "launch", "--system-module", "monitoring", "--tasks", "1")
 	l.sees("", "pause-topology", "Visits <b>", "total")
 	for range 3 {
