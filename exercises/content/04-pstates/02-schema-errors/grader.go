@@ -39,7 +39,8 @@ func Grade(t *grade.T) {
 	}
 	first := ""
 	for _, f := range fields {
-		got, err := store(t, user, f)
+		p := t.TestPState(Profiles)
+		got, err := store(p, user, f)
 		code, why := explainField(f, user, got, err)
 		// One finding can stand beside want and got, the one of the first mistake.
 		if code != "" && first == "" {
@@ -54,7 +55,11 @@ func Grade(t *grade.T) {
 				k.NoError(err)
 			}
 			k.Equal(got, f.want, "The transform did not produce the expected profile.")
+			if first == "" {
+				overwrites(k, p, user, f.name)
+			}
 		})
+		p.Close()
 	}
 	t.Check("invalid data is still rejected", func(k *grade.C) { stillRefuses(k, user, first) })
 	t.Check("the profile after a rejected transform", func(k *grade.C) {
@@ -81,9 +86,7 @@ func (f field) check() string {
 }
 
 // store returns the profile after a field was set.
-func store(t *grade.T, user string, f field) (any, error) {
-	p := t.TestPState(Profiles)
-	defer p.Close()
+func store(p *TestPState, user string, f field) (any, error) {
 	if err := p.Transform(Key(user), TermVal(f.before)); err != nil {
 		// What readers rely on is refused elsewhere, and explained there.
 		var se *SchemaError
@@ -96,6 +99,34 @@ func store(t *grade.T, user string, f field) (any, error) {
 		return nil, err
 	}
 	return p.SelectOne(Key(user))
+}
+
+// overwrites sets a field that already has a value. The new values are zero values and a score with many digits.
+func overwrites(k *grade.C, p *TestPState, user, name string) {
+	for _, w := range []struct {
+		field string
+		path  []Nav
+		want  any
+	}{
+		{"name", SetName(user, ""), ""},
+		{"age", SetAge(user, 0), 0},
+		{"score", SetScore(user, 0.123456789012), 0.123456789012},
+		{"score", SetScore(user, 0), 0.0},
+		{"tags", SetTags(user, []string{}), L{}},
+		{"city", SetCity(user, ""), ""},
+	} {
+		if w.field != name {
+			continue
+		}
+		k.NoError(p.Transform(w.path...))
+		got, err := p.SelectOne(Key(user, name))
+		if k.NoError(err); !Equal(got, w.want) {
+			k.Fail(name+"-not-replaced", "The grader set the field %q again, but the stored value differs from the value "+
+				"that was passed to the function.", name)
+			k.Equal(got, w.want, "")
+			return
+		}
+	}
 }
 
 func explainField(f field, user string, got any, err error) (code, why string) {

@@ -58,6 +58,23 @@ func Grade(t *grade.T) {
 	// The paths are judged by what is there.
 	r.counts(stored)
 	r.posts(stored)
+	if r.first == "" {
+		r.followsSelf(events)
+	}
+}
+
+// followsSelf checks a Follow and an Unfollow in which the user and the follower are the same.
+func (r *report) followsSelf(events *Depot) {
+	for _, step := range []struct {
+		event any
+		want  L
+	}{{Follow{"zoe", "zoe"}, L{"zoe"}}, {Unfollow{"zoe", "zoe"}, L{}}} {
+		_, err := events.Append(r.t.Context(), step.event)
+		r.t.NoError("records are processed", err)
+		got, err := r.users.Select(r.t.Context(), Key("zoe", "followers"), All)
+		r.equal("users can follow themselves", got, step.want, err, mistake{code: "self-ignored", why: fmt.Sprintf(
+			"After %v, the followers of zoe are wrong. The handlers must also work if *by is *user.", Value(step.event))})
+	}
 }
 
 // mistake is what was recognised, and where.

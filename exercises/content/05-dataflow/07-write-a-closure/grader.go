@@ -33,9 +33,11 @@ func Grade(t *grade.T) {
 	tell(t, "Line", lines, lineMistake(lines))
 
 	multiples := []call{multiplesOf(5, 3), multiplesOf(n+1, 4), multiplesOf(7, 1), multiplesOf(2, 0)}
+	positive := len(multiples) // multiplesMistake recognizes mistakes from the calls with a positive step
+	multiples = append(multiples, multiplesOf(0, 3), multiplesOf(-2, 3))
 	multiples = ask(t, "Multiples", multiples, Elems("*step", "*n"),
 		Multiples.Call("*step").Out("%f"), Invoke("%f", "*n").Out("*v"))
-	tell(t, "Multiples", multiples, multiplesMistake(multiples))
+	tell(t, "Multiples", multiples, multiplesMistake(multiples[:min(positive, len(multiples))]))
 
 	both := []call{twoOf(5), twoOf(n + 6)}
 	both = ask(t, "Both", both, Elems("*x"),

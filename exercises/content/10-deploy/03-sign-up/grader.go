@@ -81,6 +81,16 @@ func Grade(t *grade.T) {
 	if place != "Oslo" {
 		return
 	}
+	t.Check("alice's name is Alice", func(k *grade.C) {
+		if name != "Alice" {
+			k.Fail("other-profile-name", "alice's profile has the name %s; expected \"Alice\". To correct it, run:\n"+
+				"  ramaworkshop append TodoAppModule '*userDepot' \\\n"+
+				`    'EditProfileField{"alice", "name", "Alice"}'`, quoted(name))
+		}
+	})
+	if name != "Alice" {
+		return
+	}
 	t.Check("you know when append returns", func(k *grade.C) {
 		k.Choose("AppendReturns", AppendReturns, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",

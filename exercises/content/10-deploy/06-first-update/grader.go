@@ -70,5 +70,29 @@ func handles(t *grade.T) bool {
 			k.Fail("other-location", `In your file, a new user gets the location %s; expected "somewhere".`, quoted(got))
 		}
 	})
-	return got == "somewhere"
+	return got == "somewhere" && keepsLocation(t, c)
+}
+
+// keepsLocation checks that a second CreateUser does not reset the location that a user has set.
+func keepsLocation(t *grade.T, c *Cluster) (ok bool) {
+	users := c.Depot(app, "*userDepot")
+	create := CreateUser{RegistrationID: NewUUID(), Username: "erin", Name: "Erin"}
+	for _, command := range []any{create, EditProfileField{Username: "erin", Field: "location", Value: "Rome"}} {
+		_, err := users.Append(t.Context(), command)
+		t.NoError("users can sign up", err)
+	}
+	t.Check("your file has the new handler", func(k *grade.C) {
+		for _, again := range []CreateUser{create, {RegistrationID: NewUUID(), Username: "erin", Name: "Mallory"}} {
+			_, err := users.Append(t.Context(), again)
+			k.NoError(err)
+			got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("erin", "location"))
+			if k.NoError(err); got != "Rome" {
+				k.Fail("location-reset", `In your file, erin set her location to "Rome", but after another CreateUser for `+
+					"her username it is %s. Write the default location only when the profile is created.", quoted(got))
+				return
+			}
+		}
+		ok = true
+	})
+	return ok
 }

@@ -5,7 +5,10 @@ package main
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
@@ -54,7 +57,7 @@ func Grade(t *grade.T) {
 		}
 	})
 	was := busy(first)
-	if !ok || was < 0 { // who has mended it before the first reader came could not see it
+	if !ok || !stillCounts(t) || was < 0 { // who has mended it before the first reader came could not see it
 		return
 	}
 	t.Check("you found the hot partition", func(k *grade.C) {
@@ -68,6 +71,31 @@ func Grade(t *grade.T) {
 				"bar that stands out.", Busiest)
 		}
 	})
+}
+
+// stillCounts checks, in a separate cluster, that the module in the learner's file still counts reads correctly.
+func stillCounts(t *grade.T) (ok bool) {
+	const articles, each = 4, 6
+	c := t.Cluster()
+	t.NoError("the module in your file launches", c.Launch(t.Context(), Reads, Launch{Tasks: 4}))
+	for i := range articles * each {
+		read := M{"article": fmt.Sprint("article ", i%articles), "country": "Norway", "at": i}
+		_, err := c.Depot("Reads", "*reads").Append(t.Context(), read)
+		t.NoError("reads are still counted", err)
+	}
+	t.Check("reads are still counted", func(k *grade.C) {
+		for i := range articles {
+			article := fmt.Sprint("article ", i)
+			got, err := c.PState("Reads", "$$reads").SelectOne(t.Context(), Key(article))
+			if k.NoError(err); !Equal(got, each) {
+				k.Fail("counts-wrong", "With the module in your file, %q was read %d times, but a client gets the count %v. "+
+					"Each read must be counted on the task that its article hashes to.", article, each, Value(got))
+				return
+			}
+		}
+		ok = true
+	})
+	return ok
 }
 
 // runs checks that a module runs on the cluster.

@@ -2,7 +2,14 @@
 
 package main
 
-import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
+import (
+	"context"
+	"time"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
 
 const restore = `
   ramaworkshop restore TodoAppModule --from backups`
@@ -27,6 +34,20 @@ func Grade(t *grade.T) {
 		return
 	}
 	if !p.complete() || !p.keptAlice("the destruction of the app", changes[0].At) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), readLimit)
+	defer cancel()
+	frank, err := p.Cluster.PState(app, "$$profiles").SelectOne(ctx, Key("frank", "createdAtMillis"))
+	p.read("$$profiles", err)
+	if !p.check("the backup was taken before frank signed up", func() (code, why string) {
+		if since, ok := frank.(int64); ok && time.UnixMilli(since).Before(changes[0].At) {
+			return "backup-too-late", "The backup contains frank's profile, so it does not show what a restore loses. " +
+				"Destroy the app, and restore a backup from before his sign-up. If you have none, destroy the app, launch " +
+				"it with three replicas, sign up alice, and repeat the exercise."
+		}
+		return "", ""
+	}) {
 		return
 	}
 	t.Check("you know what a restore loses", func(k *grade.C) {

@@ -1,0 +1,4 @@
+# finding: alice-too-late
+ramaworkshop destroy TodoAppModule
+ramaworkshop restore TodoAppModule --from empty
+ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "alice", "Alice"}'
