@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -19,8 +21,9 @@ import (
 type Options struct {
 	// Dir is where the data lives; "" keeps it in memory, without a log and without syncs.
 	Dir string
-	// MemTable is the size in bytes of the buffer that is sorted before it is written out; 0
-	// means 64 MB. It grows as it is filled.
+	// Memory is the size in bytes of the write buffers and the block cache of a store on disk together; 0 means 128 MB.
+	Memory int
+	// MemTable is the size in bytes to which a write buffer grows. 0 means 64 MB, and on disk at most a quarter of Memory.
 	MemTable int
 	// Fault, when given, is asked before each Apply and may refuse it: a disk that fails.
 	Fault func() error
@@ -29,8 +32,16 @@ type Options struct {
 	// Disk, when given, holds Dir instead of the machine's file system.
 	Disk *MemoryDisk
 
-	fs vfs.FS // of tests; nil means the machine's
+	fs           vfs.FS        // of tests; nil means the machine's
+	reclaimDelay time.Duration // of tests
 }
+
+const (
+	defaultMemory   = 128 << 20
+	largestMemTable = 64 << 20
+	// mostMemTables is how many write buffers a store on disk can have before writes stall.
+	mostMemTables = 3
+)
 
 // Open opens the store in o.Dir, which it creates, or a new one in memory.
 func Open(o Options) (*DB, error) {
@@ -38,12 +49,9 @@ func Open(o Options) (*DB, error) {
 	po := &pebble.Options{
 		Logger:                      logger{},
 		FormatMajorVersion:          pebble.FormatNewest,
-		MemTableSize:                uint64(o.MemTable),
+		MemTableSize:                uint64(cmp.Or(o.MemTable, largestMemTable)),
 		MemTableStopWritesThreshold: 4,
 		CacheSize:                   8 << 20,
-	}
-	if o.MemTable == 0 {
-		po.MemTableSize = 64 << 20
 	}
 	for i := range po.Levels {
 		po.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
@@ -58,7 +66,10 @@ func Open(o Options) (*DB, error) {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }
 		}
 	} else {
-		po.CacheSize = 64 << 20
+		// Pebble charges the write buffers to the cache, and caches blocks in what remains.
+		memory := cmp.Or(o.Memory, defaultMemory)
+		po.CacheSize, po.MemTableStopWritesThreshold = int64(memory), mostMemTables
+		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/4, largestMemTable)))
 		var err error
 		if o.Disk != nil {
 			o.fs = o.Disk.fs
@@ -78,6 +89,10 @@ func Open(o Options) (*DB, error) {
 		po.FS = &disk{o.fs, o.Dir, db.fail}
 	}
 	db.files, db.dir = po.FS, o.Dir
+	reclaims := o.Dir != "" && o.Disk == nil // a simulated disk must not depend on real time
+	if reclaims {
+		db.reclaim.follow(po, cmp.Or(o.reclaimDelay, reclaimDelay))
+	}
 	var err error
 	db.p, err = pebble.Open(o.Dir, po)
 	if s := db.fail.first.Load(); s != nil {
@@ -92,6 +107,9 @@ func Open(o Options) (*DB, error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open storage in %s: %w", o.Dir, explainOpen(err))
+	}
+	if reclaims {
+		db.reclaim.start(db)
 	}
 	return db, nil
 }

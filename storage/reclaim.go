@@ -1,0 +1,235 @@
+package storage
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/sstable"
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+const (
+	// reclaimDelay is how long a deleted range stays in the write buffer at most. A sweep follows when there has been no
+	// flush for half of that time, or after overdue times that time.
+	reclaimDelay = 10 * time.Second
+	overdue      = 6
+	// A range is compacted if that rewrites at most mostRewritten bytes for each byte that it frees.
+	mostRewritten = 8
+	// edgeBytes approximates the live data that shares tables with the two ends of a range.
+	edgeBytes = 4 << 20
+	// longestSweep limits the size of merged ranges, so that other compactions do not wait for long.
+	longestSweep = 64 << 20
+	// mostLogs is how many old write-ahead logs Pebble keeps for reuse.
+	mostLogs = mostMemTables + 1
+)
+
+// reclaimer frees the disk space of deleted ranges. Pebble alone frees it only when later writes cause compactions.
+//
+// It finds the ranges in the tables rather than in the batches. It therefore also covers a follower's writes, and
+// deletions that preceded a restart.
+type reclaimer struct {
+	delay   time.Duration
+	flushed chan struct{}
+	// discardLogs is set while old write-ahead logs are deleted instead of reused.
+	discardLogs atomic.Bool
+	// plain holds the tables that are known to have no range deletions.
+	plain map[pebble.TableNum]bool
+
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+}
+
+// keyRange is the keys from lower up to, but excluding, upper.
+type keyRange struct{ lower, upper []byte }
+
+// follow configures Pebble for r.
+func (r *reclaimer) follow(o *pebble.Options, delay time.Duration) {
+	r.delay, r.flushed = delay, make(chan struct{}, 1)
+	o.FlushDelayDeleteRange = delay
+	o.FS = reusingLogs{o.FS, &r.discardLogs}
+	flushEnd := o.EventListener.FlushEnd
+	o.EventListener.FlushEnd = func(i pebble.FlushInfo) {
+		flushEnd(i)
+		r.wake()
+	}
+}
+
+func (r *reclaimer) wake() {
+	select {
+	case r.flushed <- struct{}{}:
+	default:
+	}
+}
+
+func (r *reclaimer) start(db *DB) {
+	var ctx context.Context
+	ctx, r.cancel = context.WithCancel(context.Background())
+	r.wake()
+	r.running.Go(func() {
+		for due, quiet := r.wait(ctx); due && !db.fail.stopped(); due, quiet = r.wait(ctx) {
+			// Reads and writes report a damaged or failing disk. The next sweep retries.
+			if freed, _ := r.sweep(ctx, db); freed && quiet {
+				r.shrinkLogs(ctx, db)
+			}
+		}
+	})
+}
+
+// stop must be called before Pebble is closed.
+func (r *reclaimer) stop() {
+	if r.cancel != nil {
+		r.cancel()
+		r.running.Wait()
+	}
+}
+
+// wait returns when a sweep is due or ctx has ended. quiet is false if the store is still flushing frequently.
+func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
+	var pause, latest <-chan time.Time
+	for {
+		select {
+		case <-r.flushed:
+			if pause = time.After(r.delay / 2); latest == nil {
+				latest = time.After(overdue * r.delay)
+			}
+		case <-pause:
+			return true, true
+		case <-latest:
+			r.wake() // so that a quiet sweep follows the load
+			return true, false
+		case <-ctx.Done():
+			return false, false
+		}
+	}
+}
+
+// sweep compacts the deleted ranges that are worth it, and reports whether there were any.
+func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
+	ranges, err := r.deletedRanges(ctx, db)
+	usage := func(lower, upper []byte) uint64 {
+		n, failed := db.p.EstimateDiskUsage(lower, upper)
+		err = errors.Join(err, failed)
+		return n
+	}
+	for len(ranges) > 0 && err == nil && ctx.Err() == nil {
+		// Neighbours are compacted together if they share tables, as the partitions of a small depot do.
+		merged := ranges[0]
+		dead, live := usage(merged.lower, merged.upper), uint64(0)
+		for ranges = ranges[1:]; len(ranges) > 0 && dead+live < longestSweep; ranges = ranges[1:] {
+			gap := usage(merged.upper, ranges[0].lower)
+			if gap > edgeBytes {
+				break
+			}
+			merged.upper, dead, live = ranges[0].upper, dead+usage(ranges[0].lower, ranges[0].upper), live+gap
+		}
+		if err == nil && live+edgeBytes <= mostRewritten*dead {
+			freed, err = true, db.p.Compact(ctx, merged.lower, merged.upper, true)
+		}
+	}
+	return freed, err
+}
+
+// deletedRanges returns the range deletions in the tables, sorted and without overlaps. It omits the last level, where
+// only a snapshot can retain deleted data, and Pebble frees that when the snapshot is closed.
+func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, error) {
+	levels, err := db.p.SSTables()
+	if err != nil {
+		return nil, err
+	}
+	var all []keyRange
+	plain := map[pebble.TableNum]bool{}
+	for _, t := range slices.Concat(levels[:len(levels)-1]...) {
+		if r.plain[t.FileNum] {
+			plain[t.FileNum] = true
+			continue
+		}
+		ranges, err := tableDeletions(ctx, db.files, db.files.PathJoin(db.dir, fmt.Sprintf("%s.sst", t.BackingSSTNum)))
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		if errors.Is(err, fs.ErrNotExist) { // a compaction has moved its deletions to another table
+			r.wake()
+		}
+		all, plain[t.FileNum] = append(all, ranges...), err == nil && len(ranges) == 0
+	}
+	r.plain = plain
+	slices.SortFunc(all, func(a, b keyRange) int { return bytes.Compare(a.lower, b.lower) })
+	var merged []keyRange
+	for _, k := range all {
+		if last := len(merged) - 1; last < 0 || bytes.Compare(k.lower, merged[last].upper) > 0 {
+			merged = append(merged, k)
+		} else if bytes.Compare(k.upper, merged[last].upper) > 0 {
+			merged[last].upper = k.upper
+		}
+	}
+	return merged, nil
+}
+
+func tableDeletions(ctx context.Context, files vfs.FS, name string) (ranges []keyRange, err error) {
+	f, err := files.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	readable, err := sstable.NewSimpleReadable(f)
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	table, err := sstable.NewReader(ctx, readable, sstable.ReaderOptions{})
+	if err != nil {
+		return nil, errors.Join(err, readable.Close())
+	}
+	defer table.Close()
+	it, err := table.NewRawRangeDelIter(ctx, sstable.NoFragmentTransforms, sstable.NoReadEnv)
+	if it == nil || err != nil {
+		return nil, err
+	}
+	defer it.Close()
+	s, err := it.First()
+	for ; s != nil; s, err = it.Next() {
+		ranges = append(ranges, keyRange{bytes.Clone(s.Start), bytes.Clone(s.End)})
+	}
+	return ranges, err
+}
+
+// shrinkLogs replaces the write-ahead logs, each of which can be as large as a write buffer, with empty ones. Every
+// flush starts a new log in place of the oldest.
+func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
+	r.discardLogs.Store(true)
+	defer r.discardLogs.Store(false)
+	for range mostLogs + 1 {
+		done, err := db.p.AsyncFlush()
+		if err != nil {
+			return
+		}
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// reusingLogs is a file system that deletes an old log instead of reusing it while discard is set.
+type reusingLogs struct {
+	vfs.FS
+	discard *atomic.Bool
+}
+
+// ReuseForWrite implements vfs.FS.
+func (f reusingLogs) ReuseForWrite(old, name string, c vfs.DiskWriteCategory) (vfs.File, error) {
+	if f.discard.Load() && f.Remove(old) == nil {
+		return f.Create(name, c)
+	}
+	return f.FS.ReuseForWrite(old, name, c)
+}
+
+// Unwrap implements vfs.FS.
+func (f reusingLogs) Unwrap() vfs.FS { return f.FS }
