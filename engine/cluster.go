@@ -42,6 +42,9 @@ type Config struct {
 	Fail func(topology string, attempt int) error
 	// Room is how many bytes the rows of Batches may have in the memory of a thread, 0 for what is usual.
 	Room int
+	// Memory has the other limits of each thread, and StoreMemory is storage.Options.Memory.
+	Memory      task.Memory
+	StoreMemory int
 	// Forget says which PStates forget what topologies write to them: tests that do not notice it test nothing.
 	Forget func(pstate string) bool
 	// Skip says which records are skipped as soon as they fail.
@@ -86,7 +89,8 @@ func New(cfg Config) (*Cluster, error) {
 	db := cfg.Store
 	if db == nil {
 		var err error
-		if db, err = storage.Open(storage.Options{Dir: cfg.Dir, Fault: cfg.Fault, Tap: cfg.Tap}); err != nil {
+		options := storage.Options{Dir: cfg.Dir, Memory: cfg.StoreMemory, Fault: cfg.Fault, Tap: cfg.Tap}
+		if db, err = storage.Open(options); err != nil {
 			return nil, err
 		}
 		cfg.Spill = db

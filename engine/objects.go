@@ -237,7 +237,7 @@ func (c *Cluster) env(ctx context.Context, p *task.Program) (*task.Env, error) {
 	return &task.Env{
 		Transport: far, First: c.cfg.First,
 		Program: p, DB: c.db, Spill: c.cfg.Spill, Journal: c.cfg.Journal, Print: c.cfg.Print, Seed: c.cfg.Seed,
-		Peer: c.peer, Offsets: offsets, Fail: c.cfg.Fail, Skip: c.cfg.Skip, Room: c.cfg.Room,
+		Peer: c.peer, Offsets: offsets, Fail: c.cfg.Fail, Skip: c.cfg.Skip, Room: c.cfg.Room, Memory: c.cfg.Memory,
 		Forget: c.cfg.Forget, Failed: c.cfg.Failed,
 		Set: func() (out []task.Configure, err error) {
 			opts, err := loadOptions(c.db, p.Name)

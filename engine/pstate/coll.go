@@ -391,7 +391,7 @@ func (c *coll) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool, er
 			v = c.child(q, k, []byte(key[2:]))
 		}
 		if c.p.tick != nil {
-			if err := c.p.tick(); err != nil {
+			if err := c.p.tick(k, v); err != nil {
 				return false, err
 			}
 		}

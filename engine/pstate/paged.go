@@ -49,6 +49,11 @@ func (g *Pager) take() *coroutine {
 // pages, and it goes on with what was there at its first. Like its partition it belongs to the
 // task's thread.
 type Paged struct {
+	// Selected, if set before the first page, receives the values instead of the pages. Scanned is called for each row
+	// that the path scans. An error of either ends the select.
+	Selected func(v any) error
+	Scanned  func(k, v any) error
+
 	pager *Pager
 	run   *coroutine
 	snap  *storage.Snapshot
@@ -72,7 +77,7 @@ func (p *Partition) SelectPagedLocal(g *Pager, v View, c *path.Compiled, e *path
 	q := p.view()
 	s.run.job = func(pause func() bool) {
 		left := PageSize
-		q.tick = func() error {
+		tick := func() error {
 			if left--; left > 0 {
 				return nil
 			}
@@ -86,9 +91,21 @@ func (p *Partition) SelectPagedLocal(g *Pager, v View, c *path.Compiled, e *path
 			}
 			return nil
 		}
+		q.tick = func(k, x any) error {
+			if s.Scanned != nil {
+				if err := s.Scanned(k, x); err != nil {
+					return err
+				}
+			}
+			return tick()
+		}
 		s.err = q.SelectLocal(v, c, e, func(x any) error {
-			s.page = append(s.page, x)
-			return q.tick()
+			if s.Selected == nil {
+				s.page = append(s.page, x)
+			} else if err := s.Selected(x); err != nil {
+				return err
+			}
+			return tick()
 		})
 	}
 	return s
@@ -110,7 +127,8 @@ func (s *Paged) Page() (vs []any, last bool, err error) {
 		s.pager.idle = append(s.pager.idle, s.run)
 		s.run = nil
 	}
-	return s.page, last, s.err
+	vs, s.page = s.page, nil // the caller decides how long the values live
+	return vs, last, s.err
 }
 
 // Close gives up what is left; it may be called twice.
@@ -139,7 +157,7 @@ func (p *Partition) view() *Partition {
 // released.
 func (r *rows) frozen(snap *storage.Snapshot, v View) *rows {
 	r.hold()
-	f := &rows{db: snap, prefix: r.prefix, cache: map[string]*row{}, budget: &Budget{sharedBytes}, still: true}
+	f := &rows{db: snap, prefix: r.prefix, cache: map[string]*row{}, budget: &Budget{own: OwnBytes}, still: true}
 	for i := range f.gaps {
 		f.gaps[i].Map, f.gaps[i].viewed = r.gaps[v.index()].view(), true
 	}

@@ -84,7 +84,7 @@ type Partition struct {
 	doing   edit                      // while a transform runs
 	shown   bool                      // everybody sees what waits
 	source  *Partition                // of a view, the partition that it reads
-	tick    func() error              // of a Paged, called for each row and value on its way
+	tick    func(k, v any) error      // of a Paged, called for each row on its way
 	// Keys that are looked up and written; nothing keeps them.
 	key, putKey []byte
 }

@@ -2,6 +2,7 @@ package pstate
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -89,13 +90,16 @@ type Reads struct {
 }
 
 // Budget is what partitions have in their caches together. Only one of them is used at a time.
-type Budget struct{ bytes int }
+type Budget struct{ bytes, shared, own int }
+
+// NewBudget returns a Budget of shared bytes. A partition may always cache own bytes, even if the Budget is used up.
+func NewBudget(shared, own int) Budget { return Budget{shared: shared, own: own} }
 
 const (
-	// ownBytes is what the cache of a partition may always have, and sharedBytes what those with a Budget may have
-	// together: a microbatch goes through many rows, and the next one mostly through the same.
-	ownBytes    = 1 << 20
-	sharedBytes = 32 << 20
+	// OwnBytes and SharedBytes are the usual arguments of NewBudget: a microbatch goes through many rows, and the next
+	// one mostly through the same.
+	OwnBytes    = 1 << 20
+	SharedBytes = 32 << 20
 	// rowBytes is about what a row takes besides its key and value.
 	rowBytes = 200
 )
@@ -107,7 +111,12 @@ func (r *rows) add(w *row, sign int) {
 	r.budget.bytes += n
 }
 
-func (r *rows) full() bool { return r.bytes > ownBytes && r.budget.bytes > sharedBytes }
+func (r *rows) full() bool { return r.bytes > r.budget.own && r.budget.bytes > r.budget.shared }
+
+// decodedSize estimates the memory of a value from the length of its encoding. One byte decodes to at most about 32.
+func decodedSize(v any, encoded int) uint32 {
+	return uint32(min(uint64(encoded)+min(uint64(value.Overhead(v)), 32*uint64(encoded)), math.MaxInt32))
+}
 
 func newRows(db storage.Reader, module uint32, task, object int) *rows {
 	return &rows{
@@ -116,7 +125,7 @@ func newRows(db storage.Reader, module uint32, task, object int) *rows {
 			storage.ObjectPrefix(module, task, storage.SpaceRows, object),
 			storage.ObjectPrefix(module, task, storage.SpaceSizes, object),
 		},
-		cache: map[string]*row{}, budget: &Budget{sharedBytes},
+		cache: map[string]*row{}, budget: &Budget{own: OwnBytes},
 	}
 }
 
@@ -136,7 +145,7 @@ func (r *rows) load(key []byte) (*row, error) {
 	if w.val, w.has, err = r.read(w.key); err != nil {
 		return nil, err
 	}
-	w.size = uint32(len(r.buf))
+	w.size = decodedSize(w.val, len(r.buf))
 	r.keep(w)
 	return w, nil
 }
@@ -341,7 +350,7 @@ func (r *rows) flush(b *storage.Batch) {
 		case w.has:
 			val = value.Encode(val[:0], w.val)
 			r.add(w, -1)
-			w.size = uint32(len(val))
+			w.size = decodedSize(w.val, len(val))
 			r.add(w, 1)
 			b.Set(key, val)
 		case w.had:

@@ -103,7 +103,7 @@ func (u *unmoved) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool,
 			continue
 		}
 		if u.c.p.tick != nil {
-			if err := u.c.p.tick(); err != nil {
+			if err := u.c.p.tick(e.K, e.V); err != nil {
 				return err
 			}
 		}

@@ -262,6 +262,10 @@ func (m *Read) run(t *Task) {
 		t.th.answer(m.Reply, nil, errNoPartition)
 		return
 	}
+	if r, ok := m.Reply.(*result); ok {
+		t.th.answer(r, []depot.Record(nil), r.read(d, m.From, m.To))
+		return
+	}
 	rs, err := d.Read(m.From, m.To)
 	t.th.answer(m.Reply, rs, err)
 }

@@ -54,7 +54,7 @@ func (m *microbatch) prime(p *Phase) {
 	for i := range m.shares {
 		s := &m.shares[i]
 		if !p.Again {
-			s.take(p.Root.Key.Offset, m.t.options[s.Depot].MaxRecords)
+			s.take(p.Root.Key.Offset, m.t.options[s.Depot].MaxRecords, m.t.th.env.inputBytes())
 		}
 		n, more := s.has(p.Root.Key.Offset)
 		if s.depot == nil {

@@ -35,7 +35,7 @@ type records interface {
 	Upto(from, to int64, bytes int) (int64, error)
 }
 
-// A microbatch has records of so many bytes of each partition, and an event of so many, where one is not larger.
+// A microbatch takes at most takeBytes from each partition, and an event eachBytes, but both take at least one record.
 const (
 	takeBytes = 16 << 20
 	eachBytes = 1 << 20
@@ -108,13 +108,13 @@ func (s *share) next(done int64) int64 {
 }
 
 // take gives a microbatch the records that have come since the last one, up to a number, and of ticks one.
-func (s *share) take(id int64, most int) {
+func (s *share) take(id int64, most, bytes int) {
 	switch {
 	case s.id >= id:
 	case s.depot != nil:
 		from := max(s.to, s.depot.Start())
 		to := min(s.depot.End(), from+int64(most))
-		if upto, err := s.depot.Upto(from, to, takeBytes); err == nil { // else the attempt says why
+		if upto, err := s.depot.Upto(from, to, bytes); err == nil { // else the attempt says why
 			to = upto
 		}
 		if to > from {

@@ -24,9 +24,10 @@ var optionHelp = map[string]string{
 		"(0.2: 20% more)",
 	"depot.trim.coordinate.local.topologies": "whether trimming keeps a record until all of the module's topologies " +
 		"have processed it",
-	streamAsyncTimeout:     "timeout for one call of an Async function",
-	microbatchAsyncTimeout: "timeout for one call of an Async function",
-	queryAsyncTimeout:      "timeout for one call of an Async function",
+	"depot.trim.delay.seconds": "time from an append until its partition is trimmed",
+	streamAsyncTimeout:         "timeout for one call of an Async function",
+	microbatchAsyncTimeout:     "timeout for one call of an Async function",
+	queryAsyncTimeout:          "timeout for one call of an Async function",
 }
 
 // optionDefault is the value of each option where nothing is set, as one sets it.
@@ -49,6 +50,7 @@ var optionDefault = func() map[string]any {
 		"depot.max.entries.per.partition":                    d.MaxEntries,
 		"depot.excess.proportion":                            d.Excess,
 		"depot.trim.coordinate.local.topologies":             d.Coordinate,
+		"depot.trim.delay.seconds":                           seconds(d.TrimMillis),
 		streamAsyncTimeout:                                   seconds(s.AsyncMillis),
 		microbatchAsyncTimeout:                               seconds(m.AsyncMillis),
 		queryAsyncTimeout:                                    seconds(q.AsyncMillis),

@@ -36,6 +36,8 @@ type DepotOptions struct {
 	// keeps all.
 	MaxEntries int64
 	Excess     float64
+	// TrimMillis is how long after an append the partition is trimmed.
+	TrimMillis int64
 	// Coordinate keeps what a topology of the module has not processed.
 	Coordinate bool
 	// MaxRecords is how many records of a partition one microbatch has at most.
@@ -80,6 +82,7 @@ const (
 	defaultMaxPending    = 10_000
 	defaultExcess        = 0.2
 	defaultMaxRecords    = 1_000
+	defaultTrimMillis    = 600_000
 
 	// A failed record is tried again after 0.1, 0.2, 0.4 ... 60 seconds.
 	firstRetryMillis = 100
@@ -88,9 +91,6 @@ const (
 	// catchUpRecords is how many records, which were appended before, one source begins in a turn. They
 	// fill at most half of MaxExecuting, so that they alone never throttle appends.
 	catchUpRecords = 1_000
-
-	// trimMillis is how long after an append the partition is trimmed.
-	trimMillis = 600_000
 )
 
 // DefaultStreamOptions are those of a topology for which nothing is set.
@@ -105,7 +105,7 @@ func DefaultStreamOptions() StreamOptions {
 func DefaultDepotOptions() DepotOptions {
 	return DepotOptions{
 		MaxPending: defaultMaxPending, AckFailure: true, Excess: defaultExcess, Coordinate: true,
-		MaxRecords: defaultMaxRecords,
+		MaxRecords: defaultMaxRecords, TrimMillis: defaultTrimMillis,
 	}
 }
 
@@ -197,6 +197,7 @@ var options = []option{
 	{name: "depot.trim.coordinate.local.topologies", depot: func(o *DepotOptions, v any) error {
 		return truth(v, &o.Coordinate)
 	}},
+	{name: "depot.trim.delay.seconds", depot: func(o *DepotOptions, v any) error { return seconds(v, &o.TrimMillis) }},
 	{name: "depot.microbatch.max.records", depot: func(o *DepotOptions, v any) error {
 		return whole(v, 1, &o.MaxRecords)
 	}},

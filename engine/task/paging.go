@@ -172,6 +172,9 @@ func (t *Task) selectFor(m *Select) {
 		env := t.th.pathEnv(t)
 		steps := t.th.follow(env)
 		read := p.SelectPaged(&t.th.reads.pager, pstate.Committed, m.Path, env)
+		if r, ok := m.Reply.(*result); ok {
+			r.watch(read, m.Path.Nav())
+		}
 		t.th.reads.last++
 		t.selectOn(&morePages{m: m, read: read, out: []any{}, n: t.th.reads.last, steps: steps})
 		return
@@ -190,6 +193,10 @@ func (t *Task) selectFor(m *Select) {
 
 func (t *Task) selectOn(more *morePages) {
 	th := t.th
+	if r, ok := more.m.Reply.(*result); ok && !r.mayGrow() {
+		th.timers.add(th.now+resultWaitMillis, more)
+		return
+	}
 	var last bool
 	err := th.guard(func() error {
 		th.pathHost(t)

@@ -60,6 +60,8 @@ type Env struct {
 	Set func() ([]Configure, error)
 	// Room is how many bytes the rows of Batches may have in the memory of a thread, 0 for what is usual.
 	Room int
+	// Memory has the other limits of each thread.
+	Memory Memory
 	// Transport carries messages for threads in other processes. It is nil if all threads run in this one.
 	Transport Transport
 	// First is below the start of each thread, and above those of all threads of the module before.
@@ -162,7 +164,7 @@ func NewThread(env *Env, id int) (*Thread, error) {
 		reads: newReads(), followers: map[*depot.Partition][]*Follow{},
 		now: env.Began,
 	}
-	th.host.th = th
+	th.host.th, th.cached = th, env.rowBudget()
 	if err := th.openSpill(); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,11 @@
 package task
 
-// trimming is whether the timer that trims a partition of a depot is set.
-type trimming struct{ set bool }
+// trimming holds the times of the timers that trim a partition of a depot, or 0. An append sets due. retry is set while
+// a topology holds records back, because no further append may come.
+type trimming struct{ due, retry int64 }
+
+// trimRetryMillis is the shortest time until a retry.
+const trimRetryMillis = 1000
 
 // trimNow trims a partition.
 type trimNow struct{ task, depot int }
@@ -11,8 +15,8 @@ func (m *trimNow) Dest() int { return m.task }
 
 func (m *trimNow) run(t *Task) { t.trim(m.depot) }
 
-// trimLater sets the timer that trims a partition, when an option says so and it is not set. It is
-// set by what is appended, so that a simulation whose depots rest comes to an end.
+// trimLater sets the timer that trims a partition, if an option asks for trimming and no earlier timer is set.
+// Appends set it, so that a simulation with idle depots ends.
 func (t *Task) trimLater(depot int) {
 	if t.options[depot].MaxEntries == 0 || t.depots[depot] == nil {
 		return
@@ -20,21 +24,28 @@ func (t *Task) trimLater(depot int) {
 	if t.trims == nil {
 		t.trims = make([]trimming, len(t.depots))
 	}
-	if !t.trims[depot].set {
-		t.trims[depot].set = true
-		t.th.timers.add(t.th.now+trimMillis, &trimNow{t.ID, depot})
+	if due, at := &t.trims[depot].due, t.th.now+t.options[depot].TrimMillis; *due == 0 || at < *due {
+		*due = at
+		t.th.timers.add(at, &trimNow{t.ID, depot})
 	}
 }
 
 // trim removes what is behind the newest records that are kept, and, unless options say otherwise,
 // nothing that a topology has not processed.
 func (t *Task) trim(depot int) {
-	t.trims[depot].set = false
+	timers, now := &t.trims[depot], t.th.now
+	if timers.due <= now {
+		timers.due = 0
+	}
+	if timers.retry <= now {
+		timers.retry = 0
+	}
 	d, o := t.depots[depot], &t.options[depot]
 	if o.MaxEntries == 0 {
 		return
 	}
-	before := d.End() - int64(float64(o.MaxEntries)*(1+o.Excess))
+	wanted := d.End() - int64(float64(o.MaxEntries)*(1+o.Excess))
+	before := wanted
 	for _, s := range t.streams {
 		for i := range s.sources {
 			if s.sources[i].Depot != depot || !o.Coordinate {
@@ -51,6 +62,11 @@ func (t *Task) trim(depot int) {
 				before = min(before, s.next(m.over))
 			}
 		}
+	}
+	if at := now + max(o.TrimMillis, trimRetryMillis); max(before, d.Start()) < wanted &&
+		(timers.retry == 0 || at < timers.retry) {
+		timers.retry = at
+		t.th.timers.addIdle(at, &trimNow{t.ID, depot})
 	}
 	if before > d.Start() {
 		d.Trim(t.th.batch, before)

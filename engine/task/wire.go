@@ -286,10 +286,10 @@ func (w *wire) failure(f **Failure) {
 	})
 }
 
-func (w *wire) records(rs *[]depot.Record) {
-	each(w, rs, func(w *wire, r *depot.Record) {
-		w.long(&r.Offset)
-		w.long(&r.Millis)
-		w.value(&r.Value)
-	})
+func (w *wire) records(rs *[]depot.Record) { each(w, rs, (*wire).record) }
+
+func (w *wire) record(r *depot.Record) {
+	w.long(&r.Offset)
+	w.long(&r.Millis)
+	w.value(&r.Value)
 }

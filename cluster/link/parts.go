@@ -1,0 +1,37 @@
+package link
+
+import (
+	"fmt"
+	"slices"
+)
+
+// SendParts is Send for a message that is the concatenation of parts. A long message is not copied, and the link drops
+// each part when the other side has confirmed it.
+func (l *Link) SendParts(parts [][]byte) error {
+	total := 0
+	for _, p := range parts {
+		total += len(p)
+	}
+	if total <= frameSize {
+		return l.Send(slices.Concat(parts...))
+	}
+	if total > Longest {
+		return fmt.Errorf("a message of %d bytes exceeds the link's limit of %d bytes", total, Longest)
+	}
+	defer l.work.Signal()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.err != nil {
+		return l.err
+	}
+	at := 0
+	for _, p := range parts {
+		for part := range slices.Chunk(p, frameSize) {
+			f := &frame{kind: kindPart, total: total, offset: at, size: len(part)}
+			f.body = append(f.few[:0], part)
+			l.out.push(f)
+			at += len(part)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,33 @@
+package task
+
+import (
+	"cmp"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+)
+
+// Memory limits what one thread keeps in memory, in bytes. A zero field selects the default. The limit for the rows of
+// batch blocks is Env.Room.
+type Memory struct {
+	// Rows is the size of the row caches of all its PState partitions.
+	Rows int
+	// Input is the size of the records that one microbatch takes from all depot partitions of its tasks.
+	Input int
+}
+
+// rowBudget returns the budget that the thread's PState partitions share. Up to a quarter is reserved in equal parts,
+// because a partition can evict only its own rows.
+func (e *Env) rowBudget() pstate.Budget {
+	if e.Memory.Rows == 0 {
+		return pstate.NewBudget(pstate.SharedBytes, pstate.OwnBytes)
+	}
+	partitions := max(1, e.Program.Layout(1).MaxTasksPerThread()*len(e.Program.PStates))
+	own := min(pstate.OwnBytes, e.Memory.Rows/4/partitions)
+	return pstate.NewBudget(e.Memory.Rows-own*partitions, own)
+}
+
+// inputBytes returns how many bytes a microbatch takes from one depot partition.
+func (e *Env) inputBytes() int {
+	share := cmp.Or(e.Memory.Input/e.Program.Layout(1).MaxTasksPerThread(), takeBytes)
+	return min(max(share, eachBytes/4), takeBytes)
+}

@@ -1,0 +1,248 @@
+package task
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+const (
+	// resultPart is the size of the parts of an encoded result. A result of less than one part is small: it is not
+	// counted, and never waits.
+	resultPart = 256 << 10
+	// resultWaitMillis is how long a select pauses when there is no memory for its next page.
+	resultWaitMillis = 10
+)
+
+// Results is the memory of a process for the results of selects and depot reads that other processes have requested.
+// One result at a time may grow to Largest. Other selects pause while their results total more than Others.
+type Results struct {
+	Largest, Others int
+	// Raise completes the error for a larger result by saying how to raise the limit. It may be empty.
+	Raise string
+
+	mu    sync.Mutex
+	large *result // the one that may grow to Largest
+	held  int     // by all others
+}
+
+// SendParts sends an answer: the concatenation of parts is what EncodeAnswer would append. It calls sent, exactly once,
+// when the parts are no longer in memory.
+type SendParts func(parts [][]byte, sent func())
+
+// Limit makes a message build its answer within the limits, if the answer can be large. sender is called only then,
+// with the message's Reply.
+func (p *Results) Limit(m Message, sender func(Reply) SendParts) {
+	switch m := m.(type) {
+	case *Route:
+		p.Limit(m.Message, sender)
+	case *Select:
+		if m.Reply != nil && m.Path.Scans() {
+			m.Reply = &result{pool: p, to: m.Reply, sender: sender, of: []any(nil), paging: "select one page at a " +
+				"time, for example with SortedMapRangeFrom(KEY, RangeOptions{Max: 1000})"}
+		}
+	case *Read:
+		if m.Reply != nil {
+			m.Reply = &result{pool: p, to: m.Reply, sender: sender, of: []depot.Record(nil), paging: "read a shorter " +
+				"range of offsets"}
+		}
+	}
+}
+
+// result is a Reply that encodes the elements of its answer as they are read, so that only one copy is in memory.
+type result struct {
+	pool   *Results
+	to     Reply
+	sender func(Reply) SendParts
+	of     any // has the type of the answer
+	paging string
+
+	count    int
+	w        wire // holds the bytes that follow parts
+	parts    [][]byte
+	gathered int // the encoded size of what the path has gathered but not yet returned
+	counted  int // in the pool
+}
+
+func (r *result) size() int { return max(r.gathered, len(r.parts)*resultPart+len(r.w.b)) }
+
+// watch makes a select report its values to r.
+func (r *result) watch(read *pstate.Paged, p []path.Nav) {
+	r.release() // an update repeats an unfinished select
+	r.count, r.gathered, r.parts, r.w.b = 0, 0, nil, nil
+	gathers, keys, values := gathering(p)
+	if !gathers {
+		read.Selected = func(v any) error {
+			r.count++
+			r.w.value(&v)
+			return r.grown()
+		}
+		return
+	}
+	read.Scanned = func(k, v any) error {
+		if keys {
+			r.w.value(&k)
+		}
+		if values && value.KindOf(v) != value.KindNone {
+			r.w.value(&v)
+		}
+		r.gathered, r.w.b = r.gathered+len(r.w.b), r.w.b[:0]
+		return r.grown()
+	}
+}
+
+// gathering reports whether a path gathers rows in memory before it returns any of them, and then returns all of them.
+// keys and values are the parts of those rows that are certain to be in the result.
+func gathering(p []path.Nav) (gathers, keys, values bool) {
+	for len(p) > 0 && p[0].Name == "Key" {
+		p = p[1:]
+	}
+	switch {
+	case len(p) == 0:
+		return false, false, false
+	case p[0].Name == "Subselect" && (len(p) == 1 || len(p) == 2 && p[1].Name == "All"):
+		inner := p[0].Paths[0]
+		if n := len(inner); n > 0 && !slices.ContainsFunc(inner[:n-1], func(n path.Nav) bool { return n.Name != "Key" }) &&
+			(inner[n-1].Name == "All" || inner[n-1].Name == "MapVals") {
+			return true, false, true
+		}
+		return gathering(inner)
+	case !strings.HasPrefix(p[0].Name, "SortedMapRange") && !strings.HasPrefix(p[0].Name, "SortedSetRange"):
+		return false, false, false
+	case len(p) == 1, len(p) == 2 && p[1].Name == "All":
+		return true, true, strings.HasPrefix(p[0].Name, "SortedMap")
+	}
+	return len(p) == 2 && p[1].Name == "MapVals", false, true
+}
+
+// read adds a range of records.
+func (r *result) read(d *depot.Partition, from, to int64) error {
+	if from < d.Start() || to > d.End() || from >= to {
+		_, err := d.Read(from, to) // explains the range
+		return err
+	}
+	for from < to {
+		next, err := d.Upto(from, to, resultPart)
+		if err != nil || next <= from { // Read explains what is wrong
+			next = to
+		}
+		records, err := d.Read(from, next)
+		if err != nil {
+			return err
+		}
+		for i := range records {
+			r.w.record(&records[i])
+		}
+		if r.count, from = r.count+len(records), next; r.grown() != nil {
+			return r.tooLarge()
+		}
+	}
+	return nil
+}
+
+// grown moves whole parts out of the encoder, and counts the result in the pool.
+func (r *result) grown() error {
+	if len(r.w.b) >= resultPart {
+		b := r.w.b
+		for ; len(b) >= resultPart; b = b[resultPart:] {
+			r.parts = append(r.parts, slices.Clone(b[:resultPart]))
+		}
+		r.w.b = append(r.w.b[:0], b...)
+	}
+	size := r.size()
+	if size > r.pool.Largest {
+		return r.tooLarge()
+	}
+	if size-r.counted >= resultPart {
+		r.pool.count(r, size)
+	}
+	return nil
+}
+
+func (r *result) tooLarge() error {
+	return fmt.Errorf("the result exceeds the worker's limit of %d MB for one response: %s%s", r.pool.Largest>>20,
+		r.paging, r.pool.Raise)
+}
+
+// drain encodes values, and removes each from the slice so that it can be collected. It splits collections down to the
+// given depth.
+func (r *result) drain(vs []any, depth int) error {
+	for i := range vs {
+		var rest []any
+		if depth > 0 {
+			r.w.b, rest = value.AppendHead(r.w.b, vs[i])
+		} else {
+			r.w.value(&vs[i])
+		}
+		vs[i] = nil
+		if err := r.grown(); err != nil {
+			return err
+		}
+		if err := r.drain(rest, depth-1); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Answer implements Reply. v holds the elements that have not been added yet, and r takes it over.
+func (r *result) Answer(v any, err error) {
+	if err == nil && r.count == 0 && r.counted == 0 {
+		r.to.Answer(v, nil)
+		return
+	}
+	if rest, _ := v.([]any); err == nil {
+		r.count += len(rest)
+		err = r.drain(rest, 2) // a Subselect of a range is a List with a Map in it
+	}
+	parts, last := r.parts, r.w.b
+	r.parts, r.w.b = nil, nil
+	if err != nil {
+		r.release()
+		r.to.Answer(nil, err)
+		return
+	}
+	var head wire
+	kind := slices.IndexFunc(answerKinds[:], func(k answerKind) bool { return k.is(r.of) })
+	integer(&head, &kind)
+	head.count(r.count)
+	r.sender(r.to)(slices.Concat([][]byte{head.b}, parts, [][]byte{last}), r.release)
+}
+
+func (r *result) release() {
+	if r.counted > 0 {
+		r.pool.count(r, 0)
+	}
+}
+
+// count sets the size of a result; 0 releases it.
+func (p *Results) count(r *result, size int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.large != r {
+		p.held += size - r.counted
+	} else if size == 0 {
+		p.large = nil
+	}
+	r.counted = size
+}
+
+// mayGrow reports whether a select may read its next page.
+func (r *result) mayGrow() bool {
+	if r.counted == 0 {
+		return true
+	}
+	p := r.pool
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.held > p.Others && p.large == nil {
+		p.large, p.held = r, p.held-r.counted
+	}
+	return p.held <= p.Others || p.large == r
+}

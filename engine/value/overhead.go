@@ -1,0 +1,40 @@
+package value
+
+// What the parts of a decoded value occupy in addition to their contents, in bytes.
+const (
+	slotBytes       = 16 // an interface in a collection
+	collectionBytes = 64
+)
+
+// Overhead estimates how much more memory v occupies than its encoding. It takes the first element of a collection as
+// typical, so its cost does not depend on the number of elements.
+func Overhead(v any) int {
+	switch v := v.(type) {
+	case nil, bool:
+		return 0
+	case int64, float64:
+		return 8
+	case *List:
+		for e := range v.All() {
+			return collectionBytes + v.Len()*(slotBytes+Overhead(e))
+		}
+		return collectionBytes
+	case *Set:
+		for e := range v.All() {
+			return collectionBytes + v.Len()*(2*slotBytes+Overhead(e))
+		}
+		return collectionBytes
+	case *Map:
+		for k, e := range v.All() {
+			return collectionBytes + v.Len()*(2*slotBytes+Overhead(k)+Overhead(e))
+		}
+		return collectionBytes
+	case *Record:
+		n := collectionBytes
+		for _, e := range v.vals {
+			n += slotBytes + Overhead(e)
+		}
+		return n
+	}
+	return 24
+}
