@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 )
 
 // The roles of nodes.
@@ -57,6 +59,8 @@ type Config struct {
 	Report time.Duration
 	// WorkerTimeout is how long a worker may be unresponsive before it is restarted: 0 means 30 s, negative never.
 	WorkerTimeout time.Duration
+	// WorkerMemory is the memory budget of each worker process in bytes; 0 means worker.DefaultBudget.
+	WorkerMemory int64
 
 	// isolated, in tests, reports whether the node is partitioned from all others.
 	isolated func() bool
@@ -106,6 +110,10 @@ func (c *Config) check() error {
 	if c.Expect < 1 || c.Expect > mostConductors {
 		errs = append(errs, fmt.Errorf("--bootstrap-expect %d: the number of conductors must be from 1 to %d", c.Expect,
 			mostConductors))
+	}
+	if c.WorkerMemory != 0 && c.WorkerMemory < worker.MinBudget.Bytes() {
+		errs = append(errs, fmt.Errorf("--worker-memory %dMB: a worker needs a memory budget of at least %dMB",
+			c.WorkerMemory>>20, worker.MinBudget>>20))
 	}
 	c.HTTP, c.https = strings.CutPrefix(c.HTTP, "https://")
 	open := ""

@@ -136,7 +136,7 @@ func (f *following) set() {
 			Spec: supervisor.Spec{
 				Module: m.Name, Instance: i.Number, Worker: number, Hash: i.Source, Args: i.Args, Tasks: i.Tasks,
 				Threads: i.Threads, Workers: len(i.Workers), Dir: dir, Successor: i == m.Next(),
-				Listen: net.JoinHostPort(f.listens, "0"), Ports: f.cfg.ports, Node: f.local,
+				Listen: net.JoinHostPort(f.listens, "0"), Ports: f.cfg.ports, Node: f.local, Memory: f.cfg.WorkerMemory,
 				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster, Replica: w.ID, NodeName: f.cfg.Name, Settings: i.Settings,
 			},
 			Log: f.logOf(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,

@@ -48,6 +48,8 @@ type Spec struct {
 	// NodeName is the name of that node, and Settings are those of the instance.
 	NodeName string            `json:"node_name,omitempty"`
 	Settings map[string]string `json:"settings,omitempty"`
+	// Memory is the worker's memory budget in bytes, or 0 for the default.
+	Memory int64 `json:"memory,omitempty"`
 	// Heartbeat asks the worker to announce with "pong" that it answers "ping". The Supervisor sets it.
 	Heartbeat bool `json:"heartbeat,omitempty"`
 }

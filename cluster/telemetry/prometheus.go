@@ -87,6 +87,7 @@ var (
 	workerUp     = desc("worker_up", "Whether the worker is responding.", ofWorker...)
 	workerRuns   = desc("worker_uptime_seconds", "Time since the worker process started.", ofWorker...)
 	workerMemory = desc("worker_memory_bytes", "Resident memory of the worker process.", ofWorker...)
+	workerBudget = desc("worker_memory_budget_bytes", "Memory budget of the worker process.", ofWorker...)
 	workerDisk   = desc("worker_disk_bytes", "Disk space used by the worker's data.", ofWorker...)
 	workerTurns  = desc("worker_turn_seconds", "Time that a task thread spent running dataflow code for one group of "+
 		"events.", ofWorker...)
@@ -147,6 +148,9 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 	send(gauge, workerUp, 1, self)
 	send(gauge, workerRuns, w.Up.Seconds(), self)
 	send(gauge, workerMemory, float64(w.Memory), self)
+	if w.MemoryBudget > 0 {
+		send(gauge, workerBudget, float64(w.MemoryBudget), self)
+	}
 	send(gauge, workerDisk, float64(w.Disk), self)
 	if w.Group != nil {
 		w.Group.collect(out, w.Module, self)

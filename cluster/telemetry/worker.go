@@ -23,6 +23,8 @@ type Worker struct {
 	// Memory is the resident size of the process, and Disk the size of its data, in bytes.
 	Memory int64 `json:"memory"`
 	Disk   int64 `json:"disk"`
+	// MemoryBudget is the worker's memory budget in bytes. Workers of older releases have none, and report 0.
+	MemoryBudget int64 `json:"memory_budget,omitempty"`
 	// Depots and Topologies name what stands at the same place in a task.Stats.
 	Depots     []string     `json:"depots"`
 	Topologies []Topology   `json:"topologies"`

@@ -148,7 +148,7 @@ func (cfg Config) emptyStore() (*storage.DB, error) {
 	if err := os.RemoveAll(cfg.Dir); err != nil { // what another attempt has left
 		return nil, err
 	}
-	return storage.Open(storage.Options{Dir: cfg.Dir})
+	return storage.Open(cfg.Memory.storeOptions(cfg.Dir))
 }
 
 // Before is the instance of a module whose workers have the data.

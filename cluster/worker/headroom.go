@@ -7,27 +7,80 @@ import (
 	"runtime/metrics"
 )
 
-// headroom is how much a small heap may grow between two garbage collections. Most of a worker's live heap is its
-// module's code, and with Go's default a busy worker would scan that many times per second.
-const headroom = 48 << 20
+const (
+	// headroom is how much a small heap may grow between two garbage collections. Most of a worker's live heap is its
+	// module's code, and with Go's default a busy worker would scan that many times per second.
+	headroom = 48 << 20
+	// leastHeadroom is how much the heap may grow even if that exceeds the budget. It is also the step of the limit.
+	leastHeadroom = 16 << 20
+)
 
-// KeepHeadroom adjusts the garbage collector of this process after each collection, unless GOGC is set. A heap that is
-// larger than headroom has Go's default.
-func KeepHeadroom() {
-	if os.Getenv("GOGC") == "" {
-		adjustGC(0)
-	}
+// KeepHeadroom adjusts the garbage collector of this process to a budget, now and after each collection. GOGC and
+// GOMEMLIMIT in the environment take precedence.
+func KeepHeadroom(b Budget) {
+	adjustGC(&collector{
+		budget: b.goLimit(), setsPercent: os.Getenv("GOGC") == "", setsLimit: os.Getenv("GOMEMLIMIT") == "",
+	})
 }
 
-func adjustGC(current int) {
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	percent := gcPercent(live[0].Value.Uint64())
-	if percent != current {
+// collector holds the garbage collector's settings. They change in steps, because each change stops all goroutines.
+type collector struct {
+	budget                 uint64
+	setsPercent, setsLimit bool
+	percent                int
+	limit                  uint64
+}
+
+// heap describes the Go runtime's memory after a collection.
+type heap struct {
+	live uint64
+	// scanned is the part of live that contains pointers. It determines the cost of a collection.
+	scanned uint64
+	// other is the memory that cannot hold new objects: stacks, the runtime's own data, and fragmentation.
+	other uint64
+}
+
+func readHeap() heap {
+	s := []metrics.Sample{
+		{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}, {Name: "/memory/classes/total:bytes"},
+		{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/free:bytes"},
+		{Name: "/memory/classes/heap/released:bytes"},
+	}
+	metrics.Read(s)
+	at := func(i int) uint64 { return s[i].Value.Uint64() }
+	return heap{live: at(0), scanned: min(at(1), at(0)), other: at(2) - at(3) - at(4) - at(5)}
+}
+
+func adjustGC(c *collector) {
+	h := readHeap()
+	if percent := h.gcPercent(); c.setsPercent && percent != c.percent {
+		c.percent = percent
 		debug.SetGCPercent(percent)
 	}
-	runtime.AddCleanup(new(*int), adjustGC, percent)
+	if limit := h.memoryLimit(c.budget); c.setsLimit && limit != c.limit {
+		c.limit = limit
+		debug.SetMemoryLimit(int64(limit))
+	}
+	runtime.AddCleanup(new(*int), adjustGC, c)
 }
 
-// gcPercent changes in steps, because each change stops all goroutines.
-func gcPercent(live uint64) int { return 100 * int(min(max(headroom/max(live, 1), 1), 4)) }
+// gcPercent returns more than Go's default for a small heap. It returns less for a large heap with few pointers, such
+// as one of long strings or storage buffers, which is cheap to collect.
+func (h heap) gcPercent() int {
+	live := max(h.live, 1)
+	if live <= headroom {
+		return 100 * int(min(headroom/live, 4))
+	}
+	return 25 * int(min(max((4*max(headroom, 3*h.scanned)+live/2)/live, 1), 4))
+}
+
+// memoryLimit returns the budget, unless the live data leaves so little of it that the collector would run almost
+// continuously. The heap may then grow in proportion to the cost of a collection.
+func (h heap) memoryLimit(budget uint64) uint64 {
+	needed := h.live + h.other + max(leastHeadroom, h.scanned/2, h.live/16)
+	needed += needed / 32 // the runtime aims 3% below its limit
+	if needed <= budget {
+		return budget
+	}
+	return (needed/leastHeadroom + 1) * leastHeadroom
+}

@@ -2,10 +2,35 @@ package worker
 
 import "testing"
 
-func TestHeadroomAffectsOnlySmallHeaps(t *testing.T) {
-	for megabytes, want := range map[uint64]int{0: 400, 8: 400, 20: 200, 48: 100, 4096: 100} {
-		if got := gcPercent(megabytes << 20); got != want {
-			t.Errorf("%d MB of live data: GOGC %d, want %d", megabytes, got, want)
+const mb = 1 << 20
+
+func TestGCPercent(t *testing.T) {
+	for _, c := range []struct {
+		live, scanned uint64
+		want          int
+	}{
+		{0, 0, 400}, {8, 8, 400}, {20, 1, 200}, {48, 48, 100}, {100, 50, 100}, {4096, 2048, 100},
+		{100, 5, 50}, {300, 10, 25}, {4096, 10, 25},
+	} {
+		if got := (heap{live: c.live * mb, scanned: c.scanned * mb}).gcPercent(); got != c.want {
+			t.Errorf("%d MB of live data, %d MB with pointers: GOGC %d, want %d", c.live, c.scanned, got, c.want)
+		}
+	}
+}
+
+// The limit is the budget while the live data fits. It always leaves room to allocate between two collections.
+func TestMemoryLimitDoesNotThrash(t *testing.T) {
+	const budget = 352 * mb
+	for live := uint64(0); live < 4096*mb; live += 7 * mb {
+		for _, scanned := range []uint64{0, live / 2, live} {
+			h := heap{live: live, scanned: scanned, other: 20 * mb}
+			limit := h.memoryLimit(budget)
+			if limit < budget || live <= budget/2 && limit != budget || limit > max(budget, 2*live) {
+				t.Fatalf("%+v: limit %d with a budget of %d", h, limit, budget)
+			}
+			if limit*97/100 < live+h.other+max(leastHeadroom, scanned/2)*99/100 {
+				t.Fatalf("%+v: limit %d leaves too little room", h, limit)
+			}
 		}
 	}
 }

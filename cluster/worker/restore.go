@@ -41,7 +41,7 @@ func (cfg Config) restored(ctx context.Context) (bool, error) {
 	if cfg.Term != nil { // a group is filled only once
 		return false, nil
 	}
-	db, err := OpenStore(ctx, cfg.Dir)
+	db, err := cfg.OpenStore(ctx)
 	if err != nil {
 		return false, err
 	}

@@ -33,6 +33,8 @@ type Config struct {
 	Incarnation uint64
 	// Dir keeps its data.
 	Dir string
+	// Memory is its memory budget.
+	Memory Budget
 	// Term replaces Dir if the worker is replicated.
 	Term *Term
 	// Where tells where this module's other workers are, and other modules.
@@ -61,6 +63,9 @@ type Worker struct {
 	part   engine.Part
 	sum    uint64
 	began  time.Time
+
+	results *task.Results
+	inboxes map[int]*inbox // of the threads that run here
 
 	mu      sync.Mutex
 	clients map[*remote.Conn]bool
@@ -92,6 +97,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: elsewhere, Transport: w.threads,
 		First: cfg.Incarnation << 13, Failed: cfg.Failed,
 	}
+	cfg.Memory.limit(&config, w.useBudget(l.Threads))
 	var err error
 	if cfg.Term != nil {
 		var options []engine.Option
@@ -128,8 +134,8 @@ func opened(ctx context.Context, cfg engine.Config) (*engine.Cluster, error) {
 }
 
 // OpenStore opens a worker's directory. It waits while the previous process is still using it.
-func OpenStore(ctx context.Context, dir string) (*storage.DB, error) {
-	return whenFree(ctx, func() (*storage.DB, error) { return storage.Open(storage.Options{Dir: dir}) })
+func (cfg Config) OpenStore(ctx context.Context) (*storage.DB, error) {
+	return whenFree(ctx, func() (*storage.DB, error) { return storage.Open(cfg.Memory.storeOptions(cfg.Dir)) })
 }
 
 func whenFree[T any](ctx context.Context, open func() (*T, error)) (*T, error) {
@@ -220,12 +226,13 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 		return w.copy(l, hi.Copy, hi.CopyFor)
 	}
 	if hi.Worker == nil {
+		requests := newRequests(w, l)
 		conn := remote.NewConn(w.part.Program, func(b []byte) error {
 			if w.ended() {
 				return nil
 			}
 			return l.Send(b)
-		}, w.fromClient)
+		}, requests.take)
 		w.mu.Lock()
 		w.clients[conn] = true
 		leaves := w.leaves
@@ -234,7 +241,7 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 		if leaves {
 			conn.Hold()
 		}
-		return &caller{w, conn}, err
+		return &caller{w, conn, requests}, err
 	}
 	i := *hi.Worker
 	switch {
@@ -247,7 +254,7 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			"Go map, because map iteration order is random", w.module, i, w.cfg.Worker)
 	}
 	p, incarnation := w.peers[i], l.Peer().Incarnation
-	return &fenced{caller{w, p.conn}, p, incarnation}, p.admit(incarnation)
+	return &fenced{caller{w: w, conn: p.conn}, p, incarnation}, p.admit(incarnation)
 }
 
 func (w *Worker) saveMetadata() {
@@ -284,7 +291,7 @@ func (w *Worker) tellBusy(l *link.Link) {
 func (w *Worker) tellTelemetry(l *link.Link) {
 	t := telemetry.Worker{
 		Instance: w.cfg.Instance, Worker: w.cfg.Worker, Workers: w.cfg.Workers, Incarnation: w.cfg.Incarnation,
-		Up: time.Since(w.began),
+		Up: time.Since(w.began), MemoryBudget: w.cfg.Memory.Bytes(),
 	}.Of(w.part)
 	if w.cfg.Term != nil {
 		t.Group = w.cfg.Term.Group()
@@ -331,11 +338,16 @@ func (silent) Gone(*link.Link, error)       {}
 type caller struct {
 	w    *Worker
 	conn *remote.Conn
+	// requests is nil for another worker of the module.
+	requests *requests
 }
 
 // Receive implements link.Handler.
 func (c *caller) Receive(l *link.Link, messages [][]byte) {
 	for _, b := range messages {
+		if c.requests != nil {
+			c.requests.size.Store(int64(len(b)))
+		}
 		if err := c.conn.Receive(b); err != nil {
 			l.Close()
 			c.Gone(l, err)
@@ -409,6 +421,7 @@ func (w *Worker) ModuleMetadata(ctx context.Context) ([]byte, error) {
 // Leave ends the worker's part of the module after what has begun. Who waits for something is told to ask the worker
 // that takes its place. alone says that the module's other workers go on. With sched.ErrEndless the process has to end.
 func (w *Worker) Leave(ctx context.Context, alone bool) error {
+	w.endBackpressure()
 	w.mu.Lock()
 	w.leaves = true
 	for c := range w.clients {
@@ -461,6 +474,7 @@ func (w *Worker) Destroy(ctx context.Context) error {
 // Close ends the worker at once. Its data stays.
 func (w *Worker) Close() error {
 	w.end()
+	w.endBackpressure()
 	w.runs.Wait()
 	w.others.Close()
 	var err error

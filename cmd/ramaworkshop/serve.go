@@ -14,10 +14,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 )
 
 func newServe() *cobra.Command {
-	c := node.Config{}
+	c := node.Config{WorkerMemory: worker.DefaultBudget.Bytes()}
 	var config, logFormat, logLevel string
 	cmd := &cobra.Command{
 		Use: "serve", Short: "Run a cluster node", Args: cobra.NoArgs,
@@ -63,6 +64,8 @@ func newServe() *cobra.Command {
 	f.StringVar(&c.WorkerPorts, "worker-ports", "", "port range for workers, such as 20000-20099 (default: any free port)")
 	f.DurationVar(&c.WorkerTimeout, "worker-timeout", 30*time.Second,
 		"restart a worker that has not responded for this long; a negative value disables the restart")
+	f.Var(sizeFlag{&c.WorkerMemory}, "worker-memory",
+		"memory budget of each worker process, such as 256MB or 2GB; a soft limit that sizes its caches and buffers")
 	f.StringSliceVar(&c.Join, "join", nil, "gossip addresses of other nodes (their --bind values), separated by commas")
 	f.IntVar(&c.Expect, "bootstrap-expect", 1,
 		"number of conductors needed to bootstrap a new cluster; use the same value on each of those conductors")

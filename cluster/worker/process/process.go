@@ -98,7 +98,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if len(m.Errs) > 0 { // such as a missing secret, which must fail an update before the old workers stop
 		return dataflow.Join(m.Errs...)
 	}
-	worker.KeepHeadroom()
+	budget := worker.Budget(p.spec.Memory)
+	worker.KeepHeadroom(budget)
 	if p.spec.TLSDir != "" {
 		if p.server, p.out, err = certs.Node(p.spec.TLSDir); err != nil {
 			return err
@@ -114,7 +115,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	}
 	cfg := worker.Config{
 		Instance: p.spec.Instance, Worker: p.spec.Worker, Workers: p.spec.Workers, Incarnation: p.spec.Incarnation,
-		Dir: p.spec.Dir, Where: client.Nodes{Client: p.node}, Dial: client.Dial(p.out),
+		Dir: p.spec.Dir, Memory: budget, Where: client.Nodes{Client: p.node}, Dial: client.Dial(p.out),
 		Print: func(text string) { io.WriteString(p.log, text) }, Report: func(err error) { fmt.Fprintln(p.log, err) },
 	}
 	failures := newFailureLog(time.Now)

@@ -100,7 +100,7 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	if at < 0 {
 		return nil, fmt.Errorf("replica %d is no longer a member of worker %d", cfg.ID, cfg.Worker.Worker)
 	}
-	db, err := worker.OpenStore(ctx, cfg.Worker.Dir)
+	db, err := cfg.Worker.OpenStore(ctx)
 	if errors.Is(err, storage.ErrCorrupt) {
 		return nil, fmt.Errorf("%w: a file in %s is corrupt or missing", replica.ErrDamaged, cfg.Worker.Dir)
 	} else if err != nil {

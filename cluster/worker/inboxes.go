@@ -1,0 +1,60 @@
+package worker
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// requestBytes approximates the memory of a decoded request in addition to its encoded size.
+const requestBytes = 256
+
+// inbox applies backpressure to the clients of one thread. It follows the thread's progress with markers that it puts
+// among the requests, so the thread does no work for an individual request.
+type inbox struct {
+	limit int64
+	// received and handled are the total sizes of the requests so far.
+	received, handled atomic.Int64
+
+	mu       sync.Mutex
+	progress sync.Cond
+	disabled bool
+}
+
+func newInbox(limit int) *inbox {
+	i := &inbox{limit: int64(limit)}
+	i.progress.L = &i.mu
+	return i
+}
+
+// add counts a request that was just delivered to a task, and blocks while too many bytes are waiting.
+func (i *inbox) add(size, to int, deliver func(task.Message)) {
+	total, step := i.received.Add(int64(size)), i.limit/4
+	if total/step != (total-int64(size))/step {
+		deliver(&task.Measure{Task: to, Report: func(task.Stats) { i.reached(total) }})
+	}
+	if total-i.handled.Load() <= i.limit {
+		return
+	}
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	for total-i.handled.Load() > i.limit && !i.disabled {
+		i.progress.Wait()
+	}
+}
+
+func (i *inbox) reached(total int64) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.handled.Store(max(total, i.handled.Load()))
+	i.progress.Broadcast()
+}
+
+// disable ends the backpressure, because the thread is about to stop.
+func (i *inbox) disable() {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.disabled = true
+	i.progress.Broadcast()
+}

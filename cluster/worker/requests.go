@@ -1,0 +1,80 @@
+package worker
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine/placement"
+	"github.com/ramaworkshop/ramaworkshop/engine/remote"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// requests keeps the requests of one client, and their results, within the worker's budget.
+type requests struct {
+	w *Worker
+	l *link.Link
+	// size is that of the request that is being received, and 0 for a message that the Conn creates itself.
+	size atomic.Int64
+	// sender is sendParts, bound once to avoid an allocation for each request.
+	sender func(task.Reply) task.SendParts
+}
+
+func newRequests(w *Worker, l *link.Link) *requests {
+	r := &requests{w: w, l: l}
+	r.sender = r.sendParts
+	return r
+}
+
+// take passes a request to its task. While it blocks, the link's flow control holds back the client.
+func (r *requests) take(m task.Message) {
+	w, size, to := r.w, r.size.Swap(0), m.Dest()
+	w.results.Limit(m, r.sender)
+	w.fromClient(m)
+	if in := w.inboxes[w.part.Program.ThreadOf(to)]; in != nil && size > 0 {
+		in.add(int(size)+requestBytes, to, w.part.Deliver)
+	}
+}
+
+func (r *requests) sendParts(to task.Reply) task.SendParts {
+	return func(parts [][]byte, sent func()) {
+		if r.w.ended() {
+			sent()
+			return
+		}
+		if err := r.l.SendParts(slices.Insert(parts, 0, remote.AnswerPrefix(to))); err != nil {
+			to.Answer(nil, err)
+		}
+		const few = 256 << 10
+		if r.l.Waiting() <= few {
+			sent()
+			return
+		}
+		go func() {
+			_ = r.l.Room(r.w.alive, few) // a link that ends drops the parts too
+			sent()
+		}()
+	}
+}
+
+// useBudget prepares the limits for a module with the given number of threads, and returns how many of them run here.
+func (w *Worker) useBudget(threads int) (here int) {
+	layout := placement.Layout{Threads: max(threads, 1), Workers: max(w.cfg.Workers, 1)}
+	var local []int
+	for t := range layout.Threads {
+		if layout.WorkerOf(t) == w.cfg.Worker {
+			local = append(local, t)
+		}
+	}
+	w.results, w.inboxes = w.cfg.Memory.results(), map[int]*inbox{}
+	for _, t := range local {
+		w.inboxes[t] = newInbox(w.cfg.Memory.inbox(len(local)))
+	}
+	return max(len(local), 1)
+}
+
+func (w *Worker) endBackpressure() {
+	for _, in := range w.inboxes {
+		in.disable()
+	}
+}
