@@ -26,6 +26,8 @@ type Figure struct {
 	// AtLeast bounds the ratio, AtMost the value; 0 is no bound.
 	AtLeast float64 `json:"at_least,omitempty"`
 	AtMost  float64 `json:"at_most,omitempty"`
+	// RatioAtMost is the upper bound of the ratio, for figures where lower is better; 0 is no bound.
+	RatioAtMost float64 `json:"ratio_at_most,omitempty"`
 
 	Note string `json:"note,omitempty"`
 	// Skipped says why nothing was measured, "" when it was.
@@ -114,6 +116,8 @@ func (b Benchmark) Measure(ctx context.Context) (Figure, error) {
 	case f.Failed != "", f.Skipped != "":
 	case f.AtLeast > 0 && f.Ratio < f.AtLeast:
 		f.Failed = fmt.Sprintf("the ratio is below %.2f", f.AtLeast)
+	case f.RatioAtMost > 0 && f.Ratio > f.RatioAtMost:
+		f.Failed = fmt.Sprintf("the ratio is above %.2f", f.RatioAtMost)
 	case f.AtMost > 0 && f.Value > f.AtMost:
 		f.Failed = fmt.Sprintf("the result is above %g %s", f.AtMost, f.Unit)
 	}
@@ -138,6 +142,9 @@ func (f Figure) String() string {
 		fmt.Fprintf(&b, ", ratio %.2f", f.Ratio)
 		if f.AtLeast > 0 {
 			fmt.Fprintf(&b, " (at least %.2f)", f.AtLeast)
+		}
+		if f.RatioAtMost > 0 {
+			fmt.Fprintf(&b, " (at most %.2f)", f.RatioAtMost)
 		}
 	}
 	if f.Note != "" {
