@@ -55,15 +55,13 @@ var wordCount = Module("Words", func(setup *Setup, topologies *Topologies) {
 func microbatchWords(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "batch-words", What: "words/s counted exactly once by a microbatch topology, on disk, 10 million words",
-		Unit: "/s", AtLeast: 0.4,
+		Unit: "/s", AtLeast: 0.8,
 		Peer: "a Go program that counts words in a map and writes each batch to Pebble with one sync",
 	}
 	lines := text(textLines)
-	var err error
-	if f.Value, err = countInModule(ctx, lines); err != nil {
-		return f, err
-	}
-	f.PeerValue, err = countPlain(lines)
+	err := f.alternateRounds(0, 3,
+		func() (float64, error) { return countInModule(ctx, lines) },
+		func() (float64, error) { return countPlain(lines) })
 	return f, err
 }
 
@@ -91,7 +89,21 @@ func countInModule(ctx context.Context, lines []string) (float64, error) {
 	if err := c.WaitForMicrobatch(ctx, "Words", "words", len(lines)); err != nil {
 		return 0, err
 	}
-	return float64(len(lines)*lineWords) / time.Since(start).Seconds(), nil
+	took := time.Since(start)
+	return float64(len(lines)*lineWords) / took.Seconds(), checkCount(ctx, c, lines, "word1")
+}
+
+// checkCount compares the stored count of a word with its occurrences in the lines.
+func checkCount(ctx context.Context, c *Cluster, lines []string, word string) error {
+	want := 0
+	for _, l := range lines {
+		want += strings.Count(l, word+" ")
+	}
+	got, err := c.PState("Words", "$$counts").SelectOne(ctx, Key(word))
+	if err == nil && !Equal(got, want) {
+		err = fmt.Errorf("the count of %s is %v, want %d", word, got, want)
+	}
+	return err
 }
 
 func appendLines(ctx context.Context, d *Depot, lines []string) error {
@@ -158,7 +170,7 @@ func twoPhase(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "two-phase", What: "messages sent between tasks when a Batch sums 10,000 numbers on 64 tasks (two-phase " +
 			"aggregation)",
-		Unit: "messages", Peer: "the same sum with every number sent to one task",
+		Unit: "messages", Peer: "the same sum with every number sent to one task", RatioAtMost: 0.1,
 	}
 	var err error
 	f.Value, err = messages(ctx, sums(Batch(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum"))))
@@ -166,9 +178,6 @@ func twoPhase(ctx context.Context) (Figure, error) {
 		return f, err
 	}
 	f.PeerValue, err = messages(ctx, sums(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum")))
-	if err == nil && f.Value > f.PeerValue/10 {
-		f.Failed = "the Batch sent too many messages: the limit is 10% of the baseline"
-	}
 	return f, err
 }
 

@@ -93,10 +93,15 @@ func fromOutside(workers int, atLeast float64) func(ctx context.Context) (Figure
 	}
 }
 
-// alternate measures a rate and its baseline in alternating rounds, and sets the figure to the medians.
+// alternate measures a result and its baseline in alternating rounds, and sets the figure to the medians.
 func (f *Figure) alternate(measure, baseline func() (float64, error)) error {
+	return f.alternateRounds(1, 5, measure, baseline)
+}
+
+// alternateRounds is alternate with a given number of warm-up rounds and of rounds that count.
+func (f *Figure) alternateRounds(warmUp, rounds int, measure, baseline func() (float64, error)) error {
 	var ours, peer, ratios []float64
-	for i := range 6 {
+	for i := range warmUp + rounds {
 		a, err := measure()
 		if err != nil {
 			return err
@@ -105,7 +110,7 @@ func (f *Figure) alternate(measure, baseline func() (float64, error)) error {
 		if err != nil {
 			return err
 		}
-		if i > 0 { // the first one warms up
+		if i >= warmUp {
 			ours, peer, ratios = append(ours, a), append(peer, b), append(ratios, a/b)
 		}
 	}
@@ -144,29 +149,4 @@ func floodDepot(ctx context.Context, d *Depot, n int) (float64, error) {
 	default:
 		return float64(n) / time.Since(start).Seconds(), nil
 	}
-}
-
-// selectOutside measures a select of one value from another process.
-func selectOutside(ctx context.Context) (f Figure, err error) {
-	f = Figure{Name: "select-outside", What: "median latency of selecting one value from a worker in another process",
-		Unit: "µs", AtMost: 100}
-	c, end, err := deployed(ctx, 1)
-	defer func() { err = errors.Join(err, end()) }()
-	if err != nil {
-		return f, err
-	}
-	if _, err := flood(ctx, c, 10_000); err != nil {
-		return f, err
-	}
-	p := c.PState("Words", "$$counts")
-	var times []float64
-	for i := range 5000 {
-		start := time.Now()
-		if _, err := p.SelectOne(ctx, Key(fmt.Sprint("word-", i%1000))); err != nil {
-			return f, err
-		}
-		times = append(times, float64(time.Since(start).Nanoseconds())/1000)
-	}
-	f.Value = median(times)
-	return f, nil
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"slices"
 	"syscall"
 	"time"
 
@@ -26,6 +28,7 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 		Name: "false-elections", Unit: termChanges,
 		What: fmt.Sprintf("new Raft terms of 3 replicated workers in %v, beside two busy loops, at %d appends/s (at most 0)",
 			s.elections, lightLoad),
+		Peer: "new terms after one leader is killed",
 	}
 	if _, err := exec.LookPath("sh"); err != nil {
 		f.Skipped = "the busy loops require sh, which is not in PATH"
@@ -46,9 +49,32 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 		if f.Value = float64(after - before); f.Value > 0 {
 			f.Failed = "a worker held an election"
 		}
-		return nil
+		f.PeerValue, err = c.termsAfterKill(ctx, after)
+		return err
 	})
 	return f, err
+}
+
+// termsAfterKill kills a leader, waits for the election, and returns how far the sum of terms has risen above before.
+// It shows that the benchmark can detect an election.
+func (c *nodeCluster) termsAfterKill(ctx context.Context, before uint64) (float64, error) {
+	all, err := c.replicas(ctx, "Words", 0)
+	if err != nil {
+		return 0, err
+	}
+	leader, err := os.FindProcess(all[slices.IndexFunc(all, func(p replicaProcess) bool { return p.term != 0 })].pid)
+	if err != nil {
+		return 0, err
+	}
+	if err := leader.Kill(); err != nil {
+		return 0, err
+	}
+	var after uint64
+	err = poll(ctx, "a higher term", func() (ok bool, err error) {
+		after, err = c.terms(ctx)
+		return after > before, err
+	})
+	return float64(after) - float64(before), err
 }
 
 // terms returns the sum of the Raft terms of all workers. It asks the leaders, because the conductors learn of an

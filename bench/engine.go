@@ -2,7 +2,9 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"runtime"
 	"sync"
@@ -10,6 +12,7 @@ import (
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
 // appendInMemory measures appends with full ack, one hop and one increment, against a plain loop
@@ -17,7 +20,7 @@ import (
 func appendInMemory(ctx context.Context) (Figure, error) {
 	return appendFigure(ctx, Figure{
 		Name: "append-memory", What: "appends/s with full ack, one hop, one increment, in memory, 64 clients",
-		Peer: "a loop that commits the same batches to Pebble in memory", AtLeast: 0.40,
+		Peer: "a loop that commits the same batches to Pebble in memory", AtLeast: 0.60,
 	}, words, 200_000, false)
 }
 
@@ -34,7 +37,7 @@ func appendOnDisk(ctx context.Context) (Figure, error) {
 func twoHopsInMemory(ctx context.Context) (Figure, error) {
 	return appendFigure(ctx, Figure{
 		Name: "two-hops", What: "appends/s with full ack, two hops, two increments, in memory, 64 clients",
-		Peer: "a loop that commits the same batches to Pebble in memory", AtLeast: 0.40,
+		Peer: "a loop that commits the same batches to Pebble in memory", AtLeast: 0.50,
 	}, twoHops, 200_000, false)
 }
 
@@ -98,33 +101,50 @@ func appendFigure(ctx context.Context, f Figure, m *ModuleDef, n int, disk bool)
 	return f, nil
 }
 
-// launch measures the launch of a module of 16 tasks: the time, and the memory that it keeps.
+// launch measures the launch of a module of 16 tasks, and the memory that it keeps, against its empty store.
 func launch(ctx context.Context) (Figure, error) {
+	const memoryAtMost = 2 // times the baseline's
 	f := Figure{
-		Name: "launch", What: "launching a module with 16 tasks on an in-process cluster", Unit: "ms", AtMost: 30,
+		Name: "launch", What: "starting an in-process cluster and launching a module with 16 tasks, in memory",
+		Unit: "ms", RatioAtMost: 5, Peer: "opening an empty Pebble store in memory",
 	}
-	var times, sizes []float64
-	for range 7 {
-		var before, after runtime.MemStats
-		runtime.GC()
-		runtime.ReadMemStats(&before)
-		start := time.Now()
+	var ours, peer []float64
+	err := f.alternateRounds(1, 15, opening(&ours, func() (io.Closer, error) {
 		c := NewCluster()
 		if err := c.Launch(ctx, words, Launch{Tasks: 16, Threads: 2}); err != nil {
-			return f, err
+			return nil, errors.Join(err, c.Close())
 		}
-		times = append(times, float64(time.Since(start).Microseconds())/1000)
-		runtime.GC()
-		runtime.ReadMemStats(&after)
-		sizes = append(sizes, float64(after.Sys-before.Sys+after.HeapInuse-before.HeapInuse)/(1<<20))
-		c.Close()
+		return c, nil
+	}), opening(&peer, func() (io.Closer, error) { return storage.Open(storage.Options{}) }))
+	if err != nil {
+		return f, err
 	}
-	f.Value = median(times)
-	f.Note = fmt.Sprintf("%.1f MB (at most 30)", median(sizes))
-	if median(sizes) > 30 {
-		f.Failed = "memory use is above the limit"
+	f.note("Go heap %.2f MB, the baseline's %.2f MB", median(ours), median(peer))
+	if median(ours) > memoryAtMost*median(peer) {
+		f.miss("the heap is more than %d times the baseline's", memoryAtMost)
 	}
 	return f, nil
+}
+
+// opening returns a round that times open in milliseconds, and appends the growth of the live heap, in MB, to sizes.
+func opening(sizes *[]float64, open func() (io.Closer, error)) func() (float64, error) {
+	heap := func() float64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return float64(m.HeapAlloc) / (1 << 20)
+	}
+	return func() (float64, error) {
+		before := heap()
+		start := time.Now()
+		opened, err := open()
+		if err != nil {
+			return 0, err
+		}
+		took := millis(start)
+		*sizes = append(*sizes, heap()-before)
+		return took, opened.Close()
+	}
 }
 
 // bounce sends each record from task to task.
@@ -137,10 +157,11 @@ var bounce = Module("Bounce", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// hop measures a hop between two task threads under load, against a built-in step.
+// hop measures a hop between two task threads under load, against a hand-off between two goroutines.
 func hop(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "hop", What: "one hop between two task threads, 64 records in flight", Unit: "ns", AtMost: 1000,
+		Name: "hop", What: "elapsed time per hop between two task threads, 64 records in flight", Unit: "ns",
+		RatioAtMost: 15, Peer: "two goroutines that pass 64 counters back and forth over Go channels",
 	}
 	c := NewCluster()
 	defer c.Close()
@@ -148,35 +169,57 @@ func hop(ctx context.Context) (Figure, error) {
 		return f, err
 	}
 	const each = 2000
-	var times []float64
-	for range 5 {
+	perHop := func(run func() error) func() (float64, error) {
+		return func() (float64, error) {
+			start := time.Now()
+			err := run()
+			return float64(time.Since(start).Nanoseconds()) / (each * clients), err
+		}
+	}
+	err := f.alternate(perHop(func() error {
 		var wg sync.WaitGroup
-		errs := make(chan error, clients)
-		start := time.Now()
-		for range clients {
-			wg.Add(1)
-			go func() {
-				defer wg.Done()
-				if _, err := c.Depot("Bounce", "*in").Append(ctx, each); err != nil {
-					errs <- err
-				}
-			}()
+		errs := make([]error, clients)
+		for i := range clients {
+			wg.Go(func() { _, errs[i] = c.Depot("Bounce", "*in").Append(ctx, each) })
 		}
 		wg.Wait()
-		if len(errs) > 0 {
-			return f, <-errs
-		}
-		times = append(times, float64(time.Since(start).Nanoseconds())/(each*clients))
+		return errors.Join(errs...)
+	}), perHop(func() error {
+		bounceOnChannels(each)
+		return nil
+	}))
+	return f, err
+}
+
+// bounceOnChannels is the module bounce in plain Go, with one counter for each client.
+func bounceOnChannels(hops int) {
+	inboxes := [2]chan int{make(chan int, clients), make(chan int, clients)}
+	var inFlight sync.WaitGroup
+	inFlight.Add(clients)
+	for _, inbox := range inboxes {
+		defer close(inbox)
+		go func() {
+			for n := range inbox {
+				if n == 0 {
+					inFlight.Done()
+				} else {
+					inboxes[(n-1)%2] <- n - 1
+				}
+			}
+		}()
 	}
-	f.Value = median(times)
-	return f, nil
+	for range clients {
+		inboxes[hops%2] <- hops
+	}
+	inFlight.Wait()
 }
 
 // step measures a built-in statement: an addition that binds a variable.
 func step(context.Context) (Figure, error) {
 	f := Figure{
-		Name: "step", What: "one dataflow step with built-in operations: add, bind, continue", Unit: "ns", AtMost: 60,
-		Peer: "the same addition of boxed values in a Go loop",
+		Name: "step", What: "one dataflow step with built-in operations: add, bind, continue", Unit: "ns",
+		RatioAtMost: 3,
+		Peer:        "the same addition of boxed values in a Go loop",
 	}
 	const n = 1000
 	var body []Stmt

@@ -20,6 +20,7 @@ const wholeTodoApp = "remove-list"
 func exploreTodo(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "explore-todo", What: "time to try every placement of one fault in the to-do app", Unit: "ms", AtMost: 5000,
+		Peer: "one simulated run of the same program without faults",
 	}
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {
@@ -45,5 +46,11 @@ func exploreTodo(ctx context.Context) (Figure, error) {
 		return f, fmt.Errorf("the search did not cover the app: %s %v", out.Note, out.Mistakes)
 	}
 	f.Value, f.Note = millis(start), out.Search.Covered.String()
-	return f, nil
+	start = time.Now()
+	out, err = program.Run(ctx, file, program.RunOptions{Stdout: io.Discard, Stderr: io.Discard, Ordered: true})
+	f.PeerValue = millis(start)
+	if err == nil && len(out.Mistakes) > 0 {
+		err = fmt.Errorf("the run without faults failed: %v", out.Mistakes)
+	}
+	return f, err
 }

@@ -23,7 +23,7 @@ type Figure struct {
 	// Ratio is Value by PeerValue; of several rounds the median of their ratios.
 	Ratio float64 `json:"ratio,omitempty"`
 
-	// AtLeast bounds the ratio, AtMost the value; 0 is no bound.
+	// AtLeast bounds the ratio, AtMost the value; 0 is no bound. AtMost is only for the time that a person waits.
 	AtLeast float64 `json:"at_least,omitempty"`
 	AtMost  float64 `json:"at_most,omitempty"`
 	// RatioAtMost is the upper bound of the ratio, for figures where lower is better; 0 is no bound.
@@ -57,7 +57,7 @@ var Benchmarks = slices.Concat([]Benchmark{
 	{"two-phase", twoPhase},
 	{"point-query", serving(pointQuery)},
 	{"cluster-1", serving(fromOutside(1, 0.5))},
-	{"cluster-2", serving(fromOutside(2, 0.35))},
+	{"cluster-2", serving(fromOutside(2, 0.6))},
 	{"select-outside", selectOutside},
 	{"rest-append", serving(restAppend)},
 	{"import", serving(importRate(40_000))},
@@ -112,16 +112,32 @@ func (b Benchmark) Measure(ctx context.Context) (Figure, error) {
 	if f.PeerValue != 0 && f.Ratio == 0 {
 		f.Ratio = f.Value / f.PeerValue
 	}
-	switch {
-	case f.Failed != "", f.Skipped != "":
-	case f.AtLeast > 0 && f.Ratio < f.AtLeast:
-		f.Failed = fmt.Sprintf("the ratio is below %.2f", f.AtLeast)
-	case f.RatioAtMost > 0 && f.Ratio > f.RatioAtMost:
-		f.Failed = fmt.Sprintf("the ratio is above %.2f", f.RatioAtMost)
-	case f.AtMost > 0 && f.Value > f.AtMost:
-		f.Failed = fmt.Sprintf("the result is above %g %s", f.AtMost, f.Unit)
+	if f.Skipped != "" {
+		return f, nil
+	}
+	if f.AtLeast > 0 && f.Ratio < f.AtLeast {
+		f.miss("the ratio is below %.2f", f.AtLeast)
+	}
+	if f.RatioAtMost > 0 && f.PeerValue == 0 {
+		f.miss("the baseline was not measured")
+	} else if f.RatioAtMost > 0 && f.Ratio > f.RatioAtMost {
+		f.miss("the ratio is above %.2f", f.RatioAtMost)
+	}
+	if f.AtMost > 0 && f.Value > f.AtMost {
+		f.miss("the result is above %g %s", f.AtMost, f.Unit)
 	}
 	return f, nil
+}
+
+// miss adds a missed target.
+func (f *Figure) miss(format string, args ...any) {
+	f.Failed += sep(f.Failed) + fmt.Sprintf(format, args...)
+}
+
+// skipPeer removes the baseline and the targets that depend on it, and notes why.
+func (f *Figure) skipPeer(why string) {
+	f.note("%s", why)
+	f.Peer, f.AtLeast, f.RatioAtMost = "", 0, 0
 }
 
 // String prints the figure for people.
@@ -166,7 +182,7 @@ func number(v float64, unit string) string {
 		return fmt.Sprintf("%.0f/s", v)
 	case unit == "%":
 		return fmt.Sprintf("%.2f%%", v)
-	case v >= 100, unit == termChanges:
+	case v >= 100, unit == termChanges, unit == "messages":
 		return fmt.Sprintf("%.0f %s", v, unit)
 	}
 	return fmt.Sprintf("%.1f %s", v, unit)

@@ -12,7 +12,7 @@ import (
 // growthOfValues are the benchmarks of growth of values.
 var growthOfValues = benchmarks(
 	growth{
-		name: "growth-concat", what: "ops.Concat calls/s that add one element to a list of N " +
+		name: "growth-concat", what: "ops.Concat and ops.DropLast pairs/s that add and remove one element of a list of N " +
 			"elements", small: 1000, large: 100_000, keeps: 0.15,
 		open: func(_ context.Context, size int) (func() error, int, func(), error) {
 			var l any = longList(size)

@@ -65,43 +65,55 @@ func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (fl
 	return float64(n) / time.Since(start).Seconds(), err
 }
 
-// transferMemory runs the append and export commands on about size bytes of JSON Lines, and measures their peak memory.
+// transferMemory measures the peak memory of the append and export commands on about size bytes of JSON Lines. Both
+// commands stream their data, so a tenth of the size should need about as much memory.
 func transferMemory(size int) func(context.Context) (Figure, error) {
-	return func(ctx context.Context) (f Figure, err error) {
-		f = Figure{
-			Name: "transfer-memory", Unit: "MB", AtMost: 200,
+	return func(ctx context.Context) (Figure, error) {
+		f := Figure{
+			Name: "transfer-memory", Unit: "MB", RatioAtMost: 1.25, Peer: "the same with a tenth of the data",
 			What: fmt.Sprintf("peak resident memory of the append or export command for %d MB of JSON Lines", size>>20),
 		}
 		if _, err := peakMemory(os.Getpid()); err != nil {
 			f.Skipped = "the peak memory of a process is available only on Linux"
 			return f, nil
 		}
-		_, host, end, err := deployedOn(ctx, node.Config{}, 1)
-		defer func() { err = errors.Join(err, end()) }()
+		in, out, err := transferPeaks(ctx, size)
 		if err != nil {
 			return f, err
-		}
-		var block []byte
-		for i := range 1000 {
-			block = fmt.Appendf(block, "{\"body\":%q,\"text\":\"word-%d\"}\n", strings.Repeat(fmt.Sprintf("%04d", i), 250), i)
-		}
-		blocks := make([]io.Reader, size/len(block)+1)
-		for i := range blocks {
-			blocks[i] = bytes.NewReader(block)
-		}
-		in, err := commandMemory(ctx, io.MultiReader(blocks...), io.Discard,
-			"append", "--cluster", host.Address(), "Words", "*words", "-")
-		if err != nil {
-			return f, err
-		}
-		var exported byteCounter
-		out, err := commandMemory(ctx, nil, &exported, "export", "--cluster", host.Address(), "Words", "*words")
-		if want := len(blocks) * len(block); err == nil && int(exported) != want {
-			err = fmt.Errorf("imported %d bytes, but exported %d", want, exported)
 		}
 		f.Value, f.Note = max(in, out), fmt.Sprintf("import %.0f MB, export %.0f MB", in, out)
+		in, out, err = transferPeaks(ctx, size/10)
+		f.PeerValue = max(in, out)
 		return f, err
 	}
+}
+
+// transferPeaks imports about size bytes into a new cluster and exports them. It returns each command's peak memory.
+func transferPeaks(ctx context.Context, size int) (in, out float64, err error) {
+	_, host, end, err := deployedOn(ctx, node.Config{}, 1)
+	defer func() { err = errors.Join(err, end()) }()
+	if err != nil {
+		return 0, 0, err
+	}
+	var block []byte
+	for i := range 1000 {
+		block = fmt.Appendf(block, "{\"body\":%q,\"text\":\"word-%d\"}\n", strings.Repeat(fmt.Sprintf("%04d", i), 250), i)
+	}
+	blocks := make([]io.Reader, size/len(block)+1)
+	for i := range blocks {
+		blocks[i] = bytes.NewReader(block)
+	}
+	in, err = commandMemory(ctx, io.MultiReader(blocks...), io.Discard,
+		"append", "--cluster", host.Address(), "Words", "*words", "-")
+	if err != nil {
+		return 0, 0, err
+	}
+	var exported byteCounter
+	out, err = commandMemory(ctx, nil, &exported, "export", "--cluster", host.Address(), "Words", "*words")
+	if want := len(blocks) * len(block); err == nil && int(exported) != want {
+		err = fmt.Errorf("imported %d bytes, but exported %d", want, exported)
+	}
+	return in, out, err
 }
 
 type byteCounter int

@@ -120,7 +120,7 @@ func (s nativeSize) rate(ctx context.Context, c *rama.Cluster) (float64, error) 
 // redeploy measures what an update of a compiled module takes besides its build.
 func (s nativeSize) redeploy(ctx context.Context) (f Figure, err error) {
 	f = Figure{
-		Name: "redeploy", Unit: "ms", AtMost: 3000,
+		Name: "redeploy", Unit: "ms", AtMost: 3000, Peer: "the build before the update",
 		What: "update of a compiled module after a one-line change, without the build: upload, check, copy to three " +
 			"nodes and switch, at replication factor 3",
 	}
@@ -138,7 +138,7 @@ func (s nativeSize) redeploy(ctx context.Context) (f Figure, err error) {
 			}
 			builds, updates = append(builds, built.Sub(began).Seconds()), append(updates, time.Since(built).Seconds())
 		}
-		f.Value, f.Note = 1000*median(updates), fmt.Sprintf("after a build of %.1f s", median(builds))
+		f.Value, f.PeerValue = 1000*median(updates), 1000*median(builds)
 		return nil
 	})
 	return f, err

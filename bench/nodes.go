@@ -130,6 +130,22 @@ func (c *nodeCluster) replicas(
 	return all, err
 }
 
+// workers returns the processes of a module without replication.
+func (c *nodeCluster) workers(ctx context.Context, module string) (all []replicaProcess, err error) {
+	_, i, err := c.instance(ctx, module)
+	if err != nil {
+		return nil, err
+	}
+	for n, w := range i.Workers {
+		pid, err := c.pid(ctx, w.Node, api.WorkerQuery{Module: module, Instance: i.Number, Worker: n})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, replicaProcess{pid: pid})
+	}
+	return all, nil
+}
+
 // instance returns the cluster's current state, and the instance of a module in it.
 func (c *nodeCluster) instance(ctx context.Context, module string) (*meta.State, *meta.Instance, error) {
 	seen, err := c.admin.Node().State(ctx, api.StateQuery{Fresh: true})

@@ -31,7 +31,7 @@ const heaviest = 150_000
 func firstPaint(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "first-paint", Unit: "ms", AtMost: 300,
-		What: "First Contentful Paint of the slowest web UI page (port 8888), in headless Chromium with the cache disabled",
+		What: "First Contentful Paint of the slowest web UI page, in headless Chromium with the cache disabled",
 		Peer: "the same page, served from memory by a static server",
 	}
 	path := findBrowser()
@@ -60,6 +60,9 @@ func firstPaint(ctx context.Context) (f Figure, err error) {
 	defer func() { err = errors.Join(err, b.close()) }()
 	var heavy []string
 	for _, page := range pages {
+		if err := checkPage(ctx, n.HTTP()+page.path); err != nil {
+			return f, err
+		}
 		var ours, peer, ratios []float64
 		weighs := 0.0
 		for i := range 8 {
@@ -87,6 +90,23 @@ func firstPaint(ctx context.Context) (f Figure, err error) {
 		f.Failed = fmt.Sprintf("pages larger than %d kB: %s", heaviest/1000, strings.Join(heavy, ", "))
 	}
 	return f, nil
+}
+
+// checkPage returns an error unless the page exists. A browser would paint an error page just as well.
+func checkPage(ctx context.Context, address string) error {
+	q, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
+	if err != nil {
+		return err
+	}
+	answer, err := http.DefaultClient.Do(q)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	if answer.StatusCode != http.StatusOK {
+		return fmt.Errorf("GET %s returned %s", address, answer.Status)
+	}
+	return nil
 }
 
 type namedPage struct{ name, path string }
@@ -134,7 +154,7 @@ func lived(ctx context.Context, c *Cluster, n *node.Node) ([]namedPage, error) {
 	return []namedPage{
 		{"modules", "/"}, {"module", m}, {"topology", m + "/topologies/count"}, {"depot", m + "/depots/*words"},
 		{"PState", m + "/pstates/$$counts"}, {"workers", "/workers"}, {"worker", m + "/workers/0"}, {"nodes", "/nodes"},
-		{"node", "/nodes/bench"}, {"conductors", "/conductors"}, {"operations", "/operations"},
+		{"node", "/nodes/" + nodeName(0)}, {"conductors", "/conductors"}, {"operations", "/operations"},
 		{"traces", m + "/traces"},
 		{"trace", fmt.Sprintf("%s/traces?depot=%s&offset=%d&partition=%d", m, url.QueryEscape(of.Depot), of.Offset,
 			of.Partition)},

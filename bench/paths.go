@@ -3,7 +3,9 @@ package bench
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -186,8 +188,9 @@ func counter(context.Context) (Figure, error) {
 	defer raw.Close()
 	e, rng := &path.Env{Args: make([]any, 1)}, rand.New(rand.NewPCG(1, 2))
 	var buf []byte
-	return beside(f, func() error {
-		for range 100 {
+	const batch = 100
+	f, err = beside(f, func() error {
+		for range batch {
 			e.Args[0] = rng.Int64N(10_000)
 			if err := p.Transform(c, e); err != nil {
 				return err
@@ -197,7 +200,7 @@ func counter(context.Context) (Figure, error) {
 	}, func() error {
 		b := raw.NewBatch()
 		defer b.Close()
-		for range 100 {
+		for range batch {
 			key := value.AppendKey(nil, rng.Int64N(10_000))
 			old, ok, err := raw.Get(buf[:0], key)
 			if err != nil {
@@ -215,6 +218,8 @@ func counter(context.Context) (Figure, error) {
 		}
 		return raw.Apply(b)
 	})
+	f.Value, f.PeerValue = f.Value*batch, f.PeerValue*batch // beside counts batches
+	return f, err
 }
 
 // subindexed measures operations on a subindexed set of a million elements against the same on
@@ -223,7 +228,7 @@ func subindexed(context.Context) (Figure, error) {
 	f := Figure{
 		Name: "subindexed", What: "operations/s on a subindexed set of 1,000,000 elements (worst ratio among: add and " +
 			"remove, get size, read first 10, read last 10, read a range of 100)",
-		Peer: "the same operation on 1,000 elements", AtLeast: 0.8, Unit: "/s",
+		Peer: "the same operation on 1,000 elements", AtLeast: 0.9, Unit: "/s",
 	}
 	long := &pstate.Schema{Class: value.KindLong}
 	p, db, err := partition(&pstate.Schema{Kind: pstate.MapSchema, Key: long,
@@ -237,8 +242,8 @@ func subindexed(context.Context) (Figure, error) {
 			return f, err
 		}
 	}
-	for name, op := range setOps {
-		run := func(n int64) (func() error, error) { return op(p, db, n) }
+	for _, name := range slices.Sorted(maps.Keys(setOps)) {
+		run := func(n int64) (func() error, error) { return setOps[name](p, db, n) }
 		large, err := run(1_000_000)
 		if err != nil {
 			return f, err

@@ -2,8 +2,11 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
+
+	"github.com/gomodule/redigo/redis"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -12,7 +15,7 @@ import (
 func pointQuery(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "point-query", What: "median latency of an in-process query topology that reads one key",
-		Unit: "µs", AtMost: 60, Peer: "a client that selects the key directly",
+		Unit: "µs", RatioAtMost: 4, Peer: "a client that selects the key directly",
 	}
 	c := NewCluster()
 	defer c.Close()
@@ -33,24 +36,91 @@ func pointQuery(ctx context.Context) (Figure, error) {
 			return f, err
 		}
 	}
-	times := func(ask func(name string) (any, error)) (float64, error) {
-		var out []float64
-		for i := range 20_000 {
-			start := time.Now()
-			v, err := ask(fmt.Sprint("u", i%users))
-			if err != nil || !Equal(v, i%users) {
-				return 0, fmt.Errorf("query for u%d returned %v: %w", i%users, v, err)
-			}
-			out = append(out, float64(time.Since(start).Nanoseconds())/1000)
-		}
-		return median(out), nil
+	names := make([]string, users)
+	for i := range names {
+		names[i] = fmt.Sprint("u", i)
 	}
-	var err error
-	age := c.Query("Users", "age")
-	if f.Value, err = times(func(name string) (any, error) { return age.Invoke(ctx, name) }); err != nil {
+	latency := func(ask func(name string) (any, error)) func() (float64, error) {
+		return medianLatency(4000, func(i int) error {
+			v, err := ask(names[i%users])
+			if err == nil && !Equal(v, i%users) {
+				err = fmt.Errorf("the age of %s is %v, want %d", names[i%users], v, i%users)
+			}
+			return err
+		})
+	}
+	age, ages := c.Query("Users", "age"), c.PState("Users", "$$ages")
+	err := f.alternate(
+		latency(func(name string) (any, error) { return age.Invoke(ctx, name) }),
+		latency(func(name string) (any, error) { return ages.SelectOne(ctx, Key(name)) }))
+	return f, err
+}
+
+// medianLatency returns a round of n sequential requests. Its result is the median latency in microseconds.
+func medianLatency(n int, request func(i int) error) func() (float64, error) {
+	return func() (float64, error) {
+		times := make([]float64, n)
+		for i := range times {
+			start := time.Now()
+			if err := request(i); err != nil {
+				return 0, err
+			}
+			times[i] = float64(time.Since(start).Nanoseconds()) / 1000
+		}
+		return median(times), nil
+	}
+}
+
+// selectOutside measures a select of one value from a worker process, against a GET from a Redis process.
+func selectOutside(ctx context.Context) (f Figure, err error) {
+	f = Figure{
+		Name: "select-outside", What: "median latency of selecting one value from a worker in another process",
+		Unit: "µs", RatioAtMost: 1.5, Peer: "a Redis GET of the same value on loopback",
+	}
+	c, end, err := deployed(ctx, 1)
+	defer func() { err = errors.Join(err, end()) }()
+	if err != nil {
 		return f, err
 	}
-	ages := c.PState("Users", "$$ages")
-	f.PeerValue, err = times(func(name string) (any, error) { return ages.SelectOne(ctx, Key(name)) })
+	const count, requests = 10, 2000
+	keys := make([]string, 1000) // the words that flood appends
+	for i := range keys {
+		keys[i] = fmt.Sprint("word-", i)
+	}
+	if _, err := flood(ctx, c, count*len(keys)); err != nil {
+		return f, err
+	}
+	latency := func(get func(key string) (any, error)) func() (float64, error) {
+		return medianLatency(requests, func(i int) error {
+			v, err := get(keys[i%len(keys)])
+			if err == nil && v != int64(count) {
+				err = fmt.Errorf("the count of %s is %v, want %d", keys[i%len(keys)], v, count)
+			}
+			return err
+		})
+	}
+	counts := c.PState("Words", "$$counts")
+	selects := latency(func(key string) (any, error) { return counts.SelectOne(ctx, Key(key)) })
+	server := findRedis()
+	if server == nil {
+		f.skipPeer(noRedis)
+		f.Value, err = selects()
+		return f, err
+	}
+	defer func() { err = errors.Join(err, server.stop()) }()
+	if err := server.start(ctx, ""); err != nil {
+		return f, err
+	}
+	conn, err := server.dial(ctx)
+	if err != nil {
+		return f, err
+	}
+	defer conn.Close()
+	for _, key := range keys {
+		if _, err := conn.Do("SET", key, count); err != nil {
+			return f, err
+		}
+	}
+	err = f.alternate(selects, latency(func(key string) (any, error) { return redis.Int64(conn.Do("GET", key)) }))
 	return f, err
 }

@@ -15,7 +15,7 @@ import (
 // replicaIdle measures the CPU use of replicas that have data but no load. The busiest process is the result.
 func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "replica-idle", Unit: "%", AtMost: 1,
+		Name: "replica-idle", Unit: "%", RatioAtMost: 3, Peer: "the busiest idle worker of the same module at factor 1",
 		What: fmt.Sprintf("share of one core that the busiest idle replica process uses over %v", s.idle),
 	}
 	if runtime.GOOS != "linux" {
@@ -23,7 +23,16 @@ func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 		return f, nil
 	}
 	err := s.withReplicas(ctx, func(c *nodeCluster) error {
-		if _, err := flood(ctx, c.client, s.appends/4); err != nil {
+		if err := c.launchUnreplicated(ctx); err != nil {
+			return err
+		}
+		for _, module := range []string{"Words", unreplicated} {
+			if _, err := floodDepot(ctx, c.client.Depot(module, "*words"), s.appends/4); err != nil {
+				return err
+			}
+		}
+		workers, err := c.workers(ctx, unreplicated)
+		if err != nil {
 			return err
 		}
 		if err := sleep(ctx, s.idle/6); err != nil { // for the work that follows the load
@@ -33,7 +42,7 @@ func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 		if err != nil {
 			return err
 		}
-		shares, err := cpuShares(ctx, before, s.idle)
+		shares, err := cpuShares(ctx, slices.Concat(before, workers), s.idle)
 		if err != nil {
 			return err
 		}
@@ -45,7 +54,7 @@ func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 				follower = max(follower, shares[i])
 			}
 		}
-		f.Value = max(leader, follower)
+		f.Value, f.PeerValue = max(leader, follower), slices.Max(shares[len(before):])
 		f.note("leader %s, follower %s", number(leader, f.Unit), number(follower, f.Unit))
 		after, err := c.replicas(ctx, "Words", 0)
 		if err == nil && !slices.Equal(before, after) {

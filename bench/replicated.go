@@ -55,6 +55,13 @@ func (s replicationSize) withReplicas(ctx context.Context, use func(c *nodeClust
 	return use(c)
 }
 
+// unreplicated is the name of the copy of the module Words that runs at factor 1.
+const unreplicated = "Unreplicated"
+
+func (c *nodeCluster) launchUnreplicated(ctx context.Context) error {
+	return c.launch(ctx, strings.ReplaceAll(shipped, "Words", unreplicated), unreplicated, wordsLayout(1))
+}
+
 // replicatedAppends compares appends at factor 3 with appends to a copy of the module at factor 1.
 func (s replicationSize) replicatedAppends(ctx context.Context) (Figure, error) {
 	f := Figure{
@@ -63,13 +70,12 @@ func (s replicationSize) replicatedAppends(ctx context.Context) (Figure, error) 
 		Peer: "the same module, threads and workers at factor 1 on the same three nodes",
 	}
 	err := s.withReplicas(ctx, func(c *nodeCluster) error {
-		const peer = "Unreplicated"
-		if err := c.launch(ctx, strings.ReplaceAll(shipped, "Words", peer), peer, wordsLayout(1)); err != nil {
+		if err := c.launchUnreplicated(ctx); err != nil {
 			return err
 		}
 		return f.alternate(
 			func() (float64, error) { return flood(ctx, c.client, s.appends) },
-			func() (float64, error) { return floodDepot(ctx, c.client.Depot(peer, "*words"), s.appends) })
+			func() (float64, error) { return floodDepot(ctx, c.client.Depot(unreplicated, "*words"), s.appends) })
 	})
 	return f, err
 }

@@ -66,9 +66,9 @@ func TestReplicationBenchmarks(t *testing.T) {
 	}{
 		{"replicated", replicationSize.replicatedAppends, rates},
 		{"todo-replicated", replicationSize.todoReplicated, rates},
-		{"replica-idle", replicationSize.replicaIdle, func(f Figure) bool { return f.Value > 0 }},
+		{"replica-idle", replicationSize.replicaIdle, rates},
 		{"false-elections", replicationSize.falseElections, func(f Figure) bool {
-			return strings.Contains(f.Note, "appends") && (f.Value > 0) == (f.Failed != "")
+			return strings.Contains(f.Note, "appends") && (f.Value > 0) == (f.Failed != "") && f.PeerValue > 0
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -108,17 +108,8 @@ func TestTermsShowElection(t *testing.T) {
 		if len(all) != 9 || len(leaders) != 3 {
 			t.Fatalf("want 9 replicas with 3 leaders, got %v", all)
 		}
-		leader, err := os.FindProcess(leaders[0].pid)
-		if err != nil {
-			return err
-		}
-		if err := leader.Kill(); err != nil {
-			return err
-		}
-		return poll(ctx, "a higher term", func() (bool, error) {
-			after, err := c.terms(ctx)
-			return after > before, err
-		})
+		_, err = c.termsAfterKill(ctx, before)
+		return err
 	})
 	if err != nil {
 		t.Fatal(err)

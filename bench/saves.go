@@ -91,7 +91,7 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 func saveAll(ctx context.Context) (Figure, error) {
 	const searchLimit = 2000
 	f := Figure{
-		Name: "save-all", Unit: "ms", AtMost: 150,
+		Name: "save-all", Unit: "ms", AtMost: 150, Peer: compilerPeer,
 		What: "median time from save to verdict of the slowest exercise that shows no progress of a fault search",
 	}
 	g := program.NewGrader()
@@ -104,16 +104,18 @@ func saveAll(ctx context.Context) (Figure, error) {
 	}
 	slices.SortFunc(timed, func(a, b saveTime) int { return cmp.Compare(b.median, a.median) })
 	f.note("median of %d exercises %.0f ms", len(timed), timed[len(timed)/2].median)
+	slowest := measuredExercise
 	for _, t := range timed {
 		switch {
 		case t.searches && t.median > searchLimit:
-			f.Failed = fmt.Sprintf("the fault search of %s takes longer than %d ms", t.id, searchLimit)
-		case !t.searches:
-			f.Value = max(f.Value, t.median)
+			f.miss("the fault search of %s takes longer than %d ms", t.id, searchLimit)
+		case !t.searches && t.median > f.Value:
+			f.Value, slowest = t.median, t.id
 		}
 		if t.median > f.AtMost {
 			f.note("%s %.0f ms%s", t.id, t.median, map[bool]string{true: " with progress"}[t.searches])
 		}
 	}
-	return f, nil
+	err = f.timeCompiler(ctx, g, exercises.All().Find(slowest))
+	return f, err
 }

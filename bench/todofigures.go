@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strings"
 	"time"
 )
 
@@ -78,8 +77,7 @@ func rotate(ctx context.Context, systems []*todoSetup) error {
 func withPostgres(f *Figure, clients, flight int) *todoSetup {
 	p := findPostgres()
 	if p == nil {
-		f.note("PostgreSQL skipped (not installed)")
-		f.Peer, f.AtLeast = "", 0
+		f.skipPeer("PostgreSQL skipped (not installed)")
 		return nil
 	}
 	return &todoSetup{name: "PostgreSQL", system: p, clients: clients, flight: flight}
@@ -89,11 +87,17 @@ func (f *Figure) note(format string, args ...any) {
 	f.Note += sep(f.Note) + fmt.Sprintf(format, args...)
 }
 
+// noRedis is the note of a figure that could not be compared with Redis.
+const noRedis = "Redis skipped (redis-server not found in PATH)"
+
+// overRedis is the lowest ratio of todo-durable to Redis.
+const overRedis = 1.5
+
 // todoDurable measures the commands of 64 clients that wait for each, an fsync before every ack.
 func todoDurable(ctx context.Context) (f Figure, err error) {
 	f = Figure{
-		Name: "todo-durable", What: "TodoApp commands/s on disk, a sync before every ack, 64 clients in a closed " +
-			"loop", Unit: "/s", AtLeast: 3,
+		Name: "todo-durable", What: "TodoApp commands/s in process, on disk, a sync before every ack, 64 clients in a " +
+			"closed loop", Unit: "/s", AtLeast: 5,
 		Peer: "PostgreSQL with one stored function call per command and synchronous commit, 64 connections",
 	}
 	ours := &todoSetup{name: "ours", system: &todoEngine{}, clients: 64, flight: 1}
@@ -102,7 +106,7 @@ func todoDurable(ctx context.Context) (f Figure, err error) {
 	if r := findRedis(); r != nil {
 		lua = &todoSetup{name: "Redis with a Lua script and appendfsync always", system: r, clients: 64, flight: 1}
 	} else {
-		f.note("Redis skipped (redis-server not found in PATH)")
+		f.note(noRedis)
 	}
 	systems := []*todoSetup{ours}
 	for _, s := range []*todoSetup{pg, lua} {
@@ -124,17 +128,15 @@ func todoDurable(ctx context.Context) (f Figure, err error) {
 		f.PeerValue, f.Ratio = pg.loads.rate(), ours.loads.ratio(pg.loads)
 	}
 	f.note("%s", ours.loads.latencies())
-	var worse []string
 	for _, s := range systems[1:] {
 		f.note("%s: %.0f/s, ratio %.2f, %s", s.name, s.loads.rate(), ours.loads.ratio(s.loads), s.loads.latencies())
-		if s == lua && ours.loads.ratio(s.loads) < 1 {
-			worse = append(worse, "Redis is faster")
+		if s == lua && ours.loads.ratio(s.loads) < overRedis {
+			f.miss("the ratio to Redis is below %.2f", overRedis)
 		}
 		if ours.loads.p99() >= s.loads.p99() {
-			worse = append(worse, "p99 latency is not lower than that of "+s.name)
+			f.miss("p99 latency is not lower than that of %s", s.name)
 		}
 	}
-	f.Failed = strings.Join(worse, ", ")
 	return f, nil
 }
 
@@ -146,8 +148,8 @@ var postgresBest = []struct{ clients, flight int }{{64, 1}, {128, 1}, {256, 1}, 
 // several ways.
 func todoPipelined(ctx context.Context) (f Figure, err error) {
 	f = Figure{
-		Name: "todo-pipelined", What: "TodoApp commands/s on disk, a sync before every ack, 1,024 in flight: 16 " +
-			"clients with 64 each", Unit: "/s", AtLeast: 10,
+		Name: "todo-pipelined", What: "TodoApp commands/s in process, on disk, a sync before every ack, 1,024 in flight: " +
+			"16 clients with 64 each", Unit: "/s", AtLeast: 15,
 		Peer: "PostgreSQL with one stored function call per command and synchronous commit, using the fastest client setup",
 	}
 	ours := &todoSetup{name: "ours", system: &todoEngine{}, clients: 16, flight: 64}
@@ -200,18 +202,22 @@ func (s *todoSetup) choose(ctx context.Context) error {
 	return nil
 }
 
-// todoLeast is how many commands/s there have to be in memory.
-const todoLeast = 100_000
-
 // todoInMemory measures the commands in memory with 1,024 in flight.
 func todoInMemory(ctx context.Context) (f Figure, err error) {
 	f = Figure{
-		Name: "todo-memory", What: fmt.Sprintf("TodoApp commands/s in memory, 1,024 in flight: 16 clients with 64 "+
-			"each (at least %d)", todoLeast), Unit: "/s",
+		Name: "todo-memory", What: "TodoApp commands/s in process, in memory, 1,024 in flight: 16 clients with 64 each",
+		Unit: "/s", AtLeast: 1, Peer: "Redis with a Lua script and no persistence, 16 connections with pipelines of 64",
 	}
 	deep := &todoSetup{name: "1,024 in flight", system: &todoEngine{}, clients: 16, flight: 64}
 	flat := &todoSetup{name: "64 clients in a closed loop", system: &todoEngine{}, clients: 64, flight: 1}
 	systems := []*todoSetup{deep, flat}
+	var lua *todoSetup
+	if r := findRedis(); r != nil {
+		lua = &todoSetup{name: "Redis", system: r, clients: deep.clients, flight: deep.flight}
+		systems = append(systems, lua)
+	} else {
+		f.skipPeer(noRedis)
+	}
 	for _, s := range systems {
 		defer func() { err = errors.Join(err, s.end()) }()
 		if err := s.begin(ctx, true); err != nil {
@@ -223,8 +229,9 @@ func todoInMemory(ctx context.Context) (f Figure, err error) {
 	}
 	f.Value = deep.loads.rate()
 	f.note("%s; %s: %.0f/s, %s", deep.loads.latencies(), flat.name, flat.loads.rate(), flat.loads.latencies())
-	if f.Value < todoLeast {
-		f.Failed = fmt.Sprintf("throughput is below %d/s", todoLeast)
+	if lua != nil {
+		f.PeerValue, f.Ratio = lua.loads.rate(), deep.loads.ratio(lua.loads)
+		f.note("%s: %s", lua.name, lua.loads.latencies())
 	}
 	return f, nil
 }

@@ -23,7 +23,7 @@ const measuredExercise = "mend-the-counts"
 func saveVerdict(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "save-verdict", What: "median time in watch mode from saving a stream exercise until it is graded",
-		Unit: "ms", AtMost: 150,
+		Unit: "ms", AtMost: 150, Peer: compilerPeer,
 	}
 	e := exercises.All().Find(measuredExercise)
 	g := program.NewGrader()
@@ -33,17 +33,22 @@ func saveVerdict(ctx context.Context) (Figure, error) {
 		return f, err
 	}
 	f.Value = timed[0].median
+	err = f.timeCompiler(ctx, g, e)
+	return f, err
+}
+
+const compilerPeer = "the same file with the Go compiler, measured once"
+
+// timeCompiler sets the baseline to the time that grading the exercise takes with the Go compiler.
+func (f *Figure) timeCompiler(ctx context.Context, g *program.Grader, e *exercises.Exercise) error {
 	start := time.Now()
-	_, err = g.Grade(ctx, e, e.Solution, exercises.Options{Native: true})
-	switch {
-	case errors.Is(err, exercises.ErrNoToolchain):
-		f.Note = "no baseline: " + err.Error()
-	case err != nil:
-		return f, err
-	default:
-		f.Peer, f.PeerValue = "the same file with the Go compiler, measured once", millis(start)
+	_, err := g.Grade(ctx, e, e.Solution, exercises.Options{Native: true})
+	if errors.Is(err, exercises.ErrNoToolchain) {
+		f.skipPeer("no baseline: " + err.Error())
+		return nil
 	}
-	return f, nil
+	f.PeerValue = millis(start)
+	return err
 }
 
 func millis(start time.Time) float64 { return float64(time.Since(start).Microseconds()) / 1000 }
