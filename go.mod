@@ -18,6 +18,7 @@ require (
 	github.com/cockroachdb/pebble/v2 v2.1.7 // ordered storage, in memory and durable
 	github.com/creack/pty v1.1.24 // tests: a kernel's terminal
 	github.com/fsnotify/fsnotify v1.10.1 // saves are noticed at once
+	github.com/gomodule/redigo v1.9.3 // benchmarks: the Redis client; it compiles much faster than go-redis
 	github.com/google/uuid v1.6.0 // ids, versions 4 and 7
 	github.com/hashicorp/go-hclog v1.6.3 // the log that raft writes to
 	github.com/hashicorp/go-msgpack/v2 v2.1.5 // what Serf writes tags with
@@ -29,7 +30,6 @@ require (
 	github.com/lucasb-eyer/go-colorful v1.4.1 // colours by hue and contrast; lipgloss has it, too
 	github.com/muesli/cancelreader v0.2.2 // reading lines that a context can end
 	github.com/prometheus/client_golang v1.24.1 // what Prometheus reads, in its format
-	github.com/redis/go-redis/v9 v9.23.0 // benchmarks: Redis beside ours
 	github.com/rogpeppe/go-internal v1.16.0 // locks between processes; tests: scripts of commands
 	github.com/spf13/cobra v1.10.2 // commands, flags, completion
 	github.com/spf13/pflag v1.0.9 // tests: what flags there are
@@ -105,8 +105,6 @@ require (
 	github.com/hashicorp/go-multierror v1.1.1 // indirect
 	github.com/hashicorp/go-sockaddr v1.0.7 // indirect
 	github.com/hashicorp/golang-lru v1.0.2 // indirect
-	github.com/jackc/pgpassfile v1.0.0 // indirect
-	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
 	github.com/mattn/go-colorable v0.1.13 // indirect
 	github.com/mattn/go-isatty v0.0.20 // indirect
 	github.com/miekg/dns v1.1.73 // indirect
@@ -117,7 +115,6 @@ require (
 	go.opentelemetry.io/otel/exporters/otlp/otlptrace v1.47.0 // indirect
 	go.opentelemetry.io/otel/log v1.47.0 // indirect
 	go.opentelemetry.io/otel/metric v1.47.0 // indirect
-	go.uber.org/atomic v1.12.0 // indirect
 	golang.org/x/net v0.61.0 // indirect
 	google.golang.org/genproto/googleapis/api v0.0.0-20261208174415-ec42e8b014cb // indirect
 	google.golang.org/genproto/googleapis/rpc v0.0.0-20261202194610-22e8acf14972 // indirect

@@ -83,11 +83,7 @@ func TestTodoSystems(t *testing.T) {
 			if err := setup.begin(t.Context(), false); err != nil {
 				t.Fatal(err)
 			}
-			flights := []int{1, 4}
-			if name == "Redis" {
-				flights = flights[:1]
-			}
-			for i, flight := range flights {
+			for i, flight := range []int{1, 4} {
 				f, err := connect(t.Context(), s, 100*i, 3, flight)
 				if err != nil {
 					t.Fatal(err)
@@ -103,6 +99,9 @@ func TestTodoSystems(t *testing.T) {
 					return nil
 				})
 				f.close()
+			}
+			if p, ok := s.(*postgres); ok {
+				checkPostgresClient(t, p)
 			}
 		})
 	}

@@ -3,15 +3,12 @@ package bench
 import (
 	"bytes"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"syscall"
-
-	"github.com/jackc/pgx/v5/pgconn"
 )
 
 // postgres is a PostgreSQL server of its own with the to-do application as one stored function, which
@@ -75,13 +72,8 @@ func (p *postgres) start(ctx context.Context, dir string) error {
 		return err
 	}
 	return p.server.ready(ctx, func() error {
-		c, err := p.open(ctx)
-		if err != nil {
-			return err
-		}
-		defer c.Close(ctx)
 		// This session must not wait for standbys: they are created afterwards.
-		_, err = c.Exec(ctx, "set synchronous_commit = local;"+todoTables).ReadAll()
+		_, err := p.query(ctx, "set synchronous_commit = local;"+todoTables)
 		return err
 	})
 }
@@ -137,59 +129,3 @@ func (p *postgres) serve(dir, data string) (err error) {
 }
 
 func (p *postgres) stop() error { return p.server.stop(syscall.SIGINT) }
-
-func (p *postgres) open(ctx context.Context) (*pgconn.PgConn, error) {
-	return pgconn.Connect(ctx, fmt.Sprintf("postgres://postgres@127.0.0.1:%d/postgres?sslmode=disable", p.port))
-}
-
-// connect opens a connection with the function prepared. Every command has a Sync of its own in the
-// pipeline, so it is a transaction of its own, and they may follow each other without an answer.
-func (p *postgres) connect(ctx context.Context) (todoConn, error) {
-	c, err := p.open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	call, err := c.Prepare(ctx, "command", "select command($1, $2, $3, $4, $5)", nil)
-	if err != nil {
-		return nil, errors.Join(err, c.Close(ctx))
-	}
-	return &postgresConn{c: c, call: call, pipe: c.StartPipeline(context.Background())}, nil
-}
-
-type postgresConn struct {
-	c    *pgconn.PgConn
-	call *pgconn.StatementDescription
-	pipe *pgconn.Pipeline
-}
-
-var binaryFormat = []int16{1}
-
-func (c *postgresConn) send(_ context.Context, x command) error {
-	long := func(n int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
-	c.pipe.SendQueryStatement(c.call, [][]byte{
-		binary.BigEndian.AppendUint16(nil, uint16(x.kind)), long(x.list), long(x.item), []byte(x.title), x.payload,
-	}, binaryFormat, binaryFormat)
-	return c.pipe.Sync()
-}
-
-func (c *postgresConn) wait(context.Context) error {
-	for {
-		got, err := c.pipe.GetResults()
-		if err != nil {
-			return err
-		}
-		switch got := got.(type) {
-		case *pgconn.ResultReader:
-			if res := got.Read(); res.Err != nil || len(res.Rows) != 1 {
-				return fmt.Errorf("a command returned %d rows: %w", len(res.Rows), res.Err)
-			}
-		case *pgconn.PipelineSync:
-			return nil
-		}
-	}
-}
-
-func (c *postgresConn) close() {
-	c.pipe.Close()
-	c.c.Close(context.Background())
-}

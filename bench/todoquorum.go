@@ -55,20 +55,6 @@ func (q *postgresQuorum) stop() (err error) {
 	return errors.Join(err, q.postgres.stop())
 }
 
-// query returns the first column of a statement's result on the primary.
-func (q *postgresQuorum) query(ctx context.Context, sql string) (column []string, err error) {
-	c, err := q.open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer c.Close(ctx)
-	result := c.ExecParams(ctx, sql, nil, nil, nil, nil).Read()
-	for _, row := range result.Rows {
-		column = append(column, string(row[0]))
-	}
-	return column, result.Err
-}
-
 // checkStreaming returns an error unless both standbys are streaming members of the quorum.
 func (q *postgresQuorum) checkStreaming(ctx context.Context) error {
 	names, err := q.query(ctx, "select application_name from pg_stat_replication "+

@@ -1,16 +1,17 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"os/exec"
 	"strconv"
 	"syscall"
 
-	"github.com/redis/go-redis/v9"
+	"github.com/gomodule/redigo/redis"
 )
 
-// redisServer is a Redis of its own with the to-do application as one Lua script; its log is synced
-// before it answers.
+// redisServer is a Redis of its own with the to-do application as one Lua script. With a directory, it syncs its log
+// before it answers; without one, it stores nothing.
 type redisServer struct {
 	bin    string
 	addr   string
@@ -19,7 +20,7 @@ type redisServer struct {
 
 // redisCommand is a command: KEYS are the list, its items and its events, ARGV are the kind, the
 // item, the title and the payload. An item is "0" or "1", for done, and the title.
-var redisCommand = redis.NewScript(`
+var redisCommand = redis.NewScript(3, `
 local version = redis.call('HINCRBY', KEYS[1], 'version', 1)
 if ARGV[1] == '0' then
 	redis.call('HSET', KEYS[2], ARGV[2], '0' .. ARGV[3])
@@ -49,9 +50,15 @@ func (r *redisServer) start(ctx context.Context, dir string) error {
 		return err
 	}
 	r.addr = "127.0.0.1:" + strconv.Itoa(port)
-	cmd := exec.Command(r.bin, "--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--dir", dir,
-		"--appendonly", "yes", "--appendfsync", "always", "--save", "", "--daemonize", "no",
-		"--loglevel", "warning", "--auto-aof-rewrite-percentage", "0")
+	cmd := exec.Command(r.bin, "--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--save", "", "--daemonize", "no",
+		"--loglevel", "warning")
+	if dir != "" {
+		cmd.Args = append(cmd.Args, "--dir", dir, "--appendonly", "yes", "--appendfsync", "always",
+			"--auto-aof-rewrite-percentage", "0")
+	} else {
+		// Redis would load a dump.rdb that it finds in the working directory.
+		cmd.Args = append(cmd.Args, "--dbfilename", "ramaworkshop-bench-none.rdb")
+	}
 	if cmd.SysProcAttr, err = childAttr(dir, "", syscall.SIGTERM); err != nil {
 		return err
 	}
@@ -59,38 +66,53 @@ func (r *redisServer) start(ctx context.Context, dir string) error {
 		return err
 	}
 	return r.server.ready(ctx, func() error {
-		c := r.client()
+		c, err := r.dial(ctx)
+		if err != nil {
+			return err
+		}
 		defer c.Close()
-		return redisCommand.Load(ctx, c).Err()
+		return redisCommand.Load(c)
 	})
 }
 
-func (r *redisServer) client() *redis.Client {
-	return redis.NewClient(&redis.Options{Addr: r.addr, PoolSize: 1})
+// dial opens a connection. Do not measure with DoContext or ReceiveContext, which start a goroutine for each command.
+func (r *redisServer) dial(ctx context.Context) (redis.Conn, error) {
+	return redis.DialContext(ctx, "tcp", r.addr, redis.DialReadTimeout(pollLimit))
 }
 
-func (r *redisServer) connect(context.Context) (todoConn, error) {
-	return &redisConn{c: r.client()}, nil
+func (r *redisServer) connect(ctx context.Context) (todoConn, error) {
+	c, err := r.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &redisConn{c: c}, nil
 }
 
 func (r *redisServer) stop() error { return r.server.stop(syscall.SIGTERM) }
 
-// redisConn has one command in flight: wait sends it.
+// redisConn pipelines commands: send buffers them, and wait writes the buffer when all earlier commands are answered.
 type redisConn struct {
-	c    *redis.Client
-	next command
+	c                redis.Conn
+	unsent, inFlight int
 }
 
 func (c *redisConn) send(_ context.Context, x command) error {
-	c.next = x
-	return nil
+	c.unsent++
+	list := strconv.FormatInt(x.list, 10)
+	return redisCommand.SendHash(c.c, "list:"+list, "items:"+list, "events:"+list,
+		int(x.kind), x.item, x.title, x.payload)
 }
 
 func (c *redisConn) wait(ctx context.Context) error {
-	x := c.next
-	list := strconv.FormatInt(x.list, 10)
-	return redisCommand.EvalSha(ctx, c.c, []string{"list:" + list, "items:" + list, "events:" + list},
-		x.kind, x.item, x.title, x.payload).Err()
+	if c.inFlight == 0 {
+		if err := cmp.Or(ctx.Err(), c.c.Flush()); err != nil {
+			return err
+		}
+		c.inFlight, c.unsent = c.unsent, 0
+	}
+	c.inFlight--
+	_, err := c.c.Receive()
+	return err
 }
 
 func (c *redisConn) close() { c.c.Close() }

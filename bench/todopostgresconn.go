@@ -1,0 +1,121 @@
+package bench
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"net"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+)
+
+// postgresConn is a session on the benchmark's own server, which needs neither a password nor TLS. It uses only pgx's
+// protocol package, because pgconn imports pgtype, which takes longer to compile than Pebble's main package.
+type postgresConn struct {
+	socket net.Conn
+	front  *pgproto3.Frontend
+}
+
+// open starts a session.
+func (p *postgres) open(ctx context.Context) (*postgresConn, error) {
+	socket, err := new(net.Dialer).DialContext(ctx, "tcp", fmt.Sprint("127.0.0.1:", p.port))
+	if err != nil {
+		return nil, err
+	}
+	c := &postgresConn{socket, pgproto3.NewFrontend(socket, socket)}
+	_, err = c.request(ctx, &pgproto3.StartupMessage{
+		ProtocolVersion: pgproto3.ProtocolVersionNumber, Parameters: map[string]string{"user": "postgres"},
+	})
+	if err != nil {
+		c.close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// query runs SQL in a new session, and returns the first column of the result.
+func (p *postgres) query(ctx context.Context, sql string) (column []string, err error) {
+	c, err := p.open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer c.close()
+	return c.request(ctx, &pgproto3.Query{String: sql})
+}
+
+// connect opens a session in which the call of the stored function is prepared.
+func (p *postgres) connect(ctx context.Context) (todoConn, error) {
+	c, err := p.open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c.front.SendParse(&pgproto3.Parse{Name: "command", Query: "select command($1, $2, $3, $4, $5)"})
+	if _, err := c.request(ctx, &pgproto3.Sync{}); err != nil {
+		c.close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// request sends a message, and returns the first column of the response. If ctx ends first, it closes the session.
+func (c *postgresConn) request(ctx context.Context, m pgproto3.FrontendMessage) (column []string, err error) {
+	defer context.AfterFunc(ctx, func() { c.socket.Close() })()
+	c.front.Send(m)
+	if err = c.front.Flush(); err == nil {
+		err = c.receive(func(first []byte) { column = append(column, string(first)) })
+	}
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	return column, nil
+}
+
+// receive reads one response, and calls row with the first column of each row.
+func (c *postgresConn) receive(row func(first []byte)) error {
+	var failed error
+	for {
+		m, err := c.front.Receive()
+		if err != nil {
+			return cmp.Or(failed, err) // the server disconnects after a fatal error
+		}
+		switch m := m.(type) {
+		case *pgproto3.DataRow:
+			row(m.Values[0])
+		case *pgproto3.ErrorResponse:
+			failed = fmt.Errorf("PostgreSQL: %s (SQLSTATE %s)", m.Message, m.Code)
+		case *pgproto3.ReadyForQuery:
+			return failed
+		}
+	}
+}
+
+var binaryFormat = []int16{1}
+
+// send follows each command with a Sync, so that each is a transaction and commands can be pipelined.
+func (c *postgresConn) send(_ context.Context, x command) error {
+	long := func(n int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
+	c.front.SendBind(&pgproto3.Bind{
+		PreparedStatement: "command", ParameterFormatCodes: binaryFormat, ResultFormatCodes: binaryFormat,
+		Parameters: [][]byte{
+			binary.BigEndian.AppendUint16(nil, uint16(x.kind)), long(x.list), long(x.item), []byte(x.title), x.payload,
+		},
+	})
+	c.front.SendExecute(&pgproto3.Execute{})
+	c.front.SendSync(&pgproto3.Sync{})
+	return c.front.Flush()
+}
+
+func (c *postgresConn) wait(context.Context) error {
+	rows := 0
+	if err := c.receive(func([]byte) { rows++ }); err != nil || rows == 1 {
+		return err
+	}
+	return fmt.Errorf("a command returned %d rows, but must return 1", rows)
+}
+
+func (c *postgresConn) close() {
+	c.front.Send(&pgproto3.Terminate{})
+	_ = c.front.Flush() // the server also ends a session whose socket is closed
+	c.socket.Close()
+}
