@@ -69,7 +69,8 @@ func Open(o Options) (*DB, error) {
 		// Pebble charges the write buffers to the cache, and caches blocks in what remains.
 		memory := cmp.Or(o.Memory, defaultMemory)
 		po.CacheSize, po.MemTableStopWritesThreshold = int64(memory), mostMemTables
-		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/4, largestMemTable)))
+		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/8*3, largestMemTable)))
+		po.L0CompactionThreshold = 8
 		var err error
 		if o.Disk != nil {
 			o.fs = o.Disk.fs
@@ -86,7 +87,7 @@ func Open(o Options) (*DB, error) {
 		}
 		names, lerr := o.fs.List(o.Dir)
 		isNew = lerr != nil || len(names) == 0
-		po.FS = &disk{o.fs, o.Dir, db.fail}
+		po.FS = &disk{FS: o.fs, dir: o.Dir, fail: db.fail, simulated: o.Disk != nil}
 	}
 	db.files, db.dir = po.FS, o.Dir
 	reclaims := o.Dir != "" && o.Disk == nil // a simulated disk must not depend on real time

@@ -1,0 +1,49 @@
+package storage
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"testing"
+)
+
+// A directory that is copied while the store is open looks like one after a crash, and its log ends in zeros.
+func TestLogExtendedWithZerosOpens(t *testing.T) {
+	dir := t.TempDir()
+	db, err := Open(Options{Dir: dir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	b, written, extended := db.NewBatch(), 0, 0
+	for range 8 { // the write buffer is replaced twice, so older logs have zeros after their end too
+		for range 7 {
+			b.Set(fmt.Append(nil, "key", written), bytes.Repeat([]byte{'v'}, 20_000+written))
+			if err := db.Apply(b); err != nil {
+				t.Fatal(err)
+			}
+			written++
+		}
+		crashed := t.TempDir()
+		if err := os.CopyFS(crashed, os.DirFS(dir)); err != nil {
+			t.Fatal(err)
+		}
+		logs, _ := filepath.Glob(filepath.Join(crashed, "*.log"))
+		if log, _ := os.ReadFile(logs[len(logs)-1]); bytes.HasSuffix(log, zeros[:1000]) {
+			extended++
+		}
+		again, err := Open(Options{Dir: crashed})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if n, err := again.Count(nil, nil); n != written || err != nil {
+			t.Errorf("found %d of %d keys: %v", n, written, err)
+		}
+		again.Close()
+	}
+	if runtime.GOOS == "linux" && extended == 0 {
+		t.Error("no log ended in zeros")
+	}
+}
