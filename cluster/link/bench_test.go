@@ -3,74 +3,14 @@
 package link
 
 import (
-	"bufio"
 	"context"
 	"encoding/binary"
 	"fmt"
-	"io"
-	"net"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
 )
-
-// A tcpConn carries the same frames as gRPC does, each behind its length, and does nothing else.
-type tcpConn struct {
-	net.Conn
-	in *bufio.Reader
-}
-
-func newTCP(c net.Conn) *tcpConn { return &tcpConn{c, bufio.NewReaderSize(c, 32<<10)} }
-
-func (c *tcpConn) Send(frame [][]byte) error {
-	size := 0
-	for _, b := range frame {
-		size += len(b)
-	}
-	out := append(net.Buffers{binary.BigEndian.AppendUint32(nil, uint32(size))}, frame...)
-	_, err := out.WriteTo(c.Conn)
-	return err
-}
-
-func (c *tcpConn) Receive() ([]byte, error) {
-	var size [4]byte
-	if _, err := io.ReadFull(c.in, size[:]); err != nil {
-		return nil, err
-	}
-	b := make([]byte, binary.BigEndian.Uint32(size[:]))
-	_, err := io.ReadFull(c.in, b)
-	return b, err
-}
-
-func (c *tcpConn) Close()         { c.Conn.Close() }
-func (c *tcpConn) Remote() string { return c.RemoteAddr().String() }
-
-func dialTCP(ctx context.Context, addr string) (Conn, error) {
-	c, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
-	if err != nil {
-		return nil, err
-	}
-	return newTCP(c), nil
-}
-
-func listenTCP(b *testing.B, h *Host) string {
-	at, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { at.Close() })
-	go func() {
-		for {
-			c, err := at.Accept()
-			if err != nil {
-				return
-			}
-			go h.Serve(newTCP(c))
-		}
-	}()
-	return at.Addr().String()
-}
 
 // echo sends everything back.
 type echo struct{}
@@ -108,7 +48,7 @@ func BenchmarkRoundTrips(b *testing.B) {
 			listen func(*testing.B, *Host) string
 		}{
 			{"grpc", GRPC(plain), func(b *testing.B, h *Host) string { return listen(b, h) }},
-			{"tcp", dialTCP, listenTCP},
+			{"tcp", Network(nil), func(b *testing.B, h *Host) string { return listenBoth(b, h, nil) }},
 		} {
 			for _, n := range []int{0, 1, 2, 3} {
 				b.Run(fmt.Sprintf("%s/flying=%d/yields=%d", by.name, flying, n), func(b *testing.B) {

@@ -1,0 +1,130 @@
+package link
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// immediate is a taker that accepts every other call of TryReceive.
+type immediate struct {
+	taker
+	tries atomic.Int64
+}
+
+func (k *immediate) TryReceive(l *Link, message []byte) bool {
+	if k.tries.Add(1)%2 == 0 {
+		return false
+	}
+	k.Receive(l, [][]byte{message})
+	return true
+}
+
+// echoing returns a link to a worker that sends each message back, unless it is Batched.
+func echoing(t *testing.T, net *Memory, batched bool) (l *Link, there, back *immediate) {
+	there, back = &immediate{}, &immediate{}
+	if !batched { // a reply would carry the confirmation
+		there.each = func(l *Link, m []byte) { _ = l.Send(m) }
+	}
+	net.Listen("w:1", host(t, Options{Self: Peer{"worker", 1}, Batched: batched,
+		Accept: func(*Link, []byte) (Handler, error) { return there, nil }}))
+	return host(t, Options{Self: Peer{"client", 1}, Dial: net.Dial}).Dial("w:1", "worker", nil, back), there, back
+}
+
+// sendsNow reports whether Send itself has passed the message to the connection.
+func sendsNow(t *testing.T, l *Link, message []byte) bool {
+	must(t, l.Send(message))
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.out.ready() && l.sending == nil
+}
+
+func TestRequestsAreSentDirectly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, there, _ := echoing(t, &Memory{}, false)
+		must(t, l.Send([]byte("first")))
+		for i := range 10 {
+			synctest.Wait()
+			if !sendsNow(t, l, []byte("request")) {
+				t.Fatalf("request %d was left to the writer", i)
+			}
+		}
+		if synctest.Wait(); there.tries.Load() != 11 {
+			t.Errorf("TryReceive was called %d times for 11 single messages", there.tries.Load())
+		}
+	})
+}
+
+// stuckConn stops sending when it is told to, like a connection whose buffer is full.
+type stuckConn struct {
+	Conn
+	gate *sync.Mutex
+}
+
+func (c stuckConn) Send(frame [][]byte) error {
+	c.gate.Lock()
+	defer c.gate.Unlock()
+	return c.Conn.Send(frame)
+}
+
+func TestLongRequestDoesNotBlock(t *testing.T) {
+	var net Memory
+	var gate sync.Mutex
+	echoing(t, &net, false)
+	answers := make(chan struct{}, 2)
+	l := host(t, Options{Self: Peer{"other", 1}, Dial: func(ctx context.Context, addr string) (Conn, error) {
+		c, err := net.Dial(ctx, addr)
+		return stuckConn{c, &gate}, err
+	}}).Dial("w:1", "worker", nil, &taker{each: func(*Link, []byte) { answers <- struct{}{} }})
+	must(t, l.Send([]byte("first")))
+	<-answers
+	gate.Lock()
+	must(t, l.Send(make([]byte, 2*directBytes)))
+	gate.Unlock()
+	<-answers
+}
+
+// Single requests alternate with bursts, while connections break.
+func TestDirectMessagesSurviveBreaks(t *testing.T) {
+	for seed := range uint64(20) {
+		synctest.Test(t, func(t *testing.T) {
+			rng := rand.New(rand.NewPCG(seed, 0))
+			last, fate := 4+rng.IntN(20), Last+Fate(seed%2)
+			l, there, back := echoing(t, &Memory{Fate: func(_ string, n int) Fate {
+				if n == last {
+					return fate
+				}
+				return Arrives
+			}}, false)
+			var want []string
+			for range 100 {
+				for range max(1, rng.IntN(12)-8) {
+					want = append(want, fmt.Sprint(len(want)))
+					must(t, l.Send([]byte(want[len(want)-1])))
+				}
+				time.Sleep(time.Duration(rng.IntN(20)) * time.Millisecond)
+			}
+			time.Sleep(time.Minute)
+			if all := strings.Join(want, " "); there.told() != all || back.told() != all || l.Waiting() > 0 {
+				t.Errorf("seed %d: %d bytes unconfirmed; received %s\nand back %s", seed, l.Waiting(), there.told(), back.told())
+			}
+		})
+	}
+}
+
+func TestBatchedConfirmsOncePerSecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, _, _ := echoing(t, &Memory{}, true)
+		began := time.Now()
+		must(t, l.Send([]byte("entry")))
+		if must(t, l.Room(t.Context(), 0)); time.Since(began) != time.Second {
+			t.Errorf("confirmed after %v", time.Since(began))
+		}
+	})
+}

@@ -1,0 +1,170 @@
+package link
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"net"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc"
+)
+
+// listenBoth serves a server with Listen until the test ends.
+func listenBoth(t testing.TB, s Server, security *tls.Config) (addr string) {
+	t.Helper()
+	at, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(Listen(at, security, s, func(err error) { t.Error(err) }))
+	return at.Addr().String()
+}
+
+// mutualTLS returns the configurations of a server and a client with certificates of one authority.
+func mutualTLS(t *testing.T) (server, client *tls.Config) {
+	ca := certificate(t, nil)
+	pool := x509.NewCertPool()
+	pool.AddCert(ca.Leaf)
+	server = &tls.Config{Certificates: []tls.Certificate{*certificate(t, ca)}, ClientCAs: pool,
+		ClientAuth: tls.RequireAndVerifyClientCert}
+	return server, &tls.Config{Certificates: []tls.Certificate{*certificate(t, ca)}, RootCAs: pool}
+}
+
+// Earlier releases know only gRPC. Every pair of releases must connect, and two current ones must not use gRPC.
+func TestReleasesConnect(t *testing.T) {
+	if len(preface) != len("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n") {
+		t.Errorf("the preface has %d bytes, unlike that of HTTP/2", len(preface))
+	}
+	secureServer, secureClient := mutualTLS(t)
+	for name, c := range map[string]struct {
+		oldDialer, oldListener bool
+		server, client         *tls.Config
+	}{
+		"current":          {},
+		"old dialer":       {oldDialer: true},
+		"old listener":     {oldListener: true},
+		"TLS":              {false, false, secureServer, secureClient},
+		"TLS old dialer":   {true, false, secureServer, secureClient},
+		"TLS old listener": {false, true, secureServer, secureClient},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var there, back taker
+			there.each = func(l *Link, m []byte) { must(t, l.Send(m)) }
+			worker := host(t, Options{Self: Peer{"worker", 1}, Accept: there.accept})
+			addr, dial := listenBoth(t, worker, c.server), Network(c.client)
+			if c.oldListener {
+				addr = listen(t, worker, grpc.Creds(credentialsOf(c.server)))
+			} else if c.oldDialer {
+				dial = GRPC(grpc.WithTransportCredentials(credentialsOf(c.client)))
+			}
+			l := host(t, Options{Self: Peer{"client", 1}, Dial: dial}).Dial(addr, "worker", nil, &back)
+			long := bytes.Repeat([]byte("0123456789"), 200_000)
+			for _, m := range [][]byte{[]byte("first"), long, nil, []byte("last")} {
+				must(t, l.Send(m))
+			}
+			must(t, l.Room(soon(t), 0))
+			must(t, there.link(t).Room(soon(t), 0))
+			if want := "first " + string(long) + "  last"; back.told() != want {
+				t.Errorf("received %d bytes, want %d", len(back.told()), len(want))
+			}
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			if _, direct := l.conn.(*tcpConn); direct == (c.oldDialer || c.oldListener) {
+				t.Errorf("the connection is a %T", l.conn)
+			}
+		})
+	}
+}
+
+type serverFunc func(Conn)
+
+func (f serverFunc) Serve(c Conn) { f(c) }
+
+func TestListenRequiresCertificate(t *testing.T) {
+	server, client := mutualTLS(t)
+	_, stranger := mutualTLS(t)
+	stranger.RootCAs = client.RootCAs
+	addr := listenBoth(t, serverFunc(func(c Conn) { t.Error("the connection was accepted"); c.Close() }), server)
+	for name, security := range map[string]*tls.Config{
+		"no TLS": nil, "no certificate": {RootCAs: client.RootCAs}, "another authority": stranger,
+	} {
+		if c, err := Network(security)(soon(t), addr); err == nil {
+			c.Close()
+			t.Errorf("%s: connected", name)
+		}
+	}
+}
+
+func TestStopClosesConnections(t *testing.T) {
+	at, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	stop := Listen(at, nil, serverFunc(func(c Conn) { _, _ = c.Receive() }), func(err error) { t.Error(err) })
+	mute, err := net.Dial("tcp", at.Addr().String()) // it never sends a preface
+	must(t, err)
+	defer mute.Close()
+	c, err := Network(nil)(soon(t), at.Addr().String())
+	must(t, err)
+	defer c.Close()
+	stop()
+	if _, err := c.Receive(); err == nil || strings.Contains(err.Error(), "no response") {
+		t.Errorf("Receive after stop: %v", err)
+	}
+}
+
+// The kernel of a frozen process still accepts connections.
+func TestDialFrozenProcess(t *testing.T) {
+	at, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer at.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	go func() {
+		if c, err := at.Accept(); err == nil {
+			defer c.Close()
+			_, _, _ = readPreface(c)
+			cancel()
+			<-t.Context().Done()
+		}
+	}()
+	if _, err := Network(nil)(ctx, at.Addr().String()); !errors.Is(err, context.Canceled) {
+		t.Errorf("dial: %v", err)
+	}
+}
+
+func TestKeepAlive(t *testing.T) {
+	for _, frozen := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			here, there := net.Pipe()
+			a, b := newTCPConn(here, here), newTCPConn(there, there)
+			defer a.Close()
+			defer b.Close()
+			a.keepAlive(beat)
+			if !frozen {
+				b.keepAlive(beat)
+				go func() { _, _ = b.Receive() }()
+				time.AfterFunc(time.Hour+time.Second, func() { _ = b.Send([][]byte{[]byte("la"), []byte("te")}) })
+			}
+			began := time.Now()
+			frame, err := a.Receive()
+			if frozen && (err == nil || err.Error() != "no response for 15s" || time.Since(began) > 15*time.Second) {
+				t.Errorf("frozen peer: %v after %v", err, time.Since(began))
+			} else if !frozen && string(frame) != "late" {
+				t.Errorf("idle peer: %q, %v", frame, err)
+			}
+		})
+	}
+}
+
+func TestFrameTooLong(t *testing.T) {
+	here, there := net.Pipe()
+	defer here.Close()
+	go func() { _, _ = there.Write([]byte("GET / HTTP/1.1\r\n")) }()
+	if _, err := newTCPConn(here, here).Receive(); err == nil || !strings.Contains(err.Error(), "exceeds the limit") {
+		t.Errorf("Receive: %v", err)
+	}
+}
