@@ -28,18 +28,28 @@ type savedFrame struct {
 	vals  []any // of point.live
 }
 
-// capture saves what follows a point, and what follows in each caller.
-func (f *frame) capture(pt *point) (*Message, error) {
+func newMessage() *Message {
 	m := &Message{}
 	m.frames = m.frame[:0]
+	return m
+}
+
+// nextVals returns the memory for the n variables of the frame that is added next.
+func (m *Message) nextVals(n int) []any {
+	if len(m.frames) > 0 || n > len(m.vals) {
+		return make([]any, n)
+	}
+	return m.vals[:n]
+}
+
+// capture saves what follows a point, and what follows in each caller.
+func (f *frame) capture(pt *point) (*Message, error) {
+	m := newMessage()
 	for {
 		if f.prog.fn {
 			return nil, errFnHop
 		}
-		vals := m.vals[:min(len(pt.live), len(m.vals))]
-		if len(m.frames) > 0 || len(pt.live) > len(m.vals) {
-			vals = make([]any, len(pt.live))
-		}
+		vals := m.nextVals(len(pt.live))
 		for i, s := range pt.live {
 			vals[i] = f.s[s]
 		}
@@ -290,10 +300,10 @@ func (u *Unit) appendSlot(b []byte, v any) ([]byte, error) {
 // DecodeMessage reads a message that EncodeMessage wrote for the same module.
 func (u *Unit) DecodeMessage(b []byte) (*Message, error) {
 	n, b, err := readCount(b, len(b))
-	m := &Message{}
+	m := newMessage()
 	for i := 0; i < n && err == nil; i++ {
 		var s savedFrame
-		if s, b, err = u.readFrame(b); err == nil {
+		if s, b, err = u.readFrame(b, m); err == nil {
 			m.frames = append(m.frames, s)
 		}
 	}
@@ -303,7 +313,7 @@ func (u *Unit) DecodeMessage(b []byte) (*Message, error) {
 	return m, nil
 }
 
-func (u *Unit) readFrame(b []byte) (savedFrame, []byte, error) {
+func (u *Unit) readFrame(b []byte, m *Message) (savedFrame, []byte, error) {
 	id, b, err := readCount(b, len(u.progs)-1)
 	if err != nil {
 		return savedFrame{}, nil, err
@@ -313,7 +323,7 @@ func (u *Unit) readFrame(b []byte) (savedFrame, []byte, error) {
 	if err != nil {
 		return savedFrame{}, nil, err
 	}
-	s := savedFrame{p.points[at], make([]any, len(p.points[at].live))}
+	s := savedFrame{p.points[at], m.nextVals(len(p.points[at].live))}
 	for i := range s.vals {
 		if s.vals[i], b, err = u.readSlot(b); err != nil {
 			return savedFrame{}, nil, err

@@ -62,13 +62,11 @@ type progress struct {
 	trees map[attempt]*Tree // the open ones
 }
 
-// attempt is a Key within its source.
-type attempt struct {
-	offset int64
-	n      int
-}
+// attempt is a Key within its source, packed into one word because maps are much faster with such keys. The offsets and
+// the attempts of the trees that are open at one time are close together, so the bits that are cut off do not matter.
+type attempt uint64
 
-func (k Key) attempt() attempt { return attempt{k.Offset, k.Attempt} }
+func (k Key) attempt() attempt { return attempt(k.Offset)<<24 ^ attempt(k.Attempt)&(1<<24-1) }
 
 // Span is the offsets from From up to, and without, To.
 type Span struct{ From, To int64 }
@@ -170,7 +168,12 @@ func (b *Books) Close(k Key) *Tree {
 	return t
 }
 
-func (b *Books) open(k Key) *Tree { return b.sources[k.Source].trees[k.attempt()] }
+func (b *Books) open(k Key) *Tree {
+	if t := b.sources[k.Source].trees[k.attempt()]; t != nil && t.Key == k {
+		return t
+	}
+	return nil
+}
 
 func (b *Books) remove(t *Tree) {
 	if t.before != nil {
