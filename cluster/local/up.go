@@ -136,7 +136,7 @@ func (c *Cluster) bring(ctx context.Context, k *kept, some []*Node) (began []str
 			all = slices.DeleteFunc(all, func(s *started) bool { return s.Node == gone.node })
 		}
 	}
-	return began, nil
+	return began, c.noteRestarts(began)
 }
 
 // start starts the process of a node, which goes on when this one ends.

@@ -40,7 +40,7 @@ func newCluster(f *flags) *cobra.Command {
 		f.toNode("kill", "Kill a node and its workers to simulate a crash",
 			`Kill a node and its workers immediately, as if the machine had lost power. The
 node keeps its data. To restart it, use "ramaworkshop cluster start".`,
-			(*local.Cluster).Kill,
+			local.Recorded(local.Killed, (*local.Cluster).Kill),
 			"Killed %[1]s. The other nodes will detect the failure in a few seconds.\n"+
 				"To restart it with its data, run \"ramaworkshop cluster start %[1]s\"."),
 		f.toNode("start", "Restart a stopped or killed node",
@@ -58,7 +58,7 @@ node keeps its data. To restart it, use "ramaworkshop cluster start".`,
 		f.toNode("partition", "Isolate a node to simulate a network partition",
 			"Isolate a node and its workers from the other nodes. The isolated node keeps\nrunning, and commands and clients "+
 				"can still reach every node. To reconnect the\nnode, use \"ramaworkshop cluster heal\".",
-			(*local.Cluster).Partition,
+			local.Recorded(local.Partitioned, (*local.Cluster).Partition),
 			"Partitioned %[1]s from the other nodes. It keeps running, and commands can still reach every node.\nTo reconnect "+
 				`it, run "ramaworkshop cluster heal %[1]s".`),
 		f.toNode("heal", "Reconnect a partitioned node",

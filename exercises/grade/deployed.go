@@ -30,6 +30,7 @@ type Deployed struct {
 	address string
 	folder  string
 	state   *meta.State
+	faults  []local.Fault
 }
 
 // Node is a node of the learner's cluster.
@@ -126,6 +127,9 @@ func (t *T) lookAt(folder string) (d *Deployed, code, why string) {
 	}
 	d = deployed(nodes, seen, now.State)
 	d.ctx, d.address, d.folder = t.ctx, address, at.Folder()
+	if d.faults, err = at.Faults(); err != nil {
+		return nil, "cluster-unread", err.Error()
+	}
 	if d.Cluster, err = rama.OpenCluster(ctx, address); err != nil {
 		return nil, "cluster-silent", err.Error()
 	}

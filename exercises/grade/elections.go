@@ -14,6 +14,10 @@ type Election struct {
 	Partitioned bool
 	// Uncommitted is the number of entries in the previous leader's log after its commit index.
 	Uncommitted int
+	// Replicas is the number of the worker's replicas.
+	Replicas int
+	// Fault is the latest fault before the election, in the words of rama.Faults, or "".
+	Fault string
 }
 
 // Elections returns the elections so far, in order. Each worker of a replicated module has one at its launch.
@@ -24,6 +28,11 @@ func (t *T) Elections() []Election {
 			return
 		}
 		won := Election{Event: e.ID, Module: e.Module, Worker: e.Partition, Winner: e.To, Term: int(e.Subject().Term)}
+		t.entries(journal.Fault, func(f *journal.Entry) {
+			if f.ID < e.ID {
+				won.Fault = f.Text
+			}
+		})
 		previous := 0
 		for _, o := range out {
 			if o.Module == won.Module && o.Worker == won.Worker {
@@ -34,6 +43,7 @@ func (t *T) Elections() []Election {
 			if r.Module != won.Module || r.Worker != won.Worker {
 				continue
 			}
+			won.Replicas++
 			if r.Role == journal.RoleLeader {
 				won.Leaders++
 			}

@@ -66,6 +66,13 @@ func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 	return 0
 }
 
+// Separately runs a scenario once, without faults and with its own clusters. It records a journal only if the scenario
+// fails or reads it, so large scenarios are cheap. A failed check ends the grader, so the result is always true.
+func (t *T) Separately(scenario func(t *T)) bool {
+	t.Explore("stop", 0, scenario)
+	return true
+}
+
 // withReserve returns a context that ends early enough to leave time for reporting an incomplete search.
 func withReserve(ctx context.Context) (context.Context, context.CancelFunc) {
 	if end, ok := ctx.Deadline(); ok {

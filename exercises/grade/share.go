@@ -2,6 +2,7 @@ package grade
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -109,4 +110,29 @@ func (t *T) everywhere(pstate string, tasks int) (w Write, ok bool) {
 		}
 	}
 	return Write{}, false
+}
+
+// Balanced checks that every task got its share of the records of some depots and of the writes to some PStates, since
+// the last launch. Before it, a scenario must use enough distinct keys to reach each of the tasks, about 16 per task.
+func (t *T) Balanced(tasks int, objects ...string) (held bool) {
+	t.Check("the load is spread across the tasks", func(c *C) {
+		for _, name := range objects {
+			counts := make([]int, tasks)
+			for _, e := range t.recorded() {
+				switch {
+				case e.Kind == journal.Launch:
+					clear(counts)
+				case (e.Kind == journal.Append || e.Kind == journal.Write) && e.Object == name && e.Task < tasks:
+					counts[e.Task]++
+				}
+			}
+			if least := slices.Min(counts); least == 0 || slices.Max(counts) > 8*least {
+				c.Fail("unbalanced", "The grader used many different keys, but %s is not spread evenly across all %d tasks. "+
+					"The numbers of writes per task are %v.", name, tasks, counts)
+				return
+			}
+		}
+		held = true
+	})
+	return held
 }

@@ -1,5 +1,10 @@
 package grade
 
+import (
+	"slices"
+	"time"
+)
+
 // SourceChanged reports whether a successful update has changed a module's source since the module was last launched.
 func (d *Deployed) SourceChanged(module string) (changed bool) {
 	for i, o := range d.Log {
@@ -12,4 +17,50 @@ func (d *Deployed) SourceChanged(module string) (changed bool) {
 		}
 	}
 	return changed
+}
+
+// Fault is a "cluster kill" or a "cluster partition" of the learner.
+type Fault struct {
+	Node string
+	At   time.Time
+	// Restarted is when the node next rejoined the cluster after a start. It is zero until then.
+	Restarted time.Time
+	// Served is set if the node ran a worker of the module, or the leader of a replicated worker.
+	Served bool
+}
+
+// Faults returns the faults of a kind, "kill" or "partition", since a module was last launched or restored.
+func (d *Deployed) Faults(module, kind string) (faults []Fault) {
+	changes := d.Changes(module)
+	for _, f := range d.faults {
+		if f.Kind == kind && len(changes) > 0 && f.At.After(changes[0].At) {
+			faults = append(faults, Fault{f.Node, f.At, f.Restarted, slices.Contains(f.Served, module)})
+		}
+	}
+	return faults
+}
+
+// DestroyedAt returns when a module was last destroyed, or the zero time.
+func (d *Deployed) DestroyedAt(module string) (at time.Time) {
+	for _, o := range d.state.Log {
+		if o.Module == module && o.What == "destroy" && o.Failed == "" {
+			at = o.At
+		}
+	}
+	return at
+}
+
+// UpdatedAt returns when the latest update that changed a module's source began, or the zero time if there has been
+// none since the launch.
+func (d *Deployed) UpdatedAt(module string) (at time.Time) {
+	for _, o := range d.state.Log {
+		switch {
+		case o.Module != module:
+		case o.What == "launch":
+			at = time.Time{}
+		case o.What == "update" && o.Ended != nil && o.Failed == "" && !o.SameSource:
+			at = o.At
+		}
+	}
+	return at
 }

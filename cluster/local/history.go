@@ -1,0 +1,126 @@
+package local
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+)
+
+// The kinds of faults.
+const (
+	Killed      = "kill"
+	Partitioned = "partition"
+)
+
+// Fault is a fault that was injected into a node. Graders use the history of faults to check what a learner did.
+type Fault struct {
+	Kind string    `json:"kind"`
+	Node string    `json:"node"`
+	At   time.Time `json:"at"`
+	// Restarted is when the node next rejoined the cluster after a start. It is zero until then.
+	Restarted time.Time `json:"restarted,omitzero"`
+	// Served lists the modules of which the node ran a worker, or the leader of a replicated worker. It is empty if the
+	// cluster did not respond.
+	Served []string `json:"served,omitempty"`
+}
+
+const (
+	historyFile    = "faults.json"
+	longestHistory = 100
+)
+
+// Recorded returns a function that injects a fault, such as Cluster.Kill, and adds it to the history.
+func Recorded(kind string, inject func(*Cluster, context.Context, string) error) func(
+	*Cluster, context.Context, string,
+) error {
+	return func(c *Cluster, ctx context.Context, name string) error {
+		served := c.served(ctx, name)
+		if err := inject(c, ctx, name); err != nil {
+			return err
+		}
+		f := Fault{Kind: kind, Node: name, At: time.Now(), Served: served}
+		return c.locked(ctx, func() error {
+			faults, _ := c.Faults() // a damaged history is replaced
+			return c.writeFaults(append(faults, f))
+		})
+	}
+}
+
+// Faults returns the latest recorded faults, oldest first.
+func (c *Cluster) Faults() (faults []Fault, err error) {
+	b, err := os.ReadFile(c.path(historyFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err == nil {
+		err = json.Unmarshal(b, &faults)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the history of faults: %w; delete %s", err, c.path(historyFile))
+	}
+	return faults, nil
+}
+
+func (c *Cluster) writeFaults(faults []Fault) error {
+	b, err := json.Marshal(faults[max(0, len(faults)-longestHistory):])
+	if err != nil {
+		return err
+	}
+	next := c.path(historyFile + ".new")
+	if err := os.WriteFile(next, b, 0o644); err != nil {
+		return err
+	}
+	return os.Rename(next, c.path(historyFile))
+}
+
+// noteRestarts records that some nodes have rejoined the cluster. The caller holds the lock.
+func (c *Cluster) noteRestarts(names []string) error {
+	faults, _ := c.Faults() // a damaged history must not prevent a start
+	changed := false
+	for i, f := range faults {
+		if f.Restarted.IsZero() && slices.Contains(names, f.Node) {
+			faults[i].Restarted, changed = time.Now(), true
+		}
+	}
+	if !changed {
+		return nil
+	}
+	return c.writeFaults(faults)
+}
+
+// served returns the modules that a node serves. A cluster that does not respond must not delay a fault for long.
+func (c *Cluster) served(ctx context.Context, name string) (modules []string) {
+	address, err := c.Address()
+	if err != nil {
+		return nil
+	}
+	node, err := api.Dial(address, nil)
+	if err != nil {
+		return nil
+	}
+	defer node.Close()
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	seen, err := node.StateNow(ctx, api.StateQuery{})
+	if err != nil || seen.State == nil {
+		return nil
+	}
+	for _, m := range seen.State.Modules {
+		if i := m.Now(); i != nil {
+			for _, w := range i.Workers {
+				if w.Node == name {
+					modules = append(modules, m.Name)
+				}
+			}
+		}
+	}
+	slices.Sort(modules)
+	return slices.Compact(modules)
+}

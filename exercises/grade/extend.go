@@ -1,0 +1,65 @@
+package grade
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// Extend returns a module like m, in which the stream topology that declares a PState has the sources that add defines
+// too. With it, a grader can change the PState while the learner's events are in progress. If no stream topology
+// declares the PState, the sources are left out.
+func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *rama.StreamTopology)) *rama.ModuleDef {
+	extended := *m
+	extended.Define = func(setup *rama.Setup, topologies *rama.Topologies) {
+		m.Define(setup, topologies)
+		def := ramabridge.Building(topologies)
+		own := len(def.Streams)
+		add(setup, topologies.Stream("grader"))
+		sources := def.Streams[own].Sources
+		def.Streams = def.Streams[:own]
+		for _, s := range def.Streams {
+			if slices.ContainsFunc(s.PStates, func(p *engine.PState) bool { return p.Name == pstate }) {
+				s.Sources = append(s.Sources, sources...)
+			}
+		}
+	}
+	return &extended
+}
+
+// Variables returns the names with the prefix * that occur in a statement or in the definitions that it calls, sorted.
+// Unlike Binds, it includes names that look like those of GenVar.
+func Variables(s rama.Stmt) []string {
+	names, visited := map[string]bool{}, map[uintptr]bool{}
+	var walk func(v reflect.Value)
+	walk = func(v reflect.Value) {
+		switch v.Kind() {
+		case reflect.String:
+			if strings.HasPrefix(v.String(), "*") {
+				names[v.String()] = true
+			}
+		case reflect.Pointer:
+			if !visited[v.Pointer()] {
+				visited[v.Pointer()] = true
+				walk(v.Elem())
+			}
+		case reflect.Interface:
+			walk(v.Elem())
+		case reflect.Slice:
+			for i := range v.Len() {
+				walk(v.Index(i))
+			}
+		case reflect.Struct:
+			for i := range v.NumField() {
+				walk(v.Field(i))
+			}
+		}
+	}
+	walk(reflect.ValueOf(s))
+	return slices.Sorted(maps.Keys(names))
+}
