@@ -155,6 +155,9 @@ func TestProductionExercisesOnCluster(t *testing.T) {
 		if d.takes(e); t.Failed() {
 			return // each exercise needs the cluster as the previous one left it
 		}
+		if e.ID == "kill-the-leader" { // the verdict does not depend on which replicas lead now
+			d.gets("", e, "after a restart", e.Solution, d.does(e, e.Solution, "ramaworkshop cluster up"))
+		}
 	}
 }
 

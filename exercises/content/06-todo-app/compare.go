@@ -43,6 +43,7 @@ const (
 // compare is the check of what the command has left in every partition.
 func (r *run) compare(how string) {
 	f := r.firstFault()
+	r.sent = 0
 	if f.kind == fine {
 		r.t.Check(r.checkName(how), func(k *grade.C) {})
 		return
@@ -84,14 +85,23 @@ func shown(v any) any {
 	return v
 }
 
-// strayed says that the event left the task where it should have written.
+// strayed reports that a single command left its list unchanged and ended on a task that does not store the list.
 func (r *run) strayed(f fault) string {
-	hops := r.t.Hops()[r.hops:]
-	if r.plain || f.kind != differs || f.field != "items" || len(hops) == 0 || hops[0].To == f.task {
+	if r.plain || r.way == concurrent || f.kind != differs || f.field != "items" || !f.unchanged {
+		return ""
+	}
+	records := r.t.Records(r.depot)
+	to := f.task
+	for _, h := range r.t.Hops() {
+		if h.Event > records[len(records)-1].Event && strings.HasSuffix(h.Why, "Partition") {
+			to = h.To
+		}
+	}
+	if to == f.task {
 		return ""
 	}
 	return fmt.Sprintf(" The event hopped to task %d, which does not store this list. The depot is partitioned by list "+
-		"ID, so the event already starts on the right task.", hops[0].To)
+		"ID, so the event already starts on the right task.", to)
 }
 
 // partition is what is to be looked at of a PState on a task: what has changed there since all was fine, and what should
@@ -247,10 +257,10 @@ func (r *run) inValue(got, want M) fault {
 	return fault{}
 }
 
-// inRegistration checks that a profile that stores a registration ID has the one that created it.
+// inRegistration checks that a profile has the registration ID that created it.
 func (r *run) inRegistration(username string, profile any) fault {
 	got, want := r.named(grade.Field(profile, "registrationID")), r.want.users[username].registration
-	if got == nil || want == "" || got == want {
+	if want == "" || got == want || got == nil && !r.plain { // the earlier scenarios explain what a missing ID causes
 		return fault{}
 	}
 	return fault{kind: differs, field: "registrationID", got: got, want: want}
@@ -265,6 +275,8 @@ func (r *run) inTime(key string, v any) fault {
 		f.kind, f.want = noTime, "<the current time in milliseconds>"
 	} else if first != nil && first != at {
 		f.kind, f.want = otherTime, first
+	} else if first == nil && r.plain && (millis < r.sent || millis > NowMillis()) {
+		f.kind, f.want = differs, NowMillis()
 	}
 	if f.kind == fine {
 		r.created[key] = at

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
@@ -23,10 +24,32 @@ func checkEdges(t *grade.T, level int) {
 	if level >= 3 {
 		existingLists(t, level)
 	}
+	if level >= 4 && level < len(handlers) {
+		r := newRun(t, 4, level, unchecked)
+		r.plain, r.supplied, r.note = true, true, " (with the grader's RemoveList handler)"
+		m := grade.Extend(TodoAppModule, "$$lists", removeLists)
+		t.NoError("the module launches", r.c.Launch(t.Context(), m, Launch{Tasks: r.tasks, Threads: 2}))
+		r.signUp("alice's", "alice", "Alice")
+		r.signUp("bob's", "bob", "Bob")
+		r.sharesWhileRemoved()
+	}
+}
+
+// removeLists handles RemoveList for a module whose own handler is not written yet.
+func removeLists(setup *Setup, s *StreamTopology) {
+	setup.DeclareDepot("*graderDepot", HashBy("listID"))
+	s.Source("*graderDepot", Keys("*listID", "*username"),
+		LocalTransform("$$lists", Must("*listID"), Key("owners"), SetElem("*username"), None),
+		LocalSelect("$$lists", Key("*listID", "owners"), View(ops.Count)).Out("*left"),
+		If(ops.Eq("*left", 0), LocalTransform("$$lists", Key("*listID"), None)),
+		HashPartition("*username"),
+		LocalTransform("$$profiles", Key("*username", "lists"), SetElem("*listID"), None),
+	)
 }
 
 // edges uses zero values, equal contents, keys that differ only in case, and resends after the data has changed.
 func (r *run) edges() {
+	r.t.Pass(1234 * time.Millisecond) // so that a rounded time is wrong
 	r.signUp("alice's", "alice", "")
 	r.signUp("Alice's", "Alice", "")
 	r.signUp("bob's", "bob", "alice")
@@ -116,7 +139,14 @@ func (r *run) overlaps() {
 	r.eitherOrder(0, MoveTodo{home, milk, 0}, MoveTodo{home, eggs, 0})
 	r.eitherOrder(0, DeleteTodo{home, tea}, MoveTodo{home, tea, 0})
 	r.eitherOrder(0, MoveTodo{home, milk, 0}, DeleteTodo{home, milk})
-	for i := 0; i < 12 && r.level == len(handlers); i++ {
+	if r.level == len(handlers) {
+		r.sharesWhileRemoved()
+	}
+}
+
+// sharesWhileRemoved lets the only owner of a list share it and remove it at almost the same time.
+func (r *run) sharesWhileRemoved() {
+	for i := range 12 {
 		list := r.id(fmt.Sprint("list ", i))
 		r.do(CreateList{list, "alice", "List"})
 		gap := time.Duration(i+2) * 100 * time.Millisecond
@@ -177,7 +207,7 @@ func existingLists(t *grade.T, level int) {
 		for _, owner := range owners {
 			l.owners[owner] = true
 		}
-		r.want.lists[name] = l
+		r.want.lists[name], r.created["$$lists "+name] = l, int64(1_500_000_000_000)
 		if _, err := r.c.Depot("TodoAppModule", "*listDepot").Append(t.Context(), M{"listID": r.id(name), "list": M{
 			"name": name, "createdAtMillis": int64(1_500_000_000_000), "owners": setOf(l.owners),
 			"items": L{TodoItem{TodoID: milk, Content: "oat milk", Completed: true}},

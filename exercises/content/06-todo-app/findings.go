@@ -83,6 +83,8 @@ func (r *run) symptom(f fault) (code, text string) {
 		return "late-repeat", text
 	case f.kind == missing:
 		return "entry-missing", "is missing."
+	case f.field == "createdAtMillis" && f.kind == differs:
+		return "other-time", "is not the time of the command. Store ops.NowMillis() unchanged."
 	case f.unchanged && value == "":
 		return "empty-string-ignored", "did not change. The empty string is a valid value."
 	case f.unchanged && value == false:

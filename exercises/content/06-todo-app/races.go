@@ -35,11 +35,10 @@ func (r *run) races() {
 
 // appendAll appends records without waiting between them, over a slow network. It returns their responses.
 func (r *run) appendAll(records ...any) []any {
-	r.hops = len(r.t.Hops())
 	r.t.Slow(time.Second)
 	var futures []*Future
 	for _, record := range records {
-		r.depot = depotOf(record)
+		r.depot = r.depotOf(record)
 		futures = append(futures, r.c.Depot("TodoAppModule", r.depot).AppendAsync(r.t.Context(), record))
 		if r.gap > 0 {
 			r.t.Pass(r.gap)
@@ -77,7 +76,7 @@ func (r *run) describeAll(commands ...any) bool {
 		}
 		described = append(described, r.what)
 	}
-	r.what = strings.Join(described, " and ") + " were appended concurrently"
+	r.what = strings.Join(described, " and ") + " were appended concurrently" + r.note
 	return true
 }
 

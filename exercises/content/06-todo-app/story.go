@@ -48,6 +48,8 @@ type run struct {
 	plain   bool          // findings name no cause
 	note    string        // added to the description of the next commands
 	gap     time.Duration // between concurrent appends
+	// supplied is set if the grader supplies the RemoveList handler.
+	supplied bool
 
 	// The command that is looked at.
 	command   any
@@ -56,8 +58,8 @@ type run struct {
 	depot     string
 	handler   string
 	what      string
-	hops      int  // how many there were before it
-	resent    bool // its first delivery had the correct result
+	sent      int64 // the time of the first command since the last comparison, or 0
+	resent    bool  // its first delivery had the correct result
 }
 
 // gradeUpTo checks the first handlers, as many as there are up to the named one.
@@ -293,11 +295,12 @@ func (r *run) do(command any) {
 	if r.failed || !r.written() {
 		return
 	}
-	r.command, r.depot, r.resent = command, depotOf(command), false
+	r.command, r.depot, r.resent = command, r.depotOf(command), false
 	if r.plain {
 		r.what += details(command) + r.note
-	} else {
-		r.hops = len(r.t.Hops())
+	}
+	if r.sent == 0 {
+		r.sent = NowMillis()
 	}
 	d := r.c.Depot("TodoAppModule", r.depot)
 	var acks Acks
@@ -323,7 +326,7 @@ func (r *run) do(command any) {
 		r.what += " (retried after a crash between two of its events)"
 		r.want.apply(command, r.names)
 		if r.meanwhile != nil && r.bobIsOwner() {
-			_, err := r.c.Depot("TodoAppModule", depotOf(r.meanwhile)).Append(r.t.Context(), r.meanwhile)
+			_, err := r.c.Depot("TodoAppModule", r.depotOf(r.meanwhile)).Append(r.t.Context(), r.meanwhile)
 			r.t.NoError("the user who shared a list can leave it", err)
 			r.want.apply(r.meanwhile, r.names)
 		}
@@ -340,7 +343,10 @@ func (r *run) do(command any) {
 	}
 }
 
-func depotOf(command any) string {
+func (r *run) depotOf(command any) string {
+	if _, ok := command.(RemoveList); ok && r.supplied {
+		return "*graderDepot"
+	}
 	switch command.(type) {
 	case CreateList, AddTodo, EditTodo, MoveTodo, DeleteTodo, RemoveList:
 		return "*listDepot"
@@ -393,7 +399,7 @@ func (r *run) written() bool {
 			return true
 		}
 	}
-	return false
+	return r.supplied && r.handler == "RemoveList"
 }
 
 // describe is a command's handler, and the command in words.

@@ -28,13 +28,6 @@ var lookalikes = []string{
 // picker returns a function that picks a number below n. The sequence depends only on the seed.
 func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed())).Intn }
 
-// separately runs a scenario once, without faults. It records a journal only if the scenario fails, so large scenarios
-// are cheap. A failed check ends the grader, so the result is always true.
-func separately(t *grade.T, scenario func(t *grade.T)) bool {
-	t.Explore("stop", 0, scenario)
-	return true
-}
-
 // comparison is a check against a model. It shows the first difference and does not name a cause.
 type comparison struct {
 	t     *grade.T

@@ -228,13 +228,15 @@ func many(nodes int) string {
 type user struct {
 	name  string
 	place any
+	since time.Time
 }
 
 func (d deployed) users() []user {
 	var out []user
 	for _, r := range d.records("*userDepot") {
 		if name, ok := grade.Field(r, "username").(string); ok && isA(r, "CreateUser") {
-			out = append(out, user{name, d.one("$$profiles", Key(name, "location"))})
+			millis, _ := d.one("$$profiles", Key(name, "createdAtMillis")).(int64)
+			out = append(out, user{name, d.one("$$profiles", Key(name, "location")), time.UnixMilli(millis)})
 		}
 	}
 	return out
@@ -298,4 +300,16 @@ func (d deployed) keptAlice() bool {
 		d.noUser(k, "alice")
 	})
 	return name != nil
+}
+
+// runsFile checks that the deployed module is the one in an exercise's directory.
+func (d deployed) runsFile(dir string) bool {
+	same, err := d.RunsSource(d.app.Name, dir)
+	d.t.Check("the cluster runs the code in "+dir, func(k *grade.C) {
+		if k.NoError(err); !same {
+			k.Fail("deploy-again", "The module %s on the cluster differs from the one in %s. Saving a file does not change "+
+				"a running module. Deploy again:\n  ramaworkshop deploy --action update --source %[2]s", d.app.Name, dir)
+		}
+	})
+	return same
 }

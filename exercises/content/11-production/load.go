@@ -66,24 +66,23 @@ func (p production) lastLoad() (o observed, ok bool) {
 	}, true
 }
 
-// failedOver checks that one of the current leaders took over during the load. again says how to repeat the attempt.
-func (p production) failedOver(o observed, again string) bool {
+// failedOver checks that a fault of a kind, "kill" or "partition", hit a leader's node during the load. again says how
+// to repeat the attempt.
+func (p production) failedOver(o observed, kind, again string) bool {
 	return p.check("a new leader took over during the load", func() (code, why string) {
-		leaders, err := p.Leaders(app)
-		if err != nil {
-			return "no-leader", fmt.Sprintf("The grader could not reach all leaders: %v. Wait a few seconds, and then "+
-				"check again.", err)
-		}
-		var lines string
-		for _, l := range leaders {
-			if o.during(l.Since) {
+		code, why = "no-failover", fmt.Sprintf(`The last complete load ran from %s to %s, and no "ramaworkshop cluster %s" `+
+			"ran in that time. If a load is running now, wait for it to finish. %s", o.start.Format(time.TimeOnly),
+			o.end.Format(time.TimeOnly), kind, again)
+		for _, f := range p.Faults(app, kind) {
+			if o.during(f.At) && f.Served {
 				return "", ""
 			}
-			lines += fmt.Sprintf("\n  worker %d: %s, since %s", l.Worker, l.Node, l.Since.Format(time.TimeOnly))
+			if o.during(f.At) {
+				code, why = "only-followers", fmt.Sprintf("At the time of the %s, %s led none of the app's workers, so no "+
+					"election was needed. To see the leaders, run:%s\n%s", kind, f.Node, status, again)
+			}
 		}
-		return "no-failover", fmt.Sprintf("The last complete load ran from %s to %s, but none of the current leaders "+
-			"took over in that time:%s\nThe grader sees only the latest change of each leader, and a leadership returns to "+
-			"its preferred node 30 seconds after that node has restarted.\n%s", o.start.Format(time.TimeOnly), o.end.Format(time.TimeOnly), lines, again)
+		return code, why
 	})
 }
 

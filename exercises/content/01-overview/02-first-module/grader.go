@@ -53,9 +53,9 @@ func Grade(t *grade.T) {
 			k.Fail("global-depot", "*visits is declared Global, so it has a single partition, on task 0. Remove the Global "+
 				"option, because a guestbook can grow too large for one partition.")
 		}
-		if len(records) > 0 && records[0].Key != nil {
-			k.Fail("hashed-depot", "Your depot *visits uses hash partitioning, but this exercise requires Random. The next "+
-				"chapter covers HashBy.")
+		if len(records) > 0 && records[0].Why != "Random" {
+			k.Fail("hashed-depot", "Your depot *visits uses %s, but this exercise requires Random. The next chapter covers "+
+				"the other partitioners.", records[0].Why)
 		}
 	})
 	t.Check("$$visits is a map from strings to integers", func(k *grade.C) {

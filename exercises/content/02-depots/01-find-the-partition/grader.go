@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
@@ -74,6 +75,43 @@ func Grade(t *grade.T) {
 			}
 		}
 	})
+	t.Separately(otherDepots)
+}
+
+// otherDepots searches a depot with many partitions, most of them empty, and a depot with one long partition.
+func otherDepots(t *grade.T) {
+	const tasks = 32
+	m := Module("Others", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*sparse", HashBy(ops.Identity))
+		setup.DeclareDepot("*long", Random, Global)
+	})
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), m, Launch{Tasks: tasks, Threads: 1}))
+	find := func(depot string, record any, want int) {
+		got, err := FindPartition(t.Context(), c.Depot("Others", depot), record)
+		t.NoError("FindPartition returns no error", err)
+		t.Check("records are found in other depots", func(k *grade.C) {
+			if got != want {
+				k.Fail(depot[1:]+"-depot", "The result for the record %v is incorrect. The depot has %s.", Value(record),
+					map[string]string{"*sparse": "32 partitions, most of them empty", "*long": "one long partition"}[depot])
+				k.Equal(got, want, "")
+			}
+		})
+	}
+	for _, record := range []any{HashingKeys("key ", tasks)[tasks-1], 0, L{1, M{"a": 6}}, M{"b": "x"}} {
+		find("*sparse", record, -1)
+		_, err := c.Depot("Others", "*sparse").Append(t.Context(), record)
+		t.NoError("records can be appended", err)
+		find("*sparse", record, grade.TaskOf(record, tasks))
+	}
+	for i := range 300 {
+		_, err := c.Depot("Others", "*long").Append(t.Context(), M{"a": i})
+		t.NoError("records can be appended", err)
+	}
+	for _, i := range []int{0, 150, 299} {
+		find("*long", M{"a": i}, 0)
+	}
+	find("*long", M{"a": 1.0}, -1)
 }
 
 func number(r grade.Record) int { return int(grade.Field(r.Value, "a").(int64)) }

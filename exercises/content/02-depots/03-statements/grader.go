@@ -24,6 +24,7 @@ func Grade(t *grade.T) {
 			b.unusual()
 		}
 	}
+	t.Separately(manyAccounts)
 }
 
 // unusual tests a long statement, a late duplicate, an amount of 0, and IDs and accounts that differ only in case.
@@ -266,4 +267,18 @@ func (b *bank) together(account string) bool {
 		}
 	}
 	return len(partitions) == 1
+}
+
+// manyAccounts checks that many different accounts reach all tasks.
+func manyAccounts(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), Bank, Launch{Tasks: 8, Threads: 1}))
+	for i := range 128 {
+		record := M{"id": fmt.Sprint("t", i), "account": fmt.Sprint(accounts[i%len(accounts)], i), "amount": 1}
+		if _, err := c.Depot("Bank", "*transfers").Append(t.Context(), record); err != nil {
+			t.NoError("records can be appended", err)
+		}
+	}
+	t.Settle()
+	t.Balanced(8, "*transfers")
 }

@@ -3,6 +3,9 @@
 package main
 
 import (
+	"slices"
+	"time"
+
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -46,6 +49,35 @@ func Grade(t *grade.T) {
 		for _, w := range t.Writes("$$counts") {
 			k.Equal(w.Task, grade.TaskOf(w.Path[0], tasks), "%v was counted on the wrong task, where clients will not find "+
 				"it.", w.Path[0])
+		}
+	})
+	t.Separately(concurrently)
+}
+
+// concurrently appends equal records over a slow network, without waiting between them.
+func concurrently(t *grade.T) {
+	const n = 12
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), StreamModule, Launch{Tasks: tasks, Threads: 2}))
+	t.Slow(time.Second)
+	var futures []*Future
+	for range n {
+		futures = append(futures, c.Depot("StreamModule", "*depot").AppendAsync(t.Context(), Item{"a", "b"}))
+	}
+	var responses, want L
+	for i, f := range futures {
+		acks, err := f.Wait(t.Context())
+		t.NoError("records can be appended", err)
+		responses, want = append(responses, acks["core"]), append(want, i+1)
+	}
+	slices.SortFunc(responses, Compare)
+	count, err := c.PState("StreamModule", "$$counts").SelectOne(t.Context(), Key("b"))
+	t.NoError("the counts can be read", err)
+	t.Check("concurrent appends are counted correctly", func(k *grade.C) {
+		if !Equal(responses, want) || !Equal(count, n) {
+			k.Fail("race", `Item{"a", "b"} was appended %d times concurrently. Other events can run at every partitioner, `+
+				"even one that leads to the same task. Read and update a count in one event.", n)
+			k.Equal(M{"responses": responses, "count of b": count}, M{"responses": want, "count of b": n}, "")
 		}
 	})
 }

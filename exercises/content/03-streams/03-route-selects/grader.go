@@ -4,6 +4,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -75,6 +76,34 @@ func Grade(t *grade.T) {
 		}
 		k.Equal(total, before+2, "Appending one more record must increase the total by 2.")
 		k.Equal(elsewhere(t, k), 16, "Expected two increments for each of 8 records, on a cluster with 16 tasks.")
+	})
+	t.Separately(manyKeys)
+}
+
+// manyKeys tests all three functions with many keys and another number of tasks.
+func manyKeys(t *grade.T) {
+	const tasks, keys = 2, 120
+	ctx, c := t.Context(), t.Cluster()
+	t.NoError("the module launches", c.Launch(ctx, StreamModule, Launch{Tasks: tasks}))
+	for i := range keys {
+		_, err := c.Depot("StreamModule", "*depot").Append(ctx, Item{fmt.Sprint("Key ", i), ""})
+		t.NoError("records can be appended", err)
+	}
+	counts := c.PState("StreamModule", "$$counts")
+	t.Check("the functions work with many keys", func(k *grade.C) {
+		for _, key := range []string{"", "Key 1", "Key 2", "Key 3", "Key 119", "key 1"} {
+			count, err1 := CountOf(ctx, counts, key)
+			neighbours, err2 := Neighbours(ctx, counts, key)
+			total, err3 := Total(ctx, counts, tasks)
+			stored, err4 := counts.SelectOne(ctx, Key(key), NilToVal(0))
+			beside, err5 := counts.PKey(key).Select(ctx, MapKeys)
+			k.NoError(errors.Join(err1, err2, err3, err4, err5))
+			got := M{"CountOf": count, "Neighbours": neighbours, "Total": total}
+			if want := (M{"CountOf": stored, "Neighbours": beside, "Total": 2 * keys}); !Equal(got, want) {
+				k.Fail("many-keys", "With %d tasks and over 100 keys, a result is incorrect. The key was %q.", tasks, key)
+				k.Equal(got, want, "")
+			}
+		}
 	})
 }
 

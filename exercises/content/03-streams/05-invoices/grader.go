@@ -45,6 +45,7 @@ func Grade(t *grade.T) {
 	}
 	t.Explore("stop; lose; double; delay", 1, underFault)
 	similarOrders(t)
+	t.Separately(manyShops)
 }
 
 // similarOrders tests identical orders in a row, and names that differ only in case.
@@ -366,4 +367,18 @@ func (m *market) explain(err error) {
 			m.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}
+}
+
+// manyShops checks that many different shops reach all tasks.
+func manyShops(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), Invoices, Launch{Tasks: 8, Threads: 1}))
+	for i := range 128 {
+		record := order{fmt.Sprint("shop ", i), fmt.Sprint("customer ", i)}.record()
+		if _, err := c.Depot("Invoices", "*orders").Append(t.Context(), record); err != nil {
+			t.NoError("records can be appended", err)
+		}
+	}
+	t.Settle()
+	t.Balanced(8, "*orders")
 }

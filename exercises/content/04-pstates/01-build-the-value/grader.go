@@ -61,6 +61,21 @@ func Grade(t *grade.T) {
 		}
 	})
 	besideEachList(t)
+	old := M{"a0": M{"a1": L{1, 2, 3, 4}, "b1": L{0}}, "b0": M{"c1": L{"old"}}}
+	got, err = builtOn(t, old)
+	t.NoError("Build returns no error", err)
+	t.Check("Build replaces existing lists", func(k *grade.C) {
+		const why = "Each of the three locations already had a list. Build must replace those lists"
+		for _, p := range places {
+			if list := grade.Field(grade.Field(got, p.outer), p.inner); Equal(list, old[p.outer].(M)[p.inner]) {
+				k.Fail("old-list-kept", "%s, but the list at Key(%q, %q) is unchanged.", why, p.outer, p.inner)
+			}
+		}
+		if !Equal(got, alone) {
+			k.Fail("not-replaced", "%s.", why)
+			k.Equal(got, alone, "")
+		}
+	})
 }
 
 // besideEachList builds on a value that has other entries, some of them empty, in both inner maps.

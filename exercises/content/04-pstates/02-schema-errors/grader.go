@@ -109,7 +109,12 @@ func overwrites(k *grade.C, p *TestPState, user, name string) {
 		want  any
 	}{
 		{"name", SetName(user, ""), ""},
+		{"name", SetName(user, " van Dyke "), " van Dyke "},
+		{"age", SetAge(user, 130), 130},
 		{"age", SetAge(user, 0), 0},
+		{"score", SetScore(user, 1), 1.0},
+		{"tags", SetTags(user, []string{"b", "A", "b", ""}), L{"b", "A", "b", ""}},
+		{"city", SetCity(user, " de Bilt "), " de Bilt "},
 		{"score", SetScore(user, 0.123456789012), 0.123456789012},
 		{"score", SetScore(user, 0), 0.0},
 		{"tags", SetTags(user, []string{}), L{}},
@@ -269,8 +274,11 @@ func stillRefuses(k *grade.C, user, first string) {
 		k.Fail("any-user", "Your schema accepts the number 7 as a user's key, but users are identified by strings. Change "+
 			"the class of the map's keys back to String.")
 	}
-	for _, bad := range []L{{"name", 7}, {"age", "31"}, {"score", "high"}, {"tags", L{7}}, {"city", 7}} {
-		if accepts(Key(user, bad[0]), TermVal(bad[1])) {
+	for _, bad := range []L{
+		{"name", 7}, {"age", "31"}, {"age", 31.5}, {"score", "high"}, {"tags", L{7}}, {"tags", "go"}, {"city", 7},
+	} {
+		reported := first == "age-as-double" && Equal(bad[1], 31.5) || first == "tags-as-text" && Equal(bad[1], "go")
+		if !reported && accepts(Key(user, bad[0]), TermVal(bad[1])) {
 			k.Fail("refuses-nothing", "Your schema accepts the invalid value %v for %q. With a class as general as Object, "+
 				"bad data is not detected until someone reads it.", Value(bad[1]), bad[0])
 		}

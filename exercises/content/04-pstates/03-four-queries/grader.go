@@ -198,6 +198,7 @@ func unusualTree() M {
 	return M{
 		"":  M{"": L{false, "", 0}, "A": long, "a": L{2, 2, 2}},
 		"a": M{"a": L{2, 2, 2}, "b": L{1 << 40, 1<<53 + 1}, "c": L{true}},
+		"b": M{"maps": L{nil, M{"k": 2}}, "nested": L{L{2, 4, 6}}},
 	}
 }
 

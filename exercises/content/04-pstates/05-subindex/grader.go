@@ -63,8 +63,11 @@ func Grade(t *grade.T) {
 	}
 }
 
-// followsSelf checks a Follow and an Unfollow in which the user and the follower are the same.
+// followsSelf checks a Follow and an Unfollow in which the user and the follower are the same. It also checks that the
+// last Unfollow keeps the user's posts.
 func (r *report) followsSelf(events *Depot) {
+	_, err := events.Append(r.t.Context(), Post{"zoe", 0, ""})
+	r.t.NoError("records are processed", err)
 	for _, step := range []struct {
 		event any
 		want  L
@@ -75,6 +78,9 @@ func (r *report) followsSelf(events *Depot) {
 		r.equal("users can follow themselves", got, step.want, err, mistake{code: "self-ignored", why: fmt.Sprintf(
 			"After %v, the followers of zoe are wrong. The handlers must also work if *by is *user.", Value(step.event))})
 	}
+	got, err := r.users.Select(r.t.Context(), PostsBefore("zoe", 1, 1)...)
+	r.equal("a user without followers has posts", got, L{""}, err, mistake{code: "post-missing", why: "zoe posted an " +
+		"empty text at time 0. Then she gained and lost a follower. PostsBefore must still select that post."})
 }
 
 // mistake is what was recognised, and where.
@@ -387,7 +393,10 @@ type question struct {
 // posts is the check of PostsBefore.
 func (r *report) posts(e expected) {
 	m := r.postsMistake(e)
-	questions := []question{{"ada", 70, 3}, {"ada", 45, 2}, {"bob", 9, 1}, {"bob", 10, 1}, {"ada", 1000, 2}, {"nobody", 10, 3}}
+	questions := []question{
+		{"ada", 70, 3}, {"ada", 45, 2}, {"bob", 9, 1}, {"bob", 10, 1}, {"ada", 1000, 2}, {"nobody", 10, 3},
+		{"ada", 81, 20}, {"ada", 10, 2},
+	}
 	for _, q := range questions {
 		all := e.before(q.user, q.time)
 		got, err := r.users.Select(r.t.Context(), PostsBefore(q.user, q.time, q.n)...)

@@ -41,6 +41,7 @@ func Grade(t *grade.T) {
 	}
 	t.Explore("stop; lose; double; delay", 1, underFault)
 	unusualPrices(t)
+	t.Separately(manyProducts)
 }
 
 // unusualPrices tests zero values, equal prices, corrections in both directions, many shops, and names that differ only
@@ -383,4 +384,18 @@ func (s *site) explain(err error) {
 			s.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}
+}
+
+// manyProducts checks that many different products reach all tasks.
+func manyProducts(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), Prices, Launch{Tasks: 8, Threads: 1}))
+	for i := range 128 {
+		record := M{"product": fmt.Sprint("product ", i), "shop": fmt.Sprint("shop ", i), "day": 1, "price": 100}
+		if _, err := c.Depot("Prices", "*prices").Append(t.Context(), record); err != nil {
+			t.NoError("records can be appended", err)
+		}
+	}
+	t.Settle()
+	t.Balanced(8, "*prices", "$$prices")
 }

@@ -12,7 +12,7 @@ import (
 
 func Grade(t *grade.T) {
 	n := int(t.Seed())
-	inputs := [][]int{{1, 2}, {10, 3}, {0, 1}, {1, 0}, {-4, 7}, {n + 5, 3*n + 2}}
+	inputs := [][]int{{1, 2}, {10, 3}, {0, 1}, {1, 0}, {-4, 7}, {0, 0}, {3, -10}, {5, 2}, {-2, -3}, {100_000_001, 1}, {n + 5, 3*n + 2}}
 	got, failed := ask(t, inputs)
 	diagnose(t, inputs, got, failed)
 	for i, in := range inputs {
@@ -27,6 +27,9 @@ func Grade(t *grade.T) {
 	}
 	if failed == nil && Equal(got[len(got)-1], formulaOf(n+5, 3*n+2)) {
 		t.Check("formula(1.5, 2)", func(k *grade.C) { ofDoubles(t, k) })
+		if got, _ := Formula.Invoke(1.5, 2); Equal(got, -147.0) {
+			t.Check("the result is a Double if either argument is", ofMixed)
+		}
 	}
 }
 
@@ -39,6 +42,28 @@ func ofDoubles(t *grade.T, k *grade.C) {
 	k.Fail("go-function", "The function works for Longs but not for 1.5. Your code computes the result in a Go "+
 		"function, whose parameters have a fixed type. Write the formula in dataflow: ops.Plus, ops.Minus and ops.Times "+
 		"accept any kind of number.")
+}
+
+// ofMixed tests each combination of a Long and a Double, also where a factor is 0.
+func ofMixed(k *grade.C) {
+	for _, in := range [][]int{{1, 2}, {0, 0}, {3, -10}, {5, 2}, {0, 1}, {1, 0}} {
+		x, y := in[0], in[1]
+		for _, args := range []L{{float64(x), y}, {x, float64(y)}, {float64(x), float64(y)}} {
+			got, err := Formula.Invoke(args...)
+			k.NoError(err)
+			if f, isDouble := got.(float64); !isDouble || f != float64(formulaOf(x, y)) {
+				k.Fail("not-a-double", "The result for the arguments %v is incorrect. It must be a Double, even if it is 0 or "+
+					"has no fractional part.", Value(args))
+				k.Equal(got, float64(formulaOf(x, y)), "")
+				return
+			}
+		}
+	}
+	got, err := Formula.Invoke(2, 0.25)
+	if k.NoError(err); !Equal(got, 57.0625) {
+		k.Fail("fraction-lost", "The result for the arguments 2 and 0.25 is incorrect.")
+		k.Equal(got, 57.0625, "")
+	}
 }
 
 // ask calls Formula in a module, whose journal shows what each statement binds.

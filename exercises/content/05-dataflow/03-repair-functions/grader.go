@@ -36,8 +36,10 @@ type function struct {
 func Grade(t *grade.T) {
 	n := int(t.Seed())
 	for _, f := range []function{
-		{"Area", Area, []call{{args: L{3, 4}, want: 12}, {args: L{n, n + 2}, want: n * (n + 2)}, {args: L{7, 0}, want: 0}},
-			areaMistake},
+		{"Area", Area, []call{
+			{args: L{3, 4}, want: 12}, {args: L{n, n + 2}, want: n * (n + 2)}, {args: L{7, 0}, want: 0},
+			{args: L{-2, 5}, want: -10}, {args: L{2.5, 0.5}, want: 1.25},
+		}, areaMistake},
 		{"Price", Price, []call{{args: L{true}, want: 8}, {args: L{false}, want: 12}, {args: L{nil}, want: 12}}, priceMistake},
 		{"Greeting", Greeting, []call{{args: L{"Ada"}, want: "Hello, Ada"}, {args: L{"Bob"}, want: "Hello, Bob"}},
 			greetingMistake},
@@ -253,11 +255,10 @@ func greetingMistake(f function) mistake {
 	return mistake{}
 }
 
-// sum adds up whole numbers.
-func sum(vs []any) int {
-	n := 0
-	for _, v := range vs {
-		n += v.(int)
+// sum adds two numbers of the same type.
+func sum(vs []any) any {
+	if x, ok := vs[0].(float64); ok {
+		return x + vs[1].(float64)
 	}
-	return n
+	return vs[0].(int) + vs[1].(int)
 }

@@ -27,14 +27,14 @@ type call struct {
 
 func Grade(t *grade.T) {
 	n := int(t.Seed())
-	lines := []call{line(2, 1, 5), line(3, -4, 0), line(n, n+3, 7)}
+	lines := []call{line(2, 1, 5), line(3, -4, 0), line(n, n+3, 7), line(0, 5, -3), line(-2, 0, -3)}
 	lines = ask(t, "Line", lines, Elems("*a", "*b", "*x"),
 		Line.Call("*a", "*b").Out("%f"), Invoke("%f", "*x").Out("*v"))
 	tell(t, "Line", lines, lineMistake(lines))
 
 	multiples := []call{multiplesOf(5, 3), multiplesOf(n+1, 4), multiplesOf(7, 1), multiplesOf(2, 0)}
 	positive := len(multiples) // multiplesMistake recognizes mistakes from the calls with a positive step
-	multiples = append(multiples, multiplesOf(0, 3), multiplesOf(-2, 3))
+	multiples = append(multiples, multiplesOf(0, 3), multiplesOf(-2, 3), multiplesOf(3, 40))
 	multiples = ask(t, "Multiples", multiples, Elems("*step", "*n"),
 		Multiples.Call("*step").Out("%f"), Invoke("%f", "*n").Out("*v"))
 	tell(t, "Multiples", multiples, multiplesMistake(multiples[:min(positive, len(multiples))]))
@@ -44,6 +44,31 @@ func Grade(t *grade.T) {
 		Let(1).Out("*one"), LocalFn("%add", In("*y"), Emit(ops.Plus("*y", "*one"))),
 		Both.Call("%add", times10).Out("%f"), Invoke("%f", "*x").Out("*v"))
 	tell(t, "Both", both, bothMistake(both))
+	t.Separately(severalClosures)
+}
+
+// severalClosures creates two closures of each kind before it calls any, and uses values other than integers.
+func severalClosures(t *grade.T) {
+	var got L
+	keep := func(v any) { got = append(got, v) }
+	err := Run(
+		Line.Call(0.5, 0.25).Out("%f"), Line.Call(3, 1).Out("%g"),
+		LocalFn("%no", In("*v"), Emit(false)), LocalFn("%nothing", In("*v"), Emit(nil)),
+		LocalFn("%wrap", In("*v"), Emit(L{"*v"})),
+		Both.Call("%no", "%wrap").Out("%h"), Both.Call("%nothing", "%wrap").Out("%i"), Both.Call("%g", "%g").Out("%j"),
+		Multiples.Call(0.5).Out("%halves"), Multiples.Call(7).Out("%sevens"),
+		Call(keep, L{Invoke("%f", 1.5), Invoke("%g", 2), Invoke("%f", 3), Invoke("%h", 1), Invoke("%i", 1), Invoke("%j", 0)}),
+		Invoke("%halves", 2).Out("*half"), Invoke("%halves", 2).Out("*other"),
+		Call(keep, ops.Plus("*half", "*other", 0.0)),
+	)
+	want := L{L{1.0, 7, 1.75, L{false}, L{nil}, 4}, 0.0, 0.5, 0.5, 1.0}
+	t.Check("closures are independent, and work with any values", func(k *grade.C) {
+		if k.NoError(err); !Equal(got, want) {
+			k.Fail("several-closures", "The grader created several closures and then called them repeatedly. It used "+
+				"fractions, and functions that emit false or nil. Some results are incorrect.")
+			k.Equal(got, want, "")
+		}
+	})
 }
 
 // times10 is one of the functions that Both is given.

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"sort"
+	"slices"
 	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -56,32 +56,27 @@ func around(vars []any, body ...Stmt) (got []any, changed []string, err error) {
 	return got, changed, err
 }
 
-// fixed returns the variables that a macro binds under the same name whenever it is used, without those that it is
+// fixed returns the variables that a macro overwrites under the same name whenever it is used, except those that it is
 // given.
-func fixed(t *grade.T, given L, use func() Stmt) (names []string) {
-	bound := map[string]int{}
-	for range 2 {
-		before := len(t.Binds())
-		if Run(Let(1).Out("*p"), Let(2).Out("*q"), use()) != nil {
-			return nil
+func fixed(given L, use func() Stmt) (names []string) {
+	again := grade.Variables(use())
+	for _, name := range grade.Variables(use()) {
+		if contains(given, name) || !slices.Contains(again, name) {
+			continue
 		}
-		seen := map[string]bool{}
-		for _, b := range t.Binds()[before:] {
-			for _, name := range b.Names {
-				if !seen[name] && !contains(given, name) {
-					bound[name]++
-				}
-				seen[name] = true
-			}
-		}
-	}
-	for name, n := range bound {
-		if n == 2 {
+		var after any
+		err := Run(Let(1).Out("*p"), Let(2).Out("*q"), Let(mine).Out(name), use(), Call(func(v any) { after = v }, name))
+		if err == nil && !Equal(after, mine) {
 			names = append(names, name)
 		}
 	}
-	sort.Strings(names)
 	return names
+}
+
+// sameName explains a fixed name that looks like one from GenVar.
+func sameName(macro, name string) string {
+	return fmt.Sprintf("Every use of %s binds the variable %s, so it overwrites a caller's variable with that name. An "+
+		"unusual name is not a unique name. Call GenVar inside the macro, so that each use gets a new name.", macro, name)
 }
 
 func contains(vs []any, v any) bool {
@@ -101,7 +96,7 @@ func gradeSwap(t *grade.T) {
 	twice, _, err2 := around(L{"*p", "*q", "*r"},
 		Let(1).Out("*p"), Let(2).Out("*q"), Let(n).Out("*r"), Swap("*p", "*q"), Swap("*q", "*r"))
 	if len(changed) == 0 && Equal(got, L{"r", n}) {
-		changed = fixed(t, L{"*p", "*q"}, func() Stmt { return Swap("*p", "*q") })
+		changed = fixed(L{"*p", "*q"}, func() Stmt { return Swap("*p", "*q") })
 	}
 	m := mistake{}
 	switch {
@@ -118,6 +113,8 @@ func gradeSwap(t *grade.T) {
 	case Equal(got, L{"r", "r"}), Equal(got, L{n, n}):
 		m = mistake{"no-third-place", "After your Swap, both variables have the same value, because the first Let " +
 			"overwrote one of them. Before you overwrite a variable, save its value in a temporary variable."}
+	case len(changed) > 0 && strings.Contains(changed[0], "__"):
+		m = mistake{"same-temporary", sameName("Swap", changed[0])}
 	case len(changed) > 0:
 		m = mistake{"takes-a-name", "Swap swaps the values, but it also overwrites the caller's " +
 			"variable " + strings.Join(changed, ", ") +
@@ -137,6 +134,14 @@ func gradeSwap(t *grade.T) {
 			k.Equal(twice, L{2, n, 1}, "The grader swapped the first two of three variables, and then the last two. The "+
 				"resulting values are wrong.")
 		}
+		for _, pair := range []L{{nil, 1}, {1, nil}, {false, L{}}, {L{1, 2}, false}, {0, 0}} {
+			got, _, err := around(L{"*p", "*q"}, Let(pair).Out(Elems("*p", "*q")), Swap("*p", "*q"), Swap("*p", "*p"))
+			if k.NoError(err); !Equal(got, L{pair[1], pair[0]}) {
+				k.Fail("other-values", "The grader swapped two variables with the values %v, and then swapped the first with "+
+					"itself. The resulting values are wrong.", Value(pair))
+				k.Equal(got, L{pair[1], pair[0]}, "")
+			}
+		}
 	})
 }
 
@@ -154,6 +159,8 @@ func gradeAverage(t *grade.T) {
 		{"a literal", L{1, 4}, 2.5},
 		{"a literal that contains variables", L{"*four", n, n}, nil},
 		{"a call", ops.Conj("*mine", 9), 6},
+		{"one number", L{-7}, -7},
+		{"zeros, fractions and negative numbers", L{0, -1.5, 6, 0, 0.25, -1.5, 2, 1, 3, 4, 5, 0.75}, 19.0 / 12},
 	}
 	trials[2].want = quotient(4+2*n, 3)
 	wrong := mistake{}
@@ -167,7 +174,7 @@ func gradeAverage(t *grade.T) {
 		if len(got) == 1 && sameNumber(got[0], tr.want) {
 			got[0] = tr.want
 			if len(changed) == 0 {
-				changed = fixed(t, L{"*p", "*q", "*answer"}, func() Stmt { return Average(L{1, 2}, "*answer") })
+				changed = fixed(L{"*p", "*q", "*answer"}, func() Stmt { return Average(L{1, 2}, "*answer") })
 			}
 		}
 		m := averageMistake(tr, got, changed, err)
@@ -236,6 +243,8 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 		return mistake{"average-fails", "A program that calls Average with " + tr.name + " failed: " + err.Error()}
 	case Equal(got, L{0}):
 		return mistake{"average-unanswered", "Average of " + tr.name + " is still 0."}
+	case Equal(got, L{tr.want}) && len(changed) > 0 && strings.Contains(changed[0], "__"):
+		return mistake{"average-same-temporary", sameName("Average", changed[0])}
 	case Equal(got, L{tr.want}) && len(changed) > 0:
 		return mistake{"average-takes-a-name", "The average is correct, but Average also overwrites the caller's variable " +
 			strings.Join(changed, ", ") + ". Use GenVar to generate a unique name."}

@@ -39,6 +39,31 @@ func Grade(t *grade.T) {
 	}
 	t.Explore("stop; lose; double; delay", 1, underFault)
 	unusualMail(t)
+	t.Separately(joinAtOnce)
+}
+
+// joinAtOnce adds members to one group concurrently, over a slow network.
+func joinAtOnce(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), Mail, Launch{Tasks: 4, Threads: 2}))
+	t.Slow(time.Second)
+	for _, person := range people {
+		c.Depot("Mail", "*members").AppendAsync(t.Context(), M{"group": "all", "member": person})
+	}
+	t.Pass(30 * time.Second)
+	t.Slow(0)
+	_, err := c.Depot("Mail", "*mails").Append(t.Context(), M{"to": "all", "text": "hello"})
+	t.NoError("messages can be appended", err)
+	for _, person := range people {
+		got, err := c.PState("Mail", "$$inbox").Select(t.Context(), Key(person), All)
+		t.Check("members can be added concurrently", func(k *grade.C) {
+			if k.NoError(err); !Equal(got, L{"hello"}) {
+				k.Fail("member-lost", "Five people were added to a group concurrently, and then the group got a message. The "+
+					"inbox of %s is incorrect. Other events can run at every partitioner.", person)
+				k.Equal(got, L{"hello"}, "")
+			}
+		})
+	}
 }
 
 // unusualMail tests a large group, a member who joins between messages, an empty text, a late duplicate, and names and

@@ -41,7 +41,7 @@ func Grade(t *grade.T) {
 		}
 	})
 	if batched && t.Spread(tasks, "$$songs", "$$listeners") && t.Shares(tasks, "$$songs", "$$listeners") &&
-		separately(t, manyPlays) {
+		t.Separately(manyPlays) {
 		ask(t)
 	}
 }

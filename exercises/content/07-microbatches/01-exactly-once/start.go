@@ -64,10 +64,11 @@ func Main(ctx context.Context) error {
 		return err
 	}
 	cuts = 1
-	if _, err := c.Depot("Plays", "*plays").Append(ctx, Play{"Waterloo", "bob"}); err != nil {
+	appended := c.Depot("Plays", "*plays").AppendAsync(ctx, Play{"Waterloo", "bob"})
+	clock.Advance(3 * time.Minute) // allow time for timeouts and retries
+	if _, err := appended.Wait(ctx); err != nil {
 		fmt.Println(err)
 	}
-	clock.Advance(time.Second) // allow time for the retry
 	song, err := c.PState("Plays", "$$songs").SelectOne(ctx, Key("Waterloo"))
 	if err != nil {
 		return err

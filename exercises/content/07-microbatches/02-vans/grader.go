@@ -31,7 +31,7 @@ func Grade(t *grade.T) {
 		d.send(0, []string{"shoes"})
 		d.send(stop, []string{"tea", "cups", "pots"})
 	}
-	if !d.failed && t.Spread(tasks, "$$parcels") && t.Shares(tasks, "$$parcels") && separately(t, manyParcels) {
+	if !d.failed && t.Spread(tasks, "$$parcels") && t.Shares(tasks, "$$parcels") && t.Separately(manyParcels) {
 		ask(t, d.leavesEmpty())
 	}
 }

@@ -44,7 +44,7 @@ func Grade(t *grade.T) {
 		}
 	}
 	if t.Spread(tasks, "$$countries", "$$customers") && t.Shares(tasks, "$$countries", "$$customers") &&
-		separately(t, manyOrders) {
+		t.Separately(manyOrders) {
 		ask(t)
 	}
 }

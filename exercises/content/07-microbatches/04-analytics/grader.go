@@ -63,7 +63,7 @@ func Grade(t *grade.T) {
 			}
 		}
 	}
-	if t.Shares(tasks, "$$telemetry") && separately(t, manyCommands) {
+	if t.Shares(tasks, "$$telemetry") && t.Separately(manyCommands) {
 		ask(t)
 	}
 }

@@ -38,7 +38,7 @@ func Grade(t *grade.T) {
 		openBank(t).move("alice sent 250 cents to bob, and bob sent 100 cents to carol",
 			money{"alice", "bob", 250}, money{"bob", "carol", 100})
 	})
-	separately(t, manyTransfers)
+	t.Separately(manyTransfers)
 }
 
 type money struct {

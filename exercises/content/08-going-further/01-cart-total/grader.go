@@ -25,7 +25,7 @@ func Grade(t *grade.T) {
 		return // on one task everything is in its place, so this is about what is added up
 	}
 	s := &shop{t: t, tasks: 16}
-	if !s.right() || !t.Spread(s.tasks, "$$carts") || !separately(t, largeCarts) {
+	if !s.right() || !t.Spread(s.tasks, "$$carts") || !t.Separately(largeCarts) {
 		return
 	}
 	atTheCart := grade.Choice{Name: "AtTheCart", Text: AtTheCart}

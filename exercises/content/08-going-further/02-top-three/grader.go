@@ -43,7 +43,7 @@ func Grade(t *grade.T) {
 	}
 	r.before = nil
 	if r.play("Imagine", 10); !r.right() || !t.Spread(tasks, "$$songs") || !t.Shares(tasks, "$$songs") || !edges(t) ||
-		!separately(t, manySongs) {
+		!t.Separately(manySongs) {
 		return
 	}
 	t.Check("the answer to Travels is correct", func(k *grade.C) {

@@ -23,7 +23,7 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if !t.Spread(16, "$$profiles", "$$lists") || !separately(t, manyLists) {
+	if !t.Spread(16, "$$profiles", "$$lists") || !t.Separately(manyLists) {
 		return
 	}
 	t.Check("the answer to Selects is correct", func(k *grade.C) {

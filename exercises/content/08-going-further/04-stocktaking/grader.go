@@ -35,7 +35,7 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if !t.Spread(8, "$$orders", "$$stock") || !oneSided(t) || !separately(t, manyProducts) {
+	if !t.Spread(8, "$$orders", "$$stock") || !oneSided(t) || !t.Separately(manyProducts) {
 		return
 	}
 	soups, products := L{"soup", "soup", "hats"}, L{"soup", "lamp"}

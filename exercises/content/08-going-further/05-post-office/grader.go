@@ -66,7 +66,7 @@ func Grade(t *grade.T) {
 		}
 	}
 	if !writtenOnce(t) || !t.Spread(tasks, "$$prices", "$$refused") || !t.Shares(tasks, "$$prices", "$$refused") ||
-		!separately(t, manyItems) {
+		!t.Separately(manyItems) {
 		return
 	}
 	t.Check("the answer to Refused is correct", func(k *grade.C) {

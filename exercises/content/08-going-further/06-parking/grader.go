@@ -37,8 +37,8 @@ func Grade(t *grade.T) {
 		return
 	}
 	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) { launch(t).survives() })
-	separately(t, manyCars)
-	separately(t, renewedDuringTick)
+	t.Separately(manyCars)
+	t.Separately(renewedDuringTick)
 	t.Check("the answer to MadeUpFor is correct", func(k *grade.C) {
 		switch MadeUpFor {
 		case 0:

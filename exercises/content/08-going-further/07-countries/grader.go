@@ -57,7 +57,7 @@ func Grade(t *grade.T) {
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
 	if Equal(got, want["DE"]) && t.Spread(8, "$$countries") && // Users must stay as it is
-		t.Shares(tasks, "$$sales") && unknown(t, c, want) && concurrent(t, c, want["SE"]) && separately(t, manyOrders) {
+		t.Shares(tasks, "$$sales") && unknown(t, c, want) && concurrent(t, c, want["SE"]) && t.Separately(manyOrders) {
 		ask(t)
 	}
 }

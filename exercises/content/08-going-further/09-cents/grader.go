@@ -65,7 +65,7 @@ func Grade(t *grade.T) {
 		return
 	}
 	t.Pass(10 * time.Minute)
-	if !s.right("ten minutes after the update") || !separately(t, manyPrices) {
+	if !s.right("ten minutes after the update") || !t.Separately(manyPrices) {
 		return
 	}
 	t.Check("the answer to ClientsWait is correct", func(k *grade.C) {

@@ -36,7 +36,7 @@ func Grade(t *grade.T) {
 		t.WithoutFaults(func() { h.sold(7*time.Minute, "After the auction had ended", M{bike: "bob"}) })
 	})
 	t.Explore("delay", 1, ties)
-	_ = separately(t, manyAuctions) && separately(t, longAuction)
+	_ = t.Separately(manyAuctions) && t.Separately(longAuction)
 }
 
 // hall is a cluster and the bids that it has received.

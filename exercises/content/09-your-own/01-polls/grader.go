@@ -40,7 +40,7 @@ func Grade(t *grade.T) {
 	p.burst(8, "soup", "rice", "pizza")
 	t.Slow(0)
 	everyFault(t, func(t *grade.T) { open(t).burst(1, "soup", "pizza") })
-	separately(t, manyVotes)
+	t.Separately(manyVotes)
 }
 
 type vote struct{ poll, by, choice string }

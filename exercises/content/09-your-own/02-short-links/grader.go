@@ -30,7 +30,7 @@ func Grade(t *grade.T) {
 		everyFault(t, func(t *grade.T) {
 			l := open(t)
 			_ = l.claim("go", "https://go.dev") && l.claim("go", "https://go.com") && l.click("go", "go")
-		}) && separately(t, manyLinks)
+		}) && t.Separately(manyLinks)
 }
 
 // links is a cluster and the state that it should have.

@@ -27,7 +27,7 @@ func Grade(t *grade.T) {
 		c.says(kitchen, "m1", "Tea?") && c.joins("alice", garden) && c.joins("alice", attic) && c.joins("bob", kitchen) &&
 		c.joins("dave", garden) && c.joins("alice", kitchen) && c.says(kitchen, "m5", "Cake?") &&
 		c.says(attic, "m6", "Tea?") && c.silent() && c.burst() &&
-		everyFault(t, func(t *grade.T) { open(t).survives() }) && open(t).crowd() && separately(t, manyMessages)
+		everyFault(t, func(t *grade.T) { open(t).survives() }) && open(t).crowd() && t.Separately(manyMessages)
 }
 
 // chat is a cluster and the state that it should have.

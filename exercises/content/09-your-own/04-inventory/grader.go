@@ -28,7 +28,7 @@ func Grade(t *grade.T) {
 		s.order("o3", "bob", tea, 6) && s.neverStocked(rice) && s.arrive("a3", rice, 1) && s.order("o6", "dave", rice, 1) &&
 		s.order("o7", "dave", rice, 1) && s.arrive("a4", soap, 3) && s.order("o8", "alice", soap, 2) &&
 		open(t).race() && everyFault(t, func(t *grade.T) { open(t).survives() }) && open(t).duplicates() &&
-		separately(t, manyOrders) && separately(t, resentDuringArrival)
+		t.Separately(manyOrders) && t.Separately(resentDuringArrival)
 }
 
 // shop is a cluster and the state that it should have.

@@ -17,7 +17,7 @@ func Grade(t *grade.T) {
 				w.Node, w.State, up)
 			return
 		}
-		if d.scaled() {
+		if d.scaled() && m.Tasks == 4 && m.Threads == 4 && len(m.Workers) == 3 { // the goal of a later exercise
 			ok = true
 			return
 		}
@@ -30,7 +30,8 @@ func Grade(t *grade.T) {
 		}
 		ok = true
 	})
-	if !ok {
+	// Later exercises update the app from other directories.
+	if updated, _ := d.updated(); !ok || !updated && !d.runsFile("06-todo-app/remove-list") {
 		return
 	}
 	t.Check("you know which number cannot be changed", func(k *grade.C) {

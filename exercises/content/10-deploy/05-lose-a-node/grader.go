@@ -3,6 +3,8 @@
 package main
 
 import (
+	"time"
+
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -55,6 +57,9 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
+	if !d.signedUpDuringOutage("bob", "carol") {
+		return
+	}
 	t.Check("you know what is lost if a node's disk is destroyed", func(k *grade.C) {
 		k.Choose("Burnt", Burnt, []grade.Choice{
 			{Name: "NotAnswered", Text: NotAnswered, Code: "unanswered",
@@ -67,6 +72,40 @@ func Grade(t *grade.T) {
 				Why: "While the node was down, one of the two users could still sign up, because the other tasks were unaffected."},
 		})
 	})
+}
+
+// signedUpDuringOutage checks that each of some users sent a CreateUser while a worker's node was down.
+func (d deployed) signedUpDuringOutage(names ...string) (ok bool) {
+	sent := map[any]bool{}
+	for _, r := range d.records("*userDepot") {
+		id, _ := grade.Field(r, "registrationID").(UUIDValue)
+		at := time.UnixMilli(createdAt(id))
+		for _, f := range d.Faults(app, "kill") {
+			if isA(r, "CreateUser") && f.Served && at.After(f.At) && (f.Restarted.IsZero() || at.Before(f.Restarted)) {
+				sent[grade.Field(r, "username")] = true
+			}
+		}
+	}
+	d.t.Check("the sign-ups were sent while the node was down", func(k *grade.C) {
+		for _, name := range names {
+			if ok = sent[name]; !ok {
+				k.Fail("no-outage", "%s has a profile, but no sign-up for that user was sent while a worker's node was down. "+
+					`The workers are on %s. Stop one of those nodes with "ramaworkshop cluster kill", send both sign-ups `+
+					"again, and only then restart the node. The usernames are taken now, but one append will still wait. Use "+
+					"NewUUID(), because the grader reads the time from the ID:%s", name, d.where(), signUp(name))
+				return
+			}
+		}
+	})
+	return ok
+}
+
+// createdAt returns the time in milliseconds at the start of an ID from NewUUID.
+func createdAt(id UUIDValue) (millis int64) {
+	for i := range 6 {
+		millis = millis<<8 | int64(id[i])
+	}
+	return millis
 }
 
 // signsUp tells two people apart while a worker is gone: who has a profile, and whose task nobody runs. Each is "" when

@@ -5,5 +5,6 @@ ramaworkshop append TodoAppModule '*userDepot' \
   'CreateUser{NewUUID(), "bob", "Bob"}' &
 ramaworkshop append TodoAppModule '*userDepot' \
   'CreateUser{NewUUID(), "carol", "Carol"}' &
+sleep 3 # one append returns, and the other waits
 ramaworkshop cluster start node2
 wait

@@ -22,32 +22,42 @@ func Grade(t *grade.T) {
 	if !d.keptAlice() {
 		return
 	}
-	there, greeted := false, false
+	edited := map[any]bool{}
+	for _, r := range d.records("*userDepot") {
+		if isA(r, "EditProfileField") && grade.Field(r, "field") == "location" {
+			edited[grade.Field(r, "username")] = true
+		}
+	}
+	updated, failed := d.updated()
+	there, greeted, migrated := false, false, false
 	for _, u := range d.users() {
 		there = there || u.name == "dave"
-		greeted = greeted || u.place == "somewhere" || grade.Field(u.place, "city") != nil // the next exercise makes it that
+		// An edit hides the location that a user got at first.
+		greeted = greeted || !edited[u.name] && u.place == "somewhere" ||
+			edited[u.name] && d.SourceChanged(app) && u.since.After(d.UpdatedAt(app))
+		migrated = migrated || grade.Field(u.place, "city") != nil // by the next exercise
+	}
+	if updated && !migrated && !d.runsFile("10-deploy/first-update") {
+		return
 	}
 	t.Check("the cluster runs the new version", func(k *grade.C) {
-		updated, failed := d.updated()
 		switch {
 		case !updated && failed != "":
 			k.Fail("update-failed", "The last update failed, and the old version is still running: "+
 				"%s%s", failed, d.again(update))
-		case !updated && greeted:
+		case !updated && (greeted || migrated):
 			k.Fail("launched-anew", "The new handler is running, but you deployed it with a launch instead of an update. "+
 				"Deploying that way loses all existing data, which would be unacceptable with real users. Restore the old "+
 				"version, and then update it:%s%s%s%s", destroy, launch, signUp("alice"), update)
 		case !updated:
 			k.Fail("not-updated", "Your file has the new handler, but the cluster is still running the old one. To update it, "+
 				"run:%s", update)
-		case greeted:
+		case migrated, greeted && there:
 		case there:
-			k.Fail("old-handler", "dave has no location, so the old handler processed his sign-up. Either he signed up before "+
-				"the update, or the update deployed source code from a different directory. Deploy the new version, and then "+
-				"sign up another user:%s%s", update,
-				signUp("erin"))
+			k.Fail("old-handler", "dave signed up before this version was deployed, so his profile does not show what the "+
+				"new handler does. Sign up another user:%s", signUp("erin"))
 		default:
-			k.Fail("nobody-new", "The update is complete. Now sign up a new user:%s", signUp("dave"))
+			k.Fail("nobody-new", "The update is complete. Now sign up dave:%s", signUp("dave"))
 		}
 	})
 }
@@ -70,7 +80,7 @@ func handles(t *grade.T) bool {
 			k.Fail("other-location", `In your file, a new user gets the location %s; expected "somewhere".`, quoted(got))
 		}
 	})
-	return got == "somewhere" && keepsLocation(t, c)
+	return got == "somewhere" && keepsLocation(t, c) && stillSignsUp(t)
 }
 
 // keepsLocation checks that a second CreateUser does not reset the location that a user has set.

@@ -14,18 +14,20 @@ const update = `
   ramaworkshop deploy --action update --source 10-deploy/places`
 
 func Grade(t *grade.T) {
-	if !handles(t) || !migrates(t) || !edits(t) {
+	if !handles(t) || !migrates(t) || !edits(t) || !stillSignsUp(t) || !t.Separately(rejectsOtherKeys) {
 		return
 	}
 	d, ok := look(t)
 	if !ok || !d.keptAlice() {
 		return
 	}
+	updated, failed := d.updated()
+	ok = false
 	t.Check("locations on the cluster are migrated to places", func(k *grade.C) {
-		_, failed := d.updated()
-		places, lost := 0, ""
+		places, lost, old := 0, "", false
 		for _, u := range d.users() {
-			switch text, isText := u.place.(string); {
+			text, isText := u.place.(string)
+			switch old = old || isText; {
 			case isText && failed != "":
 				k.Fail("update-failed", "The last update failed, and the old version is still running: %s%s", failed,
 					d.again(update))
@@ -51,8 +53,17 @@ func Grade(t *grade.T) {
 			k.Fail("no-location", "No user on the cluster has a location, so there is nothing to check. Update the app, and "+
 				"sign up a user:%s%s", update,
 				signUp("frank"))
+		} else if !updated {
+			k.Fail("launched-anew", "The cluster stores places, but the app was launched with them, so nothing was migrated. "+
+				"Restore the old version, give alice a location, and then update the app:%s%s%s\n"+
+				"  ramaworkshop append TodoAppModule '*userDepot' \\\n"+
+				`    'EditProfileField{"alice", "location", "Oslo"}'%s`, destroy, launch, signUp("alice"), update)
 		}
+		ok = places > 0 && updated && !old
 	})
+	if ok {
+		d.runsFile("10-deploy/places")
+	}
 }
 
 // handles tries the learner's file in a cluster of its own.
@@ -97,6 +108,7 @@ func edits(t *grade.T) (ok bool) {
 			{"location", "Rome", M{"city": "Rome"}, "old-writer", "A migration converts stored values, but not new writes. " +
 				"The handler must convert a location that arrives as a string."},
 			{"location", bergen, bergen, "place-rejected", "The handler must store a place unchanged."},
+			{"location", "", M{"city": ""}, "old-writer", "The empty string is a location too."},
 			{"location", "Lima", M{"city": "Lima"}, "old-writer", "A string must replace the whole place."},
 			{"name", "Robert", "Robert", "other-field-rejected", "The handler must convert only the location."},
 		} {
@@ -118,6 +130,24 @@ func edits(t *grade.T) (ok bool) {
 	return ok
 }
 
+// rejectsOtherKeys checks that a place with a misspelled key is not stored.
+func rejectsOtherKeys(t *grade.T) {
+	c := t.Cluster()
+	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 1}))
+	users := c.Depot(app, "*userDepot")
+	_, err := users.Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "bob", Name: "Bob"})
+	t.NoError("users can sign up", err)
+	// This append fails, unless the handler drops the key.
+	users.Append(t.Context(), EditProfileField{Username: "bob", Field: "location", Value: M{"cty": "Rome"}})
+	got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("bob", "location"))
+	t.Check("your file stores locations as places", func(k *grade.C) {
+		if k.NoError(err); grade.Field(got, "cty") != nil {
+			k.Fail("wide-schema", `In your file, the schema accepts the location {"cty": "Rome"}. Declare the location as `+
+				`FixedKeys{"city": String, "country": String}.`)
+		}
+	})
+}
+
 // mapType explains a type assertion that compiles but never succeeds.
 const mapType = "A stored map arrives as map[any]any, not as map[string]any or M."
 
@@ -125,7 +155,7 @@ const mapType = "A stored map arrives as map[any]any, not as map[string]any or M
 func migrates(t *grade.T) bool {
 	ok := true
 	t.Check("your migration preserves existing profiles", func(k *grade.C) {
-		for _, location := range []any{"Oslo", M{"city": "Oslo", "country": "Norway"}, nil} {
+		for _, location := range []any{"Oslo", "new york, NY", "", M{"city": "Oslo", "country": "Norway"}, nil} {
 			old := M{"name": "Bob", "createdAtMillis": 1_700_000_000_000, "registrationID": NewUUID()}
 			if location != nil {
 				old["location"] = location
@@ -167,7 +197,11 @@ func wrong(old M, made any, err error) (code, why string) {
 			return "not-converted", fmt.Sprintf(`Your migration function left the location %q unchanged; expected {"city": `+
 				"%[1]q}. %s", was, mapType)
 		}
-		if city != was {
+		if country := grade.Field(place, "country"); country != nil {
+			return "invented-country", fmt.Sprintf("Your migration function gave the location %q the country %s. An old "+
+				"location has no country, so leave that key out.", was, quoted(country))
+		}
+		if grade.Field(place, "city") != was {
 			return "other-place", fmt.Sprintf(`Your migration function converted the location %q to %v; expected {"city": `+
 				"%q}.", was, Value(place), was)
 		}

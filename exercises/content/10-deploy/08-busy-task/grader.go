@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -30,8 +31,19 @@ func Grade(t *grade.T) {
 	if !d.runs("Monitoring", launchMonitoring) || !d.runs("Reads", launchReads) {
 		return
 	}
-	first, latest := d.shares()
-	ok := false
+	m := d.app
+	ok := m.Tasks == 4 && m.Threads == 2 && len(m.Workers) == 2
+	t.Check("Reads is running", func(k *grade.C) {
+		if !ok {
+			k.Fail("other-numbers", "The task, thread and worker counts of the module Reads are %d, %d and %d; expected 4, 2 "+
+				"and 2. Launch it again:\n  ramaworkshop destroy Reads%s", m.Tasks, m.Threads, len(m.Workers), launchReads)
+		}
+	})
+	if !ok {
+		return
+	}
+	first, latest, lastRead := d.shares()
+	ok = false
 	t.Check("the load is spread across the tasks", func(k *grade.C) {
 		task := busy(latest)
 		switch done, failed := d.updated(); {
@@ -57,13 +69,26 @@ func Grade(t *grade.T) {
 		}
 	})
 	was := busy(first)
-	if !ok || !stillCounts(t) || was < 0 { // who has mended it before the first reader came could not see it
+	if !ok || !stillCounts(t) || !d.runsFile("10-deploy/busy-task") {
+		return
+	}
+	t.Check("Main has run since the update", func(k *grade.C) {
+		if ok = lastRead.After(d.UpdatedAt("Reads")); !ok {
+			k.Fail("not-run-again", "All records in *reads are older than the last update, so they do not show how this "+
+				"version spreads the load. Run Main again:%s", readPaper)
+		}
+	})
+	if !ok {
 		return
 	}
 	t.Check("you found the hot partition", func(k *grade.C) {
-		switch Busiest {
-		case was:
-		case -1:
+		switch {
+		case was < 0:
+			k.Fail("never-hot", "The first records in *reads were already spread across the tasks, so there was no hot "+
+				`partition to find. Restore HashBy("country") and the original Main, and start again:`+
+				"\n  ramaworkshop destroy Reads%s%s", launchReads, readPaper)
+		case Busiest == was:
+		case Busiest == -1:
 			k.Fail("unanswered", "The load is now spread across all tasks. To finish, answer the question in your file by "+
 				"setting the variable named Busiest.")
 		default:
@@ -75,7 +100,7 @@ func Grade(t *grade.T) {
 
 // stillCounts checks, in a separate cluster, that the module in the learner's file still counts reads correctly.
 func stillCounts(t *grade.T) (ok bool) {
-	const articles, each = 4, 6
+	const articles, each = 64, 2
 	c := t.Cluster()
 	t.NoError("the module in your file launches", c.Launch(t.Context(), Reads, Launch{Tasks: 4}))
 	for i := range articles * each {
@@ -95,7 +120,7 @@ func stillCounts(t *grade.T) (ok bool) {
 		}
 		ok = true
 	})
-	return ok
+	return ok && t.Balanced(4, "*reads", "$$reads")
 }
 
 // runs checks that a module runs on the cluster.
@@ -128,8 +153,8 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 // some is how many records of *reads tell how they are spread.
 const some = 500
 
-// shares are how many records each task has: of the first ones, and of the latest.
-func (d deployed) shares() (first, latest []int) {
+// shares are how many records each task has: of the first ones, and of the latest. last is the time of the latest.
+func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64
 		task int
@@ -159,8 +184,9 @@ func (d deployed) shares() (first, latest []int) {
 	for i := range min(some, len(old)) {
 		first[old[i].task]++
 		latest[young[i].task]++
+		last = time.UnixMilli(young[0].at)
 	}
-	return first, latest
+	return first, latest, last
 }
 
 // busy is the task that has more than half of all, or -1.

@@ -24,6 +24,10 @@ func Grade(t *grade.T) {
 		switch {
 		case d.away() != nil:
 			k.Fail("worker-away", "A worker on %s is not running. To restart the stopped nodes, run:%s", d.away().Node, up)
+		case m.Threads == 4 && len(m.Workers) == 3 && !d.scaled():
+			k.Fail("launched-anew", "The app was launched with 4 threads and 3 workers, so it started without data. Only "+
+				"scaling keeps the data. Sign up alice if she has no profile, and then scale the app down and up again:\n"+
+				"  ramaworkshop scale --module TodoAppModule --threads 2 --workers 2%s", scale)
 		case m.Threads == 4 && len(m.Workers) == 3:
 			ok = true
 		case failed != "":

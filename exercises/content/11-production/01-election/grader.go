@@ -2,7 +2,13 @@
 
 package main
 
-import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
+import (
+	"regexp"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+var secondWrite = regexp.MustCompile(`after write 2\b`)
 
 func Grade(t *grade.T) {
 	t.NoError("Main runs", t.In(grade.History{Seed: 1}, Main))
@@ -28,6 +34,18 @@ func Grade(t *grade.T) {
 			"partitioned. Use three replicas, and pass a Faults option that partitions the leader to NewCluster.")
 	})
 	if e == nil {
+		return
+	}
+	asked := e.Replicas == 3 && secondWrite.MatchString(e.Fault)
+	t.Check("a leader is partitioned, and another is elected", func(k *grade.C) {
+		if e.Replicas != 3 {
+			k.Fail("other-factor", "The module has %d replicas; expected 3.", e.Replicas)
+		} else if !asked {
+			k.FailAt("", e.Event, "other-moment", "The fault before the election was %q. The exercise asks for a partition "+
+				"after the second write.", e.Fault)
+		}
+	})
+	if !asked {
 		return
 	}
 	// The questions do not ask who wins, because the stepper and a seeded run can elect different replicas.

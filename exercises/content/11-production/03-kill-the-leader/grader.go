@@ -17,18 +17,18 @@ func Grade(t *grade.T) {
 		return
 	}
 	o, ok := p.lastLoad()
-	if !ok || !p.check("a node is down", func() (code, why string) {
-		for _, n := range p.Nodes {
-			if !n.Runs {
+	if !ok || !p.check("a node was killed", func() (code, why string) {
+		for _, f := range p.Faults(app, "kill") {
+			if f.At.After(o.start) {
 				return "", ""
 			}
 		}
-		return "nothing-killed", "All nodes are running. Start the load, kill a node that leads a worker, and leave that " +
-			"node down until the exercise has passed."
+		return "nothing-killed", `No node has been killed with "ramaworkshop cluster kill" since the last complete load ` +
+			"began. " + again
 	}) {
 		return
 	}
-	if !p.failedOver(o, again) || !p.served(o, again) {
+	if !p.failedOver(o, "kill", again) || !p.served(o, again) {
 		return
 	}
 	t.Check("you know what the client observed", func(k *grade.C) {

@@ -40,7 +40,7 @@ func Grade(t *grade.T) {
 	}) {
 		return
 	}
-	if !p.failedOver(o, again) || !p.served(o, again) {
+	if !p.failedOver(o, "partition", again) || !p.served(o, again) {
 		return
 	}
 	t.Check("you know what a partitioned leader does", func(k *grade.C) {

@@ -4,6 +4,9 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"regexp"
+	"strconv"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -47,7 +50,7 @@ func Grade(t *grade.T) {
 				"it with three replicas, sign up alice, and repeat the exercise."
 		}
 		return "", ""
-	}) {
+	}) || !p.frankExisted() {
 		return
 	}
 	t.Check("you know what a restore loses", func(k *grade.C) {
@@ -60,5 +63,27 @@ func Grade(t *grade.T) {
 				Why: "The depots were restored too. They end where they ended at the time of the backup."},
 			{Name: "Lost", Text: Lost},
 		})
+	})
+}
+
+var millis = regexp.MustCompile(`\b\d{13}\b`)
+
+// frankExisted checks that frank.txt shows a sign-up between alice's and the destruction of the app.
+func (p production) frankExisted() bool {
+	const again = " Repeat the exercise: back up the app, sign up frank, save frank.txt, destroy the app and restore it."
+	text, err := p.t.ReadFile("frank.txt")
+	n, _ := strconv.ParseInt(millis.FindString(text), 10, 64)
+	at, alice := time.UnixMilli(n), p.aliceSince()
+	return p.check("frank signed up before the app was destroyed", func() (code, why string) {
+		switch {
+		case err != nil:
+			return "no-frank", fmt.Sprintf("The grader cannot read the time of frank's sign-up: %v.%s", err, again)
+		case n == 0:
+			return "no-frank", "frank.txt does not contain a time, so it does not show that frank had a profile." + again
+		case at.Before(alice) || at.After(p.DestroyedAt(app)):
+			return "frank-at-another-time", "According to frank.txt, frank did not sign up between the backup and the " +
+				"destruction of the app." + again
+		}
+		return "", ""
 	})
 }

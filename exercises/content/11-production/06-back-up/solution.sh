@@ -1,6 +1,8 @@
 ramaworkshop backup TodoAppModule --to backups
 ramaworkshop append TodoAppModule '*userDepot' \
   'CreateUser{NewUUID(), "frank", "Frank"}'
+ramaworkshop select TodoAppModule '$$profiles' \
+  'Key("frank", "createdAtMillis")' > frank.txt
 ramaworkshop destroy TodoAppModule
 ramaworkshop restore TodoAppModule --from backups
 ramaworkshop select TodoAppModule '$$profiles' 'Key("frank", "name")'

@@ -1,0 +1,2 @@
+# finding: other-numbers
+ramaworkshop scale --module TodoAppModule --threads 3

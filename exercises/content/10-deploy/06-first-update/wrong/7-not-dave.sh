@@ -1,0 +1,2 @@
+# finding: nobody-new
+ramaworkshop deploy --action update --source 10-deploy/first-update

@@ -1,0 +1,2 @@
+# finding: not-run-again
+ramaworkshop deploy --action update --source 10-deploy/busy-task

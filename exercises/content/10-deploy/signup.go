@@ -1,0 +1,47 @@
+//go:build exercise
+
+package main
+
+import (
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+)
+
+// stillSignsUp checks that a change to the CreateUser handler has not broken what it did before.
+func stillSignsUp(t *grade.T) (ok bool) {
+	c := t.Cluster()
+	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
+	do := func(command any) any {
+		acks, err := c.Depot(app, "*userDepot").Append(t.Context(), command)
+		t.NoError("users can sign up", err)
+		return acks["core"]
+	}
+	read := func(field string) any {
+		got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("grace", field))
+		t.NoError("profiles can be read", err)
+		return got
+	}
+	create := CreateUser{RegistrationID: NewUUID(), Username: "grace", Name: "Grace"}
+	responses := L{do(create)}
+	first := read("location")
+	do(EditProfileField{Username: "grace", Field: "location", Value: "Rome"})
+	edited := read("location")
+	responses = append(responses, do(create), do(CreateUser{RegistrationID: NewUUID(), Username: "grace", Name: "Eve"}))
+	got := M{
+		"responses": responses, "name": read("name"), "location": read("location"),
+		"has a default location": first != nil, "has a creation time": read("createdAtMillis") != nil,
+	}
+	want := M{
+		"responses": L{nil, nil, M{"error": "User already exists"}}, "name": "Grace", "location": edited,
+		"has a default location": true, "has a creation time": true,
+	}
+	t.Check("signing up still works", func(k *grade.C) {
+		if ok = Equal(got, want); !ok {
+			k.Fail("sign-up-changed", "With your file, grace signed up, set her location and resent her sign-up. Then someone "+
+				"else asked for her username. The result is incorrect.")
+			k.Equal(got, want, "")
+		}
+	})
+	return ok
+}
