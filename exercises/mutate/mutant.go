@@ -29,7 +29,7 @@ type Mutant struct {
 }
 
 // Mutants returns the mutants of a solution in source order. It changes only lines that differ from the start file, and
-// never the function Main.
+// never the function Main. If those lines have no mutants, it changes the Go statements that contain them.
 func Mutants(start, solution []byte) ([]Mutant, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, "solution.go", solution, parser.SkipObjectResolution)
@@ -41,16 +41,34 @@ func Mutants(start, solution []byte) ([]Mutant, error) {
 		packages: map[string]string{}, seen: map[string]int{},
 	}
 	s.readImports()
-	ast.PreorderStack(file, nil, func(n ast.Node, stack []ast.Node) bool {
+	if s.walk(s.mutate); len(s.mutants) == 0 {
+		s.walk(s.widen)
+		clear(s.seen)
+		s.walk(s.mutate)
+	}
+	slices.SortStableFunc(s.mutants, func(a, b Mutant) int { return cmp.Compare(a.Line, b.Line) })
+	return s.mutants, nil
+}
+
+// walk visits the nodes outside of Main.
+func (s *source) walk(visit func(n ast.Node)) {
+	ast.PreorderStack(s.file, nil, func(n ast.Node, stack []ast.Node) bool {
 		if f, ok := n.(*ast.FuncDecl); ok && f.Recv == nil && (f.Name.Name == "Main" || f.Name.Name == "main") {
 			return false
 		}
 		s.stack = append(stack, n)
-		s.mutate(n)
+		visit(n)
 		return true
 	})
-	slices.SortStableFunc(s.mutants, func(a, b Mutant) int { return cmp.Compare(a.Line, b.Line) })
-	return s.mutants, nil
+}
+
+// widen marks all lines of a call statement, such as a Source with its body, as written if the learner writes its first.
+func (s *source) widen(n ast.Node) {
+	if _, ok := n.(*ast.ExprStmt); ok && s.written[s.line(n.Pos())] {
+		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
+			s.written[line] = true
+		}
+	}
 }
 
 // source is a solution while its mutants are generated.

@@ -114,3 +114,13 @@ func TestParseEquivalents(t *testing.T) {
 		t.Errorf("got %q, want %q", problems, want)
 	}
 }
+
+func TestGivenBodyOfAWrittenCall(t *testing.T) {
+	file := func(first string) string {
+		return header + "func f() {\n" + first + "\nHashPartition(\"*x\"),\n)\nb.Source(\"*b\", \"*y\", AllPartition())\n}\n"
+	}
+	got := keysOf(t, file(`s.Source("*a", "*x",`), file(`mb.Source("*a", "%a",`))
+	if want := []string{`drop-partitioner in *a: HashPartition("*x")`}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
