@@ -46,7 +46,8 @@ func checkable(files []exercises.File) []interp.File {
 	return out
 }
 
-// progressEvery is how often a grader reports the progress of a fault search. A faster grader reports none.
+// progressEvery is how often a grader reports the progress of a fault search. The first report comes with the first
+// run that has a fault.
 const progressEvery = 150 * time.Millisecond
 
 // gradeJob grades a file: its result is a grade.Result.
@@ -81,10 +82,11 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		return fmt.Errorf("the grader's Grade has type %s; expected func(*grade.T)", v.Type())
 	}
 	report := time.Now().Add(progressEvery / 2) // loading the files has taken time too
+	reported := false
 	result := grade.Run(ctx, grader, grade.Options{
 		Progress: func(covered sched.Coverage) {
-			if time.Now().After(report) {
-				report = time.Now().Add(progressEvery)
+			if !reported && len(covered.Placements) > 1 || time.Now().After(report) {
+				report, reported = time.Now().Add(progressEvery), true
 				_ = sendAs(l, frameSearch, Search{Covered: covered}) // a broken link is reported with the result
 			}
 		},
