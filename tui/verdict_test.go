@@ -135,6 +135,26 @@ func TestTheEnd(t *testing.T) {
 	h.open(all[0].ID).save(all[0].ID, solution(h)).has("✓ passed. No exercises remain. Press esc to return")
 }
 
+// A route can end with an exercise, so that not even a lesson follows.
+func TestTheLastExercise(t *testing.T) {
+	h := newHarness(t, 80, 24).press("r").has("ramaworkshop · half-day")
+	for _, e := range h.shop.f.Catalog.Exercises {
+		if err := h.shop.f.Skip(e); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p, err := h.shop.read()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.update(p)
+	last := h.course.items[h.course.neighbour(len(h.course.items), -1)].exercise
+	if last == nil {
+		t.Fatal("the route ends with a lesson")
+	}
+	h.open(last.ID).save(last.ID, solution(h)).has("✓ passed. This was the last exercise.")
+}
+
 // The ends of a pane say that there is more.
 func TestMoreAboveAndBelow(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("6")
