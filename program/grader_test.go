@@ -308,7 +308,7 @@ func sameVerdict(t *testing.T, g *program.Grader, e *exercises.Exercise, name st
 // mistake is not.
 func TestJournalHasTheTestPStatesOfAGrader(t *testing.T) {
 	g := grader(t)
-	for id, want := range map[string]int{"build-the-value": 3, "schema-errors": 5, "four-queries": 8, "four-edits": 8} {
+	for id, want := range map[string]int{"build-the-value": 4, "schema-errors": 5, "four-queries": 8, "four-edits": 8} {
 		e := exercise(t, id)
 		for name, file := range map[string][]byte{"solution": e.Solution, "start": e.Start} {
 			v, err := g.Grade(t.Context(), e, file, patient)

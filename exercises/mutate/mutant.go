@@ -62,7 +62,7 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// widen marks all lines of a call statement, such as a Source with its body, as written if the learner writes its first.
+// widen marks all lines of a call, such as a Source with its body, as written if the learner writes its first line.
 func (s *source) widen(n ast.Node) {
 	if _, ok := n.(*ast.ExprStmt); ok && s.written[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
