@@ -1,0 +1,24 @@
+package program_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+)
+
+// Even a search that ends within the interval between two reports shows that it is running.
+func TestGraderReportsProgressOnlyOfSearches(t *testing.T) {
+	g := grader(t)
+	for id, searches := range map[string]bool{"create-user": true, "library": true, "arithmetic": false} {
+		e, first := exercise(t, id), ""
+		_, err := g.Grade(t.Context(), e, e.Solution, exercises.Options{Progress: func(text string) {
+			if first == "" {
+				first = text
+			}
+		}})
+		if err != nil || strings.HasPrefix(first, "Searching for failures") != searches {
+			t.Errorf("%s: first progress report %q, error %v", id, first, err)
+		}
+	}
+}
