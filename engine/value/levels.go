@@ -71,7 +71,7 @@ func Nested(v any) (any, error) {
 	}
 	switch v := v.(type) {
 	case *List:
-		if t := v.tree(); t != nil {
+		if t := listTree(v); t != nil {
 			return treeList(t, levels).holding(v.holdsBytes()), nil
 		}
 		return flatList(v.flat, levels).holding(v.holdsBytes()), nil

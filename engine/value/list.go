@@ -17,10 +17,13 @@ type List struct {
 }
 
 // listMore is what a list has besides an array of plain elements.
+//
+// No field and no method signature names the tree's type. If one did, the compiler would compile the tree's generic
+// methods again for each package that uses values.
 type listMore struct {
-	tree   *immutable.List[any] // nil: the array holds the elements
-	levels int                  // at most so many collections nest, this one included
-	bytes  bool                 // see holdsBytes
+	tree   any  // see listTree
+	levels int  // at most so many collections nest, this one included
+	bytes  bool // see holdsBytes
 }
 
 // flatLists are the listMores of arrays, by levels.
@@ -51,17 +54,18 @@ func (l *List) holdsBytes() bool { return l != nil && l.more != nil && l.more.by
 // holding records that l, which was just created, holds Bytes if bytes is true.
 func (l *List) holding(bytes bool) *List {
 	if bytes {
-		l.more = &listMore{l.tree(), l.levels(), true}
+		l.more = &listMore{listTree(l), l.levels(), true}
 	}
 	return l
 }
 
-// tree returns the tree that holds the elements, nil when the array does.
-func (l *List) tree() *immutable.List[any] {
+// listTree returns the tree that holds the elements, nil when the array does.
+func listTree(l *List) *immutable.List[any] {
 	if l.more == nil {
 		return nil
 	}
-	return l.more.tree
+	t, _ := l.more.tree.(*immutable.List[any])
+	return t
 }
 
 func (l *List) levels() int {
@@ -87,15 +91,15 @@ func (l *List) Len() int {
 	switch {
 	case l == nil:
 		return 0
-	case l.tree() != nil:
-		return l.more.tree.Len()
+	case listTree(l) != nil:
+		return listTree(l).Len()
 	}
 	return len(l.flat)
 }
 
 // At returns element i, which must be in range.
 func (l *List) At(i int) any {
-	if t := l.tree(); t != nil {
+	if t := listTree(l); t != nil {
 		return t.Get(i)
 	}
 	return l.flat[i]
@@ -104,7 +108,7 @@ func (l *List) At(i int) any {
 // Set returns the list with v as element i, which must be in range.
 func (l *List) Set(i int, v any) *List {
 	levels, bytes := max(l.levels(), 1+levelsOf(v)), l.holdsBytes() || holdsBytes(v)
-	if t := l.large(); t != nil {
+	if t := largeList(l); t != nil {
 		return treeList(t.Set(i, v), levels).holding(bytes)
 	}
 	es := slices.Clone(l.flat)
@@ -121,7 +125,7 @@ func (l *List) Append(vs ...any) *List {
 		return l
 	}
 	levels, bytes := levelsAround(l.levels(), vs), l.holdsBytes() || anyHoldsBytes(vs)
-	if t := l.large(); t != nil {
+	if t := largeList(l); t != nil {
 		for _, v := range vs {
 			t = t.Append(v)
 		}
@@ -132,7 +136,7 @@ func (l *List) Append(vs ...any) *List {
 
 // Prepend returns the list with v as its first element.
 func (l *List) Prepend(v any) *List {
-	if t := l.large(); t != nil {
+	if t := largeList(l); t != nil {
 		return treeList(t.Prepend(v), max(l.levels(), 1+levelsOf(v))).holding(l.holdsBytes() || holdsBytes(v))
 	}
 	return l.Splice(0, 0, v)
@@ -166,19 +170,19 @@ func (l *List) Slice(from, to int) *List {
 	if l.Len() == 0 {
 		return EmptyList
 	}
-	if t := l.tree(); t != nil {
+	if t := listTree(l); t != nil {
 		return treeList(t.Slice(from, to), l.levels()).holding(l.holdsBytes())
 	}
 	return flatList(l.flat[from:to:to], l.levels()).holding(l.holdsBytes())
 }
 
-// large returns the list as a tree when a change should share structure.
-func (l *List) large() *immutable.List[any] {
+// largeList returns the list as a tree when a change should share structure.
+func largeList(l *List) *immutable.List[any] {
 	switch {
 	case l == nil:
 		return nil
-	case l.tree() != nil:
-		return l.more.tree
+	case listTree(l) != nil:
+		return listTree(l)
 	case len(l.flat) <= listFlatMax:
 		return nil
 	}
@@ -188,7 +192,7 @@ func (l *List) large() *immutable.List[any] {
 // Elems returns a copy of the elements. A program can call the methods of a List, so none of them returns the list's
 // own array. The engine uses ElemsOf.
 func (l *List) Elems() []any {
-	if l != nil && l.tree() == nil {
+	if l != nil && listTree(l) == nil {
 		return slices.Clone(l.flat)
 	}
 	return ElemsOf(l)
@@ -199,11 +203,11 @@ func ElemsOf(l *List) []any {
 	switch {
 	case l == nil:
 		return nil
-	case l.tree() == nil:
+	case listTree(l) == nil:
 		return l.flat
 	}
-	es := make([]any, 0, l.more.tree.Len())
-	for it := l.more.tree.Iterator(); !it.Done(); {
+	es := make([]any, 0, listTree(l).Len())
+	for it := listTree(l).Iterator(); !it.Done(); {
 		_, v := it.Next()
 		es = append(es, v)
 	}
@@ -216,7 +220,7 @@ func (l *List) All() iter.Seq[any] {
 		if l == nil {
 			return
 		}
-		if l.tree() == nil {
+		if listTree(l) == nil {
 			for _, v := range l.flat {
 				if !yield(v) {
 					return
@@ -224,7 +228,7 @@ func (l *List) All() iter.Seq[any] {
 			}
 			return
 		}
-		for it := l.more.tree.Iterator(); !it.Done(); {
+		for it := listTree(l).Iterator(); !it.Done(); {
 			if _, v := it.Next(); !yield(v) {
 				return
 			}

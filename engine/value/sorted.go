@@ -25,7 +25,7 @@ type sorted struct {
 
 // sortedMore is what a sorted map has besides an array of plain entries; see listMore.
 type sortedMore struct {
-	tree   *immutable.SortedMap[any, any] // nil: the array holds the entries
+	tree   any // see sortedTree
 	levels int
 	bytes  bool // see holdsBytes
 }
@@ -57,7 +57,7 @@ func (s *sorted) holdsBytes() bool { return s.more != nil && s.more.bytes }
 // holding returns s, marked as holding Bytes if bytes is true.
 func holding(s sorted, bytes bool) sorted {
 	if bytes {
-		s.more = &sortedMore{s.tree(), s.levels(), true}
+		s.more = &sortedMore{sortedTree(&s), s.levels(), true}
 	}
 	return s
 }
@@ -72,17 +72,18 @@ func sortedOf(es []Entry) sorted {
 	return holding(flatOf(sortEntries(es), levels), bytes)
 }
 
-// tree returns the tree that holds the entries, nil when the array does.
-func (s *sorted) tree() *immutable.SortedMap[any, any] {
+// sortedTree returns the tree that holds the entries, nil when the array does.
+func sortedTree(s *sorted) *immutable.SortedMap[any, any] {
 	if s.more == nil {
 		return nil
 	}
-	return s.more.tree
+	t, _ := s.more.tree.(*immutable.SortedMap[any, any])
+	return t
 }
 
 // with returns s with another number of levels.
 func (s *sorted) with(levels int) sorted {
-	if t := s.tree(); t != nil {
+	if t := sortedTree(s); t != nil {
 		return holding(treeOf(t, levels), s.holdsBytes())
 	}
 	return holding(flatOf(s.flat, levels), s.holdsBytes())
@@ -101,8 +102,8 @@ type byValue struct{}
 func (byValue) Compare(a, b any) int { return cmp.Compare(Compare(a, b), 0) }
 
 func (s *sorted) len() int {
-	if s.tree() != nil {
-		return s.more.tree.Len()
+	if sortedTree(s) != nil {
+		return sortedTree(s).Len()
 	}
 	return len(s.flat)
 }
@@ -126,8 +127,8 @@ func find(es []Entry, k any) (int, bool) {
 }
 
 func (s *sorted) get(k any) (any, bool) {
-	if s.tree() != nil {
-		return s.more.tree.Get(k)
+	if sortedTree(s) != nil {
+		return sortedTree(s).Get(k)
 	}
 	if i, ok := find(s.flat, k); ok {
 		return s.flat[i].V, true
@@ -138,12 +139,12 @@ func (s *sorted) get(k any) (any, bool) {
 func (s *sorted) set(k, v any) sorted {
 	levels := max(s.levels(), 1+levelsOf(k), 1+levelsOf(v))
 	bytes := s.holdsBytes() || holdsBytes(k) || holdsBytes(v)
-	if t := s.tree(); t != nil {
+	if t := sortedTree(s); t != nil {
 		return holding(treeOf(t.Set(k, v), levels), bytes)
 	}
 	i, ok := find(s.flat, k)
 	if len(s.flat) > flatMax {
-		return holding(treeOf(s.grown().Set(k, v), levels), bytes)
+		return holding(treeOf(grownTree(s).Set(k, v), levels), bytes)
 	}
 	if ok {
 		es := slices.Clone(s.flat)
@@ -157,8 +158,8 @@ func (s *sorted) set(k, v any) sorted {
 	return holding(flatOf(es, levels), bytes)
 }
 
-// grown returns the array's entries as a tree.
-func (s *sorted) grown() *immutable.SortedMap[any, any] {
+// grownTree returns the array's entries as a tree.
+func grownTree(s *sorted) *immutable.SortedMap[any, any] {
 	b := immutable.NewSortedMapBuilder[any, any](byValue{})
 	for _, e := range s.flat {
 		b.Set(e.K, e.V)
@@ -168,7 +169,7 @@ func (s *sorted) grown() *immutable.SortedMap[any, any] {
 
 // delete returns s without k; same is true when k was not there.
 func (s *sorted) delete(k any) (out sorted, same bool) {
-	if t := s.tree(); t != nil {
+	if t := sortedTree(s); t != nil {
 		if _, ok := t.Get(k); !ok {
 			return *s, true
 		}
@@ -183,7 +184,7 @@ func (s *sorted) delete(k any) (out sorted, same bool) {
 		return *s, true
 	}
 	if len(s.flat) > flatMax {
-		return holding(treeOf(s.grown().Delete(k), s.levels()), s.holdsBytes()), false
+		return holding(treeOf(grownTree(s).Delete(k), s.levels()), s.holdsBytes()), false
 	}
 	es := make([]Entry, 0, len(s.flat)-1)
 	es = append(append(es, s.flat[:i]...), s.flat[i+1:]...)
@@ -193,11 +194,11 @@ func (s *sorted) delete(k any) (out sorted, same bool) {
 // entries returns all entries in order; the slice may be the collection's own and must not
 // be written to.
 func (s *sorted) entries() []Entry {
-	if s.tree() == nil {
+	if sortedTree(s) == nil {
 		return s.flat
 	}
-	es := make([]Entry, 0, s.more.tree.Len())
-	for it := s.more.tree.Iterator(); !it.Done(); {
+	es := make([]Entry, 0, sortedTree(s).Len())
+	for it := sortedTree(s).Iterator(); !it.Done(); {
 		k, v, _ := it.Next()
 		es = append(es, Entry{k, v})
 	}
@@ -206,7 +207,7 @@ func (s *sorted) entries() []Entry {
 
 // each visits all entries in order until yield says no.
 func (s *sorted) each(yield func(k, v any) bool) {
-	if s.tree() == nil {
+	if sortedTree(s) == nil {
 		for _, e := range s.flat {
 			if !yield(e.K, e.V) {
 				return
@@ -214,7 +215,7 @@ func (s *sorted) each(yield func(k, v any) bool) {
 		}
 		return
 	}
-	for it := s.more.tree.Iterator(); !it.Done(); {
+	for it := sortedTree(s).Iterator(); !it.Done(); {
 		if k, v, _ := it.Next(); !yield(k, v) {
 			return
 		}
@@ -223,7 +224,7 @@ func (s *sorted) each(yield func(k, v any) bool) {
 
 // ascend visits the entries with keys at or above from, in order.
 func (s *sorted) ascend(from any, yield func(k, v any) bool) {
-	if s.tree() == nil {
+	if sortedTree(s) == nil {
 		i, _ := find(s.flat, from)
 		for _, e := range s.flat[i:] {
 			if !yield(e.K, e.V) {
@@ -232,7 +233,7 @@ func (s *sorted) ascend(from any, yield func(k, v any) bool) {
 		}
 		return
 	}
-	it := s.more.tree.Iterator()
+	it := sortedTree(s).Iterator()
 	for it.Seek(from); !it.Done(); {
 		if k, v, _ := it.Next(); !yield(k, v) {
 			return
@@ -242,7 +243,7 @@ func (s *sorted) ascend(from any, yield func(k, v any) bool) {
 
 // backward visits all entries from the last to the first.
 func (s *sorted) backward(yield func(k, v any) bool) {
-	if s.tree() == nil {
+	if sortedTree(s) == nil {
 		for _, e := range slices.Backward(s.flat) {
 			if !yield(e.K, e.V) {
 				return
@@ -250,7 +251,7 @@ func (s *sorted) backward(yield func(k, v any) bool) {
 		}
 		return
 	}
-	it := s.more.tree.Iterator()
+	it := sortedTree(s).Iterator()
 	for it.Last(); !it.Done(); {
 		if k, v, _ := it.Prev(); !yield(k, v) {
 			return
@@ -260,7 +261,7 @@ func (s *sorted) backward(yield func(k, v any) bool) {
 
 // at returns the i-th entry in order.
 func (s *sorted) at(i int) Entry {
-	if s.tree() == nil {
+	if sortedTree(s) == nil {
 		return s.flat[i]
 	}
 	var e Entry
