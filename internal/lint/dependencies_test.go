@@ -1,0 +1,27 @@
+package lint
+
+import (
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// slowPackages each add several percent to the time of the first build, so the command must not depend on them.
+var slowPackages = []struct{ path, instead string }{
+	{"github.com/redis/go-redis", "github.com/gomodule/redigo"},
+	{"github.com/jackc/pgx/v5/pgtype", "only pgproto3, because pgx and pgconn import pgtype"},
+}
+
+func TestNoSlowDependencies(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", module+"cmd/ramaworkshop").CombinedOutput()
+	linked := strings.Fields(string(out))
+	if err != nil || !slices.Contains(linked, module+"bench") {
+		t.Fatalf("cannot list the command's dependencies: %v\n%s", err, out)
+	}
+	for _, slow := range slowPackages {
+		if i := slices.IndexFunc(linked, func(pkg string) bool { return below(pkg, slow.path) }); i >= 0 {
+			t.Errorf("the command depends on %s, which is slow to compile: use %s", linked[i], slow.instead)
+		}
+	}
+}
