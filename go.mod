@@ -3,54 +3,54 @@ module github.com/ramaworkshop/ramaworkshop
 go 1.26.0
 
 require (
-	charm.land/bubbles/v2 v2.2.1 // the prompt: text of several lines, typed and changed
-	charm.land/bubbletea/v2 v2.0.10 // the terminal program
-	charm.land/lipgloss/v2 v2.0.6 // styles and widths in a terminal
+	charm.land/bubbles/v2 v2.2.1 // the multi-line input of the prompt
+	charm.land/bubbletea/v2 v2.0.10 // the terminal UI
+	charm.land/lipgloss/v2 v2.0.6 // terminal styles and text widths
 	github.com/anishathalye/porcupine v1.3.1 // torture and tests: checks that a history is linearizable
-	github.com/benbjohnson/immutable v0.4.3 // large immutable maps, sets and lists
-	github.com/cespare/xxhash/v2 v2.3.0 // the hash of partitioners: fast, stable, well spread
-	github.com/charmbracelet/colorprofile v0.4.3 // which colours a terminal has
-	github.com/charmbracelet/x/ansi v0.11.8 // text with styles: cut, wrapped, stripped
-	github.com/charmbracelet/x/term v0.2.2 // is it a terminal, and how large
-	github.com/chromedp/cdproto v0.161.4 // tests: what a browser tells
-	github.com/chromedp/chromedp v0.24.8 // tests: a browser that clicks
-	github.com/cockroachdb/datadriven v1.0.3 // tests: commands and expected output
-	github.com/cockroachdb/pebble/v2 v2.1.7 // ordered storage, in memory and durable
-	github.com/creack/pty v1.1.24 // tests: a kernel's terminal
-	github.com/fsnotify/fsnotify v1.10.1 // saves are noticed at once
+	github.com/benbjohnson/immutable v0.4.3 // persistent trees for large maps, sets and lists
+	github.com/cespare/xxhash/v2 v2.3.0 // the fast, stable hash function of partitioners
+	github.com/charmbracelet/colorprofile v0.4.3 // detects the colour support of a terminal
+	github.com/charmbracelet/x/ansi v0.11.8 // truncates, wraps and strips styled text
+	github.com/charmbracelet/x/term v0.2.2 // detects a terminal and its size
+	github.com/chromedp/cdproto v0.161.4 // tests: the types of the Chrome DevTools Protocol
+	github.com/chromedp/chromedp v0.24.8 // tests: drives a browser
+	github.com/cockroachdb/datadriven v1.0.3 // tests: scripts with expected output
+	github.com/cockroachdb/pebble/v2 v2.1.7 // the ordered key-value store, in memory or on disk
+	github.com/creack/pty v1.1.24 // tests: pseudo-terminals
+	github.com/fsnotify/fsnotify v1.10.1 // detects saved files
 	github.com/gomodule/redigo v1.9.3 // benchmarks: the Redis client; it compiles much faster than go-redis
-	github.com/google/uuid v1.6.0 // ids, versions 4 and 7
-	github.com/hashicorp/go-hclog v1.6.3 // the log that raft writes to
-	github.com/hashicorp/go-msgpack/v2 v2.1.5 // what Serf writes tags with
-	github.com/hashicorp/memberlist v0.7.0 // settings of Serf
-	github.com/hashicorp/raft v1.8.0 // conductors agree on what the cluster knows of itself
-	github.com/hashicorp/serf v0.11.0 // nodes find each other, and know who is gone
-	github.com/hinshun/vt10x v0.0.0-20220301184237-5011da428d02 // tests: what a terminal shows
-	github.com/jackc/pgx/v5 v5.12.0 // benchmarks: PostgreSQL beside ours
-	github.com/lucasb-eyer/go-colorful v1.4.1 // colours by hue and contrast; lipgloss has it, too
-	github.com/muesli/cancelreader v0.2.2 // reading lines that a context can end
-	github.com/prometheus/client_golang v1.24.1 // what Prometheus reads, in its format
-	github.com/rogpeppe/go-internal v1.16.0 // locks between processes; tests: scripts of commands
-	github.com/spf13/cobra v1.10.2 // commands, flags, completion
-	github.com/spf13/pflag v1.0.9 // tests: what flags there are
-	github.com/tidwall/btree v1.8.2 // rows in the order of keys, changed in place
+	github.com/google/uuid v1.6.0 // UUIDs, versions 4 and 7
+	github.com/hashicorp/go-hclog v1.6.3 // the logger interface of hashicorp/raft
+	github.com/hashicorp/go-msgpack/v2 v2.1.5 // the encoding of Serf's tags
+	github.com/hashicorp/memberlist v0.7.0 // configures Serf's gossip
+	github.com/hashicorp/raft v1.8.0 // replicates the cluster's metadata among the conductors
+	github.com/hashicorp/serf v0.11.0 // node discovery and failure detection
+	github.com/hinshun/vt10x v0.0.0-20220301184237-5011da428d02 // tests: a terminal emulator
+	github.com/jackc/pgx/v5 v5.12.0 // benchmarks: PostgreSQL's wire protocol (only pgproto3, which compiles quickly)
+	github.com/lucasb-eyer/go-colorful v1.4.1 // computes the colours of the theme; lipgloss also depends on it
+	github.com/muesli/cancelreader v0.2.2 // cancels a blocked read of standard input
+	github.com/prometheus/client_golang v1.24.1 // serves metrics in the Prometheus format
+	github.com/rogpeppe/go-internal v1.16.0 // file locks between processes; tests: command scripts
+	github.com/spf13/cobra v1.10.2 // commands, help and shell completion
+	github.com/spf13/pflag v1.0.9 // the flags of cobra's commands
+	github.com/tidwall/btree v1.8.2 // a mutable ordered map for a PState's uncommitted rows
 	github.com/tinylib/msgp v1.6.5 // MessagePack, without reflection
 	github.com/traefik/yaegi v0.16.1 // interprets learners' programs
-	github.com/yuin/goldmark v1.8.8 // Markdown of lessons
-	go.etcd.io/raft/v3 v3.7.0 // replicas of a worker: Raft without goroutines or clocks, so it also runs in the simulator
-	go.opentelemetry.io/otel v1.47.0 // traces for whoever has a collector, in the form that all of them take
-	go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracehttp v1.47.0 // the same: how they get there
-	go.opentelemetry.io/otel/sdk v1.47.0 // the same: queues, limits and the variables of the environment
-	go.opentelemetry.io/otel/trace v1.47.0 // the same: spans
-	go.opentelemetry.io/proto/otlp v1.11.0 // tests: what a collector gets
-	go.uber.org/goleak v1.3.0 // tests: nothing is left running
-	golang.org/x/mod v0.42.0 // a learner's go.mod, which is changed line by line
-	golang.org/x/sys v0.49.0 // who has the terminal; memory of parent and child without a disk
-	golang.org/x/text v0.43.0 // files as editors and shells save them
-	golang.org/x/tools v0.52.0 // export data of packages, for the check of programs
-	google.golang.org/grpc v1.85.0 // streams between the processes of a cluster
-	mvdan.cc/sh/v3 v3.14.1 // the words of a command in EDITOR
-	pgregory.net/rapid v1.3.0 // tests: properties
+	github.com/yuin/goldmark v1.8.8 // parses the Markdown of lessons
+	go.etcd.io/raft/v3 v3.7.0 // replicates workers; it has no goroutines or clocks, so it also runs in the simulator
+	go.opentelemetry.io/otel v1.47.0 // exports traces to an OpenTelemetry collector
+	go.opentelemetry.io/otel/exporters/otlp/otlptrace/otlptracehttp v1.47.0 // sends traces over HTTP
+	go.opentelemetry.io/otel/sdk v1.47.0 // batches spans, and reads the OTEL_* environment variables
+	go.opentelemetry.io/otel/trace v1.47.0 // the API for spans
+	go.opentelemetry.io/proto/otlp v1.11.0 // tests: decodes exported traces
+	go.uber.org/goleak v1.3.0 // tests: detects leaked goroutines
+	golang.org/x/mod v0.42.0 // edits go.mod and go.work files
+	golang.org/x/sys v0.49.0 // system calls for job control, shared memory and file descriptors
+	golang.org/x/text v0.43.0 // decodes the text encodings that editors and shells write
+	golang.org/x/tools v0.52.0 // reads the export data with which programs are type-checked
+	google.golang.org/grpc v1.85.0 // RPCs and streams between a cluster's processes
+	mvdan.cc/sh/v3 v3.14.1 // splits the command in EDITOR into words
+	pgregory.net/rapid v1.3.0 // tests: property-based testing
 )
 
 require (
