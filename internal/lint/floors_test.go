@@ -100,7 +100,7 @@ var doors = map[string]string{
 	"github.com/tinylib/msgp":       "engine/value",
 	"github.com/hashicorp":          "cluster",
 	"github.com/jackc/pgx":          "bench",
-	"github.com/redis/go-redis":     "bench",
+	"github.com/gomodule/redigo":    "bench",
 	"google.golang.org/grpc":        "cluster",
 	"github.com/prometheus":         "cluster/telemetry",
 	"go.opentelemetry.io":           "cluster/telemetry/otlp",
