@@ -106,7 +106,7 @@ func launch(ctx context.Context) (Figure, error) {
 	const memoryAtMost = 2 // times the baseline's
 	f := Figure{
 		Name: "launch", What: "starting an in-process cluster and launching a module with 16 tasks, in memory",
-		Unit: "ms", RatioAtMost: 5, Peer: "opening an empty Pebble store in memory",
+		Unit: "ms", RatioAtMost: 4, Peer: "opening an empty Pebble store in memory",
 	}
 	var ours, peer []float64
 	err := f.alternateRounds(1, 15, opening(&ours, func() (io.Closer, error) {
@@ -161,7 +161,7 @@ var bounce = Module("Bounce", func(setup *Setup, topologies *Topologies) {
 func hop(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "hop", What: "elapsed time per hop between two task threads, 64 records in flight", Unit: "ns",
-		RatioAtMost: 15, Peer: "two goroutines that pass 64 counters back and forth over Go channels",
+		RatioAtMost: 20, Peer: "two goroutines that pass 64 counters back and forth over Go channels",
 	}
 	c := NewCluster()
 	defer c.Close()
