@@ -46,8 +46,7 @@ func nested(depth int) *value.Map {
 }
 
 // rate measures how often a second f runs.
-func rate(f func() error) (float64, error) {
-	const least = 60 * time.Millisecond
+func rate(f func() error, least time.Duration) (float64, error) {
 	for n := 1; ; n *= 4 {
 		start := time.Now()
 		for range n {
@@ -63,20 +62,21 @@ func rate(f func() error) (float64, error) {
 
 // beside measures two things in turn and takes the medians of their rates and ratios.
 func beside(f Figure, ours, peer func() error) (Figure, error) {
-	var as, bs, ratios []float64
-	for range 5 {
-		a, err := rate(ours)
-		if err != nil {
-			return f, err
-		}
-		b, err := rate(peer)
-		if err != nil {
-			return f, err
-		}
-		as, bs, ratios = append(as, a), append(bs, b), append(ratios, a/b)
-	}
-	f.Value, f.Unit, f.PeerValue, f.Ratio = median(as), "/s", median(bs), median(ratios)
-	return f, nil
+	return besideRounds(f, 5, 60*time.Millisecond, ours, peer)
+}
+
+// besideClosely is beside in many short rounds, for operations that take microseconds. The speed of a virtual machine
+// changes within a second, and short rounds expose both sides to the same changes.
+func besideClosely(f Figure, ours, peer func() error) (Figure, error) {
+	return besideRounds(f, 61, 5*time.Millisecond, ours, peer)
+}
+
+func besideRounds(f Figure, rounds int, least time.Duration, ours, peer func() error) (Figure, error) {
+	f.Unit = "/s"
+	err := f.alternateRounds(0, rounds,
+		func() (float64, error) { return rate(ours, least) },
+		func() (float64, error) { return rate(peer, least) })
+	return f, err
 }
 
 var kept any
@@ -88,7 +88,7 @@ func pathSelect(context.Context) (Figure, error) {
 	if err != nil {
 		return Figure{}, err
 	}
-	return beside(Figure{
+	return besideClosely(Figure{
 		Name: "path-select", What: "selects/s of all 1,000 values in a three-level nested map",
 		Peer: "three nested Go loops over the same maps", AtLeast: 0.33,
 	}, func() error {
@@ -252,7 +252,7 @@ func subindexed(context.Context) (Figure, error) {
 		if err != nil {
 			return f, err
 		}
-		one, err := beside(Figure{}, large, small)
+		one, err := besideClosely(Figure{}, large, small)
 		if err != nil {
 			return f, fmt.Errorf("%s: %w", name, err)
 		}

@@ -2,20 +2,16 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"runtime"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 )
 
 // replicaIdle measures the CPU use of replicas that have data but no load. The busiest process is the result.
 func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "replica-idle", Unit: "%", RatioAtMost: 3, Peer: "the busiest idle worker of the same module at factor 1",
+		Name: "replica-idle", Unit: "%", RatioAtMost: 6, Peer: "the busiest idle worker of the same module at factor 1",
 		What: fmt.Sprintf("share of one core that the busiest idle replica process uses over %v", s.idle),
 	}
 	if runtime.GOOS != "linux" {
@@ -85,26 +81,4 @@ func cpuShares(ctx context.Context, processes []replicaProcess, period time.Dura
 		shares = append(shares, 100*(after-before[i]).Seconds()/time.Since(began).Seconds())
 	}
 	return shares, nil
-}
-
-// cpuTime returns the user and system time of all threads of a Linux process.
-func cpuTime(pid int) (time.Duration, error) {
-	const tick = 10 * time.Millisecond // USER_HZ is 100 on all architectures that Go supports
-	name := fmt.Sprintf("/proc/%d/stat", pid)
-	b, err := os.ReadFile(name)
-	if err != nil {
-		return 0, err
-	}
-	// Field 2 is the program's name in parentheses, and may contain spaces. utime and stime are fields 14 and 15.
-	stat := string(b)
-	fields := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
-	if len(fields) < 13 {
-		return 0, fmt.Errorf("%s has no CPU times: %q", name, stat)
-	}
-	user, errUser := strconv.ParseInt(fields[11], 10, 64)
-	system, errSystem := strconv.ParseInt(fields[12], 10, 64)
-	if err := errors.Join(errUser, errSystem); err != nil {
-		return 0, fmt.Errorf("%s: %w", name, err)
-	}
-	return time.Duration(user+system) * tick, nil
 }

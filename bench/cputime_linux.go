@@ -1,0 +1,19 @@
+package bench
+
+import (
+	"fmt"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// cpuTime returns the user and system time of all threads of a process. It reads the process's CPU clock, because
+// /proc/PID/stat counts in steps of 10 ms, and an idle worker uses only a few such steps in a minute.
+func cpuTime(pid int) (time.Duration, error) {
+	clock := int32(^pid<<3 | 2) // as clock_getcpuclockid(3) computes it
+	var t unix.Timespec
+	if err := unix.ClockGettime(clock, &t); err != nil {
+		return 0, fmt.Errorf("read the CPU clock of process %d: %w", pid, err)
+	}
+	return time.Duration(t.Nano()), nil
+}
