@@ -36,7 +36,7 @@ type Env struct {
 type Compiled struct {
 	nav     []Nav
 	chain   *chain
-	handed  handing
+	places  bool                  // see Places
 	watched atomic.Pointer[chain] // nil until somebody wants to know the steps
 }
 
@@ -114,13 +114,13 @@ func Compile(p []Nav) (*Compiled, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Compiled{nav: p, chain: ch, handed: result}, nil
+	return &Compiled{nav: p, chain: ch}, nil
 }
 
 // handing converts a visited value for the caller of a select.
 type handing func(e *Env, v any) (any, error)
 
-func compile(p []Nav) (*chain, error) { return compileFor(p, result) }
+func compile(p []Nav) (*chain, error) { return compileTo(p, ending(p, false)) }
 
 // finds are the navigators that visit only what is there already, which nests no deeper than before.
 var finds = []string{
@@ -142,19 +142,18 @@ func nested(p []Nav, of handing) handing {
 	}
 }
 
-// compileFor compiles a path that ends with what is handed on of each visited value.
-func compileFor(p []Nav, handed handing) (*chain, error) {
-	return compileTo(p, ending(p, handed))
-}
-
-// ending is what comes behind the last navigator.
-func ending(p []Nav, handed handing) *chain {
-	of := nested(p, handed)
+// ending is what comes behind the last navigator. With places, it replaces every visited value by nil.
+func ending(p []Nav, places bool) *chain {
+	of := nested(p, result)
+	if places {
+		of = func(*Env, any) (any, error) { return nil, nil }
+	}
 	return &chain{
-		sel: func(e *Env, v any) error {
-			v, err := of(e, v)
-			if err != nil {
-				return err
+		sel: func(e *Env, v any) (err error) {
+			if places || !isScalar(v) { // most results are scalars, which need no conversion
+				if v, err = of(e, v); err != nil {
+					return err
+				}
 			}
 			return e.visit(e.visited(v))
 		},
@@ -168,12 +167,11 @@ func ending(p []Nav, handed handing) *chain {
 // Places returns a path that visits the same places, each as nil: where it leads counts, and not what is
 // there, which may be no single value.
 func (c *Compiled) Places() *Compiled {
-	handed := func(*Env, any) (any, error) { return nil, nil }
-	ch, err := compileFor(c.nav, handed)
+	ch, err := compileTo(c.nav, ending(c.nav, true))
 	if err != nil {
 		return c // it was compiled before
 	}
-	return &Compiled{nav: c.nav, chain: ch, handed: handed}
+	return &Compiled{nav: c.nav, chain: ch, places: true}
 }
 
 // compileTo compiles a path that goes on with next.

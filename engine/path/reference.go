@@ -60,11 +60,21 @@ func argument(v any) (any, error) {
 	return v, err
 }
 
-// result returns what a select hands to its caller for a visited value.
-func result(e *Env, v any) (any, error) {
+// isScalar reports whether v is of one of the common types that contain no other values.
+func isScalar(v any) bool {
 	switch v.(type) {
 	case nil, int64, string, float64, bool:
+		return true
+	}
+	return false
+}
+
+// result returns what a select hands to its caller for a visited value.
+func result(e *Env, v any) (any, error) {
+	if isScalar(v) {
 		return v, nil
+	}
+	switch v.(type) {
 	case *value.Map, *value.List, *value.Set, *value.Record:
 		if !e.Portable {
 			return v, nil

@@ -58,7 +58,7 @@ func (c *Compiled) following(e *Env) *chain {
 	ch := c.watched.Load()
 	if ch == nil {
 		var err error
-		if ch, err = compileWatched(c.nav, ending(c.nav, c.handed)); err != nil {
+		if ch, err = compileWatched(c.nav, ending(c.nav, c.places)); err != nil {
 			ch = c.chain // it was compiled before, so this is no mistake of the program
 		}
 		c.watched.Store(ch)
