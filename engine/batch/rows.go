@@ -3,6 +3,7 @@ package batch
 import (
 	"bytes"
 	"math"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -10,11 +11,14 @@ import (
 
 // index numbers lists of keys in the order in which they come.
 type index struct {
-	n   map[string]int
-	buf []byte
+	// plain has the lists that are a single string, which needs no encoding and no copy. encoded has all others.
+	plain, encoded map[string]int
+	buf            []byte
 }
 
-func newIndex() index { return index{n: map[string]int{}} }
+func newIndex() index { return index{plain: map[string]int{}, encoded: map[string]int{}} }
+
+func (x *index) len() int { return len(x.plain) + len(x.encoded) }
 
 // keyOf appends some keys as one, of which none begins another.
 func keyOf(b []byte, keys []any) []byte {
@@ -26,11 +30,21 @@ func keyOf(b []byte, keys []any) []byte {
 
 // of returns the number of some keys, and whether they are new.
 func (x *index) of(keys []any) (n int, fresh bool) {
+	if len(keys) == 1 {
+		if s, isString := keys[0].(string); isString {
+			n, ok := x.plain[s]
+			if !ok {
+				n = x.len()
+				x.plain[s] = n
+			}
+			return n, !ok
+		}
+	}
 	x.buf = keyOf(x.buf[:0], keys)
-	n, ok := x.n[string(x.buf)]
+	n, ok := x.encoded[string(x.buf)]
 	if !ok {
-		n = len(x.n)
-		x.n[string(x.buf)] = n
+		n = x.len()
+		x.encoded[string(x.buf)] = n
 	}
 	return n, !ok
 }
@@ -56,15 +70,22 @@ type Groups struct {
 	keys  int
 	calls []Call
 	index index
-	found []group
-	// next is the first of found that Next has not emitted, and from the same on the disk.
+	// cells holds the groups in the order of index: the keys of each, followed by one accumulator per call.
+	cells []any
+	// next is the first group that Next has not emitted, and from the same on the disk.
 	next int
 	from []byte
 	// readBack says that the last group that is new in memory was on the disk.
 	readBack bool
 }
 
-type group struct{ keys, accs []any }
+// at returns the keys and the accumulators of a group. Writes to accs are lost once another group has been added.
+func (g *Groups) at(i int) (keys, accs []any) {
+	from := i * (g.keys + len(g.calls))
+	mid := from + g.keys
+	to := mid + len(g.calls)
+	return g.cells[from:mid:mid], g.cells[mid:to:to]
+}
 
 // NewGroups returns a table, empty, whose rows have so many keys before the values for each aggregator.
 func NewGroups(keys int, calls []Call, room *Room) *Groups {
@@ -88,12 +109,12 @@ func (g *Groups) Put(e *path.Env, row []any) error {
 
 // Combine takes what another table had of some rows.
 func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
-	n := len(g.found)
+	n := g.index.len()
 	accs, full, err := g.group(e, keys)
 	if err != nil {
 		return err
 	}
-	fresh := len(g.found) > n && !g.readBack
+	fresh := g.index.len() > n && !g.readBack
 	for i, c := range g.calls {
 		if fresh {
 			accs[i] = parts[i]
@@ -109,24 +130,28 @@ func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
 func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err error) {
 	i, fresh := g.index.of(keys)
 	if !fresh {
-		return g.found[i].accs, false, nil
+		_, accs = g.at(i)
+		return accs, false, nil
 	}
 	g.readBack = false
-	all := make([]any, len(keys)+len(g.calls))
-	copy(all, keys)
+	from := len(g.cells)
+	g.cells = append(append(g.cells, keys...), make([]any, len(g.calls))...)
+	all := g.cells[from:]
 	if g.disk != nil {
-		b, ok, err := g.disk.Get(g.index.buf)
+		b, ok, err := g.disk.Get(keyOf(nil, keys))
 		if err != nil {
 			return nil, false, err
 		}
 		if ok {
 			g.readBack = true
-			if all, err = decoded(b); err != nil {
+			stored, err := decoded(b)
+			if err != nil {
 				return nil, false, err
 			}
+			copy(all, stored)
 		}
 	}
-	keys, accs = all[:len(keys):len(keys)], all[len(keys):]
+	_, accs = g.at(i)
 	for i, c := range g.calls {
 		if g.readBack {
 			break
@@ -135,7 +160,6 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			return nil, false, err
 		}
 	}
-	g.found = append(g.found, group{keys, accs})
 	// A large group that comes back counts as a small one, or each row would send it to the disk again.
 	return accs, g.add(all, g.room.Most/64), nil
 }
@@ -150,25 +174,26 @@ func (g *Groups) spillIf(full bool, err error) error {
 // spill writes the groups to the disk.
 func (g *Groups) spill() error {
 	d := g.onDisk()
-	for _, f := range g.found {
-		row, err := encoded(f.keys, f.accs)
+	for i := range g.index.len() {
+		keys, accs := g.at(i)
+		row, err := encoded(keys, accs)
 		if err == nil {
-			err = d.Set(keyOf(nil, f.keys), row)
+			err = d.Set(keyOf(nil, keys), row)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	g.index, g.found = newIndex(), nil
+	g.index, g.cells = newIndex(), nil
 	return nil
 }
 
 // Some returns how many groups there are in memory, and the first ones with what the aggregators have.
 func (g *Groups) Some(most int) (n int, groups []any) {
-	for _, f := range g.found[:min(len(g.found), most)] {
-		groups = append(groups, listOf(f.keys, f.accs))
+	for i := range min(g.index.len(), most) {
+		groups = append(groups, value.NewList(slices.Concat(g.at(i))...))
 	}
-	return len(g.found), groups
+	return g.index.len(), groups
 }
 
 // Next emits what the aggregators have of each group, for Combine or Finish. It goes on where it ended, with so many
@@ -177,11 +202,11 @@ func (g *Groups) Next(most int, emit func(keys, accs []any) error) (more bool, e
 	if g.disk != nil {
 		return g.nextOnDisk(most, emit)
 	}
-	for ; g.next < len(g.found); g.next++ {
+	for ; g.next < g.index.len(); g.next++ {
 		if most--; most < 0 {
 			return true, nil
 		}
-		if err := emit(g.found[g.next].keys, g.found[g.next].accs); err != nil {
+		if err := emit(g.at(g.next)); err != nil {
 			return false, err
 		}
 	}

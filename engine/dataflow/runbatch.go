@@ -261,8 +261,10 @@ func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
 		}
 		return false, nil
 	case buf.Kind == batch.Partial:
+		var row []any
 		return r.groups(buf)[0].Next(atOnce, func(keys, parts []any) error {
-			return run(append(keys[:len(keys):len(keys)], value.NewList(parts...)))
+			row = append(append(row[:0], keys...), value.NewList(parts...))
+			return run(row)
 		})
 	default:
 		return r.total(x, buf, outer, run)
@@ -401,7 +403,7 @@ func (w *write) run(x *Exec, keys, parts, outer []any) error {
 		}
 		return nil
 	}
-	row := keys[:len(keys):len(keys)]
+	row := append(make([]any, 0, 8), keys...) // on the stack
 	for _, p := range w.parts {
 		row = append(row, parts[p])
 	}

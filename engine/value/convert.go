@@ -121,6 +121,15 @@ func fromAny(v any, w walk) (any, error) {
 	case []any:
 		es, err := fromSlice(v, w)
 		return NewList(es...), err
+	case []string: // as from strings.Fields and strings.Split; reflection takes twice as long
+		if w.depth >= MaxDepth {
+			return nil, tooDeep()
+		}
+		es := make([]any, len(v))
+		for i, s := range v {
+			es[i] = s
+		}
+		return flatList(es, 1), nil
 	}
 	r := reflect.ValueOf(v)
 	out, err := fromReflect(r, w)
