@@ -167,7 +167,6 @@ func (c *Router) Append(module, name string, v any, level task.AckLevel) (Pendin
 		return nil, fmt.Errorf("append to %s: %w", name, err)
 	}
 	a := &appending{c: c}
-	a.f.Init()
 	a.m = task.Append{Depot: i, Value: v, Level: level, Reply: &a.f}
 	if d.Routed {
 		r.sender.Send(&task.Route{Task: i % r.prog.Tasks, Message: &a.m})

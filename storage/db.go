@@ -28,6 +28,8 @@ type DB struct {
 	copying sync.Mutex // held by what changes copies
 	copies  atomic.Pointer[[]*Copy]
 
+	reclaim reclaimer
+
 	closing  sync.Once
 	closeErr error
 }
@@ -64,6 +66,7 @@ func (db *DB) Close() error {
 		return nil
 	}
 	db.closing.Do(func() {
+		db.reclaim.stop()
 		before := db.fail.get()
 		var err error
 		if before == nil && db.Durable() {

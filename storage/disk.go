@@ -25,6 +25,8 @@ type disk struct {
 	vfs.FS
 	dir  string // the folder of the DB; another one, as of a Checkpoint, is none of disk's business
 	fail *failure
+
+	simulated bool // syncs take no time
 }
 
 func (d *disk) other(name string) bool {
@@ -49,7 +51,7 @@ func (d *disk) open(name string, log bool, f func() (vfs.File, error)) (vfs.File
 	if d.other(name) {
 		return f()
 	}
-	out := &file{d: d, name: name, log: log}
+	out := &file{d: d, name: name, log: log, table: filepath.Ext(name) == ".sst"}
 	return out, d.change(name, func() (err error) {
 		in, err := f()
 		if err == nil {
@@ -162,8 +164,11 @@ type file struct {
 	d        *disk
 	name     string
 	log      bool
-	size     int64 // of a log, so far
-	reserved int64
+	table    bool
+
+	size, synced int64 // bytes written so far, and at the last SyncData
+	// Of a log: the space allocated for it, and the length of the file, which is larger than size if it was recycled.
+	reserved, length int64
 }
 
 // change does what changes the file, unless the DB has stopped.
@@ -187,11 +192,13 @@ func (f *file) explain(err error) error {
 
 func (f *file) Write(p []byte) (int, error) {
 	if !f.d.fail.stopped() {
-		if f.log {
-			f.reserve(int64(len(p)))
+		if f.size += int64(len(p)); f.log {
+			f.reserve()
 		}
 		if _, err := f.File.Write(p); err != nil {
 			f.d.fail.set(f.explain(err))
+		} else if f.table {
+			f.paceTable()
 		}
 	}
 	return len(p), nil
@@ -206,6 +213,10 @@ func (f *file) Sync() error { return f.change(func() error { return f.File.Sync(
 // SyncData makes a log durable. What is synced to a log that nobody finds any more is lost.
 func (f *file) SyncData() error {
 	return f.change(func() error {
+		if f.log {
+			f.extend()
+		}
+		f.synced = f.size
 		if err := f.File.SyncData(); err != nil || !f.log || !f.removed() {
 			return err
 		}
@@ -228,19 +239,6 @@ func (f *file) SyncTo(length int64) (full bool, err error) {
 // Preallocate leaves it to reserve: Pebble asks for the largest log that there may be, 70 MB, for each.
 func (f *file) Preallocate(int64, int64) error { return nil }
 
-// reserve gives a log as much room again as it has, up to 4 MB at a time: a sync is quicker where the file
-// system has no new room to find.
-func (f *file) reserve(more int64) {
-	f.size += more
-	for f.size > f.reserved {
-		n := min(max(f.reserved, 128<<10), 4<<20)
-		if f.File.Preallocate(f.reserved, n) != nil { // the write will tell
-			n = 1 << 40
-		}
-		f.reserved += n
-	}
-}
-
 func (f *file) Prefetch(int64, int64) error { return nil }
 
 func (f *file) Fd() uintptr {
@@ -255,6 +253,7 @@ func (f *file) Stat() (vfs.FileInfo, error) {
 	if f.File != nil {
 		info, err := f.File.Stat()
 		if err == nil {
+			f.length = info.Size()
 			return info, nil
 		}
 		f.d.fail.set(f.explain(err))

@@ -86,7 +86,7 @@ func Open(o Options) (*DB, error) {
 		}
 		names, lerr := o.fs.List(o.Dir)
 		isNew = lerr != nil || len(names) == 0
-		po.FS = &disk{o.fs, o.Dir, db.fail}
+		po.FS = &disk{FS: o.fs, dir: o.Dir, fail: db.fail, simulated: o.Disk != nil}
 	}
 	db.files, db.dir = po.FS, o.Dir
 	reclaims := o.Dir != "" && o.Disk == nil // a simulated disk must not depend on real time

@@ -9,9 +9,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
@@ -24,11 +21,7 @@ import (
 
 // Dial reaches workers, with certificates where there are some.
 func Dial(security *tls.Config) func(ctx context.Context, addr string) (link.Conn, error) {
-	creds := insecure.NewCredentials()
-	if security != nil {
-		creds = credentials.NewTLS(security)
-	}
-	return link.GRPC(grpc.WithTransportCredentials(creds))
+	return link.Network(security)
 }
 
 // Opened is a cluster of other processes, as a program outside of it sees it.

@@ -105,6 +105,12 @@ func (w *workerConn) Receive(l *link.Link, messages [][]byte) {
 	}
 }
 
+// TryReceive implements link.Immediate.
+func (w *workerConn) TryReceive(l *link.Link, message []byte) bool {
+	w.Receive(l, [][]byte{message})
+	return true
+}
+
 func (w *workerConn) take(messages [][]byte) error {
 	w.taking.Lock()
 	defer w.taking.Unlock()

@@ -29,7 +29,7 @@ func (l *Link) carry(c Conn) bool {
 func (l *Link) write(c Conn) error {
 	for {
 		l.mu.Lock()
-		for l.conn == c && l.err == nil && !l.out.ready() && !l.in.owes() {
+		for l.conn == c && (l.sending == c || l.err == nil && !l.out.ready() && !l.in.owes()) {
 			l.work.Wait()
 		}
 		l.mu.Unlock()
@@ -41,6 +41,10 @@ func (l *Link) write(c Conn) error {
 			l.mu.Unlock()
 			return nil
 		}
+		if l.sending == c { // sendDirectly has begun meanwhile
+			l.mu.Unlock()
+			continue
+		}
 		if l.err != nil {
 			say := l.say
 			l.mu.Unlock()
@@ -49,20 +53,32 @@ func (l *Link) write(c Conn) error {
 			}
 			return c.Send([][]byte{encodeEnd(say)})
 		}
-		h := head{kind: kindConfirmed, confirmed: l.in.tell()}
-		var body [][]byte
-		if l.out.ready() {
-			var f *frame
-			f, h.number = l.out.take()
-			h.kind, h.total, h.offset = f.kind, uint64(f.total), uint64(f.offset)
-			body = f.body
-		}
+		err := l.sendFrame(c)
 		l.mu.Unlock()
-		frame := append(make([][]byte, 0, 1+len(body)), h.append(make([]byte, 0, longestHead)))
-		if err := c.Send(append(frame, body...)); err != nil {
+		if err != nil {
 			return err
 		}
 	}
+}
+
+// sendFrame sends the next frame, or only a confirmation. l.mu is held, and is released while the frame is sent.
+func (l *Link) sendFrame(c Conn) error {
+	h := head{kind: kindConfirmed, confirmed: l.in.tell()}
+	var body [][]byte
+	if l.out.ready() {
+		var f *frame
+		f, h.number = l.out.take()
+		h.kind, h.total, h.offset = f.kind, uint64(f.total), uint64(f.offset)
+		body = f.body
+	}
+	l.sending = c
+	l.mu.Unlock()
+	frame := append(make([][]byte, 0, 1+len(body)), h.append(make([]byte, 0, longestHead)))
+	err := c.Send(append(frame, body...))
+	if l.mu.Lock(); l.sending == c {
+		l.sending = nil
+	}
+	return err
 }
 
 // read takes frames until c breaks. After the end of the link it waits for the other side to close.
@@ -92,8 +108,9 @@ func (l *Link) take(c Conn, b []byte) error {
 	}
 	l.reading.Lock()
 	defer l.reading.Unlock()
+	messages := 0
 	if h.kind == kindMessages && err == nil {
-		err = whole(rest)
+		messages, err = count(rest)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -117,7 +134,8 @@ func (l *Link) take(c Conn, b []byte) error {
 		f.messages = nil
 	}
 	l.in.add(f)
-	if l.in.begin() {
+	l.turns.count(-messages)
+	if l.in.begin() && (messages != 1 || !l.deliverDirectly()) {
 		l.host.running.Go(l.deliver)
 	}
 	return nil

@@ -6,7 +6,8 @@
 // the same process after a break. A process that starts again is another one, with a larger incarnation; whoever talked
 // to the one before is told so (Handler.Gone).
 //
-// How the bytes travel stands behind Conn: gRPC between processes (Register, GRPC), Memory in tests.
+// Conn hides the transport. Processes use length-prefixed frames over TCP or TLS (Network, Listen), or a gRPC stream if
+// one of them is of an earlier release. Tests use Memory.
 //
 // # What travels
 //

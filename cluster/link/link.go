@@ -41,6 +41,9 @@ type Link struct {
 	say    *ending     // what the other side is told of it
 	mute   bool        // the handler is told nothing more
 
+	sending Conn // the connection on which a frame is being sent, or nil
+	turns   alternation
+
 	out   outbox
 	rooms []room
 	most  int // the largest most of rooms
@@ -82,8 +85,13 @@ func (l *Link) Send(message []byte) error {
 		return l.err
 	}
 	l.out.add(message)
+	replies := l.turns.replies()
+	l.turns.count(1)
+	sent := replies && l.sendDirectly()
 	l.mu.Unlock()
-	l.work.Signal()
+	if !sent {
+		l.work.Broadcast()
+	}
 	return nil
 }
 

@@ -186,13 +186,13 @@ func encodeEnd(e *ending) []byte {
 	return append(binary.AppendUvarint([]byte{kindEnd}, codeOf(e.kind)), e.text...)
 }
 
-// whole says whether the messages of a frame can be split.
-func whole(b []byte) error {
+// count returns the number of messages in a frame, or why it cannot be split.
+func count(b []byte) (n int, err error) {
 	r := reader{b: b}
-	for len(r.b) > 0 {
+	for ; len(r.b) > 0; n++ {
 		r.bytes()
 	}
-	return r.err()
+	return n, r.err()
 }
 
 // split appends the messages of a frame to out. They lie in b, each with no room behind it.

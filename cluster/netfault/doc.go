@@ -3,8 +3,8 @@
 // does not change.
 //
 // The environment variable [Variable] tells each process its node and the directory that lists the isolated nodes. A
-// process names its node in every gRPC call. The server refuses a call that crosses a partition, and closes open
-// streams when a partition begins.
+// process names its node in every gRPC call and link. The server refuses one that crosses a partition, and closes the
+// open ones when a partition begins.
 //
 // The CLI and client programs are not nodes, so they always reach both sides. If the variable is not set, the package
 // has no effect.

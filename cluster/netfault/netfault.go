@@ -2,6 +2,7 @@ package netfault
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -117,7 +118,15 @@ func (s *Side) DialOptions() []grpc.DialOption {
 	if s == nil {
 		return nil
 	}
-	return []grpc.DialOption{grpc.WithUserAgent(agent + s.cluster() + "/" + s.node)}
+	return []grpc.DialOption{grpc.WithUserAgent(s.Agent())}
+}
+
+// Agent names this process's node to the process that it calls. It is empty outside a local cluster.
+func (s *Side) Agent() string {
+	if s == nil {
+		return ""
+	}
+	return agent + s.cluster() + "/" + s.node
 }
 
 // ServerOptions are those of a server that other nodes call.
@@ -131,20 +140,30 @@ func (s *Side) ServerOptions() []grpc.ServerOption {
 // enter is asked before each call.
 func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, error) {
 	who, _, _ := strings.Cut(strings.Join(call.Header.Get("user-agent"), " "), " ")
+	ctx, err := s.Admit(ctx, who)
+	if err != nil {
+		return ctx, status.Error(codes.Unavailable, err.Error())
+	}
+	return ctx, nil
+}
+
+// Admit refuses a caller, named by its Agent, that is on the other side of a partition. Otherwise it returns a context
+// that ends with ctx, or when a partition separates the two.
+func (s *Side) Admit(ctx context.Context, who string) (context.Context, error) {
 	who, isNode := strings.CutPrefix(who, agent)
 	cluster, from, _ := strings.Cut(who, "/")
 	switch {
-	case !isNode:
+	case s == nil || !isNode:
 		return ctx, nil
 	case cluster != s.cluster():
-		return ctx, status.Error(codes.Unavailable, "this address now belongs to a node of another cluster")
+		return ctx, errors.New("this address now belongs to a node of another cluster")
 	case from == s.node:
 		return ctx, nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.apart(from) {
-		return ctx, status.Error(codes.Unavailable, fmt.Sprintf("%s and %s are partitioned from each other", from, s.node))
+		return ctx, fmt.Errorf("%s and %s are partitioned from each other", from, s.node)
 	}
 	ctx, end := context.WithCancel(ctx)
 	o := &stream{from, end}

@@ -39,6 +39,18 @@ type fenced struct {
 	incarnation uint64
 }
 
+// TryReceive implements link.Immediate.
+func (f *fenced) TryReceive(l *link.Link, message []byte) bool {
+	if !f.p.fencing.TryRLock() {
+		return false
+	}
+	defer f.p.fencing.RUnlock()
+	if f.incarnation >= f.p.fence {
+		f.caller.Receive(l, [][]byte{message})
+	}
+	return true
+}
+
 // Receive implements link.Handler.
 func (f *fenced) Receive(l *link.Link, messages [][]byte) {
 	f.p.fencing.RLock()

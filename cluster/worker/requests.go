@@ -36,6 +36,17 @@ func (r *requests) take(m task.Message) {
 	}
 }
 
+// TryReceive implements link.Immediate. It declines whenever backpressure is near.
+func (c *caller) TryReceive(l *link.Link, message []byte) bool {
+	for _, in := range c.w.inboxes {
+		if in.received.Load()-in.handled.Load()+int64(len(message)) > in.limit/2 {
+			return false
+		}
+	}
+	c.Receive(l, [][]byte{message})
+	return true
+}
+
 func (r *requests) sendParts(to task.Reply) task.SendParts {
 	return func(parts [][]byte, sent func()) {
 		if r.w.ended() {

@@ -18,3 +18,10 @@ func scans(p []Nav) bool {
 		return !slices.Contains(few, n.Name) || slices.ContainsFunc(n.Paths, scans)
 	})
 }
+
+// IsLookup reports whether the path only follows keys, and so visits at most one place.
+func (c *Compiled) IsLookup() bool {
+	return !slices.ContainsFunc(c.nav, func(n Nav) bool {
+		return n.Name != "Key" && n.Name != "Must" && n.Name != "NilToVal"
+	})
+}

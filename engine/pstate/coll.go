@@ -259,11 +259,10 @@ func (c *coll) ensure() error {
 
 // ensureElem creates an element that holds structures, unless it exists.
 func (c *coll) ensureElem(k any) error {
-	key := c.rowKey(nil, k)
-	_, ok, err := c.p.rows.get(key, c.view)
-	if err != nil || ok {
+	if ok, err := c.Has(k); err != nil || ok {
 		return err
 	}
+	key := c.rowKey(nil, k)
 	q, err := c.check(k, nil)
 	if err == nil && c.pl.s.Kind == ListSchema {
 		err = c.inRange(k)

@@ -13,7 +13,7 @@ const maxGaps = 4096
 // empty remembers that a view has no row in a range.
 func (r *rows) empty(g span, v View) {
 	r.reads.Dead += g.worth
-	if v == Committed || r.dirty.Len() == 0 && len(r.gone) == 0 {
+	if v == Committed || r.dirty.len() == 0 && len(r.gone) == 0 {
 		r.gaps[0].addGap(g)
 	}
 	r.gaps[1].addGap(g)
@@ -21,7 +21,7 @@ func (r *rows) empty(g span, v View) {
 		return
 	}
 	var there []string
-	r.dirty.Ascend(g.lo, func(k string, w *row) bool {
+	r.dirty.ordered().Ascend(g.lo, func(k string, w *row) bool {
 		if k < g.hi && w.has {
 			there = append(there, k)
 		}

@@ -162,7 +162,7 @@ func (r *rows) frozen(snap *storage.Snapshot, v View) *rows {
 		f.gaps[i].Map, f.gaps[i].viewed = r.gaps[v.index()].view(), true
 	}
 	if v == Pending {
-		f.dirty.Map, f.hidden.Map = r.dirty.view(), r.hidden.view()
+		f.dirty.tree.Map, f.hidden.Map = r.dirty.ordered().view(), r.hidden.view()
 	}
 	return f
 }

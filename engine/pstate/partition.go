@@ -118,7 +118,7 @@ func Open(db *storage.DB, module uint32, task, object int, d *Definition) *Parti
 func (p *Partition) Share(b *Budget) { p.rows.budget = b }
 
 // Waiting is how many rows have changed since the last Settle.
-func (p *Partition) Waiting() int { return p.rows.dirty.Len() }
+func (p *Partition) Waiting() int { return p.rows.dirty.len() }
 
 // Definition returns what the partition was opened with.
 func (p *Partition) Definition() *Definition { return p.def }
@@ -257,7 +257,7 @@ func (p *Partition) clear() error {
 }
 
 // Dirty reports whether writes are waiting.
-func (p *Partition) Dirty() bool { return p.rows.dirty.Len() > 0 || len(p.rows.gone) > 0 }
+func (p *Partition) Dirty() bool { return p.rows.dirty.len() > 0 || len(p.rows.gone) > 0 }
 
 // Flush adds the waiting writes to a batch. When the batch is applied, Settle ends the wait.
 func (p *Partition) Flush(b *storage.Batch) {

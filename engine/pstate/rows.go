@@ -57,7 +57,7 @@ type rows struct {
 	buf    []byte
 	reads  Reads
 
-	dirty tree[*row]
+	dirty dirtyRows
 	// gone are the ranges that the batch deletes, as they came, and hidden the same for looking up. What was
 	// written there since is dirty.
 	gone   []span
@@ -229,7 +229,7 @@ func (r *rows) get(key []byte, v View) (any, bool, error) {
 	if v == Pending && (len(r.gone) > 0 || r.still) {
 		w := r.cached(key)
 		if r.still {
-			w, _ = r.dirty.Get(string(key))
+			w, _ = r.dirty.ordered().Get(string(key))
 		}
 		switch {
 		case w != nil && (w.dirty || r.still):
@@ -267,14 +267,14 @@ func (r *rows) write(key []byte, val any, has bool) {
 		// What is committed is not known and not needed by the owner; another reader of it
 		// goes to storage.
 		w = &row{key: string(key), dirty: true, had: true, was: unread, since: r.begun}
-		r.wait(w)
+		r.dirty.add(w)
 		r.keep(w)
 	case r.live > 0 && w.since != r.begun:
 		w = r.replace(w)
 	}
 	if !w.dirty {
 		w.was, w.had, w.dirty = w.val, w.has, true
-		r.wait(w)
+		r.dirty.add(w)
 	}
 	w.val, w.has, w.used = val, has, true
 	if r.noting > 0 {
@@ -287,11 +287,6 @@ func (r *rows) write(key []byte, val any, has bool) {
 	}
 }
 
-func (r *rows) wait(w *row) {
-	r.dirty.change()
-	r.dirty.Set(w.key, w)
-}
-
 // replace puts a copy of a row in its place; whoever has the row keeps it as it is.
 func (r *rows) replace(w *row) *row {
 	c := *w
@@ -300,7 +295,7 @@ func (r *rows) replace(w *row) *row {
 	r.cache[c.key], r.last = &c, &c
 	r.queue = append(r.queue, &c)
 	if c.dirty {
-		r.wait(&c)
+		r.dirty.replace(&c)
 	}
 	return &c
 }
@@ -313,7 +308,7 @@ func (r *rows) hold() {
 
 func (r *rows) release() {
 	if r.live--; r.live == 0 {
-		r.dirty.viewed, r.hidden.viewed = false, false
+		r.dirty.tree.viewed, r.hidden.viewed = false, false
 	}
 }
 
@@ -323,7 +318,7 @@ var unread any = &struct{ s string }{"unread"}
 // clear deletes all rows of a range of keys.
 func (r *rows) clear(lo, hi string) {
 	var waiting []*row
-	r.dirty.Ascend(lo, func(k string, w *row) bool {
+	r.dirty.ordered().Ascend(lo, func(k string, w *row) bool {
 		if k < hi && w.has {
 			waiting = append(waiting, w)
 		}
@@ -343,37 +338,39 @@ func (r *rows) clear(lo, hi string) {
 // flush hands the waiting writes to a batch.
 func (r *rows) flush(b *storage.Batch) {
 	r.erase(b)
-	var key, val []byte
-	r.dirty.Scan(func(k string, w *row) bool {
-		key = r.stored(key[:0], k)
-		switch {
+	r.dirty.sort() // the store inserts sorted keys faster
+	buf := r.buf
+	for w := range r.dirty.all {
+		buf = r.stored(buf[:0], w.key)
+		switch n := len(buf); {
 		case w.has:
-			val = value.Encode(val[:0], w.val)
+			buf = value.Encode(buf, w.val)
 			r.add(w, -1)
-			w.size = decodedSize(w.val, len(val))
+			w.size = decodedSize(w.val, len(buf)-n)
 			r.add(w, 1)
-			b.Set(key, val)
+			b.Set(buf[:n], buf[n:])
 		case w.had:
-			b.Delete(key)
+			b.Delete(buf)
 		}
-		return true
-	})
+	}
+	if cap(buf) <= 4<<10 { // a large row does not keep its buffer
+		r.buf = buf
+	}
 }
 
 // settle ends the batch: its writes are committed, or, when keep is false, forgotten.
 func (r *rows) settle(keep bool) {
-	r.dirty.Scan(func(k string, w *row) bool {
+	for w := range r.dirty.all {
 		if !keep {
 			if w.was == unread || r.live > 0 {
 				r.forget(w)
-				return true
+				continue
 			}
 			w.val, w.has = w.was, w.had
 		}
 		w.was, w.had, w.dirty = nil, false, false
-		return true
-	})
-	r.dirty.Clear()
+	}
+	r.dirty.clear()
 	r.settleErased(keep)
 	r.gone = r.gone[:0]
 	r.hidden.Clear()

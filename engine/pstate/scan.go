@@ -80,8 +80,8 @@ func (r *rows) begin(lo, hi string, backward bool, v View) (*scan, error) {
 			s.seek(to)
 		}
 	}
-	if v == Pending && (r.dirty.Len() > 0 || r.hidden.Len() > 0) {
-		s.dirty, s.gone = r.dirty.view(), r.hidden.view()
+	if v == Pending && (r.dirty.len() > 0 || r.hidden.Len() > 0) {
+		s.dirty, s.gone = r.dirty.ordered().view(), r.hidden.view()
 		s.wait = s.dirty.Iter()
 		s.seekWaiting(s.start())
 	}

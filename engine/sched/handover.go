@@ -150,7 +150,7 @@ func (g *realPool) finished() func() bool {
 		all := true
 		for i, w := range g.here {
 			w.mu.Lock()
-			rested[i] = rested[i] || w.waiting && len(w.in) == 0 && w.th.Idle()
+			rested[i] = rested[i] || w.resting()
 			w.mu.Unlock()
 			all = all && rested[i]
 		}
@@ -192,7 +192,7 @@ func (g *realPool) quiet() bool {
 		defer w.mu.Unlock()
 	}
 	for _, w := range g.here {
-		if !w.waiting || len(w.in) > 0 || !w.th.Idle() {
+		if !w.resting() {
 			return false
 		}
 	}

@@ -29,8 +29,14 @@ func (r *Real) NowMillis() int64 {
 
 // Wait implements Scheduler.
 func (r *Real) Wait(ctx context.Context, f *task.Future) (any, error) {
+	done := f.Done()
+	select { // this takes no lock, unlike the select below
+	case <-done:
+		return f.Result()
+	default:
+	}
 	select {
-	case <-f.Done():
+	case <-done:
 		return f.Result()
 	case <-ctx.Done():
 		select {
@@ -110,7 +116,7 @@ func (g *realPool) Send(m task.Message) {
 	w := g.loopOf(m)
 	if w == nil {
 		g.push(m)
-	} else if !w.send(m) && !g.door.take(m) {
+	} else if !w.borrow(m) && !w.send(m) && !g.door.take(m) {
 		task.Refuse(m, g.why)
 	}
 }
@@ -192,10 +198,13 @@ type threadLoop struct {
 	over  chan struct{} // closed when the loop has ended
 	// timer is stopped outside of take.
 	timer *time.Timer
+	// awake is held by the goroutine that may run a turn: the loop, except while it sleeps, or a caller of borrow.
+	awake sync.Mutex
 
 	mu      sync.Mutex
 	in      []task.Message
 	waiting bool
+	lent    bool // borrow is running a turn
 	held    bool // for clients
 	stopped bool
 	emptied bool // after stopped: nobody looks at in any more
@@ -287,22 +296,29 @@ func (w *threadLoop) take(spare []task.Message) (ms []task.Message, ok bool) {
 		}
 		w.waiting = true
 		w.mu.Unlock()
-		if !timed {
-			<-w.wake
-			continue
-		}
-		if w.timer == nil {
-			w.timer = time.NewTimer(wait)
-		} else {
-			w.timer.Reset(wait)
-		}
-		select {
-		case <-w.wake:
-		case <-w.timer.C:
-			w.cancelWait()
-		}
-		w.timer.Stop()
+		w.sleep(wait, timed)
 	}
+}
+
+// sleep waits for a wake-up, or at most for wait if timed is set.
+func (w *threadLoop) sleep(wait time.Duration, timed bool) {
+	w.awake.Unlock()
+	defer w.awake.Lock()
+	if !timed {
+		<-w.wake
+		return
+	}
+	if w.timer == nil {
+		w.timer = time.NewTimer(wait)
+	} else {
+		w.timer.Reset(wait)
+	}
+	select {
+	case <-w.wake:
+	case <-w.timer.C:
+		w.cancelWait()
+	}
+	w.timer.Stop()
 }
 
 // cancelWait ends a wait that a timer ended; a wake-up that came just then is taken too.
@@ -320,6 +336,7 @@ func (w *threadLoop) cancelWait() {
 func (w *threadLoop) loop() {
 	defer w.g.running.Done()
 	defer close(w.over)
+	w.awake.Lock()
 	var spare []task.Message
 	for {
 		runtime.Gosched()
@@ -328,25 +345,32 @@ func (w *threadLoop) loop() {
 			return
 		}
 		w.sort(ms)
-		now := w.g.now()
-		w.th.SetClock(now, w.g.clock.NowMillis())
-		w.runs = ms
-		w.fate.Store(open)
-		batch := w.th.Run(now, ms)
-		if !w.fate.CompareAndSwap(open, counts) {
+		if !w.runTurn(w.g.now(), ms) {
 			return
 		}
-		if rest := ms[w.th.Handled():]; len(rest) > 0 {
-			w.mu.Lock()
-			w.in = slices.Insert(w.in, 0, rest...)
-			w.mu.Unlock()
-		}
-		sends := commitTurn(w.g.env, w.th, batch, task.Reply.Answer)
-		w.deliver(sends)
-		w.th.Recycle(sends)
-		clear(ms)
 		spare = ms[:0]
 	}
+}
+
+// runTurn runs and commits one turn, and clears ms. It returns false if the turn was forsaken.
+func (w *threadLoop) runTurn(now int64, ms []task.Message) bool {
+	w.th.SetClock(now, w.g.clock.NowMillis())
+	w.runs = ms
+	w.fate.Store(open)
+	batch := w.th.Run(now, ms)
+	if !w.fate.CompareAndSwap(open, counts) {
+		return false
+	}
+	if rest := ms[w.th.Handled():]; len(rest) > 0 {
+		w.mu.Lock()
+		w.in = slices.Insert(w.in, 0, rest...)
+		w.mu.Unlock()
+	}
+	sends := commitTurn(w.g.env, w.th, batch, task.Reply.Answer)
+	w.deliver(sends)
+	w.th.Recycle(sends)
+	clear(ms)
+	return true
 }
 
 // sort puts the messages of each task together, in the order in which they came: what they read and

@@ -1,30 +1,53 @@
 package task
 
-import "sync/atomic"
+import (
+	"sync"
+	"sync/atomic"
+)
 
-// Future is an answer that is on its way.
+// Future is an answer that is on its way. The zero value has no answer yet.
 type Future struct {
+	v   any
+	err error
+
+	mu sync.Mutex
+	// done is created only for a caller who has to wait.
 	done chan struct{}
-	v    any
-	err  error
 	// gaveUp says that nobody waits any more.
 	gaveUp atomic.Bool
 }
 
-// NewFuture returns a future without an answer.
-func NewFuture() *Future { return &Future{done: make(chan struct{})} }
+// closedChannel is the channel of every Future that was answered before it was awaited.
+var closedChannel = func() chan struct{} {
+	c := make(chan struct{})
+	close(c)
+	return c
+}()
 
-// Init makes a zero Future ready.
-func (f *Future) Init() { f.done = make(chan struct{}) }
+// NewFuture returns a future without an answer.
+func NewFuture() *Future { return &Future{} }
 
 // Answer implements Reply.
 func (f *Future) Answer(v any, err error) {
+	f.mu.Lock()
 	f.v, f.err = v, err
-	close(f.done)
+	waiting := f.done
+	f.done = closedChannel
+	f.mu.Unlock()
+	if waiting != nil {
+		close(waiting)
+	}
 }
 
 // Done is closed when the answer is there.
-func (f *Future) Done() <-chan struct{} { return f.done }
+func (f *Future) Done() <-chan struct{} {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.done == nil {
+		f.done = make(chan struct{})
+	}
+	return f.done
+}
 
 // Result returns the answer, when Done is closed.
 func (f *Future) Result() (any, error) { return f.v, f.err }

@@ -87,8 +87,11 @@ func (w *wire) appender(by *string, after **trace.Link) {
 	}
 	*by = text
 	name, more, ok := strings.Cut(text, linkSign)
+	if !ok {
+		return
+	}
 	var l trace.Link
-	if ok && json.Unmarshal([]byte(more), &l) == nil && l.Module != "" {
+	if json.Unmarshal([]byte(more), &l) == nil && l.Module != "" {
 		*by, *after = name, &l
 	}
 }

@@ -14,9 +14,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
-
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -242,22 +239,7 @@ func (p *process) listen(server link.Server) (address net.Addr, stop func(), err
 	if err != nil {
 		return nil, nil, err
 	}
-	options := link.ServerOptions()
-	if p.server != nil {
-		options = append(options, grpc.Creds(credentials.NewTLS(p.server)))
-	}
-	s := grpc.NewServer(options...)
-	link.Register(s, server)
-	var serving sync.WaitGroup
-	serving.Go(func() {
-		if err := s.Serve(l); err != nil {
-			fmt.Fprintln(p.log, err)
-		}
-	})
-	return l.Addr(), func() {
-		s.Stop()
-		serving.Wait()
-	}, nil
+	return l.Addr(), link.Listen(l, p.server, server, func(err error) { fmt.Fprintln(p.log, err) }), nil
 }
 
 // logged is a writer for several goroutines.

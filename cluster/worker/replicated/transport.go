@@ -172,6 +172,12 @@ func (in incoming) Receive(l *link.Link, messages [][]byte) {
 	}
 }
 
+// TryReceive implements link.Immediate.
+func (in incoming) TryReceive(l *link.Link, message []byte) bool {
+	in.Receive(l, [][]byte{message})
+	return true
+}
+
 // Gone implements link.Handler.
 func (in incoming) Gone(_ *link.Link, why error) {
 	if s, _ := in.r.driver.watch(); errors.Is(why, link.ErrClosed) && s.leader == in.from && in.r.staying.Err() != nil {

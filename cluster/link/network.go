@@ -1,0 +1,168 @@
+package link
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
+)
+
+// preface is what each side of a tcpConn sends first. It has the length of HTTP/2's preface, so a server that knows
+// only gRPC rejects it at once. One frame follows: the dialer's netfault agent, or the listener's reason to refuse.
+const preface = "ramalink frames 1\r\n\r\n\r\n\n"
+
+func credentialsOf(security *tls.Config) credentials.TransportCredentials {
+	if security == nil {
+		return insecure.NewCredentials()
+	}
+	return credentials.NewTLS(security)
+}
+
+// Network returns what Options.Dial needs to reach other processes; security is nil for connections without TLS. It
+// falls back to gRPC for a process of an earlier release.
+func Network(security *tls.Config) func(ctx context.Context, addr string) (Conn, error) {
+	creds := credentialsOf(security)
+	fallback := GRPC(grpc.WithTransportCredentials(creds))
+	return func(ctx context.Context, addr string) (Conn, error) {
+		limited, cancel := context.WithTimeout(ctx, greetingTime)
+		defer cancel()
+		raw, err := new(net.Dialer).DialContext(limited, "tcp", addr)
+		if err != nil {
+			return nil, err
+		}
+		stop := context.AfterFunc(limited, func() { raw.Close() })
+		c, refusal, err := dialTCP(limited, creds, addr, raw)
+		if inTime := stop(); inTime && err == nil && refusal == "" {
+			c.keepAlive(beat)
+			return c, nil
+		}
+		raw.Close()
+		switch {
+		case limited.Err() != nil:
+			return nil, fmt.Errorf("%s accepted the connection but did not respond: %w", addr, limited.Err())
+		case err != nil: // gRPC also explains why a TLS handshake fails
+			return fallback(ctx, addr)
+		}
+		return nil, errors.New(refusal)
+	}
+}
+
+func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr string, raw net.Conn) (
+	c *tcpConn, refusal string, err error,
+) {
+	stream, _, err := creds.ClientHandshake(ctx, addr, raw)
+	if err != nil {
+		return nil, "", err
+	}
+	c = newTCPConn(raw, stream)
+	if err := c.sendPreface(netfault.Self().Agent()); err != nil {
+		return nil, "", err
+	}
+	if _, ours, err := readPreface(c.in); !ours {
+		return nil, "", errors.Join(err, ErrProtocol)
+	}
+	refusal, err = c.receiveText()
+	return c, refusal, err
+}
+
+// sendPreface ends the text with a newline, because an empty frame is not delivered.
+func (c *tcpConn) sendPreface(text string) error {
+	_, _ = c.out.WriteString(preface) // Send reports the error
+	return c.Send([][]byte{[]byte(text + "\n")})
+}
+
+func (c *tcpConn) receiveText() (string, error) {
+	b, err := c.Receive()
+	return string(bytes.TrimSuffix(b, []byte("\n"))), err
+}
+
+// readPreface reads until the bytes are the preface or differ from it.
+func readPreface(r io.Reader) (read []byte, ours bool, err error) {
+	read = make([]byte, 0, len(preface))
+	for err == nil && len(read) < len(preface) && string(read) == preface[:len(read)] {
+		var n int
+		n, err = r.Read(read[len(read):cap(read)])
+		read = read[:len(read)+n]
+	}
+	return read, string(read) == preface, err
+}
+
+// Listen passes the connections of a listener to a server, whether they use Network's own framing or gRPC. It reports
+// an error that ends the listener. The function that it returns closes the listener and all connections.
+func Listen(l net.Listener, security *tls.Config, server Server, report func(error)) (stop func()) {
+	alive, end := context.WithCancel(context.Background())
+	s := grpc.NewServer(append(ServerOptions(), grpc.Creds(&dispatcher{credentialsOf(security), alive, server}))...)
+	Register(s, server)
+	var serving sync.WaitGroup
+	serving.Go(func() {
+		if err := s.Serve(l); err != nil && alive.Err() == nil {
+			report(err)
+		}
+	})
+	return func() {
+		end()
+		s.Stop()
+		serving.Wait()
+	}
+}
+
+// A dispatcher takes the connections that begin with the preface away from a gRPC server, after the TLS handshake.
+type dispatcher struct {
+	credentials.TransportCredentials
+	alive  context.Context
+	server Server
+}
+
+func (d *dispatcher) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	defer context.AfterFunc(d.alive, func() { raw.Close() })()
+	stream, info, err := d.TransportCredentials.ServerHandshake(raw)
+	if err != nil {
+		return nil, nil, err
+	}
+	read, ours, err := readPreface(stream)
+	if ours {
+		go d.serve(newTCPConn(raw, stream))
+		return nil, nil, credentials.ErrConnDispatched
+	}
+	return &replayed{stream, io.MultiReader(bytes.NewReader(read), stream)}, info, err
+}
+
+func (d *dispatcher) serve(c *tcpConn) {
+	defer c.Close()
+	alive, end := context.WithCancel(d.alive)
+	defer end()
+	context.AfterFunc(alive, c.Close)
+	c.keepAlive(beat)
+	agent, err := c.receiveText()
+	if err != nil || c.raw.SetDeadline(time.Time{}) != nil { // gRPC has set one for the handshake
+		return
+	}
+	connected, err := netfault.Self().Admit(alive, agent)
+	if err != nil {
+		_ = c.sendPreface(err.Error()) // the dialer retries in any case
+		return
+	}
+	context.AfterFunc(connected, c.Close)
+	if c.sendPreface("") == nil {
+		d.server.Serve(c)
+	}
+}
+
+// replayed is a connection whose first bytes have been read already.
+type replayed struct {
+	net.Conn
+	from io.Reader
+}
+
+func (r *replayed) Read(p []byte) (int, error) { return r.from.Read(p) }

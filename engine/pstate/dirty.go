@@ -1,0 +1,67 @@
+package pstate
+
+import (
+	"slices"
+	"strings"
+)
+
+// dirtyRows are the rows that the running batch has changed. Most batches need them in order only once, at the end, so
+// the rows are kept in a slice until a scan asks for the tree.
+type dirtyRows struct {
+	tree   tree[*row]
+	recent []*row // not in the tree
+}
+
+func (d *dirtyRows) len() int { return d.tree.Len() + len(d.recent) }
+
+// add adds a row that was not dirty.
+func (d *dirtyRows) add(w *row) { d.recent = append(d.recent, w) }
+
+// replace replaces the row that has the same key.
+func (d *dirtyRows) replace(w *row) {
+	d.ordered().change()
+	d.tree.Set(w.key, w)
+}
+
+// ordered returns all rows as a tree.
+func (d *dirtyRows) ordered() *tree[*row] {
+	if len(d.recent) > 0 {
+		d.tree.change()
+		for _, w := range d.recent {
+			d.tree.Set(w.key, w)
+		}
+		d.forgetRecent()
+	}
+	return &d.tree
+}
+
+// sort makes all yield the rows in the order of their keys.
+func (d *dirtyRows) sort() {
+	if d.tree.Len() > 0 {
+		d.ordered()
+	}
+	slices.SortFunc(d.recent, func(a, b *row) int { return strings.Compare(a.key, b.key) })
+}
+
+func (d *dirtyRows) all(yield func(*row) bool) {
+	more := true
+	d.tree.Scan(func(_ string, w *row) bool {
+		more = yield(w)
+		return more
+	})
+	for i := 0; more && i < len(d.recent); i++ {
+		more = yield(d.recent[i])
+	}
+}
+
+func (d *dirtyRows) clear() {
+	d.tree.Clear()
+	d.forgetRecent()
+}
+
+func (d *dirtyRows) forgetRecent() {
+	clear(d.recent)
+	if d.recent = d.recent[:0]; cap(d.recent) > 1024 {
+		d.recent = nil
+	}
+}

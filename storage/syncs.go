@@ -1,0 +1,46 @@
+package storage
+
+import "runtime"
+
+// Every acknowledged write waits for a sync of the log. This file keeps those syncs short.
+
+const (
+	// smallSync is the size below which a sync is dominated by the file system's metadata rather than by the data.
+	smallSync = 64 << 10
+	// tableSync is how much of a table is written between two syncs. A sync of the log queues behind those of tables,
+	// and syncing a whole table at once blocks the disk for several milliseconds.
+	tableSync = 128 << 10
+)
+
+var zeros [256 << 10]byte
+
+// reserve allocates as much space as the log already has, up to 4 MB at a time, so that a sync need not find free
+// blocks.
+func (f *file) reserve() {
+	for f.size > f.reserved {
+		n := min(max(f.reserved, 128<<10), 4<<20)
+		if f.File.Preallocate(f.reserved, n) != nil { // the next write reports the error
+			n = 1 << 40
+		}
+		f.reserved += n
+	}
+}
+
+// extend appends zeros to a log that has grown by a small amount. The next writes then change neither the length of the
+// file nor its blocks, so ext4 and XFS sync them without a journal commit, in about half the time. Pebble treats zeros
+// like the stale contents of a recycled log: as the end.
+func (f *file) extend() {
+	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.length || f.size-f.synced > smallSync {
+		return
+	}
+	n := min(max(f.size, 32<<10), int64(len(zeros)))
+	f.length = f.size + n
+	_, _ = f.File.WriteAt(zeros[:n], f.size) // if the disk is full, the next write reports it
+}
+
+// paceTable syncs a table that is being written, if enough of it is waiting.
+func (f *file) paceTable() {
+	if f.size-f.synced >= tableSync && !f.d.simulated {
+		_ = f.SyncData() // a failure stops the DB
+	}
+}
