@@ -259,11 +259,10 @@ func (c *coll) ensure() error {
 
 // ensureElem creates an element that holds structures, unless it exists.
 func (c *coll) ensureElem(k any) error {
-	key := c.rowKey(nil, k)
-	_, ok, err := c.p.rows.get(key, c.view)
-	if err != nil || ok {
+	if ok, err := c.Has(k); err != nil || ok {
 		return err
 	}
+	key := c.rowKey(nil, k)
 	q, err := c.check(k, nil)
 	if err == nil && c.pl.s.Kind == ListSchema {
 		err = c.inRange(k)
@@ -391,7 +390,7 @@ func (c *coll) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool, er
 			v = c.child(q, k, []byte(key[2:]))
 		}
 		if c.p.tick != nil {
-			if err := c.p.tick(); err != nil {
+			if err := c.p.tick(k, v); err != nil {
 				return false, err
 			}
 		}

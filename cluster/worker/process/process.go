@@ -14,9 +14,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
-
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/client"
@@ -98,7 +95,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if len(m.Errs) > 0 { // such as a missing secret, which must fail an update before the old workers stop
 		return dataflow.Join(m.Errs...)
 	}
-	worker.KeepHeadroom()
+	budget := worker.Budget(p.spec.Memory)
+	worker.KeepHeadroom(budget)
 	if p.spec.TLSDir != "" {
 		if p.server, p.out, err = certs.Node(p.spec.TLSDir); err != nil {
 			return err
@@ -114,7 +112,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	}
 	cfg := worker.Config{
 		Instance: p.spec.Instance, Worker: p.spec.Worker, Workers: p.spec.Workers, Incarnation: p.spec.Incarnation,
-		Dir: p.spec.Dir, Where: client.Nodes{Client: p.node}, Dial: client.Dial(p.out),
+		Dir: p.spec.Dir, Memory: budget, Where: client.Nodes{Client: p.node}, Dial: client.Dial(p.out),
 		Print: func(text string) { io.WriteString(p.log, text) }, Report: func(err error) { fmt.Fprintln(p.log, err) },
 	}
 	failures := newFailureLog(time.Now)
@@ -241,22 +239,7 @@ func (p *process) listen(server link.Server) (address net.Addr, stop func(), err
 	if err != nil {
 		return nil, nil, err
 	}
-	options := link.ServerOptions()
-	if p.server != nil {
-		options = append(options, grpc.Creds(credentials.NewTLS(p.server)))
-	}
-	s := grpc.NewServer(options...)
-	link.Register(s, server)
-	var serving sync.WaitGroup
-	serving.Go(func() {
-		if err := s.Serve(l); err != nil {
-			fmt.Fprintln(p.log, err)
-		}
-	})
-	return l.Addr(), func() {
-		s.Stop()
-		serving.Wait()
-	}, nil
+	return l.Addr(), link.Listen(l, p.server, server, func(err error) { fmt.Fprintln(p.log, err) }), nil
 }
 
 // logged is a writer for several goroutines.
