@@ -2,6 +2,7 @@ package batch
 
 import (
 	"bytes"
+	"maps"
 	"math"
 	"slices"
 
@@ -19,6 +20,17 @@ type index struct {
 func newIndex() index { return index{plain: map[string]int{}, encoded: map[string]int{}} }
 
 func (x *index) len() int { return len(x.plain) + len(x.encoded) }
+
+// reserve allocates for n lists, in the map that has most of them so far.
+func (x *index) reserve(n int) {
+	m := &x.plain
+	if len(x.encoded) > len(x.plain) {
+		m = &x.encoded
+	}
+	larger := make(map[string]int, n)
+	maps.Copy(larger, *m)
+	*m = larger
+}
 
 // keyOf appends some keys as one, of which none begins another.
 func keyOf(b []byte, keys []any) []byte {
@@ -77,7 +89,15 @@ type Groups struct {
 	from []byte
 	// readBack says that the last group that is new in memory was on the disk.
 	readBack bool
+	expected int // see Expect
 }
+
+// Expect sets the probable number of groups. When the table reaches an eighth of it, it allocates for all of them at
+// once, which is faster than growing in steps. The results do not depend on n.
+func (g *Groups) Expect(n int) { g.expected = n }
+
+// Len returns the number of groups in memory.
+func (g *Groups) Len() int { return g.index.len() }
 
 // at returns the keys and the accumulators of a group. Writes to accs are lost once another group has been added.
 func (g *Groups) at(i int) (keys, accs []any) {
@@ -109,12 +129,12 @@ func (g *Groups) Put(e *path.Env, row []any) error {
 
 // Combine takes what another table had of some rows.
 func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
-	n := g.index.len()
+	n := g.Len()
 	accs, full, err := g.group(e, keys)
 	if err != nil {
 		return err
 	}
-	fresh := g.index.len() > n && !g.readBack
+	fresh := g.Len() > n && !g.readBack
 	for i, c := range g.calls {
 		if fresh {
 			accs[i] = parts[i]
@@ -134,6 +154,10 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 		return accs, false, nil
 	}
 	g.readBack = false
+	if i > 0 && i == g.expected/8 {
+		g.index.reserve(g.expected)
+		g.cells = slices.Grow(g.cells, (g.expected-i)*(g.keys+len(g.calls)))
+	}
 	from := len(g.cells)
 	g.cells = append(append(g.cells, keys...), make([]any, len(g.calls))...)
 	all := g.cells[from:]
@@ -174,7 +198,7 @@ func (g *Groups) spillIf(full bool, err error) error {
 // spill writes the groups to the disk.
 func (g *Groups) spill() error {
 	d := g.onDisk()
-	for i := range g.index.len() {
+	for i := range g.Len() {
 		keys, accs := g.at(i)
 		row, err := encoded(keys, accs)
 		if err == nil {
@@ -190,10 +214,10 @@ func (g *Groups) spill() error {
 
 // Some returns how many groups there are in memory, and the first ones with what the aggregators have.
 func (g *Groups) Some(most int) (n int, groups []any) {
-	for i := range min(g.index.len(), most) {
+	for i := range min(g.Len(), most) {
 		groups = append(groups, value.NewList(slices.Concat(g.at(i))...))
 	}
-	return g.index.len(), groups
+	return g.Len(), groups
 }
 
 // Next emits what the aggregators have of each group, for Combine or Finish. It goes on where it ended, with so many
@@ -202,7 +226,7 @@ func (g *Groups) Next(most int, emit func(keys, accs []any) error) (more bool, e
 	if g.disk != nil {
 		return g.nextOnDisk(most, emit)
 	}
-	for ; g.next < g.index.len(); g.next++ {
+	for ; g.next < g.Len(); g.next++ {
 		if most--; most < 0 {
 			return true, nil
 		}

@@ -2,6 +2,7 @@ package dataflow
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/agg"
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
@@ -149,6 +150,8 @@ type table struct {
 	vals  []int
 	rows  int
 	index bool // each of those rows has its place behind it
+	// lastGroups is the number of groups that the table last had on any task. The next run probably has as many.
+	lastGroups atomic.Int64
 }
 
 // write brings what some aggregators of a table have to a place of a PState: parts[i] is the i-th value of the program

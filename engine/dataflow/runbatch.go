@@ -181,7 +181,8 @@ func (r *Rows) free(buf int) error {
 	if j := r.joined[buf]; j != nil {
 		errs = append(errs, j.Free())
 	}
-	for _, g := range r.tables[buf] {
+	for i, g := range r.tables[buf] {
+		r.b.buffers[buf].tables[i].lastGroups.Store(int64(g.Len()))
 		errs = append(errs, g.Free())
 	}
 	r.joined[buf], r.tables[buf] = nil, nil
@@ -191,7 +192,9 @@ func (r *Rows) free(buf int) error {
 func (r *Rows) groups(buf *buffer) []*batch.Groups {
 	if r.tables[buf.n] == nil {
 		for _, t := range buf.tables {
-			r.tables[buf.n] = append(r.tables[buf.n], batch.NewGroups(t.keys, t.calls, r.room))
+			g := batch.NewGroups(t.keys, t.calls, r.room)
+			g.Expect(int(t.lastGroups.Load()))
+			r.tables[buf.n] = append(r.tables[buf.n], g)
 		}
 	}
 	return r.tables[buf.n]
