@@ -159,6 +159,8 @@ func countPlain(lines []string) (float64, error) {
 func sums(body ...Stmt) *ModuleDef {
 	return Module("Sums", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
+		// The default wait for more records would take longer than a small Batch, and hide its cost.
+		setup.SetOption("mb", "topology.microbatch.poll.new.data.frequency.millis", 0)
 		mb := topologies.Microbatch("mb")
 		mb.DeclarePState("$$sum", Long, Global)
 		mb.Source("*in", "%mb", body...)

@@ -11,7 +11,7 @@ import (
 // replicaIdle measures the CPU use of replicas that have data but no load. The busiest process is the result.
 func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "replica-idle", Unit: "%", RatioAtMost: 6, Peer: "the busiest idle worker of the same module at factor 1",
+		Name: "replica-idle", Unit: "%", RatioAtMost: 4, Peer: "the busiest idle worker of the same module at factor 1",
 		What: fmt.Sprintf("share of one core that the busiest idle replica process uses over %v", s.idle),
 	}
 	if runtime.GOOS != "linux" {
