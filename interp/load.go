@@ -15,6 +15,7 @@ import (
 
 	yaegi "github.com/traefik/yaegi/interp"
 
+	"github.com/ramaworkshop/ramaworkshop/interp/internal/fast"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/link"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/log"
@@ -35,6 +36,8 @@ type LoadOptions struct {
 	Crash func(*Panic)
 	// Loaded is told of a program before it runs; nil for nobody.
 	Loaded func(*Program)
+
+	slow bool // run every function on yaegi; tests compare the fast path with it
 }
 
 // Program is a program that has been evaluated: its package variables have their values.
@@ -42,6 +45,7 @@ type Program struct {
 	checked *Checked
 	linked  *link.Linked
 	interp  *yaegi.Interpreter
+	fast    map[string]reflect.Value // the functions that run as closures instead of on yaegi
 	trace   *traces
 	session *Session // nil for a program of its own
 	before  int64    // how many marks the programs before it have
@@ -73,7 +77,7 @@ func (c *Checked) load(o LoadOptions, s *Session) (*Program, error) {
 	p.linked = l
 	l.Host.Begin = p.trace.reset
 	p.resetLoggers()
-	if err := p.evaluate(); err != nil {
+	if err := p.evaluate(o.slow); err != nil {
 		return nil, c.failed(err)
 	}
 	if o.Loaded != nil {
@@ -128,9 +132,9 @@ func orDiscard(w io.Writer) io.Writer {
 	return w
 }
 
-// evaluate has the interpreter compile the lowered text. The text declares functions and nothing
-// else, so nothing of the program runs yet.
-func (p *Program) evaluate() (err error) {
+// evaluate compiles the lowered text: to closures where package fast supports a function, and
+// otherwise with yaegi. The text declares functions and nothing else, so nothing of the program runs yet.
+func (p *Program) evaluate(slow bool) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("panic: %v", r)
@@ -140,12 +144,16 @@ func (p *Program) evaluate() (err error) {
 		Stdin: bytes.NewReader(nil), Stdout: io.Discard, Stderr: p.trace,
 		SourcecodeFilesystem: fstest.MapFS{}, Env: []string{}, Args: []string{},
 	})
-	if err := p.interp.Use(yaegi.Exports{"k/k": p.linked.Values}); err != nil {
-		return err
-	}
 	text := p.checked.unit.Source
 	file, err := parser.ParseFile(p.interp.FileSet(), "", text, parser.SkipObjectResolution)
 	if err != nil {
+		return err
+	}
+	if !slow {
+		p.fast = fast.Extract(file, fast.Program{Values: p.linked.Values, Host: p.linked.Host, Unwind: p.trace.add})
+		maps.Copy(p.linked.Values, p.fast)
+	}
+	if err := p.interp.Use(yaegi.Exports{"k/k": p.linked.Values}); err != nil {
 		return err
 	}
 	prog, err := p.interp.CompileAST(file)
@@ -176,6 +184,9 @@ func (p *Program) start() (err error) {
 
 // function is a function of the lowered text.
 func (p *Program) function(name string) (reflect.Value, bool) {
+	if v, ok := p.fast[name]; ok {
+		return v, true
+	}
 	v, ok := p.interp.Symbols("main")["main"][name]
 	return v, ok
 }

@@ -24,6 +24,9 @@ func (t *traces) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
+// add records a function of the fast path, in the interpreter's format.
+func (t *traces) add(name string) { t.Write([]byte("panic: main." + name + "(...)\n")) }
+
 var traceLine = regexp.MustCompile(`panic: main\.(\w+?)(?:\.func)*\(\.\.\.\)`)
 
 // take gives the functions of the text that the last panic has passed, and forgets them.

@@ -1,0 +1,179 @@
+package fast
+
+import (
+	"go/ast"
+	"reflect"
+)
+
+// call compiles a call or a conversion. The results can be read after do has run. If do is nil, there
+// is one result, and evaluating it makes the call.
+func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
+	if sel, ok := e.Fun.(*ast.SelectorExpr); ok {
+		return c.reflectCall(c.method(c.expr(sel.X), sel.Sel.Name), c.exprs(e.Args), e.Ellipsis.IsValid())
+	}
+	name := as[*ast.Ident](e.Fun).Name
+	if t := c.typeNamed(name); t != nil {
+		return nil, []expr{c.conversion(c.expr(e.Args[0]), t)}
+	}
+	switch name {
+	case "len", "cap", "new", "make", "append", "copy":
+		return nil, []expr{c.builtin(name, e)}
+	case "delete":
+		m := c.expr(e.Args[0])
+		ref, key := m.ref, c.reflectedAs(c.expr(e.Args[1]), m.typ.Key())
+		return func(f *frame) { ref(f).SetMapIndex(key(f), reflect.Value{}) }, nil
+	}
+	fn, args := c.ident(name), c.exprs(e.Args)
+	if fn.known.IsValid() && !e.Ellipsis.IsValid() && !readsLate(args, e.Args) {
+		if callee := c.done[name]; callee != nil && !callee.maker {
+			return c.directCall(callee, args)
+		}
+		if result, ok := c.typedCall(fn.known.Interface(), args); ok {
+			return nil, []expr{result}
+		}
+	}
+	return c.reflectCall(fn, args, e.Ellipsis.IsValid())
+}
+
+func (c *compiler) exprs(list []ast.Expr) []expr {
+	out := make([]expr, len(list))
+	for i, e := range list {
+		out[i] = c.expr(e)
+	}
+	return out
+}
+
+// readsLate reports whether a call among the arguments could change an earlier argument. Go reads such an
+// argument after that call, which only reflectCall does.
+func readsLate(args []expr, syntax []ast.Expr) bool {
+	shared := false
+	for i, a := range args {
+		if _, calls := syntax[i].(*ast.CallExpr); calls && shared {
+			return true
+		}
+		shared = shared || a.shared
+	}
+	return false
+}
+
+// directCall calls another function of this package's making.
+func (c *compiler) directCall(callee *function, args []expr) (step, []expr) {
+	need(len(args) == len(callee.params))
+	peer := func(f *frame) *frame { return f.peer }
+	var pass, fetch []step
+	var results []expr
+	for i, p := range callee.params {
+		pass = append(pass, p.set(via(peer, c.fit(args[i], p.typ))))
+	}
+	for _, r := range callee.results {
+		v := c.variable(r.typ)
+		results, fetch = append(results, v), append(fetch, v.set(via(peer, r)))
+	}
+	return func(f *frame) {
+		g := callee.acquire()
+		g.peer = f
+		runAll(pass, g)
+		callee.run(g)
+		f.peer = g
+		runAll(fetch, f)
+		callee.release(g)
+	}, results
+}
+
+// method is a method of a compiled type, bound to its receiver.
+func (c *compiler) method(x expr, name string) expr {
+	m, ok := x.typ.MethodByName(name)
+	need(ok && m.IsExported())
+	t, i, ref := m.Type, m.Index, c.reflected(x)
+	if x.typ.Kind() != reflect.Interface {
+		t = reflect.Zero(x.typ).Method(i).Type() // without the receiver
+	}
+	return load(t, func(f *frame) reflect.Value { return ref(f).Method(i) })
+}
+
+func (c *compiler) reflectCall(fn expr, args []expr, spread bool) (step, []expr) {
+	t, ref := fn.typ, fn.ref
+	need(t.Kind() == reflect.Func)
+	fixed := t.NumIn()
+	if t.IsVariadic() && !spread {
+		fixed--
+	}
+	need(len(args) == fixed || len(args) > fixed && fixed < t.NumIn())
+	in := make([]func(*frame) reflect.Value, len(args))
+	for i, a := range args {
+		if i < fixed {
+			in[i] = c.reflectedAs(a, t.In(i))
+		} else {
+			in[i] = c.reflectedAs(a, t.In(fixed).Elem())
+		}
+	}
+	if t.IsVariadic() && len(args) == t.NumIn()-1 { // Go passes a nil slice, and Call an empty one
+		in, spread = append(in, constant(reflect.Zero(t.In(fixed))).ref), true
+	}
+	var results []expr
+	for i := range t.NumOut() {
+		results = append(results, passed(t.Out(i), i))
+	}
+	return func(f *frame) {
+		var buf [4]reflect.Value
+		callee, values := ref(f), evalAll(buf[:0], in, f)
+		if spread {
+			f.values = callee.CallSlice(values)
+		} else {
+			f.values = callee.Call(values)
+		}
+	}, results
+}
+
+// evalAll appends the values of exprs to out.
+func evalAll[T any](out []T, exprs []func(*frame) T, f *frame) []T {
+	for _, e := range exprs {
+		out = append(out, e(f))
+	}
+	return out
+}
+
+func (c *compiler) builtin(name string, e *ast.CallExpr) expr {
+	switch name {
+	case "new":
+		t := c.typ(e.Args[0])
+		return load(reflect.PointerTo(t), func(*frame) reflect.Value { return reflect.New(t) })
+	case "make":
+		return c.make(c.typ(e.Args[0]), e.Args[1:])
+	}
+	args := c.exprs(e.Args)
+	t, first := args[0].typ, args[0].ref
+	switch {
+	case name == "len":
+		return length(args[0])
+	case name == "cap":
+		return expr{typ: intType, num: func(f *frame) int64 { return int64(first(f).Cap()) }}
+	case name == "copy":
+		from := c.reflected(args[1])
+		return expr{typ: intType, num: func(f *frame) int64 { return int64(reflect.Copy(first(f), from(f))) }}
+	case e.Ellipsis.IsValid():
+		rest := c.reflectedAs(args[1], t)
+		return load(t, func(f *frame) reflect.Value { return reflect.AppendSlice(first(f), rest(f)) })
+	}
+	var elems []func(*frame) reflect.Value
+	for _, a := range args[1:] {
+		elems = append(elems, c.reflectedAs(a, t.Elem()))
+	}
+	return load(t, func(f *frame) reflect.Value {
+		var buf [4]reflect.Value
+		return reflect.Append(first(f), evalAll(buf[:0], elems, f)...)
+	})
+}
+
+func (c *compiler) make(t reflect.Type, sizes []ast.Expr) expr {
+	size := func(*frame) int64 { return 0 }
+	capacity := size
+	if len(sizes) > 0 {
+		size, capacity = c.number(sizes[0]), c.number(sizes[len(sizes)-1])
+	}
+	if t.Kind() == reflect.Map {
+		return load(t, func(f *frame) reflect.Value { return reflect.MakeMapWithSize(t, int(size(f))) })
+	}
+	need(t.Kind() == reflect.Slice)
+	return load(t, func(f *frame) reflect.Value { return reflect.MakeSlice(t, int(size(f)), int(capacity(f))) })
+}

@@ -1,0 +1,232 @@
+package fast
+
+import (
+	"go/ast"
+	"go/token"
+	"reflect"
+	"strconv"
+	"strings"
+)
+
+func (c *compiler) expr(e ast.Expr) expr {
+	switch e := e.(type) {
+	case *ast.ParenExpr:
+		return c.expr(e.X)
+	case *ast.Ident:
+		return c.ident(e.Name)
+	case *ast.BasicLit:
+		return literal(e)
+	case *ast.UnaryExpr:
+		return unary(e.Op, c.expr(e.X))
+	case *ast.BinaryExpr:
+		if isName(e.Y, "nil") {
+			return nilTest(c.expr(e.X), e.Op == token.EQL)
+		}
+		return binary(e.Op, c.expr(e.X), c.expr(e.Y))
+	case *ast.StarExpr:
+		return c.deref(c.expr(e.X))
+	case *ast.SelectorExpr:
+		return c.field(c.expr(e.X), e.Sel.Name)
+	case *ast.IndexExpr:
+		return c.index(c.expr(e.X), e.Index)
+	case *ast.SliceExpr:
+		return c.slice(e)
+	case *ast.TypeAssertExpr: // the text has already tested the type
+		return content(c.expr(e.X), c.typ(e.Type))
+	case *ast.CompositeLit:
+		return c.composite(e)
+	case *ast.CallExpr:
+		do, results := c.call(e)
+		need(len(results) == 1)
+		if do == nil {
+			return results[0]
+		}
+		return via(func(f *frame) *frame { do(f); return f }, results[0])
+	}
+	panic(unsupported{})
+}
+
+func isName(e ast.Expr, name string) bool {
+	id, ok := e.(*ast.Ident)
+	return ok && id.Name == name
+}
+
+func (c *compiler) ident(name string) expr {
+	if v, ok := c.vars[name]; ok {
+		return v
+	}
+	if d := c.decls[name]; d != nil {
+		fn := c.function(d)
+		need(fn != nil)
+		return constant(fn.value)
+	}
+	v, ok := c.Values[name]
+	need(ok)
+	if v.CanAddr() && !strings.HasPrefix(name, "C") { // C0, C1, ... are addressable, but constant
+		return place(v.Type(), true, func(*frame) reflect.Value { return v })
+	}
+	return constant(v)
+}
+
+// literal is an int or a string: the text names the constants of all other types.
+func literal(e *ast.BasicLit) expr {
+	if e.Kind == token.STRING {
+		s, err := strconv.Unquote(e.Value)
+		need(err == nil)
+		return constant(reflect.ValueOf(s))
+	}
+	n, err := strconv.Atoi(e.Value)
+	need(err == nil)
+	return constant(reflect.ValueOf(n))
+}
+
+// number compiles an index or a length.
+func (c *compiler) number(e ast.Expr) func(*frame) int64 { return c.fit(c.expr(e), intType).num }
+
+func (c *compiler) deref(p expr) expr {
+	need(p.typ.Kind() == reflect.Pointer)
+	if p.known.IsValid() && !p.known.IsNil() { // a package variable
+		v := p.known.Elem()
+		return place(v.Type(), true, func(*frame) reflect.Value { return v })
+	}
+	ref, h := p.ref, c.Host
+	return place(p.typ.Elem(), true, func(f *frame) reflect.Value {
+		v := ref(f).Elem()
+		if !v.IsValid() {
+			h.NilMethod()
+		}
+		return v
+	})
+}
+
+func (c *compiler) field(x expr, name string) expr {
+	if x.typ.Kind() == reflect.Pointer {
+		x = c.deref(x)
+	}
+	need(x.typ.Kind() == reflect.Struct)
+	sf, ok := x.typ.FieldByName(name)
+	need(ok && sf.IsExported() && len(sf.Index) == 1)
+	ref, i := x.ref, sf.Index[0]
+	return place(sf.Type, x.shared, func(f *frame) reflect.Value { return ref(f).Field(i) })
+}
+
+// index and slice leave bounds that the text has not checked to reflection, as the interpreter does,
+// so that the error is the same.
+func (c *compiler) index(x expr, index ast.Expr) expr {
+	if x.typ.Kind() == reflect.Map {
+		elem, _ := c.lookup(x, index)
+		return elem
+	}
+	str, ref, at := x.str, x.ref, c.number(index)
+	if str != nil {
+		return expr{typ: uint8Type, num: func(f *frame) int64 {
+			s, i := str(f), int(at(f))
+			if i < 0 || i >= len(s) {
+				return int64(reflect.ValueOf(s).Index(i).Uint())
+			}
+			return int64(s[i])
+		}}
+	}
+	isSlice := x.typ.Kind() == reflect.Slice
+	need(isSlice || x.typ.Kind() == reflect.Array)
+	return place(x.typ.Elem(), isSlice || x.shared, func(f *frame) reflect.Value { return ref(f).Index(int(at(f))) })
+}
+
+func (c *compiler) slice(e *ast.SliceExpr) expr {
+	x := c.expr(e.X)
+	t, str, ref := x.typ, x.str, x.ref
+	low, high := func(*frame) int64 { return 0 }, length(x).num
+	if e.Low != nil {
+		low = c.number(e.Low)
+	}
+	if e.High != nil {
+		high = c.number(e.High)
+	}
+	if str != nil {
+		return expr{typ: t, str: func(f *frame) string {
+			s, i, j := str(f), int(low(f)), int(high(f))
+			if i < 0 || j < i || j > len(s) {
+				return reflect.ValueOf(s).Slice(i, j).String()
+			}
+			return s[i:j]
+		}}
+	}
+	if t.Kind() == reflect.Array {
+		need(x.shared)
+		t = reflect.SliceOf(t.Elem())
+	}
+	if e.Slice3 {
+		limit := c.number(e.Max)
+		return load(t, func(f *frame) reflect.Value { return ref(f).Slice3(int(low(f)), int(high(f)), int(limit(f))) })
+	}
+	return load(t, func(f *frame) reflect.Value { return ref(f).Slice(int(low(f)), int(high(f))) })
+}
+
+func length(x expr) expr {
+	str, ref := x.str, x.ref
+	if str != nil {
+		return expr{typ: intType, num: func(f *frame) int64 { return int64(len(str(f))) }}
+	}
+	return expr{typ: intType, num: func(f *frame) int64 { return int64(ref(f).Len()) }}
+}
+
+// lookup compiles m[index] and the test whether the map has that key.
+func (c *compiler) lookup(m expr, index ast.Expr) (elem, found expr) {
+	t, ref, key := m.typ, m.ref, c.expr(index)
+	k := c.reflectedAs(key, t.Key())
+	if typed := lookups[t]; typed != nil {
+		elem, found = typed(ref, c.fit(key, t.Key()))
+	} else {
+		zero := reflect.Zero(t.Elem())
+		elem = load(t.Elem(), func(f *frame) reflect.Value {
+			if v := ref(f).MapIndex(k(f)); v.IsValid() {
+				return v
+			}
+			return zero
+		})
+		found = expr{typ: boolType, num: func(f *frame) int64 { return truth(ref(f).MapIndex(k(f)).IsValid()) }}
+	}
+	elem.set = func(x expr) step {
+		v := c.reflected(x)
+		return func(f *frame) { ref(f).SetMapIndex(k(f), v(f)) }
+	}
+	return elem, found
+}
+
+// content is the value in the interface x, which must be of the concrete type t.
+func content(x expr, t reflect.Type) expr {
+	box := x.box
+	need(box != nil && t.Kind() != reflect.Interface)
+	return load(t, func(f *frame) reflect.Value { return reflect.ValueOf(box(f)) })
+}
+
+// composite is a slice or array literal without indexes, or a map literal.
+func (c *compiler) composite(e *ast.CompositeLit) expr {
+	t := c.typ(e.Type)
+	need(t.Kind() == reflect.Slice || t.Kind() == reflect.Array || t.Kind() == reflect.Map)
+	var fill []func(*frame, reflect.Value)
+	for i, el := range e.Elts {
+		if kv, ok := el.(*ast.KeyValueExpr); ok {
+			need(t.Kind() == reflect.Map)
+			k, v := c.reflectedAs(c.expr(kv.Key), t.Key()), c.reflectedAs(c.expr(kv.Value), t.Elem())
+			fill = append(fill, func(f *frame, m reflect.Value) { m.SetMapIndex(k(f), v(f)) })
+		} else {
+			store := storer(c.fit(c.expr(el), t.Elem()))
+			fill = append(fill, func(f *frame, list reflect.Value) { store(f, list.Index(i)) })
+		}
+	}
+	return load(t, func(f *frame) (v reflect.Value) {
+		switch t.Kind() {
+		case reflect.Map:
+			v = reflect.MakeMapWithSize(t, len(fill))
+		case reflect.Slice:
+			v = reflect.MakeSlice(t, len(fill), len(fill))
+		default:
+			v = reflect.New(t).Elem()
+		}
+		for _, put := range fill {
+			put(f, v)
+		}
+		return v
+	})
+}

@@ -1,0 +1,212 @@
+// Package fast compiles functions of a lowered program to Go closures, so that calling them costs
+// no interpreter frame, and arithmetic, comparisons and assertions need neither reflection nor
+// allocation. The functions that it does not support stay with the interpreter.
+//
+// The input is the text that package lower writes, not the user's source. That text already fixes
+// the order of evaluation, and contains the position marks, the interrupt checks and the calls that
+// raise Go's run-time errors, so both ways of running a function behave alike. All variables of the
+// text have distinct names, and a variable whose address is taken is allocated with new.
+//
+// A function is not supported if it uses channels, complex arithmetic or a frame of deferred calls,
+// if it is recursive, or if it calls an unsupported function by name. Recursion stays with the
+// interpreter so that the depth at which the stack overflows does not depend on this package.
+package fast
+
+import (
+	"go/ast"
+	"reflect"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
+)
+
+// Program is the environment of a lowered program.
+type Program struct {
+	// Values are the types, constants, variables and functions that the text can name.
+	Values map[string]reflect.Value
+	Host   *host.Host
+	// Unwind is called with the name of each function that a panic passes, innermost first.
+	Unwind func(name string)
+}
+
+// Extract compiles the supported functions, removes them from file, and returns them by name.
+func Extract(file *ast.File, p Program) map[string]reflect.Value {
+	u := &unit{Program: p, decls: map[string]*ast.FuncDecl{}, done: map[string]*function{}}
+	for _, d := range file.Decls {
+		if d, ok := d.(*ast.FuncDecl); ok {
+			u.decls[d.Name.Name] = d
+		}
+	}
+	out := map[string]reflect.Value{}
+	file.Decls = slices.DeleteFunc(file.Decls, func(d ast.Decl) bool {
+		fd, ok := d.(*ast.FuncDecl)
+		if !ok || u.function(fd) == nil {
+			return false
+		}
+		out[fd.Name.Name] = u.function(fd).value
+		return true
+	})
+	return out
+}
+
+// unit is a program while it is compiled.
+type unit struct {
+	Program
+	decls map[string]*ast.FuncDecl
+	done  map[string]*function // nil for a function that is unsupported or still being compiled
+}
+
+// unsupported is the panic that abandons the compilation of a function.
+type unsupported struct{}
+
+// need abandons the compilation of the current function unless ok is true.
+func need(ok bool) {
+	if !ok {
+		panic(unsupported{})
+	}
+}
+
+// as is a type assertion that abandons the compilation if it fails.
+func as[T any](x any) T {
+	t, ok := x.(T)
+	need(ok)
+	return t
+}
+
+// function returns the compiled form of a declaration, or nil if it is unsupported.
+func (u *unit) function(d *ast.FuncDecl) *function {
+	name := d.Name.Name
+	if fn, seen := u.done[name]; seen {
+		return fn
+	}
+	u.done[name] = nil
+	defer func() {
+		if r := recover(); r != nil && r != (unsupported{}) {
+			panic(r)
+		}
+	}()
+	c := &compiler{unit: u, fn: &function{name: name, unwind: u.Unwind},
+		vars: map[string]expr{}, labels: map[string]*label{}, end: &label{}}
+	c.declaration(d)
+	u.done[name] = c.fn
+	return c.fn
+}
+
+// compiler compiles one function.
+type compiler struct {
+	*unit
+	fn     *function
+	vars   map[string]expr
+	labels map[string]*label
+	loops  []loop
+	end    *label
+}
+
+// maxValues is the most parameters and results that reflect.FuncOf accepts.
+const maxValues = 128
+
+func (c *compiler) declaration(d *ast.FuncDecl) {
+	in, out := c.types(d.Type.Params), c.types(d.Type.Results)
+	need(len(in)+len(out) <= maxValues)
+	fn, typ := c.fn, reflect.FuncOf(in, out, false)
+	prologue, lit := madeLiteral(d.Body.List)
+	if lit == nil {
+		c.body(typ, d.Type, d.Body.List)
+		fn.value = closure{fn: fn}.funcValue()
+		return
+	}
+	fn.maker = true
+	_, fn.capture = c.parameters(typ, d.Type)
+	c.stmts(prologue)
+	c.body(out[0], lit.Type, lit.Body.List)
+	fn.value = reflect.MakeFunc(typ, func(captured []reflect.Value) []reflect.Value {
+		return []reflect.Value{closure{fn, slices.Clone(captured)}.funcValue()}
+	})
+}
+
+// madeLiteral recognizes a maker: a function that receives the captured variables of a function
+// literal and ends with "fn := func..." and "return fn". The literal is nil for other functions.
+func madeLiteral(body []ast.Stmt) (prologue []ast.Stmt, lit *ast.FuncLit) {
+	n := len(body) - 2
+	if n < 0 {
+		return nil, nil
+	}
+	if s, ok := body[n].(*ast.AssignStmt); ok {
+		lit, _ = s.Rhs[0].(*ast.FuncLit)
+	}
+	return body[:n], lit
+}
+
+func (c *compiler) body(typ reflect.Type, header *ast.FuncType, body []ast.Stmt) {
+	fn := c.fn
+	fn.typ = typ
+	fn.params, fn.receive = c.parameters(typ, header)
+	for t := range typ.Outs() {
+		result := c.variable(t)
+		fn.results = append(fn.results, result)
+		fn.send = append(fn.send, detached(result))
+	}
+	c.stmts(body)
+	c.land(c.end)
+}
+
+// parameters declares the parameters of a function, and returns the steps that set them from frame.values.
+func (c *compiler) parameters(typ reflect.Type, header *ast.FuncType) (params []expr, receive []step) {
+	for i, field := range header.Params.List {
+		need(len(field.Names) == 1)
+		p := c.declare(field.Names[0], typ.In(i))
+		params, receive = append(params, p), append(receive, p.set(passed(p.typ, i)))
+	}
+	return params, receive
+}
+
+func (c *compiler) declare(id *ast.Ident, t reflect.Type) expr {
+	_, shadows := c.vars[id.Name]
+	need(!shadows)
+	c.vars[id.Name] = c.variable(t)
+	return c.vars[id.Name]
+}
+
+func (c *compiler) types(list *ast.FieldList) (out []reflect.Type) {
+	if list != nil {
+		for _, field := range list.List {
+			out = append(out, c.typ(field.Type))
+		}
+	}
+	return out
+}
+
+func (c *compiler) typ(e ast.Expr) reflect.Type {
+	t := c.typeNamed(as[*ast.Ident](e).Name)
+	need(t != nil)
+	return t
+}
+
+// typeNamed returns nil if name is not a type. Among the values, a nil pointer stands for its element type.
+func (c *compiler) typeNamed(name string) reflect.Type {
+	if v := c.Values[name]; v.Kind() == reflect.Pointer && v.IsNil() && !v.CanAddr() {
+		return v.Type().Elem()
+	}
+	return predeclared[name]
+}
+
+var (
+	boolType    = reflect.TypeFor[bool]()
+	intType     = reflect.TypeFor[int]()
+	int32Type   = reflect.TypeFor[int32]()
+	int64Type   = reflect.TypeFor[int64]()
+	uint8Type   = reflect.TypeFor[uint8]()
+	float64Type = reflect.TypeFor[float64]()
+	stringType  = reflect.TypeFor[string]()
+	anyType     = reflect.TypeFor[any]()
+	errorType   = reflect.TypeFor[error]()
+)
+
+var predeclared = map[string]reflect.Type{
+	"bool": boolType, "string": stringType, "any": anyType, "error": errorType,
+	"int": intType, "int8": reflect.TypeFor[int8](), "int16": reflect.TypeFor[int16](),
+	"int32": int32Type, "int64": int64Type,
+	"uint": reflect.TypeFor[uint](), "uint8": uint8Type, "uint16": reflect.TypeFor[uint16](),
+	"uint32": reflect.TypeFor[uint32](), "uint64": reflect.TypeFor[uint64](), "uintptr": reflect.TypeFor[uintptr](),
+	"float32": reflect.TypeFor[float32](), "float64": float64Type,
+}

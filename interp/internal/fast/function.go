@@ -1,0 +1,130 @@
+package fast
+
+import (
+	"reflect"
+	"sync"
+)
+
+// frame holds the variables of one call. Frames are reused, so no pointer into one may outlive the call.
+type frame struct {
+	nums  []int64
+	strs  []string
+	boxes []any
+	refs  []reflect.Value // addressable, and allocated with the frame
+
+	values []reflect.Value // the arguments or results that reflection has just passed
+	peer   *frame          // the caller while arguments are passed, the callee while results are
+}
+
+// step is a compiled statement without control flow.
+type step = func(*frame)
+
+// instruction runs a step if it has one. Otherwise it jumps, unless its condition is true.
+type instruction struct {
+	do     step
+	unless func(*frame) int64
+	to     *label
+}
+
+// label is the index of an instruction.
+type label struct{ pc int }
+
+// function is a compiled function. For a maker, everything but value describes the literal.
+type function struct {
+	name   string
+	value  reflect.Value // what the name means in the text
+	typ    reflect.Type
+	maker  bool
+	code   []instruction
+	unwind func(name string)
+
+	params, results  []expr
+	capture, receive []step                       // copy frame.values to the captured variables, or to params
+	send             []func(*frame) reflect.Value // copy the results out of the frame
+
+	nums, strs, boxes int // the layout of a frame
+	refs              []reflect.Type
+	frames            sync.Pool
+}
+
+func (fn *function) acquire() *frame {
+	if f, ok := fn.frames.Get().(*frame); ok {
+		return f
+	}
+	f := &frame{nums: make([]int64, fn.nums), strs: make([]string, fn.strs), boxes: make([]any, fn.boxes),
+		refs: make([]reflect.Value, len(fn.refs))}
+	for i, t := range fn.refs {
+		f.refs[i] = reflect.New(t).Elem()
+	}
+	return f
+}
+
+// release makes a frame available again, without the references that would keep the program's data alive.
+func (fn *function) release(f *frame) {
+	clear(f.strs)
+	clear(f.boxes)
+	for _, v := range f.refs {
+		v.SetZero()
+	}
+	f.values, f.peer = nil, nil
+	fn.frames.Put(f)
+}
+
+func (fn *function) run(f *frame) {
+	returned := false
+	defer func() {
+		if !returned {
+			fn.unwind(fn.name)
+		}
+	}()
+	for code, pc := fn.code, 0; pc < len(code); {
+		in := &code[pc]
+		pc++
+		if in.do != nil {
+			in.do(f)
+		} else if in.unless == nil || in.unless(f) == 0 {
+			pc = in.to.pc
+		}
+	}
+	returned = true
+}
+
+func runAll(steps []step, f *frame) {
+	for _, do := range steps {
+		do(f)
+	}
+}
+
+// closure is a function with the values of its captured variables.
+type closure struct {
+	fn       *function
+	captured []reflect.Value
+}
+
+// enter returns a frame in which only the parameters remain to be set.
+func (c closure) enter() *frame {
+	f := c.fn.acquire()
+	f.values = c.captured
+	runAll(c.fn.capture, f)
+	return f
+}
+
+// funcValue returns a Go function that calls c.
+func (c closure) funcValue() reflect.Value {
+	fn := c.fn
+	if entry := entries()[fn.typ]; entry != nil {
+		return reflect.ValueOf(entry(c))
+	}
+	return reflect.MakeFunc(fn.typ, func(args []reflect.Value) []reflect.Value {
+		f := c.enter()
+		f.values = args
+		runAll(fn.receive, f)
+		fn.run(f)
+		out := make([]reflect.Value, len(fn.send))
+		for i, send := range fn.send {
+			out[i] = send(f)
+		}
+		fn.release(f)
+		return out
+	})
+}

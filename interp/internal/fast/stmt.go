@@ -1,0 +1,221 @@
+package fast
+
+import (
+	"go/ast"
+	"go/token"
+	"reflect"
+
+	"github.com/ramaworkshop/ramaworkshop/interp/internal/host"
+)
+
+// loop has the targets of continue and break.
+type loop struct{ next, exit *label }
+
+func (c *compiler) emit(do step) { c.fn.code = append(c.fn.code, instruction{do: do}) }
+
+// jump goes to a label unless the condition is true; a nil condition is false.
+func (c *compiler) jump(to *label, unless func(*frame) int64) {
+	c.fn.code = append(c.fn.code, instruction{unless: unless, to: to})
+}
+
+// land places a label at the next instruction.
+func (c *compiler) land(l *label) { l.pc = len(c.fn.code) }
+
+func (c *compiler) label(id *ast.Ident) *label {
+	if c.labels[id.Name] == nil {
+		c.labels[id.Name] = &label{}
+	}
+	return c.labels[id.Name]
+}
+
+func (c *compiler) store(to, x expr) {
+	need(to.set != nil)
+	c.emit(to.set(c.fit(x, to.typ)))
+}
+
+func (c *compiler) stmts(list []ast.Stmt) {
+	for _, s := range list {
+		c.stmt(s)
+	}
+}
+
+func (c *compiler) stmt(s ast.Stmt) {
+	switch s := s.(type) {
+	case nil:
+	case *ast.BlockStmt:
+		c.stmts(s.List)
+	case *ast.ExprStmt:
+		do, results := c.call(as[*ast.CallExpr](s.X))
+		if do == nil {
+			do = c.variable(results[0].typ).set(results[0])
+		}
+		c.emit(do)
+	case *ast.DeclStmt:
+		c.varSpec(as[*ast.ValueSpec](as[*ast.GenDecl](s.Decl).Specs[0]))
+	case *ast.AssignStmt:
+		c.assignStmt(s)
+	case *ast.IncDecStmt:
+		c.increment(c.expr(s.X), s.Tok)
+	case *ast.IfStmt:
+		c.stmt(s.Init)
+		c.choose(c.expr(s.Cond), func() { c.stmt(s.Body) }, func() { c.stmt(s.Else) })
+	case *ast.ForStmt:
+		c.stmt(s.Init)
+		cond := constant(reflect.ValueOf(true))
+		if s.Cond != nil {
+			cond = c.expr(s.Cond)
+		}
+		c.repeat(cond, func() { c.stmt(s.Body) }, func() { c.stmt(s.Post) })
+	case *ast.RangeStmt:
+		c.rangeStmt(s)
+	case *ast.LabeledStmt:
+		c.land(c.label(s.Label))
+		c.stmt(s.Stmt)
+	case *ast.BranchStmt:
+		c.branch(s)
+	case *ast.ReturnStmt:
+		need(len(s.Results) == len(c.fn.results))
+		for i, e := range s.Results {
+			c.store(c.fn.results[i], c.expr(e))
+		}
+		c.jump(c.end, nil)
+	default:
+		panic(unsupported{})
+	}
+}
+
+func (c *compiler) varSpec(s *ast.ValueSpec) {
+	need(len(s.Names) == 1)
+	v := c.declare(s.Names[0], c.typ(s.Type))
+	if len(s.Values) == 0 {
+		c.store(v, constant(reflect.Zero(v.typ)))
+	} else {
+		c.store(v, c.expr(s.Values[0]))
+	}
+}
+
+func (c *compiler) assignStmt(s *ast.AssignStmt) {
+	need(len(s.Rhs) == 1 && (s.Tok == token.DEFINE || s.Tok == token.ASSIGN))
+	if isName(s.Lhs[0], "Pos") {
+		cell, mark := c.Host.Cell, as[host.Cell](c.expr(s.Rhs[0]).known.Interface())
+		c.emit(func(*frame) { *cell = mark })
+		return
+	}
+	values := c.values(s.Rhs[0], len(s.Lhs))
+	need(len(values) == len(s.Lhs))
+	for i, lhs := range s.Lhs {
+		c.assign(lhs, s.Tok, values[i])
+	}
+}
+
+// assign is lhs = x or lhs := x. The left side may be missing, as in a range statement.
+func (c *compiler) assign(lhs ast.Expr, tok token.Token, x expr) {
+	switch {
+	case lhs == nil:
+	case isName(lhs, "_"):
+		c.store(c.variable(x.typ), x)
+	case tok == token.DEFINE:
+		c.store(c.declare(as[*ast.Ident](lhs), x.typ), x)
+	default:
+		c.store(c.expr(lhs), x)
+	}
+}
+
+// values compiles the right side of an assignment to n variables.
+func (c *compiler) values(e ast.Expr, n int) []expr {
+	if call, ok := e.(*ast.CallExpr); ok {
+		do, results := c.call(call)
+		if do != nil {
+			c.emit(do)
+		}
+		return results
+	}
+	if n == 1 {
+		return []expr{c.expr(e)}
+	}
+	if e, ok := e.(*ast.IndexExpr); ok {
+		elem, found := c.lookup(c.expr(e.X), e.Index)
+		return []expr{elem, found}
+	}
+	assertion := as[*ast.TypeAssertExpr](e)
+	x, t := c.expr(assertion.X), c.typ(assertion.Type)
+	v, box := c.variable(t), x.box
+	holds := expr{typ: boolType, num: func(f *frame) int64 { return truth(reflect.TypeOf(box(f)) == t) }}
+	c.choose(holds, func() { c.store(v, content(x, t)) }, func() { c.store(v, constant(reflect.Zero(t))) })
+	return []expr{v, holds}
+}
+
+func (c *compiler) increment(x expr, tok token.Token) {
+	need(integer(x.typ))
+	num, delta := x.num, int64(1)
+	if tok == token.DEC {
+		delta = -1
+	}
+	c.store(x, wrapped(x.typ, func(f *frame) int64 { return num(f) + delta }))
+}
+
+// choose compiles an if statement; then and otherwise compile its branches.
+func (c *compiler) choose(cond expr, then, otherwise func()) {
+	need(cond.typ.Kind() == reflect.Bool)
+	second, end := &label{}, &label{}
+	c.jump(second, cond.num)
+	then()
+	c.jump(end, nil)
+	c.land(second)
+	otherwise()
+	c.land(end)
+}
+
+// repeat compiles a loop; body and post compile its parts.
+func (c *compiler) repeat(cond expr, body, post func()) {
+	need(cond.typ.Kind() == reflect.Bool)
+	top, l := &label{}, loop{&label{}, &label{}}
+	c.land(top)
+	c.jump(l.exit, cond.num)
+	c.loops = append(c.loops, l)
+	body()
+	c.loops = c.loops[:len(c.loops)-1]
+	c.land(l.next)
+	post()
+	c.jump(top, nil)
+	c.land(l.exit)
+}
+
+func (c *compiler) branch(s *ast.BranchStmt) {
+	switch {
+	case s.Tok == token.GOTO:
+		c.jump(c.label(s.Label), nil)
+	case s.Tok == token.BREAK && s.Label == nil:
+		c.jump(c.loops[len(c.loops)-1].exit, nil)
+	default:
+		need(s.Tok == token.CONTINUE && s.Label == nil)
+		c.jump(c.loops[len(c.loops)-1].next, nil)
+	}
+}
+
+func (c *compiler) rangeStmt(s *ast.RangeStmt) {
+	operand := c.expr(s.X)
+	t, x := operand.typ, c.variable(operand.typ)
+	c.store(x, operand)
+	ref := x.ref
+	body := func(key, elem expr) {
+		c.assign(s.Key, s.Tok, key)
+		c.assign(s.Value, s.Tok, elem)
+		c.stmt(s.Body)
+	}
+	if t.Kind() == reflect.Map {
+		state := c.variable(anyType)
+		c.store(state, expr{typ: anyType, box: func(f *frame) any { return ref(f).MapRange() }})
+		iter := func(f *frame) *reflect.MapIter { return state.box(f).(*reflect.MapIter) }
+		more := expr{typ: boolType, num: func(f *frame) int64 { return truth(iter(f).Next()) }}
+		key := load(t.Key(), func(f *frame) reflect.Value { return iter(f).Key() })
+		elem := load(t.Elem(), func(f *frame) reflect.Value { return iter(f).Value() })
+		c.repeat(more, func() { body(key, elem) }, func() {})
+		return
+	}
+	need(t.Kind() == reflect.Slice || t.Kind() == reflect.Array)
+	i := c.variable(intType)
+	c.store(i, constant(reflect.ValueOf(0)))
+	elem := load(t.Elem(), func(f *frame) reflect.Value { return ref(f).Index(int(i.num(f))) })
+	c.repeat(binary(token.LSS, i, length(x)), func() { body(i, elem) }, func() { c.increment(i, token.INC) })
+}
