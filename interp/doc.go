@@ -16,6 +16,9 @@
 // gets there. And what cannot be run right is refused: a wrong result is never an option. REFUSALS.md
 // lists what that is and what to write instead; a test holds it against the code.
 //
+// Most functions of the lowered text do not run on yaegi: internal/fast compiles those that it supports
+// to Go closures when the program is loaded, and yaegi calls them as it calls compiled functions.
+//
 // The values and types of the offered packages are generated (internal/symbols). After a change of
 // what one of our own packages exports:
 //

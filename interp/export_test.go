@@ -1,5 +1,7 @@
 package interp
 
+import "slices"
+
 // Instead are the packages that are refused with what to do in their place.
 var Instead = instead
 
@@ -9,4 +11,21 @@ func (s *Session) Checked() (n int) {
 		n += len(f.parts)
 	}
 	return n
+}
+
+// Slow returns options that run every function on yaegi.
+func (o LoadOptions) Slow() LoadOptions {
+	o.slow = true
+	return o
+}
+
+// OnYaegi returns the sorted names of the program's functions that do not take the fast path.
+func (p *Program) OnYaegi() (names []string) {
+	for name, place := range p.checked.unit.Places {
+		if _, ok := p.fast[name]; !ok {
+			names = append(names, place.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }

@@ -22,13 +22,15 @@ var (
 )
 
 // generators maps the first letter of a program's name to the function that generates the program.
-var generators = map[string]func(string, uint64) string{"p": progen.Program, "m": progen.Methods, "n": progen.Named}
+var generators = map[string]func(string, uint64) string{
+	"p": progen.Program, "m": progen.Methods, "n": progen.Named, "f": progen.Functions,
+}
 
 // TestGenerated runs random programs that are stored with what the compiler's print.
 func TestGenerated(t *testing.T) {
 	for _, name := range programs(t, "testdata/generated") {
 		want := string(readFile(t, strings.TrimSuffix(name, ".go")+".out"))
-		out, err := runGenerated(readFile(t, name))
+		out, err := runGenerated(readFile(t, name), interp.LoadOptions{})
 		if d := difference(out, want); d != "" || err != nil {
 			t.Errorf("%s: %v %s", name, err, d)
 		}
@@ -36,7 +38,7 @@ func TestGenerated(t *testing.T) {
 }
 
 // TestGeneratedNative generates programs and compares what they print here with what they print
-// compiled. With -rewrite it stores them.
+// compiled, both with and without the fast path. With -rewrite it stores them.
 func TestGeneratedNative(t *testing.T) {
 	if !*native {
 		t.Skip("it needs the go command and a minute: -native")
@@ -57,13 +59,20 @@ func TestGeneratedNative(t *testing.T) {
 	wants := compiledOutputs(t, names, texts)
 	refused := 0
 	for _, name := range names {
-		got, err := runGenerated([]byte(texts[name]))
+		got, err := runGenerated([]byte(texts[name]), interp.LoadOptions{})
 		if p, ok := err.(interp.Problem); ok && p.Kind == interp.NotRun {
 			refused++
 			t.Logf("%s: %v", name, err)
 			continue
 		}
-		if d := difference(got, wants[name]); d != "" || err != nil {
+		d := difference(got, wants[name])
+		if d == "" && err == nil {
+			got, err = runGenerated([]byte(texts[name]), interp.LoadOptions{}.Slow())
+			if d = difference(got, wants[name]); d != "" || err != nil {
+				d += "\n(only without the fast path)"
+			}
+		}
+		if d != "" || err != nil {
 			file := filepath.Join(os.TempDir(), name+".go")
 			os.WriteFile(file, []byte(texts[name]), 0o644)
 			t.Errorf("%s: %v %s", file, err, d)
@@ -83,7 +92,7 @@ func TestGeneratedNative(t *testing.T) {
 }
 
 // runGenerated runs the function Main of a generated program.
-func runGenerated(text []byte) (string, error) {
+func runGenerated(text []byte, o interp.LoadOptions) (string, error) {
 	c, ps := interp.Check([]interp.File{{Name: "main.go", Text: text}}, interp.CheckOptions{})
 	if len(ps) > 0 {
 		return "", ps[0]
@@ -91,7 +100,8 @@ func runGenerated(text []byte) (string, error) {
 	var out lockedBuffer
 	done := make(chan error, 1)
 	go func() {
-		p, err := c.Load(interp.LoadOptions{Stdout: &out})
+		o.Stdout = &out
+		p, err := c.Load(o)
 		if err != nil {
 			done <- err
 			return

@@ -22,7 +22,11 @@ func (c *compiler) expr(e ast.Expr) expr {
 		if isName(e.Y, "nil") {
 			return nilTest(c.expr(e.X), e.Op == token.EQL)
 		}
-		return binary(e.Op, c.expr(e.X), c.expr(e.Y))
+		x, y := c.expr(e.X), c.expr(e.Y)
+		if isLiteral(e.Y, "0") && integer(x.typ) { // the one untyped constant, in "Stop.N != 0"
+			y = constant(reflect.Zero(x.typ))
+		}
+		return binary(e.Op, x, y)
 	case *ast.StarExpr:
 		return c.deref(c.expr(e.X))
 	case *ast.SelectorExpr:
@@ -49,6 +53,11 @@ func (c *compiler) expr(e ast.Expr) expr {
 func isName(e ast.Expr, name string) bool {
 	id, ok := e.(*ast.Ident)
 	return ok && id.Name == name
+}
+
+func isLiteral(e ast.Expr, text string) bool {
+	lit, ok := e.(*ast.BasicLit)
+	return ok && lit.Value == text
 }
 
 func (c *compiler) ident(name string) expr {
