@@ -187,7 +187,7 @@ func samePaths(t *testing.T, name, text string) []string {
 }
 
 func TestFastPathAgreesWithYaegi(t *testing.T) {
-	for i := range uint64(suite.Size(12, 500)) {
+	for i := range uint64(suite.Size(12, 300)) {
 		// Without Main the program does not call recover, like most modules.
 		text, _, _ := strings.Cut(progen.Functions("main", *seed+i), "func Main()")
 		samePaths(t, fmt.Sprint("seed ", *seed+i), text)

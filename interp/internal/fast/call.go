@@ -56,7 +56,7 @@ func readsLate(args []expr, syntax []ast.Expr) bool {
 	return false
 }
 
-// directCall calls another function of this package's making.
+// directCall calls another function on the fast path, and copies arguments and results from frame to frame.
 func (c *compiler) directCall(callee *function, args []expr) (step, []expr) {
 	need(len(args) == len(callee.params))
 	peer := func(f *frame) *frame { return f.peer }

@@ -8,8 +8,8 @@
 // text have distinct names, and a variable whose address is taken is allocated with new.
 //
 // A function is not supported if it uses channels, complex arithmetic or a frame of deferred calls,
-// if it is recursive, or if it calls an unsupported function by name. Recursion stays with the
-// interpreter so that the depth at which the stack overflows does not depend on this package.
+// or if it names an unsupported function or itself, directly or indirectly. Recursion by name
+// therefore stays with the interpreter, and overflows the stack at the interpreter's depth.
 package fast
 
 import (

@@ -29,6 +29,13 @@ func Functions(name string, seed uint64) string {
 			g.p("func() string { return fmt.Sprintln(%s) + state },", g.callOf(f, g.extreme))
 		}
 	}
+	for _, t := range g.ints {
+		g.operators(t, "int64", "a + b", "a - b", "a * b", "a / (b | 1)", "a % (b | 1)", "a &^ b", "-a", "^a",
+			"a << uint8(b)", "a >> uint64(b)", "int8(a)", "uint16(a)")
+	}
+	for _, t := range []string{"float32", "float64"} {
+		g.operators(t, "float64", "a + b", "a - b", "a * b", "a / b", "-a", "float32(a)")
+	}
 	g.shut()
 	g.p("%s", functionsMain)
 	return g.b.String()
@@ -99,6 +106,19 @@ func extremes(t string) string {
 type funcGen struct {
 	*gen
 	current fn
+}
+
+// operators writes a case that applies operations and comparisons to all pairs of extreme values. It converts
+// each result to a wide type, because storing it in a variable of type t could hide a missing truncation.
+func (g *funcGen) operators(t, wide string, operations ...string) {
+	g.open("func() (s string) {")
+	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)
+	g.p("s += fmt.Sprintln(%s(%s), a == b, a != b, a < b, a <= b, a > b, a >= b)",
+		wide, strings.Join(operations, "), "+wide+"("))
+	g.lines("} }", "return s")
+	g.pop()
+	g.indent--
+	g.p("},")
 }
 
 func (g *funcGen) extreme(t string) string { return fmt.Sprintf("%sValues[%d]", t, g.IntN(8)) }
