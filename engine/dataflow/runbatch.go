@@ -181,7 +181,8 @@ func (r *Rows) free(buf int) error {
 	if j := r.joined[buf]; j != nil {
 		errs = append(errs, j.Free())
 	}
-	for _, g := range r.tables[buf] {
+	for i, g := range r.tables[buf] {
+		r.b.buffers[buf].tables[i].lastGroups.Store(int64(g.Len()))
 		errs = append(errs, g.Free())
 	}
 	r.joined[buf], r.tables[buf] = nil, nil
@@ -191,7 +192,9 @@ func (r *Rows) free(buf int) error {
 func (r *Rows) groups(buf *buffer) []*batch.Groups {
 	if r.tables[buf.n] == nil {
 		for _, t := range buf.tables {
-			r.tables[buf.n] = append(r.tables[buf.n], batch.NewGroups(t.keys, t.calls, r.room))
+			g := batch.NewGroups(t.keys, t.calls, r.room)
+			g.Expect(int(t.lastGroups.Load()))
+			r.tables[buf.n] = append(r.tables[buf.n], g)
 		}
 	}
 	return r.tables[buf.n]
@@ -261,8 +264,10 @@ func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
 		}
 		return false, nil
 	case buf.Kind == batch.Partial:
+		var row []any
 		return r.groups(buf)[0].Next(atOnce, func(keys, parts []any) error {
-			return run(append(keys[:len(keys):len(keys)], value.NewList(parts...)))
+			row = append(append(row[:0], keys...), value.NewList(parts...))
+			return run(row)
 		})
 	default:
 		return r.total(x, buf, outer, run)
@@ -401,7 +406,7 @@ func (w *write) run(x *Exec, keys, parts, outer []any) error {
 		}
 		return nil
 	}
-	row := keys[:len(keys):len(keys)]
+	row := append(make([]any, 0, 8), keys...) // on the stack
 	for _, p := range w.parts {
 		row = append(row, parts[p])
 	}
