@@ -1,7 +1,7 @@
 package link
 
 // Passing a message to another goroutine wakes a thread, which takes about as long as the network on one machine. Under
-// load that cost is shared by a whole frame. For a single request and its response, a link avoids it in both directions.
+// load that cost is shared by a whole frame. For a single request and its response, a link avoids it.
 
 // An Immediate is a Handler that can be called by the goroutine that reads the connection.
 type Immediate interface {
