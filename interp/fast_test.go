@@ -166,7 +166,7 @@ func outcomes(t *testing.T, c *interp.Checked, o interp.LoadOptions) (out []stri
 			}()
 			return call()
 		}()
-		out = append(out, fmt.Sprintf("%q, mark %d", outcome, *o.Mark))
+		out = append(out, fmt.Sprintf("%s (mark %d)", outcome, *o.Mark))
 	}
 	return out, p.OnYaegi()
 }
@@ -230,7 +230,7 @@ var Cases = []func() string{
 	func() string { var m map[int]int; m[1]++; return "" },
 }
 `)
-	for i, want := range []string{"{[1 0] [0 0]} {[2 0] [0 0]}", "[0 1] [0 2]", "1 2", "{[1 0] [0 0]} 1", "1 1", `"x"`,
+	for i, want := range []string{"{[1 0] [0 0]} {[2 0] [0 0]}", "[0 1] [0 2]", "1 2", "{[1 0] [0 0]} 1", "1 1", "x (",
 		"main.go:30:33: nil pointer", "main.go:31:39: nil pointer", "main.go:32:37: assignment to entry in nil map"} {
 		if !strings.Contains(got[i], want) {
 			t.Errorf("case %d: got %s, want %s", i+1, got[i], want)

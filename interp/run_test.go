@@ -114,9 +114,8 @@ func programs(t testing.TB, dir string) []string {
 func difference(got, want string) string {
 	g, w := strings.Split(got, "\n"), strings.Split(want, "\n")
 	for i := range max(len(g), len(w)) {
-		a, b := line(g, i), line(w, i)
-		if a != b {
-			return fmt.Sprintf("line %d:\n got  %s\n want %s", i+1, a, b)
+		if i >= len(g) || i >= len(w) || g[i] != w[i] {
+			return fmt.Sprintf("line %d:\n got  %s\n want %s", i+1, line(g, i), line(w, i))
 		}
 	}
 	return ""
