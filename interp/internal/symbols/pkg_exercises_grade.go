@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "9f1a803eea3f1404",
+		API:        "43ed3edec6fdf48a",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),
@@ -27,6 +27,8 @@ func init() {
 				"Deployed":       reflect.ValueOf((*grade.Deployed)(nil)),
 				"DeployedModule": reflect.ValueOf((*grade.DeployedModule)(nil)),
 				"Election":       reflect.ValueOf((*grade.Election)(nil)),
+				"Extend":         reflect.ValueOf(grade.Extend),
+				"Fault":          reflect.ValueOf((*grade.Fault)(nil)),
 				"Field":          reflect.ValueOf(grade.Field),
 				"History":        reflect.ValueOf((*grade.History)(nil)),
 				"Hop":            reflect.ValueOf((*grade.Hop)(nil)),
@@ -46,6 +48,7 @@ func init() {
 				"Status":         reflect.ValueOf((*grade.Status)(nil)),
 				"T":              reflect.ValueOf((*grade.T)(nil)),
 				"TaskOf":         reflect.ValueOf(grade.TaskOf),
+				"Variables":      reflect.ValueOf(grade.Variables),
 				"Worker":         reflect.ValueOf((*grade.Worker)(nil)),
 				"Write":          reflect.ValueOf((*grade.Write)(nil)),
 			}
