@@ -226,6 +226,19 @@ func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, stays bool
 	}
 }
 
+// lockedReuse keeps ReuseForWrite apart from CrashClone. MemFS takes its read lock twice in the former, and deadlocks
+// if the latter asks for the write lock in between.
+type lockedReuse struct {
+	vfs.FS
+	lock *sync.Mutex
+}
+
+func (f lockedReuse) ReuseForWrite(old, name string, c vfs.DiskWriteCategory) (vfs.File, error) {
+	f.lock.Lock()
+	defer f.lock.Unlock()
+	return f.FS.ReuseForWrite(old, name, c)
+}
+
 // Wherever the power goes, all that was acknowledged is there.
 func TestEveryCrash(t *testing.T) {
 	states := allStates()
@@ -238,7 +251,7 @@ func TestEveryCrash(t *testing.T) {
 	s := &script{}
 	rng := rand.New(rand.NewPCG(1, 2))
 	var lock sync.Mutex
-	s.fs = errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
+	s.fs = errorfs.Wrap(lockedReuse{mem, &lock}, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
 			lock.Lock()
 			defer lock.Unlock()

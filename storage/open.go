@@ -22,8 +22,9 @@ type Options struct {
 	// Dir is where the data lives; "" keeps it in memory, without a log and without syncs.
 	Dir string
 	// Memory is the size in bytes of the write buffers and the block cache of a store on disk together; 0 means 128 MB.
+	// The write buffers alone can take 9/8 of it while flushes fall behind.
 	Memory int
-	// MemTable is the size in bytes to which a write buffer grows. 0 means 64 MB, and on disk at most a quarter of Memory.
+	// MemTable is the size in bytes to which a write buffer grows. 0 means 64 MB, and on disk at most 3/8 of Memory.
 	MemTable int
 	// Fault, when given, is asked before each Apply and may refuse it: a disk that fails.
 	Fault func() error
@@ -69,7 +70,9 @@ func Open(o Options) (*DB, error) {
 		// Pebble charges the write buffers to the cache, and caches blocks in what remains.
 		memory := cmp.Or(o.Memory, defaultMemory)
 		po.CacheSize, po.MemTableStopWritesThreshold = int64(memory), mostMemTables
-		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/4, largestMemTable)))
+		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/8*3, largestMemTable)))
+		// Compactions compete with the tasks for CPU time, and larger ones rewrite the same data less often.
+		po.L0CompactionThreshold = 8
 		var err error
 		if o.Disk != nil {
 			o.fs = o.Disk.fs

@@ -29,6 +29,8 @@ const (
 	longestSweep = 64 << 20
 	// mostLogs is how many old write-ahead logs Pebble keeps for reuse.
 	mostLogs = mostMemTables + 1
+	// smallLogs is the total size of logs that are not worth replacing.
+	smallLogs = 256 << 10
 )
 
 // reclaimer frees the disk space of deleted ranges. Pebble alone frees it only when later writes cause compactions.
@@ -76,7 +78,10 @@ func (r *reclaimer) start(db *DB) {
 	r.running.Go(func() {
 		for due, quiet := r.wait(ctx); due && !db.fail.stopped(); due, quiet = r.wait(ctx) {
 			// Reads and writes report a damaged or failing disk. The next sweep retries.
-			if freed, _ := r.sweep(ctx, db); freed && quiet {
+			freed, _ := r.sweep(ctx, db)
+			// A flush alone drops deleted data that was still in the write buffer, and only the logs keep its space.
+			logs := db.p.Metrics().WAL
+			if quiet && (freed || logs.Size < smallLogs/4) && logs.PhysicalSize+logs.ObsoletePhysicalSize > smallLogs {
 				r.shrinkLogs(ctx, db)
 			}
 		}
