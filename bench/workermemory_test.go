@@ -1,0 +1,35 @@
+package bench
+
+import (
+	"context"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// Unlike the targets for speed, those for memory and disk space must be met on any machine.
+func TestMemoryAndDiskTargets(t *testing.T) {
+	suite.OnlyLong(t)
+	small := memorySize{documents: 5000, budget: 3 * worker.MinBudget / 2}
+	for name, run := range map[string]func(context.Context) (Figure, error){
+		"worker-memory":        small.measure,
+		"trim-disk":            trimDisk(5000, 1),
+		"trim-disk-replicated": trimDisk(5000, factor),
+	} {
+		t.Run(name, func(t *testing.T) {
+			leavesNothing(t)
+			f, err := Benchmark{name, run}.Measure(t.Context())
+			switch {
+			case err != nil:
+				t.Fatal(err)
+			case f.Skipped != "":
+				t.Skip(f.Skipped)
+			case f.Failed != "" || f.Value <= 0 || f.Ratio >= 1:
+				t.Error(f)
+			default:
+				t.Log(f)
+			}
+		})
+	}
+}
