@@ -21,6 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
+	"github.com/ramaworkshop/ramaworkshop/cluster/worker"
 )
 
 // Node is a running node.
@@ -179,6 +180,7 @@ func (n *Node) open() (err error) {
 	}
 	n.workers = supervisor.New(supervisor.Config{
 		Command: cfg.Worker, Log: n.log, Incarnation: n.folder.incarnation, FreezeLimit: cfg.WorkerTimeout,
+		Env: worker.AllocatorEnv(),
 	})
 	n.run(n.follow)
 	n.run(n.collectBinaries)

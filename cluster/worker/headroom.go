@@ -11,8 +11,9 @@ const (
 	// headroom is how much a small heap may grow between two garbage collections. Most of a worker's live heap is its
 	// module's code, and with Go's default a busy worker would scan that many times per second.
 	headroom = 48 << 20
-	// leastHeadroom is how much the heap may grow even if that exceeds the budget. It is also the step of the limit.
+	// leastHeadroom is how much the heap may grow even if that exceeds the budget.
 	leastHeadroom = 16 << 20
+	limitStep     = 4 << 20
 )
 
 // KeepHeadroom adjusts the garbage collector of this process to a budget, now and after each collection. GOGC and
@@ -77,10 +78,10 @@ func (h heap) gcPercent() int {
 // memoryLimit returns the budget, unless the live data leaves so little of it that the collector would run almost
 // continuously. The heap may then grow in proportion to the cost of a collection.
 func (h heap) memoryLimit(budget uint64) uint64 {
-	needed := h.live + h.other + max(leastHeadroom, h.scanned/2, h.live/16)
+	needed := h.live + h.other + max(leastHeadroom, h.scanned/2, h.live/32)
 	needed += needed / 32 // the runtime aims 3% below its limit
 	if needed <= budget {
 		return budget
 	}
-	return (needed/leastHeadroom + 1) * leastHeadroom
+	return (needed/limitStep + 1) * limitStep
 }

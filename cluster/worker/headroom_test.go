@@ -1,6 +1,14 @@
 package worker
 
-import "testing"
+import (
+	"os"
+	"os/exec"
+	"runtime"
+	"runtime/debug"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
 
 const mb = 1 << 20
 
@@ -33,4 +41,42 @@ func TestMemoryLimitDoesNotThrash(t *testing.T) {
 			}
 		}
 	}
+}
+
+var garbage []byte
+
+// With twice the budget of live data, a fixed limit would collect after almost every allocation.
+func TestCollectorWithLiveDataAboveBudget(t *testing.T) {
+	suite.OnlyLong(t)
+	const inChild = "RAMAWORKSHOP_TEST_COLLECTOR"
+	if os.Getenv(inChild) == "" { // the settings affect the whole process
+		cmd := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), inChild+"=1", "GOGC=", "GOMEMLIMIT=")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return
+	}
+	KeepHeadroom(MinBudget)
+	if limit := debug.SetMemoryLimit(-1); limit > MinBudget.Bytes() {
+		t.Fatalf("the limit of a small heap is %d", limit)
+	}
+	live := make([][]*int, 256)
+	for i := range live {
+		live[i] = make([]*int, mb/8)
+	}
+	suite.Eventually(t, "the limit follows the live data", func() bool {
+		runtime.GC()
+		return debug.SetMemoryLimit(-1) > 384*mb
+	})
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range 1024 {
+		garbage = make([]byte, mb)
+	}
+	runtime.ReadMemStats(&after)
+	if n := after.NumGC - before.NumGC; n > 32 {
+		t.Errorf("%d collections for 1 GB of garbage", n)
+	}
+	runtime.KeepAlive(live)
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -29,7 +28,9 @@ func (f sizeFlag) Set(text string) error {
 }
 
 // String implements pflag.Value.
-func (f sizeFlag) String() string { return fmt.Sprintf("%gMB", float64(*f.bytes)/(1<<20)) }
+func (f sizeFlag) String() string {
+	return strconv.FormatFloat(float64(*f.bytes)/(1<<20), 'f', -1, 64) + "MB"
+}
 
 // Type implements pflag.Value.
 func (sizeFlag) Type() string { return "size" }

@@ -25,6 +25,8 @@ type Cluster struct {
 	Net            *link.Memory
 	// Replication is the replication factor of all modules, if it is above 1. Set it before the first launch.
 	Replication int
+	// Memory is the budget of the workers of unreplicated modules. Set it before the launch.
+	Memory worker.Budget
 
 	dir     string
 	workers int
@@ -171,7 +173,7 @@ func (c *Cluster) work(
 	w, err := worker.Start(ctx, worker.Config{
 		Instance: instance, Worker: i, Workers: l.Workers, Incarnation: at.Incarnation,
 		Dir: filepath.Join(c.dir, m.Name, fmt.Sprint(i)), Where: &c.places, Dial: c.Net.Dial,
-		Print: c.print, Report: func(error) {},
+		Print: c.print, Report: func(error) {}, Memory: c.Memory,
 	}, m, l)
 	if err == nil {
 		c.Net.Listen(at.Address, w.Host())

@@ -1,0 +1,27 @@
+package task
+
+import "testing"
+
+// One result grows while the others wait, and each gets its turn.
+func TestResultsTakeTurns(t *testing.T) {
+	pool := &Results{Largest: 100 * resultPart, Others: 2 * resultPart}
+	a, b, small := &result{pool: pool}, &result{pool: pool}, &result{pool: pool}
+	pool.count(a, resultPart)
+	pool.count(b, resultPart)
+	if !a.mayGrow() || !b.mayGrow() || pool.large != nil {
+		t.Error("results that fit together must not wait")
+	}
+	pool.count(a, 3*resultPart)
+	pool.count(b, 3*resultPart)
+	if !a.mayGrow() || b.mayGrow() || !small.mayGrow() {
+		t.Error("only the first large result and small results may grow")
+	}
+	a.release()
+	if !b.mayGrow() {
+		t.Error("the second result must grow after the first is sent")
+	}
+	b.release()
+	if pool.held != 0 || pool.large != nil {
+		t.Errorf("%d bytes are still counted", pool.held)
+	}
+}
