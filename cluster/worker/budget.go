@@ -49,7 +49,8 @@ func (b Budget) inbox(threads int) int { return max(b.share(16)/threads, 1<<20) 
 // results returns the memory for the results of selects and depot reads.
 func (b Budget) results() *task.Results {
 	r := &task.Results{Largest: link.Longest, Others: b.share(16)}
-	if b.Bytes() < DefaultBudget.Bytes() {		r.Largest = b.share(4)
+	if b.Bytes() < DefaultBudget.Bytes() {
+		r.Largest = b.share(4)
 		r.Raise = fmt.Sprintf(", or restart the node with a larger --worker-memory (%dMB allows results of %d MB)",
 			DefaultBudget>>20, link.Longest>>20)
 	}
