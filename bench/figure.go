@@ -84,6 +84,8 @@ var Benchmarks = slices.Concat([]Benchmark{
 var LongBenchmarks = []Benchmark{
 	{"false-elections", fullSize.falseElections},
 	{"transfer-memory", transferMemory(1 << 30)},
+	{"worker-memory", fullMemory.measure},
+	{"trim-disk", trimDisk(64_000, factor)},
 	{"save-all", saveAll},
 	{"native", fullNative.functions},
 	{"redeploy", fullNative.redeploy},
