@@ -3,41 +3,41 @@ package storage
 import "github.com/cockroachdb/pebble/v2"
 
 // Batch is a set of writes that become visible together. It belongs to one goroutine.
-type Batch struct{ p *pebble.Batch }
+type Batch struct{ p any } // see pebbleBatch
 
 // NewBatch returns an empty batch.
-func (db *DB) NewBatch() *Batch { return &Batch{db.p.NewBatch()} }
+func (db *DB) NewBatch() *Batch { return &Batch{pebbleDB(db).NewBatch()} }
 
 // NewDetachedBatch returns an empty batch that belongs to no store, for a dry run.
 func NewDetachedBatch() *Batch { return &Batch{new(pebble.Batch)} }
 
 // Set writes a key; the batch copies both.
-func (b *Batch) Set(key, val []byte) { must(b.p.Set(key, val, nil)) }
+func (b *Batch) Set(key, val []byte) { must(pebbleBatch(b).Set(key, val, nil)) }
 
 // Delete removes a key.
-func (b *Batch) Delete(key []byte) { must(b.p.Delete(key, nil)) }
+func (b *Batch) Delete(key []byte) { must(pebbleBatch(b).Delete(key, nil)) }
 
 // DeleteRange removes the keys from lower up to, and without, upper.
-func (b *Batch) DeleteRange(lower, upper []byte) { must(b.p.DeleteRange(lower, upper, nil)) }
+func (b *Batch) DeleteRange(lower, upper []byte) { must(pebbleBatch(b).DeleteRange(lower, upper, nil)) }
 
 // Empty reports whether there is nothing to write.
-func (b *Batch) Empty() bool { return b.p.Empty() }
+func (b *Batch) Empty() bool { return pebbleBatch(b).Empty() }
 
 // Len returns the number of writes.
-func (b *Batch) Len() int { return int(b.p.Count()) }
+func (b *Batch) Len() int { return int(pebbleBatch(b).Count()) }
 
 // Size returns the size of the encoded batch in bytes.
-func (b *Batch) Size() int { return b.p.Len() }
+func (b *Batch) Size() int { return pebbleBatch(b).Len() }
 
 // Bytes returns the encoded batch. The slice is valid until the batch is changed or applied.
-func (b *Batch) Bytes() []byte { return b.p.Repr() }
+func (b *Batch) Bytes() []byte { return pebbleBatch(b).Repr() }
 
 // Add appends the writes of an encoded batch. It copies them.
 func (b *Batch) Add(encoded []byte) error {
 	var from pebble.Batch
 	err := from.SetRepr(encoded)
 	if err == nil {
-		err = b.p.Apply(&from, nil)
+		err = pebbleBatch(b).Apply(&from, nil)
 	}
 	if err != nil {
 		return damage("decode batch", err)
@@ -48,7 +48,7 @@ func (b *Batch) Add(encoded []byte) error {
 // Each calls f for every write, in order; a deleted key has val nil, a deleted range has its
 // upper bound as val and ranged true.
 func (b *Batch) Each(f func(key, val []byte, ranged bool)) {
-	for r := b.p.Reader(); ; {
+	for r := pebbleBatch(b).Reader(); ; {
 		kind, key, val, ok, err := r.Next()
 		must(err)
 		if !ok {
@@ -67,10 +67,10 @@ func (b *Batch) Each(f func(key, val []byte, ranged bool)) {
 }
 
 // Reset drops all writes.
-func (b *Batch) Reset() { b.p.Reset() }
+func (b *Batch) Reset() { pebbleBatch(b).Reset() }
 
 // Close releases the batch's memory.
-func (b *Batch) Close() { must(b.p.Close()) }
+func (b *Batch) Close() { must(pebbleBatch(b).Close()) }
 
 // must is for what fails only when a batch is used after it was applied or closed.
 func must(err error) {

@@ -107,7 +107,7 @@ func (c *Copy) Next(ctx context.Context) ([]byte, error) {
 			c.mu.Unlock()
 			return c.part()
 		case !c.news.Empty():
-			b := bytes.Clone(c.news.p.Repr())
+			b := bytes.Clone(pebbleBatch(c.news).Repr())
 			c.news.Reset()
 			c.changed()
 			c.mu.Unlock()
@@ -132,7 +132,7 @@ func (c *Copy) Next(ctx context.Context) ([]byte, error) {
 func (c *Copy) part() ([]byte, error) {
 	b := c.db.NewBatch()
 	defer b.Close()
-	for len(c.left) > 0 && b.p.Len() < partLen {
+	for len(c.left) > 0 && pebbleBatch(b).Len() < partLen {
 		task := taskPrefix(c.module, c.left[0])
 		if c.at == nil {
 			c.at = task
@@ -142,7 +142,7 @@ func (c *Copy) part() ([]byte, error) {
 			return nil, err
 		}
 		ok := it.First()
-		for ; ok && b.p.Len() < partLen; ok = it.Next() {
+		for ; ok && pebbleBatch(b).Len() < partLen; ok = it.Next() {
 			b.Set(it.Key(), it.Value())
 		}
 		if ok {
@@ -154,7 +154,7 @@ func (c *Copy) part() ([]byte, error) {
 			return nil, err
 		}
 	}
-	return bytes.Clone(b.p.Repr()), nil
+	return bytes.Clone(pebbleBatch(b).Repr()), nil
 }
 
 // wrote is told of a batch that is there now, and waits while there is too much news.
@@ -168,11 +168,11 @@ func (c *Copy) wrote(b *Batch) {
 	if !c.news.Empty() {
 		c.changed()
 	}
-	if c.news.p.Len() <= mostNews {
+	if pebbleBatch(c.news).Len() <= mostNews {
 		return
 	}
 	late := time.After(longestWait)
-	for c.over == nil && c.news.p.Len() > mostNews {
+	for c.over == nil && pebbleBatch(c.news).Len() > mostNews {
 		change := c.change
 		c.mu.Unlock()
 		select {
@@ -231,7 +231,7 @@ func (c *Copy) taskOf(key []byte) (task int, ok bool) {
 func (db *DB) Take(batch []byte) error {
 	b := db.NewBatch()
 	defer b.Close()
-	if err := b.p.SetRepr(batch); err != nil {
+	if err := pebbleBatch(b).SetRepr(batch); err != nil {
 		return damage("copy", err)
 	}
 	return db.Apply(b)

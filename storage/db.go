@@ -13,7 +13,7 @@ import (
 
 // DB is an ordered store. All its methods may be called from any goroutine.
 type DB struct {
-	p     *pebble.DB
+	p     any // see pebbleDB
 	write *pebble.WriteOptions
 	opts  Options
 	fail  *failure
@@ -70,9 +70,9 @@ func (db *DB) Close() error {
 		before := db.fail.get()
 		var err error
 		if before == nil && db.Durable() {
-			err = db.p.Flush()
+			err = pebbleDB(db).Flush()
 		}
-		err = cmp.Or(err, db.p.Close())
+		err = cmp.Or(err, pebbleDB(db).Close())
 		if before == nil {
 			err = cmp.Or(db.fail.get(), err)
 		}
@@ -84,15 +84,17 @@ func (db *DB) Close() error {
 }
 
 // Bytes is how much the DB takes of the disk, or of memory.
-func (db *DB) Bytes() int64 { return int64(db.p.Metrics().DiskSpaceUsage()) }
+func (db *DB) Bytes() int64 { return int64(pebbleDB(db).Metrics().DiskSpaceUsage()) }
 
 // Get appends the value of key to buf; ok is false when there is none.
 func (db *DB) Get(buf, key []byte) (val []byte, ok bool, err error) {
-	return db.get(db.p, buf, key)
+	return getFrom(db, pebbleDB(db), buf, key)
 }
 
 // Iter iterates over the keys from lower up to, and without, upper, as they are now.
-func (db *DB) Iter(lower, upper []byte) (*Iter, error) { return db.iter(db.p, lower, upper) }
+func (db *DB) Iter(lower, upper []byte) (*Iter, error) {
+	return iterFrom(db, pebbleDB(db), lower, upper)
+}
 
 // Apply makes the batch visible as a whole; on disk it returns when it is durable. The batch
 // is empty again afterwards.
@@ -124,7 +126,7 @@ func (db *DB) apply(b *Batch, write *pebble.WriteOptions) error {
 		if err := db.log.Commit(b.Bytes()); err != nil {
 			return fmt.Errorf("%w; %w", db.fail.set(err), ErrUnsure)
 		}
-	} else if err := db.p.Apply(b.p, write); err != nil {
+	} else if err := pebbleDB(db).Apply(pebbleBatch(b), write); err != nil {
 		return db.fail.set(err)
 	}
 	if copies := db.copies.Load(); copies != nil {
@@ -132,7 +134,7 @@ func (db *DB) apply(b *Batch, write *pebble.WriteOptions) error {
 			c.wrote(b)
 		}
 	}
-	b.p.Reset()
+	pebbleBatch(b).Reset()
 	if err := db.fail.get(); err != nil {
 		return fmt.Errorf("%w; %w", err, ErrUnsure)
 	}
@@ -140,12 +142,12 @@ func (db *DB) apply(b *Batch, write *pebble.WriteOptions) error {
 }
 
 // Snapshot returns a view of what is there now, until it is closed.
-func (db *DB) Snapshot() *Snapshot { return &Snapshot{db, db.p.NewSnapshot()} }
+func (db *DB) Snapshot() *Snapshot { return &Snapshot{db, pebbleDB(db).NewSnapshot()} }
 
 // Checkpoint writes a copy of everything that is durable into a new folder, from which Open
 // opens it.
 func (db *DB) Checkpoint(dir string) error {
-	if err := db.p.Checkpoint(dir, pebble.WithFlushedWAL()); err != nil {
+	if err := pebbleDB(db).Checkpoint(dir, pebble.WithFlushedWAL()); err != nil {
 		return fmt.Errorf("checkpoint to %s: %w", dir, err)
 	}
 	return nil
@@ -167,17 +169,21 @@ func (db *DB) Count(lower, upper []byte) (int, error) {
 // Snapshot is the store as it was at one moment.
 type Snapshot struct {
 	db *DB
-	p  *pebble.Snapshot
+	p  any // see pebbleSnapshot
 }
 
 // Get is DB.Get on the snapshot.
-func (s *Snapshot) Get(buf, key []byte) ([]byte, bool, error) { return s.db.get(s.p, buf, key) }
+func (s *Snapshot) Get(buf, key []byte) ([]byte, bool, error) {
+	return getFrom(s.db, pebbleSnapshot(s), buf, key)
+}
 
 // Iter is DB.Iter on the snapshot.
-func (s *Snapshot) Iter(lower, upper []byte) (*Iter, error) { return s.db.iter(s.p, lower, upper) }
+func (s *Snapshot) Iter(lower, upper []byte) (*Iter, error) {
+	return iterFrom(s.db, pebbleSnapshot(s), lower, upper)
+}
 
 // Close releases the snapshot.
-func (s *Snapshot) Close() error { return s.p.Close() }
+func (s *Snapshot) Close() error { return pebbleSnapshot(s).Close() }
 
 // Reader is what DB and Snapshot have in common.
 type Reader interface {
@@ -185,8 +191,8 @@ type Reader interface {
 	Iter(lower, upper []byte) (*Iter, error)
 }
 
-// get refuses when the DB has stopped: what is in memory may not be on the disk.
-func (db *DB) get(r pebble.Reader, buf, key []byte) ([]byte, bool, error) {
+// getFrom refuses when the DB has stopped: what is in memory may not be on the disk.
+func getFrom(db *DB, r pebble.Reader, buf, key []byte) ([]byte, bool, error) {
 	if err := db.fail.get(); err != nil {
 		return buf, false, err
 	}

@@ -5,9 +5,9 @@ import "github.com/cockroachdb/pebble/v2"
 // Iter walks over keys in order. It starts nowhere: First, Last, SeekGE or SeekLT place it.
 // All of these, Next and Prev report whether there is a key under it; there is none, too, where the
 // data cannot be read: only Close tells.
-type Iter struct{ p *pebble.Iterator }
+type Iter struct{ p any } // see pebbleIter
 
-func (db *DB) iter(r pebble.Reader, lower, upper []byte) (*Iter, error) {
+func iterFrom(db *DB, r pebble.Reader, lower, upper []byte) (*Iter, error) {
 	if err := db.fail.get(); err != nil {
 		return nil, err
 	}
@@ -22,32 +22,32 @@ func (db *DB) iter(r pebble.Reader, lower, upper []byte) (*Iter, error) {
 }
 
 // First moves to the first key.
-func (i *Iter) First() bool { return i.p.First() }
+func (i *Iter) First() bool { return pebbleIter(i).First() }
 
 // Last moves to the last key.
-func (i *Iter) Last() bool { return i.p.Last() }
+func (i *Iter) Last() bool { return pebbleIter(i).Last() }
 
 // SeekGE moves to the first key at or above key.
-func (i *Iter) SeekGE(key []byte) bool { return i.p.SeekGE(key) }
+func (i *Iter) SeekGE(key []byte) bool { return pebbleIter(i).SeekGE(key) }
 
 // SeekLT moves to the last key below key.
-func (i *Iter) SeekLT(key []byte) bool { return i.p.SeekLT(key) }
+func (i *Iter) SeekLT(key []byte) bool { return pebbleIter(i).SeekLT(key) }
 
 // Next moves to the next key.
-func (i *Iter) Next() bool { return i.p.Next() }
+func (i *Iter) Next() bool { return pebbleIter(i).Next() }
 
 // Prev moves to the key before.
-func (i *Iter) Prev() bool { return i.p.Prev() }
+func (i *Iter) Prev() bool { return pebbleIter(i).Prev() }
 
 // Key returns the current key; it is only good until the iterator moves.
-func (i *Iter) Key() []byte { return i.p.Key() }
+func (i *Iter) Key() []byte { return pebbleIter(i).Key() }
 
 // Value returns the current value; it is only good until the iterator moves.
-func (i *Iter) Value() []byte { return i.p.Value() }
+func (i *Iter) Value() []byte { return pebbleIter(i).Value() }
 
 // Close releases the iterator and returns the first error it met.
 func (i *Iter) Close() error {
-	if err := i.p.Close(); err != nil {
+	if err := pebbleIter(i).Close(); err != nil {
 		return damage("iterate", err)
 	}
 	return nil

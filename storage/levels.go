@@ -21,8 +21,8 @@ type levels struct {
 	failed bool          // the last merge did
 }
 
-// follow makes Pebble leave it to l, and tell it what changes.
-func (l *levels) follow(o *pebble.Options) {
+// followLevels makes Pebble leave it to l, and tell it what changes.
+func followLevels(l *levels, o *pebble.Options) {
 	l.next = make(chan struct{})
 	o.L0StopWritesThreshold = math.MaxInt32
 	o.EventListener = &pebble.EventListener{
@@ -47,7 +47,7 @@ func (l *levels) wait(db *DB) {
 		l.mu.Lock()
 		next, failed := l.next, l.failed
 		l.mu.Unlock()
-		m := db.p.Metrics()
+		m := pebbleDB(db).Metrics()
 		if failed || m.Levels[0].Sublevels < mostLevels || m.Compact.NumInProgress == 0 {
 			return
 		}

@@ -61,7 +61,7 @@ func TestDamagedTable(t *testing.T) {
 	for i := range mostLevels {
 		session(func(db *DB) {
 			write(db, i+2)
-			if err := db.p.Flush(); err != nil {
+			if err := pebbleDB(db).Flush(); err != nil {
 				t.Fatal(err)
 			}
 			write(db, i+2)

@@ -57,7 +57,7 @@ func Open(o Options) (*DB, error) {
 	for i := range po.Levels {
 		po.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}
-	db.level.follow(po)
+	followLevels(&db.level, po)
 	po.EventListener.DataCorruption = db.damaged
 	isNew := false
 	if o.Dir == "" {
@@ -94,19 +94,19 @@ func Open(o Options) (*DB, error) {
 	db.files, db.dir = po.FS, o.Dir
 	reclaims := o.Dir != "" && o.Disk == nil // a simulated disk must not depend on real time
 	if reclaims {
-		db.reclaim.follow(po, cmp.Or(o.reclaimDelay, reclaimDelay))
+		followFlushes(&db.reclaim, po, cmp.Or(o.reclaimDelay, reclaimDelay))
 	}
 	var err error
 	db.p, err = pebble.Open(o.Dir, po)
 	if s := db.fail.first.Load(); s != nil {
 		if err == nil {
-			db.p.Close()
+			pebbleDB(db).Close()
 		}
 		err = s.cause
 	}
 	if err == nil && isNew {
 		// The first log is of Pebble's oldest format, which tells no damage from the end of what was written.
-		err = db.p.Flush()
+		err = pebbleDB(db).Flush()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open storage in %s: %w", o.Dir, explainOpen(err))

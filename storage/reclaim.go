@@ -52,8 +52,8 @@ type reclaimer struct {
 // keyRange is the keys from lower up to, but excluding, upper.
 type keyRange struct{ lower, upper []byte }
 
-// follow configures Pebble for r.
-func (r *reclaimer) follow(o *pebble.Options, delay time.Duration) {
+// followFlushes configures Pebble for r.
+func followFlushes(r *reclaimer, o *pebble.Options, delay time.Duration) {
 	r.delay, r.flushed = delay, make(chan struct{}, 1)
 	o.FlushDelayDeleteRange = delay
 	o.FS = reusingLogs{o.FS, &r.discardLogs}
@@ -80,7 +80,7 @@ func (r *reclaimer) start(db *DB) {
 			// Reads and writes report a damaged or failing disk. The next sweep retries.
 			freed, _ := r.sweep(ctx, db)
 			// A flush alone drops deleted data that was still in the write buffer, and only the logs keep its space.
-			logs := db.p.Metrics().WAL
+			logs := pebbleDB(db).Metrics().WAL
 			if quiet && (freed || logs.Size < smallLogs/4) && logs.PhysicalSize+logs.ObsoletePhysicalSize > smallLogs {
 				r.shrinkLogs(ctx, db)
 			}
@@ -120,7 +120,7 @@ func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 	ranges, err := r.deletedRanges(ctx, db)
 	usage := func(lower, upper []byte) uint64 {
-		n, failed := db.p.EstimateDiskUsage(lower, upper)
+		n, failed := pebbleDB(db).EstimateDiskUsage(lower, upper)
 		err = errors.Join(err, failed)
 		return n
 	}
@@ -136,7 +136,7 @@ func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 			merged.upper, dead, live = ranges[0].upper, dead+usage(ranges[0].lower, ranges[0].upper), live+gap
 		}
 		if err == nil && live+edgeBytes <= mostRewritten*dead {
-			freed, err = true, db.p.Compact(ctx, merged.lower, merged.upper, true)
+			freed, err = true, pebbleDB(db).Compact(ctx, merged.lower, merged.upper, true)
 		}
 	}
 	return freed, err
@@ -145,7 +145,7 @@ func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 // deletedRanges returns the range deletions in the tables, sorted and without overlaps. It omits the last level, where
 // only a snapshot can retain deleted data, and Pebble frees that when the snapshot is closed.
 func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, error) {
-	levels, err := db.p.SSTables()
+	levels, err := pebbleDB(db).SSTables()
 	if err != nil {
 		return nil, err
 	}
@@ -210,7 +210,7 @@ func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	r.discardLogs.Store(true)
 	defer r.discardLogs.Store(false)
 	for range mostLogs + 1 {
-		done, err := db.p.AsyncFlush()
+		done, err := pebbleDB(db).AsyncFlush()
 		if err != nil {
 			return
 		}

@@ -39,7 +39,7 @@ func TestReclaim(t *testing.T) {
 				}
 				ok(t, db.ApplyUnsynced(b))
 			}
-			ok(t, db.p.Compact(t.Context(), key(0, 0), key(partitions, 0), false))
+			ok(t, pebbleDB(db).Compact(t.Context(), key(0, 0), key(partitions, 0), false))
 			if n := directorySize(o.Dir); n < partitions*rows*size {
 				t.Fatalf("the directory has only %d bytes before the deletion", n)
 			}

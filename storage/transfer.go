@@ -46,7 +46,7 @@ func (e *Export) Next(visit func(key, val []byte) bool) (more bool, err error) {
 }
 
 func (e *Export) err() error {
-	if err := e.it.p.Error(); err != nil {
+	if err := pebbleIter(e.it).Error(); err != nil {
 		return damage("export", err)
 	}
 	return nil
@@ -60,7 +60,7 @@ func (e *Export) Close() { _ = e.it.Close() } // Next has reported any error
 type Import struct {
 	db     *DB
 	tables []string
-	w      *sstable.Writer
+	w      tableWriter
 	size   int // of the current table
 }
 
@@ -96,7 +96,7 @@ func (i *Import) Set(key, val []byte) error {
 		}
 		i.tables = append(i.tables, name)
 		i.w = sstable.NewWriter(objstorageprovider.NewFileWritable(f), sstable.WriterOptions{
-			TableFormat: i.db.p.TableFormat(), FilterPolicy: bloom.FilterPolicy(10),
+			TableFormat: pebbleDB(i.db).TableFormat(), FilterPolicy: bloom.FilterPolicy(10),
 		})
 	}
 	i.size += len(key) + len(val)
@@ -117,7 +117,7 @@ func (i *Import) Install() error {
 		return err
 	}
 	span := pebble.KeyRange{Start: []byte{spaceMeta}, End: []byte{spaceReplica}}
-	if _, err := i.db.p.IngestAndExcise(context.Background(), i.tables, nil, nil, span); err != nil {
+	if _, err := pebbleDB(i.db).IngestAndExcise(context.Background(), i.tables, nil, nil, span); err != nil {
 		return i.db.fail.set(err)
 	}
 	i.tables = nil

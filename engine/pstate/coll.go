@@ -59,7 +59,7 @@ func (c *coll) sizeKey(buf []byte) []byte {
 // size returns the tracked size, and whether the structure exists.
 func (c *coll) size() (int64, bool, error) {
 	c.p.key = c.sizeKey(c.p.key[:0])
-	v, ok, err := c.p.rows.get(c.p.key, c.view)
+	v, ok, err := rowsOf(c.p).get(c.p.key, c.view)
 	n, _ := v.(int64)
 	return n, ok, err
 }
@@ -119,7 +119,7 @@ func (c *coll) Get(k any) (any, bool, error) {
 	}
 	c.p.key = c.rowKey(c.p.key[:0], k)
 	if q.mig != nil && c.p.mig != nil {
-		v, ok, err := c.p.rows.get(c.p.key, c.view)
+		v, ok, err := rowsOf(c.p).get(c.p.key, c.view)
 		if err == nil {
 			v, err = c.elemMoved(q, k, v, c.p.key[2:])
 		}
@@ -128,7 +128,7 @@ func (c *coll) Get(k any) (any, bool, error) {
 	if q.deep() {
 		return c.child(q, k, c.p.key[2:]), true, nil
 	}
-	return c.p.rows.get(c.p.key, c.view)
+	return rowsOf(c.p).get(c.p.key, c.view)
 }
 
 // child is the structure at an element.
@@ -146,7 +146,7 @@ func (c *coll) child(q *place, k any, key []byte) path.Struct {
 // Has implements path.Struct.
 func (c *coll) Has(k any) (bool, error) {
 	c.p.key = c.rowKey(c.p.key[:0], k)
-	_, ok, err := c.p.rows.get(c.p.key, c.view)
+	_, ok, err := rowsOf(c.p).get(c.p.key, c.view)
 	return ok, err
 }
 
@@ -180,7 +180,7 @@ func (c *coll) Put(k, v any) error {
 	if c.pl.s.Kind == SetSchema {
 		v = nil
 	}
-	c.p.rows.put(key, v)
+	rowsOf(c.p).put(key, v)
 	return nil
 }
 
@@ -209,7 +209,7 @@ func (c *coll) room(key []byte) error {
 	if !c.tracked() {
 		return c.ensure()
 	}
-	if _, there, err := c.p.rows.get(key, c.view); err != nil || there {
+	if _, there, err := rowsOf(c.p).get(key, c.view); err != nil || there {
 		return err
 	}
 	if err := c.ensure(); err != nil {
@@ -217,7 +217,7 @@ func (c *coll) room(key []byte) error {
 	}
 	n, _, err := c.size()
 	if err == nil {
-		c.p.rows.put(c.sizeKey(nil), n+1)
+		rowsOf(c.p).put(c.sizeKey(nil), n+1)
 	}
 	return err
 }
@@ -227,12 +227,12 @@ func (c *coll) shrink(key []byte) error {
 	if !c.tracked() {
 		return nil
 	}
-	if _, there, err := c.p.rows.get(key, c.view); err != nil || !there {
+	if _, there, err := rowsOf(c.p).get(key, c.view); err != nil || !there {
 		return err
 	}
 	n, _, err := c.size()
 	if err == nil {
-		c.p.rows.put(c.sizeKey(nil), n-1)
+		rowsOf(c.p).put(c.sizeKey(nil), n-1)
 	}
 	return err
 }
@@ -253,7 +253,7 @@ func (c *coll) ensure() error {
 			return err
 		}
 	}
-	c.p.rows.put(c.sizeKey(nil), int64(0))
+	rowsOf(c.p).put(c.sizeKey(nil), int64(0))
 	return nil
 }
 
@@ -277,7 +277,7 @@ func (c *coll) ensureElem(k any) error {
 	if q.s.Kind == FixedSchema {
 		v = value.EmptyMap
 	}
-	c.p.rows.put(key, v)
+	rowsOf(c.p).put(key, v)
 	return nil
 }
 
@@ -301,7 +301,7 @@ func (c *coll) Delete(k any) error {
 	if err := c.shrink(key); err != nil {
 		return err
 	}
-	c.p.rows.del(key)
+	rowsOf(c.p).del(key)
 	return c.p.clearBelow(q, key[2:])
 }
 
@@ -338,7 +338,7 @@ func (c *coll) deleteIndex(k any) error {
 	if err := c.shrink(key); err != nil {
 		return err
 	}
-	c.p.rows.del(key)
+	rowsOf(c.p).del(key)
 	return c.p.clearBelow(c.pl.elem, key[2:])
 }
 
@@ -375,7 +375,7 @@ func (c *coll) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool, er
 	if hi != "" && hi <= lo {
 		return nil
 	}
-	return c.p.rows.scan(lo, hi, backward, c.view, func(key string, v any) (bool, error) {
+	return rowsOf(c.p).scan(lo, hi, backward, c.view, func(key string, v any) (bool, error) {
 		k, _, err := value.ReadKey([]byte(key[len(prefix):]))
 		if err != nil {
 			return false, err
@@ -404,10 +404,10 @@ func (c *coll) Clear() error {
 		c.p.observe(Write{Path: c.where(), Old: c, Removed: true, In: MapSchema})
 	}
 	prefix := append([]byte{inRows, byte(c.pl.node)}, c.key...)
-	c.p.rows.clear(string(prefix), above(prefix))
+	rowsOf(c.p).clear(string(prefix), above(prefix))
 	if err := c.p.clearBelow(c.pl, c.key); err != nil || c.top() {
 		return err
 	}
-	c.p.rows.put(c.sizeKey(nil), int64(0))
+	rowsOf(c.p).put(c.sizeKey(nil), int64(0))
 	return nil
 }

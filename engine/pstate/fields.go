@@ -32,7 +32,7 @@ func (f *fields) rowKey(buf []byte) []byte {
 // row returns the element's whole row, and the part of it that f is.
 func (f *fields) row() (whole, part *value.Map, ok bool, err error) {
 	f.c.p.key = f.rowKey(f.c.p.key[:0])
-	v, ok, err := f.c.p.rows.get(f.c.p.key, f.c.view)
+	v, ok, err := rowsOf(f.c.p).get(f.c.p.key, f.c.view)
 	if err != nil || !ok || v == nil {
 		return nil, nil, false, err
 	}
@@ -161,7 +161,7 @@ func (f *fields) update(change func(m *value.Map) *value.Map) error {
 		return err
 	}
 	f.c.p.putKey = f.rowKey(f.c.p.putKey[:0])
-	f.c.p.rows.put(f.c.p.putKey, setIn(whole, f.pl.in, change))
+	rowsOf(f.c.p).put(f.c.p.putKey, setIn(whole, f.pl.in, change))
 	return nil
 }
 
@@ -181,7 +181,7 @@ func (f *fields) ensure() error {
 		return err
 	}
 	made := setIn(whole, f.pl.in, func(*value.Map) *value.Map { return value.EmptyMap })
-	f.c.p.rows.put(f.rowKey(nil), made) // putKey is whoever's who writes below
+	rowsOf(f.c.p).put(f.rowKey(nil), made) // putKey is whoever's who writes below
 	return nil
 }
 

@@ -201,7 +201,7 @@ func (p *Partition) Migrate(n int) error {
 // migratePart migrates up to n rows of a part; fewer when there are no more.
 func (p *Partition) migratePart(part *part, n int) (did int, err error) {
 	if part.in == nil {
-		v, ok, err := p.rows.get(cellKey, Pending)
+		v, ok, err := rowsOf(p).get(cellKey, Pending)
 		if err != nil {
 			return 0, err
 		}
@@ -211,7 +211,7 @@ func (p *Partition) migratePart(part *part, n int) (did int, err error) {
 		out, err := p.moved(part.pl, v, func() []any { return nil })
 		if err == nil && (!ok && out != nil || !value.Equal(v, out)) {
 			p.rowMoved(nil, v, out, ClassSchema)
-			p.rows.put(cellKey, out)
+			rowsOf(p).put(cellKey, out)
 		}
 		p.mig.next.Rows++
 		return 0, err
@@ -226,7 +226,7 @@ func (p *Partition) migratePart(part *part, n int) (did int, err error) {
 	if k := p.mig.next.key; k != "" {
 		lo = k + "\x00"
 	}
-	err = p.rows.scan(lo, above(prefix), false, Pending, func(k string, v any) (bool, error) {
+	err = rowsOf(p).scan(lo, above(prefix), false, Pending, func(k string, v any) (bool, error) {
 		rows = append(rows, row{k, v})
 		return len(rows) < n, nil
 	})
@@ -274,7 +274,7 @@ func (p *Partition) migrateRow(part *part, key string, v any) error {
 	}
 	p.rowMoved(at, v, out, part.in.s.Kind)
 	if !q.indexed() {
-		p.rows.put([]byte(key), out)
+		rowsOf(p).put([]byte(key), out)
 		return nil
 	}
 	n := len(keys) - 1

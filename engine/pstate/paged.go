@@ -57,7 +57,7 @@ type Paged struct {
 	pager *Pager
 	run   *coroutine
 	snap  *storage.Snapshot
-	rows  *rows // held together with snap
+	rows  any // a *rows (see rowsOf), held together with snap
 	page  []any
 	err   error
 }
@@ -84,7 +84,7 @@ func (p *Partition) SelectPagedLocal(g *Pager, v View, c *path.Compiled, e *path
 			left = PageSize
 			if s.snap == nil {
 				s.snap, s.rows = p.db.Snapshot(), p.rows
-				q.rows = p.rows.frozen(s.snap, v)
+				q.rows = rowsOf(p).frozen(s.snap, v)
 			}
 			if !pause() {
 				return errStopped
@@ -140,7 +140,7 @@ func (s *Paged) Close() {
 	if s.snap != nil {
 		s.snap.Close()
 		s.snap = nil
-		s.rows.release()
+		s.rows.(*rows).release()
 	}
 }
 

@@ -76,7 +76,7 @@ type Partition struct {
 	name    string
 	def     *Definition
 	db      *storage.DB
-	rows    *rows
+	rows    any      // see rowsOf
 	tops    [2]*coll // by View
 	watches []*Watch
 	mig     *moving                   // nil without a migration that is going on
@@ -115,10 +115,10 @@ func Open(db *storage.DB, module uint32, task, object int, d *Definition) *Parti
 }
 
 // Share makes the partition's cache one of those that a budget is for; it is called before the partition is used.
-func (p *Partition) Share(b *Budget) { p.rows.budget = b }
+func (p *Partition) Share(b *Budget) { rowsOf(p).budget = b }
 
 // Waiting is how many rows have changed since the last Settle.
-func (p *Partition) Waiting() int { return p.rows.dirty.len() }
+func (p *Partition) Waiting() int { return rowsOf(p).dirty.len() }
 
 // Definition returns what the partition was opened with.
 func (p *Partition) Definition() *Definition { return p.def }
@@ -137,7 +137,7 @@ func (p *Partition) root(v View) (any, error) {
 		}
 		return p.tops[0], nil
 	}
-	val, ok, err := p.rows.get(cellKey, v)
+	val, ok, err := rowsOf(p).get(cellKey, v)
 	if err == nil && !ok {
 		val = p.def.born
 	}
@@ -208,7 +208,7 @@ func (p *Partition) transform(c *path.Compiled, e *path.Env) error {
 	if p.Observe != nil {
 		p.Observe(Write{Old: root, New: v})
 	}
-	p.rows.put(cellKey, v)
+	rowsOf(p).put(cellKey, v)
 	return nil
 }
 
@@ -250,18 +250,18 @@ func (p *Partition) clear() error {
 			old, _ := p.root(Pending)
 			p.Observe(Write{Old: old, New: p.def.Initial})
 		}
-		p.rows.put(cellKey, p.def.Initial)
+		rowsOf(p).put(cellKey, p.def.Initial)
 		return nil
 	}
 	return p.tops[1].Clear()
 }
 
 // Dirty reports whether writes are waiting.
-func (p *Partition) Dirty() bool { return p.rows.dirty.len() > 0 || len(p.rows.gone) > 0 }
+func (p *Partition) Dirty() bool { return rowsOf(p).dirty.len() > 0 || len(rowsOf(p).gone) > 0 }
 
 // Flush adds the waiting writes to a batch. When the batch is applied, Settle ends the wait.
 func (p *Partition) Flush(b *storage.Batch) {
-	p.rows.flush(b)
+	rowsOf(p).flush(b)
 	p.mig.flush(b)
 }
 
@@ -272,7 +272,7 @@ func (p *Partition) Show() { p.shown = true }
 // Refresh reads again what is stored when something else has written it; nothing waits here. e is what the paths of
 // watches run in.
 func (p *Partition) Refresh(e *path.Env) {
-	p.rows.refresh()
+	rowsOf(p).refresh()
 	if len(p.watches) > 0 {
 		p.changed(nil, e)
 		p.settleWatches(true)
@@ -282,27 +282,27 @@ func (p *Partition) Refresh(e *path.Env) {
 // Settle makes the flushed writes what is committed.
 func (p *Partition) Settle() {
 	p.shown = false
-	p.rows.settle(true)
+	rowsOf(p).settle(true)
 	p.settleMoving(true)
 	p.settleWatches(true)
 }
 
 // Abort drops the waiting writes.
 func (p *Partition) Abort() {
-	p.rows.settle(false)
+	rowsOf(p).settle(false)
 	p.settleMoving(false)
 	p.settleWatches(false)
 }
 
 // Reads returns how often storage was asked since the partition was opened.
-func (p *Partition) Reads() Reads { return p.rows.reads }
+func (p *Partition) Reads() Reads { return rowsOf(p).reads }
 
 // clearBelow deletes the rows of all structures at and below a place, for one element. A
 // structure that does not exist, as in a new element, has none.
 func (p *Partition) clearBelow(q *place, key []byte) error {
 	switch {
 	case q.indexed():
-		_, ok, err := p.rows.get(append([]byte{inSizes, byte(q.node)}, key...), Pending)
+		_, ok, err := rowsOf(p).get(append([]byte{inSizes, byte(q.node)}, key...), Pending)
 		if err != nil || !ok {
 			return err
 		}
@@ -317,7 +317,7 @@ func (p *Partition) clearBelow(q *place, key []byte) error {
 	for _, n := range q.below {
 		for _, space := range []byte{inRows, inSizes} {
 			prefix := append([]byte{space, byte(n)}, key...)
-			p.rows.clear(string(prefix), above(prefix))
+			rowsOf(p).clear(string(prefix), above(prefix))
 		}
 	}
 	return nil
@@ -329,7 +329,7 @@ func (p *Partition) store(c *coll, q *place, k any, rowKey []byte, v any) error 
 	if err := p.clearBelow(q, rowKey[2:]); err != nil {
 		return err
 	}
-	p.rows.put(rowKey, p.storeParts(c, q, k, rowKey[2:], v))
+	rowsOf(p).put(rowKey, p.storeParts(c, q, k, rowKey[2:], v))
 	return nil
 }
 
@@ -360,7 +360,7 @@ func (p *Partition) storeParts(c *coll, q *place, elem any, key []byte, v any) a
 		if f := q.at(k); f.deep() {
 			e = p.storeParts(in, f, k, rk[2:], e)
 		}
-		p.rows.put(rk, e)
+		rowsOf(p).put(rk, e)
 		n++
 	}
 	switch x := v.(type) {
@@ -377,6 +377,6 @@ func (p *Partition) storeParts(c *coll, q *place, elem any, key []byte, v any) a
 			put(n, e)
 		}
 	}
-	p.rows.put(in.sizeKey(nil), n)
+	rowsOf(p).put(in.sizeKey(nil), n)
 	return nil
 }

@@ -76,7 +76,7 @@ func (p *Partition) Watch(c *path.Compiled, e *path.Env, push func(d diff.Diff, 
 	}
 	p.watches = slices.Insert(p.watches, i, w)
 	if w.part != nil {
-		p.rows.noting++
+		rowsOf(p).noting++
 	}
 	return w, nil
 }
@@ -118,7 +118,7 @@ func (p *Partition) Unwatch(w *Watch) {
 		w.ended = true
 		p.watches = slices.Delete(p.watches, i, i+1)
 		if w.part != nil {
-			p.rows.noting--
+			rowsOf(p).noting--
 		}
 		return
 	}
@@ -150,7 +150,7 @@ func (p *Partition) changed(nav []path.Nav, e *path.Env) {
 		for _, w := range p.watches {
 			p.again(w, nil, somewhere, e)
 		}
-		p.rows.noted = noted{}
+		rowsOf(p).noted = noted{}
 		return
 	}
 	// The keys with which the path begins tell the watches that it can have to do with: those on what it leads through,
@@ -182,7 +182,7 @@ func (p *Partition) changed(nav []path.Nav, e *path.Env) {
 		compareKeys(p.watches[i].keys[:len(keys)], keys) == 0; i++ {
 		tell(p.watches[i])
 	}
-	p.rows.noted = noted{}
+	rowsOf(p).noted = noted{}
 }
 
 // filled returns an argument of a path, where it is a Hole what fills it.
@@ -222,7 +222,7 @@ func (p *Partition) again(w *Watch, rest []path.Nav, how reached, e *path.Env) {
 
 // settle ends a batch for the watches.
 func (p *Partition) settleWatches(keep bool) {
-	p.rows.noted = noted{}
+	rowsOf(p).noted = noted{}
 	if len(p.watches) == 0 {
 		return
 	}

@@ -59,7 +59,7 @@ func (n *noted) note(k string) {
 // partChanged finds how a value that is part of a structure has changed, from the rows that were written; ok is false
 // when they do not tell.
 func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool) {
-	if w.part == nil || p.rows.noted.many || p.cell() || p.mig != nil {
+	if w.part == nil || rowsOf(p).noted.many || p.cell() || p.mig != nil {
 		return nil, d, false, false
 	}
 	var at path.Struct = p.tops[Pending.index()]
@@ -84,7 +84,7 @@ func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool)
 		}
 		return nil, false
 	}
-	for _, key := range p.rows.noted.keys {
+	for _, key := range rowsOf(p).noted.keys {
 		if !strings.HasPrefix(key, prefix) {
 			continue
 		}

@@ -1,0 +1,86 @@
+package lint
+
+import (
+	"fmt"
+	"go/types"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/go/packages"
+)
+
+// libraryGeneric returns a chain of fields and methods from t to a generic type of a third-party library, or nil if
+// there is none.
+func libraryGeneric(t types.Type, visited map[types.Type]bool) []string {
+	if t = types.Unalias(t); visited[t] {
+		return nil
+	}
+	visited[t] = true
+	var members []types.Object
+	switch t := t.(type) {
+	case *types.Named:
+		if t.TypeArgs().Len() > 0 {
+			path := t.Obj().Pkg().Path()
+			if strings.Contains(path, ".") && !strings.HasPrefix(path, module) {
+				return []string{t.String()}
+			}
+		}
+		for m := range t.Methods() {
+			members = append(members, m)
+		}
+		if chain := libraryGeneric(t.Underlying(), visited); chain != nil {
+			return chain
+		}
+	case *types.Struct:
+		for f := range t.Fields() {
+			members = append(members, f)
+		}
+	case *types.Interface:
+		for m := range t.Methods() {
+			members = append(members, m)
+		}
+	case *types.Signature:
+		for _, tuple := range []*types.Tuple{t.Params(), t.Results()} {
+			for v := range tuple.Variables() {
+				members = append(members, v)
+			}
+		}
+	case interface{ Elem() types.Type }:
+		return libraryGeneric(t.Elem(), visited)
+	}
+	for _, m := range members {
+		if chain := libraryGeneric(m.Type(), visited); chain != nil {
+			return append([]string{m.Name()}, chain...)
+		}
+	}
+	return nil
+}
+
+// The compiler compiles the methods of every generic type that it can reach from an imported type, again for each
+// importing package. Most packages import the three that are checked here.
+func TestGenericsStayHidden(t *testing.T) {
+	const control = "github.com/cockroachdb/pebble/v2" // which does expose generic types
+	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},
+		module+"storage", module+"engine/value", module+"engine/pstate", control)
+	if err != nil || packages.PrintErrors(pkgs) > 0 {
+		t.Fatal("cannot load the packages:", err)
+	}
+	for _, p := range pkgs {
+		var found string
+		visited := map[types.Type]bool{}
+		for _, name := range p.Types.Scope().Names() {
+			if o := p.Types.Scope().Lookup(name); o.Exported() {
+				if chain := libraryGeneric(o.Type(), visited); chain != nil {
+					found += fmt.Sprintf("\n%s → %s", name, strings.Join(chain, " → "))
+				}
+			}
+		}
+		switch {
+		case p.PkgPath == control && found == "":
+			t.Errorf("the check found no generic type in %s", control)
+		case p.PkgPath != control && found != "":
+			t.Errorf("%s exposes a library's generic types, which slows down the build; use a field of type any, or a "+
+				"function instead of a method, as storage/opaque.go does:%s", p.PkgPath, found)
+		}
+	}
+}
