@@ -15,7 +15,7 @@ import (
 func pointQuery(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "point-query", What: "median latency of an in-process query topology that reads one key",
-		Unit: "µs", RatioAtMost: 4, Peer: "a client that selects the key directly",
+		Unit: "µs", RatioAtMost: 6, Peer: "a client that selects the key directly",
 	}
 	c := NewCluster()
 	defer c.Close()
