@@ -44,6 +44,13 @@ func Grade(t *grade.T) {
 	}
 }
 
+// awaitBatches waits for the module's microbatch topologies, if it has any, because an append does not wait for them.
+func awaitBatches(t *grade.T) {
+	if t.Batched(Connections, "") {
+		t.Settle()
+	}
+}
+
 // change is a connection that begins or ends.
 type change struct{ depot, server string }
 
@@ -151,6 +158,7 @@ func (r *run) similarNames() {
 			r.t.NoError("connections can be appended", err)
 		}
 		open[server] += step.by
+		awaitBatches(r.t)
 		for _, name := range names {
 			got, err := r.c.PState("Connections", "$$open").SelectOne(r.t.Context(), Key(name))
 			r.t.NoError("$$open can be read", err)
@@ -168,6 +176,7 @@ func (r *run) similarNames() {
 
 // look holds all counts against what has happened.
 func (r *run) look(what string, e change) bool {
+	awaitBatches(r.t)
 	for _, server := range servers {
 		got, err := r.c.PState("Connections", "$$open").SelectOne(r.t.Context(), Key(server))
 		r.explain(err)

@@ -60,6 +60,7 @@ func similarOrders(t *grade.T) {
 	for _, o := range orders {
 		acks, err := c.Depot("Invoices", "*orders").Append(t.Context(), o.record())
 		t.NoError("orders can be appended", err)
+		awaitBatches(t)
 		count, err := c.PState("Invoices", "$$orders").SelectOne(t.Context(), Key(o.customer))
 		t.NoError("$$orders can be read", err)
 		numbers[o.shop]++
@@ -100,8 +101,18 @@ func underFault(t *grade.T) {
 	acks, err := t.Deliver(m.c.Depot("Invoices", "*orders"), o.record())
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
+	if strings.Contains(t.Faults(), "double") {
+		m.most["bob"]++ // a duplicated hop counts the order twice, and can also cause a retry
+	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
 		t.WithoutFaults(func() { m.takes(order{"north", "carol"}) })
+	}
+}
+
+// awaitBatches waits for the module's microbatch topologies, if it has any, because an append does not wait for them.
+func awaitBatches(t *grade.T) {
+	if t.Batched(Invoices, "") {
+		t.Settle()
 	}
 }
 
@@ -295,6 +306,7 @@ func (m *market) rushes() bool {
 
 // counted looks at the orders of all customers.
 func (m *market) counted(what string) bool {
+	awaitBatches(m.t)
 	for _, customer := range []string{"alice", "bob", "carol"} {
 		got, err := m.c.PState("Invoices", "$$orders").SelectOne(m.t.Context(), Key(customer))
 		m.explain(err)

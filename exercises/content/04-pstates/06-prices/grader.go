@@ -63,6 +63,7 @@ func unusualPrices(t *grade.T) {
 	}
 	for _, p := range all {
 		s.sets(p)
+		awaitBatches(t)
 		for _, day := range []int{p.day, 10, 20_000} {
 			got, err := s.c.PState("Prices", "$$prices").Select(t.Context(), PricesOn(p.product, day)...)
 			t.NoError("clients can select with the path from PricesOn", err)
@@ -89,6 +90,13 @@ func underFault(t *grade.T) {
 	s.sets(now)
 	t.Settle()
 	s.look(fmt.Sprintf("After %v and then corrected the price to %d", old, now.price), now)
+}
+
+// awaitBatches waits for the module's microbatch topologies, if it has any, because an append does not wait for them.
+func awaitBatches(t *grade.T) {
+	if t.Batched(Prices, "") {
+		t.Settle()
+	}
 }
 
 // price is what a shop appends.
@@ -233,6 +241,7 @@ func latest(days map[int]int, to int) (day, price int) {
 
 // look asks for the days around the price that was set last.
 func (s *site) look(what string, p price) bool {
+	awaitBatches(s.t)
 	for _, day := range []int{p.day, p.day + 1, p.day - 1, 100, 1} {
 		got, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
 		s.explain(err)

@@ -38,8 +38,39 @@ func Grade(t *grade.T) {
 		}
 	}
 	t.Explore("stop; lose; double; delay", 1, underFault)
+	t.Explore("stop; lose; double", 1, joinUnderFault)
 	unusualMail(t)
 	t.Separately(joinAtOnce)
+}
+
+// awaitBatches waits for the module's microbatch topologies, if it has any, because an append does not wait for them.
+func awaitBatches(t *grade.T) {
+	if t.Batched(Mail, "") {
+		t.Settle()
+	}
+}
+
+// joinUnderFault adds a member in a run of the fault search, and then sends a message to the group.
+func joinUnderFault(t *grade.T) {
+	c := t.Cluster()
+	t.WithoutFaults(func() {
+		t.NoError("the module launches", c.Launch(t.Context(), Mail, Launch{Tasks: 4, Threads: 2}))
+	})
+	t.Deliver(c.Depot("Mail", "*members"), M{"group": "all", "member": "alice"}) // a fault can fail the append
+	t.Settle()
+	t.WithoutFaults(func() {
+		_, err := c.Depot("Mail", "*mails").Append(t.Context(), M{"to": "all", "text": "hello"})
+		t.NoError("messages can be appended", err)
+		t.Settle()
+		got, err := c.PState("Mail", "$$inbox").Select(t.Context(), Key("alice"), All)
+		t.Check("members are added, even after a crash", func(k *grade.C) {
+			if k.NoError(err); !Equal(got, L{"hello"}) {
+				k.Fail("join-under-fault", "A fault occurred while alice was being added to a group. The group then got a "+
+					"message, and the inbox of alice is incorrect.")
+				k.Equal(got, L{"hello"}, "")
+			}
+		})
+	})
 }
 
 // joinAtOnce adds members to one group concurrently, over a slow network.
@@ -54,6 +85,7 @@ func joinAtOnce(t *grade.T) {
 	t.Slow(0)
 	_, err := c.Depot("Mail", "*mails").Append(t.Context(), M{"to": "all", "text": "hello"})
 	t.NoError("messages can be appended", err)
+	awaitBatches(t)
 	for _, person := range people {
 		got, err := c.PState("Mail", "$$inbox").Select(t.Context(), Key(person), All)
 		t.Check("members can be added concurrently", func(k *grade.C) {
@@ -82,6 +114,7 @@ func unusualMail(t *grade.T) {
 	send := func(to, text string) {
 		_, err := o.c.Depot("Mail", "*mails").Append(t.Context(), M{"to": to, "text": text})
 		t.NoError("messages can be appended", err)
+		awaitBatches(t)
 		reached := o.behind(to)
 		for _, person := range everyone {
 			if reached[person] && !contains(o.mails[person], text) {
@@ -153,6 +186,7 @@ func (o *office) puts(group, member string) {
 	o.explain(err)
 	o.t.NoError("members can be appended", err)
 	o.members[group] = append(o.members[group], member)
+	awaitBatches(o.t)
 }
 
 // nests puts a group into a group, again and again, and has a mail sent to the outermost.
@@ -188,9 +222,8 @@ func (o *office) spreads() bool {
 	o.t.Check("the groups are spread across the tasks", func(k *grade.C) {
 		if len(tasks) == 1 {
 			k.FailAt(last.At, last.Event, "groups-on-one-task", "Messages are delivered correctly, but all groups are stored "+
-				"on task %d, and there are too many groups for one task. Use a PState that is not Global, and store each group "+
-				"on the task that the group's name hashes to.",
-				last.Task)
+				"on task %d, and there are too many groups for one task. Store each group on the task that its name "+
+				"hashes to. A Global PState or GlobalPartition() puts everything on task 0.", last.Task)
 		}
 	})
 	return len(tasks) != 1 && o.t.Spread(o.tasks, "$$inbox") && o.t.Shares(o.tasks, names...)
@@ -260,6 +293,7 @@ func (o *office) behind(name string) map[string]bool {
 
 // look holds all inboxes against what was sent.
 func (o *office) look(what, text string) bool {
+	awaitBatches(o.t)
 	for _, person := range people {
 		got, err := o.c.PState("Mail", "$$inbox").Select(o.t.Context(), Key(person), All)
 		o.explain(err)
