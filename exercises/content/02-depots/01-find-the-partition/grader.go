@@ -5,6 +5,7 @@ package main
 import (
 	"errors"
 	"strconv"
+	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
@@ -76,6 +77,7 @@ func Grade(t *grade.T) {
 		}
 	})
 	t.Separately(otherDepots)
+	t.Separately(trimmedDepot)
 }
 
 // otherDepots searches a depot with many partitions, most of them empty, and a depot with one long partition.
@@ -112,6 +114,37 @@ func otherDepots(t *grade.T) {
 		find("*long", M{"a": i}, 0)
 	}
 	find("*long", M{"a": 1.0}, -1)
+}
+
+// trimmedDepot searches a partition whose oldest records have been dropped, so that it does not start at offset 0.
+func trimmedDepot(t *grade.T) {
+	m := Module("Trimmed", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*recent", Random)
+		setup.SetOption("*recent", "depot.max.entries.per.partition", 5)
+	})
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), m, Launch{Tasks: 1}))
+	depot := c.Depot("Trimmed", "*recent")
+	for i := range 10 {
+		_, err := depot.Append(t.Context(), M{"a": i})
+		t.NoError("records can be appended", err)
+	}
+	t.Pass(11 * time.Minute) // trimming starts 10 minutes after an append
+	pi, err := depot.PartitionInfo(t.Context(), 0)
+	t.NoError("records can be appended", err)
+	t.Check("records are found after old ones were dropped", func(k *grade.C) {
+		for _, offset := range []int64{pi.Start, pi.End - 1} {
+			record := M{"a": offset}
+			got, err := FindPartition(t.Context(), depot, record)
+			if errors.Is(err, ErrOffset) {
+				k.Fail("trimmed-depot", "The oldest records of this depot have been dropped, so its partition starts at offset "+
+					"%d. Read from the Start that PartitionInfo returns. Error: %v", pi.Start, err)
+			}
+			k.NoError(err)
+			k.Equal(got, 0, "The result for the record %v is incorrect. The depot has one partition, which starts at offset "+
+				"%d.", Value(record), pi.Start)
+		}
+	})
 }
 
 func number(r grade.Record) int { return int(grade.Field(r.Value, "a").(int64)) }

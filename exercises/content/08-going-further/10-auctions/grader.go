@@ -35,7 +35,7 @@ func Grade(t *grade.T) {
 		h.bid(bike, "carol", 200)
 		t.WithoutFaults(func() { h.sold(7*time.Minute, "After the auction had ended", M{bike: "bob"}) })
 	})
-	t.Explore("delay", 1, ties)
+	t.Explore("lose; delay", 1, ties)
 	_ = t.Separately(manyAuctions) && t.Separately(longAuction)
 }
 
@@ -354,8 +354,8 @@ func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
 func ties(t *grade.T) {
 	h, bidders := open(t), HashingKeys("bidder ", tasks)
 	t.WithoutFaults(func() {
-		h.offer(bike, 2)
-		h.offer(chair, 2)
+		h.offer(bike, 3)
+		h.offer(chair, 3)
 	})
 	want := M{bike: bidders[0], chair: bidders[3]}
 	t.Together(h.c, Auctions, func() {
@@ -367,15 +367,23 @@ func ties(t *grade.T) {
 	})
 	t.Settle()
 	t.WithoutFaults(func() {
-		t.Pass(4 * time.Minute)
+		t.Pass(5 * time.Minute)
 		got := h.ask()
 		t.Check("of two equal bids in quick succession, the first wins", func(k *grade.C) {
 			if Equal(got, want) {
 				return
 			}
-			if bids := t.Records("*bids"); len(bids) == 4 && bids[0].Task != bids[1].Task {
+			switch bids := t.Records("*bids"); {
+			case len(bids) == 4 && bids[0].Why == "Random" && (bids[0].Task != bids[1].Task || bids[2].Task != bids[3].Task):
+				k.Fail("bids-random", "Each auction received two equal bids, and the first bid did not always win. Random puts "+
+					"the bids for one item in different partitions of *bids, and a depot preserves order only within a partition.")
+			case len(bids) == 4 && (bids[0].Task != bids[1].Task || bids[2].Task != bids[3].Task):
 				k.Fail("bids-reordered", "Each auction received two equal bids, and the first bid did not always win. The bids "+
 					"for one item went to different partitions of *bids, and a depot preserves order only within a partition.")
+			case t.Retried():
+				k.Fail("first-bid-retried", "Each auction received two equal bids. A fault interrupted one bid, and after its "+
+					"retry the first bid did not win. Later records can overtake a record that is retried. Compare and store a bid "+
+					"in its first event, before any hop.")
 			}
 			k.Equal(got, want, "Each auction received two equal bids. The bid that was appended first must win.")
 		})

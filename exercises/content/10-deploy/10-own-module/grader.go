@@ -28,6 +28,9 @@ func Grade(t *grade.T) {
 				"is set to %s. That variable overrides the workshop folder's cluster. In the shell where you run commands, "+
 				"unset the variable and launch your module again:\n  unset RAMAWORKSHOP_CLUSTER%s",
 				d.Elsewhere, launchOwn)
+		case d.Module(app) == nil:
+			k.Fail("app-gone", "The to-do app is not on your cluster, and your module must run alongside it. Launch the "+
+				"app:%s", launch)
 		case d.app == nil:
 			k.Fail("no-own-module", "Your cluster has no modules other than those from the earlier exercises. Write your own "+
 				"module, and launch it:%s", launchOwn)

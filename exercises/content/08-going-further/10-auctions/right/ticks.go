@@ -25,7 +25,6 @@ var Auctions = Module("Auctions", func(setup *Setup, topologies *Topologies) {
 			TermVal(ops.Plus(ops.NowMillis(), ops.Times("*minutes", 60_000)))),
 	)
 	s.Source("*bids", Keys("*item", "*by", "*cents"),
-		HashPartition("*item"),
 		LocalSelect("$$auctions", Must("*item")).Out("*auction"),
 		Filter(ops.Lt(ops.NowMillis(), ops.Get("*auction", "end"))),
 		Filter(ops.Lt(ops.Get("*auction", "cents", 0), "*cents")),

@@ -1,0 +1,2 @@
+# finding: app-gone
+ramaworkshop destroy TodoAppModule
