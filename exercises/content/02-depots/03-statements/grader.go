@@ -158,8 +158,8 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	r := b.t.Records("*transfers")[0]
 	switch {
 	case len(got) == 0:
-		return "empty-statement", "Your bank statement is empty. The account's records can be in any partition, not only " +
-			"in partition 0."
+		return "empty-statement", fmt.Sprintf("Your bank statement is empty. An account's records can be in any of the "+
+			"depot's %d partitions. Info returns the number of partitions.", b.tasks)
 	case twice != "":
 		return "transfer-twice", fmt.Sprintf("The bank statement lists %s twice, because the client got no acknowledgment "+
 			"and retried the append. Use the ID to detect duplicates.", twice)
@@ -178,8 +178,8 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 		return "same-amount", fmt.Sprintf("The bank statement is missing %v. Transfer %s has the same account and amount, "+
 			"but it is a different transfer. Two records are duplicates only if they have the same ID.", Value(missing), like)
 	case len(missing) > 0:
-		return "some-missing", fmt.Sprintf("The bank statement is missing %v. A partition's offsets range from Start up "+
-			"to, but not including, End.", Value(missing))
+		return "some-missing", fmt.Sprintf("The bank statement is missing %v. Check that you read every partition from "+
+			"Start up to, but not including, End, and that you skip only duplicates.", Value(missing))
 	}
 	return "", ""
 }

@@ -243,12 +243,11 @@ func evenMistake(q query, a answer) (code, why string) {
 	switch {
 	case a.err != nil && strings.Contains(a.err.Error(), "ops.IsEven takes"):
 		if filters := strings.Split(fmt.Sprint(q.path), "Pred("); len(filters) > 2 {
-			return "filter-too-late", "ops.IsEven received a string and failed, because it accepts only numbers. Navigators " +
-				"run from left to right, so put your other filter before ops.IsEven. Error: " +
-				a.err.Error()
+			return "filter-too-late", "ops.IsEven failed, because it accepts only integers. Navigators run from left to " +
+				"right, so a filter that rejects every other type must come before ops.IsEven. Error: " + a.err.Error()
 		}
-		return "strings-are-not-even", "ops.IsEven received a string and failed, because it accepts only numbers. Before " +
-			"ops.IsEven, add a filter that keeps only numbers. Error: " + a.err.Error()
+		return "strings-are-not-even", "ops.IsEven failed, because it accepts only integers. Before ops.IsEven, add a " +
+			"filter that keeps only integers. Error: " + a.err.Error()
 	case a.err != nil && strings.Contains(a.err.Error(), "is int64, not"),
 		a.err == nil && len(a.got) == 0 && len(a.want) > 0 && uses(q, "Pred("):
 		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so the type assertions v.(int) and " +

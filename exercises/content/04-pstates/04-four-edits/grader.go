@@ -248,8 +248,7 @@ func zMistake(a edited) (code, why string) {
 		return "z-for-last", `"z" replaced the last element, because Last visits an existing element. AfterElem visits the ` +
 			"position after it."
 	case a.made(MapVals, Key("c1"), AfterElem, TermVal("z")):
-		return "every-c1", `"z" was appended at "c1" in every inner map. The transform even created "c1" in maps that did ` +
-			`not have that key. Append only to the list at Key("b0", "c1").`
+		return "every-c1", `"z" was appended at "c1" in every inner map. Append only to the list at Key("b0", "c1").`
 	case a.says("but got a String: \"z\""):
 		return "string-for-list", `Your path stops at the list, so TermVal tries to replace the list with "z", which the ` +
 			"schema rejects. Navigate to the position after the last element. Error: " + a.err.Error()

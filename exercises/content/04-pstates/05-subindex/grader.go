@@ -425,9 +425,9 @@ func (e expected) otherQuestion(q question, got []any) mistake {
 	case Equal(got, last(q.time-1, q.n)):
 		return mistake{code: "one-earlier", why: "A post made just before the given time is missing. SortedMapRangeTo " +
 			"already excludes the time that you pass to it, so do not subtract anything from that time."}
-	case Equal(got, last(q.time, 3)):
-		return mistake{code: "n-is-fixed", why: fmt.Sprintf("PostsBefore was called with n = %d, but the path uses a fixed "+
-			"limit of 3 posts. Use the parameter n as the limit.", q.n)}
+	case fmt.Sprint(PostsBefore(q.user, q.time, 1)) == fmt.Sprint(PostsBefore(q.user, q.time, 2)) &&
+		strings.Contains(fmt.Sprint(PostsBefore(q.user, q.time, 1)), "Max"):
+		return mistake{code: "n-is-fixed", why: "The range has the same Max for every n. Use the parameter n as Max."}
 	}
 	return mistake{}
 }

@@ -227,9 +227,9 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 		return
 	}
 	if len(page) < len(want) {
-		a.t.Diagnose("nothing-open-not-there", "Your result omits a list that has no open items. A select emits once per "+
-			"matching item. If no item matches, the statements after the select do not run. Use Subselect, which collects "+
-			"the matching items and emits once even if there are none. Note that a new list has no key \"items\" yet.")
+		a.t.Diagnose("nothing-open-not-there", "Your result omits a list that has no open items. Include it, with the "+
+			"count 0. Check for a Filter that drops it, or a select that emits nothing. Subselect collects the matching "+
+			"items and emits once even if there are none. Note that a new list has no key \"items\" yet.")
 		return
 	}
 	open := func(list string) any { return grade.Field(page[a.id(list)], "open") }
