@@ -97,7 +97,7 @@ func (t *T) Diagnose(code, format string, args ...any) {
 // DiagnoseAt is Diagnose with the place of a statement and an entry of the journal.
 func (t *T) DiagnoseAt(at string, event int64, code, format string, args ...any) {
 	if t.finding == nil {
-		t.finding = &finding{code, fmt.Sprintf(format, args...), at, event}
+		t.finding = &finding{code, sprintf(format, args...), at, event}
 	}
 }
 
@@ -161,7 +161,7 @@ func (c *C) Equal(got, want any, why string, args ...any) {
 	if rama.Equal(got, want) {
 		return
 	}
-	c.fail(fmt.Sprintf(why, args...))
+	c.fail(sprintf(why, args...))
 	if c.check.Want == "" {
 		c.check.Got, c.check.Want = show(got), show(want)
 	}
@@ -170,7 +170,7 @@ func (c *C) Equal(got, want any, why string, args ...any) {
 // True holds when ok.
 func (c *C) True(ok bool, why string, args ...any) {
 	if !ok {
-		c.fail(fmt.Sprintf(why, args...))
+		c.fail(sprintf(why, args...))
 	}
 }
 
@@ -187,7 +187,7 @@ func (c *C) NoError(err error) {
 // Fail is a failure that the grader has named itself.
 func (c *C) Fail(code, why string, args ...any) {
 	if c.check.Status == Passed {
-		c.fail(fmt.Sprintf(why, args...))
+		c.fail(sprintf(why, args...))
 		c.check.Code = code
 	}
 }
