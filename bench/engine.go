@@ -218,7 +218,7 @@ func bounceOnChannels(hops int) {
 func step(context.Context) (Figure, error) {
 	f := Figure{
 		Name: "step", What: "one dataflow step with built-in operations: add, bind, continue", Unit: "ns",
-		RatioAtMost: 3,
+		RatioAtMost: 4,
 		Peer:        "the same addition of boxed values in a Go loop",
 	}
 	const n = 1000

@@ -1,8 +1,11 @@
 package worker
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
@@ -56,15 +59,35 @@ func (r *requests) sendParts(to task.Reply) task.SendParts {
 		if err := r.l.SendParts(slices.Insert(parts, 0, remote.AnswerPrefix(to))); err != nil {
 			to.Answer(nil, err)
 		}
-		const few = 256 << 10
-		if r.l.Waiting() <= few {
+		if r.l.Waiting() <= fewBytes {
 			sent()
 			return
 		}
 		go func() {
-			_ = r.l.Room(r.w.alive, few) // a link that ends drops the parts too
+			awaitDelivery(r.w.alive, r.l)
 			sent()
 		}()
+	}
+}
+
+const (
+	// fewBytes of a result that are still in a link do not count against the budget.
+	fewBytes = 256 << 10
+	// Other clients' selects wait for a large result to be delivered: for stalledClient if nothing moves, and at most for
+	// slowClient. The budget is exceeded after that.
+	stalledClient, slowClient = 2 * time.Second, 10 * time.Second
+)
+
+// awaitDelivery returns when a client has received its results, has disconnected, or takes too long.
+func awaitDelivery(ctx context.Context, l *link.Link) {
+	for range slowClient / stalledClient {
+		before := l.Waiting()
+		limited, cancel := context.WithTimeout(ctx, stalledClient)
+		err := l.Room(limited, fewBytes)
+		cancel()
+		if !errors.Is(err, context.DeadlineExceeded) || l.Waiting() == before {
+			return
+		}
 	}
 }
 

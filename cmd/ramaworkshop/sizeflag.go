@@ -10,7 +10,7 @@ import (
 // sizeFlag is a number of bytes that is written with a binary unit, such as 512MB.
 type sizeFlag struct{ bytes *int64 }
 
-var sizeSyntax = regexp.MustCompile(`^(\d+(?:\.\d+)?) ?([kmgt])(?:i?b)?$`)
+var sizeSyntax = regexp.MustCompile(`^(\d+(?:\.\d+)?) ?([kmgt])i?b?$`)
 
 // Set implements pflag.Value.
 func (f sizeFlag) Set(text string) error {

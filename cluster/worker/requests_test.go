@@ -1,0 +1,47 @@
+package worker
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+)
+
+// slowReader takes a fixed time for each frame.
+type slowReader struct {
+	silent
+	pause time.Duration
+}
+
+func (r slowReader) Receive(*link.Link, [][]byte) { time.Sleep(r.pause) }
+
+// Other clients' selects wait for a large result, so a client that was interrupted must not keep it for long.
+func TestAwaitDelivery(t *testing.T) {
+	for name, c := range map[string]struct{ pause, want time.Duration }{
+		"fast":    {10 * time.Millisecond, 200 * time.Millisecond},
+		"slow":    {900 * time.Millisecond, slowClient},
+		"stalled": {time.Minute, stalledClient},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var net link.Memory
+			reader := link.New(link.Options{Self: link.Peer{ID: "reader", Incarnation: 1},
+				Accept: func(*link.Link, []byte) (link.Handler, error) { return slowReader{pause: c.pause}, nil }})
+			defer reader.Close()
+			net.Listen("r:1", reader)
+			writer := link.New(link.Options{Self: link.Peer{ID: "writer", Incarnation: 1}, Dial: net.Dial})
+			defer writer.Close()
+			l := writer.Dial("r:1", "", nil, silent{})
+			for range 20 {
+				if err := l.Send(make([]byte, 2*fewBytes-100)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			began := time.Now()
+			awaitDelivery(t.Context(), l)
+			if took := time.Since(began).Truncate(10 * time.Millisecond); took != c.want {
+				t.Errorf("%s client: waited %v, want %v", name, took, c.want)
+			}
+		})
+	}
+}
