@@ -217,6 +217,9 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 	case Equal(got, all):
 		m.t.Diagnose("one-counter", "%s, the order got number %v, which is the total number of orders across all shops. "+
 			"Each shop needs its own sequence of numbers.", what, got)
+	case m.countedPerTask(o, got):
+		m.t.Diagnose("counter-per-task", "%s, the order got number %v, which is the total number of orders of all shops on "+
+			"the same task. Several shops can share a task, so store a separate counter under each shop's name.", what, got)
 	case Equal(got, m.least[o.customer]):
 		m.t.Diagnose("customer-for-shop", "%s, the order got number %v, which is the number of orders that customer %s has "+
 			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
@@ -243,6 +246,20 @@ func (m *market) together() bool {
 		}
 	}
 	return false
+}
+
+// countedPerTask reports whether a number counts the orders of all shops on the order's task, and was stored under the
+// name of neither the shop nor the customer.
+func (m *market) countedPerTask(o order, number any) bool {
+	orders := 0
+	for shop, given := range m.given {
+		if grade.TaskOf(shop, m.tasks) == grade.TaskOf(o.shop, m.tasks) {
+			orders += len(given)
+		}
+	}
+	return Equal(number, orders) && slices.ContainsFunc(m.t.Writes(""), func(w grade.Write) bool {
+		return Equal(w.New, number) && !contains(w.Path, o.shop) && !contains(w.Path, o.customer)
+	})
 }
 
 // wroteFor reports whether any PState was written at a key.

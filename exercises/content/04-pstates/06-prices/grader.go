@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 	"strings"
 	"time"
@@ -333,6 +334,10 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 		d("day-itself", "clients get this price only from day %d onward, but they should already get it for day %d. By "+
 			"default, a range excludes its upper bound. Set the range option that makes the upper bound "+
 			"inclusive.", p.day+1, p.day)
+	case on && !after && p.day == 9 &&
+		slices.ContainsFunc(writes, func(w grade.Write) bool { return contains(w.Path, "9") }):
+		d("days-as-strings", `clients do not get this price for day 10. The day is stored as the string "9", and strings `+
+			`are sorted character by character, so "10" precedes "9". Store days as integers.`)
 	case on && !after:
 		d("only-that-day", "clients get this price only for day %d. A price applies until the next one takes effect, so "+
 			"select the last entry up to the given day.", p.day)

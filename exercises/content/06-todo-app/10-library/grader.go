@@ -148,7 +148,10 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 			k.Fail("lent-to-two", "%s. $$books now has %v as the reader, although %s never returned the book. Write only if "+
 				"no one has the book.", what,
 				Value(got), had)
-		case had != reader:
+		case borrows && got == "":
+			k.Fail("empty-reader", `%s. The book was not lent, and its entry in $$books is still "". An empty string is not `+
+				"nil. When a book is returned, remove its entry with None.", what)
+		case !borrows && had != reader:
 			k.Fail("returned-by-another", "%s. The entry in $$books changed to %v. Only the reader who has a book can return it.",
 				what, Value(got))
 		case !borrows && got == reader:

@@ -281,6 +281,10 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	case len(h.bids[item]) == 0:
 		k.Fail("unsold-is-there", `%s, the result of the "sold" query includes %q. That item received no bids, so omit it.`,
 			when, item)
+	case winner == nil && NowMillis() <= end && end-NowMillis() <= 1000:
+		k.Fail("sold-early", "%s, whose auction has %d ms left. Check that the stored end time is exact to the "+
+			"millisecond, and that the query includes an item only if ops.NowMillis() has reached that time.",
+			what, end-NowMillis())
 	case winner == nil && NowMillis() <= end:
 		k.Fail("still-running", "%s, whose auction has not ended yet. Include an item only if ops.NowMillis() has "+
 			"reached the item's end time.", what)

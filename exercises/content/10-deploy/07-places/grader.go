@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 
@@ -108,20 +109,38 @@ func edits(t *grade.T) (ok bool) {
 			{"location", "Rome", M{"city": "Rome"}, "old-writer", "A migration converts stored values, but not new writes. " +
 				"The handler must convert a location that arrives as a string."},
 			{"location", bergen, bergen, "place-rejected", "The handler must store a place unchanged."},
-			{"location", "", M{"city": ""}, "old-writer", "The empty string is a location too."},
 			{"location", "Lima", M{"city": "Lima"}, "old-writer", "A string must replace the whole place."},
+			{"location", "", M{"city": ""}, "old-writer", "The empty string is a location too."},
 			{"name", "Robert", "Robert", "other-field-rejected", "The handler must convert only the location."},
 		} {
 			edit := EditProfileField{Username: "bob", Field: e.field, Value: e.value}
 			if _, err := users.Append(t.Context(), edit); err != nil {
+				if strings.Contains(err.Error(), `but got the key "country"`) {
+					e.code, e.rule = "no-country", `Declare the location as FixedKeys{"city": String, "country": String}.`
+				}
 				k.Fail(e.code, "In your file, the command %v fails, so a cluster would retry it indefinitely. %s\nError: %v",
 					Value(edit), e.rule, err)
 				return
 			}
 			got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("bob", e.field))
 			if k.NoError(err); !Equal(got, e.want) {
-				k.Fail("edit-not-stored", "In your file, the command %v leaves the %s at %s; expected %s. %s", Value(edit),
+				code := "edit-not-stored"
+				if e.value == "Lima" && Equal(got, M{"city": "Lima", "country": "Norway"}) {
+					code = "old-country-kept"
+				}
+				k.Fail(code, "In your file, the command %v leaves the %s at %s; expected %s. %s", Value(edit),
 					e.field, quoted(got), quoted(e.want), e.rule)
+				return
+			}
+		}
+		for _, location := range []any{"Rome", bergen} {
+			edit := EditProfileField{Username: "nobody", Field: "location", Value: location}
+			_, err := users.Append(t.Context(), edit)
+			k.NoError(err)
+			got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("nobody", "location"))
+			if k.NoError(err); got != nil {
+				k.Fail("unknown-user-edited", "In your file, the command %v creates a profile for a user who never signed up. "+
+					"As before, the handler must do nothing if the user does not exist.", Value(edit))
 				return
 			}
 		}

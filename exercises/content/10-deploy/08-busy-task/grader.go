@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -120,7 +121,33 @@ func stillCounts(t *grade.T) (ok bool) {
 		}
 		ok = true
 	})
-	return ok && t.Balanced(4, "*reads", "$$reads")
+	return ok && t.Balanced(4, "*reads", "$$reads") && hopsSpread(t, articles*each)
+}
+
+// hopsSpread checks that no partitioner in the topology has sent all reads to a single task.
+func hopsSpread(t *grade.T, reads int) (ok bool) {
+	byStatement := map[string][]grade.Hop{}
+	for _, hop := range t.Hops() {
+		byStatement[hop.At] = append(byStatement[hop.At], hop)
+	}
+	t.Check("the load is spread across the tasks", func(k *grade.C) {
+		for _, at := range slices.Sorted(maps.Keys(byStatement)) {
+			hops := byStatement[at]
+			first := hops[0]
+			if len(hops) >= reads && !slices.ContainsFunc(hops, func(hop grade.Hop) bool { return hop.To != first.To }) {
+				code := "hot-hop"
+				if first.Why == "GlobalPartition" {
+					code = "global-hop"
+				}
+				k.FailAt(at, first.Event, code, "The records in *reads are spread across the tasks, but %s sent all %d "+
+					"reads from Norway to task %d. That task still runs an event for each of them, so it is still a hot "+
+					"partition. Hop directly to the article's task.", first.Why, reads, first.To)
+				return
+			}
+		}
+		ok = true
+	})
+	return ok
 }
 
 // runs checks that a module runs on the cluster.
