@@ -39,6 +39,7 @@ func Grade(t *grade.T) {
 	t.Explore("stop; lose; double; delay", 1, func(t *grade.T) { launch(t).survives() })
 	t.Separately(manyCars)
 	t.Separately(renewedDuringTick)
+	t.Separately(betweenTicks)
 	t.Check("the answer to MadeUpFor is correct", func(k *grade.C) {
 		switch MadeUpFor {
 		case 0:
@@ -380,6 +381,19 @@ func manyCars(t *grade.T) {
 	}
 	m.after = "Twelve tickets of one car expired, one after the other."
 	m.stored(c.PState("Parking", "$$fines"), "$$fines", "ann", 12)
+}
+
+// betweenTicks lets a ticket expire long before the first tick is due.
+func betweenTicks(t *grade.T) {
+	p := launch(t)
+	p.park(0)
+	got := p.fines(59 * time.Second)[0]
+	t.Check("cars are checked once a minute", func(k *grade.C) {
+		if got != 0 {
+			k.Fail("ticks-too-often", "The car %q was fined less than a minute after the launch, before the first tick was "+
+				"due. Keep the interval of *tick at one minute, and fine cars only in its Source.", cars[0])
+		}
+	})
 }
 
 // renewedDuringTick buys new tickets while a tick is processing the expired ones on a slow network.
