@@ -103,8 +103,8 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 	t.Check("changes in an empty room are reported", func(k *grade.C) {
 		if Equal(got, want[1:]) {
 			k.Fail("first-member-missed", "Follow was called for a room that had no entry in $$members, and the first member "+
-				"who joined was not reported. That change creates the whole set, so the diff does not describe single elements. "+
-				"Use the callback's new value.")
+				"who joined was not reported. For that change, the callback's old value is nil, and d.Leaves() contains "+
+				`a "setAdd" diff. Check whether your callback skips the change because the old value is nil.`)
 		}
 		k.Equal(got, want, "The room was empty when Follow was called. alice joined and left, and then two others joined.")
 	})
