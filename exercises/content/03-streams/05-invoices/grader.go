@@ -297,8 +297,8 @@ func (m *market) rushes() bool {
 			got := acks[topology]
 			if got != nil && contains(m.given[orders[i].shop], got) {
 				m.t.Diagnose("same-number-at-once", "When 24 orders were placed concurrently, two orders for the shop %s got the "+
-					"same number, %v. Both orders incremented the counter before either one read it. Increment and read the "+
-					"counter in the same event, with no hop between the two statements.",
+					"same number, %v. Other orders can run at every hop, so check that your code reads and updates the "+
+					"counter in the same event.",
 					orders[i].shop, got)
 			}
 		}
