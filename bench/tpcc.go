@@ -210,11 +210,11 @@ func (b tpccBenchmark) compare(ctx context.Context, f *Figure, ours, peer *tpccS
 	if err := errors.Join(ours.run(ctx, tpccClients, b.round), peer.run(ctx, tpccClients, b.round)); err != nil {
 		return err
 	}
-	ours.reset()
 	peer.reset()
 	connections, best := 0, -1.0
 	for n := 4; n <= tpccClients; n *= 2 {
-		if err := peer.run(ctx, n, b.round/2); err != nil {
+		// The engine runs too, so that both systems have the same time to fill their caches.
+		if err := errors.Join(ours.run(ctx, tpccClients, b.round/2), peer.run(ctx, n, b.round/2)); err != nil {
 			return err
 		}
 		rate, perCPU := peer.reset()
@@ -225,6 +225,7 @@ func (b tpccBenchmark) compare(ctx context.Context, f *Figure, ours, peer *tpccS
 			connections, best = n, rate
 		}
 	}
+	ours.reset()
 	for range 5 {
 		if err := errors.Join(ours.run(ctx, tpccClients, b.round), peer.run(ctx, connections, b.round)); err != nil {
 			return err
