@@ -2,7 +2,7 @@ package tui
 
 import "github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 
-// Types of the stepper that callers need to run programs for it.
+// These aliases expose types of the internal stepper package to callers that run programs for the stepper.
 type (
 	// Ran is the result of running a program's Main.
 	Ran = stepper.Ran

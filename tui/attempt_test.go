@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// An old read of the file can arrive after a newer one. It must neither be graded nor clear the notice.
+// TestOutdatedReadIsIgnored checks that a file read that arrives after a newer read is not graded and does not clear
+// the notice.
 func TestOutdatedReadIsIgnored(t *testing.T) {
 	const old, current, notice = "package old\n", "package current\n", "Restored your file."
 	h := newHarness(t, 80, 24).open(countsID)

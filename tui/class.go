@@ -65,7 +65,7 @@ type classModel struct {
 	env   environment
 	class *workshop.Class
 	now   time.Time
-	// readingSince is the start of the read in progress, or zero.
+	// readingSince is the time at which the current call of Read began. It is zero between calls.
 	readingSince time.Time
 	// The expanded field is the number of the section that fills the screen, or 0 for the overview.
 	expanded int
@@ -103,7 +103,8 @@ func (m *classModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.Width, m.Height = msg.Width, msg.Height
 	case tea.ColorProfileMsg:
 		m.profile, m.theme = msg.Profile, draw.NewTheme(msg.Profile, m.ground)
-		if m.profile > colorprofile.ASCII && m.env.get("TERM") != "linux" { // the Linux console prints the query
+		// Query the background colour, except on the Linux console, which would print the query as text.
+		if m.profile > colorprofile.ASCII && m.env.get("TERM") != "linux" {
 			return m, tea.RequestBackgroundColor
 		}
 	case tea.BackgroundColorMsg:

@@ -20,7 +20,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// writeLearner writes the export of learner n, who has passed some exercises and has been failing for n%12 minutes.
+// writeLearner writes the progress export of learner n. The learner has passed the given number of exercises, and has
+// been failing for n%12 minutes.
 func writeLearner(t testing.TB, dir string, n, passed int) {
 	all, now := exercises.All().Exercises, time.Now()
 	var records []string
@@ -170,7 +171,7 @@ func TestLessonFollowsTheRoute(t *testing.T) {
 	}
 }
 
-// BenchmarkClass200 follows 200 learners in the second half of the course.
+// BenchmarkClass200 measures the class view with 200 learners who are in the second half of the course.
 func BenchmarkClass200(b *testing.B) {
 	dir, all := b.TempDir(), len(exercises.All().Exercises)
 	for n := range 200 {
@@ -189,7 +190,7 @@ func BenchmarkClass200(b *testing.B) {
 			}
 		})
 	}
-	// Each write directly follows a poll, which is the worst case.
+	// Measure the worst case, in which an export is written just after the directory was polled.
 	b.Run("write-to-screen", func(b *testing.B) {
 		writeLearner(b, dir, 0, 0)
 		d := watchClass(b, dir).sees("200 learners")

@@ -17,9 +17,9 @@ import (
 
 const (
 	classMinWidth, classMinHeight = 50, 14
-	// classSlowRead is the duration of a read after which the header warns that the screen is out of date.
+	// classSlowRead is how long a read may take before the header warns that the screen is out of date.
 	classSlowRead = 5 * time.Second
-	// classAway is the age of an export at which its learner is marked as away.
+	// classAway is how old a learner's export must be for the learner to be marked as away.
 	classAway = 5 * time.Minute
 	// classCell is the width limit of a name, an exercise ID or a finding code.
 	classCell = 24
@@ -74,7 +74,8 @@ func (m *classModel) render() []string {
 	return draw.Box(slices.Concat([]string{m.header()}, draw.Box(body, w, h-2), []string{m.footer()}), w, h)
 }
 
-// classHeights divides h rows among the sections that need them, favouring the first two. Leftover rows become gaps.
+// classHeights divides h rows among the sections. If rows are scarce, the first two sections get larger shares. Spare
+// rows become blank lines between the sections.
 func classHeights(sections []classSection, h int) []int {
 	heights := make([]int, len(sections))
 	for gap := range 2 {
@@ -160,7 +161,7 @@ func (m *classModel) name(l *workshop.Learner) string {
 	return name
 }
 
-// classText makes text from a learner's file fit for a table cell.
+// classText escapes and truncates text from a learner's export for use in a table cell.
 func classText(s string) string { return draw.Truncate(value.Escape(s), classCell) }
 
 // classGroup holds the learners who are working on the same exercise.
@@ -170,7 +171,7 @@ type classGroup struct {
 	stuck    int
 }
 
-// groups returns the exercises that have learners, in the order of the course.
+// groups groups the learners by their current exercise, in course order. It omits empty groups.
 func (m *classModel) groups() (out []classGroup) {
 	all := make([]classGroup, len(m.Catalog.Exercises)+2)
 	for _, l := range m.class.Learners {
@@ -277,7 +278,8 @@ func (m *classModel) findingRows() []string {
 func (m *classModel) skippedRows() (rows []string) {
 	for _, s := range m.class.Skipped {
 		name := filepath.Base(s.File)
-		if m.HideNames { // files are often named after their owner
+		// Hide file names too, because they often contain the learner's name.
+		if m.HideNames {
 			name = workshop.Hidden
 		}
 		if row := value.Escape(name + ": " + s.Reason); m.expanded == 0 {

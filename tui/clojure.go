@@ -26,12 +26,12 @@ type clojureView struct {
 
 // translation is a pending or finished translation to Clojure. A finished one has either lines or a problem.
 type translation struct {
-	of      any // what is translated: a *stepper.SourceFile or an *exercises.Exercise
+	of      any // the translated source: a *stepper.SourceFile or an *exercises.Exercise
 	lines   []stepper.TranslatedLine
 	problem string
 }
 
-// translatedMsg completes a translation.
+// translatedMsg carries the result of a background translation.
 type translatedMsg struct {
 	to     *translation
 	result translation
@@ -91,7 +91,8 @@ func sourceFiles(s *stepper.SourceFile, pkg []exercises.File) []exercises.File {
 	return append([]exercises.File{{Name: s.Name, Text: []byte(s.Text)}}, others...)
 }
 
-// translate starts a translation in slot, unless the slot already has one for the same source.
+// translate starts a background translation and stores it in *slot. It does nothing if *slot already holds a
+// translation of the same source.
 func (m *model) translate(slot **translation, of any, files func() []exercises.File) tea.Cmd {
 	if *slot != nil && (*slot).of == of {
 		return nil
@@ -120,7 +121,7 @@ func translated(ctx context.Context, translate translator, files []exercises.Fil
 	return t
 }
 
-// status returns the text to show instead of the lines, or nil if there are lines.
+// status returns the progress or error message to show in place of the translation, or nil if the translation is ready.
 func (t *translation) status(w int) []string {
 	switch {
 	case t != nil && t.lines != nil:

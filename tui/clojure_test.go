@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// One key switches the Source pane and the solution. The translation is ready before the key is pressed.
+// TestClojureKey checks that one key switches both the Source pane and the solution to Clojure, and that the
+// translation is ready before the key is pressed.
 func TestClojureKey(t *testing.T) {
 	t.Parallel()
 	h, calls := newHarness(t, 100, 60), 0

@@ -128,7 +128,7 @@ func (f *fakeCluster) watched() int {
 	return f.watches
 }
 
-// set changes the cluster at second s. Earlier snapshots are not modified.
+// set applies change to the cluster in a new snapshot, taken at second s. Earlier snapshots are not modified.
 func (f *fakeCluster) set(s int, change func(now *clusterview.Snapshot, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -164,7 +164,7 @@ func withCluster(t *testing.T, w, h int) (*driver, *fakeCluster) {
 	return d.sees("7 Cluster").misses("grading"), f
 }
 
-// The pane shows a worker's crash and restart, and the loss of a node.
+// TestCluster checks that the pane shows a worker's crash and restart, and the loss of a node.
 func TestCluster(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		w, h := size[0], size[1]
@@ -193,7 +193,8 @@ func TestCluster(t *testing.T) {
 	}
 }
 
-// If not all modules fit, the pane shows the one with a lost worker, including that worker.
+// TestLostWorkerIsSeen checks that a lost worker and its module stay visible when the pane is too small for all
+// modules.
 func TestLostWorkerIsSeen(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
@@ -221,7 +222,7 @@ func TestLostWorkerIsSeen(t *testing.T) {
 	}
 }
 
-// The o key cycles through the depots and PStates, and then returns to the overview.
+// TestClusterObjects checks that the o key cycles through the depots and PStates, and then returns to the overview.
 func TestClusterObjects(t *testing.T) {
 	t.Parallel()
 	d, f := withCluster(t, 80, 24)
@@ -235,14 +236,14 @@ func TestClusterObjects(t *testing.T) {
 	d.press("o").sees("task 0", "  42")
 	d.press("o").sees("$$few of Words").golden("cluster-pstate-few").press("o").sees("$$secret is private.").press("o").sees("● worker 1")
 	f.mu.Lock()
-	f.here = false // its workers do not respond
+	f.here = false // simulate workers that do not respond
 	f.mu.Unlock()
 	d.press("o").sees("Waiting for the workers").press("o").sees("● worker 1")
 	f.mu.Lock()
 	f.here = true
 	f.mu.Unlock()
-	// The 7 key leads from an object to the overview. Pressed in another pane, it restores the cluster pane's last
-	// view.
+	// Check the 7 key. In the object view it returns to the overview, and in another pane it restores the cluster
+	// pane's last view.
 	d.press("o").sees("*words of").press("o").sees("*empty of").press("7").sees("● worker 1").press("o").sees("*words of")
 	d.press("1").sees("▸1 Task").press("7").sees("*words of").press("7").sees("● worker 1")
 
@@ -250,8 +251,8 @@ func TestClusterObjects(t *testing.T) {
 	d.press("7").sees("worker 1").press("o").sees("*words of").press("o").sees("*empty of").press("o").sees("$$users").golden("cluster-pstate-120x36")
 }
 
-// The cluster is not polled while its pane is hidden.
-func TestClusterCostsNothing(t *testing.T) {
+// TestHiddenClusterIsNotPolled checks that the cluster is not polled while its pane is hidden.
+func TestHiddenClusterIsNotPolled(t *testing.T) {
 	t.Parallel()
 	d, f := withCluster(t, 80, 24)
 	if f.watched() != 0 {
@@ -267,7 +268,7 @@ func TestClusterCostsNothing(t *testing.T) {
 	watched(1)
 	d.press("1").sees("▸1 Task")
 	watched(0)
-	// Changes made while the pane was hidden are not shown as new events.
+	// Check that changes made while the pane was hidden are not shown as new events.
 	f.set(5, worker(1, meta.Serving, 7, ""))
 	d.press("7").sees("worker 1").settle().misses("exited", "connecting")
 	watched(1)
@@ -275,9 +276,9 @@ func TestClusterCostsNothing(t *testing.T) {
 	watched(0)
 }
 
-// Opening the pane finds a cluster that was started after the exercise was opened. Without a
-// cluster, it shows how to start one.
-func TestClusterComes(t *testing.T) {
+// TestClusterStartedLater checks that the pane finds a cluster that was started after the exercise was opened. Until
+// then, the pane must explain how to start a cluster.
+func TestClusterStartedLater(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster()
 	f.here = false
@@ -289,7 +290,7 @@ func TestClusterComes(t *testing.T) {
 	d.press("7").sees("▸7 Cluster", "Words is running")
 }
 
-// Topology problems are shown next to the running workers.
+// TestClusterShowsTrouble checks that topology problems are shown next to the running workers.
 func TestClusterShowsTrouble(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {

@@ -9,15 +9,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// A cluster exercise is solved with commands, so no save triggers its grading. While it is open, it
-// is graded again whenever the cluster changes.
+// This file regrades an open cluster exercise whenever the cluster changes. Such an exercise is solved with shell
+// commands, so there is no file save to trigger grading.
 
 // Commands returns the commands that solve a cluster exercise, indented.
 func Commands(e *exercises.Exercise) string {
 	return "  " + strings.ReplaceAll(e.Commands, "\n", "\n  ")
 }
 
-// pulse is a watch that notifies a workbench of changes to the cluster.
+// A pulse watches the cluster for changes while a cluster exercise is open.
 type pulse struct {
 	of   *bench
 	ctx  context.Context
@@ -81,7 +81,7 @@ func (m *model) gradeOnCluster(e *exercises.Exercise) tea.Cmd {
 	return m.gradeAgain(e)
 }
 
-// gradeAgain regrades the last graded file, after any grading in progress.
+// gradeAgain regrades the most recently graded file. If a grading is in progress, the new one starts after it.
 func (m *model) gradeAgain(e *exercises.Exercise) tea.Cmd {
 	a := m.attempt(e)
 	if a.grading {

@@ -18,8 +18,8 @@ func (g *fakeGrader) gradings() int {
 	return len(g.graded)
 }
 
-// An open cluster exercise is regraded when the cluster changes. Its solution is a list of
-// commands.
+// TestGradedWithCluster checks that an open cluster exercise is regraded when the cluster changes, and that its
+// solution is shown as a list of commands.
 func TestGradedWithCluster(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster()
@@ -44,11 +44,12 @@ func TestGradedWithCluster(t *testing.T) {
 	f.set(8, worker(1, meta.Serving, 3, ""))
 	graded(4)
 	d.press("esc").sees("exercises passed")
-	d.press("esc").open("three-nodes") // regraded against the current cluster
+	d.press("esc").open("three-nodes") // reopening the exercise regrades it
 	graded(5)
 }
 
-// When Main changes the cluster, the exercise is regraded. The new verdict must not replace Main's output.
+// TestMainAndTheCluster checks that the exercise is regraded when Main changes the cluster, and that the new verdict
+// does not replace Main's output.
 func TestMainAndTheCluster(t *testing.T) {
 	h, n := newHarness(t, 80, 24).open("shopping"), 0
 	h.set.runMain = fakeMain(&n)
@@ -62,9 +63,9 @@ func TestMainAndTheCluster(t *testing.T) {
 	h.has("output of Main", "run 1", "✓ passed. Press n to continue.")
 }
 
-// The commands of a cluster exercise are not truncated at any window size. Multi-column layouts
-// also show the cluster.
-func TestCommandsAreWhole(t *testing.T) {
+// TestCommandsAreNotTruncated checks that the commands of a cluster exercise are not truncated at any window size, and
+// that multi-column layouts also show the cluster.
+func TestCommandsAreNotTruncated(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)
 	for _, e := range h.shop.f.Catalog.Exercises {
@@ -99,7 +100,7 @@ func TestCommandsAreWhole(t *testing.T) {
 	}
 }
 
-// Without a cluster, the pane explains how to start one. It shows the cluster once it exists.
+// TestDeployScreens checks that the pane explains how to start a cluster, and shows the cluster once it exists.
 func TestDeployScreens(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		name := func(s string) string { return fmt.Sprintf("%s-%dx%d", s, size[0], size[1]) }

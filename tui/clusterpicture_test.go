@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// The pane shows each stage of a failover: the healthy cluster, the election, and the new leader.
+// TestClusterFailover checks that the pane shows each stage of a failover: the healthy cluster, the election, and the
+// new leader.
 func TestClusterFailover(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {

@@ -21,7 +21,8 @@ type (
 	}
 )
 
-// clusterWatch is a watch of the cluster, or of one of its depots and PStates, for a workbench.
+// clusterWatch is a running watch that feeds a workbench's cluster pane. It watches either the whole cluster or a
+// single depot or PState.
 type clusterWatch struct {
 	of     *bench
 	object int // see clusterview.View.ObjectNumber

@@ -10,9 +10,8 @@ type Console interface {
 	Reread(ctx context.Context) error
 	// Complete returns the completions at an offset in text. See PromptOptions.Complete.
 	Complete(text string, at int) (from int, list []Completion)
-	// Steps returns the stepper options for the last call. If there is nothing to step through, the result named why
-	// gives the reason.
-	Steps() (o StepOptions, why string, err error)
+	// Steps returns the stepper options for the last call. If there is nothing to step through, reason explains why.
+	Steps() (o StepOptions, reason string, err error)
 	Close() error
 }
 
@@ -23,9 +22,9 @@ type ConsoleOptions struct {
 	Whole func(text string) bool
 }
 
-// ConsoleOpener starts a prompt with the declarations of a Go file in scope. The say callback receives all output,
-// during and between inputs. The result named typed is the input history, oldest first.
-type ConsoleOpener func(ctx context.Context, file string, say func(Said)) (c Console, typed []string, err error)
+// ConsoleOpener starts a prompt with the declarations of a Go file in scope. The output callback receives all output,
+// during and between inputs. The returned history lists earlier inputs, oldest first.
+type ConsoleOpener func(ctx context.Context, file string, output func(Said)) (c Console, history []string, err error)
 
 // A Said value is one item of a prompt's output.
 type Said struct {

@@ -17,7 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// After a pass, the model measures the answer in the background. The next save cancels the measurement.
+// This file measures the cost of an answer in the background after the answer has passed. Saving the file again cancels
+// the measurement.
 
 type (
 	// costMsg carries the cost report for save number seq. The report is nil if the answer could not be measured.
@@ -26,7 +27,7 @@ type (
 		seq      int
 		report   *cost.Report
 	}
-	// costEventMsg is the recorded run in which a note's cost was measured.
+	// costEventMsg carries a recording of the run that produced a note in the cost report.
 	costEventMsg struct {
 		exercise *exercises.Exercise
 		seq      int
@@ -37,7 +38,7 @@ type (
 	}
 )
 
-// measure starts the cost report of an answer that has just passed.
+// measure starts computing the cost report for an answer that has just passed.
 func (m *model) measure(e *exercises.Exercise) tea.Cmd {
 	a := m.attempt(e)
 	if e.Workload == nil || a.grading || a.measuring || a.cost != nil || a.status() != grade.Passed {
@@ -48,7 +49,8 @@ func (m *model) measure(e *exercises.Exercise) tea.Cmd {
 	seq, text, o := a.seq, a.done, exercises.Options{Beside: a.beside}
 	return m.jobs.do(func(context.Context) tea.Msg {
 		defer cancel()
-		report, _ := e.Cost(ctx, m.grader, text, o) // the verdict is valid even if measuring fails
+		// Ignore the error, because the verdict is valid without a cost report.
+		report, _ := e.Cost(ctx, m.grader, text, o)
 		return costMsg{e, seq, report}
 	})
 }
@@ -86,7 +88,7 @@ func lineCosts(r *cost.Report, source *stepper.SourceFile) map[int][]string {
 	return costs
 }
 
-// costHint is the line of the Verdict pane that leads to the cost report, or "".
+// costHint returns the line in the Verdict pane that points the learner to the cost report, or "".
 func (a *attempt) costHint() string {
 	switch {
 	case a.cost == nil:
@@ -151,8 +153,9 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry returns the first entry that a statement has made in an event, or else the event's own entry. It
-// returns 0 if the journal does not have the event.
+// expensiveEntry returns the ID of the first journal entry that the statement at the given source position produced
+// during an event. If there is no such entry, it returns the event's ID. It returns 0 if the event is not in the
+// journal.
 func expensiveEntry(entries []*journal.Entry, event int64, at string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0
@@ -165,8 +168,8 @@ func expensiveEntry(entries []*journal.Entry, event int64, at string) int64 {
 	return event
 }
 
-// CostLines returns a cost report as plain text of at most 76 columns. position turns a statement's position into the
-// form that is shown. If statements is set, the table includes the cost of each statement.
+// CostLines returns a cost report as plain text of at most 76 columns. The position callback formats a statement's
+// source position for display. If statements is set, the table includes the cost of each statement.
 func CostLines(r *cost.Report, position func(at string) string, statements bool) (lines []string) {
 	sentences := func(indent, text string) {
 		for _, l := range draw.Wrap(draw.Sanitize(text), 76-len(indent)) {
@@ -209,7 +212,7 @@ func costCaption(r *cost.Report) string {
 // measure reports the cost of an answer that has just passed.
 func (p *plain) measure(ctx context.Context, e *exercises.Exercise, a *attempt) {
 	if a.status() == grade.Passed {
-		// The verdict is valid even if measuring fails.
+		// Ignore the error, because the verdict is valid without a cost report.
 		a.cost, _ = e.Cost(ctx, p.grader, a.done, exercises.Options{Beside: a.beside})
 	}
 	if a.cost != nil {
@@ -292,7 +295,7 @@ func (p *plain) costEvent(a *attempt, number string) error {
 		p.say("The run is too long to step through.")
 	default:
 		p.record(entries, a.source, "")
-		// Go to the start of the event, not to the expensive entry, which could print a large value in full.
+		// Go to the start of the event. Going directly to the expensive entry could print a large value in full.
 		p.travel.GoTo(int(event))
 		p.here()
 		p.say(`The expensive statement is at %s. Type "step" to continue.`, n.At)

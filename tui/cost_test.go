@@ -18,7 +18,8 @@ func costlyAnswer(id, name string) string {
 	return string(all[slices.IndexFunc(all, func(a exercises.Wrong) bool { return a.Name == name })].Text)
 }
 
-// A wasteful answer passes. Its note leads to the expensive event, and the source shows what the line costs.
+// TestCostPane checks that a wasteful answer passes with a cost note, that the note opens the expensive event, and that
+// the Source pane shows the line's cost.
 func TestCostPane(t *testing.T) {
 	t.Parallel()
 	g := program.NewGrader()
@@ -55,7 +56,8 @@ func TestCostInPlainMode(t *testing.T) {
 	}
 }
 
-// The names in a cost report come from the learner's program, so their escape sequences must not be printed.
+// TestCostLinesAreText checks that escape sequences in a cost report's names are not printed. The names come from the
+// learner's program.
 func TestCostLinesAreText(t *testing.T) {
 	const name = "*d\x1b[2J"
 	r := &cost.Report{Operations: []cost.Operation{{Name: name}}, Notes: []cost.Note{{Text: name, At: name}}}

@@ -11,12 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// costView is the Cost pane: the notes, the load of each task, and the figures of each operation beside the reference.
+// costView is the Cost pane. It shows the report's notes, the load of each task, and each operation's counters next to
+// those of the reference solution.
 type costView struct {
 	draw.Scroll
-	// cursor is the index of the selected note. Values beyond the last note scroll the pane by one line each.
+	// cursor is the index of the selected note. Moving the cursor past the last note scrolls the pane line by line.
 	cursor int
-	limit  int // the maximum of cursor when the pane was last drawn
+	limit  int // the highest valid cursor value, as of the last Render
 }
 
 func (v *costView) move(d int) { v.cursor = max(0, min(v.cursor+d, v.limit)) }
@@ -76,8 +77,8 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 
 const costLabelWidth = len("reference ")
 
-// loadLines draws a column for each task, for the answer and for the reference, on one scale. If the pane is narrow, a
-// column shows the busiest of several tasks.
+// loadLines draws column charts of the load per task for the answer and the reference solution, on a common scale. If
+// the pane is narrow, each column shows the busiest of several tasks.
 func loadLines(r *cost.Report, w int) (lines []string) {
 	if len(r.TaskLoad) < 2 {
 		return nil
@@ -105,7 +106,7 @@ func loadLines(r *cost.Report, w int) (lines []string) {
 	return lines
 }
 
-// operationLines lists the counters of an operation, and draws those that grow.
+// operationLines lists the counters of an operation, and charts the counters that grow in a larger run.
 func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
 	const label, cell = len("bytes written"), len(" reference")
 	head := draw.Title.Render(draw.OneLine(op.Name))
@@ -147,7 +148,8 @@ func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
 	return lines
 }
 
-// growthLines draws a counter in the base run and in a larger one, as four bars on one scale.
+// growthLines draws a counter as four bars on a common scale. The bars show the answer and the reference solution, each
+// in the base run and in a larger run.
 func growthLines(op *cost.Operation, c cost.Counter, run cost.Run, what string, from, to, w int) []string {
 	values := []float64{
 		c.Of(op.In(cost.Base).Counts), c.Of(op.In(run).Counts), c.Of(op.ReferenceIn(cost.Base)), c.Of(op.ReferenceIn(run)),

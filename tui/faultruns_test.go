@@ -41,7 +41,7 @@ func movesModule() *rama.ModuleDef {
 
 //line faultruns_test.go:43
 
-// movesRun moves three chairs in a simulation, and continues if an append fails.
+// movesRun simulates an example program that moves three chairs. The program continues if an append fails.
 func movesRun(_ context.Context, faults string) (Ran, error) {
 	return runMoves(rama.Launch{Tasks: 4, Threads: 2}, faults)
 }
@@ -94,8 +94,8 @@ func movesOptions(t *testing.T) StepOptions {
 	}
 }
 
-// After a fault is injected at an entry, both runs are shown side by side, and either can be
-// stepped through.
+// TestFutures checks that injecting a fault shows the original run and the rerun side by side, and that the user can
+// step through either run.
 func TestFutures(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		w, h := size[0], size[1]
@@ -114,7 +114,8 @@ func TestFutures(t *testing.T) {
 	}
 }
 
-// A second fault is added to the first. Going back restores the previous run.
+// TestFaultsAddUp checks that a second fault is injected in addition to the first, and that going back restores the
+// previous run.
 func TestFaultsAddUp(t *testing.T) {
 	o := movesOptions(t)
 	d := startStepper(t, 120, 36, o).press("F", "n", "t").sees("If hop 1 is duplicated").press("s").sees("This is the run with hop 1 duplicated")
@@ -123,7 +124,7 @@ func TestFaultsAddUp(t *testing.T) {
 	d.press("tab", "s").sees("This is the original run.").press("F").sees("Already injected").press("f").sees("If task")
 }
 
-// Entries with the same cause share a row, and every entry of both runs appears exactly once.
+// TestAlign checks that entries with the same cause share a row, and every entry of both runs appears exactly once.
 func TestAlign(t *testing.T) {
 	was, err := movesRun(t.Context(), "")
 	if err != nil {
@@ -159,7 +160,7 @@ func TestAlign(t *testing.T) {
 	}
 }
 
-// Each fault has a journal entry, and a lost message does not stay queued.
+// TestFaultsHaveEntries checks that each fault has a journal entry, and a lost message does not stay queued.
 func TestFaultsHaveEntries(t *testing.T) {
 	for faults, say := range map[string]string{
 		"lose hop 2": "is lost", "double hop 1": "is delivered twice", "delay hop 2": "is delayed",
@@ -209,8 +210,9 @@ func TestPlainFutures(t *testing.T) {
 	}
 }
 
-// If the journals are truncated, the comparison says nothing about the final state.
-func TestFuturesOfCutJournals(t *testing.T) {
+// TestComparisonOfTruncatedJournals checks that, if the journals are truncated, the comparison says nothing about the
+// final state.
+func TestComparisonOfTruncatedJournals(t *testing.T) {
 	was, err := movesRun(context.Background(), "")
 	if err != nil {
 		t.Fatal(err)

@@ -12,10 +12,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// A recorded run stays on the screen when its file changes. A notice reports the change and names
-// the key that reruns the file.
+// This file watches the source files of a recorded run. When they change, the run stays on the screen, and a notice
+// names the key that reruns the program.
 
-// versions holds the source files of a recorded run, as they ran and as they are now.
+// versions holds two versions of a run's source files: the version that ran, and the version saved most recently.
 type versions struct {
 	ran, saved []exercises.File
 	read       func() ([]exercises.File, error) // reads the current files; nil if they are not watched
@@ -39,7 +39,7 @@ func (v versions) next(j *jobs, known []exercises.File) tea.Cmd {
 			case <-ctx.Done():
 				return nil
 			}
-			// A file can be missing briefly while an editor saves it.
+			// Ignore read errors, because a file can be missing briefly while an editor saves it.
 			if now, err := v.read(); err == nil && !slices.EqualFunc(now, known, exercises.File.Equal) {
 				return resavedMsg(now)
 			}
@@ -52,7 +52,7 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the original workbench, even if b is a stepper that was opened from the prompt.
+// root returns the original workbench if b is a stepper that was opened from the prompt. Otherwise it returns b.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from
@@ -65,7 +65,8 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
 	switch say := b.source.Name + " has " + m.staleSays() + "."; {
-	case b != m.bench || m.prompts: // the run is hidden; its title will report the change later
+	// Show no notice while the run is hidden. Its title will report the change later.
+	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = say
 	case m.notice == say:
@@ -100,7 +101,7 @@ func (m *model) runAnew() tea.Cmd {
 	return cmd
 }
 
-// showAnew shows the result of a rerun. If it has no journal, the previous run stays on the screen.
+// showAnew shows the result of a rerun. If the rerun has no journal, the previous run stays on the screen.
 func (m *model) showAnew(ran Ran) {
 	b := m.bench
 	wrong := draw.FirstLine(ran.Wrong)

@@ -14,7 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// Saving the file while stepping shows a notice. The run stays on the screen until x reruns it.
+// TestSavedWhileStepping checks that saving the file while stepping shows a notice, and that the run stays on the
+// screen until the x key reruns it.
 func TestSavedWhileStepping(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")
@@ -59,8 +60,8 @@ func TestSavedWhileStepping(t *testing.T) {
 	}
 }
 
-// The output view shows the last lines printed up to the current entry, and the entry list keeps
-// its position.
+// TestJournalPlaces checks that the output view shows the last lines printed up to the current entry, and the entry
+// list keeps its position.
 func TestJournalPlaces(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
@@ -77,7 +78,7 @@ func TestJournalPlaces(t *testing.T) {
 	}
 }
 
-// Task numbers are never truncated.
+// TestTaskNumbers checks that task numbers are never truncated.
 func TestTaskNumbers(t *testing.T) {
 	t.Parallel()
 	for _, w := range []int{60, 80, 120} {
@@ -92,7 +93,7 @@ func TestTaskNumbers(t *testing.T) {
 	}
 }
 
-// G selects the last lane and scrolls to it.
+// TestScrolledLanes checks that the G key selects the last lane and scrolls to it.
 func TestScrolledLanes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
@@ -101,7 +102,7 @@ func TestScrolledLanes(t *testing.T) {
 	h.has("▸ 63")
 }
 
-// Typing replaces the previous filter. Without typing, the filter is kept.
+// TestFilterAgain checks that reopening the filter keeps its previous text unless the user types a replacement.
 func TestFilterAgain(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID).press("5", "/").typed("appended").press("enter").has("entries matching “appended”")
@@ -111,7 +112,7 @@ func TestFilterAgain(t *testing.T) {
 	h.press("/").typed("appended").press("enter", "/", "backspace").has("find: ▏").press("esc").has("entries · o for output")
 }
 
-// Ctrl+z suspends the program on every screen, even during text input.
+// TestSuspendEverywhere checks that ctrl+z suspends the program on every screen, even during text input.
 func TestSuspendEverywhere(t *testing.T) {
 	k := newKeymap()
 	for name, s := range scopes() {
@@ -121,7 +122,8 @@ func TestSuspendEverywhere(t *testing.T) {
 	}
 }
 
-// If the current entry has no row in a pane, no row is marked until the learner selects one.
+// TestNoRowOfTheEntry checks that a pane without a row for the current entry marks no row until the learner selects
+// one.
 func TestNoRowOfTheEntry(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// lineWith returns the first line that contains a phrase, or -1. If the phrase spans lines, it
-// matches the phrase's first words.
+// lineWith returns the index of the first line that contains a phrase, or -1. Because the phrase may span lines,
+// lineWith drops words from its end until it matches.
 func lineWith(lines []string, word string) int {
 	word = strings.ToLower(strings.TrimSpace(word))
 	for ; word != ""; word = strings.TrimSpace(word[:strings.LastIndex(word, " ")+1]) {
@@ -22,7 +22,7 @@ func lineWith(lines []string, word string) int {
 	return -1
 }
 
-// text returns the item's text as it is shown on a route.
+// text returns the exercise's task, or the version of the lesson's text for the given route.
 func (i item) text(route *lessons.Route) string {
 	if i.exercise != nil {
 		return i.exercise.Task

@@ -13,22 +13,22 @@ import (
 
 func (h *harness) typed(s string) *harness { return h.press(strings.Split(s, "")...) }
 
-// Search also matches lesson text, shows the context, and opens the lesson at the match.
+// TestFind checks that search also matches lesson text, shows the context, and opens the lesson at the match.
 func TestFind(t *testing.T) {
 	h := newHarness(t, 80, 24).press("/").typed("NoneElem").has("find: NoneElem", "Paths that write", "a new element of")
 	h.press("enter").has("Showing matches for “NoneElem”. Press esc to clear the filter.")
 	h.press("enter").has("PStates · Paths that write", "NoneElem")
-	// Title matches rank above text matches.
+	// Check that title matches rank above text matches.
 	h = newHarness(t, 80, 24).press("/").typed("hops").press("enter", "enter").has("lesson · ")
 	if h.lesson.lesson.ID != "hops" {
 		t.Errorf("opened %s", h.lesson.lesson.ID)
 	}
-	// A Rama API name that occurs in no text leads to the Names page.
+	// Check that a search for a Rama API name opens the Names page if no lesson or task contains the name.
 	newHarness(t, 80, 24).press("/").typed("retryNone").has("but a name in Rama's API does").press("enter").has("NoRetry")
 	newHarness(t, 80, 24).press("/").typed("qqq").has("No matches for “qqq”").press("enter", "esc").has("1 Overview")
 }
 
-// The Names page opens from every screen, and returns to that screen when closed.
+// TestNames checks that the Names page opens from every screen, and returns to that screen when closed.
 func TestNames(t *testing.T) {
 	for name, scene := range map[string]func(h *harness){
 		"home": func(*harness) {}, "lesson": func(h *harness) { h.press("enter") },
@@ -45,7 +45,7 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// Enter shows the content that a pane has truncated.
+// TestWhole checks that the enter key shows the content that a pane has truncated.
 func TestWhole(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.save(countsID, solution(h))
@@ -59,7 +59,7 @@ func TestWhole(t *testing.T) {
 	}
 }
 
-// One key opens an exercise's lesson, and one key returns.
+// TestLessonAndBack checks that one key opens an exercise's lesson, and one key returns.
 func TestLessonAndBack(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("l")
 	if h.screen != lessonScreen {
@@ -72,8 +72,8 @@ func TestLessonAndBack(t *testing.T) {
 	h.press("l", "b").has("1 Overview")
 }
 
-// Leaving a search of all lessons returns to the lesson where it started, and from there to the
-// exercise.
+// TestSearchAndBack checks that leaving a search of all lessons returns to the lesson where it started, and from there
+// to the exercise.
 func TestSearchAndBack(t *testing.T) {
 	for _, c := range []struct{ keys, back []string }{
 		{[]string{"tab"}, []string{"esc"}}, {[]string{"tab", "enter"}, []string{"esc"}},
@@ -92,8 +92,8 @@ func TestSearchAndBack(t *testing.T) {
 	newHarness(t, 80, 24).press("/", "d", "enter", "esc", "esc").has("No filter to clear.")
 }
 
-// Search results are shown without markup.
-func TestAsRead(t *testing.T) {
+// TestSearchResultsHaveNoMarkup checks that search results are shown without markup.
+func TestSearchResultsHaveNoMarkup(t *testing.T) {
 	for text, want := range map[string]string{
 		"## Mend the *write*\n\nIt is `*n`, and `a |\nb`, 2 * 3.": "Mend the write It is *n, and a | b, 2 * 3.",
 		"so:\n\n```go\na := `b`\n```\n\n- **one**\n- 3 \\* 4":     "so: a := `b` one 3 * 4",
@@ -113,7 +113,7 @@ func TestAsRead(t *testing.T) {
 	}
 }
 
-// The c key shows the verdict from any pane, and the header says what was graded.
+// TestCheckShowsVerdict checks that the c key shows the verdict from any pane, and the header says what was graded.
 func TestCheckShowsVerdict(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}, {150, 50}} {
 		h := newHarness(t, size[0], size[1]).open(countsID)
@@ -126,8 +126,8 @@ func TestCheckShowsVerdict(t *testing.T) {
 	}
 }
 
-// A search in a lesson steps through the matches, including those across line breaks. After the
-// search, n opens the next lesson again.
+// TestFindInLesson checks that a search in a lesson steps through all matches, including those that span lines. After
+// the search, the n key must open the next lesson again.
 func TestFindInLesson(t *testing.T) {
 	h := newHarness(t, 80, 24).press("enter")
 	title := h.lesson.lesson.Title
@@ -147,7 +147,7 @@ func TestFindInLesson(t *testing.T) {
 	newHarness(t, 80, 24).press("enter", "tab").has("find: ▏", "1 Overview")
 }
 
-// The t key defines the terms on the screen and links to their lessons.
+// TestGlossary checks that the t key defines the terms on the screen and links to their lessons.
 func TestGlossary(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("t").has("Glossary", "module · ", "Other terms", "anchor · ")
 	h.press("/").typed("tick dep").has("2 found").press("enter", "enter", "enter").has("- tick depot", "Lesson: ")

@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// The glossary lists the terms that lessons define, starting with those on the screen.
+// This file builds the glossary, which lists the terms that lessons define. Terms on the current screen come first.
 
 func glossaryAction() *action {
 	return &action{
@@ -35,7 +35,8 @@ func (b termBranch) Label() string { return draw.Title.Render(b.Word) }
 
 // Summary implements valueview.Summarizer.
 func (b termBranch) Summary() string {
-	said, _, _ := strings.Cut(b.sentence(), "\n```") // code and diagrams do not fit on one line
+	// Drop code blocks and diagrams, which do not fit on one line.
+	said, _, _ := strings.Cut(b.sentence(), "\n```")
 	return draw.Muted.Render(" · " + markdown.PlainText(said))
 }
 
@@ -45,7 +46,7 @@ func (b termBranch) sentence() string {
 	return b.Text[max(strings.LastIndex(before, ". ")+1, strings.LastIndex(before, ":\n")+1, 0):]
 }
 
-// lessonBranch leads to a lesson.
+// lessonBranch is a glossary row that links to a lesson.
 type lessonBranch struct{ *lessons.Lesson }
 
 // Label implements valueview.Labeler.

@@ -11,21 +11,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// wholeAction opens what is selected in the focused pane.
+// wholeAction returns the action that opens the focused pane's selected row in a detailed outline.
 func wholeAction() *action {
 	return &action{
 		id: "whole", keys: []string{"enter"}, in: onPartitions | onPStates | onJournal | onCluster,
 		short: "open", rank: 4,
 		long: "on a partition, value or journal entry: show its full contents",
 		why: func(m *model) string {
-			if _, of := m.whole(); of == nil {
+			if _, of := m.selectionOutline(); of == nil {
 				return "Nothing to open here."
 			}
 			return ""
 		},
 		do: func(m *model) tea.Cmd {
 			m.bench.playing = 0
-			title, whole := m.whole()
+			title, whole := m.selectionOutline()
 			of := whole()
 			of.Keys = m.bench.travel.Keys
 			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: of, find: of.Find})
@@ -102,10 +102,9 @@ func (m *model) searching() tea.Cmd {
 	return func() tea.Msg { return searchMsg{s} }
 }
 
-// The whole method returns a title, and a function that builds the outline of the selected row in the focused pane. The
-// function is nil if there is nothing to open. The outline is built lazily, because the footer calls this method for
-// every frame.
-func (m *model) whole() (title string, of func() *valueview.Outline) {
+// selectionOutline returns a title and an outline builder for the focused pane's selected row. The builder is nil if
+// there is nothing to open. The outline is built lazily, because the footer calls this method for every frame.
+func (m *model) selectionOutline() (title string, of func() *valueview.Outline) {
 	b := m.bench
 	mod, here := b.travel.Module(""), b.travel.Current()
 	switch {

@@ -14,7 +14,7 @@ import (
 var faultChoices = []struct {
 	kind       sched.FaultKind
 	key, does  string
-	impossible string // the message for an entry at which the fault cannot occur
+	impossible string // shown if the fault cannot occur at the current entry
 }{
 	{sched.Stop, "s", "simulate a crash and restart at this entry; in-memory state is lost",
 		"Cannot crash here: no durable write at this entry."},
@@ -42,7 +42,8 @@ func faultKeys() []*action {
 	}}
 	for _, c := range faultChoices {
 		short := string(c.kind)
-		if c.kind.NeedsReplicas() { // the fault menu lists replica faults, and only for runs to which they apply
+		// Leave it to the fault menu to list replica faults, because they apply only to some runs.
+		if c.kind.NeedsReplicas() {
 			short = ""
 		}
 		out = append(out, &action{
@@ -57,7 +58,7 @@ func faultKeys() []*action {
 			do: func(m *model) tea.Cmd {
 				b := m.bench
 				f, _ := b.repeat.FaultAt(b.travel.All, b.travel.Current(), c.kind)
-				return m.startFuture(f)
+				return m.startFaultRun(f)
 			},
 		})
 	}
@@ -143,11 +144,11 @@ func (m *model) faultReason() string {
 	return "Injecting a fault requires a rerun, and this program cannot be rerun."
 }
 
-// openFaults opens the fault menu. A run on real threads is first repeated as a simulation, which
-// is reproducible.
+// openFaults opens the fault menu. If the run used real threads, it is first repeated as a simulation, because
+// injecting a fault requires a reproducible run.
 func (m *model) openFaults() tea.Cmd {
 	if m.bench.repeat.Chances == nil {
-		return m.startFuture(sched.Fault{})
+		return m.startFaultRun(sched.Fault{})
 	}
 	m.lay(&overlay{kind: onFaults, title: "Inject a fault", text: m.faultLines})
 	return nil
@@ -191,17 +192,16 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of a rerun.
 type futureMsg struct {
 	seq int
-	// The both field compares the original run with the rerun. It is nil for the first simulated rerun, which has no
-	// fault. In that case, the ran field holds the rerun, and the at field is its position for the entry that was
-	// shown.
-	both *stepper.FaultRuns
-	ran  Ran
-	at   int
-	err  error
+	// comparison compares the original run with the rerun. It is nil if the rerun only repeated a real run as a
+	// simulation, without a fault. The next two fields then hold the rerun and the position at which to open it.
+	comparison *stepper.FaultRuns
+	ran        Ran
+	at         int
+	err        error
 }
 
-// startFuture reruns the displayed program as a simulation. It injects the fault f, unless f is the zero value.
-func (m *model) startFuture(f sched.Fault) tea.Cmd {
+// startFaultRun reruns the displayed program as a simulation. It injects the fault f, unless f is the zero value.
+func (m *model) startFaultRun(f sched.Fault) tea.Cmd {
 	b := m.bench
 	b.stopMain()
 	ctx, cancel := context.WithCancel(m.jobs.ctx)
@@ -221,7 +221,7 @@ func (m *model) startFuture(f sched.Fault) tea.Cmd {
 				msg.at = stepper.Entries(msg.ran.Journal).MatchPosition(was.Journal, at)
 			}
 		} else {
-			msg.both, msg.err = was.WithFault(ctx, f, at)
+			msg.comparison, msg.err = was.WithFault(ctx, f, at)
 		}
 		if ctx.Err() != nil {
 			return nil
@@ -245,8 +245,8 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	switch {
 	case msg.err != nil:
 		m.notice = "The rerun failed: " + draw.OneLine(msg.err.Error())
-	case msg.both != nil:
-		b.futures = msg.both
+	case msg.comparison != nil:
+		b.futures = msg.comparison
 		if m.over == nil && m.scope()&onStepper != 0 {
 			m.layFutures()
 		} else {
@@ -255,14 +255,14 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	case len(msg.ran.Repeat.Chances) == 0:
 		m.notice = "No fault can be injected: the simulated run stores nothing and has no hops between tasks."
 	default:
-		m.goOnIn(msg.ran, msg.at)
+		m.switchRun(msg.ran, msg.at)
 		return m.openFaults()
 	}
 	return nil
 }
 
-// goOnIn switches to another run of the same program, at the given position.
-func (m *model) goOnIn(ran Ran, at int) {
+// switchRun switches to another run of the same program, at the given position.
+func (m *model) switchRun(ran Ran, at int) {
 	b := m.bench
 	src, ofMain, kept := b.source, b.ofMain, b.ran
 	both := b.futures
@@ -285,7 +285,7 @@ func (m *model) stepFuture() {
 	if at == 0 {
 		at = min(v.Fork, len(v.Journals[v.Side]))
 	}
-	m.goOnIn(v.Runs[v.Side], at)
+	m.switchRun(v.Runs[v.Side], at)
 	m.notice = "This is the original run."
 	if v.Side == stepper.Faulty {
 		m.notice = "This is the run " + v.Label() + ". Press F to inject another fault, or F and then f to compare the runs."

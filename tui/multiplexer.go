@@ -7,13 +7,13 @@ import (
 	tea "charm.land/bubbletea/v2"
 )
 
-// side is where a multiplexer puts the editor.
+// side is the position at which a terminal multiplexer, such as tmux, opens the editor.
 type side int
 
 const (
 	atRight side = iota
 	below
-	elsewhere // in a window of its own
+	elsewhere // in a separate window
 )
 
 // sideOf chooses where to open the editor, so that this program keeps its minimum size.

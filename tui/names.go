@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
-// The Names page lists the equivalent names in Rama's own APIs.
+// This file shows the Names page, which maps the names of the Go DSL to their equivalents in Rama's own APIs.
 
 const namesTitle = "Names in Rama"
 

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// The opening method shows an outline on top of the current screen.
-func (h *harness) opening(o *valueview.Outline) *harness {
+// openOutline shows an outline on top of the current screen.
+func (h *harness) openOutline(o *valueview.Outline) *harness {
 	h.lay(&overlay{kind: onWhole, title: "X", wide: true, outline: o, find: o.Find})
 	h.draw()
 	return h
@@ -27,10 +27,12 @@ func users(n int) *value.Map {
 	return value.NewMap(es...)
 }
 
-// A value opens fully expanded if it fits, and can be collapsed.
+// TestOutline checks that a value opens fully expanded if it fits, and can be collapsed.
 func TestOutline(t *testing.T) {
 	v := value.MapOf("a", value.MapOf("long", strings.Repeat("word ", 30), "n", int64(1)), "b", value.NewList(int64(1), "x"))
-	h := newHarness(t, 80, 24).opening(&valueview.Outline{Roots: []valueview.Branch{{Key: valueview.Caption("it: "), Value: v}}})
+	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
+		{Key: valueview.Caption("it: "), Value: v},
+	}})
 	h.has("▸ - it: 2 elements", `- "a": 2 elements`, `+ "long": "word word`, `"n": 1`, `"b": [1 "x"]`)
 	h.press("down", "down", "enter").has(`- "long": 150 characters`, "    word word word").press("left", "left")
 	h.has(`▸   - "a": 2 elements`).press("enter").has(`+ "a": {"long"`)
@@ -43,9 +45,11 @@ func TestOutline(t *testing.T) {
 	}
 }
 
-// Search matches keys and values, including collapsed ones, and enter goes to the match.
+// TestOutlineFinds checks that search matches keys and values, including collapsed ones, and enter goes to the match.
 func TestOutlineFinds(t *testing.T) {
-	h := newHarness(t, 80, 24).opening(&valueview.Outline{Roots: []valueview.Branch{{Key: valueview.Caption("users: "), Value: users(100_000)}}})
+	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
+		{Key: valueview.Caption("users: "), Value: users(100_000)},
+	}})
 	h.press("/").typed("name 7777").has("find: name 7777▏ · 11 found", `users › "user007777" › "name"`)
 	h.press("enter").has("X · “name 7777”: 11 found").press("down", "enter").has(`▸       "name": "Name 77770"`, `"user077770": 2 elements`)
 	h.press("/").typed(`USER09999`).has("· 10 found").press("esc").has(`"user077770"`)
@@ -55,17 +59,19 @@ func TestOutlineFinds(t *testing.T) {
 	}
 }
 
-// Only the visible part of a long value is formatted.
+// TestOutlineOfLongThings checks that only the visible part of a long value is formatted.
 func TestOutlineOfLongThings(t *testing.T) {
 	text := strings.Repeat("0123456789 漢字 and so on\n", 40_000) + "the end"
-	h := newHarness(t, 80, 24).opening(&valueview.Outline{Roots: []valueview.Branch{{Key: valueview.Caption("text: "), Value: text}, {Key: valueview.Caption("n: "), Value: int64(1)}}})
+	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
+		{Key: valueview.Caption("text: "), Value: text}, {Key: valueview.Caption("n: "), Value: int64(1)},
+	}})
 	h.has("▸ + text: ", "n: 1").press("enter").has("- text: 960007 characters", "0123456789 漢字 and so on")
 	h.press("G", "up").has("▸     the end").press("/").typed("the end").press("enter", "enter").has("▸     the end")
 }
 
-// Up and down select a partition or PState location, and enter opens it. Stepping moves the
-// selection to the current entry.
-func TestPicks(t *testing.T) {
+// TestRowSelection checks that the up and down keys select a partition or PState location, that enter opens it, and
+// that stepping moves the selection to the current entry.
+func TestRowSelection(t *testing.T) {
 	h := newHarness(t, 120, 40).open(countsID)
 	h.save(countsID, solution(h)).press("3", "0", "]", "]")
 	e := h.bench.travel.Current()
@@ -87,7 +93,7 @@ func TestPicks(t *testing.T) {
 	}
 }
 
-// An outline of 5,000 partitions opens quickly.
+// TestManyPartitions checks that an outline of 5,000 partitions opens quickly.
 func TestManyPartitions(t *testing.T) {
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: 5000, Partition: 4, Vals: []any{"*d", "*e"}})

@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// Browsing other lessons does not change the next item, but working on one does.
+// TestLookingAheadKeepsThePlace checks that the suggested next item changes when the learner works on another lesson,
+// but not when they only browse.
 func TestLookingAheadKeepsThePlace(t *testing.T) {
 	next := func(h *harness) string { return h.course.items[h.course.next(h.progress)].id() }
 	h := newHarness(t, 80, 24)
@@ -47,8 +48,8 @@ func TestLookingAheadKeepsThePlace(t *testing.T) {
 	}
 }
 
-// A Main that the learner adds can be run, and one that the learner removes cannot.
-func TestMainOfOnesOwn(t *testing.T) {
+// TestAddAndRemoveMain checks that the x key notices when the learner adds or removes a Main function.
+func TestAddAndRemoveMain(t *testing.T) {
 	h := newHarness(t, 80, 24).open("predict-tasks")
 	h.set.runMain = fakeMain(new(int))
 	h.press("x").has("This file has no Main to run", "func Main(ctx")
@@ -61,7 +62,7 @@ func TestMainOfOnesOwn(t *testing.T) {
 	h.press("x").has("run 2")
 }
 
-// If the exercise passes while an overlay is open, the notice names the keys that work there.
+// TestPassBehindAnOverlay checks that the notice of a passed exercise names keys that work in the open overlay.
 func TestPassBehindAnOverlay(t *testing.T) {
 	for _, c := range []struct{ key, say string }{{"h", "✓ passed. Press n to continue."}, {"?", "✓ passed. Press esc to close this view. Press n to continue."}} {
 		h := newHarness(t, 80, 24).open(countsID).press(c.key)
@@ -76,7 +77,7 @@ func TestPassBehindAnOverlay(t *testing.T) {
 	}
 }
 
-// twoLaunches is a run in which a grader launches the module once more, with another record.
+// twoLaunches returns a journal in which a grader launches the module twice, with a different record each time.
 func twoLaunches() []*journal.Entry {
 	r := journal.NewRecorder(0, nil)
 	launch := journal.Entry{Kind: journal.Launch, Module: "M", Partition: 1, Vals: []any{"*d"}}
@@ -88,8 +89,9 @@ func twoLaunches() []*journal.Entry {
 	return r.Entries()
 }
 
-// The panes start at the grader's first launch, not its last. The m key switches to the others.
-func TestGradedRunRestsAtItsFirstPart(t *testing.T) {
+// TestGradedRunStartsAtFirstLaunch checks that the panes start at the grader's first launch, and that the m key cycles
+// through the launches.
+func TestGradedRunStartsAtFirstLaunch(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	v := &exercises.Verdict{Journal: twoLaunches()}
 	v.Status, v.Checks = grade.Passed, []grade.Check{{Name: "a", Status: grade.Passed}}
@@ -104,7 +106,8 @@ func TestGradedRunRestsAtItsFirstPart(t *testing.T) {
 	}
 }
 
-// The journal pane shows the current entry, regardless of what it displayed in between.
+// TestJournalStaysWithItsEntry checks that the journal pane returns to the current entry after it has displayed other
+// content.
 func TestJournalStaysWithItsEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("5", "$")
 	at := strconv.Itoa(h.bench.travel.Pos) + " "
@@ -115,8 +118,8 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 	}
 }
 
-// For an overlong line, the footer shows the key that scrolls right. A pane with only short lines
-// does not scroll.
+// TestLongLinesOfPanes checks that the footer shows the key that scrolls right if a line is too long, and that a pane
+// with only short lines does not scroll.
 func TestLongLinesOfPanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.bench.source = stepper.NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")

@@ -41,7 +41,7 @@ func (p *plain) fault(args []string) error {
 			return nil
 		}
 		p.futures, p.side = both, stepper.Original
-		p.tellFutures(both)
+		p.printComparison(both)
 		return nil
 	}
 	p.say(`Unknown fault %q. Use "stop", "lose", "double", "delay" or "rerun".`, args[0])
@@ -51,7 +51,7 @@ func (p *plain) fault(args []string) error {
 	return nil
 }
 
-// rerunSimulated repeats, in the simulator, a run that used real threads. It reports whether the rerun succeeded.
+// rerunSimulated replaces a run on real threads with a simulated rerun. It reports whether the rerun succeeded.
 func (p *plain) rerunSimulated() bool {
 	p.say("Rerunning as a simulation, so that the run is reproducible.")
 	ran, err := p.repeat.Under(p.ctx, "")
@@ -60,7 +60,7 @@ func (p *plain) rerunSimulated() bool {
 		return false
 	}
 	at := stepper.Entries(ran.Journal).MatchPosition(p.travel.All, p.travel.Pos)
-	p.goOnIn(ran, at)
+	p.switchRun(ran, at)
 	if len(p.repeat.Chances) == 0 {
 		p.say("No fault can be injected: the simulated run stores nothing and has no hops between tasks.")
 		return false
@@ -68,8 +68,8 @@ func (p *plain) rerunSimulated() bool {
 	return true
 }
 
-// goOnIn switches to another run of the same program, at the given position.
-func (p *plain) goOnIn(ran Ran, at int) {
+// switchRun switches to another run of the same program, at the given position.
+func (p *plain) switchRun(ran Ran, at int) {
 	both, side := p.futures, p.side
 	p.record(ran.Journal, p.source, ran.FullOutput())
 	p.again, p.repeat, p.futures, p.side = ran.Again, ran.Repeat, both, side
@@ -90,8 +90,8 @@ func (p *plain) faults() {
 	}
 }
 
-// tellFutures prints the differences between the original run and the run with the fault.
-func (p *plain) tellFutures(f *stepper.FaultRuns) {
+// printComparison prints the differences between the original run and the run with the fault.
+func (p *plain) printComparison(f *stepper.FaultRuns) {
 	for _, s := range f.Outcome {
 		p.say("%s", s)
 	}
@@ -139,7 +139,7 @@ func (p *plain) future([]string) error {
 	}
 	p.side = 1 - p.side
 	p.say("This is the run %s.", [2]string{"without the fault", p.futures.Label()}[p.side])
-	p.goOnIn(p.futures.Runs[p.side], min(p.futures.Fork, len(p.futures.Journals[p.side])))
+	p.switchRun(p.futures.Runs[p.side], min(p.futures.Fork, len(p.futures.Journals[p.side])))
 	return nil
 }
 

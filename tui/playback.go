@@ -11,7 +11,7 @@ import (
 // pace is a playback speed.
 type pace struct {
 	every   time.Duration
-	entries int // per tick
+	entries int // the number of journal entries to advance per tick
 }
 
 // usualPace is the index of the default speed in paces.
@@ -63,10 +63,10 @@ func (m *model) nextTick(seq int) tea.Cmd {
 	return m.set.later(m.pace().every, func(time.Time) tea.Msg { return playMsg{seq} })
 }
 
-// A message moves from one lane to another in mostFrames frames, or in fewer during fast playback.
+// The animation of a message takes maxFrames frames of frameTime each. Fast playback uses fewer frames.
 const (
-	frameTime  = 45 * time.Millisecond
-	mostFrames = 6
+	frameTime = 45 * time.Millisecond
+	maxFrames = 6
 )
 
 // flyMsg triggers the next animation frame.
@@ -91,7 +91,7 @@ func (m *model) fly(msg tea.Msg) tea.Cmd {
 	if !forward || m.set.noMotion || !m.sees(partitionsPane) {
 		return nil
 	}
-	frames := mostFrames
+	frames := maxFrames
 	if b.playing != 0 {
 		frames = min(frames, int(m.pace().every/frameTime))
 	}

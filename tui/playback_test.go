@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// flightRun sends a message from task 1 to task 5, and then one to every task.
+// flightRun returns a journal with a message from task 1 to task 5, followed by a broadcast to all tasks.
 func flightRun() []*journal.Entry {
 	es := []journal.Entry{
 		{Kind: journal.Append, Task: 1, To: 1, Object: "*d", New: "x", Why: "Random"},
@@ -28,8 +28,8 @@ func flightRun() []*journal.Entry {
 	return tuitest.Journal(8, es...)
 }
 
-// Messages are animated between lanes until they arrive or a key is pressed.
-func TestFlight(t *testing.T) {
+// TestMessageAnimation checks that messages are animated between lanes until they arrive or a key is pressed.
+func TestMessageAnimation(t *testing.T) {
 	h := newHarness(t, 80, 24)
 	var ticks []time.Duration
 	h.set.later = func(d time.Duration, _ func(time.Time) tea.Msg) tea.Cmd {
@@ -77,7 +77,8 @@ func TestFlight(t *testing.T) {
 		t.Error("a key does not end the flight")
 	}
 
-	h.press("right", "$") // all eight messages move at once, except the one to the same task
+	// The eight messages are animated together, except for the message that stays on its task.
+	h.press("right", "$")
 	if f.Len() != 7 {
 		t.Errorf("%d fly", f.Len())
 	}
@@ -89,7 +90,7 @@ func TestFlight(t *testing.T) {
 	h.has("7 └▶ ▤", "0 ┌▶ ▤", "3 ├▶ ▤", "▸  5 ┤▶ ▤")
 }
 
-// Keys change the playback speed, and the status line shows it.
+// TestPace checks that keys change the playback speed, and the status line shows it.
 func TestPace(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	var every time.Duration

@@ -53,7 +53,7 @@ func NewPrompt(o PromptOptions) (p *Prompt, ok bool) {
 	}
 	t := terminal{o.In, o.Out, o.Env, false, o.Width, o.Height, o.Profile}
 	if f := fileOf(o.Out, os.Stdout); o.Width == 0 && f != nil {
-		if w, _, err := term.GetSize(f.Fd()); err != nil || w == 0 { // the terminal's width is unknown
+		if w, _, err := term.GetSize(f.Fd()); err != nil || w == 0 { // the prompt needs a known terminal width
 			return nil, false
 		}
 	}
@@ -98,8 +98,8 @@ func promptAt(line int) string {
 	return draw.Muted.Render(". ")
 }
 
-// The writing type is the editor for one input of a prompt.
-type writing struct {
+// promptEditor is the editor for one input of a prompt.
+type promptEditor struct {
 	o     PromptOptions
 	area  textarea.Model
 	w, h  int
@@ -113,9 +113,9 @@ type writing struct {
 	hint  string
 	theme *draw.Theme
 
-	begins map[int]int    // maps each screen row that starts a line to that line's index
-	ruler  textarea.Model // measures how many rows a wrapped line takes
-	ctx    context.Context
+	lineStarts map[int]int    // maps each screen row that starts a line to that line's index
+	ruler      textarea.Model // measures how many rows a wrapped line takes
+	ctx        context.Context
 }
 
 // offer is a list of completions.
@@ -129,8 +129,8 @@ type offer struct {
 // maxCompletions is the maximum number of completions shown at once.
 const maxCompletions = 8
 
-func newWriting(o PromptOptions) *writing {
-	m := &writing{o: o, area: textarea.New(), ruler: textarea.New(), w: o.Width, h: o.Height}
+func newWriting(o PromptOptions) *promptEditor {
+	m := &promptEditor{o: o, area: textarea.New(), ruler: textarea.New(), w: o.Width, h: o.Height}
 	m.theme = draw.NewTheme(o.Profile, draw.ParseBackground(environment(o.Env).get("COLORFGBG")))
 	m.area.ShowLineNumbers = false
 	m.area.DynamicHeight, m.area.MinHeight, m.area.MaxContentHeight = true, 1, 10_000
@@ -138,33 +138,34 @@ func newWriting(o PromptOptions) *writing {
 	m.area.SetStyles(textarea.Styles{Focused: plain, Blurred: plain})
 	m.area.SetVirtualCursor(false)
 	m.area.SetPromptFunc(len("> "), func(i textarea.PromptInfo) string {
-		if line, ok := m.begins[i.LineNumber]; ok {
+		if line, ok := m.lineStarts[i.LineNumber]; ok {
 			return promptAt(line)
 		}
 		return "  " // a continuation row of a wrapped line
 	})
 	m.ruler.ShowLineNumbers, m.ruler.Prompt, m.ruler.CharLimit = false, "", 0
 	m.area.KeyMap.InsertNewline = key.NewBinding(key.WithKeys("alt+enter"))
-	m.area.KeyMap.Paste = key.NewBinding() // the terminal handles pasting
+	m.area.KeyMap.Paste = key.NewBinding() // disable the paste key, which the terminal handles
 	m.area.Focus()
 	m.resize()
 	return m
 }
 
-func (m *writing) resize() {
+func (m *promptEditor) resize() {
 	if m.w > 0 {
-		m.area.MaxHeight = max(1, m.h-maxCompletions-2, (m.h-1)/2) // in a small window, the completions shrink
+		// Reserve rows for the completions, but give the input about half of a small window.
+		m.area.MaxHeight = max(1, m.h-maxCompletions-2, (m.h-1)/2)
 		m.area.SetWidth(m.w)
 		m.ruler.SetWidth(m.area.Width())
 	}
 }
 
-// findLines records in m.begins the screen row on which each line of the input starts.
-func (m *writing) findLines() {
-	m.begins = map[int]int{}
+// findLines records in m.lineStarts the screen row on which each line of the input starts.
+func (m *promptEditor) findLines() {
+	m.lineStarts = map[int]int{}
 	row := 0
 	for i, l := range strings.Split(m.area.Value(), "\n") {
-		m.begins[row] = i
+		m.lineStarts[row] = i
 		row++
 		if draw.Width(l) >= m.area.Width() {
 			m.ruler.SetValue(l)
@@ -174,17 +175,17 @@ func (m *writing) findLines() {
 }
 
 // Init implements tea.Model.
-func (m *writing) Init() tea.Cmd { return nil }
+func (m *promptEditor) Init() tea.Cmd { return nil }
 
 // Update implements tea.Model.
-func (m *writing) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+func (m *promptEditor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		m.w, m.h = msg.Width, msg.Height
 		m.resize()
 		return m, nil
 	case *offer:
-		if text, at := m.at(); msg.text == text && msg.at == at {
+		if text, at := m.textAndCursor(); msg.text == text && msg.at == at {
 			m.take(msg)
 		}
 		return m, nil
@@ -202,7 +203,7 @@ func (m *writing) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 }
 
 // press handles the prompt's own keys. known is false for any other key, which is left to the text area.
-func (m *writing) press(name string) (cmd tea.Cmd, known bool) {
+func (m *promptEditor) press(name string) (cmd tea.Cmd, known bool) {
 	text := m.area.Value()
 	switch name {
 	case "enter", "ctrl+j": // enter arrives as ctrl+j if it was typed before the prompt started
@@ -251,7 +252,7 @@ func (m *writing) press(name string) (cmd tea.Cmd, known bool) {
 
 // browseHistory moves through the history by step, visiting only the inputs that start with the
 // draft.
-func (m *writing) browseHistory(step int) bool {
+func (m *promptEditor) browseHistory(step int) bool {
 	if m.back == 0 {
 		m.draft = m.area.Value()
 	}
@@ -273,8 +274,8 @@ func (m *writing) browseHistory(step int) bool {
 const indentation = "    "
 
 // newLine starts a line with the current indentation, plus one level after an opening bracket.
-func (m *writing) newLine() {
-	text, at := m.at()
+func (m *promptEditor) newLine() {
+	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
 	in := line[:len(line)-len(strings.TrimLeft(line, " "))]
 	if line = strings.TrimRight(line, " "); line != "" && strings.ContainsRune("([{", rune(line[len(line)-1])) {
@@ -284,16 +285,16 @@ func (m *writing) newLine() {
 }
 
 // outdent removes one level of indentation when a closing bracket starts a line.
-func (m *writing) outdent(key string) {
-	text, at := m.at()
+func (m *promptEditor) outdent(key string) {
+	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
 	if (key == "}" || key == ")" || key == "]") && strings.TrimSpace(line) == "" && strings.HasSuffix(line, indentation) {
 		m.put(text[:at-len(indentation)]+text[at:], at-len(indentation))
 	}
 }
 
-// The at method returns the input and the byte offset of the cursor.
-func (m *writing) at() (text string, at int) {
+// textAndCursor returns the input and the byte offset of the cursor.
+func (m *promptEditor) textAndCursor() (text string, at int) {
 	text = m.area.Value()
 	lines := strings.SplitAfter(text, "\n")
 	for _, l := range lines[:min(m.area.Line(), len(lines))] {
@@ -304,7 +305,7 @@ func (m *writing) at() (text string, at int) {
 }
 
 // put sets the input and the cursor offset.
-func (m *writing) put(text string, at int) {
+func (m *promptEditor) put(text string, at int) {
 	m.area.SetValue(text)
 	for range []rune(text[at:]) {
 		m.area, _ = m.area.Update(tea.KeyPressMsg{Code: tea.KeyLeft})
@@ -312,8 +313,8 @@ func (m *writing) put(text string, at int) {
 }
 
 // tab completes the word at the cursor, or cycles through the completions.
-func (m *writing) tab(next bool) (tea.Cmd, bool) {
-	text, at := m.at()
+func (m *promptEditor) tab(next bool) (tea.Cmd, bool) {
+	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
 	switch {
 	case m.offer != nil && len(m.offer.list) > 1:
@@ -337,7 +338,7 @@ func (m *writing) tab(next bool) (tea.Cmd, bool) {
 }
 
 // take shows the completions and inserts their common prefix.
-func (m *writing) take(o *offer) {
+func (m *promptEditor) take(o *offer) {
 	if len(o.list) == 0 {
 		m.hint = "no completions"
 		return
@@ -355,14 +356,13 @@ func (m *writing) take(o *offer) {
 }
 
 // complete replaces the partial word with name.
-func (m *writing) complete(name string) {
+func (m *promptEditor) complete(name string) {
 	o := m.offer
 	m.put(o.text[:o.from]+name+o.text[o.at:], o.from+len(name))
 }
 
-// View implements tea.Model. It is empty after submission, because the input is then printed to the
-// scrollback.
-func (m *writing) View() tea.View {
+// View implements tea.Model. The view is empty after submission, because the input is then printed to the scrollback.
+func (m *promptEditor) View() tea.View {
 	if m.done {
 		return tea.NewView("")
 	}
@@ -379,10 +379,10 @@ func (m *writing) View() tea.View {
 	return v
 }
 
-// rows draws the completions around the selected one, up to the given limit.
-func (o *offer) rows(w, most int) (out []string) {
-	first := max(0, min(o.chosen-most/2, len(o.list)-most))
-	shown := o.list[first:min(first+most, len(o.list))]
+// rows draws up to limit completions, centred on the selected completion.
+func (o *offer) rows(w, limit int) (out []string) {
+	first := max(0, min(o.chosen-limit/2, len(o.list)-limit))
+	shown := o.list[first:min(first+limit, len(o.list))]
 	names := 0
 	for _, c := range shown {
 		names = max(names, min(draw.Width(c.Name+c.Shape), w/2))

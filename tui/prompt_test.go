@@ -124,7 +124,7 @@ func TestPromptCompletion(t *testing.T) {
 	d.typedIn(got, "c.SelectOne(Appendx)")
 }
 
-// An input taller than the window can be typed, and is printed in full when it runs.
+// TestPromptLongText checks that an input taller than the window can be typed, and is printed in full when it runs.
 func TestPromptLongText(t *testing.T) {
 	d, got := startPrompt(t, 40, 12)
 	lines := []string{"func f() {"}

@@ -16,7 +16,8 @@ func replicatedMoves(t *testing.T) StepOptions {
 	return StepOptions{Title: "moves.go", Entries: ran.Journal, Source: Source{"moves.go", movesText}, Repeat: ran.Repeat}
 }
 
-// A learner partitions a leader, and steps through the election in both directions.
+// TestElectionScreens checks that a learner can partition a leader, and step through the resulting election in both
+// directions.
 func TestElectionScreens(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		w, h := size[0], size[1]

@@ -19,7 +19,7 @@ import (
 type replPane struct {
 	*draft
 	file string
-	said *talk
+	said *replTranscript
 	up   int // the number of rows scrolled up
 
 	asks  chan func(ctx context.Context, c Console)
@@ -28,18 +28,18 @@ type replPane struct {
 	stop  context.CancelFunc // cancels the running code
 }
 
-// draft is unsubmitted input. It is kept for the next prompt of the same file.
+// draft is unsubmitted input. It is restored when the prompt is reopened for the same file.
 type draft struct {
-	write *writing
-	below string // long pasted text, which runs after the typed text
+	write *promptEditor
+	below string // pasted text that is too long to display; it is appended to the typed text
 }
 
 const (
 	// Pasted text is not displayed once it reaches pastedLines lines or pastedBytes bytes.
 	pastedLines = 100
 	pastedBytes = 8 << 10
-	// oftenSaid is the minimum interval between redraws for program output.
-	oftenSaid = 50 * time.Millisecond
+	// redrawInterval is the minimum interval between redraws for program output.
+	redrawInterval = 50 * time.Millisecond
 )
 
 // replMsg reports that a prompt's transcript has changed.
@@ -75,7 +75,7 @@ func (m *model) openRepl() tea.Cmd {
 		d = &draft{write: newWriting(PromptOptions{Whole: m.set.console.Whole, Width: 40, Height: 16})}
 		m.drafts[file] = d
 	}
-	r := &replPane{draft: d, file: file, said: newTalk(), asks: make(chan func(context.Context, Console))}
+	r := &replPane{draft: d, file: file, said: newReplTranscript(), asks: make(chan func(context.Context, Console))}
 	r.ctx, r.close = context.WithCancel(m.jobs.ctx)
 	r.write.o.Complete, r.write.o.Typed, r.write.offer, r.write.back = r.complete, m.texts, nil, 0
 	m.repl = r
@@ -126,7 +126,7 @@ func (m *model) ask(r *replPane, f func(ctx context.Context, c Console) tea.Msg)
 	})
 }
 
-// complete requests completions. There are none while code is running.
+// complete requests completions from the console. It returns none while code is running.
 func (r *replPane) complete(text string, at int) (from int, list []Completion) {
 	done := make(chan struct{})
 	select {
@@ -150,7 +150,7 @@ func (m *model) listen(r *replPane) tea.Cmd {
 			return replMsg{r} // show the final output
 		}
 		select {
-		case <-time.After(oftenSaid):
+		case <-time.After(redrawInterval):
 		case <-r.ctx.Done():
 		}
 		return replMsg{r}
@@ -166,7 +166,7 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 		}
 		r := msg.of
 		r.said.mu.Lock()
-		// Take the saved history only once. For later prompts, it would include inputs that m.texts already has.
+		// Load the saved history only for the first prompt. Loading it again would duplicate inputs in m.texts.
 		if r.said.typed != nil && !m.recalls {
 			m.recalls, m.texts = true, append(r.said.typed, m.texts...)
 			r.write.o.Typed = m.texts
@@ -192,13 +192,13 @@ func (m *model) reread(e *exercises.Exercise) tea.Cmd {
 		return nil
 	}
 	return m.ask(r, func(ctx context.Context, c Console) tea.Msg {
-		r.tell(c.Reread(ctx))
+		r.showError(c.Reread(ctx))
 		return nil
 	})
 }
 
-// tell shows an error of the prompt itself.
-func (r *replPane) tell(err error) {
+// showError adds an error from the console itself to the transcript, unless the prompt has exited.
+func (r *replPane) showError(err error) {
 	if err != nil && r.ctx.Err() == nil {
 		r.said.say(Said{Kind: SaidWrong, Text: err.Error()})
 	}
@@ -256,7 +256,7 @@ func (m *model) enterRepl() tea.Cmd {
 	return m.ask(r, func(_ context.Context, c Console) tea.Msg {
 		defer stop()
 		err := c.Run(ctx, text)
-		r.tell(err)
+		r.showError(err)
 		if r.said.running(false); err != nil {
 			r.close()
 		}
@@ -282,7 +282,7 @@ func (m *model) showSteps(msg stepsMsg) {
 	case msg.of != m.repl || !m.atPrompt():
 		return
 	case msg.err != nil:
-		msg.of.tell(msg.err)
+		msg.of.showError(msg.err)
 		return
 	case msg.why != "":
 		msg.of.said.say(Said{Kind: SaidNote, Text: msg.why})
@@ -301,13 +301,13 @@ func (m *model) showSteps(msg stepsMsg) {
 	m.notice = strings.TrimSpace(msg.o.Note + " Press → to step through the call, or esc to return to the prompt.")
 }
 
-// backToPrompt closes the stepper of a call.
+// backToPrompt closes a stepper that was opened from the prompt, and shows the prompt again.
 func (m *model) backToPrompt() {
 	m.bench, m.prompts = m.bench.from, true
 }
 
-// leastPrompt is the minimum width of a prompt that is shown beside the first column.
-const leastPrompt = 60
+// minPromptWidth is the minimum width of a prompt that is shown beside the first column.
+const minPromptWidth = 60
 
 // replRect returns the area of the prompt, which normally covers all panes. The first pane stays visible if it has the
 // full height and leaves enough width for the prompt.
@@ -318,7 +318,7 @@ func (m *model) replRect() rect {
 		return first.rect
 	}
 	x := first.w
-	if m.w-x < leastPrompt || first.y+first.h < last.y+last.h {
+	if m.w-x < minPromptWidth || first.y+first.h < last.y+last.h {
 		x = 0
 	}
 	return rect{x, first.y, m.w - x, last.y + last.h - first.y}

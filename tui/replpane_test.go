@@ -76,7 +76,7 @@ func (c *fakeConsole) Steps() (StepOptions, string, error) {
 
 func (*fakeConsole) Close() error { return nil }
 
-// The prompt pane runs input, interrupts it, and steps through the last call.
+// TestPromptPane checks that the prompt pane runs input, interrupts it, and steps through the last call.
 func TestPromptPane(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
@@ -101,9 +101,9 @@ func TestPromptPane(t *testing.T) {
 	}
 }
 
-// The draft and the history are restored when the prompt reopens, even after it exited or was used
-// for another file.
-func TestPromptKeeps(t *testing.T) {
+// TestPromptRestoresInput checks that the draft and the history are restored when the prompt reopens, even if it has
+// exited or was used for another file in the meantime.
+func TestPromptRestoresInput(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, func(o *Options) { o.Console = fakeConsoles() }).open(countsID)
 	d.press("8").sees("main.go: Counts.").press("one", "enter").sees("1 lines ran").press("draft", "esc").misses("8 Prompt")
@@ -114,8 +114,8 @@ func TestPromptKeeps(t *testing.T) {
 	d.open(countsID).press("8").sees("> one").press("esc", "q").wait()
 }
 
-// A line wider than the prompt is visible up to the cursor, both while it is typed and after it has
-// run.
+// TestPromptLongLine checks that a line wider than the prompt is visible up to the cursor, both while it is typed and
+// after it has run.
 func TestPromptLongLine(t *testing.T) {
 	t.Parallel()
 	d := start(t, 60, 16, func(o *Options) { o.Console = fakeConsoles() }).open(countsID).press("8").sees("main.go: Counts.")
@@ -124,8 +124,8 @@ func TestPromptLongLine(t *testing.T) {
 	d.press("tr", "tab").sees("> tree").press("ctrl+c", "esc", "q").wait()
 }
 
-// An error is shown in full, next to its position if it fits.
-func TestWrongLines(t *testing.T) {
+// TestErrorLines checks that an error is shown in full, next to its position if it fits.
+func TestErrorLines(t *testing.T) {
 	t.Parallel()
 	advice := "there is no such name here, and these are the names that there are"
 	for _, c := range []struct{ text, want string }{
@@ -142,16 +142,17 @@ func TestWrongLines(t *testing.T) {
 		},
 		{"one\n  x\n  ^ no\ntwo", "one\n  x\n  ^ no\ntwo"},
 	} {
-		if got := tuitest.PlainLines(wrongLines(c.text, 40)); got != c.want {
+		if got := tuitest.PlainLines(errorLines(c.text, 40)); got != c.want {
 			t.Errorf("got\n%s\nwant\n%s", got, c.want)
 		}
 	}
 }
 
-// The transcript shows its last rows by default, and scrolling stops at the first row.
-func TestTalk(t *testing.T) {
+// TestTranscriptScrolling checks that the transcript shows its last rows by default, and scrolling stops at the first
+// row.
+func TestTranscriptScrolling(t *testing.T) {
 	t.Parallel()
-	talk := newTalk()
+	talk := newReplTranscript()
 	for i := range 5 {
 		talk.say(Said{Text: "line "})
 		talk.say(Said{Text: strconv.Itoa(i) + "\n"})

@@ -10,12 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// describeRoute returns a sentence about a route.
+// describeRoute returns a sentence with a route's ID, title and estimated time.
 func describeRoute(r *lessons.Route) string {
 	return fmt.Sprintf("Route %s: %s (estimated time: %s).", r.ID, r.Title, lessons.FormatMinutes(r.Minutes()))
 }
 
-// nextRoute switches to the route after the chosen one. The first route is the whole course.
+// nextRoute cycles to the next route through the course. The first route in the cycle is the whole course.
 func (m *model) nextRoute() tea.Cmd {
 	var route *lessons.Route
 	return m.change(func(f *workshop.Folder) error {

@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Pressing n until the end visits exactly the lessons and exercises of the route, in order.
+// TestRouteDecidesWhatComesNext checks that pressing n until the end visits exactly the lessons and exercises of the
+// route, in order.
 func TestRouteDecidesWhatComesNext(t *testing.T) {
 	h := newHarness(t, 80, 24)
 	for _, id := range []string{"half-day", "two-day"} {

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// searchingGrader reports progress, and finishes when it is told to.
+// searchingGrader is a grader that reports progress, and then waits on its finish channel.
 type searchingGrader struct {
 	exercises.Grader
 	finish chan struct{}

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// sharingBadge returns the part of a screen's header that shows that the progress is shared, or "".
+// sharingBadge returns the header badge that indicates progress sharing, or "" if sharing is off.
 func (m *model) sharingBadge() string {
 	s := m.progress.sharing
 	if s.File == "" {
@@ -25,7 +25,7 @@ func (m *model) sharingBadge() string {
 	return badge + draw.Muted.Render(" · ")
 }
 
-// warnAboutSharing shows a new failure to share the progress as a notice, which does not take the focus.
+// warnAboutSharing shows a notice if progress sharing has just started to fail. The notice does not take the focus.
 func (m *model) warnAboutSharing(p *progress) {
 	if p != nil && p.shareWarning != "" {
 		m.notice = p.shareWarning
@@ -35,7 +35,8 @@ func (m *model) warnAboutSharing(p *progress) {
 func stopSharingAction() *action {
 	return &action{
 		id: "home.unshare", keys: []string{"X"}, in: onHome, long: "stop sharing your progress with the teacher",
-		do: func(m *model) tea.Cmd { // always enabled, because a command may have just turned sharing on
+		// The action is always enabled, because a shell command may have just turned sharing on.
+		do: func(m *model) tea.Cmd {
 			var remove func() error
 			return m.change(func(f *workshop.Folder) (err error) {
 				remove, err = f.StopSharing()
@@ -53,11 +54,11 @@ func stopSharingAction() *action {
 	}
 }
 
-// saySharing reports that the progress is shared, if it is.
+// saySharing prints a reminder if progress sharing is on.
 func (p *plain) saySharing() {
 	s := p.progress.sharing
 	if p.progress.shareWarning == "" {
-		s.Problem = "" // already reported
+		s.Problem = "" // do not repeat a problem that was already reported
 	}
 	if s.File != "" {
 		p.say(`%s To stop, run "ramaworkshop progress share --stop".`, s)

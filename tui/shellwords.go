@@ -15,9 +15,8 @@ func installed(command string) bool {
 	return err == nil
 }
 
-// commandWords splits a command from an environment variable by shell rules, as git does. It also
-// accepts an unquoted program path that contains spaces, followed by options, because many users
-// set one.
+// commandWords splits a command from an environment variable by shell rules, as git does. Unlike a shell, it accepts an
+// unquoted program path that contains spaces, optionally followed by options, because such settings are common.
 func commandWords(command string, env environment) []string {
 	command = strings.TrimSpace(command)
 	if command == "" {
@@ -40,7 +39,8 @@ func commandWords(command string, env environment) []string {
 
 func shellWords(s string, env environment) []string {
 	if runtime.GOOS == "windows" {
-		s = strings.ReplaceAll(s, `\`, `\\`) // the backslash is the path separator on Windows
+		// Escape backslashes, because they are path separators on Windows.
+		s = strings.ReplaceAll(s, `\`, `\\`)
 	}
 	words, err := shell.Fields(s, env.get)
 	if err != nil { // for example, an unclosed quote

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// The editor command can be quoted, escaped, contain variables, or be an unquoted path.
+// TestEditorCommand checks that the editor command can be quoted, escaped, contain variables, or be an unquoted path.
 func TestEditorCommand(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the programs are scripts")

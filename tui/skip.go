@@ -36,7 +36,7 @@ func (m *model) skipRecord() tea.Cmd {
 	return m.startRun(func(ctx context.Context, _ string) (Ran, error) { return again(ctx, skip) }, skip)
 }
 
-// tellSkip moves to the entry of the latest requested skip, and shows the outcome.
+// tellSkip moves to the journal entry for the most recently skipped record, and shows the outcome.
 func (m *model) tellSkip() {
 	b := m.bench
 	w := b.skipped[len(b.skipped)-1]

@@ -13,8 +13,8 @@ import (
 	"github.com/charmbracelet/x/term"
 )
 
-// This file hands the terminal to an editor or the shell. Bubble Tea blocks its event loop in the meantime and cannot
-// be stopped. If the workshop must exit during that time, the event loop's goroutine exits from within the blocking
+// This file hands the terminal to an editor or the shell. In the meantime, Bubble Tea's event loop is blocked and
+// cannot be stopped normally. If the workshop must exit, the event loop's goroutine therefore exits inside the blocking
 // call, without reclaiming the terminal.
 
 // The lending type holds the state that is kept while another program has the terminal.
@@ -38,8 +38,8 @@ func (l *lending) mended() {
 	}
 }
 
-// starter starts a program that takes over the terminal. Keyboard signals are meant for that program until the returned
-// function is called.
+// starter starts a program that takes over the terminal. The workshop leaves keyboard signals, such as ctrl+c, to that
+// program until the returned function is called.
 type starter func(start func() error) (back func(), err error)
 
 // edit runs the learner's editor in the terminal. The done callback returns the message to send when the editor exits.
@@ -48,10 +48,11 @@ func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea
 	if wrong != "" {
 		return func() tea.Msg { return done(wrong) }
 	}
-	e := &editing{Cmd: cmd, lending: lending{ctx: m.jobs.ctx, tty: m.set.tty}, start: m.set.lend}
+	e := &editorExec{Cmd: cmd, lending: lending{ctx: m.jobs.ctx, tty: m.set.tty}, start: m.set.lend}
 	return tea.Exec(e, func(err error) tea.Msg {
 		if e.back != nil {
-			// Resume handling signals only now. Until the terminal is reclaimed, ctrl+c still sends a signal.
+			// Resume signal handling now that the terminal has been reclaimed. Before this point, ctrl+c still sends a
+			// signal.
 			e.back()
 		}
 		var stopped *exec.ExitError
@@ -65,28 +66,30 @@ func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea
 	})
 }
 
-// The editing type is a tea.ExecCommand that runs the editor. The command has a minimum duration, because Bubble Tea
-// stops its frame ticker asynchronously when it releases the terminal. If the command returned at once, the ticker
-// could be stopped after the terminal had been reclaimed.
-type editing struct {
+// editorExec is a tea.ExecCommand that runs the editor.
+//
+// It lasts at least minEditorTime, to avoid a race in Bubble Tea, which stops its frame ticker asynchronously when it
+// releases the terminal. If the command returned at once, the ticker could be stopped after the terminal had been
+// reclaimed.
+type editorExec struct {
 	*exec.Cmd
 	lending
 	start starter
 	back  func()
 }
 
-// interruptedShell is the exit status of a shell script after ctrl+c. Other programs are killed by
-// the signal.
+// interruptedShell is the exit status of a shell script after ctrl+c. Other programs are killed by the signal instead
+// of exiting with a status.
 const interruptedShell = 130
 
-const leastEditing = 100 * time.Millisecond
+const minEditorTime = 100 * time.Millisecond
 
-// toEnd is how long the editor may take to exit after it is asked to.
+// toEnd is the grace period for the editor to exit after a termination request.
 const toEnd = 5 * time.Second
 
 // Run implements tea.ExecCommand.
-func (e *editing) Run() error {
-	least := time.After(leastEditing)
+func (e *editorExec) Run() error {
+	least := time.After(minEditorTime)
 	e.given()
 	var err error
 	if e.start == nil {
@@ -119,13 +122,13 @@ func (e *editing) Run() error {
 }
 
 // SetStdin implements tea.ExecCommand.
-func (e *editing) SetStdin(r io.Reader) { e.Stdin = r }
+func (e *editorExec) SetStdin(r io.Reader) { e.Stdin = r }
 
 // SetStdout implements tea.ExecCommand.
-func (e *editing) SetStdout(w io.Writer) { e.Stdout = w }
+func (e *editorExec) SetStdout(w io.Writer) { e.Stdout = w }
 
 // SetStderr implements tea.ExecCommand.
-func (e *editing) SetStderr(w io.Writer) { e.Stderr = w }
+func (e *editorExec) SetStderr(w io.Writer) { e.Stderr = w }
 
 // pause suspends the program and returns to the shell.
 func (m *model) pause() tea.Cmd {
@@ -140,7 +143,7 @@ func toShell(ctx context.Context, tty any) tea.Cmd {
 	return tea.Exec(&pausing{lending{ctx: ctx, tty: tty}}, func(error) tea.Msg { return nil })
 }
 
-// The pausing type is a tea.ExecCommand that lasts while the program is suspended or in the background.
+// The pausing type is a tea.ExecCommand that suspends the program, and returns when it is in the foreground again.
 type pausing struct{ lending }
 
 // Run implements tea.ExecCommand.

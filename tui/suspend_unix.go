@@ -19,12 +19,13 @@ func askToEnd(editor *os.Process) {
 		_ = editor.Signal(syscall.SIGTERM)
 		return
 	}
-	signal.Ignore(syscall.SIGTERM) // this process is already exiting
+	// Ignore the signal in this process, which is part of the group but is already exiting.
+	signal.Ignore(syscall.SIGTERM)
 	_ = unix.Kill(0, syscall.SIGTERM)
 }
 
-// hasShell reports whether a shell can resume the program after it is suspended. The process group of a session leader
-// was not created by a shell, so the kernel does not suspend that group.
+// hasShell reports whether a shell can resume the program after it is suspended. It returns false if the program is in
+// the session leader's process group. No shell created that group, so the kernel does not suspend it.
 func hasShell() bool {
 	session, err := unix.Getsid(0)
 	return err == nil && session != unix.Getpgrp()
@@ -42,8 +43,8 @@ func (p *pausing) stop() bool {
 	case <-p.ctx.Done():
 		return false
 	}
-	// Poll until the process is in the foreground. SIGCONT does not prove that: the shell's bg command also sends it,
-	// and a later fg sends no signal.
+	// Poll until the process is in the foreground. Waiting for SIGCONT is not enough, because the shell's bg command
+	// also sends it, and a later fg sends no signal.
 	look := time.NewTicker(100 * time.Millisecond)
 	defer look.Stop()
 	for p.ctx.Err() == nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 )
 
-// Commands in a task use the actual path of the workshop folder, quoted for a shell.
+// TestTaskNamesTheFolder checks that commands in a task use the actual path of the workshop folder, quoted for a shell.
 func TestTaskNamesTheFolder(t *testing.T) {
 	env := environment{"HOME=/home/ann"}
 	for dir, want := range map[string]string{
@@ -30,7 +30,8 @@ func TestTaskNamesTheFolder(t *testing.T) {
 	}
 }
 
-// In a multi-pane layout, the code in every task fits its pane without losing any words.
+// TestTasksFitTheirPane checks that, in a multi-pane layout, the code in every task fits its pane without losing any
+// words.
 func TestTasksFitTheirPane(t *testing.T) {
 	words := func(s string) string {
 		s = strings.NewReplacer("\\\n", " ", "//", " ").Replace(s)

@@ -6,15 +6,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// tiling divides a large window into boxes. It is either one box, whose panes are its tabs, or two smaller tilings.
+// tiling is a binary tree that divides a large window into boxes. A leaf is one box, which shows its panes as tabs. An
+// inner node has two parts.
 type tiling struct {
 	tabs    []paneID
 	parts   []tiling
-	stacked bool // the first part is above the second, not to its left
+	stacked bool // if set, the parts are stacked vertically instead of side by side
 	share   int  // the first part's share of the space, in percent
 }
 
-// tabs returns a box for a range of panes, so that its tabs are always in numeric order.
+// tabs returns a box with the panes from first to last. Taking a range keeps the tabs in numeric order.
 func tabs(first, last paneID) (t tiling) {
 	for id := first; id <= last; id++ {
 		t.tabs = append(t.tabs, id)
@@ -36,8 +37,8 @@ func stacked(share int, top, bottom tiling) tiling {
 // over the others.
 func (a arrangement) stepping() bool { return a.asking || slices.Contains(stepPanes, a.focus) }
 
-// tiling chooses the boxes for a window of w by h cells. While the learner reads, the task gets a whole column. While
-// the learner steps, the partitions get the full width, because a single record needs most of that width.
+// tiling chooses the boxes for a window of w by h cells. While the learner reads, the Task pane gets a whole column.
+// While the learner steps, the Partitions pane gets the full width, because a single record needs most of it.
 func (a arrangement) tiling(w, h int) tiling {
 	short := h < stackedHeight
 	data, source := tabs(pstatesPane, journalPane), tabs(sourcePane, costPane)
@@ -91,11 +92,11 @@ func (a arrangement) tile(t tiling, r rect) []placed {
 	return append(a.tile(t.parts[0], first), a.tile(t.parts[1], second)...)
 }
 
-// minBoxHeight is the height below which a box does not shrink, including its border.
+// minBoxHeight is the minimum height of a box, including its border.
 const minBoxHeight = 7
 
-// topHeight divides h lines between two stacked parts. A part gives the lines that it does not need to the other. If
-// both need more than their share, a focused text pane takes precedence.
+// topHeight divides h lines between two stacked parts, and returns the height of the upper part. Lines that one part
+// does not need go to the other part. If both need more than their share, a focused text pane takes precedence.
 func (a arrangement) topHeight(t tiling, h int) int {
 	need := func(t tiling) (lines int, preferred bool) {
 		if p := a.place(t.tabs); t.parts == nil && a.needs[p.id] > 0 {
@@ -152,7 +153,7 @@ func (m *model) measurePanes() {
 	b := m.bench
 	for _, p := range layout(m.w, m.h, b.arrangement).panes {
 		w, need := p.inner().w-2, 0
-		task, cost := b.task, b.cost // copies, because drawing changes the scroll position
+		task, cost := b.task, b.cost // draw copies, because drawing changes the scroll position
 		switch {
 		case !p.titled:
 		case p.id == taskPane:

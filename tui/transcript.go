@@ -10,18 +10,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// The talk type is the transcript of the prompt pane. Several goroutines write to it, possibly faster than the screen
+// replTranscript is the transcript of the prompt pane. Several goroutines write to it, possibly faster than the screen
 // is redrawn.
-type talk struct {
+type replTranscript struct {
 	mu    sync.Mutex
-	parts []*said
+	parts []*transcriptItem
 	news  chan struct{} // signals changes, coalescing them
-	runs  bool          // an input is running
+	runs  bool          // set while an input is running
 	typed []string      // the input history; nil once the model has taken it
 }
 
-// A said value is an item of the transcript, with its rows cached for one width.
-type said struct {
+// A transcriptItem value is an item of the transcript, with its rows cached for one width.
+type transcriptItem struct {
 	Said
 	w    int
 	rows []string
@@ -39,33 +39,33 @@ const (
 	valueBytes = 32 << 10
 )
 
-func newTalk() *talk { return &talk{news: make(chan struct{}, 1)} }
+func newReplTranscript() *replTranscript { return &replTranscript{news: make(chan struct{}, 1)} }
 
 // say adds an item.
-func (t *talk) say(s Said) {
+func (t *replTranscript) say(s Said) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if s.Kind == SaidPrinted {
 		t.print(s.Text)
 	} else {
-		t.parts = append(t.parts, &said{Said: s})
+		t.parts = append(t.parts, &transcriptItem{Said: s})
 	}
 	if len(t.parts) > 2*keptParts {
-		t.parts = append([]*said(nil), t.parts[len(t.parts)-keptParts:]...)
+		t.parts = append([]*transcriptItem(nil), t.parts[len(t.parts)-keptParts:]...)
 	}
 	t.tell()
 }
 
 // print appends program output, continuing an unterminated line.
-func (t *talk) print(text string) {
+func (t *replTranscript) print(text string) {
 	for text != "" {
-		var last *said
+		var last *transcriptItem
 		if n := len(t.parts); n > 0 && t.parts[n-1].Kind == SaidPrinted {
 			last = t.parts[n-1]
 		}
 		ended := last != nil && strings.HasSuffix(last.Text, "\n")
 		if last == nil || ended && strings.Count(last.Text, "\n") >= printedLines || len(last.Text) > valueview.MaxFormatted {
-			last = &said{Said: Said{Kind: SaidPrinted}}
+			last = &transcriptItem{Said: Said{Kind: SaidPrinted}}
 			t.parts = append(t.parts, last)
 		}
 		line := text
@@ -78,7 +78,7 @@ func (t *talk) print(text string) {
 	}
 }
 
-func (t *talk) tell() {
+func (t *replTranscript) tell() {
 	select {
 	case t.news <- struct{}{}:
 	default:
@@ -86,54 +86,54 @@ func (t *talk) tell() {
 }
 
 // begin echoes an input and marks it as running.
-func (t *talk) begin(text string) {
+func (t *replTranscript) begin(text string) {
 	t.say(Said{Kind: saidTyped, Text: text})
 	t.running(true)
 }
 
-func (t *talk) running(is bool) {
+func (t *replTranscript) running(is bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.runs = is
 	t.tell()
 }
 
-func (t *talk) isRunning() bool {
+func (t *replTranscript) isRunning() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.runs
 }
 
-func (t *talk) clear() {
+func (t *replTranscript) clear() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.parts = nil
 }
 
-// view returns the h visible rows. The up argument is the scroll offset, in rows from the bottom. It also returns the
-// offset, clamped to the transcript.
-func (t *talk) view(w, h, up int) (rows []string, is int) {
+// view returns the h visible rows when the transcript is scrolled up by offset rows. It also returns the offset,
+// clamped to the length of the transcript.
+func (t *replTranscript) view(w, h, offset int) (rows []string, clamped int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for i := len(t.parts) - 1; i >= 0 && len(rows) < h+up+1; i-- {
+	for i := len(t.parts) - 1; i >= 0 && len(rows) < h+offset+1; i-- {
 		p := t.parts[i]
 		if p.rows == nil || p.w != w {
 			p.rows, p.w = p.render(w), w
 		}
 		rows = append(p.rows[:len(p.rows):len(p.rows)], rows...)
 	}
-	end := max(min(h, len(rows)), len(rows)-up)
+	end := max(min(h, len(rows)), len(rows)-offset)
 	return rows[max(0, end-h):end], len(rows) - end
 }
 
-func (s *said) render(w int) []string {
+func (s *transcriptItem) render(w int) []string {
 	switch s.Kind {
 	case saidTyped:
 		return typedLines(s.Text, w)
 	case SaidValue:
 		return valueLines(s.Value, w)
 	case SaidWrong:
-		return wrongLines(s.Text, w)
+		return errorLines(s.Text, w)
 	case SaidNote:
 		var out []string
 		for _, l := range draw.Wrap(draw.Sanitize(s.Text), w) {
@@ -143,13 +143,13 @@ func (s *said) render(w int) []string {
 	}
 	var out []string
 	for _, l := range draw.SplitLines(s.Text) {
-		out = append(out, shortened(l, len(l), w)...)
+		out = append(out, wrapTruncated(l, len(l), w)...)
 	}
 	return out
 }
 
-// The shortened function wraps a line to at most lineRows rows. size is the length of the full line in bytes.
-func shortened(line string, size, w int) []string {
+// wrapTruncated wraps a line to at most lineRows rows. size is the length of the full line in bytes.
+func wrapTruncated(line string, size, w int) []string {
 	text := line[:min(len(line), valueview.MaxFormatted)]
 	rows := draw.Wrap(draw.Sanitize(strings.ToValidUTF8(text, "")), w)
 	if len(rows) > lineRows {
@@ -189,7 +189,7 @@ func valueLines(v any, w int) []string {
 		} else if b, ok := v.([]byte); ok {
 			size = len(b)
 		}
-		return shortened(line, size, w)
+		return wrapTruncated(line, size, w)
 	}
 	left := valueBytes
 	t := valueview.Tree{Width: w}
@@ -201,8 +201,8 @@ func valueLines(v any, w int) []string {
 	return rows
 }
 
-// wrongLines draws an error, which is usually an input line followed by a caret and a message.
-func wrongLines(text string, w int) (out []string) {
+// errorLines draws an error, which is usually an input line followed by a caret and a message.
+func errorLines(text string, w int) (out []string) {
 	lines := draw.SplitLines(text)
 	for i := 0; i < len(lines); i++ {
 		l := draw.Sanitize(lines[i][:min(len(lines[i]), valueview.MaxFormatted)])

@@ -13,14 +13,14 @@ import (
 // Class summarizes the exported progress of a group. Its strings come from the learners' files, and must be escaped
 // before they are printed.
 type Class struct {
-	// Learners starts with the learners who are stuck, ordered by how long, longest first. The others follow in the
-	// order of the course.
+	// Learners lists the stuck learners first, starting with the one who has been stuck longest. The other learners
+	// follow in course order.
 	Learners []*Learner `json:"learners"`
-	// Findings counts the last findings of all exercises that are not passed, the most common first.
+	// Findings counts the latest findings (failed checks) of the learners' unpassed exercises, most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable is the reason why a requested path could not be read, if no path has a learner. The state of the
-	// class is then unknown. Skipped lists the path too.
+	// Unreadable is set if no learner was found and a requested path could not be read, so that the state of the class
+	// is unknown. It holds the reason for the read failure. The path is also listed in Skipped.
 	Unreadable string `json:"-"`
 }
 
@@ -36,7 +36,7 @@ type Learner struct {
 	// Current is the exercise that the learner is working on, or nil if no exercise is left.
 	Current *Position `json:"current,omitempty"`
 	Stuck   bool      `json:"stuck"`
-	// Minutes is the time from Current.Since to the export.
+	// Minutes is the time without progress, measured from Current.Since to ExportedAt.
 	Minutes int `json:"minutes"`
 
 	export *export // shared with the cache of the ClassReader, so it must not be modified
@@ -64,7 +64,7 @@ func ReadClass(catalog *exercises.Catalog, paths []string, stuckAfter time.Durat
 // Hidden is the placeholder that HideNames puts in place of a name.
 const Hidden = "(hidden)"
 
-// HideNames replaces the names of all learners and files.
+// HideNames replaces the names of all learners and files with Hidden.
 func (c *Class) HideNames() {
 	for _, l := range c.Learners {
 		l.Name, l.File = Hidden, Hidden
@@ -98,7 +98,8 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 		Name: cmp.Or(strings.TrimSpace(x.Name), strings.TrimSuffix(filepath.Base(file), ".json")), File: file,
 		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, folded: foldName(x.Name),
 	}
-	if x.ExportedAt == nil && x.Current == nil { // an export from an earlier release has neither field
+	// Compute the position for an export from an earlier release, which has neither field.
+	if x.ExportedAt == nil && x.Current == nil {
 		l.Current = x.position(catalog, nil)
 	}
 	for _, e := range catalog.Exercises {
@@ -143,8 +144,8 @@ func (c *Class) keepLatest(all []*Learner) {
 	}
 }
 
-// sameAs reports whether two exports are from one learner. A name is not enough, because two learners can share it. A
-// folder ID is not enough, because a class can start from copies of one folder.
+// sameAs reports whether two exports come from the same learner. Names alone cannot decide this, because two learners
+// can share a name. Folder IDs alone cannot either, because a class can start from copies of one folder.
 func (l *Learner) sameAs(other *Learner) bool {
 	a, b := l.export, other.export
 	sameFolder := a.FolderID == b.FolderID && (a.ShareID == b.ShareID || a.ShareID == "" || b.ShareID == "")
@@ -154,8 +155,8 @@ func (l *Learner) sameAs(other *Learner) bool {
 	if l.folded != other.folded {
 		return false
 	}
-	// An identical pass time identifies a learner who has moved to another machine, because an import keeps those
-	// times.
+	// Recognize a learner who has moved to another machine by the times at which exercises were passed. Importing the
+	// progress preserves those times.
 	for id := range a.Exercises {
 		if x, y := a.Record(id).PassedAt, b.Record(id).PassedAt; x != nil && y != nil && x.Equal(*y) {
 			return true

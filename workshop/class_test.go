@@ -32,7 +32,7 @@ func readClass(t *testing.T, files map[string]string) *workshop.Class {
 	return workshop.ReadClass(exercises.All(), []string{dir, dir}, 10*time.Minute)
 }
 
-// exportOf returns an export at 10:minute, in which fib has been failing since 10:00.
+// exportOf returns an export written at the given minute past 10:00. Its exercise fib has been failing since 10:00.
 func exportOf(name, folder string, minute int, records string) string {
 	return fmt.Sprintf(`{"version": 1, "exercises": {%s}, "name": %q, "folder_id": %q,
 		"exported_at": "2026-01-05T10:%02d:00Z", "current": {"exercise": "fib", "chapter": "dataflow", "attempts": 1,
@@ -44,9 +44,12 @@ func TestClassCountsEachLearnerOnce(t *testing.T) {
 	const pass = `"arithmetic": {"passed_at": "2026-01-05T09:00:00Z"}, "groups": null`
 	c := readClass(t, map[string]string{
 		"1": exportOf("Ada", "A", 20, ""), "2": exportOf(" ada", "A", 5, ""), "3": exportOf("", "A", 30, ""),
-		"4": exportOf("Ada", "B", 9, ""),                                     // has the same name
-		"5": exportOf("Bob", "B", 10, ""),                                    // has a copy of that folder
-		"6": exportOf("Cy", "C", 1, pass), "7": exportOf("Cy", "D", 2, pass), // has moved to another machine
+		// A different learner is also named Ada.
+		"4": exportOf("Ada", "B", 9, ""),
+		// Bob has a copy of the second Ada's folder.
+		"5": exportOf("Bob", "B", 10, ""),
+		// Cy has moved to another machine.
+		"6": exportOf("Cy", "C", 1, pass), "7": exportOf("Cy", "D", 2, pass),
 		"old.json": `{"version": 1, "exercises": {"predict-tasks": {"attempts": 7}}}`,
 	})
 	var got []string

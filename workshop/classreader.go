@@ -36,8 +36,8 @@ type ClassReader struct {
 type cachedExport struct {
 	export *export
 	info   fs.FileInfo
-	// recheck is the time at which to read the file again even if it looks unchanged, or zero after that read. On a
-	// file system with coarse timestamps, two changes in quick succession can have the same modification time.
+	// recheck is the time at which to read the file once more even if it looks unchanged. It is zero after that read.
+	// The extra read is needed because, with coarse timestamps, two quick changes can have the same modification time.
 	recheck time.Time
 }
 

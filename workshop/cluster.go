@@ -16,7 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// clusterPoll is the polling interval. Metadata changes could be watched, but appends cannot.
+// clusterPoll is the interval for polling the cluster. Polling is necessary because appends cannot be watched.
 const clusterPoll = time.Second
 
 // ClusterChanges signals changes to a workshop folder's cluster: its nodes, modules, workers and
@@ -27,14 +27,14 @@ func ClusterChanges(ctx context.Context, dir string) <-chan struct{} {
 		defer close(out)
 		p := &clusterPoller{dir: dir}
 		defer p.leave()
-		last := p.look(ctx)
+		last := p.fingerprint(ctx)
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-time.After(clusterPoll):
 			}
-			if now := p.look(ctx); now != last && ctx.Err() == nil {
+			if now := p.fingerprint(ctx); now != last && ctx.Err() == nil {
 				last = now
 				select {
 				case out <- struct{}{}:
@@ -55,13 +55,13 @@ type clusterPoller struct {
 
 func (p *clusterPoller) leave() {
 	if p.opened != nil {
-		_ = p.opened.Close() // the connection is no longer needed
+		_ = p.opened.Close() // ignore the error, because the connection is being discarded
 		p.opened = nil
 	}
 }
 
-// look returns a fingerprint of the cluster's state, for comparison with the previous one.
-func (p *clusterPoller) look(ctx context.Context) string {
+// fingerprint returns a fingerprint of the cluster's state, for comparison with the previous one.
+func (p *clusterPoller) fingerprint(ctx context.Context) string {
 	c, err := local.At(p.dir)
 	if err != nil {
 		return err.Error()
@@ -77,7 +77,7 @@ func (p *clusterPoller) look(ctx context.Context) string {
 	}
 	address, err := c.Address()
 	if err == nil {
-		err = p.ask(ctx, address, &b)
+		err = p.writeState(ctx, address, &b)
 	}
 	if err != nil {
 		p.leave()
@@ -88,9 +88,9 @@ func (p *clusterPoller) look(ctx context.Context) string {
 
 var errNotAll = errors.New("a worker does not run")
 
-// ask writes the cluster's state to b, including the depot sizes of modules whose workers are all
+// writeState writes the cluster's state to b, including the depot sizes of modules whose workers are all
 // running.
-func (p *clusterPoller) ask(ctx context.Context, address string, b *strings.Builder) (err error) {
+func (p *clusterPoller) writeState(ctx context.Context, address string, b *strings.Builder) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*clusterPoll)
 	defer cancel()
 	if p.opened == nil || p.address != address {
@@ -113,7 +113,7 @@ func (p *clusterPoller) ask(ctx context.Context, address string, b *strings.Buil
 		return err
 	}
 	fmt.Fprintln(b, seen.State.Version)
-	// A request to an unavailable worker blocks until the client is closed.
+	// Close the client when ctx is done, because nothing else unblocks a request to an unavailable worker.
 	opened := p.opened
 	stop := context.AfterFunc(ctx, func() { _ = opened.Close() })
 	defer func() {
@@ -123,15 +123,15 @@ func (p *clusterPoller) ask(ctx context.Context, address string, b *strings.Buil
 	}()
 	for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
 		m := seen.State.Modules[name]
-		if err := records(ctx, opened, m, b); err != nil && !errors.Is(err, errNotAll) {
+		if err := writeDepotSizes(ctx, opened, m, b); err != nil && !errors.Is(err, errNotAll) {
 			return err
 		}
 	}
 	return nil
 }
 
-// The records function writes the record counts of a module's depots to b.
-func records(ctx context.Context, c *client.Opened, m *meta.Module, b *strings.Builder) error {
+// writeDepotSizes writes the record counts of a module's depots to b.
+func writeDepotSizes(ctx context.Context, c *client.Opened, m *meta.Module, b *strings.Builder) error {
 	down := func(w meta.Worker) bool { return !status.Available(w) }
 	if i := m.Now(); m.State != meta.Running || i == nil || slices.ContainsFunc(i.Workers, down) {
 		return errNotAll

@@ -17,8 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// A workshop folder uses either the built-in course or a custom one. For a custom course, its state directory holds
-// the path of the course's folder, or a copy of its archive.
+// These files in the state directory identify a custom course. They hold either the path of the course's directory or a
+// copy of its archive. A workshop folder without them uses the built-in course.
 const (
 	courseFolder  = "course"
 	courseArchive = "course.zip"
@@ -36,7 +36,7 @@ type Course struct {
 	Flaws []error
 }
 
-// ReadCourse reads the chapters in a folder, or in a zip archive of one. It fails if a chapter is invalid.
+// ReadCourse reads a course from a directory or a zip archive. It fails if a chapter is invalid.
 func ReadCourse(source string) (*Course, error) {
 	c, err := readSource(source)
 	if err == nil {
@@ -92,20 +92,21 @@ func readSource(source string) (*Course, error) {
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // insecure paths are harmless: nothing is extracted
 		return nil, fmt.Errorf("%s is not a course directory or a zip archive of a course (%w)", source, err)
 	}
-	for _, f := range z.File { // Windows PowerShell 5 writes backslashes
+	// Normalize the path separators, because Windows PowerShell 5 writes backslashes.
+	for _, f := range z.File {
 		f.Name = strings.ReplaceAll(f.Name, `\`, "/")
 	}
-	// archive/zip accepts names that start with "./" or "/", but not an entry for the root itself.
+	// Remove any entry for the root itself, such as "./" or "/". archive/zip accepts these only as prefixes of names.
 	z.File = slices.DeleteFunc(z.File, func(f *zip.File) bool { return path.Clean("/"+f.Name) == "/" })
-	files, err := fs.Sub(z, archiveRoot(authored{z}))
+	files, err := fs.Sub(z, archiveRoot(courseFS{z}))
 	if err != nil {
 		return nil, fmt.Errorf("course %s: %w", source, err)
 	}
 	return readCourse(source, files)
 }
 
-// archiveRoot returns the directory of an archive that contains the chapters. An archive of a repository, for example,
-// has them one or two levels down, next to other files. If there is no single such directory, the result is ".".
+// archiveRoot returns the directory that contains an archive's chapters. In an archive of a repository, for example,
+// the chapters are one or two levels down. It returns "." unless there is exactly one such directory.
 func archiveRoot(files fs.FS) string {
 	for depth := 1; depth <= 4; depth++ {
 		found, _ := fs.Glob(files, strings.Repeat("*/", depth)+"chapter.md")
@@ -122,11 +123,12 @@ func archiveRoot(files fs.FS) string {
 }
 
 func readCourse(source string, files fs.FS) (*Course, error) {
-	top, err := fs.ReadDir(authored{files}, ".")
-	if err == nil && len(top) == 1 && top[0].IsDir() && !isChapter(files, top[0].Name()) { // the folder itself was packed
+	top, err := fs.ReadDir(courseFS{files}, ".")
+	// Descend into a single top-level directory, which means that the course's directory itself was archived.
+	if err == nil && len(top) == 1 && top[0].IsDir() && !isChapter(files, top[0].Name()) {
 		files, err = fs.Sub(files, top[0].Name())
 	}
-	files = authored{files}
+	files = courseFS{files}
 	c := &Course{Files: files}
 	if err == nil {
 		c.Chapters, c.Flaws, err = lessons.Draft(files)
@@ -154,19 +156,20 @@ func isChapter(files fs.FS, dir string) bool {
 	return false
 }
 
-// The authored type is a view of a course's files that omits hidden and system files, and converts text to UTF-8.
-type authored struct{ fs.FS }
+// courseFS is a view of a course's files that omits hidden and system files, and converts text to UTF-8.
+type courseFS struct{ fs.FS }
 
 // ReadDir implements fs.ReadDirFS.
-func (a authored) ReadDir(name string) ([]fs.DirEntry, error) {
+func (a courseFS) ReadDir(name string) ([]fs.DirEntry, error) {
 	es, err := fs.ReadDir(a.FS, name)
 	return slices.DeleteFunc(es, func(e fs.DirEntry) bool {
-		return strings.HasPrefix(e.Name(), ".") || e.Name() == "__MACOSX" // the Finder adds this to archives
+		// The macOS Finder adds __MACOSX to archives.
+		return strings.HasPrefix(e.Name(), ".") || e.Name() == "__MACOSX"
 	}), err
 }
 
 // ReadFile implements fs.ReadFileFS.
-func (a authored) ReadFile(name string) ([]byte, error) {
+func (a courseFS) ReadFile(name string) ([]byte, error) {
 	b, err := fs.ReadFile(a.FS, name)
 	switch path.Ext(name) {
 	case ".md", ".go", ".diff", ".sh", ".txt":
@@ -175,8 +178,8 @@ func (a authored) ReadFile(name string) ([]byte, error) {
 	return b, err
 }
 
-// Take creates a workshop folder for a course, or updates one to the course's latest version. Each course has its own
-// folder and progress.
+// Take creates a workshop folder for a course, or updates an existing folder to the course's latest version. Each
+// course has its own folder and progress.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
 // TakeMatching is Take with a choice of how closely the course must match the one in an existing folder.
@@ -202,7 +205,8 @@ func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	}
 	var notes []string
 	if !isNew && (!exists(f.state(handedOutFile)) || !exists(f.state(placesFile))) {
-		// Opening the folder creates the missing records from the previous course, if that course can still be read.
+		// Open the folder before replacing its course, so that Open creates the missing state files from the old
+		// course. Ignore a failure, because the old course may no longer be readable.
 		if old, err := Open(dir); err == nil {
 			notes = old.Notes
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// A course can be read regardless of the author's operating system and editor.
+// TestCourseOfAnySystem checks that a course can be read regardless of the author's operating system and editor.
 func TestCourseOfAnySystem(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "course")
 	if _, err := exercises.New(filepath.Join(dir, "01-basics", "01-count-words")); err != nil {

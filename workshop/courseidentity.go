@@ -9,14 +9,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Match is the evidence required to accept a course as a version of the one that a folder already has. Courses have no
-// identifier, and unrelated courses can have the same name and share exercise IDs.
+// Match selects how similar a course must be to a folder's current course to count as a new version of it. The contents
+// are compared because courses have no identifier, and unrelated courses can share a name and exercise IDs.
 type Match int
 
 const (
-	// MatchStarts requires that most of the folder's exercises are in the course with the same start file. An exercise
-	// whose start file is the unedited template must also be in the same chapter. For an archive at the same path as
-	// before, MatchOutline applies instead.
+	// MatchStarts requires that most of the folder's exercises are in the course with the same start file. If a start
+	// file is the unedited template, the exercise's chapter must match too. An archive from the same path as the
+	// installed course only needs to satisfy MatchOutline.
 	MatchStarts Match = iota
 	// MatchOutline requires that most of the folder's exercises are in the course with the same start file or in the
 	// same chapter.
@@ -25,7 +25,7 @@ const (
 	MatchAny
 )
 
-// OtherCourseError reports that a folder belongs to a course that does not match the one to be installed.
+// OtherCourseError reports an attempt to install a course in a folder that belongs to a different course.
 type OtherCourseError struct {
 	Dir, Source string
 	Installed   string // where the folder's course came from; empty if unknown
@@ -44,11 +44,11 @@ func (f *Folder) checkSameCourse(c *Course, source string, match Match) error {
 	b, err := f.Kept(courseFolder)
 	linked := err == nil
 	if !linked {
-		b, _ = f.Kept(archiveOrigin) // earlier releases did not record it
+		b, _ = f.Kept(archiveOrigin) // ignore the error, because earlier releases did not write this file
 	}
 	installed := strings.TrimSpace(string(b))
 	samePath := sameFile(installed, source)
-	// A directory that the folder already links to needs no check, because every command reads the course from it
+	// Skip the check if the folder already links to this directory, because every command reads the course from it
 	// anyway.
 	if match == MatchAny || linked && samePath {
 		return nil
@@ -64,7 +64,7 @@ func (f *Folder) checkSameCourse(c *Course, source string, match Match) error {
 			before[id] = lessons.Name(dirs[0])
 		}
 	}
-	handed, same := f.handedOut(), 0
+	handed, same := f.readStartDigests(), 0
 	for _, e := range c.Catalog.Exercises {
 		chapter, ok := before[e.ID]
 		sameChapter, sameStart := chapter == e.Chapter, slices.Contains(handed[e.ID], digest(e.Start))

@@ -15,17 +15,17 @@ func About(pkg, of, name string) string {
 	if of != "" {
 		name = of + "." + name
 	}
-	return comments()[path.Base(pkg)+"."+name]
+	return docSummaries()[path.Base(pkg)+"."+name]
 }
 
-// comments are the first sentences of all comments of the stubs, by package, type and name.
-var comments = sync.OnceValue(func() map[string]string {
+// docSummaries returns the first sentence of each doc comment in the DSL stubs, keyed by package, type and name.
+var docSummaries = sync.OnceValue(func() map[string]string {
 	out := map[string]string{}
 	for _, text := range [][]byte{ramaStub, opsStub, aggsStub, helpersStub} {
 		fset := token.NewFileSet()
 		f, err := parser.ParseFile(fset, "stub.go", text, parser.ParseComments)
 		if err != nil {
-			continue // a test checks that all stubs parse
+			continue // not expected, because a test checks that all stubs parse
 		}
 		p, err := doc.NewFromFiles(fset, []*ast.File{f}, modulePath+"/"+f.Name.Name)
 		if err != nil {

@@ -37,10 +37,11 @@ type Position struct {
 	Chapter  string `json:"chapter"`
 	Attempts int    `json:"attempts"`
 	Hints    int    `json:"hints"`
-	// DifferentAttempts counts the different versions that compiled since the learner last made progress; see Plateau.
+	// DifferentAttempts is the number of distinct, compiling versions of the answer since the learner last made
+	// progress. See Plateau.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is the latest of three times: the exercise's first failed verdict, the last progress on it, and the
-	// learner's last pass. It is nil if the exercise has not failed.
+	// Since is when the current period without progress began. It is the latest of the exercise's first failed verdict,
+	// the last progress on the exercise, and the learner's last pass. It is nil if the exercise has not failed.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -67,8 +68,8 @@ func (r *Record) finding() *Finding {
 	return nil
 }
 
-// position returns the unfinished exercise that the learner has worked on since the latest pass. If there is none, it
-// returns the exercise that follows that pass.
+// position returns the learner's current exercise. This is the unfinished exercise that they have worked on since they
+// last passed one. If there is none, it is the next exercise after the one passed last.
 func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Position {
 	var passed, at *exercises.Exercise
 	var passedAt time.Time
@@ -127,9 +128,9 @@ func CheckReplaceable(file string) error {
 	return nil
 }
 
-// CheckOwner returns an error if a file is the export of a different learner, which means that both the name and the
-// folder differ. If only the folder differs, the file may be from the same learner's other machine, so CheckOwner
-// leaves a note instead.
+// CheckOwner returns an error if file is another learner's export, that is, if both its name and its folder ID differ.
+// If only the folder ID differs, the file may come from the same learner's other machine, so CheckOwner only adds a
+// note.
 func (f *Folder) CheckOwner(file string) error {
 	s, _ := f.settings() // if the file is damaged, Open has already reported it
 	old, err := readExport(file, f.Catalog)
@@ -144,7 +145,7 @@ func (f *Folder) CheckOwner(file string) error {
 	return nil
 }
 
-// ImportFrom reads an export of limited size, and passes it to Import.
+// ImportFrom reads an export from r and passes it to Import. It rejects an export that is too large.
 func (f *Folder) ImportFrom(r io.Reader) error {
 	b, err := io.ReadAll(io.LimitReader(r, maxExport+1))
 	if err != nil {
@@ -156,7 +157,7 @@ func (f *Folder) ImportFrom(r io.Reader) error {
 	return f.Import(b)
 }
 
-// Export returns the progress as a file for Import and ReadClass.
+// Export encodes the progress in the format that Import and ReadClass read.
 func (f *Folder) Export() ([]byte, error) {
 	p, err := f.Progress()
 	if err != nil {
@@ -181,7 +182,8 @@ func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 		out.Route = route.ID
 	}
 	for _, r := range p.Exercises {
-		// These fields refer to saved versions of files, which the importing machine does not have.
+		// Clear the fields that refer to saved file versions, because the importing machine does not have those
+		// versions.
 		r.Undo, r.Redo, r.Graded, r.Plateau = nil, nil, "", nil
 	}
 	b, err := json.MarshalIndent(out, "", "  ")

@@ -13,7 +13,7 @@ func OnlyTold(t *testing.T) {
 	t.Cleanup(func() { poll = before })
 }
 
-// SetShareWriter replaces the function that writes to the shared directory. No export may be running.
+// SetShareWriter replaces the function that writes to the shared directory. It must not be called during an export.
 func (f *Folder) SetShareWriter(write func(string, []byte, fs.FileMode) error) {
 	f.publisher.write = write
 }

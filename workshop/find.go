@@ -39,17 +39,17 @@ func resolved(path string) string {
 	return path
 }
 
-// place matches the :line:column suffix of a position.
-var place = regexp.MustCompile(`(:\d+){1,2}$`)
+// positionSuffix matches the :line:column suffix of a position.
+var positionSuffix = regexp.MustCompile(`(:\d+){1,2}$`)
 
 // fromVerdict converts a position from a verdict to a path. It removes :line:column and normalizes
 // backslashes.
 func fromVerdict(path string) string {
-	return filepath.FromSlash(strings.ReplaceAll(place.ReplaceAllString(path, ""), `\`, "/"))
+	return filepath.FromSlash(strings.ReplaceAll(positionSuffix.ReplaceAllString(path, ""), `\`, "/"))
 }
 
-// Shown returns the path of an exercise's file for display. It is relative to the working directory
-// if that is inside the workshop folder, and otherwise to the workshop folder.
+// Shown returns the path of an exercise's file for display. If the working directory is inside the workshop folder, the
+// path is relative to the working directory. Otherwise it is relative to the workshop folder.
 func (f *Folder) Shown(e *exercises.Exercise) string {
 	here, err := filepath.Abs(".")
 	if err != nil {

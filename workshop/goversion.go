@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// language returns the Go version for the folder's go.mod. It is the version that the workshop supports, so that
-// editors accept the same code. If the installed Go is older, its version is used instead, because that go command
-// would otherwise reject the whole module.
+// language returns the Go version for the folder's go.mod. This is normally the version that the workshop supports, so
+// that editors accept the same code as the workshop. If the installed Go is older, language returns its version,
+// because an older go command would reject the module.
 func (f *Folder) language() string {
 	tags := build.Default.ReleaseTags
 	here := tags[len(tags)-1]
@@ -21,9 +21,9 @@ func (f *Folder) language() string {
 	return strings.TrimPrefix(here, "go")
 }
 
-// installedGo returns the version of the go command, or "" if there is none. It prefers the
-// toolchain's VERSION file, because running the command takes longer than opening the folder. A
-// version manager's shim has no such file and must be run.
+// installedGo returns the version of the go command, or "" if Go is not installed. It reads the toolchain's VERSION
+// file if possible, because running the command would dominate the time to open the folder. A version manager's shim
+// has no such file and must be run.
 func (f *Folder) installedGo() string {
 	path, err := exec.LookPath("go")
 	if err != nil {
@@ -36,9 +36,9 @@ func (f *Folder) installedGo() string {
 		}
 	}
 	cmd := exec.Command(path, "env", "GOVERSION")
-	cmd.Dir = f.Dir // the directory in which an editor runs it
+	cmd.Dir = f.Dir // run the command in the same directory as an editor would
 	cmd.Env = append(os.Environ(), "GOTOOLCHAIN=local", "GO111MODULE=off", "GOFLAGS=")
-	said, _ := cmd.Output() // a failure counts as no Go
+	said, _ := cmd.Output() // treat a failure as if Go were not installed
 	return firstWord(said)
 }
 

@@ -49,14 +49,15 @@ func steps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, all ...strin
 	}
 }
 
-// Redo restores whatever undo replaced, including edits since the reset that were never graded.
+// TestUndoAndRedo checks that redo restores whatever undo replaced, including edits since the reset that were never
+// graded.
 func TestUndoAndRedo(t *testing.T) {
 	f := open(t, t.TempDir())
 	steps(t, f, first(f),
 		"redo", "nothing",
 		"old", "old", "reset", "start", "redo", "nothing",
 		"new", "new", "undo", "old", "redo", "new", "undo", "old", "undo", "nothing",
-		// Further edits and another reset also keep every version reachable.
+		// Check that every version is still reachable after further edits and another reset.
 		"older", "older", "reset", "start", "redo", "new", "undo", "start", "undo", "older", "undo", "nothing",
 		"redo", "start", "redo", "new", "redo", "nothing",
 	)
@@ -65,8 +66,9 @@ func TestUndoAndRedo(t *testing.T) {
 	}
 }
 
-// Resetting an unedited file adds no undo step. Resetting a deleted file recreates it.
-func TestResetOfNothing(t *testing.T) {
+// TestResetOfUneditedFile checks that resetting an unedited file adds no undo step, and that resetting a deleted file
+// recreates it.
+func TestResetOfUneditedFile(t *testing.T) {
 	f := open(t, t.TempDir())
 	e := first(f)
 	steps(t, f, e, "reset", "start", "undo", "nothing")
@@ -76,7 +78,8 @@ func TestResetOfNothing(t *testing.T) {
 	steps(t, f, e, "reset", "start", "undo", "nothing")
 }
 
-// Opening the folder restores the last graded version of a deleted file, with a note.
+// TestDeletedFileComesBack checks that opening the folder restores the last graded version of a deleted file, with a
+// note.
 func TestDeletedFileComesBack(t *testing.T) {
 	dir := t.TempDir()
 	f := open(t, dir)
@@ -101,7 +104,7 @@ func TestDeletedFileComesBack(t *testing.T) {
 	}
 }
 
-// Undo and redo also apply to the files that a learner added beside main.go.
+// TestUndoOfSeveralFiles checks that undo and redo also apply to the files that a learner added beside main.go.
 func TestUndoOfSeveralFiles(t *testing.T) {
 	f := open(t, t.TempDir())
 	e := first(f)
@@ -131,7 +134,7 @@ func TestUndoOfSeveralFiles(t *testing.T) {
 	has("")
 }
 
-// Concurrent changes to a folder are all preserved.
+// TestManyWriters checks that concurrent changes to a folder are all preserved.
 func TestManyWriters(t *testing.T) {
 	dir := t.TempDir()
 	open(t, dir)

@@ -70,7 +70,8 @@ func zipCourse(t *testing.T, archive, dir, prefix, separator string) {
 	succeeds(t, os.WriteFile(archive, b.Bytes(), 0o644))
 }
 
-// The order is numeric and other files are ignored, in a directory and in every kind of archive.
+// TestCourseLayout checks that chapters and exercises are sorted numerically and that unrelated files are ignored. It
+// covers a directory and every kind of archive.
 func TestCourseLayout(t *testing.T) {
 	dir := courseWith(t, "10-last/1-d", "9-first/10-c", "9-first/2-b", "9-first/01-a")
 	for _, name := range []string{
@@ -118,7 +119,8 @@ func TestBrokenAnswersDoNotBlockLearners(t *testing.T) {
 	}
 }
 
-// An author's course may mix whole files and diffs in right/ and wrong/, with any line endings.
+// TestAnswersInBothForms checks that an author's course may mix whole files and diffs in right/ and wrong/, with any
+// line endings.
 func TestAnswersInBothForms(t *testing.T) {
 	dir := courseWith(t, "01-x/01-a")
 	const diff = "@@\r\n-// solution\r\n+// answer\r\n"
@@ -152,7 +154,7 @@ func TestAnswersInBothForms(t *testing.T) {
 
 func TestWorkFollowsExercise(t *testing.T) {
 	for name, c := range map[string]struct {
-		moves []string // pairs of paths in the course
+		moves []string // pairs of old and new paths within the course
 		notes string   // the chapter directory that has the learner's notes afterward
 	}{
 		"chapter renamed":  {[]string{"01-one", "01-intro"}, "01-intro"},
@@ -160,7 +162,7 @@ func TestWorkFollowsExercise(t *testing.T) {
 		"exercise moved":   {[]string{"01-one/01-a", "02-two/05-a"}, "01-one"},
 		"chapters swapped": {[]string{"01-one", "01-two", "02-two", "02-one"}, "02-one"},
 	} {
-		for _, recorded := range []bool{true, false} { // earlier releases kept no record
+		for _, recorded := range []bool{true, false} { // earlier releases did not record the exercises' chapters
 			t.Run(fmt.Sprint(name, " ", recorded), func(t *testing.T) {
 				course := courseWith(t, "01-one/01-a", "01-one/02-b", "02-two/01-c")
 				f, err := workshop.Take(t.TempDir(), course)
@@ -195,7 +197,8 @@ func TestWorkFollowsExercise(t *testing.T) {
 	}
 }
 
-// Work that an earlier release left in a renamed chapter is reported, and a learner's backup is not touched.
+// TestWorkInTwoPlaces checks that the learner is notified of files that an earlier release left in a renamed chapter,
+// and that the learner's own backup is not touched.
 func TestWorkInTwoPlaces(t *testing.T) {
 	f, err := workshop.Take(t.TempDir(), courseWith(t, "01-new/01-a"))
 	succeeds(t, err)
@@ -217,7 +220,7 @@ func TestOtherCourseIsRefused(t *testing.T) {
 	for name, c := range map[string]struct {
 		paths               []string
 		newStarts, samePath bool
-		ownStarts           bool // both courses have the same start files, which are not the template
+		ownStarts           bool // if set, both courses share start files that differ from the template
 		match               workshop.Match
 		refused             bool
 	}{

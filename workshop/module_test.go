@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// vet runs go vet as an editor's tools do: without a network.
+// vet runs go vet without network access, to simulate an editor's checks.
 func vet(dir string, packages ...string) (string, error) { return goTool(dir, "vet", packages...) }
 
 func goTool(dir, command string, packages ...string) (string, error) {
@@ -60,8 +60,8 @@ func readFile(t *testing.T, path string) string {
 	return string(b)
 }
 
-// Editor tools report no errors in the folder, in the stubs, or in a program that uses the
-// supported Go version.
+// TestChecksWithoutNetwork checks that editor tools report no errors in the folder, in the stubs, or in a program that
+// uses the supported Go version.
 func TestChecksWithoutNetwork(t *testing.T) {
 	dir := t.TempDir()
 	begin(t, open(t, dir))
@@ -85,7 +85,7 @@ func main() {
 	}
 }
 
-// Editor tools report an invalid partitioner or option at its position.
+// TestEditorMarks checks that editor tools report an invalid partitioner or option at its position.
 func TestEditorMarks(t *testing.T) {
 	dir := t.TempDir()
 	begin(t, open(t, dir))
@@ -105,7 +105,7 @@ var _ = Module("M", func(setup *Setup, topologies *Topologies) {
 	}
 }
 
-// The folder's go.mod has the supported Go version, or the installed one if that is older.
+// TestLanguage checks that the folder's go.mod has the supported Go version, or the installed one if that is older.
 func TestLanguage(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the commands are scripts")
@@ -115,7 +115,7 @@ func TestLanguage(t *testing.T) {
 		{"", "", here},
 		{"go1.99.1\ntime 2030-01-01T00:00:00Z", "", here},
 		{"go1.24.6\ntime 2025-08-01T00:00:00Z", "", "1.24"},
-		{"", "echo go1.23.4", "1.23"},        // a version manager's command
+		{"", "echo go1.23.4", "1.23"},        // a version manager's shim
 		{"v0.16.0", "echo go1.23.4", "1.23"}, // a version manager with its own VERSION file
 		{"", "exit 1", here},
 	} {
@@ -151,7 +151,8 @@ replace (
 )
 `
 
-// In a go.mod from an earlier release, only the workshop's own lines are updated.
+// TestModuleOfEarlierVersions checks that, in a go.mod from an earlier release, only the workshop's own lines are
+// updated.
 func TestModuleOfEarlierVersions(t *testing.T) {
 	here := "go " + regexp.MustCompile(`1\.\d+`).FindString(runtime.Version())
 	without := func(text string, parts ...string) string {
@@ -192,7 +193,7 @@ func TestModuleOfEarlierVersions(t *testing.T) {
 
 const own = "github.com/ramaworkshop/ramaworkshop/"
 
-// The hover text of every name starts with that name and describes it.
+// TestHoverTexts checks that the hover text of every name starts with that name and describes it.
 func TestHoverTexts(t *testing.T) {
 	for pkg, keep := range map[string][]string{
 		"rama": nil, "rama/ops": {own + "rama"}, "rama/aggs": {own + "rama"}, "exercises/grade": {own + "rama"},
@@ -222,7 +223,8 @@ func TestHoverTexts(t *testing.T) {
 		for _, d := range f.Decls {
 			switch d := d.(type) {
 			case *ast.FuncDecl:
-				if name := d.Name.Name; d.Recv == nil || name != "Error" && name != "String" { // those need no comment
+				// Error and String methods need no doc comment.
+				if name := d.Name.Name; d.Recv == nil || name != "Error" && name != "String" {
 					about(d.Name, d.Doc)
 				}
 			case *ast.GenDecl:
@@ -247,11 +249,11 @@ const inScope = "ctx context.Context, c *Cluster"
 var (
 	// declaration matches a function or type that an example declares.
 	declaration = regexp.MustCompile(`(?m)^(func|type) (.*\{\n(?s:.*?)\n\}|.*)$`)
-	// allowedAtPrompt matches the compiler's output for code that the prompt accepts.
+	// allowedAtPrompt matches compiler messages that do not apply at the prompt, such as those about unused variables.
 	allowedAtPrompt = regexp.MustCompile(`^#|is not used$|declared and not used|no new variables`)
 )
 
-// The examples in the stubs are input for the prompt. They type-check against the stubs.
+// TestExamplesInTexts checks that the examples in the stubs' doc comments type-check as input for the prompt.
 func TestExamplesInTexts(t *testing.T) {
 	dir := t.TempDir()
 	open(t, dir)
@@ -276,7 +278,7 @@ func TestExamplesInTexts(t *testing.T) {
 			}
 		}
 		example := strings.Join(lines, "\n")
-		if !strings.Contains(example, "(") { // there is none, or it is a table
+		if !strings.Contains(example, "(") { // the comment has no example, or only a table
 			continue
 		}
 		n++
@@ -304,7 +306,8 @@ var _, _, _, _, _, _, _ = errors.New, fmt.Sprint, strconv.Itoa, strings.ToUpper,
 	if n < 30 {
 		t.Errorf("there are only %d examples", n)
 	}
-	out, _ := goTool(dir, "build", "-gcflags=-e", "./examples/...") // the output has the errors
+	// Ignore the exit status, because the errors are read from the output.
+	out, _ := goTool(dir, "build", "-gcflags=-e", "./examples/...")
 	for line := range strings.Lines(out) {
 		if !allowedAtPrompt.MatchString(strings.TrimSpace(line)) {
 			t.Error(line)

@@ -99,8 +99,8 @@ func (f *Folder) SetPlace(item string) error {
 }
 
 // NextLesson returns the lesson to read next, or nil if no exercise is left. This is normally the lesson of the next
-// exercise. If lessons without exercises precede that lesson on the route, they come first, until the learner has moved
-// past them.
+// exercise. If lessons without exercises precede it on the route, NextLesson returns those first, unless the learner
+// has already moved past them.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

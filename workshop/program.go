@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// program is what a learner has written for an exercise: main.go, and the other files of its package.
+// program is a learner's answer to an exercise: main.go and the other files of its package.
 type program struct {
 	main   []byte
 	beside []exercises.File

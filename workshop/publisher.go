@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// heartbeat is the interval at which a running process repeats its export. Repeating retries a failed export. It also
-// keeps the export's timestamp current, so the class view can measure how long a learner has been stuck without
-// comparing the clocks of two machines.
+// heartbeat is the interval at which a running process exports the progress again. This retries failed exports. It also
+// keeps the export's timestamp current, so the class view can use the learner's own clock to measure how long they have
+// been stuck.
 const heartbeat = time.Minute
 
 // publisher is the state of a folder's background export. At most one goroutine exports at a time. It holds no lock
@@ -20,13 +20,13 @@ type publisher struct {
 	write func(name string, b []byte, perm fs.FileMode) error // replaces durable.WriteFile in tests
 
 	mu      sync.Mutex
-	pending bool          // another export is due
+	pending bool          // set if another export is due
 	done    chan struct{} // closed when the goroutine exits; nil if none is running
-	repeat  *time.Timer   // the heartbeat, or nil
+	repeat  *time.Timer   // the heartbeat timer, or nil
 }
 
 // Publish starts an export in the background if sharing is on, and repeats it every minute until FlushSharing is
-// called. Every change to the progress or the settings calls it.
+// called. Publish is called after every change to the progress or the settings.
 func (f *Folder) Publish() {
 	if s, _ := f.settings(); s.Share.Dir == "" {
 		return
@@ -61,19 +61,20 @@ func (p *publisher) next() bool {
 	return due
 }
 
-// publishOnce exports the progress, and reports whether the progress changed during the export. In that case, the
-// export may have replaced a newer one from another process, and must be repeated.
+// publishOnce exports the progress, and reports whether the progress changed during the export. If so, the caller must
+// export again, because this stale export may have overwritten a newer export from another process.
 func (f *Folder) publishOnce() (stale bool) {
 	s, _ := f.settings() // if the file is damaged, Open has already reported it
 	if s.Share.Dir == "" {
 		return false
 	}
-	before, _ := f.Kept("progress.json") // missing in a new folder
+	before, _ := f.Kept("progress.json") // ignore the error, because a new folder has no progress file
 	watchdog := time.AfterFunc(shareTimeout, func() { f.setShareProblem(errUnresponsive) })
 	err := f.writeShared(s)
 	watchdog.Stop()
 	if now, _ := f.settings(); now.Share != s.Share {
-		_ = f.removeShared(s.Share) // the export may have recreated the file after sharing stopped or moved
+		// Remove the file, because this export may have recreated it after sharing was stopped or redirected.
+		_ = f.removeShared(s.Share)
 		return true
 	}
 	f.setShareProblem(err)
@@ -81,7 +82,8 @@ func (f *Folder) publishOnce() (stale bool) {
 	return !bytes.Equal(before, after)
 }
 
-// writeShared replaces the shared file atomically. It does not create the directory, which may be a mount point.
+// writeShared replaces the shared file atomically. It does not create a missing directory, because the directory may be
+// on a drive that is not mounted.
 func (f *Folder) writeShared(s settings) error {
 	p, err := f.readProgress()
 	if err != nil {
@@ -89,7 +91,7 @@ func (f *Folder) writeShared(s settings) error {
 	}
 	for _, r := range p.Exercises {
 		for i := range r.Checks {
-			r.Checks[i].Finding = "" // the message can quote source code
+			r.Checks[i].Finding = "" // do not share the message, which can quote the learner's code
 		}
 	}
 	b, err := f.encodeExport(p, s)

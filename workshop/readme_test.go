@@ -27,7 +27,7 @@ func TestReadmes(t *testing.T) {
 			t.Errorf("editing the README of %s counts as a change of its program", id)
 		}
 	}
-	must(t, os.Remove(path("bank"))) // as in a folder of an earlier release
+	must(t, os.Remove(path("bank"))) // simulate a folder from an earlier release
 	moved := filepath.Join(filepath.Dir(dir), "after")
 	must(t, os.Rename(dir, moved))
 	f = open(t, moved)

@@ -44,8 +44,8 @@ func (f *Folder) recordPlaces() error {
 	return writeChanged(f.state(placesFile), b)
 }
 
-// exerciseDirs finds the directories that hold a main.go in numbered chapter directories. It maps exercise IDs to the
-// names of those chapter directories, the one with the most recently saved file first.
+// exerciseDirs maps each exercise ID to the numbered chapter directories that contain a main.go for it. Each list is
+// sorted by the modification time of main.go, newest first.
 func (f *Folder) exerciseDirs() (map[string][]string, error) {
 	chapters, err := os.ReadDir(f.Dir)
 	found, saved := map[string][]string{}, map[[2]string]time.Time{}
@@ -53,7 +53,8 @@ func (f *Folder) exerciseDirs() (map[string][]string, error) {
 		if lessons.Name(c.Name()) == c.Name() {
 			continue
 		}
-		entries, _ := os.ReadDir(filepath.Join(f.Dir, c.Name())) // it may be a file, or unreadable
+		// Ignore the error, because c may be a regular file or an unreadable directory.
+		entries, _ := os.ReadDir(filepath.Join(f.Dir, c.Name()))
 		for _, e := range entries {
 			if st, err := os.Stat(filepath.Join(f.Dir, c.Name(), e.Name(), "main.go")); err == nil {
 				found[e.Name()] = append(found[e.Name()], c.Name())
@@ -67,14 +68,14 @@ func (f *Folder) exerciseDirs() (map[string][]string, error) {
 	return found, err
 }
 
-// relocate moves the learner's files to the chapters that their exercises are in now. It never replaces a file: if an
-// exercise has files in two places, a note names the ones that are not graded.
+// relocate moves the learner's files for each exercise to the exercise's current chapter. It never replaces a file. If
+// an exercise has files in two places, relocate adds a note that names the files that are not graded.
 func (f *Folder) relocate() error {
 	found, err := f.exerciseDirs()
 	if err != nil {
 		return err
 	}
-	recorded, handed := f.recordedPlaces(), f.handedOut()
+	recorded, handed := f.recordedPlaces(), f.readStartDigests()
 	successors := map[string]string{}
 	for _, e := range f.Catalog.Exercises {
 		now := f.chapterDir(e.Chapter)
@@ -83,8 +84,8 @@ func (f *Folder) relocate() error {
 			continue
 		}
 		for _, old := range found[e.ID] {
-			// Skip the current chapter. Also skip a directory other than the recorded one, which is the learner's own
-			// copy.
+			// Skip the exercise's current chapter. If its previous chapter is recorded, also skip every other
+			// directory, because those are copies that the learner made.
 			if old == now || known && lessons.Name(old) != was {
 				continue
 			}
@@ -107,7 +108,7 @@ func (f *Folder) relocate() error {
 			}
 		}
 	}
-	// The learner's other files in a renamed chapter, such as notes, follow its exercises.
+	// Move the remaining files of a renamed chapter, such as the learner's notes, to the new chapter directory.
 	for _, old := range slices.Sorted(maps.Keys(successors)) {
 		if slices.ContainsFunc(f.Chapters, func(c *lessons.Chapter) bool { return c.ID == lessons.Name(old) }) {
 			continue
@@ -119,8 +120,8 @@ func (f *Folder) relocate() error {
 	return nil
 }
 
-// moveEntries moves the contents of one directory into another, except for names that exist there. If the target does
-// not exist, the move is atomic.
+// moveEntries moves the contents of one directory into another, and skips names that already exist in the target. If
+// the target does not exist, the move is atomic.
 func moveEntries(from, to string) error {
 	if !exists(to) {
 		if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {

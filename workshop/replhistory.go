@@ -13,8 +13,7 @@ import (
 // A Typed value is the REPL input history of a workshop folder. No history is kept outside a workshop folder.
 type Typed struct{ path string }
 
-// historySize is the number of inputs to keep. The history is cut to this size when it has grown to
-// twice as many.
+// historySize is the number of inputs to keep. The history is trimmed to this size when it reaches twice the size.
 const historySize = 1000
 
 // TypedIn returns the history of a workshop folder. If dir is "", the history stores nothing.

@@ -9,10 +9,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// SaveResult records a verdict as Folder.Graded does, and also stores the verdict's checks. The checks decide which
-// hint comes next, and an export reports the first one that fails.
+// SaveResult records a verdict as Folder.Graded does, and also stores the verdict's checks. NextHint uses the checks to
+// choose a hint, and an export reports the first failed check.
 func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Result, beside ...exercises.File) error {
-	// Report a sharing failure here. The terminal UI has no tell callback, and calls ShareWarning itself.
+	// Report a sharing failure through the f.tell callback. The terminal UI sets no callback, and calls ShareWarning
+	// itself.
 	if f.tell != nil {
 		if warning := f.ShareWarning(); warning != "" {
 			f.tell(warning)
@@ -21,7 +22,8 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	if result.Status == grade.CouldNotJudge {
 		return nil
 	}
-	// An untouched file says nothing about the learner, unless the exercise is solved on a cluster.
+	// Do not store the checks of an unedited start file, because the learner has not made an attempt yet. Cluster
+	// exercises are an exception, because they are solved without editing the file.
 	answer := program{file, beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check
@@ -42,16 +44,18 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 		f.Publish()
 		return err
 	}
-	if err := f.update(e.ID, record); !notWritable(err) { // a read-only folder can still be viewed
+	// Ignore the error if the folder is read-only, so that it can still be viewed.
+	if err := f.update(e.ID, record); !notWritable(err) {
 		return err
 	}
 	return nil
 }
 
-// maxFinding is the number of characters of a finding that the progress file keeps.
+// maxFinding is the length limit, in characters, of a finding in the progress file.
 const maxFinding = 300
 
-// summarize keeps the name, status and code of each check, and the start of the first finding.
+// summarize reduces checks for storage. It keeps each check's name, status and code, and the start of the first
+// finding.
 func summarize(checks []grade.Check) []grade.Check {
 	var out []grade.Check
 	first := slices.IndexFunc(checks, failed)

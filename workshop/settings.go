@@ -13,11 +13,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// settings holds the options of a folder that is used in a class. They are not stored in the progress file, because
-// earlier releases would drop them when they rewrite that file.
+// settings holds a folder's classroom options. They have their own file, because earlier releases would drop them when
+// rewriting the progress file.
 type settings struct {
 	Route string `json:"route,omitempty"`
-	// Held lists the exercises whose solutions are held back.
+	// Held lists the exercises whose solutions are hidden from the learner.
 	Held []string `json:"held,omitempty"`
 	// Name and FolderID identify the learner in exports. The first export generates the ID.
 	Name     string `json:"name,omitempty"`
@@ -54,14 +54,14 @@ func (f *Folder) checkSettings() {
 func (f *Folder) changeSettings(change func(s *settings)) error {
 	defer f.Publish()
 	return f.locked(func() error {
-		s, _ := f.settings() // Open has reported a damaged file, which is replaced here
+		s, _ := f.settings() // overwrite a damaged file, which Open has already reported
 		change(&s)
 		b, _ := json.MarshalIndent(s, "", "  ") // plain fields cannot fail to encode
 		return explain(f.Dir, writeChanged(f.state(settingsFile), append(b, '\n')))
 	})
 }
 
-// Routes returns the routes to choose from. Only the built-in course has any.
+// Routes returns the available routes through the course. Only the built-in course has routes.
 func (f *Folder) Routes() []*lessons.Route {
 	if f.Catalog != exercises.All() {
 		return nil
@@ -95,8 +95,8 @@ func (f *Folder) SetRoute(id string) error {
 	return fmt.Errorf("unknown route %q; the routes are: %s", id, strings.Join(ids, ", "))
 }
 
-// HoldSolutions holds back the solutions of exercises, or releases them if hold is false. This is a convention for a
-// class, not access control: the learner can run the same command.
+// HoldSolutions hides the solutions of exercises, or releases them if hold is false. This is a classroom convention,
+// not access control: learners can release the solutions themselves.
 func (f *Folder) HoldSolutions(es []*exercises.Exercise, hold bool) error {
 	return f.changeSettings(func(s *settings) {
 		for _, e := range es {

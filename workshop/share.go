@@ -14,14 +14,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// shareTarget is the setting that turns sharing on.
+// shareTarget specifies where the progress is shared.
 type shareTarget struct {
 	Dir string `json:"dir"`
-	// Seed is random. It determines the name of the file in Dir.
+	// Seed is a random string from which the name of the shared file is derived.
 	Seed string `json:"seed"`
 }
 
-// Marker files in the state directory. They let all processes of a folder report an outage only once.
+// These marker files in the state directory ensure that a sharing outage is reported only once, even if several
+// processes use the folder.
 const (
 	shareProblemFile  = "share-problem"
 	shareReportedFile = "share-reported"
@@ -52,7 +53,7 @@ func (f *Folder) Sharing() Sharing {
 	if s.Share.Dir == "" {
 		return Sharing{}
 	}
-	problem, _ := f.Kept(shareProblemFile) // normally missing
+	problem, _ := f.Kept(shareProblemFile) // the file exists only after a failed export
 	return Sharing{f.sharedFile(s.Share), s.Name, string(problem)}
 }
 
@@ -70,8 +71,9 @@ func (s Sharing) String() string {
 	return value.Escape(fmt.Sprintf("Your progress is shared as %s in %s.", s.Name, s.File))
 }
 
-// Share exports the progress to a new file in dir, now and after every change, and removes the file that was shared
-// before. If the first export fails, the setting is unchanged. Call FlushSharing before the process exits.
+// Share turns sharing on: it exports the progress to a new file in dir, now and after every change. Any previously
+// shared file is removed. If the first export fails, the setting is unchanged. Call FlushSharing before the process
+// exits.
 func (f *Folder) Share(dir string) error {
 	if dir == "" {
 		return errors.New("the directory name is empty: specify the directory that your teacher gave you")
@@ -141,7 +143,7 @@ func withShareTimeout(do func() error) error {
 	}
 }
 
-// shareProblem describes an error without the name of the temporary file.
+// shareProblem describes an export error for the learner. It omits the name of the temporary file.
 func shareProblem(err error) string {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

@@ -43,7 +43,8 @@ func newSharer(t testing.TB) sharer {
 
 func (s sharer) flush() { s.FlushSharing(suite.Patience) }
 
-// fail records a verdict on fib with a number of passed checks, and a finding that quotes the source.
+// fail records a failed verdict for the exercise fib. The verdict has the given number of passed checks, and a finding
+// that quotes the source.
 func (s sharer) fail(source, code string, passed int) {
 	r := grade.Result{Status: grade.NotYet}
 	for i := range passed {
@@ -53,8 +54,8 @@ func (s sharer) fail(source, code string, passed int) {
 	must(s.t, s.SaveResult(s.Catalog.Find("fib"), []byte(source), r))
 }
 
-// The seen method returns the learners as the teacher sees them, and checks that there are n.
-func (s sharer) seen(n int) []*workshop.Learner {
+// wantLearners returns the learners as the teacher sees them, and checks that there are n.
+func (s sharer) wantLearners(n int) []*workshop.Learner {
 	s.t.Helper()
 	c := workshop.ReadClass(s.Catalog, []string{s.shared}, 10*time.Minute)
 	if len(c.Learners) != n || len(c.Skipped) > 0 {
@@ -81,7 +82,7 @@ func TestShareOmitsSource(t *testing.T) {
 	s.flush()
 	b, err := os.ReadFile(s.Sharing().File)
 	must(t, err)
-	if s.seen(1)[0].Current.Finding.Label() != "wrong" || strings.Contains(string(b), "secret") {
+	if s.wantLearners(1)[0].Current.Finding.Label() != "wrong" || strings.Contains(string(b), "secret") {
 		t.Errorf("shared %s", b)
 	}
 }
@@ -91,7 +92,7 @@ func TestShareGivesEachFolderOneFile(t *testing.T) {
 	must(t, s.SetName("../Your Name"))
 	must(t, s.Share(s.shared))
 	s.flush()
-	s.seen(1)
+	s.wantLearners(1)
 	copied, namesake := bareFolder(t), bareFolder(t)
 	must(t, os.CopyFS(copied.Dir, os.DirFS(s.Dir)))
 	copied.Publish()
@@ -99,7 +100,7 @@ func TestShareGivesEachFolderOneFile(t *testing.T) {
 	must(t, namesake.Share(s.shared))
 	copied.FlushSharing(suite.Patience)
 	namesake.FlushSharing(suite.Patience)
-	s.seen(3)
+	s.wantLearners(3)
 }
 
 func TestShareReportsEachOutageOnce(t *testing.T) {
@@ -119,7 +120,7 @@ func TestShareReportsEachOutageOnce(t *testing.T) {
 		}
 		s.SetShareWriter(nil)
 		s.Publish()
-		if s.flush(); s.seen(1)[0].Current.Finding.Label() != want || s.Sharing().Problem != "" {
+		if s.flush(); s.wantLearners(1)[0].Current.Finding.Label() != want || s.Sharing().Problem != "" {
 			t.Errorf("%v: sharing did not recover: %v", errno, s.Sharing())
 		}
 	}
@@ -132,7 +133,8 @@ func TestHangingDirectoryDelaysNoVerdict(t *testing.T) {
 		start := time.Now()
 		s.fail("a", "first", 0)
 		<-blocked
-		if s.fail("b", "second", 0); time.Since(start) > 0 { // the fake clock advances only if something waits
+		// The fake clock advances only while goroutines are blocked, so elapsed time means that a call waited.
+		if s.fail("b", "second", 0); time.Since(start) > 0 {
 			t.Error("a verdict waited for the directory")
 		}
 		if time.Sleep(time.Minute / 2); !strings.Contains(s.ShareWarning(), "not responding") {
@@ -140,7 +142,7 @@ func TestHangingDirectoryDelaysNoVerdict(t *testing.T) {
 		}
 		s.FlushSharing(time.Second)
 		release()
-		if s.flush(); s.seen(1)[0].Current.Finding.Label() != "second" {
+		if s.flush(); s.wantLearners(1)[0].Current.Finding.Label() != "second" {
 			t.Error("the latest verdict was not shared")
 		}
 	})
@@ -159,7 +161,7 @@ func TestSlowExportYieldsToAnotherProcess(t *testing.T) {
 		s.flush()
 	}
 	duringExport(func() { other.fail("a", "newer", 0) })
-	if s.seen(1)[0].Current.Finding.Label() != "newer" {
+	if s.wantLearners(1)[0].Current.Finding.Label() != "newer" {
 		t.Error("an older export replaced a newer one")
 	}
 	duringExport(func() {
@@ -167,17 +169,17 @@ func TestSlowExportYieldsToAnotherProcess(t *testing.T) {
 		must(t, err)
 		must(t, remove())
 	})
-	s.seen(0)
+	s.wantLearners(0)
 }
 
 func TestStuckCountsTimeAndDifferentAttempts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSharer(t)
-		s.SetShareWriter(os.WriteFile) // skips the sync
+		s.SetShareWriter(os.WriteFile) // write without fsync
 		after := func(minutes time.Duration, what string, stuck bool, different int) {
-			time.Sleep(minutes * time.Minute) // only the heartbeat exports meanwhile
+			time.Sleep(minutes * time.Minute) // only heartbeat exports happen during the sleep
 			synctest.Wait()
-			if l := s.seen(1)[0]; l.Stuck != stuck || l.Current.DifferentAttempts != different {
+			if l := s.wantLearners(1)[0]; l.Stuck != stuck || l.Current.DifferentAttempts != different {
 				t.Errorf("%s: stuck is %t at %+v", what, l.Stuck, l.Current)
 			}
 		}
@@ -247,7 +249,8 @@ func TestNextLessonFollowsTheRoute(t *testing.T) {
 	next("recursion")
 }
 
-// BenchmarkSaveResult measures SaveResult. It is the only step between a save and its verdict that sharing can slow.
+// BenchmarkSaveResult measures the overhead of sharing. Between a save and its verdict, only SaveResult is affected by
+// sharing.
 func BenchmarkSaveResult(b *testing.B) {
 	for _, mode := range []string{"off", "on", "hanging"} {
 		b.Run("sharing="+mode, func(b *testing.B) {
@@ -262,7 +265,7 @@ func BenchmarkSaveResult(b *testing.B) {
 			for b.Loop() {
 				s.fail("a", "wrong", 0)
 				if b.StopTimer(); mode == "on" {
-					s.flush() // a learner's saves do not overlap with the previous export
+					s.flush() // let the export finish, as it would between a learner's saves
 				}
 				b.StartTimer()
 			}

@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// handedOut lists, by exercise, the digests of the start files that the course has had while this folder was in use.
-// The current one is last. A learner's file with one of these digests has not been edited.
-type handedOut map[string][]string
+// startDigests maps each exercise to the digests of all start files that this folder has had for it. The current digest
+// is last. A learner's file that matches any of them has not been edited.
+type startDigests map[string][]string
 
 const handedOutFile = "handed-out.json"
 
@@ -26,34 +26,34 @@ func digest(text []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// handedOut reads the stored digests of the start files. If they are missing or damaged, any learner's file that is not
-// recognized counts as edited.
-func (f *Folder) handedOut() handedOut {
-	h := handedOut{}
+// readStartDigests reads the stored digests of the start files. If they are missing or damaged, it returns an empty
+// map, so unrecognized files count as edited.
+func (f *Folder) readStartDigests() startDigests {
+	h := startDigests{}
 	if b, err := f.Kept(handedOutFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {
-		return handedOut{}
+		return startDigests{}
 	}
 	return h
 }
 
-func (h handedOut) current(e *exercises.Exercise) bool {
+func (h startDigests) current(e *exercises.Exercise) bool {
 	all := h[e.ID]
 	return len(all) > 0 && all[len(all)-1] == digest(e.Start)
 }
 
-func (h handedOut) has(e *exercises.Exercise, p program) bool {
+func (h startDigests) has(e *exercises.Exercise, p program) bool {
 	d := digest(p.main)
 	return len(p.beside) == 0 && (slices.Contains(h[e.ID], d) || strings.Contains(releasedStarts, "\n"+e.ID+" "+d))
 }
 
 // refresh replaces the files that the learner has not edited with the course's current start files.
 func (f *Folder) refresh() error {
-	known := f.handedOut()
+	known := f.readStartDigests()
 	if !slices.ContainsFunc(f.Catalog.Exercises, func(e *exercises.Exercise) bool { return !known.current(e) }) {
 		return nil
 	}
 	err := f.locked(f.refreshLocked)
-	if notWritable(err) { // a read-only folder can still be looked at
+	if notWritable(err) { // ignore the error, so that a read-only folder can still be viewed
 		return nil
 	}
 	return err
@@ -64,7 +64,7 @@ func (f *Folder) refreshLocked() error {
 	if err != nil {
 		return err
 	}
-	known := f.handedOut()
+	known := f.readStartDigests()
 	var edited []string
 	for _, e := range f.Catalog.Exercises {
 		if known.current(e) {

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// An author changes a start file twice. The learner gets each new version, unless they have edited their copy.
+// TestNewStartFile checks that the learner gets each new version of a start file, unless they have edited their copy.
 func TestNewStartFile(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(dir string, start []byte) error

@@ -12,7 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts is a threshold: after this many different attempts, a learner counts as stuck in half the usual time.
+// StuckAttempts is the number of distinct attempts after which a learner counts as stuck in half the usual time.
 const StuckAttempts = 6
 
 // CompileFinding is the finding code of a file that does not compile.
@@ -21,8 +21,8 @@ const CompileFinding = "compile"
 // maxTried limits the length of Plateau.Tried.
 const maxTried = 99
 
-// Plateau describes the failed attempts at an exercise since the learner last made progress. Progress is the first
-// version that compiles, or a version that passes more checks than any before it.
+// Plateau describes the failed attempts at an exercise since the learner last made progress. A version of the answer
+// counts as progress if it is the first to compile, or if it passes more checks than any earlier version.
 type Plateau struct {
 	Since  time.Time `json:"since"`
 	Passed int       `json:"passed"`
@@ -30,7 +30,7 @@ type Plateau struct {
 	Tried []string `json:"tried"`
 }
 
-// trackPlateau records a failed verdict.
+// trackPlateau updates the record's Plateau after a failed verdict.
 func (r *Record) trackPlateau(p program, checks []grade.Check) {
 	passed := 0
 	for _, c := range checks {
@@ -55,7 +55,7 @@ func (p program) fingerprint() string {
 		var s scanner.Scanner
 		s.Init(token.NewFileSet().AddFile("", -1, len(file.Text)), file.Text, nil, 0)
 		for _, t, text := s.Scan(); t != token.EOF; _, t, text = s.Scan() {
-			if t != token.SEMICOLON && t != token.COMMA { // these depend on line breaks
+			if t != token.SEMICOLON && t != token.COMMA { // skip semicolons and commas, which depend on line breaks
 				fmt.Fprintln(h, t, text)
 			}
 		}
@@ -73,6 +73,6 @@ func (at *Position) stuck(exportedAt *time.Time, after time.Duration) (bool, tim
 	case at.DifferentAttempts >= StuckAttempts:
 		after /= 2
 	}
-	failing := max(0, exportedAt.Sub(*at.Since)) // both are from the learner's clock
+	failing := max(0, exportedAt.Sub(*at.Since)) // both times come from the learner's clock
 	return failing >= after, failing
 }

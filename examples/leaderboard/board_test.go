@@ -38,14 +38,16 @@ func TestTerminal(t *testing.T) {
 	}
 }
 
-// Under any faults, the leaderboard equals the totals computed directly from the stored plays.
+// TestSimBoard checks that the leaderboard equals the totals computed directly from the stored plays, even when faults
+// are injected.
 func TestSimBoard(t *testing.T) { simtest.Each(t, board) }
 
-// Regression test: a late event from an abandoned attempt ran its Batch again in the next attempt.
+// TestLateBatch replays the seed of a past bug: a delayed event from an abandoned microbatch attempt ran its Batch
+// again in the next attempt.
 func TestLateBatch(t *testing.T) { simtest.One(t, 454, board) }
 
-// Regression test: a runner restarted while applying a microbatch, and a task had reported its new
-// records only to the previous runner.
+// TestRunnerStartsWhileApplying replays the seed of a past bug: the microbatch runner restarted while it was applying a
+// microbatch, and missed new records that a task had reported only to the previous runner.
 func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, board) }
 
 func board(t *testing.T, seed int64, sim *sched.Sim) {

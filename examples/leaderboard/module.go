@@ -37,7 +37,7 @@ var LeaderboardModule = Module("LeaderboardModule", func(setup *Setup, topologie
 		GlobalPartition(),
 		LocalTransform("$$factors", Key("*name"), TermVal("*factor")))
 
-	// Each microbatch joins the new plays with the factors. An unknown game has the factor 1.
+	// Each microbatch joins the new plays with their games' multipliers. An unknown game has the multiplier 1.
 	plays := topologies.Microbatch("plays")
 	plays.DeclarePState("$$totals", MapSchema(String, Long))
 	plays.DeclarePState("$$best", List)

@@ -17,7 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// maxPage is the largest page of a timeline. It bounds the work of one query.
+// maxPage is the maximum number of posts in a timeline page. It bounds the work of one query.
 const maxPage = 100
 
 // Social is the module. README.md lists its settings.
@@ -52,11 +52,11 @@ func declareUsers(setup *Setup, s *StreamTopology) {
 	))
 }
 
-// requireAccount continues only if the user, who must belong to the current task, has an account.
+// requireAccount continues only if the user has an account. It must run on that user's task.
 func requireAccount(name string) Stmt { return LocalSelect("$$accounts", Must(name)) }
 
-// declarePosts stores posts and delivers them to timelines. It is a microbatch topology: fan-out needs throughput more
-// than low latency, and exactly-once processing gives each post one ID, whatever fails.
+// declarePosts stores posts and delivers them to timelines. It uses a microbatch topology, because fan-out needs
+// throughput more than low latency. Exactly-once processing also gives each post one ID, even after a failure.
 func declarePosts(setup *Setup, mb *MicrobatchTopology, announce func(post string) Stmt) {
 	setup.DeclareDepot("*posts", HashBy("author"))
 	mb.DeclarePState("$$posts", MapSchema(String, MapSchema(Long, ClassOf(Post{})).Subindexed()))
@@ -140,7 +140,7 @@ func declareTimelineQuery(topologies *Topologies) {
 		ops.ExplodeIndexed("*refs").Out("*i", Keys("*author", "*id")),
 		Select("$$posts", Key("*author", "*id")).Out("*post"),
 		OriginPartition(),
-		aggs.MapAgg("*i", "*post").Out("*posts"), // the posts arrive in any order, and a Map is sorted by key
+		aggs.MapAgg("*i", "*post").Out("*posts"), // keying by index restores the order, because a Map is sorted
 		aggs.Last("*next").Out("*last"),
 		Make(Page{}, M{"posts": ops.MapVals("*posts"), "cursor": Or("*last", "*cursor", 0)}).Out("*page"),
 	)

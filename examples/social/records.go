@@ -1,7 +1,7 @@
 package social
 
-// The records of the depots. The module trusts them: authenticating the acting user is the job of the service that
-// appends them.
+// This file defines the depot records. The module trusts their contents, so the service that appends them must
+// authenticate the acting user.
 
 // SignUp creates an account, unless the name is taken. Its depot is *signUps.
 type SignUp struct {

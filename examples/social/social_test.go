@@ -124,7 +124,7 @@ func TestTimelines(t *testing.T) {
 	n.expect("nobody")
 
 	n.must(func() error { return n.Unfollow(t.Context(), Unfollow{"bob", "alice"}) })
-	// A record of an unknown type must not block the microbatch topology.
+	// Check that a record of an unknown type does not block the microbatch topology.
 	n.must(func() error { return n.append(t.Context(), "*posts", M{"author": "alice"}) })
 	n.post("alice", "a3", 0)
 	clock.Advance(time.Second)
@@ -174,7 +174,8 @@ func TestInvalidSettings(t *testing.T) {
 	}
 }
 
-// Whatever fails, each follower's timeline gets each post once, and the webhook gets it at least once.
+// TestSimSocial checks that, under injected faults, each post reaches each follower's timeline exactly once and the
+// webhook at least once.
 func TestSimSocial(t *testing.T) {
 	for seed, last := simtest.Seeds(suite.Size[int64](3, 24)); seed <= last && !t.Failed(); seed++ {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {
@@ -194,7 +195,8 @@ func TestSimSocialReplicated(t *testing.T) {
 }
 
 func postUnderFaults(t *testing.T, seed int64, sim *sched.Sim, l Launch) {
-	sim.Faults.Clock = 0 // this fault sets the clock back by up to two days, which rightly postpones scheduled work
+	// Disable clock faults. They set the clock back by up to two days, which would postpone scheduled work.
+	sim.Faults.Clock = 0
 	users := []string{"alice", "bob", "carol", "dave", "erin", "frank"}
 	r := newReceiver(t, nil)
 	n := launch(t, settings{"fanout.chunk": "2", "webhook.url": r.URL}, l, users...)
@@ -232,7 +234,7 @@ func postUnderFaults(t *testing.T, seed int64, sim *sched.Sim, l Launch) {
 	}
 }
 
-// A rerun repeats follows and unfollows in order, so the last one still wins.
+// TestRerunOfFollows checks that the last Follow or Unfollow still wins when a rerun fault processes the records again.
 func TestRerunOfFollows(t *testing.T) {
 	_, err := ExploreFaults(t.Context(), "rerun", 1, func(ctx context.Context, r *FaultRun) error {
 		c := Client{r.NewCluster()}

@@ -18,8 +18,8 @@ import (
 
 // Event is the body of a webhook request. It announces a post.
 //
-// It lacks the post's ID on purpose. A microbatch appends the event before it commits, and if that attempt fails, the
-// next one can assign the IDs differently. The author and the key identify the post in every attempt.
+// The post's ID is omitted on purpose. A microbatch appends the event before it commits, and a retry of that microbatch
+// can assign different IDs. The author and the key identify the post in every attempt.
 type Event struct {
 	Author string `json:"author"`
 	Key    string `json:"key"`
@@ -41,8 +41,8 @@ func Signature(key string, body []byte) string {
 
 // declareWebhook returns a macro that announces a Post to the URL in the setting webhook.url, if there is one.
 //
-// The macro only appends to the depot *outbox, and a topology of its own sends the requests. A receiver that is slow or
-// down therefore delays no post. A failed request fails its record, which the topology retries with backoff.
+// The macro only appends to the depot *outbox. A separate topology sends the requests, so a slow or unavailable
+// receiver does not delay posts. If a request fails, the topology retries its record with backoff.
 func declareWebhook(setup *Setup, s *StreamTopology) (announce func(post string) Stmt) {
 	setup.DeclareDepot("*outbox", Disallow)
 	setup.SetOption("*outbox", "depot.max.entries.per.partition", 10_000) // undelivered events are never trimmed
@@ -50,7 +50,7 @@ func declareWebhook(setup *Setup, s *StreamTopology) (announce func(post string)
 
 	target := setup.Setting("webhook.url", "")
 	if target == "" {
-		s.Source("*outbox", "*event") // discards the events that an earlier deployment left
+		s.Source("*outbox", "*event") // discard any events left by an earlier deployment
 		return func(string) Stmt { return Do() }
 	}
 	if u, err := url.Parse(target); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
@@ -95,7 +95,7 @@ func (w *webhook) send(ctx context.Context, e Event) error {
 		return err
 	}
 	defer resp.Body.Close()
-	_, _ = io.CopyN(io.Discard, resp.Body, 4096) // a connection is reused only if the response was read
+	_, _ = io.CopyN(io.Discard, resp.Body, 4096) // drain the body so that the connection can be reused
 	if resp.StatusCode/100 != 2 {
 		return fmt.Errorf("the webhook responded with status %d", resp.StatusCode)
 	}

@@ -18,16 +18,16 @@ import (
 
 const signingKey = "the signing key of the tests"
 
-// receiver is the other end of the webhook. It verifies signatures, and discards duplicates.
+// receiver is a test server that receives webhook requests. It verifies signatures and discards duplicates.
 type receiver struct {
 	*httptest.Server
 	requests atomic.Int64
 	mu       sync.Mutex
-	events   map[string]Event // by idempotency key
+	events   map[string]Event // keyed by idempotency key
 }
 
-// newReceiver starts a server. If accept is not nil, it decides whether a request succeeds, and responds to those that
-// do not.
+// newReceiver starts a receiver. The optional accept callback decides whether each request succeeds. If it rejects a
+// request, it must also write the response.
 func newReceiver(t *testing.T, accept func(http.ResponseWriter, *http.Request, Event) bool) *receiver {
 	r := &receiver{events: map[string]Event{}}
 	r.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
@@ -71,7 +71,9 @@ func (r *receiver) await(t *testing.T, n int) {
 func TestWebhook(t *testing.T) {
 	r := newReceiver(t, nil)
 	n := launch(t, settings{"webhook.url": r.URL}, Launch{Tasks: 2}, "a", "a/b")
-	n.post("a", "b/c\n", 0) // the two posts need different keys, and a header cannot contain a newline
+	// Check that idempotency keys are escaped. Unescaped, the keys of the two posts would be equal, and would contain a
+	// newline, which is invalid in a header.
+	n.post("a", "b/c\n", 0)
 	n.post("a/b", "c\n", 0)
 	r.await(t, 2)
 	r.mu.Lock()
@@ -100,7 +102,7 @@ func TestFailingWebhook(t *testing.T) {
 	r.await(t, 1)
 }
 
-// A request that hangs blocks neither timelines nor other requests, even on the same task.
+// TestSlowWebhook checks that a request that hangs blocks neither timelines nor other requests, even on the same task.
 func TestSlowWebhook(t *testing.T) {
 	release := make(chan struct{})
 	r := newReceiver(t, func(_ http.ResponseWriter, req *http.Request, e Event) bool {

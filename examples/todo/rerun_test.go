@@ -10,8 +10,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes runs the commands once for each possible rerun fault, and returns the distinct values that a path
-// selects from the given to-do list. In every run, the list's owners must be the users whose profiles have the list.
+// rerunOutcomes runs the commands once for each possible rerun fault, and returns the distinct values that path selects
+// from the given to-do list. It also checks that, in every run, the list's owners match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}
@@ -56,7 +56,7 @@ func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, 
 	return slices.Sorted(maps.Keys(outcomes))
 }
 
-// The README and the lesson "When the last owner leaves" describe these outcomes.
+// TestReruns checks the outcomes that the README and the lesson "When the last owner leaves" describe.
 func TestReruns(t *testing.T) {
 	list, milk, eggs, bread := UUIDValue{1}, UUIDValue{2}, UUIDValue{3}, UUIDValue{4}
 	create := CreateList{ListID: list, Username: "alice", Name: "At home"}

@@ -17,12 +17,12 @@ import (
 
 // Activity is one sample of the counters of all available workers.
 type Activity struct {
-	// Workers has an element for each worker that was asked. One that did not answer has no threads.
+	// Workers has an element for each worker that was queried. If a worker did not respond, its element has no threads.
 	Workers []telemetry.Worker
 }
 
-// askActivity is the minimum time between two samples.
-const askActivity = time.Second
+// activityInterval is the minimum time between two samples.
+const activityInterval = time.Second
 
 // sampleActivity asks the workers for their counters. It also reports whether all of them answered.
 func sampleActivity(ctx context.Context, c *client.Opened, s *meta.State) (_ *Activity, complete bool) {
@@ -43,15 +43,15 @@ type meter struct {
 	incarnation uint64
 	silent      bool
 	up          time.Duration
-	// processed and queued count depot records, once for each topology that reads them.
+	// The processed and queued fields count depot records. A record is counted once for each topology that reads it.
 	processed, queued int64
-	// rate is the throughput in records per second. It is valid only if rated is set, which requires two samples.
-	rate  float64
-	rated bool
-	group *telemetry.Group
+	// rate is the throughput in records per second. It is valid only if hasRate is set, which requires two samples.
+	rate    float64
+	hasRate bool
+	group   *telemetry.Group
 }
 
-// meters turns samples into rates.
+// meters computes throughput from consecutive activity samples.
 type meters struct {
 	last    *Activity
 	workers map[workerKey]meter
@@ -77,11 +77,11 @@ func (ms *meters) add(a *Activity) {
 				now.processed, now.queued = now.processed+sum.Records, now.queued+sum.Behind
 			}
 		}
-		// The counters start at zero in each incarnation.
+		// Compare only samples from the same incarnation of the worker, because a restart resets the counters.
 		if was, ok := ms.workers[key]; ok && !was.silent && was.incarnation == now.incarnation && now.up > was.up {
-			now.rate, now.rated = float64(max(0, now.processed-was.processed))/(now.up-was.up).Seconds(), true
+			now.rate, now.hasRate = float64(max(0, now.processed-was.processed))/(now.up-was.up).Seconds(), true
 		}
-		if workers[key] = now; now.rated || ms.trends[w.Module] != nil {
+		if workers[key] = now; now.hasRate || ms.trends[w.Module] != nil {
 			totals[w.Module] += now.rate
 		}
 	}
@@ -93,9 +93,9 @@ func (ms *meters) add(a *Activity) {
 	ms.last, ms.workers, ms.trends = a, workers, trends
 }
 
-// The of method returns the latest sample of worker n. It returns false if there is none, if the worker is unavailable,
-// or if the sample comes from an earlier process of that worker.
-func (ms *meters) of(i *meta.Instance, n int) (meter, bool) {
+// lookup returns the latest sample of worker n. It returns false if there is no sample, if the worker is unavailable,
+// or if the worker has restarted since the sample was taken.
+func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	m, ok := ms.workers[workerKey{i.Number, n}]
 	if !ok || !status.Available(i.Workers[n]) || m.incarnation != i.Workers[n].Incarnation {
 		return meter{}, false
@@ -103,8 +103,8 @@ func (ms *meters) of(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine updates the evidence about a replicated module from the activity samples, which are more recent than the
-// module's health report.
+// refine updates e with the latest activity samples of a replicated module. The samples are more recent than the health
+// report that e is based on.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {
@@ -112,7 +112,7 @@ func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	}
 	e.Leaders = map[int]*telemetry.Group{}
 	for n := range i.Workers {
-		if sample, ok := ms.of(i, n); ok {
+		if sample, ok := ms.lookup(i, n); ok {
 			if e.Asked, e.Leaders[n] = true, sample.group; sample.silent && !e.Blocked {
 				e.Silent = append(e.Silent, n)
 			}
@@ -128,21 +128,21 @@ func (ms *meters) summary(m *meta.Module) string {
 	}
 	total, atLeast := meter{}, ""
 	for n := range m.Now().Workers {
-		sample, ok := ms.of(m.Now(), n)
+		sample, ok := ms.lookup(m.Now(), n)
 		if !ok || sample.silent {
 			atLeast = "≥"
 		}
 		total.rate, total.queued = total.rate+sample.rate, total.queued+sample.queued
-		total.rated = total.rated || sample.rated
+		total.hasRate = total.hasRate || sample.hasRate
 	}
-	if !total.rated {
+	if !total.hasRate {
 		return ""
 	}
 	return draw.Arrow.Render(sparkline(ms.trends[m.Name])) + " " + perSecond(total.rate) + " · " + atLeast +
 		queued(total.queued)
 }
 
-// sparkline draws values as bars, relative to the largest. Only zero gets the lowest bar.
+// sparkline draws values as bars, scaled to the largest value. The lowest bar is reserved for zero.
 func sparkline(values []float64) string {
 	bars := []rune("▁▂▃▄▅▆▇")
 	var s strings.Builder

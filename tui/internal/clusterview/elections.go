@@ -15,16 +15,16 @@ const electedFor = 5 * time.Second
 
 // justElected reports whether worker n got its leader in the last few seconds.
 func (v *View) justElected(i *meta.Instance, n int) bool {
-	return slices.ContainsFunc(v.news, func(e Event) bool {
+	return slices.ContainsFunc(v.events, func(e Event) bool {
 		return e.elected == workerKey{i.Number, n} && v.Snapshot.At.Sub(e.at) < electedFor
 	})
 }
 
-// groupChanges returns the events between two recorded states of a replicated instance of m. The leaders' reports are
-// not used, because a follower that lags for a moment is not an event.
+// groupChanges returns the replication events between two recorded states of an instance of m. It ignores the leaders'
+// live reports, so that a briefly lagging follower does not appear in the history.
 func groupChanges(m *meta.Module, was, now *meta.Instance, at time.Time) (out []Event) {
 	add := func(bad bool, format string, args ...any) {
-		out = append(out, Event{at: at, Text: escaped(fmt.Sprintf(format, args...)), bad: bad})
+		out = append(out, Event{at: at, Text: escapeText(fmt.Sprintf(format, args...)), bad: bad})
 	}
 	before, after := status.Evidence{}.Groups(m, was), status.Evidence{}.Groups(m, now)
 	if now.Leaving || len(before) != len(after) {
@@ -56,10 +56,11 @@ func groupChanges(m *meta.Module, was, now *meta.Instance, at time.Time) (out []
 	case slices.ContainsFunc(before, short) && !slices.ContainsFunc(after, short):
 		add(false, "all replicas of %s are running", m.Name)
 	}
-	// Elections come last, so that they are listed first.
+	// Add elections last, so that they appear at the top of the history, which lists the newest event first.
 	for n, g := range after {
 		who, last := fmt.Sprintf("worker %d of %s", n, m.Name), was.Workers[n]
-		// A former leader that has failed or is partitioned cannot report that it is now a follower.
+		// The previous leader stepped down voluntarily if it is now a healthy follower. A failed or partitioned replica
+		// could not have reported that state.
 		steppedDown := slices.ContainsFunc(g.Replicas, func(r status.Replica) bool {
 			return r.Node == last.Node && r.Condition == status.Follower && r.Reason == ""
 		})

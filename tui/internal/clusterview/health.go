@@ -15,15 +15,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// askHealth is the minimum interval between health requests. The interval grows if responses are
+// healthInterval is the minimum interval between health requests. The interval grows if responses are
 // slow.
-const askHealth = 2 * time.Second
+const healthInterval = 2 * time.Second
 
-// A sampler collects one sample from the workers that the cluster state s lists. It also reports whether all of them
-// answered.
+// A sampler collects one sample from the workers in cluster state s. It also reports whether all workers responded.
 type sampler[S any] func(ctx context.Context, c *client.Opened, s *meta.State) (sample S, complete bool)
 
-// poll sends samples to out until ctx is cancelled. It pauses for at least the given time after each.
+// poll sends samples to out until ctx is cancelled. The samples are at least pause apart.
 func poll[S any](ctx context.Context, address string, pause time.Duration, sample sampler[S], out chan<- S) {
 	for ctx.Err() == nil {
 		// Ignore the error: watchNode already reports why a node does not respond.
@@ -35,7 +34,7 @@ func poll[S any](ctx context.Context, address string, pause time.Duration, sampl
 	}
 }
 
-// pollConnected polls until the cluster does not answer.
+// pollConnected connects to the cluster, and polls until the cluster stops responding.
 func pollConnected[S any](
 	ctx context.Context, address string, pause time.Duration, sample sampler[S], out chan<- S,
 ) error {
@@ -52,7 +51,9 @@ func pollConnected[S any](
 		}
 		s, complete := sample(ctx, c, seen.State)
 		wait := pause
-		if complete { // back off after slow responses, but not after timeouts, which cause no load
+		// Back off after slow responses, to limit the load on the cluster. Do not back off after a timeout, because
+		// waiting for an unresponsive worker causes no load.
+		if complete {
 			wait = max(wait, 10*time.Since(began))
 		}
 		select {
@@ -76,19 +77,19 @@ func sampleHealth(ctx context.Context, c *client.Opened, s *meta.State) (all map
 			continue
 		}
 		h := status.HealthOf(ctx, c, m)
-		h.Objects = nil // objects have their own view
+		h.Objects = nil // depots and PStates are shown in the object view instead
 		all[name], complete = h, complete && h.Silent == "" && len(h.Missing) == 0
 	}
 	return all, complete
 }
 
-// The escaped function makes text from a cluster safe to draw. It shows control characters as visible escapes.
-func escaped(s string) string { return draw.Sanitize(value.EscapeLines(s)) }
+// escapeText makes text from a cluster safe to draw. It shows control characters as visible escapes.
+func escapeText(s string) string { return draw.Sanitize(value.EscapeLines(s)) }
 
-// The ails function returns one sentence for each problem with a module's topologies or data.
-func ails(m *meta.Module, h status.Health) []string {
+// describeProblems returns one sentence for each problem with a module's topologies or data.
+func describeProblems(m *meta.Module, h status.Health) []string {
 	var out []string
-	add := func(format string, args ...any) { out = append(out, escaped(fmt.Sprintf(format, args...))) }
+	add := func(format string, args ...any) { out = append(out, escapeText(fmt.Sprintf(format, args...))) }
 	waiting, failing := status.Waiting(h.Failing)
 	if n := len(waiting); n > 0 {
 		add("%s waiting for %s", plural.Count(n, "record"), h.Awaited())
@@ -135,37 +136,37 @@ func ails(m *meta.Module, h status.Health) []string {
 	return out
 }
 
-// The moving function describes the migrations in progress.
-func moving(h status.Health) []string {
+// describeMigrations describes the migrations in progress.
+func describeMigrations(h status.Health) []string {
 	var out []string
 	for _, g := range h.Migrations {
 		if g.Error == "" && g.Done < g.Tasks {
-			out = append(out, escaped(fmt.Sprintf("migrating %s: %d of %s done", g.Object, g.Done,
+			out = append(out, escapeText(fmt.Sprintf("migrating %s: %d of %s done", g.Object, g.Done,
 				plural.Count(g.Tasks, "task"))))
 		}
 	}
 	return out
 }
 
-// healthRows draws a module's problems, and the command that shows details. The parameter most limits the lines per
-// problem.
-func healthRows(m *meta.Module, h status.Health, w, most int) []string {
+// healthRows draws a module's problems, and the command that shows details. Each problem gets at most maxLines lines.
+func healthRows(m *meta.Module, h status.Health, w, maxLines int) []string {
 	var rows []string
-	for _, s := range moving(h) {
+	for _, s := range describeMigrations(h) {
 		rows = append(rows, draw.Indent(draw.Wrap(s, w-2), draw.Warning.Render(draw.BusyGlyph)+" ")...)
 	}
-	wrong := ails(m, h)
+	wrong := describeProblems(m, h)
 	for _, s := range wrong {
-		rows = append(rows, draw.Indent(draw.TruncateLines(draw.Wrap(s, w-2), most, w-2), draw.Failure.Render("✗ "))...)
+		wrapped := draw.TruncateLines(draw.Wrap(s, w-2), maxLines, w-2)
+		rows = append(rows, draw.Indent(wrapped, draw.Failure.Render("✗ "))...)
 	}
 	if len(wrong) > 0 {
-		rows = append(rows, typed("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
+		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
 	return rows
 }
 
-// The typed function draws a shell command, wrapped to w cells.
-func typed(command string, w int) []string {
+// commandLines draws a shell command, wrapped to w cells.
+func commandLines(command string, w int) []string {
 	lines := draw.WrapCommand(command, w-2)
 	for i, l := range lines {
 		lines[i] = "  " + draw.Code.Render(l)

@@ -21,21 +21,21 @@ type Event struct {
 	elected workerKey
 }
 
-// mostNews limits the number of events that the view keeps in addition to the cluster's operations log.
-const mostNews = 200
+// maxEvents limits the number of events that the view keeps in addition to the cluster's operations log.
+const maxEvents = 200
 
-// workerKey names a worker of a cluster.
+// workerKey identifies a worker within a cluster.
 type workerKey struct {
 	instance uint64
 	worker   int
 }
 
-// changes returns the events between two snapshots. It also updates the fell map, which holds the workers that have
+// diffSnapshots returns the events between two snapshots. It also updates failedWorkers, the set of workers that have
 // failed and have not restarted yet.
-func changes(was, now Snapshot, fell map[workerKey]bool) []Event {
+func diffSnapshots(was, now Snapshot, failedWorkers map[workerKey]bool) []Event {
 	var out []Event
 	add := func(bad bool, format string, args ...any) {
-		out = append(out, Event{at: now.At, Text: escaped(fmt.Sprintf(format, args...)), bad: bad})
+		out = append(out, Event{at: now.At, Text: escapeText(fmt.Sprintf(format, args...)), bad: bad})
 	}
 	for _, n := range now.Nodes {
 		i := slices.IndexFunc(was.Nodes, func(o api.Node) bool { return o.Name == n.Name })
@@ -72,18 +72,19 @@ func changes(was, now Snapshot, fell map[workerKey]bool) []Event {
 			for n, w := range i.Workers {
 				before := old.Workers[n]
 				key, who := workerKey{i.Number, n}, fmt.Sprintf("worker %d of %s", n, m.Name)
-				// A worker can restart between two snapshots.
-				again := w.Incarnation != before.Incarnation && before.State == meta.Serving
-				if ended := again || w.State == meta.Down && before.State != w.State; ended {
-					fell[key] = true
+				// Compare incarnations to detect a worker that has both exited and restarted since the previous
+				// snapshot.
+				restarted := w.Incarnation != before.Incarnation && before.State == meta.Serving
+				if ended := restarted || w.State == meta.Down && before.State != w.State; ended {
+					failedWorkers[key] = true
 					add(true, "%s on %s exited: %s", who, w.Node, cmp.Or(w.Reason, before.Reason, "restarting"))
 				}
 				switch {
 				case w.State == meta.Lost && before.State != w.State:
-					fell[key] = true
+					failedWorkers[key] = true
 					add(true, "%s is unavailable because node %s was lost", who, w.Node)
-				case w.State == meta.Serving && fell[key]:
-					delete(fell, key)
+				case w.State == meta.Serving && failedWorkers[key]:
+					delete(failedWorkers, key)
 					add(false, "%s restarted", who)
 				}
 			}
@@ -120,7 +121,8 @@ func operations(s *meta.State) []Event {
 		if o.Requested() {
 			came = "requested"
 		} else if o.Ended != nil {
-			// Show the duration only if it is positive. It can be negative, because two nodes supply the times.
+			// Show the duration only if it is positive. The start and end times can come from the clocks of different
+			// nodes.
 			came = "done"
 			if took := o.Ended.Sub(o.At).Round(time.Millisecond); took > 0 {
 				came = "took " + took.String()
@@ -129,14 +131,14 @@ func operations(s *meta.State) []Event {
 		if n.bad {
 			came = "failed: " + o.Failed
 		}
-		n.Text = escaped(status.Describe(o, o.Module) + ": " + came)
+		n.Text = escapeText(status.Describe(o, o.Module) + ": " + came)
 		out = append(out, n)
 	}
 	return out
 }
 
-// latest merges lists of events, newest first.
-func latest(of ...[]Event) []Event {
+// mergeEvents merges lists of events, newest first.
+func mergeEvents(of ...[]Event) []Event {
 	out := slices.Concat(of...)
 	slices.SortStableFunc(out, func(a, b Event) int { return a.at.Compare(b.at) })
 	slices.Reverse(out)

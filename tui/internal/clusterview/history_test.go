@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// Comparing snapshots yields node and worker events, even for a restart between two snapshots.
+// TestClusterChanges checks that comparing snapshots yields node and worker events, even for a restart between two
+// snapshots.
 func TestClusterChanges(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -34,7 +35,7 @@ func TestClusterChanges(t *testing.T) {
 		was, fell, got := healthy(), map[workerKey]bool{}, []string{}
 		for i, step := range c.steps {
 			now := nextSnapshot(was, i+1, step)
-			for _, n := range changes(was, now, fell) {
+			for _, n := range diffSnapshots(was, now, fell) {
 				if n.bad {
 					n.Text = "!" + n.Text
 				}

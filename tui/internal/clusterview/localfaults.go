@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// addLocal adds what the local machine knows about the nodes. The cluster needs several seconds to detect a killed
-// node, and cannot distinguish a killed node from a partitioned one.
+// addLocal updates the snapshot with the state of the node processes on this machine. The cluster's own view is less
+// accurate: it takes several seconds to detect a killed node, and cannot distinguish it from a partitioned node.
 func (s *Snapshot) addLocal(nodes []*local.Node) {
 	var exited []string
 	for _, n := range nodes {
@@ -31,7 +31,7 @@ func (s *Snapshot) addLocal(nodes []*local.Node) {
 	s.State, _ = s.State.Observed(nil, exited)
 }
 
-// conductorsElecting reports whether there is no lead conductor, although a majority of the voters can elect one.
+// conductorsElecting reports whether the conductors have no leader, but have the quorum to elect one.
 func (s *Snapshot) conductorsElecting() bool {
 	voters, connected := 0, 0
 	for _, n := range s.Nodes {

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// The pane shows a fault of the lead conductor's node before the other nodes have detected it.
+// TestLocalFaults checks that the pane shows a fault of the lead conductor's node before the other nodes have detected
+// it.
 func TestLocalFaults(t *testing.T) {
 	for _, c := range []struct {
 		nodes       []*local.Node

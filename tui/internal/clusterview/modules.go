@@ -17,13 +17,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// detail is how much the list of modules shows. Each level omits more than the one before.
+// detail is the level of detail of the module list. Each level omits more than the previous level.
 type detail int
 
 const (
 	nothingCut  detail = iota // everything, including advice and the full text of each problem
 	everyWorker               // every worker, with its threads
-	noThreads                 // every worker; a serving worker's threads only if they fit on its line
+	noThreads                 // every worker, but threads of serving workers only if they fit on one line
 	troubled                  // serving workers are only counted
 	briefly                   // serving workers are omitted, problems are shortened, and a healthy module has one line
 )
@@ -39,10 +39,10 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 		}
 		rows = draw.Indent(draw.TruncateLines(draw.Wrap(text, w-2), most, w-2), mark.draw()+" ")
 	}
-	ailing, healthy := partition(modulesOf(v.Snapshot.State), v.ailing)
+	ailing, healthy := partition(modulesOf(v.Snapshot.State), v.needsAttention)
 	if len(ailing)+len(healthy) == 0 {
 		return append(append(rows, "", "No modules are running. To launch one, run:", ""),
-			typed("ramaworkshop deploy --action launch --source FILE.go", w)...)
+			commandLines("ramaworkshop deploy --action launch --source FILE.go", w)...)
 	}
 	// Modules that need attention come first, because the pane may be too small for all.
 	serving, failing := partition(ailing, allRun)
@@ -59,17 +59,17 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 	return rows
 }
 
-// ailing reports whether a module has a problem, or a migration in progress.
-func (v *View) ailing(m *meta.Module) bool {
+// needsAttention reports whether a module has a problem, or a migration in progress.
+func (v *View) needsAttention(m *meta.Module) bool {
 	h, _ := v.health(m)
-	return m.Reason != "" || !allRun(m) || len(ails(m, h))+len(moving(h)) > 0 ||
+	return m.Reason != "" || !allRun(m) || len(describeProblems(m, h))+len(describeMigrations(h)) > 0 ||
 		v.evidence(m).Row(m).Condition == status.UnderReplicated
 }
 
 // headRows draws a module's condition, its size and its activity.
 func (v *View) headRows(m *meta.Module, w int, level detail) []string {
 	row := v.evidence(m).Row(m)
-	row.Detail = "" // the workers have rows of their own
+	row.Detail = "" // omit worker details, which are drawn in separate rows
 	head, size := draw.Title.Render(value.Escape(m.Name))+" "+row.Summary(), ""
 	if i := m.Now(); i != nil {
 		size = draw.Muted.Render(" · " + plural.Count(i.Tasks, "task") + ", " + plural.Count(i.Threads, "thread"))
@@ -91,7 +91,7 @@ func (v *View) headRows(m *meta.Module, w int, level detail) []string {
 func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	rows, e := v.headRows(m, w, level), v.evidence(m)
 	if m.Reason != "" {
-		rows = append(rows, draw.Indent(draw.Wrap(escaped(m.Reason), w-2), draw.Failure.Render("✗ "))...)
+		rows = append(rows, draw.Indent(draw.Wrap(escapeText(m.Reason), w-2), draw.Failure.Render("✗ "))...)
 	}
 	groups, most := e.Row(m).Groups, 4
 	switch level {
@@ -104,25 +104,25 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	rows = append(rows, healthRows(m, h, w, most)...)
 	for _, i := range m.Instances {
 		if len(m.Instances) > 1 {
-			rows = append(rows, draw.Muted.Render(draw.Truncate(whichOf(m, i), w)))
+			rows = append(rows, draw.Muted.Render(draw.Truncate(instanceLabel(m, i), w)))
 		}
 		rows = append(rows, v.instanceRows(m, i, e, w, level)...)
 	}
 	faults := replicaFaults(groups, m.State != meta.Running)
 	for _, s := range faults {
-		rows = append(rows, draw.Indent(draw.Wrap(escaped(s), w-2), signs[status.UnderReplicated].draw()+" ")...)
+		rows = append(rows, draw.Indent(draw.Wrap(escapeText(s), w-2), signs[status.UnderReplicated].draw()+" ")...)
 	}
 	switch {
 	case len(faults) == 0:
 	case level == nothingCut:
 		rows = append(rows, replicaDetails(groups, w)...)
-	case level == everyWorker && len(ails(m, h)) == 0: // avoid repeating the command that healthRows shows
-		rows = append(rows, typed("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
+	case level == everyWorker && len(describeProblems(m, h)) == 0: // avoid repeating the command that healthRows shows
+		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
 	return rows
 }
 
-// replicaDetails draws why replicas have failed, and what to do.
+// replicaDetails draws the reasons for replica failures, with advice on fixing them.
 func replicaDetails(groups []status.Group, w int) (rows []string) {
 	var texts []string
 	for _, g := range groups {
@@ -133,7 +133,7 @@ func replicaDetails(groups []status.Group, w int) (rows []string) {
 		}
 	}
 	for _, s := range append(texts, status.Advice(groups)...) {
-		rows = append(rows, draw.Indent(draw.Wrap(escaped(s), w-2), "  ")...)
+		rows = append(rows, draw.Indent(draw.Wrap(escapeText(s), w-2), "  ")...)
 	}
 	return rows
 }
@@ -158,17 +158,18 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 			g := e.Group(m, i, n)
 			facts = []string{fmt.Sprint("term ", g.Term), fmt.Sprintf("%d/%d replicas", g.Working, g.Factor)}
 		}
-		if sample, _ := v.meters.of(i, n); sample.rated && (i.Replicated() || sample.queued > 0) {
+		if sample, _ := v.meters.lookup(i, n); sample.hasRate && (i.Replicated() || sample.queued > 0) {
 			facts = append(facts, queued(sample.queued))
 		}
 		threads, reason := threadsOf(i, n, c), worker.Reason
-		if level > everyWorker && i.Replicated() { // the picture shows what has failed
+		// Omit details to save space, because the picture of the nodes already shows what has failed.
+		if level > everyWorker && i.Replicated() {
 			threads, reason = nil, ""
 		}
 		brief := level > everyWorker && (c == workerRuns || i.Replicated())
 		rows = append(rows, workerRows(row, facts, threads, brief, w)...)
 		if reason != "" {
-			rows = append(rows, draw.Indent(draw.Wrap(escaped(reason), w-4), "    ")...)
+			rows = append(rows, draw.Indent(draw.Wrap(escapeText(reason), w-4), "    ")...)
 		}
 	}
 	if serving > 0 && level != briefly {
@@ -177,8 +178,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 	return rows
 }
 
-// workerRows appends facts and threads to a worker's row if they fit. Those that do not fit go on further rows, or are
-// omitted if brief is set.
+// workerRows appends facts and threads to a worker's row. Items that do not fit go on additional rows, or are omitted
+// if brief is set.
 func workerRows(row string, facts, threads []string, brief bool, w int) []string {
 	var below []string
 	gap := "  "
@@ -213,8 +214,8 @@ func threadsOf(i *meta.Instance, n int, c status.Condition) (parts []string) {
 	return parts
 }
 
-// whichOf returns a label that distinguishes instance i from the module's other instance, if the module has two.
-func whichOf(m *meta.Module, i *meta.Instance) string {
+// instanceLabel returns a label that distinguishes instance i when a module has two instances, as during an update.
+func instanceLabel(m *meta.Module, i *meta.Instance) string {
 	does := "serving"
 	switch {
 	case i.Leaving:

@@ -23,7 +23,7 @@ type Object struct {
 	Single bool
 	// Nth is the object's index among the cluster's objects, counting from 0. The Of field is the number of objects.
 	Nth, Of int
-	// Partitions holds the first partitions, and All is the total number of partitions.
+	// Partitions holds samples of up to maxPartitions partitions. All is the total number of partitions.
 	Partitions []Partition
 	All        int
 	// Err is the reason why the object cannot be read, or nil.
@@ -34,8 +34,8 @@ type Object struct {
 type Partition struct {
 	// Silent reports that the partition's worker is not responding. The other fields then hold its last response.
 	Silent bool
-	// Start and End are the first offset of a depot partition and the offset after its last record. Records holds the most
-	// recent records.
+	// Start is the first offset of a depot partition, and End is the offset after its last record. Records holds the
+	// most recent records.
 	Start, End int64
 	Records    []any
 	// Failing lists the records that stream topologies have failed to process.
@@ -45,7 +45,7 @@ type Partition struct {
 }
 
 // NextObject selects the next depot or PState. It selects the overview instead if the current object is the last one or
-// has not responded.
+// has not been sampled yet.
 func (v *View) NextObject() {
 	switch {
 	case v.ObjectNumber == 0:
@@ -53,7 +53,9 @@ func (v *View) NextObject() {
 	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
 		v.ObjectNumber = 0
 	default:
-		v.ObjectNumber = v.Object.Nth + 2 // the list of objects may have changed since this one was selected
+		// Count from the object's latest index, because the list of objects may have changed. Nth is 0-based, and
+		// ObjectNumber is 1-based.
+		v.ObjectNumber = v.Object.Nth + 2
 	}
 	v.Top = 0
 }
@@ -81,7 +83,7 @@ func (o *Object) render(s *draw.Scroll, w, h int) []string {
 		out = []string{draw.Muted.Render(draw.Truncate(title, w)), draw.Muted.Render(draw.Truncate(objectKeyHint, w))}
 	}
 	if o.Err != nil {
-		return append(out, s.Visible(draw.Wrap(draw.Capitalize(escaped(o.Err.Error()))+".", w), w, h-1)...)
+		return append(out, s.Visible(draw.Wrap(draw.Capitalize(escapeText(o.Err.Error()))+".", w), w, h-1)...)
 	}
 	if o.Schema != "" {
 		out = append(out, draw.Muted.Render(draw.Truncate(value.Escape(o.Schema), w)))
@@ -110,7 +112,7 @@ func (o *Object) lines(w, h int) []string {
 		if more {
 			lines = append(lines, draw.Muted.Render("  … more"))
 		}
-		lines = append(lines, p.fails(w)...)
+		lines = append(lines, p.failureLines(w)...)
 	}
 	if len(lines) == 0 {
 		lines = []string{"No partition contains " + o.what() + "."}
@@ -167,14 +169,14 @@ func (o *Object) what() string {
 	return "any records"
 }
 
-// leastElements is the minimum number of elements shown per partition, even if they overflow the
+// minElements is the minimum number of elements shown per partition, even if they overflow the
 // pane.
-const leastElements = 3
+const minElements = 3
 
 // elementsPerPartition returns the number of elements per partition that fit in h rows.
 func (o *Object) elementsPerPartition(h int) int {
-	most := mostElements
-	for ; most > leastElements; most-- {
+	most := maxElements
+	for ; most > minElements; most-- {
 		rows := 0
 		for _, p := range o.Partitions {
 			if n := len(p.Elems); n > 0 || p.Silent {
@@ -208,12 +210,12 @@ func (p *Partition) head(task int) string {
 	return head
 }
 
-// rows formats the latest records or the first elements, up to the given limit.
-func (p *Partition) rows(single bool, most int) (rows []string, more bool) {
+// rows formats up to limit of a depot partition's latest records, or of a PState partition's first elements.
+func (p *Partition) rows(single bool, limit int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
 		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), valueview.Format(r)))
 	}
-	es, labels := p.Elems[:min(len(p.Elems), most)], 0
+	es, labels := p.Elems[:min(len(p.Elems), limit)], 0
 	for _, e := range es {
 		labels = max(labels, min(draw.Width(valueview.Format(e.Key)), valueview.MaxKeyWidth))
 	}
@@ -230,14 +232,14 @@ func (p *Partition) rows(single bool, most int) (rows []string, more bool) {
 	return rows, p.More || len(es) < len(p.Elems)
 }
 
-// mostFailing limits the failing records shown per partition. They often share one cause.
-const mostFailing = 3
+// maxFailing limits the failing records shown per partition. A few are enough, because they often share a cause.
+const maxFailing = 3
 
-// The fails method draws the records that are being retried, with their errors.
-func (p *Partition) fails(w int) []string {
+// failureLines draws the records that are being retried, with their errors.
+func (p *Partition) failureLines(w int) []string {
 	var lines []string
 	for i, r := range p.Failing {
-		if i == mostFailing {
+		if i == maxFailing {
 			return append(lines, draw.Muted.Render("  … "+strconv.Itoa(len(p.Failing)-i)+" more failing"))
 		}
 		text := fmt.Sprintf("#%d is failing in %s after %s", r.Offset, r.Topology, plural.Count(r.Attempts, "attempt"))
@@ -249,7 +251,7 @@ func (p *Partition) fails(w int) []string {
 		} else if r.Why != nil {
 			text += ": " + r.Why.Text
 		}
-		lines = append(lines, draw.Indent(draw.Wrap(escaped(text), w-4), "  "+draw.Failure.Render("✗ "))...)
+		lines = append(lines, draw.Indent(draw.Wrap(escapeText(text), w-4), "  "+draw.Failure.Render("✗ "))...)
 	}
 	return lines
 }
@@ -268,7 +270,7 @@ func (o *Object) Unabridged(w int) []string {
 		for i, r := range slices.Backward(p.Records) {
 			lines = append(lines, valueview.Unabridged(fmt.Sprintf("#%d ", p.End-int64(len(p.Records)-i)), r, w)...)
 		}
-		lines = append(lines, p.fails(w)...)
+		lines = append(lines, p.failureLines(w)...)
 		for _, e := range p.Elems {
 			name := valueview.Format(e.Key) + ": "
 			if o.Single {

@@ -17,10 +17,10 @@ import (
 
 // Limits on the sample of an object.
 const (
-	mostPartitions = 64
-	mostRecords    = 5   // the latest records of a depot partition
-	mostElements   = 50  // the first elements of a PState partition
-	elementRoom    = 500 // formatted bytes per element
+	maxPartitions   = 64
+	maxRecords      = 5   // the latest records of a depot partition
+	maxElements     = 50  // the first elements of a PState partition
+	maxElementBytes = 500 // formatted bytes per element
 )
 
 const (
@@ -54,7 +54,7 @@ func (f Local) WatchObject(ctx context.Context, n int, tell func(Object)) {
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(lookAgain):
+		case <-time.After(reconnectDelay):
 		}
 	}
 }
@@ -69,14 +69,14 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	if err != nil {
 		return err
 	}
-	l := looking{c: c, n: n}
-	defer l.asking.Wait()
+	l := objectSampler{c: c, n: n}
+	defer l.inFlight.Wait()
 	defer c.Close() // also unblocks requests to unavailable workers
 	for {
 		began := time.Now()
-		o, err := l.look(ctx)
-		// If the list of objects is late or empty, check that the cluster still has a reachable node.
-		if err == nil && (l.names.coming != nil || o.Err == errNoObject) {
+		o, err := l.sample(ctx)
+		// If the module list is still pending or there are no objects, check that a node is still reachable.
+		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}
 		if err != nil {
@@ -85,7 +85,7 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 		tell(o)
 		pause := sampleInterval
 		if !slices.ContainsFunc(o.Partitions, func(p Partition) bool { return p.Silent }) {
-			pause = max(pause, 10*time.Since(began)) // limits the load from polling
+			pause = max(pause, 10*time.Since(began)) // back off after a slow sample, to limit the load
 		}
 		select {
 		case <-ctx.Done():
@@ -95,58 +95,58 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	}
 }
 
-// The looking type samples one depot or PState repeatedly. It does not repeat a request that is still in flight.
-type looking struct {
-	c      modules
-	n      int            // the index of the object
-	asking sync.WaitGroup // requests in flight
+// objectSampler samples one depot or PState repeatedly. It does not repeat a request that is still in flight.
+type objectSampler struct {
+	c        modules
+	n        int            // the index of the object
+	inFlight sync.WaitGroup // requests in flight
 
 	names      asyncRequest[[]string]
 	programs   map[string]*asyncRequest[*task.Program]
 	of         *Object // the sampled object; nil before the first sample
 	partitions []asyncRequest[Partition]
-	failing    asyncRequest[[]task.FailingRecord] // for the whole module
+	failing    asyncRequest[[]task.FailingRecord] // the failing records of the whole module
 }
 
-// asyncRequest is a repeated request with its latest result.
+// asyncRequest runs a request repeatedly in the background, and keeps the latest result.
 type asyncRequest[A any] struct {
-	coming chan func() (A, error) // nil if no request is in flight
-	last   A
-	err    error
+	pending chan func() (A, error) // nil if no request is in flight
+	last    A
+	err     error
 }
 
 // ask starts a request, unless one is in flight.
 func (l *asyncRequest[A]) ask(asking *sync.WaitGroup, question func() (A, error)) {
-	if l.coming != nil {
+	if l.pending != nil {
 		return
 	}
 	coming := make(chan func() (A, error), 1)
-	l.coming = coming
+	l.pending = coming
 	asking.Go(func() {
 		a, err := question()
 		coming <- func() (A, error) { return a, err }
 	})
 }
 
-// The answered method waits for the request's result, and reports whether it arrived before the context was done.
-func (l *asyncRequest[A]) answered(soon context.Context) bool {
+// wait waits for the request's result, and reports whether it arrived before the context was done.
+func (l *asyncRequest[A]) wait(soon context.Context) bool {
 	select {
-	case a := <-l.coming:
+	case a := <-l.pending:
 		l.last, l.err = a()
 	case <-soon.Done():
 		select {
-		case a := <-l.coming: // prefer a result that has already arrived
+		case a := <-l.pending: // prefer a result that has already arrived
 			l.last, l.err = a()
 		default:
 			return false
 		}
 	}
-	l.coming = nil
+	l.pending = nil
 	return true
 }
 
-// look returns a new sample of the object.
-func (l *looking) look(ctx context.Context) (Object, error) {
+// sample returns a new sample of the object.
+func (l *objectSampler) sample(ctx context.Context) (Object, error) {
 	all, err := l.objects(ctx)
 	if err == nil && len(all) == 0 {
 		return Object{Err: errNoObject}, nil
@@ -168,19 +168,19 @@ func (l *looking) look(ctx context.Context) (Object, error) {
 		return o, nil
 	}
 	if l.partitions == nil {
-		l.partitions = make([]asyncRequest[Partition], min(o.All, mostPartitions))
+		l.partitions = make([]asyncRequest[Partition], min(o.All, maxPartitions))
 	}
 	for i := range l.partitions {
-		l.partitions[i].ask(&l.asking, func() (Partition, error) { return l.partition(ctx, &o, i) })
+		l.partitions[i].ask(&l.inFlight, func() (Partition, error) { return l.partition(ctx, &o, i) })
 	}
 	if o.Schema == "" {
-		l.failing.ask(&l.asking, func() ([]task.FailingRecord, error) { return l.fails(ctx, o.Module) })
+		l.failing.ask(&l.inFlight, func() ([]task.FailingRecord, error) { return l.failingRecords(ctx, o.Module) })
 	}
 	soon, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
 	for i := range l.partitions {
 		p := &l.partitions[i]
-		there := p.answered(soon)
+		there := p.wait(soon)
 		if p.err != nil && o.Err == nil {
 			o.Err = p.err
 		}
@@ -188,7 +188,7 @@ func (l *looking) look(ctx context.Context) (Object, error) {
 		now.Silent = !there
 		o.Partitions = append(o.Partitions, now)
 	}
-	if o.Schema == "" && l.failing.answered(soon) {
+	if o.Schema == "" && l.failing.wait(soon) {
 		for _, r := range l.failing.last {
 			if r.Depot == o.Name && r.Partition < len(o.Partitions) {
 				o.Partitions[r.Partition].Failing = append(o.Partitions[r.Partition].Failing, r)
@@ -198,8 +198,8 @@ func (l *looking) look(ctx context.Context) (Object, error) {
 	return o, nil
 }
 
-// The fails method lists the records that a module's stream topologies are retrying.
-func (l *looking) fails(ctx context.Context, module string) (all []task.FailingRecord, err error) {
+// failingRecords lists the records that a module's stream topologies are retrying.
+func (l *objectSampler) failingRecords(ctx context.Context, module string) (all []task.FailingRecord, err error) {
 	p, err := l.c.Program(module)
 	for i := 0; err == nil && i < len(p.Streams); i++ {
 		var some []task.FailingRecord
@@ -210,29 +210,29 @@ func (l *looking) fails(ctx context.Context, module string) (all []task.FailingR
 }
 
 // partition reads a partition of an object.
-func (l *looking) partition(ctx context.Context, o *Object, i int) (p Partition, err error) {
+func (l *objectSampler) partition(ctx context.Context, o *Object, i int) (p Partition, err error) {
 	if o.Schema != "" {
-		p.Preview, err = l.c.Preview(ctx, o.Module, o.Name, i, mostElements, elementRoom)
+		p.Preview, err = l.c.Preview(ctx, o.Module, o.Name, i, maxElements, maxElementBytes)
 		return p, err
 	}
 	at, err := l.c.PartitionInfo(ctx, o.Module, o.Name, i)
 	p.Start, p.End = at.Start, at.End
 	if err == nil && p.Start < p.End {
-		p.Records, err = l.c.Read(ctx, o.Module, o.Name, i, max(p.Start, p.End-mostRecords), p.End)
+		p.Records, err = l.c.Read(ctx, o.Module, o.Name, i, max(p.Start, p.End-maxRecords), p.End)
 	}
 	return p, err
 }
 
 // objects lists the depots and PStates of all modules.
-func (l *looking) objects(ctx context.Context) ([]Object, error) {
-	l.names.ask(&l.asking, func() ([]string, error) { return l.c.Modules(ctx) })
+func (l *objectSampler) objects(ctx context.Context) ([]Object, error) {
+	l.names.ask(&l.inFlight, func() ([]string, error) { return l.c.Modules(ctx) })
 	patience := responseTimeout
 	if l.of == nil {
 		patience = connectTimeout
 	}
 	soon, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	if l.names.answered(soon); l.names.err != nil {
+	if l.names.wait(soon); l.names.err != nil {
 		return nil, l.names.err
 	}
 	names := slices.Sorted(slices.Values(l.names.last))
@@ -243,14 +243,14 @@ func (l *looking) objects(ctx context.Context) ([]Object, error) {
 		if l.programs[m] == nil {
 			l.programs[m] = &asyncRequest[*task.Program]{}
 		}
-		l.programs[m].ask(&l.asking, func() (*task.Program, error) { return l.c.Program(m) })
+		l.programs[m].ask(&l.inFlight, func() (*task.Program, error) { return l.c.Program(m) })
 	}
 	var all []Object
 	for _, m := range names {
 		p := l.programs[m]
-		p.answered(soon)
+		p.wait(soon)
 		switch {
-		case errors.Is(p.err, engine.ErrModuleNotFound): // it was just destroyed
+		case errors.Is(p.err, engine.ErrModuleNotFound): // the module was destroyed after it was listed
 		case p.err != nil:
 			all = append(all, Object{Module: m, Err: p.err})
 		case p.last == nil:
@@ -262,7 +262,7 @@ func (l *looking) objects(ctx context.Context) ([]Object, error) {
 	return all, nil
 }
 
-// objectsOf returns the depots and PStates for which the module itself stores data.
+// objectsOf returns a module's depots and PStates, except for mirrors and tick depots, which store no data.
 func objectsOf(p *task.Program) []Object {
 	var all []Object
 	for _, d := range p.Depots {

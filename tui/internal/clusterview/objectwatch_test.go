@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Each PState partition is shown under its task. The partitions of a dead worker keep their last contents, and the
-// others keep updating.
+// TestLookAtPStates checks that each PState partition is shown under its task. When a worker dies, its partitions must
+// keep their last contents while the other partitions keep updating.
 func TestLookAtPStates(t *testing.T) {
 	m, err := ramabridge.Module(rama.Module("Numbers", func(setup *rama.Setup, topologies *rama.Topologies) {
 		setup.DeclareDepot("*in", rama.PartitionBy(func(v any, n int) int { return int(v.(int64)) % n }))
@@ -33,15 +33,15 @@ func TestLookAtPStates(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	l := &looking{}
+	l := &objectSampler{}
 	begin := func(n int) {
-		l = &looking{c: c, n: n}
-		t.Cleanup(l.asking.Wait) // returns once c is closed
+		l = &objectSampler{c: c, n: n}
+		t.Cleanup(l.inFlight.Wait) // the pending requests finish once c is closed
 	}
 	begin(0)
 	see := func() Object {
 		t.Helper()
-		o, err := l.look(t.Context())
+		o, err := l.sample(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,8 @@ func TestLookAtPStates(t *testing.T) {
 	add := func(n int64) {
 		t.Helper()
 		err := error(task.ErrCrashed)
-		for errors.Is(err, task.ErrCrashed) { // a worker has crashed, so the outcome of the append is unknown
+		// Retry, because the outcome of an append is unknown after a worker crash.
+		for errors.Is(err, task.ErrCrashed) {
 			var p engine.Pending
 			if p, err = c.Append("Numbers", "*in", n, task.FullAck); err == nil {
 				_, err = p.Wait(t.Context())

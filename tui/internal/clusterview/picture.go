@@ -17,12 +17,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// process is a replica or an unreplicated worker, as it appears in the box of its node.
+// process is a replica or an unreplicated worker, prepared for drawing inside its node's box.
 type process struct {
 	module string // the module's name, escaped for display
 	worker int
 	sign   sign
-	// note shows the throughput, the lag or the condition of the process. role is drawn before the note if it fits.
+	// note is the throughput, lag or condition of the process. The role is drawn before the note if there is space.
 	role, note string
 }
 
@@ -33,7 +33,7 @@ type box struct {
 	processes []process
 }
 
-// partitioned is the State of a box whose node is running, but cut off from the others.
+// partitioned is the box.State of a node that is running but cannot reach the other nodes.
 const partitioned = "partitioned"
 
 // boxes returns the nodes with their processes, in an order that does not depend on their health.
@@ -70,7 +70,8 @@ func (v *View) boxes() []box {
 		out = append(out, box{n, strings.TrimPrefix(notes, ", "), on[n.Name]})
 		delete(on, n.Name)
 	}
-	for _, name := range slices.Sorted(maps.Keys(on)) { // removed nodes that still have workers
+	// Add boxes for nodes that were removed from the cluster but still have workers.
+	for _, name := range slices.Sorted(maps.Keys(on)) {
 		out = append(out, box{api.Node{Name: name, State: "missing"}, "", on[name]})
 	}
 	return out
@@ -78,7 +79,7 @@ func (v *View) boxes() []box {
 
 func (v *View) process(m *meta.Module, i *meta.Instance, n int, c status.Condition) process {
 	p := process{module: value.Escape(m.Name), worker: n, sign: signs[c], note: string(c)}
-	if sample, _ := v.meters.of(i, n); sample.rated && (c == workerRuns || c == status.Leader) {
+	if sample, _ := v.meters.lookup(i, n); sample.hasRate && (c == workerRuns || c == status.Leader) {
 		p.role, p.note = p.note, perSecond(sample.rate)
 	}
 	return p
@@ -103,7 +104,7 @@ func (v *View) replica(m *meta.Module, i *meta.Instance, g status.Group, r statu
 	return p
 }
 
-// picture draws the nodes in the most detailed form that fits in w by h cells, or else in the shortest form.
+// picture draws the nodes in the most detailed form that fits in w by h cells. If no form fits, it uses the shortest.
 func (v *View) picture(w, h int) (lines []string) {
 	const fewNodes = 6
 	all := v.boxes()
@@ -112,17 +113,17 @@ func (v *View) picture(w, h int) (lines []string) {
 		boxed, idle = partition(all, func(b box) bool { return len(b.processes) > 0 })
 	}
 	var legend []string
-	if slices.ContainsFunc(all, func(b box) bool { return slices.ContainsFunc(b.processes, process.replicates) }) {
+	if slices.ContainsFunc(all, func(b box) bool { return slices.ContainsFunc(b.processes, process.hasReplicaGlyph) }) {
 		legend = []string{signs[status.Leader].draw() + draw.Muted.Render(" leader  ") + signs[status.Follower].draw() +
 			draw.Muted.Render(" follower")}
 	}
 	for _, form := range []func() []string{
 		func() []string { return append(grid(boxed, 24, w, byProcess), chips(idle, w)...) },
-		func() []string { return append(grid(boxed, 24, w, byProcess), counted(idle, w)...) },
-		func() []string { return append(grid(boxed, 18, w, byModule), counted(idle, w)...) },
-		func() []string { return append(grid(boxed, 15, w, byRole), counted(idle, w)...) },
+		func() []string { return append(grid(boxed, 24, w, byProcess), summarizeNodes(idle, w)...) },
+		func() []string { return append(grid(boxed, 18, w, byModule), summarizeNodes(idle, w)...) },
+		func() []string { return append(grid(boxed, 15, w, byRole), summarizeNodes(idle, w)...) },
 		func() []string { return chips(all, w) },
-		func() []string { return counted(all, w) },
+		func() []string { return summarizeNodes(all, w) },
 	} {
 		if lines = form(); len(lines)+len(legend) <= h {
 			break
@@ -141,8 +142,8 @@ func (v *View) picture(w, h int) (lines []string) {
 	return append(lines, draw.Wrap(link, w)...)
 }
 
-// The replicates method reports whether the process is drawn with a glyph that only replicas have.
-func (p process) replicates() bool {
+// hasReplicaGlyph reports whether the process is drawn with a glyph that only replicas have.
+func (p process) hasReplicaGlyph() bool {
 	return p.sign.glyph == leaderGlyph || p.sign.glyph == followerGlyph || p.note == string(status.Electing) ||
 		p.note == string(status.NoQuorum)
 }
@@ -249,7 +250,7 @@ func byProcess(b box, w int) (lines []string) {
 				right = draw.Pad(p.role, roleWidth) + draw.AlignRight(p.note, noteWidth)
 			}
 		}
-		// The module's name is shortened first, so that the worker's number and its condition remain.
+		// Truncate the module's name, so that the worker's number and condition stay visible.
 		name := draw.Truncate(p.module, max(3, w-3-len(number)-draw.Width(right))) + number
 		if p.sign.glyph == leaderGlyph {
 			name = draw.Title.Render(name)
@@ -260,7 +261,7 @@ func byProcess(b box, w int) (lines []string) {
 	return lines
 }
 
-// byModule draws a line for each module, such as "Words ★0 ○1 ○2". It counts the workers if their numbers do not fit.
+// byModule draws a line for each module, such as "Words ★0 ○1 ○2". If the workers do not fit, it shows only counts.
 func byModule(b box, w int) (lines []string) {
 	for rest := b.processes; len(rest) > 0; {
 		module := rest[0].module
@@ -299,8 +300,8 @@ func tally(boxes ...box) string {
 	return strings.Join(parts, " ")
 }
 
-// The counted function draws each node that is not alive, and shows only a count of the live nodes.
-func counted(boxes []box, w int) []string {
+// summarizeNodes draws the live nodes as a single count, and each other node individually.
+func summarizeNodes(boxes []box, w int) []string {
 	alive, others := partition(boxes, func(b box) bool { return b.State == "alive" })
 	if len(alive) == 0 {
 		return chips(others, w)

@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// replicated returns a cluster with the module Words and others, at replication factor 3 if it has enough nodes.
+// replicated returns a snapshot with the given numbers of nodes and modules. One module is named Words. The replication
+// factor is 3 if there are enough nodes.
 func replicated(nodes, modules int) Snapshot {
 	s := healthy()
 	s.Nodes = nil
@@ -31,7 +32,8 @@ func replicated(nodes, modules int) Snapshot {
 	return s
 }
 
-// The pane fits at every size, and a failed node and an affected module are visible at the usual sizes.
+// TestPictureSizes checks that the pane never overflows, and that a failed node and an affected module are visible at
+// common window sizes.
 func TestPictureSizes(t *testing.T) {
 	for _, c := range [][2]int{{1, 1}, {3, 2}, {3, 12}, {5, 1}, {5, 4}, {30, 1}, {30, 12}} {
 		s, v := replicated(c[0], c[1]), View{}
@@ -58,17 +60,18 @@ func TestPictureSizes(t *testing.T) {
 	}
 }
 
-// The history lists elections and what happens to replicas, and a new leader is highlighted for a while.
+// TestElections checks that the history lists elections and replica changes, and that a new leader is briefly
+// highlighted.
 func TestElections(t *testing.T) {
 	s, v := replicated(3, 1), View{}
 	v.Update(s)
 	step := func(second int, change func(now *Snapshot, i *meta.Instance), wantEvents, wantShown string) {
 		t.Helper()
-		known := len(v.news)
+		known := len(v.events)
 		s = nextSnapshot(s, second, func(now *Snapshot, m *meta.Module) { change(now, m.Now()) })
 		v.Update(s)
 		var events []string
-		for _, e := range v.news[known:] {
+		for _, e := range v.events[known:] {
 			events = append(events, e.Text)
 		}
 		if got := strings.Join(events, "|"); got != wantEvents {
@@ -110,8 +113,8 @@ func TestElections(t *testing.T) {
 		"◌ Words/0 no quorum")
 }
 
-// A rate needs two samples from the same incarnation of a worker. While a worker does not respond, the backlog is shown
-// as a lower bound.
+// TestMeters checks that a rate requires two samples from the same incarnation of a worker, and that the backlog is
+// shown as a lower bound while a worker is unresponsive.
 func TestMeters(t *testing.T) {
 	m, ms := replicated(3, 1).State.Modules["Words"], meters{}
 	want := func(a *Activity, want string) {

@@ -17,39 +17,40 @@ type View struct {
 	draw.Scroll
 	// Snapshot is the latest snapshot, or nil before the first.
 	Snapshot *Snapshot
-	id       string // the ID of the cluster whose events are in news; changes if the cluster is recreated
-	news     []Event
+	// id identifies the cluster that the events belong to. It changes if the cluster is recreated.
+	id     string
+	events []Event
 
 	// ObjectNumber selects the depot or PState to show, counting from 1. If it is 0, the overview is shown.
 	ObjectNumber int
 	// Object is the latest sample of the selected object, or nil before the first. The caller sets it.
-	Object *Object
-	fell   map[workerKey]bool
-	meters meters
+	Object        *Object
+	failedWorkers map[workerKey]bool
+	meters        meters
 }
 
 // Reset discards the latest snapshot and sample. Call it when a watch starts, so that changes made while nothing was
 // watching are not reported as new events.
 func (v *View) Reset() {
-	v.Snapshot, v.Object, v.fell, v.meters = nil, nil, map[workerKey]bool{}, meters{}
+	v.Snapshot, v.Object, v.failedWorkers, v.meters = nil, nil, map[workerKey]bool{}, meters{}
 }
 
 // Update stores a snapshot, and adds its differences from the previous one to the history.
 func (v *View) Update(s Snapshot) {
 	if s.State != nil && s.State.Cluster != v.id {
 		v.Reset()
-		v.id, v.news = s.State.Cluster, nil
+		v.id, v.events = s.State.Cluster, nil
 	}
 	if s.State != nil && v.Reachable() {
-		v.news = append(v.news, changes(*v.Snapshot, s, v.fell)...)
-		v.news = v.news[max(0, len(v.news)-mostNews):]
+		v.events = append(v.events, diffSnapshots(*v.Snapshot, s, v.failedWorkers)...)
+		v.events = v.events[max(0, len(v.events)-maxEvents):]
 	}
 	v.meters.add(s.Activity)
 	v.Snapshot = &s
 }
 
-// health returns the latest health report of a module's workers. It returns false if there is no report from their
-// current leaders.
+// health returns the latest health report of a module's workers. It returns false if there is no report, or if the
+// workers have changed since the report.
 func (v *View) health(m *meta.Module) (status.Health, bool) {
 	if h, ok := v.Snapshot.Health[m.Name]; ok && !h.Outdated(m) {
 		return h, true
@@ -57,14 +58,14 @@ func (v *View) health(m *meta.Module) (status.Health, bool) {
 	return status.Health{}, false
 }
 
-// evidence returns what is known about a module's workers besides their recorded state.
+// evidence returns live observations of a module's workers, which supplement their state in the metadata.
 func (v *View) evidence(m *meta.Module) status.Evidence {
 	var known *status.Health
 	if h, ok := v.health(m); ok {
 		known = &h
 	}
-	// Without a lead conductor, the recorded worker states may be stale. They are still trusted during an election
-	// among the conductors, which is short.
+	// Treat the recorded worker states as stale if there is no lead conductor to update them. Make an exception while
+	// the conductors are electing a leader, because an election is short.
 	stale := status.Nodes(v.Snapshot.Nodes).NoLeader() && !v.Snapshot.conductorsElecting()
 	return v.meters.refine(known.Evidence(m, stale), m)
 }
@@ -77,7 +78,7 @@ func (v *View) History() []Event {
 	if !v.Reachable() {
 		return nil
 	}
-	return latest(operations(v.Snapshot.State), v.news)
+	return mergeEvents(operations(v.Snapshot.State), v.events)
 }
 
 // Render draws the pane in w by h cells. The last argument is a phrase, such as "in ~/ramaworkshop", that tells the
@@ -95,30 +96,29 @@ func (v *View) Render(w, h int, where string) []string {
 	case v.Snapshot.State == nil:
 		return v.Visible(v.goneLines(v.Snapshot.Err, where, w), w, h)
 	}
-	// The picture's share of the pane is fixed, so that the picture does not change its form when the text below it
-	// grows.
+	// Give the picture a fixed share of the pane, so that its layout does not change when the text below it grows.
 	picture := v.picture(w, h*3/5)
 	happened := v.History()
-	// The besides function returns the height that remains after showing the given number of recent events.
-	besides := func(events int) int {
+	// heightLeft returns the height that remains after showing the given number of recent events.
+	heightLeft := func(events int) int {
 		lines := 0
 		for _, e := range happened[:min(len(happened), events)] {
-			lines += len(newsLines(e, w))
+			lines += len(eventLines(e, w))
 		}
 		if lines == 0 {
 			return h
 		}
 		return max(1, h-1-min(lines, max(h/4, 3)))
 	}
-	most := besides(max(1, h/5))
+	maxRows := heightLeft(max(1, h/5))
 	var rows []string
-	for level := everyWorker; level <= briefly && (rows == nil || len(rows) > most); level++ {
+	for level := everyWorker; level <= briefly && (rows == nil || len(rows) > maxRows); level++ {
 		rows = slices.Concat(picture, v.moduleRows(w, level))
 	}
-	if len(rows) > most { // the current state takes precedence over the history
-		most = besides(1)
+	if len(rows) > maxRows { // shrink the history, because the current state matters more
+		maxRows = heightLeft(1)
 	}
-	lines := v.some(rows, w, most)
+	lines := v.clipRows(rows, w, maxRows)
 	if len(happened) == 0 || h-len(lines) < 2 {
 		return lines
 	}
@@ -126,7 +126,7 @@ func (v *View) Render(w, h int, where string) []string {
 	for i, n := range happened {
 		if room := h - len(lines); room <= 0 {
 			break
-		} else if text := newsLines(n, w); i == 0 || len(text) <= room {
+		} else if text := eventLines(n, w); i == 0 || len(text) <= room {
 			lines = append(lines, text[:min(room, len(text))]...)
 		} else {
 			break
@@ -135,8 +135,8 @@ func (v *View) Render(w, h int, where string) []string {
 	return lines
 }
 
-// The some method returns as many rows as fit in h lines. If rows are omitted, the last line says how many.
-func (v *View) some(rows []string, w, h int) []string {
+// clipRows returns as many rows as fit in h lines. If rows are omitted, the last line says how many.
+func (v *View) clipRows(rows []string, w, h int) []string {
 	if len(rows) <= h {
 		return v.Visible(rows, w, h)
 	}
@@ -151,18 +151,18 @@ func (v *View) some(rows []string, w, h int) []string {
 // goneLines explains why no cluster is shown, and what to do.
 func (v *View) goneLines(why error, where string, w int) []string {
 	if !errors.Is(why, ErrNoCluster) {
-		return draw.Wrap(draw.Capitalize(escaped(why.Error()))+".", w)
+		return draw.Wrap(draw.Capitalize(escapeText(why.Error()))+".", w)
 	}
 	say := "The cluster no longer exists."
 	if v.id == "" {
 		say = "There is no cluster yet."
 	}
 	say += " To start one, run this command " + where + ":"
-	return append(append(draw.Wrap(say, w), ""), typed("ramaworkshop cluster up", w)...)
+	return append(append(draw.Wrap(say, w), ""), commandLines("ramaworkshop cluster up", w)...)
 }
 
-// newsLines draws an event, wrapped to w cells.
-func newsLines(n Event, w int) []string {
+// eventLines draws an event, wrapped to w cells.
+func eventLines(n Event, w int) []string {
 	lead, style := "  ", draw.Muted
 	if n.bad {
 		lead, style = "✗ ", draw.Failure
@@ -176,7 +176,7 @@ func (v *View) Unabridged(w int) []string {
 	lines := slices.Concat(v.picture(w, math.MaxInt), v.moduleRows(w, nothingCut))
 	lines = append(lines, "", draw.Title.Render("History, newest first"))
 	for _, n := range v.History() {
-		lines = append(lines, newsLines(n, w)...)
+		lines = append(lines, eventLines(n, w)...)
 	}
 	return lines
 }

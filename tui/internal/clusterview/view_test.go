@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// Each kind of problem produces one sentence, and a healthy module produces none.
-func TestAils(t *testing.T) {
+// TestDescribeProblems checks that each kind of problem produces one sentence, and a healthy module produces none.
+func TestDescribeProblems(t *testing.T) {
 	words := healthy().State.Modules["Words"]
 	for want, h := range map[string]status.Health{
 		"": {Microbatches: []status.Microbatch{{Topology: "sum", Records: 7}}, Migrations: []status.Migration{{Tasks: 2}}},
@@ -37,18 +37,18 @@ func TestAils(t *testing.T) {
 		}},
 		"topology status is unknown: no answer in 2s": {Silent: "no answer in 2s"},
 	} {
-		if got := strings.Join(ails(words, h), "; "); got != want {
+		if got := strings.Join(describeProblems(words, h), "; "); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}
 	words.Instances[0].Workers[0].State = meta.Down
-	if got := ails(words, status.Health{Silent: "no answer"}); got != nil {
+	if got := describeProblems(words, status.Health{Silent: "no answer"}); got != nil {
 		t.Errorf("that a worker is down is said already, and again: %q", got)
 	}
 }
 
-// All three workers are shown above the history. If they do not fit, the pane shows the number of
-// hidden lines.
+// TestWorkersAreNotCut checks that all three workers are shown above the history. If they do not fit, the pane must
+// show the number of hidden lines.
 func TestWorkersAreNotCut(t *testing.T) {
 	now := healthy()
 	for i, name := range []string{"Monitoring", "Reads"} {
@@ -78,7 +78,7 @@ func TestWorkersAreNotCut(t *testing.T) {
 	}
 }
 
-// The pane shows a module or a worker as running only if it is known to be running.
+// TestClusterConditions checks that the pane shows a module or a worker as running only if it is known to be running.
 func TestClusterConditions(t *testing.T) {
 	shows := func(change func(s *Snapshot, m *meta.Module), wants ...string) {
 		t.Helper()

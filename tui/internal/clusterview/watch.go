@@ -21,11 +21,11 @@ type Cluster interface {
 	Exists() bool
 	// Watch reports the cluster's current state, and then every change, until ctx is cancelled.
 	Watch(ctx context.Context, tell func(Snapshot))
-	// WatchObject reports the contents of the nth depot or PState about once a second, until ctx is cancelled. The index
-	// counts from 0 and wraps around.
+	// WatchObject reports the contents of the nth depot or PState about once a second, until ctx is cancelled. The
+	// index counts from 0 and wraps around.
 	WatchObject(ctx context.Context, n int, tell func(Object))
-	// Changes returns a channel that signals changes to the cluster, including appends. The channel is closed after ctx is
-	// cancelled.
+	// Changes returns a channel that signals changes to the cluster, including appends. The channel is closed after ctx
+	// is cancelled.
 	Changes(ctx context.Context) <-chan struct{}
 }
 
@@ -42,7 +42,7 @@ type Snapshot struct {
 	Activity *Activity
 	// WebUI is the URL of the web UI, or "" if it is unknown.
 	WebUI string
-	// Partitioned lists the running nodes that are cut off from the others.
+	// Partitioned lists the running nodes that cannot reach the other nodes.
 	Partitioned []string
 }
 
@@ -62,13 +62,14 @@ func (f Local) Exists() bool {
 		return false
 	}
 	nodes, err := c.Nodes()
-	return len(nodes) > 0 || err != nil // the pane reports why a cluster is unreadable
+	// An unreadable cluster counts as existing, so that the pane can show the error.
+	return len(nodes) > 0 || err != nil
 }
 
 const (
-	lookAgain  = 500 * time.Millisecond // the delay before reconnecting
-	askNodes   = time.Second            // the interval for polling membership, which can change without a new state
-	nodeSilent = 3 * time.Second        // the timeout after which another node is asked
+	reconnectDelay = 500 * time.Millisecond // the delay before reconnecting
+	nodesInterval  = time.Second            // membership is polled, as it can change without a new state version
+	nodeTimeout    = 3 * time.Second        // how long to wait for a node before trying another
 )
 
 // Watch implements Cluster.
@@ -76,18 +77,18 @@ func (f Local) Watch(ctx context.Context, tell func(Snapshot)) {
 	for ctx.Err() == nil {
 		answered := false
 		err := f.watchAny(ctx, func(s Snapshot) { answered = true; tell(s) })
-		// Report the error only if the node has never responded. Otherwise, try another node first.
+		// Report the error only if this attempt produced no snapshot. Otherwise, try another node first.
 		if !answered && ctx.Err() == nil {
 			tell(Snapshot{At: time.Now(), Err: err})
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(lookAgain):
+		case <-time.After(reconnectDelay):
 		}
 	}
 }
 
-// watchAny watches through a running node, until that node stops responding or is partitioned.
+// watchAny watches the cluster through any running node, until that node stops responding or is partitioned.
 func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
 	address, err := f.address()
 	if err != nil {
@@ -98,8 +99,8 @@ func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	healths, activities := make(chan map[string]status.Health), make(chan *Activity)
-	asking.Go(func() { poll(ctx, address, askHealth, sampleHealth, healths) })
-	asking.Go(func() { poll(ctx, address, askActivity, sampleActivity, activities) })
+	asking.Go(func() { poll(ctx, address, healthInterval, sampleHealth, healths) })
+	asking.Go(func() { poll(ctx, address, activityInterval, sampleActivity, activities) })
 	return watchNode(ctx, address, healths, activities, func(s Snapshot) {
 		nodes := f.nodes()
 		for _, n := range nodes {
@@ -109,7 +110,8 @@ func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
 			if n.HTTP != "" {
 				s.WebUI = "http://" + n.HTTP
 			}
-			// A partitioned node would report all the others as failed, so Watch must choose another.
+			// Stop watching through a partitioned node if a healthy node exists. The partitioned node would report all
+			// other nodes as failed.
 			if n.Cut && slices.ContainsFunc(nodes, func(o *local.Node) bool { return o.PID != 0 && !o.Paused && !o.Cut }) {
 				cancel()
 			}
@@ -163,7 +165,7 @@ func watchNode(
 			q.After = seen.State.Version
 		}
 	})
-	again := time.NewTicker(askNodes)
+	again := time.NewTicker(nodesInterval)
 	defer again.Stop()
 	var seen *api.Seen
 	for now, told := (Snapshot{}), (Snapshot{}); ; {
@@ -177,11 +179,11 @@ func watchNode(
 		case now.Activity = <-activities:
 		case <-again.C:
 		}
-		once, end := context.WithTimeout(ctx, nodeSilent)
+		once, end := context.WithTimeout(ctx, nodeTimeout)
 		now.Nodes, err = node.Nodes(once)
 		if err == nil && seen != nil {
 			if seen.Observed != 0 || status.Nodes(now.Nodes).NoLeader() {
-				seen = observed(once, node, seen)
+				seen = refreshObservations(once, node, seen)
 			}
 			now.State = seen.State
 		}
@@ -198,16 +200,15 @@ func watchNode(
 	}
 }
 
-// The observed function asks the node for its current view of the state in was. It returns was itself if the request
-// fails, the version has changed or nothing differs.
+// refreshObservations fetches the node's current view of the state version in prev. It returns prev itself if the
+// request fails, if the version has changed, or if nothing differs.
 //
-// Waiting for a newer version is not enough. While the cluster has no leader, the node observes workers stopping and
-// restarting, but the version stays the same. Shortly after an election the node drops these observations, again
-// without a new version.
-func observed(ctx context.Context, node *api.Client, was *api.Seen) *api.Seen {
+// This polling is necessary because a node's view can change without a new version. While the cluster has no leader,
+// the node adds its own observations of workers that stop and restart. Shortly after an election, it drops them again.
+func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
-	if err != nil || seen.State.Version != was.State.Version || reflect.DeepEqual(seen, was) {
-		return was
+	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {
+		return prev
 	}
 	return seen
 }

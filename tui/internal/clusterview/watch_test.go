@@ -33,7 +33,7 @@ func (n *fakeNode) State(ctx context.Context, _ *api.StateQuery) (*api.Seen, err
 
 func (n *fakeNode) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) { return n.nodes, nil }
 
-// The watch reports each new state, and returns an error when the node stops.
+// TestWatchNode checks that the watch reports each new state, and returns an error when the node stops.
 func TestWatchNode(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -86,13 +86,15 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// A node keeps its observations for a moment after a leader is elected, and drops them without a new version.
+// TestWatchNodeDropsObservations checks that the watch notices when a node drops its own observations of workers. A
+// node does so shortly after an election, without changing the state version.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)
 }
 
-// watchUnversionedChange checks that a watch notices a change that follows a state with the given observations.
+// watchUnversionedChange checks that a watch notices a state change that keeps the same version. The arguments set
+// whether the node is the leader, and its initial api.Seen.Observed.
 func watchUnversionedChange(t *testing.T, leads bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -122,7 +124,7 @@ func watchUnversionedChange(t *testing.T, leads bool, observations uint32) {
 	}
 }
 
-// A missing cluster is reported immediately.
+// TestFolderWithoutCluster checks that a missing cluster is reported immediately.
 func TestFolderWithoutCluster(t *testing.T) {
 	f := Local{Dir: t.TempDir()}
 	if f.Exists() {

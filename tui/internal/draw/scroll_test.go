@@ -6,7 +6,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// Horizontal scrolling moves only the blocks that are too wide.
+// TestTextStaysInPlace checks that horizontal scrolling moves only the blocks that are too wide.
 func TestTextStaysInPlace(t *testing.T) {
 	s := Scroll{Left: 4}
 	got := s.VisibleText([]string{"some text", "", "a picture ", "that is too wide for it", "", "more text"}, 10, 6)

@@ -11,33 +11,33 @@ import (
 type Selection struct {
 	// Row is the index of the selected row.
 	Row int
-	// Focused reports whether the pane has the focus. The selection is marked only then.
+	// Focused reports whether the pane has the focus. Only a focused pane marks its selection.
 	Focused bool
-	// chosen is set if the user selected the row. Otherwise only the current entry's row is marked,
-	// because a mark elsewhere would suggest that something happened there.
-	chosen bool
-	here   int // the row of the current entry, or -1
+	// userSelected is set if the user selected the row. Until then, only the current entry's row is marked, because a
+	// mark on another row would suggest that the entry affected that row.
+	userSelected bool
+	entryRow     int // the row of the current entry, or -1
 
 	at    int    // 1 + the journal position for which Row was selected
-	shown [2]int // the selected row and the pane's height when the row was last scrolled into view
+	shown [2]int // Row and the pane's height when Row was last scrolled into view
 }
 
 // Move moves the selection down by d rows, or up if d is negative.
 func (p *Selection) Move(d int) {
-	if first := !p.chosen && p.here < 0; !first || d < -1 || d > 1 {
+	if first := !p.userSelected && p.entryRow < 0; !first || d < -1 || d > 1 {
 		p.Row += d
 	}
-	p.chosen = true
+	p.userSelected = true
 }
 
-// Follow updates the selection for journal position n, and scrolls the selected row into view. total is the number of
-// rows, and h is the number of visible rows. The parameter named here is the row of the current entry, or -1.
-func (p *Selection) Follow(s *Scroll, n, here, total, h int) {
-	p.here = here
+// Follow updates the selection for journal position n, and scrolls the selected row into view. entryRow is the row of
+// the current entry, or -1. The pane has total rows, of which h are visible.
+func (p *Selection) Follow(s *Scroll, n, entryRow, total, h int) {
+	p.entryRow = entryRow
 	if p.at != n+1 {
-		p.at, p.chosen = n+1, false
-		if here >= 0 {
-			p.Row = here
+		p.at, p.userSelected = n+1, false
+		if entryRow >= 0 {
+			p.Row = entryRow
 		}
 	}
 	p.Row = max(0, min(p.Row, total-1))
@@ -48,18 +48,18 @@ func (p *Selection) Follow(s *Scroll, n, here, total, h int) {
 	}
 }
 
-// Mark marks the selection in the visible rows, which start at row top. The parameter named here is the row of the
-// current entry. If that row is not the selected one, it gets EntryGlyph.
-func (p *Selection) Mark(rows []string, top, here int) []string {
-	if !p.Focused || !p.chosen || p.Row == here {
+// Mark marks the selection in the visible rows, which start at row top. entryRow is the row of the current entry. It is
+// marked with EntryGlyph if a different row is selected.
+func (p *Selection) Mark(rows []string, top, entryRow int) []string {
+	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows
 	}
-	if i := here - top; i >= 0 && i < len(rows) && marked(rows[i], HereGlyph) {
+	if i := entryRow - top; i >= 0 && i < len(rows) && hasMark(rows[i], HereGlyph) {
 		rows[i] = Current.Render(EntryGlyph) + DropLeft(rows[i], 1)
 	}
 	if i := p.Row - top; i >= 0 && i < len(rows) {
 		lead := Current.Render(HereGlyph) + " "
-		if marked(rows[i], "  ") {
+		if hasMark(rows[i], "  ") {
 			rows[i] = lead + DropLeft(rows[i], 2)
 		} else {
 			rows[i] = lead + rows[i]
@@ -68,7 +68,7 @@ func (p *Selection) Mark(rows []string, top, here int) []string {
 	return rows
 }
 
-// marked reports whether a row begins with a mark.
-func marked(row, with string) bool {
+// hasMark reports whether a styled row begins with the given mark.
+func hasMark(row, with string) bool {
 	return strings.HasPrefix(ansi.Strip(ansi.Truncate(row, 2, "")), with)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// Paths are not broken at their hyphens.
+// TestWrap checks that paths are not broken at their hyphens.
 func TestWrap(t *testing.T) {
 	if got := tuitest.PlainLines(Wrap("run ~/a-b/c-d.go -v \x1b[1m--x\x1b[0m", 14)); got != "run\n~/a-b/c-d.go\n-v --x" {
 		t.Errorf("got\n%s", got)
@@ -20,7 +20,7 @@ func TestClean(t *testing.T) {
 	}
 }
 
-// Truncated text ends with an ellipsis.
+// TestAtMost checks that truncated text ends with an ellipsis.
 func TestAtMost(t *testing.T) {
 	lines := []string{"one two", "three", "four"}
 	for n, want := range map[int]string{0: "", 1: "one two…", 2: "one two|three …", 3: "one two|three|four"} {

@@ -16,10 +16,10 @@ import (
 //
 // If the terminal reports its background colour, each colour is computed to contrast with it. Otherwise the theme uses
 // the terminal's own sixteen colours.
-type Theme [256]string // by ink: the parameters of a colour sequence
+type Theme [256]string // SGR colour parameters, indexed by ink
 
-// ink is a placeholder for a semantic colour. Its value is a similar palette colour, which shows if
-// no theme is applied.
+// ink is a placeholder for a semantic colour. Its value is a similar colour of the 256-colour palette, which serves as
+// a fallback if no theme is applied.
 type ink = ansi.IndexedColor
 
 // pigment defines how the colour of an ink is computed.
@@ -52,7 +52,7 @@ func NewTheme(p colorprofile.Profile, ground color.Color) *Theme {
 		case p <= colorprofile.ANSI:
 			t[i] = g.basic[2]
 		case i != inkMarked:
-			t[i] = g.on(under, p)
+			t[i] = g.paramsOn(under, p)
 		}
 	}
 	return t
@@ -63,21 +63,24 @@ func NewTheme(p colorprofile.Profile, ground color.Color) *Theme {
 func mark(ground colorful.Color, p colorprofile.Profile) (under colorful.Color, params string) {
 	c := p.Convert(withContrast(pigments[inkMarked], ground, pigments[inkMarked].contrast))
 	under, _ = colorful.MakeColor(c)
-	if got := contrast(under, ground); got > 1.5 || got < 1.05 || most(under) < 8 || isDark(under) != isDark(ground) {
+	if got := contrast(under, ground); got > 1.5 || got < 1.05 || maxContrast(under) < 8 ||
+		isDark(under) != isDark(ground) {
 		return ground, ""
 	}
 	return under, parameters(48, c)
 }
 
-// The on method returns the SGR parameters for a text colour that is legible on the given background. The colour is
-// also legible on any background that contrasts more with it.
-func (g pigment) on(ground colorful.Color, p colorprofile.Profile) string {
-	least := min(g.contrast, most(ground))
+// paramsOn returns the SGR parameters for a text colour that is legible on the given background, and therefore on any
+// background that gives more contrast.
+func (g pigment) paramsOn(ground colorful.Color, p colorprofile.Profile) string {
+	least := min(g.contrast, maxContrast(ground))
 	want := least
 	if isDark(ground) {
-		want = min(1.5*least, most(ground)) // light text on a dark background looks thinner
+		// Add contrast, because light text on a dark background looks thinner.
+		want = min(1.5*least, maxContrast(ground))
 	}
-	for ; ; want *= 1.05 { // the nearest of 256 colours may have too little contrast
+	// Raise the target until the result is legible, because rounding to 256 colours can reduce the contrast.
+	for ; ; want *= 1.05 {
 		c := p.Convert(withContrast(g, ground, want))
 		if got, _ := colorful.MakeColor(c); contrast(got, ground) >= least-0.01 || want > 21 {
 			return parameters(38, c)
@@ -113,8 +116,8 @@ func isDark(c color.Color) bool {
 	return contrast(colorful.Color{R: 1, G: 1, B: 1}, g) >= contrast(colorful.Color{}, g)
 }
 
-// The most function returns the highest possible contrast with a background.
-func most(ground colorful.Color) float64 {
+// maxContrast returns the highest possible contrast with a background.
+func maxContrast(ground colorful.Color) float64 {
 	return max(contrast(colorful.Color{R: 1, G: 1, B: 1}, ground), contrast(colorful.Color{}, ground))
 }
 
@@ -168,7 +171,7 @@ func (t *Theme) Apply(s string) string {
 	return b.String()
 }
 
-// replace replaces the inks in the parameters of a sequence.
+// replace substitutes the theme's colours for the inks in the parameters of one SGR sequence.
 func (t *Theme) replace(params string) string {
 	var out []string
 	ps := strings.Split(params, ";")
@@ -189,8 +192,8 @@ func (t *Theme) replace(params string) string {
 	return strings.Join(out, ";")
 }
 
-// ParseBackground returns the background colour given by a value of the environment variable COLORFGBG, or nil. The
-// variable helps with terminals that do not answer a query for their background.
+// ParseBackground parses a value of the environment variable COLORFGBG, and returns its background colour or nil. The
+// variable is a fallback for terminals that do not report their background colour.
 func ParseBackground(colorfgbg string) color.Color {
 	n, err := strconv.Atoi(colorfgbg[strings.LastIndexByte(colorfgbg, ';')+1:])
 	switch {

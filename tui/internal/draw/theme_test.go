@@ -53,7 +53,7 @@ func selected(t fataler, params string, ground colorful.Color) colorful.Color {
 
 type fataler interface{ Fatalf(string, ...any) }
 
-// All text is legible on every background, including on highlighted lines and with reduced
+// TestContrast checks that all text is legible on every background, including on highlighted lines and with reduced
 // palettes.
 func TestContrast(t *testing.T) {
 	least := map[ink]float64{inkQuiet: 3, inkLine: 1.3} // borders need less contrast than text
@@ -81,10 +81,10 @@ func TestContrast(t *testing.T) {
 		ground, _ := colorful.Hex(hex)
 		for _, p := range []colorprofile.Profile{colorprofile.ANSI256, colorprofile.TrueColor} {
 			th := NewTheme(p, ground)
-			check(t, th, ground, most(ground))
+			check(t, th, ground, maxContrast(ground))
 			if th[inkMarked] != "" {
 				marked := selected(t, th[inkMarked], ground)
-				check(t, th, marked, most(marked))
+				check(t, th, marked, maxContrast(marked))
 			}
 		}
 	})
@@ -95,7 +95,7 @@ func TestContrast(t *testing.T) {
 	})
 }
 
-// The first key colours are distinct from each other and from the semantic colours.
+// TestKeyColorsDiffer checks that the first key colours are distinct from each other and from the semantic colours.
 func TestKeyColorsDiffer(t *testing.T) {
 	for _, hex := range []string{"#000000", "#1e1e1e", "#ffffff", "#fdf6e3"} {
 		ground, _ := colorful.Hex(hex)
@@ -114,7 +114,7 @@ func TestKeyColorsDiffer(t *testing.T) {
 	}
 }
 
-// Apply replaces inks and nothing else.
+// TestThemeDraws checks that Apply replaces inks and nothing else.
 func TestThemeDraws(t *testing.T) {
 	th := NewTheme(colorprofile.ANSI, nil)
 	for in, want := range map[string]string{
@@ -136,7 +136,7 @@ func TestThemeDraws(t *testing.T) {
 	}
 }
 
-func TestGroundOf(t *testing.T) {
+func TestParseBackground(t *testing.T) {
 	for s, want := range map[string]color.Color{
 		"": nil, "default;default": nil, "15;0": color.Black, "0;15": color.White, "0;default;15": color.White,
 		"0;7": color.White, "7;8": color.Black, "x": nil, "0;99": nil,

@@ -29,15 +29,16 @@ func WrapCode(text string, w int, isGo bool) string {
 	return strings.Join(out, "\n")
 }
 
-// isDiagram reports whether wrapping would destroy a text: it is drawn with lines, or has three or more columns.
+// isDiagram reports whether text contains box-drawing characters or has at least three columns. Wrapping would destroy
+// the layout of such text.
 func isDiagram(text string) bool {
 	return BoxDrawing.MatchString(text) || len(threeColumns.FindAllString(text, 2)) == 2
 }
 
 var threeColumns = regexp.MustCompile(`\S  +\S(.*\S)?  +\S.*`)
 
-// WrapCommand breaks a shell command into lines with continuation backslashes, so that it can be typed as shown. A line
-// is wider than w only if a single word is.
+// WrapCommand breaks a shell command into lines with continuation backslashes, so that it can be typed as shown. Words
+// are never split, so a long word can make a line wider than w.
 func WrapCommand(l string, w int) []string {
 	lead := Spaces(leadOf(l))
 	next := lead
@@ -91,8 +92,8 @@ func typedWords(s string) []string {
 	return append(out, word)
 }
 
-// foldLine wraps a line of Go or a value, preferably after a comma and outside strings. Continuation lines are
-// indented, and those of a comment start with "//".
+// foldLine wraps a line of Go code or a formatted value, preferably after a comma and outside strings. Continuation
+// lines are indented. A wrapped comment repeats "//" on each line.
 func foldLine(l string, w int) []string {
 	var out []string
 	lead := leadOf(l)

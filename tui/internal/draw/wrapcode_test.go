@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Code that is too wide is wrapped in the usual style of its language.
+// TestFoldCode checks that code that is too wide is wrapped in the usual style of its language.
 func TestFoldCode(t *testing.T) {
 	for _, c := range []struct {
 		name, text string

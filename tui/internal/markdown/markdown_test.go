@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// Code and diagrams keep their line breaks, lists have hanging indents, and no text is lost.
+// TestMarkdown checks that code and diagrams keep their line breaks, lists have hanging indents, and no text is lost.
 func TestMarkdown(t *testing.T) {
 	text := "# Title\n\nSome *text* with `code` in it, long enough to be wrapped here.\n\n" +
 		"- an item that is long enough to be wrapped\n- another\n\n2. second\n\n   more of it\n\n" +
@@ -42,7 +42,7 @@ end`
 	}
 }
 
-// Escapes and HTML-like text are shown literally, and a block quote keeps its left border.
+// TestProse checks that escapes and HTML-like text are shown literally, and a block quote keeps its left border.
 func TestProse(t *testing.T) {
 	text := "# A `*k1` of *some* **size**\n\n\\*no star\\* &lt;b&gt; and <b>tag</b>, 3 < 4, [the page](https://x.org/a)\n\n" +
 		"> a quote that is long enough to be wrapped\n>\n> 3. third\n> 4. fourth\n\n" +
@@ -72,7 +72,7 @@ https://x.org/a
 	}
 }
 
-// Paths wrap after a slash, and hyphenated words are not split, regardless of styles.
+// TestWrapKeepsWords checks that paths wrap after a slash, and hyphenated words are not split, regardless of styles.
 func TestWrapKeepsWords(t *testing.T) {
 	const path = "~/ramaworkshop/06-todo-app/create-user/main.go"
 	for _, c := range []struct {

@@ -31,15 +31,15 @@ func PlainText(text string) string {
 // markOfLine matches the marker of a heading, block quote or list item.
 var markOfLine = regexp.MustCompile(`^(#+|>|[-*+]) +`)
 
-// stripInline writes a line without its inline markup. code is set if the line starts inside a code
-// span, and the result reports whether it ends inside one.
-func stripInline(b *strings.Builder, l string, code bool) bool {
+// stripInline writes a line without its inline markup. inCode is set if the line starts inside a code span. The result
+// reports whether the line ends inside a code span.
+func stripInline(b *strings.Builder, l string, inCode bool) bool {
 	table := strings.HasPrefix(l, "|")
 	for i := 0; i < len(l); i++ {
 		switch c := l[i]; {
 		case c == '`':
-			code = !code
-		case code:
+			inCode = !inCode
+		case inCode:
 			b.WriteByte(c)
 		case c == '\\' && i+1 < len(l) && strings.IndexByte("\\`*_|<>[]#", l[i+1]) >= 0:
 			i++
@@ -51,5 +51,5 @@ func stripInline(b *strings.Builder, l string, code bool) bool {
 			b.WriteByte(c)
 		}
 	}
-	return code
+	return inCode
 }

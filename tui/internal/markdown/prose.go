@@ -19,9 +19,9 @@ import (
 
 var markdownParser = goldmark.New(goldmark.WithExtensions(extension.Table)).Parser()
 
-// prose renders paragraphs, headings, tables and block quotes that goldmark has parsed. An existing terminal renderer
-// such as Glamour would initialize highlighters for 250 languages, which would delay every start of the program and of
-// its child processes.
+// prose renders paragraphs, headings, tables and block quotes that goldmark has parsed. It is used instead of a library
+// such as Glamour, which would initialize highlighters for 250 languages at every start of the program and its child
+// processes.
 type prose struct {
 	src   []byte
 	marks bool // if set, code spans keep their backticks

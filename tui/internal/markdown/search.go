@@ -23,10 +23,10 @@ type Search struct {
 }
 
 // Occurrence is one match. It has several parts if it spans a line break.
-type Occurrence []stretch
+type Occurrence []span
 
-// stretch is a part of a line, in cells.
-type stretch struct{ line, from, to int }
+// span is a range of cells within one line.
+type span struct{ line, from, to int }
 
 // Find searches lines that were rendered for width w. It does nothing if the last search had the same width.
 func (m *Search) Find(lines []string, w int) {
@@ -73,7 +73,7 @@ func placesOf(texts []string, starts []int, from, to int) Occurrence {
 		lead := draw.Width(texts[i][:strings.Index(texts[i], text)])
 		a, b := max(0, from-starts[i]), min(len(text), to-starts[i])
 		if a < b {
-			out = append(out, stretch{i, lead + draw.Width(text[:a]), lead + draw.Width(text[:b])})
+			out = append(out, span{i, lead + draw.Width(text[:a]), lead + draw.Width(text[:b])})
 		}
 	}
 	return out
@@ -87,7 +87,7 @@ func (m *Search) Line() int {
 	return -1
 }
 
-// SelectFrom selects the first match on or after a line, or the first match of all if there is none.
+// SelectFrom selects the first match on or after a line. If there is none, it wraps around to the first match.
 func (m *Search) SelectFrom(line int) {
 	m.at = 0
 	for i, p := range m.Matches {

@@ -7,7 +7,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// A phrase is found across styles and line breaks, and highlighting does not change the text.
+// TestSearch checks that a phrase is found across styles and line breaks, and highlighting does not change the text.
 func TestSearch(t *testing.T) {
 	text := []string{"  \x1b[1mone\x1b[m two", "", "    Three four", "one  ONE"}
 	for word, want := range map[string]string{

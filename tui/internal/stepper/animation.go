@@ -8,23 +8,23 @@ import (
 
 // Limits of an animation.
 const (
-	mostSteps  = 100 // the longest jump, in entries, that is animated
-	mostFlying = 16  // the number of messages that are animated at once
+	maxAnimatedSteps = 100 // the longest jump, in entries, that is animated
+	mostFlying       = 16  // the maximum number of messages animated at once
 )
 
-// Animation shows messages moving between the rows (lanes) of their tasks, after the user has stepped over them. It has
-// no timer: the caller schedules each call of Advance.
+// Animation shows messages moving from the sending task's row to the receiving task's row when the user steps forward.
+// It has no timer: the caller schedules each call of Advance.
 type Animation struct {
 	of *Travel
 	at int // the journal position that Follow last recorded
-	// Seq numbers the animations, so that Advance can ignore a tick for an earlier one.
+	// Seq is the current animation's sequence number. Advance uses it to ignore ticks for earlier animations.
 	Seq           int
-	frame, frames int // equal when the animation has finished
-	sent          []flying
+	frame, frames int // the current frame and the number of frames
+	sent          []animatedMessage
 }
 
-// A flying value is one message of an animation.
-type flying struct {
+// A animatedMessage value is one message of an animation.
+type animatedMessage struct {
 	entry    *journal.Entry
 	from, to int
 }
@@ -36,20 +36,20 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 func (f *Animation) Len() int { return len(f.sent) }
 
 // Follow records the position of t. It cancels the running animation if the position has changed or cancel is set. It
-// returns the previous position, and whether t has moved forward by few enough entries to animate them.
+// returns the previous position, and whether the move was a forward step short enough to animate.
 func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
 	from, same := f.at, f.of == t
 	f.of, f.at = t, t.Pos
 	if cancel || !same || from != f.at {
 		f.frame, f.frames, f.sent = 0, 0, nil
 	}
-	return from, same && f.at > from && f.at-from <= mostSteps
+	return from, same && f.at > from && f.at-from <= maxAnimatedSteps
 }
 
 // Start begins an animation of the messages sent between the given position and the position that Follow last recorded.
 // It reports whether there is anything to animate.
 func (f *Animation) Start(from, frames int) bool {
-	if f.sent = f.of.sent(from, f.at); len(f.sent) == 0 || frames < 2 {
+	if f.sent = f.of.messagesSent(from, f.at); len(f.sent) == 0 || frames < 2 {
 		return false
 	}
 	f.frames = frames
@@ -78,15 +78,15 @@ func (f *Animation) has(e *journal.Entry) bool {
 	return false
 }
 
-// The sent method returns the messages sent between tasks in a range of positions. It keeps at most the latest
-// mostFlying messages.
-func (t *Travel) sent(from, to int) []flying {
-	var out []flying
+// messagesSent returns the messages sent between tasks in a range of positions, limited to the latest
+// mostFlying.
+func (t *Travel) messagesSent(from, to int) []animatedMessage {
+	var out []animatedMessage
 	for n := to; n > from && len(out) < mostFlying; n-- {
 		e := t.All[n-1]
-		f := flying{e, e.Task, e.To}
+		f := animatedMessage{e, e.Task, e.To}
 		if e.Kind == journal.Append {
-			f = flying{e, t.Visible.sender(e), e.Task}
+			f = animatedMessage{e, t.Visible.sender(e), e.Task}
 		}
 		if (e.Kind == journal.Hop || e.Kind == journal.Append) && f.from >= 0 && f.from != f.to {
 			out = append(out, f)
@@ -95,9 +95,9 @@ func (t *Travel) sent(from, to int) []flying {
 	return out
 }
 
-// The over method returns one element for each visible lane: the message that is passing that lane, or nil.
-func (f *Animation) over(lanes []int) []*flying {
-	out := make([]*flying, len(lanes))
+// The over method returns, for each visible lane, the message that is currently passing it, or nil.
+func (f *Animation) over(lanes []int) []*animatedMessage {
+	out := make([]*animatedMessage, len(lanes))
 	if !f.Running() {
 		return out
 	}

@@ -9,7 +9,7 @@ import (
 
 // This file draws the activity charts and the progress bar of a run.
 
-// rate holds the frequency of one kind of entry for each cell of a chart of the whole run.
+// rate is the data of one chart: the frequency of one kind of entry over the whole run, with a value for each cell.
 type rate struct {
 	kind  journal.Kind
 	cells []int
@@ -29,15 +29,15 @@ var ratedKinds = []struct {
 	name string
 }{{journal.Append, "records"}, {journal.Event, "events"}, {journal.Write, "writes"}}
 
-// A chart needs at least leastInCell entries per cell, or it shows only spikes. For smoothing, each cell includes
-// neighbouring entries until it covers about calmInCell entries.
+// A chart needs at least minEntriesPerCell entries per cell, because with fewer it would show only spikes. To smooth
+// the chart, each cell also counts neighbouring entries, about smoothingWindow entries in total.
 const (
-	leastInCell = 4
-	calmInCell  = 16
+	minEntriesPerCell = 4
+	smoothingWindow   = 16
 )
 
 // The curved method reports whether a run is long enough for a chart of w cells.
-func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= leastInCell*w }
+func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= minEntriesPerCell*w }
 
 func newRates(t *Travel, w int) rates {
 	r := rates{of: t, width: w, all: make([]rate, len(ratedKinds))}
@@ -45,7 +45,7 @@ func newRates(t *Travel, w int) rates {
 		return r
 	}
 	n := len(t.All)
-	around := calmInCell * w / max(1, n) / 2
+	around := smoothingWindow * w / max(1, n) / 2
 	for i := range r.all {
 		r.all[i] = rate{kind: ratedKinds[i].kind, cells: make([]int, w)}
 	}
@@ -69,7 +69,7 @@ func newRates(t *Travel, w int) rates {
 
 var levels = []rune("▁▂▃▄▅▆▇")
 
-// chart draws a rate over the whole run: the past, a marker at the given cell, and the future.
+// chart draws the rate over the whole run, and marks the given cell as the current position.
 func (r rate) chart(here int) string {
 	var before, after strings.Builder
 	for i, n := range r.cells {
@@ -99,7 +99,7 @@ func (t *Travel) PositionAt(x, w int) int {
 	return min(len(t.All), (x*len(t.All)+(w-1)/2)/max(1, w-1))
 }
 
-// ProgressBar draws a rule of w cells that is bold up to the position.
+// ProgressBar draws a horizontal line of w cells that is bold up to the current position.
 func (t *Travel) ProgressBar(w int) string {
 	n := t.Pos * w / max(1, len(t.All))
 	if n == 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// Every kind of entry has a one-line description.
+// TestDescribe checks that every kind of entry has a one-line description.
 func TestDescribe(t *testing.T) {
 	for k := journal.Launch; k <= journal.Rewritten; k++ {
 		s := Entries{{ID: 1, Kind: k, Module: "M", Object: "$$p", Topology: "t", Text: "a\nb", Why: "HashPartition", Key: "k"}}
@@ -21,13 +21,14 @@ func TestDescribe(t *testing.T) {
 	if got := (Describer{}).hop(h); got != `HashPartition *k1 = "a" → task 11` {
 		t.Errorf("got %q", got)
 	}
-	h.Vals[1], h.To = "a", 3 // the key could be either variable
+	// Check that no variable is named if two variables have the key's value.
+	h.Vals[1], h.To = "a", 3
 	if got := (Describer{}).hop(h); got != `HashPartition "a" → task 3 (same task)` {
 		t.Errorf("got %q", got)
 	}
 }
 
-// Adding an element that is already in a set changes nothing.
+// TestSetWrites checks the descriptions of writes to a set, including the addition of an existing element.
 func TestSetWrites(t *testing.T) {
 	e := journal.Entry{Kind: journal.Write, Object: "$$s", Path: []any{"x"}, Container: journal.InSet}
 	joins, again, leaves := e, e, e
@@ -41,7 +42,8 @@ func TestSetWrites(t *testing.T) {
 	}
 }
 
-// The description of a write shows the changed part of a value, however large the rest is.
+// TestChangedWithin checks that the description of a write shows the changed part of a value, even if the value is
+// large.
 func TestChangedWithin(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ old, now, want string }{
@@ -67,8 +69,8 @@ func TestChangedWithin(t *testing.T) {
 	}
 }
 
-// Query events are labelled as such, even after hops. An event's cause comes first, so that it is
-// not truncated.
+// TestEventsOfQueries checks that query events are labelled as queries even after hops, and that a description starts
+// with the event's cause, so that the cause is not truncated.
 func TestEventsOfQueries(t *testing.T) {
 	t.Parallel()
 	s := Entries(tuitest.Journal(2,

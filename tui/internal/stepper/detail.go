@@ -28,7 +28,9 @@ func (h taskBranch) Label() string {
 type recordLabel struct{ *journal.Record }
 
 // Label implements valueview.Labeler.
-func (r recordLabel) Label() string { return "#" + strconv.Itoa(int(r.Offset)) + " " + fate(*r.Record) }
+func (r recordLabel) Label() string {
+	return "#" + strconv.Itoa(int(r.Offset)) + " " + recordGlyph(*r.Record)
+}
 
 // PartitionsOutline returns an outline of the records and queued events of each task, opened at the selected task.
 func PartitionsOutline(s Describer, m *journal.Module, selected int) *valueview.Outline {
@@ -122,8 +124,8 @@ func recordBranches(d *journal.Depot, task int) []valueview.Branch {
 // OlderRecords returns the notice that n older records of a depot partition are not shown.
 func OlderRecords(n int) string { return plural.Count(n, "older record") + " not shown" }
 
-// fate returns the glyph for a record's processing status.
-func fate(r journal.Record) string {
+// recordGlyph returns the glyph for a record's processing status.
+func recordGlyph(r journal.Record) string {
 	switch {
 	case r.Skipped:
 		return draw.Muted.Render(draw.SkipGlyph) + " "

@@ -24,13 +24,13 @@ type FaultRuns struct {
 	Fork int
 	// Runs holds the results of the two runs.
 	Runs [2]Ran
-	// Journals holds their entries.
+	// Journals holds the journal entries of the two runs.
 	Journals [2]Entries
 	// Command is the shell command that reproduces the run with the fault.
 	Command string
 	// Rows aligns the entries of the two runs.
 	Rows []AlignedRow
-	hit  *journal.Entry // the append of the affected record, or nil
+	hit  *journal.Entry // the append entry of the record that the fault affected, or nil
 	// Differences lists the locations at which the final PStates differ.
 	Differences []Difference
 	// SamePStates lists the PStates that end up identical.
@@ -40,27 +40,27 @@ type FaultRuns struct {
 	Outcome []string
 }
 
-// NewFaultRuns compares two runs. The first is the original. The second is a rerun in which fault f was injected at the
-// given position.
-func NewFaultRuns(was, is Ran, f sched.Fault, at int) *FaultRuns {
+// NewFaultRuns compares an original run with a rerun in which fault f was injected at the given position.
+func NewFaultRuns(original, rerun Ran, f sched.Fault, at int) *FaultRuns {
 	fs := &FaultRuns{
-		fault: f, Fork: at, Runs: [2]Ran{was, is}, Journals: [2]Entries{was.Journal, is.Journal},
-		Command: was.Repeat.CommandWith(was.Repeat.FaultsWith(f)), Rows: align(was.Journal, is.Journal),
+		fault: f, Fork: at, Runs: [2]Ran{original, rerun}, Journals: [2]Entries{original.Journal, rerun.Journal},
+		Command: original.Repeat.CommandWith(original.Repeat.FaultsWith(f)),
+		Rows:    align(original.Journal, rerun.Journal),
 	}
 	fs.hit = fs.Journals[Original].record(fs.Journals[Original].ByID(int64(at)))
-	if fs.cut = was.Repeat.Truncated() != "" || is.Repeat.Truncated() != ""; fs.cut {
-		fs.cutRows()
+	if fs.cut = original.Repeat.Truncated() != "" || rerun.Repeat.Truncated() != ""; fs.cut {
+		fs.trimUnpairedRows()
 	} else {
 		fs.compareEnds()
 		fs.nearestFirst()
 	}
-	fs.Outcome = fs.tell()
+	fs.Outcome = fs.describeOutcome()
 	return fs
 }
 
-// cutRows drops trailing entries that only one run has, because the other journal may just be
-// truncated.
-func (f *FaultRuns) cutRows() {
+// trimUnpairedRows drops trailing entries that only one run has. They may be missing from the other run only because
+// its journal is truncated.
+func (f *FaultRuns) trimUnpairedRows() {
 	n := len(f.Rows)
 	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {
 		n--

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// cause identifies an entry by its chain of causes. Corresponding entries in two runs have the same
-// value, regardless of unrelated earlier entries. 0 means none.
+// cause is a hash of a journal entry and its chain of causes. Corresponding entries in two runs have the same hash,
+// even if their positions differ. The zero value means no cause.
 type cause uint64
 
 var causeSeed = maphash.MakeSeed()
@@ -19,7 +19,7 @@ type recordLocation struct {
 	partition, offset int64
 }
 
-// causeIndex computes the cause of each entry, in journal order.
+// causeIndex computes the cause hash of each entry, in journal order.
 type causeIndex struct {
 	names   []cause
 	times   map[cause]int
@@ -27,14 +27,14 @@ type causeIndex struct {
 	last    map[[2]string]cause // the last event of each module and topology
 }
 
-// The names method returns the cause value that identifies each entry.
-func (s Entries) names() []cause {
+// causeHashes returns the cause hash of each entry.
+func (s Entries) causeHashes() []cause {
 	c := causeIndex{
 		names: make([]cause, 0, len(s)), times: map[cause]int{}, records: map[recordLocation]cause{},
 		last: map[[2]string]cause{},
 	}
 	for _, e := range s {
-		c.names = append(c.names, c.name(e))
+		c.names = append(c.names, c.hashEntry(e))
 	}
 	return c.names
 }
@@ -46,14 +46,14 @@ func (c *causeIndex) of(id int64) cause {
 	return c.names[id-1]
 }
 
-// The name method computes the cause value of an entry from its parent, the fields that do not depend on scheduling
-// order, and the number of identical entries before it.
-func (c *causeIndex) name(e *journal.Entry) cause {
+// hashEntry computes an entry's cause hash. The inputs are the parent entry's hash, the fields that do not depend on
+// scheduling order, and the number of identical earlier entries.
+func (c *causeIndex) hashEntry(e *journal.Entry) cause {
 	from := c.of(e.Event)
 	at := recordLocation{e.Module, int64(e.Partition), e.Offset}
 	switch e.Kind {
 	case journal.Event:
-		if from = c.of(e.Cause); from == 0 { // a retry
+		if from = c.of(e.Cause); from == 0 { // a retry has no causing entry, so use its record
 			from = c.records[at]
 		}
 	case journal.Ack, journal.Fail, journal.Skip:
@@ -118,39 +118,40 @@ type AlignedRow struct {
 // Identical reports whether both runs have the entry, with the same description.
 func (a AlignedRow) Identical() bool { return a.Pos[0] > 0 && a.Pos[1] > 0 && !a.differs }
 
-// align pairs the corresponding entries of two runs, in the order of the first. An entry that only
-// the second run has follows its predecessor in that run.
-func align(was, is Entries) []AlignedRow {
-	at := make(map[cause]int, len(is))
-	for i, n := range is.names() {
+// align pairs the corresponding entries of two runs, in the order of the first run. An entry that exists only in the
+// second run is placed after its predecessor in that run.
+func align(original, rerun Entries) []AlignedRow {
+	at := make(map[cause]int, len(rerun))
+	for i, n := range rerun.causeHashes() {
 		at[n] = i + 1
 	}
-	paired := make([]int, len(is)+1)
-	rows := make([]AlignedRow, 0, len(was))
-	for i, n := range was.names() {
+	paired := make([]int, len(rerun)+1)
+	rows := make([]AlignedRow, 0, len(original))
+	for i, n := range original.causeHashes() {
 		j := at[n]
 		rows = append(rows, AlignedRow{Pos: [2]int{i + 1, j}})
 		if j > 0 {
 			paired[j] = i + 1
-			rows[i].differs = was.Describe(was[i]) != is.Describe(is[j-1])
+			rows[i].differs = original.Describe(original[i]) != rerun.Describe(rerun[j-1])
 		}
 	}
-	// The entries that only the second run has, keyed by the position in the first run that they follow.
-	behind := map[int][]int{}
+	// Collect the entries that exist only in the second run. The map key is the first-run position to insert them
+	// after.
+	insertAfter := map[int][]int{}
 	last := 0
-	for j := 1; j <= len(is); j++ {
+	for j := 1; j <= len(rerun); j++ {
 		if paired[j] > 0 {
 			last = paired[j]
 			continue
 		}
-		behind[last] = append(behind[last], j)
+		insertAfter[last] = append(insertAfter[last], j)
 	}
-	if len(behind) == 0 {
+	if len(insertAfter) == 0 {
 		return rows
 	}
-	out := make([]AlignedRow, 0, len(rows)+len(is))
+	out := make([]AlignedRow, 0, len(rows)+len(rerun))
 	add := func(i int) {
-		for _, j := range behind[i] {
+		for _, j := range insertAfter[i] {
 			out = append(out, AlignedRow{Pos: [2]int{0, j}})
 		}
 	}
@@ -162,14 +163,14 @@ func align(was, is Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition returns the position in s that corresponds to position n of another run of the same program. If that
-// entry has no counterpart, the nearest earlier entry that has one is used.
+// MatchPosition returns the position in s that corresponds to position n in another run of the same program. If entry n
+// has no counterpart in s, MatchPosition tries the entries before it.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	at := make(map[cause]int, len(s))
-	for i, name := range s.names() {
+	for i, name := range s.causeHashes() {
 		at[name] = i + 1
 	}
-	for names := other.names(); n > 0; n-- {
+	for names := other.causeHashes(); n > 0; n-- {
 		if i := at[names[n-1]]; i > 0 {
 			return i
 		}

@@ -62,29 +62,31 @@ func (f *FaultRuns) Label() string {
 	return "with task " + strconv.Itoa(f.fault.Task) + " crashing after write " + strconv.Itoa(f.fault.N)
 }
 
-// tell describes the outcome of the fault.
-func (f *FaultRuns) tell() []string {
+// describeOutcome describes the outcome of the fault.
+func (f *FaultRuns) describeOutcome() []string {
 	was, is := f.Runs[Original].Repeat.Wrong, f.Runs[Faulty].Repeat.Wrong
-	record, why := f.tellRecord()
+	record, why := f.describeRecord()
 	var out []string
 	also := func(s string) {
 		if s != "" {
 			out = append(out, s)
 		}
 	}
-	if is != "" && was == "" { // the program stopped early, so missing work is not due to the fault itself
-		said := " the program fails: " + draw.Truncate(draw.FirstLine(is), mostWrong) + draw.FullStop(draw.FirstLine(is))
+	// Report a new failure first. The program stopped early, which explains missing work better than the fault does.
+	if is != "" && was == "" {
+		said := " the program fails: " + draw.Truncate(draw.FirstLine(is), maxErrorWidth) +
+			draw.FullStop(draw.FirstLine(is))
 		if why != "" && strings.Contains(draw.OneLine(is), why) {
 			said = " the program fails because an append returned an error."
 		}
 		also(faultClause(f.fault) + said)
 		also(record)
-		also(f.tellEnds("When the run ends,", "Even so,"))
+		also(f.describeFinalState("When the run ends,", "Even so,"))
 		return out
 	}
-	also(f.tellEnds(faultClause(f.fault), faultClause(f.fault)))
-	also(f.tellDropped())
-	also(f.tellFailover())
+	also(f.describeFinalState(faultClause(f.fault), faultClause(f.fault)))
+	also(f.describeDeduplication())
+	also(f.describeFailover())
 	also(record)
 	if is == "" && was != "" {
 		also("The program no longer ends with an error.")
@@ -92,8 +94,8 @@ func (f *FaultRuns) tell() []string {
 	return out
 }
 
-// tellDropped returns a sentence if a duplicated message was deduplicated.
-func (f *FaultRuns) tellDropped() string {
+// describeDeduplication returns a sentence if a duplicated message was discarded, and otherwise "".
+func (f *FaultRuns) describeDeduplication() string {
 	s := f.Journals[Faulty]
 	for _, e := range s {
 		if e.Kind == journal.Fault && e.Text == f.fault.String() && s.knowsAgain(e) {
@@ -103,8 +105,8 @@ func (f *FaultRuns) tellDropped() string {
 	return ""
 }
 
-// tellFailover says which replica took over after the fault, and when.
-func (f *FaultRuns) tellFailover() string {
+// describeFailover returns a sentence that states which replica took over after the fault, and when.
+func (f *FaultRuns) describeFailover() string {
 	s := f.Journals[Faulty]
 	i := slices.IndexFunc(s, func(e *journal.Entry) bool { return e.Kind == journal.Fault && e.Text == f.fault.String() })
 	if i < 0 || !f.fault.Kind.AfterWrite() || f.fault.Kind == sched.PartitionFollower || i+1 == len(s) ||
@@ -121,22 +123,22 @@ func (f *FaultRuns) tellFailover() string {
 	return ""
 }
 
-// mostWrong is the maximum width of a quoted error, in cells.
-const mostWrong = 200
+// maxErrorWidth is the maximum width of a quoted error, in cells.
+const maxErrorWidth = 200
 
-// tellEnds describes the first difference between the final PStates, and counts the others. The differ argument opens
-// the sentence if there are differences. Otherwise the argument named same does.
-func (f *FaultRuns) tellEnds(differ, same string) string {
+// describeFinalState describes the first difference between the final PStates, and counts the other differences. The
+// sentence starts with diffPrefix if there are differences, and with samePrefix otherwise.
+func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
 	if f.cut {
 		return faultClause(f.fault) +
 			" the final state of the PStates is unknown, because the journal is truncated. Use fewer " +
 			"records so that the whole run fits in the journal."
 	}
 	if len(f.Differences) == 0 && len(f.SamePStates) == 0 {
-		return same + " nothing changes: neither run writes to a PState."
+		return samePrefix + " nothing changes: neither run writes to a PState."
 	}
 	if len(f.Differences) == 0 {
-		return same + " every PState ends up the same as in the original run."
+		return samePrefix + " every PState ends up the same as in the original run."
 	}
 	p := f.Differences[0]
 	at := p.PState
@@ -147,7 +149,7 @@ func (f *FaultRuns) tellEnds(differ, same string) string {
 	if p.Values[Faulty] != "" && is != valueview.Present {
 		is = "as " + is
 	}
-	s := differ + " " + at + " ends up " + is + " (" + OrMissing(p.Values[Original]) + " without the fault)."
+	s := diffPrefix + " " + at + " ends up " + is + " (" + OrMissing(p.Values[Original]) + " without the fault)."
 	switch more := len(f.Differences) - 1; {
 	case more == 1:
 		s += " 1 other value also differs."
@@ -157,8 +159,8 @@ func (f *FaultRuns) tellEnds(differ, same string) string {
 	return s
 }
 
-// tellRecord describes what happened to the affected record, and why an attempt failed.
-func (f *FaultRuns) tellRecord() (said, why string) {
+// describeRecord describes what happened to the affected record, and why an attempt failed.
+func (f *FaultRuns) describeRecord() (said, why string) {
 	if f.fault.Kind == sched.Rerun {
 		return "Rama can process a finished record again after a failover, because it saves a stream's progress " +
 			"separately from its writes.", ""
@@ -187,7 +189,7 @@ func (f *FaultRuns) tellRecord() (said, why string) {
 	name := f.hit.Object + " #" + strconv.Itoa(int(f.hit.Offset)) + " of task " + strconv.Itoa(f.hit.Task)
 	switch {
 	case failed && why != "":
-		said = "The append of " + name + " failed: " + draw.Truncate(why, mostWrong)
+		said = "The append of " + name + " failed: " + draw.Truncate(why, maxErrorWidth)
 	case failed:
 		said = "The append of " + name + " failed"
 	case again:
@@ -195,7 +197,7 @@ func (f *FaultRuns) tellRecord() (said, why string) {
 	case done:
 		return "", ""
 	case f.cut:
-		return "", why // the ack may have come after the journal was truncated
+		return "", why // the outcome is unknown, because the truncated journal may lack the ack
 	default:
 		return "The append of " + name + " was never acknowledged.", why
 	}

@@ -64,8 +64,8 @@ func countsRun(t *testing.T, micro bool, faults string) Ran {
 	return Ran{Journal: j.Entries(), Repeat: r}
 }
 
-// The outcome names the real cause: a program that stopped early did less work, and a microbatch
-// ignores a duplicate message.
+// TestOutcomeNamesTheCause checks that the outcome explains two special cases: a program that does less work because it
+// stops early, and a microbatch that ignores a duplicate message.
 func TestOutcomeNamesTheCause(t *testing.T) {
 	for _, c := range []struct {
 		micro bool
@@ -107,11 +107,11 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 	}
 }
 
-// The comparison shows four-digit task numbers in full.
+// TestTaskNumbersInComparison checks that the comparison shows four-digit task numbers in full.
 func TestTaskNumbersInComparison(t *testing.T) {
 	ran := Ran{Journal: tuitest.Clicks(4096, 3), Repeat: &Repeat{}}
 	v := NewFaultRunsView(NewFaultRuns(ran, ran, sched.Fault{}, 0))
-	if got := v.told(AlignedRow{Pos: [2]int{2, 2}}, Faulty, 60); !strings.Contains(got, "t4095 append") {
+	if got := v.entryCell(AlignedRow{Pos: [2]int{2, 2}}, Faulty, 60); !strings.Contains(got, "t4095 append") {
 		t.Errorf("got %q", got)
 	}
 }

@@ -18,16 +18,16 @@ type FaultRunsView struct {
 	Single bool
 	cursor int // the selected row, not counting the summary
 	top    int
-	folds  []folds // the rows of the journal section
+	folds  []foldedRow // the rows of the journal section
 
 	highest int // the highest task number
 }
 
-// A folds value is one row of the journal section. If its more field exceeds 1, it stands for that many collapsed rows,
-// in which the two runs are identical.
-type folds struct {
-	row  int
-	more int
+// foldedRow is one row of the journal section. If count exceeds 1, it represents that many collapsed rows in which the
+// two runs are identical.
+type foldedRow struct {
+	row   int
+	count int
 }
 
 // contextRows is the number of identical rows shown as context before and after a difference.
@@ -69,7 +69,7 @@ func (v *FaultRunsView) fold() {
 			n++
 		}
 		if !v.Single || v.Rows[i].Pos[v.Side] > 0 {
-			v.folds = append(v.folds, folds{i, n})
+			v.folds = append(v.folds, foldedRow{i, n})
 		}
 		i += n
 	}
@@ -96,8 +96,7 @@ func (v *FaultRunsView) Select(side int, alone bool) {
 	v.Move(0)
 }
 
-// finalStateRows returns the number of rows in the final-state section: a heading, the differences,
-// and one row for the rest.
+// finalStateRows returns the height of the final-state section: a heading, the listed differences and a summary row.
 func (v *FaultRunsView) finalStateRows() int { return 1 + min(len(v.Differences), maxDifferences) + 1 }
 
 // count returns the total number of rows: the final state, a heading and the journal.
@@ -129,7 +128,7 @@ func (v *FaultRunsView) SelectedPosition() int {
 	return 0
 }
 
-// Render draws the comparison in a frame that covers a window of w by h cells except for its last line.
+// Render draws the comparison, with a border, for a window of w by h cells. It leaves the window's last line free.
 func (v *FaultRunsView) Render(w, h int) []string {
 	inner, both := w-4, w >= sideBySideWidth
 	v.Select(v.Side, !both)
@@ -170,11 +169,11 @@ func (v *FaultRunsView) heads(w int, both bool) string {
 	if !both {
 		return style(Original) + " " + style(Faulty)
 	}
-	return draw.Fit(style(Original), columnOf(w)+valueview.SideGap) + style(Faulty)
+	return draw.Fit(style(Original), columnWidth(w)+valueview.SideGap) + style(Faulty)
 }
 
-// columnOf returns the width of each of two columns in w cells.
-func columnOf(w int) int { return (w - valueview.SideGap) / 2 }
+// columnWidth returns the width of one column when w cells are split into two columns.
+func columnWidth(w int) int { return (w - valueview.SideGap) / 2 }
 
 func (v *FaultRunsView) row(i, w int, both bool) string {
 	here := i == v.cursor
@@ -184,13 +183,13 @@ func (v *FaultRunsView) row(i, w int, both bool) string {
 	case i < n-1:
 		return v.placeRow(v.Differences[i-1], w, both, here)
 	case i == n-1:
-		return v.mark(here) + draw.Muted.Render(draw.Truncate(v.alike(), w-2))
+		return v.mark(here) + draw.Muted.Render(draw.Truncate(v.finalStateSummary(), w-2))
 	case i == n:
 		return v.title("Journal", here)
 	default:
 		at := v.folds[i-n-1]
-		if at.more > 1 {
-			return v.mark(here) + draw.Muted.Render("… "+CountEntries(at.more)+", identical in both runs")
+		if at.count > 1 {
+			return v.mark(here) + draw.Muted.Render("… "+CountEntries(at.count)+", identical in both runs")
 		}
 		return v.journalRow(v.Rows[at.row], w, both, here)
 	}
@@ -205,8 +204,8 @@ func (v *FaultRunsView) mark(here bool) string {
 
 func (v *FaultRunsView) title(s string, here bool) string { return v.mark(here) + draw.Title.Render(s) }
 
-// The alike method lists the PStates that are identical, and counts the differences that are not shown.
-func (v *FaultRunsView) alike() string {
+// finalStateSummary lists the PStates that are identical, and counts the differences that are not shown.
+func (v *FaultRunsView) finalStateSummary() string {
 	more := ""
 	if n := len(v.Differences) - maxDifferences; n > 0 {
 		more = "… " + plural.Count(n, "more difference") + ". "
@@ -242,7 +241,7 @@ func (v *FaultRunsView) placeRow(p Difference, w int, both, here bool) string {
 		room := (w - 2 - draw.Width(name) - valueview.SideGap) / 2
 		return v.mark(here) + name + draw.Truncate(value(Original), room) + sign + draw.Truncate(value(Faulty), room)
 	}
-	col := columnOf(w)
+	col := columnWidth(w)
 	name = draw.Truncate(name, col*2/3)
 	return v.mark(here) + draw.Fit(name+value(Original), col-2) + sign + draw.Truncate(name+value(Faulty), col)
 }
@@ -257,15 +256,15 @@ func (v *FaultRunsView) journalRow(a AlignedRow, w int, both, here bool) string 
 		sign = " " + draw.Changed.Render("+") + " "
 	}
 	if !both {
-		text := v.told(a, v.Side, w-2-valueview.SideGap)
+		text := v.entryCell(a, v.Side, w-2-valueview.SideGap)
 		return v.mark(here) + draw.Fit(text, w-2-valueview.SideGap) + sign
 	}
-	col := columnOf(w)
-	return v.mark(here) + draw.Fit(v.told(a, Original, col-2), col-2) + sign + v.told(a, Faulty, col)
+	col := columnWidth(w)
+	return v.mark(here) + draw.Fit(v.entryCell(a, Original, col-2), col-2) + sign + v.entryCell(a, Faulty, col)
 }
 
-// The told method draws one run's entry of an aligned row in w cells.
-func (v *FaultRunsView) told(a AlignedRow, side, w int) string {
+// entryCell draws one side of an aligned row in w cells.
+func (v *FaultRunsView) entryCell(a AlignedRow, side, w int) string {
 	n := a.Pos[side]
 	s := v.Journals[side]
 	digits := len(strconv.Itoa(max(len(v.Journals[Original]), len(v.Journals[Faulty]))))

@@ -18,13 +18,13 @@ import (
 type loads struct {
 	story Entries
 	at    int
-	of    []*Load // for each entry, the Load of its module
+	of    []*Load // the Load of each entry's module, indexed like the entries
 	came  []*keyLoad
 }
 
 // Load counts the work of each task of a module since its launch or last update.
 type Load struct {
-	events, records, writes []int // by task
+	events, records, writes []int // indexed by task
 	all                     int   // total number of events
 	routes                  []*route
 }
@@ -46,8 +46,8 @@ type keyLoad struct {
 	n     int
 }
 
-// newLoads determines the route of each event in s. The first argument holds the launches that precede s.
-func newLoads(before, s Entries) *loads {
+// newLoads determines the route of each event in s. The earlier entries supply the launches that precede s.
+func newLoads(earlier, s Entries) *loads {
 	l := &loads{story: s, of: make([]*Load, len(s)), came: make([]*keyLoad, len(s))}
 	type place struct {
 		of             *Load
@@ -65,7 +65,7 @@ func newLoads(before, s Entries) *loads {
 			runs[e.Module] = &Load{events: make([]int, n), records: make([]int, n), writes: make([]int, n)}
 		}
 	}
-	for _, e := range before {
+	for _, e := range earlier {
 		launch(e)
 	}
 	for i, e := range s {
@@ -105,7 +105,7 @@ func comparableKey(key any) any {
 	return value.Hash(key)
 }
 
-// goTo counts the first n entries.
+// goTo updates the counters so that they cover exactly the first n entries.
 func (l *loads) goTo(n int) {
 	for ; l.at < n; l.at++ {
 		l.count(l.at, 1)
@@ -165,7 +165,7 @@ func (l *Load) most() int {
 	return slices.Max(l.events)
 }
 
-// minEvents is the minimum number of events for judging their distribution.
+// minEvents is the number of events required before an imbalance is reported.
 const minEvents = 20
 
 // busiest returns the task with the most events, or -1 if the imbalance could be random.
@@ -181,9 +181,9 @@ func (l *Load) busiest() int {
 	}
 	all, even := float64(l.all), float64(l.all)/float64(len(l.events))
 	most := float64(l.events[at])
-	// A task counts as overloaded if it has twice the mean load. With few tasks, the threshold is lower: halfway
-	// between the mean and the total. To rule out chance, the load must also be four standard deviations above the
-	// mean, plus a margin for runs in which most tasks are idle.
+	// A task counts as overloaded if it exceeds two thresholds. The first is twice the mean load or, with few tasks,
+	// halfway between the mean and the total. The second rules out chance: four standard deviations above the mean,
+	// plus a margin for runs in which most tasks are idle.
 	if most < min(2*even, (even+all)/2) || most < even+4*math.Sqrt(even)+4 {
 		return -1
 	}
@@ -282,8 +282,8 @@ func shareOf(n, all int) string {
 	return strconv.Itoa(n*100/all) + "% of all"
 }
 
-// KeyName returns the variable in the statement at a position, or "" unless there is exactly one. For a HashPartition,
-// this variable is the key.
+// KeyName returns the only variable of the statement at a source position, such as the key of a HashPartition. It
+// returns "" if the statement has no variable or several.
 func (s *SourceFile) KeyName(at string) string {
 	name := ""
 	for _, n := range s.names(at) {

@@ -8,11 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// An overloaded task is reported with the partitioner that causes it. Random imbalance is not
-// reported.
-func TestLoadIsTold(t *testing.T) {
+// TestSkewIsReported checks that an overloaded task is reported together with the responsible partitioner, and that
+// random imbalance is not reported.
+func TestSkewIsReported(t *testing.T) {
 	t.Parallel()
-	// hops makes n events that a statement sends to tasks by their keys.
+	// hops returns the entries of n hops from one statement. The callback chooses each hop's task and key.
 	hops := func(n int, why string, to func(i int) (task int, key any)) []journal.Entry {
 		var es []journal.Entry
 		for i := range n {

@@ -16,18 +16,18 @@ import (
 
 const gaugeWidth = 6
 
-// The fills function draws the non-empty gauges. Its last argument is the maximum number of lines.
-func fills(m *journal.Module, w, most int) []string {
+// The fills function draws the non-empty gauges in at most maxLines lines.
+func fills(m *journal.Module, w, maxLines int) []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(m.Batches)) {
 		out = append(out, labelledGauge(gauge(m.Batches[name]), phase(m.Batches[name]), w)...)
 	}
-	for _, p := range places(m) {
+	for _, p := range rowBuffers(m) {
 		say := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
 		out = append(out, labelledGauge(draw.Arrow.Render(draw.Repeat(draw.RowGlyph, min(p.rows, gaugeWidth))), say, w)...)
 	}
-	if len(out) > most {
-		return append(out[:most-1], draw.Muted.Render("…"))
+	if len(out) > maxLines {
+		return append(out[:maxLines-1], draw.Muted.Render("…"))
 	}
 	return out
 }
@@ -64,8 +64,8 @@ type waitingRows struct {
 	since       int64
 }
 
-// The places function returns the joins and groups that have buffered rows, oldest first.
-func places(m *journal.Module) []waitingRows {
+// rowBuffers returns the joins and groups that have buffered rows, oldest first.
+func rowBuffers(m *journal.Module) []waitingRows {
 	of := map[[2]string]*waitingRows{}
 	for at, e := range m.Rows {
 		k := [2]string{at.At, at.Object}

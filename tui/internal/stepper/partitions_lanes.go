@@ -12,15 +12,14 @@ import (
 
 // crossing is a message between tasks, or the messages that one statement sends to several tasks.
 type crossing struct {
-	from int // -1 when it comes from outside of the module
+	from int // the sending task, or -1 if the sender is outside the module
 	to   []int
 }
 
-// noCrossing means that there is no message. The zero value would start at task 0.
+// noCrossing means that there is no message. The zero value cannot be used, because 0 is a valid task.
 var noCrossing = crossing{from: -1}
 
-// crossing returns the message that the current entry sends, or the one that started the current
-// event.
+// crossing returns the message that the current entry sends, or the message that started the current event.
 func (t *Travel) crossing() (c crossing, ok bool) {
 	e := t.Current()
 	if e == nil {
@@ -53,8 +52,8 @@ func (s Entries) sender(e *journal.Entry) int {
 	return cause.Task
 }
 
-// sentWith returns the hops that the same statement and event sent just before e. For example,
-// AllPartition sends one to every task.
+// sentWith returns the hops directly before e that come from the same statement and event. There can be several because
+// a statement such as AllPartition sends a hop to every task.
 func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 	var out []*journal.Entry
 	of := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }
@@ -82,7 +81,7 @@ func shownTasks(m *journal.Module, t *Travel, together bool) []int {
 		case n > 0 && !touched[task-1] && out[n-1] < 0:
 			out[n-1]--
 		case n > 0 && !touched[task-1]:
-			out[n-1] = -2 // merge with the previous task's row
+			out[n-1] = -2 // collapse this idle task and the previous one into a single row
 		default:
 			out = append(out, task)
 		}
@@ -90,8 +89,8 @@ func shownTasks(m *journal.Module, t *Travel, together bool) []int {
 	return out
 }
 
-// inView returns the h visible lanes, starting at top. If a message involves a lane that is out of
-// view, that lane replaces one at the top or bottom.
+// inView returns the h visible lanes, starting at top. If the sender or a receiver of c is out of view, its lane
+// replaces a lane at the top or bottom edge.
 func inView(lanes []int, top, h int, c crossing) []int {
 	seen := slices.Clone(lanes[top:min(top+h, len(lanes))])
 	if len(seen) == len(lanes) || len(seen) < 4 {
@@ -107,7 +106,7 @@ func inView(lanes []int, top, h int, c crossing) []int {
 			below = append(below, task)
 		}
 	}
-	// Replace at most half of the lanes, so that the current lane in the middle stays visible.
+	// Replace at most a quarter of the lanes at each edge, so that the current lane in the middle stays visible.
 	most := len(seen) / 4
 	slices.Sort(above)
 	slices.Sort(below)

@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// summary describes where the records of a module went since its launch. Unlike a Load, it continues across updates.
+// summary records which tasks a module's records have reached since its launch. Unlike a Load, it is not reset by a
+// module update.
 type summary struct {
 	tasks                 []taskSummary
 	records, hops, writes int
@@ -27,7 +28,7 @@ type recordSummary struct {
 	written []int // the tasks on which the record caused writes, in order; at most listedTasks+1
 }
 
-// listedTasks is the number of tasks that are listed after a record.
+// listedTasks is the maximum number of destination tasks listed for a record.
 const listedTasks = 3
 
 // Summarize makes the pane show a summary of the run up to the position, until the next call of ShowCurrent. It has no
@@ -38,7 +39,7 @@ func (v *PartitionsView) Summarize(t *Travel) {
 		return
 	}
 	s := &summary{tasks: make([]taskSummary, m.Tasks)}
-	origin := map[int64]*recordSummary{} // by the ID of an append, a hop or an event
+	origin := map[int64]*recordSummary{} // maps the ID of an append, hop or event to its record
 	for _, e := range t.All[:t.Pos] {
 		if e.Module != m.Name || e.Task < 0 || e.Task >= m.Tasks {
 			continue
@@ -81,8 +82,8 @@ func (v *PartitionsView) Totals() string {
 		plural.Count(s.writes, "write")
 }
 
-// The processed method reports whether the summary has any hops or writes. If it has none, it shows only the depots'
-// partitions.
+// The processed method reports whether the summary has any hops or writes. A summary without them shows only the
+// depots' partitions.
 func (s *summary) processed() bool { return s != nil && s.hops+s.writes > 0 }
 
 // render draws the header and a row for each lane.
@@ -106,7 +107,7 @@ func (s *summary) render(lanes []int, t *Travel, w int) (header string, rows []s
 	return draw.Muted.Render(draw.Truncate(counters+"record ▶ written on task", w)), rows
 }
 
-// listRecords lists the newest records that fit in w cells, followed by the number of the others.
+// listRecords lists the newest records that fit in w cells, followed by the number of omitted records.
 func (s taskSummary) listRecords(t *Travel, w int) string {
 	others := func(n int) string {
 		if n == 0 {

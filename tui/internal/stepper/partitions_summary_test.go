@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// The summary follows a record across hops. It starts at the latest launch, and continues across an update.
+// TestSummary checks that the summary follows a record across hops, starts at the latest launch, and is not reset by an
+// update.
 func TestSummary(t *testing.T) {
 	t.Parallel()
 	objects := []any{"*d", "$$p"}
@@ -36,8 +37,8 @@ func TestSummary(t *testing.T) {
 	}
 }
 
-// In a run without events, the records also use the width of the queue and load columns, and that of an unused depot.
-// An older record is shown either in full or not at all.
+// TestLanesWithoutEvents checks that records take over the space of unused columns (queue, load and empty depots) in a
+// run without events. Older records must be omitted rather than truncated.
 func TestLanesWithoutEvents(t *testing.T) {
 	t.Parallel()
 	run := tuitest.Clicks(1, 9)

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// The status of the latest record and the marker for older ones stay visible when the value does
-// not fit.
+// TestTail checks that the latest record's status and the marker for older records stay visible when the value does not
+// fit.
 func TestTail(t *testing.T) {
 	one := journal.Record{Entry: 1, Offset: 0, Value: "abcdefghijklmnop", Done: true}
 	two := journal.Record{Entry: 2, Offset: 1, Value: "abcdefghijklmnop", Failed: "no"}
@@ -35,7 +35,8 @@ func TestTail(t *testing.T) {
 	}
 }
 
-// Arrows point down, up or to the same row. Long lists of tasks are collapsed.
+// TestPartitionRows checks that hop arrows point down, up or to the same row, and that long lists of tasks are
+// collapsed.
 func TestPartitionRows(t *testing.T) {
 	t.Parallel()
 	r := journal.NewRecorder(0, nil)
@@ -65,7 +66,7 @@ func TestPartitionRows(t *testing.T) {
 	}
 }
 
-// The gutter connects the sender to every receiver, passing the lanes in between.
+// TestGutter checks that the gutter connects the sender to every receiver, passing the lanes in between.
 func TestGutter(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -88,7 +89,7 @@ func TestGutter(t *testing.T) {
 	}
 }
 
-// The destination of a message is visible even if its lane is out of view.
+// TestFarLanes checks that the destination of a message is visible even if its lane is out of view.
 func TestFarLanes(t *testing.T) {
 	t.Parallel()
 	all := make([]int, 5000)
@@ -110,7 +111,7 @@ func TestFarLanes(t *testing.T) {
 	}
 }
 
-// The gauges of phases, joins and groups fill and empty as the run advances.
+// TestFills checks that the gauges of phases, joins and groups fill and empty as the run advances.
 func TestFills(t *testing.T) {
 	t.Parallel()
 	phase := func(why string) journal.Entry {
@@ -147,7 +148,7 @@ func TestFills(t *testing.T) {
 	}
 }
 
-// Only the visible lanes are drawn. A distant lane is not added unless a message goes to it.
+// TestVisibleLanes checks that a lane that is scrolled out of view is drawn only if a message goes to it.
 func TestVisibleLanes(t *testing.T) {
 	t.Parallel()
 	tr := NewTravel(tuitest.Clicks(64, 64))

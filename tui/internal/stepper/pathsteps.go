@@ -20,7 +20,7 @@ func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	if e == nil {
 		return nil
 	}
-	for id := e.ID; id > 0 && id > e.ID-mostWrites; id-- {
+	for id := e.ID; id > 0 && id > e.ID-maxWriteLookback; id-- {
 		other := s.ByID(id)
 		switch {
 		case other == nil || other.Module != e.Module:
@@ -38,10 +38,10 @@ func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	return nil
 }
 
-// mostWrites limits the backward search for the first write of a path.
-const mostWrites = 1000
+// maxWriteLookback limits how far stepsOf searches backward for the first write of a path.
+const maxWriteLookback = 1000
 
-// stepBranch is a navigator in an outline.
+// stepBranch is the outline row for one navigator of a path.
 type stepBranch struct {
 	path.Step
 	before int // the number of values that the navigator started from
@@ -49,20 +49,20 @@ type stepBranch struct {
 
 // Label implements valueview.Labeler.
 func (b stepBranch) Label() string {
-	return draw.Code.Render(draw.Sanitize(b.Nav)) + draw.Muted.Render(" → ") + b.say()
+	return draw.Code.Render(draw.Sanitize(b.Nav)) + draw.Muted.Render(" → ") + b.describe()
 }
 
 // Summary implements valueview.Summarizer.
-func (b stepBranch) Summary() string { return b.places(nil) }
+func (b stepBranch) Summary() string { return b.formatVisited(nil) }
 
 func (b stepBranch) is(names ...string) bool {
 	name, _, _ := strings.Cut(b.Nav, "(")
 	return slices.ContainsFunc(names, func(n string) bool { return strings.HasPrefix(name, n) })
 }
 
-// The say method summarizes what the navigator did, such as "2 of 5 match". It omits the number of visited values if
+// describe summarizes what the navigator did, such as "2 of 5 match". It omits the number of visited values if
 // the listed values make it obvious.
-func (b stepBranch) say() string {
+func (b stepBranch) describe() string {
 	switch {
 	case b.Visited == 0:
 		return "nothing"
@@ -83,8 +83,8 @@ func (b stepBranch) several() string {
 	return plural.Count(b.Visited, "value")
 }
 
-// The places method formats the first few values that the navigator visited, for display after the result of b.say.
-func (b stepBranch) places(keys *valueview.KeyColors) string {
+// formatVisited formats the first few values that the navigator visited. They are shown after the text from describe.
+func (b stepBranch) formatVisited(keys *valueview.KeyColors) string {
 	if b.Visited == 0 || b.Nav == "None" {
 		return ""
 	}
@@ -96,7 +96,7 @@ func (b stepBranch) places(keys *valueview.KeyColors) string {
 		out = append(out, "…")
 	}
 	text := strings.Join(out, draw.Muted.Render(", "))
-	if b.say() != "" && b.say() != "writes " && text != "" {
+	if b.describe() != "" && b.describe() != "writes " && text != "" {
 		return ": " + text
 	}
 	return text
@@ -108,7 +108,7 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 	before := 1
 	for _, s := range steps {
 		if s.Nav == "None" {
-			s.First = nil // the values were removed
+			s.First = nil // the navigator removed the values, so list none
 		}
 		b := valueview.Branch{Key: stepBranch{s, before}}
 		if before = s.Visited; s.Visited == 1 && len(s.First) == 1 {
@@ -132,10 +132,10 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 	return out
 }
 
-// stepLines draws the steps of the current entry's path. Its last argument is the maximum number of lines.
-func stepLines(t *Travel, w, most int) []string {
+// stepLines draws the steps of the current entry's path in at most maxLines lines.
+func stepLines(t *Travel, w, maxLines int) []string {
 	steps := t.Visible.stepsOf(t.Current())
-	if len(steps) == 0 || most < 3 {
+	if len(steps) == 0 || maxLines < 3 {
 		return nil
 	}
 	out := []string{draw.Muted.Render("values visited by the path")}
@@ -143,10 +143,10 @@ func stepLines(t *Travel, w, most int) []string {
 	for i, s := range steps {
 		b := stepBranch{s, before}
 		before = s.Visited
-		if len(out) == most-1 && i < len(steps)-1 {
+		if len(out) == maxLines-1 && i < len(steps)-1 {
 			return append(out, draw.Muted.Render("  … "+strconv.Itoa(len(steps)-i)+" more steps"))
 		}
-		out = append(out, draw.Truncate("  "+b.Label()+b.places(t.Keys), w))
+		out = append(out, draw.Truncate("  "+b.Label()+b.formatVisited(t.Keys), w))
 	}
 	return out
 }

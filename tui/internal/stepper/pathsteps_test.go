@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// The summary of a path keeps to its width and height.
+// TestStepLines checks that the summary of a path does not exceed the given width and height.
 func TestStepLines(t *testing.T) {
 	long := value.NewList(strings.Repeat("x", 500))
 	lines := stepLines(NewTravel([]*journal.Entry{{ID: 1, Kind: journal.Select, Steps: []path.Step{

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// PStates of every shape are drawn, with the latest write or removal highlighted.
+// TestPStateRows checks that PStates of every shape are drawn, with the latest write or removal highlighted.
 func TestPStateRows(t *testing.T) {
 	t.Parallel()
 	r := journal.NewRecorder(0, nil)
@@ -52,7 +52,8 @@ func TestPStateRows(t *testing.T) {
 	}
 }
 
-// If the trees of all tasks do not fit, each task except the current one is collapsed to one row.
+// TestTightPStates checks that, if the trees of all tasks do not fit, each task except the current one is collapsed to
+// one row.
 func TestTightPStates(t *testing.T) {
 	t.Parallel()
 	r := journal.NewRecorder(0, nil)
@@ -75,7 +76,7 @@ func TestTightPStates(t *testing.T) {
 	}
 }
 
-// Long maps are shortened around what was written, and shown as a whole on demand.
+// TestLongMap checks that a long map is abbreviated around the written entry, and is shown in full on request.
 func TestLongMap(t *testing.T) {
 	t.Parallel()
 	r := journal.NewRecorder(0, nil)
@@ -118,8 +119,8 @@ func BenchmarkPStates(b *testing.B) {
 	}
 }
 
-// With many tasks, only the current one is expanded. The visible rows do not depend on the task
-// count.
+// TestCrowdedPStates checks that only the current task is expanded if there are many tasks, and that the visible rows
+// do not depend on the task count.
 func TestCrowdedPStates(t *testing.T) {
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: 300, Partition: 1, Vals: []any{"$$m"}})

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// describeReplica describes a step of a replica in a sentence that fits in 78 cells.
+// describeReplica describes a replica's journal entry in a sentence of at most 78 cells.
 func describeReplica(e *journal.Entry) string {
 	s := e.Subject()
 	val := func(i int) (n int64) {
@@ -82,9 +82,9 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries draws up to n entries from the end of a replica's log as index:term, for example "14:2 15:3". All replicas
-// of the group start at the same index, so that their entries line up. A replica whose log ends before that index shows
-// only its last entry.
+// logEntries draws up to n entries from the end of a replica's log as index:term, for example "14:2 15:3". It starts at
+// the same index for every replica of the group, so that their entries line up. If the log ends before that index, it
+// draws only the last entry.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {
@@ -108,8 +108,8 @@ const (
 	widestReplicas = 78 // the word "replica"
 )
 
-// replicaTable draws the replicas of a module in at most h lines. If not all workers fit, it begins with the worker of
-// the current entry. It always shows that worker.
+// replicaTable draws the replicas of a module in at most h lines. If some workers do not fit, it scrolls to the current
+// entry's worker, which is always shown.
 func replicaTable(t *Travel, m *journal.Module, w, h int) []string {
 	groups := m.Groups()
 	if len(groups) == 0 {

@@ -21,10 +21,10 @@ type Ran struct {
 	// The Wrong field describes the failure, possibly in several lines. It is "" if the program succeeded.
 	Wrong   string
 	Journal []*journal.Entry
-	// Text is the program's source if it is not an exercise, and Files are all the files that ran.
+	// Text is the source of a program that is not an exercise. Files holds all source files of the run.
 	Text  string
 	Files []exercises.File
-	// The Again function reruns the program with skipped records. It is nil if that is not possible.
+	// The Again function reruns the program, skipping the given records. It is nil if the program cannot be rerun.
 	Again RerunFunc
 	// Repeat reruns the program with faults. It is nil if that is not possible.
 	Repeat *Repeat
@@ -72,7 +72,7 @@ func (r *Repeat) EndMessage() string {
 		s = "End of the journal. " + r.Cut
 	}
 	if r.Wrong != "" {
-		s += " The program ended with an error: " + draw.Truncate(draw.FirstLine(r.Wrong), mostWrong) +
+		s += " The program ended with an error: " + draw.Truncate(draw.FirstLine(r.Wrong), maxErrorWidth) +
 			draw.FullStop(draw.FirstLine(r.Wrong))
 	}
 	return s
@@ -81,21 +81,22 @@ func (r *Repeat) EndMessage() string {
 // CommandWith returns the shell command that repeats the run with the given faults.
 func (r *Repeat) CommandWith(faults string) string { return r.Command + " --faults '" + faults + "'" }
 
-// FaultAt returns the fault of a kind that can be injected at an entry, and whether there is one.
+// FaultAt returns a fault of the given kind that can be injected at entry e. ok is false if there is none.
 func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f sched.Fault, ok bool) {
 	if e == nil {
 		return f, false
 	}
 	id := e.ID
 	if c := s.ByID(e.Cause); !kind.AfterWrite() && e.Kind == journal.Event && c != nil && c.Kind == journal.Hop {
-		id = c.ID // the entry that caused this event
+		id = c.ID // inject the fault at the hop that caused this event
 	}
 	for _, c := range r.Chances {
 		switch {
 		case id < c.From || id > c.To || !c.Allows(kind):
 		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
-		case !ok || c.Task == e.Task: // prefer the entry's task, since a thread may have written on several
+		// Prefer the entry's own task, because a thread may have written to several tasks.
+		case !ok || c.Task == e.Task:
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}
 	}
@@ -107,7 +108,7 @@ func (r *Repeat) Offers(kind sched.FaultKind) bool {
 	return !kind.NeedsReplicas() || r.NextFault(0, kind) > 0
 }
 
-// NextFault returns the first position after n at which a fault of a kind can be injected, or 0.
+// NextFault returns the first position after n at which a fault of the given kind can be injected, or 0.
 func (r *Repeat) NextFault(n int, kind sched.FaultKind) int {
 	next := 0
 	for _, c := range r.Chances {

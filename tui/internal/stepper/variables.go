@@ -13,11 +13,11 @@ import (
 // includes the lines that the event ran on other tasks before a hop.
 type variables struct {
 	vals  map[string]any
-	lines map[int][]string // by line: the variables, each once
+	lines map[int][]string // the distinct variables that each line uses
 }
 
-// mostHops limits how many hops an event is traced back.
-const mostHops = 16
+// maxTracedHops is the maximum number of hops through which an event is traced back.
+const maxTracedHops = 16
 
 // variables returns the variables of the current event.
 func (t *Travel) variables(s *SourceFile) variables {
@@ -30,8 +30,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 	if e.Kind == journal.Event || e.Kind == journal.Run {
 		event = e.ID
 	}
-	for n := 0; event > 0 && n <= mostHops; n++ {
-		// Only the current event supplies values. A value from before a hop applies only if the hop carried it.
+	for n := 0; event > 0 && n <= maxTracedHops; n++ {
+		// Take values only from the current event, because a variable survives a hop only if the hop carries it.
 		now := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
@@ -47,7 +47,7 @@ func (t *Travel) variables(s *SourceFile) variables {
 			break
 		}
 		if now {
-			h.hold(hop.Names, hop.Vals)
+			h.setValues(hop.Names, hop.Vals)
 		}
 		event, before = hop.Event, hop.ID+1
 	}
@@ -57,23 +57,24 @@ func (t *Travel) variables(s *SourceFile) variables {
 // addEntry processes one entry of the event. Entries must be passed newest first.
 func (h *variables) addEntry(e *journal.Entry, s *SourceFile, now bool) {
 	if e.Kind == journal.Bind && now {
-		h.hold(e.Names, e.Vals)
+		h.setValues(e.Names, e.Vals)
 	}
 	line := s.LineOf(e)
 	if line == 0 {
 		return
 	}
-	h.use(line, s.named(line))
-	if e.Kind == journal.Bind { // the variables may be named on the statement's later lines
+	h.use(line, s.namesOnLine(line))
+	// Also add the variables that the entry binds, because a multi-line statement may name them on a later line.
+	if e.Kind == journal.Bind {
 		h.use(line, e.Names)
 	}
-	for _, l := range s.filters(line) {
-		h.use(l, s.named(l))
+	for _, l := range s.filterLines(line) {
+		h.use(l, s.namesOnLine(l))
 	}
 }
 
-// The named method returns the quoted names on a line.
-func (s *SourceFile) named(line int) []string {
+// namesOnLine returns the quoted names on a line.
+func (s *SourceFile) namesOnLine(line int) []string {
 	var names []string
 	for _, m := range nameInCode.FindAllStringSubmatch(s.raw[line-1], -1) {
 		names = append(names, m[1])
@@ -81,9 +82,9 @@ func (s *SourceFile) named(line int) []string {
 	return names
 }
 
-// filters returns the lines of the Filter statements that directly follow the statement on a line.
-// They decide whether the event continues, but have no journal entries.
-func (s *SourceFile) filters(line int) []int {
+// filterLines returns the line numbers of the Filter statements that directly follow the statement on the given line.
+// It finds them in the source text, because a Filter has no journal entry.
+func (s *SourceFile) filterLines(line int) []int {
 	var out []int
 	depth := func(l string) int { return len(l) - len(strings.TrimLeft(l, "\t ")) }
 	in, filter := depth(s.raw[line-1]), false
@@ -91,7 +92,8 @@ func (s *SourceFile) filters(line int) []int {
 		switch l := s.raw[i]; {
 		case strings.TrimSpace(l) == "":
 			continue
-		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("): // may be the first statement of a source
+		// Accept a Filter on the next line at any indentation, because it may be the first statement of a Source.
+		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
 			in, filter = depth(l), true
 		case depth(l) < in:
 			return out
@@ -116,8 +118,8 @@ func (h *variables) use(line int, names []string) {
 	}
 }
 
-// hold keeps the latest value of each variable.
-func (h *variables) hold(names []string, vals []any) {
+// setValues records the values of variables that have none yet. Entries arrive newest first, so the latest value wins.
+func (h *variables) setValues(names []string, vals []any) {
 	for i, n := range names {
 		if _, later := h.vals[n]; !later && i < len(vals) {
 			h.vals[n] = vals[i]
@@ -128,7 +130,7 @@ func (h *variables) hold(names []string, vals []any) {
 // maxValueWidth is the maximum width of a value shown next to its line.
 const maxValueWidth = 30
 
-// The beside method formats the variables of a line with their values, as many as fit completely in w cells.
+// The beside method formats a line's variables with their values. It omits those that do not fit in w cells.
 func (h *variables) beside(line, w int, keys *valueview.KeyColors) string {
 	s := ""
 	for _, n := range h.lines[line] {

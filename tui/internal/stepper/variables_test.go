@@ -40,12 +40,13 @@ func heldRun() []*journal.Entry {
 	return es
 }
 
-// A line shows the values of its variables once it has run, and for as long as the event has those variables.
-func TestHeld(t *testing.T) {
+// TestVariableValues checks that a source line shows the values of its variables after it has run, for as long as the
+// event has those variables.
+func TestVariableValues(t *testing.T) {
 	tr, src := NewTravel(heldRun()), NewSourceFile("a.go", heldText)
 	for _, c := range []struct {
 		n    int
-		want []string // beside each line
+		want []string // the text expected next to each line
 	}{
 		{1, []string{"", "", "", "", ""}},
 		{3, []string{`*k1 = "alice", *k2 = "us"`, "", "", "", ""}},
@@ -72,8 +73,8 @@ func TestHeld(t *testing.T) {
 	}
 }
 
-// Values are also shown next to a Filter, although it has no journal entry.
-func TestHeldByFilters(t *testing.T) {
+// TestVariableValuesOfFilters checks that values are also shown next to a Filter, although it has no journal entry.
+func TestVariableValuesOfFilters(t *testing.T) {
 	src := NewSourceFile("a.go", `s.Source("*d", Keys("*k1", "*k2"),
 	Filter("*k1"),
 	Filter(Or(ops.IsNil("*k1"),

@@ -10,13 +10,13 @@ import (
 )
 
 // Replicate gives an instance three workers at replication factor 3, in term 2. Their replicas are placed round-robin
-// on the given number of nodes. The last argument is the index of the node to start at.
-func Replicate(i *meta.Instance, nodes, first int) {
+// on the given number of nodes, starting at index firstNode.
+func Replicate(i *meta.Instance, nodes, firstNode int) {
 	i.Replication, i.Workers, i.Replicas = 3, make([]meta.Worker, 3), make([][]meta.Replica, 3)
 	i.Assignments = []meta.Assignment{{Worker: 0}, {Worker: 1}, {Worker: 2}}
 	for n := range i.Workers {
 		for r := range 3 {
-			node := "node" + strconv.Itoa((first+n+r)%nodes+1)
+			node := "node" + strconv.Itoa((firstNode+n+r)%nodes+1)
 			i.Replicas[n] = append(i.Replicas[n],
 				meta.Replica{ID: uint64(r + 1), Worker: meta.Worker{Node: node, State: meta.Serving, Incarnation: 1}})
 		}
@@ -37,8 +37,8 @@ func Lose(s *meta.State, nodes ...string) *meta.State {
 	return next
 }
 
-// Counters returns what the serving workers of a module report after some seconds, if worker n processes (n+1)*400
-// records per second and has 7n records queued. Running followers are in sync.
+// Counters returns the telemetry of a module's serving workers after the given number of seconds. Worker n processes
+// (n+1)*400 records per second and has 7n records queued. Running followers are in sync.
 func Counters(m *meta.Module, seconds int) (out []telemetry.Worker) {
 	i := m.Now()
 	for n, w := range i.Workers {

@@ -24,7 +24,8 @@ func PlainLines(lines []string) string {
 	return strings.Join(out, "\n")
 }
 
-// Journal returns the journal of a module "M", with the depot *d and the PState $$p: its launch, followed by es.
+// Journal returns a journal in which the launch of module "M" is followed by es. The module has the depot *d and the
+// PState $$p.
 func Journal(tasks int, es ...journal.Entry) []*journal.Entry {
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: tasks, Partition: 1, Vals: []any{"*d", "$$p"}})
@@ -92,8 +93,8 @@ func Cluster() ([]api.Node, *meta.State) {
 	return nodes, state
 }
 
-// NextState returns the next version of a state from Cluster. Its module can be modified without affecting the original
-// state.
+// NextState returns the next version of a state that Cluster created. The module is copied, so the caller can modify it
+// without affecting the original state.
 func NextState(was *meta.State) *meta.State {
 	words := *was.Modules["Words"]
 	words.Instances = nil

@@ -7,6 +7,5 @@
 //   - [Outline] lets the user expand, collapse and search values.
 //
 // Values can be very large, so Format, Tree and Outline abbreviate them or format only the visible part. Comparisons
-// use the full values: two values are equal if their unabridged text is. All output is sanitized, and no function
-// modifies a value.
+// use the unabridged text of the values. All output is sanitized, and no function modifies a value.
 package valueview

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// A short value is formatted in full, and a long one is truncated.
+// TestShow checks that a short value is formatted in full, and a long one is truncated.
 func TestShow(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		v := valuetest.Any(5).Draw(t, "v")

@@ -17,19 +17,19 @@ import (
 // its hops into the PStates. Keys get their colours in order of appearance, and the colours repeat when they run out. A
 // nil *KeyColors formats values without colour.
 type KeyColors struct {
-	nth map[any]int // the index of each key, by its identity
+	nth map[any]int // maps identity(key) to the key's index in order of appearance
 	// names holds the variables and fields that have contained a key. The number 3 can be a key in
 	// one place and a count in another, so numbers are coloured only when they are used as keys or
 	// have one of these names.
 	names map[string]bool
-	large bool // some keys are collections
+	large bool // set if any key is a collection
 }
 
-// composite is the identity of a key that is a collection: its encoding.
+// composite is the encoding of a collection, which stands in for the collection as a Go map key.
 type composite string
 
-// mostComposite is the largest formatted size at which a collection is recognized as a key.
-const mostComposite = 1 << 10
+// maxCompositeSize is the size limit for tracking a collection as a key. It applies to the formatted size.
+const maxCompositeSize = 1 << 10
 
 // identity converts a value to a Go map key. It returns nil for values that are not tracked.
 func identity(v any) any {
@@ -37,7 +37,7 @@ func identity(v any) any {
 	case string, int64, float64, bool, uuid.UUID:
 		return v
 	case []byte, *value.List, *value.Record, *value.Set, *value.Map:
-		left := mostComposite
+		left := maxCompositeSize
 		if value.Beginning(v, &left); left > 0 {
 			return composite(value.AppendKey(nil, v))
 		}
@@ -45,7 +45,7 @@ func identity(v any) any {
 	return nil
 }
 
-// isAmbiguous reports whether v is a number or boolean, which often equals an unrelated value.
+// isAmbiguous reports whether v is a number or a boolean. Such values often equal a key by coincidence.
 func isAmbiguous(v any) bool {
 	switch v.(type) {
 	case int64, float64, bool:
@@ -57,7 +57,7 @@ func isAmbiguous(v any) bool {
 // NewKeyColors collects the keys of the appends, hops and client reads in a journal.
 func NewKeyColors(entries []*journal.Entry) *KeyColors {
 	k := &KeyColors{nth: map[any]int{}, names: map[string]bool{}}
-	called := map[string][]string{} // by partitioner: the names that its keys may have
+	called := map[string][]string{} // the candidate names of each partitioner's key
 	for _, e := range entries {
 		switch e.Kind {
 		case journal.Append, journal.Hop:
@@ -91,10 +91,10 @@ func (k *KeyColors) add(v any) {
 	}
 }
 
-// namesOf returns the variables and fields whose value is the entry's key. If known is set, it considers only the
-// candidate names in the before slice.
-func namesOf(e *journal.Entry, before []string, known bool) []string {
-	if known && len(before) == 0 {
+// namesOf returns the variables and fields whose value equals the entry's key. If restrict is set, it returns only
+// names that are also in candidates.
+func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
+	if restrict && len(candidates) == 0 {
 		return nil
 	}
 	now := map[string]bool{}
@@ -111,13 +111,13 @@ func namesOf(e *journal.Entry, before []string, known bool) []string {
 		}
 	}
 	var out []string
-	if !known {
+	if !restrict {
 		for n := range now {
 			out = append(out, n)
 		}
 		return out
 	}
-	for _, n := range before {
+	for _, n := range candidates {
 		if now[n] {
 			out = append(out, n)
 		}

@@ -20,11 +20,12 @@ func keyRun() []*journal.Entry {
 		{ID: 3, Kind: journal.Append, Object: "*users", Key: int64(4), New: value.NewRecord(user, int64(4), int64(3))},
 		{ID: 4, Kind: journal.Hop, At: "a.go:1:1", Key: pair, Names: []string{"*p"}, Vals: []any{pair}},
 		{ID: 5, Kind: journal.Select, Object: "$$p", Text: `Key("us")`},
-		{ID: 6, Kind: journal.Hop, At: "a.go:2:1", Names: []string{"*count"}, Vals: []any{int64(9)}}, // it has no key
+		// This hop has no key.
+		{ID: 6, Kind: journal.Hop, At: "a.go:2:1", Names: []string{"*count"}, Vals: []any{int64(9)}},
 	}
 }
 
-// Colouring does not change the text, and keys are recognized by their context.
+// TestKeyColors checks that colouring does not change the text, and keys are recognized by their context.
 func TestKeyColors(t *testing.T) {
 	k := NewKeyColors(keyRun())
 	user := value.RecordTypeOf("User", "id", "age")
@@ -72,7 +73,7 @@ func TestKeyColors(t *testing.T) {
 	}
 }
 
-// Nothing is coloured if the run has no keys, or the KeyColors is nil.
+// TestNoKeyColors checks that nothing is coloured if the run has no keys, or the KeyColors is nil.
 func TestNoKeyColors(t *testing.T) {
 	for _, k := range []*KeyColors{nil, NewKeyColors(nil)} {
 		if got := k.FormatKey("a") + k.FormatPath(`Key("a")`); got != `"a"Key("a")` {

@@ -26,7 +26,7 @@ type Outline struct {
 	Cursor int
 	w      int // the width that Rows was laid out for
 	stale  bool
-	grew   bool // the selected row was just expanded
+	grew   bool // set if the selected row was just expanded
 	// Collapsed disables the automatic expansion of branches on the first Render.
 	Collapsed bool
 	began     bool    // the initial expansion has been done
@@ -58,7 +58,7 @@ func (o *Outline) lay(w int) {
 	}
 	o.w, o.stale = w, false
 	if !o.began && !o.Collapsed {
-		o.unfoldSome()
+		o.autoExpand()
 	}
 	o.Rows = o.Rows[:0]
 	o.add(o.Roots, 0)
@@ -79,7 +79,7 @@ func (o *Outline) SelectPath(top int, path []any) {
 	b := &o.Roots[top]
 	for _, key := range path {
 		b.unfold(0)
-		i := slices.IndexFunc(b.subs, func(sub Branch) bool { return sub.is(key) })
+		i := slices.IndexFunc(b.subs, func(sub Branch) bool { return sub.hasKey(key) })
 		if i < 0 {
 			break
 		}
@@ -93,21 +93,21 @@ func (o *Outline) add(bs []Branch, depth int) {
 	for i := range bs {
 		b := &bs[i]
 		if b.headless() {
-			b.unfold(room(o.w, depth))
+			b.unfold(contentWidth(o.w, depth))
 			o.add(b.subs, depth)
 			continue
 		}
 		o.Rows = append(o.Rows, branchRow{b, depth})
 		if b.Expanded {
-			b.unfold(room(o.w, depth+1))
+			b.unfold(contentWidth(o.w, depth+1))
 			o.add(b.subs, depth+1)
 		}
 	}
 }
 
-// unfoldSome expands branches that do not fit on one row, from the top down, until the row limit is
-// reached. Explicitly expanded branches have priority.
-func (o *Outline) unfoldSome() {
+// autoExpand expands, breadth-first, the branches that do not fit on one row, until there are initialRows rows. Roots
+// that the caller has marked as expanded come first.
+func (o *Outline) autoExpand() {
 	var next, later []branchRow
 	for i := range o.Roots[:min(len(o.Roots), initialRows)] {
 		if b := &o.Roots[i]; b.Expanded {
@@ -119,11 +119,11 @@ func (o *Outline) unfoldSome() {
 	next = append(next, later...)
 	for left := initialRows - len(o.Roots); len(next) > 0 && left > 0; next = next[1:] {
 		r := next[0]
-		if r.headless() || r.textual() || !r.Expanded && (r.fits(o.w, r.depth) || r.size() > left) {
+		if r.headless() || r.isText() || !r.Expanded && (r.fits(o.w, r.depth) || r.size() > left) {
 			continue
 		}
 		r.Expanded = true
-		r.unfold(room(o.w, r.depth+1))
+		r.unfold(contentWidth(o.w, r.depth+1))
 		left -= len(r.subs)
 		for i := range r.subs[:min(len(r.subs), initialRows)] {
 			next = append(next, branchRow{&r.subs[i], r.depth + 1})
@@ -146,7 +146,7 @@ func (o *Outline) Selected() *Branch {
 		if s.cursor >= len(s.found) {
 			return nil
 		}
-		way := o.along(s.found[s.cursor])
+		way := o.branchesOnPath(s.found[s.cursor])
 		return way[len(way)-1]
 	}
 	if o.Cursor >= len(o.Rows) {
@@ -161,7 +161,7 @@ func (o *Outline) CanExpand() bool {
 		return false
 	}
 	r := o.Rows[o.Cursor]
-	return r.Expanded || r.size() > 0 || r.textual() && !r.fits(o.w, r.depth)
+	return r.Expanded || r.size() > 0 || r.isText() && !r.fits(o.w, r.depth)
 }
 
 // SetExpanded expands or collapses the selected row.
@@ -197,22 +197,22 @@ func (o *Outline) Activate() {
 		return
 	}
 	if s.cursor < len(s.found) {
-		way := o.along(s.found[s.cursor])
+		way := o.branchesOnPath(s.found[s.cursor])
 		o.Search = nil
 		o.reveal(way)
-		o.turnTo(s.Word)
+		o.selectLineWith(s.Word)
 	}
 }
 
-// The along method returns the branches along a path of child indexes.
-func (o *Outline) along(way []int32) []*Branch {
+// branchesOnPath returns the branches along a path of child indexes.
+func (o *Outline) branchesOnPath(way []int32) []*Branch {
 	var out []*Branch
 	bs := o.Roots
 	for depth, i := range way {
 		b := &bs[i]
 		out = append(out, b)
 		if depth < len(way)-1 {
-			b.unfold(room(o.w, depth+1))
+			b.unfold(contentWidth(o.w, depth+1))
 			bs = b.subs
 		}
 	}
@@ -233,15 +233,15 @@ func (o *Outline) reveal(way []*Branch) {
 	}
 }
 
-// turnTo moves to the line of the selected long string that contains word.
-func (o *Outline) turnTo(word string) {
-	if o.Cursor >= len(o.Rows) || !o.Rows[o.Cursor].textual() || !o.CanExpand() {
+// selectLineWith moves the cursor to the line that contains word, if the selected row is a long string.
+func (o *Outline) selectLineWith(word string) {
+	if o.Cursor >= len(o.Rows) || !o.Rows[o.Cursor].isText() || !o.CanExpand() {
 		return
 	}
 	o.SetExpanded(true)
 	o.lay(o.w)
 	for i := range o.Rows[o.Cursor].subs {
-		if holds(string(o.Rows[o.Cursor].subs[i].Key.(Caption)), word) {
+		if containsFold(string(o.Rows[o.Cursor].subs[i].Key.(Caption)), word) {
 			o.Cursor += i + 1
 			return
 		}
@@ -291,13 +291,13 @@ func (o *Outline) end(row int) int {
 
 // line draws a row without the cursor.
 func (r branchRow) line(w int, keys *KeyColors) string {
-	lead, cells := draw.Spaces(2*r.depth), room(w, r.depth)
+	lead, cells := draw.Spaces(2*r.depth), contentWidth(w, r.depth)
 	text := r.label(keys)
 	size, grouped := r.size(), r.LabelOnly()
 	switch {
 	case grouped && r.Value == nil:
 		return lead + "  " + draw.Truncate(text, cells)
-	case r.Expanded && r.textual():
+	case r.Expanded && r.isText():
 		return lead + draw.Key.Render("- ") + text + draw.Muted.Render(plural.Count(utf8.RuneCountInString(r.text()),
 			"character"))
 	case r.Expanded && grouped:
@@ -333,12 +333,12 @@ func kindOf(v any) string {
 	return ""
 }
 
-// room returns the width that is left in a row after its indentation and markers.
-func room(w, depth int) int { return max(10, w-4-2*depth) }
+// contentWidth returns the width that is left in a row after its indentation and markers.
+func contentWidth(w, depth int) int { return max(10, w-4-2*depth) }
 
-// The broken function wraps text to w cells, at spaces where possible. It takes linear time, so it is suitable for long
+// wrapLongText wraps text to w cells, at spaces where possible. It takes linear time, so it is suitable for long
 // strings.
-func broken(s string, w int) []string {
+func wrapLongText(s string, w int) []string {
 	var out []string
 	for _, l := range strings.Split(s, "\n") {
 		for {

@@ -15,7 +15,7 @@ type Branch struct {
 	Value any
 	// Expanded reports whether the children are shown.
 	Expanded bool
-	subs     []Branch // nil until they are needed
+	subs     []Branch // the children, which are computed on first use
 }
 
 // Types of Branch.Key other than map keys.
@@ -27,7 +27,7 @@ type (
 	Index int
 	// Labeler is a key that formats itself.
 	Labeler interface{ Label() string }
-	// Summarizer is a key that appends a summary to its row while its Group is collapsed.
+	// Summarizer is a key that supplies a summary, which is shown while the branch's Group is collapsed.
 	Summarizer interface{ Summary() string }
 )
 
@@ -57,9 +57,8 @@ func (b *Branch) LabelOnly() bool {
 	return false
 }
 
-// textual reports whether the branch is a leaf value, which expands into lines of text if it is too
-// long for its row.
-func (b *Branch) textual() bool {
+// isText reports whether the branch is a leaf value. A leaf that is too long for its row expands into lines of text.
+func (b *Branch) isText() bool {
 	switch b.Value.(type) {
 	case nil, Group, Lines:
 		return false
@@ -84,11 +83,11 @@ func (b *Branch) label(keys *KeyColors) string {
 	return keys.FormatKey(b.Key) + ": "
 }
 
-// The is method reports whether key selects the branch.
-func (b *Branch) is(key any) bool {
+// hasKey reports whether key selects the branch.
+func (b *Branch) hasKey(key any) bool {
 	switch k := b.Key.(type) {
 	case nil:
-		return value.Equal(b.Value, key) // an element of a set
+		return value.Equal(b.Value, key) // a set element is its own key
 	case Caption, Labeler:
 		return false
 	case field:
@@ -121,7 +120,7 @@ func (b *Branch) fits(w, depth int) bool {
 	if _, ok := b.Value.(Group); ok {
 		return false
 	}
-	return draw.Width(b.label(nil)+Format(b.Value)) <= room(w, depth)
+	return draw.Width(b.label(nil)+Format(b.Value)) <= contentWidth(w, depth)
 }
 
 // unfold computes and caches the children for a width of w cells.
@@ -129,16 +128,16 @@ func (b *Branch) unfold(w int) {
 	if b.subs != nil {
 		return
 	}
-	if b.subs = b.below(w); !b.textual() {
+	if b.subs = b.children(w); !b.isText() {
 		return
 	}
-	for _, l := range broken(b.text(), w) {
+	for _, l := range wrapLongText(b.text(), w) {
 		b.subs = append(b.subs, Branch{Key: Caption(l)})
 	}
 }
 
-// The below method returns the children for a width of w cells. A string has none.
-func (b *Branch) below(w int) []Branch {
+// children returns the children for a width of w cells. A string has none.
+func (b *Branch) children(w int) []Branch {
 	if b.subs != nil {
 		return b.subs
 	}
@@ -176,7 +175,7 @@ func (b *Branch) below(w int) []Branch {
 // forgetLines discards text that was wrapped for another width.
 func forgetLines(bs []Branch) {
 	for i := range bs {
-		if b := &bs[i]; b.headless() || b.textual() {
+		if b := &bs[i]; b.headless() || b.isText() {
 			b.subs = nil
 		} else {
 			forgetLines(b.subs)

@@ -60,12 +60,12 @@ func (s *Search) Continue() {
 		b := &l.bs[l.next]
 		s.way = append(s.way, int32(l.next))
 		l.next++
-		has, cost := b.has(s.Word)
+		has, cost := b.matches(s.Word)
 		if pieces -= cost; has {
 			s.found = append(s.found, append([]int32(nil), s.way...))
 		}
-		if !b.textual() {
-			if subs := b.below(searchWidth); len(subs) > 0 {
+		if !b.isText() {
+			if subs := b.children(searchWidth); len(subs) > 0 {
 				s.left = append(s.left, searchLevel{bs: subs})
 				continue
 			}
@@ -77,9 +77,9 @@ func (s *Search) Continue() {
 // searchWidth is the wrapping width for text that has not been displayed yet.
 const searchWidth = draw.ProseWidth
 
-// The has method reports whether word occurs in the branch's label or leaf value. It also returns the cost of the
+// matches reports whether word occurs in the branch's label or leaf value. It also returns the cost of the
 // check, which is usually 1.
-func (b *Branch) has(word string) (has bool, cost int) {
+func (b *Branch) matches(word string) (has bool, cost int) {
 	name, text := "", ""
 	switch k := b.Key.(type) {
 	case nil:
@@ -90,22 +90,22 @@ func (b *Branch) has(word string) (has bool, cost int) {
 	default:
 		name = b.Name()
 	}
-	if b.textual() {
+	if b.isText() {
 		text = b.text()
 	}
-	return holds(name, word) || holds(text, word) || strings.Contains(word, `"`) && b.quotes(word),
+	return containsFold(name, word) || containsFold(text, word) || strings.Contains(word, `"`) && b.matchesQuoted(word),
 		1 + (len(name)+len(text))/256
 }
 
-// The quotes method reports whether word occurs in the key or string value, including the surrounding quotes.
-func (b *Branch) quotes(word string) bool {
+// matchesQuoted reports whether word occurs in the key or string value, including the surrounding quotes.
+func (b *Branch) matchesQuoted(word string) bool {
 	k, _ := b.Key.(string)
 	v, _ := b.Value.(string)
-	return holds(`"`+k+`"`, word) || holds(`"`+v+`"`, word)
+	return containsFold(`"`+k+`"`, word) || containsFold(`"`+v+`"`, word)
 }
 
-// holds reports whether text contains word, ignoring case. word must be in lower case.
-func holds(text, word string) bool { return strings.Contains(strings.ToLower(text), word) }
+// containsFold reports whether text contains word, ignoring case. word must be in lower case.
+func containsFold(text, word string) bool { return strings.Contains(strings.ToLower(text), word) }
 
 // Name returns the label as plain text, without details or trailing punctuation.
 func (b *Branch) Name() string {
@@ -128,7 +128,7 @@ func (o *Outline) foundRow(n, w int) string {
 }
 
 func (o *Outline) drawFound(way []int32, w int) string {
-	bs := o.along(way)
+	bs := o.branchesOnPath(way)
 	b, at := bs[len(bs)-1], ""
 	for _, up := range bs[:len(bs)-1] {
 		if !up.headless() {
@@ -141,8 +141,8 @@ func (o *Outline) drawFound(way []int32, w int) string {
 	if !b.LabelOnly() {
 		text += Format(b.Value)
 	}
-	if b.textual() && !holds(text, o.Search.Word) {
-		text = label + b.text() // the match is beyond the truncated text
+	if b.isText() && !containsFold(text, o.Search.Word) {
+		text = label + b.text() // use the full text, because the match is in the truncated part
 	}
 	h, ok := draw.Find(draw.OneLine(text), o.Search.Word)
 	switch {

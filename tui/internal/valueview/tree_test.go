@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A long collection shows its first, last and written elements in order, with a count of the
-// omitted ones.
+// TestShownElements checks that a long collection shows its first, last and written elements in order, with a count of
+// the omitted ones.
 func TestShownElements(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(0, 60).Draw(t, "n")

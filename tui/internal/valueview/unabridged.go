@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// Unabridged draws a value after a name without omitting anything: on one line if it fits in w cells, and otherwise
-// with one element per line.
+// Unabridged draws a name followed by a complete value. It uses one line if that fits in w cells, and otherwise one
+// line per element.
 func Unabridged(name string, v any, w int) []string {
 	t := wholeTree{w: max(20, w)}
 	t.draw(name, "  ", v)
@@ -20,42 +20,42 @@ type wholeTree struct {
 	rows []string
 }
 
-// draw draws a value. name is the prefix of its first row, and the under argument is the prefix of the following rows.
-func (t *wholeTree) draw(name, under string, v any) {
+// draw appends the rows of a value. The first row starts with name, and the following rows start with indent.
+func (t *wholeTree) draw(name, indent string, v any) {
 	if text := Format(v); draw.Width(name+text) <= t.w {
 		t.rows = append(t.rows, name+text)
 		return
 	}
 	if IsLeaf(v) {
-		t.long(name, under, value.String(v))
+		t.addWrapped(name, indent, value.String(v))
 		return
 	}
 	if r, ok := v.(*value.Record); ok {
 		name += draw.Sanitize(r.TypeName())
 	}
 	if strings.TrimSpace(name) != "" {
-		t.long(name, under, "")
+		t.addWrapped(name, indent, "")
 	}
-	if draw.Width(under) > t.w/2 {
-		under = "  " // the indentation would leave no space for the value
+	if draw.Width(indent) > t.w/2 {
+		indent = "  " // reset the indentation, which would leave no space for the value
 	}
 	for e := range elements(v) {
 		if e.bare {
-			t.draw(under, under+"  ", e.key)
+			t.draw(indent, indent+"  ", e.key)
 			continue
 		}
-		t.draw(under+draw.Muted.Render(e.label+": "), under+"  ", e.v)
+		t.draw(indent+draw.Muted.Render(e.label+": "), indent+"  ", e.v)
 	}
 }
 
-// The long method wraps text that does not fit on one row.
-func (t *wholeTree) long(name, under, text string) {
+// addWrapped wraps text that does not fit on one row.
+func (t *wholeTree) addWrapped(name, indent, text string) {
 	lines := draw.Wrap(name+draw.Sanitize(text), t.w)
 	t.rows = append(t.rows, lines[0])
 	if len(lines) > 1 {
 		rest := strings.Join(lines[1:], "")
-		for _, l := range draw.Wrap(rest, t.w-draw.Width(under)) {
-			t.rows = append(t.rows, under+l)
+		for _, l := range draw.Wrap(rest, t.w-draw.Width(indent)) {
+			t.rows = append(t.rows, indent+l)
 		}
 	}
 }

@@ -1,8 +1,8 @@
 package valueview
 
-// WalkDiff calls report for each location at which two values differ, with the formatted keys that lead to it and the
-// formatted values found there. A missing value is reported as "". A collection that exists on only one side is
-// reported as a whole, except for a map or record at the top level, which is reported entry by entry.
+// WalkDiff calls report for each location at which two values differ. It passes the location's keys and both values as
+// formatted text, with "" for a missing value. A collection that exists on only one side is reported as a whole. The
+// exception is a top-level map or record, which is reported entry by entry.
 func WalkDiff(was, is any, report func(path []string, was, is string)) {
 	walkDiff(report, was, is, nil)
 }
