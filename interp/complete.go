@@ -14,7 +14,7 @@ import (
 // Candidate is a possible completion of a name at the prompt.
 type Candidate struct {
 	Name string
-	// Shape is the type of a value, the signature of a function, or else the kind of name.
+	// Shape is the type of a value, the signature of a function, or the word "type" or "package".
 	Shape string
 	// Package is the import path of the declaring package, or "" for names declared at the prompt. The Of field names
 	// the type that a field or method belongs to, and is otherwise "".
@@ -25,16 +25,16 @@ type Candidate struct {
 // that name starts.
 func (s *Session) Complete(text string, at int) (from int, out []Candidate) {
 	text = text[:at]
-	from = len(text) - len(lastName(text))
+	from = len(text) - len(trailingIdent(text))
 	begun := text[from:]
-	ws, open := words(text)
+	ws, open := tokenize(text)
 	if len(ws) > 0 && (ws[len(ws)-1].tok == token.STRING || open) && begun != "" {
 		return from, nil // inside a string
 	}
 	if of, ok := strings.CutSuffix(text[:from], "."); ok {
-		out = s.members(operand(of))
+		out = s.members(trailingOperand(of))
 	} else {
-		out = s.names()
+		out = s.unqualifiedNames()
 	}
 	fits := func(lower bool) []Candidate {
 		var fit []Candidate
@@ -51,26 +51,26 @@ func (s *Session) Complete(text string, at int) (from int, out []Candidate) {
 	return from, fits(true)
 }
 
-// lastName returns the identifier at the end of text.
-func lastName(text string) string {
+// trailingIdent returns the identifier at the end of text.
+func trailingIdent(text string) string {
 	i := strings.LastIndexFunc(text, func(r rune) bool { return r != '_' && !token.IsIdentifier("x"+string(r)) })
 	if i < 0 {
 		return text
 	}
-	for i++; i < len(text) && text[i]&0xc0 == 0x80; i++ { // the rest of that rune
+	for i++; i < len(text) && text[i]&0xc0 == 0x80; i++ { // skip UTF-8 continuation bytes
 	}
 	return text[i:]
 }
 
-// operand returns the expression at the end of text that a following dot would apply to.
-func operand(text string) string {
-	ws, _ := words(text)
+// trailingOperand returns the operand at the end of text. For example, it returns "f(x).y" for "1 + f(x).y".
+func trailingOperand(text string) string {
+	ws, _ := tokenize(text)
 	if n := len(ws); n > 0 && ws[n-1].tok == token.SEMICOLON && ws[n-1].lit == "\n" {
 		ws = ws[:n-1]
 	}
 	depth, begin := 0, len(text)
 	for i, w := range slices.Backward(ws) {
-		depth -= deeper(w.tok)
+		depth -= depthChange(w.tok)
 		if depth < 0 {
 			break
 		}
@@ -86,11 +86,11 @@ func operand(text string) string {
 	return text[begin:]
 }
 
-// names returns the candidates that need no qualifier.
-func (s *Session) names() (out []Candidate) {
-	if s.part && len(s.defs.list) > 0 {
+// unqualifiedNames returns the completion candidates for a name that does not follow a dot.
+func (s *Session) unqualifiedNames() (out []Candidate) {
+	if s.partial && len(s.defs.list) > 0 {
 		s.check(s.defs.list, nil)
-		s.part = false
+		s.partial = false
 	}
 	for _, d := range s.defs.list {
 		for _, n := range d.names {
@@ -99,13 +99,13 @@ func (s *Session) names() (out []Candidate) {
 			}
 		}
 	}
-	if !s.named {
+	if !s.qualifyDSL {
 		out = append(out, s.exported(DSL)...)
 	}
 	for _, p := range Packages() {
 		name := symbols.Lookup(p).Name
 		known := slices.ContainsFunc(out, func(c Candidate) bool { return c.Name == name })
-		if !known && (p != DSL || s.named) {
+		if !known && (p != DSL || s.qualifyDSL) {
 			out = append(out, Candidate{Name: name, Shape: " package", Package: p})
 		}
 	}
@@ -128,7 +128,8 @@ func (s *Session) exported(path string) (out []Candidate) {
 	return out
 }
 
-// members returns the candidates that can follow an expression and a dot.
+// members returns the completion candidates after a dot: the exported names of a package, or the fields and methods of
+// an expression.
 func (s *Session) members(of string) (out []Candidate) {
 	if token.IsIdentifier(of) && s.defs.by[of] == nil {
 		for _, p := range packagesNamed(of) {
@@ -136,12 +137,12 @@ func (s *Session) members(of string) (out []Candidate) {
 		}
 		return out
 	}
-	d := &def{piece: piece{text: of, line: 1, col: 1}, kind: valued, results: 1}
+	d := &def{piece: piece{text: of, line: 1, col: 1}, kind: evaluating, results: 1}
 	if len(d.syntax("")) > 0 {
 		return nil
 	}
 	s.assignID(d)
-	c, _ := s.check(s.defs.needed([]*def{d}, nil), []*def{d})
+	c, _ := s.check(s.defs.dependencies([]*def{d}, nil), []*def{d})
 	if len(c.problems) > 0 {
 		return nil
 	}

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// aggregatorInPath explains how to write an aggregator that was used as a path navigator. It
+// explainAggregatorInPath returns a message with the correct syntax if an aggregator was used as a path navigator. It
 // returns "" for other arguments.
-func (c *checker) aggregatorInPath(a argument, text, to string) string {
+func (c *checker) explainAggregatorInPath(a argument, text, to string) string {
 	fn := a.expr
 	call, called := ast.Unparen(fn).(*ast.CallExpr)
 	if called {
@@ -22,27 +22,28 @@ func (c *checker) aggregatorInPath(a argument, text, to string) string {
 	if !called {
 		text = callOf(text, o.Type())
 	}
-	said := fmt.Sprintf("%s is an aggregator and cannot be used in a path", text)
+	message := fmt.Sprintf("%s is an aggregator and cannot be used in a path", text)
 	if to != "LocalTransform" || a.i != len(a.call.Args)-1 {
 		return fmt.Sprintf(`%s; use %s.Into("$$p") to update a whole PState, or Compound("$$p", M{"*key": %[2]s}) to `+
 			"update a value inside it",
-			said, text)
+			message, text)
 	}
 	pstate, template := c.text(a.call.Args[0]), text
 	for i := a.i - 1; i > 0; i-- {
 		key, ok := ast.Unparen(a.call.Args[i]).(*ast.CallExpr)
 		if !ok || c.text(key.Fun) != "Key" {
 			if strings.HasPrefix(c.text(a.call.Args[i]), "NilToVal(") {
-				continue // an aggregator has its own initial value
+				continue // omit NilToVal, because an aggregator has its own initial value
 			}
-			return fmt.Sprintf(`%s; use Compound(%s, M{"*key": %s}) to update a value inside the PState`, said, pstate, text)
+			return fmt.Sprintf(`%s; use Compound(%s, M{"*key": %s}) to update a value inside the PState`,
+				message, pstate, text)
 		}
 		for _, k := range slices.Backward(key.Args) {
 			template = fmt.Sprintf("M{%s: %s}", c.text(k), template)
 		}
 	}
 	if template == text {
-		return fmt.Sprintf("%s; write %s.Into(%s)", said, text, pstate)
+		return fmt.Sprintf("%s; write %s.Into(%s)", message, text, pstate)
 	}
-	return fmt.Sprintf("%s; write Compound(%s, %s)", said, pstate, template)
+	return fmt.Sprintf("%s; write Compound(%s, %s)", message, pstate, template)
 }

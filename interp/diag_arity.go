@@ -8,10 +8,11 @@ import (
 	"strings"
 )
 
-// DSL functions often come in pairs with different parameters, such as Compound and CompoundOf.
+// This file explains calls that confuse two related DSL functions with different parameters, such as Compound and
+// CompoundOf.
 
-// pair explains a call with the wrong number of arguments by suggesting the other function of the
-// pair. It returns "" for other errors.
+// pair explains a call with the wrong number of arguments if the arguments fit a related function. It suggests
+// CompoundOf for Compound, for example, and vice versa. It returns "" for other errors.
 func (c *checker) pair(e types.Error) string {
 	_, fn, ok := strings.Cut(e.Msg, " arguments in call to ")
 	fn, _, _ = strings.Cut(fn, "\n")
@@ -41,7 +42,7 @@ func (c *checker) pair(e types.Error) string {
 		return ""
 	}
 	if 0 < given && given < f.Signature().Params().Len() && c.takes(f.Signature(), call.Args[:1]) {
-		return "" // only the last argument is missing
+		return "" // the function is probably right, and only trailing arguments are missing
 	}
 	var params, args []string
 	for p := range f.Signature().Params().Variables() {
@@ -62,7 +63,8 @@ func formatParams(params []string) string {
 	return "(" + strings.Join(params, ", ") + ")"
 }
 
-// The method "takes" reports whether the arguments fit the first parameters of a function.
+// takes reports whether each argument is assignable to the corresponding parameter of sig. There may be fewer arguments
+// than parameters.
 func (c *checker) takes(sig *types.Signature, args []ast.Expr) bool {
 	last := sig.Params().Len() - 1
 	for i, a := range args {

@@ -15,9 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
 )
 
-// Rama passes most values to Go as any, which needs a type assertion before it can be used in a
-// calculation. This file suggests such assertions. Each suggestion is type-checked first, so that
-// it compiles when the learner types it.
+// Rama passes most values to Go functions with the type any, so a calculation needs a type assertion first. This file
+// suggests such assertions. It type-checks each suggestion, so that the suggestion compiles when the learner types it.
 
 // anyError matches the errors that a value of type any can cause.
 var anyError = regexp.MustCompile(`\bany\b|not defined on interface\)$|^non-boolean condition`)
@@ -25,8 +24,8 @@ var anyError = regexp.MustCompile(`\bany\b|not defined on interface\)$|^non-bool
 var (
 	wantedValue = regexp.MustCompile(
 		`(?s)^cannot use .+ as (.+) value in .+: (?:need type assertion|any does not implement .+)$`)
-	wantedConvert = regexp.MustCompile(`(?s)^cannot convert .+ to type (.+): need type assertion$`)
-	besideOther   = regexp.MustCompile(`(?s)^(invalid operation: .+) \(mismatched types .+\)$`)
+	wantedConvert   = regexp.MustCompile(`(?s)^cannot convert .+ to type (.+): need type assertion$`)
+	mismatchedTypes = regexp.MustCompile(`(?s)^(invalid operation: .+) \(mismatched types .+\)$`)
 )
 
 // engineTypes lists the Go types in which the engine passes values to a program.
@@ -34,48 +33,48 @@ var engineTypes = []string{"int64", "float64", "bool", "[]any", "map[any]any", "
 
 // advice is a suggested edit that may fix the program.
 type advice struct {
-	at   ast.Node // the node to replace
-	with string
-	said string
-	more string // the wording if it follows another suggestion
+	at         ast.Node // the node to replace
+	with       string
+	message    string
+	altMessage string // the message to append if this edit is offered as an alternative to another one
 }
 
-// The method "held" explains an error in which a value of type any is used where Go needs a concrete type. It returns
-// "" for other errors.
+// held suggests a type assertion if e is caused by a value of type any where Go needs a concrete type. It returns ""
+// for other errors.
 func (c *checker) held(e types.Error) string {
 	if !anyError.MatchString(e.Msg) {
 		return ""
 	}
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)
-	said, left, now := "", math.MaxInt, 0
+	message, left, baseline := "", math.MaxInt, 0
 	for _, r := range c.raw {
 		if !strings.HasPrefix(r.Msg, "\t") {
-			now++
+			baseline++
 		}
 	}
 	for _, n := range nodes {
 		for _, xs := range c.anyOperands(n) {
-			if left < now {
+			if left < baseline {
 				break // stop looking for a better suggestion
 			}
-			if s, l := c.bestAdvice(e, c.suggestAssertions(e, n, xs), now); l < left {
-				said, left = s, l
+			if s, l := c.bestAdvice(e, c.suggestAssertions(e, n, xs), baseline); l < left {
+				message, left = s, l
 			}
 		}
 		switch n.(type) {
 		case ast.Stmt, ast.Spec, ast.Decl:
-			if m := besideOther.FindStringSubmatch(e.Msg); m != nil && said != "" {
-				said = m[1] + ": " + said
+			if m := mismatchedTypes.FindStringSubmatch(e.Msg); m != nil && message != "" {
+				message = m[1] + ": " + message
 			}
-			return said
+			return message
 		}
 	}
 	return ""
 }
 
-// anyOperands returns the sets of expressions of type any that could be asserted: the node itself,
-// each of its operands, or all operands together.
+// anyOperands returns the candidates for type assertions in n. It considers n and its operands, if they have the type
+// any. The result has one group for each such expression and, if there are several, a last group with all of them.
 func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	var of []ast.Expr
 	switch n := n.(type) {
@@ -112,28 +111,30 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 		names = append(names, c.text(x))
 	}
 	x := names[0]
-	can := x + " has type any; use a type assertion"
+	intro := x + " has type any; use a type assertion"
 	if len(names) > 1 {
-		can = strings.Join(names, " and ") + " have type any; use type assertions"
+		intro = strings.Join(names, " and ") + " have type any; use type assertions"
 	}
 	if m := wantedConvert.FindStringSubmatch(e.Msg); m != nil {
-		return c.suggestConversion(xs[0], can, x, m[1])
+		return c.suggestConversion(xs[0], intro, x, m[1])
 	}
 	if len(xs) == 1 {
 		if want := c.expectedType(e, n, xs[0]); want != "" {
 			if in := c.engineType(want, e.Pos); in != "" {
 				with := fmt.Sprintf("%s(%s.(%s))", want, x, in)
-				return []advice{{at: xs[0], with: with, said: can + " and a conversion: " + with}}
+				return []advice{{at: xs[0], with: with, message: intro + " and a conversion: " + with}}
 			}
-			return []advice{{at: xs[0], with: x + ".(" + want + ")", said: fmt.Sprintf("%s: %s.(%s)%s%s", can, x,
+			return []advice{{at: xs[0], with: x + ".(" + want + ")", message: fmt.Sprintf("%s: %s.(%s)%s%s", intro, x,
 				want, assertionPurpose(want), c.recordOf(want, e.Pos))}}
 		}
 	}
 	held := slices.Clone(engineTypes)
 	switch {
-	case strings.HasPrefix(e.Msg, "cannot range over "): // Go can also range over an integer
+	// Suggest only collections. An int64 would also compile here, because Go can range over an integer.
+	case strings.HasPrefix(e.Msg, "cannot range over "):
 		held = []string{"[]any", "map[any]any"}
-	case c.inConversion(e.Pos): // a value being converted to an integer is probably not an integer yet
+	// Try float64 first, because a value that is being converted to an integer is probably not an integer yet.
+	case c.inConversion(e.Pos):
 		held[0], held[1] = held[1], held[0]
 	}
 	for _, t := range held {
@@ -153,15 +154,15 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 		}
 		switch b, ok := n.(*ast.BinaryExpr); {
 		case a.with != "":
-			a.said = can + ": " + a.with
+			a.message = intro + ": " + a.with
 		case len(xs) > 1 && ok:
 			a.with = fmt.Sprintf("%s.(%s) %s %s.(%[2]s)", x, t, b.Op, names[1])
-			a.said = can + ": " + a.with
-			a.more = ", or the same with " + t
+			a.message = intro + ": " + a.with
+			a.altMessage = ", or the same with " + t
 		case len(xs) == 1:
 			a.at, a.with = xs[0], x+".("+t+")"
-			a.said = can + ": " + a.with + assertionPurpose(t)
-			a.more = ", or " + a.with + assertionPurpose(t)
+			a.message = intro + ": " + a.with + assertionPurpose(t)
+			a.altMessage = ", or " + a.with + assertionPurpose(t)
 		default:
 			continue
 		}
@@ -170,8 +171,8 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 	return out
 }
 
-// assertionPurpose describes the purpose of an assertion to type t, if the type does not make it
-// obvious.
+// assertionPurpose returns a phrase such as " for a list" that explains an assertion to type t. It returns "" if the
+// type needs no explanation.
 func assertionPurpose(t string) string {
 	switch t {
 	case "[]any":
@@ -183,7 +184,7 @@ func assertionPurpose(t string) string {
 }
 
 // suggestConversion suggests replacements for an invalid conversion of x.
-func (c *checker) suggestConversion(x ast.Expr, can, name, to string) []advice {
+func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []advice {
 	var call ast.Node = x
 	for _, n := range c.around(x.Pos()) {
 		if f, ok := n.(*ast.CallExpr); ok && len(f.Args) == 1 && f.Args[0] == x {
@@ -191,11 +192,11 @@ func (c *checker) suggestConversion(x ast.Expr, can, name, to string) []advice {
 		}
 	}
 	as := func(t string) advice {
-		return advice{at: call, with: name + ".(" + t + ")", said: fmt.Sprintf("%s: %s.(%s)", can, name, t)}
+		return advice{at: call, with: name + ".(" + t + ")", message: fmt.Sprintf("%s: %s.(%s)", intro, name, t)}
 	}
 	of := func(in, more string) advice {
 		with := fmt.Sprintf("%s(%s.(%s))", to, name, in)
-		return advice{at: call, with: with, said: can + " and a conversion: " + with, more: more}
+		return advice{at: call, with: with, message: intro + " and a conversion: " + with, altMessage: more}
 	}
 	switch to {
 	case "int64":
@@ -204,7 +205,7 @@ func (c *checker) suggestConversion(x ast.Expr, can, name, to string) []advice {
 		return []advice{as(to), of("int64", fmt.Sprintf(", or float64(%s.(int64)) if it holds an int64", name))}
 	case "string":
 		a := as(to)
-		a.said += fmt.Sprintf(", or fmt.Sprint(%s) to format any value as a string", name)
+		a.message += fmt.Sprintf(", or fmt.Sprint(%s) to format any value as a string", name)
 		return []advice{a}
 	}
 	if in := c.engineType(to, x.Pos()); in != "" {
@@ -263,8 +264,8 @@ func (c *checker) typeOf(name string, pos token.Pos) types.Type {
 	return v.Type
 }
 
-// engineType returns the Go type that the engine uses for values of another numeric or string type,
-// such as int64 for int or time.Duration. It returns "" for all other types.
+// engineType returns the Go type with which the engine represents the named basic type, such as int64 for int or
+// time.Duration. It returns "" if the type is not basic or needs no conversion.
 func (c *checker) engineType(name string, pos token.Pos) string {
 	t := c.typeOf(name, pos)
 	if t == nil {
@@ -289,7 +290,7 @@ func (c *checker) engineType(name string, pos token.Pos) string {
 	return in
 }
 
-// recordOf returns a hint on how Rama passes a struct to Go, or "" if name is not a struct type.
+// recordOf returns a hint that Rama passes a struct to Go as a *Record. It returns "" if name is not a struct type.
 func (c *checker) recordOf(name string, pos token.Pos) string {
 	if t := c.typeOf(name, pos); t == nil || !isStruct(t) || !c.importedAt(pos, DSL) {
 		return ""
@@ -312,27 +313,27 @@ func (c *checker) inConversion(pos token.Pos) bool {
 // bestAdvice picks the first suggestion that fixes e and leaves the fewest other errors. It returns the suggestion's
 // text, with an equally good alternative if there is one, and the number of errors left. The last argument is the
 // number of errors without any suggestion.
-func (c *checker) bestAdvice(e types.Error, as []advice, now int) (said string, left int) {
+func (c *checker) bestAdvice(e types.Error, as []advice, baseline int) (message string, left int) {
 	left = math.MaxInt
 	more := false
 	for _, a := range as {
-		switch n, gone := c.tryAdvice(e, a); {
-		case !gone || n > left:
+		switch n, fixed := c.tryAdvice(e, a); {
+		case !fixed || n > left:
 		case n < left:
-			said, left, more = a.said, n, true
+			message, left, more = a.message, n, true
 		case more:
-			said, more = said+a.more, false
-			if left < now {
-				return said, left
+			message, more = message+a.altMessage, false
+			if left < baseline {
+				return message, left
 			}
 		}
 	}
-	return said, left
+	return message, left
 }
 
 // tryAdvice type-checks the program with a suggestion applied. It returns the number of errors left
 // and whether e is fixed.
-func (c *checker) tryAdvice(e types.Error, a advice) (left int, gone bool) {
+func (c *checker) tryAdvice(e types.Error, a advice) (left int, fixed bool) {
 	at, from, to := c.inFile(e.Pos), c.inFile(a.at.Pos()), c.inFile(a.at.End())
 	fset := token.NewFileSet()
 	var files []*ast.File
@@ -347,15 +348,15 @@ func (c *checker) tryAdvice(e types.Error, a advice) (left int, gone bool) {
 		}
 		files = append(files, p)
 	}
-	gone = true
+	fixed = true
 	conf := types.Config{Importer: symbols.Types, Error: func(err error) {
 		var other types.Error
 		if errors.As(err, &other) && !strings.HasPrefix(other.Msg, "\t") {
 			p := fset.PositionFor(other.Pos, false)
-			gone = gone && (p.Filename != at.Filename || p.Offset != at.Offset)
+			fixed = fixed && (p.Filename != at.Filename || p.Offset != at.Offset)
 			left++
 		}
 	}}
 	_, _ = conf.Check(files[0].Name.Name, fset, files, nil) // the errors go to the handler above
-	return left, gone
+	return left, fixed
 }

@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// sign is a bracket, or the first token of a line.
-type sign struct {
+// layoutToken is a bracket, or the first token of a line.
+type layoutToken struct {
 	tok    token.Token
 	at     token.Position
-	indent string // the indentation of its line
-	first  bool   // it is the first token of its line
-	tail   bool   // its line starts with a closing bracket
+	indent string // the indentation of the token's line
+	first  bool   // whether the token is the first on its line
+	tail   bool   // whether the token's line starts with a closing bracket
 }
 
 var closers = map[token.Token]token.Token{
@@ -27,21 +27,21 @@ const maxLayoutTokens = 4000
 // the error far below its cause. The function picks the bracket whose removal balances the others and best matches the
 // indentation. The returned sentence is empty if the brackets are balanced or the cause is unclear.
 func unbalanced(name string, text []byte) (at token.Position, sentence string) {
-	signs := layoutTokens(name, text)
-	least := layoutPenalty(signs, -1)
-	if least < unmatchedPenalty || len(signs) > maxLayoutTokens {
+	tokens := layoutTokens(name, text)
+	least := layoutPenalty(tokens, -1)
+	if least < unmatchedPenalty || len(tokens) > maxLayoutTokens {
 		return at, ""
 	}
-	var found *sign
-	for i, s := range signs {
+	var found *layoutToken
+	for i, s := range tokens {
 		opens := closers[s.tok] != 0
 		if !opens && !closes(s.tok) {
 			continue
 		}
 		// If a line ends with several closing brackets, blame the last one.
-		n := layoutPenalty(signs, i)
+		n := layoutPenalty(tokens, i)
 		if n < least || n == least && found != nil && !opens && found.tok == s.tok && found.at.Line == s.at.Line {
-			found, least = &signs[i], n
+			found, least = &tokens[i], n
 		}
 	}
 	switch {
@@ -62,13 +62,13 @@ const unmatchedPenalty = 1 << 20
 
 // layoutPenalty returns the total penalty for unmatched brackets and inconsistent indentation,
 // ignoring the bracket at index skip.
-func layoutPenalty(signs []sign, skip int) (n int) {
+func layoutPenalty(tokens []layoutToken, skip int) (n int) {
 	type level struct {
-		sign
+		layoutToken
 		inner string // the indentation of the first line inside the bracket
 	}
 	var open []level
-	for i, s := range signs {
+	for i, s := range tokens {
 		if i == skip {
 			continue
 		}
@@ -97,14 +97,14 @@ func layoutPenalty(signs []sign, skip int) (n int) {
 			top.inner = s.indent
 		}
 		if closers[s.tok] != 0 {
-			open = append(open, level{sign: s})
+			open = append(open, level{layoutToken: s})
 		}
 	}
 	return n + unmatchedPenalty*len(open)
 }
 
 // layoutTokens returns all brackets in text and the first token of each line.
-func layoutTokens(name string, text []byte) (out []sign) {
+func layoutTokens(name string, text []byte) (out []layoutToken) {
 	fset := token.NewFileSet()
 	file := fset.AddFile(name, -1, len(text))
 	var s scanner.Scanner
@@ -124,13 +124,13 @@ func layoutTokens(name string, text []byte) (out []sign) {
 			tail = closes(tok)
 		}
 		if first || closers[tok] != 0 || closes(tok) {
-			out = append(out, sign{tok, at, indentAt(text, at), first, tail})
+			out = append(out, layoutToken{tok, at, indentAt(text, at), first, tail})
 		}
 		line = at.Line + strings.Count(lit, "\n")
 	}
 }
 
-// indentAt returns the indentation of the line that contains at.
+// indentAt returns the indentation of the line at the given position.
 func indentAt(text []byte, at token.Position) string {
 	l := string(text[at.Offset-at.Column+1:])
 	return l[:len(l)-len(strings.TrimLeft(l, " \t"))]

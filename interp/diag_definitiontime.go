@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// The method "once" reports valid Go expressions that mention dataflow variables, but are evaluated only when the
-// dataflow is defined. For example, "*a" < "*b" compares two strings, and strings.ToUpper("*name") is "*NAME".
+// once reports an error for each Go expression that uses a dataflow variable but is evaluated only once, when the
+// dataflow is defined. Such expressions compile, but operate on the variable's name. For example, "*a" < "*b" compares
+// two strings, and strings.ToUpper("*name") is "*NAME".
 func (c *checker) once(files []*ast.File) {
 	for _, f := range files {
 		if !c.importedAt(f.Pos(), DSL) {
@@ -18,7 +19,7 @@ func (c *checker) once(files []*ast.File) {
 		ast.Inspect(f, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.BinaryExpr:
-				// A comparison of two constants has a constant result.
+				// Look for a constant boolean result. To Go, "*a" < "*b" is a comparison of two constants.
 				if v := c.info.Types[n]; v.Value != nil && types.Identical(types.Default(v.Type), types.Typ[types.Bool]) {
 					if msg := c.explainOperator(n); msg != "" {
 						c.add(n.Pos(), Type, msg)
@@ -30,7 +31,7 @@ func (c *checker) once(files []*ast.File) {
 					break
 				}
 				for _, a := range n.Args {
-					if call, ok := ast.Unparen(a).(*ast.CallExpr); ok && c.calledEarly(call) {
+					if call, ok := ast.Unparen(a).(*ast.CallExpr); ok && c.isCallOnVariableName(call) {
 						instead, _ := c.called(call)
 						c.add(call.Pos(), Type, fmt.Sprintf("Go calls %s only once, when the dataflow is defined, so the function "+
 							"receives the variable's name instead of its value; to call the function each time the dataflow runs, write "+
@@ -59,10 +60,10 @@ func (c *checker) calledObject(fun ast.Expr) types.Object {
 	return nil
 }
 
-// calledEarly reports whether a call passes a dataflow variable to a library function outside the DSL, with only
-// constants as other arguments. Other calls can be intentional: the program's own functions may build statements, and
-// fmt.Sprint("*v", i) builds a variable name.
-func (c *checker) calledEarly(call *ast.CallExpr) bool {
+// isCallOnVariableName detects a call such as strings.ToUpper("*name"). The function must be from a library other than
+// the DSL, all arguments must be constants, and one of them must name a dataflow variable. Other calls can be
+// intentional: the program's own functions may build statements, and fmt.Sprint("*v", i) builds a variable name.
+func (c *checker) isCallOnVariableName(call *ast.CallExpr) bool {
 	o, ok := c.calledObject(call.Fun).(*types.Func)
 	if !ok || o.Pkg() == nil || o.Pkg() == c.pkg || strings.HasPrefix(o.Pkg().Path(), DSL) {
 		return false
@@ -74,8 +75,8 @@ func (c *checker) calledEarly(call *ast.CallExpr) bool {
 // dataflowTypes lists the DSL types that dataflow is built from.
 var dataflowTypes = []string{"Expr", "Stmt", "IfStmt", "LoopStmt", "Nav"}
 
-// idle warns about dataflow statements that are used as Go statements, where their result is
-// discarded.
+// idle returns a warning for each DSL call whose result is discarded. Such a call builds a dataflow statement that
+// never runs.
 func (c *checker) idle(files []*ast.File) (out []Problem) {
 	for _, f := range files {
 		ast.Inspect(f, func(n ast.Node) bool {

@@ -85,10 +85,10 @@ func importAdviceFor(p string, deployed bool) string {
 	return ""
 }
 
-// importSentence explains why a package cannot be imported and what to do. See CheckOptions for
-// deployed.
+// importSentence returns a message that explains why package p cannot be imported and what to use instead. The second
+// argument is CheckOptions.Deployed.
 func importSentence(p string, deployed bool) string {
-	said := fmt.Sprintf("package %q cannot be imported here", p)
+	message := fmt.Sprintf("package %q cannot be imported here", p)
 	first, _, _ := strings.Cut(p, "/")
 	orNative := ""
 	if deployed {
@@ -98,10 +98,10 @@ func importSentence(p string, deployed bool) string {
 		if first == "net" || first == "database" || p == "os" || p == "crypto/tls" {
 			s += orNative
 		}
-		return said + ": " + s
+		return message + ": " + s
 	}
 	if like := similarPackage(p); like != "" {
-		return said + "; did you mean " + like + "?"
+		return message + "; did you mean " + like + "?"
 	}
 	own := "a program is a single package; put the code in the same file"
 	if deployed {
@@ -110,22 +110,23 @@ func importSentence(p string, deployed bool) string {
 	}
 	switch {
 	case strings.HasPrefix(p, ".") || strings.HasPrefix(p, "/"):
-		return said + ": " + own
+		return message + ": " + own
 	case strings.Contains(first, "."):
-		return said + ": only the DSL and standard library packages are available, and " + own + orNative
+		return message + ": only the DSL and standard library packages are available, and " + own + orNative
 	case first != p && !isStandardRoot(first):
-		return said + ": " + own + orNative
+		return message + ": " + own + orNative
 	}
-	return said + "; the available packages are: " + strings.Join(shortPackages(), ", ")
+	return message + "; the available packages are: " + strings.Join(shortPackages(), ", ")
 }
 
-// isStandardRoot reports whether the import path of an available package starts with the given element. If so, another
-// path with that element probably belongs to the standard library.
+// isStandardRoot reports whether a path element, such as "encoding", starts the import path of an available package.
+// Any import path that starts with such an element probably belongs to the standard library.
 func isStandardRoot(first string) bool {
 	return slices.ContainsFunc(Packages(), func(p string) bool { return p == first || strings.HasPrefix(p, first+"/") })
 }
 
-// shortPackages returns the available packages, with the module path removed from the DSL's.
+// shortPackages returns the sorted import paths of the available packages. The DSL's paths are shortened, as in
+// "rama/ops".
 func shortPackages() []string {
 	var names []string
 	for _, p := range Packages() {

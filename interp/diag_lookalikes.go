@@ -28,8 +28,8 @@ var quotes = []struct{ signs, called string }{
 	{"「」", "「 and 」 are"}, {"『』", "『 and 』 are"},
 }
 
-// lookalike explains an invalid character. It returns "" if r is not a known lookalike.
-func lookalike(r rune) string {
+// explainLookalike returns the error message for an invalid character. It returns "" if r is not a known lookalike.
+func explainLookalike(r rune) string {
 	const from = ", probably pasted from a web page or chat"
 	for _, q := range quotes {
 		if strings.ContainsRune(q.signs, r) {
@@ -49,7 +49,8 @@ func lookalike(r rune) string {
 	return ""
 }
 
-// The method "pasted" reports the lookalike characters in a file, once per kind, and returns the affected lines.
+// pasted reports one syntax error for each kind of lookalike character in a file. It returns the lines that contain
+// such characters.
 func (c *checker) pasted(f File) (lines map[int]bool) {
 	type kind struct {
 		at    token.Position
@@ -62,7 +63,7 @@ func (c *checker) pasted(f File) (lines map[int]bool) {
 	var s scanner.Scanner
 	s.Init(file, f.Text, func(at token.Position, _ string) {
 		r, _ := utf8.DecodeRune(f.Text[min(at.Offset, len(f.Text)):])
-		what := lookalike(r)
+		what := explainLookalike(r)
 		if what == "" {
 			return
 		}
@@ -91,7 +92,8 @@ func (c *checker) pasted(f File) (lines map[int]bool) {
 	return lines
 }
 
-// merged finds a Git conflict marker that causes one of the syntax errors.
+// merged reports whether one of the syntax errors is on a line with a Git conflict marker. If so, it returns the
+// position at which the conflict starts.
 func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 	lines := bytes.Split(f.Text, []byte("\n"))
 	isMark := func(n int, marks ...string) bool {
@@ -113,8 +115,8 @@ func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 	return at, false
 }
 
-// unsaved detects an incompletely saved file, which ends in or consists of NUL bytes. sentence is
-// "" for other files.
+// unsaved detects an incompletely saved file by its trailing NUL bytes. It returns their offset and an error message.
+// The message is "" for other files.
 func unsaved(text []byte) (at int, sentence string) {
 	left := bytes.TrimRight(text, "\x00")
 	n := len(text) - len(left)
@@ -126,10 +128,10 @@ func unsaved(text []byte) (at int, sentence string) {
 			"contents are lost, but your editor may have a backup"
 	}
 	return len(left), fmt.Sprintf("the file ends with %s, which can happen after a crash during a save; delete every "+
-		"NUL and check that the end of your code is intact", many(n, "NUL character"))
+		"NUL and check that the end of your code is intact", countNoun(n, "NUL character"))
 }
 
-func many(n int, what string) string {
+func countNoun(n int, what string) string {
 	if n == 1 {
 		return "a " + what
 	}

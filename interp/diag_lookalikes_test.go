@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-// Each kind of pasted character is reported once, with its cause and position.
+// TestPastedText checks that each kind of lookalike character is reported once, with its cause and position.
 func TestPastedText(t *testing.T) {
 	inMain := func(body string) string { return "package main\n\nimport \"fmt\"\n\nfunc main() {\n" + body + "\n}\n" }
 	for _, c := range []struct{ text, want string }{
@@ -40,14 +40,14 @@ func TestPastedText(t *testing.T) {
 		for _, p := range problems {
 			got = append(got, fmt.Sprint(p))
 		}
-		if said := strings.Join(got, "\n"); !like(said, c.want) {
+		if said := strings.Join(got, "\n"); !matchesPattern(said, c.want) {
 			t.Errorf("%q\nis told as %s\nand not as %s", c.text, said, c.want)
 		}
 	}
 }
 
-// like reports whether text matches want, in which … is a wildcard.
-func like(text, want string) bool {
+// matchesPattern reports whether text matches the pattern want, in which … is a wildcard.
+func matchesPattern(text, want string) bool {
 	parts := strings.Split(want, "…")
 	for i, p := range parts {
 		at := strings.Index(text, p)

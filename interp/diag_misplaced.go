@@ -101,12 +101,12 @@ func (c *checker) misplaced(e types.Error) string {
 	}
 	text, to := c.text(a.expr), c.text(a.call.Fun)
 	switch {
-	case a.i == 1 && c.takesMicrobatches(a.call):
-		return c.noMicrobatch(a, text)
+	case a.i == 1 && c.isMicrobatchSource(a.call):
+		return c.explainMicrobatchBinding(a, text)
 	case isDSL(a.want, "Stmt"):
-		return c.noStatement(a.expr, text, to)
+		return c.explainNonStatement(a.expr, text, to)
 	case isDSL(a.want, "Nav"):
-		return c.noNavigator(a, text, to)
+		return c.explainNonNavigator(a, text, to)
 	case isDSL(a.want, "Schema"):
 		if s := c.schemaFor(a.expr); s != "" {
 			return fmt.Sprintf("%s is not a schema; write %s", text, s)
@@ -114,10 +114,10 @@ func (c *checker) misplaced(e types.Error) string {
 		if t := c.info.TypeOf(a.expr); t != nil && isFunction(t) {
 			return fmt.Sprintf("%s is a function that builds a schema; call it: %s(...)", text, text)
 		}
-	case isDSL(a.want, "Option") && c.quoted(a.expr) != "":
-		return fmt.Sprintf("%s is a string; write %s without quotes", text, c.quoted(a.expr))
+	case isDSL(a.want, "Option") && c.quotedDSLName(a.expr) != "":
+		return fmt.Sprintf("%s is a string; write %s without quotes", text, c.quotedDSLName(a.expr))
 	case isDSL(a.want, "DepotPartitioner") && c.info.Types[a.expr].Value != nil:
-		if name := c.quoted(a.expr); name != "" {
+		if name := c.quotedDSLName(a.expr); name != "" {
 			return fmt.Sprintf("%s is a string; write %s without quotes", text, name)
 		}
 		return fmt.Sprintf("%s is a value, but %s expects a depot partitioner here; use HashBy(%s) to partition by that "+
@@ -141,8 +141,8 @@ func (c *checker) misplaced(e types.Error) string {
 	return ""
 }
 
-// takesMicrobatches reports whether a call declares a source of a microbatch topology.
-func (c *checker) takesMicrobatches(call *ast.CallExpr) bool {
+// isMicrobatchSource reports whether a call declares a source of a microbatch topology.
+func (c *checker) isMicrobatchSource(call *ast.CallExpr) bool {
 	f, ok := c.calledObject(call.Fun).(*types.Func)
 	if !ok || f.Name() != "Source" && f.Name() != "SourceWith" {
 		return false
@@ -151,9 +151,9 @@ func (c *checker) takesMicrobatches(call *ast.CallExpr) bool {
 	return recv != nil && isDSL(recv.Type(), "MicrobatchTopology")
 }
 
-// noMicrobatch explains an invalid binding for the source of a microbatch topology. The usual
-// mistake is to bind it like the source of a stream topology.
-func (c *checker) noMicrobatch(a argument, text string) string {
+// explainMicrobatchBinding explains an invalid binding for the source of a microbatch topology. The usual mistake is to
+// bind a single record, as in a stream topology, instead of the whole batch.
+func (c *checker) explainMicrobatchBinding(a argument, text string) string {
 	name, record := "%records", `"*record"`
 	ast.Inspect(a.call.Args[0], func(n ast.Node) bool { // find the depot, even inside SourceOptions
 		if e, ok := n.(ast.Expr); ok && c.isVariable(e) && c.info.Types[e].Value != nil {
@@ -163,19 +163,19 @@ func (c *checker) noMicrobatch(a argument, text string) string {
 		}
 		return true
 	})
-	said := "a microbatch source runs once for the whole microbatch, so this argument must be a single variable for the " +
-		"entire batch of records"
+	message := "a microbatch source runs once for the whole microbatch, so this argument must be a single variable " +
+		"for the entire batch of records"
 	if t := c.info.TypeOf(a.expr); t != nil && isDSL(t, "Binding") {
 		record = text
 	} else if t != nil && (isDSL(t, "Expr") || isDSL(t, "Stmt")) {
-		return fmt.Sprintf("%s; add %q before the first statement", said, name)
+		return fmt.Sprintf("%s; add %q before the first statement", message, name)
 	}
 	return fmt.Sprintf("%s; write %q instead. Then, to emit each record, add Invoke(%[2]q).Out(%s) as the first "+
-		"statement", said, name, record)
+		"statement", message, name, record)
 }
 
-// The method "turned" explains a DSL call whose first two arguments are swapped. It also returns the position of the
-// first argument.
+// turned returns a message if the first two arguments of a DSL call are swapped, and otherwise "". It also returns the
+// position of the first argument.
 func (c *checker) turned(e types.Error) (msg string, at token.Pos) {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok {
@@ -205,9 +205,8 @@ func (c *checker) turned(e types.Error) (msg string, at token.Pos) {
 		c.text(first), rest), first.Pos()
 }
 
-// quoted returns the value of e if it is a string constant that spells a DSL name, and otherwise
-// "".
-func (c *checker) quoted(e ast.Expr) string {
+// quotedDSLName returns the value of e if e is a DSL name in quotes, such as "Long". Otherwise it returns "".
+func (c *checker) quotedDSLName(e ast.Expr) string {
 	v := c.info.Types[e].Value
 	if v == nil || v.Kind() != constant.String || !exports(DSL, constant.StringVal(v)) {
 		return ""
@@ -239,7 +238,8 @@ func isList(t types.Type, of string) bool {
 	return isDSL(s.Elem(), of)
 }
 
-// checker.called recognizes a direct call of an ordinary Go function, and returns the equivalent dataflow call.
+// called returns the dataflow equivalent of a direct call of a Go function, such as Call(f, x) for f(x). The second
+// result is false if e is not such a call.
 func (c *checker) called(e ast.Expr) (instead string, ok bool) {
 	call, ok := ast.Unparen(e).(*ast.CallExpr)
 	if !ok || c.info.Types[call.Fun].IsType() || c.info.Types[call.Fun].IsBuiltin() {
@@ -267,8 +267,8 @@ func (c *checker) called(e ast.Expr) (instead string, ok bool) {
 	return "Call(" + strings.Join(append([]string{fn}, args...), ", ") + ")", true
 }
 
-// noStatement explains an expression that was passed where a dataflow statement is expected.
-func (c *checker) noStatement(e ast.Expr, text, to string) string {
+// explainNonStatement explains an expression that was passed where a dataflow statement is expected.
+func (c *checker) explainNonStatement(e ast.Expr, text, to string) string {
 	t := c.info.TypeOf(e)
 	if t == nil {
 		return ""
@@ -311,19 +311,19 @@ func callOf(fn string, t types.Type) string {
 	return fn + "(...)"
 }
 
-// terminals end the path of a transform.
+// terminals lists the navigators that end the path of a transform.
 var terminals = []string{"Term", "TermVal", "None"}
 
-// noNavigator explains an argument that was passed where a navigator is expected.
-func (c *checker) noNavigator(a argument, text, to string) string {
+// explainNonNavigator explains an argument that was passed where a navigator is expected.
+func (c *checker) explainNonNavigator(a argument, text, to string) string {
 	t := c.info.TypeOf(a.expr)
 	if t == nil {
 		return ""
 	}
-	if msg := c.aggregatorInPath(a, text, to); msg != "" {
+	if msg := c.explainAggregatorInPath(a, text, to); msg != "" {
 		return msg
 	}
-	// The last navigator of a transform's path specifies the value to write.
+	// Determine whether the argument is the last navigator of a transform, which specifies the value to write.
 	writes := (strings.Contains(to, "Transform") || to == "Path") && a.i > 0 && a.i == len(a.call.Args)-1
 	ended := a.i > 0 && slices.ContainsFunc(terminals, func(n string) bool {
 		name, _, _ := strings.Cut(c.text(a.call.Args[a.i-1]), "(")
@@ -358,7 +358,7 @@ func (c *checker) noNavigator(a argument, text, to string) string {
 		"key", text, to, text)
 }
 
-// isPredicate reports whether a function's one result is a bool.
+// isPredicate reports whether t is a function type that returns a single bool.
 func isPredicate(t types.Type) bool {
 	s, ok := t.Underlying().(*types.Signature)
 	return ok && s.Results().Len() == 1 && types.Identical(s.Results().At(0).Type(), types.Typ[types.Bool])
@@ -372,7 +372,7 @@ var predicateName = regexp.MustCompile(`^ops\.(Is|Not|(Eq|Lt|Le|Gt|Ge|Contains|S
 func (c *checker) schemaFor(e ast.Expr) string {
 	tv := c.info.Types[e]
 	if tv.Value != nil && tv.Value.Kind() == constant.String {
-		if name := c.quoted(e); name != "" {
+		if name := c.quotedDSLName(e); name != "" {
 			return name
 		}
 		name := constant.StringVal(tv.Value)
@@ -452,8 +452,7 @@ func isStruct(t types.Type) bool {
 	return ok
 }
 
-// calledTooEarly explains superfluous call parentheses after an operation in a path, or after a
-// navigator that takes no arguments. It returns "" for other errors.
+// calledTooEarly explains superfluous parentheses, as in Term(ops.Inc()) or MapVals(). It returns "" for other errors.
 func (c *checker) calledTooEarly(e types.Error) string {
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)

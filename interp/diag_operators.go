@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// Go's operators cannot be applied to dataflow variables, which are only names while the dataflow
-// is defined. This file suggests the equivalent operations of package ops.
+// Go's operators cannot be applied to dataflow variables, because Go sees only their names, such as "*n". This file
+// suggests the equivalent operations of package ops.
 
 // operations maps Go operators to dataflow operations.
 var operations = map[token.Token]string{
@@ -18,8 +18,8 @@ var operations = map[token.Token]string{
 	token.GEQ: "ops.Ge", token.LAND: "And", token.LOR: "Or", token.NOT: "ops.Not",
 }
 
-const workedOut = "Go evaluates this only once, when the dataflow is defined. At that point, dataflow variables have " +
-	"no values; write "
+const evaluatedOnce = "Go evaluates this only once, when the dataflow is defined. At that point, dataflow variables " +
+	"have no values; write "
 
 // inDataflow reports whether x is a dataflow variable or a dataflow expression.
 func (c *checker) inDataflow(x ast.Expr) bool {
@@ -48,14 +48,15 @@ func (c *checker) explainOperator(n *ast.BinaryExpr) string {
 		return ""
 	}
 	rest := ""
-	if n.Op == token.QUO && !c.isFraction(n.X) && !c.isFraction(n.Y) { // as in Go, where 7/2 is 3
+	// Suggest integer division if neither operand is a float, because 7/2 is 3 in Go.
+	if n.Op == token.QUO && !c.isFraction(n.X) && !c.isFraction(n.Y) {
 		op, rest = "ops.Quot", " for integer division, or use ops.Div to keep the fraction"
 	}
-	return fmt.Sprintf("%s: %s%s(%s, %s)%s", c.text(n), workedOut, op, c.text(n.X), c.text(n.Y), rest)
+	return fmt.Sprintf("%s: %s%s(%s, %s)%s", c.text(n), evaluatedOnce, op, c.text(n.X), c.text(n.Y), rest)
 }
 
-// calculated explains a dataflow variable or expression that is used with a Go operator or in an if
-// statement. It returns "" for other errors.
+// calculated returns a message if e is caused by a dataflow variable or expression that is used with a Go operator or
+// in an if statement. It returns "" for other errors.
 func (c *checker) calculated(e types.Error) string {
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)
@@ -67,11 +68,12 @@ func (c *checker) calculated(e types.Error) string {
 			}
 		case *ast.UnaryExpr:
 			if op := operations[n.Op]; op != "" && c.inDataflow(n.X) {
-				return fmt.Sprintf("%s: %s%s(%s)", c.text(n), workedOut, op, c.text(n.X))
+				return fmt.Sprintf("%s: %s%s(%s)", c.text(n), evaluatedOnce, op, c.text(n.X))
 			}
 		case *ast.IfStmt:
 			if n.Cond.Pos() == e.Pos && c.inDataflow(n.Cond) {
-				return fmt.Sprintf("if %s: %sIf(%s, ...) as a dataflow statement", c.text(n.Cond), workedOut, c.text(n.Cond))
+				return fmt.Sprintf("if %s: %sIf(%s, ...) as a dataflow statement",
+					c.text(n.Cond), evaluatedOnce, c.text(n.Cond))
 			}
 		}
 	}

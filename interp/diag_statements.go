@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// Dataflow is written as call arguments, and beginners often put Go statements there. The parser
-// only reports that it expected a value.
+// This file explains Go statements inside argument lists. Beginners often put them there, because dataflow is written
+// as call arguments. The parser's own error says only that it expected a value.
 
 // statements maps Go keywords to their dataflow equivalents.
 var statements = map[string]string{

@@ -14,8 +14,8 @@ import (
 
 const opsPath = DSL + "/ops"
 
-// synonyms maps names that are common in other languages and libraries to their equivalents in ops,
-// in the DSL, and among the methods of the DSL's types.
+// synonyms maps names that are common in other languages and libraries to their DSL equivalents, such as Add to Plus.
+// The outer key is the package or type in which the name was looked up.
 var synonyms = map[string]map[string]string{
 	opsPath: {
 		"Add": "Plus", "Append": "Conj", "Average": "Avg", "Concatenate": "Str", "Debug": "Println",
@@ -44,7 +44,8 @@ var synonyms = map[string]map[string]string{
 	DSL + ".PState": {"Find": "SelectOne", "Get": "SelectOne", "Query": "Select"},
 }
 
-// usualIn returns the equivalent of a name that a package or type lacks, or "".
+// usualIn looks up name in the synonyms of a package or type, ignoring case. It returns the DSL's equivalent, or "" if
+// there is none.
 func usualIn(path, name string) string {
 	if like := synonyms[path][name]; like != "" {
 		return like
@@ -66,9 +67,9 @@ func exports(path, name string) bool {
 // exitFunc matches the functions that exit the process.
 var exitFunc = regexp.MustCompile(`^(os|syscall)\.Exit$`)
 
-// notImported explains an undeclared name that is caused by a missing import. The import is either a package with that
-// name or the dot import of the DSL. Each missing import is reported once.
-func (c *checker) notImported(name string, pos token.Pos) (msg string, told bool) {
+// notImported explains an undeclared name that is caused by a missing import: either a package with that name, or the
+// dot import of the DSL. The second result is true if another error already reports the missing import.
+func (c *checker) notImported(name string, pos token.Pos) (msg string, reported bool) {
 	line, why := "", ""
 	if member := c.memberOf(name, pos); member != "" {
 		if exitFunc.MatchString(name + "." + member) {
@@ -82,13 +83,13 @@ func (c *checker) notImported(name string, pos token.Pos) (msg string, told bool
 		line, why = fmt.Sprintf("import %q", path), "package "+name+" is not imported"
 	} else if exports(DSL, name) && !c.importedAt(pos, DSL) {
 		line, why = fmt.Sprintf("import . %q", DSL), name+" is declared by the DSL, which is not imported"
-	} else if exports(DSL, name) && c.undotted(pos) {
-		return "", true // reported at the import
+	} else if exports(DSL, name) && c.forgotDotImport(pos) {
+		return "", true // the error at the import declaration reports the missing dot
 	} else {
 		return "", false
 	}
 	key := c.fset.Position(pos).Filename + " " + line
-	if told = c.lacks[key]; told {
+	if reported = c.lacks[key]; reported {
 		return "", true
 	}
 	if c.lacks == nil {
@@ -98,9 +99,8 @@ func (c *checker) notImported(name string, pos token.Pos) (msg string, told bool
 	return why + "; add " + line, false
 }
 
-// undotted reports whether the file that contains pos imports the DSL without a dot and never uses
-// the package name, which suggests that the dot was forgotten.
-func (c *checker) undotted(pos token.Pos) bool {
+// forgotDotImport reports whether the file at pos imports the DSL without a dot but never uses the package name.
+func (c *checker) forgotDotImport(pos token.Pos) bool {
 	file := c.fset.Position(pos).Filename
 	return slices.ContainsFunc(c.raw, func(e types.Error) bool {
 		return c.fset.Position(e.Pos).Filename == file && e.Msg == fmt.Sprintf("%q imported and not used", DSL)
@@ -143,8 +143,8 @@ func (c *checker) declaredBelow(name string, pos token.Pos) string {
 	return ""
 }
 
-// owners returns the variables in scope at pos that have the method or, if there are none, the DSL
-// types that have it.
+// owners returns suggestions of the form "x.Method" for a method name. Each x is a variable in scope at pos whose DSL
+// type has the method. If there is no such variable, each x is the name of a DSL type that has the method.
 func (c *checker) owners(method string, pos token.Pos) (out []string) {
 	dsl, err := symbols.Types.Import(DSL)
 	if err != nil || c.pkg == nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-// Source files may be UTF-8, with or without a byte order mark, or UTF-16 with one. For other
-// encodings, the error explains what to do.
+// TestEncodings checks that source files may be UTF-8, with or without a byte order mark, or UTF-16 with a mark. For
+// other encodings, the error must explain what to do.
 func TestEncodings(t *testing.T) {
 	const text = "package main\r\n\r\n// Größe\r\nvar x = \"ä€😀\"\r\n\r\nfunc main() { println(x) }\r\n"
 	wide := func(order binary.AppendByteOrder, mark bool) []byte {

@@ -91,7 +91,7 @@ func TestFastPathIsTaken(t *testing.T) {
 	if price("a") != 3.5 || price(1) != 0 || addTwo(1) != 3 {
 		t.Errorf("got %v, %v and %v", price("a"), price(1), addTwo(1))
 	}
-	// The race detector drops pooled frames at random, so take the best of several calls.
+	// Take the lowest allocation count of many calls, because sync.Pool drops frames at random under the race detector.
 	allocs := make([]float64, 200)
 	for i := range allocs {
 		allocs[i] = testing.AllocsPerRun(1, func() { price("a"); addTwo(1) })
@@ -101,7 +101,7 @@ func TestFastPathIsTaken(t *testing.T) {
 	}
 }
 
-// Calls that overlap, on several goroutines or by way of a callback, have separate variables.
+// TestFastCallsOverlap checks that concurrent calls, and nested calls through a callback, have separate variables.
 func TestFastCallsOverlap(t *testing.T) {
 	describe := lookup[func(func(int) string, int) string](t, mustLoad(t, fastProgram, interp.LoadOptions{}), "describe")
 	var wg sync.WaitGroup
@@ -119,7 +119,7 @@ func TestFastCallsOverlap(t *testing.T) {
 	wg.Wait()
 }
 
-// stopper interrupts a session when the program prints, and keeps the stack of that call.
+// stopper is an io.Writer that interrupts a session when the program prints. It saves the stack trace of that write.
 type stopper struct {
 	session *interp.Session
 	stack   string
@@ -144,12 +144,12 @@ func TestFastLoopIsInterrupted(t *testing.T) {
 	}
 }
 
-// fastCaller matches the rest of a stack frame, followed by a frame in package fast.
+// fastCaller matches the rest of a frame in a stack trace, if the calling frame is in package fast.
 var fastCaller = regexp.MustCompile(`^.*\n.*\n.*/internal/fast\.`)
 
-// outcomes calls the functions in a program's variable Cases. For each one it returns the result, or
-// everything that is reported about its panic, and the position mark afterwards.
-func outcomes(t *testing.T, c *interp.Checked, o interp.LoadOptions) (out []string, onYaegi []string) {
+// runCases calls the functions in a program's variable Cases, and returns a description of each call. The description
+// contains the result or the details of the panic, and the position mark (the last statement that ran).
+func runCases(t *testing.T, c *interp.Checked, o interp.LoadOptions) (out []string, onYaegi []string) {
 	t.Helper()
 	o.Mark = new(int64)
 	p, err := c.Load(o)
@@ -171,15 +171,15 @@ func outcomes(t *testing.T, c *interp.Checked, o interp.LoadOptions) (out []stri
 	return out, p.OnYaegi()
 }
 
-// samePaths checks that all functions of a program take the fast path, and behave as they do on yaegi.
-func samePaths(t *testing.T, name, text string) []string {
+// compareWithYaegi checks that all functions of a program take the fast path, and behave as they do on yaegi.
+func compareWithYaegi(t *testing.T, name, text string) []string {
 	t.Helper()
 	c := mustCheck(t, text)
-	got, onYaegi := outcomes(t, c, interp.LoadOptions{})
+	got, onYaegi := runCases(t, c, interp.LoadOptions{})
 	if len(onYaegi) > 0 {
 		t.Errorf("%s: these functions do not take the fast path: %v", name, onYaegi)
 	}
-	want, _ := outcomes(t, c, interp.LoadOptions{}.Slow())
+	want, _ := runCases(t, c, interp.LoadOptions{}.Slow())
 	if d := difference(strings.Join(got, "\n"), strings.Join(want, "\n")); d != "" {
 		t.Fatalf("%s: the outcomes of Cases differ in %s\n%s", name, d, text)
 	}
@@ -188,15 +188,16 @@ func samePaths(t *testing.T, name, text string) []string {
 
 func TestFastPathAgreesWithYaegi(t *testing.T) {
 	for i := range uint64(suite.Size(12, 300)) {
-		// Without Main the program does not call recover, like most modules.
+		// Remove Main, which contains the only call of recover, because most modules do not call recover.
 		text, _, _ := strings.Cut(progen.Functions("main", *seed+i), "func Main()")
-		samePaths(t, fmt.Sprint("seed ", *seed+i), text)
+		compareWithYaegi(t, fmt.Sprint("seed ", *seed+i), text)
 	}
 }
 
-// These cases concern the reuse of frames and the order of evaluation, which the generator avoids.
+// TestFastPathKeepsValuesApart checks the reuse of frames and the order of evaluation, which the generated programs do
+// not cover.
 func TestFastPathKeepsValuesApart(t *testing.T) {
-	got := samePaths(t, "cases", `package main
+	got := compareWithYaegi(t, "cases", `package main
 
 import (
 	"fmt"
@@ -238,7 +239,8 @@ var Cases = []func() string{
 	}
 }
 
-// Dataflow recognizes functions by their exact type.
+// TestFastFunctionsKeepTheirTypes checks that the fast path preserves a function's exact type, because dataflow
+// recognizes functions by that type.
 func TestFastFunctionsKeepTheirTypes(t *testing.T) {
 	samples := map[string]any{"any": "s", "string": "s", "int": -3, "int64": int64(1) << 40, "float64": -0.5, "bool": true}
 	text, count := "package main\n", 0
@@ -269,15 +271,16 @@ func TestFastFunctionsKeepTheirTypes(t *testing.T) {
 	}
 }
 
-// The corpus must also pass on yaegi alone. Most of it normally takes the fast path, but each of its constructs can
-// also occur in a function that the fast path does not support.
+// TestCorpusWithoutFastPath runs the programs in testdata/corpus on yaegi alone. Most of their code normally takes the
+// fast path, but yaegi must support the same constructs, because they can occur in any function that falls back to
+// yaegi.
 func TestCorpusWithoutFastPath(t *testing.T) {
 	suite.OnlyLong(t)
 	for _, name := range programs(t, corpus) {
 		files := []interp.File{{Name: filepath.Base(name), Text: readFile(t, name)}}
 		c, problems := interp.Check(files, interp.CheckOptions{})
 		if len(problems) > 0 {
-			continue // TestCorpus checks the refusals
+			continue // TestCorpus covers the programs that are rejected
 		}
 		var out lockedBuffer
 		p, err := c.Load(interp.LoadOptions{Stdout: &out}.Slow())

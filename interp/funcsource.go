@@ -99,8 +99,8 @@ func funcName(n ast.Node) *ast.Ident {
 	return nil
 }
 
-// declaration returns the innermost declaration of the program that contains the definition of o, or nil. For a
-// parameter, that is the enclosing function.
+// declaration returns the innermost declaration that contains the definition of o, or nil if o is not declared by the
+// program. For a parameter, it returns the enclosing function.
 func (s *funcSources) declaration(o types.Object) (found ast.Node) {
 	if o == nil || o.Pkg() != s.pkg {
 		return nil
@@ -120,7 +120,7 @@ func (s *funcSources) declaration(o types.Object) (found ast.Node) {
 	return found
 }
 
-// text returns the source of a node, without the indentation of its first line.
+// text returns the source of a node. It removes the indentation of the first line from all lines.
 func (s *funcSources) text(n ast.Node) string {
 	file := s.fset.File(n.Pos())
 	i := slices.IndexFunc(s.files, func(f File) bool { return f.Name == file.Name() })

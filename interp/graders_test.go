@@ -11,11 +11,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
 )
 
-// A verdict must depend only on the answer and the seed. Go iterates over a map in random order. A grader that appends
-// records in such a loop, or reports the first mistake that the loop finds, would give different verdicts from run to
-// run.
+// TestGradersDoNotDependOnMapOrder checks that no grader depends on Go's random map iteration order, because a verdict
+// must depend only on the answer and the seed. For example, a loop over a map must not append records, or stop at the
+// first mistake that it finds.
 func TestGradersDoNotDependOnMapOrder(t *testing.T) {
-	reported := map[string]bool{} // exercises share helper files
+	reported := map[string]bool{} // avoids duplicate reports for helper files that exercises share
 	for _, e := range exercises.All().Exercises {
 		fset := token.NewFileSet()
 		var files []*ast.File
@@ -39,7 +39,7 @@ func TestGradersDoNotDependOnMapOrder(t *testing.T) {
 			if fset.Position(f.Pos()).Filename == "main.go" {
 				continue
 			}
-			for _, at := range orderedByMaps(f, info) {
+			for _, at := range orderSensitiveMaps(f, info) {
 				if where := fset.Position(at.Pos()).String(); !reported[where+types.ExprString(at)] {
 					reported[where+types.ExprString(at)] = true
 					t.Errorf("%s, %s: %s is iterated in random order: sort its keys", e.ID, where, types.ExprString(at))
@@ -49,8 +49,9 @@ func TestGradersDoNotDependOnMapOrder(t *testing.T) {
 	}
 }
 
-// orderedByMaps returns the maps that a file ranges over in a loop whose order can matter.
-func orderedByMaps(f *ast.File, info *types.Info) (found []ast.Expr) {
+// orderSensitiveMaps finds the range loops over maps in which the iteration order can matter. It returns the map
+// expression of each loop.
+func orderSensitiveMaps(f *ast.File, info *types.Info) (found []ast.Expr) {
 	for n := range ast.Preorder(f) {
 		if loop, ok := n.(*ast.RangeStmt); ok {
 			if _, ok := info.TypeOf(loop.X).Underlying().(*types.Map); ok && orderMatters(loop.Body, info) {
@@ -61,8 +62,8 @@ func orderedByMaps(f *ast.File, info *types.Info) (found []ast.Expr) {
 	return found
 }
 
-// orderMatters reports whether a loop can end early or calls a method, which is how graders use the cluster and
-// report findings. Other loops copy or count.
+// orderMatters reports whether a loop body can exit early or calls a method. Method calls matter because graders use
+// them to access the cluster and to report findings. Other loops only copy or count.
 func orderMatters(body *ast.BlockStmt, info *types.Info) bool {
 	for n := range ast.Preorder(body) {
 		switch n := n.(type) {

@@ -23,14 +23,15 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 		return r, problems, nil
 	}
 	opened := declarationsOf(files)
-	if shadowsDSL(opened) && !s.named {
+	if shadowsDSL(opened) && !s.qualifyDSL {
 		return r, []Problem{{File: files[0].Name, Line: 1, Col: 1, Kind: Type, Message: "the file now declares a name that " +
 			"the DSL also declares; restart the Go prompt so that it can load the file"}}, nil
 	}
 	news, changed := s.changedDefs(opened, &r)
 	before, was := s.defs, s.opened
-	s.defs = newDefs(slices.DeleteFunc(s.moved(opened), func(d *def) bool {
-		return d.opened && slices.ContainsFunc(d.names, func(n declared) bool { return slices.Contains(r.Removed, n.name) })
+	s.defs = newDefs(slices.DeleteFunc(s.defsWithNewPositions(opened), func(d *def) bool {
+		return d.opened &&
+			slices.ContainsFunc(d.names, func(n declaredName) bool { return slices.Contains(r.Removed, n.name) })
 	}))
 	if len(news) == 0 {
 		news = []*def{{piece: piece{text: "const _ = 0", line: 1, col: 1, first: token.CONST}, opened: true}}
@@ -56,7 +57,7 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 	}
 	for _, d := range opened {
 		same := old[d.shown+"\n"+d.text]
-		fresh[d] = same == nil || !maps.Equal(same.used(same.text, nil), d.used(d.text, nil))
+		fresh[d] = same == nil || !maps.Equal(same.usedImports(same.text, nil), d.usedImports(d.text, nil))
 		for _, n := range d.names {
 			if is[n.name] = true; fresh[d] {
 				changed[n.name] = true
@@ -71,8 +72,9 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 		}
 	}
 	slices.Sort(r.Removed)
-	// A function that uses a changed name needs no update, because names are resolved again. A variable that was
-	// computed by calling such a function must be initialized again.
+	// Propagate the changes to dependent declarations. A function that uses a changed name is not reported as changed,
+	// because its names are resolved again. But a variable whose initializer calls such a function must be initialized
+	// again.
 	through := maps.Clone(changed)
 	for again := true; again; {
 		again = false
@@ -98,8 +100,8 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 
 // mentions reports whether the declaration refers to any of the names.
 func (d *def) mentions(names map[string]bool) bool {
-	ws, _ := words(d.text)
-	return slices.ContainsFunc(ws, func(w word) bool { return w.tok == token.IDENT && names[w.lit] })
+	ws, _ := tokenize(d.text)
+	return slices.ContainsFunc(ws, func(w lexeme) bool { return w.tok == token.IDENT && names[w.lit] })
 }
 
 // hasMoved reports whether a module or other dataflow definition has moved within its file. It must
@@ -113,9 +115,9 @@ func (s *Session) hasMoved(d *def) bool {
 	return false
 }
 
-// The method "moved" returns the session's declarations. It updates the positions of those that come from files and are
-// otherwise unchanged.
-func (s *Session) moved(opened []*def) []*def {
+// defsWithNewPositions returns a copy of the session's declarations. Declarations that have only moved within their
+// file get their new positions.
+func (s *Session) defsWithNewPositions(opened []*def) []*def {
 	out := slices.Clone(s.defs.list)
 	for i, was := range out {
 		if !was.opened {

@@ -16,9 +16,9 @@ type Definition struct {
 	Line, Col   int
 	Names       []string
 	Imports     map[string]string
-	Made        bool // declared with :=
-	Value       bool // a variable whose value is lost when the session ends
-	Opened      bool // it comes from the files that the session was opened with
+	Made        bool // whether it was declared with :=
+	Value       bool // whether it is a variable whose value is lost when the session ends
+	Opened      bool // whether it comes from the files passed to Session.Open
 }
 
 // Open adds the declarations of a package's files to the session. It must be called before any
@@ -32,7 +32,7 @@ func (s *Session) Open(files []File) ([]Problem, error) {
 	}
 	news := declarationsOf(files)
 	s.opened = news
-	s.named = s.named || shadowsDSL(news)
+	s.qualifyDSL = s.qualifyDSL || shadowsDSL(news)
 	if len(news) == 0 {
 		return nil, nil
 	}
@@ -49,7 +49,7 @@ func declarationsOf(files []File) (out []*def) {
 			if p.first == token.IMPORT {
 				d.recordImports()
 			}
-			if !p.declares() {
+			if !p.isDeclaration() {
 				continue
 			}
 			d.names = p.declarations()
@@ -62,7 +62,7 @@ func declarationsOf(files []File) (out []*def) {
 // shadowsDSL reports whether any of the declarations has the same name as something in the DSL.
 func shadowsDSL(defs []*def) bool {
 	return slices.ContainsFunc(defs, func(d *def) bool {
-		return slices.ContainsFunc(d.names, func(n declared) bool { return exports(DSL, n.name) })
+		return slices.ContainsFunc(d.names, func(n declaredName) bool { return exports(DSL, n.name) })
 	})
 }
 
@@ -111,7 +111,7 @@ func (s *Session) Restore(ds []Definition) (gone []string, err error) {
 	if len(ds) == 0 {
 		return nil, nil
 	}
-	var all []declared
+	var all []declaredName
 	var old []*def
 	for _, from := range ds {
 		d := &def{shown: from.Shown, imports: from.Imports}
@@ -120,7 +120,7 @@ func (s *Session) Restore(ds []Definition) (gone []string, err error) {
 			d.first = ps[0].first
 		}
 		for _, n := range from.Names {
-			d.names = append(d.names, declared{name: n})
+			d.names = append(d.names, declaredName{name: n})
 		}
 		if from.Made {
 			d.kind = defined
@@ -129,7 +129,7 @@ func (s *Session) Restore(ds []Definition) (gone []string, err error) {
 		s.assignID(d)
 		all, old = append(all, d.names...), append(old, d)
 	}
-	s.defs = newDefs(append(without(s.defs.list, all), old...))
+	s.defs = newDefs(append(withoutNames(s.defs.list, all), old...))
 	t, problems, err := s.declare([]*def{{piece: piece{text: "const _ = 0", line: 1, col: 1, first: token.CONST}}}, true)
 	if err == nil && len(problems) > 0 {
 		err = problems[0]
@@ -143,7 +143,7 @@ func (s *Session) Restore(ds []Definition) (gone []string, err error) {
 
 // rightSide returns the offset of the right side of a := statement.
 func rightSide(text string) int {
-	ws, _ := words(text)
+	ws, _ := tokenize(text)
 	for i, w := range ws[:len(ws)-1] {
 		if w.tok == token.DEFINE {
 			return ws[i+1].from

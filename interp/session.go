@@ -26,36 +26,37 @@ import (
 // the same code and gives the same diagnostics as a file, and a declaration can replace an older
 // one.
 //
-// The alternatives are worse. Rerunning the whole program for each line would repeat its appends,
-// and feeding lines to one interpreter would bypass the corrections that lowering makes.
+// Two simpler designs do not work. Rerunning the whole program for each line would repeat its appends. Feeding lines
+// directly to one interpreter would bypass package lower, which corrects the interpreter's deviations from Go.
 type Session struct {
 	load   LoadOptions
 	kept   link.Kept
 	stop   *host.Cell
 	defs   *defs
-	opened []*def // the declarations from files, as last read
+	opened []*def // the declarations loaded by the last call of Open or Reopen
 	serial int
-	named  bool // DSL names need the qualifier "rama.", because a file redeclares some
-	marks  []markTable
+	// qualifyDSL is set if DSL names need the prefix "rama.", because an opened file declares a conflicting name.
+	qualifyDSL bool
+	marks      []markTable
 
-	// These fields describe the last type-checked program. part is set if it had only some of the
-	// declarations.
-	part  bool
-	files map[string]*sessionFile
-	fset  *token.FileSet
-	pkg   *types.Package
-	info  *types.Info
-	funcs map[*types.Func]*ast.FuncDecl
+	// These fields describe the last type-checked program. The partial flag is set if that program contained only some
+	// of the session's declarations.
+	partial bool
+	files   map[string]*sessionFile
+	fset    *token.FileSet
+	pkg     *types.Package
+	info    *types.Info
+	funcs   map[*types.Func]*ast.FuncDecl
 }
 
-// markTable holds the positions of a program's statements. Its marks are numbered after those of
-// the earlier programs.
+// markTable maps the marks of one program to source positions. A mark is a number that identifies a statement. Each
+// program of a session continues the numbering of the previous program.
 type markTable struct {
 	before int64
 	at     []token.Position
 }
 
-// Typed is the result of running a piece.
+// Typed is the result of running one declaration or statement that was typed at the prompt.
 type Typed struct {
 	// Text is the source of the piece.
 	Text string
@@ -81,15 +82,15 @@ func NewSession(o LoadOptions) *Session {
 // Continue. It may be called from any goroutine.
 func (s *Session) Stop() { atomic.StoreInt64(&s.stop.N, 1) }
 
-// Continue lets pieces run again.
+// Continue undoes Stop, so that input can run again.
 func (s *Session) Continue() { atomic.StoreInt64(&s.stop.N, 0) }
 
 // Stopped reports whether err was caused by Stop.
 func Stopped(err error) bool { return errors.Is(err, host.ErrStopped) }
 
-// Run runs the pieces of text in order, and passes each result to the callback as soon as it is available. The first
-// argument is the file name to show in positions. Run stops at the first piece that has problems or fails, without
-// undoing earlier pieces. The error is a *Panic or a Problem.
+// Run splits text into pieces (declarations and statements) and runs them in order. It passes each result to the
+// callback as soon as the result is available. The first argument is the file name to show in positions. Run stops at
+// the first piece that has problems or fails, without undoing earlier pieces. The error is a *Panic or a Problem.
 func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 	ps := pieces(text)
 	for _, p := range ps {
@@ -101,7 +102,8 @@ func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 		}
 	}
 	imports := map[string]string{}
-	var waiting []*def // declarations may refer to later ones
+	// Collect consecutive declarations and compile them together, because a declaration may refer to a later one.
+	var waiting []*def
 	for i, p := range ps {
 		if atomic.LoadInt64(&s.stop.N) != 0 {
 			return nil, host.ErrStopped
@@ -116,17 +118,17 @@ func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 		case p.first == token.IMPORT:
 			problems = d.recordImports()
 		case p.isDataflow():
-			d.kind, d.results, d.dataflow = valued, 1, true
+			d.kind, d.results, d.dataflow = evaluating, 1, true
 			t, problems, err = s.declare([]*def{d}, false)
-		case p.declares():
+		case p.isDeclaration():
 			d.names = p.declarations()
-			if waiting = append(waiting, d); i < len(ps)-1 && ps[i+1].declares() {
+			if waiting = append(waiting, d); i < len(ps)-1 && ps[i+1].isDeclaration() {
 				continue
 			}
 			t, problems, err = s.declare(waiting, false)
 			waiting = nil
 		default:
-			t, problems, err = s.statement(d)
+			t, problems, err = s.runStatement(d)
 		}
 		if len(problems) > 0 || err != nil {
 			return problems, err
@@ -138,8 +140,8 @@ func (s *Session) Run(shown, text string, each func(Typed)) ([]Problem, error) {
 	return nil, nil
 }
 
-// statement runs a piece that is not a declaration.
-func (s *Session) statement(d *def) (Typed, []Problem, error) {
+// runStatement runs a piece that is not a declaration.
+func (s *Session) runStatement(d *def) (Typed, []Problem, error) {
 	f, err := parser.ParseFile(token.NewFileSet(), "", bodyHead+d.text+"\n}", parser.SkipObjectResolution)
 	if err != nil {
 		return Typed{}, nil, err // unexpected: the piece has passed the syntax check
@@ -151,8 +153,8 @@ func (s *Session) statement(d *def) (Typed, []Problem, error) {
 	}
 	switch stmt := f.Decls[0].(*ast.FuncDecl).Body.List[0].(type) {
 	case *ast.ExprStmt:
-		if !prints(stmt.X) {
-			d.kind, d.results = valued, 1
+		if !isPrintCall(stmt.X) {
+			d.kind, d.results = evaluating, 1
 		}
 	case *ast.AssignStmt:
 		if stmt.Tok == token.DEFINE {
@@ -162,8 +164,9 @@ func (s *Session) statement(d *def) (Typed, []Problem, error) {
 	return s.declare([]*def{d}, false)
 }
 
-// prints reports whether e calls a print function, whose byte count should not be shown.
-func prints(e ast.Expr) bool {
+// isPrintCall reports whether e calls a function such as fmt.Println. The prompt does not display the results of such a
+// call.
+func isPrintCall(e ast.Expr) bool {
 	call, ok := e.(*ast.CallExpr)
 	if !ok {
 		return false
@@ -194,7 +197,7 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 		if msg != "" {
 			return Typed{}, []Problem{{File: d.shown, Line: d.line, Col: d.col + at, Kind: Type, Message: msg}}, nil
 		}
-		d.names = append(d.names, declared{id.Name, at})
+		d.names = append(d.names, declaredName{id.Name, at})
 	}
 	d.kind = defining
 	d.skip = int(stmt.Rhs[0].Pos()) - 1 - len(bodyHead)
@@ -218,23 +221,24 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 	if !changed {
 		return t, nil, nil
 	}
-	// Declarations that use the old variable may no longer compile.
-	for olds := s.defs.needed(nil, s.defs.using(d.names)); len(olds) > 0; {
+	// A variable's type has changed, so remove the dependent declarations that no longer compile.
+	for olds := s.defs.dependencies(nil, s.defs.dependents(d.names)); len(olds) > 0; {
 		c, _ := s.check(olds, nil)
-		gone := s.broken(c, olds)
+		gone := s.findBroken(c, olds)
 		if len(gone) == 0 {
 			break
 		}
-		olds = s.drop(gone, olds, &t)
+		olds = s.dropBroken(gone, olds, &t)
 		s.remove(gone)
 	}
 	return t, nil, nil
 }
 
-// declare adds declarations, runs their initializers and removes the declarations that they
-// replace. If all is set, the program includes every earlier declaration, not only those it needs.
+// declare adds declarations, runs their initializers and removes the declarations that they replace. The compiled
+// program normally includes only the earlier declarations that it needs. If the last argument is true, it includes all
+// of them.
 func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error) {
-	var names []declared
+	var names []declaredName
 	for _, d := range news {
 		s.assignID(d)
 		if d.kind == declaring {
@@ -243,9 +247,9 @@ func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error)
 	}
 	olds := s.defs.list
 	if !all {
-		olds = s.defs.needed(news, s.defs.using(names))
+		olds = s.defs.dependencies(news, s.defs.dependents(names))
 	}
-	olds = without(olds, names)
+	olds = withoutNames(olds, names)
 	lost := map[*def]string{}
 	var c *checker
 	var p *lower.Package
@@ -253,29 +257,29 @@ func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error)
 		if c, p = s.check(olds, news); len(c.problems) > 0 {
 			return t, c.sorted(), nil
 		}
-		var wrong []types.Error
+		var newErrors []types.Error
 		for i, e := range c.raw {
-			follows := strings.HasPrefix(e.Msg, "\t") && i > 0 && len(wrong) > 0
+			follows := strings.HasPrefix(e.Msg, "\t") && i > 0 && len(newErrors) > 0
 			if follows || slices.Contains(news, s.defAt(e.Pos)) {
-				wrong = append(wrong, e)
+				newErrors = append(newErrors, e)
 			}
 		}
-		if len(wrong) > 0 {
-			if d := news[0]; d.kind == valued && d.fixResultCount(c) {
+		if len(newErrors) > 0 {
+			if d := news[0]; d.kind == evaluating && d.fixResultCount(c) {
 				return s.declare(news, all)
 			}
 			if !all { // check again with all declarations, so that the diagnostics can suggest any name
 				return s.declare(news, true)
 			}
-			c.raw = c.reportBarePackages(wrong)
+			c.raw = c.reportBarePackages(newErrors)
 			c.report()
 			return t, s.visibleProblems(c), nil
 		}
-		gone := s.broken(c, olds)
+		gone := s.findBroken(c, olds)
 		if len(gone) == 0 {
 			break
 		}
-		olds = s.drop(gone, olds, &t)
+		olds = s.dropBroken(gone, olds, &t)
 		maps.Copy(lost, gone)
 	}
 	if c.once(c.parsed); len(c.problems) > 0 {
@@ -315,7 +319,7 @@ func (s *Session) declare(news []*def, all bool) (t Typed, _ []Problem, _ error)
 // assignID assigns d its sequence number and ID.
 func (s *Session) assignID(d *def) {
 	s.serial++
-	d.n, d.id, d.named = s.serial, fmt.Sprintf("typed%d", s.serial), s.named
+	d.n, d.id, d.qualifyDSL = s.serial, fmt.Sprintf("typed%d", s.serial), s.qualifyDSL
 }
 
 // runPiece runs a statement, or evaluates an expression and stores its values in t.
@@ -329,7 +333,7 @@ func (p *Program) runPiece(d *def, t *Typed) (err error) {
 			}
 		}()
 		f.Call(nil)
-	case valued:
+	case evaluating:
 		for i := range d.results {
 			v, _ := p.Lookup(fmt.Sprint(generatedPrefix, i))
 			t.Values = append(t.Values, v)
@@ -347,7 +351,8 @@ func (s *Session) visibleProblems(c *checker) []Problem {
 	return c.sorted()
 }
 
-// check type-checks a program. The new declarations are in its last files.
+// check type-checks a program that consists of the given old and new declarations. It puts the new declarations in the
+// program's last files.
 func (s *Session) check(olds, news []*def) (*checker, *lower.Package) {
 	c := &checker{fset: token.NewFileSet(), session: s}
 	taken := map[string]bool{}
@@ -356,11 +361,11 @@ func (s *Session) check(olds, news []*def) (*checker, *lower.Package) {
 			taken[n.name] = true
 		}
 	}
-	s.fset, s.files, s.part = c.fset, map[string]*sessionFile{}, true
-	for i, f := range append(files(olds, taken), files(news, taken)...) {
+	s.fset, s.files, s.partial = c.fset, map[string]*sessionFile{}, true
+	for i, f := range append(groupIntoFiles(olds, taken), groupIntoFiles(news, taken)...) {
 		name := fmt.Sprintf("file%d", i)
 		s.files[name] = f
-		c.files = append(c.files, File{Name: name, Text: f.source(s.named)})
+		c.files = append(c.files, File{Name: name, Text: f.source(s.qualifyDSL)})
 	}
 	c.ran = func(pos token.Pos) bool {
 		d := s.defAt(pos)
@@ -384,8 +389,8 @@ func (s *Session) check(olds, news []*def) (*checker, *lower.Package) {
 	return c, p
 }
 
-// broken returns the old declarations that no longer compile, each with the reason.
-func (s *Session) broken(c *checker, olds []*def) map[*def]string {
+// findBroken returns the old declarations that no longer compile, each with the reason.
+func (s *Session) findBroken(c *checker, olds []*def) map[*def]string {
 	out := map[*def]string{}
 	for _, e := range c.raw {
 		if d := s.defAt(e.Pos); d != nil && out[d] == "" {
@@ -405,8 +410,8 @@ func (s *Session) broken(c *checker, olds []*def) map[*def]string {
 	return out
 }
 
-// drop returns defs without the broken declarations, and reports those in t.Gone.
-func (s *Session) drop(gone map[*def]string, defs []*def, t *Typed) (left []*def) {
+// dropBroken returns defs without the broken declarations, and adds a message about each dropped one to t.Gone.
+func (s *Session) dropBroken(gone map[*def]string, defs []*def, t *Typed) (left []*def) {
 	for _, d := range defs {
 		why, ok := gone[d]
 		if !ok {
@@ -424,20 +429,19 @@ func (s *Session) drop(gone map[*def]string, defs []*def, t *Typed) (left []*def
 	return left
 }
 
-// without returns defs without the declarations of the given names. It does not modify its
-// arguments.
-func without(defs []*def, names []declared) (out []*def) {
+// withoutNames returns defs without the declarations of the given names. It does not modify its arguments.
+func withoutNames(defs []*def, names []declaredName) (out []*def) {
 	for _, d := range defs {
 		left := slices.Clone(d.names)
 		for i, n := range left {
-			if slices.ContainsFunc(names, func(other declared) bool { return other.name == n.name && n.name != "_" }) {
+			if slices.ContainsFunc(names, func(o declaredName) bool { return o.name == n.name && n.name != "_" }) {
 				left[i].name = "_"
 			}
 		}
 		switch {
 		case slices.Equal(left, d.names):
 			out = append(out, d)
-		case slices.ContainsFunc(left, func(n declared) bool { return n.name != "_" }):
+		case slices.ContainsFunc(left, func(n declaredName) bool { return n.name != "_" }):
 			other := *d
 			other.names = left
 			out = append(out, &other)

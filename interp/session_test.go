@@ -22,7 +22,7 @@ func TestSession(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := converse(string(want))
+			got := runTranscript(string(want))
 			if got == string(want) {
 				return
 			}
@@ -37,8 +37,8 @@ func TestSession(t *testing.T) {
 	}
 }
 
-// converse runs the input of a transcript and returns the resulting transcript.
-func converse(script string) string {
+// runTranscript runs the input lines of a transcript, and returns the resulting transcript.
+func runTranscript(script string) string {
 	var out bytes.Buffer
 	s := interp.NewSession(interp.LoadOptions{Stdout: &out})
 	var typed []string
@@ -114,7 +114,8 @@ func refusedAlone(t *testing.T, name string) bool {
 	return len(problems) > 0
 }
 
-// The cost of checking a piece depends on its dependencies, not on the size of the session.
+// TestPieceIsCheckedWithWhatItNeeds checks that an input is type-checked with only its dependencies, so that the cost
+// does not grow with the session.
 func TestPieceIsCheckedWithWhatItNeeds(t *testing.T) {
 	s := interp.NewSession(interp.LoadOptions{})
 	run := func(text string) {

@@ -17,22 +17,22 @@ import (
 // def is a piece of input, with the information needed to include it in a session's programs.
 type def struct {
 	piece
-	shown   string // the file name used in positions
-	n       int    // sequence number
-	id      string // unique within the session
-	kind    defKind
-	names   []declared        // "_" for a name that has since been redeclared
-	skip    int               // length of the left side of :=, in bytes
-	results int               // how many values an expression has
-	imports map[string]string // its imports: package name → path
-	named   bool              // DSL names need the qualifier "rama."
-	opened  bool              // it comes from a file
-	ran     bool
-	// dataflow is set for a list of dataflow statements, which is passed to Run.
+	shown      string // the file name used in positions
+	n          int    // sequence number
+	id         string // unique within the session
+	kind       defKind
+	names      []declaredName    // the declared names; a name is replaced by "_" when it is redeclared
+	skip       int               // the byte offset of the right side of :=
+	results    int               // how many values an expression has
+	imports    map[string]string // the explicit imports: package name → path
+	qualifyDSL bool              // whether DSL names need the prefix "rama."
+	opened     bool              // whether the piece comes from a file rather than the prompt
+	ran        bool
+	// dataflow is set if the piece is a list of dataflow statements. The generated code passes the list to rama.Run.
 	dataflow bool
 
-	// types maps the variables to their types. Once initialized, a variable is declared by type
-	// only, because the names in its initializer may be redeclared or removed.
+	// types maps each variable's name to its type, as source text. After a variable is initialized, later programs
+	// declare it as "var x T" without the initializer, whose names may since have been redeclared or removed.
 	types map[string]string
 	paths map[string]string // the packages used in types: name → path
 }
@@ -40,11 +40,11 @@ type def struct {
 type defKind int
 
 const (
-	declaring defKind = iota // a declaration, used verbatim
-	defining                 // x := 1, before it has run
-	defined                  // x := 1, after it has run
-	running                  // a statement
-	valued                   // an expression
+	declaring  defKind = iota // a declaration, used verbatim
+	defining                  // x := 1, before it has run
+	defined                   // x := 1, after it has run
+	running                   // a statement
+	evaluating                // an expression
 )
 
 // generatedPrefix is the prefix of the identifiers that the session generates.
@@ -60,7 +60,7 @@ func (d *def) source(taken map[string]bool) (text string, paths map[string]strin
 	before, after := "", ""
 	switch d.kind {
 	case declaring:
-		text = d.renamed()
+		text = d.blankRedeclared()
 	case defining, defined:
 		var names []string
 		for _, n := range d.names {
@@ -73,7 +73,7 @@ func (d *def) source(taken map[string]bool) (text string, paths map[string]strin
 		text, col = text[d.skip:], col+d.skip
 	case running:
 		before, after = "func "+generatedPrefix+"() {", "\n}"
-	case valued:
+	case evaluating:
 		var names []string
 		for i := range d.results {
 			names = append(names, fmt.Sprint(generatedPrefix, i))
@@ -82,16 +82,17 @@ func (d *def) source(taken map[string]bool) (text string, paths map[string]strin
 	}
 	call := ""
 	if d.dataflow {
-		if call, after = "Run(", ")"; d.named {
+		if call, after = "Run(", ")"; d.qualifyDSL {
 			call = "rama.Run("
 		}
 		before += fmt.Sprintf("/*line %s:%d:%d*/%s", d.shown, d.line, col, call)
 	}
-	return fmt.Sprintf("%s/*line %s:%d:%d*/%s%s\n", before, d.shown, d.line, col, text, after), d.used(call+text, taken)
+	return fmt.Sprintf("%s/*line %s:%d:%d*/%s%s\n", before, d.shown, d.line, col, text, after),
+		d.usedImports(call+text, taken)
 }
 
-// renamed returns the text of the declaration, with blank identifiers for redeclared names.
-func (d *def) renamed() string {
+// blankRedeclared returns the text of the declaration, with each redeclared name replaced by "_".
+func (d *def) blankRedeclared() string {
 	text := d.text
 	for i, n := range d.piece.declarations() {
 		if i < len(d.names) && d.names[i].name == "_" && d.first != token.FUNC {
@@ -102,7 +103,7 @@ func (d *def) renamed() string {
 	return text
 }
 
-// typedSource declares already initialized variables by their types.
+// typedSource returns declarations of the form "var x T" for the variables of d, which are already initialized.
 func (d *def) typedSource() string {
 	var b strings.Builder
 	for _, n := range d.names {
@@ -114,10 +115,10 @@ func (d *def) typedSource() string {
 	return b.String()
 }
 
-// used returns the import paths of the packages that text refers to, by package name.
-func (d *def) used(text string, taken map[string]bool) map[string]string {
+// usedImports returns a map from package name to import path for the packages that text refers to.
+func (d *def) usedImports(text string, taken map[string]bool) map[string]string {
 	out := map[string]string{}
-	ws, _ := words(text)
+	ws, _ := tokenize(text)
 	for i, w := range ws {
 		if w.tok != token.IDENT || i+2 >= len(ws) || ws[i+1].tok != token.PERIOD || ws[i+2].tok != token.IDENT ||
 			i > 0 && ws[i-1].tok == token.PERIOD || taken[w.lit] {
@@ -134,9 +135,9 @@ func (d *def) used(text string, taken map[string]bool) map[string]string {
 	return out
 }
 
-// has reports whether a name is declared here.
+// has reports whether d declares name.
 func (d *def) has(name string) bool {
-	return slices.ContainsFunc(d.names, func(n declared) bool { return n.name == name })
+	return slices.ContainsFunc(d.names, func(n declaredName) bool { return n.name == name })
 }
 
 // recordTypes marks the piece as run and records the types of its variables.
@@ -145,7 +146,7 @@ func (d *def) recordTypes(pkg *types.Package) {
 	if d.kind == declaring && d.first != token.VAR {
 		return
 	}
-	s := &typeSpeller{pkg: pkg, named: d.named, paths: map[string]string{}, ok: true}
+	s := &typeFormatter{pkg: pkg, qualifyDSL: d.qualifyDSL, paths: map[string]string{}, ok: true}
 	spelled := map[string]string{}
 	for _, n := range d.names {
 		name := n.name
@@ -162,16 +163,16 @@ func (d *def) recordTypes(pkg *types.Package) {
 	}
 }
 
-// typeSpeller formats types as source text that is valid in a session's files.
-type typeSpeller struct {
-	pkg   *types.Package
-	named bool
-	paths map[string]string
-	ok    bool // false if a type cannot be named in source
+// typeFormatter formats types as source text that is valid in a session's files.
+type typeFormatter struct {
+	pkg        *types.Package
+	qualifyDSL bool
+	paths      map[string]string
+	ok         bool // false if a type cannot be named in source
 }
 
-func (s *typeSpeller) qualified(p *types.Package) string {
-	if p == s.pkg || p.Path() == DSL && !s.named {
+func (s *typeFormatter) qualified(p *types.Package) string {
+	if p == s.pkg || p.Path() == DSL && !s.qualifyDSL {
 		return ""
 	}
 	name := "of_" + strings.NewReplacer("/", "_", ".", "_", "-", "_").Replace(p.Path())
@@ -180,7 +181,7 @@ func (s *typeSpeller) qualified(p *types.Package) string {
 }
 
 // checkNameable clears s.ok if t contains a type that cannot be named outside its declaring scope.
-func (s *typeSpeller) checkNameable(t types.Type, seen map[types.Type]bool) {
+func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 	if seen[t] {
 		return
 	}
@@ -304,7 +305,7 @@ func (p piece) syntax(shown string) []Problem {
 	switch {
 	case p.first == token.PACKAGE:
 		return nil
-	case p.first != token.IMPORT && !p.declares():
+	case p.first != token.IMPORT && !p.isDeclaration():
 		head, end = bodyHead, "\n}"
 	}
 	f := File{Name: shown, Text: []byte(head + "\n" + strings.Repeat(" ", p.col-1) + p.text + end)}
@@ -315,7 +316,8 @@ func (p piece) syntax(shown string) []Problem {
 		return nil
 	}
 	c.syntax(f, list)
-	for i := range c.problems { // the closing brace was added above, not typed
+	// Do not mention the closing brace in messages, because it was added above and the user did not type it.
+	for i := range c.problems {
 		c.problems[i].Message = strings.Replace(c.problems[i].Message, "before '}'", "at the end", 1)
 	}
 	lines := strings.Split(strings.Repeat(" ", p.col-1)+p.text, "\n")

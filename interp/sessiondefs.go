@@ -13,16 +13,17 @@ import (
 type defs struct {
 	list  []*def // sorted by sequence number
 	by    map[string]*def
-	uses  map[int][]string // the names that each declaration uses, by sequence number
-	users map[string][]int // the declarations that use each name; may be stale
+	uses  map[int][]string // sequence number → the names that the declaration uses
+	users map[string][]int // name → sequence numbers of the declarations that use it; may be stale
 	types map[int]*def     // the type and method declarations
-	// varsByType lists the variables of each type that involves a declared type. Entries may be stale.
+	// varsByType maps a type to the sequence numbers of the variable declarations with that type. It covers only types
+	// that refer to a type declared in the session. Entries may be stale.
 	varsByType map[string][]int
 
 	// The changed map holds the declarations that have changed since the last call of Changes. The value is nil for a
 	// removed declaration.
 	changed     map[int]*def
-	replacesAll bool // the changed map replaces all earlier declarations
+	replacesAll bool // whether the changed map is a full snapshot rather than a delta
 }
 
 func newDefs(list []*def) *defs {
@@ -57,7 +58,7 @@ func (ds *defs) put(d *def) {
 	if isType {
 		ds.types[d.n] = d
 	}
-	ds.uses[d.n] = d.mentioned()
+	ds.uses[d.n] = d.usedNames()
 	own := false
 	for _, name := range ds.uses[d.n] {
 		ds.users[name] = append(ds.users[name], d.n)
@@ -88,10 +89,10 @@ func (ds *defs) drop(n int) {
 	ds.changed[n] = nil
 }
 
-// mentioned returns the identifiers in d's source, except those that d declares.
-func (d *def) mentioned() (out []string) {
+// usedNames returns the identifiers in d's source, except those that d declares.
+func (d *def) usedNames() (out []string) {
 	text, _ := d.source(nil)
-	ws, _ := words(text)
+	ws, _ := tokenize(text)
 	for _, w := range ws {
 		if w.tok == token.IDENT && !d.has(w.lit) {
 			out = append(out, w.lit)
@@ -101,11 +102,12 @@ func (d *def) mentioned() (out []string) {
 	return slices.Compact(out)
 }
 
-// using returns the declarations that depend on any of the names, directly or indirectly.
-func (ds *defs) using(names []declared) (out []*def) {
+// dependents returns the declarations that depend on any of the names, directly or indirectly.
+func (ds *defs) dependents(names []declaredName) (out []*def) {
 	var look []string
-	also := func(names []declared) {
-		for _, n := range names { // a method's name is prefixed with its type
+	also := func(names []declaredName) {
+		// A method is named "Type.Method", so look for the users of both parts.
+		for _, n := range names {
 			look = append(look, strings.Split(n.name, ".")...)
 		}
 	}
@@ -131,10 +133,10 @@ func (ds *defs) using(names []declared) (out []*def) {
 	return out
 }
 
-// needed returns the existing declarations that are required to compile the given ones, including transitive
-// dependencies. The declarations in the first list have not been added to ds yet. All types are included, because an
-// interface can hold a value of any of them.
-func (ds *defs) needed(news, olds []*def) []*def {
+// dependencies returns the declarations in ds that are required, directly or indirectly, to compile news and olds. The
+// declarations in olds are already in ds, and those in news are not. The result includes every type declaration,
+// because an interface can hold a value of any type.
+func (ds *defs) dependencies(news, olds []*def) []*def {
 	in := map[int]*def{}
 	var look []*def
 	add := func(d *def) {
@@ -161,7 +163,7 @@ func (ds *defs) needed(news, olds []*def) []*def {
 		}
 	}
 	for _, d := range news {
-		mentions(d.mentioned())
+		mentions(d.usedNames())
 	}
 	for ; len(look) > 0; look = look[1:] {
 		mentions(ds.uses[look[0].n])
@@ -187,14 +189,14 @@ func (ds *defs) varOfType(t string) *def {
 }
 
 // undeclare removes the names from their current declarations, so that they can be redeclared.
-func (s *Session) undeclare(names []declared) {
+func (s *Session) undeclare(names []declaredName) {
 	for _, n := range names {
 		d := s.defs.by[n.name]
 		if d == nil || n.name == "_" {
 			continue
 		}
 		s.defs.drop(d.n)
-		for _, left := range without([]*def{d}, names) {
+		for _, left := range withoutNames([]*def{d}, names) {
 			s.defs.put(left)
 		}
 		s.forget(d, names)
@@ -210,7 +212,7 @@ func (s *Session) remove(ds map[*def]string) {
 }
 
 // forget releases the values of the named variables.
-func (s *Session) forget(d *def, names []declared) {
+func (s *Session) forget(d *def, names []declaredName) {
 	for _, n := range names {
 		s.kept.Forget(d.id + "." + n.name)
 	}

@@ -15,7 +15,8 @@ type sessionFile struct {
 	parts []filePart
 }
 
-// filePart is the offset of a declaration in the file. The declaration extends to the next part.
+// filePart records the offset at which a declaration starts in a sessionFile. The declaration ends where the next
+// filePart starts.
 type filePart struct {
 	at  int
 	def *def
@@ -32,8 +33,8 @@ func (f *sessionFile) acceptsImports(paths map[string]string) bool {
 	return true
 }
 
-// files distributes declarations over files.
-func files(defs []*def, taken map[string]bool) (out []*sessionFile) {
+// groupIntoFiles puts declarations into generated files. It starts another file only if import names conflict.
+func groupIntoFiles(defs []*def, taken map[string]bool) (out []*sessionFile) {
 	for _, d := range defs {
 		text, paths := d.source(taken)
 		i := slices.IndexFunc(out, func(f *sessionFile) bool { return f.acceptsImports(paths) })

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// This file splits the input of a prompt into pieces.
+// This file splits the input of a prompt into declarations and statements, which are called pieces.
 
 // piece is one declaration or statement, with its position in the input.
 type piece struct {
@@ -18,16 +18,16 @@ type piece struct {
 	first     token.Token
 }
 
-// word is a token with its offsets.
-type word struct {
+// lexeme is a token with its start and end offsets.
+type lexeme struct {
 	tok      token.Token
 	lit      string
 	from, to int
 }
 
-// words returns the tokens of text, including automatically inserted semicolons. The second result is true if a comment
-// or raw string is unterminated.
-func words(text string) (out []word, open bool) {
+// tokenize returns the tokens of text, including automatically inserted semicolons. The second result is true if a
+// comment or raw string is unterminated.
+func tokenize(text string) (out []lexeme, open bool) {
 	file := token.NewFileSet().AddFile("", -1, len(text))
 	var s scanner.Scanner
 	s.Init(file, []byte(text), func(_ token.Position, msg string) {
@@ -38,7 +38,7 @@ func words(text string) (out []word, open bool) {
 		if tok == token.EOF {
 			return out, open
 		}
-		w := word{tok, lit, file.Offset(pos), 0}
+		w := lexeme{tok, lit, file.Offset(pos), 0}
 		if lit == "" {
 			lit = tok.String()
 		}
@@ -50,10 +50,10 @@ func words(text string) (out []word, open bool) {
 // Whole reports whether text is complete input: all brackets are closed, and the last line needs no
 // continuation.
 func Whole(text string) bool {
-	ws, open := words(text)
+	ws, open := tokenize(text)
 	depth := 0
 	for _, w := range ws {
-		depth += deeper(w.tok)
+		depth += depthChange(w.tok)
 	}
 	last := token.SEMICOLON
 	if len(ws) > 0 {
@@ -65,7 +65,7 @@ func Whole(text string) bool {
 	return !open && (depth < 0 || depth == 0 && last == token.SEMICOLON || last == token.ILLEGAL)
 }
 
-func deeper(tok token.Token) int {
+func depthChange(tok token.Token) int {
 	switch {
 	case closers[tok] != 0:
 		return 1
@@ -77,9 +77,9 @@ func deeper(tok token.Token) int {
 
 // pieces splits text into declarations and statements.
 func pieces(text string) (out []piece) {
-	ws, _ := words(text)
+	ws, _ := tokenize(text)
 	depth, begin := 0, -1
-	head := false // in the header of a loop or conditional, where a semicolon does not end the piece
+	head := false // true in the header of a for, if or switch statement, where a semicolon does not end the piece
 	for i, w := range ws {
 		ends := w.tok == token.SEMICOLON && depth <= 0 && (w.lit == "\n" || !head)
 		if begin < 0 && !ends {
@@ -103,7 +103,7 @@ func pieces(text string) (out []piece) {
 		case depth == 0 && w.tok == token.LBRACE:
 			head = false
 		}
-		depth += deeper(w.tok)
+		depth += depthChange(w.tok)
 	}
 	return out
 }
@@ -125,9 +125,9 @@ func (p piece) isDataflow() bool {
 	})
 }
 
-// declares reports whether a piece is a valid package-level declaration. For example, func (x T)
-// Name() {} is, but func(x T) {}(1) is not.
-func (p piece) declares() bool {
+// isDeclaration reports whether a piece is a package-level declaration. For example, "func (x T) Name() {}" is a
+// declaration, but "func(x T) {}(1)" is a call.
+func (p piece) isDeclaration() bool {
 	switch p.first {
 	case token.TYPE, token.VAR, token.CONST:
 		return true
@@ -135,13 +135,14 @@ func (p piece) declares() bool {
 		if _, err := parser.ParseExpr(p.text); err == nil {
 			return false
 		}
-		ws, _ := words(p.text)
+		ws, _ := tokenize(p.text)
 		if len(ws) > 1 && ws[1].tok == token.IDENT {
 			return true
 		}
 		depth := 0
 		for i, w := range ws[1:] {
-			if depth += deeper(w.tok); depth == 0 { // after the first pair of parentheses
+			// In a method declaration, a name and "(" follow the first pair of parentheses.
+			if depth += depthChange(w.tok); depth == 0 {
 				return i+3 < len(ws) && ws[i+2].tok == token.IDENT && ws[i+3].tok == token.LPAREN
 			}
 		}
@@ -149,9 +150,8 @@ func (p piece) declares() bool {
 	return false
 }
 
-// declared is a name that a piece declares, with its offset in the piece. A method's name is
-// prefixed with its type.
-type declared struct {
+// declaredName is a name that a piece declares, with its offset in the piece. A method is named "Type.Method".
+type declaredName struct {
 	name string
 	at   int
 }
@@ -159,14 +159,14 @@ type declared struct {
 const fileHead = "package p;"
 
 // declarations returns the names that the piece declares.
-func (p piece) declarations() (out []declared) {
+func (p piece) declarations() (out []declaredName) {
 	f, _ := parser.ParseFile(token.NewFileSet(), "", fileHead+p.text, parser.SkipObjectResolution)
 	if f == nil {
 		return nil
 	}
 	add := func(id *ast.Ident, of string) {
 		if id != nil && id.Name != "_" {
-			out = append(out, declared{of + id.Name, int(id.Pos()) - 1 - len(fileHead)})
+			out = append(out, declaredName{of + id.Name, int(id.Pos()) - 1 - len(fileHead)})
 		}
 	}
 	for _, d := range f.Decls {

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 )
 
-// marked returns the total number of position marks in the programs so far.
+// marked returns the total number of marks (see markTable) in the session's programs so far.
 func (s *Session) marked() int64 {
 	if len(s.marks) == 0 {
 		return 0
@@ -113,7 +113,7 @@ func (s *Session) needs(m *types.Func) string {
 
 // DSL returns a DSL name as it must be written at the prompt, qualified if necessary.
 func (s *Session) DSL(name string) string {
-	if s.named {
+	if s.qualifyDSL {
 		return "rama." + name
 	}
 	return name

@@ -18,7 +18,8 @@ func Parse(text string) (int64, error) {
 	if m == nil {
 		return 0, errors.New("expected a number and a unit, such as 512MB or 1.5GB")
 	}
-	n, _ := strconv.ParseFloat(m[1], 64) // the syntax is valid, and an overflow returns infinity
+	// Ignore the error: the pattern has checked the syntax, and an overflow returns infinity.
+	n, _ := strconv.ParseFloat(m[1], 64)
 	n *= float64(int64(1) << (10 * (1 + strings.Index("kmgt", m[2]))))
 	if n < 1 || n > 1<<50 {
 		return 0, errors.New("the size must be greater than 0 and at most 1024TB")

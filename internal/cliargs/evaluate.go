@@ -22,17 +22,17 @@ var (
 	// uuids matches bare UUIDs. It also matches string literals, so that UUIDs inside them are
 	// skipped.
 	uuids = regexp.MustCompile("\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|\\b" + uuidForm + `\b`)
-	// standins matches the variable names that replace UUIDs.
-	standins = regexp.MustCompile(`\buuid[0-9a-f]{32}\b`)
+	// uuidVarName matches the variable names that replaceUUIDs generates.
+	uuidVarName = regexp.MustCompile(`\buuid[0-9a-f]{32}\b`)
 
 	unimported = regexp.MustCompile(`^package (\w+) is not imported; add import .*`)
 )
 
-// standIn replaces each UUID in text with a variable, because Go has no UUID literals. The names
-// are as long as the UUIDs, so error positions stay correct. vars declares the variables.
-func standIn(text string) (with, vars string) {
+// replaceUUIDs replaces each UUID in text with a variable, because Go has no UUID literals. It returns the new text and
+// the declarations of the variables. A variable's name has the same length as a UUID, so error positions stay correct.
+func replaceUUIDs(text string) (replaced, vars string) {
 	declared := map[string]bool{}
-	with = uuids.ReplaceAllStringFunc(text, func(s string) string {
+	replaced = uuids.ReplaceAllStringFunc(text, func(s string) string {
 		id, err := uuid.Parse(s)
 		if err != nil || strings.ContainsAny(s[:1], "\"`") {
 			return s
@@ -45,7 +45,7 @@ func standIn(text string) (with, vars string) {
 		declared[name] = true
 		return name
 	})
-	return with, vars
+	return replaced, vars
 }
 
 // argumentName is the name of the generated variable and file that hold the expression.
@@ -54,11 +54,11 @@ const argumentName = "typedInAShell"
 // evaluate returns the value of the Go expression open+text+end. It is evaluated in the package of
 // the given source, or in a new package if the source is nil. Problem positions are relative to
 // text.
-func evaluate(open, text, end string, of *bundle.Source) (any, []interp.Problem, error) {
-	with, vars := standIn(text)
+func evaluate(open, text, end string, source *bundle.Source) (any, []interp.Problem, error) {
+	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)
-	if of != nil {
-		for _, f := range of.Files {
+	if source != nil {
+		for _, f := range source.Files {
 			files = append(files, interp.File{Name: f.Name, Text: []byte(f.Text)})
 		}
 		f, err := parser.ParseFile(token.NewFileSet(), "", files[1].Text, parser.PackageClauseOnly)
@@ -69,7 +69,7 @@ func evaluate(open, text, end string, of *bundle.Source) (any, []interp.Problem,
 	}
 	head := fmt.Sprintf("package %s\nimport . %q\nimport %q\nvar _, _ = Stay, ops.Inc\n%svar %s = %s\n", name, interp.DSL,
 		interp.DSL+"/ops", vars, argumentName, open)
-	files[0] = interp.File{Name: argumentName, Text: []byte(head + with + end + "\n")}
+	files[0] = interp.File{Name: argumentName, Text: []byte(head + replaced + end + "\n")}
 	c, problems := interp.Check(files, interp.CheckOptions{})
 	for i := range problems {
 		p := &problems[i]
@@ -77,7 +77,7 @@ func evaluate(open, text, end string, of *bundle.Source) (any, []interp.Problem,
 			continue
 		}
 		p.Line -= strings.Count(head, "\n")
-		p.Message = standins.ReplaceAllStringFunc(p.Message, func(s string) string {
+		p.Message = uuidVarName.ReplaceAllStringFunc(p.Message, func(s string) string {
 			return uuid.MustParse(strings.TrimPrefix(s, "uuid")).String()
 		})
 		p.Message = unimported.ReplaceAllString(p.Message, "package $1 is not available here; only package ops and the "+

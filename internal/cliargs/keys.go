@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// CheckKeys describes the first leading key of a path that cannot exist according to the PState's schema. It returns ""
-// if all the keys can exist. Such a path is not an error: it selects nil.
+// CheckKeys checks the Key and Must navigators at the start of a path against a PState's schema. It returns a message
+// about the first key that the schema does not allow, or "" if all keys are allowed. A path with such a key is still
+// valid: it selects nil.
 func CheckKeys(s *pstate.Schema, nav []path.Nav) string {
 	for _, n := range nav {
 		if n.Name != "Key" && n.Name != "Must" {
@@ -30,8 +31,8 @@ func CheckKeys(s *pstate.Schema, nav []path.Nav) string {
 	return ""
 }
 
-// childSchema returns the schema of the value at key k, or nil if s does not specify it. why is set
-// if the key cannot exist.
+// childSchema returns the schema of the value at key k, or nil if s does not specify one. If s does not allow the key,
+// the second result explains the reason.
 func childSchema(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
 	var names []string
 	switch {
@@ -52,7 +53,8 @@ func childSchema(s *pstate.Schema, k any) (in *pstate.Schema, why string) {
 		if names = s.Record.Fields; s.MayHave(fmt.Sprint(k)) {
 			return nil, ""
 		}
-	default: // a List takes an index, and the path itself reports other invalid keys
+	// Accept the key. A List takes an index, and running the path reports any other invalid key.
+	default:
 		return nil, ""
 	}
 	name, _ := k.(string)

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// For an impossible key, the message lists the valid ones. There is no message if the schema does
-// not restrict keys.
+// TestCheckKeys checks that the message for a disallowed key lists the valid keys, and that there is no message if the
+// schema does not restrict keys.
 func TestCheckKeys(t *testing.T) {
 	class := func(k value.Kind) *pstate.Schema { return &pstate.Schema{Class: k} }
 	mapOf := func(k, v *pstate.Schema) *pstate.Schema {

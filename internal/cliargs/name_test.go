@@ -16,15 +16,15 @@ func TestNames(t *testing.T) {
 		"*words": "", "*nothing": "", // the engine checks whether the depot exists
 		"words": "'*words'", "word": "'*words'", "notes.txt": "'*edits'", "": "'*edits'",
 	} {
-		tell(t, name, cliargs.Depot(name, there), want)
+		checkError(t, name, cliargs.Depot(name, there), want)
 	}
-	tell(t, "x", cliargs.Depot("x", nil), "'*x'")
+	checkError(t, "x", cliargs.Depot("x", nil), "'*x'")
 	there = []string{"$$all", "$$counts"}
 	for name, want := range map[string]string{
 		"$$counts": "", "4711counts": "replaces $$ with its process ID unless you use single quotes, as in '$$counts'",
 		"$counts": "'$$counts'", "counts": "'$$counts'", "4711": "'$$all'", "": "'$$all'",
 	} {
-		tell(t, name, cliargs.PState(name, there), want)
+		checkError(t, name, cliargs.PState(name, there), want)
 	}
 }
 
@@ -52,10 +52,10 @@ func TestRecord(t *testing.T) {
 		`Value(make(chan int))`: "a chan cannot be used as a value",
 	} {
 		_, err := cliargs.Value(text, source)
-		tell(t, text, err, want)
+		checkError(t, text, err, want)
 	}
 	_, err := cliargs.Value("User{}", func() (*bundle.Source, error) { return nil, errors.New("no source") })
-	tell(t, "without a source", err, "no source")
+	checkError(t, "without a source", err, "no source")
 }
 
 func TestValue(t *testing.T) {
@@ -66,12 +66,12 @@ func TestValue(t *testing.T) {
 		"\ufeff[1]": "", `exact:p.T{a: #{NaN}}`: "", "exact:[1, 2]": "at or before line 1, column 9",
 	} {
 		_, err := cliargs.Value(text, nil)
-		tell(t, text, err, want)
+		checkError(t, text, err, want)
 	}
 }
 
-// tell checks that the message of err ends with want. An empty want expects no error.
-func tell(t *testing.T, typed string, err error, want string) {
+// checkError checks that the message of err contains want. If want is empty, err must be nil.
+func checkError(t *testing.T, typed string, err error, want string) {
 	t.Helper()
 	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 		t.Errorf("%s: got %v, want ...%s", typed, err, want)

@@ -17,7 +17,7 @@ func Path(text string) (*path.Compiled, error) {
 	case err != nil:
 		return nil, fmt.Errorf("invalid path %s: %w", value.Cut(text, value.Quoted), err)
 	case len(problems) > 0:
-		return nil, noPath(text, problems)
+		return nil, pathError(text, problems)
 	}
 	p, err := ramabridge.Path(v)
 	if err != nil {
@@ -26,22 +26,23 @@ func Path(text string) (*path.Compiled, error) {
 	return p, nil
 }
 
-func noPath(text string, problems []interp.Problem) error {
+func pathError(text string, problems []interp.Problem) error {
 	first := problems[0]
 	if first.Kind == interp.Syntax {
-		// Retry inside braces, so that an unbalanced parenthesis in the text cannot match the
-		// wrapper's.
+		// Parse the text again inside braces, to get a better error. In the first attempt, an unbalanced parenthesis in
+		// the text could pair with a parenthesis of the surrounding Path(...).
 		if _, of, _ := evaluate("[]Nav{", text, "}", nil); len(of) > 0 && of[0].Kind == interp.Syntax && of[0].Line > 0 {
 			first = of[0]
 			first.Message = strings.TrimSuffix(first.Message, " in this composite literal")
 		}
 	}
 	plain := strings.TrimSpace(text)
-	if !strings.ContainsAny(plain, "(),\"`") && (first.Kind == interp.Syntax || undeclared(first)) {
+	if !strings.ContainsAny(plain, "(),\"`") && (first.Kind == interp.Syntax || isUndeclared(first)) {
 		return fmt.Errorf("%s is not a path: if you meant it as a key, write %s", value.Cut(plain, value.Quoted),
 			Quote("Key("+formatKey(plain)+")"))
 	}
-	if err := unquoted("invalid path", text, problems, func(key string) string { return "Key(" + key + ")" }); err != nil {
+	wrapKey := func(key string) string { return "Key(" + key + ")" }
+	if err := missingQuotesError("invalid path", text, problems, wrapKey); err != nil {
 		return err
 	}
 	return positionedError("invalid path", text, first)

@@ -20,7 +20,7 @@ func TestPath(t *testing.T) {
 	}
 }
 
-// Errors show their position in the text.
+// TestPathMistakes checks that an error shows its position in the path.
 func TestPathMistakes(t *testing.T) {
 	for text, want := range map[string]string{
 		`Key("é"), Kay("b")`:         "Kay is not declared; did you mean Key?\n  Key(\"é\"), Kay(\"b\")\n            ^",
@@ -33,7 +33,7 @@ func TestPathMistakes(t *testing.T) {
 		`Key("*a")`:                  `write Lit("*a") if you meant a literal string`,
 		`Key(Value(make(chan int)))`: "a chan cannot be used as a value",
 
-		// Strings whose quotes the shell has removed.
+		// In these cases, the shell has removed the quotes around a string.
 		"hello":                     `if you meant it as a key, write 'Key("hello")'`,
 		"alice smith":               `write 'Key("alice smith")'`,
 		"a.b@c.de":                  `write 'Key("a.b@c.de")'`,
@@ -43,6 +43,6 @@ func TestPathMistakes(t *testing.T) {
 		"alice, name":               `as in 'Key("alice"), Key("name")'`,
 	} {
 		_, err := cliargs.Path(text)
-		tell(t, text, err, want)
+		checkError(t, text, err, want)
 	}
 }

@@ -11,35 +11,37 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-var plain = regexp.MustCompile(`^[\w./:@%+,-]+$`)
+var shellSafe = regexp.MustCompile(`^[\w./:@%+,-]+$`)
 
 // Quote quotes an argument for a shell, if necessary.
 func Quote(arg string) string {
-	if plain.MatchString(arg) {
+	if shellSafe.MatchString(arg) {
 		return arg
 	}
 	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 }
 
-// quoted returns text as a string literal, quoted for a shell.
-func quoted(text string) string { return Quote(value.String(text)) }
+// quoteString returns text as a string literal, quoted for a shell.
+func quoteString(text string) string { return Quote(value.String(text)) }
 
-// undeclared reports whether p is about an undeclared name for which there is no suggestion.
-func undeclared(p interp.Problem) bool {
+// isUndeclared reports whether p is an "undeclared name" error that suggests no similar name.
+func isUndeclared(p interp.Problem) bool {
 	return strings.HasSuffix(p.Message, " is not declared; declare it or check the spelling")
 }
 
 var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 
-// unquoted returns an error if the problems suggest that the shell removed the double quotes from strings. Otherwise it
-// returns nil. The error suggests a corrected argument. The optional function argument formats a string that is outside
-// all brackets for that suggestion.
-func unquoted(what, text string, problems []interp.Problem, outside func(key string) string) error {
+// missingQuotesError returns an error with a corrected argument if the problems suggest that the shell removed the
+// double quotes from strings. Otherwise it returns nil.
+//
+// The last parameter corrects a string that is outside all brackets, for example from "a" to Key("a"). If that
+// parameter is nil, such a string cannot be corrected, and the result is nil.
+func missingQuotesError(what, text string, problems []interp.Problem, outside func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil
 	}
 	for _, p := range slices.Backward(problems) {
-		if !undeclared(p) || p.Line != 1 || p.Col > len(text) {
+		if !isUndeclared(p) || p.Line != 1 || p.Col > len(text) {
 			return nil
 		}
 		before, rest := text[:p.Col-1], text[p.Col-1:]
@@ -74,10 +76,10 @@ func bracketDepth(text string) (n int) {
 // formatKey formats a key for use in a path.
 func formatKey(key string) string {
 	_, isNumber := strconv.ParseFloat(key, 64)
-	if isNumber == nil || standins.MatchString(key) {
+	if isNumber == nil || uuidVarName.MatchString(key) {
 		return key
 	}
-	if with, vars := standIn(key); vars != "" && standins.FindString(with) == with {
+	if with, vars := replaceUUIDs(key); vars != "" && uuidVarName.FindString(with) == with {
 		return key
 	}
 	return strconv.Quote(key)

@@ -17,11 +17,12 @@ import (
 // NewUUID( or []byte{.
 var expression = regexp.MustCompile(`^(\[(\d*|\.{3})\]|map\[[\w.]+\])*[\pL_][\pL\d_.]*[{(]`)
 
-// Value parses a value given as JSON, as a UUID, in the format of value.Exact, or as a Go
-// expression. Go expressions are needed for records, which JSON lacks. source returns the module's
-// source, whose types the expression may use.
+// Value parses a value given as JSON, as a UUID, in the format of value.Exact, or as a Go expression. Only for a Go
+// expression, Value calls the source function to load the module's source. The expression can then construct the
+// module's record types, which JSON cannot represent.
 func Value(text string, source func() (*bundle.Source, error)) (any, error) {
-	text = strings.TrimPrefix(text, "\ufeff") // the argument may be the contents of a file
+	// Remove a byte order mark, because the argument may be the contents of a file.
+	text = strings.TrimPrefix(text, "\ufeff")
 	plain := strings.TrimSpace(text)
 	if strings.HasPrefix(plain, value.ExactPrefix) {
 		v, err := value.ParseExact(plain)
@@ -52,7 +53,7 @@ func Value(text string, source func() (*bundle.Source, error)) (any, error) {
 func parseExpression(text string, of *bundle.Source) (any, error) {
 	v, problems, err := evaluate("", of.Local(text), "", of)
 	if len(problems) > 0 {
-		if err := unquoted("invalid value", text, problems, nil); err != nil {
+		if err := missingQuotesError("invalid value", text, problems, nil); err != nil {
 			return nil, err
 		}
 		return nil, positionedError("invalid value", text, problems[0])
@@ -74,12 +75,15 @@ func jsonError(text string, err error) error {
 	case text == "":
 		return fmt.Errorf("the value is empty; to pass an empty string from a shell, write %s", `'""'`)
 	case strings.Contains(text, `"`), json.Valid([]byte(text)),
-		text[0] == '[' && !strings.Contains(text, ":") && !strings.ContainsFunc(text, unicode.IsLetter): // has no strings
+		// No strings to quote.
+		text[0] == '[' && !strings.Contains(text, ":") && !strings.ContainsFunc(text, unicode.IsLetter):
 		return fmt.Errorf("invalid value %s: %w", short, err)
 	case strings.ContainsAny(text[:1], "{["):
 		return fmt.Errorf(`%s is not valid JSON (%w): %s, as in '{"name": "Alice"}'`, short, err, quotes)
 	case strings.ContainsAny(text[:1], "-0123456789"):
-		return fmt.Errorf("%s is not a valid number (%w); to pass it as a string, write %s", short, err, quoted(text))
+		return fmt.Errorf("%s is not a valid number (%w); to pass it as a string, write %s",
+			short, err, quoteString(text))
 	}
-	return fmt.Errorf("%s is not valid JSON. A string needs double quotes: %s, as in %s", short, quotes, quoted(text))
+	return fmt.Errorf("%s is not valid JSON. A string needs double quotes: %s, as in %s",
+		short, quotes, quoteString(text))
 }

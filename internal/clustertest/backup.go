@@ -17,7 +17,7 @@ import (
 // Workers returns the part of the client that locates and dials workers.
 func (c *Cluster) Workers() *client.Cluster { return c.modules }
 
-// Backup backs up a module, without its source.
+// Backup backs up a module's data. The backup does not include the module's source.
 func (c *Cluster) Backup(ctx context.Context, module string, d *backup.Dir) (*backup.Summary, error) {
 	c.mu.Lock()
 	r := c.running[module]

@@ -33,15 +33,16 @@ func emptyCluster(t *testing.T, workers int) *clustertest.Cluster {
 	return c
 }
 
-// A transfer record is a single number, from which its accounts and its amount are derived.
+// A transfer record is a single number, from which the accounts and the amount are derived. A teller is a goroutine
+// that appends transfers.
 const accounts, tellers = 7, 4
 
 func payer(n int64) string { return fmt.Sprint("account ", n%accounts) }
 func payee(n int64) string { return fmt.Sprint("account ", n/accounts%accounts) }
 
-// transfers debits and credits accounts on different tasks. Teller t appends the numbers t, t+tellers, and so on, and
-// consecutive ones go to different partitions.
-func transfers(t *testing.T) *engine.Module {
+// transfersModule returns a module that debits and credits accounts on different tasks. Teller t appends the numbers t,
+// t+tellers, and so on. A teller's consecutive transfers go to different partitions.
+func transfersModule(t *testing.T) *engine.Module {
 	m, err := ramabridge.Module(Module("Transfers", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*transfers", PartitionBy(func(v any, n int) int { return int(v.(int64)/tellers) % n }))
 		mb := topologies.Microbatch("book")
@@ -110,7 +111,7 @@ func TestBackupUnderLoad(t *testing.T) {
 			t.Parallel()
 			c := emptyCluster(t, 2)
 			c.Replication = factor
-			must(t, c.Launch(t.Context(), transfers(t), engine.Launch{Tasks: 4, Threads: 4}))
+			must(t, c.Launch(t.Context(), transfersModule(t), engine.Launch{Tasks: 4, Threads: 4}))
 			var acked [tellers]atomic.Int64
 			var stop atomic.Bool
 			var running sync.WaitGroup
@@ -126,7 +127,7 @@ func TestBackupUnderLoad(t *testing.T) {
 					}
 				})
 			}
-			// The backups are restored after the load has ended, from separate directories.
+			// Write each backup to its own directory, and restore the backups only after the load has ended.
 			dirs, before := []*backup.Dir{}, [][tellers]int64{}
 			for round := range suite.Size(2, 12) {
 				from := acked[0].Load()
@@ -149,7 +150,7 @@ func TestBackupUnderLoad(t *testing.T) {
 			end()
 			for round, d := range dirs {
 				restored := emptyCluster(t, 3)
-				must(t, restored.Restore(t.Context(), transfers(t), d, 3-round%3))
+				must(t, restored.Restore(t.Context(), transfersModule(t), d, 3-round%3))
 				checkTransfers(t, restored, before[round])
 				must(t, restored.Close())
 			}
@@ -157,12 +158,13 @@ func TestBackupUnderLoad(t *testing.T) {
 	}
 }
 
-// A damaged chunk makes a restore fail on every worker. The next backup repairs it, and transfers nothing else.
+// TestBackupRepairsDamage checks that a damaged chunk makes a restore fail on every worker. The next backup must repair
+// the chunk and transfer nothing else.
 func TestBackupRepairsDamage(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	c, d := emptyCluster(t, 2), backup.At(root, "Transfers")
-	must(t, c.Launch(t.Context(), transfers(t), engine.Launch{Tasks: 4, Threads: 2}))
+	must(t, c.Launch(t.Context(), transfersModule(t), engine.Launch{Tasks: 4, Threads: 2}))
 	for n := range int64(4 * tellers) {
 		must(t, transfer(c, n))
 	}
@@ -179,7 +181,7 @@ func TestBackupRepairsDamage(t *testing.T) {
 	must(t, os.Truncate(files[0], 20))
 
 	restored := emptyCluster(t, 2)
-	err = restored.Restore(t.Context(), transfers(t), d, 2)
+	err = restored.Restore(t.Context(), transfersModule(t), d, 2)
 	if !errors.Is(err, backup.ErrDamaged) || strings.Count(err.Error(), "restore command disconnected") != 2 {
 		t.Fatalf("restore of a damaged backup: %v", err)
 	}
@@ -188,7 +190,7 @@ func TestBackupRepairsDamage(t *testing.T) {
 		t.Errorf("the damaged chunk was not transferred: %+v", s)
 	}
 	must(t, d.Verify(t.Context(), m))
-	must(t, restored.Restore(t.Context(), transfers(t), d, 2))
+	must(t, restored.Restore(t.Context(), transfersModule(t), d, 2))
 	checkTransfers(t, restored, [tellers]int64{4, 4, 4, 4})
 }
 
@@ -216,7 +218,7 @@ func TestBackupOfLargestRecord(t *testing.T) {
 	}
 }
 
-// replies passes on the messages of a link.
+// replies is a link.Handler that forwards the received messages to a channel.
 type replies chan string
 
 func (r replies) Gone(*link.Link, error) {}
@@ -226,12 +228,12 @@ func (r replies) Receive(_ *link.Link, messages [][]byte) {
 	}
 }
 
-// A backup blocks appends while it takes its consistent snapshot. If the client stalls at that point, the worker
-// resumes appends after a timeout, and the client gets no data.
+// TestStalledBackup stalls a backup client while appends are blocked for the consistent snapshot. It checks that the
+// worker resumes appends after a timeout, and that the client gets no data.
 func TestStalledBackup(t *testing.T) {
 	t.Parallel()
 	c := emptyCluster(t, 1)
-	must(t, c.Launch(t.Context(), transfers(t), engine.Launch{Tasks: 1, Threads: 1}))
+	must(t, c.Launch(t.Context(), transfersModule(t), engine.Launch{Tasks: 1, Threads: 1}))
 	place, err := c.Workers().Place(t.Context(), "Transfers", 0)
 	must(t, err)
 	got := make(replies, 4)
@@ -249,7 +251,8 @@ func TestStalledBackup(t *testing.T) {
 	}
 }
 
-// Every release must restore this backup. Never change it.
+// TestRestoreFormat1 checks that a stored backup in format 1 can be restored. Every release must support that backup,
+// so never change its files.
 func TestRestoreFormat1(t *testing.T) {
 	t.Parallel()
 	d := backup.At("../../cluster/backup/testdata/format1", "Words")

@@ -23,9 +23,10 @@ import (
 type Cluster struct {
 	*engine.Router // the client
 	Net            *link.Memory
-	// Replication is the replication factor of all modules, if it is above 1. Set it before the first launch.
+	// Replication is the replication factor of all modules. Values below 2 disable replication. Set it before the first
+	// launch.
 	Replication int
-	// Memory is the budget of the workers of unreplicated modules. Set it before the launch.
+	// Memory is the memory budget of each worker. It applies only to unreplicated modules. Set it before the launch.
 	Memory worker.Budget
 
 	dir     string
@@ -34,26 +35,26 @@ type Cluster struct {
 	host    *link.Host
 	modules *client.Cluster
 
-	places      places
+	places      placeMap
 	mu          sync.Mutex // held while the modules are changed
-	running     map[string]*running
+	running     map[string]*runningModule
 	incarnation uint64
 }
 
-// running is a launched module with its launch options.
-type running struct {
+// runningModule is a launched module with its launch options.
+type runningModule struct {
 	m       *engine.Module
 	l       engine.Launch
 	workers []*worker.Worker
-	// replicas take the place of workers in a replicated module. They are sorted by worker.
+	// A replicated module uses the replicas field instead of the workers field. The replicas are sorted by worker.
 	replicas []*Replica
 
 	instance uint64
 }
 
-// serving returns the module's workers. For a replicated module, it waits until every worker has a leader, and returns
-// the workers that the leaders run.
-func (r *running) serving() []*worker.Worker {
+// servingWorkers returns the module's workers. For a replicated module, it waits until every replica group has a
+// leader, and returns the worker that each leader runs.
+func (r *runningModule) servingWorkers() []*worker.Worker {
 	if r.replicas == nil {
 		return r.workers
 	}
@@ -65,7 +66,7 @@ func (r *running) serving() []*worker.Worker {
 	}
 }
 
-func (r *running) close() (err error) {
+func (r *runningModule) close() (err error) {
 	for _, w := range r.workers {
 		err = errors.Join(err, w.Close())
 	}
@@ -78,7 +79,7 @@ func (r *running) close() (err error) {
 // New returns a cluster that runs each module in the given number of workers and stores their data
 // in dir.
 func New(dir string, workers int, print func(text string)) (*Cluster, error) {
-	c := &Cluster{dir: dir, workers: workers, print: print, Net: &link.Memory{}, running: map[string]*running{}}
+	c := &Cluster{dir: dir, workers: workers, print: print, Net: &link.Memory{}, running: map[string]*runningModule{}}
 	c.places.at = map[string]*client.Place{}
 	c.places.changed = make(chan struct{})
 	c.host = link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: c.Net.Dial})
@@ -110,7 +111,7 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 	}
 	l := r.l
 	var err error
-	if l.After, err = r.serving()[0].ModuleMetadata(ctx); err != nil {
+	if l.After, err = r.servingWorkers()[0].ModuleMetadata(ctx); err != nil {
 		return err
 	}
 	l.Delete = del
@@ -144,7 +145,7 @@ func (c *Cluster) start(ctx context.Context, m *engine.Module, l engine.Launch) 
 	var ws []*worker.Worker
 	l.Workers = min(c.workers, max(l.Threads, 1))
 	if c.Replication > 1 {
-		r := &running{m: m, l: l, instance: instance}
+		r := &runningModule{m: m, l: l, instance: instance}
 		err := c.startReplicas(ctx, r)
 		if err == nil {
 			c.running[m.Name] = r
@@ -161,12 +162,11 @@ func (c *Cluster) start(ctx context.Context, m *engine.Module, l engine.Launch) 
 		}
 		ws, place.Workers = append(ws, w), append(place.Workers, at)
 	}
-	c.running[m.Name] = &running{m: m, l: l, workers: ws, instance: instance}
+	c.running[m.Name] = &runningModule{m: m, l: l, workers: ws, instance: instance}
 	c.places.set(m.Name, place)
 	return nil
 }
 
-// startWorker starts a worker.
 func (c *Cluster) startWorker(
 	ctx context.Context, m *engine.Module, l engine.Launch, instance uint64, i int,
 ) (*worker.Worker, client.Worker, error) {
@@ -194,7 +194,7 @@ func (c *Cluster) Parts(module string) []engine.Part {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var out []engine.Part
-	for _, w := range c.running[module].serving() {
+	for _, w := range c.running[module].servingWorkers() {
 		out = append(out, w.Part())
 	}
 	return out
@@ -287,15 +287,15 @@ func (c *Cluster) Close() error {
 	return err
 }
 
-// places implements client.Map.
-type places struct {
+// placeMap records the addresses of each module's workers. It implements client.Map.
+type placeMap struct {
 	mu      sync.Mutex
 	version uint64
 	at      map[string]*client.Place
 	changed chan struct{}
 }
 
-func (p *places) set(module string, place *client.Place) {
+func (p *placeMap) set(module string, place *client.Place) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.version++
@@ -308,7 +308,7 @@ func (p *places) set(module string, place *client.Place) {
 }
 
 // move gives a worker another address.
-func (p *places) move(module string, i int, to client.Worker) {
+func (p *placeMap) move(module string, i int, to client.Worker) {
 	p.mu.Lock()
 	next := *p.at[module]
 	p.mu.Unlock()
@@ -318,7 +318,7 @@ func (p *places) move(module string, i int, to client.Worker) {
 }
 
 // Place implements client.Map.
-func (p *places) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
+func (p *placeMap) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
 	for {
 		p.mu.Lock()
 		at, changed := p.at[module], p.changed
@@ -338,7 +338,7 @@ func (p *places) Place(ctx context.Context, module string, after uint64) (*clien
 }
 
 // Modules implements client.Map.
-func (p *places) Modules(context.Context) ([]string, error) {
+func (p *placeMap) Modules(context.Context) ([]string, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var names []string

@@ -22,8 +22,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// words runs a word count in two workers.
-func words(t *testing.T) *clustertest.Cluster {
+// wordCountCluster returns a cluster that runs a word count module in two workers.
+func wordCountCluster(t *testing.T) *clustertest.Cluster {
 	t.Helper()
 	m, err := ramabridge.Module(Module("Words", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", Random)
@@ -73,9 +73,10 @@ func appended(ctx context.Context, c *clustertest.Cluster, word string) error {
 	return err
 }
 
-// Broken connections, to clients or between workers, neither lose nor duplicate records.
+// TestConnectionsBreak checks that no record is lost or duplicated when connections to clients or between workers
+// break.
 func TestConnectionsBreak(t *testing.T) {
-	c := words(t)
+	c := wordCountCluster(t)
 	rng := rand.New(rand.NewPCG(1, 1))
 	var running sync.WaitGroup
 	const each = 150
@@ -89,7 +90,7 @@ func TestConnectionsBreak(t *testing.T) {
 			}
 		})
 	}
-	const breaks = 200 // enough to overlap most of the appends
+	const breaks = 200 // enough for the breaks to continue during most of the appends
 	for range breaks {
 		for _, at := range c.Addresses("Words") {
 			if rng.IntN(2) == 0 {
@@ -112,11 +113,11 @@ func TestConnectionsBreak(t *testing.T) {
 	}
 }
 
-// While one worker is down, the other keeps serving. Requests for the dead worker wait for its
-// replacement.
+// TestOneWorkerIsDead checks that one worker keeps serving while the other is down, and that requests for the dead
+// worker wait for its replacement.
 func TestOneWorkerIsDead(t *testing.T) {
-	c := words(t)
-	var on [2]string // a word on each worker
+	c := wordCountCluster(t)
+	var on [2]string // on[i] is a word that worker i stores
 	for i := 0; on[0] == "" || on[1] == ""; i++ {
 		w := fmt.Sprint("w", i)
 		on[value.TaskOf(w, 4)%2] = w
@@ -153,7 +154,8 @@ func TestOneWorkerIsDead(t *testing.T) {
 	}
 }
 
-// A remote query may take longer than the client's timeout for a blocked local thread.
+// TestSlowQueryElsewhere checks that the client's timeout for a blocked local thread does not apply to a query that
+// runs on a remote worker.
 func TestSlowQueryElsewhere(t *testing.T) {
 	m, err := ramabridge.Module(Module("Slow", func(setup *Setup, topologies *Topologies) {
 		topologies.Query("wait", In("*ms"), "*ms", Call(func(ms int) {
@@ -176,9 +178,9 @@ func TestSlowQueryElsewhere(t *testing.T) {
 	}
 }
 
-// A PState preview includes the partitions of both workers, structured by the schema.
+// TestPreview checks that a PState preview includes the partitions of both workers, and follows the PState's schema.
 func TestPreview(t *testing.T) {
-	c := words(t)
+	c := wordCountCluster(t)
 	want := map[string]any{}
 	for i := range 20 {
 		w := fmt.Sprint("w", i)
@@ -211,9 +213,9 @@ func TestPreview(t *testing.T) {
 	}
 }
 
-// A graceful restart of a worker neither fails nor loses an append.
+// TestRestart checks that no append fails or is lost when a worker restarts gracefully.
 func TestRestart(t *testing.T) {
-	c := words(t)
+	c := wordCountCluster(t)
 	var running sync.WaitGroup
 	end := make(chan struct{})
 	var done, slowest atomic.Int64
@@ -261,8 +263,8 @@ func TestRestart(t *testing.T) {
 	t.Logf("%d words were acknowledged, %d are counted, the slowest append took %d ms", done.Load(), sum, slowest.Load())
 }
 
-// A worker can shut down while module code blocks a thread forever. It stores none of the queued
-// requests, which are retried on its replacement.
+// TestLeaveEndless checks that a worker can shut down while module code blocks a thread forever. The worker must store
+// none of the queued requests, because they are retried on its replacement.
 func TestLeaveEndless(t *testing.T) {
 	release := make(chan struct{})
 	m, err := ramabridge.Module(Module("Endless", func(setup *Setup, topologies *Topologies) {
@@ -297,7 +299,7 @@ func TestLeaveEndless(t *testing.T) {
 		}
 		waits = append(waits, p)
 	}
-	heldBy(t, part, task.Busy{Topology: "s", Depot: "*d"})
+	awaitBusy(t, part, task.Busy{Topology: "s", Depot: "*d"})
 	if err := c.Leave(t.Context(), "Endless", false); !errors.Is(err, sched.ErrEndless) {
 		t.Errorf("it leaves with %v", err)
 	}
@@ -308,7 +310,8 @@ func TestLeaveEndless(t *testing.T) {
 	}
 }
 
-// A blocked migration function is attributed to the migration, regardless of its caller.
+// TestBusyMigrating checks that a thread that blocks in a migration function is reported as migrating, regardless of
+// which operation called the function.
 func TestBusyMigrating(t *testing.T) {
 	release := make(chan struct{})
 	waits := func(v any) any {
@@ -339,12 +342,12 @@ func TestBusyMigrating(t *testing.T) {
 	if _, err := c.Append("Moves", "*d", int64(7), task.AppendAck); err != nil {
 		t.Fatal(err)
 	}
-	heldBy(t, part, task.Busy{Task: value.TaskOf(int64(7), 2), Migrating: "*d", Migration: "m1"})
+	awaitBusy(t, part, task.Busy{Task: value.TaskOf(int64(7), 2), Migrating: "*d", Migration: "m1"})
 }
 
-// heldBy waits until the only blocked thread of a module is the expected one. On a loaded machine, other threads can
-// appear blocked for a moment.
-func heldBy(t *testing.T, part engine.Part, want task.Busy) {
+// awaitBusy waits until want describes the only blocked thread of a module. It polls because other threads can briefly
+// appear blocked on a loaded machine.
+func awaitBusy(t *testing.T, part engine.Part, want task.Busy) {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
 		busy := part.Busy(20 * time.Millisecond)
@@ -357,8 +360,8 @@ func heldBy(t *testing.T, part engine.Part, want task.Busy) {
 	}
 }
 
-// A request for all partitions of a depot returns the responsive ones, even if another thread is
-// blocked.
+// TestPartitionsOfSome checks that a request for all partitions of a depot returns the responsive partitions, even if
+// the thread of another partition is blocked.
 func TestPartitionsOfSome(t *testing.T) {
 	release := make(chan struct{})
 	m, err := ramabridge.Module(Module("Half", func(setup *Setup, topologies *Topologies) {
@@ -385,7 +388,7 @@ func TestPartitionsOfSome(t *testing.T) {
 		t.Fatal(err)
 	}
 	held := value.TaskOf(int64(1), 4)
-	heldBy(t, part, task.Busy{Task: held, Topology: "s", Depot: "*d", Partition: held})
+	awaitBusy(t, part, task.Busy{Task: held, Topology: "s", Depot: "*d", Partition: held})
 	suite.WithLimit(t, 100*time.Millisecond, func(limit time.Duration) error {
 		ctx, cancel := context.WithTimeout(t.Context(), limit)
 		defer cancel()

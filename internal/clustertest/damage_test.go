@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// compared waits for a comparison in which all replicas of worker 0 take part.
-func compared(t *testing.T, c *clustertest.Cluster) (result client.Checked) {
+// awaitComparison waits for a data comparison in which all replicas of worker 0 take part, and returns the result.
+func awaitComparison(t *testing.T, c *clustertest.Cluster) (result client.Checked) {
 	t.Helper()
 	suite.Eventually(t, "all replicas are compared", func() bool {
 		result = leader(t, c, 0).Check(t.Context(), client.Check{Compare: true})
@@ -28,7 +28,7 @@ func compared(t *testing.T, c *clustertest.Cluster) (result client.Checked) {
 	return result
 }
 
-// diverge restarts a replica with a row that the others do not have. The row follows all other data.
+// diverge restarts a replica with an extra row that the other replicas lack. The row's key sorts after all other keys.
 func diverge(t *testing.T, r *clustertest.Replica) {
 	t.Helper()
 	must(t, r.Kill())
@@ -60,13 +60,13 @@ func TestComparisonFindsDivergedReplica(t *testing.T) {
 	}
 	l := startLoad(t, c)
 	for range 3 {
-		if l.progress(t); compared(t, c).Diverged != nil {
+		if l.progress(t); awaitComparison(t, c).Diverged != nil {
 			t.Fatal("equal replicas differ under load")
 		}
 	}
 	r := c.Replicas("Ledger", 0)[2]
 	diverge(t, r)
-	if got := compared(t, c); !slices.Equal(got.Diverged, []uint64{r.ID}) || got.Undecided {
+	if got := awaitComparison(t, c); !slices.Equal(got.Diverged, []uint64{r.ID}) || got.Undecided {
 		t.Errorf("the comparison returned %+v", got)
 	}
 	expectDiverged(t, r)
@@ -79,7 +79,7 @@ func TestComparisonWithoutMajorityStopsNobody(t *testing.T) {
 		diverge(t, r)
 	}
 	for range 2 {
-		if got := compared(t, c); got.Diverged != nil || !got.Undecided {
+		if got := awaitComparison(t, c); got.Diverged != nil || !got.Undecided {
 			t.Errorf("the comparison returned %+v", got)
 		}
 	}
@@ -91,8 +91,8 @@ func TestDivergedLeaderIsFoundInBackground(t *testing.T) {
 	for _, r := range replicas {
 		must(t, r.Kill())
 	}
-	// Replica 0 is the preferred leader. Only its check interval is short enough to compare the replicas during the
-	// test.
+	// Shorten the check interval only on replica 0, the preferred leader, so that no other replica starts a comparison
+	// during the test.
 	r := replicas[0]
 	r.Config.CheckEvery, r.Config.Rebalance = 10*time.Millisecond, 30*time.Millisecond
 	diverge(t, r)
@@ -104,7 +104,8 @@ func TestDivergedLeaderIsFoundInBackground(t *testing.T) {
 	startLoad(t, c).progress(t)
 }
 
-// The damaged replica's vote is needed, because the third replica is down.
+// TestDamagedLeaderHandsOverAndKeepsVoting damages the files of the leader while one follower is down. The other
+// follower can take over only if the damaged replica still votes.
 func TestDamagedLeaderHandsOverAndKeepsVoting(t *testing.T) {
 	c := replicatedLedger(t)
 	replicas := c.Replicas("Ledger", 0)
@@ -129,7 +130,7 @@ func TestDamagedLeaderHandsOverAndKeepsVoting(t *testing.T) {
 	if h := health.Load(); !h.Damaged || !strings.Contains(h.Reason, ".sst") {
 		t.Errorf("the replica reported %+v", h)
 	}
-	successor(t, c, r)
+	awaitSuccessor(t, c, r)
 	startLoad(t, c).progress(t)
 	must(t, r.Err())
 }

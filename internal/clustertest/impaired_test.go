@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// Replica N of each of the two workers runs on the node "nN".
+// In this test, both workers have their replica 1 on the node "n1", their replica 2 on "n2", and so on.
 func TestLeadersLeaveImpairedNodes(t *testing.T) {
 	c := replicatedLedger(t)
 	l := startLoad(t, c)

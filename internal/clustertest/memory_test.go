@@ -15,7 +15,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// With a budget of 8 MB, a result may have 2 MB. The shelf "some" has 1.2 MB, and the shelf "many" twice as much.
+// TestLargeResults checks the size limit of a result, which is 2 MB for a memory budget of 8 MB. The PState holds 1.2
+// MB under the key "some", and 2.4 MB under the key "many".
 func TestLargeResults(t *testing.T) {
 	const some, many = 600, 1200
 	ctx := t.Context()
@@ -34,7 +35,8 @@ func TestLargeResults(t *testing.T) {
 
 	var records, texts, entries []any
 	var last engine.Pending
-	for i := range int64(some + many) { // more than the inbox takes at once
+	// Append more data than a thread takes from its inbox in one turn.
+	for i := range int64(some + many) {
 		text, shelf := fmt.Sprintf("%2000d", i), "many"
 		if i < some {
 			shelf, texts, entries = "some", append(texts, text), append(entries, i, text)
@@ -68,7 +70,8 @@ func TestLargeResults(t *testing.T) {
 		}
 		return c.Select(ctx, "M", "$$p", compiled, nil)
 	}
-	// The selects compete for memory. If one of them did not release its share, the others would wait forever.
+	// Run the selects concurrently, so that they compete for memory. If a select did not release its memory, the others
+	// would wait forever.
 	var running sync.WaitGroup
 	for _, s := range []struct {
 		path []path.Nav

@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/worker/replicated"
 )
 
-// Replica is one replica of a worker, across restarts. There are no conductors, so the cluster's
-// map lists the replicas but never their leaders.
+// Replica is one replica of a worker. It remains valid when the replica is restarted. The test cluster has no
+// conductors, so its client.Map lists the replicas but does not identify the leaders.
 type Replica struct {
 	ID     uint64
 	Worker int
@@ -25,8 +25,8 @@ type Replica struct {
 	Config replicated.Config
 
 	c       *Cluster
-	module  *running
-	process *replicated.Replica // nil while it is stopped
+	module  *runningModule
+	process *replicated.Replica // nil while the replica is stopped
 
 	mu       sync.Mutex
 	leads    meta.Leadership
@@ -39,8 +39,8 @@ func (r *Replica) address() string {
 	return fmt.Sprintf("%s %d.%d of %d", r.module.m.Name, r.Worker, r.ID, r.module.instance)
 }
 
-// startReplicas starts the groups of an instance, and waits until they serve.
-func (c *Cluster) startReplicas(ctx context.Context, m *running) error {
+// startReplicas starts all replicas of a module, and waits until every worker has a serving leader.
+func (c *Cluster) startReplicas(ctx context.Context, m *runningModule) error {
 	place := &client.Place{Instance: m.instance, Workers: make([]client.Worker, m.l.Workers)}
 	for w := range m.l.Workers {
 		place.Replicas = append(place.Replicas, nil)
@@ -74,8 +74,8 @@ func (c *Cluster) startReplicas(ctx context.Context, m *running) error {
 	return nil
 }
 
-// leaders returns the workers that currently run.
-func (m *running) leaders() (out []*worker.Worker) {
+// leaders returns the worker of each replica that is currently a serving leader.
+func (m *runningModule) leaders() (out []*worker.Worker) {
 	for w := range m.l.Workers {
 		if r := m.leader(w); r != nil {
 			r.mu.Lock()
@@ -86,7 +86,7 @@ func (m *running) leaders() (out []*worker.Worker) {
 	return slices.DeleteFunc(out, func(w *worker.Worker) bool { return w == nil })
 }
 
-func (m *running) leader(worker int) (best *Replica) {
+func (m *runningModule) leader(worker int) (best *Replica) {
 	term := uint64(0)
 	for _, r := range m.replicas {
 		if l := r.Leads(); r.Worker == worker && l.State == meta.Serving && l.Term > term {
@@ -96,8 +96,8 @@ func (m *running) leader(worker int) (best *Replica) {
 	return best
 }
 
-// Fetch copies the data of a replicated module to a directory, as scaling to one worker does. It
-// returns when the leaders have shut down.
+// Fetch copies the data of a replicated module to a directory, as if the module were scaled to one worker. It returns
+// when the leaders have shut down. See worker.Fetch for the callback.
 func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) error {
 	c.mu.Lock()
 	m := c.running[module]
@@ -110,7 +110,7 @@ func (c *Cluster) Fetch(ctx context.Context, module, dir string, caught func()) 
 		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, caught)
 }
 
-// leaderMap is the cluster's map with the leaders of all workers, as the conductors would have it.
+// leaderMap is a client.Map that also lists the leader of each worker, like the map of a cluster with conductors.
 type leaderMap struct {
 	client.Map
 	modules *client.Cluster
@@ -168,7 +168,7 @@ func (r *Replica) Start(ctx context.Context) error {
 	return r.start(ctx, r.Config.Worker.Incarnation)
 }
 
-// Check sends a check to the replica.
+// Check asks the replica to verify its data.
 func (r *Replica) Check(ctx context.Context, c client.Check) client.Checked {
 	m := r.module
 	return client.AskCheck(ctx, r.c.host, r.address(), client.ReplicaID(m.instance, r.Worker, r.ID),
@@ -178,7 +178,7 @@ func (r *Replica) Check(ctx context.Context, c client.Check) client.Checked {
 // Err returns the error that stopped the replica's process, or nil.
 func (r *Replica) Err() error { return r.process.Err() }
 
-// Abandon tells the replica that all scalings have failed.
+// Abandon notifies the replica that every attempt to scale the module has failed.
 func (r *Replica) Abandon() { r.process.SetGroup(r.group(true)) }
 
 // Impair tells the replica which nodes are impaired. The replica with the ID 1 is on the node "n1", and so on.

@@ -21,7 +21,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 )
 
-// replicatedLedger runs the ledger in two workers with three replicas each.
+// replicatedLedger returns a cluster that runs the Ledger module in two workers with three replicas each.
 func replicatedLedger(t *testing.T) *clustertest.Cluster {
 	t.Parallel()
 	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
@@ -38,8 +38,8 @@ func leader(t *testing.T, c *clustertest.Cluster, worker int) (r *clustertest.Re
 	return r
 }
 
-// successor waits until another replica leads.
-func successor(t *testing.T, c *clustertest.Cluster, of *clustertest.Replica) {
+// awaitSuccessor waits until a replica other than the given one is the leader.
+func awaitSuccessor(t *testing.T, c *clustertest.Cluster, of *clustertest.Replica) {
 	t.Helper()
 	suite.Eventually(t, "another replica leads", func() bool { return leader(t, c, of.Worker) != of })
 }
@@ -56,7 +56,7 @@ func TestFailover(t *testing.T) {
 			must(t, old.Start(t.Context()))
 		case 1:
 			old.Isolate(true)
-			successor(t, c, old)
+			awaitSuccessor(t, c, old)
 			l.progress(t)
 			old.Isolate(false)
 		case 2:
@@ -88,14 +88,15 @@ func appendRecord(ctx context.Context, c *clustertest.Cluster, depot, record str
 	return err
 }
 
-// The record spans several log entries, and the log is truncated past it. The replica that missed
-// it needs a snapshot before the group has a quorum again.
+// TestLargeRecordAndSnapshot appends a record that spans several log entries while one replica is down. Those entries
+// are then truncated from the log. After the leader is killed, the group regains a quorum only if the restarted replica
+// receives a snapshot.
 func TestLargeRecordAndSnapshot(t *testing.T) {
 	c := replicatedLedger(t)
 	first := leader(t, c, 0)
 	behind := c.Replicas("Ledger", 0)[first.ID%3]
 	must(t, behind.Kill())
-	record := strings.Repeat("x", suite.Size(2<<20, 32<<20)) // for task 0
+	record := strings.Repeat("x", suite.Size(2<<20, 32<<20)) // this record is routed to task 0
 	must(t, appendRecord(t.Context(), c, "*routed", record))
 	must(t, behind.Start(t.Context()))
 	must(t, first.Kill())
@@ -159,7 +160,7 @@ func TestLeadershipReturnsToPreferredReplica(t *testing.T) {
 	for _, r := range []*clustertest.Replica{replicas[1], replicas[2], replicas[0]} {
 		r.Config.Rebalance = 300 * time.Millisecond
 		must(t, r.Leave(t.Context(), true))
-		successor(t, c, r)
+		awaitSuccessor(t, c, r)
 		must(t, r.Start(t.Context()))
 	}
 	suite.Eventually(t, "the first replica leads again", func() bool { return leader(t, c, 0) == replicas[0] })
@@ -196,7 +197,8 @@ func TestWatchAndOptionSurviveFailover(t *testing.T) {
 	}
 }
 
-// A module fails over while the module that it mirrors is down, and then continues where it had stopped.
+// TestFailoverOfMirror checks that a module can fail over while the source module of its mirror is down. Afterward,
+// processing must resume from the previous position.
 func TestFailoverOfMirror(t *testing.T) {
 	c := replicatedLedger(t)
 	m, err := ramabridge.Module(Module("Copy", func(setup *Setup, topologies *Topologies) {
@@ -236,8 +238,8 @@ func TestFailoverOfMirror(t *testing.T) {
 	}
 }
 
-// Scaling copies a module's data. Once a leader has finished that copy, later leaders must not accept records, because
-// the copy would lack them.
+// TestSeal checks that no later leader accepts records once a leader has finished copying a module's data for scaling.
+// Such records would be missing from the copy.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
 	c := replicatedLedger(t)
@@ -254,8 +256,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Fail over twice. The second failover takes far longer than a leader needs to start serving, so a leader that
-	// wrongly serves has time to do so.
+	// Fail over twice. The second failover acts as a delay: if the first new leader wrongly starts serving, it does so
+	// long before that failover ends.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

@@ -26,7 +26,8 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// ledger stores numbered records. A stream marks each as seen, on another task, and a microbatch counts them.
+// ledger returns a module that stores numbered records. A stream topology marks each record as seen on another task,
+// and a microbatch topology counts the records.
 func ledger(t testing.TB) *engine.Module {
 	m, err := ramabridge.Module(Module("Ledger", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*random", Random)
@@ -142,8 +143,8 @@ func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
 	l.verify(t)
 }
 
-// The appends arrive faster than they are stored. Each turn of the thread therefore ends at its size limit, and leaves
-// the remaining appends for the next turn.
+// TestLargeBacklogKeepsOrder checks that appends stay in order when they arrive faster than they are stored. Each turn
+// of the thread then ends at its size limit, and leaves the remaining appends for the next turn.
 func TestLargeBacklogKeepsOrder(t *testing.T) {
 	var largest atomic.Int64
 	release := make(chan struct{})

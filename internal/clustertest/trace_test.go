@@ -16,9 +16,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The function "around" launches a module in two workers. Each record's event visits every task, starting with the task
-// that stores the record.
-func around(t *testing.T) *clustertest.Cluster {
+// traceCluster launches a module in two workers. The module's topology visits every task for each record, starting with
+// the task that stores the record.
+func traceCluster(t *testing.T) *clustertest.Cluster {
 	t.Helper()
 	m, err := ramabridge.Module(Module("Around", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -43,9 +43,9 @@ func around(t *testing.T) *clustertest.Cluster {
 	return c
 }
 
-// The function "way" waits until the trace of a record is complete. Each worker publishes its part at the end of its
-// turn, which may be after the append was acknowledged.
-func way(t *testing.T, c *clustertest.Cluster, of trace.Record, whole func(w telemetry.Way) bool) telemetry.Way {
+// awaitTrace waits until the trace of a record is complete, and returns it. The wait is needed because each worker
+// publishes its part at the end of its turn, which may be after the append was acknowledged.
+func awaitTrace(t *testing.T, c *clustertest.Cluster, of trace.Record, whole func(w telemetry.Way) bool) telemetry.Way {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); ; time.Sleep(time.Millisecond) {
 		told, err := c.Traces(t.Context(), "Around", of)
@@ -62,9 +62,9 @@ func way(t *testing.T, c *clustertest.Cluster, of trace.Record, whole func(w tel
 	}
 }
 
-// The trace of a record is assembled from the parts on both workers.
+// TestTraceOverWorkers checks that the trace of a record combines the parts from both workers.
 func TestTraceOverWorkers(t *testing.T) {
-	c := around(t)
+	c := traceCluster(t)
 	click := func(n int) {
 		t.Helper()
 		p, err := c.Append("Around", "*in", int64(n), task.FullAck)
@@ -85,7 +85,7 @@ func TestTraceOverWorkers(t *testing.T) {
 	if err != nil || len(latest) != 1 || latest[0].Depot != "*in" || latest[0].Failed() != "" {
 		t.Fatalf("the latest traces are %+v, %v", latest, err)
 	}
-	w := way(t, c, latest[0].Record, func(w telemetry.Way) bool {
+	w := awaitTrace(t, c, latest[0].Record, func(w telemetry.Way) bool {
 		n := 0
 		for _, s := range w.Steps {
 			if s.Kind == trace.Store {

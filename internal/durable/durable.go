@@ -18,8 +18,8 @@ func WriteFile(name string, content []byte, perm fs.FileMode) error {
 	return WriteVia(filepath.Join(filepath.Dir(name), ".tmp-"+rand.Text()[:10]), name, content, perm)
 }
 
-// WriteVia is WriteFile with a given name for the temporary file, which a crash can leave behind. The caller prevents
-// concurrent calls.
+// WriteVia is like WriteFile, but the caller names the temporary file. A crash can leave that file behind. The caller
+// must prevent concurrent calls.
 func WriteVia(temporary, name string, content []byte, perm fs.FileMode) error {
 	f, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, perm)
 	if err != nil {
@@ -35,12 +35,12 @@ func WriteVia(temporary, name string, content []byte, perm fs.FileMode) error {
 		err = Rename(temporary, name)
 	}
 	if err != nil {
-		_ = os.Remove(temporary) // the first error is the cause
+		_ = os.Remove(temporary) // best effort: the earlier error is the one to report
 	}
 	return err
 }
 
-// Rename is os.Rename followed by a sync of the affected directories. The caller has synced the file's content.
+// Rename is os.Rename followed by a sync of the affected directories. The caller must have synced the file's content.
 func Rename(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err

@@ -24,13 +24,14 @@ var forbiddenImports = []struct{ from, to, why string }{
 	{"cluster/client", raftLibrary, "clients must not link Raft"},
 }
 
-// tuiLayers lists the packages of the terminal UI from the bottom up. Each may import only the ones before it.
+// tuiLayers lists the packages of the terminal UI from the bottom up. A package must not import a package that comes
+// later in the list.
 var tuiLayers = []string{
 	"tui/internal/tuitest", "tui/internal/draw", "tui/internal/markdown", "tui/internal/valueview",
 	"tui/internal/stepper", "tui/internal/clusterview", "tui",
 }
 
-// importGraph returns the imports of each package's non-test files, by the package's directory.
+// importGraph maps each package's directory to the imports of its non-test files.
 func importGraph(t *testing.T) map[string][]string {
 	graph := map[string][]string{}
 	for _, file := range goFiles(t) {

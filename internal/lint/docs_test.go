@@ -14,13 +14,13 @@ import (
 // quotedGoFile matches a Go file's name or path in backquotes. It does not match patterns or command lines.
 var quotedGoFile = regexp.MustCompile("`([\\w./-]+\\.go)`")
 
-// placeholderFiles are the names that stand for a file that the reader creates.
+// placeholderFiles are file names in the documentation that need not exist, because the reader creates those files.
 var placeholderFiles = []string{"FILE.go", "NAME.go", "wrong.go"}
 
 // TestDocumentedFilesExist checks that each Go file named in the contributor documentation is the suffix of a path in
 // the repository.
 func TestDocumentedFilesExist(t *testing.T) {
-	// goFiles is not enough here: the documentation also names files of exercises.
+	// Walk the whole repository, because the documentation also names exercise files, which goFiles omits.
 	var files []string
 	err := fs.WalkDir(os.DirFS(root), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {

@@ -56,8 +56,9 @@ func libraryGeneric(t types.Type, visited map[types.Type]bool) []string {
 	return nil
 }
 
-// Exposed generic types slow down the build. For each importing package, the compiler again compiles the methods of
-// every generic type that is reachable from an imported type. The test checks three packages that most others import.
+// TestGenericsStayHidden checks that three widely imported packages expose no generic types of third-party libraries.
+// Such types slow down the build: if a generic type is reachable from an imported type, its methods are compiled again
+// for each importing package.
 func TestGenericsStayHidden(t *testing.T) {
 	const control = "github.com/cockroachdb/pebble/v2" // a positive control: Pebble does expose generic types
 	pkgs, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes},

@@ -12,27 +12,27 @@ import (
 	"testing"
 )
 
-// kind is a struct type of a package, with its methods and its fields as "name type".
-type kind struct {
+// structType describes a struct type of a package. Each field is stored as a string of the form "name type".
+type structType struct {
 	name    string
 	methods []string
 	fields  []string
 }
 
-func (k kind) has(field string) bool {
+func (k structType) hasField(field string) bool {
 	return slices.ContainsFunc(k.fields, regexp.MustCompile("^("+field+")$").MatchString)
 }
 
-// The table "known" lists the functions that must mention each statement, node or message type. The check is needed
-// because a type switch that lacks a type still compiles, and silently ignores that type. If an entry has several
-// functions, a mention in one of them is enough.
-var known = []struct {
+// exhaustiveFuncs lists the functions that must mention every statement, node or message type. The check is needed
+// because a type switch with a missing case still compiles. If an entry lists several functions, a mention in one of
+// them is enough.
+var exhaustiveFuncs = []struct {
 	dir string
-	// "of" selects the types, by a method that they have or by the first letter of their names. If "field" is set, only
-	// types that have that field are selected.
-	of, field string
-	in        []string
-	but       string // exempt types
+	// The selector chooses the types to check. It is either a method that they have or the first letter of their names.
+	// If the field pattern is set, only types with a matching field are checked.
+	selector, field string
+	funcs           []string
+	exempt          string // the types that need not be mentioned
 }{
 	{"engine/dataflow", "stmt", "", []string{"stmt"}, "checker"},
 	{"engine/dataflow", "stmt", "At Pos", []string{"PosOf"}, ""},
@@ -53,28 +53,29 @@ var known = []struct {
 }
 
 func TestKindsAreKnown(t *testing.T) {
-	for _, r := range known {
-		kinds, names := readKinds(t, filepath.Join(root, r.dir))
+	for _, r := range exhaustiveFuncs {
+		kinds, names := readStructTypes(t, filepath.Join(root, r.dir))
 		n := 0
 		for _, k := range kinds {
-			is := slices.Contains(k.methods, r.of) || regexp.MustCompile("^"+r.of+"[A-Z]").MatchString(k.name)
-			if !is || r.field != "" && !k.has(r.field) || slices.Contains(strings.Fields(r.but), k.name) {
+			is := slices.Contains(k.methods, r.selector) ||
+				regexp.MustCompile("^"+r.selector+"[A-Z]").MatchString(k.name)
+			if !is || r.field != "" && !k.hasField(r.field) || slices.Contains(strings.Fields(r.exempt), k.name) {
 				continue
 			}
 			n++
-			if !slices.ContainsFunc(r.in, func(f string) bool { return names[f][k.name] }) {
-				t.Errorf("%s: %s is not in %s", r.dir, k.name, strings.Join(r.in, " or "))
+			if !slices.ContainsFunc(r.funcs, func(f string) bool { return names[f][k.name] }) {
+				t.Errorf("%s: %s is not in %s", r.dir, k.name, strings.Join(r.funcs, " or "))
 			}
 		}
 		if n < 3 {
-			t.Errorf("%s: only %d kinds for %v were found", r.dir, n, r.in)
+			t.Errorf("%s: only %d kinds for %v were found", r.dir, n, r.funcs)
 		}
 	}
 }
 
-// readKinds returns the struct types of a package, and the identifiers used in its functions, by
-// function name.
-func readKinds(t *testing.T, dir string) (kinds []kind, names map[string]map[string]bool) {
+// readStructTypes returns the struct types of a package, and a map from each function's name to the identifiers that
+// the function uses.
+func readStructTypes(t *testing.T, dir string) (kinds []structType, names map[string]map[string]bool) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	if err != nil || len(files) == 0 {
@@ -89,26 +90,26 @@ func readKinds(t *testing.T, dir string) (kinds []kind, names map[string]map[str
 		for _, d := range f.Decls {
 			switch d := d.(type) {
 			case *ast.FuncDecl:
-				in := names[d.Name.Name]
-				if in == nil {
-					in = map[string]bool{}
-					names[d.Name.Name] = in
+				idents := names[d.Name.Name]
+				if idents == nil {
+					idents = map[string]bool{}
+					names[d.Name.Name] = idents
 				}
 				ast.Inspect(d.Body, func(n ast.Node) bool {
 					if id, ok := n.(*ast.Ident); ok {
-						in[id.Name] = true
+						idents[id.Name] = true
 					}
 					return true
 				})
 				if d.Recv != nil {
-					of := strings.TrimPrefix(types.ExprString(d.Recv.List[0].Type), "*")
-					methods[of] = append(methods[of], d.Name.Name)
+					recv := strings.TrimPrefix(types.ExprString(d.Recv.List[0].Type), "*")
+					methods[recv] = append(methods[recv], d.Name.Name)
 				}
 			case *ast.GenDecl:
 				for _, s := range d.Specs {
 					if s, ok := s.(*ast.TypeSpec); ok {
 						if st, ok := s.Type.(*ast.StructType); ok {
-							kinds = append(kinds, kind{name: s.Name.Name, fields: fieldsOf(st)})
+							kinds = append(kinds, structType{name: s.Name.Name, fields: fieldsOf(st)})
 						}
 					}
 				}

@@ -48,8 +48,8 @@ func parseMarkdown(source []byte) (links, anchors []string) {
 	return links, anchors
 }
 
-// brokenLinks returns "FILE: TARGET" for each Markdown link, and each mention of a page of the manual, whose file or
-// heading does not exist. It ignores tests and their data, which contain invented paths.
+// brokenLinks checks all Markdown links and all mentions of manual pages. It returns "FILE: TARGET" for each target
+// file or heading that does not exist. It ignores tests and their data, which contain invented paths.
 func brokenLinks(t *testing.T, tree fs.FS) (broken []string) {
 	t.Helper()
 	exists, targets := map[string]bool{}, map[string][]string{}
@@ -127,7 +127,7 @@ func TestBrokenLinksAreFound(t *testing.T) {
 	}
 }
 
-// Released programs and packages name these pages, so their paths must keep working.
+// TestReleasedManualPaths checks that these pages still exist, because released programs and packages refer to them.
 func TestReleasedManualPaths(t *testing.T) {
 	for _, page := range []string{"docs/helpers.md", "docs/operating.md", "docs/program.md"} {
 		if _, err := fs.Stat(os.DirFS(root), page); err != nil {

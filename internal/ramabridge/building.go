@@ -2,9 +2,10 @@ package ramabridge
 
 import "github.com/ramaworkshop/ramaworkshop/engine"
 
-// Description returns a []rama.Nav as a []path.Nav, and a rama.Schema as a *pstate.Schema. It returns nil for any other
-// value.
+// Description converts a []rama.Nav to a []path.Nav, and a rama.Schema to a *pstate.Schema. It returns nil for any
+// other value.
 var Description func(v any) any
 
-// Building returns the module that a *rama.Topologies adds to, while the module's function runs.
+// Building returns the module under construction that a *rama.Topologies belongs to. Call it while the module's
+// definition function is running.
 var Building func(topologies any) *engine.Module

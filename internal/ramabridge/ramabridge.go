@@ -17,14 +17,14 @@ var Path func(navs any) (*path.Compiled, error)
 // ErrNone means that a value does not have the expected DSL type.
 var ErrNone = errors.New("the value was not created by package rama")
 
-// Deployment is what a deployed module can read while it is defined.
+// Deployment holds the information that is available to the definition function of a deployed module.
 type Deployment struct {
 	Settings map[string]string
-	// Node is the name of the node that runs the worker. It is "" if the module is only inspected: then every secret is
-	// empty.
+	// Node is the name of the node that runs the worker. It is "" if the module is loaded only for inspection. In that
+	// case, every secret reads as empty.
 	Node string
 }
 
-// Deployed converts a *rama.ModuleDef like [Module], and lets the module's function read d. It is used for a module
-// that is deployed or about to be.
+// Deployed converts a *rama.ModuleDef like [Module], and makes d available to the module's definition function. It is
+// used for a module that is deployed or is about to be deployed.
 var Deployed func(def any, d Deployment) (*engine.Module, error)

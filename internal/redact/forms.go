@@ -20,8 +20,8 @@ var escapes = append([]func(string) string{
 	html.EscapeString,
 }, wrappers...)
 
-// wrappers are the encodings that programs may apply to already escaped text, as when a log quotes an error that quotes
-// a URL.
+// wrappers are the encodings that programs may apply to text that is already escaped. For example, a log line may quote
+// an error message that contains an escaped URL.
 var wrappers = []func(string) string{
 	func(s string) string { return s },
 	url.QueryEscape,
@@ -40,9 +40,11 @@ func jsonString(s string, escapeHTML bool) string {
 	return unquoted(strings.TrimSuffix(b.String(), "\n"))
 }
 
-// forms returns the texts in which a secret may appear. None has a line break, because logs are processed by line.
+// forms returns the plain and encoded strings in which a secret may appear. It omits strings that contain a line break,
+// because logs are processed line by line.
 func forms(value string) map[string]bool {
-	// Partly trimmed forms need no entries. Each contains one of these forms, plus only white space and quotes.
+	// Collect the untrimmed and the fully trimmed forms. A partly trimmed secret needs no entry, because it consists of
+	// a fully trimmed form plus white space and quotes.
 	plain := []string{value, strings.NewReplacer("\r", "", "\n", "").Replace(value)}
 	for _, part := range append(strings.FieldsFunc(value, func(r rune) bool { return r == '\n' || r == '\r' }), value) {
 		part = strings.TrimSpace(strings.TrimPrefix(part, "\ufeff"))
@@ -51,7 +53,7 @@ func forms(value string) map[string]bool {
 	escaped, all := map[string]bool{}, map[string]bool{}
 	for _, text := range plain {
 		for _, escape := range escapes {
-			if len(text) >= shortest {
+			if len(text) >= minLength {
 				escaped[escape(text)] = true
 			}
 		}

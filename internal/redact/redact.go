@@ -19,19 +19,19 @@ import (
 // Prefix starts the name of each environment variable that holds a secret.
 const Prefix = "RAMAWORKSHOP_SECRET_"
 
-// shortest is the length of the shortest text that is redacted. Shorter ones occur in most messages by chance.
-const shortest = 4
+// minLength is the length of the shortest string that is redacted. Shorter strings occur in most messages by chance.
+const minLength = 4
 
 // Label returns the text that replaces the value of a secret.
 func Label(name string) string { return "[secret " + name + "]" }
 
-// A Set redacts some secrets. It is immutable, and the nil Set redacts nothing.
+// A Set is a collection of secrets to redact. It is immutable, and the nil Set redacts nothing.
 type Set struct {
 	labels   map[string]string // maps each form of a secret to the label that replaces it
 	replacer *strings.Replacer
 }
 
-// FromEnviron returns the secrets among variables in the form of os.Environ.
+// FromEnviron returns the Set of the secrets in env, which has the format of os.Environ.
 func FromEnviron(env []string) (s *Set) {
 	for _, v := range env {
 		key, value, _ := strings.Cut(v, "=")
@@ -60,8 +60,8 @@ func (s *Set) With(name, value string) *Set {
 	for _, form := range slices.SortedFunc(maps.Keys(labels), longestFirst) {
 		pairs = append(pairs, form, labels[form])
 	}
-	// Map each label to itself. A label may contain a secret's value, and must stay intact if a message is redacted
-	// twice.
+	// Map each label to itself, so that redacting a message twice leaves the labels intact even if a label contains a
+	// secret's value.
 	for _, label := range labels {
 		pairs = append(pairs, label, label)
 	}
@@ -76,8 +76,8 @@ func (s *Set) String(text string) string {
 	return s.replacer.Replace(text)
 }
 
-// pending returns the length of the longest suffix of b that is a proper prefix of a secret.
-func (s *Set) pending(b []byte) (n int) {
+// partialMatchLen returns the length of the longest suffix of b that is a proper prefix of a secret.
+func (s *Set) partialMatchLen(b []byte) (n int) {
 	for form := range s.labels {
 		for k := min(len(form)-1, len(b)); k > n; k-- {
 			if string(b[len(b)-k:]) == form[:k] {
@@ -106,7 +106,8 @@ type Writer struct {
 	held []byte
 }
 
-// Writer returns a Writer that writes to another one. It must be flushed at the end of the stream.
+// Writer returns a Writer that writes redacted output to the given writer. The caller must call Flush at the end of the
+// stream.
 func (s *Set) Writer(to io.Writer) *Writer { return &Writer{set: s, to: to} }
 
 // Write implements io.Writer. It holds back the bytes that may be the start of a secret.
@@ -115,7 +116,7 @@ func (w *Writer) Write(p []byte) (int, error) {
 		return w.to.Write(p)
 	}
 	w.held = append(w.held, p...)
-	return len(p), w.release(w.set.boundary(w.held, len(w.held)-w.set.pending(w.held)))
+	return len(p), w.release(w.set.boundary(w.held, len(w.held)-w.set.partialMatchLen(w.held)))
 }
 
 // Flush writes the bytes that were held back.
@@ -130,18 +131,18 @@ func (w *Writer) release(n int) error {
 	return err
 }
 
-// read holds the secrets that the modules of this process have read.
+// processSecrets holds the secrets that the modules of this process have read.
 var (
-	read   atomic.Pointer[Set]
-	adding sync.Mutex
+	processSecrets atomic.Pointer[Set]
+	adding         sync.Mutex
 )
 
 // Add makes [String] redact a secret for the rest of the process.
 func Add(name, value string) {
 	adding.Lock()
 	defer adding.Unlock()
-	read.Store(read.Load().With(name, value))
+	processSecrets.Store(processSecrets.Load().With(name, value))
 }
 
 // String returns text without the values of the secrets that were passed to [Add].
-func String(text string) string { return read.Load().String(text) }
+func String(text string) string { return processSecrets.Load().String(text) }

@@ -28,7 +28,7 @@ func TestForms(t *testing.T) {
 	}
 }
 
-// Redacting a stream gives the same output as redacting the whole text, however the stream is split into writes.
+// TestWriterSplits checks that a Writer produces the same output as Set.String, wherever the text is split into writes.
 func TestWriterSplits(t *testing.T) {
 	s := (*Set)(nil).With("A", "abcdab").With("B", "abcdabxy")
 	const text = "1 abcdab 2 abcdabxy abcabcdab\n3 abc"

@@ -28,11 +28,11 @@ func update(t *testing.T, c *Cluster, m *ModuleDef) {
 	}
 }
 
-func appended(t *testing.T, c *Cluster, module, depot string, v any) Acks {
+func mustAppend(t *testing.T, c *Cluster, module, depot string, v any) Acks {
 	t.Helper()
 	acks, err := c.Depot(module, depot).Append(t.Context(), v)
-	// The stored data has a record that keeps failing. An append that shares a batch with one of its retries is rolled
-	// back and retried, and returns no acks.
+	// Tolerate an error that is caused by another record. The stored data has a record that keeps failing, and an
+	// append in the same batch is rolled back with it. Wait until the append has been retried, and return no acks.
 	if m, ok := v.(M); ok && err != nil && strings.Contains(err.Error(), "another record in the same batch") {
 		suite.Eventually(t, "the record has been retried", func() bool {
 			seen, err := c.PState(module, "$$seen").PKey(m["a"]).SelectOne(t.Context(), Key(m["n"]))
@@ -46,7 +46,7 @@ func appended(t *testing.T, c *Cluster, module, depot string, v any) Acks {
 	return acks
 }
 
-func holds(t *testing.T, c *Cluster, module, pstate string, want any, path ...Nav) {
+func checkSelect(t *testing.T, c *Cluster, module, pstate string, want any, path ...Nav) {
 	t.Helper()
 	if vs, err := c.PState(module, pstate).Select(t.Context(), path...); err != nil || !Equal(L(vs), want) {
 		t.Errorf("%s %v is %v, %v, want %v", pstate, path, vs, err, want)
@@ -62,8 +62,8 @@ func contents(t *testing.T, c *Cluster) string {
 	return text
 }
 
-// same compares two lists of contents line by line.
-func same(t *testing.T, got, want string) {
+// checkLines compares two texts line by line.
+func checkLines(t *testing.T, got, want string) {
 	t.Helper()
 	g, w := strings.Split(got, "\n"), strings.Split(want, "\n")
 	for i := range max(len(g), len(w)) {
@@ -80,7 +80,7 @@ func at(lines []string, i int) string {
 	return "nothing"
 }
 
-// The data of the first release is complete, and survives appends, updates and a restart.
+// TestData checks that the data written by the first release is complete, and survives appends, updates and a restart.
 func TestData(t *testing.T) {
 	want, err := os.ReadFile("testdata/first/contents.txt")
 	if err != nil {
@@ -88,13 +88,13 @@ func TestData(t *testing.T) {
 	}
 	for _, name := range []string{"closed", "killed"} {
 		t.Run(name, func(t *testing.T) {
-			dir := unpacked(t, name)
+			dir := unpackTemp(t, name)
 			c := NewCluster(OnDisk(dir))
 			defer func() { c.Close() }()
 			launch(t, c, shop.Tasks, shop.Shop(false), shop.Reader(), shop.Diary(true))
 			launch(t, c, 1, shop.Moving(shop.Going))
-			same(t, contents(t, c), string(want))
-			goOn(t, c)
+			checkLines(t, contents(t, c), string(want))
+			checkResumes(t, c)
 			before := contents(t, c)
 			if err := c.Close(); err != nil {
 				t.Fatal(err)
@@ -102,11 +102,10 @@ func TestData(t *testing.T) {
 			c = NewCluster(OnDisk(dir))
 			launch(t, c, shop.Tasks, shop.Shop(false), shop.Reader(), shop.Diary(true))
 			launch(t, c, 1, shop.Moving(shop.Moved))
-			same(t, contents(t, c), before)
-			moved(t, c, 61)
-			holds(t, c, "Diary", "$$days", L{"day 20"}, Key(20))
-			// The record that has been failing since the first release is processed once the module
-			// is fixed.
+			checkLines(t, contents(t, c), before)
+			checkMigrated(t, c, 61)
+			checkSelect(t, c, "Diary", "$$days", L{"day 20"}, Key(20))
+			// Fix the module, and check that it processes the record that has been failing since the first release.
 			update(t, c, shop.Shop(true))
 			suite.Eventually(t, "the bad record is processed", func() bool {
 				v, err := c.PState("Shop", "$$values").SelectOne(t.Context(), Key("bad"))
@@ -116,22 +115,23 @@ func TestData(t *testing.T) {
 	}
 }
 
-// goOn uses each module and checks that it continues from the stored state.
-func goOn(t *testing.T, c *Cluster) {
+// checkResumes uses each module and checks that it continues from the stored state.
+func checkResumes(t *testing.T, c *Cluster) {
 	t.Helper()
 	n := len(shop.Writes())
-	acks := appended(t, c, "Shop", "*in", M{"n": n, "to": "private", "a": "sum", "v": 5})
+	acks := mustAppend(t, c, "Shop", "*in", M{"n": n, "to": "private", "a": "sum", "v": 5})
 	if acks != nil && !Equal(acks["keep"], 50) {
 		t.Errorf("the private sum is %v", acks)
 	}
-	appended(t, c, "Shop", "*in", M{"n": n + 1, "to": "orders", "a": "c1", "b": 1, "c": "new", "v": "order 10"})
-	holds(t, c, "Shop", "$$orders", L{1.0, 7.0, "new"}, Key("c1", 1), MapKeys)
-	appended(t, c, "Shop", "*in", M{"n": n + 2, "to": "friends", "a": "p1", "v": "p0"})
-	holds(t, c, "Shop", "$$people", L{"p0", "p1", "p5", "p9"}, Key("p1", "friends"), All)
-	appended(t, c, "Shop", "*global", "last")
-	holds(t, c, "Shop", "$$total", L{100 + len(shop.Values()) + 1}, Stay)
+	mustAppend(t, c, "Shop", "*in", M{"n": n + 1, "to": "orders", "a": "c1", "b": 1, "c": "new", "v": "order 10"})
+	checkSelect(t, c, "Shop", "$$orders", L{1.0, 7.0, "new"}, Key("c1", 1), MapKeys)
+	mustAppend(t, c, "Shop", "*in", M{"n": n + 2, "to": "friends", "a": "p1", "v": "p0"})
+	checkSelect(t, c, "Shop", "$$people", L{"p0", "p1", "p5", "p9"}, Key("p1", "friends"), All)
+	mustAppend(t, c, "Shop", "*global", "last")
+	checkSelect(t, c, "Shop", "$$total", L{100 + len(shop.Values()) + 1}, Stay)
 
-	// Reader was launched before the first release appended its last record.
+	// The first release launched the Reader module just before appending record n-1, so Reader must process the records
+	// from n-1 onward.
 	suite.Eventually(t, "Reader has read on", func() bool {
 		for i := range 4 {
 			v, err := c.PState("Reader", "$$read").SelectOne(t.Context(), Key(n-1+i))
@@ -141,19 +141,19 @@ func goOn(t *testing.T, c *Cluster) {
 		}
 		return true
 	})
-	holds(t, c, "Reader", "$$read", L{nil}, Key(n-2))
+	checkSelect(t, c, "Reader", "$$read", L{nil}, Key(n-2))
 
-	appended(t, c, "Diary", "*notes", M{"day": 20, "note": "day 20"})
+	mustAppend(t, c, "Diary", "*notes", M{"day": 20, "note": "day 20"})
 	var notes L
 	for day := range 21 {
 		note := fmt.Sprint("day ", day)
 		notes = append(notes, note)
-		holds(t, c, "Diary", "$$days", L{note}, Key(day))
+		checkSelect(t, c, "Diary", "$$days", L{note}, Key(day))
 		size := M{"size": len(note)}
 		if day >= 10 {
 			size = M{"late": true}
 		}
-		holds(t, c, "Diary", "$$sizes", L{size}, Key(day))
+		checkSelect(t, c, "Diary", "$$sizes", L{size}, Key(day))
 	}
 	all, err := c.PState("Diary", "$$notes").SelectOne(t.Context(), Stay)
 	if err != nil {
@@ -167,8 +167,8 @@ func goOn(t *testing.T, c *Cluster) {
 		t.Errorf("the notes are %v, %d of them", all, len(in))
 	}
 
-	appended(t, c, "Moving", "*in", "n60")
-	moved(t, c, 61)
+	mustAppend(t, c, "Moving", "*in", "n60")
+	checkMigrated(t, c, 61)
 	suite.Eventually(t, "the migrations have come to their end", func() bool {
 		ms, err := c.Migrations(t.Context(), "Moving")
 		if err != nil {
@@ -184,45 +184,46 @@ func goOn(t *testing.T, c *Cluster) {
 		}
 		return len(ms) == 3
 	})
-	moved(t, c, 61)
+	checkMigrated(t, c, 61)
 	update(t, c, shop.Moving(shop.Moved))
-	moved(t, c, 61)
+	checkMigrated(t, c, 61)
 }
 
-// The function "moved" checks that the module Moving stores n strings, however far its migrations have progressed.
-func moved(t *testing.T, c *Cluster, n int) {
+// checkMigrated checks that the module Moving returns its n values as strings, even if its migrations have not
+// finished.
+func checkMigrated(t *testing.T, c *Cluster, n int) {
 	t.Helper()
 	var want L
 	for i := range n {
 		v := fmt.Sprint("n", i)
 		want = append(want, v)
-		holds(t, c, "Moving", "$$map", L{v}, Key(i+1))
-		holds(t, c, "Moving", "$$nested", L{v}, Key(i, 1))
+		checkSelect(t, c, "Moving", "$$map", L{v}, Key(i+1))
+		checkSelect(t, c, "Moving", "$$nested", L{v}, Key(i, 1))
 	}
 	if vs, err := c.Depot("Moving", "*in").Read(t.Context(), 0, 0, int64(n)); err != nil || !Equal(L(vs), want) {
 		t.Errorf("the records are %v, %v", vs, err)
 	}
 }
 
-// A trimmed depot keeps its offsets and its dynamic option: it retains 2 records, although the
-// module declares 10.
+// TestTrimmedData checks that a trimmed depot keeps its offsets and its dynamic option. That option retains 2 records,
+// and overrides the 10 that the module declares.
 func TestTrimmedData(t *testing.T) {
 	for _, name := range []string{"closed", "killed"} {
 		t.Run(name, func(t *testing.T) {
 			clock := StartSimTime()
 			defer clock.Close()
-			c := NewCluster(OnDisk(unpacked(t, name)))
+			c := NewCluster(OnDisk(unpackTemp(t, name)))
 			defer c.Close()
 			launch(t, c, 1, shop.Short())
 			log := c.Depot("Short", "*log")
 			if vs, err := log.Read(t.Context(), 0, 38, 50); err != nil || len(vs) != 12 || !Equal(vs[0], 38) {
 				t.Errorf("the records are %v, %v", vs, err)
 			}
-			holds(t, c, "Short", "$$n", L{50}, Stay)
+			checkSelect(t, c, "Short", "$$n", L{50}, Stay)
 			for i := range 10 {
-				appended(t, c, "Short", "*log", 50+i)
+				mustAppend(t, c, "Short", "*log", 50+i)
 			}
-			holds(t, c, "Short", "$$n", L{60}, Stay)
+			checkSelect(t, c, "Short", "$$n", L{60}, Stay)
 			clock.Advance(time.Hour)
 			if at, err := log.PartitionInfo(t.Context(), 0); err != nil || at.Start < 57 || at.End != 60 {
 				t.Errorf("after trimming there are %v, %v", at, err)

@@ -19,9 +19,9 @@ var writeNames = flag.Bool("write-names", false, "write the names of today to na
 // packages lists the public packages.
 var packages = []string{"rama", "rama/ops", "exercises/grade"}
 
-// names lists the exported API of a package, with one line for each name, field and method and its
-// type. Parameter names are omitted, because callers do not depend on them.
-func names(t *testing.T, pkg string) []string {
+// exportedAPI returns one line for each exported name, field and method of a package. Each line includes the type.
+// Parameter names are omitted, because callers do not depend on them.
+func exportedAPI(t *testing.T, pkg string) []string {
 	t.Helper()
 	const module = "github.com/ramaworkshop/ramaworkshop/"
 	keep := []string{"github.com/google/uuid"}
@@ -61,7 +61,7 @@ func names(t *testing.T, pkg string) []string {
 						add(d.Tok.String(), s.Names[0].Name, typeText(s.Type)+value)
 					}
 				case *ast.TypeSpec:
-					typeNames(s, add)
+					addTypeLines(s, add)
 				}
 			}
 		}
@@ -69,8 +69,9 @@ func names(t *testing.T, pkg string) []string {
 	return out
 }
 
-// typeNames adds a type. Each struct field gets its own line, so that fields can be added later.
-func typeNames(s *ast.TypeSpec, add func(words ...string)) {
+// addTypeLines calls add with the API lines of a type. Each struct field gets its own line, so that adding a field
+// changes no existing line.
+func addTypeLines(s *ast.TypeSpec, add func(words ...string)) {
 	st, isStruct := s.Type.(*ast.StructType)
 	switch {
 	case s.Assign != 0:
@@ -112,13 +113,13 @@ func typeText(e ast.Expr) string {
 	return types.ExprString(e)
 }
 
-// Every name that the first release exported still exists with the same type. New names are
-// allowed. Record the names of a new release with -write-names, in a separate directory.
+// TestNames checks that every name that the first release exported still exists with the same type. New names are
+// allowed. To record the names of a new release, use -write-names and a separate directory.
 func TestNames(t *testing.T) {
 	const file = "testdata/first/names.txt"
 	var now []string
 	for _, pkg := range packages {
-		now = append(now, names(t, pkg)...)
+		now = append(now, exportedAPI(t, pkg)...)
 	}
 	if *writeNames {
 		if err := os.WriteFile(file, []byte(strings.Join(now, "\n")+"\n"), 0o644); err != nil {

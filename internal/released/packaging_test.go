@@ -26,7 +26,8 @@ func writeFiles(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-// The scripts run with only mocks in PATH, each of which prints how it was called.
+// TestMaintainerScripts checks which commands the Debian package's scripts run. PATH contains only mock commands, which
+// print their name and arguments.
 func TestMaintainerScripts(t *testing.T) {
 	const mock = "#!/bin/sh\necho \"${0##*/} $*\"\nexit $STATUS\n"
 	mocks := writeFiles(t, map[string]string{
@@ -50,11 +51,12 @@ func TestMaintainerScripts(t *testing.T) {
 		{"postrm remove", "", reload},
 		{"postrm purge", "", "rm -f " + link + reload},
 
-		// A service that fails does not leave the package half installed.
+		// The scripts must succeed even if the service fails, so that the package is not left half installed.
 		{"postinst configure 1.0", "STATUS=1", group + reload + restart},
 		{"prerm remove", "STATUS=1", stop},
 
-		// Without systemd, as in a container, and in another root.
+		// In these cases, systemd is not running (as in a container), or the package is installed under another root
+		// directory.
 		{"postinst configure 1.0", "NOT_BOOTED=1", group},
 		{"prerm remove", "NOT_BOOTED=1", ""},
 		{"postrm remove", "NOT_BOOTED=1", ""},
@@ -71,7 +73,7 @@ func TestMaintainerScripts(t *testing.T) {
 	}
 }
 
-// These settings differ from systemd's defaults, and a cluster depends on them.
+// TestServiceSettings checks that the unit file has the non-default systemd settings that a cluster depends on.
 func TestServiceSettings(t *testing.T) {
 	b, err := os.ReadFile("../../packaging/ramaworkshop.service")
 	if err != nil {

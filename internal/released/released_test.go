@@ -13,8 +13,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// unpacked returns a temporary copy of a directory written by the first release.
-func unpacked(t *testing.T, name string) string {
+// unpackTemp returns a temporary copy of a directory written by the first release.
+func unpackTemp(t *testing.T, name string) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), name)
 	if err := Unpack("testdata/first/"+name+".tar.gz", dir); err != nil {

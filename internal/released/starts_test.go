@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Unedited start files from both earlier releases are recognized and replaced, although those releases did not record
-// which files they wrote. The test opens each file with a course that has a different start file, so it does not depend
-// on which start files have really changed.
+// TestStartFilesAreRefreshed checks that unedited start files from both earlier releases are recognized and replaced,
+// although those releases did not record which files they wrote. The test uses a course with modified start files, so
+// it does not matter which start files have really changed since then.
 func TestStartFilesAreRefreshed(t *testing.T) {
 	first, second := map[string][]byte{}, map[string][]byte{}
 	for _, e := range catalog(t).Exercises {

@@ -39,10 +39,10 @@ func opened(t *testing.T, dir string) (*workshop.Folder, *workshop.Progress) {
 	return f, p
 }
 
-// A workshop folder from the first release keeps its progress, history and files, and the learner
-// can continue.
+// TestWorkshop checks that a workshop folder from the first release keeps its progress, history and files, and that the
+// learner can continue working in it.
 func TestWorkshop(t *testing.T) {
-	dir, was := unpacked(t, "workshop"), unpacked(t, "workshop")
+	dir, was := unpackTemp(t, "workshop"), unpackTemp(t, "workshop")
 	f, p := opened(t, dir)
 	states := map[string]grade.Status{
 		"predict-tasks": workshop.Passed, "first-module": workshop.Passed, "find-the-counts": workshop.Passed,
@@ -62,7 +62,7 @@ func TestWorkshop(t *testing.T) {
 	if r.PassedAt == nil || r.PassedAt.Year() != 2026 || r.Attempts != 2 || p.Record("mend-the-counts").Hints != 2 {
 		t.Errorf("the progress is %+v, %+v", r, p.Record("mend-the-counts"))
 	}
-	unchanged(t, dir, was, f)
+	checkUnchanged(t, dir, was, f)
 
 	// Undo an edit of the unfinished exercise, then pass it.
 	e := f.Catalog.Find("route-selects")
@@ -91,9 +91,9 @@ func TestWorkshop(t *testing.T) {
 	}
 }
 
-// unchanged checks that the learner's files and all their versions are unchanged. An unedited start
-// file may have been updated.
-func unchanged(t *testing.T, dir, was string, f *workshop.Folder) {
+// checkUnchanged checks that the learner's files and all their saved versions are unchanged. Only an unedited start
+// file is allowed to differ.
+func checkUnchanged(t *testing.T, dir, was string, f *workshop.Folder) {
 	t.Helper()
 	then := catalog(t)
 	compared := 0
@@ -129,17 +129,17 @@ func unchanged(t *testing.T, dir, was string, f *workshop.Folder) {
 	}
 }
 
-// catalog has the exercises of the first release.
+// catalog loads the exercises of the first release.
 func catalog(t *testing.T) *exercises.Catalog {
 	t.Helper()
-	c, err := exercises.Load(os.DirFS(unpacked(t, "exercises")))
+	c, err := exercises.Load(os.DirFS(unpackTemp(t, "exercises")))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
-// The graders and solutions of the first release still compile and pass.
+// TestExercises checks that the graders and solutions of the first release still compile and pass.
 func TestExercises(t *testing.T) {
 	c := catalog(t)
 	if len(c.Exercises) != 31 {

@@ -18,21 +18,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// lastWords is the environment variable that tells a compiled program when and where to write its diagnostics.
-const lastWords = "RAMAWORKSHOP_LAST_WORDS"
+// lastWordsEnv is the environment variable that tells a compiled program when and where to write its diagnostics.
+const lastWordsEnv = "RAMAWORKSHOP_LAST_WORDS"
 
-// costFile is the environment variable that tells a compiled program where to write its cost report.
-const costFile = "RAMAWORKSHOP_COST_FILE"
+// costFileEnv is the environment variable that tells a compiled program where to write its cost report.
+const costFileEnv = "RAMAWORKSHOP_COST_FILE"
 
 // KeepCost returns an environment variable, as NAME=VALUE, that makes a compiled program measure its costs. The program
 // writes the report to the file as JSON when Main returns.
-func KeepCost(file string) string { return costFile + "=" + file }
+func KeepCost(file string) string { return costFileEnv + "=" + file }
 
-// KeepLastWords returns an environment variable that makes a compiled program write its LastWords
-// to file, as JSON. The program writes them when it exits, or shortly before the deadline if it is
-// still running.
+// KeepLastWords returns an environment variable, as NAME=VALUE, that makes a compiled program write its diagnostics (a
+// [LastWords] value) to the file as JSON. The program writes the file when it exits, or shortly before the deadline if
+// it is still running.
 func KeepLastWords(file string, deadline time.Time) string {
-	return fmt.Sprintf("%s=%d %s", lastWords, deadline.UnixMilli(), file)
+	return fmt.Sprintf("%s=%d %s", lastWordsEnv, deadline.UnixMilli(), file)
 }
 
 // Compiled runs the Main of a compiled program, and exits with status 1 if it returns an error.
@@ -43,7 +43,8 @@ func Compiled(main func(ctx context.Context) error) {
 	}
 }
 
-// RegisterTypes registers the types that the given pointers point to, as the interpreter registers a program's types.
+// RegisterTypes takes pointers of the form *T, and registers each type T with the engine. For an interpreted program,
+// the interpreter does this automatically.
 func RegisterTypes(pointers ...any) {
 	for _, p := range pointers {
 		value.Register(reflect.TypeOf(p).Elem())
@@ -52,11 +53,11 @@ func RegisterTypes(pointers ...any) {
 
 func compiled(main func(ctx context.Context) error) (err error) {
 	ctx := context.Background()
-	limit, file, ok := strings.Cut(os.Getenv(lastWords), " ")
-	if !ok { // the program called this function itself
+	limit, file, ok := strings.Cut(os.Getenv(lastWordsEnv), " ")
+	if !ok { // no diagnostics were requested, as when the program calls Compiled itself
 		return main(ctx)
 	}
-	if err := os.Unsetenv(lastWords); err != nil {
+	if err := os.Unsetenv(lastWordsEnv); err != nil {
 		return err
 	}
 	millis, err := strconv.ParseInt(limit, 10, 64)
@@ -67,7 +68,7 @@ func compiled(main func(ctx context.Context) error) (err error) {
 	k := &diagnosticsWriter{file: file}
 	env := Get()
 	env.Opened = k.opened
-	if report := os.Getenv(costFile); report != "" {
+	if report := os.Getenv(costFileEnv); report != "" {
 		var meters Meters
 		env.Metered = meters.Add
 		defer func() {
@@ -79,13 +80,14 @@ func compiled(main func(ctx context.Context) error) (err error) {
 	Set(env)
 	limited, cancel := context.WithDeadline(ctx, time.UnixMilli(millis))
 	defer cancel()
-	go k.fails.TellLast(limited, k.keep)
-	defer func() { // also runs after a panic
-		var told []dataflow.Mistake
+	go k.fails.TellLast(limited, k.write)
+	// Write the diagnostics in a deferred call, so that they are also written after a panic.
+	defer func() {
+		var reported []dataflow.Mistake
 		if f := (*task.Failure)(nil); errors.As(err, &f) {
-			told = append(told, dataflow.Mistake{At: f.At})
+			reported = append(reported, dataflow.Mistake{At: f.At})
 		}
-		k.keep(LastWords{Warnings(), Untold(k.fails.All(HinderedWait), told)})
+		k.write(LastWords{Warnings(), Untold(k.fails.All(HinderedWait), reported)})
 	}()
 	return main(ctx)
 }
@@ -97,21 +99,21 @@ type diagnosticsWriter struct {
 	file  string
 }
 
-// opened implements Settings.Opened. It writes the file when a cluster closes, because the program
-// may then call os.Exit.
+// opened implements Settings.Opened. It writes the diagnostics file whenever a cluster closes, because the program may
+// call os.Exit afterward, which skips the deferred write.
 func (k *diagnosticsWriter) opened(fails func(within time.Duration) []dataflow.Mistake) (closes func()) {
 	closed := k.fails.Opened(fails)
 	return func() {
 		closed()
 		if w := (LastWords{Warnings(), k.fails.All(0)}); len(w.Warnings)+len(w.Hindered) > 0 {
-			k.keep(w)
+			k.write(w)
 		}
 	}
 }
 
-// keep replaces the file atomically, because the program can be killed at any time. If the file
-// cannot be written, the diagnostics are lost.
-func (k *diagnosticsWriter) keep(w LastWords) {
+// write saves the diagnostics. It replaces the file atomically, because the program can be killed at any time. Write
+// errors are ignored.
+func (k *diagnosticsWriter) write(w LastWords) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	b, err := json.Marshal(w)
@@ -123,10 +125,10 @@ func (k *diagnosticsWriter) keep(w LastWords) {
 	}
 }
 
-// Untold returns the topology failures in the first list whose positions do not occur in the second list. This avoids
-// reporting a failure twice when Main has also returned it as an error.
-func Untold(hindered, told []dataflow.Mistake) []dataflow.Mistake {
+// Untold removes from the first list each topology failure whose source position occurs in the second list, and returns
+// the rest. This avoids reporting a failure twice when Main has also returned it as an error.
+func Untold(hindered, reported []dataflow.Mistake) []dataflow.Mistake {
 	return slices.DeleteFunc(hindered, func(h dataflow.Mistake) bool {
-		return slices.ContainsFunc(told, func(m dataflow.Mistake) bool { return m.At == h.At })
+		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })
 	})
 }

@@ -14,18 +14,18 @@ const (
 	// HinderedWait is how long an exiting program waits for a task thread to report its failing
 	// topologies.
 	HinderedWait = time.Second
-	// maxHindered limits the number of failing topologies reported, because a program can create
-	// any number of clusters.
-	maxHindered = 20
+	// maxFailures limits the number of failing topologies that are reported, because a program can create any number of
+	// clusters.
+	maxFailures = 20
 )
 
-// Hindered collects the topologies that are failing when a program exits or closes their cluster. A
-// program that only reads PStates would otherwise never see these failures.
+// Hindered collects the errors of topologies that are still failing when their cluster closes or the program exits. A
+// program that only reads PStates would otherwise never see these errors.
 type Hindered struct {
 	mu    sync.Mutex
 	made  int
 	open  map[int]func(within time.Duration) []dataflow.Mistake
-	found []dataflow.Mistake // from closed clusters
+	found []dataflow.Mistake // the failures collected from closed clusters
 }
 
 // Opened registers a new cluster. It implements Settings.Opened.
@@ -38,13 +38,13 @@ func (h *Hindered) Opened(fails func(within time.Duration) []dataflow.Mistake) (
 	h.made++
 	n := h.made
 	h.open[n] = fails
-	return func() { h.closes(n) }
+	return func() { h.onClose(n) }
 }
 
-// closes collects the final failures of cluster n. It is idempotent.
-func (h *Hindered) closes(n int) {
+// onClose collects the final failures of cluster n. It is idempotent.
+func (h *Hindered) onClose(n int) {
 	h.mu.Lock()
-	fails, full := h.open[n], len(h.found) >= maxHindered
+	fails, full := h.open[n], len(h.found) >= maxFailures
 	delete(h.open, n)
 	h.mu.Unlock()
 	if fails == nil || full {
@@ -56,15 +56,15 @@ func (h *Hindered) closes(n int) {
 	h.found = appendNew(h.found, found)
 }
 
-// All returns the failing topologies of both closed and open clusters. within limits the wait for
-// the open ones.
+// All returns the failing topologies of both closed and open clusters. It waits at most the given duration for the open
+// clusters to respond.
 func (h *Hindered) All(within time.Duration) []dataflow.Mistake {
 	h.mu.Lock()
 	out, open := slices.Clone(h.found), maps.Clone(h.open)
 	h.mu.Unlock()
 	end := time.Now().Add(within)
 	for _, n := range slices.Sorted(maps.Keys(open)) {
-		if left := time.Until(end); left > 0 && len(out) < maxHindered {
+		if left := time.Until(end); left > 0 && len(out) < maxFailures {
 			out = appendNew(out, open[n](left))
 		}
 	}
@@ -78,10 +78,11 @@ func (h *Hindered) Forget() {
 	h.open, h.found = nil, nil
 }
 
-// appendNew appends the elements of more that to lacks, up to a total of maxHindered.
+// appendNew appends the elements of the second list to the first, skipping duplicates. The result has at most
+// maxFailures elements.
 func appendNew(to, more []dataflow.Mistake) []dataflow.Mistake {
 	for _, m := range more {
-		if len(to) < maxHindered && !slices.Contains(to, m) {
+		if len(to) < maxFailures && !slices.Contains(to, m) {
 			to = append(to, m)
 		}
 	}
@@ -91,8 +92,8 @@ func appendNew(to, more []dataflow.Mistake) []dataflow.Mistake {
 // LastWords holds the diagnostics to show when a program exits or times out.
 type LastWords struct{ Warnings, Hindered []dataflow.Mistake }
 
-// TellLast calls tell with the LastWords shortly before the deadline of ctx. It returns after that
-// call, or when ctx is done.
+// TellLast passes the current diagnostics to the callback shortly before the deadline of ctx. It returns after that
+// call, or when ctx is done. Without a deadline, it returns immediately.
 func (h *Hindered) TellLast(ctx context.Context, tell func(w LastWords)) {
 	limit, ok := ctx.Deadline()
 	if !ok {

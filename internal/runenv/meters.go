@@ -19,7 +19,7 @@ func (m *Meters) Add(meter *cost.Meter) {
 	m.all = append(m.all, meter)
 }
 
-// Report adds up the meters.
+// Report returns the combined costs of all meters.
 func (m *Meters) Report() *cost.Report {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -15,18 +15,19 @@ import (
 // When an interpreted program sleeps, the clocks of its simulated clusters advance. If nothing else can happen during
 // the sleep, the real wait is skipped. The program's own clock is the system clock plus the skipped time.
 //
-// The parameter "alone" is false if the program has other goroutines or timers, which need real time to pass.
+// Time is not skipped if the program has other goroutines or timers, because they need real time to pass. The caller of
+// Sleep indicates this by passing alone=false.
 
 // openSim is a simulation whose cluster is open.
 type openSim struct {
 	*sched.Sim
 	owed atomic.Int64 // nanoseconds of sleep not yet added to the simulated clock
-	// callbacks report whether a goroutine of the DSL has work. They are guarded by mu.
+	// callbacks holds the functions registered by WaitsFor. It is guarded by mu.
 	callbacks []func() bool
 }
 
-// WaitsFor registers a goroutine that calls the program with results of a simulation. Time is not skipped while busy
-// returns true.
+// WaitsFor registers a goroutine that delivers results of sim to the program's callbacks. The busy function reports
+// whether that goroutine has pending work. Time is not skipped while it does.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -37,9 +38,9 @@ func WaitsFor(sim *sched.Sim, busy func() bool) {
 	}
 }
 
-// pass advances the simulations by d. It then waits up to d of real time for the resulting callbacks to finish, or for
-// the ready function to return true. It returns that function's last result.
-func pass(sims []*openSim, d time.Duration, ready func() bool) bool {
+// advanceSims advances the simulations by d. It then waits until the resulting callbacks have finished or ready() is
+// true, but for at most d of real time. It returns the last result of ready().
+func advanceSims(sims []*openSim, d time.Duration, ready func() bool) bool {
 	var callbacks []func() bool
 	for _, s := range sims {
 		s.sleep(d)
@@ -56,9 +57,9 @@ func pass(sims []*openSim, d time.Duration, ready func() bool) bool {
 }
 
 const (
-	// In a seeded run with a Plan, simulated time already advances with each response. Sleeps of up to shortPause are
-	// therefore accumulated, and advance the simulation only when they add up to pauseBatch. This keeps sleeps between
-	// polls from changing the schedule of a seed.
+	// In a seeded run with a fault plan (sched.Plan), sleeps of up to shortPause are accumulated, and advance the
+	// simulation only when they add up to pauseBatch. This keeps the sleeps of a polling loop from changing the seed's
+	// schedule. Simulated time still passes, because each response advances it in such a run.
 	shortPause = 10 * time.Millisecond
 	pauseBatch = time.Second
 )
@@ -76,14 +77,15 @@ func (s *openSim) sleep(d time.Duration) {
 	s.Advance(owed.Milliseconds())
 }
 
-// UsesRealTime records that the program has a cluster that is not simulated, for which it must really wait.
+// UsesRealTime records that the program has a cluster that is not simulated. From then on, waits are not skipped.
 func UsesRealTime() {
 	mu.Lock()
 	defer mu.Unlock()
 	current.realTime = true
 }
 
-// idleSims returns the open simulations, or nil if the caller may be running inside one of them.
+// idleSims returns the open simulations. It returns nil if any simulation is busy, because the caller may then be
+// running inside that simulation.
 func (s Settings) idleSims() []*openSim {
 	if slices.ContainsFunc(s.sims, (*openSim).Busy) {
 		return nil
@@ -99,7 +101,7 @@ func Sleep(d time.Duration, alone bool) {
 	case d <= 0:
 		return
 	case len(sims) > 0 && alone && !env.realTime:
-		pass(sims, d, func() bool { return false })
+		advanceSims(sims, d, func() bool { return false })
 		skip(d)
 		return
 	}
@@ -112,7 +114,8 @@ func Sleep(d time.Duration, alone bool) {
 	} else {
 		time.Sleep(d)
 	}
-	for i, s := range sims { // other goroutines may have moved the time meanwhile
+	// Advance each simulation only by the rest of d, because other goroutines may have advanced it during the sleep.
+	for i, s := range sims {
 		if left := d - time.Duration(s.NowMillis()-before[i])*time.Millisecond; left > 0 {
 			s.sleep(left)
 		}
@@ -121,13 +124,13 @@ func Sleep(d time.Duration, alone bool) {
 
 // alarm is a timeout of the program. It fires in real time, or earlier if time is skipped.
 type alarm struct {
-	at      time.Time // on the clock of Now
-	channel uintptr   // the channel that becomes ready
+	at      time.Time // the deadline, on the program's clock (see Now)
+	channel uintptr   // the address of the channel that becomes ready when the alarm fires
 	fire    func()
 }
 
 var (
-	skipped atomic.Int64 // nanoseconds
+	skipped atomic.Int64 // the total skipped time, in nanoseconds
 	alarms  struct {
 		sync.Mutex
 		set map[*alarm]bool
@@ -235,9 +238,9 @@ func (c skippable) Err() error {
 	return err
 }
 
-// Await is called before a program without other goroutines or timers blocks on the channels. If
-// one of them belongs to After or WithTimeout, Await advances simulated time until that timeout, or
-// until ready returns true.
+// Await skips the wait for a timeout. If one of the channels comes from After or WithTimeout, Await advances simulated
+// time until that timeout expires or ready() is true. Call it before the program blocks on the channels, and only if
+// the program has no other goroutines or timers.
 func Await(channels []any, ready func() bool) {
 	due := alarmsWhere(func(a *alarm) bool {
 		return slices.ContainsFunc(channels, func(c any) bool {
@@ -257,8 +260,9 @@ func Await(channels []any, ready func() bool) {
 	left := (due[0].at.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
 	for step := 2 * shortPause; left > 0; step *= 2 {
 		step = min(step, left)
-		// Advance the simulations before skip fires the alarm, so that the timeout cannot overtake an earlier result.
-		done := pass(sims, step, ready)
+		// Advance the simulations before skip fires the alarm, so that a result that is due before the timeout arrives
+		// first.
+		done := advanceSims(sims, step, ready)
 		if skip(step); done {
 			return
 		}

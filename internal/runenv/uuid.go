@@ -23,8 +23,9 @@ func (u *UUIDs) Next(seed uint64, millis int64) (id [16]byte) {
 	return id
 }
 
-// SeededUUID returns the program's next UUID if all its clusters are simulated with a known seed. Random UUIDs would
-// hash to different tasks in each run.
+// SeededUUID returns the next UUID of a repeatable sequence. It succeeds only if all of the program's clusters are
+// simulated with a known seed. Random UUIDs would make such a run unrepeatable, because they hash to different tasks
+// each time.
 func SeededUUID() (id [16]byte, ok bool) {
 	mu.Lock()
 	defer mu.Unlock()

@@ -25,16 +25,17 @@ var warned struct {
 	sync.Mutex
 	list  []dataflow.Mistake
 	lacks []missingKey
-	// full is set when the limit is reached. It lets frequent record lookups skip the lock.
+	// full is set when the list has maxWarnings entries. It is atomic so that record lookups, which are frequent, can
+	// check it without the lock.
 	full atomic.Bool
 	// collected reports whether the process shows the result of Warnings to the user.
 	collected atomic.Bool
 }
 
-func init() { dataflow.Warn, value.Lacks, value.Warn = warn, lacks, warnOfLoss }
+func init() { dataflow.Warn, value.Lacks, value.Warn = warn, warnMissingKey, warnOfLoss }
 
-// warnOfLoss reports that data is dropped. In a process that does not collect warnings, such as a worker or a program
-// that uses rama as a library, it writes to standard error.
+// warnOfLoss records a warning about dropped data. If the process does not collect warnings, the warning goes to
+// standard error instead. This is the case in a worker, and in a program that uses rama as a library.
 func warnOfLoss(text string) {
 	if warned.collected.Load() {
 		warn(dataflow.Mistake{Text: text})
@@ -62,7 +63,7 @@ func keep(m dataflow.Mistake) {
 	}
 }
 
-func lacks(at string, t *value.RecordType, key string) {
+func warnMissingKey(at string, t *value.RecordType, key string) {
 	if warned.full.Load() {
 		return
 	}

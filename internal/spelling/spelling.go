@@ -58,7 +58,8 @@ func (c *Checker) Know(text string) {
 	}
 }
 
-// Names adds the words that are capitalized in the middle of a sentence.
+// Names adds the proper names in text as correctly spelled. A proper name is a word that is capitalized in the middle
+// of a sentence.
 func (c *Checker) Names(text string) {
 	for _, at := range word.FindAllStringIndex(text, -1) {
 		if w := text[at[0]:at[1]]; unicode.IsUpper([]rune(w)[0]) && !startsSentence(text[:at[0]]) {
@@ -96,10 +97,10 @@ func (c *Checker) Check(text string) []Doubt {
 		}
 		strange++
 		if unicode.IsUpper([]rune(w)[0]) && !startsSentence(text[:at[0]]) || seen[low] {
-			continue // a name
+			continue // a proper name, or a word that was already checked
 		}
 		seen[low] = true
-		if meant := c.near(low); meant != "" {
+		if meant := c.suggest(low); meant != "" {
 			out = append(out, Doubt{w, meant, at[0]})
 		}
 	}
@@ -121,7 +122,7 @@ func isSeparateWord(text string, from, to int) bool {
 		after = text[to]
 	}
 	if after == '.' && (to+1 == len(text) || !unicode.IsLetter(rune(text[to+1]))) {
-		after = ' ' // the end of a sentence
+		after = ' ' // the period ends a sentence, so it counts as a separator
 	}
 	return !strings.ContainsRune(parts, rune(before)) && !strings.ContainsRune(parts, rune(after))
 }
@@ -147,7 +148,8 @@ func (c *Checker) isKnown(w string) bool {
 			return true
 		}
 	}
-	for i := 2; i <= len(w)-3; i++ { // subtask, uncommitted, keyspace
+	// Accept compounds and prefixed words, such as subtask, uncommitted and keyspace.
+	for i := 2; i <= len(w)-3; i++ {
 		if (i > 2 && has(w[:i]) || slices.Contains(prefixes, w[:i])) && has(w[i:]) {
 			return true
 		}
@@ -157,9 +159,9 @@ func (c *Checker) isKnown(w string) bool {
 
 var prefixes = []string{"re", "un", "in", "de", "co"}
 
-// near returns a dictionary word that is one edit away from w, or "". If w is short, the dictionary word must consist
-// of the same letters, because almost any three letters are one edit away from some word.
-func (c *Checker) near(w string) string {
+// suggest returns a dictionary word that is one edit away from w, or "". For a word of up to four letters, the only
+// edit tried is swapping adjacent letters, because almost any short string is one edit away from some word.
+func (c *Checker) suggest(w string) string {
 	found := map[string]bool{}
 	try := func(w string) {
 		if english()[w] && len(w) > 1 {

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// docs are the comments of declarations, by package, type and name.
+// docs holds the doc comments of declarations. The key is {package path, enclosing type or "", name}.
 type docs map[[3]string]string
 
 // of returns the comment of a function, method, type, variable or constant.
@@ -29,7 +29,7 @@ func (d docs) ofField(t *types.TypeName, field string) string {
 	return d[[3]string{t.Pkg().Path(), t.Name(), field}]
 }
 
-// receiverOf returns the type that has a method, or nil for any other object.
+// receiverOf returns the receiver type of o, or nil if o is not a method.
 func receiverOf(o types.Object) *types.TypeName {
 	f, ok := o.(*types.Func)
 	if !ok || f.Signature().Recv() == nil {
@@ -95,7 +95,8 @@ func (d docs) read(pkg string, f *ast.File) {
 	}
 }
 
-// readFields reads the comments of a struct's fields. A comment on several fields goes to the first of them.
+// readFields reads the comments of a struct's fields. If one line declares several fields, the comment is stored for
+// the first field.
 func (d docs) readFields(pkg string, s *ast.TypeSpec) {
 	if t, ok := s.Type.(*ast.StructType); ok {
 		for _, f := range t.Fields.List {

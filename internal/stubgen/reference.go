@@ -10,8 +10,8 @@ import (
 // commentWidth is the column at which generated comments wrap, excluding the comment marker.
 const commentWidth = 97
 
-// entryDoc returns the reference entry of a name of the DSL as a doc comment, or "" if there is no such entry. name is
-// qualified by its type, but not by its package; "" means the package itself.
+// entryDoc looks up a name in the DSL reference, and formats its entry as a doc comment. It returns "" if there is no
+// entry. The name has the form "Func" or "Type.Method". An empty name selects the entry of the package itself.
 func (g *generator) entryDoc(name string) string {
 	if !g.reference {
 		return ""
@@ -20,9 +20,9 @@ func (g *generator) entryDoc(name string) string {
 	if e == nil {
 		return ""
 	}
-	doc := wrapped(e.Definition, "", "") + "\n\t" + strings.ReplaceAll(e.Example, "\n", "\n\t") + "\n\nIn Rama:\n"
+	doc := wrapText(e.Definition, "", "") + "\n\t" + strings.ReplaceAll(e.Example, "\n", "\n\t") + "\n\nIn Rama:\n"
 	for _, line := range e.Equivalents() {
-		doc += wrapped(line, "  - ", "    ")
+		doc += wrapText(line, "  - ", "    ")
 	}
 	return doc
 }
@@ -37,9 +37,9 @@ func entryName(pkg, name string) string {
 	return pkg + "." + name
 }
 
-// wrapped converts Markdown to wrapped lines of plain text. The arguments "first" and "rest" are the prefixes of the
-// first line and of the other lines.
-func wrapped(markdown, first, rest string) string {
+// wrapText converts Markdown to wrapped lines of plain text. The last two arguments are the prefix of the first line
+// and the prefix of the remaining lines.
+func wrapText(markdown, first, rest string) string {
 	var b strings.Builder
 	line := first
 	for i, word := range strings.Fields(strings.ReplaceAll(markdown, "`", "")) {
@@ -56,7 +56,8 @@ func wrapped(markdown, first, rest string) string {
 	return b.String() + line + "\n"
 }
 
-// declaredName returns the name under which the generated package declares an object, qualified by its receiver.
+// declaredName returns the name of an object in the generated package. For a method, the name has the form
+// "Type.Method".
 func (g *generator) declaredName(o types.Object) string {
 	recv := receiverOf(o)
 	if recv == nil {

@@ -27,7 +27,7 @@ func MainWithoutLeaks(m *testing.M, options ...goleak.Option) {
 // findLeaks waits up to limit for all other goroutines to end, and describes those that remain.
 func findLeaks(limit time.Duration, options ...goleak.Option) error {
 	for end := time.Now().Add(limit); ; {
-		// Find sleeps between its own attempts.
+		// This loop needs no sleep, because goleak.Find sleeps between its own attempts.
 		if err := goleak.Find(options...); err == nil || time.Now().After(end) {
 			return err
 		}

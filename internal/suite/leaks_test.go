@@ -15,7 +15,8 @@ func TestFindLeaks(t *testing.T) {
 		t.Errorf("with a blocked goroutine: %v", err)
 	}
 
-	// This goroutine ends only after goleak's own retries have run out twice, which is later than a single Find waits.
+	// Keep the goroutine blocked until goleak.Find has timed out twice, to check that findLeaks waits longer than a
+	// single Find.
 	go func() {
 		for range 2 {
 			if goleak.Find(before) == nil {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// recorder notes that a test has failed, without failing it.
+// recorder is a testing.TB that records a failure instead of failing the real test.
 type recorder struct {
 	testing.TB
 	failed bool

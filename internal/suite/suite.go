@@ -21,7 +21,7 @@ func OnlyLong(t testing.TB) {
 	}
 }
 
-// Size returns quick in the default suite and long in the long suite.
+// Size returns its first argument in the default suite, and its second argument in the long suite.
 func Size[T any](quick, long T) T {
 	if Long() {
 		return long

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// Text returns the same result for every encoding and line ending.
+// TestText checks that Text returns the same result for every encoding and line ending.
 func TestText(t *testing.T) {
 	const want = "package main\n\n// grün, 水\nvar s = `a\nb`\n"
 	for name, e := range map[string]struct {
@@ -36,7 +36,7 @@ func TestText(t *testing.T) {
 	}
 }
 
-// FromUTF16 converts only UTF-16 with a byte order mark, and preserves line endings.
+// TestFromUTF16 checks that FromUTF16 converts only UTF-16 with a byte order mark, and preserves line endings.
 func TestFromUTF16(t *testing.T) {
 	for saved, want := range map[string]string{
 		"\xff\xfea\x00\r\x00\n\x00": "a\r\n",

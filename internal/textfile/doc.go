@@ -1,4 +1,4 @@
-// Package textfile reads source files as editors, PowerShell and sync tools save them.
+// Package textfile reads source files in the encodings that editors, PowerShell and sync tools produce.
 //
 // [Text] normalizes the encoding and the line endings, so the rest of the program handles only UTF-8 with "\n".
 // [ReadFile] also enforces a size limit, and refuses a directory or a named pipe without blocking. Text does not guess

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// An oversized file is rejected with advice. A file of exactly the maximum size is read.
+// TestReadFile checks that an oversized file is rejected with advice, and that a file of exactly the maximum size is
+// accepted.
 func TestReadFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "main.go")
 	if err := os.WriteFile(path, []byte("package main\n"), 0o600); err != nil {
@@ -31,7 +32,7 @@ func TestReadFile(t *testing.T) {
 	}
 }
 
-// The error for a directory says that it is one.
+// TestReadFolder checks that ReadFile returns an "is a directory" error for a directory.
 func TestReadFolder(t *testing.T) {
 	if _, err := textfile.ReadFile(t.TempDir()); err == nil || !strings.Contains(err.Error(), "is a directory, not a Go file") {
 		t.Error(err)

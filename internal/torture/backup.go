@@ -48,7 +48,8 @@ func (r *run) backup(module string) operation {
 	}
 }
 
-// checkBackup restores a backup in a new cluster of one node, and compares the result with the histories of loads.
+// checkBackup restores a backup in a new single-node cluster, and compares the restored data with the history of each
+// given workload.
 func (r *run) checkBackup(ctx context.Context, d *backup.Dir, id string, loads []*load) (err error) {
 	manifest, err := d.Manifest(id)
 	if err == nil {

@@ -16,7 +16,7 @@ import (
 
 const (
 	bulkDepot = "*bulk"
-	// bulkRate limits the operations per second, because they are expensive.
+	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
 	// bulkMemory is the workers' memory budget, which is the smallest one allowed. With this budget, a write buffer has
 	// 9.6 MB. Pebble uses a different code path for a batch of at least 4.8 MB, or about 23,000 rows.
@@ -25,23 +25,25 @@ const (
 	manyRows = 30_000
 )
 
-// bulk adds elements to sets, with records that vary in size and in the number of PState rows that they write.
+// bulk is a workload that adds elements to sets. Its records vary in size and in the number of PState rows that they
+// write.
 type bulk struct {
 	setModel
-	bytes, rows *ladder
+	bytes, rows *sizeCycle
 }
 
 func newBulk() *bulk {
 	return &bulk{
-		// The sizes are chosen to exceed these limits: half a write buffer, one part of the data that scaling copies,
-		// the batch of one turn, and a whole write buffer.
+		// Each record size exceeds a threshold in the engine. The thresholds are half a write buffer, the chunk size
+		// for copying data during scaling, the batch size of one turn, and a whole write buffer.
 		bytes: newLadder(24<<10, 5500<<10, 600<<10, 4300<<10, 1100<<10, 10<<20),
 		rows:  newLadder(3000, manyRows, 2000, 20_000, 8000, 24_000),
 	}
 }
 
-// A ladder hands out large sizes in turn. It limits their average rate, so that a long run does not fill the disk.
-type ladder struct {
+// A sizeCycle cycles through a list of large sizes. It limits the average amount returned per second, so that a long
+// run does not fill the disk.
+type sizeCycle struct {
 	sizes            []int
 	total, perSecond int
 
@@ -49,8 +51,8 @@ type ladder struct {
 	next, spent int
 }
 
-func newLadder(perSecond int, sizes ...int) *ladder {
-	l := &ladder{sizes: sizes, perSecond: perSecond}
+func newLadder(perSecond int, sizes ...int) *sizeCycle {
+	l := &sizeCycle{sizes: sizes, perSecond: perSecond}
 	for _, size := range sizes {
 		l.total += size
 	}
@@ -59,7 +61,7 @@ func newLadder(perSecond int, sizes ...int) *ladder {
 
 // take returns the next size, or 0 if that size would exceed the average rate. The first size is available immediately.
 // If the ahead argument is true, the caller may exceed the rate by one full round of sizes.
-func (l *ladder) take(elapsed time.Duration, ahead bool) int {
+func (l *sizeCycle) take(elapsed time.Duration, ahead bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	size, allowed := l.sizes[l.next], l.sizes[0]+l.perSecond*int(elapsed.Seconds())
@@ -73,11 +75,11 @@ func (l *ladder) take(elapsed time.Duration, ahead bool) int {
 	return size
 }
 
-// upTo returns a number from 1 to most, with every order of magnitude equally likely.
-func upTo(most float64) int { return int(math.Pow(most, rand.Float64())) }
+// logUniform returns a random number between 1 and the given maximum. Every order of magnitude is equally likely.
+func logUniform(most float64) int { return int(math.Pow(most, rand.Float64())) }
 
 func (b *bulk) write(ctx context.Context, s session, worker int, id int64) op {
-	size, rows, elapsed := upTo(40<<10), upTo(200), time.Since(s.history.began)
+	size, rows, elapsed := logUniform(40<<10), logUniform(200), time.Since(s.history.began)
 	switch large := rand.IntN(3) == 0; {
 	case s.client == probeClient: // a probe measures availability, so its record stays small
 	case large:
@@ -123,7 +125,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks that each row of a task has the highest element of the stored records that write it.
+// compareRows checks the $$rows PState of one task. Several stored records may write the same row, and the row must
+// hold the highest of their elements.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {

@@ -15,12 +15,11 @@ import (
 const (
 	// logBlock is the size of a block in Pebble's write-ahead log. Damage in the last block resembles a torn write.
 	logBlock = 32 << 10
-	// electionWindow is how long the test watches a damaged replica and an outdated one, to check that they do not
-	// elect a leader.
+	// electionWindow is how long damageLog watches whether a damaged replica and an outdated replica elect a leader.
 	electionWindow = 8 * time.Second
 )
 
-// replicaDir returns the directory of a node's replica of a worker.
+// replicaDir returns the directory in which a node stores its replica of a worker.
 func (r *run) replicaDir(node, module string, worker int) string {
 	i := r.instance(module)
 	at := slices.IndexFunc(i.Replicas[worker], func(replica meta.Replica) bool { return replica.Node == node })
@@ -31,7 +30,8 @@ func (r *run) replicaDir(node, module string, worker int) string {
 // filesIn returns the paths of a store's files with an extension, from the oldest to the newest.
 func filesIn(dir, extension string) (paths []string, err error) {
 	entries, err := os.ReadDir(dir)
-	for _, e := range entries { // the names are numbers with leading zeros
+	// os.ReadDir sorts by name. That is also the order of creation, because the names are zero-padded numbers.
+	for _, e := range entries {
 		if filepath.Ext(e.Name()) == extension {
 			paths = append(paths, filepath.Join(dir, e.Name()))
 		}
@@ -42,7 +42,7 @@ func filesIn(dir, extension string) (paths []string, err error) {
 	return paths, err
 }
 
-// logFile is the content of a write-ahead log at some time.
+// logFile is a snapshot of a write-ahead log file.
 type logFile struct {
 	path    string
 	content []byte
@@ -57,8 +57,8 @@ func newestLog(dir string) (logFile, error) {
 	return logFile{paths[len(paths)-1], content}, err
 }
 
-// writtenSince returns the range of bytes that differ from an earlier state of the log. Comparing
-// sizes is not enough, because a log is padded with zeros or overwrites an older one.
+// writtenSince returns the range of bytes that differ from an earlier snapshot of the log. Comparing file sizes is not
+// enough, because Pebble pads a log with zeros or reuses an old log file.
 func (l logFile) writtenSince(before logFile) (from, to int) {
 	same := func(at int) bool {
 		if l.path == before.path && at < len(before.content) {
@@ -74,7 +74,8 @@ func (l logFile) writtenSince(before logFile) (from, to int) {
 	return from, to
 }
 
-// damage damages what was written to the log since an earlier state, and describes the damage.
+// damage corrupts or removes bytes that were written to the log after an earlier snapshot. It returns a description of
+// the damage.
 func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string, error) {
 	from, to := l.writtenSince(before)
 	// If nothing was written, as in a new log, deleting the file is the only possible damage.
@@ -84,7 +85,8 @@ func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string
 	if random.IntN(4) > 0 {
 		from = max(from, (to-1)/logBlock*logBlock)
 	}
-	at := from + random.IntN((to-from+1)/2) // in the first half, so that synced writes follow the damage
+	// Choose an offset in the first half of the range, so that synced writes follow the damage.
+	at := from + random.IntN((to-from+1)/2)
 	if fault == shortenLog {
 		return fmt.Sprintf("shorten %s from %d to %d bytes", l.path, to, at), os.Truncate(l.path, int64(at))
 	}
@@ -106,12 +108,12 @@ func flipBit(path string, at int64, bit int) error {
 	return err
 }
 
-// damageLog damages log records that only two of the three replicas have, in one of those two. It then starts the
-// damaged replica and the replica that never had the records. If these two elect a leader, the records are lost,
-// although two of the three disks are intact.
+// damageLog appends records while one of the three replicas is down. It then kills the other two replicas, and damages
+// those records in the log of one of them. Next, it starts the damaged replica and the replica that never had the
+// records. If these two elected a leader, the records would be lost, although two of the three disks are intact.
 func (r *run) damageLog(ctx context.Context, s step, leader string) error {
-	l, outdated := r.loads[s.workload], pick(s.random, others(leader))
-	intact, damaged := leader, others(leader, outdated)[0]
+	l, outdated := r.loads[s.workload], pick(s.random, nodesExcept(leader))
+	intact, damaged := leader, nodesExcept(leader, outdated)[0]
 	if s.variant {
 		intact, damaged = damaged, intact
 	}
@@ -129,7 +131,7 @@ func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 		return err
 	}
 	for range 10 {
-		if _, err := r.failOver(ctx, []target{{l, s.worker}}); err != nil {
+		if _, err := r.awaitFailover(ctx, []target{{l, s.worker}}); err != nil {
 			return err
 		}
 	}
@@ -151,8 +153,8 @@ func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 	}
 	window, cancel := context.WithTimeout(ctx, electionWindow)
 	defer cancel()
-	if _, err := r.failOver(window, []target{{l, s.worker}}); err == nil {
-		// An election is correct only if the damage missed the acknowledged records.
+	if _, err := r.awaitFailover(window, []target{{l, s.worker}}); err == nil {
+		// Read the recent writes again, because the election was safe only if no acknowledged record was damaged.
 		r.logf("  they have elected a leader")
 		r.reread(ctx)
 	}

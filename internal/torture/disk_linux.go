@@ -41,8 +41,9 @@ const (
 if mountpoint -q "$1"; then fsfreeze --unfreeze "$1" 2>/dev/null; umount --lazy "$1"; fi`
 )
 
-// disksNeed returns what is missing to mount a disk, or "".
-func disksNeed() string {
+// missingDiskSupport returns the first unmet requirement for mounting a disk, such as "root privileges". It returns ""
+// if all requirements are met.
+func missingDiskSupport() string {
 	var sets [2]unix.CapUserData
 	err := unix.Capget(&unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, &sets[0])
 	if os.Geteuid() != 0 || err != nil || sets[0].Effective&(1<<unix.CAP_SYS_ADMIN) == 0 {

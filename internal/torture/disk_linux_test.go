@@ -11,7 +11,7 @@ import (
 
 // frozenDisk returns a frozen disk with the file "data".
 func frozenDisk(t *testing.T) *disk {
-	if missing := disksNeed(); missing != "" {
+	if missing := missingDiskSupport(); missing != "" {
 		t.Skip("needs " + missing)
 	}
 	tmp := t.TempDir()
@@ -19,7 +19,7 @@ func frozenDisk(t *testing.T) *disk {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = d.unmount(false) }) // for a test that fails before it unmounts
+	t.Cleanup(func() { _ = d.unmount(false) }) // in case the test fails before it unmounts the disk
 	if err := os.WriteFile(filepath.Join(d.dir, "data"), []byte("kept"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -50,8 +50,8 @@ func TestUnmountKeepsEvidence(t *testing.T) {
 	}
 }
 
-// A killed process cannot clean up: the kernel only closes its files. That must be enough for the cleaner to thaw and
-// unmount the disk.
+// TestCleanerThawsAndUnmounts checks that closing the disk's files is enough to make the cleaner thaw and unmount the
+// disk. If the torture process is killed, the kernel closes those files, but no other cleanup runs.
 func TestCleanerThawsAndUnmounts(t *testing.T) {
 	d := frozenDisk(t)
 	written := make(chan error, 1)

@@ -6,7 +6,7 @@ import "errors"
 
 type disk struct{}
 
-func disksNeed() string { return "Linux" }
+func missingDiskSupport() string { return "Linux" }
 
 func mountDisk(_, _ string) (*disk, error) { return nil, errors.ErrUnsupported }
 

@@ -19,8 +19,9 @@ type target struct {
 	worker int
 }
 
-// ledBy returns, for each workload, a worker that a node leads. It prefers the given worker.
-func (r *run) ledBy(node string, preferred int) (targets []target) {
+// targetsLedBy returns at most one target per workload: a worker whose leader runs on the given node. If several
+// workers qualify, it chooses the preferred one.
+func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
 			if worker := (preferred + n) % layout.Workers; r.instance(l.module).Workers[worker].Node == node {
@@ -49,7 +50,7 @@ func (r *run) inject(ctx context.Context, s step) error {
 		return r.replay(ctx, s, node, what)
 	case "wipe":
 		r.logf("wipe %s", what)
-		return r.wipe(ctx, node, r.ledBy(node, s.worker))
+		return r.wipe(ctx, node, r.targetsLedBy(node, s.worker))
 	case "restart":
 		return r.rollingRestart(ctx, slices.Index(nodes, node))
 	case killAll:
@@ -63,7 +64,7 @@ func (r *run) inject(ctx context.Context, s step) error {
 		return r.silence(ctx, s, node)
 	}
 
-	// The other faults log their own steps.
+	// For the remaining faults, log only the current leaders here. Each of these faults logs its own actions.
 	r.logf("%s (%s leads worker %d of %s, and %s leads the conductors)", s.fault, node, s.worker, module, r.conductor)
 	switch s.fault {
 	case cutLink, hangDisk, slowDisk:
@@ -73,7 +74,7 @@ func (r *run) inject(ctx context.Context, s step) error {
 	case flipTable:
 		return r.damageTable(ctx, s, node)
 	case factor:
-		return r.unreplicated(ctx, s, module)
+		return r.injectUnreplicated(ctx, s, module)
 	case overlap:
 		return r.overlap(ctx, s, node)
 	case overlapUpdate, overlapScale, overlapBackup:
@@ -85,9 +86,9 @@ func (r *run) inject(ctx context.Context, s step) error {
 	return r.restoreLayout(ctx, module)
 }
 
-// failOver retries an append to each target's worker until the append is acknowledged. It returns the acknowledged
+// awaitFailover retries an append to each target's worker until the append is acknowledged. It returns the acknowledged
 // appends.
-func (r *run) failOver(ctx context.Context, targets []target) ([]op, error) {
+func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error) {
 	ops, errs := make([]op, len(targets)), make([]error, len(targets))
 	var probes sync.WaitGroup
 	for i, t := range targets {
@@ -110,18 +111,18 @@ func (r *run) failOver(ctx context.Context, targets []target) ([]op, error) {
 	return ops, nil
 }
 
-// mostStarts limits how often a replica's process is killed. After that, the whole node is killed instead. A supervisor
-// doubles the restart delay of a process that keeps exiting, and only restarting the node resets the delay.
-const mostStarts = 4
+// maxStarts limits how often a replica's process is killed. Beyond the limit, the whole node is killed instead, to
+// reset the supervisor's restart delay. That delay doubles each time the process exits.
+const maxStarts = 4
 
-// kill kills a leader's process or its node, and measures the pause that follows.
+// kill kills a leader's process or its node, and measures the time until the next acknowledged append.
 func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	module := r.loads[s.workload].module
-	process, err := r.process(ctx, node, module, s.worker)
+	process, err := r.workerProcesses(ctx, node, module, s.worker)
 	if err != nil {
 		return err
 	}
-	targets, wholeNode := r.ledBy(node, s.worker), s.variant || process.Starts > mostStarts
+	targets, wholeNode := r.targetsLedBy(node, s.worker), s.variant || process.Starts > maxStarts
 	killed := time.Since(r.began)
 	if wholeNode {
 		r.logf("kill %s", what)
@@ -134,7 +135,7 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	if err != nil {
 		return err
 	}
-	acks, err := r.failOver(ctx, targets)
+	acks, err := r.awaitFailover(ctx, targets)
 	if err != nil {
 		return err
 	}
@@ -152,8 +153,9 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	return nil
 }
 
-// process asks a node about the processes of its replica of a worker. There is at least one.
-func (r *run) process(ctx context.Context, node, module string, worker int) (*api.Worker, error) {
+// workerProcesses asks a node for the processes that have run its replica of a worker. It retries until the node lists
+// at least one process.
+func (r *run) workerProcesses(ctx context.Context, node, module string, worker int) (*api.Worker, error) {
 	all, err := r.cluster.Nodes()
 	if err != nil {
 		return nil, err
@@ -174,8 +176,8 @@ func (r *run) process(ctx context.Context, node, module string, worker int) (*ap
 	return w, err
 }
 
-// start restarts nodes. They have run before, so a failure to start counts as a fault of the
-// cluster.
+// start restarts nodes. A failure to start is reported as a violation, because these nodes have started successfully
+// before.
 func (r *run) start(ctx context.Context, names ...string) error {
 	for _, node := range names {
 		if err := r.cluster.Start(ctx, node); ctx.Err() != nil {
@@ -195,10 +197,11 @@ func (r *run) wipe(ctx context.Context, node string, targets []target) error {
 	if err := r.cluster.Wipe(ctx, node); err != nil {
 		return err
 	}
-	if _, err := r.failOver(ctx, targets); err != nil {
+	if _, err := r.awaitFailover(ctx, targets); err != nil {
 		return err
 	}
-	// A new node cannot join under a name that another node still considers alive.
+	// Wait until the other nodes have detected the failure. The wiped node cannot rejoin while another node still lists
+	// its name as alive.
 	all, err := r.cluster.Nodes()
 	if err != nil {
 		return err
@@ -235,13 +238,13 @@ func (r *run) rollingRestart(ctx context.Context, first int) error {
 		} else if err != nil {
 			return violation("hang", "%v", err)
 		}
-		if _, err := r.failOver(ctx, r.ledBy(node, 0)); err != nil {
+		if _, err := r.awaitFailover(ctx, r.targetsLedBy(node, 0)); err != nil {
 			return err
 		}
 		if err := r.start(ctx, node); err != nil {
 			return err
 		}
-		if err := r.recover(ctx); err != nil {
+		if err := r.awaitHealthy(ctx); err != nil {
 			return err
 		}
 	}
@@ -249,7 +252,7 @@ func (r *run) rollingRestart(ctx context.Context, first int) error {
 }
 
 const (
-	// quietTime lets microbatches finish after the clients have stopped.
+	// quietTime is how long to wait for microbatches to finish after the clients have stopped.
 	quietTime = 500 * time.Millisecond
 	// staleWindow is how long a deposed leader gets to answer a read.
 	staleWindow = time.Second
@@ -258,20 +261,22 @@ const (
 // silence pauses or partitions a node, so that the leaders on it are replaced while they are still alive. After the new
 // leaders have acknowledged a write, silence reads the same key from the old leaders.
 //
-// The fault "depose" makes a stale answer as likely as possible. It stops the clients first, because a thread that is
-// waiting for a commit serves no reads. It pauses the node during the election, so that the old leaders' timers do not
-// expire, and resumes it behind a partition, so that they do not hear of the new term.
+// The fault "depose" makes a stale read as likely as possible. First, it stops the clients, because a thread that is
+// waiting for a commit serves no reads. Then it pauses the node during the election, so that the old leaders' timers do
+// not expire. Finally, it resumes the node while the node is still partitioned, so that the old leaders do not learn of
+// the new term.
 func (r *run) silence(ctx context.Context, s step, node string) error {
-	stale, closeStale := pin(r.state, r.report.injected(), r.cluster.TLS)
+	stale, closeStale := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
 	defer closeStale()
-	targets := r.ledBy(node, s.worker)
-	for _, t := range targets { // connects to the leaders
+	targets := r.targetsLedBy(node, s.worker)
+	// Read once before the fault, so that the pinned client connects to the current leaders.
+	for _, t := range targets {
 		session{t.load, "pinned", stale}.read(ctx, keyOn(t.worker, t.lastID.Load(), itself))
 	}
 	partitions, pauses := s.fault != "pause", s.fault == "pause" || s.fault == "depose"
 	if s.fault == "depose" {
-		r.running.Lock()
-		defer r.running.Unlock()
+		r.clientGate.Lock()
+		defer r.clientGate.Unlock()
 		if err := sleep(ctx, quietTime); err != nil {
 			return err
 		}
@@ -287,7 +292,7 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 			return err
 		}
 	}
-	acks, err := r.failOver(ctx, targets)
+	acks, err := r.awaitFailover(ctx, targets)
 	if err != nil {
 		return err
 	}
@@ -295,15 +300,16 @@ func (r *run) silence(ctx context.Context, s step, node string) error {
 	var readers sync.WaitGroup
 	defer readers.Wait()
 	defer stopReading()
-	context.AfterFunc(reading, closeStale) // a read that is waiting for a connection ignores its context
+	// Close the client to cancel its reads, because a read that is waiting for a connection ignores its context.
+	context.AfterFunc(reading, closeStale)
 	for i, t := range targets {
 		readers.Go(func() { session{t.load, "pinned", stale}.read(reading, acks[i].Key) })
 	}
-	// "depose" does not check for service, because the clients are stopped and the old leaders are resumed soon.
+	// Skip the availability check for "depose", because the clients are stopped and the old leaders are resumed soon.
 	if s.fault == "depose" {
 		err = sleep(ctx, s.linger)
 	} else {
-		err = r.requireService(ctx, s.fault, began, during(s.linger))
+		err = r.requireService(ctx, s.fault, began, trueFor(s.linger))
 	}
 	if err != nil {
 		return err
@@ -346,17 +352,18 @@ func (r *run) heal(ctx context.Context, node string) error {
 	return r.network.unblock()
 }
 
-// recover waits until the cluster is healthy, and stores its state in r.state.
-func (r *run) recover(ctx context.Context) error {
+// awaitHealthy waits until the cluster is healthy, and stores its state in r.state.
+func (r *run) awaitHealthy(ctx context.Context) error {
 	return await(ctx, "the cluster to recover", func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 		defer cancel()
-		return r.health(ctx)
+		return r.checkHealth(ctx)
 	})
 }
 
-// health returns an error unless all nodes are conductors, and every worker has a leader and current followers.
-func (r *run) health(ctx context.Context) error {
+// checkHealth checks that all nodes are conductors, that every worker has a leader, and that all followers have caught
+// up.
+func (r *run) checkHealth(ctx context.Context) error {
 	c := r.clients[0]
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {

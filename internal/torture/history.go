@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// outcome is what a client knows about an operation.
+// outcome is the result of an operation, as far as the client knows it.
 type outcome string
 
 const (
 	// acknowledged is the outcome of a successful append or read.
 	acknowledged outcome = "acknowledged"
-	// stored means that the record is in the depot, but may be processed only later.
+	// stored means that the append returned an error, but the record is in the depot and may be processed later.
 	stored outcome = "stored"
 	// rejected means that the record was not stored.
 	rejected outcome = "rejected"
@@ -30,15 +30,15 @@ type op struct {
 	// Depot and Record are set for an append. No two appends have the same Record.
 	Depot  string `json:"depot,omitempty"`
 	Record string `json:"record,omitempty"`
-	// Value is the element that is added, the value that is written, or the amount that is transferred to the key To.
-	// It is 0 for an append that its model ignores.
+	// The meaning of Value depends on the workload: the element added to a set, the value written to a register, or the
+	// amount transferred from the account Key to the account To. The models ignore an append whose Value is 0.
 	Value int64  `json:"value,omitempty"`
 	To    string `json:"to,omitempty"`
-	// Rows is the number of PState rows that a record of the workload bulk writes.
+	// Rows is the number of PState rows that the record writes. Only the "bulk" workload sets it.
 	Rows int `json:"rows,omitempty"`
 	// Result is what a read returned.
 	Result []int64 `json:"result,omitempty"`
-	// Call and Return are measured from the start of the run.
+	// Call and Return are the times at which the operation started and ended, relative to the start of the run.
 	Call    time.Duration `json:"call_ns"`
 	Return  time.Duration `json:"return_ns"`
 	Outcome outcome       `json:"outcome"`
@@ -73,7 +73,7 @@ type history struct {
 	mu    sync.Mutex
 	ops   []*op
 	byKey map[string][]*op
-	// changed has the keys with an operation that has returned since the last call of takeChanged.
+	// changed is the set of keys on which an operation has returned since the last call of takeChanged.
 	changed map[string]bool
 	// reread is the index in ops at which the next call of takeWritten starts.
 	reread int
@@ -107,8 +107,8 @@ func (h *history) begin(o op) (end func(out outcome, result []int64, err error) 
 	}
 }
 
-// of returns the operations on a key, in the order of their calls.
-func (h *history) of(key string) []op {
+// opsOn returns the operations on a key, in the order in which they started.
+func (h *history) opsOn(key string) []op {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	ops := make([]op, len(h.byKey[key]))
@@ -144,8 +144,9 @@ func (h *history) takeWritten() map[string]bool {
 	return keys
 }
 
-// asOf returns the history against which a backup is checked. The backup started at the given time and has just
-// finished. It must contain the appends that were acknowledged before it started, and may contain the others.
+// asOf returns the history against which a backup is checked. Call it when the backup has finished, with the backup's
+// start time. The backup must contain the appends that were acknowledged before that time, and may contain later
+// appends.
 func (h *history) asOf(began time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -8,36 +8,37 @@ import (
 	"time"
 )
 
-// impairments are the faults that affect one node or link until they are undone, and can therefore overlap with others.
-// The first ones need no privileges.
+// impairments are the faults that affect one node or link until they are undone, and can therefore overlap with other
+// faults. The faults that need no root privileges come first (see unprivilegedImpairments).
 var impairments = []string{"kill", "pause", "partition", cutLink, oneWay, hangDisk, slowDisk}
 
 const unprivilegedImpairments = 4
 
-// anyImpairment picks one of the run's impairments. If the run has none, it picks one that needs no privileges.
+// anyImpairment picks a random impairment among those enabled in this run. If none is enabled, it picks an impairment
+// that needs no root privileges.
 func (r *run) anyImpairment(s step) string {
-	selected := r.selected(impairments...)
+	selected := r.enabledFaults(impairments...)
 	if len(selected) == 0 {
 		selected = impairments[:unprivilegedImpairments]
 	}
 	return pick(s.random, selected)
 }
 
-// selected returns the given faults that are enabled in this run.
-func (r *run) selected(faults ...string) []string {
+// enabledFaults filters the given faults, and returns those that are enabled in this run.
+func (r *run) enabledFaults(faults ...string) []string {
 	return slices.DeleteFunc(slices.Clone(faults), func(fault string) bool { return !slices.Contains(r.Faults, fault) })
 }
 
-// others returns the nodes except the given ones.
-func others(except ...string) []string {
+// nodesExcept returns all nodes except the given ones.
+func nodesExcept(except ...string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(except, node) })
 }
 
-// victims chooses the node to impair: the step's leader, the lead conductor, or a follower. For a fault that cuts a
-// link, peer is the other end. One end is always the step's leader. If the leader is the chosen node, the peer is
-// another worker's leader if possible.
-func (r *run) victims(s step, leader string) (node, peer string) {
-	follower := pick(s.random, others(leader))
+// chooseVictims chooses the node to impair: the given leader, the lead conductor, or a follower. It also chooses a
+// peer, for faults that cut the link between two nodes. If the chosen node is not the leader, the peer is the leader.
+// Otherwise the peer is the leader of another worker, if possible.
+func (r *run) chooseVictims(s step, leader string) (node, peer string) {
+	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})
 	if node != leader {
 		return node, leader
@@ -84,7 +85,7 @@ func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo 
 		var err error
 		for err == nil && sleep(ctx, 50*time.Millisecond) == nil {
 			if err = d.freeze(); err == nil {
-				_ = sleep(ctx, stall) // the disk is thawed in any case
+				_ = sleep(ctx, stall) // thaw the disk even if ctx is canceled
 				err = d.thaw()
 			}
 		}
@@ -96,17 +97,17 @@ func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo 
 	}
 }
 
-// hold returns the minimum duration of an impairment. It is sometimes long enough for leadership to
+// holdTime returns the minimum duration of an impairment. It is sometimes long enough for leadership to
 // move back to the preferred replicas.
-func (s step) hold() time.Duration { return 3*time.Second + 5*s.linger }
+func (s step) holdTime() time.Duration { return 3*time.Second + 5*s.linger }
 
 // impairOne impairs one node or link, and requires that the modules serve in the meantime.
 func (r *run) impairOne(ctx context.Context, s step, leader string) error {
-	node, peer := r.victims(s, leader)
+	node, peer := r.chooseVictims(s, leader)
 	began := time.Now()
 	undo, err := r.impair(ctx, s, s.fault, node, peer)
 	if err == nil {
-		err = r.requireService(ctx, s.fault, began, during(s.hold()))
+		err = r.requireService(ctx, s.fault, began, trueFor(s.holdTime()))
 	}
 	if err != nil {
 		return err
@@ -114,11 +115,11 @@ func (r *run) impairOne(ctx context.Context, s step, leader string) error {
 	return undo()
 }
 
-// overlap impairs a second node, either while the first node is impaired or while the first node is catching up. The
-// modules are allowed to be unavailable meanwhile.
+// overlap impairs two nodes, one after the other. The second fault begins while the first node is still impaired or is
+// catching up. The modules are allowed to be unavailable meanwhile.
 func (r *run) overlap(ctx context.Context, s step, first string) error {
-	second := pick(s.random, others(first))
-	third := others(first, second)[0]
+	second := pick(s.random, nodesExcept(first))
+	third := nodesExcept(first, second)[0]
 	var heal, restart []func() error
 	// Restart nodes last, because a start completes only when the node can reach the others.
 	undoAll := func() error {

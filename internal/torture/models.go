@@ -39,7 +39,8 @@ func (v *Violation) Error() string {
 type model interface {
 	// check checks the operations on a key, some of which may still be in progress.
 	check(key string, ops []op) *Violation
-	// final compares a read with the records in the depots, assuming that all of them have been processed.
+	// final compares the last read of a key with the records in the depots. It assumes that all records have been
+	// processed.
 	final(key string, ops []op, last op) *Violation
 }
 
@@ -61,8 +62,8 @@ type setModel struct{}
 
 func (setModel) check(_ string, ops []op) *Violation {
 	appends, reads := split(ops)
-	// Both maps are keyed by element. The added map has the append of the element. The witness map has the first
-	// operation which proves that the element is in the set.
+	// For an element e, added[e] is the append that added e, and witness[e] is the first operation to prove that e is
+	// in the set.
 	added, witness := map[int64]op{}, map[int64]op{}
 	for _, a := range appends {
 		added[a.Value], witness[a.Value] = a, a
@@ -140,7 +141,8 @@ func (registerModel) check(_ string, ops []op) *Violation {
 	if linearizable(reads) {
 		return nil
 	}
-	first := 0 // the first read that contradicts the writes and the reads before it
+	// Use binary search to find the first read that contradicts the writes and the earlier reads.
+	first := 0
 	for last := len(reads) - 1; first < last; {
 		if middle := (first + last) / 2; linearizable(reads[:middle+1]) {
 			first = middle + 1
@@ -152,8 +154,8 @@ func (registerModel) check(_ string, ops []op) *Violation {
 		reads[first].Result[0])
 }
 
-// final checks only that the final value comes from a record in the depot. The check method covers the rest, because it
-// also sees the last read.
+// final checks only that the final value comes from a record in the depot. The last read is part of the history, so
+// registerModel.check verifies that it is linearizable.
 func (registerModel) final(_ string, ops []op, last op) *Violation {
 	appends, _ := split(ops)
 	for _, a := range appends {
@@ -164,11 +166,13 @@ func (registerModel) final(_ string, ops []op, last op) *Violation {
 	return nil
 }
 
-// accountModel is a bank account. A read returns the total that it has sent and the total that it has received. An
-// acknowledged transfer is stored, but its microbatch becomes visible later, and not on all tasks at the same time.
+// accountModel is a bank account. A read returns the totals that the account has sent and received. An acknowledgement
+// means only that a transfer is stored. Its effects become visible later, when a microbatch commits, and at different
+// times on different tasks.
 type accountModel struct{}
 
-// totals returns the amounts that an account has sent and received, in the transfers that the given predicate accepts.
+// totals returns the amounts that an account has sent and received. It includes only the transfers that the predicate
+// accepts.
 func totals(account string, transfers []op, counts func(op) bool) (sent, received int64) {
 	for _, t := range transfers {
 		if t.Key == account && counts(t) {

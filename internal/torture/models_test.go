@@ -115,12 +115,14 @@ func TestCheckDepot(t *testing.T) {
 	}
 }
 
-// A check between two faults sees operations in progress, and revisits a key when one of them returns.
+// TestCheckChanged checks that checkChanged takes unfinished operations into account, and checks a key again when an
+// operation on that key returns.
 func TestCheckChanged(t *testing.T) {
 	l := newLoad("set", time.Now())
-	l.history.begin(write(1, 0, 0, unknown)) // never returns
+	l.history.begin(write(1, 0, 0, unknown)) // this write stays in progress
 	l.history.begin(op{Key: "a"})(acknowledged, []int64{1}, nil)
-	l.history.began = l.history.began.Add(-time.Second) // advances even a coarse clock
+	// Move the start time back, so that later operations get later timestamps even with a coarse clock.
+	l.history.began = l.history.began.Add(-time.Second)
 	end := l.history.begin(op{Key: "a"})
 	if found := l.checkChanged(); len(found) > 0 {
 		t.Fatal(found)

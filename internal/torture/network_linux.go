@@ -16,8 +16,9 @@ import (
 // namespace, with a veth pair to the bridge. None of the namespaces has a name or a route to the machine's network, and
 // the kernel removes them when their processes have exited.
 
-// outerVariable is set by Isolate, to the identity of the namespace that it was called in.
-const outerVariable = "RAMAWORKSHOP_TORTURE_OUTER_NETWORK"
+// outerNamespaceEnv is the environment variable in which Isolate passes the ID of the original network namespace to the
+// child process.
+const outerNamespaceEnv = "RAMAWORKSHOP_TORTURE_OUTER_NETWORK"
 
 const threadNamespace = "/proc/thread-self/ns/net"
 
@@ -25,7 +26,7 @@ const threadNamespace = "/proc/thread-self/ns/net"
 func Isolated() bool {
 	own, err := os.Readlink(threadNamespace)
 	parent, parentErr := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", os.Getppid()))
-	return err == nil && parentErr == nil && own != parent && os.Getenv(outerVariable) == parent
+	return err == nil && parentErr == nil && own != parent && os.Getenv(outerNamespaceEnv) == parent
 }
 
 // Isolate runs this program again, with the same arguments, in a new network namespace. It returns the exit status.
@@ -46,10 +47,11 @@ func Isolate(ctx context.Context) (status int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	runtime.LockOSThread() // Pdeathsig is sent when the creating thread exits
+	// Lock the OS thread, because the kernel sends Pdeathsig to the child as soon as the thread that created it exits.
+	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	cmd := exec.CommandContext(ctx, self, os.Args[1:]...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), outerVariable+"="+outer), os.Stdout, os.Stderr
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), outerNamespaceEnv+"="+outer), os.Stdout, os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGTERM}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	if err := cmd.Start(); err != nil {
@@ -61,13 +63,15 @@ func Isolate(ctx context.Context) (status int, err error) {
 	return cmd.ProcessState.ExitCode(), nil
 }
 
-// network implements local.Network. Its files keep the nodes' namespaces alive while the nodes are down.
+// network implements local.Network. It holds an open file for each node's namespace, which keeps the namespace alive
+// while the node is down.
 type network struct{ namespaces map[string]*os.File }
 
-// The addresses are from the range for benchmarks (RFC 2544).
+// subnet is the prefix of the nodes' addresses. It is in the range reserved for benchmarks (RFC 2544).
 const subnet = "198.18.0."
 
-// Packets are dropped on arrival, so that the sender gets no error.
+// firewall is the nftables script for each node. It drops blocked packets at the receiver, so that the sender gets no
+// error.
 const firewall = `add table ip torture; add set ip torture blocked { type ipv4_addr; };
 add chain ip torture input { type filter hook input priority 0; }; add rule ip torture input ip saddr @blocked drop`
 
@@ -90,7 +94,7 @@ func newNetwork() (*network, error) {
 
 // add creates a node's namespace and connects it to the bridge.
 func (n *network) add(node string) error {
-	// A new namespace needs a first process. This one exits when its input is closed.
+	// Create the namespace by starting a placeholder process in it. The process exits when its input is closed.
 	first := exec.Command("cat")
 	first.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 	input, err := first.StdinPipe()

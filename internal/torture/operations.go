@@ -20,21 +20,24 @@ type operation struct {
 	do           func(ctx context.Context) error
 	// The check function is optional. It examines the result after the operation has succeeded.
 	check func(ctx context.Context) error
-	// optional is set for a scaling that the test does not depend on.
+	// optional is set if the operation may be abandoned after maxFailovers interrupted attempts. It is used for scale
+	// operations that the test does not depend on.
 	optional bool
 }
 
-// failedOver matches the error of a scaling during which a leader was replaced, as happens on a busy machine.
-var failedOver = regexp.MustCompile(`changed its leader|leader changed`)
+// leaderChanged matches the error of a scale operation that was interrupted by a failover, which can happen on a busy
+// machine.
+var leaderChanged = regexp.MustCompile(`changed its leader|leader changed`)
 
-// otherLayouts are the threads and workers that a module is scaled to. Each moves tasks between workers.
+// otherLayouts lists the {threads, workers} pairs that a module is scaled to. Scaling to any of them moves tasks
+// between workers.
 var otherLayouts = [][2]int{{1, 1}, {4, 1}, {4, 2}, {3, 3}}
 
 func (r *run) operator() *deploy.Cluster {
 	return &deploy.Cluster{Opened: r.clients[0], Stdout: io.Discard}
 }
 
-// operation returns the operation of the fault update, scale or backup.
+// operation returns the operation for a fault, which must be "update", "scale" or "backup".
 func (r *run) operation(s step, fault, module string) operation {
 	switch fault {
 	case scale:
@@ -64,8 +67,8 @@ func (r *run) scaling(module string, threads, workers, factor int) operation {
 	}
 }
 
-// mostFailovers is the number of attempts that failovers may interrupt before an optional operation is abandoned.
-const mostFailovers = 3
+// maxFailovers is how many times failovers may interrupt an optional operation before it is abandoned.
+const maxFailovers = 3
 
 // operate repeats an operation until it succeeds, and waits until the cluster is healthy. The first attempt runs during
 // a burst of large records.
@@ -78,12 +81,12 @@ func (r *run) operate(ctx context.Context, o operation) error {
 			return err
 		}
 		r.logf("    failed: %v", err)
-		if o.optional && failedOver.MatchString(err.Error()) {
-			if failovers++; failovers == mostFailovers {
+		if o.optional && leaderChanged.MatchString(err.Error()) {
+			if failovers++; failovers == maxFailovers {
 				return nil
 			}
 		}
-		_ = sleep(ctx, time.Second) // await notices the end of ctx
+		_ = sleep(ctx, time.Second) // awaitWithin handles the cancellation of ctx
 		return err
 	}); err != nil {
 		return err
@@ -93,10 +96,11 @@ func (r *run) operate(ctx context.Context, o operation) error {
 			return err
 		}
 	}
-	return r.recover(ctx)
+	return r.awaitHealthy(ctx)
 }
 
-// restoreLayout scales a module back to the layout that the faults and workloads expect, if it has another.
+// restoreLayout scales a module back to the standard layout and replication factor, which the faults and workloads
+// expect. It does nothing if neither has changed.
 func (r *run) restoreLayout(ctx context.Context, module string) error {
 	if i := r.instance(module); i.Layout() == layout && i.Replication == len(nodes) {
 		return nil
@@ -104,13 +108,13 @@ func (r *run) restoreLayout(ctx context.Context, module string) error {
 	return r.operate(ctx, r.scaling(module, layout.Threads, layout.Workers, len(nodes)))
 }
 
-// unreplicated lowers a module's replication factor to 1, injects faults, and raises the factor again. It injects only
-// those enabled faults that a module must survive without replication.
-func (r *run) unreplicated(ctx context.Context, s step, module string) error {
+// injectUnreplicated lowers a module's replication factor to 1, injects faults, and raises the factor again. Of the
+// enabled faults, it injects only those that a module must survive without replication.
+func (r *run) injectUnreplicated(ctx context.Context, s step, module string) error {
 	if err := r.operate(ctx, r.scaling(module, layout.Threads, layout.Workers, 1)); err != nil {
 		return err
 	}
-	faults := r.selected("kill", killAll, update, scale, backUp)
+	faults := r.enabledFaults("kill", killAll, update, scale, backUp)
 	for _, n := range s.random.Perm(len(faults)) {
 		var err error
 		switch workers := r.instance(module).Workers; faults[n] {
@@ -125,7 +129,7 @@ func (r *run) unreplicated(ctx context.Context, s step, module string) error {
 			err = r.operate(ctx, r.operation(s, faults[n], module))
 		}
 		if err == nil {
-			err = r.recover(ctx)
+			err = r.awaitHealthy(ctx)
 		}
 		if err != nil {
 			return err
@@ -134,13 +138,13 @@ func (r *run) unreplicated(ctx context.Context, s step, module string) error {
 	return r.restoreLayout(ctx, module)
 }
 
-// operationWatch is how long an impairment is extended while an operation is still running.
+// operationWatch is the maximum time for which an impairment is kept in place to wait for a running operation.
 const operationWatch = 2 * PromisedOutage
 
 // disrupt impairs a node or link before or during an operation. The operation may fail, but the modules must serve
 // while the impairment lasts, and the operation must return afterward.
 func (r *run) disrupt(ctx context.Context, s step, leader string, o operation) error {
-	node, peer := r.victims(s, leader)
+	node, peer := r.chooseVictims(s, leader)
 	fault, offset := r.anyImpairment(s), time.Duration(s.random.Int64N(int64(2*time.Second)))
 	operating, cancel := context.WithCancel(ctx)
 	var operator sync.WaitGroup
@@ -165,7 +169,7 @@ func (r *run) disrupt(ctx context.Context, s step, leader string, o operation) e
 	if err := sleep(ctx, impairmentDelay); err != nil {
 		return err
 	}
-	began, holds, watches := time.Now(), during(s.hold()), during(operationWatch)
+	began, holds, watches := time.Now(), trueFor(s.holdTime()), trueFor(operationWatch)
 	undo, err := r.impair(ctx, s, fault, node, peer)
 	if err == nil {
 		err = r.requireService(ctx, s.fault, began, func() bool { return holds() || !returned.Load() && watches() })
@@ -185,7 +189,7 @@ func (r *run) disrupt(ctx context.Context, s step, leader string, o operation) e
 		err = o.check(ctx)
 	}
 	if err == nil {
-		err = r.recover(ctx)
+		err = r.awaitHealthy(ctx)
 	}
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Options configure a run. The names in errors are those of the command's flags.
+// Options configure a run. Error messages refer to an option by its command-line flag, such as --minutes.
 type Options struct {
 	// Program is the ramaworkshop executable that the nodes run.
 	Program string
@@ -19,8 +19,8 @@ type Options struct {
 	Kills   int
 	Rounds  int
 	Seed    uint64
-	// Workloads and Faults select from the package variables of the same names. [Options.Complete] replaces an empty
-	// list with the default.
+	// Workloads and Faults are subsets of the package variables [Workloads] and [Faults]. [Options.Complete] replaces
+	// an empty list with the default.
 	Workloads, Faults []string
 	// Rate is the highest number of operations per second of each workload.
 	Rate int
@@ -28,28 +28,30 @@ type Options struct {
 	Namespaces bool
 	// Log receives a line for each fault.
 	Log io.Writer
-	// Skipped maps each fault that was left out of the default list to the reason. [Options.Complete] sets it.
+	// Skipped maps the name of a fault to the reason why it was left out of the default list. [Options.Complete] sets
+	// it.
 	Skipped map[string]string
 }
 
-const mostMinutes, mostRounds, mostRate = 7 * 24 * 60, 100_000, 100_000
+const maxMinutes, maxRounds, maxRate = 7 * 24 * 60, 100_000, 100_000
 
 // Complete checks the options and fills in defaults.
 func (o *Options) Complete() error {
 	switch {
-	case math.IsNaN(o.Minutes) || o.Minutes < 0 || o.Minutes > mostMinutes:
-		return fmt.Errorf("--minutes must be between 0 and %d, but got %v", mostMinutes, o.Minutes)
+	case math.IsNaN(o.Minutes) || o.Minutes < 0 || o.Minutes > maxMinutes:
+		return fmt.Errorf("--minutes must be between 0 and %d, but got %v", maxMinutes, o.Minutes)
 	case o.Kills < 0:
 		return fmt.Errorf("--kills must be positive, but got %d", o.Kills)
-	case o.Rounds < 0 || o.Rounds > mostRounds:
-		return fmt.Errorf("--rounds must be between 1 and %d, but got %d", mostRounds, o.Rounds)
+	case o.Rounds < 0 || o.Rounds > maxRounds:
+		return fmt.Errorf("--rounds must be between 1 and %d, but got %d", maxRounds, o.Rounds)
 	case o.Minutes == 0 && o.Kills == 0 && o.Rounds == 0:
 		return errors.New("specify the length of the run with --minutes, --rounds or --kills, such as --minutes 5")
-	case o.Rate < 1 || o.Rate > mostRate:
-		return fmt.Errorf("--rate must be between 1 and %d, but got %d", mostRate, o.Rate)
+	case o.Rate < 1 || o.Rate > maxRate:
+		return fmt.Errorf("--rate must be between 1 and %d, but got %d", maxRate, o.Rate)
 	}
 	if len(o.Workloads) == 0 {
-		// The large records of the "bulk" workload would distort the failover times that a run with --kills measures.
+		// Omit the "bulk" workload from a run with --kills, because its large records would distort the measured
+		// failover times.
 		o.Workloads = slices.DeleteFunc(slices.Clone(Workloads), func(w string) bool { return w == "bulk" && o.Kills > 0 })
 	}
 	switch {
@@ -81,7 +83,7 @@ func (o *Options) Complete() error {
 	return nil
 }
 
-// missingFor returns what a fault requires and the run lacks, or "".
+// missingFor returns an unmet requirement of a fault, such as "--namespaces", or "" if the fault can be injected.
 func (o *Options) missingFor(fault string) string {
 	switch {
 	case fault == oneWay && !o.Namespaces:
@@ -89,7 +91,7 @@ func (o *Options) missingFor(fault string) string {
 	case fault == replay && !slices.Contains(o.Workloads, "set"):
 		return "the workload set: add it to --workloads"
 	case fault == hangDisk || fault == slowDisk:
-		return disksNeed()
+		return missingDiskSupport()
 	}
 	return ""
 }

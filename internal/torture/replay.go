@@ -16,15 +16,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// replayAttempt is the timeout of one connection attempt in the "replay" fault. The fault must connect just as a new
-// leader's term starts. A link retries by itself, but with growing delays, so it would miss that moment.
-const replayAttempt = 250 * time.Millisecond
+// replayDialTimeout is the timeout of one connection attempt in the "replay" fault. It is short because the fault must
+// connect just as a new leader's term starts. A link's own retries back off, and would miss that moment.
+const replayDialTimeout = 250 * time.Millisecond
 
 // replay tests fencing, by which a worker refuses connections from a deposed leader of another worker.
 //
-// It replaces the leader of one worker, and waits until the other worker has accepted a message from the successor. It
-// then kills both leaders. During the elections, it connects to the other worker as the deposed leader, which that
-// leader would do after a long pause. The new leader can refuse this connection only if the fence was stored.
+// Call the two workers A and B. The test replaces the leader of A, and waits until B has accepted a message from A's
+// new leader. It then kills the leaders of both workers. During the elections, it connects to B as A's deposed leader,
+// as if that leader had resumed after a long pause. B's new leader can refuse the connection only if the previous
+// leader stored the fence.
 func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	l, other := r.loads[s.workload], (s.worker+1)%layout.Workers
 	deposed := r.instance(l.module).Workers[s.worker].Incarnation
@@ -40,7 +41,7 @@ func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	}); err != nil {
 		return err
 	}
-	if err := r.recover(ctx); err != nil {
+	if err := r.awaitHealthy(ctx); err != nil {
 		return err
 	}
 	instance := r.instance(l.module)
@@ -51,7 +52,7 @@ func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	r.logf("replay the connection of that leader, and kill the leaders of both workers")
 	var targets []target
 	for worker, w := range instance.Workers {
-		p, err := r.process(ctx, w.Node, l.module, worker)
+		p, err := r.workerProcesses(ctx, w.Node, l.module, worker)
 		if err == nil {
 			err = r.cluster.KillWorker(ctx, w.Node, p.Processes[len(p.Processes)-1].PID)
 		}
@@ -69,12 +70,12 @@ func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	var accepted atomic.Bool
 	for _, replica := range instance.Replicas[other] {
 		dialers.Go(func() {
-			if connects(dialing, host, replica.Address, client.WorkerID(instance.Number, other), hello) {
+			if acceptsLink(dialing, host, replica.Address, client.WorkerID(instance.Number, other), hello) {
 				accepted.Store(true)
 			}
 		})
 	}
-	_, err = r.failOver(ctx, targets)
+	_, err = r.awaitFailover(ctx, targets)
 	stop()
 	if dialers.Wait(); accepted.Load() {
 		return violation("unfenced", "worker %d of %s accepted a connection from a deposed leader of worker %d, after it "+
@@ -112,11 +113,12 @@ func workerGreeting(ctx context.Context, module string, instance *meta.Instance,
 	})
 }
 
-// connects dials a worker until it accepts or refuses the link, or ctx ends. It reports whether the worker accepted.
-func connects(ctx context.Context, host *link.Host, address, id string, hello []byte) bool {
+// acceptsLink dials a worker until the worker accepts or refuses the link, or ctx is done. It reports whether the
+// worker accepted.
+func acceptsLink(ctx context.Context, host *link.Host, address, id string, hello []byte) bool {
 	for ctx.Err() == nil {
-		l := host.Dial(address, id, hello, deaf{})
-		attempt, cancel := context.WithTimeout(ctx, replayAttempt)
+		l := host.Dial(address, id, hello, nopHandler{})
+		attempt, cancel := context.WithTimeout(ctx, replayDialTimeout)
 		err := l.Ready(attempt)
 		cancel()
 		if l.Close(); err == nil || errors.Is(err, link.ErrRefused) {
@@ -126,9 +128,9 @@ func connects(ctx context.Context, host *link.Host, address, id string, hello []
 	return false
 }
 
-// deaf is a link.Handler that ignores everything.
-type deaf struct{}
+// nopHandler is a link.Handler that ignores everything.
+type nopHandler struct{}
 
-func (deaf) Receive(*link.Link, [][]byte) {}
+func (nopHandler) Receive(*link.Link, [][]byte) {}
 
-func (deaf) Gone(*link.Link, error) {}
+func (nopHandler) Gone(*link.Link, error) {}

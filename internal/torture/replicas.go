@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// verifyReplicas does what "ramaworkshop verify" does for every module, and requires intact and equal replicas.
+// verifyReplicas runs the check of "ramaworkshop verify" on every module. It returns a violation unless all replicas
+// are intact and identical.
 func (r *run) verifyReplicas(ctx context.Context) error {
 	for _, module := range slices.Sorted(maps.Keys(r.state.Modules)) {
 		// Remember any damage that is found. The cluster repairs it, so a retry would no longer report it.
@@ -37,19 +38,20 @@ func (r *run) verifyReplicas(ctx context.Context) error {
 	return nil
 }
 
-// damageTable flips a bit in a table of a running replica. It then verifies the module until the cluster has discarded
-// that file.
+// damageTable flips a bit in an SSTable file of a running replica. It then verifies the module repeatedly, until the
+// cluster has discarded that file.
 func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 	module := r.loads[s.workload].module
-	node, _ := r.victims(s, leader)
+	node, _ := r.chooseVictims(s, leader)
 	dir := r.replicaDir(node, module, s.worker)
-	// Restart the node. When a store opens, it writes a table, and its cache is empty.
+	// Restart the node if the replica has no table yet, because opening a store writes one. The fault's variant also
+	// restarts the node, to empty the store's cache.
 	if _, err := filesIn(dir, ".sst"); err != nil || s.variant {
 		r.logf("  kill %s", node)
 		if err := r.crash(ctx, node); err != nil {
 			return err
 		}
-		if err := r.recover(ctx); err != nil {
+		if err := r.awaitHealthy(ctx); err != nil {
 			return err
 		}
 		dir = r.replicaDir(node, module, s.worker)

@@ -12,16 +12,17 @@ import (
 // Report is the result of a run.
 type Report struct {
 	Seed uint64 `json:"seed"`
-	// Command repeats the fault schedule.
+	// Command is the command line that repeats the run's fault schedule.
 	Command string  `json:"command"`
 	Seconds float64 `json:"seconds"`
 	// Faults counts the faults of each kind.
 	Faults     map[string]int   `json:"faults"`
 	Workloads  []WorkloadReport `json:"workloads"`
 	Violations []*Violation     `json:"violations"`
-	// Outages describes, for each fault that impairs one node or link, the longest times without service.
+	// Outages maps the name of a fault to the outages that it caused. It covers the faults that impair one node or
+	// link.
 	Outages map[string]Outage `json:"outages,omitempty"`
-	// Skipped has the reason for each fault that could not be included by default.
+	// Skipped maps the name of a fault to the reason why it was left out of the default list.
 	Skipped map[string]string `json:"skipped,omitempty"`
 	// Evidence is the directory with the history and the logs. It is kept only after a violation.
 	Evidence string `json:"evidence,omitempty"`
@@ -30,27 +31,30 @@ type Report struct {
 // WorkloadReport counts the operations of a workload.
 type WorkloadReport struct {
 	Name string `json:"name"`
-	// Acknowledged, Stored, Rejected and Unknown count appends by their outcome. Stored appends returned an error that
-	// says that the record is in the depot.
+	// Acknowledged, Stored, Rejected and Unknown count appends by their outcome. An append counts as stored if it
+	// returned an error, but the error confirmed that the record is in the depot.
 	Acknowledged int `json:"acknowledged"`
 	Stored       int `json:"stored"`
 	Rejected     int `json:"rejected"`
 	Unknown      int `json:"unknown"`
 	// Reads counts the successful reads.
 	Reads int `json:"reads"`
-	// Kills counts the kills of a leader that the workload uses, and Pause describes the pauses after them.
+	// Kills counts how often a leader of the workload's module was killed. Pause summarizes the resulting failover
+	// times.
 	Kills int    `json:"kills"`
 	Pause *Pause `json:"pause,omitempty"`
 }
 
-// Pause describes the times from the kill of a leader to the next acknowledgement that needed its worker, in seconds.
+// Pause summarizes failover times, in seconds. Each time is measured from the kill of a worker's leader to the next
+// acknowledged append to that worker.
 type Pause struct {
 	Median float64 `json:"median"`
 	P99    float64 `json:"p99"`
 	Max    float64 `json:"max"`
 }
 
-// Outage describes the longest time without service during each injection of a fault, in seconds.
+// Outage summarizes the outages that one kind of fault caused, in seconds. Each injection of the fault contributes its
+// longest outage.
 type Outage struct {
 	Count int `json:"count"`
 	// Late counts the outages that exceeded PromisedOutage.

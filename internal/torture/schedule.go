@@ -24,17 +24,19 @@ const (
 	overlapScale, overlapBackup = "overlap-scale", "overlap-backup"
 )
 
-// step is one entry of the fault schedule. It names its victim by role, because elections are not reproducible.
+// step is one entry of the fault schedule. It identifies its target as the leader of a worker rather than by node name,
+// because elections are not reproducible.
 type step struct {
 	fault string
 	// workload and worker are indexes that select a workload and a worker of its module. The fault targets that
 	// worker's leader.
 	workload, worker int
-	// variant selects one of two forms of a fault, such as the node instead of the process for a kill.
+	// variant selects one of the two forms of a fault. For example, "kill" kills the whole node if variant is set,
+	// instead of only the worker process.
 	variant bool
 	// delay is the wait before the fault. linger is how long a pause or partition continues after the failover.
 	delay, linger time.Duration
-	// random makes the step's other choices.
+	// random is the source for all further random choices during the step.
 	random *rand.Rand
 }
 
@@ -59,7 +61,7 @@ func (s *schedule) next() step {
 	next := step{
 		fault: s.faults[s.round[0]], workload: s.random.IntN(s.workloads), worker: s.random.IntN(layout.Workers),
 		variant: s.random.IntN(2) == 0, delay: time.Duration(100+s.random.IntN(400)) * time.Millisecond,
-		// Mostly short, but sometimes long enough for gossip to declare the node failed.
+		// The duration is usually short, but sometimes long enough for gossip to declare the node failed.
 		linger: time.Duration(s.random.Int64N(int64(250*time.Millisecond) << s.random.IntN(6))),
 		random: rand.New(rand.NewPCG(s.seed, s.steps)),
 	}

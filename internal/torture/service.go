@@ -17,9 +17,9 @@ const (
 	outageLimit = 4 * PromisedOutage
 )
 
-// serves waits until every workload has completed an append and a read on every worker. The IDs of the appends are
-// chosen so that the "set" workload sends an event between every pair of workers.
-func (r *run) serves(ctx context.Context, limit time.Duration) error {
+// awaitService waits until every workload has completed an append and a read on every worker. The IDs of the appends
+// are chosen so that the "set" workload sends an event between every pair of workers.
+func (r *run) awaitService(ctx context.Context, limit time.Duration) error {
 	workers := layout.Workers
 	errs := make([]error, len(r.loads)*workers*workers)
 	var probes sync.WaitGroup
@@ -34,7 +34,7 @@ func (r *run) serves(ctx context.Context, limit time.Duration) error {
 						return errors.New(written.Error)
 					}
 				}
-				return probe.sees(ctx, written)
+				return probe.readBack(ctx, written)
 			})
 		})
 	}
@@ -42,14 +42,15 @@ func (r *run) serves(ctx context.Context, limit time.Duration) error {
 	return cmp.Or(errs...)
 }
 
-// sees reads the key of an acknowledged append. For a transfer, it also requires that its microbatch has finished.
-func (s session) sees(ctx context.Context, written op) error {
+// readBack reads the key of an acknowledged append, and returns an error if the read fails. For a bank transfer, it
+// also returns an error if the microbatch topology has not processed the transfer yet.
+func (s session) readBack(ctx context.Context, written op) error {
 	read := s.read(ctx, written.Key)
 	if read.Error != "" {
 		return errors.New(read.Error)
 	}
 	if _, ok := s.workload.(bank); ok {
-		sent, _ := totals(written.Key, s.history.of(written.Key), func(t op) bool {
+		sent, _ := totals(written.Key, s.history.opsOn(written.Key), func(t op) bool {
 			return !t.isRead() && t.doneBy() <= written.Return
 		})
 		if read.Result[0] < sent {
@@ -64,7 +65,7 @@ func (s session) sees(ctx context.Context, written op) error {
 func (r *run) requireService(ctx context.Context, fault string, began time.Time, more func() bool) error {
 	var longest time.Duration
 	for {
-		err := r.serves(ctx, max(outageLimit-time.Since(began), PromisedOutage))
+		err := r.awaitService(ctx, max(outageLimit-time.Since(began), PromisedOutage))
 		outage := time.Since(began)
 		if v := (*Violation)(nil); errors.As(err, &v) {
 			return violation("unavailable", "no service for %.0fs during the fault %s: %s", outage.Seconds(), fault, v.Message)
@@ -87,8 +88,8 @@ func (r *run) requireService(ctx context.Context, fault string, began time.Time,
 	return nil
 }
 
-// The function "during" returns a function that returns true until d has elapsed.
-func during(d time.Duration) func() bool {
+// trueFor returns a function that returns true until d has elapsed.
+func trueFor(d time.Duration) func() bool {
 	end := time.Now().Add(d)
 	return func() bool { return time.Now().Before(end) }
 }

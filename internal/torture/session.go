@@ -43,7 +43,8 @@ type session struct {
 	router *engine.Router
 }
 
-// append appends a record and waits for the full acknowledgement. It completes o and returns it.
+// append appends a record and waits for the full acknowledgement. It returns o with the outcome and the times filled
+// in.
 func (s session) append(ctx context.Context, o op, depot string, record any) op {
 	v, err := value.From(record)
 	if err != nil {
@@ -71,7 +72,7 @@ func (s session) append(ctx context.Context, o op, depot string, record any) op 
 	return end(rejected, nil, err)
 }
 
-// read reads a key.
+// read reads a key, and records the operation in the history.
 func (s session) read(ctx context.Context, key string) op {
 	end := s.history.begin(op{Workload: s.name, Client: s.client, Key: key})
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
@@ -102,13 +103,13 @@ func selectInto[T any](ctx context.Context, s session, pstate string, navs ...ra
 	return out, nil
 }
 
-// pinned is a client.Map that never learns of new leaders, like a client on the wrong side of a network partition. It
-// gives a deposed leader the chance to serve a stale read. An ordinary client rarely does, because it switches to the
-// new leader within milliseconds.
-type pinned struct{ state *meta.State }
+// pinnedMap is a client.Map that never learns of new leaders, like a client on the wrong side of a network partition.
+// It gives a deposed leader the chance to serve a stale read. An ordinary client would rarely reach a deposed leader,
+// because it switches to the new leader within milliseconds.
+type pinnedMap struct{ state *meta.State }
 
 // Place implements client.Map.
-func (p pinned) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
+func (p pinnedMap) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
 	if after != 0 {
 		<-ctx.Done()
 		return nil, ctx.Err()
@@ -121,15 +122,15 @@ func (p pinned) Place(ctx context.Context, module string, after uint64) (*client
 	return place, nil
 }
 
-// Modules implements client.Map. No session lists modules.
-func (pinned) Modules(context.Context) ([]string, error) { return nil, nil }
+// Modules implements client.Map. It returns nothing, because sessions never list modules.
+func (pinnedMap) Modules(context.Context) ([]string, error) { return nil, nil }
 
-// pin returns a client that talks only to the leaders listed in state. The number gives the client an ID that differs
-// from those of earlier pinned clients.
-func pin(state *meta.State, number int, security *tls.Config) (router *engine.Router, closeClient func()) {
+// pinnedClient returns a client that talks only to the leaders listed in state. The number becomes part of the client's
+// ID, so it must differ in each call.
+func pinnedClient(state *meta.State, number int, security *tls.Config) (router *engine.Router, closeClient func()) {
 	self := link.Peer{ID: fmt.Sprint("pinned client ", number), Incarnation: 1}
 	host := link.New(link.Options{Self: self, Dial: client.Dial(security)})
-	modules := client.New(pinned{state}, host)
+	modules := client.New(pinnedMap{state}, host)
 	return engine.NewRouter(modules), sync.OnceFunc(func() {
 		modules.Close()
 		host.Close()

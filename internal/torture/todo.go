@@ -16,7 +16,7 @@ import (
 
 const userDepot, listDepot = "*userDepot", "*listDepot"
 
-// The commands of examples/todo, which is a main package and cannot be imported.
+// These are the record types of examples/todo. They are redeclared here because a main package cannot be imported.
 var (
 	createList = value.RecordTypeOf("main.CreateList", "listID", "username", "name")
 	shareList  = value.RecordTypeOf("main.ShareList", "username", "listID", "toUsername")
@@ -24,18 +24,19 @@ var (
 	editTodo   = value.RecordTypeOf("main.EditTodo", "listID", "todoID", "field", "value")
 )
 
-// todo creates and shares lists of the to-do app, and adds and completes items. It omits the commands that move or
-// remove something, because their result depends on the order in which a stream retries them.
+// todo is a workload for the to-do app. It creates and shares lists, and adds and completes items. It omits the
+// commands that move or remove something, because their result depends on the order in which a stream retries them.
 //
 // The model represents a list as two sets. The set at the key LIST contains n for item n, and also -n once that item is
 // completed. The set at the key LIST/owners contains n if the list was shared with user n.
 type todo struct {
 	setModel
 	mu    sync.Mutex
-	lists map[string]*todoList // those whose creation was acknowledged
+	lists map[string]*todoList // the lists whose creation was acknowledged
 }
 
-// todoList has the acknowledged items of a list that no client has tried to complete.
+// todoList holds the open items of a list. An item is open from the acknowledgement of its append until a client tries
+// to complete it.
 type todoList struct{ open []int64 }
 
 const ownersSuffix = "/owners"
@@ -97,7 +98,8 @@ func (*todo) read(ctx context.Context, s session, key string) (elements []int64,
 	return elements, err
 }
 
-// elementOf returns the number in a name. For any other name it returns 0, which the model reports as a phantom.
+// elementOf parses the name of an item or user as a set element. If the name is not a number, it returns 0, which the
+// model reports as a "phantom" violation.
 func elementOf(name string) int64 {
 	n, _ := strconv.ParseInt(name, 10, 64)
 	return n

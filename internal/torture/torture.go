@@ -22,7 +22,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// nodes are the names that package local gives to three nodes. Each has a replica of every worker.
+// nodes lists the names of the three nodes, as assigned by package local. Each node has a replica of every worker.
 var nodes = []string{"node1", "node2", "node3"}
 
 // sessionsPerWorkload is the number of concurrent clients of a workload.
@@ -34,14 +34,14 @@ type run struct {
 	began    time.Time
 	dir      string
 	report   *Report
-	outages  map[string][]time.Duration // by fault
+	outages  map[string][]time.Duration // keyed by fault name
 	logging  sync.Mutex
 	faultLog bytes.Buffer
 
 	cluster *local.Cluster
 	network *network         // nil without namespaces
 	nodeTLS *tls.Config      // the TLS configuration between workers; nil without namespaces
-	disks   map[string]*disk // by node; empty unless a fault needs them
+	disks   map[string]*disk // keyed by node name; empty unless a disk fault is enabled
 	// clients are independent connections, which learn of a new leader at different times.
 	clients []*client.Opened
 	// state is the cluster's metadata at the last health check, and conductor is the node that led the conductors.
@@ -49,11 +49,11 @@ type run struct {
 	conductor string
 
 	loads []*load
-	// running is read-locked during each operation of the regular clients, so that a fault can
-	// pause them.
-	running  sync.RWMutex
-	stopping atomic.Bool
-	sessions sync.WaitGroup
+	// clientGate is read-locked during each operation of the regular clients. A fault takes the write lock to pause
+	// those clients.
+	clientGate sync.RWMutex
+	stopping   atomic.Bool
+	sessions   sync.WaitGroup
 }
 
 // Run runs a test until it reaches its limit or finds a violation. An error means that the test could not be carried
@@ -78,7 +78,7 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	if err = r.setUp(ctx); err == nil {
 		err = r.test(ctx)
 	}
-	if err = r.note("", err); len(r.report.Violations) > 0 {
+	if err = r.recordViolation("", err); len(r.report.Violations) > 0 {
 		r.refreshState(ctx)
 	}
 	err = errors.Join(err, r.tearDown())
@@ -100,8 +100,8 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	return r.report, errors.Join(err, r.saveEvidence())
 }
 
-// note adds err to the report if it is a Violation, and returns it otherwise.
-func (r *run) note(workload string, err error) error {
+// recordViolation adds err to the report and returns nil if err is a Violation. It returns any other error unchanged.
+func (r *run) recordViolation(workload string, err error) error {
 	var v *Violation
 	if !errors.As(err, &v) {
 		return err
@@ -113,7 +113,7 @@ func (r *run) note(workload string, err error) error {
 	return nil
 }
 
-// refreshState updates r.state for the evidence, if a node responds.
+// refreshState updates r.state, so that saveEvidence writes recent metadata. If no node responds, r.state is unchanged.
 func (r *run) refreshState(ctx context.Context) {
 	for _, c := range r.clients {
 		soon, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -135,7 +135,7 @@ func (r *run) logf(format string, args ...any) {
 	}
 }
 
-// localCluster returns a cluster in a directory, which has not been started.
+// localCluster configures a cluster in dir, but does not start it.
 func (r *run) localCluster(dir string) (*local.Cluster, error) {
 	c, err := local.At(dir)
 	if err != nil {
@@ -157,7 +157,7 @@ func (r *run) setUp(ctx context.Context) (err error) {
 	if err := r.cluster.Create(ctx, nodes); err != nil {
 		return err
 	}
-	if len(r.selected(hangDisk, slowDisk)) > 0 {
+	if len(r.enabledFaults(hangDisk, slowDisk)) > 0 {
 		for _, node := range nodes {
 			d, err := mountDisk(filepath.Join(r.dir, node+".img"), r.cluster.DataDir(node))
 			if err != nil {
@@ -185,7 +185,7 @@ func (r *run) setUp(ctx context.Context) (err error) {
 		}
 		r.clients = append(r.clients, c)
 	}
-	if err := r.recover(ctx); err != nil {
+	if err := r.awaitHealthy(ctx); err != nil {
 		return err
 	}
 	for _, module := range []string{ownModule, todoModule} {
@@ -206,7 +206,8 @@ func (r *run) setUp(ctx context.Context) (err error) {
 	return nil
 }
 
-// setUpNetwork creates the namespaces, and the certificates that nodes require on any address other than loopback.
+// setUpNetwork creates the network namespaces. It also creates certificates, because nodes require TLS on any address
+// other than loopback.
 func (r *run) setUpNetwork() (err error) {
 	if r.network, err = newNetwork(); err != nil {
 		return err
@@ -226,7 +227,8 @@ func (r *run) setUpNetwork() (err error) {
 // tearDown ends the sessions and kills the nodes. It does not depend on the run's context, which may have ended.
 func (r *run) tearDown() (err error) {
 	r.stopping.Store(true)
-	for _, d := range r.disks { // a process that waits for a frozen disk cannot be killed
+	// Thaw the disks first, because a process that is waiting for a frozen disk cannot be killed.
+	for _, d := range r.disks {
 		err = errors.Join(err, d.release())
 	}
 	for _, c := range r.clients {
@@ -260,7 +262,7 @@ func (r *run) test(ctx context.Context) error {
 	defer cancel()
 	for _, l := range r.loads {
 		for n := range sessionsPerWorkload {
-			r.sessions.Go(func() { r.work(ctx, session{l, fmt.Sprint(n), r.clients[n%len(r.clients)].Router}) })
+			r.sessions.Go(func() { r.runSession(ctx, session{l, fmt.Sprint(n), r.clients[n%len(r.clients)].Router}) })
 		}
 	}
 	steps, end := newSchedule(r.Options), time.Now().Add(time.Duration(r.Minutes*float64(time.Minute)))
@@ -272,7 +274,7 @@ func (r *run) test(ctx context.Context) error {
 		if err := sleep(ctx, step.delay); err != nil {
 			return err
 		}
-		if err := r.recover(ctx); err != nil {
+		if err := r.awaitHealthy(ctx); err != nil {
 			return err
 		}
 		if r.reread(ctx); r.checkChanged() {
@@ -287,7 +289,7 @@ func (r *run) test(ctx context.Context) error {
 			if err := r.verifyReplicas(ctx); err != nil {
 				return err
 			}
-			if err := r.recover(ctx); err != nil {
+			if err := r.awaitHealthy(ctx); err != nil {
 				return err
 			}
 		}
@@ -315,7 +317,7 @@ func (r *run) test(ctx context.Context) error {
 			v.Workload = l.name
 		}
 		r.report.Violations = append(r.report.Violations, found...)
-		if err := r.note(l.name, err); err != nil {
+		if err := r.recordViolation(l.name, err); err != nil {
 			return err
 		}
 	}
@@ -331,9 +333,9 @@ func (r *run) checkChanged() bool {
 	return len(r.report.Violations) > 0
 }
 
-// work alternates appends and reads until the run stops. A read is of the key that the session or another session has
-// just written, so that reads and writes overlap.
-func (r *run) work(ctx context.Context, s session) {
+// runSession alternates appends and reads until the run stops. Each read uses the key of a recent operation by any
+// session, so that reads and writes overlap.
+func (r *run) runSession(ctx context.Context, s session) {
 	rate := r.Rate
 	if s.name == "bulk" {
 		rate = min(rate, bulkRate)
@@ -343,12 +345,12 @@ func (r *run) work(ctx context.Context, s session) {
 		if sleep(ctx, rand.N(2*interval)) != nil || r.stopping.Load() {
 			return
 		}
-		r.running.RLock()
+		r.clientGate.RLock()
 		if reads {
 			s.read(ctx, s.history.recentKey())
 		} else {
 			s.writeTo(ctx, rand.IntN(layout.Workers))
 		}
-		r.running.RUnlock()
+		r.clientGate.RUnlock()
 	}
 }

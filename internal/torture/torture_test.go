@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	// Compiles the module, which is otherwise only embedded.
+	// Import the module so that the compiler checks it. Package torture only embeds its source.
 	_ "github.com/ramaworkshop/ramaworkshop/internal/torture/module"
 )
 
@@ -66,10 +66,10 @@ func TestFaultThatNeedsRoot(t *testing.T) {
 	if err := byDefault.Complete(); err != nil {
 		t.Fatal(err)
 	}
-	err, possible := named.Complete(), disksNeed() == ""
+	err, possible := named.Complete(), missingDiskSupport() == ""
 	if slices.Contains(byDefault.Faults, hangDisk) != possible || (byDefault.Skipped[hangDisk] == "") != possible ||
 		(err == nil) != possible || byDefault.Skipped[oneWay] != "requires --namespaces" {
-		t.Errorf("disks need %q, but the default is %v without %v, and naming the fault gives %v", disksNeed(),
+		t.Errorf("disks need %q, but the default is %v without %v, and naming the fault gives %v", missingDiskSupport(),
 			byDefault.Faults, byDefault.Skipped, err)
 	}
 }

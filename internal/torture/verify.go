@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// patience is how long the cluster may take for anything that it must eventually do.
+// patience is the default timeout for waiting on the cluster. Exceeding it counts as a hang.
 const patience = 2 * time.Minute
 
 // await retries a function until it returns nil, for up to two minutes (see patience). On timeout, it returns the last
@@ -24,7 +24,7 @@ func await(ctx context.Context, what string, try func(ctx context.Context) error
 	return awaitWithin(ctx, patience, what, try)
 }
 
-// awaitWithin is await with another limit.
+// awaitWithin is like await, but takes the timeout as an argument.
 func awaitWithin(ctx context.Context, limit time.Duration, what string, try func(ctx context.Context) error) error {
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -62,7 +62,7 @@ func sleep(ctx context.Context, d time.Duration) error {
 // checkChanged checks the keys that have new operations.
 func (l *load) checkChanged() (found []*Violation) {
 	for _, key := range slices.Sorted(maps.Keys(l.history.takeChanged())) {
-		if v := l.check(key, l.history.of(key)); v != nil {
+		if v := l.check(key, l.history.opsOn(key)); v != nil {
 			v.Workload, v.Key = l.name, key
 			found = append(found, v)
 		}
@@ -85,7 +85,8 @@ func (r *run) reread(ctx context.Context) {
 func (s session) records(ctx context.Context, depot string) (map[string]int, error) {
 	page, records := int64(1000), map[string]int{}
 	if depot == bulkDepot {
-		page = 2 // a longer page of the largest records would exceed the size limit of a result
+		// Read only two records at a time, because more of the largest records would exceed the size limit of a result.
+		page = 2
 	}
 	for partition := range layout.Tasks {
 		offsets, err := s.router.PartitionInfo(ctx, s.module, depot, partition)
@@ -134,7 +135,7 @@ func (s session) verify(ctx context.Context) (found []*Violation, err error) {
 			if last.Outcome != acknowledged {
 				return errors.New(last.Error)
 			}
-			if v := s.final(key, s.history.of(key), last); v != nil {
+			if v := s.final(key, s.history.opsOn(key), last); v != nil {
 				v.Key = key
 				return v
 			}
@@ -155,8 +156,8 @@ func (s session) verify(ctx context.Context) (found []*Violation, err error) {
 // crashLine matches the first line that the Go runtime prints when a process crashes.
 var crashLine = regexp.MustCompile(`(?m)(^|\s)(panic|fatal error): .*`)
 
-// checkLogs reports the processes that have crashed and the replicas that have diverged. The cluster replaces them, so
-// clients may not notice.
+// checkLogs searches the logs for crashed processes and diverged replicas. Clients may not notice either, because the
+// cluster replaces such processes and replicas.
 func (r *run) checkLogs() (found []*Violation, err error) {
 	for _, node := range nodes {
 		files, err := r.cluster.LogFiles(node)

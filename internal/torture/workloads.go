@@ -19,7 +19,8 @@ import (
 // Workloads are the names of the workloads.
 var Workloads = []string{"bank", "set", "register", "todo", "bulk"}
 
-// layout is that of every module between faults. With two workers, events cross between Raft groups.
+// layout is the standard layout, which every module has between faults. It has two workers, so that events cross
+// between Raft groups.
 var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
 
 const (
@@ -91,7 +92,7 @@ func (s session) writeTo(ctx context.Context, worker int) op {
 	return s.write(ctx, s, worker, s.lastID.Add(1))
 }
 
-// idOn returns a new id that is partitioned to a worker.
+// idOn returns a new ID that hashes to a task of the given worker.
 func (l *load) idOn(worker int) int64 {
 	for {
 		if id := l.lastID.Add(1); workerOf(id) == worker {
@@ -102,8 +103,9 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn returns a key on the given worker for the append with the given id. It chooses randomly between two keys, which
-// change every keyLifetime ids. The partitionKey function returns the value by which a key is partitioned.
+// keyOn returns a key that the given worker stores. It chooses randomly between two keys. The two keys depend on the
+// append's id, and change after every keyLifetime appends. The partitionKey function maps a key to the value that is
+// hashed to find its task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)
@@ -118,7 +120,7 @@ func keyOn(worker int, id int64, partitionKey func(string) any) string {
 
 func itself(key string) any { return key }
 
-// bank transfers money between accounts in a microbatch topology.
+// bank is a workload that transfers money between accounts in a microbatch topology.
 type bank struct{ accountModel }
 
 func (bank) write(ctx context.Context, s session, worker int, id int64) op {
@@ -134,7 +136,7 @@ func (bank) read(ctx context.Context, s session, key string) ([]int64, error) {
 	return []int64{accounts[0]["sent"], accounts[0]["received"]}, nil
 }
 
-// set adds elements to sets in a stream topology with a hop.
+// set is a workload that adds elements to sets in a stream topology, after a hop between tasks.
 type set struct{ setModel }
 
 func (set) write(ctx context.Context, s session, worker int, id int64) op {
@@ -146,7 +148,7 @@ func (set) read(ctx context.Context, s session, key string) ([]int64, error) {
 	return selectInto[int64](ctx, s, "$$sets", rama.Key(key), rama.All)
 }
 
-// register overwrites values in a stream topology.
+// register is a workload that overwrites values in a stream topology.
 type register struct{ registerModel }
 
 func (register) write(ctx context.Context, s session, worker int, id int64) op {

@@ -10,30 +10,30 @@ import (
 // ErrReplaced means that no child can be started because the executable was replaced or removed.
 var ErrReplaced = errors.New("the executable was replaced or removed while it was running; quit and start it again")
 
-// program identifies the executable of a running process.
-type program struct {
+// executable identifies the executable file of a running process.
+type executable struct {
 	path string
-	file os.FileInfo // as of process start
+	file os.FileInfo // the file's metadata when the process started
 }
 
 // self is the running executable. On Linux, /proc/self/exe refers to it even after it is replaced.
 // Other systems provide only the path that the process was started from.
-var self = func() program {
+var self = func() executable {
 	path := "/proc/self/exe"
-	// Wine exposes this file to Windows programs, but cannot execute it.
+	// Check GOOS too, because Wine exposes /proc/self/exe to Windows programs but cannot execute it.
 	if _, err := os.Stat(path); err != nil || runtime.GOOS != "linux" {
 		path, _ = os.Executable()
 	}
 	file, err := os.Stat(path)
 	if err != nil {
-		return program{}
+		return executable{}
 	}
-	return program{path, file}
+	return executable{path, file}
 }()
 
 // find returns the path for starting the same executable again. It fails if the file has changed,
 // because a child of another version would be incompatible with its parent.
-func (p program) find() (string, error) {
+func (p executable) find() (string, error) {
 	if p.file == nil {
 		return "", errors.New("cannot find the running executable")
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// An executable that was replaced or removed is not started again.
+// TestReplaced checks that an executable is not started again after it was replaced or removed.
 func TestReplaced(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "program")
 	write := func(path, text string) {
@@ -20,7 +20,7 @@ func TestReplaced(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := program{path, st}
+	p := executable{path, st}
 	if got, err := p.find(); got != path || err != nil {
 		t.Errorf("%q, %v", got, err)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// Any input yields either an error or frames that encode back to the same bytes.
+// FuzzFrames checks that decoding any input yields either an error or frames that encode back to the same bytes.
 func FuzzFrames(f *testing.F) {
 	f.Add([]byte{Stdout, 2, 0, 0, 0, 'h', 'i', FirstKind, 0, 0, 0, 0})
 	f.Add([]byte{Stdout, 0, 0, 0, 3})

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// allocationFailure matches the messages of the Go runtime and the thread library when the kernel
-// denies memory to the allocator, the garbage collector or a new thread.
+// allocationFailure matches the messages that the Go runtime and the thread library print when they cannot get memory
+// from the kernel.
 var allocationFailure = regexp.MustCompile(`out of memory|cannot allocate memory|pthread_create failed|` +
 	`failed to create new OS thread|runtime: (?:mmap|VirtualAlloc|cannot (?:map|allocate|reserve))`)
 
@@ -15,12 +15,13 @@ var allocationFailure = regexp.MustCompile(`out of memory|cannot allocate memory
 var memoryFault = regexp.MustCompile(
 	`SIGSEGV|SIGBUS|unexpected signal during runtime execution|unexpected fault address`)
 
-// wantedMemory reports whether the child ran out of memory. A memory fault counts only if the child
-// had used most of its limit.
-func (r *Run) wantedMemory(said, text string) bool {
+// wantedMemory reports whether the child ran out of memory. The arguments are the fatal error's message and the whole
+// crash output. An invalid memory access counts only if the child had used more than half of its memory limit.
+func (r *Run) wantedMemory(message, text string) bool {
 	limit := int64(or(r.box.MemoryMB, 512)) << 20
-	return r.status() == exitMemory || allocationFailure.MatchString(said) || strings.Contains(text, "signal: killed") ||
-		said == "" && allocationFailure.MatchString(text) ||
+	return r.status() == exitMemory || allocationFailure.MatchString(message) ||
+		strings.Contains(text, "signal: killed") ||
+		message == "" && allocationFailure.MatchString(text) ||
 		memoryFault.MatchString(text) && peakMemory(r.p.cmd.ProcessState) > limit/2
 }
 

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Output over the limit is truncated at a line boundary, or at a character boundary in a long line,
-// and followed by a notice.
+// TestOutputEndsWell checks that output over the limit is truncated at a line boundary and followed by a notice. A long
+// line must be truncated at a character boundary.
 func TestOutputEndsWell(t *testing.T) {
 	long := strings.Repeat("ä", 300)
 	for _, c := range []struct {

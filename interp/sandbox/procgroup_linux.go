@@ -6,6 +6,7 @@ import (
 )
 
 func apart(c *exec.Cmd) {
-	// The kernel kills the child when the parent is gone, in case the child does not notice.
+	// Pdeathsig makes the kernel kill the child when the parent exits, in case the child does not notice the exit
+	// itself.
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }

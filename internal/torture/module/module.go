@@ -19,7 +19,7 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$accounts", Key("*to", "received"), NilToVal(0), Term(ops.Plus, "*amount")),
 	)
 
-	// An element is stored in the depot of one task, and usually added to a set on another.
+	// The depot is partitioned by element and the sets by key, so most records cause a hop to another task.
 	setup.DeclareDepot("*elements", HashBy("element"))
 	set := topologies.Stream("set")
 	set.DeclarePState("$$sets", MapSchema(String, SetSchema(Long)))
@@ -28,7 +28,8 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$sets", Key("*key"), NoneElem, TermVal("*element")),
 	)
 
-	// A stream may process a write again after a later one. Every value is unique, so $$written makes writes idempotent.
+	// A stream retry could repeat an old write after a newer one. To prevent this, $$written records the values that
+	// were already written, and the topology skips them. This works because every value is unique.
 	setup.DeclareDepot("*writes", HashBy("key"))
 	register := topologies.Stream("register")
 	register.DeclarePState("$$registers", MapSchema(String, Long))
@@ -40,8 +41,8 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$registers", Key("*key"), TermVal("*value")),
 	)
 
-	// For each record, one event writes the first N rows of the record's task. Each row keeps its maximum value, which
-	// makes the write idempotent and bounds the amount of data.
+	// For each record, one event writes rows 0 to *rows-1 on the record's task. Reusing the same rows bounds the amount
+	// of data. Each row keeps its maximum value, which makes the write idempotent.
 	setup.DeclareDepot("*bulk", HashBy("key"))
 	bulk := topologies.Stream("bulk")
 	bulk.DeclarePState("$$bulk", MapSchema(String, SetSchema(Long)))

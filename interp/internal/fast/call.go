@@ -11,7 +11,7 @@ func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
 	if sel, ok := e.Fun.(*ast.SelectorExpr); ok {
 		return c.reflectCall(c.method(c.expr(sel.X), sel.Sel.Name), c.exprs(e.Args), e.Ellipsis.IsValid())
 	}
-	name := as[*ast.Ident](e.Fun).Name
+	name := requireType[*ast.Ident](e.Fun).Name
 	if t := c.typeNamed(name); t != nil {
 		return nil, []expr{c.conversion(c.expr(e.Args[0]), t)}
 	}
@@ -24,7 +24,7 @@ func (c *compiler) call(e *ast.CallExpr) (do step, results []expr) {
 		return func(f *frame) { ref(f).SetMapIndex(key(f), reflect.Value{}) }, nil
 	}
 	fn, args := c.ident(name), c.exprs(e.Args)
-	if fn.known.IsValid() && !e.Ellipsis.IsValid() && !readsLate(args, e.Args) {
+	if fn.known.IsValid() && !e.Ellipsis.IsValid() && !mayModifyEarlierArg(args, e.Args) {
 		if callee := c.done[name]; callee != nil && !callee.maker {
 			return c.directCall(callee, args)
 		}
@@ -43,9 +43,9 @@ func (c *compiler) exprs(list []ast.Expr) []expr {
 	return out
 }
 
-// readsLate reports whether a call among the arguments could change an earlier argument. Go reads the earlier argument
-// only after the call has returned. Only reflectCall reproduces this order.
-func readsLate(args []expr, syntax []ast.Expr) bool {
+// mayModifyEarlierArg reports whether a call among the arguments could change an earlier argument, as in f(global,
+// g()). Go reads global only after g has returned, and only reflectCall reproduces this order.
+func mayModifyEarlierArg(args []expr, syntax []ast.Expr) bool {
 	shared := false
 	for i, a := range args {
 		if _, calls := syntax[i].(*ast.CallExpr); calls && shared {
@@ -56,18 +56,19 @@ func readsLate(args []expr, syntax []ast.Expr) bool {
 	return false
 }
 
-// directCall calls another function on the fast path, and copies arguments and results from frame to frame.
+// directCall compiles a call of another fast-path function. The call copies arguments and results directly between the
+// two frames.
 func (c *compiler) directCall(callee *function, args []expr) (step, []expr) {
-	need(len(args) == len(callee.params))
+	require(len(args) == len(callee.params))
 	peer := func(f *frame) *frame { return f.peer }
 	var pass, fetch []step
 	var results []expr
 	for i, p := range callee.params {
-		pass = append(pass, p.set(via(peer, c.fit(args[i], p.typ))))
+		pass = append(pass, p.set(inFrame(peer, c.coerce(args[i], p.typ))))
 	}
 	for _, r := range callee.results {
 		v := c.variable(r.typ)
-		results, fetch = append(results, v), append(fetch, v.set(via(peer, r)))
+		results, fetch = append(results, v), append(fetch, v.set(inFrame(peer, r)))
 	}
 	return func(f *frame) {
 		g := callee.acquire()
@@ -80,25 +81,25 @@ func (c *compiler) directCall(callee *function, args []expr) (step, []expr) {
 	}, results
 }
 
-// method is a method of a compiled type, bound to its receiver.
+// method compiles the method value x.name, for a type from a compiled package.
 func (c *compiler) method(x expr, name string) expr {
 	m, ok := x.typ.MethodByName(name)
-	need(ok && m.IsExported())
+	require(ok && m.IsExported())
 	t, i, ref := m.Type, m.Index, c.reflected(x)
 	if x.typ.Kind() != reflect.Interface {
-		t = reflect.Zero(x.typ).Method(i).Type() // without the receiver
+		t = reflect.Zero(x.typ).Method(i).Type() // the method's signature without the receiver
 	}
 	return load(t, func(f *frame) reflect.Value { return ref(f).Method(i) })
 }
 
 func (c *compiler) reflectCall(fn expr, args []expr, spread bool) (step, []expr) {
 	t, ref := fn.typ, fn.ref
-	need(t.Kind() == reflect.Func)
+	require(t.Kind() == reflect.Func)
 	fixed := t.NumIn()
 	if t.IsVariadic() && !spread {
 		fixed--
 	}
-	need(len(args) == fixed || len(args) > fixed && fixed < t.NumIn())
+	require(len(args) == fixed || len(args) > fixed && fixed < t.NumIn())
 	in := make([]func(*frame) reflect.Value, len(args))
 	for i, a := range args {
 		if i < fixed {
@@ -107,13 +108,14 @@ func (c *compiler) reflectCall(fn expr, args []expr, spread bool) (step, []expr)
 			in[i] = c.reflectedAs(a, t.In(fixed).Elem())
 		}
 	}
-	// Without variadic arguments, Go passes a nil slice, whereas reflect's Call would pass an empty one.
+	// Pass a nil slice explicitly if there are no variadic arguments, as Go does. reflect.Value.Call would pass an
+	// empty, non-nil slice.
 	if t.IsVariadic() && len(args) == t.NumIn()-1 {
 		in, spread = append(in, constant(reflect.Zero(t.In(fixed))).ref), true
 	}
 	var results []expr
 	for i := range t.NumOut() {
-		results = append(results, passed(t.Out(i), i))
+		results = append(results, passedValue(t.Out(i), i))
 	}
 	return func(f *frame) {
 		var buf [4]reflect.Value
@@ -170,11 +172,11 @@ func (c *compiler) make(t reflect.Type, sizes []ast.Expr) expr {
 	size := func(*frame) int64 { return 0 }
 	capacity := size
 	if len(sizes) > 0 {
-		size, capacity = c.number(sizes[0]), c.number(sizes[len(sizes)-1])
+		size, capacity = c.intExpr(sizes[0]), c.intExpr(sizes[len(sizes)-1])
 	}
 	if t.Kind() == reflect.Map {
 		return load(t, func(f *frame) reflect.Value { return reflect.MakeMapWithSize(t, int(size(f))) })
 	}
-	need(t.Kind() == reflect.Slice)
+	require(t.Kind() == reflect.Slice)
 	return load(t, func(f *frame) reflect.Value { return reflect.MakeSlice(t, int(size(f)), int(capacity(f))) })
 }

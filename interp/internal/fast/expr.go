@@ -23,7 +23,8 @@ func (c *compiler) expr(e ast.Expr) expr {
 			return nilTest(c.expr(e.X), e.Op == token.EQL)
 		}
 		x, y := c.expr(e.X), c.expr(e.Y)
-		// Give the 0 in "Stop.N != 0" a type. It is the only untyped constant in lowered code.
+		// Give the literal 0 the type of the left operand. The 0 in the interrupt check "Stop.N != 0" is the only
+		// untyped constant in lowered code.
 		if isLiteral(e.Y, "0") && integer(x.typ) {
 			y = constant(reflect.Zero(x.typ))
 		}
@@ -37,16 +38,16 @@ func (c *compiler) expr(e ast.Expr) expr {
 	case *ast.SliceExpr:
 		return c.slice(e)
 	case *ast.TypeAssertExpr: // the lowered code has already checked the type
-		return content(c.expr(e.X), c.typ(e.Type))
+		return unbox(c.expr(e.X), c.typ(e.Type))
 	case *ast.CompositeLit:
 		return c.composite(e)
 	case *ast.CallExpr:
 		do, results := c.call(e)
-		need(len(results) == 1)
+		require(len(results) == 1)
 		if do == nil {
 			return results[0]
 		}
-		return via(func(f *frame) *frame { do(f); return f }, results[0])
+		return inFrame(func(f *frame) *frame { do(f); return f }, results[0])
 	}
 	panic(unsupported{})
 }
@@ -67,13 +68,14 @@ func (c *compiler) ident(name string) expr {
 	}
 	if d := c.decls[name]; d != nil {
 		fn := c.function(d)
-		need(fn != nil)
+		require(fn != nil)
 		return constant(fn.value)
 	}
 	v, ok := c.Values[name]
-	need(ok)
-	if v.CanAddr() && !strings.HasPrefix(name, "C") { // C0, C1, ... are addressable, but constant
-		return place(v.Type(), true, func(*frame) reflect.Value { return v })
+	require(ok)
+	// Treat addressable values as variables, except for the program's constants, which are named C0, C1, and so on.
+	if v.CanAddr() && !strings.HasPrefix(name, "C") {
+		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
 	return constant(v)
 }
@@ -83,25 +85,25 @@ func (c *compiler) ident(name string) expr {
 func literal(e *ast.BasicLit) expr {
 	if e.Kind == token.STRING {
 		s, err := strconv.Unquote(e.Value)
-		need(err == nil)
+		require(err == nil)
 		return constant(reflect.ValueOf(s))
 	}
 	n, err := strconv.Atoi(e.Value)
-	need(err == nil)
+	require(err == nil)
 	return constant(reflect.ValueOf(n))
 }
 
-// number compiles an index or a length.
-func (c *compiler) number(e ast.Expr) func(*frame) int64 { return c.fit(c.expr(e), intType).num }
+// intExpr compiles an expression of type int, such as an index or a length.
+func (c *compiler) intExpr(e ast.Expr) func(*frame) int64 { return c.coerce(c.expr(e), intType).num }
 
 func (c *compiler) deref(p expr) expr {
-	need(p.typ.Kind() == reflect.Pointer)
-	if p.known.IsValid() && !p.known.IsNil() { // a package variable
+	require(p.typ.Kind() == reflect.Pointer)
+	if p.known.IsValid() && !p.known.IsNil() { // a constant pointer is the address of a package variable
 		v := p.known.Elem()
-		return place(v.Type(), true, func(*frame) reflect.Value { return v })
+		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
 	ref, h := p.ref, c.Host
-	return place(p.typ.Elem(), true, func(f *frame) reflect.Value {
+	return lvalue(p.typ.Elem(), true, func(f *frame) reflect.Value {
 		v := ref(f).Elem()
 		if !v.IsValid() {
 			h.NilMethod()
@@ -114,21 +116,21 @@ func (c *compiler) field(x expr, name string) expr {
 	if x.typ.Kind() == reflect.Pointer {
 		x = c.deref(x)
 	}
-	need(x.typ.Kind() == reflect.Struct)
+	require(x.typ.Kind() == reflect.Struct)
 	sf, ok := x.typ.FieldByName(name)
-	need(ok && sf.IsExported() && len(sf.Index) == 1)
+	require(ok && sf.IsExported() && len(sf.Index) == 1)
 	ref, i := x.ref, sf.Index[0]
-	return place(sf.Type, x.shared, func(f *frame) reflect.Value { return ref(f).Field(i) })
+	return lvalue(sf.Type, x.shared, func(f *frame) reflect.Value { return ref(f).Field(i) })
 }
 
-// index compiles an index expression. Where lowered code has no bounds check, this method and the slice method rely on
-// the check in package reflect. The interpreter does the same, so both report the same error.
+// index compiles an index expression. If lowered code has no bounds check of its own, an invalid index panics in
+// package reflect. The same happens in yaegi, so both report the same error. compiler.slice works in the same way.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)
 		return elem
 	}
-	str, ref, at := x.str, x.ref, c.number(index)
+	str, ref, at := x.str, x.ref, c.intExpr(index)
 	if str != nil {
 		return expr{typ: uint8Type, num: func(f *frame) int64 {
 			s, i := str(f), int(at(f))
@@ -139,8 +141,8 @@ func (c *compiler) index(x expr, index ast.Expr) expr {
 		}}
 	}
 	isSlice := x.typ.Kind() == reflect.Slice
-	need(isSlice || x.typ.Kind() == reflect.Array)
-	return place(x.typ.Elem(), isSlice || x.shared, func(f *frame) reflect.Value { return ref(f).Index(int(at(f))) })
+	require(isSlice || x.typ.Kind() == reflect.Array)
+	return lvalue(x.typ.Elem(), isSlice || x.shared, func(f *frame) reflect.Value { return ref(f).Index(int(at(f))) })
 }
 
 func (c *compiler) slice(e *ast.SliceExpr) expr {
@@ -148,10 +150,10 @@ func (c *compiler) slice(e *ast.SliceExpr) expr {
 	t, str, ref := x.typ, x.str, x.ref
 	low, high := func(*frame) int64 { return 0 }, length(x).num
 	if e.Low != nil {
-		low = c.number(e.Low)
+		low = c.intExpr(e.Low)
 	}
 	if e.High != nil {
-		high = c.number(e.High)
+		high = c.intExpr(e.High)
 	}
 	if str != nil {
 		return expr{typ: t, str: func(f *frame) string {
@@ -163,11 +165,11 @@ func (c *compiler) slice(e *ast.SliceExpr) expr {
 		}}
 	}
 	if t.Kind() == reflect.Array {
-		need(x.shared)
+		require(x.shared)
 		t = reflect.SliceOf(t.Elem())
 	}
 	if e.Slice3 {
-		limit := c.number(e.Max)
+		limit := c.intExpr(e.Max)
 		return load(t, func(f *frame) reflect.Value { return ref(f).Slice3(int(low(f)), int(high(f)), int(limit(f))) })
 	}
 	return load(t, func(f *frame) reflect.Value { return ref(f).Slice(int(low(f)), int(high(f))) })
@@ -181,12 +183,12 @@ func length(x expr) expr {
 	return expr{typ: intType, num: func(f *frame) int64 { return int64(ref(f).Len()) }}
 }
 
-// lookup compiles m[index] and the test whether the map has that key.
+// lookup compiles both results of "elem, found := m[index]".
 func (c *compiler) lookup(m expr, index ast.Expr) (elem, found expr) {
 	t, ref, key := m.typ, m.ref, c.expr(index)
 	k := c.reflectedAs(key, t.Key())
 	if typed := lookups[t]; typed != nil {
-		elem, found = typed(ref, c.fit(key, t.Key()))
+		elem, found = typed(ref, c.coerce(key, t.Key()))
 	} else {
 		zero := reflect.Zero(t.Elem())
 		elem = load(t.Elem(), func(f *frame) reflect.Value {
@@ -195,7 +197,7 @@ func (c *compiler) lookup(m expr, index ast.Expr) (elem, found expr) {
 			}
 			return zero
 		})
-		found = expr{typ: boolType, num: func(f *frame) int64 { return truth(ref(f).MapIndex(k(f)).IsValid()) }}
+		found = expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(ref(f).MapIndex(k(f)).IsValid()) }}
 	}
 	elem.set = func(x expr) step {
 		v := c.reflected(x)
@@ -204,25 +206,25 @@ func (c *compiler) lookup(m expr, index ast.Expr) (elem, found expr) {
 	return elem, found
 }
 
-// content is the value in the interface x, which must be of the concrete type t.
-func content(x expr, t reflect.Type) expr {
+// unbox returns an expression for the dynamic value of the interface x. That value must have the concrete type t.
+func unbox(x expr, t reflect.Type) expr {
 	box := x.box
-	need(box != nil && t.Kind() != reflect.Interface)
+	require(box != nil && t.Kind() != reflect.Interface)
 	return load(t, func(f *frame) reflect.Value { return reflect.ValueOf(box(f)) })
 }
 
 // composite compiles a map literal, or a slice or array literal without indexes.
 func (c *compiler) composite(e *ast.CompositeLit) expr {
 	t := c.typ(e.Type)
-	need(t.Kind() == reflect.Slice || t.Kind() == reflect.Array || t.Kind() == reflect.Map)
+	require(t.Kind() == reflect.Slice || t.Kind() == reflect.Array || t.Kind() == reflect.Map)
 	var fill []func(*frame, reflect.Value)
 	for i, el := range e.Elts {
 		if kv, ok := el.(*ast.KeyValueExpr); ok {
-			need(t.Kind() == reflect.Map)
+			require(t.Kind() == reflect.Map)
 			k, v := c.reflectedAs(c.expr(kv.Key), t.Key()), c.reflectedAs(c.expr(kv.Value), t.Elem())
 			fill = append(fill, func(f *frame, m reflect.Value) { m.SetMapIndex(k(f), v(f)) })
 		} else {
-			store := storer(c.fit(c.expr(el), t.Elem()))
+			store := storer(c.coerce(c.expr(el), t.Elem()))
 			fill = append(fill, func(f *frame, list reflect.Value) { store(f, list.Index(i)) })
 		}
 	}

@@ -1,15 +1,15 @@
-// Package fast compiles functions of a lowered program to Go closures, so that calling them costs
-// no interpreter frame, and arithmetic, comparisons and assertions need neither reflection nor
-// allocation. The functions that it does not support stay with the interpreter.
+// Package fast compiles functions of a lowered program to Go closures. Calling such a function needs no interpreter
+// frame. Its arithmetic, comparisons and type assertions need neither reflection nor allocation. Unsupported functions
+// run in the interpreter, yaegi.
 //
 // The input is the code that package lower generates, not the user's source. That code already fixes the order of
 // evaluation. It also contains the position marks, the interrupt checks and the calls that raise Go's run-time errors.
 // A function therefore behaves the same here as in the interpreter. All variables in lowered code have distinct names,
 // and a variable whose address is taken is allocated with new.
 //
-// A function is not supported if it uses channels, complex arithmetic or a frame of deferred calls,
-// or if it names an unsupported function or itself, directly or indirectly. Recursion by name
-// therefore stays with the interpreter, and overflows the stack at the interpreter's depth.
+// A function is unsupported if it uses channels, complex arithmetic or defer. It is also unsupported if it refers by
+// name to itself or to an unsupported function, directly or indirectly. Such recursion therefore runs in the
+// interpreter, and overflows the stack at the same depth as it does without this package.
 package fast
 
 import (
@@ -25,7 +25,7 @@ type Program struct {
 	// Values are the types, constants, variables and functions that lowered code can refer to.
 	Values map[string]reflect.Value
 	Host   *host.Host
-	// Unwind is called with the name of each function that a panic passes, innermost first.
+	// Unwind is called with the name of each function that a panic unwinds, innermost first.
 	Unwind func(name string)
 }
 
@@ -49,7 +49,7 @@ func Extract(file *ast.File, p Program) map[string]reflect.Value {
 	return out
 }
 
-// unit is a program while it is compiled.
+// unit holds the state of the compilation of a program.
 type unit struct {
 	Program
 	decls map[string]*ast.FuncDecl
@@ -59,17 +59,17 @@ type unit struct {
 // unsupported is the panic that abandons the compilation of a function.
 type unsupported struct{}
 
-// need abandons the compilation of the current function unless ok is true.
-func need(ok bool) {
+// require abandons the compilation of the current function unless ok is true.
+func require(ok bool) {
 	if !ok {
 		panic(unsupported{})
 	}
 }
 
-// The function "as" asserts that x has type T. If x does not, the compilation of the current function is abandoned.
-func as[T any](x any) T {
+// requireType returns x.(T). If x has another type, it abandons the compilation of the current function.
+func requireType[T any](x any) T {
 	t, ok := x.(T)
-	need(ok)
+	require(ok)
 	return t
 }
 
@@ -102,14 +102,14 @@ type compiler struct {
 	end    *label
 }
 
-// maxValues is the most parameters and results that reflect.FuncOf accepts.
+// maxValues is the maximum total number of parameters and results that reflect.FuncOf accepts.
 const maxValues = 128
 
 func (c *compiler) declaration(d *ast.FuncDecl) {
 	in, out := c.types(d.Type.Params), c.types(d.Type.Results)
-	need(len(in)+len(out) <= maxValues)
+	require(len(in)+len(out) <= maxValues)
 	fn, typ := c.fn, reflect.FuncOf(in, out, false)
-	prologue, lit := madeLiteral(d.Body.List)
+	prologue, lit := splitMaker(d.Body.List)
 	if lit == nil {
 		c.body(typ, d.Type, d.Body.List)
 		fn.value = closure{fn: fn}.funcValue()
@@ -124,9 +124,10 @@ func (c *compiler) declaration(d *ast.FuncDecl) {
 	})
 }
 
-// madeLiteral recognizes a maker: a function that receives the captured variables of a function
-// literal and ends with "fn := func..." and "return fn". The literal is nil for other functions.
-func madeLiteral(body []ast.Stmt) (prologue []ast.Stmt, lit *ast.FuncLit) {
+// splitMaker splits the body of a maker into its prologue and its function literal. A maker is a generated function
+// that creates a closure: it takes the captured variables as parameters, and ends with "fn := func..." and "return fn".
+// For other functions, the returned literal is nil.
+func splitMaker(body []ast.Stmt) (prologue []ast.Stmt, lit *ast.FuncLit) {
 	n := len(body) - 2
 	if n < 0 {
 		return nil, nil
@@ -147,22 +148,22 @@ func (c *compiler) body(typ reflect.Type, header *ast.FuncType, body []ast.Stmt)
 		fn.send = append(fn.send, detached(result))
 	}
 	c.stmts(body)
-	c.land(c.end)
+	c.bindLabel(c.end)
 }
 
 // parameters declares the parameters of a function, and returns the steps that set them from frame.values.
 func (c *compiler) parameters(typ reflect.Type, header *ast.FuncType) (params []expr, receive []step) {
 	for i, field := range header.Params.List {
-		need(len(field.Names) == 1)
+		require(len(field.Names) == 1)
 		p := c.declare(field.Names[0], typ.In(i))
-		params, receive = append(params, p), append(receive, p.set(passed(p.typ, i)))
+		params, receive = append(params, p), append(receive, p.set(passedValue(p.typ, i)))
 	}
 	return params, receive
 }
 
 func (c *compiler) declare(id *ast.Ident, t reflect.Type) expr {
 	_, shadows := c.vars[id.Name]
-	need(!shadows)
+	require(!shadows)
 	c.vars[id.Name] = c.variable(t)
 	return c.vars[id.Name]
 }
@@ -177,8 +178,8 @@ func (c *compiler) types(list *ast.FieldList) (out []reflect.Type) {
 }
 
 func (c *compiler) typ(e ast.Expr) reflect.Type {
-	t := c.typeNamed(as[*ast.Ident](e).Name)
-	need(t != nil)
+	t := c.typeNamed(requireType[*ast.Ident](e).Name)
+	require(t != nil)
 	return t
 }
 

@@ -10,17 +10,16 @@ type frame struct {
 	nums  []int64
 	strs  []string
 	boxes []any
-	refs  []reflect.Value // addressable, and allocated with the frame
+	refs  []reflect.Value // variables of all other types; addressable, and allocated with the frame
 
-	values []reflect.Value // the arguments or results that reflection has just passed
+	values []reflect.Value // the arguments or results of the latest call through reflection
 	peer   *frame          // the caller's frame when passing arguments, the callee's when passing results
 }
 
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction is either a step or a conditional jump. If it has no step, it jumps to its label unless its condition is
-// true.
+// instruction is either a step or a jump. A jump is taken if its condition is nil or evaluates to false.
 type instruction struct {
 	do     step
 	unless func(*frame) int64
@@ -30,11 +29,11 @@ type instruction struct {
 // label is the index of an instruction.
 type label struct{ pc int }
 
-// function is a compiled function. For a maker (see madeLiteral), all fields except value describe
-// the function literal.
+// function is a compiled function. If the function creates a closure (see splitMaker), the value field is the creating
+// function, and the other fields describe the function literal.
 type function struct {
 	name   string
-	value  reflect.Value // the value of the name in lowered code
+	value  reflect.Value // the function value that lowered code gets when it refers to the name
 	typ    reflect.Type
 	maker  bool
 	code   []instruction
@@ -44,7 +43,7 @@ type function struct {
 	// The capture steps copy frame.values to the captured variables. The receive steps copy frame.values to the
 	// parameters.
 	capture, receive []step
-	send             []func(*frame) reflect.Value // copy the results out of the frame
+	send             []func(*frame) reflect.Value // each function copies one result out of the frame
 
 	nums, strs, boxes int // the number of slots of each kind in a frame
 	refs              []reflect.Type
@@ -106,7 +105,7 @@ type closure struct {
 	captured []reflect.Value
 }
 
-// enter returns a frame in which only the parameters remain to be set.
+// enter acquires a frame and copies the captured variables into it. The caller must then set the parameters.
 func (c closure) enter() *frame {
 	f := c.fn.acquire()
 	f.values = c.captured

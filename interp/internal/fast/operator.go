@@ -9,15 +9,15 @@ import (
 func binary(op token.Token, x, y expr) expr {
 	t, a, b := x.typ, x.num, y.num
 	if op == token.SHL || op == token.SHR {
-		need(integer(t) && integer(y.typ))
-		return wrapped(t, shift(op, signed(t), a, b))
+		require(integer(t) && integer(y.typ))
+		return truncateInt(t, shift(op, signed(t), a, b))
 	}
-	need(t == y.typ)
+	require(t == y.typ)
 	switch op {
 	case token.LAND:
-		return expr{typ: t, num: func(f *frame) int64 { return truth(a(f) != 0 && b(f) != 0) }}
+		return expr{typ: t, num: func(f *frame) int64 { return boolToInt(a(f) != 0 && b(f) != 0) }}
 	case token.LOR:
-		return expr{typ: t, num: func(f *frame) int64 { return truth(a(f) != 0 || b(f) != 0) }}
+		return expr{typ: t, num: func(f *frame) int64 { return boolToInt(a(f) != 0 || b(f) != 0) }}
 	case token.EQL, token.NEQ, token.LSS, token.LEQ, token.GTR, token.GEQ:
 		return expr{typ: boolType, num: comparison(op, x, y)}
 	}
@@ -26,14 +26,14 @@ func binary(op token.Token, x, y expr) expr {
 		a, b := x.str, y.str
 		return expr{typ: t, str: func(f *frame) string { return a(f) + b(f) }}
 	case floating(t):
-		return rounded(t, arithmetic(op, floats(x), floats(y)))
+		return roundFloat(t, arithmetic(op, floats(x), floats(y)))
 	case unsigned(t) && op == token.QUO:
-		return wrapped(t, func(f *frame) int64 { return int64(uint64(a(f)) / uint64(b(f))) })
+		return truncateInt(t, func(f *frame) int64 { return int64(uint64(a(f)) / uint64(b(f))) })
 	case unsigned(t) && op == token.REM:
-		return wrapped(t, func(f *frame) int64 { return int64(uint64(a(f)) % uint64(b(f))) })
+		return truncateInt(t, func(f *frame) int64 { return int64(uint64(a(f)) % uint64(b(f))) })
 	}
-	need(integer(t))
-	return wrapped(t, integerArithmetic(op, a, b))
+	require(integer(t))
+	return truncateInt(t, integerArithmetic(op, a, b))
 }
 
 func arithmetic[T int64 | float64](op token.Token, a, b func(*frame) T) func(*frame) T {
@@ -45,7 +45,7 @@ func arithmetic[T int64 | float64](op token.Token, a, b func(*frame) T) func(*fr
 	case token.MUL:
 		return func(f *frame) T { return a(f) * b(f) }
 	}
-	need(op == token.QUO)
+	require(op == token.QUO)
 	return func(f *frame) T { return a(f) / b(f) }
 }
 
@@ -87,25 +87,25 @@ func comparison(op token.Token, x, y expr) func(*frame) int64 {
 	case x.num != nil:
 		return compare(op, x.num, y.num)
 	}
-	need(x.typ.Kind() == reflect.Pointer)
+	require(x.typ.Kind() == reflect.Pointer)
 	a, b, equal := x.ref, y.ref, op == token.EQL
-	return func(f *frame) int64 { return truth((a(f).UnsafePointer() == b(f).UnsafePointer()) == equal) }
+	return func(f *frame) int64 { return boolToInt((a(f).UnsafePointer() == b(f).UnsafePointer()) == equal) }
 }
 
 func compare[T cmp.Ordered](op token.Token, a, b func(*frame) T) func(*frame) int64 {
 	switch op {
 	case token.EQL:
-		return func(f *frame) int64 { return truth(a(f) == b(f)) }
+		return func(f *frame) int64 { return boolToInt(a(f) == b(f)) }
 	case token.NEQ:
-		return func(f *frame) int64 { return truth(a(f) != b(f)) }
+		return func(f *frame) int64 { return boolToInt(a(f) != b(f)) }
 	case token.LSS:
-		return func(f *frame) int64 { return truth(a(f) < b(f)) }
+		return func(f *frame) int64 { return boolToInt(a(f) < b(f)) }
 	case token.LEQ:
-		return func(f *frame) int64 { return truth(a(f) <= b(f)) }
+		return func(f *frame) int64 { return boolToInt(a(f) <= b(f)) }
 	case token.GTR:
-		return func(f *frame) int64 { return truth(a(f) > b(f)) }
+		return func(f *frame) int64 { return boolToInt(a(f) > b(f)) }
 	}
-	return func(f *frame) int64 { return truth(a(f) >= b(f)) }
+	return func(f *frame) int64 { return boolToInt(a(f) >= b(f)) }
 }
 
 // nilTest compiles x == nil if the equal argument is true, and otherwise x != nil.
@@ -113,9 +113,9 @@ func nilTest(x expr, equal bool) expr {
 	box, ref := x.box, x.ref
 	switch x.typ.Kind() {
 	case reflect.Interface:
-		return expr{typ: boolType, num: func(f *frame) int64 { return truth((box(f) == nil) == equal) }}
+		return expr{typ: boolType, num: func(f *frame) int64 { return boolToInt((box(f) == nil) == equal) }}
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Func, reflect.Chan:
-		return expr{typ: boolType, num: func(f *frame) int64 { return truth(ref(f).IsNil() == equal) }}
+		return expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(ref(f).IsNil() == equal) }}
 	}
 	panic(unsupported{})
 }
@@ -128,35 +128,35 @@ func unary(op token.Token, x expr) expr {
 	case op == token.NOT:
 		return expr{typ: t, num: func(f *frame) int64 { return a(f) ^ 1 }}
 	case op == token.XOR:
-		return wrapped(t, func(f *frame) int64 { return ^a(f) })
+		return truncateInt(t, func(f *frame) int64 { return ^a(f) })
 	case op == token.SUB && floating(t):
 		return expr{typ: t, num: func(f *frame) int64 { return bits(-float(a(f))) }}
 	}
-	need(op == token.SUB && integer(t))
-	return wrapped(t, func(f *frame) int64 { return -a(f) })
+	require(op == token.SUB && integer(t))
+	return truncateInt(t, func(f *frame) int64 { return -a(f) })
 }
 
 func (c *compiler) conversion(x expr, t reflect.Type) expr {
 	from, a := x.typ, x.num
 	switch {
 	case integer(from) && integer(t):
-		return wrapped(t, a)
+		return truncateInt(t, a)
 	case floating(from) && floating(t):
-		return rounded(t, floats(x))
+		return roundFloat(t, floats(x))
 	case floating(from) && signed(t):
-		return wrapped(t, func(f *frame) int64 { return int64(float(a(f))) })
+		return truncateInt(t, func(f *frame) int64 { return int64(float(a(f))) })
 	case signed(from) && t.Kind() == reflect.Float64:
 		return expr{typ: t, num: func(f *frame) int64 { return bits(float64(a(f))) }}
 	case x.str != nil && t.Kind() == reflect.String:
 		return expr{typ: t, str: x.str}
 	}
-	need(from.ConvertibleTo(t))
+	require(from.ConvertibleTo(t))
 	ref := c.reflected(x)
 	return load(t, func(f *frame) reflect.Value { return ref(f).Convert(t) })
 }
 
-// wrapped truncates a result to the size of the integer type t.
-func wrapped(t reflect.Type, a func(*frame) int64) expr {
+// truncateInt truncates a result to the size of the integer type t.
+func truncateInt(t reflect.Type, a func(*frame) int64) expr {
 	switch n := uint(64 - t.Bits()); {
 	case n == 0:
 		return expr{typ: t, num: a}
@@ -167,8 +167,8 @@ func wrapped(t reflect.Type, a func(*frame) int64) expr {
 	}
 }
 
-// rounded rounds a result to the precision of the floating-point type t.
-func rounded(t reflect.Type, a func(*frame) float64) expr {
+// roundFloat rounds a result to the precision of the floating-point type t.
+func roundFloat(t reflect.Type, a func(*frame) float64) expr {
 	if t.Kind() == reflect.Float32 {
 		return expr{typ: t, num: func(f *frame) int64 { return bits(float64(float32(a(f)))) }}
 	}

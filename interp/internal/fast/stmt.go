@@ -19,8 +19,8 @@ func (c *compiler) jump(to *label, unless func(*frame) int64) {
 	c.fn.code = append(c.fn.code, instruction{unless: unless, to: to})
 }
 
-// land places a label at the next instruction.
-func (c *compiler) land(l *label) { l.pc = len(c.fn.code) }
+// bindLabel makes a label point to the next instruction that is emitted.
+func (c *compiler) bindLabel(l *label) { l.pc = len(c.fn.code) }
 
 func (c *compiler) label(id *ast.Ident) *label {
 	if c.labels[id.Name] == nil {
@@ -30,8 +30,8 @@ func (c *compiler) label(id *ast.Ident) *label {
 }
 
 func (c *compiler) store(to, x expr) {
-	need(to.set != nil)
-	c.emit(to.set(c.fit(x, to.typ)))
+	require(to.set != nil)
+	c.emit(to.set(c.coerce(x, to.typ)))
 }
 
 func (c *compiler) stmts(list []ast.Stmt) {
@@ -46,36 +46,36 @@ func (c *compiler) stmt(s ast.Stmt) {
 	case *ast.BlockStmt:
 		c.stmts(s.List)
 	case *ast.ExprStmt:
-		do, results := c.call(as[*ast.CallExpr](s.X))
+		do, results := c.call(requireType[*ast.CallExpr](s.X))
 		if do == nil {
 			do = c.variable(results[0].typ).set(results[0])
 		}
 		c.emit(do)
 	case *ast.DeclStmt:
-		c.varSpec(as[*ast.ValueSpec](as[*ast.GenDecl](s.Decl).Specs[0]))
+		c.varSpec(requireType[*ast.ValueSpec](requireType[*ast.GenDecl](s.Decl).Specs[0]))
 	case *ast.AssignStmt:
 		c.assignStmt(s)
 	case *ast.IncDecStmt:
 		c.increment(c.expr(s.X), s.Tok)
 	case *ast.IfStmt:
 		c.stmt(s.Init)
-		c.choose(c.expr(s.Cond), func() { c.stmt(s.Body) }, func() { c.stmt(s.Else) })
+		c.emitIf(c.expr(s.Cond), func() { c.stmt(s.Body) }, func() { c.stmt(s.Else) })
 	case *ast.ForStmt:
 		c.stmt(s.Init)
 		cond := constant(reflect.ValueOf(true))
 		if s.Cond != nil {
 			cond = c.expr(s.Cond)
 		}
-		c.repeat(cond, func() { c.stmt(s.Body) }, func() { c.stmt(s.Post) })
+		c.emitLoop(cond, func() { c.stmt(s.Body) }, func() { c.stmt(s.Post) })
 	case *ast.RangeStmt:
 		c.rangeStmt(s)
 	case *ast.LabeledStmt:
-		c.land(c.label(s.Label))
+		c.bindLabel(c.label(s.Label))
 		c.stmt(s.Stmt)
 	case *ast.BranchStmt:
 		c.branch(s)
 	case *ast.ReturnStmt:
-		need(len(s.Results) == len(c.fn.results))
+		require(len(s.Results) == len(c.fn.results))
 		for i, e := range s.Results {
 			c.store(c.fn.results[i], c.expr(e))
 		}
@@ -86,7 +86,7 @@ func (c *compiler) stmt(s ast.Stmt) {
 }
 
 func (c *compiler) varSpec(s *ast.ValueSpec) {
-	need(len(s.Names) == 1)
+	require(len(s.Names) == 1)
 	v := c.declare(s.Names[0], c.typ(s.Type))
 	if len(s.Values) == 0 {
 		c.store(v, constant(reflect.Zero(v.typ)))
@@ -96,14 +96,14 @@ func (c *compiler) varSpec(s *ast.ValueSpec) {
 }
 
 func (c *compiler) assignStmt(s *ast.AssignStmt) {
-	need(len(s.Rhs) == 1 && (s.Tok == token.DEFINE || s.Tok == token.ASSIGN))
+	require(len(s.Rhs) == 1 && (s.Tok == token.DEFINE || s.Tok == token.ASSIGN))
 	if isName(s.Lhs[0], "Pos") {
-		cell, mark := c.Host.Cell, as[host.Cell](c.expr(s.Rhs[0]).known.Interface())
+		cell, mark := c.Host.Cell, requireType[host.Cell](c.expr(s.Rhs[0]).known.Interface())
 		c.emit(func(*frame) { *cell = mark })
 		return
 	}
 	values := c.values(s.Rhs[0], len(s.Lhs))
-	need(len(values) == len(s.Lhs))
+	require(len(values) == len(s.Lhs))
 	for i, lhs := range s.Lhs {
 		c.assign(lhs, s.Tok, values[i])
 	}
@@ -116,7 +116,7 @@ func (c *compiler) assign(lhs ast.Expr, tok token.Token, x expr) {
 	case isName(lhs, "_"):
 		c.store(c.variable(x.typ), x)
 	case tok == token.DEFINE:
-		c.store(c.declare(as[*ast.Ident](lhs), x.typ), x)
+		c.store(c.declare(requireType[*ast.Ident](lhs), x.typ), x)
 	default:
 		c.store(c.expr(lhs), x)
 	}
@@ -138,48 +138,48 @@ func (c *compiler) values(e ast.Expr, n int) []expr {
 		elem, found := c.lookup(c.expr(e.X), e.Index)
 		return []expr{elem, found}
 	}
-	assertion := as[*ast.TypeAssertExpr](e)
+	assertion := requireType[*ast.TypeAssertExpr](e)
 	x, t := c.expr(assertion.X), c.typ(assertion.Type)
 	v, box := c.variable(t), x.box
-	holds := expr{typ: boolType, num: func(f *frame) int64 { return truth(reflect.TypeOf(box(f)) == t) }}
-	c.choose(holds, func() { c.store(v, content(x, t)) }, func() { c.store(v, constant(reflect.Zero(t))) })
+	holds := expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(reflect.TypeOf(box(f)) == t) }}
+	c.emitIf(holds, func() { c.store(v, unbox(x, t)) }, func() { c.store(v, constant(reflect.Zero(t))) })
 	return []expr{v, holds}
 }
 
 func (c *compiler) increment(x expr, tok token.Token) {
-	need(integer(x.typ))
+	require(integer(x.typ))
 	num, delta := x.num, int64(1)
 	if tok == token.DEC {
 		delta = -1
 	}
-	c.store(x, wrapped(x.typ, func(f *frame) int64 { return num(f) + delta }))
+	c.store(x, truncateInt(x.typ, func(f *frame) int64 { return num(f) + delta }))
 }
 
-// choose compiles an if statement. The two function arguments compile its branches.
-func (c *compiler) choose(cond expr, then, otherwise func()) {
-	need(cond.typ.Kind() == reflect.Bool)
+// emitIf compiles an if statement. The two function arguments compile its branches.
+func (c *compiler) emitIf(cond expr, then, otherwise func()) {
+	require(cond.typ.Kind() == reflect.Bool)
 	second, end := &label{}, &label{}
 	c.jump(second, cond.num)
 	then()
 	c.jump(end, nil)
-	c.land(second)
+	c.bindLabel(second)
 	otherwise()
-	c.land(end)
+	c.bindLabel(end)
 }
 
-// repeat compiles a loop. The two function arguments compile its body and its post statement.
-func (c *compiler) repeat(cond expr, body, post func()) {
-	need(cond.typ.Kind() == reflect.Bool)
+// emitLoop compiles a loop. The two function arguments compile its body and its post statement.
+func (c *compiler) emitLoop(cond expr, body, post func()) {
+	require(cond.typ.Kind() == reflect.Bool)
 	top, l := &label{}, loop{&label{}, &label{}}
-	c.land(top)
+	c.bindLabel(top)
 	c.jump(l.exit, cond.num)
 	c.loops = append(c.loops, l)
 	body()
 	c.loops = c.loops[:len(c.loops)-1]
-	c.land(l.next)
+	c.bindLabel(l.next)
 	post()
 	c.jump(top, nil)
-	c.land(l.exit)
+	c.bindLabel(l.exit)
 }
 
 func (c *compiler) branch(s *ast.BranchStmt) {
@@ -189,7 +189,7 @@ func (c *compiler) branch(s *ast.BranchStmt) {
 	case s.Tok == token.BREAK && s.Label == nil:
 		c.jump(c.loops[len(c.loops)-1].exit, nil)
 	default:
-		need(s.Tok == token.CONTINUE && s.Label == nil)
+		require(s.Tok == token.CONTINUE && s.Label == nil)
 		c.jump(c.loops[len(c.loops)-1].next, nil)
 	}
 }
@@ -208,15 +208,15 @@ func (c *compiler) rangeStmt(s *ast.RangeStmt) {
 		state := c.variable(anyType)
 		c.store(state, expr{typ: anyType, box: func(f *frame) any { return ref(f).MapRange() }})
 		iter := func(f *frame) *reflect.MapIter { return state.box(f).(*reflect.MapIter) }
-		more := expr{typ: boolType, num: func(f *frame) int64 { return truth(iter(f).Next()) }}
+		more := expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(iter(f).Next()) }}
 		key := load(t.Key(), func(f *frame) reflect.Value { return iter(f).Key() })
 		elem := load(t.Elem(), func(f *frame) reflect.Value { return iter(f).Value() })
-		c.repeat(more, func() { body(key, elem) }, func() {})
+		c.emitLoop(more, func() { body(key, elem) }, func() {})
 		return
 	}
-	need(t.Kind() == reflect.Slice || t.Kind() == reflect.Array)
+	require(t.Kind() == reflect.Slice || t.Kind() == reflect.Array)
 	i := c.variable(intType)
 	c.store(i, constant(reflect.ValueOf(0)))
 	elem := load(t.Elem(), func(f *frame) reflect.Value { return ref(f).Index(int(i.num(f))) })
-	c.repeat(binary(token.LSS, i, length(x)), func() { body(i, elem) }, func() { c.increment(i, token.INC) })
+	c.emitLoop(binary(token.LSS, i, length(x)), func() { body(i, elem) }, func() { c.increment(i, token.INC) })
 }

@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// This file connects expressions to compiled Go code of common types without reflection: calls into
-// the program, calls of library functions, and map lookups. Other types take the general paths.
+// This file avoids reflection for common types in three cases: calls from Go into the program, calls of library
+// functions, and map lookups. All other types use reflection.
 
 // getter returns a func(*frame) T that evaluates x, where T is the type of x.
 func getter(x expr) any {
@@ -37,7 +37,7 @@ func setter(v expr) any {
 	i := v.slot
 	switch v.typ {
 	case boolType:
-		return func(f *frame, x bool) { f.nums[i] = truth(x) }
+		return func(f *frame, x bool) { f.nums[i] = boolToInt(x) }
 	case intType:
 		return func(f *frame, x int) { f.nums[i] = int64(x) }
 	case int64Type:
@@ -54,13 +54,13 @@ func setter(v expr) any {
 func fromGetter(get any) expr {
 	switch get := get.(type) {
 	case func(*frame) bool:
-		return expr{typ: boolType, num: func(f *frame) int64 { return truth(get(f)) }}
+		return expr{typ: boolType, num: func(f *frame) int64 { return boolToInt(get(f)) }}
 	case func(*frame) int:
 		return expr{typ: intType, num: func(f *frame) int64 { return int64(get(f)) }}
 	case func(*frame) int64:
 		return expr{typ: int64Type, num: get}
 	case func(*frame) float64:
-		return rounded(float64Type, get)
+		return roundFloat(float64Type, get)
 	case func(*frame) string:
 		return expr{typ: stringType, str: get}
 	case func(*frame) error:
@@ -69,10 +69,11 @@ func fromGetter(get any) expr {
 	return expr{typ: anyType, box: get.(func(*frame) any)}
 }
 
-// entryTable maps a signature to the function that wraps a closure in a Go function of that signature.
+// entryTable maps a function type to an adapter. The adapter wraps a closure in an ordinary Go function of that type.
 type entryTable map[reflect.Type]func(closure) any
 
-// entries has the signatures of scalar types that dataflow calls without reflection.
+// entries returns the adapters for the function types that dataflow calls without reflection. These functions have one
+// or two scalar parameters.
 var entries = sync.OnceValue(func() entryTable {
 	t := entryTable{}
 	for _, add := range []func(entryTable){
@@ -140,8 +141,8 @@ func two[A, B, R any](t entryTable) {
 	t[reflect.TypeFor[func(A, B) R]()], t[reflect.TypeFor[func(A, B) (R, error)]()] = entry, entry
 }
 
-// typedCall compiles the call of a function with a signature that is common in the host, or in packages
-// such as strings, strconv, math and fmt.
+// typedCall compiles a call without reflection, and reports whether it supports the signature of fn. It supports the
+// signatures that are common in packages such as host, strings, strconv, math and fmt.
 func (c *compiler) typedCall(fn any, args []expr) (result expr, ok bool) {
 	switch fn := fn.(type) {
 	case func(string) string:
@@ -184,7 +185,7 @@ func (c *compiler) typedCall(fn any, args []expr) (result expr, ok bool) {
 }
 
 func argument[T any](c *compiler, x expr) func(*frame) T {
-	return get[T](c.fit(x, reflect.TypeFor[T]()))
+	return get[T](c.coerce(x, reflect.TypeFor[T]()))
 }
 
 func call1[A, R any](c *compiler, fn func(A) R, args []expr) expr {

@@ -5,8 +5,9 @@ import (
 	"reflect"
 )
 
-// expr is a compiled expression. A number or bool has the num function, a string has str, and an interface has box. All
-// other types have only ref. A value that is stored in memory also has ref, whatever its type.
+// expr is a compiled expression. Its type determines which field evaluates it: num for a number or bool, str for a
+// string, box for an interface, and ref for any other type. If the value is stored in memory, ref is set for every
+// type.
 type expr struct {
 	typ reflect.Type
 	num func(*frame) int64 // a bool as 0 or 1, an integer extended to 64 bits, or the bits of a float64
@@ -14,10 +15,11 @@ type expr struct {
 	box func(*frame) any // the content of an interface
 	ref func(*frame) reflect.Value
 
-	set    func(x expr) step // compiles an assignment of x, which has type typ; nil if not assignable
-	slot   int               // the index of a variable in the frame
-	shared bool              // the value is stored outside the frame, where a call can change it
-	known  reflect.Value     // the value of a constant
+	// set compiles an assignment of x, which must have type typ. It is nil if the expression is not assignable.
+	set    func(x expr) step
+	slot   int           // the index of a variable in the frame
+	shared bool          // the value is stored outside the frame, where a call can change it
+	known  reflect.Value // the value of a constant
 }
 
 func signed(t reflect.Type) bool   { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Int64 }
@@ -28,19 +30,19 @@ func floating(t reflect.Type) bool { return t.Kind() == reflect.Float32 || t.Kin
 func bits(x float64) int64  { return int64(math.Float64bits(x)) }
 func float(n int64) float64 { return math.Float64frombits(uint64(n)) }
 
-func truth(b bool) int64 {
+func boolToInt(b bool) int64 {
 	if b {
 		return 1
 	}
 	return 0
 }
 
-// load is the expression whose value ref returns.
+// load returns an expression of type t that gets its value by calling ref.
 func load(t reflect.Type, ref func(*frame) reflect.Value) expr {
 	e := expr{typ: t, ref: ref}
 	switch {
 	case t.Kind() == reflect.Bool:
-		e.num = func(f *frame) int64 { return truth(ref(f).Bool()) }
+		e.num = func(f *frame) int64 { return boolToInt(ref(f).Bool()) }
 	case signed(t):
 		e.num = func(f *frame) int64 { return ref(f).Int() }
 	case unsigned(t):
@@ -81,8 +83,8 @@ func storer(x expr) func(*frame, reflect.Value) {
 	return func(f *frame, to reflect.Value) { to.Set(ref(f)) }
 }
 
-// place is an expression that is stored in memory and can be assigned to.
-func place(t reflect.Type, shared bool, ref func(*frame) reflect.Value) expr {
+// lvalue returns an assignable expression for the memory location that ref returns.
+func lvalue(t reflect.Type, shared bool, ref func(*frame) reflect.Value) expr {
 	e := load(t, ref)
 	e.shared = shared
 	e.set = func(x expr) step {
@@ -106,8 +108,8 @@ func constant(v reflect.Value) expr {
 	return e
 }
 
-// passed returns an expression that reads element i of frame.values.
-func passed(t reflect.Type, i int) expr {
+// passedValue returns an expression that reads element i of frame.values.
+func passedValue(t reflect.Type, i int) expr {
 	return load(t, func(f *frame) reflect.Value { return f.values[i] })
 }
 
@@ -131,37 +133,37 @@ func (c *compiler) variable(t reflect.Type) expr {
 		e.slot, e.box = i, func(f *frame) any { return f.boxes[i] }
 		e.set = func(x expr) step { box := x.box; return func(f *frame) { f.boxes[i] = box(f) } }
 	default:
-		i := c.memory(t)
-		return place(t, false, func(f *frame) reflect.Value { return f.refs[i] })
+		i := c.allocRef(t)
+		return lvalue(t, false, func(f *frame) reflect.Value { return f.refs[i] })
 	}
 	return e
 }
 
-// memory reserves an element of frame.refs.
-func (c *compiler) memory(t reflect.Type) int {
+// allocRef reserves an element of frame.refs, and returns its index.
+func (c *compiler) allocRef(t reflect.Type) int {
 	c.fn.refs = append(c.fn.refs, t)
 	return len(c.fn.refs) - 1
 }
 
-// reflected evaluates x to a reflect.Value, which may point into the frame.
+// reflected returns a function that evaluates x to a reflect.Value. That value may point into the frame.
 func (c *compiler) reflected(x expr) func(*frame) reflect.Value {
 	if x.ref != nil {
 		return x.ref
 	}
-	i, store := c.memory(x.typ), storer(x)
+	i, store := c.allocRef(x.typ), storer(x)
 	return func(f *frame) reflect.Value {
 		store(f, f.refs[i])
 		return f.refs[i]
 	}
 }
 
-// reflectedAs is like [compiler.reflected], for a value that reflection will assign to type t.
+// reflectedAs is like [compiler.reflected], but also requires that x is assignable to type t.
 func (c *compiler) reflectedAs(x expr, t reflect.Type) func(*frame) reflect.Value {
-	need(x.typ.AssignableTo(t))
+	require(x.typ.AssignableTo(t))
 	return c.reflected(x)
 }
 
-// detached evaluates x to a reflect.Value that does not point into the frame.
+// detached returns a function that evaluates x to a newly allocated reflect.Value, which can outlive the frame.
 func detached(x expr) func(*frame) reflect.Value {
 	t, store := x.typ, storer(x)
 	return func(f *frame) reflect.Value {
@@ -171,12 +173,12 @@ func detached(x expr) func(*frame) reflect.Value {
 	}
 }
 
-// fit converts x as an assignment to type t does.
-func (c *compiler) fit(x expr, t reflect.Type) expr {
+// coerce applies the implicit conversion that Go performs when x is assigned to a variable of type t.
+func (c *compiler) coerce(x expr, t reflect.Type) expr {
 	if x.typ == t {
 		return x
 	}
-	need(x.typ.AssignableTo(t))
+	require(x.typ.AssignableTo(t))
 	if t.Kind() != reflect.Interface {
 		return x
 	}
@@ -204,8 +206,8 @@ func (c *compiler) fit(x expr, t reflect.Type) expr {
 	return e
 }
 
-// via returns an expression that calls the prepare function, and evaluates x in the resulting frame.
-func via(prepare func(*frame) *frame, x expr) expr {
+// inFrame returns an expression that calls the prepare function, and evaluates x in the resulting frame.
+func inFrame(prepare func(*frame) *frame, x expr) expr {
 	e, num, str, box, ref := expr{typ: x.typ}, x.num, x.str, x.box, x.ref
 	if num != nil {
 		e.num = func(f *frame) int64 { return num(prepare(f)) }

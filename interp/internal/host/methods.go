@@ -8,17 +8,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/made"
 )
 
-// Table has the methods of one type of the program that compiled code may call.
+// Table describes one of the program's types. It lists the methods that compiled code may call on that type.
 type Table struct {
 	Type    reflect.Type
 	Methods []Method
 }
 
-// Method is an entry of a Table. The program registers the implementation at startup. Its first
-// parameter is the receiver, as an any.
+// Method is an entry of a Table. The program registers the method's implementation at startup. The implementation takes
+// the receiver as a first parameter of type any.
 type Method struct {
 	Name string
-	Type reflect.Type // without the receiver
+	Type reflect.Type // the signature without the receiver
 	fn   any
 }
 
@@ -40,7 +40,8 @@ func (h *Host) Methods(table int) []made.Method {
 // reflection.
 func (h *Host) bridge(t reflect.Type, m *Method) any {
 	switch m.Type {
-	case reflect.TypeFor[func() string](): // fmt recovers and prints a panic in such a method
+	// Use rethrow for methods such as String and Format, because fmt recovers their panics and prints the panic value.
+	case reflect.TypeFor[func() string]():
 		return func(p unsafe.Pointer) string {
 			defer h.rethrow()
 			return m.fn.(func(any) string)(made.Receiver(t, p))
@@ -81,7 +82,7 @@ func (h *Host) bridge(t reflect.Type, m *Method) any {
 	}).Interface()
 }
 
-// rethrow gives a panic the text that Go would print.
+// rethrow, when deferred, replaces the value of a panic with one that prints the same text as in compiled Go.
 func (h *Host) rethrow() {
 	if r := recover(); r != nil {
 		panic(h.catch(r))

@@ -10,11 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 )
 
-// clock returns the replacement of a function that waits or reads the time, or nil. See runenv.Sleep.
+// clock returns the replacement for a library function that waits or reads the time, such as time.Sleep. It returns nil
+// for other symbols. The replacements support simulated time (see runenv.Sleep).
 func (l *linker) clock(s lower.Sym) any {
 	switch s.Path + "." + s.Name {
 	case "time.Sleep":
-		alone := l.alone()
+		alone := l.aloneFunc()
 		return func(d time.Duration) { runenv.Sleep(d, alone()) }
 	case "time.Now":
 		return runenv.Now
@@ -34,25 +35,26 @@ func (l *linker) clock(s lower.Sym) any {
 	return nil
 }
 
-// The method "alone" returns a function that reports whether the program has no other goroutines or timers. In that
-// case, nothing can happen in the program while it waits.
-func (l *linker) alone() func() bool {
+// aloneFunc returns a function that reports whether the program has no other goroutines or timers. In that case, a wait
+// can be skipped, because nothing can happen in the program meanwhile.
+func (l *linker) aloneFunc() func() bool {
 	if slices.ContainsFunc(l.unit.Syms, needsRealTime) {
 		return func() bool { return false }
 	}
 	return l.host.Alone
 }
 
-// needsRealTime reports whether a symbol starts something that runs outside the program's goroutines.
+// needsRealTime reports whether a symbol starts a timer or callback that runs outside the program's goroutines, such as
+// time.NewTicker.
 func needsRealTime(s lower.Sym) bool {
 	return s.Name == "AfterFunc" ||
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)
 }
 
-// blocking returns two functions. The first is the host's Select. The second is called before a receive from a channel
-// that may belong to a timeout. Both advance simulated time instead of waiting for the timeout.
+// blocking returns two hooks for blocking channel operations. The first wraps host.Select. The second is called before
+// a receive from a channel that may signal a timeout. Both advance simulated time instead of waiting for the timeout.
 func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), await func(any)) {
-	alone := l.alone()
+	alone := l.aloneFunc()
 	sel = func(hasDefault bool, kinds string, args ...any) (i int, v any, ok bool) {
 		if i = -1; !hasDefault && alone() {
 			runenv.Await(args, func() bool {

@@ -10,17 +10,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/made"
 )
 
-// Kept is the state shared by the successive programs of a session. A declaration yields the same
-// type or variable in each program, so that values survive from one to the next.
+// Kept is the state shared by the successive programs of a REPL session. A declaration yields the same type or variable
+// in each program, so that values survive from one input to the next.
 type Kept struct {
 	// ID identifies a package-level object. The ID is the same in all programs that contain the
 	// object's declaration.
 	ID func(types.Object) string
-	// Needs identifies the transitive dependencies of a method. They are part of a type's identity,
-	// because a type keeps the methods that it was created with.
+	// Needs returns a string that identifies the transitive dependencies of a method. The string is part of the
+	// receiver type's identity. The methods of a run-time type cannot be replaced, so a changed dependency requires a
+	// new type.
 	Needs func(*types.Func) string
-	// Part is set if the next program has only some of the declarations. The other variables are
-	// then retained.
+	// Part is set if the next program contains only some of the session's declarations. Variables that the program does
+	// not declare are then retained instead of released.
 	Part bool
 
 	types map[string]*made.Type
@@ -33,7 +34,7 @@ type variable struct {
 	layout string
 }
 
-// builder.earlier returns the run-time type that a previous program of the session created for t, or nil.
+// earlier returns the run-time type that a previous program of the session created for t, or nil.
 func (b *builder) earlier(t types.Type) *made.Type {
 	if b.kept == nil {
 		return nil
@@ -47,7 +48,7 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// builder.first records a newly created type, so that later programs of the session can reuse it.
+// first saves m as the newly created run-time type of t, so that later programs of the session can reuse it.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
@@ -103,19 +104,19 @@ func (l *linker) keep(globals []reflect.Value) {
 // Forget releases the variable with the given ID, which is no longer declared.
 func (k *Kept) Forget(id string) { delete(k.vars, id) }
 
-// Fits reports whether the storage that an earlier program allocated for v, if any, matches v's
-// current type.
+// Fits reports whether v can reuse its storage from an earlier program, which requires an unchanged type. It also
+// returns true if v has no storage yet.
 func (k *Kept) Fits(v *types.Var) bool {
 	old, known := k.vars[k.ID(v)]
 	layout, ok := k.identity(v.Type(), false)
 	return !known || ok && layout == old.layout
 }
 
-// identity returns a string that is equal for two types only if they consist of the same
-// declarations. If methods is set, their methods must also be identical. ok is false for a type
-// that is declared inside a function.
+// identity returns a key for type t. Two types have the same key only if they are built from the same declarations. If
+// the methods argument is true, the key also covers their methods. The second result is false if t involves a type that
+// is declared inside a function.
 func (k *Kept) identity(t types.Type, methods bool) (id string, ok bool) {
-	s := &speller{kept: k, methods: methods, seen: map[*types.TypeName]bool{}, ok: true}
+	s := &keyWriter{kept: k, methods: methods, seen: map[*types.TypeName]bool{}, ok: true}
 	s.write(t)
 	for len(s.later) > 0 && s.ok {
 		n := s.later[0]
@@ -135,7 +136,7 @@ func (k *Kept) identity(t types.Type, methods bool) (id string, ok bool) {
 	return s.b.String(), s.ok
 }
 
-type speller struct {
+type keyWriter struct {
 	kept    *Kept
 	methods bool
 	b       strings.Builder
@@ -144,7 +145,7 @@ type speller struct {
 	ok      bool
 }
 
-func (s *speller) write(t types.Type) {
+func (s *keyWriter) write(t types.Type) {
 	switch t := types.Unalias(t).(type) {
 	case *types.Named:
 		s.named(t)
@@ -184,7 +185,7 @@ func (s *speller) write(t types.Type) {
 	}
 }
 
-func (s *speller) all(what string, parts ...types.Type) {
+func (s *keyWriter) all(what string, parts ...types.Type) {
 	s.b.WriteString(what + "(")
 	for _, p := range parts {
 		s.write(p)
@@ -193,7 +194,7 @@ func (s *speller) all(what string, parts ...types.Type) {
 	s.b.WriteByte(')')
 }
 
-func (s *speller) tuple(t *types.Tuple) {
+func (s *keyWriter) tuple(t *types.Tuple) {
 	s.b.WriteByte('(')
 	for v := range t.Variables() {
 		s.write(v.Type())
@@ -202,10 +203,10 @@ func (s *speller) tuple(t *types.Tuple) {
 	s.b.WriteByte(')')
 }
 
-func (s *speller) named(t *types.Named) {
+func (s *keyWriter) named(t *types.Named) {
 	o := t.Obj()
 	if o.Pkg() != nil && o.Parent() != o.Pkg().Scope() {
-		s.ok = false // the name may not be unique
+		s.ok = false // a type declared inside a function may not have a unique name
 		return
 	}
 	s.b.WriteString(s.kept.ID(o))

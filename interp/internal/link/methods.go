@@ -95,8 +95,8 @@ func partsOf(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn returns the program's interface types among the fields, keys or elements of t, or
-// nil if there are none.
+// interfacesIn returns one entry for each part of t (see partsOf). The entry is set if the part is one of the program's
+// interface types. The result is nil if there is no such part.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := partsOf(t)
 	out := make([]host.Interface, len(parts))

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 )
 
-// declareTypes registers the program's types with the engine, together with the places where they contain one of the
-// program's interfaces. The engine needs this to store a record in such an interface, because reflection sees the
-// interface only as any.
+// declareTypes registers the program's types with the engine. It also declares which of their fields, elements and
+// parameters have one of the program's interface types. Reflection sees these interfaces only as any, but the engine
+// needs the real interface to store a record in it.
 func (l *linker) declareTypes() {
 	var concrete []*types.Named
 	for _, n := range l.unit.Named {
@@ -40,7 +40,8 @@ func (l *linker) declareTypes() {
 	}
 }
 
-// convertedParts returns the parts of a type in the order that value.DeclareInterfaces expects.
+// convertedParts returns the component types of t, such as its fields or parameters, in the order that
+// value.DeclareInterfaces expects.
 func convertedParts(t types.Type) []types.Type {
 	switch t := t.(type) {
 	case *types.Pointer:
@@ -57,7 +58,8 @@ func convertedParts(t types.Type) []types.Type {
 	return partsOf(t)
 }
 
-// describeInterface describes interface t, given the program's other named types.
+// describeInterface returns the engine's description of interface t, which lists those of the given concrete types that
+// implement t.
 func (l *linker) describeInterface(t types.Type, concrete []*types.Named) *value.Interface {
 	iface := t.Underlying().(*types.Interface)
 	var methods []string

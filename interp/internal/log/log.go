@@ -20,7 +20,7 @@ type Program struct {
 	Place func() (string, int)
 	// Exit ends the program with an error, and does not return.
 	Exit func(error)
-	// Panic is the builtin function.
+	// Panic raises a panic in the program, like the builtin panic.
 	Panic func(any)
 }
 

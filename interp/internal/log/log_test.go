@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Programs are type-checked against the standard log package, so Logger must have the same methods
-// as log.Logger.
+// TestMethods checks that Logger has the same methods as log.Logger, because programs are type-checked against the
+// standard log package.
 func TestMethods(t *testing.T) {
 	ours, theirs := reflect.TypeFor[*Logger](), reflect.TypeFor[*log.Logger]()
 	if ours.NumMethod() != theirs.NumMethod() {

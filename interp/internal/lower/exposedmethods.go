@@ -4,8 +4,8 @@ import (
 	"go/types"
 )
 
-// wellKnown lists the methods that compiled code looks for through interfaces that the program may
-// not import.
+// wellKnown lists methods that library code detects with type assertions, such as String in fmt. They must be callable
+// even if the program does not import the package that declares the interface.
 var wellKnown = []string{
 	"Error", "Unwrap", "Is", "As", "Timeout", "Temporary",
 	"String", "GoString", "Format", "Scan",
@@ -14,10 +14,12 @@ var wellKnown = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted returns a function that reports whether compiled code may call a method with a given name. These are the
-// methods of the interfaces that compiled code knows.
+// wanted returns a predicate that reports whether compiled code may call a method with a given name. Normally, compiled
+// code can call only the methods of the interfaces that it knows.
 func (l *lowerer) wanted() func(string) bool {
-	byName := l.cfg.Ran != nil // templates and later programs can call any method
+	// Expose all methods in a REPL session (Ran is set), because later inputs can call any of them. Templates can also
+	// call any method by name.
+	byName := l.cfg.Ran != nil
 	for _, p := range l.main.Types.Imports() {
 		byName = byName || p.Path() == "text/template" || p.Path() == "html/template"
 	}

@@ -52,10 +52,10 @@ type abiField struct {
 type abiMap struct {
 	abiType
 	key, elem *abiType
-	// The remaining fields differ between Go versions.
+	// The remaining fields are omitted, because they differ between Go versions.
 }
 
-// abiUncommon follows the kind-specific part of a descriptor.
+// abiUncommon locates a type's method table. In a descriptor, it follows the kind-specific fields.
 type abiUncommon struct {
 	pkgPath           int32
 	methods, exported uint16
@@ -77,7 +77,7 @@ func abiOf(t reflect.Type) *abiType {
 	return (*abiType)((*eface)(unsafe.Pointer(&t)).data)
 }
 
-func (d *description) reflect() reflect.Type {
+func (d *descriptor) reflect() reflect.Type {
 	return reflect.TypeOf(*(*any)(unsafe.Pointer(&eface{typ: d.abiType})))
 }
 
@@ -117,9 +117,9 @@ var kept struct {
 	all []any
 }
 
-// keep keeps x alive. It is needed for objects that only a descriptor points to, because the
-// garbage collector does not scan descriptors.
-func keep(x any) {
+// keepAlive prevents x from ever being garbage collected. It is needed for objects that only a descriptor points to,
+// because the garbage collector does not scan descriptors.
+func keepAlive(x any) {
 	kept.Lock()
 	defer kept.Unlock()
 	kept.all = append(kept.all, x)

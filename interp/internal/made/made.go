@@ -1,7 +1,6 @@
-// Package made creates named types with methods at run time, which package reflect cannot do. It
-// copies the descriptor of an unnamed type from reflect, and adds a name, a pointer type and
-// methods as the compiler would. Compiled code sees no difference, and finds the methods however it
-// receives the value.
+// Package made creates named types with methods at run time, which package reflect cannot do. It copies the descriptor
+// of an unnamed type from reflect, and adds a name, a pointer type and methods as the compiler would. Compiled code
+// treats such a type like any other, and finds its methods regardless of how a value was passed.
 //
 // Like the types that reflect creates, these types are never freed.
 package made
@@ -17,15 +16,15 @@ import (
 // they may refer to the type itself.
 type Type struct {
 	Reflect    reflect.Type
-	value, ptr *description
+	value, ptr *descriptor
 }
 
 // Layout describes a type to create, without its methods.
 type Layout struct {
-	Name  string // as Go prints the type
+	Name  string // the name that %T prints
 	Named bool   // false for a struct type literal
 	Like  reflect.Type
-	// Fields names the fields of a struct. If it is nil, the names in Like are used.
+	// Fields names the fields of a struct. If it is nil, the field names of Layout.Like are used.
 	Fields []Field
 	// Methods and PtrMethods are the maximum sizes of the value and pointer method sets.
 	Methods, PtrMethods int
@@ -41,7 +40,7 @@ type Field struct {
 // Method is a method of a Type.
 type Method struct {
 	Name string
-	Type reflect.Type // without the receiver
+	Type reflect.Type // the signature without the receiver
 	// Func is the implementation. Its first parameter is the receiver's interface data word, as an
 	// unsafe.Pointer. Receiver converts that word to a value.
 	Func any
@@ -49,14 +48,14 @@ type Method struct {
 
 // New creates a type that is distinct from all others, even those with the same name.
 func New(l Layout) *Type {
-	t := &Type{value: describe(l.Like, l.Methods), ptr: describe(reflect.PointerTo(l.Like), l.PtrMethods)}
+	t := &Type{value: newDescriptor(l.Like, l.Methods), ptr: newDescriptor(reflect.PointerTo(l.Like), l.PtrMethods)}
 	hash := uint32(offset(unsafe.Pointer(t.value.abiType)))
-	t.value.called(l.Name, l.Named, hash)
-	t.ptr.called("*"+l.Name, false, hash*16777619^'*')
+	t.value.setName(l.Name, l.Named, hash)
+	t.ptr.setName("*"+l.Name, false, hash*16777619^'*')
 	t.value.ptrToThis = offset(unsafe.Pointer(t.ptr.abiType))
 	(*abiPointer)(unsafe.Pointer(t.ptr.abiType)).elem = t.value.abiType
 	if l.Fields != nil {
-		t.value.fields(l.Like, l.Fields)
+		t.value.setFieldNames(l.Like, l.Fields)
 	}
 	t.Reflect = t.value.reflect()
 	return t
@@ -97,33 +96,34 @@ func (t *Type) SetMethods(value, ptr []Method) error {
 	return t.ptr.setMethods(ptr)
 }
 
-// Receiver converts the data word that a method of t receives back to an interface value of type t.
+// Receiver converts a method's receiver argument, which is an interface data word, to an interface value with the
+// dynamic type t.
 func Receiver(t reflect.Type, word unsafe.Pointer) any {
 	return *(*any)(unsafe.Pointer(&eface{abiOf(t), word}))
 }
 
-// description is a runtime type descriptor, allocated with space for methods.
-type description struct {
+// descriptor is a runtime type descriptor, allocated with space for methods.
+type descriptor struct {
 	*abiType
-	size  uintptr // size of the kind-specific part
-	more  int     // number of parameters and results of a function type
-	count int     // capacity for methods
+	size      uintptr // size of the kind-specific part
+	numParams int     // number of parameters and results of a function type
+	count     int     // capacity for methods
 }
 
-func describe(like reflect.Type, methods int) *description {
+func newDescriptor(like reflect.Type, methods int) *descriptor {
 	sizes, _ := kindSizes()
-	d := &description{size: sizes[like.Kind()], count: methods}
+	d := &descriptor{size: sizes[like.Kind()], count: methods}
 	if d.size == 0 {
 		d.size = unsafe.Sizeof(abiType{})
 	}
 	if like.Kind() == reflect.Func {
-		d.more = like.NumIn() + like.NumOut()
+		d.numParams = like.NumIn() + like.NumOut()
 	}
-	n := d.size + unsafe.Sizeof(abiUncommon{}) + uintptr(d.more)*word + uintptr(methods)*unsafe.Sizeof(abiMethod{})
-	room := make([]uintptr, (n+word-1)/word)
-	d.abiType = (*abiType)(unsafe.Pointer(&room[0]))
-	keep(room)
-	copy(room, unsafe.Slice((*uintptr)(unsafe.Pointer(abiOf(like))), d.size/word))
+	n := d.size + unsafe.Sizeof(abiUncommon{}) + uintptr(d.numParams)*word + uintptr(methods)*unsafe.Sizeof(abiMethod{})
+	buf := make([]uintptr, (n+word-1)/word)
+	d.abiType = (*abiType)(unsafe.Pointer(&buf[0]))
+	keepAlive(buf)
+	copy(buf, unsafe.Slice((*uintptr)(unsafe.Pointer(abiOf(like))), d.size/word))
 	if like.Kind() == reflect.Func {
 		i := 0
 		for p := range like.Ins() {
@@ -140,16 +140,17 @@ func describe(like reflect.Type, methods int) *description {
 	return d
 }
 
-func (d *description) uncommon() *abiUncommon {
+func (d *descriptor) uncommon() *abiUncommon {
 	return (*abiUncommon)(unsafe.Add(unsafe.Pointer(d.abiType), d.size))
 }
 
 // params are the types of a function's parameters and results.
-func (d *description) params() []*abiType {
-	return unsafe.Slice((**abiType)(unsafe.Add(unsafe.Pointer(d.uncommon()), unsafe.Sizeof(abiUncommon{}))), d.more)
+func (d *descriptor) params() []*abiType {
+	first := unsafe.Add(unsafe.Pointer(d.uncommon()), unsafe.Sizeof(abiUncommon{}))
+	return unsafe.Slice((**abiType)(first), d.numParams)
 }
 
-func (d *description) called(name string, named bool, hash uint32) {
+func (d *descriptor) setName(name string, named bool, hash uint32) {
 	d.str = nameOffset(name)
 	d.hash = hash
 	if named {
@@ -159,36 +160,36 @@ func (d *description) called(name string, named bool, hash uint32) {
 	}
 }
 
-// fields gives a struct descriptor its own copy of the field list, with the given names.
-func (d *description) fields(like reflect.Type, names []Field) {
+// setFieldNames gives a struct descriptor its own copy of the field list, with the given names.
+func (d *descriptor) setFieldNames(like reflect.Type, names []Field) {
 	s := (*abiStruct)(unsafe.Pointer(d.abiType))
 	s.fields = slices.Clone(s.fields)
-	keep(s.fields)
+	keepAlive(s.fields)
 	s.pkgPath = nil
 	for i := range s.fields {
 		n := names[i]
 		s.fields[i].name = encodeName(n.Name, string(like.Field(i).Tag), n.Embedded)
-		keep(s.fields[i].name)
+		keepAlive(s.fields[i].name)
 	}
 }
 
-func (d *description) setMethods(ms []Method) error {
+func (d *descriptor) setMethods(ms []Method) error {
 	if len(ms) == 0 {
 		return nil
 	}
 	ms = slices.Clone(ms)
 	slices.SortFunc(ms, func(a, b Method) int { return strings.Compare(a.Name, b.Name) })
 	u := d.uncommon()
-	u.moff = uint32(unsafe.Sizeof(*u) + uintptr(d.more)*word)
-	room := unsafe.Slice((*abiMethod)(unsafe.Add(unsafe.Pointer(u), u.moff)), d.count)
+	u.moff = uint32(unsafe.Sizeof(*u) + uintptr(d.numParams)*word)
+	buf := unsafe.Slice((*abiMethod)(unsafe.Add(unsafe.Pointer(u), u.moff)), d.count)
 	for i, m := range ms {
 		code, err := stub(m.Func)
 		if err != nil {
 			return err
 		}
-		// The entry point that takes the receiver by value stays unset. Reflection needs it only to
-		// call a method obtained from a type rather than from a value.
-		room[i] = abiMethod{name: nameOffset(m.Name), typ: offset(unsafe.Pointer(abiOf(m.Type))),
+		// Leave the "plain" entry point, which takes the receiver by value, unset (-1). Reflection needs it only to
+		// call a method that was obtained from a reflect.Type rather than from a reflect.Value.
+		buf[i] = abiMethod{name: nameOffset(m.Name), typ: offset(unsafe.Pointer(abiOf(m.Type))),
 			code: offset(code), plain: -1}
 	}
 	u.methods, u.exported = uint16(len(ms)), uint16(len(ms))

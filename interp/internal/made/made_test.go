@@ -21,8 +21,8 @@ var underlyingTypes = []reflect.Type{
 	}](), reflect.TypeFor[struct{ A *int }](),
 }
 
-// newStringer creates a type with the layout of like. It has a String method that identifies the
-// receiver, for values and pointers, and a method that is called through reflection.
+// newStringer creates a type with the same layout as the given type. Values and pointers of the new type have a String
+// method that identifies the receiver. A second method is used to test calls through reflection.
 func newStringer(t *testing.T, name string, like reflect.Type) reflect.Type {
 	t.Helper()
 	m := New(Layout{Name: name, Named: true, Like: like, Methods: 2, PtrMethods: 2})
@@ -47,7 +47,7 @@ func newStringer(t *testing.T, name string, like reflect.Type) reflect.Type {
 	return m.Reflect
 }
 
-// The runtime treats a created type like a compiled one.
+// TestMethodsAreFound checks that the runtime finds the methods of a created type, as it does for a compiled type.
 func TestMethodsAreFound(t *testing.T) {
 	for _, like := range underlyingTypes {
 		a, b := newStringer(t, "main.T", like), newStringer(t, "main.T", like)
@@ -86,7 +86,7 @@ func TestMethodsAreFound(t *testing.T) {
 	}
 }
 
-// A type can refer to itself, and its fields have the names that the program declares.
+// TestPartsFollow checks that a created type can refer to itself, and that its fields have the declared names.
 func TestPartsFollow(t *testing.T) {
 	like := reflect.StructOf([]reflect.StructField{{Name: "F0", Type: reflect.TypeFor[*byte](), Tag: `json:"next"`},
 		{Name: "F1", Type: reflect.TypeFor[int]()}})
@@ -122,7 +122,7 @@ func TestPartsFollow(t *testing.T) {
 	}
 }
 
-// Each stub jumps to its own function, and running out of stubs is an error.
+// TestStubs checks that each stub jumps to its own function, and that running out of stubs is an error.
 func TestStubs(t *testing.T) {
 	m := New(Layout{Name: "main.T", Named: true, Like: reflect.TypeFor[int](), Methods: 1})
 	for i := 0; ; i++ {

@@ -8,7 +8,8 @@ import (
 )
 
 // In the runtime's descriptor of a type, the method table follows the kind-specific fields, at an offset that depends
-// on the Go version. This file measures that offset in compiled types: one of each kind, with one method.
+// on the Go version. To measure that offset, this file declares a sample type of each kind with one method, and
+// searches the sample's descriptor for the table.
 
 type (
 	aBool   bool
@@ -48,7 +49,8 @@ var examples = []reflect.Type{
 	reflect.TypeFor[aChan](), reflect.TypeFor[aStruct](), reflect.TypeFor[*aStruct](), reflect.TypeFor[anInterface](),
 }
 
-// kindSizes returns the size of each kind's descriptor, without methods. Other kinds have only an abiType.
+// kindSizes returns the size of each kind's descriptor, excluding the method table. If a kind is missing from the map,
+// its descriptor is a plain abiType.
 var kindSizes = sync.OnceValues(func() (map[reflect.Kind]uintptr, error) {
 	plain := unsafe.Sizeof(abiType{})
 	want := *uncommonAt(abiOf(reflect.TypeFor[aBool]()), plain)

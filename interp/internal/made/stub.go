@@ -7,8 +7,9 @@ import (
 	"unsafe"
 )
 
-// The runtime calls a method by its code address alone, but a closure also needs its context. This package therefore
-// has a fixed number of assembly stubs. Stub n loads function value n from funcs and jumps to it.
+// A method table holds only a code address, but calling a closure also requires its context pointer. The tables
+// therefore point to assembly stubs, of which there is a fixed number. Stub n loads function value n from funcs and
+// jumps to it.
 
 const maxStubs = 16384
 
@@ -23,7 +24,7 @@ var stubbed struct {
 	list []unsafe.Pointer
 }
 
-// errFull says that there are no stubs left.
+// errFull is returned when all stubs are in use.
 var errFull = errors.New("the program's types have more methods than the interpreter supports")
 
 // errProcessor is returned on processors that have no assembly stubs.

@@ -7,9 +7,10 @@ import (
 	"strings"
 )
 
-// Functions is the text of a program of small functions f0, f1, ... like those that dataflow calls. Its
-// variable Cases calls them with extreme values, and Main, the last declaration, prints the outcomes. A
-// statement has at most one operation that can panic, because Go does not define the order of several.
+// Functions returns the source of a program with small functions f0, f1, ... that resemble the functions called from
+// dataflow. The program's variable Cases lists calls of them with extreme values. Main, the last declaration, prints
+// the outcomes. Each statement has at most one operation that can panic, because Go does not define which of several
+// operations would panic first.
 func Functions(name string, seed uint64) string {
 	g := &funcGen{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 4))}}
 	others := []string{"int8", "int16", "int32", "uint", "uint8", "uint16", "uint32", "uint64", "level"}
@@ -81,7 +82,7 @@ func Main() {
 	}
 }`
 
-// extremes lists eight values of a type.
+// extremes returns the source of eight comma-separated values of type t, including its edge cases.
 func extremes(t string) string {
 	switch t {
 	case "float32", "float64":
@@ -102,7 +103,8 @@ func extremes(t string) string {
 	return fmt.Sprintf("0, 1, -1, 2, 7, 64, math.Min%s, math.Max%[1]s", limit)
 }
 
-// funcGen writes functions that have one variable of each basic type T, called vT.
+// funcGen generates functions that have one variable of each basic type. The variables are named after their types:
+// vint, vstring, and so on.
 type funcGen struct {
 	*gen
 	current fn

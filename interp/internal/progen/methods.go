@@ -6,16 +6,17 @@ import (
 	"strings"
 )
 
-// Methods returns a program whose types have methods that compiled code looks for. It passes their
-// values to compiled code directly and through interfaces, fields, slices, maps and pointers.
+// Methods returns the source of a program whose types have methods that library code detects, such as String and
+// MarshalJSON. The program passes values of these types to library code, both directly and inside interfaces, fields,
+// slices, maps and pointers.
 func Methods(name string, seed uint64) string {
-	g := &methods{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 2))}}
+	g := &methodGen{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 2))}}
 	g.p("package %s\n", name)
 	g.p("%s", methodsPrelude)
 	for i := range 4 + g.IntN(4) {
-		g.typ(i)
+		g.declareType(i)
 	}
-	g.ask()
+	g.declareAsk()
 	g.p("func Main() {")
 	g.indent++
 	for i, t := range g.types {
@@ -109,28 +110,28 @@ var sentinel = errors.New("sentinel")
 
 `
 
-// methods generates the program for Methods.
-type methods struct {
+// methodGen generates the program for Methods.
+type methodGen struct {
 	*gen
 	types []methodType
 }
 
 type methodType struct {
 	name, under string
-	fields      []variable // for struct types
+	fields      []variable // empty unless the type is a struct
 	has         map[string]bool
-	ptr         map[string]bool // methods that only pointers have
+	ptr         map[string]bool // the methods with a pointer receiver
 }
 
 var unders = []string{"int", "string", "float64", "bool", "uint8", "[]string", "[]int", "[]byte", "map[string]int",
 	"[2]int", "func() string", "struct", "struct", "struct", "struct"}
 
-// typ declares a type and some methods.
-func (g *methods) typ(i int) {
+// declareType writes the declarations of a type and some of its methods.
+func (g *methodGen) declareType(i int) {
 	t := methodType{name: fmt.Sprintf("T%d", i), under: pick(g.gen, unders),
 		has: map[string]bool{}, ptr: map[string]bool{}}
 	if i > 0 && g.chance(20) {
-		t.under = pick(g.gen, g.types).under // two types with the same underlying type
+		t.under = pick(g.gen, g.types).under // reuse the underlying type of an earlier type
 		if t.under == "struct" {
 			t.under = "[]int"
 		}
@@ -163,7 +164,7 @@ func (g *methods) typ(i int) {
 	g.types = append(g.types, t)
 }
 
-func (g *methods) strct(t *methodType) {
+func (g *methodGen) strct(t *methodType) {
 	g.p("type %s struct {", t.name)
 	for j := range 1 + g.IntN(4) {
 		ft := pick(g.gen, []string{"int", "string", "any", "fmt.Stringer", "error", "time.Duration", "Sized", "[]any",
@@ -231,7 +232,7 @@ var methodTexts = []struct {
 }
 
 // value returns an expression of type t.
-func (g *methods) value(t methodType, depth int) string {
+func (g *methodGen) value(t methodType, depth int) string {
 	switch t.under {
 	case "int", "uint8":
 		return fmt.Sprintf("%s(%d)", t.name, g.IntN(9))
@@ -259,7 +260,7 @@ func (g *methods) value(t methodType, depth int) string {
 	return t.name + "{" + strings.Join(es, ", ") + "}"
 }
 
-func (g *methods) part(t string, depth int) string {
+func (g *methodGen) part(t string, depth int) string {
 	for _, prefix := range []string{"[]", "[1]", "map[string]", "*"} {
 		rest, ok := strings.CutPrefix(t, prefix)
 		if !ok {
@@ -288,11 +289,11 @@ func (g *methods) part(t string, depth int) string {
 	case "any":
 		return g.any(depth)
 	case "fmt.Stringer":
-		return g.with(depth, "String")
+		return g.valueWithMethod(depth, "String")
 	case "error":
-		return g.with(depth, "Error")
+		return g.valueWithMethod(depth, "Error")
 	case "Sized":
-		return g.with(depth, "Size")
+		return g.valueWithMethod(depth, "Size")
 	case "box[int]":
 		return "box[int]{1, 2}"
 	case "holder":
@@ -307,7 +308,7 @@ func (g *methods) part(t string, depth int) string {
 	return ""
 }
 
-func (g *methods) named(name string) (methodType, bool) {
+func (g *methodGen) named(name string) (methodType, bool) {
 	for _, t := range g.types {
 		if t.name == name {
 			return t, true
@@ -317,7 +318,7 @@ func (g *methods) named(name string) (methodType, bool) {
 }
 
 // any returns an expression of a random type.
-func (g *methods) any(depth int) string {
+func (g *methodGen) any(depth int) string {
 	if len(g.types) == 0 || g.chance(20) {
 		return pick(g.gen, []string{"1", `"x"`, "nil", "time.Second", "[]int{1}", "sentinel", "box[string]{}",
 			"Tree{{}, {{}}}", "[]Sized{Tree{}, nil}", "map[Sized]bool{nil: true}", "[]any{Tree{}}", "&Tree{{}}",
@@ -330,8 +331,8 @@ func (g *methods) any(depth int) string {
 	return g.part(pick(g.gen, []string{"", "", "", "[]", "map[string]", "*", "[1]"})+t.name, depth)
 }
 
-// The method "with" returns an expression whose type has the given method, or "" if there is none.
-func (g *methods) with(depth int, method string) string {
+// valueWithMethod returns an expression whose type has the given method, or "" if no type has it.
+func (g *methodGen) valueWithMethod(depth int, method string) string {
 	for _, i := range g.Perm(len(g.types)) {
 		switch t := g.types[i]; {
 		case t.has[method]:
@@ -343,8 +344,8 @@ func (g *methods) with(depth int, method string) string {
 	return ""
 }
 
-// ask writes a function that tests the dynamic type and the methods of a value.
-func (g *methods) ask() {
+// declareAsk writes the function ask, which prints the dynamic type of a value and the interfaces that it implements.
+func (g *methodGen) declareAsk() {
 	g.p("func ask(x any) {")
 	g.p("\tswitch t := x.(type) {")
 	for _, t := range g.types {
@@ -363,7 +364,7 @@ func (g *methods) ask() {
 }
 
 // scene writes a statement that uses a random value.
-func (g *methods) scene() {
+func (g *methodGen) scene() {
 	x := fmt.Sprintf("v%d", g.IntN(len(g.types)))
 	if g.chance(40) {
 		x = "any(" + g.any(2) + ")"
@@ -404,7 +405,7 @@ func (g *methods) scene() {
 	case 8:
 		g.p("\task(%s)", x)
 	case 9:
-		if e := g.with(2, "Error"); e != "" {
+		if e := g.valueWithMethod(2, "Error"); e != "" {
 			t := pick(g.gen, g.types)
 			g.p("\terr := fmt.Errorf(\"more: %%w\", %s)", e)
 			g.p("\tline(err, errors.Is(err, sentinel), errors.Is(err, io.ErrUnexpectedEOF))")

@@ -69,7 +69,7 @@ func is[T any](x any) bool {
 }
 `
 
-// shape describes a type of a program that Named generates.
+// shape describes a type in the generated program.
 type shape struct {
 	id    int
 	text  string
@@ -79,7 +79,8 @@ type shape struct {
 	twin  string // another declared type with the same underlying type
 }
 
-// The forms of composite types. Every cycle of types must pass through an indirect form.
+// These are the forms of composite types, where E is the element type. A recursive type must refer to itself through
+// one of the indirectForms, such as a pointer or slice.
 const (
 	sliceForm   = "[]E"
 	mapForm     = "map[string]E"
@@ -171,7 +172,7 @@ func (t *shape) describe() string {
 	return strings.ReplaceAll(body, "TEXT", fmt.Sprint("text", t.elem.id))
 }
 
-// scene stores a value of type t in an interface, and prints what the interface holds.
+// scene writes statements that store a value of type t in an interface, and print the dynamic type and value.
 func (g *named) scene(t *shape) {
 	declared := t
 	if g.chance(25) {
@@ -207,7 +208,7 @@ func (g *named) expand(t *shape, depth int, template string) string {
 		switch part[0] {
 		case 'T':
 			s = "(" + t.text + ")"
-		case 'L': // the type of a literal, which cannot have parentheses
+		case 'L': // like $T, but without parentheses, which a composite literal does not allow
 			s = t.text
 		case 'U':
 			s = "(" + t.under.text + ")"
@@ -250,8 +251,9 @@ var constructors = map[string][]string{
 	structForm:  {"($L{$X})"},
 }
 
-// carriers lists expressions that pass on a value of any type.
-var carriers = []string{
+// identityExprs lists expression templates that return a value of any type unchanged, for example by sending it through
+// a channel.
+var identityExprs = []string{
 	"same($V)", "same[$T]($A)", "first($V)", "first[$T]($A, $A)", "$T($A)", "(*new($V))", "any($V).($T)",
 	"(<-filled[chan $T, $T]($A))", "([]$T{$A})[0]", "append([]$T{}, $A)[0]", "(map[int]$T{1: $A})[1]",
 	"(struct{ f $T }{$A}).f", "func() $T { return $A }()", "func(xs ...$T) $T { return xs[0] }($A)",
@@ -269,7 +271,7 @@ func (g *named) value(t *shape, depth int) string {
 	case depth > 0 && t.under != nil && g.chance(15):
 		return g.expand(t, depth, pick(g.gen, []string{"$T($W($V))", "$T($U($V))"}))
 	case depth > 0 && g.chance(35):
-		return g.expand(t, depth, pick(g.gen, carriers))
+		return g.expand(t, depth, pick(g.gen, identityExprs))
 	}
 	return g.expand(t, depth, pick(g.gen, constructors[t.form]))
 }

@@ -2,8 +2,8 @@ package symbols
 
 import "testing"
 
-// A type that is reachable only through another package's API is found without searching all
-// packages.
+// TestFindType checks that a type is found without searching all packages, even if it is reachable only through another
+// package's API.
 func TestFindType(t *testing.T) {
 	for name, path := range map[string]string{
 		"littleEndian": "encoding/binary",
