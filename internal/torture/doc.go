@@ -8,8 +8,8 @@
 //
 // Invariants:
 //   - A step of the schedule begins with a healthy cluster and the standard layout (faults.go). It may overlap several
-//     faults, but damages the data of at most one node (damage.go, replicas.go).
-//   - While only one node or link is impaired, the modules must serve (service.go).
+//     faults, but damages the data of at most one node (logdamage.go, replicacheck.go).
+//   - While only one node or link is impaired, the modules must serve (availability.go).
 //   - The seed determines the sequence of faults. It does not determine timing or the results of elections.
 //   - The package changes the network only inside namespaces that it has created (network_linux.go), and freezes only
 //     file systems that it has mounted (disk_linux.go).
